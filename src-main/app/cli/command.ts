@@ -194,9 +194,28 @@ export const exitStatus = {
 /** DingoDB's errors for invalid arguments. `PARAMTETERS` is the protocol's spelling. */
 const illegal: ReadonlySet<unknown> = new Set(['EILLEGAL_PARAMTETERS', 'ETABLE_DEFINITION_ILLEGAL'])
 
+/** Marks an error that came after a part of the command's work was done, so that it gets a {@link lateStatus}. */
+export function lateError(thrown: unknown): SandboxError {
+  const { code, text, advice, message, details } = SandboxError.from(thrown)
+  return new SandboxError(code, text ?? message, {
+    advice,
+    message,
+    details: { ...details, isPartlyDone: true },
+    cause: thrown,
+  })
+}
+
+/** Returns the status for a failure after a part of the work. "Wrong usage" and "not found" promise that nothing was done. */
+export const lateStatus = (status: number): number =>
+  status === exitStatus.usage || status === exitStatus.notFound ? exitStatus.failed : status
+
 /** The exit status for an error. */
 export function exitStatusOf(thrown: unknown): number {
-  const { code, details } = SandboxError.from(thrown)
+  const error = SandboxError.from(thrown)
+  return error.details['isPartlyDone'] === true ? lateStatus(statusOfCode(error)) : statusOfCode(error)
+}
+
+function statusOfCode({ code, details }: SandboxError): number {
   switch (code) {
     case 'INVALID_ARGUMENT':
       return exitStatus.usage

@@ -70,3 +70,13 @@ function withExactNumbers(plain: unknown, quoted: unknown): unknown {
   for (const name of Object.keys(members)) members[name] = withExactNumbers(members[name], quotedMembers[name])
   return members
 }
+
+/** Writes a value of {@link parseExactJson} as JSON, with each number as it was written. */
+export function exactJsonText(value: unknown): string {
+  if (value instanceof ExactNumber) return value.text
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value)
+  if (Array.isArray(value)) return `[${value.map(exactJsonText).join(',')}]`
+  return `{${Object.entries(value)
+    .map(([name, each]) => `${JSON.stringify(name)}:${exactJsonText(each)}`)
+    .join(',')}}`
+}

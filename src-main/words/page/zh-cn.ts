@@ -42,6 +42,7 @@ import { zhCN as diskErrors } from '../base/disk-errors/zh-cn'
 import { zhCN as regionErrors } from '../database/region-errors/zh-cn'
 import { zhCN as sessionErrors } from '../tools/session-errors/zh-cn'
 import { zhCN as traceErrors } from '../database/trace-errors/zh-cn'
+import { zhCN as rowFiles } from '../tools/row-files/zh-cn'
 import { zhCN as labErrors } from '../tools/lab-errors/zh-cn'
 import { zhCN as dataErrors } from '../database/data-errors/zh-cn'
 import { zhCN as storeErrors } from '../database/store-errors/zh-cn'
@@ -143,6 +144,7 @@ export const zhCN: Messages = {
   storeErrors,
   vectorRequests,
   dataErrors,
+  rowFiles,
   labErrors,
   traceErrors,
   engines,

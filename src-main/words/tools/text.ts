@@ -2,6 +2,7 @@ import type { IdsIn } from '../text'
 import { loadTexts } from '../text'
 import { databaseTexts } from '../database/text'
 import { en as sessionErrors } from './session-errors/en'
+import { en as rowFiles } from './row-files/en'
 import { en as labErrors } from './lab-errors/en'
 import { en as engines } from './engines/en'
 import { en as error } from './errors/en'
@@ -22,6 +23,7 @@ export { english, readSentences } from '../text'
 export const toolsTexts = {
   ...databaseTexts,
   sessionErrors,
+  rowFiles,
   labErrors,
   engines,
   error,

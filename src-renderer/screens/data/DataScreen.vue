@@ -206,6 +206,7 @@ onShownAgain(reload)
 watch(view, (shown) => shown === 'rows' && !hasVectors.value && reload(), { flush: 'post' })
 
 const newTable = () => void openTable('new')
+const tableFromFile = () => transfers.value?.tableFromFile()
 provideDataCommands({
   canWrite,
   whyReadOnly,
@@ -216,6 +217,7 @@ provideDataCommands({
   remove: removeSelected,
   undo,
   newTable,
+  tableFromFile,
   reload,
 })
 </script>
@@ -262,7 +264,11 @@ provideDataCommands({
         :counted="hasVectors ? ofVectors.counted.value : isFiltered ? undefined : counted"
       />
       <div v-if="table === 'new'" class="main scroll column">
-        <NewTable @created="openTable($event, {}, 'replace')" @cancel="openTable(undefined, {}, 'replace')" />
+        <NewTable
+          @from-file="tableFromFile"
+          @created="openTable($event, {}, 'replace')"
+          @cancel="openTable(undefined, {}, 'replace')"
+        />
       </div>
       <EmptyState v-else-if="isGone" :title="t('data.gone', { table: tableId ?? '' })" :text="t('data.goneText')">
         <ActionButton @click="openTable(undefined)">{{ t('data.showTables') }}</ActionButton>
@@ -324,6 +330,7 @@ provideDataCommands({
         :text="t(session.remote ? 'data.noTablesRemoteText' : 'data.noTablesText')"
       >
         <ActionButton v-if="canWrite" primary @click="openTable('new')">{{ t('data.newTable') }}</ActionButton>
+        <ActionButton v-if="canWrite" @click="tableFromFile">{{ t('data.fromFile.title') }}</ActionButton>
         <TryColours v-if="canWrite" />
       </EmptyState>
       <ErrorCard v-else-if="error" :error :retry="load" />
@@ -339,7 +346,7 @@ provideDataCommands({
       <KeyNames :keys="keysToDelete" />
     </ConfirmDialog>
     <DeletionDialog />
-    <RowTransfers ref="transfers" @written="$event === tableId && list.read()" />
+    <RowTransfers ref="transfers" @created="openTable($event)" @written="$event === tableId && list.read()" />
     <template v-if="hasAside" #aside>
       <div class="aside" :class="{ narrow: isNarrow }">
         <VectorAside v-if="vectors" :table="vectors" :can-write="canChangeTable" @close="isDrawerOpen = false" />

@@ -17,6 +17,7 @@ interface DataActions {
   readonly remove: () => Promise<void>
   readonly undo: () => Promise<void>
   readonly newTable: () => void
+  readonly tableFromFile: () => void
   readonly reload: () => void
 }
 
@@ -73,6 +74,13 @@ export function provideDataCommands(actions: DataActions): void {
         group: 'cluster',
         unavailable: refusal,
         run: actions.newTable,
+      },
+      {
+        id: 'data.tableFromFile',
+        title: () => t('data.fromFile.title'),
+        group: 'file',
+        unavailable: refusal,
+        run: actions.tableFromFile,
       },
     ],
     () => canWrite.value || session.remote === undefined,

@@ -1,10 +1,8 @@
 import { counted } from '../../../base/strings/counted'
 import type { FeedProgress, FeedResult } from '../../../tools/inspection/row-files/common/feed-batches'
 import { feedBatches } from '../../../tools/inspection/row-files/common/feed-batches'
-import { formatOfFile } from '../../../tools/inspection/row-files/common/file-table'
 import { ImportCounter } from '../../../tools/inspection/row-files/common/import-counter'
 import { readRows } from '../../../tools/inspection/row-files/common/read-rows'
-import type { VectorFileFormat } from '../../../tools/inspection/row-files/common/read-vectors'
 import { inBatches } from '../../../tools/inspection/row-files/common/row-batches'
 import { fileRowKey } from '../../../tools/inspection/row-files/common/row-key'
 import { SandboxError } from '../../../base/errors/sandbox-error'
@@ -17,96 +15,167 @@ import { ImportRecovery } from '../../../tools/inspection/row-files/import-recov
 import { importVectors } from '../../../tools/inspection/row-files/import-vectors'
 import { fileTableOf } from '../../../tools/inspection/row-files/row-files'
 import type { Command, CommandWorld } from '../command'
-import { exitStatus, jsonLine, printResult } from '../command'
+import { exitStatus, lateError, printResult } from '../command'
 import { withClient } from '../connection'
 import type { TableReader } from '../tables/find-table'
 import { findOwnTable, findVectorTable, shortName } from '../tables/find-table'
-import type { ParsedOptions } from '../options'
-import { refused, tableSchemaOption, writingOptions } from '../options'
+import type { Option, ParsedOptions } from '../options'
+import { schemaOption } from '../tables/new-table'
+import { refused, writingOptions } from '../options'
+import type { Dialect, GivenDialect } from '../../../tools/inspection/row-files/common/dialect'
+import { detectDialect } from '../../../tools/inspection/row-files/common/dialect'
+import type { PeekableFile } from '../../../tools/inspection/row-files/common/file-text'
+import { rowNumberColumn } from '../../../tools/inspection/row-files/common/column-names'
+import { english } from '../../../words/app/text'
+import { detectedWords, dialectOptions, readDialectOptions, withEncodingOption } from './dialect-options'
+import { createPlannedTable, creationOptions, planNewTable } from './table-from-file'
 import { peekableFile } from './peekable-file'
 import { RefusedLines } from './refused-lines'
 import { showRowBar } from './row-bar'
-import { unfinishedImport } from './unfinished-import'
+import { givenWords, unfinishedImport } from './unfinished-import'
 import { vectorBatches } from './vector-files'
 
+const rowOptions: readonly Option[] = [
+  schemaOption,
+  { name: 'replace', help: 'replace existing rows with the same key (default: refuse the new ones)' },
+  {
+    name: 'first-id',
+    placeholder: 'ID',
+    help: 'the first number for the column _row, or for vectors without an id (default: 1)',
+  },
+  ...dialectOptions,
+]
+
 export const importCommand: Command = {
-  details: `FILE is - for standard input. The first line of a CSV file names the columns; missing ones become NULL. An empty field is NULL,
-and "" is the empty text. If some rows cannot be written, they are listed with their line numbers, the others are still written,
-and the exit status is 1. After Ctrl+C or a failure, the message says up to which line everything is written, and how to continue.
+  details: `FILE is CSV with commas, tabs, semicolons or bars; a JSON array; or JSON lines. Use - for standard input. The first line
+of CSV names the columns; missing ones become NULL. An empty field is NULL, and "" is the empty text.
+
+--create reads the whole file, prints the columns and the key of the new table, and then creates it. Values that a type would
+change, such as 007 or 1.10, stay text. If no column suits as the key, it adds the row number _row. Add --check to only see this plan.
+
+If some rows cannot be written, each reason is listed once with its lines, the other rows are still written, and the exit status is 1.
+After Ctrl+C or a failure, the message says up to which line everything is written, and how to continue.
 
 For a vector table, a CSV file has the columns id and vector, such as "[0.5, 1]", and any others as scalar values; or only
 numbers. Columns named 0, 1, 2 and so on can replace vector. Each column gets one type: text, unless all its values have no
 quotes and can be written back the same from another type. JSON lines are rows as for "put", or lists of numbers.
 A .npy file has one vector in each row.`,
   options: [
-    tableSchemaOption,
-    { name: 'format', placeholder: 'csv|json|npy', help: 'default: by the name of the file, or else csv' },
-    { name: 'replace', help: 'replace existing rows with the same key (default: refuse the new ones)' },
+    { name: 'create', help: 'create the table, with columns and a key that are inferred from the file' },
+    { name: 'check', help: 'check the file without writing anything' },
     {
       name: 'from-line',
       placeholder: 'LINE',
       help: 'skip the rows that begin before this line, to continue an import',
     },
-    { name: 'first-id', placeholder: 'ID', help: 'number the vectors that have no id from here (default: 1)' },
-    { name: 'no-header', help: 'the first line of a CSV file is a vector, even if it is 0,1,2' },
-    { name: 'check', help: 'check the file without writing anything' },
+    ...rowOptions,
+    ...creationOptions,
     ...writingOptions,
   ],
   async run(options, world) {
     const [name = '', path = ''] = options.expectWords('NAME', 'FILE')
-    const format =
-      options.choice('format', ['csv', 'json', 'npy'] as const) ??
-      (/\.np[yz]$/i.test(path) ? 'npy' : formatOfFile(path)) ??
-      'csv'
-    if (format === 'sql') throw refused('INSERT statements cannot be imported', 'Export the rows as CSV or JSON')
-    const isDry = options.flag('check')
+    const given = readDialectOptions(path, options)
+    options.refuseTogether('create', ['from-line', 'first-id'])
+    const unused = creationOptions.find((option) => options.flag(option.name) && !options.flag('create'))
+    if (unused !== undefined) throw refused(`--${unused.name} needs --create`)
     const fromLine = options.wholeNumber('from-line', 1, Number.MAX_SAFE_INTEGER)
-    let unfinished: FeedResult | undefined
+    const source = { file: await peekableFile(world, path), size: await world.regularFileSize(path), given, fromLine }
     try {
-      return await withClient(world, options, isDry ? 'reads' : 'writes', async (_client, { reader }) => {
-        const search = [reader, name, options.text('schema'), world.signal] as const
-        const table = (await findVectorTable(...search)) ?? (await findOwnTable(...search))
-        const fed = await importFile(reader, table, { path, format, fromLine }, options, world)
-        if (fed.end === 'finished') return printImported(shortName(table), fed, options, world)
-        // An error before the first batch is about the file or the options.
-        if (!isDry && (fed.end === 'stopped' || fed.sentLine >= (fromLine ?? 1))) unfinished = fed
-        throw fed.end === 'failed' ? fed.error : new SandboxError('CANCELLED', 'The import was interrupted.')
-      })
+      return await runImport(name, source, options, world)
     } catch (thrown) {
-      // Only now, because `withClient` adds its own advice to the end of the message.
-      if (unfinished === undefined) throw thrown
-      throw unfinishedImport(SandboxError.from(thrown), unfinished, importCommand.options, options, world)
+      throw withEncodingOption(SandboxError.from(thrown))
     }
   },
 }
 
 interface ImportedFile {
-  readonly path: string
-  readonly format: VectorFileFormat
+  readonly file: PeekableFile
+  /** In bytes; undefined for a pipe. */
+  readonly size: number | undefined
+  readonly given: GivenDialect | 'npy'
   readonly fromLine: number | undefined
+}
+
+async function runImport(
+  name: string,
+  source: ImportedFile,
+  options: ParsedOptions,
+  world: CommandWorld,
+): Promise<number> {
+  const isDry = options.flag('check')
+  const planned = options.flag('create') ? await planNewTable(name, source, options, world) : undefined
+  if (planned !== undefined && isDry) return printImported(name, planned.counts, options, world)
+  let unfinished: FeedResult | undefined
+  try {
+    return await withClient(world, options, isDry ? 'reads' : 'writes', async (client, { reader }) => {
+      if (planned !== undefined) {
+        await createPlannedTable(client, planned.description, options, world)
+        unfinished = { end: 'failed', error: undefined, accepted: 0, refused: 0, doneLine: 0, sentLine: 0 }
+      }
+      const table = await findTableToFill(reader, name, options.text('schema'), world.signal)
+      const dialect = planned?.dialect ?? (await dialectFor(table, source))
+      const fed = await importFile(reader, table, source, dialect, options, world)
+      if (fed.end === 'finished') {
+        unfinished = undefined
+        return printImported(shortName(table), fed, options, world)
+      }
+      // An error before the first batch is about the file or the options.
+      const hasBegun = fed.end === 'stopped' || fed.sentLine >= (source.fromLine ?? 1)
+      if (hasBegun && !isDry) unfinished = fed
+      const error = fed.end === 'failed' ? fed.error : new SandboxError('CANCELLED', 'The import was interrupted.')
+      throw hasBegun && isDry ? lateError(error) : error
+    })
+  } catch (thrown) {
+    // Only now, because `withClient` adds its own advice to the end of the message.
+    if (unfinished === undefined) throw thrown
+    const repeated = [
+      ...givenWords([...rowOptions, ...writingOptions], options),
+      ...detectedWords(planned?.dialect, options),
+    ]
+    throw unfinishedImport(SandboxError.from(thrown), unfinished, repeated, options, world)
+  }
+}
+
+async function findTableToFill(...search: Parameters<typeof findOwnTable>): Promise<CatalogueTable | VectorTable> {
+  try {
+    return (await findVectorTable(...search)) ?? (await findOwnTable(...search))
+  } catch (thrown) {
+    if (!SandboxError.is(thrown, 'CLIENT_NOT_FOUND')) throw thrown
+    const { code, message, details } = thrown
+    throw new SandboxError(code, `${message} To create it from the file, add --create.`, { details, cause: thrown })
+  }
+}
+
+async function dialectFor(
+  table: CatalogueTable | VectorTable,
+  { file, given }: ImportedFile,
+): Promise<Dialect | 'npy'> {
+  if (given === 'npy') return given
+  return detectDialect(
+    file,
+    given,
+    'indexId' in table ? ['id', 'vector'] : fileTableOf(table).rows.columns.map(({ name }) => name),
+  )
 }
 
 /** Writes the rows of a file, lists those that are refused, and shows the progress. */
 async function importFile(
   reader: TableReader,
   table: CatalogueTable | VectorTable,
-  { path, format, fromLine }: ImportedFile,
+  { file, size, fromLine }: ImportedFile,
+  dialect: Dialect | 'npy',
   options: ParsedOptions,
   world: CommandWorld,
 ): Promise<FeedResult> {
-  if (options.flag('no-header') && (format !== 'csv' || !('indexId' in table))) {
-    throw refused('--no-header needs a CSV file and a vector table')
-  }
   const client = reader.client()
   const work = {
     replaces: options.flag('replace'),
     isDry: options.flag('check'),
     recovery: new ImportRecovery(world.signal),
   }
-  const file = await peekableFile(world, path)
-  const counter = new ImportCounter(await world.regularFileSize(path), fromLine)
+  const counter = new ImportCounter(size, fromLine)
   const read = () => counter.counting(file.read())
-  const lines = new RefusedLines(world.output)
+  const lines = new RefusedLines(world.output, options.flag('json'))
   let hasExisting = false
   const feed = {
     signal: world.signal,
@@ -115,42 +184,57 @@ async function importFile(
       counter.add(progress)
       for (const { line, error } of found) {
         hasExisting ||= error.code === 'CLIENT_KEY_EXISTS'
-        const { code, message, details } = error.serialize()
-        if (options.flag('json')) await world.output.write(jsonLine({ line, error: { code, message, details } }))
-        else lines.add({ line, error })
+        await lines.add({ line, error })
       }
     },
   }
   const removeBar = showRowBar(world, options, () => counter.counts)
   try {
     if ('indexId' in table) {
-      return await feedBatches(vectorBatches(table, format, { peek: () => file.peek(), read }, options, world), {
+      return await feedBatches(vectorBatches(table, dialect, { peek: () => file.peek(), read }, options, world), {
         ...feed,
         keyOf: ({ row }) => row?.id,
         write: (rows) => importVectors(client, table, rows, work),
       })
     }
-    if (format === 'npy' || options.flag('first-id')) throw refused('.npy files and --first-id need a vector table')
+    if (dialect === 'npy') throw refused('A .npy file needs a vector table')
     const fileTable = fileTableOf(table)
-    return await feedBatches(inBatches(readRows(read(), format, fileTable)), {
+    const firstId = options.wholeNumber('first-id', 0, Number.MAX_SAFE_INTEGER)
+    if (firstId !== undefined && rowNumberColumn(fileTable.rows) < 0)
+      throw refused('--first-id needs a vector table, or the key _row')
+    const fileRows = readRows(read(), dialect, fileTable, {
+      firstId: BigInt(firstId ?? 1),
+      onNote: (note) => world.output.note(printableLine(english(note))),
+    })
+    return await feedBatches(inBatches(fileRows), {
       ...feed,
       keyOf: (row) => fileRowKey(fileTable, row),
-      write: (rows) => importRows(client, table, rows, work),
+      async write(rows) {
+        const found = await importRows(client, table, rows, work)
+        lines.lookForNullWord(rows, found)
+        return found
+      },
     })
   } finally {
     removeBar()
     lines.flush()
-    if ('indexId' in table && hasExisting && !options.flag('json')) {
-      world.output.note(
-        'Use --replace to replace these vectors, or --first-id ID to give other ids to those without one.',
-      )
-    }
+    if (hasExisting && !options.flag('json')) adviseOnExisting(table, world)
+  }
+}
+
+function adviseOnExisting(table: CatalogueTable | VectorTable, { output }: CommandWorld): void {
+  if ('indexId' in table) {
+    output.note('Use --replace to replace these vectors, or --first-id ID to give other ids to those without one.')
+  } else if (rowNumberColumn(fileTableOf(table).rows) >= 0) {
+    output.note(
+      'The key is the row number. To add these rows after the existing ones, use --first-id with the next free number.',
+    )
   }
 }
 
 async function printImported(
   table: string,
-  { accepted, refused: refusals }: FeedProgress,
+  { accepted, refused: refusals }: Pick<FeedProgress, 'accepted' | 'refused'>,
   options: ParsedOptions,
   world: CommandWorld,
 ): Promise<number> {

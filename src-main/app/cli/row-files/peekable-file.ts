@@ -1,20 +1,21 @@
 import { MEBIBYTE } from '../../../base/budget'
-import type { PeekableFile } from '../../../tools/inspection/row-files/common/read-vectors'
+import type { PeekableFile } from '../../../tools/inspection/row-files/common/file-text'
 import type { CommandWorld } from '../command'
 import { refused } from '../options'
 
 const MOST_KEPT_MEBIBYTES = 512
 
-/** Reads a regular file twice. A pipe can be read only once, so the parts that were peeked at stay in memory. */
+/** Reads a regular file several times. A pipe can be read only once, so the parts that were peeked at stay in memory. */
 export async function peekableFile(world: CommandWorld, path: string): Promise<PeekableFile> {
   if ((await world.regularFileSize(path)) !== undefined) {
     return { peek: () => world.readParts(path), read: () => world.readParts(path) }
   }
   const source = world.readParts(path)[Symbol.asyncIterator]()
   const kept: Uint8Array[] = []
+  let bytes = 0
   return {
     async *peek() {
-      let bytes = 0
+      yield* kept
       for (let part = await source.next(); part.done !== true; part = await source.next()) {
         kept.push(part.value)
         bytes += part.value.length

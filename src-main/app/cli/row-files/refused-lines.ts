@@ -1,29 +1,51 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { quotedLine } from '../../../base/strings/shell-words'
+import { mayMeanNull } from '../../../tools/inspection/row-files/common/infer-type'
+import type { FileRow } from '../../../tools/inspection/row-files/common/read-rows'
+import { linesOfRefusal, Refusals } from '../../../tools/inspection/row-files/common/refusals'
 import type { RefusedRow } from '../../../tools/inspection/row-files/import-rows'
-import type { CommandWorld } from '../command'
-import { errorLine } from '../command'
+import { english } from '../../../words/app/text'
+import type { Output } from '../command'
+import { errorLine, jsonLine } from '../command'
+import { withEncodingOption } from './dialect-options'
 
-/** Lists the rows that an import refuses. Consecutive lines with the same reason share one note, because one mistake often affects all lines. */
+/** Lists the rows that an import refuses: each reason once for people, or each row at once as JSON. */
 export class RefusedLines {
-  readonly #output: CommandWorld['output']
-  #open: { readonly first: number; last: number; readonly reason: string } | undefined
+  readonly #output: Output
+  readonly #isJson: boolean
+  readonly #refusals = new Refusals()
+  #nullWord: string | undefined
 
-  constructor(output: CommandWorld['output']) {
+  constructor(output: Output, isJson: boolean) {
     this.#output = output
+    this.#isJson = isJson
   }
 
-  add({ line, error }: RefusedRow): void {
-    const reason = errorLine(error, false)
-    if (this.#open?.last !== line - 1 || this.#open.reason !== reason) this.flush()
-    this.#open ??= { first: line, last: line, reason }
-    this.#open.last = line
+  /** Call it in the order of the file. */
+  async add({ line, error }: RefusedRow): Promise<void> {
+    const { code, message, details } = error
+    if (this.#isJson) await this.#output.write(jsonLine({ line, error: { code, message, details } }))
+    else this.#refusals.add(line, error.serialize())
   }
 
-  /** Prints the last note. */
+  /** Remembers whether the first refused row of a batch has a word such as NA instead of its value. */
+  lookForNullWord(rows: readonly FileRow[], [first]: readonly RefusedRow[]): void {
+    const cell = first && rows.find(({ line }) => line === first.line)?.cells?.[Number(first.error.details['column'])]
+    if (typeof cell === 'string' && mayMeanNull(cell)) this.#nullWord ??= cell
+  }
+
+  /** Prints the reasons. Call it once, at the end. */
   flush(): void {
-    if (this.#open === undefined) return
-    const { first, last, reason } = this.#open
-    this.#open = undefined
-    const lines = first === last ? `Line ${String(first)}` : `Lines ${String(first)} to ${String(last)}`
-    this.#output.note(`${lines}: ${reason}`)
+    const { list } = this.#refusals
+    for (const refusal of list) {
+      const error = withEncodingOption(SandboxError.deserialize(refusal.error))
+      this.#output.note(`${english(linesOfRefusal(refusal))} ${errorLine(error, false)}`)
+    }
+    if (list.some(({ more }) => more > 0)) this.#output.note('With --json, every refused line is listed.')
+    if (this.#nullWord !== undefined && !this.#isJson) this.#output.note(nullAdvice(this.#nullWord))
   }
 }
+
+/** Advises `--null` for a word that may mean a missing value. */
+export const nullAdvice = (word: string): string =>
+  `If ${word} means a missing value, add ${quotedLine(['--null', word])}`

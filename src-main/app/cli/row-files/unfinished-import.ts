@@ -4,13 +4,18 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import { quotedLine } from '../../../base/strings/shell-words'
 import { english, text } from '../../../words/app/text'
 import type { CommandWorld } from '../command'
+import { lateError } from '../command'
 import type { Option, ParsedOptions } from '../options'
 
-/** Adds the last finished line, and the command that continues after it, to the error of an import. */
+/**
+ * Adds the last finished line, and the command that continues after it, to the error of an import.
+ *
+ * @param repeated the options of that command, apart from `--from-line`
+ */
 export function unfinishedImport(
   error: SandboxError,
   { accepted, refused, doneLine, sentLine }: FeedResult,
-  known: readonly Option[],
+  repeated: readonly string[],
   options: ParsedOptions,
   world: CommandWorld,
 ): SandboxError {
@@ -28,18 +33,19 @@ export function unfinishedImport(
     lines.push(`Some rows in lines ${range} may have been written. Continuing ${again}.`)
   }
   const how = options.words[1] === '-' ? 'pass the same input to' : 'run'
-  lines.push(`To continue, ${how}: ${world.program} ${quotedLine(wordsFrom(fromLine, known, options))}`)
+  lines.push(`To continue, ${how}: ${world.program} ${quotedLine(wordsFrom(fromLine, repeated, options))}`)
   const details = { ...error.details, written: accepted, refused, fromLine, sentLine }
-  return new SandboxError(error.code, lines.join('\n'), { details, cause: error })
+  return lateError(new SandboxError(error.code, lines.join('\n'), { details, cause: error }))
 }
 
-function wordsFrom(fromLine: number, known: readonly Option[], options: ParsedOptions): readonly string[] {
-  const given = known
-    .filter(({ name }) => name !== 'from-line')
-    .flatMap(({ name, placeholder }) =>
-      options.texts(name).flatMap((value) => (placeholder === undefined ? [`--${name}`] : [`--${name}`, value])),
-    )
-  given.push('--from-line', String(fromLine))
+function wordsFrom(fromLine: number, repeated: readonly string[], options: ParsedOptions): readonly string[] {
+  const given = [...repeated, '--from-line', String(fromLine)]
   const looksLikeOption = options.words.some((word) => /^-./.test(word))
   return ['table', 'import', ...(looksLikeOption ? [...given, '--', ...options.words] : [...options.words, ...given])]
 }
+
+/** Returns the words with which the user has given these options. */
+export const givenWords = (known: readonly Option[], options: ParsedOptions): readonly string[] =>
+  known.flatMap(({ name, placeholder }) =>
+    options.texts(name).flatMap((value) => (placeholder === undefined ? [`--${name}`] : [`--${name}`, value])),
+  )

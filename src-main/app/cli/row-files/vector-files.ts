@@ -2,11 +2,9 @@
 import { mostVectorBytes } from '../../../database/model/vector-row'
 import { BATCHES_IN_FLIGHT } from '../../../tools/inspection/row-files/common/feed-batches'
 import { formatOfFile } from '../../../tools/inspection/row-files/common/file-table'
-import type {
-  FileVector,
-  PeekableFile,
-  VectorFileFormat,
-} from '../../../tools/inspection/row-files/common/read-vectors'
+import type { FileVector } from '../../../tools/inspection/row-files/common/read-vectors'
+import type { Dialect } from '../../../tools/inspection/row-files/common/dialect'
+import type { PeekableFile } from '../../../tools/inspection/row-files/common/file-text'
 import { readVectors } from '../../../tools/inspection/row-files/common/read-vectors'
 import { batchesWithin } from '../../../tools/inspection/row-files/common/row-batches'
 import { parseVectorId, vectorRowJson } from '../../../tools/inspection/row-files/common/vector-json'
@@ -25,14 +23,13 @@ const BATCH_VECTORS = 256 / BATCHES_IN_FLIGHT
 /** The vectors of a file, in batches that fit into one call. */
 export async function* vectorBatches(
   table: VectorTable,
-  format: VectorFileFormat,
+  dialect: Dialect | 'npy',
   file: PeekableFile,
   options: ParsedOptions,
   world: CommandWorld,
 ): AsyncGenerator<readonly FileVector[], void, undefined> {
-  const vectors = readVectors(file, format, table, {
+  const vectors = readVectors(file, dialect, table, {
     firstId: parseVectorId(options.text('first-id') ?? '1'),
-    noHeader: options.flag('no-header'),
     onNote: (note) => world.output.note(printableLine(note)),
   })
   yield* batchesWithin(vectors, BATCH_VECTORS, ({ row }) => (row === undefined ? 0 : mostVectorBytes(row)))

@@ -1,7 +1,13 @@
+import { counted } from '../../../base/strings/counted'
 import type { TableDescription } from '../../../database/model/rows/table-description'
 import { DEFAULT_SCHEMA } from '../../../database/model/rows/table-description'
 import { partitionBoundary } from '../../../database/model/rows/table-rows'
-import type { ClusterClient, DefinedTable, VectorTableDescription } from '../../../database/client/cluster-client'
+import type {
+  ClusterClient,
+  DefinedTable,
+  RegionProgress,
+  VectorTableDescription,
+} from '../../../database/client/cluster-client'
 import type { CreateTableOptions } from '../../../database/client/table-client'
 import { bytesOf, hexOption } from '../rows/byte-arguments'
 import type { CommandWorld, Output } from '../command'
@@ -15,7 +21,7 @@ import {
 } from './creation-options'
 import { shortName } from './find-table'
 import type { Option, ParsedOptions } from '../options'
-import { refused } from '../options'
+import { givenTimeoutMs, refused } from '../options'
 import { readVectorTable, vectorOptions } from './vector-tables'
 
 export const schemaOption: Option = {
@@ -154,3 +160,13 @@ function expectNoneTwice(option: string, names: readonly string[]): void {
   const twice = names.find((name, index) => names.indexOf(name) !== index)
   if (twice !== undefined) throw refused(`${option} names the column "${twice}" twice`)
 }
+
+/** Returns the options with which a command waits for the regions of a new table, and shows their progress. */
+export const waitingForTable = (options: ParsedOptions, world: CommandWorld) => ({
+  wait: !options.flag('no-wait'),
+  signal: world.signal,
+  timeoutMs: givenTimeoutMs(options) ?? 30_000,
+  onProgress: ({ ready, total }: RegionProgress) => {
+    world.output.progress(`${String(ready)} of ${counted(total, 'region')} ready`)
+  },
+})

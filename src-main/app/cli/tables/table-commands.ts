@@ -6,7 +6,7 @@ import { printableLine } from '../../../base/strings/visible-text'
 import type { RangeDistribution } from '../../../database/rpc/generated/dingodb/meta_pb'
 import { PartitionStrategy } from '../../../database/rpc/generated/dingodb/meta_pb'
 import { keyRangeOf } from '../../../database/rpc/messages/region'
-import type { DefinedTable, RegionProgress, VectorTableDescription } from '../../../database/client/cluster-client'
+import type { DefinedTable, VectorTableDescription } from '../../../database/client/cluster-client'
 import { storageEngineName } from '../../../database/client/cluster-client'
 import type { Catalogue } from '../../../tools/inspection/tables/catalogue'
 import type { Command, CommandWorld } from '../command'
@@ -21,9 +21,10 @@ import {
   readColumnOptions,
   readTableOptions,
   schemaOption,
+  waitingForTable,
 } from './new-table'
 import type { ParsedOptions } from '../options'
-import { givenTimeoutMs, clusterOptions, writingOptions } from '../options'
+import { clusterOptions, writingOptions } from '../options'
 import { withLivingTableLeaders, rangeJson, rangeTexts, textTable } from '../output/shapes'
 import { distributionCells, distributionJson, readTableRanges, storeNameAt } from './table-regions'
 import { textOrderNote } from './table-rows'
@@ -102,15 +103,6 @@ async function createVectorTable(description: VectorTableDescription, options: P
     )
   })
 }
-
-const waitingForTable = (options: ParsedOptions, world: CommandWorld) => ({
-  wait: !options.flag('no-wait'),
-  signal: world.signal,
-  timeoutMs: givenTimeoutMs(options) ?? 30_000,
-  onProgress: ({ ready, total }: RegionProgress) => {
-    world.output.progress(`${String(ready)} of ${counted(total, 'region')} ready`)
-  },
-})
 
 const listCommand: Command = {
   options: [{ ...schemaOption, help: 'only tables of this schema' }, ...clusterOptions],

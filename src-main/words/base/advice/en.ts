@@ -89,7 +89,6 @@ export const en = {
   enterHex: 'Enter two hex digits per byte, for instance 72 00 0a.',
   giveRow: 'Give it as JSON: {example}',
   nameColumns: 'The first line must name columns of the table: {columns}.',
-  fixFirstLine: 'Correct the first line, which names the columns.',
   saveAsUtf8: 'Save it as UTF-8 and try again.',
   otherStage: 'Choose another stage, or any operation.',
   sameVersion: 'Use the same version of this program on both sides.',

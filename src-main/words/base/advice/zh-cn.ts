@@ -89,7 +89,6 @@ export const zhCN: Texts<typeof en> = {
   enterHex: '请为每个字节输入两位十六进制数，例如 72 00 0a。',
   giveRow: '请以 JSON 格式输入：{example}',
   nameColumns: '第一行必须是表中的列名：{columns}。',
-  fixFirstLine: '请更正列出列名的第一行。',
   saveAsUtf8: '请将它另存为 UTF-8，然后重试。',
   otherStage: '请选择其他阶段，或选择任意操作。',
   sameVersion: '请在两端使用相同版本的程序。',

@@ -51,7 +51,6 @@ export const en = {
   noVectorColumn:
     'The first line does not say where the vectors are. Name the column with the vectors "vector", or those with their numbers 0, 1, 2 and so on.',
   idExists: 'A vector with this id already exists.',
-  notJsonLines: 'Each vector needs a line of its own. With pandas, use to_json(orient="records", lines=True).',
   notNpy: 'The file is not in the NumPy .npy format. Write it with numpy.save.',
   npyLayout: 'The array must have one vector in each row, of numbers such as float32 or float64.',
   npyByColumns: 'The array is stored by columns. Save it as numpy.ascontiguousarray(array).',

@@ -46,7 +46,6 @@ export const zhCN: Texts<typeof en> = {
   noVectorColumn:
     '第一行没有指明向量在哪一列。请把向量所在的列命名为 "vector"，或把各个数所在的列依次命名为 0、1、2 等。',
   idExists: '已存在具有这个 ID 的向量。',
-  notJsonLines: '每个向量必须单独占一行。使用 pandas 时，请用 to_json(orient="records", lines=True)。',
   notNpy: '该文件不是 NumPy 的 .npy 格式。请用 numpy.save 写入。',
   npyLayout: '数组的每一行必须是一个向量，由 float32 或 float64 等类型的数组成。',
   npyByColumns: '该数组按列存储。请保存 numpy.ascontiguousarray(array) 的结果。',

@@ -102,6 +102,23 @@ export const en = {
   notCommitted: 'There is no committed row with this key. Its versions show whether a transaction is writing one.',
   expires: 'Expires {time}',
 
+  fromFile: {
+    title: 'New table from a file',
+    name: 'Table name',
+    reading: 'Reading the file …',
+    columns: 'Columns of the new table',
+    column: 'Column',
+    type: 'Type',
+    key: 'Key',
+    example: 'First value',
+    typeOf: 'Type of {column}',
+    inKey: '{column} is part of the key',
+    accepted: '{count} row will be imported. | {count} rows will be imported.',
+    refused: '{count} row cannot be written: | {count} rows cannot be written:',
+    create: 'Create table and import',
+    creating: 'Creating the table …',
+  },
+
   files: {
     menu: 'Export and import rows',
     selected: 'Copy or save selected rows',
@@ -121,7 +138,15 @@ export const en = {
       '{count} row has values that cannot be decoded. The file contains their bytes. | {count} rows have values that cannot be decoded. The file contains their bytes.',
     import: 'Import rows …',
     importTitle: 'Import rows into {table}',
-    choose: 'A CSV file whose first line names the columns, or a file with one JSON object per line',
+    choose: 'A CSV or JSON file',
+    delimiter: 'Delimiter',
+    delimiters: { detect: 'Detect', tab: 'Tab', semicolon: 'Semicolon', comma: 'Comma', bar: 'Vertical bar' },
+    encoding: 'Encoding',
+    nullWord: 'Word for NULL',
+    nullExample: 'such as NA',
+    firstLine: 'First line',
+    headings: 'Column names',
+    firstRow: 'A row',
     replace: 'Replace rows with the same key',
     replaceHint: 'Columns that are missing in the file become NULL.',
     preview: 'The first rows of the file',
@@ -146,7 +171,6 @@ export const en = {
       '{count} row at the beginning of the file cannot be written: | {count} rows at the beginning of the file cannot be written:',
     refused: '{count} row was not written. | {count} rows were not written.',
     refusedList: 'Rows that cannot be written',
-    line: 'Line {line}:',
   },
 
   value: {

@@ -102,6 +102,23 @@ export const zhCN: Texts<typeof en> = {
   notCommitted: '这个 key 没有已提交的数据。可在“版本”中查看是否有事务正在写入。',
   expires: '{time} 过期',
 
+  fromFile: {
+    title: '从文件新建表',
+    name: '表名',
+    reading: '正在读取文件…',
+    columns: '新表的列',
+    column: '列',
+    type: '类型',
+    key: '键',
+    example: '第一个值',
+    typeOf: '{column} 的类型',
+    inKey: '{column} 是键的一部分',
+    accepted: '将导入 {count} 行。',
+    refused: '有 {count} 行无法写入：',
+    create: '创建表并导入',
+    creating: '正在创建表…',
+  },
+
   files: {
     menu: '导出和导入行',
     selected: '复制或保存所选行',
@@ -120,7 +137,15 @@ export const zhCN: Texts<typeof en> = {
     damaged: '{count} 行含有无法解码的值，文件中保存的是这些值的字节。',
     import: '导入行……',
     importTitle: '将行导入 {table}',
-    choose: '第一行为列名的 CSV 文件，或每行一个 JSON 对象的文件',
+    choose: 'CSV 或 JSON 文件',
+    delimiter: '分隔符',
+    delimiters: { detect: '自动识别', tab: '制表符', semicolon: '分号', comma: '逗号', bar: '竖线' },
+    encoding: '编码',
+    nullWord: '表示 NULL 的词',
+    nullExample: '例如 NA',
+    firstLine: '第一行',
+    headings: '列名',
+    firstRow: '数据',
     replace: '替换 key 相同的行',
     replaceHint: '文件中没有的列将变为 NULL。',
     preview: '文件的前几行',
@@ -144,7 +169,6 @@ export const zhCN: Texts<typeof en> = {
     wouldRefuse: '文件开头有 {count} 行无法写入：',
     refused: '{count} 行未写入。',
     refusedList: '无法写入的行',
-    line: '第 {line} 行：',
   },
 
   value: {

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { Columns3, KeyRound, Waypoints } from '@lucide/vue'
+import { Columns3, FileUp, KeyRound, Waypoints } from '@lucide/vue'
 import { watchDebounced } from '@vueuse/core'
 import { computed, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -29,7 +29,7 @@ import { useReplicaCounts } from '../../../parts/tables/use-replica-counts'
 import VectorFields from './VectorFields.vue'
 
 /** The one form for all kinds of tables. Only the name is required. */
-const emit = defineEmits<{ created: [tableId: number]; cancel: [] }>()
+const emit = defineEmits<{ created: [tableId: number]; fromFile: []; cancel: [] }>()
 
 const { t } = useI18n()
 const router = useRouter()
@@ -109,7 +109,12 @@ async function create(how: 'create' | 'createInSteps'): Promise<void> {
     }}</ActionButton>
   </template>
   <form v-else class="rigid" novalidate @submit.prevent="create('create')">
-    <h2 class="headline">{{ t('data.newTable') }}</h2>
+    <div class="heading row spread wrap gap-3">
+      <h2 class="headline">{{ t('data.newTable') }}</h2>
+      <ActionButton v-if="!refusal" @click="emit('fromFile')"
+        ><FileUp :size="15" aria-hidden="true" />{{ t('data.fromFile.title') }}</ActionButton
+      >
+    </div>
     <section>
       <header>
         <h3>{{ t('newTable.form.name') }}</h3>
@@ -226,7 +231,7 @@ form {
   max-width: 940px;
 }
 
-h2 {
+.heading {
   padding-bottom: var(--space-4);
 }
 

@@ -1,37 +1,45 @@
 <script setup lang="ts">
-import { computed, onScopeDispose, ref, useId, watch } from 'vue'
+import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { TableDetail } from '../../../../src-main/tools/inspection/tables/table-answers'
+import type { GivenDialect } from '../../../../src-main/tools/inspection/row-files/common/dialect'
 import { pairFormat } from '../../../../src-main/tools/inspection/row-files/common/file-table'
 import { isShown, rowFormatOf } from '../../../../src-main/database/model/rows/row-columns'
 import { TimeZone } from '../../../../src-main/database/model/rows/time-zone'
 import { text } from '../../../../src-main/words/page/text'
 import ErrorCard from '../../../parts/notices/ErrorCard.vue'
-import { errorWords } from '../../../services/words/error-words'
+import { textWords } from '../../../services/words/text-words'
 import { notice } from '../../../services/notice'
 import ActionButton from '../../../ui/ActionButton.vue'
 import CheckField from '../../../ui/fields/CheckField.vue'
 import { formatCount } from '../../../ui/format'
 import NumberField from '../../../ui/fields/NumberField.vue'
 import { previewOfCell } from '../values/value-preview'
+import type { ApprovedFile } from './chosen-file'
+import FileFields from './FileFields.vue'
+import RefusalList from './RefusalList.vue'
 import RowBar from './RowBar.vue'
 import TransferDialog from './TransferDialog.vue'
-import type { RefusedLine } from './use-row-import'
 import { useRowImport } from './use-row-import'
 
 /** Reads rows from a file into a table, after a preview. */
-const { detail } = defineProps<{ detail: TableDetail }>()
+const { detail, approved = undefined } = defineProps<{
+  detail: TableDetail
+  /** The file from which the table was created. Its import starts at once. */
+  approved?: ApprovedFile | undefined
+}>()
 const emit = defineEmits<{ written: []; close: [] }>()
 
 const { t, locale } = useI18n()
-const id = useId()
+const file = shallowRef(approved?.file)
+const dialect = shallowRef<GivenDialect>(approved?.dialect ?? {})
 const replaces = ref(false)
 const firstLine = ref<number>()
 const isFirstLineValid = computed(() => Number.isSafeInteger(firstLine.value ?? 1) && (firstLine.value ?? 1) >= 1)
 const { tableId, schema, name, rowFormat } = detail.table
 /** The server knows the time zone of the table. */
 const rows = rowFormat === 'columns' ? rowFormatOf(detail.columns, new TimeZone('UTC')) : pairFormat
-const { state, preview, progress, measured, unfinished, error, choose, write, stop } = useRowImport(tableId, {
+const { state, preview, progress, notes, measured, unfinished, error, choose, write, stop } = useRowImport(tableId, {
   schema,
   name,
   rows,
@@ -73,21 +81,10 @@ watch(
 let isGone = false
 onScopeDispose(() => (isGone = true))
 
-/**
- * Clears the file input. Otherwise, browsers ignore the same file when it is chosen again, such as after a correction.
- */
-function forgetChoice({ target }: Event): void {
-  ;(target as HTMLInputElement).value = ''
-}
-
-function pick(event: Event): void {
-  const [file] = (event.target as HTMLInputElement).files ?? []
-  if (file !== undefined) void choose(file)
-}
-
-function reasonOf({ error: refusal }: RefusedLine): string {
-  const { why, next } = errorWords(t, refusal)
-  return refusal.advice === undefined ? why : t('sentences', { first: why, second: next })
+watch([file, dialect], () => file.value && void choose(file.value, dialect.value))
+if (approved !== undefined) {
+  void choose(approved.file, approved.dialect)
+  void start(1)
 }
 
 async function start(fromLine: number): Promise<void> {
@@ -101,10 +98,7 @@ async function start(fromLine: number): Promise<void> {
 <template>
   <TransferDialog :title :is-running wide @cancel="stop" @close="emit('close')">
     <template v-if="!isRunning && state !== 'done'" #form>
-      <label class="stack gap-2" :for="id">
-        <span>{{ t('data.files.choose') }}</span>
-        <input :id type="file" accept=".csv,.json,.jsonl,.ndjson" @click="forgetChoice" @change="pick" />
-      </label>
+      <FileFields v-model:file="file" v-model:dialect="dialect" />
       <div class="choices flex wrap spread gap-3">
         <CheckField
           v-model="replaces"
@@ -158,16 +152,8 @@ async function start(fromLine: number): Promise<void> {
       </p>
     </template>
     <template #details>
-      <ul
-        v-if="progress.refusedCount > 0"
-        class="refused small scroll"
-        tabindex="0"
-        :aria-label="t('data.files.refusedList')"
-      >
-        <li v-for="row in progress.refused" :key="row.line">
-          <span class="quiet">{{ t('data.files.line', { line: row.line }) }}</span> {{ reasonOf(row) }}
-        </li>
-      </ul>
+      <RefusalList :refusals="progress.refused" />
+      <p v-for="(note, at) in notes" :key="at" class="small quiet">{{ textWords(t, note) }}</p>
       <ErrorCard v-if="shownError" :error="shownError" />
     </template>
     <template #footer>
@@ -212,15 +198,5 @@ td {
 
 .first-line {
   width: 280px;
-}
-
-.refused {
-  max-height: 200px;
-}
-
-input[type='file'] {
-  max-width: 100%;
-  color: var(--color-text);
-  font: inherit;
 }
 </style>

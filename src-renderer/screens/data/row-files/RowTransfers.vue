@@ -1,18 +1,28 @@
 <script setup lang="ts">
-import { shallowReactive } from 'vue'
+import { ref, shallowReactive } from 'vue'
 import type { TableDetail, TableNode } from '../../../../src-main/tools/inspection/tables/table-answers'
+import type { ApprovedFile } from './chosen-file'
 import ImportRows from './ImportRows.vue'
 import SaveTable from './SaveTable.vue'
+import TableFromFile from './TableFromFile.vue'
 
 /** Holds the imports and exports, which continue while another table or screen is open. */
-const emit = defineEmits<{ written: [tableId: number] }>()
+const emit = defineEmits<{ written: [tableId: number]; created: [tableId: number] }>()
 
-const imports = shallowReactive(new Map<number, TableDetail>())
+const imports = shallowReactive(new Map<number, { detail: TableDetail; approved?: ApprovedFile }>())
 const exports = shallowReactive(new Map<number, TableNode>())
+const isPlanning = ref(false)
 let lastId = 0
 
+function fillNewTable(detail: TableDetail, approved: ApprovedFile): void {
+  isPlanning.value = false
+  imports.set(++lastId, { detail, approved })
+  emit('created', detail.table.tableId)
+}
+
 defineExpose({
-  importRows: (detail: TableDetail) => void imports.set(++lastId, detail),
+  importRows: (detail: TableDetail) => void imports.set(++lastId, { detail }),
+  tableFromFile: () => void (isPlanning.value = true),
   saveAll: (table: TableNode) => void exports.set(++lastId, table),
 })
 </script>
@@ -21,12 +31,14 @@ defineExpose({
   <Teleport to="body">
     <div class="row-transfers stack gap-2">
       <ImportRows
-        v-for="[id, detail] in imports"
+        v-for="[id, { detail, approved }] in imports"
         :key="id"
         :detail
+        :approved
         @written="emit('written', detail.table.tableId)"
         @close="imports.delete(id)"
       />
+      <TableFromFile v-if="isPlanning" @created="fillNewTable" @close="isPlanning = false" />
       <SaveTable v-for="[id, table] in exports" :key="id" :table @close="exports.delete(id)" />
     </div>
   </Teleport>

@@ -2,7 +2,11 @@ import { onScopeDispose, ref, shallowRef } from 'vue'
 import type { FeedResult } from '../../../../src-main/tools/inspection/row-files/common/feed-batches'
 import { feedBatches } from '../../../../src-main/tools/inspection/row-files/common/feed-batches'
 import type { FileTable } from '../../../../src-main/tools/inspection/row-files/common/file-table'
-import { formatOfFile } from '../../../../src-main/tools/inspection/row-files/common/file-table'
+import type { GivenDialect } from '../../../../src-main/tools/inspection/row-files/common/dialect'
+import { detectDialect, dialectOfName } from '../../../../src-main/tools/inspection/row-files/common/dialect'
+import type { RowRefusal } from '../../../../src-main/tools/inspection/row-files/common/refusals'
+import { Refusals } from '../../../../src-main/tools/inspection/row-files/common/refusals'
+import type { Text } from '../../../../src-main/words/text'
 import { ImportCounter } from '../../../../src-main/tools/inspection/row-files/common/import-counter'
 import type { FileRow } from '../../../../src-main/tools/inspection/row-files/common/read-rows'
 import { readRows } from '../../../../src-main/tools/inspection/row-files/common/read-rows'
@@ -10,12 +14,11 @@ import { inBatches } from '../../../../src-main/tools/inspection/row-files/commo
 import { ANY_KEY, fileRowKey } from '../../../../src-main/tools/inspection/row-files/common/row-key'
 import type { RowValue } from '../../../../src-main/database/model/rows/cells'
 import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
-import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
-import { text } from '../../../../src-main/words/page/text'
-import { toApiError, useApiClient } from '../../../services/connection/api-client'
+import { useApiClient } from '../../../services/connection/api-client'
+import { chosenFile, fileError } from './chosen-file'
 import { useRowMeter } from './use-row-meter'
 
-export interface RefusedLine {
+interface RefusedLine {
   readonly line: number
   readonly error: SerializedSandboxError
 }
@@ -24,8 +27,7 @@ interface Progress {
   /** The number of rows that were written, or in a preview that can be. */
   readonly accepted: number
   readonly refusedCount: number
-  /** The first of the lines that were refused. */
-  readonly refused: readonly RefusedLine[]
+  readonly refused: readonly RowRefusal[]
 }
 
 interface Options {
@@ -35,10 +37,7 @@ interface Options {
 
 const nothing: Progress = { accepted: 0, refusedCount: 0, refused: [] }
 
-/** More would fill the memory if the whole file is wrong. */
-const MOST_LISTED = 1_000
 const PREVIEW_ROWS = 5
-const PART_BYTES = 256 * 1024
 
 async function* firstOf<Item>(items: AsyncIterable<Item>): AsyncGenerator<Item, void, undefined> {
   for await (const item of items) {
@@ -57,6 +56,9 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
   /** Set if the import was cancelled or has failed. */
   const unfinished = shallowRef<FeedResult>()
   const error = shallowRef<SerializedSandboxError>()
+  const notes = shallowRef<readonly Text[]>([])
+  let given: GivenDialect = {}
+  let refusals = new Refusals()
   let stopper = new AbortController()
   let counter = new ImportCounter(undefined)
   const measured = useRowMeter(
@@ -64,16 +66,12 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
     () => counter.counts,
   )
 
-  async function* partsOf(source: File): AsyncGenerator<Uint8Array, void, undefined> {
-    for (let at = 0; at < source.size; at += PART_BYTES) {
-      let part: ArrayBuffer
-      try {
-        part = await source.slice(at, at + PART_BYTES).arrayBuffer()
-      } catch (thrown) {
-        throw new SandboxError('DISK_IO', text('tableErrors.fileNotRead', { file: source.name }), { cause: thrown })
-      }
-      yield new Uint8Array(part)
-    }
+  async function* rowsOf(source: File): AsyncGenerator<FileRow, void, undefined> {
+    const chosen = chosenFile(source)
+    const parts = counter.counting(chosen.read())
+    const names = fileTable.rows.columns.map(({ name }) => name)
+    const dialect = await detectDialect(chosen, { ...dialectOfName(source.name), ...given }, names)
+    yield* readRows(parts, dialect, fileTable, { onNote: (note) => (notes.value = [...notes.value, note]) })
   }
 
   /** @returns the rows that were not written */
@@ -105,11 +103,12 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
     counter = new ImportCounter(source.size, fromLine)
     unfinished.value = undefined
     error.value = undefined
-    const format = formatOfFile(source.name) === 'json' ? 'json' : 'csv'
+    notes.value = []
+    if (before === nothing) refusals = new Refusals()
     // Only the server knows the time zone, and so which times are equal.
     const { keyColumns, types } = fileTable.rows
     const hasTimeInKey = keyColumns.some((index) => types[index]?.kind === 'timestamp')
-    const batches = inBatches(readRows(counter.counting(partsOf(source)), format, fileTable))
+    const batches = inBatches(rowsOf(source))
     const fed = await feedBatches(options.isDry ? firstOf(batches) : batches, {
       signal,
       fromLine,
@@ -124,16 +123,17 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
       onBatch(sofar, refused) {
         if (stopper !== own) return
         counter.add(sofar)
+        for (const row of refused) refusals.add(row.line, row.error)
         progress.value = {
           accepted: before.accepted + sofar.accepted,
-          refusedCount: before.refusedCount + sofar.refused,
-          refused: [...progress.value.refused, ...refused].slice(0, MOST_LISTED),
+          refusedCount: refusals.count,
+          refused: refusals.list,
         }
       },
     })
     // The user has chosen another file.
     if (stopper !== own) return
-    if (fed.end === 'failed') error.value = SandboxError.is(fed.error) ? fed.error.serialize() : toApiError(fed.error)
+    if (fed.end === 'failed') error.value = fileError(fed.error)
     if (options.isDry) {
       state.value = error.value === undefined ? 'preview' : 'empty'
       return
@@ -144,7 +144,8 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
   }
 
   /** Checks the beginning of a file. */
-  function choose(source: File): Promise<void> {
+  function choose(source: File, dialect: GivenDialect): Promise<void> {
+    given = dialect
     file.value = source
     state.value = 'checking'
     preview.value = []
@@ -169,5 +170,5 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
   // The page may show another cluster then, which can have a table with the same id.
   onScopeDispose(stop)
 
-  return { state, preview, progress, measured, unfinished, error, choose, write, stop }
+  return { state, preview, progress, notes, measured, unfinished, error, choose, write, stop }
 }

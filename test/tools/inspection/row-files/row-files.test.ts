@@ -3,6 +3,7 @@ import { describe, expect, it } from 'vitest'
 import { cellsOfPair, pairFormat, pairOfCells } from '../../../../src-main/tools/inspection/row-files/common/file-table'
 import type { FileTable } from '../../../../src-main/tools/inspection/row-files/common/file-table'
 import type { FileRow } from '../../../../src-main/tools/inspection/row-files/common/read-rows'
+import { detectDialect } from '../../../../src-main/tools/inspection/row-files/common/dialect'
 import { readRows } from '../../../../src-main/tools/inspection/row-files/common/read-rows'
 import { rowWriter } from '../../../../src-main/tools/inspection/row-files/common/write-rows'
 import type { Cell } from '../../../../src-main/database/model/rows/cells'
@@ -50,7 +51,8 @@ async function read(format: 'csv' | 'json', file: string | Uint8Array, to = tabl
     for (let at = 0; at < bytes.length; at += partBytes) yield await Promise.resolve(bytes.subarray(at, at + partBytes))
   }
   const rows: FileRow[] = []
-  for await (const row of readRows(parts(), format, to)) rows.push(row)
+  const dialect = await detectDialect({ peek: parts, read: parts }, { format })
+  for await (const row of readRows(parts(), dialect, to)) rows.push(row)
   return rows
 }
 
@@ -224,12 +226,13 @@ describe('a file from another program', () => {
     expect(await read('json', file)).toMatchObject([{ error: { code: 'INVALID_ARGUMENT' } }])
   })
 
-  it('is refused before a row with many fields fills the memory, such as if all line breaks are CR', async () => {
-    const part = new TextEncoder().encode(`id,${'x'.repeat(1024 * 1024)}\r`)
+  it('is refused before a row with many fields fills the memory', async () => {
+    const part = new TextEncoder().encode(`id,${'x'.repeat(1024 * 1024)},`)
     async function* parts() {
       for (let count = 0; count < 70; count += 1) yield await Promise.resolve(part)
     }
-    await expect(readRows(parts(), 'csv', table).next()).rejects.toThrow('The row that begins in line 1 is too long.')
+    const dialect = await detectDialect({ peek: parts, read: parts }, {})
+    await expect(readRows(parts(), dialect, table).next()).rejects.toThrow('The row that begins in line 1 is too long.')
   })
 
   it.each([
@@ -237,7 +240,8 @@ describe('a file from another program', () => {
     [`${'x'.repeat(300)}\n`, `SHOP.ALL has no column ${'x'.repeat(200)}….`],
     ['"id"x\n1\n', 'The quotes in this row do not match.'],
     ['id,ID\n', 'The first line names the column id twice.'],
-    [hex('69640ab0a1'), 'The file is not UTF-8 text. Save it as UTF-8 and try again.'],
+    [hex('6964b0a10a'), 'Line 1: This row is not UTF-8 text.'],
+    ['name\na\n', 'The file has no column id, which every row of SHOP.ALL needs.'],
   ])('is refused if its columns or its encoding are invalid (%#)', async (file, message) => {
     await expect(read('csv', file)).rejects.toThrow(message)
   })

@@ -1,7 +1,7 @@
 import { Readable } from 'node:stream'
 import { describe, expect, it } from 'vitest'
 import type { VectorIndexDefinition } from '../../../../src-main/database/model/vector-index'
-import type { VectorFileFormat } from '../../../../src-main/tools/inspection/row-files/common/read-vectors'
+import { detectDialect } from '../../../../src-main/tools/inspection/row-files/common/dialect'
 import { readVectors } from '../../../../src-main/tools/inspection/row-files/common/read-vectors'
 import {
   parseTypedVector,
@@ -13,13 +13,14 @@ const scalarSchema = [{ key: 'zip', type: 'STRING', isSpedUp: false }] as const
 const index: VectorIndexDefinition = { type: 'flat', metric: 'l2', dimension: 2, scalarSchema }
 
 /** The rows as JSON, or their errors. The file arrives in parts of 3 bytes. */
-async function read(format: VectorFileFormat, content: string | Uint8Array, of = index): Promise<string[]> {
+async function read(format: 'csv' | 'json' | 'npy', content: string | Uint8Array, of = index): Promise<string[]> {
   const bytes = Buffer.from(content)
   const parts = Array.from({ length: Math.ceil(bytes.length / 3) }, (_, at) => bytes.subarray(3 * at, 3 * at + 3))
   const found: string[] = []
   const file = { peek: () => Readable.from(parts), read: () => Readable.from(parts) }
-  const options = { firstId: 5n, noHeader: false, onNote: () => undefined }
-  for await (const { line, row, error } of readVectors(file, format, { name: 't', index: of }, options)) {
+  const options = { firstId: 5n, onNote: () => undefined }
+  const dialect = format === 'npy' ? format : await detectDialect(file, { format })
+  for await (const { line, row, error } of readVectors(file, dialect, { name: 't', index: of }, options)) {
     found.push(row === undefined ? `${String(line)}: ${error.message}` : vectorRowJson(row))
   }
   return found
@@ -66,13 +67,21 @@ it.each(["'[1,2]'::vector", "'[1, 2]'::halfvec(2)", '{1,2}', 'ARRAY[1,2]::real[]
 )
 
 describe('a file of vectors', () => {
+  it.each([
+    ['json', '[[1,2],{"vector":[3,4]}]'],
+    ['csv', 'id;vector\n5;[1,2]\n6;[3,4]'],
+    ['csv', '1\t2\n3\t4'],
+  ] as const)('can be a JSON array, or have other delimiters (%#)', async (format, file) => {
+    expect(await read(format, file)).toEqual([row(5, '1,2'), row(6, '3,4')])
+  })
+
   it('in JSON lines has rows or lists, and each wrong line is reported', async () => {
     expect(await read('json', '[1,2]\n\n{"id":9,"vector":[3,4],"n":1}\n[1]\n[1e39,0]\n[{"vector":[1,2]}]')).toEqual([
       row(5, '1,2'),
       row(9, '3,4', '"n":1'),
       '4: A vector of the table t has 2 numbers, not 1.',
       '5: A vector can only have finite numbers that fit in a 32-bit float.',
-      expect.stringContaining('6: Each vector needs a line of its own'),
+      expect.stringContaining('6: A vector is a list of numbers'),
     ])
   })
 

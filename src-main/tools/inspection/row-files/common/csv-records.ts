@@ -1,8 +1,11 @@
 import type { ParseResult } from 'papaparse'
 import Papa from 'papaparse'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
 import type { Text } from '../../../../words/text'
 import { text } from '../../../../words/tools/text'
+import type { Dialect } from './dialect'
 import { checkRowLength, fileLines } from './file-lines'
+import { encodingError } from './file-text'
 
 /** A record of a CSV file (RFC 4180). */
 export interface CsvRecord {
@@ -12,16 +15,11 @@ export interface CsvRecord {
   readonly fields: ReadonlyArray<string | null>
   /** The positions of the fields that have quotes. */
   readonly quoted: readonly number[]
-  /** What to report if the file ends within quotes, or something follows a closing quote. Such a record has no fields. */
-  readonly wrongQuotes?: Text
+  /** Why the record has no fields: its quotes do not match, or it has bytes that are not text. */
+  readonly error?: SandboxError
 }
 
-/** `Papa.parse` would remove a byte order mark from each text, and takes longer to start than to parse a line. */
-const parser = new Papa.Parser({ delimiter: ',', newline: '\n' })
-
 const withoutReturn = (words: string) => (words.endsWith('\r') ? words.slice(0, -1) : words)
-
-const parse = (words: string) => parser.parse(withoutReturn(words), 0, false) as ParseResult<string[]>
 
 const endsWithinQuotes = ({ errors }: ParseResult<string[]>): boolean => errors[0]?.code === 'MissingQuotes'
 
@@ -29,38 +27,51 @@ const endsWithinQuotes = ({ errors }: ParseResult<string[]>): boolean => errors[
  * Reads the records of a file. The parser gets one at a time, because after a wrong quote it would take the following rows for a
  * part of that field.
  *
- * @throws SandboxError INVALID_ARGUMENT if the file is not UTF-8, or a record is too long
+ * @throws SandboxError INVALID_ARGUMENT if a record is too long
  */
-export async function* csvRecords(file: AsyncIterable<Uint8Array>): AsyncGenerator<CsvRecord, void, undefined> {
+export async function* csvRecords(
+  file: AsyncIterable<Uint8Array>,
+  dialect: Dialect,
+): AsyncGenerator<CsvRecord, void, undefined> {
+  // `Papa.parse` would remove a byte order mark from each text, and takes longer to start than to parse a line.
+  const parser = new Papa.Parser({ delimiter: dialect.delimiter, newline: dialect.newline })
+  const parse = (words: string) => parser.parse(withoutReturn(words), 0, false) as ParseResult<string[]>
   let open: { readonly line: number; words: string } | undefined
-  for await (const { line, words } of fileLines(file)) {
+  for await (const { line, words } of fileLines(file, dialect)) {
     // The parser would take many times longer for a line without quotes.
-    const hasQuotes = words.includes('"')
+    const hasQuotes = dialect.hasQuotes && words.includes('"')
     if (open === undefined && !hasQuotes) {
-      const fields = withoutReturn(words)
-        .split(',')
-        .map((field) => (field === '' ? null : field))
-      yield { line, fields, quoted: [] }
+      yield plainRecord(line, withoutReturn(words), dialect)
       continue
     }
     if (open === undefined) {
       const parsed = parse(words)
       if (endsWithinQuotes(parsed)) open = { line, words }
-      else yield recordOf(line, words, parsed)
+      else yield recordOf(line, words, parsed, dialect)
       continue
     }
-    open.words += `\n${words}`
+    open.words += dialect.newline + words
     checkRowLength(open.line, open.words.length)
     // This line begins within quotes. Parsing the whole record for each of its lines would take quadratic time.
     if (!hasQuotes || endsWithinQuotes(parse(`"${words}`))) continue
-    yield recordOf(open.line, open.words, parse(open.words))
+    yield recordOf(open.line, open.words, parse(open.words), dialect)
     open = undefined
   }
-  if (open !== undefined) yield recordOf(open.line, open.words, parse(open.words))
+  if (open !== undefined) yield recordOf(open.line, open.words, parse(open.words), dialect)
 }
 
-function recordOf(line: number, words: string, { data, errors }: ParseResult<string[]>): CsvRecord {
-  if (errors.length > 0) return { line, fields: [], quoted: [], wrongQuotes: wrongQuotesText(line, words) }
+function plainRecord(line: number, words: string, dialect: Dialect): CsvRecord {
+  const error = encodingError(words, dialect.encoding)
+  if (error !== undefined) return { line, fields: [], quoted: [], error }
+  return { line, fields: words.split(dialect.delimiter).map((field) => (field === '' ? null : field)), quoted: [] }
+}
+
+function recordOf(line: number, words: string, { data, errors }: ParseResult<string[]>, dialect: Dialect): CsvRecord {
+  const error =
+    errors.length > 0
+      ? new SandboxError('INVALID_ARGUMENT', wrongQuotesText(line, words.split(dialect.newline).length))
+      : encodingError(words, dialect.encoding)
+  if (error !== undefined) return { line, fields: [], quoted: [], error }
   const quoted: number[] = []
   // The parser does not say which fields had quotes, but their lengths show where each one begins.
   let start = 0
@@ -68,16 +79,28 @@ function recordOf(line: number, words: string, { data, errors }: ParseResult<str
     const isQuoted = words[start] === '"'
     if (isQuoted) quoted.push(position)
     const length = isQuoted ? field.replaceAll('"', '""').length + 2 : field.length
-    start = words.indexOf(',', start + length) + 1
+    start = words.indexOf(dialect.delimiter, start + length) + 1
     return field === '' && !isQuoted ? null : field
   })
   return { line, fields, quoted }
 }
 
-function wrongQuotesText(first: number, words: string): Text {
-  const last = first + words.split('\n').length - 1
+function wrongQuotesText(first: number, lines: number): Text {
+  const last = first + lines - 1
   return last === first ? text('tableErrors.wrongQuotes') : text('tableErrors.wrongQuotesInLines', { first, last })
 }
 
 /** Whether the record is an empty line, with which many programs end a file. */
 export const isEmptyRecord = ({ fields }: CsvRecord): boolean => fields.length === 1 && fields[0] === null
+
+/** Returns the fields of a row, with null for each word that means NULL and has no quotes. */
+export const fieldsWithNulls = ({ fields, quoted }: CsvRecord, { nullWords }: Dialect): CsvRecord['fields'] =>
+  nullWords.length === 0
+    ? fields
+    : fields.map((field, at) => (field !== null && nullWords.includes(field) && !quoted.includes(at) ? null : field))
+
+/** Returns the error INVALID_ARGUMENT if a record cannot be read or has another number of fields than the first line. */
+export function recordError({ fields, error }: CsvRecord, expected: number): SandboxError | undefined {
+  if (error !== undefined || fields.length === expected) return error
+  return new SandboxError('INVALID_ARGUMENT', text('tableErrors.valueCount', { count: fields.length, expected }))
+}

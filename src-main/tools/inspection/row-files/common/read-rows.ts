@@ -1,11 +1,16 @@
 import type { Cell } from '../../../../database/model/rows/cells'
+import { exactJsonText } from '../../../../base/strings/exact-json'
 import { SandboxError } from '../../../../base/errors/sandbox-error'
 import type { Text } from '../../../../words/text'
 import { text } from '../../../../words/tools/text'
+import { distinctNames, rowNumberColumn } from './column-names'
 import type { CsvRecord } from './csv-records'
-import { csvRecords, isEmptyRecord } from './csv-records'
-import { fileLines } from './file-lines'
-import type { FileTable, RowFileFormat } from './file-table'
+import { csvRecords, fieldsWithNulls, isEmptyRecord, recordError } from './csv-records'
+import type { Dialect } from './dialect'
+import type { FileTable } from './file-table'
+import { pairFormat } from './file-table'
+import { errorInLine } from './file-text'
+import { jsonRecords } from './json-records'
 import { cellsOfJson, columnNamed, listOfJson, shortWords } from './row-json'
 
 /** A row of a file, or the reason why it is invalid. */
@@ -13,54 +18,82 @@ export type FileRow =
   | { readonly line: number; readonly cells: readonly Cell[]; readonly error?: undefined }
   | { readonly line: number; readonly cells?: undefined; readonly error: SandboxError }
 
+/** How {@link readRows} completes the rows of a file. */
+export interface RowReading {
+  /** The number of the first row, if the table has a row number and the file has none. Default 1. */
+  readonly firstId?: bigint | undefined
+  /** Is called once for each change of values that the user should know of. */
+  readonly onNote?: (note: Text) => void
+}
+
 /**
  * Parses rows while the file is being read. Does not check their values: `encodeRow` does.
  *
- * @throws SandboxError INVALID_ARGUMENT if the file is not UTF-8 or its first line does not name columns of the table;
- *   the errors of the file
+ * @throws SandboxError INVALID_ARGUMENT if its first line does not fit the table, a row is too long, or a JSON array is
+ *   incomplete; the errors of the file
  */
 export function readRows(
   file: AsyncIterable<Uint8Array>,
-  format: Exclude<RowFileFormat, 'sql'>,
+  dialect: Dialect,
   table: FileTable,
+  { firstId = 1n, onNote }: RowReading = {},
 ): AsyncGenerator<FileRow, void, undefined> {
   const name = `${table.schema}.${table.name}`
-  return format === 'csv' ? csvRows(file, table, name) : jsonRows(file, table, name)
+  const rows =
+    dialect.format === 'csv' ? csvRows(file, dialect, table, name) : jsonRows(file, dialect, table, name, onNote)
+  const column = rowNumberColumn(table.rows)
+  return column < 0 ? rows : numberedRows(rows, column, firstId)
 }
 
-async function* csvRows(file: AsyncIterable<Uint8Array>, table: FileTable, name: string) {
-  let places: readonly number[] | undefined
-  for await (const record of csvRecords(file)) {
-    if (places === undefined) places = placesOf(record, table, name)
-    else if (!isEmptyRecord(record) || places.length === 1) yield rowOfRecord(record, places, table)
+/** Invalid rows count, too, so that correcting one does not change the numbers of the others. */
+async function* numberedRows(rows: AsyncIterable<FileRow>, column: number, firstId: bigint) {
+  let id = firstId
+  for await (const row of rows) {
+    yield row.cells !== undefined && row.cells[column] === null ? { ...row, cells: row.cells.with(column, id) } : row
+    id += 1n
   }
 }
 
+async function* csvRows(file: AsyncIterable<Uint8Array>, dialect: Dialect, table: FileTable, name: string) {
+  let places: readonly number[] | undefined
+  for await (const record of csvRecords(file, dialect)) {
+    if (isEmptyRecord(record) && places?.length !== 1) continue
+    const isHeader = places === undefined && dialect.hasHeader
+    places ??= isHeader ? placesOf(record, table, name) : placesInOrder(table)
+    if (!isHeader) yield rowOfRecord(record, dialect, places, table)
+  }
+}
+
+const placesInOrder = ({ rows }: FileTable): readonly number[] =>
+  [...rows.columns.keys()].filter((place) => place !== rowNumberColumn(rows))
+
 /** The column of each field. */
-function placesOf({ fields, wrongQuotes }: CsvRecord, { rows }: FileTable, table: string): readonly number[] {
-  if (wrongQuotes !== undefined) throw refused(wrongQuotes, text('advice.fixFirstLine'))
-  const places = fields.map((field) => {
-    const place = columnNamed(rows.columns, field ?? '')
+function placesOf({ line, fields, error }: CsvRecord, { rows }: FileTable, table: string): readonly number[] {
+  if (error !== undefined) throw errorInLine(line, error)
+  const places = distinctNames(fields).map((name, at) => {
+    const field = fields[at]
+    // A table that was created from this file has other names for empty and repeated headings.
+    const renamed = columnNamed(rows.columns, name)
+    const place = renamed >= 0 ? renamed : columnNamed(rows.columns, field ?? '')
     if (place >= 0) return place
     const columns = rows.columns.map(({ name }) => name).join(', ')
     const wrong = text('tableErrors.noColumn', { table, column: shortWords(field ?? '""') })
     throw refused(wrong, text('advice.nameColumns', { columns }))
   })
   const twice = places.find((place, index) => places.indexOf(place) !== index)
-  if (twice === undefined) return places
-  throw refused(text('tableErrors.columnTwice', { column: rows.columns[twice]?.name ?? '' }))
+  if (twice !== undefined) throw refused(text('tableErrors.columnTwice', { column: rows.columns[twice]?.name ?? '' }))
+  const missing = rows.columns.find(
+    ({ nullable }, place) => !nullable && !places.includes(place) && place !== rowNumberColumn(rows),
+  )
+  if (missing !== undefined) throw refused(text('rowFiles.missingColumn', { column: missing.name, table }))
+  return places
 }
 
-function rowOfRecord(
-  { line, fields, wrongQuotes }: CsvRecord,
-  places: readonly number[],
-  { rows }: FileTable,
-): FileRow {
-  if (wrongQuotes !== undefined) return { line, error: refused(wrongQuotes) }
-  if (fields.length !== places.length) {
-    const counts = { count: fields.length, expected: places.length }
-    return { line, error: refused(text('tableErrors.valueCount', counts)) }
-  }
+function rowOfRecord(record: CsvRecord, dialect: Dialect, places: readonly number[], { rows }: FileTable): FileRow {
+  const { line } = record
+  const error = recordError(record, places.length)
+  if (error !== undefined) return { line, error }
+  const fields = fieldsWithNulls(record, dialect)
   const cells = rows.columns.map((): Cell => null)
   for (const [index, place] of places.entries()) {
     const field = fields[index] ?? null
@@ -71,16 +104,37 @@ function rowOfRecord(
   return { line, cells }
 }
 
-async function* jsonRows(file: AsyncIterable<Uint8Array>, table: FileTable, name: string) {
-  for await (const { line, words } of fileLines(file)) {
-    if (words.trim() === '') continue
+async function* jsonRows(
+  file: AsyncIterable<Uint8Array>,
+  dialect: Dialect,
+  table: FileTable,
+  name: string,
+  onNote: RowReading['onNote'],
+) {
+  const convert = jsonConverter(dialect, table, onNote)
+  for await (const { line, words, error } of jsonRecords(file, dialect)) {
     let row: FileRow
     try {
-      row = { line, cells: cellsOfJson(table.rows, name, words) }
+      row = error === undefined ? { line, cells: cellsOfJson(table.rows, name, words, convert) } : { line, error }
     } catch (thrown) {
       row = { line, error: SandboxError.from(thrown) }
     }
     yield row
+  }
+}
+
+/** Applies the words for null. A column of text takes any other value as its JSON, because files mix types and nest objects. */
+function jsonConverter({ nullWords }: Dialect, { rows }: FileTable, onNote: RowReading['onNote']) {
+  const noted = new Set<number>()
+  return (value: unknown, column: number): unknown => {
+    if (typeof value === 'string') return nullWords.includes(value) ? null : value
+    const type = rows.types[column]
+    if (value === null || rows === pairFormat || type?.kind !== 'text' || type.isList) return value
+    // An export writes this for a value that it could not decode.
+    if (typeof value === 'object' && 'problem' in value && 'hex' in value) return value
+    if (!noted.has(column)) onNote?.(text('rowFiles.storedAsJson', { column: rows.columns[column]?.name ?? '' }))
+    noted.add(column)
+    return exactJsonText(value)
   }
 }
 

@@ -6,8 +6,11 @@ import { SandboxError } from '../../../../base/errors/sandbox-error'
 import type { Text } from '../../../../words/text'
 import { text } from '../../../../words/tools/text'
 import type { CsvRecord } from './csv-records'
-import { csvRecords, isEmptyRecord } from './csv-records'
-import { fileLines } from './file-lines'
+import { csvRecords, fieldsWithNulls, isEmptyRecord, recordError } from './csv-records'
+import type { Dialect } from './dialect'
+import type { PeekableFile } from './file-text'
+import { errorInLine } from './file-text'
+import { jsonRecords } from './json-records'
 import { readNpyRows } from './npy'
 import { shortWords } from './row-json'
 import { ColumnTypeChoice, parseScalarWord } from './scalar-words'
@@ -18,19 +21,9 @@ export type FileVector =
   | { readonly line: number; readonly row: VectorRow; readonly error?: undefined }
   | { readonly line: number; readonly row?: undefined; readonly error: SandboxError }
 
-export type VectorFileFormat = 'csv' | 'json' | 'npy'
-
-/** A file that can be looked through once before it is read. Both functions start at its first byte. */
-export interface PeekableFile {
-  peek(): AsyncIterable<Uint8Array>
-  read(): AsyncIterable<Uint8Array>
-}
-
 export interface VectorFileOptions {
   /** Rows without an id get this one plus their position in the file. */
   readonly firstId: bigint
-  /** Whether the first line of a CSV file is a vector, even if it looks like names of columns. */
-  readonly noHeader: boolean
   /** Gets an English sentence for each choice that the user should know of, before the first vector. */
   readonly onNote: (note: string) => void
 }
@@ -50,13 +43,16 @@ const invalid = (words: Text) => new SandboxError('INVALID_ARGUMENT', words)
  */
 export async function* readVectors(
   file: PeekableFile,
-  format: VectorFileFormat,
+  dialect: Dialect | 'npy',
   table: { readonly name: string; readonly index: VectorIndexDefinition },
   options: VectorFileOptions,
 ): AsyncGenerator<FileVector, void, undefined> {
-  const read = { csv: csvVectors, json: jsonVectors, npy: npyVectors }[format]
+  const vectors =
+    dialect === 'npy'
+      ? npyVectors(file, table.index)
+      : (dialect.format === 'csv' ? csvVectors : jsonVectors)(file, dialect, table.index, options)
   let id = options.firstId
-  for await (const { line, parse } of read(file, table.index, options)) {
+  for await (const { line, parse } of vectors) {
     let found: FileVector
     try {
       const row = parse(id++)
@@ -77,13 +73,17 @@ async function* npyVectors(file: PeekableFile, index: VectorIndexDefinition): As
   }
 }
 
-async function* jsonVectors(file: PeekableFile, index: VectorIndexDefinition): AsyncIterable<Unparsed> {
-  for await (const { line, words } of fileLines(file.read())) {
+async function* jsonVectors(
+  file: PeekableFile,
+  dialect: Dialect,
+  index: VectorIndexDefinition,
+): AsyncIterable<Unparsed> {
+  for await (const { line, words, error } of jsonRecords(file.read(), dialect)) {
     const parse = (id: bigint) => {
-      if (/^\s*\[\s*[[{]/.test(words)) throw invalid(text('vectorTables.notJsonLines'))
+      if (error !== undefined) throw error
       return parseVectorRow(index, words, id)
     }
-    if (words.trim() !== '') yield { line, parse }
+    yield { line, parse }
   }
 }
 
@@ -101,14 +101,18 @@ const isNumbering = (fields: CsvRecord['fields']): boolean =>
 
 async function* csvVectors(
   file: PeekableFile,
+  dialect: Dialect,
   index: VectorIndexDefinition,
-  { noHeader, onNote }: VectorFileOptions,
+  { onNote }: VectorFileOptions,
 ): AsyncIterable<Unparsed> {
-  const layout = noHeader ? undefined : await layoutOf(file.peek(), index)
+  const layout = dialect.hasHeader ? await layoutOf(file.peek(), dialect, index) : undefined
   if (layout !== undefined) for (const note of notesOn(layout)) onNote(note)
-  for await (const record of csvRecords(file.read())) {
+  for await (const record of csvRecords(file.read(), dialect)) {
     if (isEmptyRecord(record) || record.line === layout?.names.line) continue
-    yield { line: record.line, parse: (id) => vectorOfRecord(index, layout, record, id) }
+    yield {
+      line: record.line,
+      parse: (id) => vectorOfRecord(index, layout, { ...record, fields: fieldsWithNulls(record, dialect) }, id),
+    }
   }
 }
 
@@ -123,19 +127,21 @@ interface CsvLayout {
 }
 
 /** Reads only as far as a row can change a type. @returns undefined if the file has only numbers, as NumPy's `savetxt` writes them */
-async function layoutOf(file: AsyncIterable<Uint8Array>, index: VectorIndexDefinition): Promise<CsvLayout | undefined> {
+async function layoutOf(
+  file: AsyncIterable<Uint8Array>,
+  dialect: Dialect,
+  index: VectorIndexDefinition,
+): Promise<CsvLayout | undefined> {
   let names: CsvRecord | undefined
   let header: CsvHeader | undefined
   let undecided: CsvHeader['scalars'] = []
   const chosen = new Map<string, ColumnTypeChoice>()
-  for await (const record of csvRecords(file)) {
-    const { fields, quoted, wrongQuotes } = record
+  for await (const record of csvRecords(file, dialect)) {
+    const { line, quoted, error } = record
+    const fields = fieldsWithNulls(record, dialect)
     if (isEmptyRecord(record)) continue
     if (names === undefined) {
-      if (wrongQuotes !== undefined)
-        throw new SandboxError('INVALID_ARGUMENT', wrongQuotes, {
-          advice: text('advice.fixFirstLine'),
-        })
+      if (error !== undefined) throw errorInLine(line, error)
       if (!numbersIn(fields).some(Number.isNaN) && !isNumbering(fields)) return undefined
       names = record
       continue
@@ -212,15 +218,14 @@ function headerOf(fields: CsvRecord['fields'], firstRow: CsvRecord['fields']): C
 function vectorOfRecord(
   index: VectorIndexDefinition,
   layout: CsvLayout | undefined,
-  { fields, wrongQuotes }: CsvRecord,
+  record: CsvRecord,
   defaultId: bigint,
 ): VectorRow {
-  if (wrongQuotes !== undefined) throw invalid(wrongQuotes)
+  const { fields } = record
+  const error = recordError(record, (layout?.names ?? record).fields.length)
+  if (error !== undefined) throw error
   if (layout === undefined) return { id: defaultId, values: vectorValuesOf(index, numbersIn(fields)) }
   const { id, vector, scalars } = layout.header
-  const { length } = layout.names.fields
-  if (fields.length !== length)
-    throw invalid(text('tableErrors.valueCount', { count: fields.length, expected: length }))
   const cells = scalars.flatMap(([key, at]) => {
     const word = fields[at] ?? null
     const type = declaredType(index, key) ?? layout.chosen.get(key)?.type ?? 'STRING'

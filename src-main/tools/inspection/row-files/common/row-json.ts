@@ -38,11 +38,17 @@ export function cellJson(cell: Cell): unknown {
  * Reads the columns of a row, alone or as `row` in a line of `scan --json`. Missing columns are null.
  *
  * @param table its name, for errors
+ * @param convert can replace a value before it is checked against the column with this index
  * @throws SandboxError INVALID_ARGUMENT
  */
-export function cellsOfJson(format: RowFormat, table: string, line: string): readonly Cell[] {
+export function cellsOfJson(
+  format: RowFormat,
+  table: string,
+  line: string,
+  convert = (value: unknown, _column: number) => value,
+): readonly Cell[] {
   const { columns, types } = format
-  const given = objectOf(line)
+  const given = parseJsonObject(line)
   if (given === undefined) {
     throw refused(text('tableErrors.notARowOf', { words: shortWords(line), table }), giveRow(format))
   }
@@ -57,7 +63,7 @@ export function cellsOfJson(format: RowFormat, table: string, line: string): rea
     if (place < 0) throw refused(text('tableErrors.noColumn', { table, column: shortWords(name) }), giveRow(format))
     if (places.has(place)) throw nameTwice(name)
     places.add(place)
-    cells[place] = cellOf(name, value, types[place]?.kind)
+    cells[place] = cellOf(name, convert(value, place), types[place]?.kind)
   }
   return cells
 }
@@ -123,10 +129,11 @@ export function columnNamed(columns: RowFormat['columns'], name: string): number
   return exact >= 0 ? exact : columns.findIndex((column) => column.name.toLowerCase() === name.toLowerCase())
 }
 
-function objectOf(line: string): Readonly<Record<string, unknown>> | undefined {
+/** Parses an object, with an `ExactNumber` for each number. Returns undefined if the text is something else. */
+export function parseJsonObject(line: string): Readonly<Record<string, unknown>> | undefined {
   try {
     const value = parseExactJson(line)
-    return isObject(value) ? value : undefined
+    return isObject(value) && !(value instanceof ExactNumber) ? value : undefined
   } catch {
     return undefined
   }

@@ -1,0 +1,63 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { Dialect, GivenDialect } from '../../../tools/inspection/row-files/common/dialect'
+import { DELIMITERS, dialectOfName } from '../../../tools/inspection/row-files/common/dialect'
+import { formatOfFile } from '../../../tools/inspection/row-files/common/file-table'
+import type { Option, ParsedOptions } from '../options'
+import { refused } from '../options'
+
+const formats = ['csv', 'tsv', 'json', 'npy'] as const
+
+/** The options that say how a file writes its rows. */
+export const dialectOptions: readonly Option[] = [
+  { name: 'format', placeholder: formats.join('|'), help: 'default: by the name and the content of the file' },
+  { name: 'null', placeholder: 'WORD', repeatable: true, help: 'read this word as NULL, such as NA' },
+  { name: 'delimiter', placeholder: 'CHAR', help: 'the character between fields, or "tab" (default: detected)' },
+  { name: 'encoding', placeholder: 'NAME', help: 'the encoding of the file, such as latin1 or gbk (default: utf-8)' },
+  { name: 'no-header', help: 'the first line of CSV is a row' },
+  { name: 'no-quotes', help: 'quotes are ordinary characters, as in many files with tabs' },
+]
+
+/** Reads {@link dialectOptions} and `--header`. @throws SandboxError INVALID_ARGUMENT */
+export function readDialectOptions(path: string, options: ParsedOptions): GivenDialect | 'npy' {
+  const chosen = options.choice('format', formats)
+  const name = chosen === undefined ? path : `.${chosen}`
+  if (formatOfFile(name) === 'sql')
+    throw refused('INSERT statements cannot be imported', 'Export the rows as CSV or JSON')
+  options.refuseTogether('header', ['no-header'])
+  const isNpy = /\.np[yz]$/i.test(name)
+  const { format } = dialectOfName(name)
+  const ofCsv = ['delimiter', 'header', 'no-header', 'no-quotes'].find((option) => options.flag(option))
+  if (ofCsv !== undefined && (isNpy || format === 'json')) throw refused(`--${ofCsv} needs a CSV file`)
+  if (isNpy) return 'npy'
+  return {
+    format: ofCsv === undefined ? format : 'csv',
+    delimiter: readDelimiter(options) ?? (chosen === 'tsv' ? DELIMITERS.tab : undefined),
+    encoding: options.text('encoding'),
+    nullWords: options.texts('null'),
+    hasHeader: options.flag('no-header') ? false : options.flag('header') || undefined,
+    hasQuotes: options.flag('no-quotes') ? false : undefined,
+  }
+}
+
+function readDelimiter(options: ParsedOptions): string | undefined {
+  const word = options.text('delimiter')
+  if (word === 'tab' || word === '\\t') return DELIMITERS.tab
+  if (word === undefined || /^[^"\r\n\ufeff]$/.test(word)) return word
+  throw refused(`--delimiter is "tab" or one character other than a quote, not "${word}"`)
+}
+
+/** Returns the options that an import into the existing table needs, because only `--create` detects them. */
+export const detectedWords = (dialect: Dialect | undefined, options: ParsedOptions): readonly string[] =>
+  Object.entries({ 'no-header': dialect?.hasHeader, 'no-quotes': dialect?.hasQuotes })
+    .filter(([name, has]) => has === false && !options.flag(name))
+    .map(([name]) => `--${name}`)
+
+/** Names `--encoding` in the error for bytes that are not text. Returns other errors unchanged. */
+export function withEncodingOption(error: SandboxError): SandboxError {
+  const { code, message, details } = error
+  if (details['encoding'] === undefined) return error
+  return new SandboxError(code, `${message} For example, add --encoding latin1 or --encoding gbk.`, {
+    details,
+    cause: error,
+  })
+}

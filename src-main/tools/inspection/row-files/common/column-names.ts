@@ -1,0 +1,28 @@
+import type { RowFormat } from '../../../../database/model/rows/row-columns'
+
+/** The name of the key that a new table gets if no column of its file can be one. */
+export const ROW_NUMBER = '_row'
+
+/** Returns the index of the column that an import fills with row numbers if the file lacks it, or -1. */
+export function rowNumberColumn({ columns, keyColumns }: RowFormat): number {
+  const [index = -1] = keyColumns
+  return keyColumns.length === 1 && /^_row(?:_\d+)?$/.test(columns[index]?.name ?? '') ? index : -1
+}
+
+/**
+ * Turns the headings of a file into names that a table can have. An empty heading becomes `column_3`, and a second `price` or
+ * `Price` gets the ending `_2`. All others stay as they are.
+ */
+export function distinctNames(headings: ReadonlyArray<string | null>): string[] {
+  const ofFile = new Set(headings.map((heading) => heading?.toLowerCase()))
+  const taken = new Set<string>()
+  return headings.map((heading, at) => {
+    const stem = heading === null || heading.trim() === '' ? `column_${String(at + 1)}` : heading
+    const isFree = (name: string) =>
+      !taken.has(name.toLowerCase()) && (name === heading || !ofFile.has(name.toLowerCase()))
+    let name = stem
+    for (let number = 2; !isFree(name); number++) name = `${stem}_${String(number)}`
+    taken.add(name.toLowerCase())
+    return name
+  })
+}

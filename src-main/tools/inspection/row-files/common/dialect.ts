@@ -1,0 +1,123 @@
+import type { ParseResult } from 'papaparse'
+import Papa from 'papaparse'
+import { bytesToHex } from '../../../../base/bytes/hex'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { text } from '../../../../words/tools/text'
+import { formatOfFile } from './file-table'
+import type { PeekableFile } from './file-text'
+import { fileTexts } from './file-text'
+
+/** How a text file writes its rows. */
+export interface Dialect {
+  /** `json` has one row on each line, and `json-array` is one array of rows. */
+  readonly format: 'csv' | 'json' | 'json-array'
+  /** A name of the WHATWG Encoding Standard, such as `utf-8`. */
+  readonly encoding: string
+  /** The last character of a line break. Excel for the Mac used to write only CR. */
+  readonly newline: '\n' | '\r'
+  /** The character between the fields of CSV. */
+  readonly delimiter: string
+  /** Whether quotes enclose fields of CSV. In many files with tabs, they are ordinary characters. */
+  readonly hasQuotes: boolean
+  /** Whether the first line of CSV names the columns. */
+  readonly hasHeader: boolean
+  /** Words that mean NULL, such as `NA`. In CSV, a word in quotes is always text. */
+  readonly nullWords: readonly string[]
+}
+
+/** The parts of a dialect that the user has chosen, or that the name of the file shows. */
+export type GivenDialect = { readonly [Part in keyof Dialect]?: Dialect[Part] | undefined }
+
+/** The delimiters that are detected. If several fit equally well, the first one wins, because it is the rarest within values. */
+export const DELIMITERS = { tab: '\t', semicolon: ';', comma: ',', bar: '|' } as const
+
+const SAMPLE_LINES = 50
+const MAX_SAMPLE_CHARACTERS = 256 * 1024
+
+/**
+ * Completes a dialect from the first lines of a file.
+ *
+ * @param columns the names that the first line is expected to have, if the table exists
+ * @throws SandboxError INVALID_ARGUMENT for an unknown encoding, a binary file, or JSON that is not a list of rows; the errors of the file
+ */
+export async function detectDialect(
+  file: PeekableFile,
+  given: GivenDialect,
+  columns: readonly string[] = [],
+): Promise<Dialect> {
+  const start = await firstBytes(file)
+  if (/^(?:1f8b|504b0304|28b52ffd|d0cf11e0|fd377a58|5041523115)/.test(start)) throw invalidFile('notText')
+  const encoding = markedEncoding(start) ?? knownEncoding(given.encoding ?? 'utf-8')
+  const sample = await sampleOf(file, encoding)
+  const isJson = given.format === undefined ? /^\s*(?:\[\s*)?\{\s*"/.test(sample) : given.format !== 'csv'
+  const isArray = /^\s*\[\s*(?:[[{]|\]\s*$)/.test(sample)
+  // Otherwise, each line of an indented document would be refused as a row.
+  if (isJson && !isArray && /^\s*(?:[[{]|\{.*[[{])\s*\n/.test(sample)) throw invalidFile('notJsonRows')
+  const newline = !isJson && /\r*\n|\r/.exec(sample.replace(/"[^"]*"/g, ''))?.[0] === '\r' ? '\r' : '\n'
+  const { hasQuotes = true, hasHeader = true, nullWords = [] } = given
+  const delimiter = given.delimiter ?? (isJson ? ',' : bestDelimiter(sample, hasQuotes, columns))
+  const format = isJson ? (isArray ? 'json-array' : 'json') : 'csv'
+  return { format, encoding, newline, delimiter, hasQuotes, hasHeader, nullWords }
+}
+
+const invalidFile = (reason: 'notText' | 'notJsonRows') =>
+  new SandboxError('INVALID_ARGUMENT', text(`rowFiles.${reason}`))
+
+/** Returns at least five bytes in hex, unless the file is shorter. */
+async function firstBytes(file: PeekableFile): Promise<string> {
+  let hex = ''
+  for await (const part of file.peek()) {
+    hex += bytesToHex(part.subarray(0, 5))
+    if (hex.length >= 10) break
+  }
+  return hex
+}
+
+const BYTE_ORDER_MARKS = { 'utf-8': 'efbbbf', 'utf-16le': 'fffe', 'utf-16be': 'feff' }
+
+const markedEncoding = (start: string): string | undefined =>
+  Object.entries(BYTE_ORDER_MARKS).find(([, mark]) => start.startsWith(mark))?.[0]
+
+function knownEncoding(encoding: string): string {
+  try {
+    // Python's name for it is not in the standard.
+    return new TextDecoder(encoding.replace(/^latin-1$/i, 'latin1')).encoding
+  } catch (thrown) {
+    throw new SandboxError('INVALID_ARGUMENT', text('rowFiles.unknownEncoding', { encoding }), { cause: thrown })
+  }
+}
+
+/** The sample does not depend on the sizes of the parts, so a pipe gets the same dialect as a file. */
+async function sampleOf(file: PeekableFile, encoding: string): Promise<string> {
+  let sample = ''
+  let lines = 0
+  for await (const part of fileTexts(file.peek(), encoding)) {
+    sample += part
+    lines += part.split('\n').length - 1
+    if (lines >= SAMPLE_LINES || sample.length >= MAX_SAMPLE_CHARACTERS) break
+  }
+  return sample.slice(0, MAX_SAMPLE_CHARACTERS).split('\n', SAMPLE_LINES).join('\n')
+}
+
+/** Prefers the delimiter that yields known names, then the one that gives most rows as many fields as the first, then most fields. */
+function bestDelimiter(sample: string, hasQuotes: boolean, columns: readonly string[]): string {
+  const known = new Set(columns.map((name) => name.toLowerCase()))
+  const lines = sample.replace(/[\r\n]+/g, '\n').replace(/^\n|\n$/g, '')
+  const tried = Object.values(DELIMITERS).map((delimiter) => {
+    const parser = new Papa.Parser({ delimiter, newline: '\n', fastMode: !hasQuotes })
+    const { data } = parser.parse(lines, 0, false) as ParseResult<string[]>
+    const [first = []] = data
+    const names = first.filter((name) => known.has(name.toLowerCase())).length
+    const regular = first.length > 1 ? data.filter(({ length }) => length === first.length).length / data.length : 0
+    return { delimiter, names, regular, fields: first.length }
+  })
+  const [best] = tried
+    .filter(({ delimiter, fields }) => fields > 1 || delimiter === ',')
+    .sort((one, other) => other.names - one.names || other.regular - one.regular || other.fields - one.fields)
+  return best?.delimiter ?? ','
+}
+
+/** Returns the format that the name of a file shows. Other names, such as `rows.txt`, leave it to the content. */
+export const dialectOfName = (name: string): GivenDialect => ({
+  format: /\.[ct]sv$/i.test(name) ? 'csv' : formatOfFile(name) === 'json' ? 'json' : undefined,
+})

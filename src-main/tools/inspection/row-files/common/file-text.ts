@@ -1,0 +1,41 @@
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { InputDecoder } from '../../../../base/strings/input-text'
+import { isWellFormed } from '../../../../base/strings/well-formed-text'
+import { text } from '../../../../words/tools/text'
+
+/** A file that can be looked through several times before it is read. Both functions start at its first byte. */
+export interface PeekableFile {
+  peek(): AsyncIterable<Uint8Array>
+  read(): AsyncIterable<Uint8Array>
+}
+
+/**
+ * Yields the text of a file part by part, without its byte order mark. It does not stop at a wrong byte: check each row
+ * with {@link encodingError}.
+ *
+ * @param encoding a name of the WHATWG Encoding Standard, such as `utf-8` or `gbk`
+ */
+export async function* fileTexts(
+  file: AsyncIterable<Uint8Array>,
+  encoding: string,
+): AsyncGenerator<string, void, undefined> {
+  const decoder = new InputDecoder(encoding)
+  for await (const part of file) yield decoder.decode(part)
+  yield decoder.end()
+}
+
+/** Returns the error INVALID_ARGUMENT, with the detail `encoding`, if a row from {@link fileTexts} had bytes that are not text. */
+export function encodingError(row: string, encoding: string): SandboxError | undefined {
+  if (isWellFormed(row)) return undefined
+  return new SandboxError('INVALID_ARGUMENT', text('rowFiles.wrongEncoding', { encoding: encoding.toUpperCase() }), {
+    advice: text('rowFiles.nameEncoding'),
+    details: { encoding },
+  })
+}
+
+/** Adds the line to the error of a row, for a mistake that ends the reading of the file. */
+export const errorInLine = (line: number, error: SandboxError): SandboxError =>
+  new SandboxError(error.code, text('rowFiles.inLine', { line, reason: error.text ?? error.message }), {
+    advice: error.advice,
+    details: { ...error.details, line },
+  })

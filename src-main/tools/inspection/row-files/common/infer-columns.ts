@@ -1,0 +1,186 @@
+import { parseTree } from 'jsonc-parser'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { text } from '../../../../words/tools/text'
+import { distinctNames } from './column-names'
+import type { CsvRecord } from './csv-records'
+import { csvRecords, fieldsWithNulls, isEmptyRecord, recordError } from './csv-records'
+import type { Dialect, GivenDialect } from './dialect'
+import { detectDialect } from './dialect'
+import type { PeekableFile } from './file-text'
+import { errorInLine } from './file-text'
+import { KeyCandidate, keyRank } from './infer-key'
+import type { InferredType } from './infer-type'
+import { looksLikeValue, mayMeanNull, TypeInference, wordOfValue } from './infer-type'
+import { jsonRecords } from './json-records'
+import { parseJsonObject } from './row-json'
+
+/** The most columns of a file. With a row number, the table has as many as the API takes. */
+const MAX_COLUMNS = 511
+const SAMPLE_ROWS = 50
+
+/** A column of a file, with a name that a table can have. */
+export interface InferredColumn extends InferredType {
+  readonly name: string
+}
+
+/** What a whole file shows about its columns. */
+export interface InferredColumns {
+  readonly dialect: Dialect
+  readonly columns: readonly InferredColumn[]
+  /** The name of the column that is proposed as the key, if there is one. */
+  readonly key: string | undefined
+}
+
+/** What is known about the columns after some rows. */
+class Survey {
+  readonly columns: Array<{
+    readonly heading: string | null
+    readonly type: TypeInference
+    readonly rank: number
+    readonly key: KeyCandidate | undefined
+  }> = []
+  rows = 0
+  /** The error of the first row that cannot be read. The import refuses such rows, so they have no say in the types. */
+  firstError: SandboxError | undefined
+  readonly dialect: Dialect
+
+  constructor(dialect: Dialect) {
+    this.dialect = dialect
+  }
+
+  /** @returns its position */
+  addColumn(heading: string | null): number {
+    if (this.columns.length === MAX_COLUMNS)
+      throw new SandboxError('INVALID_ARGUMENT', text('rowFiles.tooManyColumns', { most: MAX_COLUMNS }))
+    const rank = keyRank(heading ?? '', this.columns.length)
+    const type = new TypeInference(this.dialect.format === 'csv' ? 'csv' : 'json')
+    return (
+      this.columns.push({
+        heading,
+        type,
+        rank: rank ?? Infinity,
+        key: rank === undefined ? undefined : new KeyCandidate(),
+      }) - 1
+    )
+  }
+
+  addValue(position: number, value: unknown, line: number): void {
+    if (value === null) return
+    this.columns[position]?.type.add(value, line)
+    this.columns[position]?.key?.add(wordOfValue(value))
+  }
+
+  /** A wrong encoding is a mistake of the whole file, even if only one row shows it. */
+  skip(line: number, error: SandboxError): void {
+    if (error.details['encoding'] !== undefined) throw errorInLine(line, error)
+    this.firstError ??= errorInLine(line, error)
+  }
+
+  get result(): InferredColumns {
+    const { dialect, rows } = this
+    const names = distinctNames(this.columns.map(({ heading }) => heading))
+    const named = this.columns.map((column, at) => ({ ...column, ...column.type.result, name: names[at] ?? '' }))
+    const [key] = named
+      .filter((column) => column.key?.canBeKey(column.sqlType, rows))
+      .sort((one, other) => one.rank - other.rank)
+    const columns = named.map(({ name, heading, sqlType, remark }) => {
+      const isRenamed = dialect.hasHeader && name !== heading
+      return { name, sqlType, remark: remark ?? (isRenamed ? text('rowFiles.remark.renamed') : undefined) }
+    })
+    return { dialect, columns, key: key?.name }
+  }
+}
+
+/**
+ * Looks through a whole file, and infers its dialect, the type of each column, and a key.
+ *
+ * @throws SandboxError INVALID_ARGUMENT if the file has another encoding or format, no columns, or more than 511; the errors of the file
+ */
+export async function inferColumns(file: PeekableFile, given: GivenDialect): Promise<InferredColumns> {
+  const detected = await detectDialect(file, given)
+  const survey = await (detected.format === 'csv' ? bestCsvSurvey(file, detected, given) : surveyJson(file, detected))
+  if (survey.columns.length > 0) return survey.result
+  throw survey.firstError ?? new SandboxError('INVALID_ARGUMENT', text('rowFiles.noRows'))
+}
+
+async function bestCsvSurvey(file: PeekableFile, detected: Dialect, given: GivenDialect): Promise<Survey> {
+  const dialect = { ...detected, hasHeader: given.hasHeader ?? !(await beginsWithRow(file, detected)) }
+  const survey = await surveyCsv(file, dialect)
+  if (survey.firstError === undefined || dialect.delimiter !== '\t' || given.hasQuotes !== undefined) return survey
+  const withoutQuotes = await surveyCsv(file, { ...dialect, hasQuotes: false })
+  return withoutQuotes.firstError === undefined ? withoutQuotes : survey
+}
+
+/** The first line is a row if it has a number or date above each column of such values, unless it counts the columns or years. */
+async function beginsWithRow(file: PeekableFile, dialect: Dialect): Promise<boolean> {
+  const sample: Array<CsvRecord['fields']> = []
+  for await (const record of csvRecords(file.peek(), dialect)) {
+    if (!isEmptyRecord(record) && sample.push(fieldsWithNulls(record, dialect)) === SAMPLE_ROWS) break
+  }
+  const [first = [], ...rows] = sample
+  const isWord = (field: string | null | undefined): field is string => typeof field === 'string' && !mayMeanNull(field)
+  const aboveValues = first
+    .filter((_, at) => {
+      const words = rows.map((fields) => fields[at]).filter(isWord)
+      return words.length > 0 && words.every(looksLikeValue)
+    })
+    .filter(isWord)
+  const isNumbering = aboveValues.length > 1 && aboveValues.every((word, at) => word === String(at))
+  const isTimeline = aboveValues.every(
+    (word, at) => /^(?:1[5-9]|2[01])\d\d(?:$|-)/.test(word) && word > (aboveValues[at - 1] ?? ''),
+  )
+  return (
+    aboveValues.length > 0 &&
+    aboveValues.every(looksLikeValue) &&
+    !isNumbering &&
+    !(isTimeline && aboveValues.length > 1)
+  )
+}
+
+async function surveyCsv(file: PeekableFile, dialect: Dialect): Promise<Survey> {
+  const survey = new Survey(dialect)
+  for await (const record of csvRecords(file.peek(), dialect)) {
+    if (isEmptyRecord(record) && survey.columns.length !== 1) continue
+    if (survey.columns.length === 0) {
+      if (record.error !== undefined) {
+        survey.skip(record.line, record.error)
+        break
+      }
+      for (const heading of record.fields) survey.addColumn(dialect.hasHeader ? heading : null)
+      if (dialect.hasHeader) continue
+    }
+    const error = recordError(record, survey.columns.length)
+    if (error !== undefined) {
+      survey.skip(record.line, error)
+      continue
+    }
+    survey.rows += 1
+    for (const [at, field] of fieldsWithNulls(record, dialect).entries()) survey.addValue(at, field, record.line)
+  }
+  return survey
+}
+
+async function surveyJson(file: PeekableFile, dialect: Dialect): Promise<Survey> {
+  const survey = new Survey(dialect)
+  /** As in SQL, the case of a name does not matter. */
+  const positions = new Map<string, number>()
+  for await (const { line, words, error } of jsonRecords(file.peek(), dialect)) {
+    const row = error === undefined ? parseJsonObject(words) : undefined
+    if (row === undefined) {
+      survey.skip(line, error ?? new SandboxError('INVALID_ARGUMENT', text('rowFiles.notJsonRows')))
+      continue
+    }
+    survey.rows += 1
+    const names = Object.keys(row)
+    for (const name of names.every((each) => positions.has(each.toLowerCase())) ? names : namesInOrder(words)) {
+      const position = positions.get(name.toLowerCase()) ?? survey.addColumn(name)
+      positions.set(name.toLowerCase(), position)
+      if (!dialect.nullWords.some((word) => word === row[name])) survey.addValue(position, row[name], line)
+    }
+  }
+  return survey
+}
+
+/** A JavaScript object would put names such as `1962` first. */
+const namesInOrder = (object: string): readonly string[] =>
+  (parseTree(object)?.children ?? []).map((member) => String(member.children?.[0]?.value))

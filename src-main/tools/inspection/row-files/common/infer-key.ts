@@ -1,0 +1,37 @@
+/** A column with more values can only be proposed as the key if they are ascending numbers, which need no memory. */
+const MAX_COMPARED = 1_000_000
+/** Longer values are content rather than names. */
+const MAX_KEY_CHARACTERS = 100
+const KEY_TYPES: ReadonlySet<string> = new Set(['INTEGER', 'BIGINT', 'VARCHAR', 'DATE'])
+
+/**
+ * Ranks a column as a key by its name and position; the lowest rank is the best. Returns undefined for a column whose values
+ * would only be distinct by chance, such as a population.
+ */
+export function keyRank(name: string, position: number): number | undefined {
+  if (/^(?:_?id|_row)$/i.test(name)) return 0
+  if (position === 0) return 1
+  return /(?:^|[\s_.-])(?:id|key|code|uuid)$/i.test(name) || /[a-z](?:Id|ID)$/.test(name) ? 2 : undefined
+}
+
+/** Finds out whether a column has a different value in each row. */
+export class KeyCandidate {
+  /** Undefined once it cannot show that the values are distinct. */
+  #seen: Set<string> | undefined = new Set()
+  /** The last value while all are ascending numbers, and NaN afterwards. */
+  #last = -Infinity
+  #count = 0
+
+  /** An empty text, a long one and nested JSON count as missing values. */
+  add(word: string): void {
+    if (/^(?:$|[[{])/.test(word) || word.length > MAX_KEY_CHARACTERS) return
+    this.#count += 1
+    this.#last = Number(word) > this.#last ? Number(word) : NaN
+    if (this.#count > MAX_COMPARED || this.#seen?.add(word).size !== this.#count) this.#seen = undefined
+  }
+
+  /** @param rows the number of rows in the file */
+  canBeKey(sqlType: string, rows: number): boolean {
+    return KEY_TYPES.has(sqlType) && this.#count === rows && (this.#seen !== undefined || !Number.isNaN(this.#last))
+  }
+}

@@ -1,0 +1,73 @@
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { text } from '../../../../words/tools/text'
+import type { Dialect } from './dialect'
+import { checkRowLength, fileLines } from './file-lines'
+import { encodingError, fileTexts } from './file-text'
+
+/** The JSON of one row, not yet parsed. */
+export interface JsonRecord {
+  /**
+   * The line on which the row begins, from 1. Each row has a greater number than the one before, so in an array on a single
+   * line, it is the row's position.
+   */
+  readonly line: number
+  readonly words: string
+  /** Why the row cannot be read, if it has bytes that are not text. */
+  readonly error: SandboxError | undefined
+}
+
+/**
+ * Yields the lines of a JSON lines file, or the elements of a JSON array. Only one row is in memory at a time.
+ *
+ * @throws SandboxError INVALID_ARGUMENT if a row is too long, the array is not closed, or something follows it
+ */
+export async function* jsonRecords(
+  file: AsyncIterable<Uint8Array>,
+  dialect: Dialect,
+): AsyncGenerator<JsonRecord, void, undefined> {
+  const { format, encoding } = dialect
+  let last = 0
+  for await (const { line, words } of format === 'json'
+    ? fileLines(file, dialect)
+    : arrayElements(fileTexts(file, encoding))) {
+    if (words.trim() === '') continue
+    last = Math.max(line, last + 1)
+    yield { line: last, words, error: encodingError(words, encoding) }
+  }
+}
+
+/** Splits an array at its own commas. It leaves the parsing to `JSON.parse`, so that a wrong value costs only its row. */
+async function* arrayElements(parts: AsyncIterable<string>) {
+  let line = 1
+  let depth = 0
+  let state: 'outside' | 'string' | 'escape' | 'closed' = 'outside'
+  let element: { readonly line: number; words: string } | undefined
+  for await (const part of parts) {
+    let start = 0
+    for (let at = 0; at < part.length; at++) {
+      const character = part.charAt(at)
+      if (character === '\n') line += 1
+      if (state === 'escape') state = 'string'
+      else if (state === 'string') state = character === '"' ? 'outside' : character === '\\' ? 'escape' : 'string'
+      else if (character <= ' ') continue
+      else if (state === 'closed') throw new SandboxError('INVALID_ARGUMENT', text('rowFiles.afterArray', { line }))
+      else if (depth === 0) depth = 1
+      else if (depth === 1 && (character === ',' || character === ']')) {
+        if (element !== undefined) yield { line: element.line, words: element.words + part.slice(start, at) }
+        element = undefined
+        if (character === ']') state = 'closed'
+      } else {
+        if (element === undefined) start = at
+        element ??= { line, words: '' }
+        if (character === '"') state = 'string'
+        else if (character === '[' || character === '{') depth += 1
+        else if ((character === ']' || character === '}') && depth > 1) depth -= 1
+      }
+    }
+    if (element === undefined) continue
+    element.words += part.slice(start)
+    checkRowLength(element.line, element.words.length)
+  }
+  if (state !== 'closed')
+    throw new SandboxError('INVALID_ARGUMENT', text('rowFiles.openArray', { line: element?.line ?? line }))
+}

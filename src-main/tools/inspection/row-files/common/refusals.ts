@@ -1,0 +1,66 @@
+import type { SerializedSandboxError } from '../../../../base/errors/sandbox-error'
+import type { Text, TextValue } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
+
+/** The rows of a file that are refused for one reason. */
+export interface RowRefusal {
+  /** The error of the first of these rows. */
+  readonly error: SerializedSandboxError
+  /** The first ranges of lines on which the rows begin, in ascending order. Both ends belong to a range. */
+  readonly ranges: ReadonlyArray<readonly [first: number, last: number]>
+  /** The number of rows after those ranges. */
+  readonly more: number
+}
+
+const MAX_RANGES = 10
+/** After this many reasons, only the code of an error counts. Otherwise, a wrong file could fill the memory. */
+const MAX_REASONS = 100
+
+/** Groups refused rows by their reason, because one mistake often affects thousands of them. */
+export class Refusals {
+  readonly #byReason = new Map<string, RowRefusal>()
+  #count = 0
+
+  /** The number of refused rows. */
+  get count(): number {
+    return this.#count
+  }
+
+  /** The reasons, in the order of their first rows. */
+  get list(): readonly RowRefusal[] {
+    return [...this.#byReason.values()]
+  }
+
+  /** Call it in the order of the file. */
+  add(line: number, error: SerializedSandboxError): void {
+    this.#count += 1
+    const exact = reasonOf(error)
+    const reason = this.#byReason.has(exact) || this.#byReason.size < MAX_REASONS ? exact : error.code
+    this.#byReason.set(reason, withLine(this.#byReason.get(reason) ?? { error, ranges: [], more: 0 }, line))
+  }
+}
+
+function withLine({ error, ranges, more }: RowRefusal, line: number): RowRefusal {
+  const [first = line, last] = ranges.at(-1) ?? []
+  if (last === line - 1) return { error, ranges: [...ranges.slice(0, -1), [first, line]], more }
+  return ranges.length < MAX_RANGES
+    ? { error, ranges: [...ranges, [line, line]], more }
+    : { error, ranges, more: more + 1 }
+}
+
+/** Messages that differ only in the words that they quote from the row have the same reason. */
+function reasonOf({ text: said, advice, message }: SerializedSandboxError): string {
+  if (said === undefined) return message
+  return JSON.stringify([said, advice], (name, value: unknown) =>
+    name === 'words' || name === 'value' ? undefined : value,
+  )
+}
+
+/** Names the lines of a refusal, such as `Lines 2 to 9, 12 and 40 more:`. */
+export function linesOfRefusal({ ranges, more }: RowRefusal): Text {
+  const lines = ranges
+    .map(([first, last]): TextValue => (first === last ? first : text('rowFiles.lines.range', { first, last })))
+    .reduce((first, second) => text('rowFiles.lines.list', { first, second }))
+  if (more > 0) return text('rowFiles.lines.andMore', { lines, more })
+  return text(typeof lines === 'number' ? 'rowFiles.lines.one' : 'rowFiles.lines.several', { lines })
+}

@@ -1,0 +1,30 @@
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import type { Text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
+
+/** The memory for keys, in bytes. Each key takes about {@link ENTRY_BYTES} more than its characters. */
+const MAX_BYTES = 256 * 1024 * 1024
+const ENTRY_BYTES = 64
+
+/** Finds the keys that a file repeats. A check needs it, because it writes nothing that a store could compare with. */
+export class RepeatedKeys {
+  readonly #seen = new Set<string>()
+  readonly #onNote: (note: Text) => void
+  #bytes = 0
+  readonly #error = new SandboxError('CLIENT_KEY_EXISTS', text('rowFiles.repeatedKey'))
+
+  /** @param onNote is called once if the keys no longer fit into memory */
+  constructor(onNote: (note: Text) => void) {
+    this.#onNote = onNote
+  }
+
+  /** Remembers a key. Returns the error CLIENT_KEY_EXISTS if an earlier row had it. */
+  add(key: string, line: number): SandboxError | undefined {
+    if (this.#seen.has(key)) return this.#error
+    if (this.#bytes >= MAX_BYTES) return undefined
+    this.#seen.add(key)
+    this.#bytes += ENTRY_BYTES + key.length
+    if (this.#bytes >= MAX_BYTES) this.#onNote(text('rowFiles.keysNotCompared', { line }))
+    return undefined
+  }
+}

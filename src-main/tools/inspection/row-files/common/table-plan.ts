@@ -1,0 +1,134 @@
+// Plans a new table for a file, in the command and in the window. It needs no cluster.
+import { bytesToHex } from '../../../../base/bytes/hex'
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import type { Cell } from '../../../../database/model/rows/cells'
+import { encodeRow } from '../../../../database/model/rows/encode-row'
+import type { RowFormat } from '../../../../database/model/rows/row-columns'
+import { newTableCodec } from '../../../../database/model/rows/row-columns'
+import type { ColumnDescription } from '../../../../database/model/rows/table-description'
+import { checkTable, DEFAULT_SCHEMA, invalidTable } from '../../../../database/model/rows/table-description'
+import { describedRows } from '../../../../database/model/rows/table-rows'
+import type { Text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
+import { distinctNames, ROW_NUMBER } from './column-names'
+import type { Dialect } from './dialect'
+import type { PeekableFile } from './file-text'
+import type { InferredColumn, InferredColumns } from './infer-columns'
+import type { FileRow } from './read-rows'
+import { readRows } from './read-rows'
+import { RepeatedKeys } from './repeated-keys'
+
+/** What the user has chosen instead of the inferred types and key. */
+export interface PlanChoices {
+  readonly columns?: readonly ColumnDescription[] | undefined
+  /** The names of the key columns. An empty list, or `_row`, asks for a row number. */
+  readonly keyColumns?: readonly string[] | undefined
+}
+
+/** The columns of a new table, and how its file is read. */
+export interface TablePlan {
+  readonly dialect: Dialect
+  readonly columns: readonly InferredColumn[]
+  readonly keyColumns: readonly string[]
+}
+
+/**
+ * Applies the user's choices, and adds a row number if there is no key.
+ *
+ * @throws SandboxError INVALID_ARGUMENT if a choice names a column that the file lacks
+ */
+export function planTable({ dialect, columns: inferred, key }: InferredColumns, choices: PlanChoices): TablePlan {
+  const names = inferred.map(({ name }) => name)
+  function nameInFile(column: string): string {
+    const found = names.find((name) => name.toLowerCase() === column.toLowerCase())
+    if (found !== undefined) return found
+    throw new SandboxError('INVALID_ARGUMENT', text('rowFiles.unknownColumn', { column, columns: names.join(', ') }))
+  }
+  const types = new Map(choices.columns?.map(({ name, sqlType }) => [nameInFile(name), sqlType]))
+  const columns = inferred.map((column) => {
+    const sqlType = types.get(column.name) ?? column.sqlType
+    return sqlType === column.sqlType ? column : { name: column.name, sqlType }
+  })
+  const rowNumber = distinctNames([...names, ROW_NUMBER]).at(-1) ?? ROW_NUMBER
+  const keyColumns = choices.keyColumns ?? [key ?? rowNumber]
+  if (keyColumns.some((name) => name !== rowNumber)) return { dialect, columns, keyColumns: keyColumns.map(nameInFile) }
+  const added = { name: rowNumber, sqlType: 'BIGINT', remark: text('rowFiles.remark.rowNumber') }
+  return { dialect, columns: [added, ...columns], keyColumns: [rowNumber] }
+}
+
+/** Returns the columns and the key of a plan, as a `TableDescription` has them. */
+export const plannedColumns = ({ columns, keyColumns }: TablePlan) => ({
+  columns: columns.map(({ name, sqlType }) => ({ name, sqlType })),
+  keyColumns: [...keyColumns],
+})
+
+/** What an import into the planned table would do. */
+export interface PlanTrial {
+  /** The number of rows that can be written. */
+  readonly accepted: number
+  /** The number of rows that cannot. */
+  readonly refused: number
+  /** The first value of each column that is not null, by the column's name. */
+  readonly examples: ReadonlyMap<string, Cell>
+  readonly notes: readonly Text[]
+  /** Why the table should not be created. If most rows are refused, the plan or the dialect is wrong rather than the rows. */
+  readonly objection: SandboxError | undefined
+}
+
+interface TrialOptions {
+  /** The name of the table. */
+  readonly name: string
+  /** Whether a row may repeat the key of an earlier one. */
+  readonly replaces: boolean
+  readonly onRefused: (row: { readonly line: number; readonly error: SandboxError }) => void | Promise<void>
+}
+
+/**
+ * Encodes every row of the file as the import will, without writing it.
+ *
+ * @throws SandboxError INVALID_ARGUMENT if no table can have this name or these columns; the errors of `readRows`
+ */
+export async function tryPlan(
+  file: PeekableFile,
+  plan: TablePlan,
+  { name, replaces, onRefused }: TrialOptions,
+): Promise<PlanTrial> {
+  const description = { name, ...plannedColumns(plan) }
+  const problems = checkTable(description)
+  if (problems.length > 0) throw invalidTable(name, problems)
+  const rows = describedRows(description) as RowFormat
+  const notes: Text[] = []
+  const keys = replaces ? undefined : new RepeatedKeys((note) => notes.push(note))
+  const firstValues = plan.columns.map((): Cell => null)
+  let accepted = 0
+  let refused = 0
+  for await (const row of readRows(file.peek(), plan.dialect, { schema: DEFAULT_SCHEMA, name, rows })) {
+    const error = errorOfRow(row, rows, keys)
+    if (error === undefined) accepted += 1
+    else {
+      refused += 1
+      await onRefused({ line: row.line, error })
+    }
+    if (firstValues.includes(null)) row.cells?.forEach((cell, at) => (firstValues[at] ??= cell))
+  }
+  const counts = { refused, rows: accepted + refused }
+  const objection =
+    refused > accepted ? new SandboxError('INVALID_ARGUMENT', text('rowFiles.mostlyRefused', counts)) : undefined
+  const examples = new Map(plan.columns.map((column, at) => [column.name, firstValues[at] ?? null]))
+  return { accepted, refused, examples, notes, objection }
+}
+
+function errorOfRow(
+  { line, cells, error }: FileRow,
+  rows: RowFormat,
+  keys: RepeatedKeys | undefined,
+): SandboxError | undefined {
+  if (cells === undefined) return error
+  try {
+    const { key } = encodeRow(rows, cells, { codecVersion: newTableCodec(rows), schemaVersion: 1 })
+    return keys?.add(bytesToHex(key), line)
+  } catch (thrown) {
+    if (SandboxError.is(thrown, 'INVALID_ARGUMENT')) return thrown
+    throw thrown
+  }
+}

@@ -1,0 +1,40 @@
+export const en = {
+  notText: 'The file is compressed or in a binary format. Unpack it, or save it as CSV or JSON.',
+  notJsonRows:
+    'The file is JSON, but not a list of rows. It must be an array of objects, or have one object on each line.',
+  unknownEncoding: 'There is no encoding {encoding}. Choose one such as utf-8, latin1 or gbk.',
+  wrongEncoding: 'This row is not {encoding} text.',
+  nameEncoding: 'Choose the encoding of the file, or save it as UTF-8.',
+  afterArray: 'The file continues in line {line}, after the end of its JSON array. Remove the rest.',
+  openArray:
+    'The JSON array is incomplete from line {line} on. The file may be cut off, or a bracket or quote may be missing.',
+  inLine: 'Line {line}: {reason}',
+  missingColumn: 'The file has no column {column}, which every row of {table} needs. Add it to the file.',
+  noRows: 'The file has no columns. Check that it is the right file, and that it is not empty.',
+  tooManyColumns: 'The file has more than {most} columns, which is the limit for a new table. Remove some of them.',
+  unknownColumn: 'The file has no column {column}. Its columns are {columns}.',
+  mostlyRefused:
+    'Most rows cannot be written ({refused} of {rows}), so no table is created. Check the first line of the file, the delimiter, the types and the key.',
+  repeatedKey: 'An earlier row of the file has the same key.',
+  keysNotCompared:
+    'The file has too many rows to compare all keys. Rows after line {line} may repeat each other’s keys.',
+  storedAsJson: 'The column {column} holds text, so other values are stored as their JSON text.',
+  noHeader: 'The first line looks like a row, so the columns are numbered.',
+  lines: {
+    one: 'Line {lines}:',
+    several: 'Lines {lines}:',
+    andMore: 'Lines {lines} and {more} more:',
+    range: '{first} to {last}',
+    list: '{first}, {second}',
+  },
+  remark: {
+    rowNumber: 'added to number the rows',
+    renamed: 'renamed, because its name is empty or taken',
+    empty: 'has no values',
+    nullWord: 'would be {type} if {word} meant NULL',
+    changes: 'stays text, because a type would not keep {word} in line {line}',
+    localTime: 'stays text, because TIMESTAMP would add or change a time zone',
+    json: 'values that are not strings are stored as JSON text',
+    spelling: '{word} is exported as {exported}',
+  },
+} as const

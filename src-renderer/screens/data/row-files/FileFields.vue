@@ -1,0 +1,106 @@
+<script setup lang="ts">
+import { computed, useId } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { Dialect, GivenDialect } from '../../../../src-main/tools/inspection/row-files/common/dialect'
+import { DELIMITERS, dialectOfName } from '../../../../src-main/tools/inspection/row-files/common/dialect'
+import SelectField from '../../../ui/fields/SelectField.vue'
+import TextField from '../../../ui/fields/TextField.vue'
+
+/** Lets the user choose a file, and say how it writes its rows. */
+const { detected = undefined } = defineProps<{ detected?: Dialect | undefined }>()
+const file = defineModel<File | undefined>('file', { required: true })
+const dialect = defineModel<GivenDialect>('dialect', { required: true })
+
+const { t } = useI18n()
+const id = useId()
+const isCsv = computed(() => ((detected ?? dialectOfName(file.value?.name ?? '')).format ?? 'csv') === 'csv')
+const delimiters = computed(() =>
+  (['detect', 'comma', 'tab', 'semicolon', 'bar'] as const).map((name) => ({
+    value: name === 'detect' ? '' : (DELIMITERS[name] as string),
+    label: t(`data.files.delimiters.${name}`),
+  })),
+)
+const firstLines = computed(() =>
+  (['headings', 'firstRow'] as const).map((value) => ({ value, label: t(`data.files.${value}`) })),
+)
+const encodings = [
+  'UTF-8',
+  'GB18030',
+  'Big5',
+  'Shift_JIS',
+  'EUC-KR',
+  'Windows-1250',
+  'Windows-1251',
+  'Windows-1252',
+].map((value) => ({
+  value,
+  label: { GB18030: 'GB18030 (GBK)', 'Windows-1252': 'Windows-1252 (Latin-1)' }[value] ?? value,
+}))
+
+const change = (part: GivenDialect) => (dialect.value = { ...dialect.value, ...part })
+
+/** Clears the file input. Otherwise, browsers ignore the same file when it is chosen again, such as after a correction. */
+function forgetChoice({ target }: Event): void {
+  ;(target as HTMLInputElement).value = ''
+}
+
+function pick({ target }: Event): void {
+  const [picked] = (target as HTMLInputElement).files ?? []
+  if (picked === undefined) return
+  if (picked.name !== file.value?.name) dialect.value = {}
+  file.value = picked
+}
+</script>
+
+<template>
+  <label class="stack gap-2" :for="id">
+    <span>{{ t('data.files.choose') }}</span>
+    <input
+      :id
+      type="file"
+      accept=".csv,.tsv,.tab,.txt,.dat,.data,.json,.jsonl,.ndjson"
+      @click="forgetChoice"
+      @change="pick"
+    />
+  </label>
+  <div v-if="file" class="dialect stack gap-3">
+    <SelectField
+      :model-value="dialect.encoding ?? 'UTF-8'"
+      :label="t('data.files.encoding')"
+      :options="encodings"
+      @update:model-value="change({ encoding: $event })"
+    />
+    <template v-if="isCsv">
+      <SelectField
+        :model-value="dialect.delimiter ?? detected?.delimiter ?? ''"
+        :label="t('data.files.delimiter')"
+        :options="delimiters"
+        @update:model-value="change({ delimiter: $event || undefined })"
+      />
+      <SelectField
+        :model-value="(dialect.hasHeader ?? detected?.hasHeader ?? true) ? 'headings' : 'firstRow'"
+        :label="t('data.files.firstLine')"
+        :options="firstLines"
+        @update:model-value="change({ hasHeader: $event === 'headings' })"
+      />
+    </template>
+    <TextField
+      :model-value="dialect.nullWords?.[0] ?? ''"
+      :label="t('data.files.nullWord')"
+      :placeholder="t('data.files.nullExample')"
+      @update:model-value="change({ nullWords: $event === '' ? [] : [$event] })"
+    />
+  </div>
+</template>
+
+<style scoped>
+input[type='file'] {
+  max-width: 100%;
+  color: var(--color-text);
+  font: inherit;
+}
+
+.dialect {
+  grid-template-columns: repeat(auto-fill, minmax(140px, 1fr));
+}
+</style>

@@ -1,0 +1,31 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import type { RowRefusal } from '../../../../src-main/tools/inspection/row-files/common/refusals'
+import { linesOfRefusal } from '../../../../src-main/tools/inspection/row-files/common/refusals'
+import { errorWords } from '../../../services/words/error-words'
+import { textWords } from '../../../services/words/text-words'
+
+/** Lists why rows of a file cannot be written, each reason once. */
+defineProps<{ refusals: readonly RowRefusal[] }>()
+
+const { t } = useI18n()
+
+function reasonOf({ error }: RowRefusal): string {
+  const { why, next } = errorWords(t, error)
+  return error.advice === undefined ? why : t('sentences', { first: why, second: next })
+}
+</script>
+
+<template>
+  <ul v-if="refusals.length > 0" class="refused small scroll" tabindex="0" :aria-label="t('data.files.refusedList')">
+    <li v-for="(refusal, at) in refusals" :key="at">
+      <span class="quiet">{{ textWords(t, linesOfRefusal(refusal)) }}</span> {{ reasonOf(refusal) }}
+    </li>
+  </ul>
+</template>
+
+<style scoped>
+.refused {
+  max-height: 200px;
+}
+</style>

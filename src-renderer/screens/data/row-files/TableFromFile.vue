@@ -1,0 +1,188 @@
+<script setup lang="ts">
+import { computed, ref, shallowRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import { offeredTypes } from '../../../../src-main/database/model/rows/column-types'
+import { checkTable, DEFAULT_SCHEMA, tableProblem } from '../../../../src-main/database/model/rows/table-description'
+import { plannedColumns } from '../../../../src-main/tools/inspection/row-files/common/table-plan'
+import type { TableDetail } from '../../../../src-main/tools/inspection/tables/table-answers'
+import ErrorCard from '../../../parts/notices/ErrorCard.vue'
+import { useTableCreation } from '../../../parts/requests/table-creation'
+import { problemsByPath } from '../../../parts/tables/draft-problems'
+import { toApiError, useApiClient } from '../../../services/connection/api-client'
+import { useTablesStore } from '../../../services/stores/tables-store'
+import { textWords } from '../../../services/words/text-words'
+import ActionButton from '../../../ui/ActionButton.vue'
+import SearchableField from '../../../ui/fields/SearchableField.vue'
+import TextField from '../../../ui/fields/TextField.vue'
+import { formatCount } from '../../../ui/format'
+import ModalDialog from '../../../ui/overlays/ModalDialog.vue'
+import { previewOfCell } from '../values/value-preview'
+import type { ApprovedFile } from './chosen-file'
+import FileFields from './FileFields.vue'
+import RefusalList from './RefusalList.vue'
+import { tableNameOfFile, useTablePlan } from './use-table-plan'
+
+/** Shows the table that a file would become, and creates it when the user agrees. */
+const emit = defineEmits<{ created: [detail: TableDetail, approved: ApprovedFile]; close: [] }>()
+
+const { t, locale } = useI18n()
+const client = useApiClient()
+const tables = useTablesStore()
+const creation = useTableCreation()
+const { file, dialect, plan, trial, examples, error, isOfFile, setType, toggleKey } = useTablePlan()
+const isOpen = ref(true)
+const name = ref('')
+const isCreating = ref(false)
+const creationError = shallowRef<SerializedSandboxError>()
+
+// If the user closes the dialog while the table is being created, its rows must still be imported.
+watch(isOpen, (now) => !now && !isCreating.value && emit('close'))
+watch(file, (now, before) => {
+  if (now !== undefined && name.value === (before ? tableNameOfFile(before) : '')) name.value = tableNameOfFile(now)
+})
+
+const nameProblem = computed(() => {
+  const isTaken =
+    !isCreating.value && tables.tables.some((table) => table.schema === DEFAULT_SCHEMA && table.name === name.value)
+  return problemsByPath(t, isTaken ? [tableProblem('name', 'nameTaken')] : checkTable({ name: name.value }))('name')
+})
+const shownError = computed(() => error.value ?? creationError.value)
+const canCreate = computed(() => trial.value !== undefined && !error.value && !nameProblem.value && !isCreating.value)
+const rowsText = (what: 'accepted' | 'refused', count: number) =>
+  t(`data.fromFile.${what}`, { count: formatCount(count, locale.value) }, count)
+const status = computed(() => {
+  if (isCreating.value) return t('data.fromFile.creating')
+  if (file.value === undefined || error.value !== undefined) return ''
+  return trial.value === undefined ? t('data.fromFile.reading') : rowsText('accepted', trial.value.accepted)
+})
+
+async function create(): Promise<void> {
+  if (plan.value === undefined || file.value === undefined) return
+  const approved = { file: file.value, dialect: plan.value.dialect }
+  isCreating.value = true
+  creationError.value = undefined
+  try {
+    const tableId = await creation.create({ name: name.value, ...plannedColumns(plan.value) })
+    emit('created', await client.tables.detail.query({ tableId }), approved)
+  } catch (thrown) {
+    creationError.value = toApiError(thrown)
+    isCreating.value = false
+    isOpen.value = true
+  }
+}
+</script>
+
+<template>
+  <ModalDialog v-model:open="isOpen" :title="t('data.fromFile.title')" wide>
+    <fieldset class="stack gap-3" :disabled="isCreating">
+      <FileFields v-model:file="file" v-model:dialect="dialect" :detected="plan?.dialect" />
+      <template v-if="plan">
+        <TextField v-model="name" :label="t('data.fromFile.name')" :error="nameProblem" required />
+        <div class="columns scroll">
+          <table class="small" :aria-label="t('data.fromFile.columns')">
+            <thead>
+              <tr>
+                <th
+                  v-for="heading in ['key', 'column', 'type', 'example'] as const"
+                  :key="heading"
+                  scope="col"
+                  class="quiet"
+                >
+                  {{ t(`data.fromFile.${heading}`) }}
+                </th>
+              </tr>
+            </thead>
+            <tbody>
+              <tr v-for="{ name: column, sqlType, remark } in plan.columns" :key="column">
+                <td>
+                  <input
+                    type="checkbox"
+                    :checked="plan.keyColumns.includes(column)"
+                    :disabled="!isOfFile(column)"
+                    :aria-label="t('data.fromFile.inKey', { column })"
+                    @change="toggleKey(column)"
+                  />
+                </td>
+                <th scope="row">{{ column }}</th>
+                <td>
+                  <SearchableField
+                    :model-value="sqlType"
+                    :options="offeredTypes"
+                    :disabled="!isOfFile(column)"
+                    :aria-label="t('data.fromFile.typeOf', { column })"
+                    @update:model-value="setType(column, $event)"
+                  />
+                </td>
+                <td>
+                  <p v-if="examples.has(column)" class="example mono clipped">
+                    {{ previewOfCell(examples.get(column) ?? null) }}
+                  </p>
+                  <p v-if="remark" class="quiet">{{ textWords(t, remark) }}</p>
+                </td>
+              </tr>
+            </tbody>
+          </table>
+        </div>
+      </template>
+      <template v-if="trial">
+        <p v-if="trial.refused > 0" class="alarm">{{ rowsText('refused', trial.refused) }}</p>
+        <RefusalList :refusals="trial.refusals" />
+        <p v-for="(note, at) in trial.notes" :key="at" class="small quiet">{{ textWords(t, note) }}</p>
+      </template>
+      <ErrorCard v-if="shownError" :error="shownError" />
+    </fieldset>
+    <template #footer>
+      <p class="status grow" role="status">{{ status }}</p>
+      <ActionButton :disabled="isCreating" @click="emit('close')">{{ t('action.cancel') }}</ActionButton>
+      <ActionButton primary :disabled="!canCreate" @click="create">{{ t('data.fromFile.create') }}</ActionButton>
+    </template>
+  </ModalDialog>
+</template>
+
+<style scoped>
+fieldset {
+  min-width: 0;
+  margin: 0;
+  padding: 0;
+  border: 0;
+}
+
+.columns {
+  max-height: 36vh;
+}
+
+table {
+  width: 100%;
+  border-collapse: collapse;
+  table-layout: fixed;
+}
+
+th,
+td {
+  padding: var(--space-1) var(--space-3) var(--space-1) 0;
+  border-bottom: 1px solid var(--color-line);
+  text-align: left;
+  overflow-wrap: anywhere;
+}
+
+thead th {
+  width: 24%;
+}
+
+thead th:first-child {
+  width: 44px;
+}
+
+thead th:last-child {
+  width: auto;
+}
+
+.example {
+  text-overflow: ellipsis;
+}
+
+.status {
+  align-self: center;
+}
+</style>

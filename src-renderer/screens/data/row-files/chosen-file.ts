@@ -1,0 +1,36 @@
+import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import type { Dialect } from '../../../../src-main/tools/inspection/row-files/common/dialect'
+import type { PeekableFile } from '../../../../src-main/tools/inspection/row-files/common/file-text'
+import { text } from '../../../../src-main/words/page/text'
+import { toApiError } from '../../../services/connection/api-client'
+
+/** The page handles events between two parts. */
+const PART_BYTES = 256 * 1024
+
+/** A file whose plan the user has seen and accepted. */
+export interface ApprovedFile {
+  readonly file: File
+  readonly dialect: Dialect
+}
+
+/** Reads a file that the user has chosen. Reading throws SandboxError DISK_IO, or the reason of the signal. */
+export function chosenFile(file: File, signal?: AbortSignal): PeekableFile {
+  async function* read(): AsyncGenerator<Uint8Array, void, undefined> {
+    for (let at = 0; at < file.size; at += PART_BYTES) {
+      signal?.throwIfAborted()
+      let part: ArrayBuffer
+      try {
+        part = await file.slice(at, at + PART_BYTES).arrayBuffer()
+      } catch (thrown) {
+        throw new SandboxError('DISK_IO', text('tableErrors.fileNotRead', { file: file.name }), { cause: thrown })
+      }
+      yield new Uint8Array(part)
+    }
+  }
+  return { peek: read, read }
+}
+
+/** Converts an error of reading a file in the page, or of the API, into one that the page can show. */
+export const fileError = (thrown: unknown): SerializedSandboxError =>
+  SandboxError.is(thrown) ? thrown.serialize() : toApiError(thrown)

@@ -1,0 +1,89 @@
+import { computed, shallowRef, watch } from 'vue'
+import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import type { GivenDialect } from '../../../../src-main/tools/inspection/row-files/common/dialect'
+import { dialectOfName } from '../../../../src-main/tools/inspection/row-files/common/dialect'
+import type { PeekableFile } from '../../../../src-main/tools/inspection/row-files/common/file-text'
+import type { InferredColumns } from '../../../../src-main/tools/inspection/row-files/common/infer-columns'
+import { inferColumns } from '../../../../src-main/tools/inspection/row-files/common/infer-columns'
+import type { RowRefusal } from '../../../../src-main/tools/inspection/row-files/common/refusals'
+import { Refusals } from '../../../../src-main/tools/inspection/row-files/common/refusals'
+import type { PlanChoices, PlanTrial } from '../../../../src-main/tools/inspection/row-files/common/table-plan'
+import { planTable, tryPlan } from '../../../../src-main/tools/inspection/row-files/common/table-plan'
+import { chosenFile, fileError } from './chosen-file'
+
+/** Returns a name for the table of a file. DingoDB's Java client finds only names in capitals. */
+export const tableNameOfFile = ({ name }: File): string =>
+  (name.replace(/\.\w+$/, '').match(/[\p{L}\p{N}]+/gu) ?? ['table']).join('_').toUpperCase().slice(0, 64)
+
+/** Plans a table for a file, and tries the plan with all rows. Each change of the user cancels the work on the earlier one. */
+export function useTablePlan() {
+  const file = shallowRef<File>()
+  const dialect = shallowRef<GivenDialect>({})
+  const choices = shallowRef<PlanChoices>({})
+  const inferred = shallowRef<InferredColumns>()
+  /** Undefined until the current plan has been tried. */
+  const trial = shallowRef<PlanTrial & { readonly refusals: readonly RowRefusal[] }>()
+  const examples = shallowRef<PlanTrial['examples']>(new Map())
+  const error = shallowRef<SerializedSandboxError>()
+  const plan = computed(() => inferred.value && planTable(inferred.value, choices.value))
+  /** The file and the dialect from which the columns were inferred. */
+  let surveyed: readonly [File, GivenDialect] | undefined
+
+  async function columnsOf(source: File, parts: PeekableFile, signal: AbortSignal): Promise<void> {
+    const given = dialect.value
+    if (surveyed?.[0] === source && surveyed[1] === given) return
+    const found = await inferColumns(parts, { ...dialectOfName(source.name), ...given })
+    signal.throwIfAborted()
+    const namesOf = (columns: InferredColumns | undefined) => JSON.stringify(columns?.columns.map(({ name }) => name))
+    if (namesOf(found) !== namesOf(inferred.value)) choices.value = {}
+    surveyed = [source, given]
+    inferred.value = found
+  }
+
+  async function update(source: File, signal: AbortSignal): Promise<void> {
+    const parts = chosenFile(source, signal)
+    await columnsOf(source, parts, signal)
+    if (plan.value === undefined) return
+    const refusals = new Refusals()
+    const tried = await tryPlan(parts, plan.value, {
+      name: tableNameOfFile(source),
+      replaces: false,
+      onRefused: (row) => refusals.add(row.line, row.error.serialize()),
+    })
+    signal.throwIfAborted()
+    trial.value = { ...tried, refusals: refusals.list }
+    examples.value = tried.examples
+    error.value = tried.objection?.serialize()
+  }
+
+  watch(file, () => (inferred.value = undefined), { flush: 'sync' })
+  watch([file, dialect, choices], ([source], _before, onCleanup) => {
+    if (source === undefined) return
+    const stopper = new AbortController()
+    onCleanup(() => stopper.abort())
+    trial.value = undefined
+    error.value = undefined
+    update(source, stopper.signal).catch((thrown: unknown) => {
+      // Otherwise, a later change has replaced this work.
+      if (!stopper.signal.aborted) error.value = fileError(thrown)
+    })
+  })
+
+  const isOfFile = (column: string) => inferred.value?.columns.some(({ name }) => name === column) === true
+
+  function setType(name: string, sqlType: string): void {
+    const others = choices.value.columns?.filter((column) => column.name !== name) ?? []
+    choices.value = { ...choices.value, columns: [...others, { name, sqlType }] }
+  }
+
+  /** Adds a column to the key or removes it. Without any, the table gets a row number. */
+  function toggleKey(name: string): void {
+    const key = plan.value?.keyColumns.filter(isOfFile) ?? []
+    choices.value = {
+      ...choices.value,
+      keyColumns: key.includes(name) ? key.filter((each) => each !== name) : [...key, name],
+    }
+  }
+
+  return { file, dialect, plan, trial, examples, error, isOfFile, setType, toggleKey }
+}

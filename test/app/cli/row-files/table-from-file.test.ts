@@ -1,0 +1,306 @@
+import fc from 'fast-check'
+import { describe, expect, it } from 'vitest'
+import { csvLine } from '../../../../src-main/base/strings/csv'
+import { typedWords } from '../../../../src-main/base/strings/shell-words'
+import { CommandLine } from '../support'
+
+interface PlannedColumn {
+  readonly name: string
+  readonly type: string
+  readonly keyPosition: number | null
+  readonly remark?: string
+}
+
+function withFile(content: string | Uint8Array, path = 'rows.txt') {
+  const line = new CommandLine()
+  line.files.set(path, Buffer.from(content))
+  const run = (...options: readonly string[]) => line.run('table', 'import', 'T', path, ...options)
+  const exported = async (format = 'csv') =>
+    (await line.run('table', 'export', 'T', '--format', format)).stdout.replaceAll('\r\n', '\n')
+  async function plan(...options: readonly string[]): Promise<readonly PlannedColumn[]> {
+    const [first = ''] = (await run('--create', '--check', '--json', ...options)).stdout.split('\n')
+    return (JSON.parse(first) as { columns: PlannedColumn[] }).columns
+  }
+  const hasTable = async () => (await line.run('table', 'show', 'T')).status === 0
+  return { line, run, exported, plan, hasTable }
+}
+
+const numbered = (count: number, row: (id: number) => string) =>
+  Array.from({ length: count }, (_, id) => `${row(id)}\n`).join('')
+const withColumn = (words: readonly string[]) =>
+  `id,v\n${numbered(words.length, (id) => `${String(id)},${words[id] ?? ''}`)}`
+
+describe('table import --create', () => {
+  it('prints the columns and the key, creates the table, and writes the rows', async () => {
+    const file = 'id,agent,born,tall\n1,007,2012-01-01,true\n2,12,,false\n'
+    const { run, exported } = withFile(file)
+    const { status, stdout, stderr } = await run('--create')
+    expect([status, stderr]).toEqual([0, ''])
+    expect(stdout.split('\n')).toEqual([
+      'COLUMN  TYPE     KEY',
+      'id      INTEGER  key 1',
+      'agent   VARCHAR         stays text, because a type would not keep "007" in line 2',
+      'born    DATE',
+      'tall    BOOLEAN',
+      '',
+      'Created table DINGO.T.',
+      'Wrote 2 rows to T.',
+      '',
+    ])
+    expect(await exported()).toBe(file)
+    expect((await run('--create')).stderr).toContain('To add the rows to it, omit --create.')
+  })
+
+  it('creates nothing with --check', async () => {
+    const { run, hasTable } = withFile('id,name\n1,a\n')
+    expect((await run('--create', '--check')).stdout).toContain('1 row can be written to T.')
+    expect(await hasTable()).toBe(false)
+    expect((await run()).stderr).toContain('To create it from the file, add --create.')
+  })
+
+  it.each([
+    ['INTEGER', '-2147483648 0 2147483647'],
+    ['BIGINT', '1 2147483648 -9223372036854775808'],
+    ['DOUBLE', '1 2.5 -0.125 1e-7'],
+    ['DECIMAL(18,1)', '0.0 12.8 -5.0'],
+    ['TIME', '00:00:00 23:59:59.5'],
+    ...[
+      '1 007',
+      '1.1 1.10',
+      '1.10 2.25',
+      '1 1.0',
+      '+1 2',
+      '2e5 1',
+      '.5',
+      '9223372036854775808',
+      '0.5 9007199254740993',
+      '0.10000000000000001',
+      '1e+999',
+      '0x31',
+      'true True',
+      '2023-02-30',
+      '01/02/2012',
+      '2012/01/01 2012-01-01',
+      '12:30',
+      '2012-01-01T10:00:00',
+      '2012-01-01T10:00:00+08:00',
+      '2012-01-01T10:00:00.000001Z',
+      '1 NA',
+    ].map((words) => ['VARCHAR', words]),
+  ])('infers %s for %s, and exports the same words', async (type, words) => {
+    const file = withColumn(words.split(' '))
+    const { run, plan, exported } = withFile(file)
+    expect((await plan())[1]?.type).toBe(type)
+    await run('--create')
+    expect(await exported()).toBe(file)
+  })
+
+  it.each([
+    ['DATE', '2012/01/31', '2012-01-31'],
+    ['DATE', '2012/1/3', '2012-01-03'],
+    ['DOUBLE', '5.0 0.25', '5'],
+    ['BOOLEAN', 'TRUE', 'true'],
+    ['TIMESTAMP', '2012-01-01T10:00:00.000Z', '2012-01-01 10:00:00+00:00'],
+  ])('infers %s for %s, and says how an export spells it', async (type, words, spelt) => {
+    const [first = ''] = words.split(' ')
+    const { run, plan, exported } = withFile(withColumn(words.split(' ')))
+    expect((await plan())[1]).toMatchObject({ type, remark: `${first} is exported as ${spelt}` })
+    await run('--create')
+    expect(await exported()).toContain(`\n0,${spelt}\n`)
+  })
+
+  it('exports any column as it was, unless the plan names another spelling', async () => {
+    const word = fc.string({ unit: fc.constantFrom('0', '1', '9', '.', '-', 'e+', ' ', '999999999'), maxLength: 5 })
+    const property = fc.asyncProperty(fc.array(fc.option(word), { minLength: 1, maxLength: 2 }), async (words) => {
+      const file = withColumn(words.map((each) => csvLine(['x', each]).slice(2, -2)))
+      const { run, exported } = withFile(file)
+      const { status, stdout } = await run('--create')
+      expect(status).toBe(0)
+      expect((await exported()) === file).toBe(!stdout.includes('is exported as'))
+    })
+    await fc.assert(property, { numRuns: 150 })
+  })
+
+  it('lets the last row decide the type and the key', async () => {
+    const { plan } = withFile(`id,v\n${numbered(5_000, (id) => `${String(id)},1`)}0,01\n`)
+    expect(await plan()).toMatchObject([{ name: '_row', keyPosition: 0 }, { type: 'INTEGER' }, { type: 'VARCHAR' }])
+  })
+
+  it.each([
+    ['name,id\na,2\nb,1\n', 'id'],
+    ['name,size\nb,1\na,2\n', 'name'],
+    ['name,user_id\na,1\na,2\n', 'user_id'],
+    ['name,size\na,1\na,2\n', '_row'],
+    ['id,size\n1,1\n,2\n', '_row'],
+    ['share,size\n0.5,1\n0.25,2\n', '_row'],
+    ['_row,size\n1,1\n1,1\n', '_row_2'],
+  ])('proposes a key with which no row of %j is lost', async (file, key) => {
+    const { plan, run } = withFile(file)
+    expect((await plan()).filter(({ keyPosition }) => keyPosition !== null)).toMatchObject([{ name: key }])
+    expect((await run('--create')).stdout).toContain('Wrote 2 rows to T.')
+  })
+
+  it('takes the types and the key that the user chooses', async () => {
+    const { run, exported } = withFile('a,b,price\n1,2,1.5\n1,1,2.25\n')
+    expect((await run('--create', '--key', 'c')).stderr).toContain('The file has no column c.')
+    await run('--create', '--key', 'A,b', '--column', 'price:DECIMAL(5,2)')
+    expect(await exported()).toBe('a,b,price\n1,1,2.25\n1,2,1.50\n')
+  })
+
+  it('renames empty and repeated headings, and reads the same file again', async () => {
+    const { run, exported } = withFile(',a,A,a_2\n0,x,y,z\n')
+    await run('--create')
+    expect(await run('--replace')).toMatchObject({ status: 0 })
+    expect(await exported()).toBe('column_1,a,A_3,a_2\n0,x,y,z\n')
+  })
+
+  it.each([
+    ['5.1,3.5,setosa\n4.9,3.0,setosa\n', [], 'column_3'],
+    ['country,1960,1961\nPeru,5,6\n', [], '1961'],
+    ['0,1,2\n7,5,6\n', [], '2'],
+    ['size,7\na,5\n', ['--header'], '7'],
+    ['a,b\nc,d\n', ['--no-header'], 'column_2'],
+  ])('finds out whether the first line of %j is a row', async (file, options, last) => {
+    expect((await withFile(file).plan(...options)).at(-1)?.name).toBe(last)
+  })
+
+  it('keeps the types, lists and order of JSON, and says what becomes text', async () => {
+    const { run, plan, exported } = withFile(
+      '[\n  {"id": 1, "zip": "7", "9": 1.5, "tags": ["x"], "title": 1776},\n  {"id": 2, "9": 2, "tags": [], "title": "],\\"{", "at": {"n": 1.10}}\n]\n',
+    )
+    expect((await plan()).map(({ name, type }) => `${name} ${type}`)).toEqual([
+      'id INTEGER',
+      'zip VARCHAR',
+      '9 DOUBLE',
+      'tags VARCHAR ARRAY',
+      'title VARCHAR',
+      'at VARCHAR',
+    ])
+    expect((await run('--create')).stdout).toMatch(
+      /title +VARCHAR +values that are not strings are stored as JSON text/,
+    )
+    expect((await run('--replace')).stderr).toContain('The column title holds text')
+    expect(
+      (await exported('json'))
+        .trim()
+        .split('\n')
+        .map((row): unknown => JSON.parse(row)),
+    ).toEqual([
+      { id: 1, zip: '7', 9: 1.5, tags: ['x'], title: '1776', at: null },
+      { id: 2, zip: null, 9: 2, tags: [], title: '],"{', at: '{"n":1.10}' },
+    ])
+  })
+
+  it('reads standard input', async () => {
+    const { line, exported } = withFile('')
+    line.standardInput = Buffer.from('a;b\n1;2\n')
+    await line.run('table', 'import', 'T', '-', '--create')
+    expect(await exported()).toBe('a,b\n1,2\n')
+  })
+
+  it('continues after Ctrl+C with the same row numbers and the detected dialect', async () => {
+    const { line, run, exported } = withFile(numbered(6_000, (id) => `7\t"${String(id)}`))
+    for (const store of line.cluster.stores)
+      store.onRequest = () => line.cluster.pairs.size > 0 && line.interrupt.abort()
+    const { status, stderr } = await run('--create', '--replicas', '1', '--no-header')
+    expect(status).toBe(130)
+    for (const store of line.cluster.stores) store.onRequest = () => undefined
+    Object.assign(line, { interrupt: new AbortController() })
+    expect(await line.run(...typedWords(stderr.split('run: ')[1] ?? '').words.slice(1))).toMatchObject({ status: 0 })
+    expect(await exported()).toBe(
+      `_row,column_1,column_2\n${numbered(6_000, (id) => `${String(id + 1)},7,"""${String(id)}"`)}`,
+    )
+  })
+
+  it.each([
+    ['', [], 'The file has no columns.'],
+    ['[]', ['--format', 'json'], 'The file has no columns.'],
+    [Buffer.from('1f8b0800', 'hex'), [], 'The file is compressed'],
+    ['{\n "rows": [\n  {"a": 1}\n ]\n}\n', [], 'not a list of rows'],
+    ['[[1],[2]]', ['--format', 'json'], 'not a list of rows'],
+    ['[{"a": 1},\n{"a": 2', [], 'incomplete from line 2 on'],
+    ['[{"a": 1}]\n[{"a": 2}]', [], 'continues in line 2'],
+    [Buffer.from('a\n1\nZürich\n', 'latin1'), [], /Line 3: This row is not UTF-8.*--encoding latin1/],
+    ['a\n1\n', ['--encoding', 'klingon'], 'There is no encoding klingon.'],
+    ['A title\na,b\n1,2\n', [], 'Most rows cannot be written (2 of 2)'],
+    ['a\n1\n1\n1\n', ['--key', 'a'], 'Lines 3 to 4: CLIENT_KEY_EXISTS'],
+  ])('creates no table for a mistake of the whole file (%#)', async (file, options, message) => {
+    const { run, hasTable } = withFile(file)
+    const { status, stderr } = await run('--create', ...options)
+    expect(stderr).toMatch(message)
+    expect([status, await hasTable()]).toEqual([2, false])
+  })
+})
+
+describe('table import into an existing table', () => {
+  async function withTable(content: string | Uint8Array, type = 'VARCHAR') {
+    const file = withFile(content)
+    await file.line.run('table', 'create', 'T', '--column', 'id:BIGINT', '--column', `v:${type}`)
+    return file
+  }
+
+  it.each([
+    ['tabs', 'id\tv\n1\té,b\n', []],
+    ['semicolons', '"id";"v"\r\n1;é,b\r\n', []],
+    ['bars', 'id|v\n1|é,b', []],
+    ['another delimiter', 'id:v\n1:é,b\n', ['--delimiter', ':']],
+    ['CR as the line break', 'id,v\r1,"é,b"\r', []],
+    ['no header', '1,"é,b"\n', ['--no-header']],
+    ['UTF-16', Buffer.from('\ufeffid\tv\r\n1\té,b\r\n', 'utf16le'), []],
+    ['Latin-1', Buffer.from('id;v\n1;é,b\n', 'latin1'), ['--encoding', 'latin1']],
+    ['GBK', Buffer.from('id;v\n1;\xa8\xa6,b\n', 'latin1'), ['--encoding', 'gbk']],
+    ['a JSON array', '[\n {\n  "id": 1,\n  "v": "é,b"\n }\n]', []],
+  ])('reads a file with %s', async (_name, file, options) => {
+    const { run, exported } = await withTable(file)
+    expect(await run(...options)).toMatchObject({ status: 0, stderr: '' })
+    expect(await exported()).toBe('id,v\n1,"é,b"\n')
+  })
+
+  it('reads the words of --null as NULL, unless they have quotes', async () => {
+    const { run, exported } = await withTable('id,v\n1,NA\n2,"NA"\n3,v\n')
+    await run('--null', 'NA', '--null', 'v')
+    expect(await exported()).toBe('id,v\n1,\n2,NA\n3,\n')
+  })
+
+  it('reports a mistake of many rows once, and advises --null', async () => {
+    const { run } = await withTable(
+      `id,v\n${numbered(3_000, (id) => `${String(id)},${id % 2 ? '1' : 'NA'}`)}`,
+      'DOUBLE',
+    )
+    expect((await run()).stderr.split('\n')).toEqual([
+      expect.stringMatching(/^Lines 2, 4, 6, .* 20 and 1490 more: INVALID_ARGUMENT: The value of the column v/),
+      'With --json, every refused line is listed.',
+      'If NA means a missing value, add --null NA',
+    ])
+  })
+
+  it('reports lines that are not rows once, although each message quotes its line', async () => {
+    const { run } = await withTable(withColumn(['a', 'b']))
+    expect((await run('--format', 'json')).stderr.split('\n')).toEqual([expect.stringMatching(/^Lines 1 to 3: /)])
+  })
+
+  it.each([
+    ['CSV', 'id,v\n', (id: number, v: string) => `${String(id)},${v}`, ''],
+    ['CSV with quotes', 'id,v\n', (id: number, v: string) => `${String(id)},"${v}"`, ''],
+    ['JSON lines', '\n', (id: number, v: string) => JSON.stringify({ id, v }), ''],
+    ['a JSON array', '[\n', (id: number, v: string) => (id > 0 ? ',' : '') + JSON.stringify({ id, v }), ']'],
+  ])('refuses only the row with a Latin-1 byte in %s, and names its line', async (_name, head, row, tail) => {
+    const { run } = await withTable(
+      Buffer.from(head + numbered(1_200, (id) => row(id, id === 1_100 ? 'é' : '\xef\xbf\xbd')) + tail, 'latin1'),
+    )
+    for (const options of [['--check'], []]) {
+      const { status, stdout, stderr } = await run(...options)
+      expect(status).toBe(1)
+      expect(stdout).toMatch(/1,199 rows .*1 row refused/)
+      expect(stderr).toMatch(/^Line 1102: INVALID_ARGUMENT: This row is not UTF-8 text/)
+    }
+  })
+
+  it('fails with status 1, not "wrong usage", if the file breaks off after rows were written', async () => {
+    const { run } = await withTable(`[${numbered(1_200, (id) => `${JSON.stringify({ id })},`)}{"id`)
+    expect(await run('--check')).toMatchObject({ status: 1 })
+    const { status, stderr } = await run()
+    expect(status).toBe(1)
+    expect(stderr).toMatch(/incomplete from line 1201 on.*\n.*Wrote 1,000 rows/)
+  })
+})
