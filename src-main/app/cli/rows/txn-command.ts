@@ -17,7 +17,7 @@ import { wordsOfLine } from '../../../base/strings/words-of-line'
 import type { KeyWords } from './byte-arguments'
 import { bytesOf, hexOption, keyOptions, keyWords, readable } from './byte-arguments'
 import type { Command, CommandWorld } from '../command'
-import { errorLine, exitStatus, jsonLine } from '../command'
+import { errorLine, exitStatus, jsonLine, lateError } from '../command'
 import { withTable } from '../connection'
 import type { TableReader } from '../tables/find-table'
 import type { ParsedOptions } from '../options'
@@ -100,6 +100,9 @@ export const txnCommand: Command = {
             status = exitStatus.failed
           }
         }
+      } catch (thrown) {
+        // The input has failed, and earlier lines may have committed.
+        throw number > 0 ? lateError(thrown) : thrown
       } finally {
         open = await session.end()
       }

@@ -4,7 +4,7 @@ import { LinkedAbortController } from '../../../base/linked-abort-controller'
 import { printableLine } from '../../../base/strings/visible-text'
 import { typedWords } from '../../../base/strings/shell-words'
 import type { CommandWorld, Output } from '../command'
-import { errorLine, exitStatus, exitStatusOf } from '../command'
+import { errorLine, exitStatus, exitStatusOf, lateError, lateStatus } from '../command'
 import { commands } from '../command-list'
 import { withClient } from '../connection'
 import { findTable, findVectorTable, shortName } from '../tables/find-table'
@@ -48,6 +48,9 @@ export class ShellSession {
   readonly #closeInput: () => Promise<unknown>
   /** The current line, redacted for the history file. Undefined until it is known to be a command. */
   #harmless: ((line: string) => string) | undefined
+  /** The number of lines that were read from a pipe. */
+  #lineNumber = 0
+  #hasRunCommand = false
 
   constructor(world: ShellWorld, options: ParsedOptions, terminal: ShellTerminal | undefined) {
     this.#world = world
@@ -57,7 +60,10 @@ export class ShellSession {
     let piped: AsyncIterator<string, unknown> | undefined
     this.#read = async (prompt, signal) => {
       if (terminal !== undefined) return terminal.readLine(prompt, signal)
-      const next = await (piped ??= world.readLines()[Symbol.asyncIterator]()).next()
+      const next = await (piped ??= world.readLines()[Symbol.asyncIterator]()).next().catch((thrown: unknown) => {
+        throw this.#hasRunCommand ? lateError(thrown) : thrown
+      })
+      if (next.done !== true) this.#lineNumber += 1
       return next.done === true ? undefined : next.value
     }
     this.#closeInput = async () => piped?.return?.()
@@ -80,14 +86,25 @@ export class ShellSession {
       this.#harmless = undefined
       const result = typeof words === 'number' ? words : await this.execute(words)
       await this.#remember(line)
+      this.#hasRunCommand ||= result === exitStatus.ok && typeof words !== 'number' && words.length > 0
       if (result === exitStatus.ok) continue
       if (this.#terminal === undefined) status = result
       // Later lines may depend on this one, as those of a transaction do. A missing value is an answer, though.
       if (result === exitStatus.notFound && typeof words !== 'number' && words[0] === 'get') continue
-      if (this.#terminal === undefined) break
+      if (this.#terminal === undefined) return this.#stopScript(result)
       if (this.#terminal.discardInput()) this.#world.output.note('The lines after it were not run.')
     }
     return this.#world.signal.aborted ? exitStatus.interrupted : status
+  }
+
+  /** Says where a script has failed. @returns the exit status of the shell */
+  #stopScript(status: number): number {
+    const { signal, output } = this.#world
+    const message = `The script stopped in line ${String(this.#lineNumber)}. The commands before it have run.`
+    if (this.#hasRunCommand)
+      output.note(this.#options.flag('json') ? JSON.stringify({ line: this.#lineNumber, message }) : message)
+    if (signal.aborted) return exitStatus.interrupted
+    return this.#hasRunCommand ? lateStatus(status) : status
   }
 
   /** Runs one command, which Ctrl+C can end. Prints its errors. @returns its exit status */

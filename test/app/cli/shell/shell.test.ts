@@ -85,14 +85,21 @@ describe('a shell that reads a pipe', () => {
 
   it('continues after a missing value, and stops at a command that fails', async () => {
     expect(await piped(setUp(), 'get wb\nput wb 1\nget wb')).toMatchObject({ status: 3, stdout: '1\n' })
-    expect(await piped(setUp(), 'put wb 1\nput wb\nget wb')).toMatchObject({ status: 2, stdout: '' })
+    expect(await piped(setUp(), 'put wb 1\nput wb\nget wb')).toMatchObject({ status: 1, stdout: '' })
+  })
+
+  it('names the line that fails, and says "wrong usage" only if no command has run before it', async () => {
+    expect(await piped(setUp(), '# nothing\n\nput wb')).toMatchObject({ status: 2 })
+    const { status, stderr } = await piped(setUp(), 'put wb "two\nlines"\n\ntable drop none\nput wb 2')
+    expect(status).toBe(1)
+    expect(stderr).toContain('The script stopped in line 4. The commands before it have run.')
   })
 
   it('refuses a line that is not UTF-8, and accepts a real replacement character', async () => {
     const line = setUp()
     line.standardInput = Buffer.from('put wb \xef\xbf\xbd\n# caf\xe9\nget wb\nput wcaf\xe9 one\nget wb\n', 'latin1')
     const { status, stdout, stderr } = await line.run('shell')
-    expect({ status, stdout }).toEqual({ status: 2, stdout: '\uFFFD\n' })
+    expect({ status, stdout }).toEqual({ status: 1, stdout: '\uFFFD\n' })
     expect(stderr).toContain('is not valid UTF-8')
     expect((await line.run('scan', 'wa', 'wz', '--keys')).stdout).not.toContain('caf')
   })
