@@ -26,6 +26,8 @@ import type { Dialect, GivenDialect } from '../../../tools/inspection/row-files/
 import { detectDialect } from '../../../tools/inspection/row-files/common/dialect'
 import type { PeekableFile } from '../../../tools/inspection/row-files/common/file-text'
 import { rowNumberColumn } from '../../../tools/inspection/row-files/common/column-names'
+import { RepeatedKeys } from '../../../tools/inspection/row-files/common/repeated-keys'
+import type { Text } from '../../../words/text'
 import { english } from '../../../words/app/text'
 import { detectedWords, dialectOptions, readDialectOptions, withEncodingOption } from './dialect-options'
 import { createPlannedTable, creationOptions, planNewTable } from './table-from-file'
@@ -168,9 +170,11 @@ async function importFile(
   world: CommandWorld,
 ): Promise<FeedResult> {
   const client = reader.client()
+  const onNote = (note: Text) => world.output.note(printableLine(english(note)))
   const work = {
     replaces: options.flag('replace'),
     isDry: options.flag('check'),
+    checkedKeys: options.flag('check') && !options.flag('replace') ? new RepeatedKeys(onNote) : undefined,
     recovery: new ImportRecovery(world.signal),
   }
   const counter = new ImportCounter(size, fromLine)
@@ -204,7 +208,7 @@ async function importFile(
       throw refused('--first-id needs a vector table, or the key _row')
     const fileRows = readRows(read(), dialect, fileTable, {
       firstId: BigInt(firstId ?? 1),
-      onNote: (note) => world.output.note(printableLine(english(note))),
+      onNote,
     })
     return await feedBatches(inBatches(fileRows), {
       ...feed,

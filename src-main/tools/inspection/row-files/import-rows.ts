@@ -3,6 +3,7 @@ import type { KeyValue } from '../../../base/bytes/bytes'
 import { compareBytes } from '../../../base/bytes/bytes'
 import { bytesToHex } from '../../../base/bytes/hex'
 import type { FileRow } from './common/read-rows'
+import type { RepeatedKeys } from './common/repeated-keys'
 import { stillLocked } from '../../../database/client/transactions/transaction-errors'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { isTransactionalKey } from '../../../database/model/keys/store-key'
@@ -26,6 +27,8 @@ export interface ImportOptions extends OperationOptions {
   readonly replaces: boolean
   /** Whether the import only checks the values of the rows. */
   readonly isDry: boolean
+  /** Lets a check also refuse rows whose key is in the table, or earlier in the file. Each batch gets the same one. */
+  readonly checkedKeys?: RepeatedKeys | undefined
   /** An import of several batches passes the same one with each. */
   readonly recovery?: ImportRecovery
 }
@@ -61,7 +64,7 @@ export async function importRows(
   client: ClusterClient,
   table: CatalogueTable,
   rows: readonly FileRow[],
-  { replaces, isDry, recovery = new ImportRecovery(), ...options }: ImportOptions,
+  { replaces, isDry, checkedKeys, recovery = new ImportRecovery(), ...options }: ImportOptions,
 ): Promise<readonly RefusedRow[]> {
   const tableKeys = client.tables.keys(table)
   const refused: RefusedRow[] = []
@@ -82,8 +85,9 @@ export async function importRows(
       refused.push({ line, error: thrown })
     }
   }
+  const writing = { client, replaces, recovery, options }
+  if (checkedKeys !== undefined) refused.push(...(await rowsWithTakenKeys(placed, checkedKeys, writing)))
   if (placed.length > 0 && !isDry) {
-    const writing = { client, replaces, recovery, options }
     const engine = storageEngineName(table.definition.storeEngine)
     await writeOnePerKey(placed, replaces, refused, (unique) =>
       engine === 'rocks' || engine === 'memory'
@@ -101,6 +105,19 @@ function checkValue(key: Uint8Array, { length: bytes }: Uint8Array): void {
   if (bytes === 0 && isTransactionalKey(key)) {
     throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.emptyValue'), { advice: text('advice.oneByte') })
   }
+}
+
+async function rowsWithTakenKeys(
+  rows: readonly PlacedRow[],
+  keys: RepeatedKeys,
+  writing: Writing,
+): Promise<RefusedRow[]> {
+  const present = await readStored(rows, writing)
+  const exists = alreadyExists()
+  return rows.flatMap(({ line, key }) => {
+    const error = present.has(line) ? exists : keys.add(bytesToHex(key), line)
+    return error === undefined ? [] : [{ line, error }]
+  })
 }
 
 /** Of the rows with the same key, writes the one that would remain: the first, or with `replaces` the last. */

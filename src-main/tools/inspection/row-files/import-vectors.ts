@@ -17,7 +17,7 @@ export async function importVectors(
   client: ClusterClient,
   table: VectorTable,
   batch: readonly FileVector[],
-  { replaces, isDry, signal, recovery = new ImportRecovery() }: ImportOptions,
+  { replaces, isDry, checkedKeys, signal, recovery = new ImportRecovery() }: ImportOptions,
 ): Promise<RefusedRow[]> {
   const { vectors } = client
   const ids = replaces ? [] : batch.flatMap(({ row }) => row?.id ?? [])
@@ -32,6 +32,8 @@ export async function importVectors(
       if (!replaces && (existing.has(row.id) || accepted.has(row.id))) {
         throw new SandboxError('CLIENT_KEY_EXISTS', text('vectorTables.idExists'))
       }
+      const repeated = checkedKeys?.add(String(row.id), line)
+      if (repeated !== undefined) throw repeated
       accepted.set(row.id, { line, key: vectors.key(table, row.id), row })
     } catch (thrown) {
       refused.push({ line, error: SandboxError.from(thrown) })

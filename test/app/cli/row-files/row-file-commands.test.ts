@@ -75,8 +75,8 @@ describe('commands table export and table import', () => {
 
     expect(await run('table', 'import', 'people', 'rows.csv', '--check')).toEqual({
       status: 1,
-      stdout: '3 rows can be written to people, 1 row refused.\n',
-      stderr: notANumber,
+      stdout: '2 rows can be written to people, 2 rows refused.\n',
+      stderr: `${notANumber}\nLine 4: CLIENT_KEY_EXISTS: An earlier row of the file has the same key.`,
     })
     expect((await run('scan', '--table', 'people')).stdout).toBe('')
     expect(await run('table', 'import', 'people', 'rows.csv')).toEqual({
@@ -85,6 +85,10 @@ describe('commands table export and table import', () => {
       stderr: `${notANumber}\n${exists}`,
     })
     expect((await run('scan', '--table', 'people')).stdout).toBe('id\tname\n1\tfirst\n2\tfourth\n')
+    const check = async (...more: readonly string[]) =>
+      (await run('table', 'import', 'people', 'rows.csv', '--check', ...more)).stdout
+    expect(await check()).toBe('0 rows can be written to people, 4 rows refused.\n')
+    expect(await check('--replace')).toBe('3 rows can be written to people, 1 row refused.\n')
     const { stdout } = await run('table', 'import', 'people', 'rows.csv', '--replace', '--json')
     const [refusal, result] = stdout
       .split('\n')
