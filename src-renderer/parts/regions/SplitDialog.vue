@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { parseVectorId } from '../../../src-main/tools/inspection/row-files/common/vector-json'
+import { parseVectorId } from '../../../src-main/tools/inspection/row-files/common/vector-words'
 import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
 import { vectorIdOf } from '../../../src-main/database/model/keys/vector-key'
 import { useApiClient } from '../../services/connection/api-client'

@@ -5,7 +5,7 @@ import type { SerializedSandboxError } from '../../../src-main/base/errors/sandb
 import { compareBytes, noBytes } from '../../../src-main/base/bytes/bytes'
 import type { RegionKeys } from '../../../src-main/tools/inspection/regions/region-keys'
 import { MAX_VECTOR_DIMENSION } from '../../../src-main/database/model/vector-index'
-import { parseVectorId } from '../../../src-main/tools/inspection/row-files/common/vector-json'
+import { parseVectorId } from '../../../src-main/tools/inspection/row-files/common/vector-words'
 import type {
   StorageEngineName,
   TableDescription,

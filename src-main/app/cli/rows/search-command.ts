@@ -3,11 +3,8 @@ import type { ScalarCells, VectorRow } from '../../../database/model/vector-row'
 import { WATCH_LIMITS } from '../../../database/model/watched-search'
 import { declaredType, isExactIndex } from '../../../database/model/vector-index'
 import { parseScalarWord, typeOfWord } from '../../../tools/inspection/row-files/common/scalar-words'
-import {
-  parseVectorId,
-  parseVectorValues,
-  scalarCellsJson,
-} from '../../../tools/inspection/row-files/common/vector-json'
+import { scalarCellsJson } from '../../../tools/inspection/row-files/common/vector-json'
+import { parseVectorId, parseVectorValues } from '../../../tools/inspection/row-files/common/vector-words'
 import { printableLine } from '../../../base/strings/visible-text'
 import { shortFloat } from '../../../base/strings/short-float'
 import { SandboxError } from '../../../base/errors/sandbox-error'

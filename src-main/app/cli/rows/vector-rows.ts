@@ -3,12 +3,12 @@ import { counted } from '../../../base/strings/counted'
 import { invalidVectorsText } from '../../../database/model/index-summary'
 import type { VectorRow } from '../../../database/model/vector-row'
 import {
-  parseVectorId,
   parseVectorRow,
   scalarCellsJson,
   vectorRowJson,
   vectorValuesJson,
 } from '../../../tools/inspection/row-files/common/vector-json'
+import { parseVectorId } from '../../../tools/inspection/row-files/common/vector-words'
 import { printableLine } from '../../../base/strings/visible-text'
 import { english, text } from '../../../words/app/text'
 import type { ClusterClient, VectorTable } from '../../../database/client/cluster-client'

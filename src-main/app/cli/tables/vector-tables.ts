@@ -2,7 +2,7 @@
 import { counted } from '../../../base/strings/counted'
 import type { ScalarColumn, VectorIndexDefinition } from '../../../database/model/vector-index'
 import { isBinaryIndex, MAX_VECTOR_DIMENSION } from '../../../database/model/vector-index'
-import { parseVectorId } from '../../../tools/inspection/row-files/common/vector-json'
+import { parseVectorId } from '../../../tools/inspection/row-files/common/vector-words'
 import type { ColumnDescription } from '../../../database/model/rows/table-description'
 import { VECTOR_ID_END, vectorIdsOf } from '../../../database/model/keys/vector-key'
 import { printableLine } from '../../../base/strings/visible-text'

@@ -1,7 +1,7 @@
 import type { VectorRow } from '../../../database/model/vector-row'
 import { nameKeyOf } from '../../../database/model/vector-row'
 import type { WatchedSearch } from '../../../database/model/watched-search'
-import { vectorValuesOf } from '../row-files/common/vector-json'
+import { vectorValuesOf } from '../row-files/common/vector-words'
 import type { RequestTimes } from '../../../database/tracing/common/request-times'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { isBinaryIndex } from '../../../database/model/vector-index'

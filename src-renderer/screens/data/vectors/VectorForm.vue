@@ -5,12 +5,8 @@ import { useRouter } from 'vue-router'
 import { colourOfVector, isColourTable, vectorOfColour } from '../../../../src-main/tools/examples/common/colour-vector'
 import type { VectorRow } from '../../../../src-main/database/model/vector-row'
 import { nameKeyOf } from '../../../../src-main/database/model/vector-row'
-import {
-  parseScalarCells,
-  parseTypedVector,
-  parseVectorId,
-  scalarCellsJson,
-} from '../../../../src-main/tools/inspection/row-files/common/vector-json'
+import { parseScalarCells, scalarCellsJson } from '../../../../src-main/tools/inspection/row-files/common/vector-json'
+import { parseTypedVector, parseVectorId } from '../../../../src-main/tools/inspection/row-files/common/vector-words'
 import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import { isDate } from '../../../../src-main/database/model/keys/timestamp'
 import { toApiError } from '../../../services/connection/api-client'

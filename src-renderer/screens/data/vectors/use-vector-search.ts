@@ -6,7 +6,7 @@ import type {
   WaitingForRegion,
 } from '../../../../src-main/tools/inspection/vectors/vector-answers'
 import { vectorOfColour } from '../../../../src-main/tools/examples/common/colour-vector'
-import { parseTypedVector, parseVectorId } from '../../../../src-main/tools/inspection/row-files/common/vector-json'
+import { parseTypedVector, parseVectorId } from '../../../../src-main/tools/inspection/row-files/common/vector-words'
 import { useApiClient } from '../../../services/connection/api-client'
 import { LatestRequest } from '../../../services/connection/latest-request'
 import { useSessionStore } from '../../../services/stores/session-store'

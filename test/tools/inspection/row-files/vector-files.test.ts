@@ -3,11 +3,8 @@ import { describe, expect, it } from 'vitest'
 import type { VectorIndexDefinition } from '../../../../src-main/database/model/vector-index'
 import { detectDialect } from '../../../../src-main/tools/inspection/row-files/common/dialect'
 import { readVectors } from '../../../../src-main/tools/inspection/row-files/common/read-vectors'
-import {
-  parseTypedVector,
-  parseVectorRow,
-  vectorRowJson,
-} from '../../../../src-main/tools/inspection/row-files/common/vector-json'
+import { parseVectorRow, vectorRowJson } from '../../../../src-main/tools/inspection/row-files/common/vector-json'
+import { parseTypedVector } from '../../../../src-main/tools/inspection/row-files/common/vector-words'
 
 const scalarSchema = [{ key: 'zip', type: 'STRING', isSpedUp: false }] as const
 const index: VectorIndexDefinition = { type: 'flat', metric: 'l2', dimension: 2, scalarSchema }

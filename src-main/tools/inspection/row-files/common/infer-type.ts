@@ -17,7 +17,8 @@ import {
 import { TimeZone } from '../../../../database/model/rows/time-zone'
 import type { Text } from '../../../../words/text'
 import { text } from '../../../../words/tools/text'
-import { bytesJson, bytesOfJson, shortWords } from './row-json'
+import { bytesJson, bytesOfJson } from './row-json'
+import { shortWords } from './short-words'
 
 /** One way in which programs write the values of a type. */
 interface Spelling {

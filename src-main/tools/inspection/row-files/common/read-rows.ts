@@ -11,7 +11,8 @@ import type { FileTable } from './file-table'
 import { pairFormat } from './file-table'
 import { errorInLine } from './file-text'
 import { jsonRecords } from './json-records'
-import { cellsOfJson, columnNamed, listOfJson, shortWords } from './row-json'
+import { cellsOfJson, columnNamed, listOfJson } from './row-json'
+import { shortWords } from './short-words'
 
 /** A row of a file, or the reason why it is invalid. */
 export type FileRow =

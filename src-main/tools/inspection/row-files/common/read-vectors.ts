@@ -12,9 +12,10 @@ import type { PeekableFile } from './file-text'
 import { errorInLine } from './file-text'
 import { jsonRecords } from './json-records'
 import { readNpyRows } from './npy'
-import { shortWords } from './row-json'
+import { shortWords } from './short-words'
 import { ColumnTypeChoice, parseScalarWord } from './scalar-words'
-import { parseVectorId, parseVectorRow, parseVectorValues, vectorValuesOf } from './vector-json'
+import { parseVectorRow } from './vector-json'
+import { parseVectorId, parseVectorValues, vectorValuesOf } from './vector-words'
 
 /** A vector of a file, or the reason why it is invalid. In a .npy file, `line` counts the rows of the array, from 1. */
 export type FileVector =

@@ -8,6 +8,7 @@ import { SandboxError } from '../../../../base/errors/sandbox-error'
 import { decodeText } from '../../../../base/strings/visible-text'
 import type { Text } from '../../../../words/text'
 import { text } from '../../../../words/tools/text'
+import { shortWords } from './short-words'
 
 // Rows as JSON objects, in files and on the command line.
 
@@ -107,12 +108,6 @@ export function bytesOfJson(value: unknown): Uint8Array | undefined {
   if (!isObject(value) || typeof value['hex'] !== 'string') return undefined
   return Object.keys(value).every((name) => name === 'hex' || name === 'text') ? hexToBytes(value['hex']) : undefined
 }
-
-const LONGEST_QUOTE = 200
-
-/** Words of a file, for an error. */
-export const shortWords = (words: string): string =>
-  words.length > LONGEST_QUOTE ? `${words.slice(0, LONGEST_QUOTE)}…` : words
 
 const refused = (words: Text, advice?: Text) => new SandboxError('INVALID_ARGUMENT', words, { advice })
 

@@ -1,66 +1,17 @@
 import { ExactNumber, jsonText, parseExactJson } from '../../../../base/strings/exact-json'
 import { bytesToHex } from '../../../../base/bytes/hex'
 import type { VectorIndexDefinition } from '../../../../database/model/vector-index'
-import { isBinaryIndex, isScalarTypeName } from '../../../../database/model/vector-index'
+import { isScalarTypeName } from '../../../../database/model/vector-index'
 import type { ScalarCells, ScalarItem, VectorRow } from '../../../../database/model/vector-row'
-import { checkRowId, checkRowValues, invalidVectorId } from '../../../../database/model/vector-row'
 import { SandboxError } from '../../../../base/errors/sandbox-error'
 import { shortFloat } from '../../../../base/strings/short-float'
 import type { Text } from '../../../../words/text'
 import { text } from '../../../../words/tools/text'
-import { bytesOfJson, checkNamesDiffer, nameTwice, shortWords, unwrappedRow } from './row-json'
-
-const PRINTED_NUMBER = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i
+import { bytesOfJson, checkNamesDiffer, nameTwice, unwrappedRow } from './row-json'
+import { shortWords } from './short-words'
+import { parseVectorId, vectorValuesOf } from './vector-words'
 
 const invalid = (words: Text) => new SandboxError('INVALID_ARGUMENT', words)
-
-/** @throws SandboxError INVALID_ARGUMENT */
-export function parseVectorId(word: string): bigint {
-  if (!/^\d{1,19}$/.test(word)) throw invalidVectorId(`"${shortWords(word)}"`)
-  return checkRowId(BigInt(word))
-}
-
-/** Does not check their number. @throws SandboxError INVALID_ARGUMENT for bits that are not given as bytes */
-export function vectorValuesOf(index: VectorIndexDefinition, numbers: readonly number[]): VectorRow['values'] {
-  if (!isBinaryIndex(index)) return Float32Array.from(numbers)
-  if (numbers.every((each) => each === (each & 0xff))) return Uint8Array.from(numbers)
-  throw invalid(text('vectorTables.notBytes'))
-}
-
-/**
- * Reads a list such as `[0.5, 1]` or `{0.5,1}`, also as Python prints it: `[0.5 1.]` or `[np.float32(0.5), np.float32(1.0)]`.
- *
- * @throws SandboxError INVALID_ARGUMENT
- */
-export function parseVectorValues(index: VectorIndexDefinition, words: string): VectorRow['values'] {
-  const inner = /^[[{](.*)[\]}]$/s.exec(words.trim())?.[1] ?? ''
-  const items = inner
-    .replaceAll(/np\.\w+\(([^()]*)\)/g, '$1')
-    .trim()
-    .split(/\s*,\s*|\s+/)
-  if (items.includes('...')) throw invalid(text('vectorTables.shortened'))
-  if (!items.every((item) => PRINTED_NUMBER.test(item))) throw invalid(text('vectorTables.notAList'))
-  return vectorValuesOf(index, items.map(Number))
-}
-
-/**
- * Parses pasted numbers: with commas or spaces, with or without brackets, as NumPy prints them, or as PostgreSQL
- * takes them: `'[1,2]'::vector`.
- *
- * @throws SandboxError INVALID_ARGUMENT unless they fit the table
- */
-export function parseTypedVector(table: Parameters<typeof checkRowValues>[0], words: string): VectorRow['values'] {
-  const bare = words
-    .replace(/\b(?:array|tensor|np\.\w+)[([]|dtype=[\w.]+|::[a-z]\w*(?:\(\d+\))?/gi, ' ')
-    .replaceAll('−', '-')
-  const parts = bare.split(/[\s,;，[\](){}'"]+/).filter((part) => part !== '')
-  if (parts.includes('...')) throw invalid(text('vectorTables.shortened'))
-  const wrong = parts.find((part) => !PRINTED_NUMBER.test(part))
-  if (wrong !== undefined) throw invalid(text('vectorTables.notANumber', { word: shortWords(wrong) }))
-  const values = vectorValuesOf(table.index, parts.map(Number))
-  checkRowValues(table, values)
-  return values
-}
 
 function valuesOfJson(index: VectorIndexDefinition, list: unknown): VectorRow['values'] {
   if (!Array.isArray(list) || !list.every((each) => each instanceof ExactNumber)) {
