@@ -291,6 +291,7 @@ describe('shell', () => {
 
   it('shows the entity in the URL in the inspector, with its actions', async () => {
     const page = await open('/regions?inspect=store-20001', running)
+    await vi.dynamicImportSettled()
     const inspector = page.get('aside[aria-label="Inspector"]')
     expect(inspector.text()).toContain('/w/store-1')
     await inspector.get('button[aria-label="Close the inspector"]').trigger('click')
