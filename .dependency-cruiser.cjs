@@ -75,7 +75,7 @@ const table = {
         'stepping',
         'lessons',
         'lab',
-        'own-raft/(process|log)',
+        'own-raft/process',
       ],
       mayImportTypes: ['tracing', 'simulation', 'own-raft'],
     },

@@ -452,14 +452,6 @@ export const commands: readonly ListedCommand[] = [
     load: async () => (await import('./raft/replay-raft-command')).replayRaftCommand,
   },
   {
-    path: ['raft', 'view'],
-    task: 'raft',
-    words: 'FILE',
-    summary: 'find the first broken rule in the log of a real run',
-    page: 'docs/reference/logs-of-real-runs.md',
-    load: async () => (await import('./raft/view-raft-command')).viewRaftCommand,
-  },
-  {
     path: ['mcp'],
     task: 'tools',
     words: '',

@@ -2,10 +2,9 @@ import { basename } from 'node:path'
 import { toDiskPath } from '../../database/cluster/workspace/disk-path'
 import type { Disk } from '../../base/env'
 import { MOST_FILE_BYTES } from '../../tools/inspection/saved-cluster/file-limit'
-import type { RaftLogFile, ShownLogRun } from '../../tools/own-raft/log/raft-log-file'
 import { Emitter } from '../../base/emitter'
 import type { FileKind } from './common/file-kind'
-import { exactTextOfFile, fileKind, textOfFile } from './common/file-kind'
+import { exactTextOfFile, fileKind } from './common/file-kind'
 import { isLink, linkedAddress, linkedRun, RAFT_RUN_PATH } from '../../tools/lab/common/links'
 import type { SerializedSandboxError } from '../../base/errors/sandbox-error'
 import { SandboxError } from '../../base/errors/sandbox-error'
@@ -25,12 +24,6 @@ export interface OpenedItem {
   readonly address: string | undefined
   readonly error: SerializedSandboxError | undefined
 }
-
-/** A file about a user's Raft. Only the page has that Raft, so it repeats a run. */
-export type OpenedRaftFile = { readonly fileId: number; readonly name: string } & (
-  | { readonly run: string }
-  | ShownLogRun
-)
 
 /** The size limit of text files. No run or list of operations is longer, and the clusters wait while it is read. */
 const MOST_TEXT_BYTES = 64 * 1024 * 1024
@@ -53,7 +46,7 @@ export class FileOpener {
   /** @returns unsubscribes */
   readonly onItem = this.#items.event
   #last: OpenedItem | undefined
-  #raftFile: { readonly fileId: number; readonly name: string; readonly content: string | RaftLogFile } | undefined
+  #raftFile: { readonly fileId: number; readonly run: string } | undefined
 
   constructor(parts: FileOpenerParts) {
     this.#parts = parts
@@ -65,18 +58,16 @@ export class FileOpener {
   }
 
   /**
-   * Returns the log or the run of a user's Raft that was opened last.
+   * Returns the run of a user's Raft that was opened last. Only the page has that Raft, so it replays the run.
    *
    * @param fileId of the address that {@link open} has returned
-   * @param test chooses a run of a log that has several, from 1
-   * @throws SandboxError LINK_INVALID unless it is the last file; RUN_FILE_INVALID
+   * @throws SandboxError LINK_INVALID unless it is the last file
    */
-  raftFile(fileId: number, test?: number): OpenedRaftFile {
+  raftFile(fileId: number): string {
     if (this.#raftFile?.fileId !== fileId) {
-      throw new SandboxError('LINK_INVALID', text('raftLog.closed'), { advice: text('raftLog.openAgain') })
+      throw new SandboxError('LINK_INVALID', text('sessionErrors.fileClosed'))
     }
-    const { name, content } = this.#raftFile
-    return typeof content === 'string' ? { fileId, name, run: content } : { fileId, name, ...content.read(test) }
+    return this.#raftFile.run
   }
 
   /**
@@ -100,19 +91,9 @@ export class FileOpener {
         this.#parts.workbench.openFile(name, exactTextOfFile(content))
         return '/workbench?view=file'
       case 'raftRun':
-        return this.#keepRaftFile(name, exactTextOfFile(content))
-      case 'raftLog': {
-        // Most users never open one.
-        const logs = await import('../../tools/own-raft/log/raft-log-file')
-        return this.#keepRaftFile(name, new logs.RaftLogFile(textOfFile(content)))
-      }
+        this.#raftFile = { fileId: (this.#raftFile?.fileId ?? 0) + 1, run: exactTextOfFile(content) }
+        return `${RAFT_RUN_PATH}?file=${String(this.#raftFile.fileId)}`
     }
-  }
-
-  #keepRaftFile(name: string, content: string | RaftLogFile): string {
-    const fileId = (this.#raftFile?.fileId ?? 0) + 1
-    this.#raftFile = { fileId, name, content }
-    return `${RAFT_RUN_PATH}?file=${String(fileId)}`
   }
 
   /**

@@ -3,7 +3,6 @@ import { zhCN as storage } from './storage/zh-cn'
 import { zhCN as tracing } from './trace/zh-cn'
 import { zhCN as learn } from './learn/zh-cn'
 import { zhCN as lab } from '../tools/lab/zh-cn'
-import { zhCN as raftLog } from '../tools/raft-log/zh-cn'
 import { zhCN as vectorLessons } from './vector-lessons/zh-cn'
 import { zhCN as labRequests } from '../tools/lab-requests/zh-cn'
 import { zhCN as requestBars } from './request-bars/zh-cn'
@@ -181,7 +180,6 @@ export const zhCN: Messages = {
   raftBench,
   lab,
   raftLab,
-  raftLog,
   requestBars,
   requestTimes,
   labRequests,

@@ -10,7 +10,6 @@ import { en as overview } from './overview/en'
 import { en as regionMetadata } from './region-metadata/en'
 import { en as violations } from './violations/en'
 import { en as lab } from './lab/en'
-import { en as raftLog } from './raft-log/en'
 import { en as labRequests } from './lab-requests/en'
 import { en as story } from './story/en'
 import { en as raftCourse } from './raft-course/en'
@@ -31,7 +30,6 @@ export const toolsTexts = {
   regionMetadata,
   violations,
   lab,
-  raftLog,
   labRequests,
   story,
   raftCourse,

@@ -77,7 +77,7 @@ const rows = computed(() =>
     return isOpen ? group.map((at) => [at, 0]) : [[first, group.length - 1]]
   }),
 )
-/** A log has more rows than a page can draw. The list has the block of the cursor, and one on each side. */
+/** A long run has more rows than a page can draw. The list has the block of the cursor, and one on each side. */
 const firstRow = computed(() => {
   const block = Math.floor(placeAfter(rows.value, position, ([at]) => at) / BLOCK)
   return Math.max(0, Math.min((block - 1) * BLOCK, rows.value.length - 3 * BLOCK))
@@ -88,7 +88,7 @@ const sentences = computed(() => {
   const shown = rows.value.slice(firstRow.value, firstRow.value + 3 * BLOCK)
   const listed = [...(violation?.at === 0 ? sentencesAt(0) : []), ...shown.flatMap((row) => sentencesAt(...row))]
   if (violation === undefined || listed.at(-1)?.isAlarm === true) return listed
-  // A log continues after the broken rule, which stays visible below the list.
+  // The broken rule stays visible even if its block is not listed.
   return [...listed, { text: t(`ownRaft.title.${violation.check}`), position: violation.at, isAlarm: true }]
 })
 

@@ -77,7 +77,7 @@ const stores = computed(() =>
     const name = recording.names[place] ?? ''
     const { isRunning, show } = node
     // A log does not say why a node has stopped.
-    const down = recording.runText === undefined ? t('live.state.stopped') : t('lab.powerCut')
+    const down = t('lab.powerCut')
     return {
       storeId: idOf(name),
       card: {

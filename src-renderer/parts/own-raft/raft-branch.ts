@@ -60,7 +60,7 @@ function waitingAt({ recording, waitingFrom }: RaftBranch, position: number): nu
 
 /** The job that repeats a branch up to the cursor, and then makes a change. */
 export function changeJob(branch: RaftBranch, position: number, change: RaftChange): RaftJob {
-  const { runText = '', moments } = branch.recording
+  const { runText, moments } = branch.recording
   const { add = [], cutLinks = cutLinksAt(branch, position), passesTime = false } = change
   const repairedAt = moments.findIndex(({ line }, at) => line.startsWith(REPAIR_STEP) && at <= position)
   // The inputs after the repair are no steps of the run yet.

@@ -13,24 +13,13 @@ export interface LinkedRaftRun {
 }
 
 const MOST_TITLE = 80
-/**
- * The size limit for a linked log, which counts its moments, each with the entries of all nodes. JSON would repeat what
- * they share.
- */
-const MOST_LOG_ITEMS = 20_000
 
 /** Sentences that are nested too deeply to be read from a link are written in English. */
 const readable = <Item extends { readonly text: TextValue }>(item: Item): Item =>
   readSentences(item.text) === undefined ? { ...item, text: english(item.text) } : item
 
-const isLongLog = ({ runText, moments }: RaftRecording): boolean =>
-  runText === undefined &&
-  moments.reduce((sum, { nodes }) => nodes.reduce((all, { show }) => all + 1 + (show.log?.length ?? 0), sum), 0) >
-    MOST_LOG_ITEMS
-
 /** A copy that {@link readRaftRecording} accepts. @throws if it is too long */
 export function portableRecording(recording: RaftRecording): RaftRecording {
-  if (isLongLog(recording)) throw new RangeError('The log is too long for a link.')
   const { moments, requests, violation, advice } = recording
   return readRaftRecording({
     ...recording,

@@ -1,7 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, reactive, ref, shallowRef } from 'vue'
 import { useRouter } from 'vue-router'
-import type { ShownLogRun } from '../../../src-main/tools/own-raft/log/raft-log-file'
 import type { RaftJob, RaftJobResult } from '../../../src-main/tools/own-raft/raft-job'
 import type { RaftRecording } from '../../../src-main/tools/own-raft/story/raft-recording'
 import type { RunRaftJob } from '../../../src-main/tools/own-raft/raft-runner'
@@ -26,19 +25,11 @@ export interface RaftSubject {
   /** The subject's name, such as `my-raft.mjs`. */
   readonly title: string
   readonly source?: SubjectSource | undefined
-  /** Runs a job with the code as it is at each call. Undefined for a log or a link, which cannot be changed. */
+  /** Runs a job with the code as it is at each call. Undefined for a link, which cannot be changed. */
   readonly run?: RunRaftJob | undefined
   readonly readCode?: (() => Promise<string>) | undefined
   /** Shows a line of the code, from 1. */
   readonly openLine?: ((line: number) => void) | undefined
-  /** Set if the subject is the log of a real run, which the program keeps until the next one. */
-  readonly log?: OpenedLog | undefined
-}
-
-interface OpenedLog extends Pick<ShownLogRun, 'tests' | 'test'> {
-  readonly fileId: number
-  readonly events: number
-  readonly otherLines: number
 }
 
 export interface OpenedRaftRun {

@@ -181,7 +181,7 @@ export class RaftTests {
    */
   #add(recording: FailingRecording, found: RaftFinding['found'], output: string): void {
     this.#lastId += 1
-    const run = recording.runText ?? ''
+    const run = recording.runText
     const finding: RaftFinding = { id: this.#lastId, state: 'new', run, found, recording, code: this.#code, output }
     const others = this.state.findings.filter(
       (each) => each.run !== run && !(needsSearch(each) && needsSearch(finding)),

@@ -66,7 +66,6 @@ export function readRaftRecording(value: unknown): RaftRecording {
     outputs: listOf(output),
     cut: maybe(fields({ before: maybe(output), after: maybe(output) })),
     nodes: listOf(fields({ isRunning: flag, show, timers: listOf(word) }), names.length, names.length),
-    ms: maybe(only(Number.isFinite)),
   })
   const request = fields({
     client: only((client) => (count(client) as number) <= MOST_ITEMS),
@@ -90,7 +89,7 @@ export function readRaftRecording(value: unknown): RaftRecording {
   const kind = oneOf(['one-save', 'save-first', 'forgotten', 'power-cut', 'repeated', 'late', 'majority'])
   return fields({
     names: () => names,
-    runText: maybe(word),
+    runText: word,
     steps: count,
     skipped: count,
     moments: listOf(moment),

@@ -2,11 +2,11 @@
 import { ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { raftTextKind } from '../../../src-main/app/session/common/file-kind'
+import { isRaftRunText } from '../../../src-main/app/session/common/file-kind'
 import { linkedAddress, RAFT_RUN_PATH } from '../../../src-main/tools/lab/common/links'
 import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
 import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
-import { toApiError, useApiClient } from '../../services/connection/api-client'
+import { toApiError } from '../../services/connection/api-client'
 import { useLabStore } from '../../services/stores/lab-store'
 import { useRaftRunStore } from '../../parts/own-raft/raft-run-store'
 import ActionButton from '../../ui/ActionButton.vue'
@@ -19,7 +19,6 @@ const open = defineModel<boolean>('open', { required: true })
 
 const { t } = useI18n()
 const router = useRouter()
-const client = useApiClient()
 const lab = useLabStore()
 const raft = useRaftRunStore()
 const text = ref('')
@@ -28,10 +27,7 @@ const error = shallowRef<SerializedSandboxError>()
 
 /** @returns the address that shows it */
 async function load(written: string): Promise<string> {
-  const kind = raftTextKind(written)
-  if (kind === 'raftLog')
-    return client.files.open.mutate({ name: t('raftLog.pasted'), content: new TextEncoder().encode(written) })
-  if (kind === 'raftRun') {
+  if (isRaftRunText(written)) {
     await raft.openText(written)
     return RAFT_RUN_PATH
   }

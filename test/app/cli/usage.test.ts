@@ -49,7 +49,6 @@ describe('help', () => {
   it.each([
     ['--help', 'docs/README.md'],
     ['raft test --help', 'docs/reference/own-raft.md'],
-    ['raft view --help', 'docs/reference/logs-of-real-runs.md'],
   ])('ends %s with the page that says more, and where it is', async (line, page) => {
     const { stdout } = await new CommandLine().run(...line.split(' '))
     expect(stdout.trimEnd().split('\n').at(-1)).toBe(`More: ${page} in the source of this program`)

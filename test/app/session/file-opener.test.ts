@@ -41,14 +41,11 @@ describe('opening a file', () => {
     ])
   })
 
-  it('keeps the last log or run of a Raft for the page, and refuses a log with a bad line', async () => {
-    const log = `${'=== RUN\n'.repeat(10_000)}12:00 {"ms":1,"node":"S1","event":"stop"}\n`
-    expect(await files.open('test.log', encode(log))).toBe('/lab/raft?file=1')
-    expect(files.raftFile(1)).toMatchObject({ name: 'test.log', log: expect.stringContaining('"events":1') as string })
-    expect(await files.open('1.run', encode('# found today\nraft run\n'))).toBe('/lab/raft?file=2')
-    expect(files.raftFile(2)).toMatchObject({ run: '# found today\nraft run\n' })
+  it('keeps the last run of a Raft for the page', async () => {
+    expect(await files.open('1.run', encode('raft run\n'))).toBe('/lab/raft?file=1')
+    expect(await files.open('2.run', encode('# found today\nraft run\n'))).toBe('/lab/raft?file=2')
+    expect(files.raftFile(2)).toBe('# found today\nraft run\n')
     expect(() => files.raftFile(1)).toThrow('no longer open')
-    await expect(files.open('bad.log', encode('{"node":"S1","event":"stop"}'))).rejects.toThrow('Line 1 of the log')
   })
 
   it('reads text that Windows PowerShell has saved as UTF-16', async () => {

@@ -52,7 +52,7 @@ describe('a file that is dropped on the page', () => {
       .toMatchObject({
         kind: 'reason',
         title: 'This file cannot be opened',
-        text: 'engine.mjs is neither a run of the Lab (.lab), a saved cluster (.dingo-cluster), a list of operations for a raw engine (.ops) nor the log or run of a Raft.',
+        text: 'engine.mjs is neither a run of the Lab (.lab), a saved cluster (.dingo-cluster), a list of operations for a raw engine (.ops) nor the run of a Raft.',
       })
     expect(api.calls).toEqual([])
   })

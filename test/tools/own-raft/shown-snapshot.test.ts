@@ -1,5 +1,4 @@
 import { describe, expect, it } from 'vitest'
-import { readRaftLog } from '../../../src-main/tools/own-raft/log/read-raft-log'
 import type { ShownState } from '../../../src-main/tools/own-raft/node-interface'
 import { readShown } from '../../../src-main/tools/own-raft/node-interface'
 import type { RaftViolation } from '../../../src-main/tools/own-raft/checks/raft-violation'
@@ -173,28 +172,4 @@ it('names the snapshot that a leader sends to one node while it sends entries to
   expect(english(moments.at(-1)!.text)).toBe(
     'S1’s timer “heartbeat” ends: it sends “entries” to S2 and sends “snapshot” to S3',
   )
-})
-
-describe('the log of a real run with snapshots', () => {
-  const broken = (...shows: readonly Shown[]) => {
-    const starts = ['S1', 'S2', 'S3'].map((node): Shown => [node, empty])
-    const lines = [...starts, ...shows].map(([node, show], place) =>
-      JSON.stringify({ ms: place * 2_000, node, event: 'show', show }),
-    )
-    return readRaftLog(lines.join('\n')).recording.violation?.check
-  }
-  const committed: Shown = ['S1', leads(holds([3, 2], [2]))]
-
-  it('passes if nodes show some entries only as a snapshot', () => {
-    const later = leads(holds([6, 2], []), 3)
-
-    expect(broken(committed, ['S2', holds([6, 2], [])], ['S3', later])).toBeUndefined()
-  })
-
-  it('finds a leader that lacks an entry of a snapshot, and two snapshots that differ', () => {
-    expect(broken(committed, ['S2', holds([3, 2], [])], ['S3', leads(holds([2, 2], []), 3)])).toBe(
-      'leader-completeness',
-    )
-    expect(broken(committed, ['S2', holds([3, 1], [])])).toBe('committed-for-good')
-  })
 })

@@ -74,14 +74,12 @@ export const systemRouter = router({
 })
 
 export const filesRouter = router({
-  /** Opens a run, a saved cluster, operations or the log of a Raft, depending on the content. Returns the address that shows it. */
+  /** Opens a run, a saved cluster, operations or the run of a Raft, depending on the content. Returns the address that shows it. */
   open: procedure
     .input(z.strictObject({ name: z.string().max(1_000), content: bytesUpTo(MOST_FILE_BYTES) }))
     .mutation(({ ctx, input }) => ctx.files.open(input.name, input.content)),
-  /** The log or run of a user's Raft that was opened last. */
-  raftFile: procedure
-    .input(z.strictObject({ fileId: id, test: id.optional() }))
-    .query(({ ctx, input }) => ctx.files.raftFile(input.fileId, input.test)),
+  /** The run of a user's Raft that was opened last. */
+  raftFile: procedure.input(z.strictObject({ fileId: id })).query(({ ctx, input }) => ctx.files.raftFile(input.fileId)),
 })
 
 const change = z.strictObject({

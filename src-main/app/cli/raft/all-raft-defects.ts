@@ -33,7 +33,7 @@ export class RaftDefects {
   add(result: RaftJobResult, origin: Pick<RaftDefect, 'savedFile' | 'seed' | 'printed'>): boolean {
     const { recording } = result
     if (recording?.violation === undefined) return false
-    const run = recording.runText === undefined ? { steps: [] } : parseRaftRun(recording.runText)
+    const run = parseRaftRun(recording.runText)
     const signature = signatureOfRaftRun(run, recording.violation)
     if (this.all.some((each) => explainsFailure(each.signature, signature))) return false
     this.all.push({ ...origin, result, recording, signature })

@@ -189,6 +189,6 @@ export function raftRecordingJson(recording: RaftRecording) {
     ),
     skipped,
     skippedLines,
-    run: runText ?? null,
+    run: runText,
   }
 }

@@ -28,7 +28,7 @@ export async function readSavedRaftRuns(world: CommandWorld): Promise<readonly S
 
 /** Saves a run under the next number, unless a file has the same steps. @returns the file */
 export async function saveRaftRun(world: CommandWorld, recording: RaftRecording): Promise<string> {
-  const { runText = '' } = recording
+  const { runText } = recording
   const saved = await readSavedRaftRuns(world)
   const same = saved.find(({ text }) => withoutComments(text) === withoutComments(runText))
   if (same !== undefined) return same.file

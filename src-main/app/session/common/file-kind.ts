@@ -2,15 +2,15 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/app/text'
 
 /** The files that the program opens. */
-export type FileKind = 'run' | 'savedCluster' | 'operations' | 'raftLog' | 'raftRun'
+export type FileKind = 'run' | 'savedCluster' | 'operations' | 'raftRun'
 
 /** The endings of the file names of each kind. Only {@link fileKind} decides: anybody can rename a file. */
 export const fileEndings = { run: '.lab', savedCluster: '.dingo-cluster', operations: '.ops' } as const
 
-/** Usual for the logs and runs of a user's Raft. Other programs use them, too, so installers do not claim them. */
-export const raftFileEndings = ['.log', '.jsonl', '.txt', '.run'] as const
+/** Usual for the runs of a user's Raft. Other programs use them, too, so installers do not claim them. */
+export const raftFileEndings = ['.txt', '.run'] as const
 
-/** {@link fileKind} needs only the first bytes. A log can begin with much other output. */
+/** {@link fileKind} needs only the first bytes. */
 export const DECIDING_BYTES = 1024 * 1024
 
 /** Windows PowerShell 5 writes UTF-16 when it saves the output of a command. */
@@ -39,14 +39,11 @@ export function fileKind(bytes: Uint8Array): FileKind | undefined {
   if (/^# dingo-sandbox operations \d/.test(start)) return 'operations'
   // Issues and chats put sentences or ``` around it.
   if (/^dingo-lab \d/m.test(start)) return 'run'
-  return raftTextKind(start)
+  return isRaftRunText(start) ? 'raftRun' : undefined
 }
 
-/** Recognises the texts about a user's Raft: a run (docs/reference/own-raft.md), or the log of a real one (docs/reference/logs-of-real-runs.md). */
-export function raftTextKind(written: string): 'raftLog' | 'raftRun' | undefined {
+/** Recognises a run of a user's Raft (docs/reference/own-raft.md). */
+export function isRaftRunText(written: string): boolean {
   const lines = written.slice(0, DECIDING_BYTES).split('\n')
-  if (lines.find((line) => /^\s*[^\s#]/.test(line))?.trim() === 'raft run') return 'raftRun'
-  const isEvent = (line: string) =>
-    /"event"\s*:\s*"(send|receive|start|stop|show|request|reply|refuse)"/.test(line) && /"(ms|node)"\s*:/.test(line)
-  return lines.some(isEvent) ? 'raftLog' : undefined
+  return lines.find((line) => /^\s*[^\s#]/.test(line))?.trim() === 'raft run'
 }

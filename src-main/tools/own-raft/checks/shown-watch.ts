@@ -97,8 +97,8 @@ export class ShownWatch {
     this.#node(name).record.isRunning = false
   }
 
-  /** @param hasSameLog as at the last call, which saves comparing it @returns whether anything has changed */
-  observe(name: string, show: ShownState, hasSameLog = false): boolean {
+  /** @returns whether anything has changed */
+  observe(name: string, show: ShownState): boolean {
     const { role, term, votedFor, log, commitIndex } = show
     const node = this.#node(name)
     const { record, last } = node
@@ -106,7 +106,7 @@ export class ShownWatch {
     if (isStart) Object.assign(record, { isRunning: true, role: 'StateFollower', commit: 0 })
     const isSame = role === last?.role && votedFor === last?.votedFor && commitIndex === last?.commitIndex
     let hasChanged = isStart || !isSame || (term !== undefined && term !== record.term)
-    if (log !== undefined && !hasSameLog) {
+    if (log !== undefined) {
       hasChanged = this.#observeSnapshot(node, show) || hasChanged
       hasChanged = this.#observeLog(node, show, isStart) || hasChanged
     }

@@ -37,8 +37,6 @@ export interface RaftMoment {
   readonly cut?: { readonly before: RecordedOutput | undefined; readonly after: RecordedOutput | undefined }
   /** The nodes after the step, in the order of `names`. */
   readonly nodes: readonly RecordedRaftNode[]
-  /** Only logs of real runs have times. */
-  readonly ms?: number
 }
 
 export interface RecordedRaftMessage {
@@ -77,8 +75,8 @@ export interface RaftAdvice {
 
 export interface RaftRecording {
   readonly names: readonly string[]
-  /** The run as text, without the steps that were not possible. Undefined for the log of a real run. */
-  readonly runText: string | undefined
+  /** The run as text, without the steps that were not possible. */
+  readonly runText: string
   /** The number of steps of the run. There are more moments: position 0, and what happens after the repair. */
   readonly steps: number
   /** The steps of the given run that were not possible. */
@@ -88,7 +86,7 @@ export interface RaftRecording {
   readonly moments: readonly RaftMoment[]
   readonly messages: readonly RecordedRaftMessage[]
   readonly requests: readonly RecordedRaftRequest[]
-  /** `at` is a position. A run ends there, but the log of a real run continues. */
+  /** `at` is the position at which the run ends. */
   readonly violation: (RaftViolation & { readonly at: number }) | undefined
   readonly advice: RaftAdvice | undefined
 }

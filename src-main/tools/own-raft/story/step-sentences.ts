@@ -136,7 +136,7 @@ export function stepSentence(
 }
 
 /** How a node changes in a step, and what it answers to clients, as clauses. */
-export function stepEffects(
+function stepEffects(
   { step, outputs }: TakenStep,
   before: ShownState,
   after: ShownState,
@@ -158,7 +158,7 @@ export function stepEffects(
 }
 
 /** A clause for each type of message that a step sends. */
-export function sendEffects({ sent }: TakenStep): readonly TextValue[] {
+function sendEffects({ sent }: TakenStep): readonly TextValue[] {
   const [first] = sent
   if (first === undefined) return []
   if (isNo(first)) return [text('ownRaft.does.saysNo', { to: first.to })]

@@ -56,7 +56,6 @@ export const en = {
   noRun: 'No run of a Raft is open',
   noSubject: 'Replaying or changing this run needs the code of a Raft.',
   getSubject: 'Open your Raft in the Lab first: from the Workbench, or from the course on Learn.',
-  isLog: 'This is the log of a real run, so it cannot be changed.',
   /** By check. */
   rule: {
     linearizability: 'One order of requests explains all answers',
@@ -77,7 +76,6 @@ export const en = {
   unchecked: {
     show: 'not checked: “show” lacks {fields}',
     ignored: 'not checked: this search leaves it out',
-    log: 'not checked in the log of a real run',
     search: 'checked only by a search',
     repair: 'checked only after everything is repaired',
   },

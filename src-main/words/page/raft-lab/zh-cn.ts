@@ -58,7 +58,6 @@ export const zhCN: Texts<typeof en> = {
   noRun: '没有打开的 Raft 运行',
   noSubject: '重放或修改这次运行需要 Raft 的代码。',
   getSubject: '请先从测试台或“学习”中的课程，在实验室里打开你的 Raft。',
-  isLog: '这是真实运行的日志，无法修改。',
   rule: {
     linearizability: '存在一种请求顺序能解释所有回答',
     liveness: '修复后的集群能再次回答',
@@ -78,7 +77,6 @@ export const zhCN: Texts<typeof en> = {
   unchecked: {
     show: '未检查：“show”缺少 {fields}',
     ignored: '未检查：这次搜索不包含它',
-    log: '真实运行的日志中不检查',
     search: '只在搜索时检查',
     repair: '只在全部修复之后检查',
   },

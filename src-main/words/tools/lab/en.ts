@@ -78,8 +78,7 @@ export const en = {
   },
   open: 'Open',
   openText: 'Open a run from text',
-  openTextAbout:
-    'Paste the text of a run here, a link to one, or the log of a Raft. It controls a simulated cluster, never a real one.',
+  openTextAbout: 'Paste the text of a run here, or a link to one. It controls a simulated cluster, never a real one.',
   run: 'Simulated cluster',
   cursor: 'event {event}',
   leave: 'Back to the open cluster',

@@ -77,7 +77,7 @@ export const zhCN: Texts<typeof en> = {
   },
   open: '打开',
   openText: '从文本打开一次运行',
-  openTextAbout: '在此粘贴一次运行的文本或链接，或者 Raft 的日志文件内容。它只影响模拟集群，不会影响真实集群。',
+  openTextAbout: '在此粘贴一次运行的文本或链接。它只影响模拟集群，不会影响真实集群。',
   run: '模拟集群',
   cursor: '事件 {event}',
   leave: '返回已打开的集群',

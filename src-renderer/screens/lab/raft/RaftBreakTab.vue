@@ -26,13 +26,7 @@ const isOwn = computed(() => raft.branches[0]?.isByHand === true)
 </script>
 
 <template>
-  <p v-if="!raft.opened?.subject.run" class="quiet">
-    {{
-      branch.recording.runText === undefined
-        ? t('raftLab.isLog')
-        : `${t('raftLab.noSubject')} ${t('raftLab.getSubject')}`
-    }}
-  </p>
+  <p v-if="!raft.opened?.subject.run" class="quiet">{{ t('raftLab.noSubject') }} {{ t('raftLab.getSubject') }}</p>
   <div v-else-if="!hand.isPossible.value" class="stack gap-3">
     <p class="quiet">{{ t('raftLab.hasEnded') }}</p>
     <ActionButton v-if="raft.position > 0" @click="raft.goTo(raft.position - 1)">{{

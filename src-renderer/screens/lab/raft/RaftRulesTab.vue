@@ -33,15 +33,6 @@ const neededFields: Partial<Record<RaftCheck, ReadonlyArray<keyof ShownState>>> 
   'committed-for-good': ofCommits,
   'committed-entry-lost': ofCommits,
 }
-/** The checks that a log does not allow, as in docs/reference/logs-of-real-runs.md, "Checks". */
-const notInLogs: readonly RaftCheck[] = [
-  'liveness',
-  'node-failed',
-  'same-answers',
-  'answered-twice',
-  'committed-in-own-term',
-  'committed-entry-lost',
-]
 
 const { t } = useI18n()
 const violation = computed(() => recording.violation)
@@ -53,11 +44,6 @@ function whyUnchecked(check: RaftCheck): string | undefined {
   const missing = (neededFields[check] ?? []).filter((field) => !isShown(field))
   if (missing.length > 0) return t('raftLab.unchecked.show', { fields: missing.join(', ') })
   if (ignored.includes(check)) return t('raftLab.unchecked.ignored')
-  if (recording.runText === undefined && notInLogs.includes(check)) return t('raftLab.unchecked.log')
-  const isRead = ({ command, answer }: RaftRecording['requests'][number]) =>
-    command.op === 'get' && answer?.isRefusal === false
-  if (recording.runText === undefined && check === 'linearizability' && !recording.requests.some(isRead))
-    return t('raftLog.noReads')
   if (check === 'same-answers') return t('raftLab.unchecked.search')
   return check === 'liveness' && !isRepaired.value ? t('raftLab.unchecked.repair') : undefined
 }

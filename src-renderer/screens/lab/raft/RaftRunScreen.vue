@@ -133,7 +133,6 @@ async function share(command: 'view.copyLink' | 'view.copyEmbed'): Promise<void>
         />
       </template>
       <RunCommand
-        v-if="recording.runText !== undefined"
         :label="t('lab.copy')"
         :icon="Copy"
         @click="copyLoaded(t('lab.copy'), async () => recording?.runText ?? '')"

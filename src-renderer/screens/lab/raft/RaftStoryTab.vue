@@ -50,7 +50,7 @@ const runOwn = (run: string) => runAction(t('raftLab.runAgain'), () => raft.open
         }}</ActionButton>
         <ActionButton v-if="step" @click="remove(step)">{{ t('raftLab.remove', { step }) }}</ActionButton>
       </template>
-      <ActionButton v-else-if="!subject?.run && raft.own && recording.runText" @click="runOwn(recording.runText)">
+      <ActionButton v-else-if="!subject?.run && raft.own" @click="runOwn(recording.runText)">
         {{ t('raftLab.runWith', { title: raft.own.title }) }}
       </ActionButton>
     </div>

@@ -5,13 +5,12 @@ import { useRouter } from 'vue-router'
 import { packLinked, unpackLinked } from '../../../../src-main/tools/lab/common/links'
 import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
-import { toApiError } from '../../../services/connection/api-client'
+import { toApiError, useApiClient } from '../../../services/connection/api-client'
 import { LatestRequest } from '../../../services/connection/latest-request'
 import type { RaftBranch } from '../../../parts/own-raft/raft-branch'
 import { linkedRaftText, portableRecording, readLinkedRaft } from '../../../parts/own-raft/raft-link'
 import { useRaftRunStore } from '../../../parts/own-raft/raft-run-store'
 import { readRaftRecording } from '../../../parts/own-raft/read-raft-recording'
-import { useRaftFile } from './use-raft-file'
 
 /** The address changes after this delay, so not for each step while the cursor is dragged. */
 const ADDRESS_AFTER_MS = 200
@@ -36,12 +35,10 @@ async function restore(raft: RaftRunStore, router: Router): Promise<void> {
     const kept = sessionStorage.getItem(STORAGE_KEY) ?? ''
     const [opened, branches, name] = JSON.parse(kept) as Parameters<RaftRunStore['show']>
     const all = branches.map((each) => ({ ...each, recording: readRaftRecording(each.recording) }))
-    // The program may have restarted, and given the id of its file to another.
-    const { title, source } = opened.subject
-    const restored = { ...opened, subject: { title, source } }
-    raft.show(restored, all, name)
+    const { source } = opened.subject
+    raft.show(opened, all, name)
     const subject = source && (await (await import('./find-subject')).findSubject(source, router))
-    if (subject !== undefined) raft.attach(subject, restored)
+    if (subject !== undefined) raft.attach(subject, opened)
   } catch {
     // Nothing is kept, or another version has kept it.
   }
@@ -51,7 +48,7 @@ async function restore(raft: RaftRunStore, router: Router): Promise<void> {
 export function useRaftAddress() {
   const router = useRouter()
   const raft = useRaftRunStore()
-  const files = useRaftFile()
+  const client = useApiClient()
   /** Whether the address works only in this program. */
   const isTooLong = ref(false)
   const linkError = shallowRef<SerializedSandboxError>()
@@ -90,7 +87,7 @@ export function useRaftAddress() {
     const run = await packed.value
     if (!isLatest() || !isHere() || opening.value > 0 || raft.branch === undefined) return
     isTooLong.value = run === undefined
-    const query = { ...(run === undefined ? files.query.value : { run }), step: String(raft.position) }
+    const query = { ...(run !== undefined && { run }), step: String(raft.position) }
     written = router.resolve({ query }).fullPath
     await router.replace({ query })
   }
@@ -98,13 +95,14 @@ export function useRaftAddress() {
   if (raft.opened === undefined) void restore(raft, router)
   watch(
     router.currentRoute,
-    async ({ fullPath, query: { run, file, test, step } }) => {
+    async ({ fullPath, query: { run, file, step } }) => {
       if (!isHere() || fullPath === written) return
       opening.value += 1
       linkError.value = undefined
       try {
         if (typeof run === 'string') await follow(run)
-        else if (typeof file === 'string') await files.open(Number(file), Number(test) || undefined)
+        else if (typeof file === 'string')
+          await raft.openText(await client.files.raftFile.query({ fileId: Number(file) }))
         if (step !== undefined) raft.goTo(Math.trunc(Number(step)) || 0)
       } catch (thrown) {
         linkError.value = thrown instanceof SandboxError ? thrown.serialize() : toApiError(thrown)

@@ -18,27 +18,15 @@ export function useRaftMenu(openText: () => void) {
     run: () => void runAction(label, run),
   })
 
-  /** The runs of a log that has several. */
-  function testItems(): readonly MenuItem[] {
-    const { fileId: file, tests = [] } = raft.opened?.subject.log ?? {}
-    if (tests.length < 2) return []
-    return tests.map((name, place) => {
-      const test = place + 1
-      return item(`test-${String(test)}`, `${String(test)}. ${name}`, () => router.push({ query: { file, test } }))
-    })
-  }
-
   const runs = computed((): readonly MenuItem[] => {
     const { own } = raft
     const runText = raft.branch?.recording.runText
-    const tests = testItems()
-    const actions = [
+    return [
       ...(own ? [item('new', t('raftLab.newRun', { title: own.title }), () => raft.openByHand(own))] : []),
       item('text', `${t('lab.openText')} …`, openText),
       ...(runText === undefined ? [] : [item('save', t('lab.save'), () => saveFile('raft.run', runText))]),
       { ...item('simulated', t('raftLab.toSimulated'), () => router.push('/lab')), separated: true },
     ]
-    return [...tests, ...actions.map((each, place) => (place === 0 ? { ...each, separated: tests.length > 0 } : each))]
   })
 
   const branches = computed((): readonly MenuItem[] => {

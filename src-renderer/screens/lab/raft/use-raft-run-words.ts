@@ -12,13 +12,8 @@ export function useRaftRunWords() {
   const { t, locale } = useI18n()
   const raft = useRaftRunStore()
 
-  /** How the search has found the run, or how much of a log was read. */
+  /** How the search has found the run. */
   const about = computed(() => {
-    const { events, otherLines = 0 } = raft.opened?.subject.log ?? {}
-    if (events !== undefined) {
-      const skipped = otherLines === 0 ? [] : [t('raftLog.skipped', { count: otherLines })]
-      return [t('raftLog.read', { count: events }), ...skipped].join(' · ')
-    }
     const found = raft.opened?.found
     const steps = raft.branches[0]?.recording.steps ?? 0
     if (found === undefined) return ''
@@ -31,11 +26,9 @@ export function useRaftRunWords() {
 
   const place = computed(() => {
     const { moments = [], steps = 0 } = raft.branch?.recording ?? {}
-    const { number, ms } = moments[raft.position] ?? {}
+    const { number } = moments[raft.position] ?? {}
     if (raft.position === 0) return t('raftLab.atStart')
-    const step = number === undefined ? t('raftLab.afterRepair') : t('raftLab.at', { step: number, steps })
-    // As in the log, so that the user can search for it.
-    return ms === undefined ? step : `${step} · ${String(ms)} ms`
+    return number === undefined ? t('raftLab.afterRepair') : t('raftLab.at', { step: number, steps })
   })
 
   /** What has become of the user's last request. Undefined if a fault or an election has followed it. */

@@ -14,8 +14,6 @@ export function useRaftTimeBar() {
   const raft = useRaftRunStore()
 
   function actionsOf({ recording, cuts }: RaftBranch): TimeBarBranch['actions'] {
-    // Nothing in a log is an action of the user.
-    if (recording.runText === undefined) return []
     const power = powerChanges(recording).map(({ at, node, isRunning }) => ({
       event: at,
       text: t(isRunning ? 'lab.action.start' : 'lab.action.power-loss', { target: node }),

@@ -172,7 +172,7 @@ export function simulatedChart(
   return chartOf(requests, bandsOf(changes, last), last)
 }
 
-/** Builds the chart of a user's Raft, or of the log of a real run. Positions take the place of events. */
+/** Builds the chart of a user's Raft. Positions take the place of events. */
 export function raftChart({ recording, cuts }: Pick<RaftBranch, 'recording' | 'cuts'>): RequestChart {
   const { names, moments, requests: recorded, violation } = recording
   const last = moments.length - 1

@@ -22,7 +22,6 @@ const files = new Map<string, Uint8Array>(
     'run.lab': 'dingo-lab 1\nseed 1\ncluster 1+1\n',
     'defect.ops': "# dingo-sandbox operations 1\nput default 'a' 'x'\n",
     'election.raft': RAFT_RUN,
-    'raft.log': '{"ms":0,"node":"a","event":"show","role":"leader","term":1}',
     [resolve('my-raft.mjs')]: templateCode,
   }).map(([name, text]) => [name, Buffer.from(text)]),
 )
@@ -139,7 +138,6 @@ const examples: ReadonlyArray<readonly [words: string, status?: number]> = [
   ['engine bench ./mine.mjs', 1],
   ['raft test my-raft.mjs'],
   ['raft replay election.raft --raft my-raft.mjs'],
-  ['raft view raft.log'],
   ['lock resolve Cleo --table accounts --yes'],
 ]
 /** They need fixed ports, and print nothing but a line of JSON: see several-machines.slow.test.ts. */
@@ -256,8 +254,6 @@ describe('no option is ignored', () => {
     ['engine bench memory --set a=1', '--set needs an engine of your own'],
     ['mcp --set a=1', '--set needs an engine of your own'],
     ['engine replay defect.ops --engine ./mine.mjs --step --json', '--step cannot be combined with --json'],
-    ['raft view raft.log --headless', '--headless needs --open'],
-    ['raft view raft.log --open --json', '--open cannot be combined with --json'],
   ])('refuses "%s"', async (words, reason) => {
     expect(await run(words)).toMatchObject({ status: 2, stderr: expect.stringContaining(reason) })
   })

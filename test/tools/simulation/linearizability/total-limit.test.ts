@@ -36,7 +36,7 @@ it('does not give each of many hard keys the whole budget, and still judges an e
   expect(many.last).toBe('not-linearizable')
 })
 
-it('shares a reserve between the checks of a log or a run of a Raft', () => {
+it('shares a reserve between the checks of a run of a Raft', () => {
   const requests = impossibleRead('x', 22).map(({ client, input, calledAt, returnedAt, output }) => ({
     command: { id: Number(client), op: input.kind, key: input.key, value: input.value },
     node: 'S1',
