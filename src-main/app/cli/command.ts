@@ -105,6 +105,8 @@ export interface Command {
   /** Explains the exit statuses in the command's own help. Default: the meanings in {@link exitStatus}. */
   readonly exitStatusHelp?: string
   readonly options: readonly Option[]
+  /** Whether the command only prints, perhaps for long, and so ends if standard output fails. By default, it finishes its work. */
+  readonly endsWithOutput?: (options: ParsedOptions) => boolean
   /** @returns the exit status */
   run(options: ParsedOptions, world: CommandWorld): Promise<number>
 }
@@ -189,6 +191,8 @@ export const exitStatus = {
   findings: 5,
   /** Shells report this status for a program that SIGINT has ended. */
   interrupted: 130,
+  /** Shells report this status for a program that SIGPIPE has ended. */
+  outputClosed: 141,
 } as const
 
 /** DingoDB's errors for invalid arguments. `PARAMTETERS` is the protocol's spelling. */

@@ -12,6 +12,7 @@ import type { Clock, Disk } from '../../base/env'
 import type { Output } from './command'
 import { exitStatus } from './command'
 import { InputDecoder } from '../../base/strings/input-text'
+import { outputError } from './output/guarded-output'
 import { KeySplitter } from './rows/key-splitter'
 
 /** Progress of shorter steps would only flicker. */
@@ -22,13 +23,11 @@ export class ProcessOutput implements Output {
   readonly #startedMs = Date.now()
   readonly #isTerminal = process.stderr.isTTY
   #progressShown = false
+  #failure: SandboxError | undefined
 
-  /** @param onReaderGone called when the reader, such as `head`, closes the pipe */
-  constructor(onReaderGone: () => void) {
-    process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-      // {@link write} reports other errors.
-      if (error.code === 'EPIPE') onReaderGone()
-    })
+  constructor() {
+    // `write` reports them.
+    process.stdout.on('error', () => undefined)
     // There is nowhere left to report errors.
     process.stderr.on('error', () => undefined)
   }
@@ -39,11 +38,10 @@ export class ProcessOutput implements Output {
     const error = await new Promise<NodeJS.ErrnoException | null | undefined>((resolve) => {
       process.stdout.write(data, resolve)
     })
-    if (!error || error.code === 'EPIPE') return
-    const code = error.code === 'ENOSPC' ? 'DISK_FULL' : 'DISK_IO'
-    throw new SandboxError(code, `Cannot write to standard output: ${error.message}. Redirect it elsewhere.`, {
-      cause: error,
-    })
+    if (!error) return
+    // Later errors may only say that the stream is destroyed.
+    this.#failure ??= outputError(error)
+    throw this.#failure
   }
 
   note(line: string): void {

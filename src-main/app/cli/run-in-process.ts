@@ -37,8 +37,7 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
   })
   const engines = async (signal: AbortSignal) =>
     (await import('../../tools/workbench/process/run-engine-work')).engineRunner(ENGINE_PROCESS, signal)
-  // `head` has seen enough.
-  const output = new ProcessOutput(() => process.exit(exitStatus.ok))
+  const output = new ProcessOutput()
   const worldWith = (signal: AbortSignal): CommandWorld => ({
     environment: process.env,
     program: programName(process.env, PROGRAM_FOLDER, process.cwd()),

@@ -3,6 +3,7 @@ import { COMPLETE, exitStatus, exitStatusOf, errorLine } from './command'
 import type { ListedCommand } from './command-list'
 import { commands } from './command-list'
 import { fittedOutput } from './output/fit-lines'
+import { isOutputClosed, withGuardedOutput } from './output/guarded-output'
 import { commandHelp, commandGroup, helpOrVersion, pageToRead } from './help'
 import { nearestName, helpOption, ParsedOptions, refused } from './options'
 import { pageOfError } from '../session/common/error-pages'
@@ -15,6 +16,7 @@ export async function run(args: readonly string[], given: CommandWorld): Promise
   try {
     return await runCommand(args, world)
   } catch (thrown) {
+    if (isOutputClosed(thrown)) return exitStatus.outputClosed
     const json = args.includes('--json')
     world.output.note(errorLine(thrown, json))
     const page = pageOfError(SandboxError.from(thrown).serialize())
@@ -47,7 +49,12 @@ async function runCommand(args: readonly string[], world: CommandWorld): Promise
     )
     return exitStatus.ok
   }
-  return command.run(options, world)
+  if (command.endsWithOutput?.(options) === true) return command.run(options, world)
+  // For these commands, status 1 means that they have found a defect.
+  const failedStatus = ['lab', 'engine', 'raft'].includes(listed.task) ? exitStatus.usage : exitStatus.failed
+  return withGuardedOutput(world.output, { json: options.flag('json'), failedStatus }, (output) =>
+    command.run(options, { ...world, output }),
+  )
 }
 
 /** Checks the names of the command and its options; the command checks their values. @throws SandboxError INVALID_ARGUMENT */

@@ -32,6 +32,7 @@ Vectors are exported as JSON lines.`,
     scalarsOption,
     ...clusterOptions,
   ],
+  endsWithOutput: (options) => options.text('output') === undefined,
   async run(options, world) {
     const [name = ''] = options.expectWords('NAME')
     const path = options.text('output')

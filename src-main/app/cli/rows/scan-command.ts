@@ -46,6 +46,7 @@ In a vector table, START and END are ids.`,
     showTimeOption,
     ...clusterOptions,
   ],
+  endsWithOutput: () => true,
   async run(options, world) {
     const { output, signal } = world
     options.refuseTogether('count', ['keys'])

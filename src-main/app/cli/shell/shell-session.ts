@@ -22,6 +22,7 @@ import { completeLine } from './shell-completion'
 import { lacksTable, routeArguments, usesCluster, withDefaults } from './shell-defaults'
 import { shellCommandNames, shellHelp } from './shell-help'
 import type { LineSource } from './shell-input'
+import { isOutputClosed } from '../output/guarded-output'
 import { beginStatement, commandInput, transactionLines } from './shell-input'
 import type { ShellTerminal, ShellWorld } from './shell-world'
 
@@ -91,6 +92,7 @@ export class ShellSession {
       if (this.#terminal === undefined) status = result
       // Later lines may depend on this one, as those of a transaction do. A missing value is an answer, though.
       if (result === exitStatus.notFound && typeof words !== 'number' && words[0] === 'get') continue
+      if (result === exitStatus.outputClosed) this.#world.output.note('Standard output is closed.')
       if (this.#terminal === undefined) return this.#stopScript(result)
       if (this.#terminal.discardInput()) this.#world.output.note('The lines after it were not run.')
     }
@@ -306,6 +308,11 @@ export class ShellSession {
     const repeated = ourWords(words)
     const [name = ''] = repeated
     if (shellCommandNames.includes(name)) throw refused(`${name} cannot be repeated`, 'See help')
+    const failures: unknown[] = []
+    const fail = (thrown: unknown): never => {
+      failures.push(thrown)
+      throw thrown
+    }
     while (!world.signal.aborted) {
       // The old answer stays until the new one begins, so that the screen does not flicker.
       let heading: string | undefined =
@@ -318,11 +325,12 @@ export class ShellSession {
       const status = await this.#runCommand(repeated, {
         ...world,
         output: {
-          write: (data) => output().write(data),
+          write: (data) => output().write(data).catch(fail),
           note: (line) => output().note(line),
           progress: () => undefined,
         },
       })
+      if (failures.length > 0) return isOutputClosed(failures[0]) ? exitStatus.outputClosed : exitStatus.failed
       if (status === exitStatus.usage) return status
       if (reconnectAfter.includes(status)) await this.#connection.close()
       await pause(world, seconds * 1_000)

@@ -5,6 +5,7 @@ import { atEachChange } from '../../../tools/workbench/engine-tests'
 import type { Command, CommandWorld, Output } from '../command'
 import { errorLine, exitStatus } from '../command'
 import { refused } from '../options'
+import { isOutputClosed } from '../output/guarded-output'
 
 // Shared by the commands for a user's raw engine and for a user's Raft.
 
@@ -35,12 +36,13 @@ function withoutWorkflowCommands(output: Output, json: boolean): Output {
 export const ownCodeCommand = (subject: string, command: Command): Command => ({
   ...command,
   exitStatusHelp: `0 no defect, 1 defect found, 2 wrong usage, 3 the ${subject} does not load, 130 interrupted.`,
+  endsWithOutput: (options) => options.flag('watch'),
   async run(options, world) {
     const output = withoutWorkflowCommands(world.output, options.flag('json'))
     try {
       return await command.run(options, { ...world, output })
     } catch (thrown) {
-      if (SandboxError.is(thrown, 'CANCELLED')) throw thrown
+      if (SandboxError.is(thrown, 'CANCELLED') || isOutputClosed(thrown)) throw thrown
       output.note(errorLine(thrown, options.flag('json')))
       return doesNotLoad(thrown) ? DOES_NOT_LOAD : exitStatus.usage
     }

@@ -1,6 +1,8 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
 import { open } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
-import { runProgram } from '../program'
+import { BIN, runProgram } from '../program'
 
 describe('ProcessOutput', () => {
   it('escapes control characters in text and JSON', async () => {
@@ -9,6 +11,14 @@ describe('ProcessOutput', () => {
     const { stderr } = await runProgram(['status', name, '--json'])
     expect(stderr).not.toMatch(/\p{Bidi_Control}|\p{Cc}(?!$)/u)
     expect(JSON.parse(stderr)).toMatchObject({ error: { message: expect.stringContaining(name) as string } })
+  })
+
+  it('keeps running after the readers of its output have left, and ends with its own status', async () => {
+    const child = spawn(process.execPath, [BIN, 'shell'])
+    child.stdout.destroy()
+    child.stderr.destroy()
+    child.stdin.end('completion bash\ncompletion bash\nunknown\n')
+    expect(await once(child, 'close')).toEqual([2, null])
   })
 
   it('fails with a reason when standard output cannot be written', async () => {
