@@ -127,6 +127,7 @@ export const errorCodes = {
   CLIENT_OUTCOME_UNKNOWN: 'it is unknown whether the write took effect',
   CLIENT_READ_ONLY: 'the client is read-only',
   CLIENT_NO_REGION: 'no region contains the key',
+  CLIENT_INCOMPLETE_READ: 'a read cannot return all rows of one moment',
   CLIENT_NOT_FOUND: 'the cluster has no table, schema, region or node of that name or id',
   CLIENT_TIMED_OUT: 'the cluster did not accept the call before the deadline',
   CLIENT_TOO_LARGE: 'the cluster sends more than this program can read',

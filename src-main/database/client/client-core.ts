@@ -1,7 +1,7 @@
 import type { PlainFields } from '../rpc/messages/plain'
 import { messageOf } from '../rpc/messages/plain'
 import { retryPauseMs } from './calls/retry-policy'
-import { rangeContains } from '../model/key-range'
+import { intersectRanges, rangeContains } from '../model/key-range'
 import type { KeyRange } from '../model/key-range'
 import { SandboxError } from '../../base/errors/sandbox-error'
 import type { Clock, Random } from '../../base/env'
@@ -18,20 +18,28 @@ import type { Stopwatch } from './calls/stopwatch'
 import { throttled } from './calls/throttled-channels'
 import type { DescMessage, DescMethodUnary, MessageShape } from '@bufbuild/protobuf'
 import { compareBytes } from '../../base/bytes/bytes'
+import { bytesToHex } from '../../base/bytes/hex'
 import { storeKeyText } from '../model/keys/store-key'
 import { text } from '../../words/database/text'
 
 export const DEFAULT_TIMEOUT_MS = 10_000
 /** The time limit for reading all regions of a cluster, which can be a large answer over a slow line. */
 const MAP_TIMEOUT_MS = 30_000
+/** The coordinators can lack a region for a moment: during a split, and while a new leader of DingoDB builds its index. */
+const MISSING_REGION_WAIT_MS = 3_000
 
 export interface MapOptions extends OperationOptions, Pick<CallOptions, 'onLeftOut'> {
   /** Passed on as `CallOptions.onSlice`. */
   readonly onSlice?: CallOptions['onSlice']
 }
 
-/** Options for scans of ranges that may include the regions of vector indexes and document indexes. */
-export interface IndexRegionOptions {
+/** These options say which parts of its range a scan may leave out. */
+export interface CoverageOptions {
+  /**
+   * Ranges that must have regions, such as the partitions of a table. If one has none, the scan fails with
+   * CLIENT_INCOMPLETE_READ. Other keys without a region count as empty.
+   */
+  readonly required?: readonly KeyRange[] | undefined
   /** If set, the scan leaves out the regions of index nodes and document nodes, which have no pairs, and reports each here. */
   readonly onIndexRegion?: ((route: RegionRoute) => void) | undefined
 }
@@ -117,13 +125,28 @@ export class ClientCore {
     return this.#waitForRoute(key, deadline, () => this.#router.routeOf(key, deadline))
   }
 
-  /** The first key of the range that is in any region. With `onIndexRegion`, only the regions of stores count. */
+  /**
+   * Returns the first key of the range that is in any region. With `onIndexRegion`, only the regions of stores count.
+   *
+   * @throws SandboxError CLIENT_INCOMPLETE_READ if that would skip required keys
+   */
   async firstHeldKey(
     range: KeyRange,
     deadline: Deadline,
-    { onIndexRegion }: IndexRegionOptions = {},
+    { onIndexRegion, required = [] }: CoverageOptions = {},
   ): Promise<Uint8Array | undefined> {
-    const route = await this.#waitForRoute(range.start, deadline, () => this.#router.firstRouteIn(range, deadline))
+    let giveUpAtMs: number | undefined
+    const route = await this.#waitForRoute(range.start, deadline, async () => {
+      const first = await this.#router.firstRouteIn(range, deadline)
+      if (first === undefined || (first !== 'none' && rangeContains(first.range, range.start))) return first
+      const skipped = { start: range.start, end: first === 'none' ? range.end : first.range.start }
+      const [missing] = required.flatMap((each) => intersectRanges(each, skipped) ?? [])
+      if (missing === undefined) return first
+      const nowMs = this.clock.monotonicMs()
+      giveUpAtMs ??= nowMs + Math.min(MISSING_REGION_WAIT_MS, deadline.remainingMs / 2)
+      if (nowMs >= giveUpAtMs) throw missingRegion(missing.start)
+      return undefined
+    })
     if (route === 'none') return undefined
     const key = rangeContains(route.range, range.start) ? range.start : route.range.start
     if (key !== range.start && !rangeContains(range, key)) return undefined
@@ -132,7 +155,7 @@ export class ClientCore {
     onIndexRegion(route)
     const rest = { start: route.range.end, end: range.end }
     return compareBytes(key, rest.start) < 0 && rangeContains(range, rest.start)
-      ? this.firstHeldKey(rest, deadline, { onIndexRegion })
+      ? this.firstHeldKey(rest, deadline, { onIndexRegion, required })
       : undefined
   }
 
@@ -236,6 +259,12 @@ export class ClientCore {
     }
   }
 }
+
+/** Creates the error for a read of a range whose keys have no region from `key` on. */
+export const missingRegion = (key: Uint8Array): SandboxError =>
+  new SandboxError('CLIENT_INCOMPLETE_READ', text('requestErrors.missingRegion', { key: storeKeyText(key) }), {
+    details: { reason: 'missingRegion', key: bytesToHex(key) },
+  })
 
 /** @throws SandboxError INVALID_ARGUMENT if the start is empty or not before the end */
 export function checkClientRange(range: KeyRange): void {

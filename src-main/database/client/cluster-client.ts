@@ -3,6 +3,8 @@ import { AddressMap } from '../rpc/address-map'
 import { CoordinatorChannel } from '../rpc/coordinator-channel'
 import type { RpcChannels } from '../rpc/rpc-channel'
 import { ClientCore, DEFAULT_TIMEOUT_MS } from './client-core'
+import type { SnapshotPurpose } from './cluster-snapshot'
+import { ClusterSnapshot } from './cluster-snapshot'
 import { ComposedClient } from './composed-client'
 import { InspectionClient } from './inspection-client'
 import { KvClient } from './kv-client'
@@ -141,6 +143,11 @@ export class ClusterClient {
   /** The same client, with the same caches and calls, which reports their times. Use it within `stopwatch.run`, and do not close it. */
   timed(stopwatch: Stopwatch): ClusterClient {
     return new ClusterClient(this.#options, { client: this, stopwatch })
+  }
+
+  /** Returns a reader for one timestamp: the given one, or that of its first read. */
+  snapshot(purpose: SnapshotPurpose, timestamp?: bigint): ClusterSnapshot {
+    return new ClusterSnapshot(this.#core, purpose, timestamp)
   }
 
   /** Call it when another cluster uses the same addresses. */

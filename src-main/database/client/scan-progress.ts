@@ -40,6 +40,12 @@ export class ScanProgress {
   /** Answers without rows since the last row, and regions without rows. */
   #emptyAnswers = 0
   #emptyRegions = 0
+  #lastRange: KeyRange | undefined
+
+  /** Adds the range of the last answer to the ranges that must have regions: a scan must not end because its region is gone. */
+  required(others: readonly KeyRange[] = []): readonly KeyRange[] {
+    return this.#lastRange === undefined ? others : [this.#lastRange, ...others]
+  }
 
   /**
    * Call it for each answer, before its items are used.
@@ -51,6 +57,7 @@ export class ScanProgress {
   next(page: ScannedPage): Uint8Array {
     const { range, items, hasMore, lastKey = items.at(-1)?.key } = page
     checkKeys(page)
+    this.#lastRange = range
     if (items.length > 0) this.#idle = this.#emptyAnswers = this.#emptyRegions = 0
     if (!hasMore) {
       this.#idle = 0

@@ -24,7 +24,7 @@ import { SandboxError } from '../../base/errors/sandbox-error'
 import { storeKeyText } from '../model/keys/store-key'
 import { text } from '../../words/database/text'
 import { RowsPerRead } from './calls/call-sizes'
-import type { ClientCore, IndexRegionOptions } from './client-core'
+import type { ClientCore, CoverageOptions } from './client-core'
 import { checkClientRange } from './client-core'
 import type { OperationOptions } from './calls/deadline'
 import type { CallForItems } from './kv-client'
@@ -33,7 +33,7 @@ import type { RegionRoute } from './regions/region-route'
 import { ScanProgress } from './scan-progress'
 
 /** `timeoutMs` applies to each page. */
-export interface TransactionalScanOptions extends OperationOptions, IndexRegionOptions {
+export interface TransactionalScanOptions extends OperationOptions, CoverageOptions {
   /** Leaves the values empty. */
   readonly keysOnly?: boolean | undefined
   /** Rows per call, 1 to 2,048. Default 200, and fewer if an answer would be too large. */
@@ -52,7 +52,8 @@ export interface StoredTransactions {
 }
 
 const MAX_TS = 2n ** 63n - 1n
-const PAGE_SIZE = 200
+/** The default of `pageSize`. */
+export const ROWS_PER_PAGE = 200
 /** DingoDB 0.8 accepts no more. */
 const KEYS_PER_CALL = 1_024
 /** Regions can disappear between the look-up and the call. */
@@ -79,7 +80,7 @@ export class TransactionalReads {
     this.#core = core
   }
 
-  /** The newest committed rows, by key. Each page is read at another moment. */
+  /** The newest committed rows, by key. Each page is read at another moment, and locks are ignored: see `ClusterSnapshot`. */
   scan(range: KeyRange, options: TransactionalScanOptions = {}): AsyncGenerator<KeyValue, void, undefined> {
     return this.#read(range, options, {
       methodOf: (service) => service.txnScan,
@@ -95,6 +96,31 @@ export class TransactionalReads {
         checkUnlocked(txnResult)
         return kvs
       },
+    })
+  }
+
+  /**
+   * Yields the rows that were committed at a timestamp, by key. If a lock hides a row, it yields the lock in its place.
+   *
+   * @param passed the start timestamps of transactions whose locks the stores ignore
+   */
+  scanAt(
+    range: KeyRange,
+    timestamp: bigint,
+    passed: ReadonlySet<bigint>,
+    options: TransactionalScanOptions,
+  ): AsyncGenerator<KeyValue | LockInfo, void, undefined> {
+    return this.#read(range, options, {
+      methodOf: (service) => service.txnScan,
+      request: (context, part, limit) => ({
+        context: { ...context, isolationLevel: IsolationLevel.SnapshotIsolation, resolvedLocks: [...passed] },
+        range: { range: wireRangeOf(part), withStart: true, withEnd: false },
+        startTs: timestamp,
+        limit,
+        keyOnly: options.keysOnly ?? false,
+        ...closeStream,
+      }),
+      itemsOf: ({ kvs, txnResult }) => (txnResult?.locked === undefined ? kvs : [...kvs, txnResult.locked]),
     })
   }
 
@@ -150,6 +176,12 @@ export class TransactionalReads {
       },
       itemsOf: ({ locks }) => locks,
     })
+  }
+
+  /** Returns the lock of a key, or undefined if it has none. */
+  async lockOf(key: Uint8Array, options: OperationOptions = {}): Promise<LockInfo | undefined> {
+    const found = await this.locks({ start: key, end: keyAfter(key) }, options).next()
+    return found.done === true ? undefined : found.value
   }
 
   /**
@@ -215,7 +247,7 @@ export class TransactionalReads {
   /** Reads a range region by region, and each region in pages. */
   async *#read<Request extends Message, Response extends PageResponse, Item extends { readonly key: Uint8Array }>(
     range: KeyRange,
-    { limit = Infinity, pageSize = PAGE_SIZE, ...options }: TransactionalScanOptions,
+    { limit = Infinity, pageSize = ROWS_PER_PAGE, ...options }: TransactionalScanOptions,
     { methodOf, request, itemsOf }: PagedMethod<Request, Response, Item>,
   ): AsyncGenerator<Item, void, undefined> {
     checkClientRange(range)
@@ -226,7 +258,8 @@ export class TransactionalReads {
     const perRead = new RowsPerRead(pageSize)
     while (left > 0 && rangeContains(range, start)) {
       const deadline = this.#core.deadline(options)
-      const firstKey = await this.#core.firstHeldKey({ start, end: range.end }, deadline, options)
+      const required = progress.required(options.required)
+      const firstKey = await this.#core.firstHeldKey({ start, end: range.end }, deadline, { ...options, required })
       if (firstKey === undefined) return
       start = firstKey
       let { end } = range
@@ -247,8 +280,16 @@ export class TransactionalReads {
           ),
         )
         const items = itemsOf(response)
-        const hasMore = response.hasMore || response.streamMeta?.hasMore === true
-        start = progress.next({ ...store, range: { start, end }, items, hasMore, lastKey: response.endKey })
+        // A lock ends the page, but not the region.
+        const lock = response.txnResult?.locked
+        const hasMore = lock !== undefined || response.hasMore || response.streamMeta?.hasMore === true
+        start = progress.next({
+          ...store,
+          range: { start, end },
+          items,
+          hasMore,
+          lastKey: lock?.key ?? response.endKey,
+        })
         // A store can ignore the limit.
         yield* items.slice(0, left)
         left -= items.length
@@ -269,7 +310,7 @@ export function keysAfterAnswer(sent: readonly Uint8Array[], answered: readonly 
   return sent.slice(answered.length)
 }
 
-type PageResponse = Message & Pick<TxnScanResponse, 'hasMore' | 'endKey' | 'streamMeta'>
+type PageResponse = Message & Pick<TxnScanResponse, 'hasMore' | 'endKey' | 'streamMeta' | 'txnResult'>
 
 /** A method that reads a part of a region. */
 interface PagedMethod<Request extends Message, Response extends PageResponse, Item> {

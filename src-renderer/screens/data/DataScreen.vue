@@ -282,6 +282,7 @@ provideDataCommands({
           :views
         />
         <p v-if="whyReadOnly" class="note">{{ whyReadOnly }}</p>
+        <p v-if="regions.detail.value?.lacksRegions" class="alarm" role="alert">{{ t('data.lacksRegions') }}</p>
         <ErrorCard v-if="error" :error :retry="() => (load(), list.read())" />
         <VectorTableViews
           v-if="vectors"

@@ -80,6 +80,7 @@ const places: Readonly<Record<KnownCode | Exclude<ErrorCode, UnwordedCode | Othe
   RPC_UNAUTHENTICATED: 'cluster',
   CLIENT_OUTCOME_UNKNOWN: 'cluster',
   CLIENT_READ_ONLY: 'host',
+  CLIENT_INCOMPLETE_READ: 'cluster',
   CLIENT_NO_REGION: 'cluster',
   CLIENT_NOT_FOUND: 'cluster',
   CLIENT_TIMED_OUT: 'cluster',

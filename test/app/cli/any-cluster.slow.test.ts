@@ -42,7 +42,7 @@ describe.each(['0.8.0', '1.0.0', '4.0.0'] as const)('the command line with Dingo
       "
     `)
     expect(cluster.effects.openStreams).toBe(0)
-    expect(cluster.effects.maxAccessTs).toBeLessThanOrEqual(1n)
+    expect(cluster.effects.maxAccessTs).toBeLessThan(cluster.timestamp())
   })
 
   it('finds no problems in a healthy cluster', async () => {

@@ -23,10 +23,12 @@ import {
 const directory = join('test', 'sql-layer', 'recorded')
 /** Before all recorded transactions. */
 const CATALOGUE_TS = 57_649_294_154_661_888n
+/** Two days later, and so after all recorded transactions. */
+export const AFTER_RECORDING_TS = CATALOGUE_TS + (172_800_000n << 18n)
 /** DingoDB's max_short_value_in_write_cf. */
 const MAX_SHORT_VALUE = 256
 /** The first byte of transactional keys. */
-const TRANSACTIONAL = 't'.charCodeAt(0)
+export const TRANSACTIONAL = 't'.charCodeAt(0)
 const RAW = 'r'.charCodeAt(0)
 const HASH_ENTRY = '68'
 

@@ -11,6 +11,7 @@ import type { TransactionalRead } from '../../../src-main/database/engine/transa
 import { TransactionReader } from '../../../src-main/database/engine/transactions/transaction-reader'
 import type { FakeDingoDB } from './fake-dingodb'
 import type { FakeStore } from './fake-store'
+import { AFTER_RECORDING_TS, TRANSACTIONAL } from './recorded-data'
 import { isBefore } from './releases'
 
 const MAX_BYTES = 60 * 1024 * 1024
@@ -70,7 +71,9 @@ export function transactionalReads(cluster: FakeDingoDB, store: FakeStore): Read
 
     async txnScan({ context, range, limit, startTs, keyOnly, streamMeta }) {
       access(startTs)
-      const read = readOf(context, startTs)
+      // The recorded rows are in the past, even if the clock of a test shows an earlier date.
+      const isTooEarly = range?.range?.startKey[0] === TRANSACTIONAL && startTs > 1n && startTs < AFTER_RECORDING_TS
+      const read = readOf(context, isTooEarly ? AFTER_RECORDING_TS : startTs)
       const rows = limit === 0 ? (streamMeta?.limit ?? 0) : limit
       checkLimit(rows, maxRows)
       const asked = plainRange(range)

@@ -54,6 +54,7 @@ const LARGEST_VALUE = 8 * 1024 * 1024
 const value = bytesUpTo(LARGEST_VALUE)
 /** Clusters can have larger ones than a request can write. */
 const presentValue = bytesUpTo(8 * LARGEST_VALUE)
+const exportPosition = z.strictObject({ key: keyBytes, timestamp: z.int64().min(0n).optional() })
 
 export const keyspaceRouter = router({
   /** Returns at most 500 regions, of all tables or of one. */
@@ -93,7 +94,7 @@ export const keyspaceRouter = router({
     .query(({ ctx, input }) => ctx.keyspace.rowText(input)),
   /** The next part of a file with all rows of a table. */
   exportRows: procedure
-    .input(z.strictObject({ tableId: id, format: z.enum(rowFileFormats), from: keyBytes.optional() }))
+    .input(z.strictObject({ tableId: id, format: z.enum(rowFileFormats), from: exportPosition.optional() }))
     .query(({ ctx, input }) => ctx.keyspace.exportRows(input.tableId, input.format, input.from)),
   /** Writes rows of a file, or with `isDry` only checks them. Returns the rows that cannot be written. */
   importRows: procedure

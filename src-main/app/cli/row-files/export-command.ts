@@ -6,11 +6,12 @@ import { rowWriter } from '../../../tools/inspection/row-files/common/write-rows
 import { isUnreadable } from '../../../database/model/rows/cells'
 import { expectNoDocuments } from '../../../database/client/document-indexes'
 import { fileTableOf, rowOfPair } from '../../../tools/inspection/row-files/row-files'
+import { rangesOfTables } from '../../../tools/inspection/tables/catalogue'
 import type { Command, CommandWorld } from '../command'
 import { withClient } from '../connection'
 import { exportFile } from './export-file'
 import type { TableReader } from '../tables/find-table'
-import { findTable, shortName } from '../tables/find-table'
+import { findTableToSave, shortName, tableFinder } from '../tables/find-table'
 import type { ParsedOptions } from '../options'
 import { clusterOptions, refused, tableSchemaOption } from '../options'
 import { scalarsOption, vectorTableToRead } from '../tables/read-vector-table'
@@ -19,7 +20,9 @@ import { expectColumns } from '../tables/table-rows'
 import { exportVectors } from './vector-files'
 
 export const exportCommand: Command = {
-  details: `Changes made during the export may be missing. In CSV, NULL is an empty field, and the empty text is "".
+  details: `A table with transactions is read at one timestamp, so the export has only whole transactions. Other tables and
+vectors can have some of the changes made during the export. If rows cannot be read, the export fails, and FILE stays as it was.
+In CSV, NULL is an empty field, and the empty text is "".
 Vectors are exported as JSON lines.`,
   options: [
     tableSchemaOption,
@@ -64,7 +67,8 @@ async function exportTable(
 ): Promise<number> {
   const vectors = await vectorTableToRead(reader, name, 'needed', options, world)
   if (vectors !== undefined) return exportVectors(reader, vectors, options, world)
-  const table = await findTable(reader, name, options.text('schema'), world.signal)
+  const find = options.text('output') === undefined ? tableFinder(world.output) : findTableToSave
+  const table = await find(reader, name, options.text('schema'), world.signal)
   expectNoDocuments(table)
   expectColumns(table, 'Try again later.')
   const client = reader.client()
@@ -73,7 +77,8 @@ async function exportTable(
   let damaged = 0
   const read = async (add: (row: string) => Promise<void>) => {
     const ranges = client.tables.keys(table).ranges(noBytes, undefined)
-    const reading = { signal: world.signal, onRegion: () => undefined }
+    const snapshot = client.snapshot('copy')
+    const reading = { snapshot, required: rangesOfTables([table]), signal: world.signal, onRegion: () => undefined }
     const failures = await readByRegion(client, await reader.catalogue(), ranges, reading, async (pair) => {
       const cells = rowOfPair(table, pair)
       if (cells === undefined) {

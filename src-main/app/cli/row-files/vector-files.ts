@@ -53,7 +53,7 @@ export async function exportVectors(
     )
   }
   const read = async (add: (row: string) => Promise<void>) => {
-    for await (const row of reader.client().vectors.scan(table, { signal: world.signal }))
+    for await (const row of reader.client().snapshot('copy').scanVectors(table, { signal: world.signal }))
       await add(`${vectorRowJson(row)}\n`)
   }
   return exportFile(reader, { tableId: table.indexId, name: shortName(table), head: '', read }, options, world)

@@ -11,7 +11,7 @@ import { hexOption, keyOptions, keyWords, readable } from './byte-arguments'
 import type { Command } from '../command'
 import { exitStatus, jsonLine } from '../command'
 import { withTable } from '../connection'
-import { findTable, vectorTableOption } from '../tables/find-table'
+import { tableFinder, vectorTableOption } from '../tables/find-table'
 import type { Option, ParsedOptions } from '../options'
 import { clusterOptions, refused, writingOptions } from '../options'
 import { scalarsOption, vectorTableToRead } from '../tables/read-vector-table'
@@ -110,7 +110,7 @@ In a vector table, KEY is the id, and the vector is printed as JSON.`,
         const { getVector } = await vectorRows()
         return runAndPrintTimes(timer, (timed) => getVector(timed, vectors, options, world))
       }
-      const words = await keyWords(tables, options, world.signal, findTable)
+      const words = await keyWords(tables, options, world.signal, tableFinder(world.output))
       const names = await tables.catalogue()
       const { key, storeKey, value } = await timer.run(() =>
         readFirst(timer.client, names, words, keysOf(words), world.signal),

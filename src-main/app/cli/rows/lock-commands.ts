@@ -17,7 +17,7 @@ import { hexOption, keyOptions, keyWords, readable } from './byte-arguments'
 import type { Command, CommandWorld } from '../command'
 import { exitStatus, printResult } from '../command'
 import { withClient } from '../connection'
-import { findTable, findTableToChange } from '../tables/find-table'
+import { findTableToChange, tableFinder } from '../tables/find-table'
 import { clusterOptions, writingOptions } from '../options'
 import { noteLeftOut } from '../regions/read-regions'
 import { readKeys } from './row-arguments'
@@ -44,7 +44,8 @@ deadlock, transactions wait for each other until one of their clients reaches it
     const regionId = options.wholeNumber('region', 1, Number.MAX_SAFE_INTEGER)
     const limit = options.wholeNumber('limit', 1, 100_000) ?? DEFAULT_LIMIT
     return withClient(world, options, 'reads', async (client, { reader }) => {
-      const table = name === undefined ? undefined : await findTable(reader, name, undefined, world.signal)
+      const table =
+        name === undefined ? undefined : await tableFinder(world.output)(reader, name, undefined, world.signal)
       const onLeftOut = (count: number) => {
         noteLeftOut(world.output, count)
       }

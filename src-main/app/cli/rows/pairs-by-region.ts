@@ -5,6 +5,7 @@ import type { KeyRange } from '../../../database/model/key-range'
 import { intersectRanges } from '../../../database/model/key-range'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
+import type { ClusterSnapshot } from '../../../database/client/cluster-snapshot'
 import type { RegionRoute } from '../../../database/client/regions/region-route'
 import type { Catalogue } from '../../../tools/inspection/tables/catalogue'
 import type { RegionFailure } from '../../../tools/inspection/regions/region-reads'
@@ -12,6 +13,10 @@ import { RegionReads } from '../../../tools/inspection/regions/region-reads'
 import { scanPairs } from '../../../tools/inspection/keys/scan-pairs'
 
 interface ReadingOptions {
+  /** Default: the newest pairs. */
+  readonly snapshot?: ClusterSnapshot
+  /** The ranges that must have regions. Default: only those that have one when the reading begins. */
+  readonly required?: readonly KeyRange[]
   /** Default: no limit. */
   readonly limit?: number
   readonly keysOnly?: boolean
@@ -27,38 +32,55 @@ interface ReadingOptions {
  * Reads the pairs of the ranges region by region. If one does not answer, the others are still read.
  *
  * @returns the regions that could not be read; see {@link incomplete}
+ * @throws the errors of `ClusterSnapshot`
  */
 export async function readByRegion(
   client: ClusterClient,
   names: Catalogue,
   ranges: readonly KeyRange[],
-  { limit = Infinity, keysOnly = false, signal, onRegion, onIndexRegion }: ReadingOptions,
+  { limit = Infinity, required = [], onRegion, ...options }: ReadingOptions,
   each: (pair: KeyValue) => Promise<void>,
 ): Promise<readonly RegionFailure[]> {
+  const { signal, snapshot } = options
   const reads = new RegionReads()
   const failures: RegionFailure[] = []
   const budget = new Budget('regions')
   let count = 0
+  const read = async (range: KeyRange, ofRange: readonly KeyRange[]) => {
+    for await (const pair of scanPairs(client, names, range, { ...options, limit: limit - count, required: ofRange })) {
+      count += 1
+      await each(pair)
+    }
+  }
+  let missing: SandboxError | undefined
   for (const { regionId, leader, range } of await partsOf(client, ranges, { signal, budget })) {
     if (count >= limit) break
-    await onRegion(regionId)
-    const failure = await reads.read(regionId, leader, async () => {
-      const options = { limit: limit - count, keysOnly, signal, onIndexRegion }
-      for await (const pair of scanPairs(client, names, range, options)) {
-        count += 1
-        await each(pair)
+    if (regionId === undefined) {
+      if (missing !== undefined || !required.some((other) => intersectRanges(other, range))) continue
+      try {
+        // The coordinators may know its region by now.
+        await read(range, required)
+      } catch (thrown) {
+        if (!SandboxError.is(thrown, 'CLIENT_INCOMPLETE_READ')) throw thrown
+        missing = thrown
       }
-    })
+      continue
+    }
+    await onRegion(regionId)
+    const failure = await reads.read(regionId, leader, () => read(range, [range]))
     if (failure === undefined) continue
     budget.take(failure.message.length)
     failures.push({ regionId, error: failure })
   }
+  if (missing !== undefined) throw missing
+  if (failures.length === 0) await snapshot?.verify({ signal })
   return failures
 }
 
 interface RegionPart {
-  readonly regionId: number
-  readonly leader: string | undefined
+  /** Undefined for keys that have no region. */
+  readonly regionId?: number
+  readonly leader?: string | undefined
   readonly range: KeyRange
 }
 
@@ -75,10 +97,12 @@ async function partsOf(
     for (const { id: regionId, leader, range: own } of regions) {
       const range = intersectRanges({ start, end: wanted.end }, own)
       if (range === undefined) continue
+      if (compareBytes(start, range.start) < 0) parts.push({ range: { start, end: range.start } })
       parts.push({ regionId, leader, range })
       // If regions overlap, their rows would be read twice.
       start = range.end
     }
+    if (compareBytes(start, wanted.end) < 0) parts.push({ range: { start, end: wanted.end } })
   }
   return parts
 }

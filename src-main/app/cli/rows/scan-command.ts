@@ -7,14 +7,16 @@ import { possibleKeyStarts } from '../../../database/model/rows/possible-keys'
 import { printableLine } from '../../../base/strings/visible-text'
 import { bytesJson } from '../../../tools/inspection/row-files/common/row-json'
 import { codecForNewRows } from '../../../database/client/table-description'
+import type { ClusterClient } from '../../../database/client/cluster-client'
 import type { RegionRoute } from '../../../database/client/regions/region-route'
 import type { RegionFailure } from '../../../tools/inspection/regions/region-reads'
+import { rangesOfTables } from '../../../tools/inspection/tables/catalogue'
 import type { KeyWords } from './byte-arguments'
 import { hexOption, keyOptions, keyWords, readable, bytesOf } from './byte-arguments'
 import type { Command, Output } from '../command'
 import { exitStatus, jsonLine, WRITE_CHARACTERS } from '../command'
 import { withTable } from '../connection'
-import { findTable } from '../tables/find-table'
+import { tableFinder } from '../tables/find-table'
 import type { ParsedOptions } from '../options'
 import { clusterOptions, refused } from '../options'
 import { scalarsOption, vectorTableToRead } from '../tables/read-vector-table'
@@ -58,7 +60,7 @@ In a vector table, START and END are ids.`,
       const timer = await requestTimer(client, options, world)
       if (vectors !== undefined)
         return runAndPrintTimes(timer, (timed) => listVectors(limit, timed, vectors, options, world))
-      const words = await keyWords(tables, options, signal, findTable)
+      const words = await keyWords(tables, options, signal, tableFinder(output))
       // With --hex, rows are pairs as well.
       const table = options.flag('hex') ? undefined : words.table
       if (table !== undefined) expectColumns(table)
@@ -101,9 +103,19 @@ In a vector table, START and END are ids.`,
             output.note(`Region ${String(id)} is left out: it has ${content}, not key-value pairs.`)
         }
         const ranges = scanRanges(options, words, output)
-        failures = await timer.run(() =>
-          readByRegion(timer.client, names, ranges, { limit, keysOnly, signal, onRegion, onIndexRegion }, print),
-        )
+        const snapshot = timer.client.snapshot('list')
+        const required =
+          words.table === undefined
+            ? [...rangesOfTables(names.tables), ...(await mappedRanges(client, signal))]
+            : rangesOfTables([words.table])
+        const reading = { snapshot, required, limit, keysOnly, signal, onRegion, onIndexRegion }
+        failures = await timer.run(() => readByRegion(timer.client, names, ranges, reading, print))
+        if (snapshot.doubtfulRows > 0) {
+          const rows = counted(snapshot.doubtfulRows, 'row')
+          output.note(
+            `Left out ${rows} written during the scan. DingoDB's garbage collection may have removed earlier versions.`,
+          )
+        }
       } finally {
         // Also what was read before an error.
         await flush()
@@ -114,6 +126,11 @@ In a vector table, START and END are ids.`,
       return exitStatus.ok
     })
   },
+}
+
+/** A new leader of DingoDB's coordinators has its whole region map before it can find regions by key. */
+async function mappedRanges({ regions }: ClusterClient, signal: AbortSignal): Promise<readonly KeyRange[]> {
+  return (await regions.list({ signal })).flatMap(({ entry }) => (entry.state === 'REGION_NORMAL' ? entry.range : []))
 }
 
 /** Returns the ranges to scan, one for each partition of a table. */

@@ -266,10 +266,11 @@ class TransactionSession {
   async #scan(transaction: Transaction): Promise<readonly KeyValue[]> {
     const ranges = this.#words.keys?.ranges(noBytes, undefined)
     if (ranges === undefined) throw refused('A scan needs --table')
+    const required = this.#words.table?.partitions.map(({ range }) => range)
     const rows: KeyValue[] = []
     const budget = new Budget('rows', { entries: MOST_ROWS })
     for (const range of ranges) {
-      for await (const { key, value } of transaction.scan(range)) {
+      for await (const { key, value } of transaction.scan(range, required)) {
         budget.take(key.length + value.length)
         rows.push({ key: this.#words.decode(key), value })
       }

@@ -87,7 +87,8 @@ export async function listVectors(limit: number, ...[client, table, options, { o
   }
   let lines = options.flag('json') ? '' : options.flag('keys') ? 'id\n' : 'id\tvector\tscalars\n'
   try {
-    for await (const row of client.vectors.scan(table, { start, end, limit, signal, idsOnly: options.flag('keys') })) {
+    const reading = { start, end, limit, signal, idsOnly: options.flag('keys') }
+    for await (const row of client.snapshot('list').scanVectors(table, reading)) {
       lines += vectorLine(row, options)
       if (lines.length < WRITE_CHARACTERS) continue
       const full = lines

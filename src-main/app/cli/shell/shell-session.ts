@@ -7,7 +7,7 @@ import type { CommandWorld, Output } from '../command'
 import { errorLine, exitStatus, exitStatusOf, lateError, lateStatus } from '../command'
 import { commands } from '../command-list'
 import { withClient } from '../connection'
-import { findTable, findVectorTable, shortName } from '../tables/find-table'
+import { tableFinder, findVectorTable, shortName } from '../tables/find-table'
 import { commandOverview, helpOrVersion } from '../help'
 import { clusterOptions, nearestName, ParsedOptions, refused } from '../options'
 import { parseCommand, run } from '../run'
@@ -292,7 +292,7 @@ export class ShellSession {
     const find = (wanted: string) =>
       withClient(connected, this.#options, 'reads', async (_client, { tables }) => {
         const search = [tables, wanted, undefined, world.signal] as const
-        return shortName((await findVectorTable(...search)) ?? (await findTable(...search)))
+        return shortName((await findVectorTable(...search)) ?? (await tableFinder(world.output)(...search)))
       })
     this.#table = name === undefined ? undefined : await find(name)
     if (name !== undefined) this.#harmless = (line) => withoutComment(line, ['use', name])

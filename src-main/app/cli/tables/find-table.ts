@@ -4,6 +4,8 @@ import type { VectorTable } from '../../../database/client/cluster-client'
 import type { CatalogueTable } from '../../../tools/inspection/tables/catalogue'
 import { expectChangeable } from '../../../tools/inspection/tables/catalogue'
 import type { ClusterReader } from '../../../tools/inspection/cluster-reader'
+import { printableLine } from '../../../base/strings/visible-text'
+import type { Output } from '../command'
 import { unlessInterrupted } from '../command'
 import type { ParsedOptions } from '../options'
 import { refused } from '../options'
@@ -32,6 +34,28 @@ export async function findTable(...search: Search): Promise<CatalogueTable> {
   if (table === undefined) throw missing
   return table
 }
+
+/** Returns a {@link findTable} that says so if it takes a table with another name. */
+export function tableFinder(output: Pick<Output, 'note'>): typeof findTable {
+  return async (...search) => {
+    const [, name, schema] = search
+    const table = await findTable(...search)
+    if (!isMeant(table, name, schema))
+      output.note(printableLine(`There is no table ${name}. Reading ${shortName(table)} instead.`))
+    return table
+  }
+}
+
+/** Works like {@link findTable}, for a command that replaces a file: after `table drop people`, it must not save PEOPLE. */
+export async function findTableToSave(...search: Search): Promise<CatalogueTable> {
+  const [, name, schema] = search
+  const table = await findTable(...search)
+  return isMeant(table, name, schema) ? table : findTableToChange(...search)
+}
+
+/** The coordinators can have both `people` and PEOPLE. In SQL, it is usual to ignore case, and to leave out the schema. */
+const isMeant = (table: CatalogueTable, name: string, schema: string | undefined): boolean =>
+  table.source !== 'coordinator' || isNamed(name, schema)(table)
 
 /**
  * Works like {@link findTable}, for a command that changes the table. It needs the exact name: after

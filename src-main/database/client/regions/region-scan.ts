@@ -6,7 +6,7 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import { errnoOf } from '../../rpc/errors/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import { requestContextOf } from './region-route'
-import type { ClientCore, IndexRegionOptions } from '../client-core'
+import type { ClientCore, CoverageOptions } from '../client-core'
 import { reactionTo } from '../calls/retry-policy'
 import { StoreService } from '../../rpc/generated/dingodb/store_pb'
 import type { Deadline, OperationOptions } from '../calls/deadline'
@@ -30,7 +30,8 @@ export async function* scanRegions(
   const progress = new ScanProgress()
   while (left > 0) {
     const deadline = core.deadline(options)
-    const firstKey = await core.firstHeldKey({ start, end: range.end }, deadline, options)
+    const required = progress.required(options.required)
+    const firstKey = await core.firstHeldKey({ start, end: range.end }, deadline, { ...options, required })
     if (firstKey === undefined) return
     start = firstKey
     let cursor: RegionCursor
@@ -85,7 +86,7 @@ async function release(cursor: RegionCursor): Promise<void> {
 }
 
 /** `timeoutMs` applies to each step of the scan, not to the whole scan. */
-export interface ScanOptions extends OperationOptions, IndexRegionOptions {
+export interface ScanOptions extends OperationOptions, CoverageOptions {
   /** Leaves the values empty. */
   readonly keysOnly?: boolean | undefined
   /** Pairs per call, 1 to 1,000. Default 1,000. */

@@ -110,9 +110,8 @@ export class LockResolver {
   }
 
   /** Returns the lock of a key, or undefined if it has none. */
-  async lockOf(key: Uint8Array, deadline: Deadline): Promise<LockInfo | undefined> {
-    const found = await this.#reads.locks({ start: key, end: keyAfter(key) }, deadline.callOptions()).next()
-    return found.done === true ? undefined : found.value
+  lockOf(key: Uint8Array, deadline: Deadline): Promise<LockInfo | undefined> {
+    return this.#reads.lockOf(key, deadline.callOptions())
   }
 
   /** @returns `primary`: a lock that names the primary key */

@@ -95,12 +95,14 @@ export class TimestampReader {
   }
 
   /** Yields the rows of a range in key order. */
-  async *scan(range: KeyRange): AsyncGenerator<KeyValue, void, undefined> {
+  async *scan(range: KeyRange, required?: readonly KeyRange[]): AsyncGenerator<KeyValue, void, undefined> {
     const { txnScan } = StoreService.method
     const progress = new ScanProgress()
     for (let { start } = range; rangeContains(range, start);) {
       const deadline = this.#begin()
-      const first = await this.#core.firstHeldKey({ start, end: range.end }, deadline)
+      const first = await this.#core.firstHeldKey({ start, end: range.end }, deadline, {
+        required: progress.required(required),
+      })
       if (first === undefined) return
       let { end } = range
       const { response: page, ...store } = await askRegion(

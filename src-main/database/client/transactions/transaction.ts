@@ -92,8 +92,12 @@ export class Transaction {
     return found.concat(await this.#snapshot.batchGet(pending))
   }
 
-  /** Yields the rows of a range in key order, including the transaction's own writes. */
-  async *scan(range: KeyRange): AsyncGenerator<KeyValue, void, undefined> {
+  /**
+   * Yields the rows of a range in key order, including the transaction's own writes.
+   *
+   * @param required see `CoverageOptions`
+   */
+  async *scan(range: KeyRange, required?: readonly KeyRange[]): AsyncGenerator<KeyValue, void, undefined> {
     checkClientRange(range)
     this.#begin()
     this.#read.push(range)
@@ -102,7 +106,7 @@ export class Transaction {
       .sort((left, right) => compareBytes(left.key, right.key))
       .values()
     let write = own.next().value
-    for await (const row of this.#snapshot.scan(range)) {
+    for await (const row of this.#snapshot.scan(range, required)) {
       let isReplaced = false
       for (; write !== undefined && compareBytes(write.key, row.key) <= 0; write = own.next().value) {
         isReplaced = compareBytes(write.key, row.key) === 0

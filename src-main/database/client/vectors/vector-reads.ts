@@ -13,6 +13,7 @@ import { IndexService } from '../../rpc/generated/dingodb/index_pb'
 import { vectorRowMessage, vectorRowOf } from '../../rpc/messages/vector-row'
 import { RowsPerRead } from '../calls/call-sizes'
 import type { ClientCore } from '../client-core'
+import { missingRegion } from '../client-core'
 import type { Deadline, OperationOptions } from '../calls/deadline'
 import type { RegionRoute } from '../regions/region-route'
 import type { VectorTable } from './vector-table'
@@ -28,6 +29,8 @@ export interface VectorListOptions extends OperationOptions, VectorIdBounds {
   readonly limit?: number | undefined
   /** Leaves out the numbers and the scalar values. */
   readonly idsOnly?: boolean | undefined
+  /** Reads the newest versions up to this TSO timestamp. Default: no limit. */
+  readonly timestamp?: bigint | undefined
 }
 
 export interface NearestOptions extends OperationOptions {
@@ -219,7 +222,7 @@ export async function* scanVectors(
   table: VectorTable,
   options: VectorListOptions,
 ): AsyncGenerator<VectorRow, void, undefined> {
-  const { idsOnly = false } = options
+  const { idsOnly = false, timestamp: ts = 0n } = options
   let left = options.limit ?? Infinity
   const perRead = new RowsPerRead(vectorsPerCall(table))
   for (const partition of table.partitions) {
@@ -228,7 +231,7 @@ export async function* scanVectors(
       const first = vectorIdOf(key) > 0n ? vectorIdOf(key) : 1n
       const { end } = vectorIdsOf(range)
       if (first >= end) break
-      const page = { vectorIdStart: first, vectorIdEnd: end - 1n, ...omittedParts(table, idsOnly) }
+      const page = { vectorIdStart: first, vectorIdEnd: end - 1n, ts, ...omittedParts(table, idsOnly) }
       const from: Uint8Array = key
       const { vectors, route, wanted } = await perRead.read(left, (count) => readPage(core, from, page, count, options))
       // Each page must make progress, even if a node answers other ids.
@@ -242,14 +245,18 @@ export async function* scanVectors(
 }
 
 async function readPage(core: ClientCore, key: Uint8Array, page: object, wanted: number, options: OperationOptions) {
-  const { response, route } = await core.caller.call(
-    {
-      method: IndexService.method.vectorScanQuery,
-      key,
-      effect: 'read',
-      request: (context) => ({ context, ...page, maxScanCount: BigInt(wanted) }),
-    },
-    core.deadline(options),
-  )
+  const { response, route } = await core.caller
+    .call(
+      {
+        method: IndexService.method.vectorScanQuery,
+        key,
+        effect: 'read',
+        request: (context) => ({ context, ...page, maxScanCount: BigInt(wanted) }),
+      },
+      core.deadline(options),
+    )
+    .catch((thrown: unknown) => {
+      throw SandboxError.is(thrown, 'CLIENT_NO_REGION') ? missingRegion(key) : thrown
+    })
   return { vectors: response.vectors, route, wanted }
 }

@@ -190,7 +190,7 @@ async function* keysIn(
 ) {
   const { vectorIndex: index, name, indexId, schemaId, peers } = region
   if (index === undefined) {
-    yield* scanPairs(client, names, region.range, { ...options, keysOnly: true })
+    yield* scanPairs(client, names, region.range, { ...options, required: [region.range], keysOnly: true })
     return
   }
   const table = { indexId, name, schemaId, schema: '', replicas: peers.length, index, partitions: [region] }

@@ -1,6 +1,7 @@
 import { Budget } from '../../../base/budget'
 import { prefixRange } from '../../../database/model/key-range'
 import type { CatalogueTable } from '../tables/catalogue'
+import { rangesOfTables } from '../tables/catalogue'
 import type { ClusterReader } from '../cluster-reader'
 import type { KeyView } from './key-view'
 import { keyViewOf } from './key-view'
@@ -26,7 +27,13 @@ export async function findKeys(
   if (reader.isRemote) return []
   const client = reader.client()
   const names = await reader.catalogue()
-  const options = { keysOnly: true, limit: MOST_KEYS_PER_PARTITION, timeoutMs: TIMEOUT_MS, budget: new Budget('rows') }
+  const options = {
+    required: rangesOfTables(tables),
+    keysOnly: true,
+    limit: MOST_KEYS_PER_PARTITION,
+    timeoutMs: TIMEOUT_MS,
+    budget: new Budget('rows'),
+  }
 
   const failures: unknown[] = []
 

@@ -21,7 +21,7 @@ import type { CatalogueTable } from '../tables/catalogue'
 import { expectChangeable } from '../tables/catalogue'
 import { checkMayChange } from './changeable-key'
 import type { ClusterReader } from '../cluster-reader'
-import type { RowFilePart } from '../row-files/export-rows'
+import type { ExportPosition, RowFilePart } from '../row-files/export-rows'
 import { findKeys } from './find-keys'
 import type { ImportOptions } from '../row-files/import-rows'
 import { ImportRecovery } from '../row-files/import-recovery'
@@ -197,7 +197,7 @@ export class ClusterKeyspaceViews {
   }
 
   /** @param from `next` of the part before; undefined for the beginning of the file */
-  async exportRows(tableId: number, format: RowFileFormat, from: Uint8Array | undefined): Promise<RowFilePart> {
+  async exportRows(tableId: number, format: RowFileFormat, from: ExportPosition | undefined): Promise<RowFilePart> {
     // It needs the CSV library, which a first visit of the website should not download.
     const { exportRows } = await import('../row-files/export-rows')
     const table = await tableOf(tableId, this.#reader)

@@ -5,7 +5,10 @@ import type { KeyRange } from '../../../database/model/key-range'
 import { isEmptyRange } from '../../../database/model/key-range'
 import { isTransactionalKey } from '../../../database/model/keys/store-key'
 import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { ClusterSnapshot } from '../../../database/client/cluster-snapshot'
+import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { Catalogue } from '../tables/catalogue'
+import { rangesOfTables } from '../tables/catalogue'
 import type { KeyView } from './key-view'
 import { keyViewOf } from './key-view'
 import type { RowTable, RowView } from './row-view'
@@ -40,18 +43,35 @@ const LONGEST_CELL = 1024
 const PAGE_BYTES = 1024 * 1024
 /** A page ends when this many bytes were read. It counts whole values, not their previews. */
 const READ_BYTES = 16 * 1024 * 1024
+const MAX_ATTEMPTS = 5
 const LOCKS_TIMEOUT_MS = 3_000
 /** The screen says that vectors and documents are not listed. */
 const onIndexRegion = () => undefined
 
 /**
- * Reads pairs until its limit, 1 MiB, or unreadable pairs, for which the next page throws.
+ * Reads pairs until its limit, 1 MiB, or unreadable pairs, for which the next page throws. A page has whole transactions.
  *
  * @returns the pairs, the tables of those with columns, and the start of the next page, undefined at the end of the range
  * @throws the errors of a scan
  */
-export async function readPairs(
+export async function readPairs(client: ClusterClient, names: Catalogue, request: PairPageRequest) {
+  let snapshot = client.snapshot('page')
+  for (let attempts = 1; ; attempts += 1) {
+    const page = await readPage(client, snapshot, names, request)
+    try {
+      await snapshot.verify()
+      return page
+    } catch (thrown) {
+      if (!SandboxError.is(thrown, 'CLIENT_INCOMPLETE_READ') || attempts === MAX_ATTEMPTS) throw thrown
+    }
+    // With the same timestamp, each attempt meets fewer undecided transactions.
+    snapshot = client.snapshot('page', snapshot.timestamp)
+  }
+}
+
+async function readPage(
   client: ClusterClient,
+  snapshot: ClusterSnapshot,
   names: Catalogue,
   { from, rangeStart, rangeEnd, limit }: PairPageRequest,
 ): Promise<{
@@ -90,6 +110,8 @@ export async function readPairs(
       limit,
       pageSize: limit,
       budget,
+      snapshot,
+      required: rangesOfTables(names.tables),
       onIndexRegion,
     })) {
       const preview = value.length > VALUE_PREVIEW_BYTES ? value.subarray(0, VALUE_PREVIEW_BYTES) : value
@@ -111,7 +133,7 @@ export async function readPairs(
     return pageUntil(keyAfter(last))
   }
   const isWhole = pairs.length < limit
-  return pageUntil(isWhole ? undefined : firstKeyIn(client, names, { start: keyAfter(last), end: range.end }))
+  return pageUntil(isWhole ? undefined : firstKeyIn(client, snapshot, names, { start: keyAfter(last), end: range.end }))
 }
 
 /** Stores read locks without the rows, so it costs little. */
@@ -128,10 +150,16 @@ async function lockedKeys(client: ClusterClient, range: KeyRange, limit: number)
 }
 
 /** Finds the first key in a range, so that only the first page can be empty. */
-async function firstKeyIn(client: ClusterClient, names: Catalogue, range: KeyRange): Promise<Uint8Array | undefined> {
+async function firstKeyIn(
+  client: ClusterClient,
+  snapshot: ClusterSnapshot,
+  names: Catalogue,
+  range: KeyRange,
+): Promise<Uint8Array | undefined> {
   if (isEmptyRange(range)) return undefined
   try {
-    for await (const { key } of scanPairs(client, names, range, { limit: 1, keysOnly: true, onIndexRegion })) return key
+    const options = { limit: 1, keysOnly: true, snapshot, required: rangesOfTables(names.tables), onIndexRegion }
+    for await (const { key } of scanPairs(client, names, range, options)) return key
     return undefined
   } catch {
     // The next page throws the error.

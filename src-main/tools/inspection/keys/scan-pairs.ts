@@ -3,15 +3,20 @@ import type { KeyValue } from '../../../base/bytes/bytes'
 import { keyAfter, largerKey, noBytes, smallerKey } from '../../../base/bytes/bytes'
 import type { KeyBounds, KeyRange } from '../../../database/model/key-range'
 import { isEmptyRange } from '../../../database/model/key-range'
-import { isTransactionalKey } from '../../../database/model/keys/store-key'
+import { isTransactionalKey, partitionIdOf } from '../../../database/model/keys/store-key'
 import { errnoOf } from '../../../database/rpc/errors/dingo-error'
 import { Errno } from '../../../database/rpc/generated/dingodb/error_pb'
 import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { ClusterSnapshot } from '../../../database/client/cluster-snapshot'
+import { changesRow, readLockedValue, readLockOutcome } from '../../../database/client/transactions/lock-outcome'
+import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { TableNames } from './key-view'
 import { withoutPasswords } from './passwords'
-import type { IndexRegionOptions } from '../../../database/client/client-core'
+import type { CoverageOptions } from '../../../database/client/client-core'
 
-interface PairScanOptions extends IndexRegionOptions {
+interface PairScanOptions extends CoverageOptions {
+  /** Without it, each page has the newest rows, and the result can have a part of a transaction. */
+  readonly snapshot?: ClusterSnapshot | undefined
   readonly limit?: number
   readonly pageSize?: number
   readonly keysOnly?: boolean
@@ -63,6 +68,7 @@ async function* scanAll(
   range: KeyRange,
   options: PairScanOptions,
 ): AsyncGenerator<KeyValue, void, undefined> {
+  const { snapshot } = options
   const transactions = transactionsOf(client)
   if (transactions === undefined) {
     yield* client.kv.scan(range, options)
@@ -75,7 +81,9 @@ async function* scanAll(
       end: part.end === undefined ? range.end : smallerKey(range.end, part.end),
     }
     if (left <= 0 || isEmptyRange(own)) continue
-    const source = isTransactional ? scanTransactions(transactions, client, own, options) : client.kv.scan(own, options)
+    const source = isTransactional
+      ? scanTransactions(transactions, client, own, options)
+      : (snapshot?.scanRaw(own, options) ?? client.kv.scan(own, options))
     for await (const pair of source) {
       yield pair
       left -= 1
@@ -93,7 +101,7 @@ async function* scanTransactions(
 ): AsyncGenerator<KeyValue, void, undefined> {
   let hasRows = false
   try {
-    for await (const pair of transactions.scan(range, options)) {
+    for await (const pair of options.snapshot?.scanRows(range, options) ?? transactions.scan(range, options)) {
       hasRows = true
       yield pair
     }
@@ -116,11 +124,31 @@ export async function readValue(
     const value = await client.kv.get(key, options)
     return value && withoutPasswords({ key, value }, names).value
   }
+  const locked = await readCommittedLock(client, key, options)
+  if (locked !== undefined)
+    return locked.length === 0 ? undefined : withoutPasswords({ key, value: locked }, names).value
   const range = { start: key, end: keyAfter(key) }
-  for await (const pair of scanTransactions(transactions, client, range, { ...options, limit: 1 })) {
+  const required = names.tableOfPartition(partitionIdOf(key) ?? 0) && [range]
+  for await (const pair of scanTransactions(transactions, client, range, { ...options, required, limit: 1 })) {
     return withoutPasswords(pair, names).value
   }
   return undefined
+}
+
+/** Returns the value in a row's lock if its transaction has committed. It is empty for a deletion. */
+async function readCommittedLock(
+  { transactionalReads: reads }: ClusterClient,
+  key: Uint8Array,
+  options: Pick<PairScanOptions, 'signal'>,
+): Promise<Uint8Array | undefined> {
+  const lock = await reads.lockOf(key, options).catch((thrown: unknown) => {
+    // Saved clusters and stores without transactions have no locks.
+    if (SandboxError.is(thrown, 'NOT_SAVED') || errnoOf(thrown) === Errno.ENOT_SUPPORT) return undefined
+    throw thrown
+  })
+  if (lock === undefined || !changesRow(lock)) return undefined
+  const commitTs = (await readLockOutcome(reads, lock, options)) ?? 0n
+  return commitTs > 0n ? readLockedValue(reads, lock, options) : undefined
 }
 
 /** The first of the keys that has a value; if none has one, the first. @throws the errors of a scan */

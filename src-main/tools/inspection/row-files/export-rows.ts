@@ -5,6 +5,8 @@ import { rowWriter } from './common/write-rows'
 import { isUnreadable } from '../../../database/model/rows/cells'
 import type { ClusterClient } from '../../../database/client/cluster-client'
 import type { Catalogue, CatalogueTable } from '../tables/catalogue'
+import { rangesOfTables } from '../tables/catalogue'
+import { missingRegion } from '../../../database/client/client-core'
 import { fileTableOf, rowOfPair } from './row-files'
 import { scanPairs } from '../keys/scan-pairs'
 
@@ -13,6 +15,13 @@ const PART_CHARACTERS = 1024 * 1024
 const MOST_SKIPPED = 100_000
 /** Pairs per read. */
 const PAGE_SIZE = 1_000
+
+/** The place at which an export continues. */
+export interface ExportPosition {
+  readonly key: Uint8Array
+  /** All parts are read at the timestamp of the first one. */
+  readonly timestamp?: bigint | undefined
+}
 
 /** A part of a file with all rows of a table. */
 export interface RowFilePart {
@@ -24,31 +33,37 @@ export interface RowFilePart {
   /** Rows with values that cannot be decoded, of which the text has the bytes. */
   readonly damaged: number
   /** Where the next part begins; undefined at the end of the table. */
-  readonly next: Uint8Array | undefined
+  readonly next: ExportPosition | undefined
 }
 
 /**
  * Reads about 1 MiB of rows, or the rest of a partition.
  *
  * @param from `next` of the part before; undefined for the beginning of the file
- * @throws the errors of a scan
+ * @throws the errors of `ClusterSnapshot`
  */
 export async function exportRows(
   client: ClusterClient,
   names: Catalogue,
   table: CatalogueTable,
   format: RowFileFormat,
-  from: Uint8Array | undefined,
+  from: ExportPosition | undefined,
 ): Promise<RowFilePart> {
   const writer = rowWriter(format, fileTableOf(table))
   const part = { text: from === undefined ? writer.head : '', rows: 0, skipped: 0, damaged: 0 }
   const partitions = client.tables.keys(table).ranges(noBytes, undefined)
-  const place = from === undefined ? 0 : partitions.findIndex((range) => rangeContains(range, from))
+  const place = from === undefined ? 0 : partitions.findIndex((range) => rangeContains(range, from.key))
   const partition = partitions[place]
-  if (partition === undefined) return { ...part, next: undefined }
-  const rest = { start: from ?? partition.start, end: partition.end }
-  for await (const pair of scanPairs(client, names, rest, { pageSize: PAGE_SIZE })) {
-    if (part.text.length >= PART_CHARACTERS || part.skipped >= MOST_SKIPPED) return { ...part, next: pair.key }
+  if (partition === undefined) throw missingRegion(from?.key ?? noBytes)
+  const rest = { start: from?.key ?? partition.start, end: partition.end }
+  const snapshot = client.snapshot('copy', from?.timestamp)
+  const endBefore = async (key: Uint8Array | undefined) => {
+    await snapshot.verify()
+    return { ...part, next: key && { key, timestamp: snapshot.timestamp } }
+  }
+  const required = rangesOfTables([table])
+  for await (const pair of scanPairs(client, names, rest, { snapshot, required, pageSize: PAGE_SIZE })) {
+    if (part.text.length >= PART_CHARACTERS || part.skipped >= MOST_SKIPPED) return endBefore(pair.key)
     const cells = rowOfPair(table, pair)
     if (cells === undefined) {
       part.skipped += 1
@@ -58,5 +73,5 @@ export async function exportRows(
     part.rows += 1
     if (cells.some(isUnreadable)) part.damaged += 1
   }
-  return { ...part, next: partitions[place + 1]?.start }
+  return endBefore(partitions[place + 1]?.start)
 }

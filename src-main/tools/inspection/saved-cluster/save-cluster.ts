@@ -29,6 +29,7 @@ import { readListedIndexes } from '../tables/catalogue'
 import { readRegionsOfStore } from '../comparison/compare-cluster'
 import { ClusterReader, MAX_REGIONS_IN_ONE_ANSWER } from '../cluster-reader'
 import { COORDINATOR_GROUP } from '../health/overview'
+import type { ClusterSnapshot } from '../../../database/client/cluster-snapshot'
 import { scanPairs } from '../keys/scan-pairs'
 import { readCataloguePairs } from '../tables/sql-catalogue'
 import { DEFINITIONS, decodeCatalogueKey, SCHEMA_VERSIONS } from '../tables/sql-catalogue-keys'
@@ -126,6 +127,7 @@ export async function saveCluster(source: ClusterClient, clock: Clock, options: 
   if (keysPerRegion > 0) {
     const { names } = await new ClusterReader(() => source, clock).maps()
     const wanted = known.filter(({ entry }) => roleOfReplicas(entry, stores) === 'store' && isSampled(entry, names))
+    const snapshot = source.snapshot('list')
     await inParallel(wanted, async ({ entry: { id, range }, status }) => {
       checkWanted(signal)
       onProgress(`keys of region ${String(id)}`)
@@ -133,13 +135,14 @@ export async function saveCluster(source: ClusterClient, clock: Clock, options: 
       const isSilent = storeIds.includes(status.lastLeaderId ?? 0)
       const sample = isSilent
         ? undefined
-        : await readSample(source, names, range, keysPerRegion, clock).catch(() => undefined)
+        : await readSample(source, snapshot, names, range, keysPerRegion, clock).catch(() => undefined)
       budget.take(sample?.pairs.length ?? 0)
       if (sample === undefined) {
         unreadRanges.push(unreadRange(range))
         regionIds.push(id)
       } else ranges.push(sample)
     })
+    await snapshot.verify({ signal })
   }
   const bytes = encodeSavedCluster(
     create(SavedClusterSchema, {
@@ -278,6 +281,7 @@ function isSampled({ range, tableId }: Region, names: Catalogue): boolean {
 
 async function readSample(
   source: ClusterClient,
+  snapshot: ClusterSnapshot,
   names: Catalogue,
   range: KeyRange,
   limit: number,
@@ -286,6 +290,8 @@ async function readSample(
   const pairs: KeyValue[] = []
   let bytes = 0
   for await (const pair of scanPairs(source, names, range, {
+    snapshot,
+    required: [range],
     limit: limit + 1,
     pageSize: limit + 1,
     budget: new Budget('rows'),

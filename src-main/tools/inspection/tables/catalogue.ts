@@ -124,6 +124,13 @@ export function catalogueOf(
   }
 }
 
+/** Returns the keys in which tables and their indexes keep pairs. Rows are missing if one of these keys has no region. */
+export const rangesOfTables = (tables: readonly CatalogueTable[]): readonly KeyRange[] =>
+  tables
+    .flatMap((table) => [table, ...table.indexes])
+    .filter(({ vectors, isDocumentIndex }) => vectors === undefined && isDocumentIndex !== true)
+    .flatMap(({ partitions }) => partitions.map(({ range }) => range))
+
 /** Returns the {@link tableLabel} of a table or index; undefined if the catalogue lacks it. */
 export function labelOfTable(names: Pick<Catalogue, 'table'>, tableId: number): string | undefined {
   const table = names.table(tableId)

@@ -62,6 +62,8 @@ export interface TableDetail extends TableSizeView {
   readonly strategy: 'single' | 'range' | 'hash' | 'unknown'
   /** One for each region, and one for each partition that has no region yet. */
   readonly partitions: PartitionView[]
+  /** Whether some keys of the table have no region, so that its list and its count can lack rows. */
+  readonly lacksRegions?: boolean
   /** An invented key that shows how the table's keys are encoded. */
   readonly example: KeyView
   /** The table's definition as protobuf JSON. */

@@ -21,6 +21,7 @@ import {
 import { describedRows } from '../../../database/model/rows/table-rows'
 import type { MappedRegion } from '../../../database/model/mapped-region'
 import { storeIdsOf } from '../../../database/model/region'
+import { rangeContains } from '../../../database/model/key-range'
 import type { KeyRange } from '../../../database/model/key-range'
 import { errnoOf } from '../../../database/rpc/errors/dingo-error'
 import { keyRangeOf } from '../../../database/rpc/messages/region'
@@ -194,10 +195,18 @@ export async function readTableDetail(
         partitionView(partitionId, region, region.entry.range, userRange(region.entry.range), names, leaderOf),
       )
     }),
+    lacksRegions: table.partitions.some(({ range }) => !isCovered(range, regions)),
     ...sizeOfRegions(regions),
     example: exampleKey(keys, table, names),
     json: messageJson(TableDefinitionSchema, table.definition),
   }
+}
+
+/** @param regions by start key */
+function isCovered({ start, end }: KeyRange, regions: readonly MappedRegion[]): boolean {
+  let reached = start
+  for (const { entry } of regions) if (rangeContains(entry.range, reached)) reached = entry.range.end
+  return compareBytes(reached, end) >= 0
 }
 
 function userRangeOf({ layout }: TableKeys, index: number, rows: RowFormat | undefined): PartitionView['userRange'] {

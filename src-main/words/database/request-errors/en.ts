@@ -39,7 +39,7 @@ export const en = {
   reading: 'Reading {key}',
   locking: 'Locking {key}',
   stillLocked:
-    'The transaction is committed, but some of its rows are still locked. Only transactions see their new values.',
+    'The transaction is committed, but some of its rows are still locked. Some clients do not see their new values yet.',
   rolledBackBecause: 'The transaction was rolled back, because it',
 
   clientClosed: 'The client is closed.',
@@ -47,6 +47,16 @@ export const en = {
   emptyValue: 'The value is empty.',
   invalidRange: 'Invalid key range from "{start}" to "{end}". The start must not be empty and must be before the end.',
   noRegionForKey: 'No region contains the key {key}.',
+  readingTimestamp: 'Reading the current timestamp',
+  missingRegion:
+    'The result is incomplete, because the keys from {key} on have no region. Check whether the table or one of its regions was dropped.',
+  undecidedRow:
+    'The row {key} is locked by a transaction that has neither committed nor rolled back. Try again, or end the transaction with "lock resolve".',
+  committedDuringRead: 'The result lacks a change of {key}, whose transaction committed during the read. Read again.',
+  versionsCollected:
+    'Garbage collection may have removed versions that this read needs. Read again, or let the cluster keep old versions longer.',
+  mayBeCollected:
+    'The row {key} was written during the read, and DingoDB may have removed its earlier version. Stop garbage collection or the writes, and read again.',
   notOnStores: {
     index:
       'Region {region} is on index nodes, which store vectors instead of key-value pairs and do not answer {method}. Use its vector table.',

@@ -40,7 +40,7 @@ export const zhCN: Texts<typeof en> = {
   waitingForStores: '等待 Store',
   reading: '读取 {key}',
   locking: '锁定 {key}',
-  stillLocked: '事务已提交，但其中一些行仍被锁定。只有事务能读到这些行的新值。',
+  stillLocked: '事务已提交，但其中一些行仍被锁定。部分客户端暂时读不到这些行的新值。',
   rolledBackBecause: '事务已回滚',
 
   clientClosed: '客户端已关闭。',
@@ -48,6 +48,12 @@ export const zhCN: Texts<typeof en> = {
   emptyValue: '值为空。',
   invalidRange: 'key 范围无效：从 "{start}" 到 "{end}"。起点不能为空，且必须小于终点。',
   noRegionForKey: '没有 Region 包含 key {key}。',
+  readingTimestamp: '读取当前时间戳',
+  missingRegion: '结果不完整，因为从 {key} 起的 key 没有 Region。请检查该表或它的某个 Region 是否已被删除。',
+  undecidedRow: '行 {key} 被一个既未提交也未回滚的事务锁定。请重试，或用“lock resolve”结束该事务。',
+  committedDuringRead: '结果缺少对 {key} 的更改，其事务在读取期间提交。请重新读取。',
+  versionsCollected: '垃圾回收可能已清除本次读取所需的版本。请重新读取，或让集群将旧版本保留更久。',
+  mayBeCollected: '行 {key} 在读取期间被写入，DingoDB 可能已清除它的旧版本。请停止垃圾回收或写入，然后重新读取。',
   notOnStores: {
     index: 'Region {region} 位于索引节点上。索引节点保存向量而不是键值对，不响应 {method}。请使用它的向量表。',
     document:

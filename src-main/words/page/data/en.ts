@@ -57,6 +57,7 @@ export const en = {
   storeSilentRows: 'Store {store} does not answer. Rows may be out of date.',
   waitsForStore: 'These rows can be read when the store answers.',
   notSaved: 'These rows are not in the file.',
+  lacksRegions: 'Some keys of this table have no region, so rows may be missing.',
   safeReads: 'Reads do not affect transactions.',
   notRead: 'These rows could not be read: {why}',
   noRows: 'No rows yet.',
@@ -128,7 +129,8 @@ export const en = {
     formatLabel: 'Format',
     saveAll: 'Save all rows …',
     saveAllTitle: 'Save all rows of {table}',
-    saveAllHint: 'Changes made while the file is being saved may be missing.',
+    saveAllHint:
+      'Changes made while the file is being saved may be missing. Transactions are saved whole or not at all.',
     saveDo: 'Save',
     read: '{count} row read | {count} rows read',
     skipped: '{count} pair that is not a row was skipped. | {count} pairs that are not rows were skipped.',

@@ -263,6 +263,10 @@ export const en = {
       what: 'This cluster is read-only',
       next: 'Allow changes to it for this session, or open a cluster of your own.',
     },
+    CLIENT_INCOMPLETE_READ: {
+      what: 'Not all rows could be read',
+      next: 'Check the regions and locks of the table, and try again.',
+    },
     CLIENT_NO_REGION: {
       what: 'No region contains this key',
       next: 'Create a table for the key, or choose a key of an existing table.',

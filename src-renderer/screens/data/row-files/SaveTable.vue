@@ -5,6 +5,7 @@ import type { TableNode } from '../../../../src-main/tools/inspection/tables/tab
 import { MEBIBYTE } from '../../../../src-main/base/budget'
 import type { RowFileFormat } from '../../../../src-main/tools/inspection/row-files/common/file-table'
 import { rowFileFormats } from '../../../../src-main/tools/inspection/row-files/common/file-table'
+import type { ExportPosition } from '../../../../src-main/tools/inspection/row-files/export-rows'
 import { useApiClient } from '../../../services/connection/api-client'
 import ErrorCard from '../../../parts/notices/ErrorCard.vue'
 import { useKeyLineStore } from '../../../parts/tables/key-line-store'
@@ -49,7 +50,7 @@ const MOST_PAIRS = 20_000_000
 
 /** The browser moves large blobs to its disk, so the page does not hold the rows. */
 let parts: Blob[] = []
-let next: Uint8Array | undefined
+let next: ExportPosition | undefined
 let skipped = 0
 let damaged = 0
 let bytes = 0
@@ -69,6 +70,8 @@ onScopeDispose(reset)
 
 /** After an error, continues with the part that could not be read. */
 async function save(): Promise<void> {
+  // The rest can no longer be read at the timestamp of the earlier parts.
+  if (error.value?.code === 'CLIENT_INCOMPLETE_READ') reset()
   rowCount.value ??= 0
   error.value = undefined
   do {
@@ -88,7 +91,7 @@ async function save(): Promise<void> {
     if (!isRead) return
   } while (next !== undefined && bytes < MOST_BYTES && rowCount.value + skipped < MOST_PAIRS)
   saveBlob(
-    rowFileName(table.name, format.value),
+    rowFileName(next === undefined ? table.name : `${table.name}-partial`, format.value),
     new Blob(parts, { type: `${rowFileTypes[format.value]};charset=utf-8` }),
   )
   const problems = [

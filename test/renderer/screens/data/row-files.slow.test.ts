@@ -269,6 +269,27 @@ describe('all rows of a table', () => {
     expect(dialog()).toBeNull()
   })
 
+  it('are read again from the start if the rest no longer fits the first parts', async () => {
+    let attempts = 0
+    api.answers.set('keyspace.exportRows', ({ from }: { from?: object }) => {
+      if (from !== undefined) throw apiError({ code: 'CLIENT_INCOMPLETE_READ', message: 'Collected.', details: {} })
+      const next = ++attempts === 1 ? { key: Uint8Array.of(1), timestamp: 5n } : undefined
+      return { text: `attempt ${String(attempts)}`, rows: 1, skipped: 0, damaged: 0, next }
+    })
+    await run('data.saveAll')
+    await pressIn('Save')
+    expect(saved.size).toBe(0)
+    await pressIn('Try again')
+    expect(await saved.get('t1.csv')?.text()).toBe('attempt 2')
+  })
+
+  it('are said to be incomplete if the table lacks a region', async () => {
+    screen.unmount()
+    api.answers.set('tables.detail', () => ({ ...detail(2), lacksRegions: true }))
+    await open('/data/2')
+    expect(screen.get('[role=alert]').text()).toContain('rows may be missing')
+  })
+
   it('are saved with a notice if the file does not have all values', async () => {
     api.answers.set('keyspace.exportRows', ({ from }: { from?: Uint8Array }) => {
       const next = from === undefined ? Uint8Array.of(1) : undefined

@@ -33,5 +33,6 @@ it('shows tables and rows of the SQL layer as columns, without side effects', as
     [4, undefined],
     [5, undefined],
   ])
-  expect(cluster.effects).toEqual({ maxAccessTs: 1n, openStreams: 0 })
+  expect(cluster.effects.maxAccessTs).toBeLessThan(cluster.timestamp())
+  expect(cluster.effects.openStreams).toBe(0)
 })

@@ -27,7 +27,8 @@ const regionNames = {
 /** A cluster whose coordinators have only the schema DINGO, and whose stores return the recorded pairs. */
 export function sqlCluster(pairs: KeyValue[] = recordedCatalogue, remote?: RemoteFacts) {
   const world = { pairs, scanned: 0, answers: true, timeZone: 'Asia/Shanghai' as string | undefined }
-  const transactionalReads: TransactionalScans & Pick<TransactionalReads, 'sqlTimeZone'> = {
+  const transactionalReads: TransactionalScans & Pick<TransactionalReads, 'sqlTimeZone' | 'lockOf'> = {
+    lockOf: () => Promise.resolve(undefined),
     sqlTimeZone: () => (world.answers ? Promise.resolve(world.timeZone) : Promise.reject(new Error('no answer'))),
     async *scan(range) {
       await Promise.resolve()
@@ -45,6 +46,7 @@ export function sqlCluster(pairs: KeyValue[] = recordedCatalogue, remote?: Remot
     clock,
     timed: () => client,
     transactionalReads,
+    snapshot: () => ({ scanRows: transactionalReads.scan.bind(transactionalReads), verify: () => Promise.resolve() }),
     tables: {
       schemas: () => Promise.resolve([create(SchemaSchema, { id: { entityId: 2n }, name: 'DINGO' })]),
       list: () => Promise.resolve([]),

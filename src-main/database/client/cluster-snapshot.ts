@@ -1,0 +1,303 @@
+import type { KeyValue } from '../../base/bytes/bytes'
+import { keyAfter, noBytes } from '../../base/bytes/bytes'
+import { bytesToHex } from '../../base/bytes/hex'
+import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/database/text'
+import type { KeyRange } from '../model/key-range'
+import { storeKeyText } from '../model/keys/store-key'
+import { isUnknownMethod } from '../rpc/errors/dingo-error'
+import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
+import { MetaService, TsoOpType } from '../rpc/generated/dingodb/meta_pb'
+import type { LockInfo } from '../rpc/generated/dingodb/store_pb'
+import { lastTimestampOf } from '../rpc/messages/timestamps'
+import type { VectorRow } from '../model/vector-row'
+import type { OperationOptions } from './calls/deadline'
+import { retryPauseMs } from './calls/retry-policy'
+import type { ClientCore } from './client-core'
+import { InspectionClient } from './inspection-client'
+import { KvClient } from './kv-client'
+import type { TransactionalScanOptions } from './transactional-reads'
+import { ROWS_PER_PAGE, TransactionalReads } from './transactional-reads'
+import { changesRow, readLockedValue, readLockOutcome } from './transactions/lock-outcome'
+import { physicalMs } from './transactions/transaction-calls'
+import type { VectorListOptions } from './vectors/vector-reads'
+import { scanVectors } from './vectors/vector-reads'
+import type { VectorTable } from './vectors/vector-table'
+
+/**
+ * Decides what a snapshot does in case of doubt:
+ * - `copy`, for exports, fails;
+ * - `list` leaves out undecided transactions, so that it also works in a cluster with abandoned locks;
+ * - `page` does so, too, and is too short to check garbage collection. It also works without the coordinators.
+ */
+export type SnapshotPurpose = 'copy' | 'list' | 'page'
+
+/** A commit before the snapshot was in flight when the snapshot began, so its locks usually go within this time. */
+const COMMIT_WAIT_MS = { copy: 2_000, list: 2_000, page: 300 } as const
+/** A transaction of this age is probably abandoned, so waiting would not help. */
+const ABANDONED_AFTER_MS = 60_000
+const PAGE_TIMESTAMP_TIMEOUT_MS = 1_000
+/** As in the protocol, this timestamp stands for the newest versions. */
+const NEWEST = 0n
+const KEYS_PER_COMPARISON = 1_000
+
+/** The keys, in hex, that a scan has returned from a range. */
+interface ReturnedKeys {
+  readonly start: Uint8Array
+  end: Uint8Array
+  readonly keys: Set<string>
+}
+
+/**
+ * Reads any ranges at one timestamp, and writes nothing. Call {@link verify} before you trust the rows.
+ * docs/reference/client.md describes its guarantees.
+ *
+ * Every method throws the errors of `TransactionalReads`, and SandboxError CLIENT_INCOMPLETE_READ.
+ */
+export class ClusterSnapshot {
+  readonly #core: ClientCore
+  readonly #reads: TransactionalReads
+  readonly #purpose: SnapshotPurpose
+  /** Transactions, by start timestamp, that have committed before the snapshot, but still have locks. */
+  readonly #committed = new Set<bigint>()
+  /** Transactions that are not part of the snapshot. Stores ignore their locks. */
+  readonly #passed = new Set<bigint>()
+  /** One lock of each passed transaction that could still commit before the snapshot. */
+  readonly #undecided: LockInfo[] = []
+  readonly #uncompared = new Set<ReturnedKeys>()
+  #timestamp: bigint | undefined
+  #begun: Promise<{ readonly timestamp: bigint; readonly atMs: number; readonly isCollecting: boolean }> | undefined
+  #doubtfulRows = 0
+
+  /** @param timestamp that of an earlier snapshot, to continue it. Default: the time of the first read */
+  constructor(core: ClientCore, purpose: SnapshotPurpose, timestamp?: bigint) {
+    this.#core = core
+    this.#reads = new TransactionalReads(core)
+    this.#purpose = purpose
+    this.#timestamp = timestamp
+  }
+
+  /** The timestamp is undefined until a read has needed one. */
+  get timestamp(): bigint | undefined {
+    return this.#timestamp
+  }
+
+  /** The number of rows left out that are either newer than the snapshot, or whose version DingoDB has collected. */
+  get doubtfulRows(): number {
+    return this.#doubtfulRows
+  }
+
+  /** Yields the rows that transactions have written, by key. */
+  async *scanRows(range: KeyRange, options: TransactionalScanOptions): AsyncGenerator<KeyValue, void, undefined> {
+    const { limit = Infinity, pageSize = ROWS_PER_PAGE, ...others } = options
+    const { timestamp, isCollecting } = await this.#begin(others)
+    if (timestamp === NEWEST || limit <= 0) return yield* this.#reads.scan(range, options)
+    const paged = { ...others, pageSize: Math.min(pageSize, limit) }
+    let returned = isCollecting ? this.#returnedFrom(range.start) : undefined
+    let left = limit
+    try {
+      for await (const item of this.#reads.scanAt(range, timestamp, this.#passed, paged)) {
+        const { key } = item
+        const value = 'lockTs' in item ? await this.#readLocked(item, others) : item.value
+        if (returned !== undefined) {
+          if (returned.keys.size === KEYS_PER_COMPARISON) {
+            await this.#compare(returned, others)
+            returned = this.#returnedFrom(returned.end)
+          }
+          if (value !== undefined || this.#isCommittedLock(item)) returned.keys.add(bytesToHex(key))
+          returned.end = keyAfter(key)
+        }
+        if (value === undefined) continue
+        yield { key, value: options.keysOnly === true ? noBytes : value }
+        if (--left <= 0) return
+      }
+    } catch (thrown) {
+      throw explainRemoval(thrown)
+    }
+    if (returned === undefined) return
+    returned.end = range.end
+    await this.#compare(returned, others)
+  }
+
+  /** Yields the pairs that were written without transactions, by key. */
+  async *scanRaw(range: KeyRange, options: TransactionalScanOptions): AsyncGenerator<KeyValue, void, undefined> {
+    try {
+      yield* new KvClient(this.#core).scan(range, { ...options, timestamp: await this.#rawTimestamp(options) })
+    } catch (thrown) {
+      throw explainRemoval(thrown)
+    }
+  }
+
+  /** Works like {@link scanRaw}, for vectors. */
+  async *scanVectors(table: VectorTable, options: VectorListOptions): AsyncGenerator<VectorRow, void, undefined> {
+    try {
+      yield* scanVectors(this.#core, table, { ...options, timestamp: await this.#rawTimestamp(options) })
+    } catch (thrown) {
+      throw explainRemoval(thrown)
+    }
+  }
+
+  /** Fails if the rows that were read may lack a part of a transaction, or collected versions. */
+  async verify(options: OperationOptions = {}): Promise<void> {
+    const timestamp = this.#timestamp ?? NEWEST
+    if (timestamp === NEWEST) return
+    for (const lock of this.#undecided) {
+      if (!isVisible(await readLockOutcome(this.#reads, lock, options), timestamp)) continue
+      throw incompleteRead('committedDuringRead', lock.key)
+    }
+    for (const returned of this.#uncompared) await this.#compare(returned, options)
+    const { safePoint, isCollecting } = await this.#readGarbageCollection(options)
+    const hasStarted = isCollecting && !(await this.#begin(options)).isCollecting
+    if (safePoint > timestamp || hasStarted) throw versionsCollected()
+  }
+
+  #begin({ signal, timeoutMs }: OperationOptions) {
+    const begin = async () => {
+      // A guarded client must see the present timestamp before it may use an earlier one.
+      const present = await this.#readPresent({ signal, timeoutMs })
+      const timestamp = (this.#timestamp ??= present)
+      const atMs = this.#core.clock.monotonicMs()
+      const garbage = timestamp === NEWEST ? undefined : await this.#readGarbageCollection({ signal, timeoutMs })
+      return { timestamp, atMs, isCollecting: garbage?.isCollecting ?? false }
+    }
+    this.#begun ??= begin()
+    return this.#begun
+  }
+
+  /** Returns the timestamp before the next one that the coordinators will allocate. */
+  async #readPresent(options: OperationOptions): Promise<bigint> {
+    const isPage = this.#purpose === 'page'
+    const deadline = this.#core.deadline(options, isPage ? PAGE_TIMESTAMP_TIMEOUT_MS : undefined)
+    const request = { opType: TsoOpType.OP_QUERY_TSO_INFO }
+    try {
+      for (let attempts = 1; ; attempts += 1) {
+        const next = lastTimestampOf(await this.#core.ask(MetaService.method.tsoService, request, deadline))
+        // A new leader of DingoDB's coordinators has no timestamp at first (tso_control.cc).
+        if (next > 1n) return next - 1n
+        await deadline.pause(
+          retryPauseMs(attempts, this.#core.random),
+          undefined,
+          text('requestErrors.readingTimestamp'),
+        )
+      }
+    } catch (thrown) {
+      if (isPage || isNotServed(thrown)) return NEWEST
+      throw thrown
+    }
+  }
+
+  /** On DingoDB, a timestamp would let garbage collection hide pairs (D13), and there are no transactions to keep whole. */
+  async #rawTimestamp({ signal, timeoutMs }: OperationOptions): Promise<bigint> {
+    const options = { signal, timeoutMs }
+    if (this.#purpose === 'page' || !(await new InspectionClient(this.#core).isSandbox(options))) return NEWEST
+    return (await this.#begin(options)).timestamp
+  }
+
+  /** Asks only DingoDB. Our stores refuse a read whose versions are gone, and the question would advance our safe point. */
+  async #readGarbageCollection(options: OperationOptions) {
+    const harmless = { safePoint: 0n, isCollecting: false }
+    if (this.#purpose === 'page' || (await new InspectionClient(this.#core).isSandbox(options))) return harmless
+    try {
+      const { getGCSafePoint } = CoordinatorService.method
+      const answer = await this.#core.ask(getGCSafePoint, { getAllTenant: true }, this.#core.deadline(options))
+      let { safePoint } = answer
+      for (const ofTenant of Object.values(answer.tenantSafePoints)) if (ofTenant > safePoint) safePoint = ofTenant
+      return { safePoint, isCollecting: safePoint > 0n && !answer.gcStop }
+    } catch (thrown) {
+      if (isNotServed(thrown)) return harmless
+      throw thrown
+    }
+  }
+
+  #isCommittedLock(item: KeyValue | LockInfo): boolean {
+    return 'lockTs' in item && this.#committed.has(item.lockTs)
+  }
+
+  /** Returns the value that a locked row has in the snapshot, or undefined if it has none. */
+  async #readLocked(met: LockInfo, options: OperationOptions): Promise<Uint8Array | undefined> {
+    const { clock, random } = this.#core
+    const { timestamp } = await this.#begin(options)
+    const row = { start: met.key, end: keyAfter(met.key) }
+    const deadline = this.#core.deadline(options)
+    const passedHere: bigint[] = []
+    for (let lock = met, attempts = 1; ; attempts += 1) {
+      // A commit that changes this row needs a prewrite first, and so comes after the snapshot.
+      if (changesRow(lock)) await this.#decide(lock, options)
+      else passedHere.push(lock.lockTs)
+      if (changesRow(lock) && this.#committed.has(lock.lockTs)) {
+        const value = await readLockedValue(this.#reads, lock, options)
+        if (value !== undefined) return value.length === 0 ? undefined : value
+      }
+      const passed = new Set([...this.#passed, ...passedHere])
+      const pauseMs = passed.has(lock.lockTs) && attempts === 1 ? 0 : retryPauseMs(attempts, random)
+      if (pauseMs >= deadline.remainingMs) throw incompleteRead('undecidedRow', lock.key)
+      if (pauseMs > 0) await deadline.timed('retry', () => clock.sleep(pauseMs, options.signal))
+      const found = await this.#reads.scanAt(row, timestamp, passed, { ...options, required: [row] }).next()
+      if (found.done === true) return undefined
+      if (!('lockTs' in found.value)) return found.value.value
+      lock = found.value
+    }
+  }
+
+  /** Notes a lock's transaction as committed or passed, unless the read should wait for it. */
+  async #decide(lock: LockInfo, options: OperationOptions): Promise<void> {
+    const { lockTs } = lock
+    if (this.#committed.has(lockTs) || this.#passed.has(lockTs)) return
+    const { timestamp, atMs } = await this.#begin(options)
+    // Waiting costs the stores less than listing the versions of the primary key.
+    const patienceMs = Math.min(COMMIT_WAIT_MS[this.#purpose], this.#core.deadline(options).timeoutMs / 4)
+    const isEarly = this.#core.clock.monotonicMs() - atMs < patienceMs
+    if (isEarly && physicalMs(timestamp - lockTs) < ABANDONED_AFTER_MS) return
+    const commitTs = await readLockOutcome(this.#reads, lock, options)
+    if (commitTs === undefined) {
+      if (this.#purpose === 'copy') return
+      this.#undecided.push(lock)
+    }
+    if (isVisible(commitTs, timestamp)) this.#committed.add(lockTs)
+    else this.#passed.add(lockTs)
+  }
+
+  #returnedFrom(start: Uint8Array): ReturnedKeys {
+    const returned = { start, end: start, keys: new Set<string>() }
+    this.#uncompared.add(returned)
+    return returned
+  }
+
+  /**
+   * Looks for rows that exist now, but not in the snapshot. DingoDB removes all versions below its safe point once a row has
+   * a newer one (DoGcCoreTxn in txn_engine_helper.cc, D13). Such a row looks like one that was inserted after the snapshot.
+   */
+  async #compare(returned: ReturnedKeys, options: OperationOptions): Promise<void> {
+    this.#uncompared.delete(returned)
+    const reading = { ...options, keysOnly: true, pageSize: KEYS_PER_COMPARISON, onIndexRegion: () => undefined }
+    for await (const { key } of this.#reads.scan(returned, reading)) {
+      if (returned.keys.has(bytesToHex(key))) continue
+      if (this.#purpose === 'copy') throw incompleteRead('mayBeCollected', key)
+      this.#doubtfulRows += 1
+    }
+  }
+}
+
+const isVisible = (commitTs: bigint | undefined, timestamp: bigint): boolean =>
+  commitTs !== undefined && commitTs > 0n && commitTs <= timestamp
+
+/** A saved cluster never changes, and a cluster without the method has no such feature. */
+const isNotServed = (thrown: unknown): boolean => SandboxError.is(thrown, 'NOT_SAVED') || isUnknownMethod(thrown)
+
+const incompleteRead = (reason: 'committedDuringRead' | 'undecidedRow' | 'mayBeCollected', key: Uint8Array) =>
+  new SandboxError('CLIENT_INCOMPLETE_READ', text(`requestErrors.${reason}`, { key: storeKeyText(key) }), {
+    details: { reason, key: bytesToHex(key) },
+  })
+
+const versionsCollected = (cause?: unknown) =>
+  new SandboxError('CLIENT_INCOMPLETE_READ', text('requestErrors.versionsCollected'), {
+    details: { reason: 'versionsCollected' },
+    cause,
+  })
+
+/** Our stores refuse a read below their safe point like a wrong argument. The protocol has no errno for it. */
+function explainRemoval(thrown: unknown): unknown {
+  const said = SandboxError.from(thrown).text
+  const isRemoval = said !== undefined && 'id' in said && said.id === 'storeErrors.versionsRemoved'
+  return isRemoval ? versionsCollected(thrown) : thrown
+}
