@@ -77,7 +77,6 @@ const stores = computed(() =>
     const name = recording.names[place] ?? ''
     const { isRunning, show } = node
     // A log does not say why a node has stopped.
-    const down = t('lab.powerCut')
     return {
       storeId: idOf(name),
       card: {
@@ -88,7 +87,7 @@ const stores = computed(() =>
         hasRaft: true,
         votes: undefined,
         state: isRunning ? 'running' : 'killed',
-        reason: isRunning ? (show.role === undefined ? t('lab.noRole') : undefined) : down,
+        reason: isRunning ? (show.role === undefined ? t('lab.noRole') : undefined) : t('lab.powerCut'),
         isTermNew: position > 0 && show.term !== recording.moments[position - 1]?.nodes[place]?.show.term,
         line: lineOf(name, node),
         actions: hand?.ofNode(name) ?? [],

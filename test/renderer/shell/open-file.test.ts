@@ -113,7 +113,7 @@ describe('code that is dropped on the page', () => {
 it('opens a chosen file, and says what to do if it is damaged', async () => {
   api.answers.set('files.open', () => Promise.reject(new Error('It is damaged.')))
   const input = page.get<HTMLInputElement>('input[type=file]')
-  expect(input.attributes('accept')).toBe('.lab,.dingo-cluster,.ops,.log,.jsonl,.txt,.run')
+  expect(input.attributes('accept')).toBe('.lab,.dingo-cluster,.ops,.txt,.run')
   Object.defineProperty(input.element, 'files', { value: [new File(['DINGOCLU'], 'a.dingo-cluster')] })
   await input.trigger('change')
   await expect.poll(() => notice.value).toMatchObject({ kind: 'error', title: 'Open a file …' })

@@ -1,5 +1,4 @@
 import type { RecordedCluster } from '../../../../src-main/tools/lab/recording'
-import { groupBy } from '../../../../src-main/base/collections'
 import { EXTRA_CLIENT } from '../../../../src-main/tools/lab/common/lab-rules'
 import { printableLine } from '../../../../src-main/base/strings/visible-text'
 import type { TextValue } from '../../../../src-main/words/text'
@@ -180,17 +179,11 @@ export function raftChart({ recording, cuts }: Pick<RaftBranch, 'recording' | 'c
     [violation?.wrongRequest, 'wrong'],
     [violation?.missedRequest, 'missed'],
   ] as const)
-  // A client that asks again has given up. Otherwise its open request would cover the rest of its row.
-  const givenUp = new Map<number, Request['end']>()
-  for (const own of groupBy(recorded, ({ client }) => client).values()) {
-    for (const [place, { askedAt }] of own.entries())
-      givenUp.set(own[place - 1]?.command.id ?? NaN, { at: askedAt, outcome: 'unknown' })
-  }
   const requests = recorded.map(({ client, command: { id, op, key, value = '' }, askedAt, answer }): Request => ({
     client,
     askedAt,
     mark: marks.get(id),
-    end: answer ? { at: answer.at, outcome: answer.isRefusal ? 'refused' : 'done' } : givenUp.get(id),
+    end: answer && { at: answer.at, outcome: answer.isRefusal ? 'refused' : 'done' },
     text() {
       const request = text(`requestBars.ask.${op}`, { key: shown(key), value: shown(value) })
       const hasFound = op === 'get' && answer?.isRefusal === false

@@ -63,6 +63,16 @@ const address = () =>
     return api.router.currentRoute.value
   })
 
+it('replays a file that the program has opened with the Raft that was tested last', async () => {
+  const raft = await visit()
+  raft.attach(subject, undefined)
+  api.answers.set('files.raftFile', () => 'raft run\nS1 timer election 2 times\n')
+  await api.router.push('/lab/raft?file=1')
+  await flushPromises()
+  await address()
+  expect(raft.branch?.recording.steps).toBe(2)
+})
+
 describe('a finding', () => {
   it('shows the broken rule, the lines around the power cut, and what to change', async () => {
     const openLine = vi.fn()
