@@ -1,5 +1,6 @@
 import type { DefectSignature } from '../user-code/common/defect-signature'
 import type { KnownRaftRun } from './common/known-raft-run'
+import { SandboxError } from '../../base/errors/sandbox-error'
 import { text } from '../../words/tools/text'
 import type { PassingTime } from './search/continue-run'
 import { continueRaftRun } from './search/continue-run'
@@ -66,6 +67,8 @@ export interface RaftJobSurroundings {
  */
 const SHORTENING_MS = 60_000
 const FURTHER_MS = 5_000
+/** Each step can cost as much as all steps before it, so a short file could ask for hours. */
+const MAX_REPLAY_MS = 60_000
 
 /** @throws SandboxError RUN_FILE_INVALID */
 export async function doRaftJob(
@@ -78,7 +81,13 @@ export async function doRaftJob(
   const passedMs = () => monotonicMs() - startedMs
   const { rules = {} } = job
   if (job.kind === 'replay') {
-    const recording = await recordRaftRun(code, await editedRun(code, job), rules)
+    const limited: RaftNodes = {
+      answer(input, withPlaces) {
+        if (passedMs() <= MAX_REPLAY_MS) return code.answer(input, withPlaces)
+        throw new SandboxError('RUN_FILE_INVALID', text('ownRaft.slowReplay', { seconds: MAX_REPLAY_MS / 1_000 }))
+      },
+    }
+    const recording = await recordRaftRun(limited, await editedRun(limited, job), rules)
     return { runs: 1, inputs: recording.moments.length - 1, tookMs: passedMs(), recording }
   }
   for (const [place, known] of (job.knownRuns ?? []).entries()) {

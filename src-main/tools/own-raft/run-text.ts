@@ -1,4 +1,3 @@
-import { maxOf } from '../../base/collections'
 import { SandboxError } from '../../base/errors/sandbox-error'
 import { text } from '../../words/tools/text'
 import type { ClientCommand } from './node-interface'
@@ -83,7 +82,7 @@ export function parseRaftRun(runText: string): RaftRun {
     isRepaired: false,
     stayDown: undefined as RaftRun['stayDown'],
   }
-  const ids = new Set<number>()
+  const ids: RequestIds = { used: new Set(), highest: 0 }
   for (const { line, number } of lines) {
     const [, setting, value = ''] = (run.steps.length === 0 && /^(nodes|seed) (\d{1,15})$/.exec(line)) || []
     const [, once = line, times = '1'] = /^(\S+ timer \S+) (\d+) times$/.exec(line) ?? []
@@ -105,7 +104,12 @@ export function parseRaftRun(runText: string): RaftRun {
   return run
 }
 
-function readStep(whole: string, nodes: readonly string[], ids: Set<number>): RaftStep | undefined {
+interface RequestIds {
+  readonly used: Set<number>
+  highest: number
+}
+
+function readStep(whole: string, nodes: readonly string[], ids: RequestIds): RaftStep | undefined {
   const cut = / power cut after (\d{1,6}) outputs?$/.exec(whole)
   const line = whole.slice(0, cut?.index).trimEnd()
   const cutAfter = cut === null ? {} : { cutAfter: Number(cut[1]) }
@@ -126,15 +130,16 @@ function readStep(whole: string, nodes: readonly string[], ids: Set<number>): Ra
   return { kind: 'message', node, from: first, ...message, ...cutAfter }
 }
 
-function readCommand(words: string, ids: Set<number>): ClientCommand | undefined {
+function readCommand(words: string, ids: RequestIds): ClientCommand | undefined {
   // The key ends after an even number of backslashes. A group for each character would overflow the stack.
   const [, given, op, ...quoted] =
     /^(?:(\d{1,9}) )?(get|put|append) (".*?(?<!\\)(?:\\\\)*")(?: (".*))?$/s.exec(words) ?? []
   const [key, value] = quoted.map((word) => parsedOrUndefined(word ?? '') as string | undefined)
-  const id = given === undefined ? maxOf(ids, 0) + 1 : Number(given)
+  const id = given === undefined ? ids.highest + 1 : Number(given)
   const isComplete = op === 'get' ? quoted[1] === undefined : value !== undefined
-  if (key === undefined || !isComplete || ids.has(id)) return undefined
-  ids.add(id)
+  if (key === undefined || !isComplete || ids.used.has(id)) return undefined
+  ids.used.add(id)
+  ids.highest = Math.max(ids.highest, id)
   return { id, op: op as ClientCommand['op'], key, ...(value !== undefined && { value }) }
 }
 

@@ -68,6 +68,9 @@ const NOTHING = { outputs: [], lost: [], show: undefined, arrived: undefined, is
 export class RunningRaft {
   readonly names: readonly string[]
   readonly messages: SentMessage[] = []
+  /** The messages by sender, receiver and type. Only {@link take} needs them, so it adds the new ones. */
+  readonly #similar = new Map<string, SentMessage[]>()
+  #indexed = 0
   readonly shown: ShownWatch
   readonly clients: RequestWatch
   /** Called after each step, and for the first start of each node. */
@@ -125,7 +128,7 @@ export class RunningRaft {
   /** @returns undefined if the step is not possible, such as a timer that is not set, or a message to a node that is down */
   async take(step: RaftStep, chooseCut?: ChooseCut): Promise<TakenStep | undefined> {
     if (step.kind === 'message') {
-      const message = this.#find(step)
+      const message = this.#violation === undefined && this.node(step.node).isRunning ? this.#find(step) : undefined
       return message && this.deliver(message, () => step.cutAfter, step.id)
     }
     const node = this.node(step.node)
@@ -151,8 +154,7 @@ export class RunningRaft {
   #find({ from, node, label, json, sentBy }: RaftStep & { readonly kind: 'message' }): SentMessage | undefined {
     let best: SentMessage | undefined
     let bestFit = 0
-    for (const message of this.messages) {
-      if (message.to !== node || message.from !== from || message.label !== label) continue
+    for (const message of this.#similarMessages(from, node, label)) {
       const isNew = message.arrivedAt.length === 0
       const fit = 4 * Number(message.sentBy === sentBy) + 2 * Number(message.json === json) + Number(isNew)
       if (fit > 0 && fit >= bestFit) {
@@ -161,6 +163,18 @@ export class RunningRaft {
       }
     }
     return best
+  }
+
+  /** Skipped steps never wait, so a search through all messages for each would block the thread. */
+  #similarMessages(from: string, to: string, label: string): readonly SentMessage[] {
+    for (const message of this.messages.slice(this.#indexed)) {
+      const kind = message.from + message.to + message.label
+      const similar = this.#similar.get(kind) ?? []
+      similar.push(message)
+      this.#similar.set(kind, similar)
+    }
+    this.#indexed = this.messages.length
+    return this.#similar.get(from + to + label) ?? []
   }
 
   async #perform(

@@ -5,7 +5,7 @@ import type { NodeOutput, RaftNodes, ShownState } from '../node-interface'
 import type { RaftStepWithStates } from './raft-advice'
 import { findAdvice } from './raft-advice'
 import type { RaftMoment, RaftRecording, RecordedOutput, RecordedRaftRequest } from './raft-recording'
-import type { RaftRun } from '../raft-run'
+import type { RaftRun, RaftStep } from '../raft-run'
 import { stepCount } from '../raft-run'
 import { endRun } from '../replay-run'
 import { commandText } from '../checks/request-watch'
@@ -39,10 +39,13 @@ export async function recordRaftRun(
   recorder.add({ number: undefined, line: '', text: text('ownRaft.step.begins', { count: given.nodes }) })
   let skipped = 0
   const skippedLines: string[] = []
+  let lastSkipped: RaftStep | undefined
   for (const step of given.steps) {
     if (raft.violation !== undefined || (await raft.take(step)) !== undefined) continue
     skipped += 1
-    if (skippedLines.at(-1) !== stepLine(step)) skippedLines.push(stepLine(step))
+    // One line can repeat a timer with a long name thousands of times.
+    if (!isSameTimer(step, lastSkipped) && skippedLines.at(-1) !== stepLine(step)) skippedLines.push(stepLine(step))
+    lastSkipped = step
   }
   const isRepaired = given.isRepaired && raft.violation === undefined
   if (isRepaired) recorder.beginRepair(given.stayDown)
@@ -62,9 +65,21 @@ export async function recordRaftRun(
     moments,
     ...recorder.traffic(),
     violation: violation && { ...violation, at: moments.length - 1 },
-    advice: canTry ? await findAdvice(code, { run, violation, taken, moments }, options) : undefined,
+    advice: canTry ? await findAdvice(code, { run, violation, taken, moments }, options).catch(noAdvice) : undefined,
   }
 }
+
+/** The verdict is known even if the experiments exceed the limits of a replay. */
+function noAdvice(thrown: unknown): undefined {
+  if (!SandboxError.is(thrown, 'RUN_FILE_INVALID')) throw thrown
+}
+
+const isSameTimer = (one: RaftStep, other: RaftStep | undefined): boolean =>
+  one.kind === 'timer' &&
+  other?.kind === 'timer' &&
+  one.node === other.node &&
+  one.name === other.name &&
+  one.cutAfter === other.cutAfter
 
 class Recorder {
   readonly moments: RaftMoment[] = []

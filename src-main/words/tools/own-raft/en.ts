@@ -106,6 +106,7 @@ export const en = {
   noRun: 'This is not a run of a Raft: its first line must be “{first}”.',
   badLine: 'Line {number} of the run is not a step of one of its nodes: {line}',
   tooLong: 'A run can have at most {most} steps.',
+  slowReplay: 'The replay of this run takes more than {seconds} s. Remove some of its steps.',
   tooLarge: 'In this run, the nodes send, save and show more than {most} MB. Remove some of its steps.',
   command: { get: 'get {key}', put: 'set {key} to {value}', append: 'append {value} to {key}' },
   join: {

@@ -98,6 +98,7 @@ export const zhCN: Texts<typeof en> = {
   noRun: '这不是 Raft 的运行记录：第一行必须是“{first}”。',
   badLine: '运行记录的第 {number} 行不是其中节点的步骤：{line}',
   tooLong: '一次运行最多 {most} 步。',
+  slowReplay: '重放这次运行的时间超过 {seconds} 秒。请删去一些步骤。',
   tooLarge: '在这次运行中，节点发送、保存和显示的内容超过 {most} MB。请删去一些步骤。',
   command: { get: '读取 {key}', put: '把 {key} 设为 {value}', append: '向 {key} 追加 {value}' },
   join: {
