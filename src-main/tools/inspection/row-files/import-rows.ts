@@ -112,7 +112,10 @@ async function rowsWithTakenKeys(
   keys: RepeatedKeys,
   writing: Writing,
 ): Promise<RefusedRow[]> {
-  const present = await readStored(rows, writing)
+  // A check is read-only, so it cannot begin a transaction.
+  const present = await (areTransactional(rows)
+    ? storedPairs(rows, (some) => writing.client.transactionalReads.get(some, writing.options))
+    : readStored(rows, writing))
   const exists = alreadyExists()
   return rows.flatMap(({ line, key }) => {
     const error = present.has(line) ? exists : keys.add(bytesToHex(key), line)

@@ -59,8 +59,9 @@ describe('commands table export and table import', () => {
   it.each(['r', 'x'])('list refused rows, and write the others (namespace %s)', async (namespace) => {
     const cluster = await TestCluster.start()
     const line = new CommandLine()
-    line.connect = () =>
+    line.connect = ({ readOnly }) =>
       new ClusterClient({
+        readOnly,
         ...cluster.env,
         channels: cluster.simulated.createChannels(),
         coordinators: cluster.host.addresses().coordinators,
