@@ -1,8 +1,9 @@
 <script setup lang="ts">
-import { computed, useId } from 'vue'
+import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Dialect, GivenDialect } from '../../../../src-main/tools/inspection/row-files/common/dialect'
 import { DELIMITERS, dialectOfName } from '../../../../src-main/tools/inspection/row-files/common/dialect'
+import ActionButton from '../../../ui/ActionButton.vue'
 import SelectField from '../../../ui/fields/SelectField.vue'
 import TextField from '../../../ui/fields/TextField.vue'
 
@@ -12,7 +13,7 @@ const file = defineModel<File | undefined>('file', { required: true })
 const dialect = defineModel<GivenDialect>('dialect', { required: true })
 
 const { t } = useI18n()
-const id = useId()
+const input = useTemplateRef<HTMLInputElement>('input')
 const isCsv = computed(() => ((detected ?? dialectOfName(file.value?.name ?? '')).format ?? 'csv') === 'csv')
 const delimiters = computed(() =>
   (['detect', 'comma', 'tab', 'semicolon', 'bar'] as const).map((name) => ({
@@ -53,17 +54,21 @@ function pick({ target }: Event): void {
 </script>
 
 <template>
-  <label class="stack gap-2" :for="id">
-    <span>{{ t('data.files.choose') }}</span>
+  <div class="row gap-3">
+    <!-- The browser's own button would be in the language of the system. -->
     <input
-      :id
+      ref="input"
       type="file"
+      hidden
       accept=".csv,.tsv,.tab,.txt,.dat,.data,.json,.jsonl,.ndjson"
       @click="forgetChoice"
       @change="pick"
     />
-  </label>
+    <ActionButton class="rigid" :primary="!file" @click="input?.click()">{{ t('data.files.choose') }}</ActionButton>
+    <span class="breaks" :class="{ quiet: !file }">{{ file?.name ?? t('data.files.kinds') }}</span>
+  </div>
   <div v-if="file" class="dialect stack gap-3">
+    <slot />
     <SelectField
       :model-value="dialect.encoding ?? 'UTF-8'"
       :label="t('data.files.encoding')"
@@ -94,13 +99,8 @@ function pick({ target }: Event): void {
 </template>
 
 <style scoped>
-input[type='file'] {
-  max-width: 100%;
-  color: var(--color-text);
-  font: inherit;
-}
-
 .dialect {
-  grid-template-columns: repeat(auto-fill, minmax(140px, 1fr));
+  grid-template-columns: repeat(auto-fill, minmax(160px, 1fr));
+  align-items: start;
 }
 </style>

@@ -76,55 +76,54 @@ async function create(): Promise<void> {
 <template>
   <ModalDialog v-model:open="isOpen" :title="t('data.fromFile.title')" wide>
     <fieldset class="stack gap-3" :disabled="isCreating">
-      <FileFields v-model:file="file" v-model:dialect="dialect" :detected="plan?.dialect" />
-      <template v-if="plan">
+      <FileFields v-model:file="file" v-model:dialect="dialect" :detected="plan?.dialect">
         <TextField v-model="name" :label="t('data.fromFile.name')" :error="nameProblem" required />
-        <div class="columns scroll">
-          <table class="small" :aria-label="t('data.fromFile.columns')">
-            <thead>
-              <tr>
-                <th
-                  v-for="heading in ['key', 'column', 'type', 'example'] as const"
-                  :key="heading"
-                  scope="col"
-                  class="quiet"
-                >
-                  {{ t(`data.fromFile.${heading}`) }}
-                </th>
-              </tr>
-            </thead>
-            <tbody>
-              <tr v-for="{ name: column, sqlType, remark } in plan.columns" :key="column">
-                <td>
-                  <input
-                    type="checkbox"
-                    :checked="plan.keyColumns.includes(column)"
-                    :disabled="!isOfFile(column)"
-                    :aria-label="t('data.fromFile.inKey', { column })"
-                    @change="toggleKey(column)"
-                  />
-                </td>
-                <th scope="row">{{ column }}</th>
-                <td>
-                  <SearchableField
-                    :model-value="sqlType"
-                    :options="offeredTypes"
-                    :disabled="!isOfFile(column)"
-                    :aria-label="t('data.fromFile.typeOf', { column })"
-                    @update:model-value="setType(column, $event)"
-                  />
-                </td>
-                <td>
-                  <p v-if="examples.has(column)" class="example mono clipped">
-                    {{ previewOfCell(examples.get(column) ?? null) }}
-                  </p>
-                  <p v-if="remark" class="quiet">{{ textWords(t, remark) }}</p>
-                </td>
-              </tr>
-            </tbody>
-          </table>
-        </div>
-      </template>
+      </FileFields>
+      <div v-if="plan" class="columns scroll" :class="{ short: shownError || trial?.refused }">
+        <table class="small" :aria-label="t('data.fromFile.columns')">
+          <thead>
+            <tr>
+              <th
+                v-for="heading in ['key', 'column', 'type', 'example', 'remark'] as const"
+                :key="heading"
+                scope="col"
+                class="quiet"
+              >
+                {{ t(`data.fromFile.${heading}`) }}
+              </th>
+            </tr>
+          </thead>
+          <tbody>
+            <tr v-for="{ name: column, sqlType, remark } in plan.columns" :key="column">
+              <td>
+                <input
+                  type="checkbox"
+                  :checked="plan.keyColumns.includes(column)"
+                  :disabled="!isOfFile(column)"
+                  :aria-label="t('data.fromFile.inKey', { column })"
+                  @change="toggleKey(column)"
+                />
+              </td>
+              <th scope="row">{{ column }}</th>
+              <td>
+                <SearchableField
+                  :model-value="sqlType"
+                  :options="offeredTypes"
+                  :disabled="!isOfFile(column)"
+                  :aria-label="t('data.fromFile.typeOf', { column })"
+                  @update:model-value="setType(column, $event)"
+                />
+              </td>
+              <td>
+                <p v-if="examples.has(column)" class="example mono clipped">
+                  {{ previewOfCell(examples.get(column) ?? null) }}
+                </p>
+              </td>
+              <td class="quiet">{{ remark && textWords(t, remark) }}</td>
+            </tr>
+          </tbody>
+        </table>
+      </div>
       <template v-if="trial">
         <p v-if="trial.refused > 0" class="alarm">{{ rowsText('refused', trial.refused) }}</p>
         <RefusalList :refusals="trial.refusals" />
@@ -149,7 +148,12 @@ fieldset {
 }
 
 .columns {
-  max-height: 36vh;
+  max-height: 44vh;
+}
+
+/* The reasons below it must be in view. */
+.columns.short {
+  max-height: 24vh;
 }
 
 table {
@@ -167,7 +171,7 @@ td {
 }
 
 thead th {
-  width: 24%;
+  width: 19%;
 }
 
 thead th:first-child {

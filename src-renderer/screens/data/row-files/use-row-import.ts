@@ -14,7 +14,8 @@ import { inBatches } from '../../../../src-main/tools/inspection/row-files/commo
 import { ANY_KEY, fileRowKey } from '../../../../src-main/tools/inspection/row-files/common/row-key'
 import type { RowValue } from '../../../../src-main/database/model/rows/cells'
 import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
-import { useApiClient } from '../../../services/connection/api-client'
+import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import { toApiError, useApiClient } from '../../../services/connection/api-client'
 import { chosenFile, fileError } from './chosen-file'
 import { useRowMeter } from './use-row-meter'
 
