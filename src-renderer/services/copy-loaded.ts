@@ -3,12 +3,21 @@ import { copyText } from '../ui/copy-text'
 import { runAction } from './commands/run-command'
 import { notice } from './notice'
 
-/** Copies a text that must be loaded first. A notice says whether it worked. */
-export function useCopyLoaded(): (title: string, load: () => Promise<string>) => Promise<void> {
+/** Copies a text that must be loaded first. A notice says whether it worked, or else what the copy lacks. */
+export function useCopyLoaded(): (
+  title: string,
+  load: () => Promise<string>,
+  notesOn?: (copied: string) => readonly string[],
+) => Promise<void> {
   const { t } = useI18n()
-  return async (title, load) => {
+  return async (title, load, notesOn) => {
     await runAction(title, async () => {
-      const text = t(copyText(await load()) ? 'action.copied' : 'action.notCopied')
+      const copied = await load()
+      const [first = t('action.copied'), second] = copyText(copied)
+        ? (notesOn?.(copied) ?? [])
+        : [t('action.notCopied')]
+      const text = second === undefined ? first : t('sentences', { first, second })
+
       notice.value = { kind: 'reason', title, text }
     })
   }

@@ -19,6 +19,8 @@ import { outcomeUnknown } from './regions/region-caller'
 import type { ScanOptions } from './regions/region-scan'
 import { scanRegions } from './regions/region-scan'
 import type { RegionRoute } from './regions/region-route'
+import type { ExpiringPair } from '../model/expiring-pair'
+import { groupBy } from '../../base/collections'
 
 /** A version of a key as it is stored. */
 export interface KeyVersion {
@@ -161,50 +163,61 @@ export class KvClient {
   }
 
   /**
-   * Writes pairs with different keys, in one call for each region. With `ifAbsent`, it skips keys that have a value.
+   * Writes pairs with different keys, in one call for each region and expiry. With `ifAbsent`, it skips keys that have a value.
    *
    * @returns the pairs that it has not written, in any order
    * @throws after all calls have ended; any of the pairs may have been written
    */
-  async batchPut<Pair extends KeyValue>(
+  async batchPut<Pair extends ExpiringPair>(
     pairs: readonly Pair[],
     { ifAbsent = false, ...options }: OperationOptions & { readonly ifAbsent?: boolean } = {},
   ): Promise<Array<UnwrittenPair<Pair>>> {
     const { kvBatchPut, kvBatchPutIfAbsent } = StoreService.method
     const { caller } = this.#core
     const unwritten: Array<UnwrittenPair<Pair>> = []
-    const putInRegion: CallForItems<Pair> = async (take, key, deadline) => {
-      let sent: Pair[] = []
-      const request = (context: MessageInitShape<typeof ContextSchema>, route: RegionRoute) => {
-        sent = take(route)
-        return { context, kvs: sent.map((pair) => ({ key: pair.key, value: pair.value })) }
-      }
-      try {
-        if (!ifAbsent) {
-          await caller.call({ method: kvBatchPut, key, effect: 'write', request }, deadline)
-          return
+    const putInRegion =
+      (expiresAtMs: number | undefined): CallForItems<Pair> =>
+      async (take, key, deadline) => {
+        let sent: Pair[] = []
+        const request = (context: MessageInitShape<typeof ContextSchema>, route: RegionRoute) => {
+          sent = take(route)
+          const ttl = requestTtl(this.#core.clock, { expiresAtMs })
+          return { context, ttl, kvs: sent.map((pair) => ({ key: pair.key, value: pair.value })) }
         }
-        const call = { method: kvBatchPutIfAbsent, key, effect: 'conditional', request } as const
-        const { keyStates } = (await caller.call(call, deadline)).response
-        if (keyStates.length !== sent.length) throw outcomeUnknown(kvBatchPutIfAbsent.name, key, undefined)
-        for (const [place, pair] of sent.entries()) if (keyStates[place] === false) unwritten.push({ pair })
-      } catch (thrown) {
-        const [first] = sent
-        if (first === undefined || !isOfPair(thrown)) throw thrown
-        if (sent.length === 1) {
-          unwritten.push({ pair: first, error: thrown })
-          return
+        try {
+          if (!ifAbsent) {
+            await caller.call({ method: kvBatchPut, key, effect: 'write', expiresAtMs, request }, deadline)
+            return
+          }
+          const call = { method: kvBatchPutIfAbsent, key, effect: 'conditional', expiresAtMs, request } as const
+          const { keyStates } = (await caller.call(call, deadline)).response
+          if (keyStates.length !== sent.length) throw outcomeUnknown(kvBatchPutIfAbsent.name, key, undefined)
+          for (const [place, pair] of sent.entries()) if (keyStates[place] === false) unwritten.push({ pair })
+        } catch (thrown) {
+          const [first] = sent
+          if (first === undefined || !isOfPair(thrown)) throw thrown
+          if (sent.length === 1) {
+            unwritten.push({ pair: first, error: thrown })
+            return
+          }
+          // The store does not say which pair it refuses.
+          await putAll(sent.slice(0, sent.length >> 1))
+          await putAll(sent.slice(sent.length >> 1))
         }
-        // The store does not say which pair it refuses.
-        await putAll(sent.slice(0, sent.length >> 1))
-        await putAll(sent.slice(sent.length >> 1))
       }
-    }
     const bytesOf = ({ key, value }: Pair) => key.length + value.length
     const putAll = (some: readonly Pair[]) =>
-      forEachRegion(this.#core, some, ({ key }) => key, options, putInRegion, MOST_KEYS_OF_CALL, bytesOf)
+      forEachRegion(
+        this.#core,
+        some,
+        ({ key }) => key,
+        options,
+        putInRegion(some[0]?.expiresAtMs),
+        MOST_KEYS_OF_CALL,
+        bytesOf,
+      )
     for (const { key } of pairs) checkKey(key)
-    await putAll(pairs)
+    await forEachExpiry(pairs, putAll)
     return unwritten
   }
 
@@ -293,7 +306,7 @@ export class KvClient {
   }
 
   /** Yields the pairs of a range in key order. Continues when regions move or split. */
-  scan(range: KeyRange, options: ScanOptions = {}): AsyncGenerator<KeyValue, void, undefined> {
+  scan(range: KeyRange, options: ScanOptions = {}): AsyncGenerator<ExpiringPair, void, undefined> {
     checkClientRange(range)
     return scanRegions(this.#core, range, options)
   }
@@ -342,7 +355,7 @@ export async function forEachRegion<Item>(
 ): Promise<void> {
   const deadline = core.deadline(options)
   const groups = await groupByRegion(core, items, keyOf, deadline)
-  const outcomes = await Promise.allSettled(
+  await allCalls(
     groups.map(async (group) => {
       for (let pending = group; pending[0] !== undefined;) {
         let rest = pending
@@ -359,6 +372,21 @@ export async function forEachRegion<Item>(
       }
     }),
   )
+}
+
+const MAX_CONCURRENT_EXPIRIES = 32
+
+/** Writes the items in groups with the same expiry, because a request has only one `ttl`. @throws as {@link forEachRegion} */
+async function forEachExpiry<Item extends ExpiringPair>(
+  items: readonly Item[],
+  write: (group: readonly Item[]) => Promise<void>,
+): Promise<void> {
+  const groups = [...groupBy(items, ({ expiresAtMs }) => expiresAtMs).values()]
+  while (groups.length > 0) await allCalls(groups.splice(0, MAX_CONCURRENT_EXPIRIES).map(write))
+}
+
+async function allCalls(calls: ReadonlyArray<Promise<void>>): Promise<void> {
+  const outcomes = await Promise.allSettled(calls)
   const errors = outcomes.flatMap((outcome): unknown[] => (outcome.status === 'rejected' ? [outcome.reason] : []))
   if (errors.length > 0) throw errors.find((error) => SandboxError.is(error, 'CLIENT_OUTCOME_UNKNOWN')) ?? errors[0]
 }

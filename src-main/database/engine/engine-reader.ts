@@ -2,6 +2,7 @@ import type { KeyValue } from '../../base/bytes/bytes'
 import type { KeyRange } from '../model/key-range'
 import type { VectorReader } from './vectors/vector-reader'
 import type { VectorRegion } from './vectors/vector-records'
+import type { ExpiringPair } from '../model/expiring-pair'
 
 export interface StoredVersion extends KeyValue {
   readonly ts: bigint
@@ -29,7 +30,7 @@ export interface VersionsOptions {
 /** Scans a snapshot, for one caller at a time. */
 export interface EngineScan {
   /** Returns fewer rows only at the end, but always at least one before it. */
-  next(maxCount: number, maxBytes: number): Promise<readonly KeyValue[]>
+  next(maxCount: number, maxBytes: number): Promise<readonly ExpiringPair[]>
   close(): Promise<void>
 }
 

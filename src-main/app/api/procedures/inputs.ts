@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import type { RowValue } from '../../../database/model/rows/cells'
 import type { KeyInput, TypedBytes } from '../../../tools/inspection/keys/keyspace'
+import { extraColumns } from '../../../tools/inspection/row-files/common/extra-columns'
 
 /** A node, region or table id. */
 export const id = z.int().min(1)
@@ -43,7 +44,9 @@ const cell = z.union([z.null(), scalar, z.array(scalar).max(100_000)]) satisfies
 const MOST_COLUMNS = 512
 
 /** Values of columns. */
-export const rowValues: z.ZodType<readonly RowValue[], readonly RowValue[]> = z.array(cell).max(MOST_COLUMNS)
+export const rowValues: z.ZodType<readonly RowValue[], readonly RowValue[]> = z
+  .array(cell)
+  .max(MOST_COLUMNS + extraColumns.length)
 
 /** Accepts the new values of a row; undefined leaves a column unchanged. */
 export const changedValues: z.ZodType<ReadonlyArray<RowValue | undefined>, ReadonlyArray<RowValue | undefined>> = z

@@ -5,6 +5,7 @@ import type { EngineWord, TableDescription } from '../../../database/model/rows/
 import { engineOfWord, MAX_PARTITIONS, storageEngineWords } from '../../../database/model/rows/table-description'
 import { procedure, router } from '../trpc'
 import { bytesUpTo, changedValues, id, keyBytes, keyInput, rowValues, typedBytes } from './inputs'
+import { extraColumns } from '../../../tools/inspection/row-files/common/extra-columns'
 
 /** Longer than any valid name: users may paste anything. */
 const text = z.string().max(8192)
@@ -94,8 +95,15 @@ export const keyspaceRouter = router({
     .query(({ ctx, input }) => ctx.keyspace.rowText(input)),
   /** The next part of a file with all rows of a table. */
   exportRows: procedure
-    .input(z.strictObject({ tableId: id, format: z.enum(rowFileFormats), from: exportPosition.optional() }))
-    .query(({ ctx, input }) => ctx.keyspace.exportRows(input.tableId, input.format, input.from)),
+    .input(
+      z.strictObject({
+        tableId: id,
+        format: z.enum(rowFileFormats),
+        extras: z.array(z.enum(extraColumns)).max(extraColumns.length).readonly().optional(),
+        from: exportPosition.optional(),
+      }),
+    )
+    .query(({ ctx, input }) => ctx.keyspace.exportRows(input.tableId, input.format, input.from, input.extras)),
   /** Writes rows of a file, or with `isDry` only checks them. Returns the rows that cannot be written. */
   importRows: procedure
     .input(

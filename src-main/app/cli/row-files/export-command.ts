@@ -1,28 +1,27 @@
 import { noBytes } from '../../../base/bytes/bytes'
-import { counted } from '../../../base/strings/counted'
 import type { RowFileFormat } from '../../../tools/inspection/row-files/common/file-table'
 import { formatOfFile, rowFileFormats } from '../../../tools/inspection/row-files/common/file-table'
-import { rowWriter } from '../../../tools/inspection/row-files/common/write-rows'
-import { isUnreadable } from '../../../database/model/rows/cells'
 import { expectNoDocuments } from '../../../database/client/document-indexes'
-import { fileTableOf, rowOfPair } from '../../../tools/inspection/row-files/row-files'
 import { rangesOfTables } from '../../../tools/inspection/tables/catalogue'
 import type { Command, CommandWorld } from '../command'
 import { withClient } from '../connection'
 import { exportFile } from './export-file'
 import type { TableReader } from '../tables/find-table'
-import { findTableToSave, shortName, tableFinder } from '../tables/find-table'
+import { findTableToSave, tableFinder } from '../tables/find-table'
 import type { ParsedOptions } from '../options'
 import { clusterOptions, refused, tableSchemaOption } from '../options'
 import { scalarsOption, vectorTableToRead } from '../tables/read-vector-table'
-import { incomplete, readByRegion } from '../rows/pairs-by-region'
+import { readByRegion } from '../rows/pairs-by-region'
 import { expectColumns } from '../tables/table-rows'
 import { exportVectors } from './vector-files'
+import type { TableScan } from './table-source'
+import { tableSource } from './table-source'
 
 export const exportCommand: Command = {
   details: `A table with transactions is read at one timestamp, so the export has only whole transactions. Other tables and
 vectors can have some of the changes made during the export. If rows cannot be read, the export fails, and FILE stays as it was.
 In CSV, NULL is an empty field, and the empty text is "".
+If rows expire, or a table without columns has binary data, the file gets the column _dingo_expires_at or _dingo_hex.
 Vectors are exported as JSON lines.`,
   options: [
     tableSchemaOption,
@@ -72,28 +71,13 @@ async function exportTable(
   expectNoDocuments(table)
   expectColumns(table, 'Try again later.')
   const client = reader.client()
-  const writer = rowWriter(format, fileTableOf(table))
-  let others = 0
-  let damaged = 0
-  const read = async (add: (row: string) => Promise<void>) => {
-    const ranges = client.tables.keys(table).ranges(noBytes, undefined)
-    const snapshot = client.snapshot('copy')
-    const reading = { snapshot, required: rangesOfTables([table]), signal: world.signal, onRegion: () => undefined }
-    const failures = await readByRegion(client, await reader.catalogue(), ranges, reading, async (pair) => {
-      const cells = rowOfPair(table, pair)
-      if (cells === undefined) {
-        others += 1
-        return
-      }
-      if (cells.some(isUnreadable)) damaged += 1
-      await add(writer.row(cells))
-    })
-    if (failures.length > 0) throw incomplete(failures)
-  }
-  const source = { tableId: table.tableId, name: shortName(table), head: writer.head, read }
+  const names = await reader.catalogue()
+  const ranges = client.tables.keys(table).ranges(noBytes, undefined)
+  const snapshot = client.snapshot('copy')
+  const reading = { snapshot, required: rangesOfTables([table]), signal: world.signal, onRegion: () => undefined }
+  const scan: TableScan = (each, keysOnly) => readByRegion(client, names, ranges, { ...reading, keysOnly }, each)
+  const source = await tableSource(client, table, format, scan, world.signal)
   const status = await exportFile(reader, source, options, world)
-  // A column of texts would accept them as text when the file is imported.
-  if (damaged > 0) world.output.note(`Wrote the bytes of values that cannot be decoded in ${counted(damaged, 'row')}.`)
-  if (others > 0) world.output.note(`Skipped ${counted(others, 'pair')} without a valid row key.`)
+  for (const loss of source.losses()) world.output.note(loss)
   return status
 }

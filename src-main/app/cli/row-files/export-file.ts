@@ -11,10 +11,8 @@ import { showRowBar } from './row-bar'
 export interface ExportSource {
   readonly tableId: number
   readonly name: string
-  /** The text before the first row. */
-  readonly head: string
-  /** Passes the text of each row to `add`. */
-  read(add: (row: string) => Promise<void>): Promise<void>
+  /** Passes the text of each row to `add`, and any text before the first one to `addHead`. */
+  read(add: (row: string) => Promise<void>, addHead: (head: string) => void): Promise<void>
 }
 
 /** Small tables need no estimate. Stores count their rows with a delay, so a long export asks again. */
@@ -31,7 +29,7 @@ export async function exportFile(
   const path = options.text('output')
   const file = path === undefined ? undefined : await world.openWriter(path)
   let rows = 0
-  let text = source.head
+  let text = ''
   const flush = async () => {
     const bytes = new TextEncoder().encode(text)
     text = ''
@@ -49,11 +47,14 @@ export async function exportFile(
   let timer = world.clock.setTimer(FIRST_ESTIMATE_MS, estimate)
   const removeBar = showRowBar(world, options, () => ({ rows, done: rows, total }))
   try {
-    await source.read(async (row) => {
-      rows += 1
-      text += row
-      if (text.length >= WRITE_CHARACTERS) await flush()
-    })
+    await source.read(
+      async (row) => {
+        rows += 1
+        text += row
+        if (text.length >= WRITE_CHARACTERS) await flush()
+      },
+      (head) => (text = head),
+    )
     await flush()
     await file?.finish()
   } catch (thrown) {

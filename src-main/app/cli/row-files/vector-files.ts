@@ -56,5 +56,5 @@ export async function exportVectors(
     for await (const row of reader.client().snapshot('copy').scanVectors(table, { signal: world.signal }))
       await add(`${vectorRowJson(row)}\n`)
   }
-  return exportFile(reader, { tableId: table.indexId, name: shortName(table), head: '', read }, options, world)
+  return exportFile(reader, { tableId: table.indexId, name: shortName(table), read }, options, world)
 }

@@ -5,7 +5,7 @@ import type { ClusterClient } from '../../../database/client/cluster-client'
 import type { Catalogue } from '../../../tools/inspection/tables/catalogue'
 import { checkMayChange } from '../../../tools/inspection/keys/changeable-key'
 import { keyWithValue, readValue } from '../../../tools/inspection/keys/scan-pairs'
-import { deletePair, writePair } from '../../../tools/inspection/keys/write-pair'
+import { deletePair, readKeyExpiry, writePair } from '../../../tools/inspection/keys/write-pair'
 import type { KeyWords } from './byte-arguments'
 import { hexOption, keyOptions, keyWords, readable } from './byte-arguments'
 import type { Command } from '../command'
@@ -19,6 +19,7 @@ import { isRaw, readKeys, readPair, readRowArgument } from './row-arguments'
 import type { NamedCells } from '../tables/table-rows'
 import { rowJson, shortCell, shownRow } from '../tables/table-rows'
 import { requestTimer, runAndPrintTimes, showTimeOption } from './time-option'
+import { expiryJson } from '../../../tools/inspection/row-files/common/extra-columns'
 
 /** Loaded lazily, because most tables have no vectors. */
 const vectorRows = () => import('./vector-rows')
@@ -63,12 +64,13 @@ If the answer is lost, the exit status is 4, because the value may or may not ha
         return runAndPrintTimes(timer, (timed) => putVector(row, timed, vectors, options, world))
       }
       const words = await keyWords(tables, options, world.signal)
-      const { keys, value } = pairOf(words)
+      const { keys, value, expiresAtMs } = pairOf(words)
+      const expiry = ttlMs === undefined ? { expiresAtMs } : { ttlMs }
       const names = await tables.catalogue()
       await checkMayChange(tables, words.encode(keys[0] ?? noBytes), { signal: world.signal })
       const storeKey = await timer.run(async () => {
         const chosen = await keyWithValue(timer.client, names, keys.map(words.encode), { signal: world.signal })
-        await writePair(timer.client, chosen, value, { ttlMs, signal: world.signal })
+        await writePair(timer.client, chosen, value, { ...expiry, signal: world.signal })
         return chosen
       })
       if (options.flag('json')) {
@@ -122,7 +124,15 @@ In a vector table, KEY is the id, and the vector is printed as JSON.`,
         else await world.writeFile(file, value)
       }
       if (options.flag('json')) {
-        const content = row === undefined ? { value: bytesJson(value ?? noBytes) } : { row: rowJson(row) }
+        const isKnown = found && file === undefined && (await client.inspection.isSandbox({ signal: world.signal }))
+        const expiry = expiryJson(
+          words.table?.rows,
+          (isKnown ? await readKeyExpiry(client, storeKey) : null) ?? undefined,
+        )
+        const content =
+          row === undefined
+            ? { value: bytesJson(value ?? noBytes), ...expiry }
+            : { row: { ...rowJson(row), ...expiry } }
         const shown = found && file === undefined ? content : {}
         await world.output.write(jsonLine({ key: bytesJson(key), storeKey: bytesJson(storeKey), found, ...shown }))
       } else if (found && file === undefined) {

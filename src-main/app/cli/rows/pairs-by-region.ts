@@ -1,5 +1,4 @@
 import { Budget } from '../../../base/budget'
-import type { KeyValue } from '../../../base/bytes/bytes'
 import { compareBytes } from '../../../base/bytes/bytes'
 import type { KeyRange } from '../../../database/model/key-range'
 import { intersectRanges } from '../../../database/model/key-range'
@@ -11,6 +10,7 @@ import type { Catalogue } from '../../../tools/inspection/tables/catalogue'
 import type { RegionFailure } from '../../../tools/inspection/regions/region-reads'
 import { RegionReads } from '../../../tools/inspection/regions/region-reads'
 import { scanPairs } from '../../../tools/inspection/keys/scan-pairs'
+import type { ExpiringPair } from '../../../database/model/expiring-pair'
 
 interface ReadingOptions {
   /** Default: the newest pairs. */
@@ -39,7 +39,7 @@ export async function readByRegion(
   names: Catalogue,
   ranges: readonly KeyRange[],
   { limit = Infinity, required = [], onRegion, ...options }: ReadingOptions,
-  each: (pair: KeyValue) => Promise<void>,
+  each: (pair: ExpiringPair) => Promise<void>,
 ): Promise<readonly RegionFailure[]> {
   const { signal, snapshot } = options
   const reads = new RegionReads()

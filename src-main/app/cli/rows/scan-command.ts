@@ -1,5 +1,4 @@
 import { noBytes, endOfPrefix } from '../../../base/bytes/bytes'
-import type { KeyValue } from '../../../base/bytes/bytes'
 import { counted } from '../../../base/strings/counted'
 import { bytesToHex } from '../../../base/bytes/hex'
 import type { KeyRange } from '../../../database/model/key-range'
@@ -25,6 +24,8 @@ import type { NamedCells } from '../tables/table-rows'
 import { expectColumns, keysFrom, rowJson, shortCell, shownRow, textOrderNote } from '../tables/table-rows'
 import { requestTimer, runAndPrintTimes, showTimeOption } from './time-option'
 import { listVectors } from './vector-rows'
+import type { ExpiringPair } from '../../../database/model/expiring-pair'
+import { expiryJson } from '../../../tools/inspection/row-files/common/extra-columns'
 
 /** Sorts after every key, because stores accept none of this length. */
 const endOfKeys = new Uint8Array(64 * 1024).fill(0xff)
@@ -69,7 +70,7 @@ In a vector table, START and END are ids.`,
       let lines = ''
       let hasHeadings = options.flag('json')
       const names = await tables.catalogue()
-      const print = async ({ key, value: whole }: KeyValue): Promise<void> => {
+      const print = async ({ key, value: whole, expiresAtMs }: ExpiringPair): Promise<void> => {
         count++
         if (options.flag('count')) {
           if (count % 1_000 === 0) output.progress(counted(count, 'pair'))
@@ -81,7 +82,8 @@ In a vector table, START and END are ids.`,
           lines += `${row.map(([name]) => printableLine(name)).join('\t')}\n`
           hasHeadings = true
         }
-        lines += row === undefined ? pairLine(words.decode(key), value, options) : rowLine(row, options)
+        const expiry = expiryJson(table?.rows, keysOnly ? undefined : expiresAtMs)
+        lines += row === undefined ? pairLine(words.decode(key), value, expiry, options) : rowLine(row, expiry, options)
         if (lines.length >= WRITE_CHARACTERS) await flush()
       }
       const flush = async (): Promise<void> => {
@@ -167,13 +169,15 @@ function rangesBetween(keys: KeyWords['keys'], start: Uint8Array, end: Uint8Arra
 
 const missingRange = () => refused('The range is missing', 'Give START and END, --prefix or --table')
 
-function pairLine(key: Uint8Array, value: Uint8Array | undefined, options: ParsedOptions): string {
+function pairLine(key: Uint8Array, value: Uint8Array | undefined, expiry: object, options: ParsedOptions): string {
   if (options.flag('json')) {
-    return jsonLine({ key: bytesJson(key), ...(value === undefined ? {} : { value: bytesJson(value) }) })
+    return jsonLine({ key: bytesJson(key), ...(value === undefined ? {} : { value: bytesJson(value) }), ...expiry })
   }
   const show = options.flag('hex') ? bytesToHex : (bytes: Uint8Array) => readable(bytes)
   return value === undefined ? `${show(key)}\n` : `${show(key)}\t${show(value)}\n`
 }
 
-const rowLine = (row: NamedCells, options: ParsedOptions): string =>
-  options.flag('json') ? jsonLine({ row: rowJson(row) }) : `${row.map(([, cell]) => shortCell(cell)).join('\t')}\n`
+const rowLine = (row: NamedCells, expiry: object, options: ParsedOptions): string =>
+  options.flag('json')
+    ? jsonLine({ row: { ...rowJson(row), ...expiry } })
+    : `${row.map(([, cell]) => shortCell(cell)).join('\t')}\n`

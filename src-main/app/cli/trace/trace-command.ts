@@ -27,6 +27,7 @@ import { givenTimeoutMs, refused, writingOptions } from '../options'
 import { readKeys, readPair } from '../rows/row-arguments'
 import { stepKeysHelp, stepWalk, untilWhole } from './step-walk'
 import { traceJson, traceTree } from './trace-output'
+import { checkExpiry } from '../../../tools/inspection/keys/write-pair'
 
 const traceOptions: readonly Option[] = [
   { name: 'step', help: 'pause at every stage and step with keys; time is paused on all nodes meanwhile' },
@@ -51,9 +52,11 @@ const tracePutCommand: Command = {
   async run(options, world) {
     const pairOf = await readPair(options, world)
     return traceKey(options, world, async (words, client, names) => {
-      const { keys, value } = pairOf(words)
+      const { keys, value, expiresAtMs } = pairOf(words)
       const key = await keyWithValue(client, names, keys.map(words.encode), { signal: world.signal })
-      return { key: words.decode(key), request: putRequest({ key, value }) }
+      checkExpiry(client, { key, value, expiresAtMs })
+      const timeToLiveMs = expiresAtMs && Math.ceil(expiresAtMs - client.clock.wallTimeMs())
+      return { key: words.decode(key), request: { ...putRequest({ key, value, timeToLiveMs }), expiresAtMs } }
     })
   },
 }

@@ -1,7 +1,6 @@
 import { rangeContains } from '../../model/key-range'
 import type { KeyRange } from '../../model/key-range'
 import { keyAfter, smallerKey } from '../../../base/bytes/bytes'
-import type { KeyValue } from '../../../base/bytes/bytes'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { errnoOf } from '../../rpc/errors/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
@@ -14,6 +13,7 @@ import type { RegionRoute } from './region-route'
 import { ScanProgress } from '../scan-progress'
 import { checked } from './region-caller'
 import { markCovered } from '../../../base/coverage-points'
+import type { ExpiringPair } from '../../model/expiring-pair'
 
 /** After this many interruptions without a new pair, the scan fails. */
 const MAX_INTERRUPTIONS_WITHOUT_PROGRESS = 5
@@ -23,7 +23,7 @@ export async function* scanRegions(
   core: ClientCore,
   range: KeyRange,
   options: ScanOptions,
-): AsyncGenerator<KeyValue, void, undefined> {
+): AsyncGenerator<ExpiringPair, void, undefined> {
   let { start } = range
   let left = options.limit ?? Infinity
   let interruptions = 0
@@ -105,9 +105,9 @@ export interface RegionCursor {
   readonly address: string
   readonly route: RegionRoute
   readonly endKey: Uint8Array
-  readonly firstPage: readonly KeyValue[] | undefined
+  readonly firstPage: readonly ExpiringPair[] | undefined
   /** Undefined at the end. */
-  nextPage(deadline: Deadline): Promise<readonly KeyValue[] | undefined>
+  nextPage(deadline: Deadline): Promise<readonly ExpiringPair[] | undefined>
   release(): Promise<void>
 }
 
@@ -167,13 +167,13 @@ async function openVersion2(
     address,
     route,
     endKey: smallerKey(range.end, route.range.end),
-    firstPage: open ? response.kvs : undefined,
+    firstPage: open ? pairsOf(response) : undefined,
     async nextPage(pageDeadline) {
       if (!open) return undefined
       const request = { context, scanId, maxFetchCnt }
       const page = checked(await channel.unary(service.kvScanContinueV2, request, pageDeadline.callOptions()))
       open = page.hasMore
-      return page.kvs.length > 0 || open ? page.kvs : undefined
+      return page.kvs.length > 0 || open ? pairsOf(page) : undefined
     },
     async release() {
       if (!open) return
@@ -181,6 +181,17 @@ async function openVersion2(
       checked(await channel.unary(service.kvScanReleaseV2, { context, scanId }, releaseOptions(deadline)))
     },
   }
+}
+
+function pairsOf({
+  kvs,
+  sandbox,
+}: {
+  kvs: readonly ExpiringPair[]
+  sandbox: readonly bigint[]
+}): readonly ExpiringPair[] {
+  if (sandbox.length === 0) return kvs
+  return kvs.map((pair, at) => ((sandbox[at] ?? 0n) > 0n ? { ...pair, expiresAtMs: Number(sandbox[at]) } : pair))
 }
 
 async function openVersion1(

@@ -2,8 +2,9 @@ import { noBytes } from '../../../base/bytes/bytes'
 import type { KeyValue } from '../../../base/bytes/bytes'
 import type { RawIterator } from '../../raw-engines/raw-engine'
 import type { EngineScan } from '../engine-reader'
-import { decodeVersionKey, visibleValue } from './version-codec'
+import { decodeValue, decodeVersionKey, mayEnd, visibleValue } from './version-codec'
 import { NewestVersions } from './newest-versions'
+import type { ExpiringPair } from '../../model/expiring-pair'
 
 const noEntries: readonly KeyValue[] = []
 
@@ -23,8 +24,8 @@ export class MvccScan implements EngineScan {
     this.#nowMs = nowMs
   }
 
-  async next(maxCount: number, maxBytes: number): Promise<readonly KeyValue[]> {
-    const found: KeyValue[] = []
+  async next(maxCount: number, maxBytes: number): Promise<readonly ExpiringPair[]> {
+    const found: ExpiringPair[] = []
     let bytes = 0
     while (found.length < maxCount && (found.length === 0 || bytes < maxBytes)) {
       if (this.#position === this.#page.length) {
@@ -36,7 +37,7 @@ export class MvccScan implements EngineScan {
       const value = this.#versions.isNewest(version) ? visibleValue(version.value, this.#nowMs) : undefined
       if (value === undefined) continue
       const row = { key: decodeVersionKey(version.key), value: this.#keysOnly ? noBytes : value }
-      found.push(row)
+      found.push(mayEnd(version.value) ? { ...row, expiresAtMs: decodeValue(version.value).expiresAtMs } : row)
       bytes += row.key.length + row.value.length
     }
     return found

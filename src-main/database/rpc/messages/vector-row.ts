@@ -16,7 +16,7 @@ function itemOfField({ data }: ScalarField): ScalarItem | [] {
   return data.case === 'floatData' ? shortFloat(data.value) : (data.value ?? [])
 }
 
-/** A scalar value with one item is that item; any other is a list. */
+/** A scalar value with one item is that item, unless this program wrote it as a list. */
 export function vectorRowOf({ id, vector, scalarData, tableData, sandbox }: VectorWithId): VectorRow {
   const values =
     vector?.valueType === ValueType.UINT8
@@ -24,10 +24,10 @@ export function vectorRowOf({ id, vector, scalarData, tableData, sandbox }: Vect
       : Float32Array.from(vector?.floatValues ?? [])
   const dimension = values instanceof Uint8Array ? 8 * values.length : values.length
   const types: Array<readonly [string, ScalarTypeName]> = []
-  const cells = Object.entries(scalarData?.scalarData ?? {}).map(([key, { fieldType, fields }]) => {
+  const cells = Object.entries(scalarData?.scalarData ?? {}).map(([key, { fieldType, fields, sandbox: isList }]) => {
     const items = fields.flatMap(itemOfField)
     if (fieldType !== typeOfItems(items)) types.push([key, enumName(ScalarFieldType, fieldType)])
-    return [key, (items.length === 1 ? items[0] : undefined) ?? items] as const
+    return [key, (items.length === 1 && !isList ? items[0] : undefined) ?? items] as const
   })
   const { tableKey = noBytes, tableValue = noBytes } = tableData ?? {}
   return {
@@ -88,7 +88,7 @@ function cellMessage(key: string, cell: ScalarCells[string], declared: ScalarTyp
     const type = enumName(ScalarFieldType, fieldType)
     throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.scalarValue', { key, type }))
   })
-  return { fieldType, fields }
+  return { fieldType, fields, ...(items === cell && items.length === 1 && { sandbox: true }) }
 }
 
 function typeOfItems(items: readonly ScalarItem[]): ScalarFieldType {

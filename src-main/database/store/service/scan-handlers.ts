@@ -137,7 +137,7 @@ export function scanHandlers(context: StoreServiceContext) {
         const coprocessor = request.coprocessor && openCoprocessor(request.coprocessor, namespace)
         if (range === undefined) return {}
         const { kvs } = await begin(call, request, scanId, range, coprocessor)
-        return { scanId, kvs: [...kvs] }
+        return { scanId, kvs: [...kvs], sandbox: expiriesOf(kvs) }
       },
     }),
 
@@ -146,7 +146,7 @@ export function scanHandlers(context: StoreServiceContext) {
       async answer(request, call) {
         const session = findForContinue(call, request, request.scanId)
         const { kvs, hasMore } = await fetch(call, session, request.scanId, request.maxFetchCnt)
-        return { kvs: [...kvs], hasMore }
+        return { kvs: [...kvs], hasMore, sandbox: expiriesOf(kvs) }
       },
     }),
 
@@ -170,6 +170,9 @@ function checkScanId(id: ScanId): void {
 function checkFetchCount(count: bigint): void {
   if (count === 0n) throw dingoError(Errno.EKEY_EMPTY, 'The request has max_fetch_cnt 0. Request at least one row.')
 }
+
+const expiriesOf = (kvs: ScanPage['kvs']): bigint[] =>
+  kvs.some(({ expiresAtMs }) => expiresAtMs !== undefined) ? kvs.map(({ expiresAtMs = 0 }) => BigInt(expiresAtMs)) : []
 
 const hasContent = (coprocessor: KvScanBeginRequest['coprocessor']): boolean =>
   coprocessor !== undefined && toBinary(CoprocessorSchema, coprocessor).length > 0

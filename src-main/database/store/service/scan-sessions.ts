@@ -3,10 +3,10 @@ import type { Clock, Timer } from '../../../base/env/time/clock'
 import type { Random } from '../../../base/env/random'
 import { dingoError } from '../../rpc/errors/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
-import type { KeyValue } from '../../../base/bytes/bytes'
 import type { Coprocessor } from '../coprocessor/coprocessor'
 import type { EngineScan } from '../../engine/engine-reader'
 import type { Replica } from '../../model/replica'
+import type { ExpiringPair } from '../../model/expiring-pair'
 
 /** These limits are DingoDB's, except for `maxSessions`. */
 const defaultLimits = {
@@ -196,12 +196,12 @@ export interface ScanSessionOptions {
 }
 
 export interface ScanPage {
-  readonly kvs: readonly KeyValue[]
+  readonly kvs: readonly ExpiringPair[]
   /** Whether the page is full. As in DingoDB, the next one may still be empty. */
   readonly hasMore: boolean
 }
 
-const noRows: readonly KeyValue[] = []
+const noRows: readonly ExpiringPair[] = []
 
 /**
  * One scan of a client. After the last row it returns empty pages until it is released: clients recognise the end by

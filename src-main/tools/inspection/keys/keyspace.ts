@@ -38,6 +38,7 @@ import { keyLine } from './key-line'
 import type { PairPageRequest } from './pair-page'
 import { readPairs } from './pair-page'
 import { encodeExactly } from '../../../base/strings/well-formed-text'
+import type { ExtraColumn } from '../row-files/common/extra-columns'
 
 const MAX_IMPORTS = 16
 
@@ -197,11 +198,16 @@ export class ClusterKeyspaceViews {
   }
 
   /** @param from `next` of the part before; undefined for the beginning of the file */
-  async exportRows(tableId: number, format: RowFileFormat, from: ExportPosition | undefined): Promise<RowFilePart> {
+  async exportRows(
+    tableId: number,
+    format: RowFileFormat,
+    from: ExportPosition | undefined,
+    extras?: readonly ExtraColumn[],
+  ): Promise<RowFilePart> {
     // It needs the CSV library, which a first visit of the website should not download.
     const { exportRows } = await import('../row-files/export-rows')
     const table = await tableOf(tableId, this.#reader)
-    return exportRows(this.#client(), await this.#reader.catalogue(), table, format, from)
+    return exportRows(this.#client(), await this.#reader.catalogue(), table, format, from, extras)
   }
 
   /**

@@ -23,6 +23,8 @@ export interface PairView {
   readonly valueBytes: number
   /** Undefined for a pair without columns. Long cells are shortened. */
   readonly row?: RowView | undefined
+  /** The wall time in ms at which it expires, if it does and the store says so. */
+  readonly expiresAtMs?: number
   /** Whether a transaction has locked it. Undefined if not, or if unknown. */
   readonly isLocked?: boolean
 }
@@ -106,7 +108,7 @@ async function readPage(
   // Each pair keeps its whole answer in memory.
   const budget = new Budget('rows')
   try {
-    for await (const { key, value } of scanPairs(client, names, range, {
+    for await (const { key, value, expiresAtMs } of scanPairs(client, names, range, {
       limit,
       pageSize: limit,
       budget,
@@ -122,7 +124,13 @@ async function readPage(
       if (row !== undefined) pageBytes += Math.min(value.length, LONGEST_CELL * row.cells.length)
       readBytes += key.length + value.length
       if (pairs.length > 0 && (pageBytes > PAGE_BYTES || readBytes > READ_BYTES)) return pageUntil(key)
-      pairs.push({ key: view, value: preview, valueBytes: value.length, row })
+      pairs.push({
+        key: view,
+        value: preview,
+        valueBytes: value.length,
+        row,
+        ...(expiresAtMs !== undefined && { expiresAtMs }),
+      })
       if (row !== undefined && table !== undefined && !known.has(table.tableId))
         known.set(table.tableId, rowTable(table))
       last = key

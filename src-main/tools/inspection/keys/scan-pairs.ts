@@ -13,6 +13,7 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { TableNames } from './key-view'
 import { withoutPasswords } from './passwords'
 import type { CoverageOptions } from '../../../database/client/client-core'
+import type { ExpiringPair } from '../../../database/model/expiring-pair'
 
 interface PairScanOptions extends CoverageOptions {
   /** Without it, each page has the newest rows, and the result can have a part of a transaction. */
@@ -59,7 +60,7 @@ export async function* scanPairs(
   names: TableNames,
   range: KeyRange,
   options: PairScanOptions,
-): AsyncGenerator<KeyValue, void, undefined> {
+): AsyncGenerator<ExpiringPair, void, undefined> {
   for await (const pair of scanAll(client, range, options)) yield withoutPasswords(pair, names)
 }
 
@@ -67,7 +68,7 @@ async function* scanAll(
   client: ClusterClient,
   range: KeyRange,
   options: PairScanOptions,
-): AsyncGenerator<KeyValue, void, undefined> {
+): AsyncGenerator<ExpiringPair, void, undefined> {
   const { snapshot } = options
   const transactions = transactionsOf(client)
   if (transactions === undefined) {
@@ -98,7 +99,7 @@ async function* scanTransactions(
   client: ClusterClient,
   range: KeyRange,
   options: PairScanOptions,
-): AsyncGenerator<KeyValue, void, undefined> {
+): AsyncGenerator<ExpiringPair, void, undefined> {
   let hasRows = false
   try {
     for await (const pair of options.snapshot?.scanRows(range, options) ?? transactions.scan(range, options)) {

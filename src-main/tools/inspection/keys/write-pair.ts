@@ -7,6 +7,7 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import { isTransactionalKey } from '../../../database/model/keys/store-key'
 import { isDate } from '../../../database/model/keys/timestamp'
 import { text } from '../../../words/tools/text'
+import type { ExpiringPair } from '../../../database/model/expiring-pair'
 
 /**
  * Writes a pair, or a row of transactions in a transaction of its own.
@@ -17,10 +18,11 @@ export async function writePair(
   client: ClusterClient,
   key: Uint8Array,
   value: Uint8Array,
-  { ttlMs, ...options }: OperationOptions & { readonly ttlMs?: number | undefined } = {},
+  { ttlMs, expiresAtMs, ...options }: KvWriteOptions = {},
 ): Promise<void> {
+  checkExpiry(client, { key, value, expiresAtMs })
   if (!isTransactionalKey(key)) {
-    await client.kv.put(key, value, { ttlMs, ...options })
+    await client.kv.put(key, value, { ttlMs, expiresAtMs, ...options })
     return
   }
   if (ttlMs !== undefined) throw cannotExpire()
@@ -88,6 +90,14 @@ async function replaceRawPair(
 
 const isSame = (one: Uint8Array | undefined, other: Uint8Array | undefined): boolean =>
   one === undefined || other === undefined ? one === other : compareBytes(one, other) === 0
+
+/** Checks that a pair can be written with its expiry. @throws SandboxError INVALID_ARGUMENT */
+export function checkExpiry({ clock }: ClusterClient, { key, value, expiresAtMs }: ExpiringPair): void {
+  if (expiresAtMs === undefined) return
+  if (isTransactionalKey(key)) throw cannotExpire()
+  if (value.length === 0) throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.fatal.emptyWithTtl'))
+  if (expiresAtMs <= clock.wallTimeMs()) throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.rowExpired'))
+}
 
 const cannotExpire = () => new SandboxError('INVALID_ARGUMENT', text('tableErrors.cannotExpire'))
 

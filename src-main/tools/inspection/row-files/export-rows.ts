@@ -1,14 +1,15 @@
 import { noBytes } from '../../../base/bytes/bytes'
 import { rangeContains } from '../../../database/model/key-range'
 import type { RowFileFormat } from './common/file-table'
-import { rowWriter } from './common/write-rows'
+import { hasHeadings, missingExtras, rowWriter } from './common/write-rows'
 import { isUnreadable } from '../../../database/model/rows/cells'
 import type { ClusterClient } from '../../../database/client/cluster-client'
 import type { Catalogue, CatalogueTable } from '../tables/catalogue'
 import { rangesOfTables } from '../tables/catalogue'
 import { missingRegion } from '../../../database/client/client-core'
-import { fileTableOf, rowOfPair } from './row-files'
+import { canRowsExpire, fileTableOf, rowOfPair } from './row-files'
 import { scanPairs } from '../keys/scan-pairs'
+import type { ExtraColumn } from './common/extra-columns'
 
 const PART_CHARACTERS = 1024 * 1024
 /** A part of an export ends after this many skipped pairs, so that each request ends. */
@@ -32,6 +33,12 @@ export interface RowFilePart {
   readonly skipped: number
   /** Rows with values that cannot be decoded, of which the text has the bytes. */
   readonly damaged: number
+  /** Whether rows of the table can have a time to live. */
+  readonly canExpire: boolean
+  /** The number of rows that are known to have one. */
+  readonly expiring: number
+  /** Is set if a row needs extra columns that the first line lacks. The export must then start again with these `extras`. */
+  readonly restartWith?: readonly ExtraColumn[]
   /** Where the next part begins; undefined at the end of the table. */
   readonly next: ExportPosition | undefined
 }
@@ -48,9 +55,12 @@ export async function exportRows(
   table: CatalogueTable,
   format: RowFileFormat,
   from: ExportPosition | undefined,
+  extras: readonly ExtraColumn[] = [],
 ): Promise<RowFilePart> {
-  const writer = rowWriter(format, fileTableOf(table))
-  const part = { text: from === undefined ? writer.head : '', rows: 0, skipped: 0, damaged: 0 }
+  const fileTable = fileTableOf(table)
+  const writer = rowWriter(format, fileTable, extras)
+  const canExpire = canRowsExpire(client, table)
+  const part = { text: from === undefined ? writer.head : '', rows: 0, skipped: 0, damaged: 0, canExpire, expiring: 0 }
   const partitions = client.tables.keys(table).ranges(noBytes, undefined)
   const place = from === undefined ? 0 : partitions.findIndex((range) => rangeContains(range, from.key))
   const partition = partitions[place]
@@ -69,6 +79,9 @@ export async function exportRows(
       part.skipped += 1
       continue
     }
+    const missing = hasHeadings(format) ? missingExtras(fileTable, cells, extras) : []
+    if (missing.length > 0) return { ...part, restartWith: [...extras, ...missing], next: undefined }
+    if (pair.expiresAtMs !== undefined) part.expiring += 1
     part.text += writer.row(cells)
     part.rows += 1
     if (cells.some(isUnreadable)) part.damaged += 1

@@ -15,6 +15,8 @@ import type { CatalogueTable } from '../tables/catalogue'
 import { storageEngineName } from '../../../database/client/table-description'
 import { ImportRecovery, isNodeOutage } from './import-recovery'
 import { pairOfRow } from './row-files'
+import type { ExpiringPair } from '../../../database/model/expiring-pair'
+import { checkExpiry } from '../keys/write-pair'
 
 export interface RefusedRow {
   /** The line of the file, from 1. */
@@ -44,7 +46,7 @@ interface Writing {
 const MOST_ROW_BYTES = DEFAULT_MAX_MESSAGE_BYTES - MEBIBYTE / 4
 
 /** `key` is that of a new row. */
-interface PlacedRow extends KeyValue {
+interface PlacedRow extends ExpiringPair {
   readonly line: number
   /** All keys that the row may already have, `key` first. */
   readonly keys: readonly Uint8Array[]
@@ -75,11 +77,12 @@ export async function importRows(
       continue
     }
     try {
-      const { keys: ownKeys, value } = pairOfRow(table, cells)
+      const { keys: ownKeys, value, expiresAtMs } = pairOfRow(table, cells)
       const keys = ownKeys.map((key) => tableKeys.encode(key))
       const key = keys[0] as Uint8Array
       checkValue(key, value)
-      placed.push({ line, key, keys, value })
+      checkExpiry(client, { key, value, expiresAtMs })
+      placed.push({ line, key, keys, value, expiresAtMs })
     } catch (thrown) {
       if (!isOfPair(thrown)) throw thrown
       refused.push({ line, error: thrown })
@@ -198,7 +201,7 @@ async function writeUnreplicated(
     if (writing.replaces) samples.forget(rows)
     const refusals = await writeUnique(rows, writing)
     samples.add(rows.filter(({ line }) => !refusals.has(line)))
-    await samples.check((some) => readStored(some, writing))
+    await samples.check(writing.client.clock, (some) => readStored(some, writing))
     return refusals
   } catch (thrown) {
     if (!isNodeOutage(thrown)) throw thrown

@@ -1,4 +1,3 @@
-import type { KeyValue } from '../../../base/bytes/bytes'
 import type { FileTable } from './common/file-table'
 import { cellsOfPair, pairFormat, pairOfCells } from './common/file-table'
 import type { Cell } from '../../../database/model/rows/cells'
@@ -7,33 +6,54 @@ import { equalRowKeys } from '../../../database/model/rows/possible-keys'
 import { codecForNewRows, PARTITION_PREFIX_LENGTH } from '../../../database/client/table-description'
 import type { CatalogueTable } from '../tables/catalogue'
 import { rowView } from '../keys/row-view'
+import type { ExpiringPair } from '../../../database/model/expiring-pair'
+import { expiryOfCells, withExpiry } from './common/extra-columns'
+import { noBytes } from '../../../base/bytes/bytes'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import { isTransactionalKey } from '../../../database/model/keys/store-key'
 
 /** Describes a table for reading or writing its rows in a file. */
 export const fileTableOf = ({ schema, name, rows = pairFormat }: CatalogueTable): FileTable => ({ schema, name, rows })
 
 /** @param pair as in the store @returns undefined if it is not a row, although the table has columns */
-export function rowOfPair(table: CatalogueTable, { key, value }: KeyValue): readonly Cell[] | undefined {
-  return table.rows === undefined
-    ? cellsOfPair({ key: key.subarray(PARTITION_PREFIX_LENGTH), value })
-    : rowView(table, key, value)?.cells
+export function rowOfPair(
+  table: CatalogueTable,
+  { key, value, expiresAtMs }: ExpiringPair,
+): readonly Cell[] | undefined {
+  const cells =
+    table.rows === undefined
+      ? cellsOfPair({ key: key.subarray(PARTITION_PREFIX_LENGTH), value })
+      : rowView(table, key, value)?.cells
+  return cells && withExpiry(cells, expiresAtMs)
 }
+
+/** Returns whether rows of a table can have a time to live. Neither transactions nor the SQL layer give them one. */
+export const canRowsExpire = (client: ClusterClient, table: CatalogueTable): boolean =>
+  table.source === 'coordinator' &&
+  client.tables
+    .keys(table)
+    .ranges(noBytes, undefined)
+    .some(({ start }) => !isTransactionalKey(start))
 
 /** Keys without namespace and partition id. */
 export interface RowPair {
   /** All keys that the row may already have; a new row gets the first one. */
   readonly keys: readonly Uint8Array[]
   readonly value: Uint8Array
+  /** The wall time in ms at which the row expires. */
+  readonly expiresAtMs?: number | undefined
 }
 
 /** @param cells values, or their texts @throws SandboxError INVALID_ARGUMENT as `encodeRow` */
 export function pairOfRow({ rows, definition }: CatalogueTable, cells: readonly Cell[]): RowPair {
+  const expiresAtMs = expiryOfCells(rows ?? pairFormat, cells)
   if (rows === undefined) {
     const { key, value } = pairOfCells(cells)
-    return { keys: [key], value }
+    return { keys: [key], value, expiresAtMs }
   }
   const codecVersion = codecForNewRows(definition)
   // `equalRowKeys` also finds keys with more digits than their column has, which must not be written.
   for (const index of rows.keyColumns) if (rows.types[index]?.kind === 'decimal') storedCell(rows, index, cells)
   const keys = equalRowKeys(rows, cells, codecVersion)
-  return { keys, value: encodeRowValue(rows, cells, { codecVersion, schemaVersion: definition.version }) }
+  return { keys, value: encodeRowValue(rows, cells, { codecVersion, schemaVersion: definition.version }), expiresAtMs }
 }

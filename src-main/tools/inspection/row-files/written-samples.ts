@@ -6,13 +6,17 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import { firstThatFit } from '../../../database/client/calls/call-sizes'
 import { text } from '../../../words/tools/text'
 import { BATCHES_IN_FLIGHT } from './common/feed-batches'
+import type { ExpiringPair } from '../../../database/model/expiring-pair'
+import type { Clock } from '../../../base/env/time/clock'
 
 /** Batches in flight end in any order, so the newest sample may not be the newest write. */
 const MAX_SAMPLES_OF_PARTITION = 2 * BATCHES_IN_FLIGHT
 /** A key begins with its namespace and the id of its partition. */
 const PARTITION_PREFIX_BYTES = 9
+/** The store's clock decides when a row expires. */
+const MAX_CLOCK_SKEW_MS = 10_000
 
-interface WrittenRow extends KeyValue {
+interface WrittenRow extends ExpiringPair {
   readonly line: number
   /** All keys that the row may have. */
   readonly keys: readonly Uint8Array[]
@@ -54,10 +58,14 @@ export class WrittenSamples {
    * @param read returns the stored pairs of the rows that exist, by line
    * @throws SandboxError CLIENT_ROWS_LOST; the errors of `read`
    */
-  async check(read: (samples: readonly Sample[]) => Promise<ReadonlyMap<number, KeyValue>>): Promise<void> {
+  async check(
+    clock: Clock,
+    read: (samples: readonly Sample[]) => Promise<ReadonlyMap<number, KeyValue>>,
+  ): Promise<void> {
+    const mustExist = ({ expiresAtMs = Infinity }: Sample) => expiresAtMs > clock.wallTimeMs() + MAX_CLOCK_SKEW_MS
     const chosen = this.#batches().flatMap((batch) => {
-      const [sample] = batch.values()
-      return sample === undefined ? [] : { batch, sample }
+      for (const sample of batch.values()) if (mustExist(sample)) return { batch, sample }
+      return []
     })
     while (chosen.length > 0) {
       const some = chosen.splice(0, firstThatFit(chosen, Infinity, ({ sample }) => sample.bytes).length)
@@ -65,8 +73,8 @@ export class WrittenSamples {
       for (const { batch, sample } of some) {
         const value = stored.get(sample.line)?.value
         if (value !== undefined && murmurHash(value, 0) === sample.checksum) continue
-        // Another batch has replaced it during the read.
-        if (!batch.has(bytesToHex(sample.key))) continue
+        // Another batch has replaced it during the read, or it has expired.
+        if (!batch.has(bytesToHex(sample.key)) || !mustExist(sample)) continue
         throw new SandboxError('CLIENT_ROWS_LOST', text('tableErrors.rowsLost', { line: String(sample.line) }))
       }
     }

@@ -29,6 +29,7 @@ export const en = {
     'Cannot find the partition of a key: the definition of table {table} does not say how keys are distributed over its {count} partitions.',
 
   secretVersions: 'The versions of {key} cannot be read: the store would write the passwords in them to its log.',
+  rowExpired: 'The row has expired, so it was not written.',
   cannotExpire: 'Rows of transactions cannot expire.',
   ofSqlLayer: "DingoDB's SQL layer manages the table {schema}.{table}.",
   ofTenant:
@@ -78,6 +79,8 @@ export const en = {
     date: 'Enter a date such as 2024-08-15.',
     time: 'Enter a time such as 12:34:56.',
     timestamp: 'Enter a date and time such as 2024-08-15 12:34:56.',
+    expiry: 'Enter a time with its zone, such as 2030-08-15T12:34:56Z, or nothing if the row never expires.',
+    hexColumns: 'Enter "key", "value", "key value", or nothing.',
     skippedTime: 'This time was skipped, because the clocks were set forward. Enter another one.',
     repeatedTime: 'This time occurred twice, because the clocks were set back. Enter one of these:\n{first}\n{second}',
   },

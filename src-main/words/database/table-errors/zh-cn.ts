@@ -30,6 +30,7 @@ export const zhCN: Texts<typeof en> = {
   unknownPartitioning: '找不到 key 所属的分区：表 {table} 的定义没有说明 key 如何分布到它的 {count} 个分区。',
 
   secretVersions: '不能读取 {key} 的各个版本：Store 会把其中的密码写入日志。',
+  rowExpired: '该行已过期，因此没有写入。',
   cannotExpire: '事务的行不能设置过期时间。',
   ofSqlLayer: '表 {schema}.{table} 由 DingoDB 的 SQL 层管理。',
   ofTenant: '表 {schema}.{table} 属于租户 {tenant}。本程序只更改默认租户的表。',
@@ -76,6 +77,8 @@ export const zhCN: Texts<typeof en> = {
     date: '请输入日期，例如 2024-08-15。',
     time: '请输入时间，例如 12:34:56。',
     timestamp: '请输入日期和时间，例如 2024-08-15 12:34:56。',
+    expiry: '请输入带时区的时间，例如 2030-08-15T12:34:56Z；永不过期则留空。',
+    hexColumns: '请输入“key”、“value”或“key value”，或者留空。',
     skippedTime: '当时时钟拨快，跳过了这个时间。请输入其他时间。',
     repeatedTime: '当时时钟拨慢，这个时间出现了两次。请输入其中之一：\n{first}\n{second}',
   },

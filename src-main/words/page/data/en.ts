@@ -137,6 +137,10 @@ export const en = {
     skipped: '{count} pair that is not a row was skipped. | {count} pairs that are not rows were skipped.',
     tooLarge:
       'The table is too large to save here: the file has only the first {count} rows. To save all of them, run "dingo-sandbox table export TABLE --output FILE".',
+    escaped: 'Control characters were copied as escapes. To keep them, copy the rows as JSON, or save them.',
+    lostExpiry:
+      'INSERT statements cannot keep the expiry of {count} row. CSV and JSON keep it. | INSERT statements cannot keep the expiry of {count} rows. CSV and JSON keep it.',
+    unknownExpiry: 'DingoDB does not return the time to live of rows. If they have one, their copies will not expire.',
     damaged:
       '{count} row has values that cannot be decoded. The file contains their bytes. | {count} rows have values that cannot be decoded. The file contains their bytes.',
     import: 'Import rows …',

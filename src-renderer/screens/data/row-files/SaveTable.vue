@@ -19,6 +19,8 @@ import { rowFileName, rowFileTypes } from './row-texts'
 import RowBar from './RowBar.vue'
 import TransferDialog from './TransferDialog.vue'
 import { useRowMeter } from './use-row-meter'
+import type { ExtraColumn } from '../../../../src-main/tools/inspection/row-files/common/extra-columns'
+import { useExpiryNote } from './use-expiry-note'
 
 /** Saves all rows of a table in a file. */
 const { table } = defineProps<{ table: TableNode }>()
@@ -26,6 +28,7 @@ const emit = defineEmits<{ close: [] }>()
 
 const { t, locale } = useI18n()
 const client = useApiClient()
+const expiryNote = useExpiryNote()
 const line = useKeyLineStore()
 const format = ref<RowFileFormat>('csv')
 const formats = computed(() => rowFileFormats.map((value) => ({ value, label: t(`data.files.format.${value}`) })))
@@ -54,6 +57,9 @@ let next: ExportPosition | undefined
 let skipped = 0
 let damaged = 0
 let bytes = 0
+let expiring = 0
+let canExpire = false
+let extras: readonly ExtraColumn[] | undefined
 
 function reset(): void {
   request.forget()
@@ -63,6 +69,8 @@ function reset(): void {
   skipped = 0
   damaged = 0
   bytes = 0
+  expiring = 0
+  extras = undefined
 }
 watch(format, reset)
 // The page may show another cluster then, which can have a table with the same id.
@@ -76,7 +84,8 @@ async function save(): Promise<void> {
   error.value = undefined
   do {
     let isRead = false
-    const input = { tableId: table.tableId, format: format.value, from: next }
+    let restartWith: typeof extras
+    const input = { tableId: table.tableId, format: format.value, from: next, extras }
     await request.load(client.keyspace.exportRows.query(input), (part) => {
       const blob = new Blob([part.text])
       parts.push(blob)
@@ -85,10 +94,17 @@ async function save(): Promise<void> {
       next = part.next
       skipped += part.skipped
       damaged += part.damaged
+      expiring += part.expiring
+      ;({ canExpire, restartWith } = part)
       isRead = true
     })
     // It failed, or was cancelled.
     if (!isRead) return
+    if (restartWith !== undefined) {
+      reset()
+      extras = restartWith
+      return save()
+    }
   } while (next !== undefined && bytes < MOST_BYTES && rowCount.value + skipped < MOST_PAIRS)
   saveBlob(
     rowFileName(next === undefined ? table.name : `${table.name}-partial`, format.value),
@@ -98,6 +114,7 @@ async function save(): Promise<void> {
     ...(next === undefined ? [] : [t('data.files.tooLarge', { count: formatCount(rowCount.value, locale.value) })]),
     ...(skipped > 0 ? [t('data.files.skipped', { count: formatCount(skipped, locale.value) }, skipped)] : []),
     ...(damaged > 0 ? [t('data.files.damaged', { count: formatCount(damaged, locale.value) }, damaged)] : []),
+    ...expiryNote(format.value, canExpire, expiring),
   ]
   if (problems.length > 0) {
     const text = problems.reduce((first, second) => t('sentences', { first, second }))

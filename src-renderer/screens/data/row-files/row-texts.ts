@@ -7,7 +7,7 @@ import {
   pairFormat,
   rowFileEndings,
 } from '../../../../src-main/tools/inspection/row-files/common/file-table'
-import { rowWriter } from '../../../../src-main/tools/inspection/row-files/common/write-rows'
+import { missingExtras, rowWriter } from '../../../../src-main/tools/inspection/row-files/common/write-rows'
 import type { Cell } from '../../../../src-main/database/model/rows/cells'
 import { rowFormatOf } from '../../../../src-main/database/model/rows/row-columns'
 import { TimeZone } from '../../../../src-main/database/model/rows/time-zone'
@@ -15,6 +15,7 @@ import { USER_KEY_AT } from '../../../../src-main/database/model/keys/store-key'
 import { useApiClient } from '../../../services/connection/api-client'
 import { isWhole, rawKey } from '../../../parts/tables/row-store'
 import { fileNameOf } from '../file-name'
+import { withExpiry } from '../../../../src-main/tools/inspection/row-files/common/extra-columns'
 
 /** @param table undefined for keys and values */
 export const fileTableOfNode = ({ schema, name }: TableNode, table: RowTable | undefined): FileTable => ({
@@ -45,12 +46,16 @@ export function useRowTexts() {
   }
 
   return async (pairs: readonly PairView[], format: RowFileFormat, table: FileTable): Promise<string> => {
-    const writer = rowWriter(format, table)
-    let text = writer.head
+    const rows: Array<readonly Cell[]> = []
     for (const pair of pairs) {
       const cells = await cellsOf(pair, table)
-      if (cells !== undefined) text += writer.row(cells)
+      if (cells !== undefined) rows.push(withExpiry(cells, pair.expiresAtMs))
     }
-    return text
+    const writer = rowWriter(
+      format,
+      table,
+      rows.flatMap((cells) => missingExtras(table, cells, [])),
+    )
+    return writer.head + rows.map((cells) => writer.row(cells)).join('')
   }
 }

@@ -12,6 +12,10 @@ import { useCopyLoaded } from '../../../services/copy-loaded'
 import type { MenuItem } from '../../../ui/overlays/menu-item'
 import { saveFile } from '../../../ui/save-file'
 import { fileTableOfNode, rowFileName, rowFileTypes, useRowTexts } from './row-texts'
+import { useExpiryNote } from './use-expiry-note'
+import { notice } from '../../../services/notice'
+import { isTransactionalKey } from '../../../../src-main/database/model/keys/store-key'
+import { printableText } from '../../../../src-main/base/strings/visible-text'
 
 interface RowFileSource {
   /** Undefined outside of a table. */
@@ -32,7 +36,12 @@ export function useRowFiles({ table, columns, rows, canWrite, saveAll, importRow
   const { t } = useI18n()
   const textOf = useRowTexts()
   const copyLoaded = useCopyLoaded()
+  const expiryNote = useExpiryNote()
 
+  const noteOn = (format: RowFileFormat): readonly string[] => {
+    const canExpire = table()?.source === 'coordinator' && rows().some(({ key }) => !isTransactionalKey(key.bytes))
+    return expiryNote(format, canExpire, rows().filter(({ expiresAtMs }) => expiresAtMs !== undefined).length)
+  }
   const load = (format: RowFileFormat): Promise<string> => {
     const node = table()
     return node === undefined ? Promise.resolve('') : textOf(rows(), format, fileTableOfNode(node, columns()))
@@ -51,13 +60,22 @@ export function useRowFiles({ table, columns, rows, canWrite, saveAll, importRow
     } satisfies PageCommand
   }
   const copying = rowFileFormats.map((format) =>
-    commandOf('copy', format, (title) => copyLoaded(title, () => load(format))),
+    commandOf('copy', format, (title) => {
+      const note = noteOn(format)
+      return copyLoaded(
+        title,
+        () => load(format),
+        (copied) => (format === 'json' || printableText(copied) === copied ? note : [...note, t('data.files.escaped')]),
+      )
+    }),
   )
   const saving = rowFileFormats.map((format) =>
-    commandOf('save', format, async () => {
+    commandOf('save', format, async (title) => {
       // The user may open another table while long values load.
       const name = rowFileName(table()?.name ?? '', format)
+      const [text] = noteOn(format)
       saveFile(name, await load(format), rowFileTypes[format])
+      if (text !== undefined) notice.value = { kind: 'reason', title, text }
     }),
   )
   const whole: PageCommand = { id: 'data.saveAll', title: () => t('data.files.saveAll'), group: 'file', run: saveAll }

@@ -81,8 +81,8 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
     const whole: Array<{ readonly line: number; readonly cells: readonly RowValue[] }> = []
     for (const { line, cells, error: reason } of rows) {
       if (reason !== undefined) wrong.push({ line, error: reason.serialize() })
-      // Files have no unreadable cells.
-      else whole.push({ line, cells: cells as readonly RowValue[] })
+      // Files have no unreadable cells, but there can be a gap before an extra column.
+      else whole.push({ line, cells: Array.from(cells as readonly RowValue[], (cell) => cell ?? null) })
     }
     if (whole.length === 0) return wrong
     const refused = await client.keyspace.importRows

@@ -50,7 +50,7 @@ describe('commands table export and table import', () => {
     await line.run('table', 'create', 'pairs')
     await line.run('put', 'ada', '0x7', '--table', 'pairs')
     const { stdout } = await line.run('table', 'export', 'pairs', '--format', 'json')
-    expect(stdout).toBe('{"key":"ada","value":"0x307837"}\n')
+    expect(stdout).toBe('{"key":"ada","value":"0x7"}\n')
     line.standardInput = new TextEncoder().encode(stdout)
     await line.run('table', 'import', 'pairs', '-', '--format', 'json', '--replace')
     expect((await line.run('get', 'ada', '--table', 'pairs')).stdout).toBe('0x7\n')
@@ -198,7 +198,8 @@ describe('commands table export and table import', () => {
     expect(await line.run('table', 'export', 'people')).toEqual({
       status: 0,
       stdout: 'id,name,seen\r\n1,0x0100000001ff,\r\n',
-      stderr: 'Wrote the bytes of values that cannot be decoded in 1 row.',
+      stderr:
+        'Wrote the bytes of values that cannot be decoded in 1 row.\nDingoDB does not return the time to live of rows. If they have one, their copies will not expire.',
     })
   })
 

@@ -238,7 +238,20 @@ describe('rows as files', () => {
     await click(1)
     await run('data.copy.json')
     // The fake fills the rest of the value with zeros.
-    expect(copied).toEqual(['{"key":"ada","value":"0x7878780000"}\n'])
+    expect(copied).toEqual(['{"key":"ada","value":{"hex":"7878780000"}}\n'])
+  })
+
+  it('keeps the expiry and control characters, or says that it cannot', async () => {
+    screen.unmount()
+    keyspace.add({ ...pair(200, 'bob', 'a bell\u0007'), expiresAtMs: 4e12 })
+    await open('/data/2')
+    await click(2)
+    await run('data.save.csv')
+    expect(await saved.get('t2.csv')?.text()).toBe(
+      'key,value,_dingo_expires_at\r\nbob,a bell\u0007,2096-10-02T07:06:40Z\r\n',
+    )
+    await run('data.copy.sql')
+    expect(notice.value).toMatchObject({ text: expect.stringMatching(/expiry of 1 row.*Control characters/) as string })
   })
 
   it('is offered in a menu, but not for the keys of the whole store', async () => {
@@ -288,6 +301,17 @@ describe('all rows of a table', () => {
     api.answers.set('tables.detail', () => ({ ...detail(2), lacksRegions: true }))
     await open('/data/2')
     expect(screen.get('[role=alert]').text()).toContain('rows may be missing')
+  })
+
+  it('are read again if a later part needs another column', async () => {
+    api.answers.set('keyspace.exportRows', ({ from, extras }: { from?: unknown; extras?: string[] }) => {
+      const part = { text: `${String(extras)}\n`, rows: 1, skipped: 0, damaged: 0 }
+      if (from === undefined) return { ...part, next: { key: Uint8Array.of(1) } }
+      return extras === undefined ? { ...part, restartWith: ['expires_at'] } : part
+    })
+    await run('data.saveAll')
+    await pressIn('Save')
+    expect(await saved.get('t1.csv')?.text()).toBe('expires_at\nexpires_at\n')
   })
 
   it('are saved with a notice if the file does not have all values', async () => {

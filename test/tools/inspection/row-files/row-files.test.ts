@@ -170,9 +170,8 @@ describe('rows in files', () => {
       const pair = { key: hex('61'), value: hex(value) }
       expect(pairOfCells(cellsOfPair(pair))).toEqual(pair)
     }
-    expect(written('csv', [cellsOfPair({ key: hex('61'), value: hex('00ff') })], { ...table, rows: pairFormat })).toBe(
-      'key,value\r\na,0x00ff\r\n',
-    )
+    const writer = rowWriter('csv', { ...table, rows: pairFormat }, ['hex'])
+    expect(writer.head + writer.row(['0x41', hex('00ff')])).toBe('key,value,_dingo_hex\r\n0x41,0x00ff,value\r\n')
     expect(() => pairOfCells([null, 'x'])).toThrow('The value of the column key is not valid. Enter a value.')
   })
 })

@@ -1,13 +1,13 @@
 import type { KeyValue } from '../../../../base/bytes/bytes'
-import { bytesToHex, hexToBytes } from '../../../../base/bytes/hex'
+import { hexToBytes } from '../../../../base/bytes/hex'
 import type { Cell } from '../../../../database/model/rows/cells'
 import type { RowColumn, RowFormat } from '../../../../database/model/rows/row-columns'
 import { rowFormatOf } from '../../../../database/model/rows/row-columns'
 import { TimeZone } from '../../../../database/model/rows/time-zone'
-import { SandboxError } from '../../../../base/errors/sandbox-error'
 import { decodeText } from '../../../../base/strings/visible-text'
 import { text } from '../../../../words/tools/text'
 import { encodeExactly } from '../../../../base/strings/well-formed-text'
+import { extraName, extraPlace, invalidCell } from './extra-columns'
 
 export const rowFileFormats = ['csv', 'json', 'sql'] as const
 
@@ -45,26 +45,26 @@ const pairColumn = (name: string, keyPosition?: number): RowColumn => ({
 /** Describes a table without columns as one with the columns `key` and `value`. */
 export const pairFormat: RowFormat = rowFormatOf([pairColumn('key', 0), pairColumn('value')], new TimeZone('UTC'))
 
-/** Bytes that are not text become hex, such as `0xcafe`. So do texts that begin with `0x`. */
-export const cellsOfPair = ({ key, value }: KeyValue): readonly Cell[] => [textOfBytes(key), textOfBytes(value)]
+/** Returns a key and its value as texts, or as bytes if they are not text. */
+export const cellsOfPair = ({ key, value }: KeyValue): readonly Cell[] => [
+  decodeText(key) ?? key,
+  decodeText(value) ?? value,
+]
 
-function textOfBytes(bytes: Uint8Array): string {
-  const shown = decodeText(bytes)
-  return shown === undefined || /^0x/i.test(shown) ? `0x${bytesToHex(bytes)}` : shown
-}
-
-/** The opposite of {@link cellsOfPair}. @throws SandboxError INVALID_ARGUMENT */
-export function pairOfCells([key = null, value = null]: readonly Cell[]): KeyValue {
-  return { key: bytesOfCell(key, 'key'), value: bytesOfCell(value, 'value') }
-}
-
-function bytesOfCell(cell: Cell, column: string): Uint8Array {
-  if (cell instanceof Uint8Array) return cell
-  if (typeof cell === 'string' && (cell !== '' || column === 'value')) {
-    return (/^0x(?:[0-9a-f]{2})*$/i.test(cell) && hexToBytes(cell)) || encodeExactly(cell)
+/** Reverses {@link cellsOfPair}. A text is hex only if the extra column says so. @throws SandboxError INVALID_ARGUMENT */
+export function pairOfCells(cells: readonly Cell[]): KeyValue {
+  const inHex = cells[extraPlace(pairFormat, 'hex')] ?? ''
+  if (typeof inHex !== 'string' || !['', 'key', 'value', 'key value'].includes(inHex)) {
+    throw invalidCell(extraName(pairFormat, 'hex'), text('tableErrors.needs.hexColumns'))
   }
-  throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.wrongValue', { column }), {
-    advice: text(cell === null || cell === '' ? 'tableErrors.needs.value' : 'tableErrors.needs.text'),
-    details: { name: column },
-  })
+  if (cells[0] === '') throw invalidCell('key', text('tableErrors.needs.value'))
+  return { key: bytesOfCell(cells[0] ?? null, 'key', inHex), value: bytesOfCell(cells[1] ?? null, 'value', inHex) }
+}
+
+function bytesOfCell(cell: Cell, column: string, inHex: string): Uint8Array {
+  if (cell instanceof Uint8Array) return cell
+  if (typeof cell !== 'string') throw invalidCell(column, text(`tableErrors.needs.${cell === null ? 'value' : 'text'}`))
+  const bytes = inHex.includes(column) ? hexToBytes(cell) : encodeExactly(cell)
+  if (bytes === undefined) throw invalidCell(column, text('tableErrors.needs.bytes'))
+  return bytes
 }

@@ -13,6 +13,7 @@ import type { InferredType } from './infer-type'
 import { looksLikeValue, mayMeanNull, TypeInference, wordOfValue } from './infer-type'
 import { jsonRecords } from './json-records'
 import { parseJsonObject } from './row-json'
+import { extraName } from './extra-columns'
 
 /** The most columns of a file. With a row number, the table has as many as the API takes. */
 const MAX_COLUMNS = 511
@@ -79,7 +80,10 @@ class Survey {
   get result(): InferredColumns {
     const { dialect, rows } = this
     const names = distinctNames(this.columns.map(({ heading }) => heading))
-    const named = this.columns.map((column, at) => ({ ...column, ...column.type.result, name: names[at] ?? '' }))
+    const named = this.columns
+      .map((column, at) => ({ ...column, ...column.type.result, name: names[at] ?? '' }))
+      // In an export, this column says when the rows expire.
+      .filter(({ name }) => name !== extraName({ columns: [] }, 'expires_at'))
     const [key] = named
       .filter((column) => column.key?.canBeKey(column.sqlType, rows))
       .sort((one, other) => one.rank - other.rank)

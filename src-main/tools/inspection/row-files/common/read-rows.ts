@@ -11,7 +11,7 @@ import type { FileTable } from './file-table'
 import { pairFormat } from './file-table'
 import { errorInLine } from './file-text'
 import { jsonRecords } from './json-records'
-import { cellsOfJson, columnNamed, listOfJson } from './row-json'
+import { cellsOfJson, listOfJson, placeInRow } from './row-json'
 import { shortWords } from './short-words'
 
 /** A row of a file, or the reason why it is invalid. */
@@ -74,15 +74,18 @@ function placesOf({ line, fields, error }: CsvRecord, { rows }: FileTable, table
   const places = distinctNames(fields).map((name, at) => {
     const field = fields[at]
     // A table that was created from this file has other names for empty and repeated headings.
-    const renamed = columnNamed(rows.columns, name)
-    const place = renamed >= 0 ? renamed : columnNamed(rows.columns, field ?? '')
+    const renamed = placeInRow(rows, name)
+    const place = renamed >= 0 ? renamed : placeInRow(rows, field ?? '')
     if (place >= 0) return place
     const columns = rows.columns.map(({ name }) => name).join(', ')
     const wrong = text('tableErrors.noColumn', { table, column: shortWords(field ?? '""') })
     throw refused(wrong, text('advice.nameColumns', { columns }))
   })
   const twice = places.find((place, index) => places.indexOf(place) !== index)
-  if (twice !== undefined) throw refused(text('tableErrors.columnTwice', { column: rows.columns[twice]?.name ?? '' }))
+  if (twice !== undefined)
+    throw refused(
+      text('tableErrors.columnTwice', { column: rows.columns[twice]?.name ?? fields[places.indexOf(twice)] ?? '' }),
+    )
   const missing = rows.columns.find(
     ({ nullable }, place) => !nullable && !places.includes(place) && place !== rowNumberColumn(rows),
   )

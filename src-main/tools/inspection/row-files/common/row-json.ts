@@ -8,6 +8,8 @@ import { SandboxError } from '../../../../base/errors/sandbox-error'
 import { decodeText } from '../../../../base/strings/visible-text'
 import type { Text } from '../../../../words/text'
 import { text } from '../../../../words/tools/text'
+import { extraColumns, extraName, extraPlace } from './extra-columns'
+import { pairFormat } from './file-table'
 import { shortWords } from './short-words'
 
 // Rows as JSON objects, in files and on the command line.
@@ -53,10 +55,10 @@ export function cellsOfJson(
   if (given === undefined) {
     throw refused(text('tableErrors.notARowOf', { words: shortWords(line), table }), giveRow(format))
   }
-  const placeOf = (name: string) => columnNamed(columns, name)
+  const placeOf = (name: string) => placeInRow(format, name)
   // Each name ends like this, so most lines show at once that no member was lost.
   if (line.match(/"\s*:/g)?.length !== Object.keys(given).length) checkNamesDiffer(line)
-  const row = placeOf('row') < 0 ? unwrappedRow(given, ['key', 'storeKey', 'found']) : given
+  const row = placeOf('row') < 0 || isPrintedRow(given, format) ? unwrappedRow(given, BESIDE_ROW) : given
   const places = new Set<number>()
   const cells = columns.map((): Cell => null)
   for (const [name, value] of Object.entries(row)) {
@@ -68,6 +70,14 @@ export function cellsOfJson(
   }
   return cells
 }
+
+const BESIDE_ROW = ['key', 'storeKey', 'found']
+
+/** Tells a line of `scan --json` from a row of a table that has a column named `row`. */
+const isPrintedRow = ({ row, ...others }: Readonly<Record<string, unknown>>, { columns }: RowFormat): boolean =>
+  isObject(row) &&
+  columns.every(({ name }) => Object.hasOwn(row, name)) &&
+  Object.keys(others).every((name) => BESIDE_ROW.includes(name))
 
 /** The error INVALID_ARGUMENT for a row that has two values with this name. */
 export const nameTwice = (name: string): SandboxError =>
@@ -103,10 +113,12 @@ export function unwrappedRow(
   throw refused(text('tableErrors.besideRow', { name: shortWords(other) }))
 }
 
-/** Reads what {@link bytesJson} writes. @returns undefined for anything else, also if it has more members */
+/** Reads what {@link bytesJson} writes. @returns undefined for anything else, also if it has more members, or another text than its bytes */
 export function bytesOfJson(value: unknown): Uint8Array | undefined {
   if (!isObject(value) || typeof value['hex'] !== 'string') return undefined
-  return Object.keys(value).every((name) => name === 'hex' || name === 'text') ? hexToBytes(value['hex']) : undefined
+  const { hex, text: shown, ...others } = value
+  const bytes = Object.keys(others).length === 0 ? hexToBytes(hex) : undefined
+  return bytes !== undefined && (shown === undefined || shown === decodeText(bytes)) ? bytes : undefined
 }
 
 const refused = (words: Text, advice?: Text) => new SandboxError('INVALID_ARGUMENT', words, { advice })
@@ -115,6 +127,14 @@ const refused = (words: Text, advice?: Text) => new SandboxError('INVALID_ARGUME
 export function giveRow({ columns }: RowFormat): Text {
   const named = columns.filter(({ isHidden }) => !isHidden).map(({ name }) => `${JSON.stringify(name)}: …`)
   return text('advice.giveRow', { example: `'{${named.join(', ')}}'` })
+}
+
+/** Finds a column of a table, or an extra column of its file. @returns the position of its cell, or -1 */
+export function placeInRow(format: RowFormat, name: string): number {
+  const place = columnNamed(format.columns, name)
+  if (place >= 0) return place
+  const extra = extraColumns.find((each) => extraName(format, each) === name)
+  return extra === undefined || (extra === 'hex' && format !== pairFormat) ? -1 : extraPlace(format, extra)
 }
 
 /** Finds a column by its name, which is case-insensitive in SQL. @returns its index, or -1 */

@@ -13,7 +13,7 @@ export function fileRowKey({ rows }: FileTable, { cells }: FileRow): number | st
   if (cells === undefined) return undefined
   try {
     // Keys that are equal in one codec version are equal in the other.
-    return crc32c(rows === pairFormat ? pairOfCells([cells[0] ?? null, '']).key : encodeRowKey(rows, cells, 1))
+    return crc32c(rows === pairFormat ? pairOfCells(cells.with(1, '')).key : encodeRowKey(rows, cells, 1))
   } catch (thrown) {
     // The writer refuses this row, and says why.
     if (SandboxError.is(thrown, 'INVALID_ARGUMENT')) return undefined

@@ -7,6 +7,7 @@ import { SandboxError } from '../../../../base/errors/sandbox-error'
 import { shortFloat } from '../../../../base/strings/short-float'
 import type { Text } from '../../../../words/text'
 import { text } from '../../../../words/tools/text'
+import { cellText } from '../../../../database/model/rows/cells'
 import { bytesOfJson, checkNamesDiffer, nameTwice, unwrappedRow } from './row-json'
 import { shortWords } from './short-words'
 import { parseVectorId, vectorValuesOf } from './vector-words'
@@ -115,7 +116,8 @@ export function parseScalarNumber(key: string, word: string): bigint | number {
 }
 
 /** Formats a vector's numbers as a JSON list. */
-export const vectorValuesJson = (values: VectorRow['values']): string => jsonText(Array.from(values, shortFloat))
+export const vectorValuesJson = (values: VectorRow['values']): string =>
+  `[${Array.from(values, (each) => (Object.is(each, -0) ? '-0.0' : jsonText(shortFloat(each)))).join()}]`
 
 /** Keeps the types: whole numbers have all their digits and no point, others always a point or an exponent. */
 export function scalarCellJson(cell: ScalarCells[string]): string {
@@ -123,7 +125,7 @@ export function scalarCellJson(cell: ScalarCells[string]): string {
   if (typeof cell === 'object') return `[${cell.map(scalarCellJson).join()}]`
   if (typeof cell === 'bigint') return String(cell)
   if (typeof cell !== 'number') return JSON.stringify(cell)
-  return Number.isFinite(cell) ? String(cell).replace(/^-?\d+$/, '$&.0') : JSON.stringify({ number: String(cell) })
+  return Number.isFinite(cell) ? cellText(cell).replace(/^-?\d+$/, '$&.0') : JSON.stringify({ number: String(cell) })
 }
 
 /** Formats the cells as a JSON object, sorted by name, each as {@link scalarCellJson} does. */

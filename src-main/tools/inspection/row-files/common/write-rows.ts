@@ -9,19 +9,39 @@ import { isShown } from '../../../../database/model/rows/row-columns'
 import type { TimeZone } from '../../../../database/model/rows/time-zone'
 import type { FileTable, RowFileFormat } from './file-table'
 import { cellJson } from './row-json'
+import type { ExtraColumn } from './extra-columns'
+import { extraColumns, extraName, extraPlace } from './extra-columns'
+import { pairFormat } from './file-table'
 
 /** Converts rows to text. Columns that cannot be decoded are written as bytes. */
 export interface RowWriter {
   /** The text before the first row. */
   readonly head: string
-  /** @param cells by column, as `decodeRow` returns them */
+  /** @param cells by column, as `decodeRow` returns them, and then the expiry */
   row(cells: readonly Cell[]): string
 }
 
-export function rowWriter(format: RowFileFormat, table: FileTable): RowWriter {
+/** Returns whether the first line of a format names all columns, so that the extra ones must be known before the first row. */
+export const hasHeadings = (format: RowFileFormat): boolean => format !== 'json' && format !== 'sql'
+
+/** Returns the extra columns that a row needs in a format with headings, and that are not among `known`. */
+export const missingExtras = (table: FileTable, cells: readonly Cell[], known: readonly ExtraColumn[]): ExtraColumn[] =>
+  extraColumns.filter((extra) => !known.includes(extra) && extraField(table, cells, extra) !== null)
+
+function extraField({ rows }: FileTable, cells: readonly Cell[], extra: ExtraColumn): string | null {
+  if (extra === 'expires_at') return (cells[extraPlace(rows, extra)] as string | undefined) ?? null
+  if (rows !== pairFormat) return null
+  return ['key', 'value'].filter((_, index) => cells[index] instanceof Uint8Array).join(' ') || null
+}
+
+/** Creates the writer of a format. SQL leaves out the expiry. @param extras the {@link missingExtras} of all rows */
+export function rowWriter(format: RowFileFormat, table: FileTable, extras: readonly ExtraColumn[] = []): RowWriter {
   switch (format) {
     case 'csv':
-      return csvWriter(table)
+      return csvWriter(
+        table,
+        extraColumns.filter((extra) => extras.includes(extra)),
+      )
     case 'json':
       return jsonWriter(table)
     case 'sql':
@@ -38,19 +58,20 @@ interface WrittenColumn extends RowColumn {
 const columnsOf = ({ rows: { columns, types } }: FileTable): readonly WrittenColumn[] =>
   columns.map((column, index) => ({ ...column, index, kind: types[index]?.kind })).filter(isShown)
 
-function csvWriter(table: FileTable): RowWriter {
+function csvWriter(table: FileTable, extras: readonly ExtraColumn[]): RowWriter {
   const columns = columnsOf(table)
   const { timeZone } = table.rows
   return {
-    head: csvLine(columns.map(({ name }) => name)),
+    head: csvLine([...columns.map(({ name }) => name), ...extras.map((extra) => extraName(table.rows, extra))]),
     row: (cells) =>
-      csvLine(
-        columns.map(({ index, kind }) => {
+      csvLine([
+        ...columns.map(({ index, kind }) => {
           const cell = withZone(cells[index] ?? null, kind, timeZone)
           if (cell === null) return null
           return isList(cell) ? JSON.stringify(cellJson(cell)) : cellText(cell)
         }),
-      ),
+        ...extras.map((extra) => extraField(table, cells, extra)),
+      ]),
   }
 }
 
@@ -62,6 +83,8 @@ function jsonWriter(table: FileTable): RowWriter {
     head: '',
     row: (cells) => {
       const row = columns.map(({ name, index, kind }) => [name, valueOf(cells[index] ?? null, kind)] as const)
+      const expiry = extraField(table, cells, 'expires_at')
+      if (expiry !== null) row.push([extraName(table.rows, 'expires_at'), expiry])
       return `${JSON.stringify(Object.fromEntries(row))}\n`
     },
   }

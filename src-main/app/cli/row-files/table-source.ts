@@ -1,0 +1,88 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { counted } from '../../../base/strings/counted'
+import { decodeText } from '../../../base/strings/visible-text'
+import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { ExpiringPair } from '../../../database/model/expiring-pair'
+import { USER_KEY_AT } from '../../../database/model/keys/store-key'
+import { isUnreadable } from '../../../database/model/rows/cells'
+import type { RegionFailure } from '../../../tools/inspection/regions/region-reads'
+import type { ExtraColumn } from '../../../tools/inspection/row-files/common/extra-columns'
+import type { RowFileFormat } from '../../../tools/inspection/row-files/common/file-table'
+import { hasHeadings, missingExtras, rowWriter } from '../../../tools/inspection/row-files/common/write-rows'
+import { canRowsExpire, fileTableOf, rowOfPair } from '../../../tools/inspection/row-files/row-files'
+import type { CatalogueTable } from '../../../tools/inspection/tables/catalogue'
+import { incomplete } from '../rows/pairs-by-region'
+import { shortName } from '../tables/find-table'
+import type { ExportSource } from './export-file'
+
+/** Reads all pairs of a table, and returns the regions that it could not read. */
+export type TableScan = (
+  each: (pair: ExpiringPair) => Promise<void>,
+  keysOnly: boolean,
+) => Promise<readonly RegionFailure[]>
+
+/** Prepares the export of a table. After the export, `losses` returns a sentence for each thing that the file lacks. */
+export async function tableSource(
+  client: ClusterClient,
+  table: CatalogueTable,
+  format: RowFileFormat,
+  scan: TableScan,
+  signal: AbortSignal,
+): Promise<ExportSource & { losses(): Iterable<string> }> {
+  const fileTable = fileTableOf(table)
+  const canExpire = canRowsExpire(client, table)
+  const readsExpiry = canExpire && (await client.inspection.isSandbox({ signal }))
+  const hasColumns = table.rows !== undefined
+  const counts = { skipped: 0, damaged: 0, expiring: 0 }
+  return {
+    tableId: table.tableId,
+    name: shortName(table),
+    async read(add, addHead) {
+      const extras = hasHeadings(format) && (readsExpiry || !hasColumns) ? await findExtras(scan, hasColumns) : []
+      const writer = rowWriter(format, fileTable, extras)
+      addHead(writer.head)
+      let hasChanged = false
+      const failures = await scan(async (pair) => {
+        const cells = rowOfPair(table, pair)
+        if (cells === undefined) counts.skipped += 1
+        else if (hasHeadings(format) && missingExtras(fileTable, cells, extras).length > 0) hasChanged = true
+        else {
+          if (cells.some(isUnreadable)) counts.damaged += 1
+          if (pair.expiresAtMs !== undefined) counts.expiring += 1
+          await add(writer.row(cells))
+        }
+      }, false)
+      if (failures.length > 0) throw incomplete(failures)
+      if (hasChanged) throw lateExtras()
+    },
+    *losses() {
+      const { skipped, damaged, expiring } = counts
+      // A column of texts would accept them as text when the file is imported.
+      if (damaged > 0) yield `Wrote the bytes of values that cannot be decoded in ${counted(damaged, 'row')}.`
+      if (skipped > 0) yield `Skipped ${counted(skipped, 'pair')} without a valid row key.`
+      if (format === 'sql' && expiring > 0)
+        yield `INSERT statements cannot keep the expiry of ${counted(expiring, 'row')}. CSV and JSON keep it.`
+      if (canExpire && !readsExpiry)
+        yield 'DingoDB does not return the time to live of rows. If they have one, their copies will not expire.'
+    },
+  }
+}
+
+/** Scans the table before the export, because a pipe cannot take back the first line. */
+async function findExtras(scan: TableScan, hasColumns: boolean): Promise<readonly ExtraColumn[]> {
+  const extras = new Set<ExtraColumn>()
+  const isBinary = (bytes: Uint8Array) => decodeText(bytes) === undefined
+  // The export reports the regions that still cannot be read, and writes the rows of the others.
+  await scan(({ key, value, expiresAtMs }) => {
+    if (expiresAtMs !== undefined) extras.add('expires_at')
+    if (!hasColumns && !extras.has('hex') && [key.subarray(USER_KEY_AT), value].some(isBinary)) extras.add('hex')
+    return Promise.resolve()
+  }, hasColumns)
+  return [...extras]
+}
+
+const lateExtras = () =>
+  new SandboxError(
+    'CLIENT_INCOMPLETE_READ',
+    'Expiring or binary rows have appeared during the export, and the file has no column for that. Export again, or use --format json.',
+  )

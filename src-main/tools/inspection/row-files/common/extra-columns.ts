@@ -1,0 +1,59 @@
+// Columns that a file has in addition to those of its table. Their cells follow those of the table's columns.
+import { SandboxError } from '../../../../base/errors/sandbox-error'
+import { DAY_MS } from '../../../../database/model/rows/calendar'
+import type { Cell } from '../../../../database/model/rows/cells'
+import { dateText, parseTimestamp, splitOffset, timeText } from '../../../../database/model/rows/moments'
+import type { RowFormat } from '../../../../database/model/rows/row-columns'
+import type { Text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
+
+/** `expires_at` has the time at which a row expires. `hex` says which of `key` and `value` are written in hex. */
+export const extraColumns = ['expires_at', 'hex'] as const
+
+export type ExtraColumn = (typeof extraColumns)[number]
+
+type Columns = Pick<RowFormat, 'columns'>
+
+/** Returns the name in a file, such as `_dingo_expires_at`. It gets more underscores while the table has a column of that name. */
+export function extraName({ columns }: Columns, extra: ExtraColumn): string {
+  const isTaken = (name: string) => columns.some((column) => column.name.toLowerCase() === name)
+  let name = `_dingo_${extra}`
+  while (isTaken(name)) name = `_${name}`
+  return name
+}
+
+/** Returns the position of its cell in a row. */
+export const extraPlace = ({ columns }: Columns, extra: ExtraColumn): number =>
+  columns.length + extraColumns.indexOf(extra)
+
+/** A time to live can end after the last `Date`. */
+function expiryText(atMs: number): string {
+  const date = dateText(atMs)
+  return date === undefined ? String(atMs) : `${date}T${timeText(atMs % DAY_MS)}Z`
+}
+
+/** Adds the expiry, in ms since 1970, to the cells of all columns of a table. */
+export const withExpiry = (cells: readonly Cell[], atMs: number | undefined): readonly Cell[] =>
+  atMs === undefined ? cells : [...cells, expiryText(atMs)]
+
+/** Returns the member that the JSON of a row has if it expires. @param format undefined for a table without columns */
+export const expiryJson = (format: Columns | undefined, atMs: number | undefined): Readonly<Record<string, string>> =>
+  atMs === undefined ? {} : { [extraName(format ?? { columns: [] }, 'expires_at')]: expiryText(atMs) }
+
+/** Returns when a row expires, in ms since 1970, or undefined for never. @throws SandboxError INVALID_ARGUMENT */
+export function expiryOfCells(format: RowFormat, cells: readonly Cell[]): number | undefined {
+  const cell = cells[extraPlace(format, 'expires_at')] ?? ''
+  if (cell === '') return undefined
+  const word = typeof cell === 'string' ? cell : ''
+  if (/^\d+$/.test(word) && Number.isSafeInteger(Number(word))) return Number(word)
+  const atMs = splitOffset(word)[1] === '' ? undefined : parseTimestamp(word, format.timeZone)
+  if (atMs !== undefined) return atMs
+  throw invalidCell(extraName(format, 'expires_at'), text('tableErrors.needs.expiry'))
+}
+
+/** Returns the error INVALID_ARGUMENT for a value in a column that only a file has. */
+export const invalidCell = (column: string, advice: Text): SandboxError =>
+  new SandboxError('INVALID_ARGUMENT', text('tableErrors.wrongValue', { column }), {
+    advice,
+    details: { name: column },
+  })

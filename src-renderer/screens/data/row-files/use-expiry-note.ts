@@ -1,0 +1,15 @@
+import { useI18n } from 'vue-i18n'
+import type { RowFileFormat } from '../../../../src-main/tools/inspection/row-files/common/file-table'
+import { useOverviewStore } from '../../../services/stores/overview-store'
+import { formatCount } from '../../../ui/format'
+
+/** Returns a function that says why a file lacks the expiry of its rows: in one sentence, or in none if nothing is lost. */
+export function useExpiryNote(): (format: RowFileFormat, canExpire: boolean, expiring: number) => readonly string[] {
+  const { t, locale } = useI18n()
+  const overview = useOverviewStore()
+  return (format, canExpire, expiring) => {
+    if (canExpire && overview.overview?.hasOwnNodes === false) return [t('data.files.unknownExpiry')]
+    const isLost = format === 'sql' && expiring > 0
+    return isLost ? [t('data.files.lostExpiry', { count: formatCount(expiring, locale.value) }, expiring)] : []
+  }
+}
