@@ -19,6 +19,12 @@ export const en = {
   keysNotCompared:
     'The file has too many rows to compare all keys. Rows after line {line} may repeat each other’s keys.',
   storedAsJson: 'The column {column} holds text, so other values are stored as their JSON text.',
+  changed: {
+    float: 'The column {column} keeps about 7 digits, so numbers are rounded: {word} becomes {stored}.',
+    double: 'The column {column} keeps about 16 digits, so numbers are rounded: {word} becomes {stored}.',
+    blanks: 'The column {column} is a CHAR, so spaces at the end of its values are removed. VARCHAR keeps them.',
+    null: 'A vector cannot have null as a value, so {column} is left out where it is null.',
+  },
   noHeader: 'The first line looks like a row, so the columns are numbered.',
   lines: {
     one: 'Line {lines}:',

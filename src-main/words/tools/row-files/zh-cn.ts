@@ -18,6 +18,12 @@ export const zhCN: Texts<typeof en> = {
   repeatedKey: '文件中前面的某一行有相同的键。',
   keysNotCompared: '文件的行数太多，无法比较所有键。第 {line} 行之后的各行可能有重复的键。',
   storedAsJson: '列 {column} 是文本列，因此其他类型的值会存为 JSON 文本。',
+  changed: {
+    float: '列 {column} 约保留 7 位有效数字，数值会被舍入：{word} 变为 {stored}。',
+    double: '列 {column} 约保留 16 位有效数字，数值会被舍入：{word} 变为 {stored}。',
+    blanks: '列 {column} 的类型是 CHAR，值末尾的空格会被去掉。VARCHAR 会保留这些空格。',
+    null: '向量的标量值不能是 null，因此 {column} 为 null 时会被省略。',
+  },
   noHeader: '第一行看起来是数据，因此各列按序号命名。',
   lines: {
     one: '第 {lines} 行：',

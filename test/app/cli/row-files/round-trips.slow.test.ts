@@ -168,11 +168,51 @@ describe('a file of another program', () => {
     expect(await stored('t')).toMatchObject([{ expiresAtMs: undefined }])
   })
 
+  it('keeps negative zero and the name __proto__ in the row of a vector', async () => {
+    const content = '{"id":"1","vector":[-0.0],"scalars":{"__proto__":-0.0}}\n'
+    await run('table create t --vector 1')
+    await importText('t', content, 'json')
+    expect(await quietly('table export t')).toBe(content)
+  })
+
   it('keeps a list with one item in the row of a vector, and a filter finds the item', async () => {
     await run('table create t --vector 1')
     await importText('t', '{"id":1,"vector":[1],"tags":["x"]}', 'json')
     expect(await quietly('table export t')).toContain('"tags":["x"]')
-    expect(await quietly('search t [1] --where tags=x --json')).toContain('"tags":["x"]')
+    expect(await quietly('search t --vector [1] --where tags=x --json')).toContain('"tags":["x"]')
+  })
+})
+
+describe('a value that its column cannot keep', () => {
+  it.each([
+    ['FLOAT', '16777217', 0, 'becomes 16777216'],
+    ['FLOAT', '1e-50', 0, 'becomes 0'],
+    ['FLOAT ARRAY', '[0.123456789]', 0, 'becomes 0.12345679'],
+    ['DOUBLE', '9007199254740993', 0, 'becomes 9007199254740992'],
+    ['CHAR(5)', 'a ', 0, 'spaces at the end'],
+    ['DECIMAL(5,2)', '1.005', 1, 'not valid'],
+    ['INT', '1.5', 1, 'not valid'],
+    ['TIME', '12:00:00.0001', 1, 'not valid'],
+    ['TIMESTAMP', '2024-01-01 12:00:00.000001', 1, 'not valid'],
+    ['TIMESTAMP', '999999-01-01', 1, 'not valid'],
+    ['DATE', '2024-01-01 12:00', 1, 'not valid'],
+    ['DATE', '999999-01-01', 1, 'not valid'],
+  ])('is reported once (%s, %s)', async (type, word, status, note) => {
+    await run('table create t --column id:INT --column', `a:${type}`)
+    const result = await importText('t', `id,a\n1,${word}\n2,${word}\n`)
+    expect([result.status, result.stderr.split(note).length - 1]).toEqual([status, 1])
+  })
+
+  it.each([
+    ['csv', '0.123456789', 'becomes 0.12345679'],
+    ['csv', 'vector,weight\n[1],9007199254740993', 'becomes 9007199254740992'],
+    ['json', '[0.123456789]', 'becomes 0.12345679'],
+    ['json', '{"vector":[1],"scalars":{"a":16777217},"scalarTypes":{"a":"FLOAT32"}}', 'becomes 16777216'],
+    ['json', '{"vector":[1],"a":[0.10000000000000000001]}', 'becomes 0.1.'],
+    ['json', '{"vector":[1],"a":null}', 'a is left out'],
+  ])('is reported for a vector (%s, %s)', async (format, content, note) => {
+    await run('table create t --vector 1 --column weight:DOUBLE')
+    expect((await importText('t', content, format)).stderr).toContain(note)
   })
 })
 

@@ -13,6 +13,7 @@ import { errorInLine } from './file-text'
 import { jsonRecords } from './json-records'
 import { cellsOfJson, listOfJson, placeInRow } from './row-json'
 import { shortWords } from './short-words'
+import { ValueChanges } from './value-changes'
 
 /** A row of a file, or the reason why it is invalid. */
 export type FileRow =
@@ -40,10 +41,18 @@ export function readRows(
   { firstId = 1n, onNote }: RowReading = {},
 ): AsyncGenerator<FileRow, void, undefined> {
   const name = `${table.schema}.${table.name}`
-  const rows =
+  const parsed =
     dialect.format === 'csv' ? csvRows(file, dialect, table, name) : jsonRows(file, dialect, table, name, onNote)
+  const rows = onNote === undefined ? parsed : checkedRows(parsed, table, new ValueChanges(onNote))
   const column = rowNumberColumn(table.rows)
   return column < 0 ? rows : numberedRows(rows, column, firstId)
+}
+
+async function* checkedRows(rows: AsyncIterable<FileRow>, table: FileTable, changes: ValueChanges) {
+  for await (const row of rows) {
+    if (row.cells !== undefined) changes.checkRow(table.rows, row.cells)
+    yield row
+  }
 }
 
 /** Invalid rows count, too, so that correcting one does not change the numbers of the others. */

@@ -16,6 +16,8 @@ import { shortWords } from './short-words'
 import { ColumnTypeChoice, parseScalarWord } from './scalar-words'
 import { parseVectorRow } from './vector-json'
 import { parseVectorId, parseVectorValues, vectorValuesOf } from './vector-words'
+import { ValueChanges } from './value-changes'
+import { english } from '../../../../words/app/text'
 
 /** A vector of a file, or the reason why it is invalid. In a .npy file, `line` counts the rows of the array, from 1. */
 export type FileVector =
@@ -25,14 +27,14 @@ export type FileVector =
 export interface VectorFileOptions {
   /** Rows without an id get this one plus their position in the file. */
   readonly firstId: bigint
-  /** Gets an English sentence for each choice that the user should know of, before the first vector. */
+  /** Gets an English sentence for each choice that the user should know of, and for changed values. */
   readonly onNote: (note: string) => void
 }
 
 interface Unparsed {
   readonly line: number
   /** @param id for a row that has none */
-  readonly parse: (id: bigint) => VectorRow
+  readonly parse: (id: bigint, changes: ValueChanges) => VectorRow
 }
 
 const invalid = (words: Text) => new SandboxError('INVALID_ARGUMENT', words)
@@ -52,11 +54,12 @@ export async function* readVectors(
     dialect === 'npy'
       ? npyVectors(file, table.index)
       : (dialect.format === 'csv' ? csvVectors : jsonVectors)(file, dialect, table.index, options)
+  const changes = new ValueChanges((note) => options.onNote(english(note)))
   let id = options.firstId
   for await (const { line, parse } of vectors) {
     let found: FileVector
     try {
-      const row = parse(id++)
+      const row = parse(id++, changes)
       checkRowId(row.id)
       checkRowValues(table, row.values)
       found = { line, row }
@@ -70,7 +73,7 @@ export async function* readVectors(
 async function* npyVectors(file: PeekableFile, index: VectorIndexDefinition): AsyncIterable<Unparsed> {
   let line = 0
   for await (const numbers of readNpyRows(file.read())) {
-    yield { line: ++line, parse: (id) => ({ id, values: vectorValuesOf(index, numbers) }) }
+    yield { line: ++line, parse: (id, changes) => ({ id, values: vectorValuesOf(index, numbers, changes) }) }
   }
 }
 
@@ -80,9 +83,9 @@ async function* jsonVectors(
   index: VectorIndexDefinition,
 ): AsyncIterable<Unparsed> {
   for await (const { line, words, error } of jsonRecords(file.read(), dialect)) {
-    const parse = (id: bigint) => {
+    const parse = (id: bigint, changes: ValueChanges) => {
       if (error !== undefined) throw error
-      return parseVectorRow(index, words, id)
+      return parseVectorRow(index, words, id, changes)
     }
     yield { line, parse }
   }
@@ -112,7 +115,8 @@ async function* csvVectors(
     if (isEmptyRecord(record) || record.line === layout?.names.line) continue
     yield {
       line: record.line,
-      parse: (id) => vectorOfRecord(index, layout, { ...record, fields: fieldsWithNulls(record, dialect) }, id),
+      parse: (id, changes) =>
+        vectorOfRecord(index, layout, { ...record, fields: fieldsWithNulls(record, dialect) }, id, changes),
     }
   }
 }
@@ -221,25 +225,29 @@ function vectorOfRecord(
   layout: CsvLayout | undefined,
   record: CsvRecord,
   defaultId: bigint,
+  changes: ValueChanges,
 ): VectorRow {
   const { fields } = record
   const error = recordError(record, (layout?.names ?? record).fields.length)
   if (error !== undefined) throw error
-  if (layout === undefined) return { id: defaultId, values: vectorValuesOf(index, numbersIn(fields)) }
+  if (layout === undefined) return { id: defaultId, values: vectorValuesOf(index, numbersIn(fields), changes) }
   const { id, vector, scalars } = layout.header
   const cells = scalars.flatMap(([key, at]) => {
     const word = fields[at] ?? null
     const type = declaredType(index, key) ?? layout.chosen.get(key)?.type ?? 'STRING'
+    if (word !== null && (type === 'FLOAT32' || type === 'DOUBLE'))
+      changes.checkNumber(key, word, type === 'DOUBLE' ? 'double' : 'float')
     return word === null ? [] : [[key, parseScalarWord(key, word, type)] as const]
   })
   return {
     id: id === undefined ? defaultId : parseVectorId(fields[id] ?? ''),
     values:
       typeof vector === 'number'
-        ? parseVectorValues(index, fields[vector] ?? '')
+        ? parseVectorValues(index, fields[vector] ?? '', changes)
         : vectorValuesOf(
             index,
             vector.map((at) => numberIn(fields[at] ?? null)),
+            changes,
           ),
     scalars: Object.fromEntries(cells),
   }

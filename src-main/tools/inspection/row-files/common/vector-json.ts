@@ -1,7 +1,7 @@
 import { ExactNumber, jsonText, parseExactJson } from '../../../../base/strings/exact-json'
 import { bytesToHex } from '../../../../base/bytes/hex'
 import type { VectorIndexDefinition } from '../../../../database/model/vector-index'
-import { isScalarTypeName } from '../../../../database/model/vector-index'
+import { declaredType, isScalarTypeName } from '../../../../database/model/vector-index'
 import type { ScalarCells, ScalarItem, VectorRow } from '../../../../database/model/vector-row'
 import { SandboxError } from '../../../../base/errors/sandbox-error'
 import { shortFloat } from '../../../../base/strings/short-float'
@@ -11,15 +11,16 @@ import { cellText } from '../../../../database/model/rows/cells'
 import { bytesOfJson, checkNamesDiffer, nameTwice, unwrappedRow } from './row-json'
 import { shortWords } from './short-words'
 import { parseVectorId, vectorValuesOf } from './vector-words'
+import type { ValueChanges } from './value-changes'
 
 const invalid = (words: Text) => new SandboxError('INVALID_ARGUMENT', words)
 
-function valuesOfJson(index: VectorIndexDefinition, list: unknown): VectorRow['values'] {
+function valuesOfJson(index: VectorIndexDefinition, list: unknown, changes?: ValueChanges): VectorRow['values'] {
   if (!Array.isArray(list) || !list.every((each) => each instanceof ExactNumber)) {
     throw invalid(text('vectorTables.notAList'))
   }
   const numbers = list.map((each) => Number(each.text))
-  return vectorValuesOf(index, numbers)
+  return vectorValuesOf(index, numbers, changes)
 }
 
 function jsonOf(words: string): unknown {
@@ -40,7 +41,12 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
  * @param defaultId for a row without an id, or a list alone
  * @throws SandboxError INVALID_ARGUMENT
  */
-export function parseVectorRow(index: VectorIndexDefinition, words: string, defaultId?: bigint): VectorRow {
+export function parseVectorRow(
+  index: VectorIndexDefinition,
+  words: string,
+  defaultId?: bigint,
+  changes?: ValueChanges,
+): VectorRow {
   const json = jsonOf(words)
   const row = Array.isArray(json) ? { vector: json } : isRecord(json) ? unwrappedRow(json, ['id', 'found']) : json
   const notARow = () => invalid(text('vectorTables.notARow', { words: shortWords(words) }))
@@ -54,7 +60,26 @@ export function parseVectorRow(index: VectorIndexDefinition, words: string, defa
   const { rest, ...details } = 'scalars' in row ? detailsOfJson(others) : { rest: others }
   const twice = Object.keys(rest).find((name) => Object.hasOwn(scalars, name))
   if (twice !== undefined) throw nameTwice(twice)
-  return { id, values: valuesOfJson(index, vector), scalars: cellsOfJson({ ...rest, ...scalars }), ...details }
+  const members = { ...rest, ...scalars }
+  const parsed = { id, values: valuesOfJson(index, vector, changes), scalars: cellsOfJson(members), ...details }
+  if (changes !== undefined) checkScalars(index, parsed, members, changes)
+  return parsed
+}
+
+function checkScalars(
+  index: VectorIndexDefinition,
+  { scalarTypes }: VectorRow,
+  members: Readonly<Record<string, unknown>>,
+  changes: ValueChanges,
+): void {
+  for (const [key, value] of Object.entries(members)) {
+    if (value === null) changes.noteNull(key)
+    const isFloat = (declaredType(index, key) ?? scalarTypes?.[key]) === 'FLOAT32'
+    for (const item of [value].flat()) {
+      if (item instanceof ExactNumber && (isFloat || /[.e]/i.test(item.text)))
+        changes.checkNumber(key, item.text, isFloat ? 'float' : 'double')
+    }
+  }
 }
 
 function detailsOfJson({ scalarTypes, tableData, expiresAtMs, ...rest }: Readonly<Record<string, unknown>>) {

@@ -7,6 +7,7 @@ import { SandboxError } from '../../../../base/errors/sandbox-error'
 import type { Text } from '../../../../words/text'
 import { text } from '../../../../words/tools/text'
 import { shortWords } from './short-words'
+import type { ValueChanges } from './value-changes'
 
 const PRINTED_NUMBER = /^[+-]?(?:\d+(?:\.\d*)?|\.\d+)(?:e[+-]?\d+)?$/i
 
@@ -19,8 +20,15 @@ export function parseVectorId(word: string): bigint {
 }
 
 /** Does not check their number. @throws SandboxError INVALID_ARGUMENT for bits that are not given as bytes */
-export function vectorValuesOf(index: VectorIndexDefinition, numbers: readonly number[]): VectorRow['values'] {
-  if (!isBinaryIndex(index)) return Float32Array.from(numbers)
+export function vectorValuesOf(
+  index: VectorIndexDefinition,
+  numbers: readonly number[],
+  changes?: ValueChanges,
+): VectorRow['values'] {
+  if (!isBinaryIndex(index)) {
+    changes?.checkVector(numbers)
+    return Float32Array.from(numbers)
+  }
   if (numbers.every((each) => each === (each & 0xff))) return Uint8Array.from(numbers)
   throw invalid(text('vectorTables.notBytes'))
 }
@@ -30,7 +38,11 @@ export function vectorValuesOf(index: VectorIndexDefinition, numbers: readonly n
  *
  * @throws SandboxError INVALID_ARGUMENT
  */
-export function parseVectorValues(index: VectorIndexDefinition, words: string): VectorRow['values'] {
+export function parseVectorValues(
+  index: VectorIndexDefinition,
+  words: string,
+  changes?: ValueChanges,
+): VectorRow['values'] {
   const inner = /^[[{](.*)[\]}]$/s.exec(words.trim())?.[1] ?? ''
   const items = inner
     .replaceAll(/np\.\w+\(([^()]*)\)/g, '$1')
@@ -38,7 +50,7 @@ export function parseVectorValues(index: VectorIndexDefinition, words: string): 
     .split(/\s*,\s*|\s+/)
   if (items.includes('...')) throw invalid(text('vectorTables.shortened'))
   if (!items.every((item) => PRINTED_NUMBER.test(item))) throw invalid(text('vectorTables.notAList'))
-  return vectorValuesOf(index, items.map(Number))
+  return vectorValuesOf(index, items.map(Number), changes)
 }
 
 /**

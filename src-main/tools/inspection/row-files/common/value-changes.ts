@@ -1,0 +1,68 @@
+import { shortFloat } from '../../../../base/strings/short-float'
+import type { Cell } from '../../../../database/model/rows/cells'
+import { isDecimal } from '../../../../database/model/rows/decimals'
+import type { RowFormat } from '../../../../database/model/rows/row-columns'
+import type { Text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
+import { shortWords } from './short-words'
+
+/** Every decimal number with this many digits survives the type (IEEE 754). */
+const SAFE_DIGITS = { float: 6, double: 15 }
+
+function significantDigits(word: string): string {
+  const digits = word.replace(/e.*|\D/gi, '').replace(/^0+/, '')
+  // A pattern for the zeros at the end would take quadratic time.
+  let end = digits.length
+  while (digits[end - 1] === '0') end -= 1
+  return digits.slice(0, end)
+}
+
+/** Reports the first value of each column that an import accepts, but cannot store as the file has it. */
+export class ValueChanges {
+  readonly #noted = new Set<string>()
+  readonly #onNote: (note: Text) => void
+
+  constructor(onNote: (note: Text) => void) {
+    this.#onNote = onNote
+  }
+
+  /** Checks the columns of the types FLOAT, DOUBLE and CHAR. The others refuse a value that they would change. */
+  checkRow({ columns, types }: RowFormat, cells: readonly Cell[]): void {
+    for (const [index, { name, sqlType }] of columns.entries()) {
+      const kind = types[index]?.kind
+      const cell = cells[index]
+      if (kind === 'float' || kind === 'double') {
+        for (const word of Array.isArray(cell) ? cell : [cell])
+          if (typeof word === 'string') this.checkNumber(name, word, kind)
+      } else if (sqlType === 'CHAR' && typeof cell === 'string' && cell.endsWith(' ')) {
+        this.#note(name, text('rowFiles.changed.blanks', { column: name }))
+      }
+    }
+  }
+
+  /** Checks whether an export would write another number. */
+  checkNumber(column: string, word: string, kind: 'float' | 'double'): void {
+    if (this.#noted.has(column) || (word.length <= SAFE_DIGITS[kind] && !/e/i.test(word))) return
+    const number = kind === 'float' ? shortFloat(Math.fround(Number(word))) : Number(word)
+    const stored = String(number)
+    if (stored === word || !Number.isFinite(number) || !isDecimal(word.trim())) return
+    if (significantDigits(stored) === significantDigits(word)) return
+    this.#note(column, text(`rowFiles.changed.${kind}`, { column: shortWords(column), word: shortWords(word), stored }))
+  }
+
+  /** Checks the numbers of a vector. Those of most models have 32 bits already, even if they are printed with more digits. */
+  checkVector(numbers: readonly number[]): void {
+    if (this.#noted.has('vector')) return
+    for (const each of numbers) if (each !== Math.fround(each)) this.checkNumber('vector', String(each), 'float')
+  }
+
+  /** Reports that a vector has null as a scalar value, which the protocol lacks. */
+  noteNull(column: string): void {
+    this.#note(`${column} is null`, text('rowFiles.changed.null', { column: shortWords(column) }))
+  }
+
+  #note(subject: string, note: Text): void {
+    if (!this.#noted.has(subject)) this.#onNote(note)
+    this.#noted.add(subject)
+  }
+}
