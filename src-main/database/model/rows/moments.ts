@@ -9,6 +9,9 @@ const GREGORIAN_START_DAY = -141_427
 /** The limit of JavaScript's dates, before and after 1970. */
 const MAX_MS = 8.64e15
 
+/** A later or earlier time could be stored, but would be read as damaged. */
+const readableMs = (ms: number): number | undefined => (Math.abs(ms) > MAX_MS ? undefined : ms)
+
 /** Formats a date as `2024-08-15`. Returns undefined for impossible days. */
 export function dateText(ms: number): string | undefined {
   return Math.abs(ms) > MAX_MS ? undefined : dayText(Math.floor(ms / DAY_MS), 'gregorian')
@@ -44,7 +47,7 @@ export function withOffset(text: string, timeZone: TimeZone): string {
 /** Undefined if it is not a date. */
 export function parseDate(text: string): number | undefined {
   const day = parseDay(text, 'gregorian')
-  return day && day * DAY_MS
+  return day && readableMs(day * DAY_MS)
 }
 
 /** The seconds can be left out. Undefined if it is not a time. */
@@ -77,7 +80,7 @@ export function parseTimestamp(text: string, timeZone: TimeZone): number | undef
   if (localMs === undefined) return undefined
   const given = (sign === '-' ? -1000 : 1000) * (Number(hours) * 3600 + Number(minutes) * 60 + Number(seconds))
   const [offset, ...others] = ending === undefined ? timeZone.offsetsOfLocal(localMs) : [given]
-  return offset === undefined || others.length > 0 ? undefined : localMs - offset
+  return offset === undefined || others.length > 0 ? undefined : readableMs(localMs - offset)
 }
 
 /** Why a local time is not a timestamp: the clocks skipped it, or repeated it, and it needs one of these offsets. */
