@@ -22,6 +22,8 @@ import { storeOf } from '../../rpc/messages/store'
 
 const SCAN_LIMIT = 64
 const LOOK_UP_TIMEOUT_MS = 1_000
+/** How long a request waits for the coordinators to learn of an epoch that the cache has. */
+const MAX_EPOCH_LAG_MS = 2_000
 
 interface ScanRequest {
   readonly key: Uint8Array
@@ -109,6 +111,10 @@ export class RegionRouter {
   ): Promise<{ readonly refused: readonly RegionRoute[]; readonly regionIds: readonly number[] }> {
     const routes = await deadline.timed('lookup', () => this.#scan(request, deadline.callOptions()))
     const refused = routes.filter((route) => !this.cache.put(route))
+    if (deadline.timeoutMs - deadline.remainingMs > MAX_EPOCH_LAG_MS) {
+      // The cluster may have been restored or replaced, so that the id names another region. If not, its store says so.
+      for (const route of refused) this.cache.drop(this.cache.byId(route.id) ?? route)
+    }
     return { refused, regionIds: routes.map(({ id }) => id) }
   }
 
