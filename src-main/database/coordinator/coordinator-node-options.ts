@@ -9,6 +9,7 @@ import type { SchedulerMode } from '../model/scheduling'
 import type { TraceProbe } from '../tracing/trace-probe'
 import type { JobWaits } from './control/job-waits'
 import type { NodeLocation } from '../../base/strings/host-port'
+import type { UsedIdsFile } from './control/used-ids-file'
 
 export const defaultCoordinatorSettings = {
   /** Ms without a heartbeat after which a store is OFFLINE. */
@@ -61,6 +62,8 @@ export interface CoordinatorNodeOptions {
   readonly resolveOldLocks?: ResolveOldLocks
   /** Whether it lost its data since an earlier start. It then rejoins the group instead of bootstrapping it. Default false. */
   readonly hasLostData?: boolean | undefined
+  /** Keeps restored metadata from handing out ids again. Default: only the stores' reports do. */
+  readonly usedIds?: UsedIdsFile | undefined
   /** Traces changes of the metadata. Default: no tracing. */
   readonly probe?: TraceProbe
   /** The coordinator has failed and must be restarted. */

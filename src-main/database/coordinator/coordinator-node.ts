@@ -282,7 +282,7 @@ export class CoordinatorNode {
     const { clock } = env
     const settings = this.#settings
     const leadership = this.#leadership
-    const control = new MetaControl(leadership, machine, clock)
+    const control = new MetaControl(leadership, machine, clock, this.options.usedIds)
     const tracer = new MetaTracer(control, probe)
     const { reports } = this
     const context: ControlContext = {

@@ -294,7 +294,7 @@ export class StoreNode {
   async #sendHeartbeat(scope: ReportScope, signal: AbortSignal): Promise<void> {
     const { coordinators, hostMetrics, onWarning } = this.options
     this.#figures.refreshGrown()
-    const request = this.#report.heartbeat(scope, (await hostMetrics?.()) ?? {})
+    const request = this.#report.heartbeat(scope, (await hostMetrics?.()) ?? {}, this.controller.commands)
     const response = await coordinators.call(CoordinatorService.method.storeHeartbeat, request, { signal })
     if (signal.aborted) return
     this.meta.server.update(response.storemap, response.clusterState)

@@ -141,7 +141,8 @@ export const problemsZhCN = {
     label: 'epoch 不同',
     title: '{count} 个 Region 有副本的 epoch 不同',
     effect: 'epoch 较旧的一方错过了一次分裂、合并或成员变更。',
-    advice: '请检查该 Store 能否连上此 Region 的 leader。',
+    advice:
+      '请检查该 Store 能否连上此 Region 的 leader。如果 Coordinator 的 epoch 较旧，请检查它们是否是从备份恢复的：此时部分 key 可能无法访问。',
   },
   'other-leader': {
     label: 'leader 不同',

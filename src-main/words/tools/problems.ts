@@ -216,7 +216,8 @@ const en = {
     label: 'epochs differ',
     title: '{count} region has a replica with another epoch | {count} regions have replicas with other epochs',
     effect: 'The older one has missed a split, a merge or a change of peers.',
-    advice: 'Check whether the store reaches the leader of the region.',
+    advice:
+      'Check whether the store reaches the leader of the region. If the coordinators have the older epoch, check whether they were restored from a backup: some keys may then be unreachable.',
   },
   'other-leader': {
     label: 'other leader',

@@ -111,6 +111,8 @@ const places: Readonly<Record<KnownCode | Exclude<ErrorCode, UnwordedCode | Othe
   RAFT_NODE_NOT_FOUND: 'cluster',
   RAFT_NODE_STOPPED: 'cluster',
   NODE_DATA_LOST: 'cluster',
+  NODE_FOLDER_MISMATCH: 'cluster',
+  METADATA_OUTDATED: 'cluster',
   REPLICA_LOST: 'cluster',
   STORE_RECORD_DAMAGED: 'cluster',
   TRACE_STAGE_NOT_FOUND: 'host',

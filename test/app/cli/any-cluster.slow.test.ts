@@ -169,7 +169,7 @@ describe('command doctor', () => {
 
       Warning: 1 region has a replica with another epoch. The older one has missed a split, a merge or a change of peers.
         region 1012 (MYSQL.DINGO_DDL_JOB) on store 20001: 1-0, coordinators: 1-1
-        What to do: Check whether the store reaches the leader of the region.
+        What to do: Check whether the store reaches the leader of the region. If the coordinators have the older epoch, check whether they were restored from a backup: some keys may then be unreachable.
 
       Warning: 1 region has an unexpected replica. The coordinators do not know of it. It does no harm, but takes up space.
         region 1015 (MYSQL.DINGO_DDL_BACKFILL_HISTORY) on store 20002

@@ -74,8 +74,11 @@ describe('error texts', () => {
   })
 
   it.each([
-    ['en', /^If two other nodes have the same data, .* Otherwise, restore the folder from a backup\.$/],
-    ['zh-CN', /^如果另有两个节点保存着相同的数据，.*否则，请从备份恢复该文件夹。$/],
+    [
+      'en',
+      /^If two other nodes have the same data, .* Otherwise, stop the cluster and restore the folder from a backup\.$/,
+    ],
+    ['zh-CN', /^如果另有两个节点保存着相同的数据，.*否则，请停止集群并从备份恢复该文件夹。$/],
   ] as const)('does not advise to delete a damaged folder, which may be the only copy (%s)', (language, advice) => {
     const translate = createTranslator(language).global.t as unknown as typeof t
     const nextSteps = (Object.keys(errorCodes) as ErrorCode[]).map((code) => errorWords(translate, error(code)).next)

@@ -10,6 +10,8 @@ const errorPages: Readonly<Partial<Record<ErrorCode, DocumentPath>>> = {
   RAFT_LOG_DAMAGED: 'docs/reference/raft-log-files.md#a-damaged-log',
   RAFT_LOG_VERSION: 'docs/reference/raft-log-files.md#logs-in-another-format',
   NODE_DATA_LOST: 'docs/reference/cluster-host.md#the-workspace-folder',
+  NODE_FOLDER_MISMATCH: 'docs/reference/cluster-host.md#backups',
+  METADATA_OUTDATED: 'docs/reference/cluster-host.md#backups',
   REPLICA_LOST: 'docs/reference/raft-node.md#a-member-that-lost-its-disk',
   WORKSPACE_MISMATCH: 'docs/reference/cluster-host.md#the-workspace-folder',
   WORKSPACE_GONE: 'docs/reference/session.md#problems-with-the-folder-of-a-cluster',

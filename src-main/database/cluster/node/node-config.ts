@@ -8,6 +8,7 @@ import { readRawEngineSpec } from '../engines/user-engine'
 import type { NodeSettings } from './node-settings'
 import { readNodeSettings } from './node-settings'
 import type { IndexSeed } from '../../model/index-seed'
+import { joinPath, parentPath } from '../../../base/env/disk-path'
 
 export type NodeRole = 'store' | 'coordinator'
 export const nodeRoles: readonly NodeRole[] = ['store', 'coordinator']
@@ -55,6 +56,8 @@ export interface NodeConfig {
   readonly startsWithAll?: boolean
   /** Makes a coordinator rejoin its group instead of founding a new one. Stores detect it themselves. Default false. */
   readonly hasLostData?: boolean
+  /** Where a coordinator notes the ids that it has handed out, a Disk path. Default: see {@link usedIdsPathOf}. */
+  readonly usedIdsFile?: string
   /** Opens services to callers on other machines, who need the node's secret. Default: none. */
   readonly remoteAccess?: readonly RemotePermission[]
   /** Writes all calls of the raw engine to files whose names begin with `path`, a Disk path. Default: none. */
@@ -64,6 +67,16 @@ export interface NodeConfig {
   /** Fixed seeds for vector indexes. The program that starts the node sets them; a file cannot. Default: none. */
   readonly indexSeeds?: readonly IndexSeed[] | undefined
 }
+
+/** The name of a file of used ids begins with this text. */
+export const USED_IDS_PREFIX = 'used-ids-'
+
+/** Returns the name of a cluster's file of used ids. */
+export const usedIdsNameOf = (clusterId: number): string => `${USED_IDS_PREFIX}${String(clusterId)}.json`
+
+/** Returns the Disk path of a coordinator's file of used ids. By default, it is next to the coordinator's folder. */
+export const usedIdsPathOf = ({ usedIdsFile, directory, clusterId }: NodeConfig): string =>
+  usedIdsFile ?? joinPath(parentPath(directory), usedIdsNameOf(clusterId))
 
 /** @throws SandboxError INVALID_ARGUMENT, naming the field */
 export function parseNodeConfig(text: string): NodeConfig {
@@ -86,6 +99,7 @@ export function readNodeConfig(data: PlainData): NodeConfig {
     settings: readNodeSettings(data.field('settings')),
     ...(data.field('startsWithAll').exists && { startsWithAll: data.field('startsWithAll').truth() }),
     ...(data.field('hasLostData').exists && { hasLostData: data.field('hasLostData').truth() }),
+    ...(data.field('usedIdsFile').exists && { usedIdsFile: data.field('usedIdsFile').text() }),
     ...(data.field('remoteAccess').exists && {
       remoteAccess: data
         .field('remoteAccess')

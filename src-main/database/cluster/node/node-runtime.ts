@@ -230,6 +230,8 @@ export class NodeRuntime implements RunnableNode {
 
     await makeDurableDirectory(disk, directory)
     await disk.makePrivate(directory)
+    const { claimFolder, openUsedIds } = this.#surroundings
+    if (claimFolder !== undefined) await claimFolder(disk, this.#config)
     const dataDirectory = joinDiskPath(directory, 'data')
     const rawEngine = await openNodeEngine({
       open: this.#surroundings.openRawEngine,
@@ -262,6 +264,7 @@ export class NodeRuntime implements RunnableNode {
       listener: this.#listener,
       faults: this.#faults,
       openIndex: this.#surroundings.openIndex,
+      openUsedIds,
     })
     this.#parts.role = roleNode
     this.#surroundings.hooks?.opened({ role: roleNode, rawEngine, raftManager })

@@ -5,9 +5,21 @@ import { openRawEngine } from '../engines/open-raw-engine'
 import { indexesInThread } from './index-thread'
 import { createNode } from './node-runtime'
 import type { CreateNode } from './runnable-node'
+import { UsedIdsFile } from '../../coordinator/control/used-ids-file'
+import { claimFolder } from './claim-folder'
+import { usedIdsPathOf } from './node-config'
+import type { NodeSurroundings } from './node-surroundings'
+
+const surroundingsOf = (env: Env): NodeSurroundings => ({
+  env,
+  rpc: grpcTransport,
+  openRawEngine,
+  claimFolder,
+  openUsedIds: (config, onWarning) => new UsedIdsFile(env.disk, usedIdsPathOf(config), onWarning),
+})
 
 /** Creates nodes that speak gRPC and can use all engines. */
-export const createRealNode = (env: Env): CreateNode => createNode({ env, rpc: grpcTransport, openRawEngine })
+export const createRealNode = (env: Env): CreateNode => createNode(surroundingsOf(env))
 
 /**
  * Works like {@link createRealNode}, with one more thread for the nodes' vector indexes. Only the bundled program can
@@ -15,5 +27,5 @@ export const createRealNode = (env: Env): CreateNode => createNode({ env, rpc: g
  */
 export function createBundledNode(env: Env): CreateNode {
   const openIndex = indexesInThread(join(__dirname, 'index-worker.cjs'))
-  return createNode({ env, rpc: grpcTransport, openRawEngine, openIndex })
+  return createNode({ ...surroundingsOf(env), openIndex })
 }

@@ -22,6 +22,7 @@ import type { NodeListener } from './runnable-node'
 import type { NodeConfig, NodeRole } from './node-config'
 import type { NodeNetwork } from './node-network'
 import type { NodeSettings } from './node-settings'
+import type { NodeSurroundings } from './node-surroundings'
 
 /** A store or a coordinator, as the runtime sees it. */
 export interface RoleNode {
@@ -55,6 +56,7 @@ export interface RoleNodeParts {
   readonly listener: NodeListener
   readonly faults: KnownFaults
   readonly openIndex?: OpenIndex | undefined
+  readonly openUsedIds?: NodeSurroundings['openUsedIds']
 }
 
 const NO_REGIONS: ReadonlySet<number> = new Set()
@@ -144,6 +146,7 @@ function createCoordinator(parts: RoleNodeParts): RoleNode {
     channels: network.channels,
     resolveOldLocks: resolveOldLocks(env, config, network.channels),
     hasLostData: config.hasLostData,
+    usedIds: parts.openUsedIds?.(config, listener.onWarning),
     faults: () => currentFaults(parts),
     probe,
     settings: {

@@ -35,6 +35,7 @@ import {
 import type { ClusterTopology } from '../cluster-topology'
 import { DEFAULT_TOPOLOGY, checkTopology, topologyNodes } from '../cluster-topology'
 import { makeEphemeralWorkspace, removeEphemeralWorkspace, sweepEphemeralWorkspaces } from './ephemeral-workspaces'
+import { USED_IDS_PREFIX } from '../node/node-config'
 
 /** A locked workspace folder. */
 export interface ClusterWorkspace {
@@ -228,7 +229,8 @@ const NODE_FOLDER = /^(?:store|coordinator)-\d+$/
 async function keepPrivate(disk: Disk, directory: string): Promise<void> {
   // The record and the lock have temporary files with the same prefix.
   const isOurs = (name: string) =>
-    NODE_FOLDER.test(name) || name.startsWith(CLUSTER_RECORD_NAME) || name.startsWith(LOCK_FILE_NAME)
+    NODE_FOLDER.test(name) ||
+    [CLUSTER_RECORD_NAME, LOCK_FILE_NAME, USED_IDS_PREFIX].some((prefix) => name.startsWith(prefix))
   if ((await disk.list(directory)).every(({ name }) => isOurs(name))) await disk.makePrivate(directory)
 }
 

@@ -3,6 +3,8 @@ import { text } from '../../../words/database/text'
 import type { Disk } from '../../../base/env'
 import { CLUSTER_RECORD_NAME, nodeFolderNames, readClusterRecord } from '../cluster-record'
 import { joinDiskPath, toDiskPath } from './disk-path'
+import { usedIdsNameOf } from '../node/node-config'
+import { REPLACEMENT_SUFFIX } from '../../../base/env/replace-file'
 
 /**
  * Deletes a cluster from disk. Files that are not the cluster's stay, and so does their folder.
@@ -20,9 +22,10 @@ export async function deleteWorkspace(disk: Disk, directory: string): Promise<vo
   }
   const lock = await disk.lock(path)
   try {
-    for (const name of nodeFolderNames(record)) {
-      const folder = joinDiskPath(path, name)
-      if ((await disk.status(folder)) !== undefined) await disk.remove(folder)
+    const usedIds = usedIdsNameOf(record.clusterId)
+    for (const name of [...nodeFolderNames(record), usedIds, usedIds + REPLACEMENT_SUFFIX]) {
+      const own = joinDiskPath(path, name)
+      if ((await disk.status(own)) !== undefined) await disk.remove(own)
     }
     // Last, so that an interrupted deletion can be repeated.
     await disk.remove(joinDiskPath(path, CLUSTER_RECORD_NAME))

@@ -7,6 +7,8 @@ import { MetaDraft } from '../meta/meta-state'
 import type { MetaStateMachine } from '../meta/meta-state-machine'
 import type { MetaView } from '../meta/meta-table'
 import type { Leadership } from './leadership'
+import { skipUsedIds, usedIdsOf } from '../model/used-ids'
+import type { UsedIdsFile } from './used-ids-file'
 
 /** Plans changes on a draft and returns the answer for the caller. Synchronous; may run twice. */
 export type ControlFunction<Answer> = (draft: MetaDraft) => Answer
@@ -27,6 +29,9 @@ export class MetaControl {
   readonly #leadership: Leadership
   readonly #machine: MetaStateMachine
   readonly #clock: Pick<Clock, 'atEndOfTurn'>
+  readonly #usedIds: UsedIdsFile | undefined
+  /** The last term in which the metadata was compared with that file. */
+  #comparedTerm = 0
   #waiting: WaitingCall[] = []
   #isRunning = false
   /** Adds changes to every increment before it is written. Must not throw. */
@@ -34,10 +39,16 @@ export class MetaControl {
   /** Called after each increment that was applied while this coordinator leads. */
   onCommit: (() => void) | undefined
 
-  constructor(leadership: Leadership, machine: MetaStateMachine, clock: Pick<Clock, 'atEndOfTurn'>) {
+  constructor(
+    leadership: Leadership,
+    machine: MetaStateMachine,
+    clock: Pick<Clock, 'atEndOfTurn'>,
+    usedIds: UsedIdsFile | undefined,
+  ) {
     this.#leadership = leadership
     this.#machine = machine
     this.#clock = clock
+    this.#usedIds = usedIds
   }
 
   /** The applied state. May be outdated unless this coordinator leads. */
@@ -105,6 +116,7 @@ export class MetaControl {
     let calls = given ?? []
     try {
       const term = await this.#leadership.ready()
+      if (this.#usedIds !== undefined && term !== this.#comparedTerm) await this.#skipUsedIds(this.#usedIds, term)
       if (given === undefined) calls = this.#takeAll()
       await this.#commit(calls, term)
       for (const { answer } of calls) answer()
@@ -122,7 +134,7 @@ export class MetaControl {
    * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS if the changes exceed a log entry. Errors of the calls themselves are
    * stored.
    */
-  async #commit(calls: readonly WaitingCall[], term: number): Promise<void> {
+  async #commit(calls: ReadonlyArray<Pick<WaitingCall, 'plan'>>, term: number): Promise<void> {
     const draft = new MetaDraft(this.#machine.state)
     for (const { plan } of calls) plan(draft)
     if (draft.isEmpty) {
@@ -138,6 +150,8 @@ export class MetaControl {
       throw tooLarge(SandboxError.from(thrown))
     })
     if (outcome.kind === 'applied' && outcome.result === 'applied') {
+      // Before callers learn the new ids.
+      if (this.#usedIds !== undefined) await this.#usedIds.write(usedIdsOf(this.state))
       this.onCommit?.()
       return
     }
@@ -151,6 +165,18 @@ export class MetaControl {
     }
     if (outcome.code === 'UNCOMMITTED_LIMIT') throw dingoError(Errno.ERETRY_LATER, outcome.message)
     throw this.#leadership.notLeader()
+  }
+
+  /** Advances the counters of metadata that was restored from an older copy, before anything is planned on it. */
+  async #skipUsedIds(file: UsedIdsFile, term: number): Promise<void> {
+    const used = await file.read()
+    const skipped = new MetaDraft(this.state)
+    if (used !== undefined) skipUsedIds(skipped, used)
+    if (!skipped.isEmpty) {
+      await this.#commit([{ plan: (draft) => draft.absorb(skipped) }], term)
+      file.reportOutdatedMetadata()
+    }
+    this.#comparedTerm = term
   }
 
   #takeAll(): WaitingCall[] {

@@ -18,6 +18,7 @@ import { advanceJobs } from '../model/job-progress'
 import { applyRegionReport, mayLead } from '../model/apply-region-report'
 import type { CoordinatorServiceContext } from '../service/service-context'
 import { clusterStateOf, storeMapOf } from '../service/service-context'
+import { skipIdsOfStore } from '../model/used-ids'
 
 /** The keyring with which a store registers at its first heartbeat, as in DingoDB. */
 const OPEN_KEYRING = 'TO_BE_CONTINUED'
@@ -36,6 +37,7 @@ export async function storeHeartbeat(
   const store = requireSender(request.store)
   await control.runIfNeeded((draft) => {
     registerStore(draft, context.wallTimeMs(), store, request.selfStoremapEpoch)
+    if (request.sandbox !== undefined) skipIdsOfStore(draft, request.sandbox)
   })
   liveness.seen(store.id)
   const { storeMetrics } = request

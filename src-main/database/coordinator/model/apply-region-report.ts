@@ -14,6 +14,8 @@ import { isSameEpoch } from '../../model/epoch'
 import { isSameRange } from '../../model/key-range'
 import type { Region, RegionEntry, RegionStateName } from '../../model/region'
 import { peerOn } from '../../model/region'
+import { skipIdsOfRegion } from './used-ids'
+import { maxOf } from '../../../base/collections'
 
 /** The region state for each state that the leader's store reports, as in DingoDB's GenRegionState. Other states change nothing. */
 const STATE_OF_LEADER: ReadonlyMap<ReplicaReport['state'], RegionStateName> = new Map([
@@ -49,6 +51,8 @@ export function applyRegionReport(
       continue
     }
     const superfluous = region ?? draft.get(deletedRegions, replica.regionId)
+    // An unknown region is never deleted: the metadata may be older than its rows.
+    if (superfluous === undefined && replica.region !== undefined) skipIdsOfRegion(draft, replica.region)
     if (superfluous === undefined || !isSuperfluous(superfluous, storeId, replica.region)) continue
     if (isStillToMerge(context, superfluous, storeId)) {
       markCovered('a merged replica must stay until its neighbour has merged, too')
@@ -79,7 +83,13 @@ function applyReplica(
   let current = region
   // A range that no job explains would leave a gap or an overlap.
   if (reported !== undefined && isNewer(reported, region) && isSameRange(reported.range, region.range)) {
-    current = { ...region, epoch: reported.epoch, peers: reported.peers.length > 0 ? reported.peers : region.peers }
+    const peers = reported.peers.length > 0 ? reported.peers : region.peers
+    // Incarnations come from this count, and restored metadata has not counted the latest ones.
+    const changeCount = maxOf(
+      peers.map(({ incarnation }) => incarnation),
+      region.changeCount,
+    )
+    current = { ...region, epoch: reported.epoch, peers, changeCount }
     draft.put(regions, region.id, current)
   }
   const state = STATE_OF_LEADER.get(replicaState)

@@ -8,7 +8,7 @@ import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
 import type { MetaView } from '../meta/meta-table'
-import { clusterFlags, deletedRegions, jobs, regions } from '../meta/meta-table'
+import { clusterFlags, deletedRegions, jobs, regions, stores } from '../meta/meta-table'
 import type { DeletedRegion } from '../meta/row-codecs'
 import { planJob } from './jobs'
 
@@ -79,9 +79,10 @@ export function isKnownRegion(view: MetaView, regionId: number): boolean {
  * @param wantedId 0 or less for the next unused one
  * @throws SandboxError DINGODB_ERROR EREGION_UNAVAILABLE if the id is or was in use
  */
-export function takeRegionId(draft: MetaDraft, wantedId: number): number {
+export function takeRegionId(draft: MetaDraft, { reports }: ControlContext, wantedId: number): number {
   if (wantedId <= 0) return nextRegionId(draft)
-  if (!isKnownRegion(draft, wantedId) && !isChildOfSplit(draft, wantedId)) return wantedId
+  const isOnStore = draft.list(stores).some(({ id }) => reports.replicaOn(id, wantedId) !== undefined)
+  if (!isOnStore && !isKnownRegion(draft, wantedId) && !isChildOfSplit(draft, wantedId)) return wantedId
   const message = `The region id ${String(wantedId)} is or was in use. Get a new one from CreateRegionId.`
   throw dingoError(Errno.EREGION_UNAVAILABLE, message)
 }

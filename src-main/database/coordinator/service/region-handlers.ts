@@ -258,7 +258,7 @@ function createRegion(draft: MetaDraft, context: ControlContext, request: Create
   const range = requireFreeRange(draft, request.range && keyRangeOf(request.range))
   requireWritable(draft)
   requireRoomForRegions(draft, context, 1)
-  const id = takeRegionId(draft, fields.regionId)
+  const id = takeRegionId(draft, context, fields.regionId)
   const { regionType, rawEngine, storeEngine, storeIds, resourceTag, regionName } = fields
   requireKnown(RegionType, regionType, 'type of a region')
   requireKnown(StorageEngine, storeEngine, 'engine')

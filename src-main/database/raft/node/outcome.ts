@@ -80,8 +80,10 @@ export function toNodeError(thrown: unknown, regionId: number): SandboxError {
     return new SandboxError('INTERNAL', message, { details, cause: thrown })
   }
   const stopped = text('dataErrors.coreStopped', { region: regionId, reason: thrown.message })
+  // The leader remembers entries that this member has acknowledged and no longer has. A restart would fail again.
+  const hasLostEntries = thrown.message.startsWith('tocommit(')
   return new SandboxError('RAFT_INVARIANT_VIOLATED', stopped, {
-    advice: text('advice.restartNode'),
+    advice: text(hasLostEntries ? 'advice.afterOlderLog' : 'advice.restartNode'),
     details: { ...details, reason: thrown.code },
     cause: thrown,
   })

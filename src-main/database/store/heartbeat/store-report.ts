@@ -17,6 +17,8 @@ import type { Replica, ReplicaStateName } from '../../model/replica'
 import type { HostMetrics, StoreContext } from '../store-node-options'
 import type { VectorIndexes } from '../vector-indexes/vector-indexes'
 import type { RegionFiguresCollector } from './region-figures'
+import { maxOf } from '../../../base/collections'
+import type { RegionCommand } from '../../model/region-command'
 
 /** A report covers only the store, the store with all regions or with their ids, or some changed regions. */
 export type ReportScope = 'store' | 'all-regions' | 'region-ids' | ReadonlySet<number>
@@ -44,11 +46,13 @@ export class StoreReporter {
     this.#indexes = indexes
   }
 
-  heartbeat(scope: ReportScope, hostMetrics: HostMetrics): HeartbeatRequest {
+  /** @param commands all that the store remembers */
+  heartbeat(scope: ReportScope, hostMetrics: HostMetrics, commands: readonly RegionCommand[]): HeartbeatRequest {
     const { meta } = this.#context
     const { storeId, serverLocation, raftLocation } = meta.server.identity
     this.#hostMetrics = hostMetrics
     const id = BigInt(storeId)
+    const greatest = (ids: readonly number[]) => BigInt(maxOf(ids, 0))
     return {
       selfStoremapEpoch: BigInt(meta.server.epoch),
       store: {
@@ -70,6 +74,11 @@ export class StoreReporter {
         ...(scope === 'region-ids' && {
           sandbox: { regionIds: meta.list().map(({ id: regionId }) => BigInt(regionId)) },
         }),
+      },
+      sandbox: {
+        commandId: greatest(commands.map((command) => command.id)),
+        jobId: greatest(commands.map(({ jobId }) => jobId)),
+        regionId: greatest([...meta.list().map((region) => region.id), ...meta.regions.deletedIds]),
       },
     }
   }

@@ -99,12 +99,13 @@ export const en = {
   enterRule: 'Give HOST:PORT, HOST or HOST:FIRST-LAST. Put an IPv6 address in brackets: [fd00::1].',
   restartNode: 'Restart the node.',
   rebuild:
-    'If two other nodes have the same data, stop this node, move its folder away and start it again: it copies the data from them. If a coordinator has its own configuration file, first set "hasLostData": true in it. Otherwise, restore the folder from a backup: it may be the only copy.',
+    'If two other nodes have the same data, stop this node, move its folder away and start it again: it copies the data from them. If a coordinator has its own configuration file, first set "hasLostData": true in it. Otherwise, stop the cluster and restore the folder from a backup: it may be the only copy.',
   startOthers:
-    'If other stores have its data, start them first, and then this one: it copies the data from them. Otherwise, restore its folder from a backup.',
+    'If other stores have its data, start them first, and then this one: it copies the data from them. Otherwise, stop the cluster and restore the folder from a backup.',
   sameProgramOrNew: 'Open it with the program that wrote it, or create a new cluster in another folder.',
   sameProgram: 'Open it with the program that wrote it.',
-  restoreOrNew: 'Restore its folder from a backup, or create a new cluster in another folder.',
+  restoreOrNew:
+    'Restore all nodes from the same backup, or create a new cluster in another folder. A coordinator that is restored alone does not know later tables, splits and merges.',
   soonOrOther: 'Try again soon, or ask another replica.',
   lookUp: 'Look up the region again.',
   laterTimestamp: 'Read at a later timestamp.',
@@ -113,5 +114,14 @@ export const en = {
   trySshInTerminal: 'Try the same host with ssh in a terminal. It must connect without asking for a password.',
   raiseFileLimit: 'Raise the limit for open files (ulimit -n), then restart the program.',
   openMovedFolder: 'If you moved the folder, open it at its new location. Otherwise, create a new cluster.',
-  restoreStore: 'Restore the folder of the store from a backup, or delete the region or its table.',
+  afterOlderMetadata:
+    'Check the cluster for problems. If a table has keys that cannot be read, keep a copy of the cluster, and restore all nodes from the same backup.',
+  afterOlderLog:
+    'If the folder of this node was restored from a backup, stop all nodes and start them again: it then catches up with the others.',
+  usedIdsFile:
+    'Check the disk. If the coordinator has its own configuration file, "usedIdsFile" in it chooses another place.',
+  ownFolder:
+    "Put this node's own folder back. If it is lost and two other nodes have the same data, move this folder away: the node copies the data from them.",
+  restoreStore:
+    'Stop the cluster and restore the folder of the store from a backup, or delete the region or its table.',
 } as const

@@ -99,12 +99,13 @@ export const zhCN: Texts<typeof en> = {
   enterRule: '请输入 HOST:PORT、HOST 或 HOST:FIRST-LAST。IPv6 地址要放在方括号中：[fd00::1]。',
   restartNode: '请重启该节点。',
   rebuild:
-    '如果另外两个节点有相同的数据，请停止该节点，移走其文件夹，然后重新启动：它会从它们那里复制数据。如果 Coordinator 有自己的配置文件，请先在其中设置 "hasLostData": true。否则，请从备份恢复该文件夹：它可能是唯一的副本。',
+    '如果另外两个节点有相同的数据，请停止该节点，移走其文件夹，然后重新启动：它会从它们那里复制数据。如果 Coordinator 有自己的配置文件，请先在其中设置 "hasLostData": true。否则，请停止集群并从备份恢复该文件夹：它可能是唯一的副本。',
   startOthers:
-    '如果其他 Store 有它的数据，请先启动它们，再启动这个 Store：它会从它们那里复制数据。否则，请从备份恢复它的文件夹。',
+    '如果其他 Store 有它的数据，请先启动它们，再启动这个 Store：它会从它们那里复制数据。否则，请停止集群并从备份恢复该文件夹。',
   sameProgramOrNew: '请用写入它的程序打开，或在其他文件夹中创建新集群。',
   sameProgram: '请用写入它的程序打开。',
-  restoreOrNew: '请从备份恢复它的文件夹，或在其他文件夹中创建新集群。',
+  restoreOrNew:
+    '请从同一份备份恢复所有节点，或在其他文件夹中创建新集群。单独恢复的 Coordinator 不知道此后创建的表以及发生的分裂与合并。',
   soonOrOther: '请稍后重试，或向其他副本发送请求。',
   lookUp: '请重新查询该 Region。',
   laterTimestamp: '请在较晚的时间戳处读取。',
@@ -113,5 +114,11 @@ export const zhCN: Texts<typeof en> = {
   trySshInTerminal: '请在终端中用 ssh 连接同一主机，确认无需输入密码即可连接。',
   raiseFileLimit: '请提高可打开文件数的上限（ulimit -n），然后重新启动程序。',
   openMovedFolder: '如果你移动了文件夹，请在新位置打开；否则请新建集群。',
-  restoreStore: '请从备份恢复该 Store 的文件夹，或删除该 Region 或其所属的表。',
+  afterOlderMetadata:
+    '请检查集群是否有问题。如果某个表有无法读取的 key，请先保留集群的副本，再从同一份备份恢复所有节点的文件夹。',
+  afterOlderLog: '如果该节点的文件夹是从备份恢复的，请停止所有节点后重新启动：它随后会追上其他节点。',
+  usedIdsFile: '请检查磁盘。如果 Coordinator 有自己的配置文件，可用其中的 "usedIdsFile" 指定其他位置。',
+  ownFolder:
+    '请放回该节点自己的文件夹。如果它已丢失，且另外两个节点有相同的数据，请移走此文件夹：节点会从它们那里复制数据。',
+  restoreStore: '请停止集群并从备份恢复该 Store 的文件夹，或删除该 Region 或其所属的表。',
 }

@@ -29,6 +29,11 @@ export const en = {
     'This node has lost its replica of {name} and needs {majority} other voters to restore it, but only {answered} answered. It will try again.',
   noNewLeader:
     'This node cannot restore its replica of {name} yet: the other voters had no new leader within {time} ms. It will try again.',
+  metadataOutdated:
+    'The metadata of the coordinators is older than {file}, probably because their folders were restored. Tables, splits and merges since then are unknown to them. The stores keep those rows, and their ids are not used again.',
+  usedIdsFailed: 'The coordinator cannot use {file}, which keeps it from using ids again after a restore: {reason}',
+  foreignFolder:
+    '{directory} belongs to node {ownerNode} of cluster {ownerCluster}, but this is node {node} of cluster {cluster}.',
   coordinatorLost:
     'The data of this coordinator is lost. The other coordinators are not a majority, so they cannot restore it.',
   replicaLost:

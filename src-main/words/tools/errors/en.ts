@@ -3,7 +3,7 @@ import { en as advice } from '../../base/advice/en'
 /** The folder may be the only copy: of a cluster with one store, or of a region with one replica. */
 const copyOrRestore =
   'If two other nodes have the same data, stop this node, move its folder away and start it again: it copies the data ' +
-  'from them. Otherwise, restore the folder from a backup.'
+  'from them. Otherwise, stop the cluster and restore the folder from a backup.'
 
 /** What happened and what to do next. The reason is mostly the server's message. */
 export const en = {
@@ -375,9 +375,11 @@ export const en = {
       what: 'Other machines can no longer connect to this cluster',
       next: 'To allow this, start the cluster on the command line with --host ADDRESS.',
     },
+    NODE_FOLDER_MISMATCH: { what: 'The folder belongs to another node', next: advice.ownFolder },
+    METADATA_OUTDATED: { what: 'The coordinators have lost their latest changes', next: advice.afterOlderMetadata },
     NODE_DATA_LOST: {
       what: 'A node has lost its data',
-      next: 'If two other nodes have the same data, wait until it is copied from them. Otherwise, restore the folder from a backup.',
+      next: 'If two other nodes have the same data, wait until it is copied from them. Otherwise, stop the cluster and restore the folder from a backup.',
     },
     REPLICA_LOST: {
       what: 'A replica is permanently lost',

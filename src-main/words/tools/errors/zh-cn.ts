@@ -4,7 +4,7 @@ import { zhCN as advice } from '../../base/advice/zh-cn'
 
 /** As in en.ts: the folder may be the only copy. */
 const copyOrRestore =
-  '如果另有两个节点保存着相同的数据，请停止该节点，移走其文件夹，再启动：它会从这些节点复制数据。否则，请从备份恢复该文件夹。'
+  '如果另有两个节点保存着相同的数据，请停止该节点，移走其文件夹，再启动：它会从这些节点复制数据。否则，请停止集群并从备份恢复该文件夹。'
 
 export const zhCN: Texts<typeof en> = {
   inCluster: '集群',
@@ -222,9 +222,11 @@ export const zhCN: Texts<typeof en> = {
       what: '其他机器已无法访问此集群',
       next: '如需允许访问，请在命令行中用 --host 地址 启动它。',
     },
+    NODE_FOLDER_MISMATCH: { what: '该文件夹属于另一个节点', next: advice.ownFolder },
+    METADATA_OUTDATED: { what: 'Coordinator 丢失了最近的变更', next: advice.afterOlderMetadata },
     NODE_DATA_LOST: {
       what: '节点的数据已丢失',
-      next: '如果另有两个节点保存着相同的数据，请等待它复制完成；否则，请从备份恢复其文件夹。',
+      next: '如果另有两个节点保存着相同的数据，请等待它复制完成；否则，请停止集群并从备份恢复该文件夹。',
     },
     REPLICA_LOST: {
       what: '副本已永久丢失',

@@ -77,11 +77,17 @@ const notOfHost = () =>
     advice: text('advice.startStoreAlone'),
   })
 
-/** The directory may be relative to the file. @throws SandboxError INVALID_ARGUMENT, DISK_NOT_FOUND, DISK_IO */
+/** Its paths may be relative to the file. @throws SandboxError INVALID_ARGUMENT, DISK_NOT_FOUND, DISK_IO */
 export async function readNodeConfigFile(env: Pick<Env, 'disk'>, file: string): Promise<NodeConfig> {
   const path = resolve(file)
   const config = parseNodeConfig(new TextDecoder().decode(await env.disk.readFile(toDiskPath(path))))
-  return { ...config, directory: toDiskPath(resolve(dirname(path), config.directory)) }
+  const { directory, usedIdsFile } = config
+  const absolute = (given: string) => toDiskPath(resolve(dirname(path), given))
+  return {
+    ...config,
+    directory: absolute(directory),
+    ...(usedIdsFile !== undefined && { usedIdsFile: absolute(usedIdsFile) }),
+  }
 }
 
 /** Printed when the node is ready. */

@@ -1,0 +1,89 @@
+import type { Disk } from '../../../base/env'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/database/text'
+import type { MetaCounter } from '../meta/row-codecs'
+import type { UsedIds } from '../model/used-ids'
+
+/**
+ * A copy of the coordinators' counters outside of their folders. A folder that is restored from a backup cannot know which ids
+ * were handed out later, and the stores that know may be down. The cluster also works without the file, so its errors
+ * are only warnings.
+ */
+export class UsedIdsFile {
+  readonly #disk: Pick<Disk, 'readFile' | 'replaceFile'>
+  readonly #path: string
+  readonly #onWarning: (error: SandboxError) => void
+  #written: string | undefined
+  #hasWarned = false
+
+  /** @param path a Disk path */
+  constructor(disk: Pick<Disk, 'readFile' | 'replaceFile'>, path: string, onWarning: (error: SandboxError) => void) {
+    this.#disk = disk
+    this.#path = path
+    this.#onWarning = onWarning
+  }
+
+  /** Returns the counters, or undefined if the file is missing or unreadable. Never rejects. */
+  async read(): Promise<UsedIds | undefined> {
+    // Another coordinator may have written it since.
+    this.#written = undefined
+    try {
+      return decode(new TextDecoder().decode(await this.#disk.readFile(this.#path)))
+    } catch (thrown) {
+      if (!SandboxError.is(thrown, 'DISK_NOT_FOUND')) this.#warn(thrown)
+      return undefined
+    }
+  }
+
+  /** Saves the counters durably if they have changed. Never rejects. */
+  async write(used: UsedIds): Promise<void> {
+    const json = encode(used)
+    if (json === this.#written) return
+    try {
+      await this.#disk.replaceFile(this.#path, new TextEncoder().encode(json))
+      this.#written = json
+      this.#hasWarned = false
+    } catch (thrown) {
+      this.#warn(thrown)
+    }
+  }
+
+  /** Warns that the file was ahead of the metadata. */
+  reportOutdatedMetadata(): void {
+    const outdated = text('dataErrors.metadataOutdated', { file: this.#path })
+    this.#onWarning(new SandboxError('METADATA_OUTDATED', outdated, { advice: text('advice.afterOlderMetadata') }))
+  }
+
+  #warn(thrown: unknown): void {
+    if (this.#hasWarned) return
+    this.#hasWarned = true
+    const cause = SandboxError.from(thrown, 'DISK_IO')
+    const failed = text('dataErrors.usedIdsFailed', { file: this.#path, reason: cause.words })
+    this.#onWarning(new SandboxError(cause.code, failed, { advice: text('advice.usedIdsFile'), cause }))
+  }
+}
+
+function encode({ ids, autoIncrements, timestampBound }: UsedIds): string {
+  const byId = (counters: readonly MetaCounter[]) =>
+    Object.fromEntries(counters.map(({ id, value }) => [id, String(value)]))
+  return `${JSON.stringify({ ids: byId(ids), autoIncrements: byId(autoIncrements), timestampBound })}\n`
+}
+
+/** @throws if the text is not one that {@link encode} returns */
+function decode(json: string): UsedIds {
+  const stored = JSON.parse(json) as Record<keyof UsedIds, object>
+  const counters = (byId: object, bits: number) =>
+    Object.entries(byId).map(([id, value]) => ({ id: Number(integerOf(id, 54)), value: integerOf(value, bits) }))
+  return {
+    ids: counters(stored.ids, 53),
+    autoIncrements: counters(stored.autoIncrements, 64),
+    timestampBound: Number(integerOf(stored.timestampBound, 46)),
+  }
+}
+
+/** A number that does not fit into its field, sign included, would make every change of the metadata fail. */
+function integerOf(stored: unknown, bits: number): bigint {
+  const integer = BigInt(String(stored))
+  if (BigInt.asIntN(bits, integer) !== integer) throw new RangeError(`${String(integer)} is too large.`)
+  return integer
+}

@@ -1,0 +1,61 @@
+import type { Region } from '../../model/region'
+import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
+import type { GreatestIds } from '../../rpc/generated/sandbox/replica_report_pb'
+import type { MetaDraft } from '../meta/meta-state'
+import { MAX_RESERVED_ID } from '../meta/meta-state'
+import type { MetaView } from '../meta/meta-table'
+import { autoIncrements, counterOf, idEpochs, lastIdOf, timestampBounds } from '../meta/meta-table'
+import type { MetaCounter } from '../meta/row-codecs'
+import { isKnownRegion } from './regions'
+
+/** The counters whose values must never be handed out twice, even if the metadata is restored from an older copy. */
+export interface UsedIds {
+  /** The last id of each IdEpochType. */
+  readonly ids: readonly MetaCounter[]
+  /** The next value of each table. */
+  readonly autoIncrements: readonly MetaCounter[]
+  /** The physical part below which timestamps may have been allocated, in ms. */
+  readonly timestampBound: number
+}
+
+/** No counter gets this far. A client has chosen such an id, and skipping to it could use up the counter. */
+const MAX_SKIPPED_ID = 2 ** 40
+
+/** Epochs and safe points share the table with the ids, but name nothing. */
+const isIdCounter = ({ id }: MetaCounter): boolean => /^ID_(?!GC_)/.test(IdEpochType[id] ?? '')
+
+/** Reads the counters from the metadata. */
+export const usedIdsOf = (view: MetaView): UsedIds => ({
+  ids: view.list(idEpochs).filter(isIdCounter),
+  autoIncrements: view.list(autoIncrements),
+  timestampBound: view.get(timestampBounds, 0) ?? 0,
+})
+
+/** Advances the counters that are lower than `used`. It changes nothing unless the metadata has lost changes. */
+export function skipUsedIds(draft: MetaDraft, used: UsedIds): void {
+  for (const { id, value } of used.ids) if (value > counterOf(draft, id)) draft.setCounter(id, value)
+  for (const row of used.autoIncrements) {
+    const known = draft.get(autoIncrements, row.id)
+    if (known !== undefined && known.value < row.value) draft.put(autoIncrements, row.id, row)
+  }
+  if (used.timestampBound > (draft.get(timestampBounds, 0) ?? 0)) draft.put(timestampBounds, 0, used.timestampBound)
+}
+
+/** Skips the ids that a store remembers. It would take a new command with such an id for one that it has executed. */
+export function skipIdsOfStore(draft: MetaDraft, greatest: GreatestIds): void {
+  skipTo(draft, IdEpochType.ID_NEXT_REGION_CMD, Number(greatest.commandId))
+  skipTo(draft, IdEpochType.ID_NEXT_JOB, Number(greatest.jobId))
+  const regionId = Number(greatest.regionId)
+  if (!isKnownRegion(draft, regionId)) skipTo(draft, IdEpochType.ID_NEXT_REGION, regionId)
+}
+
+/** Skips the ids of a region that only stores know, so that no new table gets its replicas or its keys. */
+export function skipIdsOfRegion(draft: MetaDraft, { id, schemaId, tableId, indexId, partitionId }: Region): void {
+  skipTo(draft, IdEpochType.ID_NEXT_REGION, id)
+  skipTo(draft, IdEpochType.ID_NEXT_SCHEMA, schemaId)
+  for (const each of [tableId, indexId, partitionId]) skipTo(draft, IdEpochType.ID_NEXT_TABLE, each)
+}
+
+function skipTo(draft: MetaDraft, type: IdEpochType, id: number): void {
+  if (id > Math.max(MAX_RESERVED_ID, lastIdOf(draft, type)) && id <= MAX_SKIPPED_ID) draft.setCounter(type, BigInt(id))
+}
