@@ -144,7 +144,7 @@ export class ClientCore {
       if (missing === undefined) return first
       const nowMs = this.clock.monotonicMs()
       giveUpAtMs ??= nowMs + Math.min(MISSING_REGION_WAIT_MS, deadline.remainingMs / 2)
-      if (nowMs >= giveUpAtMs) throw missingRegion(missing.start)
+      if (nowMs >= giveUpAtMs) throw rangeWithoutRegion(missing.start)
       return undefined
     })
     if (route === 'none') return undefined
@@ -261,7 +261,7 @@ export class ClientCore {
 }
 
 /** Creates the error for a read of a range whose keys have no region from `key` on. */
-export const missingRegion = (key: Uint8Array): SandboxError =>
+export const rangeWithoutRegion = (key: Uint8Array): SandboxError =>
   new SandboxError('CLIENT_INCOMPLETE_READ', text('requestErrors.missingRegion', { key: storeKeyText(key) }), {
     details: { reason: 'missingRegion', key: bytesToHex(key) },
   })

@@ -17,7 +17,7 @@ import type { ClientCore } from './client-core'
 import { InspectionClient } from './inspection-client'
 import { KvClient } from './kv-client'
 import type { TransactionalScanOptions } from './transactional-reads'
-import { ROWS_PER_PAGE, TransactionalReads } from './transactional-reads'
+import { DEFAULT_SCAN_ROWS, TransactionalReads } from './transactional-reads'
 import { changesRow, readLockedValue, readLockOutcome } from './transactions/lock-outcome'
 import { physicalMs } from './transactions/transaction-calls'
 import type { VectorListOptions } from './vectors/vector-reads'
@@ -37,7 +37,7 @@ const COMMIT_WAIT_MS = { copy: 2_000, list: 2_000, page: 300 } as const
 /** A transaction of this age is probably abandoned, so waiting would not help. */
 const ABANDONED_AFTER_MS = 60_000
 const PAGE_TIMESTAMP_TIMEOUT_MS = 1_000
-/** As in the protocol, this timestamp stands for the newest versions. */
+/** As in the protocol, this timestamp selects the newest versions. */
 const NEWEST = 0n
 const KEYS_PER_COMPARISON = 1_000
 
@@ -89,7 +89,7 @@ export class ClusterSnapshot {
 
   /** Yields the rows that transactions have written, by key. */
   async *scanRows(range: KeyRange, options: TransactionalScanOptions): AsyncGenerator<KeyValue, void, undefined> {
-    const { limit = Infinity, pageSize = ROWS_PER_PAGE, ...others } = options
+    const { limit = Infinity, pageSize = DEFAULT_SCAN_ROWS, ...others } = options
     const { timestamp, isCollecting } = await this.#begin(others)
     if (timestamp === NEWEST || limit <= 0) return yield* this.#reads.scan(range, options)
     const paged = { ...others, pageSize: Math.min(pageSize, limit) }

@@ -53,7 +53,7 @@ export interface StoredTransactions {
 
 const MAX_TS = 2n ** 63n - 1n
 /** The default of `pageSize`. */
-export const ROWS_PER_PAGE = 200
+export const DEFAULT_SCAN_ROWS = 200
 /** DingoDB 0.8 accepts no more. */
 const KEYS_PER_CALL = 1_024
 /** Regions can disappear between the look-up and the call. */
@@ -247,7 +247,7 @@ export class TransactionalReads {
   /** Reads a range region by region, and each region in pages. */
   async *#read<Request extends Message, Response extends PageResponse, Item extends { readonly key: Uint8Array }>(
     range: KeyRange,
-    { limit = Infinity, pageSize = ROWS_PER_PAGE, ...options }: TransactionalScanOptions,
+    { limit = Infinity, pageSize = DEFAULT_SCAN_ROWS, ...options }: TransactionalScanOptions,
     { methodOf, request, itemsOf }: PagedMethod<Request, Response, Item>,
   ): AsyncGenerator<Item, void, undefined> {
     checkClientRange(range)

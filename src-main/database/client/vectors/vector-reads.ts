@@ -13,7 +13,7 @@ import { IndexService } from '../../rpc/generated/dingodb/index_pb'
 import { vectorRowMessage, vectorRowOf } from '../../rpc/messages/vector-row'
 import { RowsPerRead } from '../calls/call-sizes'
 import type { ClientCore } from '../client-core'
-import { missingRegion } from '../client-core'
+import { rangeWithoutRegion } from '../client-core'
 import type { Deadline, OperationOptions } from '../calls/deadline'
 import type { RegionRoute } from '../regions/region-route'
 import type { VectorTable } from './vector-table'
@@ -256,7 +256,7 @@ async function readPage(core: ClientCore, key: Uint8Array, page: object, wanted:
       core.deadline(options),
     )
     .catch((thrown: unknown) => {
-      throw SandboxError.is(thrown, 'CLIENT_NO_REGION') ? missingRegion(key) : thrown
+      throw SandboxError.is(thrown, 'CLIENT_NO_REGION') ? rangeWithoutRegion(key) : thrown
     })
   return { vectors: response.vectors, route, wanted }
 }

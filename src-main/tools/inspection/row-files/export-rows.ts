@@ -6,7 +6,7 @@ import { isUnreadable } from '../../../database/model/rows/cells'
 import type { ClusterClient } from '../../../database/client/cluster-client'
 import type { Catalogue, CatalogueTable } from '../tables/catalogue'
 import { rangesOfTables } from '../tables/catalogue'
-import { missingRegion } from '../../../database/client/client-core'
+import { rangeWithoutRegion } from '../../../database/client/client-core'
 import { canRowsExpire, fileTableOf, rowOfPair } from './row-files'
 import { scanPairs } from '../keys/scan-pairs'
 import type { ExtraColumn } from './common/extra-columns'
@@ -64,7 +64,7 @@ export async function exportRows(
   const partitions = client.tables.keys(table).ranges(noBytes, undefined)
   const place = from === undefined ? 0 : partitions.findIndex((range) => rangeContains(range, from.key))
   const partition = partitions[place]
-  if (partition === undefined) throw missingRegion(from?.key ?? noBytes)
+  if (partition === undefined) throw rangeWithoutRegion(from?.key ?? noBytes)
   const rest = { start: from?.key ?? partition.start, end: partition.end }
   const snapshot = client.snapshot('copy', from?.timestamp)
   const endBefore = async (key: Uint8Array | undefined) => {
