@@ -201,10 +201,3 @@ function editDistance(left: string, right: string): number {
 /** The value of `--timeout` in ms, at most a day. @throws SandboxError INVALID_ARGUMENT */
 export const givenTimeoutMs = (options: ParsedOptions): number | undefined =>
   options.wholeNumber('timeout', 1, 86_400_000)
-
-/** The option `--schema` of commands that name a table. */
-export const tableSchemaOption: Option = {
-  name: 'schema',
-  placeholder: 'NAME',
-  help: 'the schema of the table (default: DINGO)',
-}

@@ -1,8 +1,8 @@
 import Papa from 'papaparse'
 
 /** One line of CSV (RFC 4180), with its line break. As in PostgreSQL, null is an empty field, and the empty text is `""`. */
-export const csvLine = (fields: ReadonlyArray<string | null>): string =>
-  `${Papa.unparse([fields], { quotes: needsQuotes })}\r\n`
+export const csvLine = (fields: ReadonlyArray<string | null>, delimiter = ','): string =>
+  `${Papa.unparse([fields], { quotes: needsQuotes, delimiter })}\r\n`
 
 /** Some programs remove blanks around a field without quotes. */
 const needsQuotes = (field: string): boolean => /^$|^\s|\s$/.test(field)

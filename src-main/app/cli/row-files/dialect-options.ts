@@ -25,13 +25,13 @@ export function readDialectOptions(path: string, options: ParsedOptions): GivenD
     throw refused('INSERT statements cannot be imported', 'Export the rows as CSV or JSON')
   options.refuseTogether('header', ['no-header'])
   const isNpy = /\.np[yz]$/i.test(name)
-  const { format } = dialectOfName(name)
+  const { format, delimiter } = dialectOfName(name)
   const ofCsv = ['delimiter', 'header', 'no-header', 'no-quotes'].find((option) => options.flag(option))
   if (ofCsv !== undefined && (isNpy || format === 'json')) throw refused(`--${ofCsv} needs a CSV file`)
   if (isNpy) return 'npy'
   return {
     format: ofCsv === undefined ? format : 'csv',
-    delimiter: readDelimiter(options) ?? (chosen === 'tsv' ? DELIMITERS.tab : undefined),
+    delimiter: readDelimiter(options) ?? delimiter,
     encoding: options.text('encoding'),
     nullWords: options.texts('null'),
     hasHeader: options.flag('no-header') ? false : options.flag('header') || undefined,

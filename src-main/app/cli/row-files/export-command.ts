@@ -9,7 +9,8 @@ import { exportFile } from './export-file'
 import type { TableReader } from '../tables/find-table'
 import { findTableToSave, tableFinder } from '../tables/find-table'
 import type { ParsedOptions } from '../options'
-import { clusterOptions, refused, tableSchemaOption } from '../options'
+import { clusterOptions, refused } from '../options'
+import { schemaOption } from '../tables/new-table'
 import { scalarsOption, vectorTableToRead } from '../tables/read-vector-table'
 import { readByRegion } from '../rows/pairs-by-region'
 import { expectColumns } from '../tables/table-rows'
@@ -24,7 +25,7 @@ In CSV, NULL is an empty field, and the empty text is "".
 If rows expire, or a table without columns has binary data, the file gets the column _dingo_expires_at or _dingo_hex.
 Vectors are exported as JSON lines.`,
   options: [
-    tableSchemaOption,
+    schemaOption,
     { name: 'output', placeholder: 'FILE', help: 'write to this file (default: standard output)' },
     {
       name: 'format',

@@ -126,7 +126,7 @@ export const en = {
     selected: 'Copy or save selected rows',
     copy: 'Copy row as {format} | Copy {count} rows as {format}',
     save: 'Save row as {format} | Save {count} rows as {format}',
-    format: { csv: 'CSV', json: 'JSON lines', sql: 'INSERT statements' },
+    format: { csv: 'CSV', tsv: 'TSV', json: 'JSON lines', sql: 'INSERT statements' },
     formatLabel: 'Format',
     saveAll: 'Save all rows …',
     saveAllTitle: 'Save all rows of {table}',

@@ -29,6 +29,7 @@ export const rowFileName = (name: string, format: RowFileFormat): string => file
 
 export const rowFileTypes: Readonly<Record<RowFileFormat, string>> = {
   csv: 'text/csv',
+  tsv: 'text/tab-separated-values',
   json: 'application/x-ndjson',
   sql: 'application/sql',
 }

@@ -191,6 +191,13 @@ describe('table import --create', () => {
     ])
   })
 
+  it.each(['a\tb\r\n1\tx,y\r\n', 'a\r\nx,y\r\n'])('exports a file with tabs as it was (%#)', async (file) => {
+    const { line, run } = withFile(file, 'in.tsv')
+    await run('--create')
+    await line.run('table', 'export', 'T', '--output', 'out.tsv')
+    expect(new TextDecoder().decode(line.files.get('out.tsv'))).toBe(file)
+  })
+
   it('reads standard input', async () => {
     const { line, exported } = withFile('')
     line.standardInput = Buffer.from('a;b\n1;2\n')

@@ -117,7 +117,9 @@ function bestDelimiter(sample: string, hasQuotes: boolean, columns: readonly str
   return best?.delimiter ?? ','
 }
 
-/** Returns the format that the name of a file shows. Other names, such as `rows.txt`, leave it to the content. */
+/** Returns what the name of a file shows about its dialect. Other names, such as `rows.txt`, leave it to the content. */
 export const dialectOfName = (name: string): GivenDialect => ({
   format: /\.[ct]sv$/i.test(name) ? 'csv' : formatOfFile(name) === 'json' ? 'json' : undefined,
+  // A single column shows no delimiter, and its values may have commas.
+  ...(formatOfFile(name) === 'tsv' && { delimiter: DELIMITERS.tab }),
 })

@@ -9,12 +9,17 @@ import { text } from '../../../../words/tools/text'
 import { encodeExactly } from '../../../../base/strings/well-formed-text'
 import { extraName, extraPlace, invalidCell } from './extra-columns'
 
-export const rowFileFormats = ['csv', 'json', 'sql'] as const
+export const rowFileFormats = ['csv', 'tsv', 'json', 'sql'] as const
 
-/** `json`: one JSON object per line. `sql`: INSERT statements, which cannot be read again. */
+/** `tsv`: CSV with tabs. `json`: one JSON object per line. `sql`: INSERT statements, which cannot be read again. */
 export type RowFileFormat = (typeof rowFileFormats)[number]
 
-export const rowFileEndings: Readonly<Record<RowFileFormat, string>> = { csv: '.csv', json: '.jsonl', sql: '.sql' }
+export const rowFileEndings: Readonly<Record<RowFileFormat, string>> = {
+  csv: '.csv',
+  tsv: '.tsv',
+  json: '.jsonl',
+  sql: '.sql',
+}
 
 /** Undefined for an unknown extension. */
 export function formatOfFile(name: string): RowFileFormat | undefined {

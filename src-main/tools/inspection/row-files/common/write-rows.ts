@@ -38,9 +38,11 @@ function extraField({ rows }: FileTable, cells: readonly Cell[], extra: ExtraCol
 export function rowWriter(format: RowFileFormat, table: FileTable, extras: readonly ExtraColumn[] = []): RowWriter {
   switch (format) {
     case 'csv':
+    case 'tsv':
       return csvWriter(
         table,
         extraColumns.filter((extra) => extras.includes(extra)),
+        format === 'tsv' ? '\t' : ',',
       )
     case 'json':
       return jsonWriter(table)
@@ -58,20 +60,26 @@ interface WrittenColumn extends RowColumn {
 const columnsOf = ({ rows: { columns, types } }: FileTable): readonly WrittenColumn[] =>
   columns.map((column, index) => ({ ...column, index, kind: types[index]?.kind })).filter(isShown)
 
-function csvWriter(table: FileTable, extras: readonly ExtraColumn[]): RowWriter {
+function csvWriter(table: FileTable, extras: readonly ExtraColumn[], delimiter: string): RowWriter {
   const columns = columnsOf(table)
   const { timeZone } = table.rows
   return {
-    head: csvLine([...columns.map(({ name }) => name), ...extras.map((extra) => extraName(table.rows, extra))]),
+    head: csvLine(
+      [...columns.map(({ name }) => name), ...extras.map((extra) => extraName(table.rows, extra))],
+      delimiter,
+    ),
     row: (cells) =>
-      csvLine([
-        ...columns.map(({ index, kind }) => {
-          const cell = withZone(cells[index] ?? null, kind, timeZone)
-          if (cell === null) return null
-          return isList(cell) ? JSON.stringify(cellJson(cell)) : cellText(cell)
-        }),
-        ...extras.map((extra) => extraField(table, cells, extra)),
-      ]),
+      csvLine(
+        [
+          ...columns.map(({ index, kind }) => {
+            const cell = withZone(cells[index] ?? null, kind, timeZone)
+            if (cell === null) return null
+            return isList(cell) ? JSON.stringify(cellJson(cell)) : cellText(cell)
+          }),
+          ...extras.map((extra) => extraField(table, cells, extra)),
+        ],
+        delimiter,
+      ),
   }
 }
 
