@@ -170,7 +170,10 @@ async function importFile(
   world: CommandWorld,
 ): Promise<FeedResult> {
   const client = reader.client()
-  const onNote = (note: Text) => world.output.note(printableLine(english(note)))
+  const onNote = (note: Text) => {
+    // With --create, the plan has said it already.
+    if (!options.flag('create')) world.output.note(printableLine(english(note)))
+  }
   const work = {
     replaces: options.flag('replace'),
     isDry: options.flag('check'),

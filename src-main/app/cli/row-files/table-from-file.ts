@@ -52,10 +52,8 @@ export async function planNewTable(
     onRefused: (row) => lines.add(row),
   })
   output.progress(undefined)
-  if (options.flag('check') || trial.objection !== undefined) {
-    if (!isJson) lines.flush()
-    for (const note of trial.notes) output.note(english(note))
-  }
+  for (const note of trial.notes) output.note(printableLine(english(note)))
+  if (!isJson && (options.flag('check') || trial.objection !== undefined)) lines.flush()
   if (trial.objection !== undefined) throw trial.objection
   return { description: { ...chosen, ...plannedColumns(plan) }, dialect: plan.dialect, counts: trial }
 }

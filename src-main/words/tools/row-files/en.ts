@@ -10,6 +10,8 @@ export const en = {
     'The JSON array is incomplete from line {line} on. The file may be cut off, or a bracket or quote may be missing.',
   inLine: 'Line {line}: {reason}',
   missingColumn: 'The file has no column {column}, which every row of {table} needs. Add it to the file.',
+  ofPairs:
+    'The file is an export of binary keys and values. Create a table without columns, and import the file into it.',
   noRows: 'The file has no columns. Check that it is the right file, and that it is not empty.',
   tooManyColumns: 'The file has more than {most} columns, which is the limit for a new table. Remove some of them.',
   unknownColumn: 'The file has no column {column}. Its columns are {columns}.',

@@ -11,6 +11,7 @@ export const zhCN: Texts<typeof en> = {
   openArray: 'JSON 数组从第 {line} 行起不完整。文件可能被截断，也可能缺少括号或引号。',
   inLine: '第 {line} 行：{reason}',
   missingColumn: '文件中没有列 {column}，而 {table} 的每一行都需要它。请在文件中添加该列。',
+  ofPairs: '该文件导出自二进制键值。请先创建一个没有列的表，再将文件导入其中。',
   noRows: '文件中没有任何列。请检查是否选对了文件，以及文件是否为空。',
   tooManyColumns: '文件的列数超过了新表的上限 {most}。请删除一些列。',
   unknownColumn: '文件中没有列 {column}。它的列是 {columns}。',

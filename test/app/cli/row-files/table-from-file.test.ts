@@ -198,6 +198,11 @@ describe('table import --create', () => {
     expect(new TextDecoder().decode(line.files.get('out.tsv'))).toBe(file)
   })
 
+  it('says in the plan that a chosen type rounds values', async () => {
+    const { run } = withFile(withColumn(['0.123456789']))
+    expect((await run('--create', '--check', '--column', 'v:FLOAT')).stderr).toContain('0.123456789')
+  })
+
   it('reads standard input', async () => {
     const { line, exported } = withFile('')
     line.standardInput = Buffer.from('a;b\n1;2\n')
@@ -224,6 +229,7 @@ describe('table import --create', () => {
     ['[]', ['--format', 'json'], 'The file has no columns.'],
     [Buffer.from('1f8b0800', 'hex'), [], 'The file is compressed'],
     ['{\n "rows": [\n  {"a": 1}\n ]\n}\n', [], 'not a list of rows'],
+    ['key,value,_dingo_hex\na,0xff,value\n', [], 'Create a table without columns'],
     ['[[1],[2]]', ['--format', 'json'], 'not a list of rows'],
     ['[{"a": 1},\n{"a": 2', [], 'incomplete from line 2 on'],
     ['[{"a": 1}]\n[{"a": 2}]', [], 'continues in line 2'],

@@ -53,6 +53,8 @@ class Survey {
   addColumn(heading: string | null): number {
     if (this.columns.length === MAX_COLUMNS)
       throw new SandboxError('INVALID_ARGUMENT', text('rowFiles.tooManyColumns', { most: MAX_COLUMNS }))
+    if (heading === extraName({ columns: [] }, 'hex'))
+      throw new SandboxError('INVALID_ARGUMENT', text('rowFiles.ofPairs'))
     const rank = keyRank(heading ?? '', this.columns.length)
     const type = new TypeInference(this.dialect.format === 'csv' ? 'csv' : 'json')
     return (

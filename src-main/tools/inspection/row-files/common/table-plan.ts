@@ -98,11 +98,12 @@ export async function tryPlan(
   if (problems.length > 0) throw invalidTable(name, problems)
   const rows = describedRows(description) as RowFormat
   const notes: Text[] = []
-  const keys = replaces ? undefined : new RepeatedKeys((note) => notes.push(note))
+  const onNote = (note: Text) => void (isInPlan(note, plan) || notes.push(note))
+  const keys = replaces ? undefined : new RepeatedKeys(onNote)
   const firstValues = plan.columns.map((): Cell => null)
   let accepted = 0
   let refused = 0
-  for await (const row of readRows(file.peek(), plan.dialect, { schema: DEFAULT_SCHEMA, name, rows })) {
+  for await (const row of readRows(file.peek(), plan.dialect, { schema: DEFAULT_SCHEMA, name, rows }, { onNote })) {
     const error = errorOfRow(row, rows, keys)
     if (error === undefined) accepted += 1
     else {
@@ -117,6 +118,10 @@ export async function tryPlan(
   const examples = new Map(plan.columns.map((column, at) => [column.name, firstValues[at] ?? null]))
   return { accepted, refused, examples, notes, objection }
 }
+
+const isInPlan = ({ id, parameters }: Text, { columns }: TablePlan): boolean =>
+  id === 'rowFiles.storedAsJson' &&
+  columns.some(({ name, remark }) => name === parameters['column'] && remark !== undefined)
 
 function errorOfRow(
   { line, cells, error }: FileRow,
