@@ -1,3 +1,6 @@
+import { dataFamilies } from '../engine/apply/raft-record'
+import { SpaceReclaimer } from '../engine/mvcc/space-reclaimer'
+import { encodeRange } from '../engine/mvcc/version-codec'
 import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'
 import { SandboxError } from '../../base/errors/sandbox-error'
 import { text } from '../../words/database/text'
@@ -249,6 +252,13 @@ export class StoreNode {
     })
     this.#figures.start()
     this.garbage.start(this.options.settings?.gcIntervalMs)
+    this.#reclaimUnusedSpace()
+  }
+
+  #reclaimUnusedSpace(): void {
+    const { rawEngine } = this.options
+    const used = this.meta.regions.all().flatMap(({ range }) => (isPlaceholder(range) ? [] : encodeRange(range)))
+    new SpaceReclaimer(rawEngine).noteUnusedOutside(used, dataFamilies(rawEngine))
   }
 
   async #stop(): Promise<void> {

@@ -2,18 +2,17 @@ import type { KeyValue } from '../../../base/bytes/bytes'
 import type { KeyRange } from '../../model/key-range'
 import type { CallCause, RawEngine, RawReader, WriteOptions } from '../../raw-engines/raw-engine'
 import type { RawWriteBatch } from '../../raw-engines/raw-write-batch'
-import { encodeKey, encodeVersionKey, isRangeOfOneKey, versionRange, versionTimestamp } from './version-codec'
+import { encodeKey, encodeVersionKey, versionRange, versionTimestamp } from './version-codec'
 import { KeyFilter } from './key-filter'
 import { deletesManyKeys, nameOfKey, NewestTimestamps } from './newest-timestamps'
 import { firstEntry } from './newest-versions'
+import { SpaceReclaimer } from './space-reclaimer'
 import { walkVersions } from './walk-versions'
 import { defaultColumnFamily } from '../../raw-engines/column-family'
 import { markCovered } from '../../../base/coverage-points'
 
 /** Keeps the thread pool busy without opening thousands of cursors. */
 const WALKS_AT_ONCE = 32
-/** Smaller ranges are left to the compactions that writes cause anyway. */
-const WORTH_COMPACTING_BYTES = 8 * 1024 * 1024
 /** A filter pays off for imports: the store builds one after it has looked up this many keys in batches. */
 const LOOK_UPS_BEFORE_FILTER = 4_096
 const FEWEST_KEYS_OF_BATCH = 16
@@ -23,8 +22,7 @@ export class MvccStore {
   readonly rawEngine: RawEngine
   readonly newest = new NewestTimestamps()
   readonly #gets: GatheredGets
-  readonly #deletedRanges: KeyRange[] = []
-  #isReclaiming = false
+  readonly #space: SpaceReclaimer
   #filter: KeyFilter | undefined
   #lookUps = 0
   #replacing = 0
@@ -32,6 +30,7 @@ export class MvccStore {
   constructor(rawEngine: RawEngine) {
     this.rawEngine = rawEngine
     this.#gets = new GatheredGets(rawEngine)
+    this.#space = new SpaceReclaimer(rawEngine)
   }
 
   /** Operations on the family `default` must be versions or delete ranges. */
@@ -44,15 +43,9 @@ export class MvccStore {
       // The scan of a newer filter may have missed this write.
       if (this.#filter !== filter) this.#filter?.add(batch.operations)
     }
-    if (!batch.deletesRanges) return
     // Otherwise the keys of dropped tables would fill it.
-    if (batch.operations.some(deletesManyKeys)) this.#discardFilter()
-    for (const operation of batch.operations) {
-      if (operation.kind === 'delete-range' && isRangeOfOneKey(operation.range)) {
-        this.#deletedRanges.push(operation.range)
-      }
-    }
-    if (!this.#isReclaiming) void this.#reclaimSpace()
+    if (batch.deletesRanges && batch.operations.some(deletesManyKeys)) this.#discardFilter()
+    this.#space.noteWritten(batch.operations)
   }
 
   /** Runs any other change of region data, such as an ingest. */
@@ -127,22 +120,6 @@ export class MvccStore {
     const read = unknown.length > WALKS_AT_ONCE ? newestOfMany : newestVersions
     const walked = (await read(this.rawEngine, unknown)).values()
     return isKnown.map((each) => (each ? got : walked).next().value as Uint8Array | undefined)
-  }
-
-  /** Compacts deleted ranges, one at a time. Otherwise an idle cluster would never free their space. */
-  async #reclaimSpace(): Promise<void> {
-    this.#isReclaiming = true
-    for (let range = this.#deletedRanges.shift(); range !== undefined; range = this.#deletedRanges.shift()) {
-      try {
-        if ((await this.rawEngine.approximateSize(range)) < WORTH_COMPACTING_BYTES) continue
-        // Also frees the write-ahead log. Engines in memory would write all their data.
-        if (this.rawEngine.supports.survivesProcessDeath) await this.rawEngine.flush()
-        await this.rawEngine.compact({ range })
-      } catch {
-        // A later compaction frees the space.
-      }
-    }
-    this.#isReclaiming = false
   }
 }
 

@@ -55,6 +55,8 @@ const DEFAULT_ALL_ENTRIES_BYTES = 64 * 1024 * 1024
 const LONGEST_COPY_BYTES = 64 * 1024 * 1024
 /** Copies are synced once more bytes than this are waiting. */
 const MOST_COPIED_BYTES = 4 * 1024 * 1024
+/** A log that is shorter than twice this never ends a segment early. */
+const IDLE_RESERVE_BYTES = 1024 * 1024
 
 /** A replica in a log that may be closed. */
 export type StoredReplica = Pick<ReplicaState, 'regionId' | 'hardState' | 'positions'>
@@ -86,6 +88,7 @@ export class StoreLog implements SharedLog {
   /** Retried when the next segments are removed. */
   #undeleted: readonly Segment[] = []
   #mayBeTooLong = true
+  #isShrinkWaiting = false
   #cleaning: Promise<void> | undefined
   #closing: Promise<void> | undefined
 
@@ -127,7 +130,10 @@ export class StoreLog implements SharedLog {
     const { disk, directory } = options
     const recovered = await recoverLog(disk, directory)
     if (!recovered.hasDurableData) await makeDurableDirectory(disk, directory)
-    return new StoreLog(options, recovered)
+    const log = new StoreLog(options, recovered)
+    log.#shrinkIfWorthIt()
+    await log.#cleaning
+    return log
   }
 
   /**
@@ -164,6 +170,7 @@ export class StoreLog implements SharedLog {
     if (replica?.recordedIn === undefined) return
     this.#encoder.removed(replica.number)
     await this.sync()
+    this.#shrinkIfWorthIt()
   }
 
   /**
@@ -252,13 +259,15 @@ export class StoreLog implements SharedLog {
   }
 
   #withRoom(): SegmentEncoder {
-    if (this.#encoder.segment.encodedBytes >= this.#segmentBytes) {
-      this.#encoder.beginSegment(this.#spare.claim())
-      const { segment } = this.#encoder
-      this.#segments.set(segment.sequence, segment)
-      this.#mayBeTooLong = true
-    }
+    if (this.#encoder.segment.encodedBytes >= this.#segmentBytes) this.#beginSegment(this.#spare.claim())
     return this.#encoder
+  }
+
+  #beginSegment(reusedBytes: number): void {
+    this.#encoder.beginSegment(reusedBytes)
+    const { segment } = this.#encoder
+    this.#segments.set(segment.sequence, segment)
+    this.#mayBeTooLong = true
   }
 
   #beginBatch(): BatchInProgress {
@@ -276,10 +285,7 @@ export class StoreLog implements SharedLog {
         for (const log of changed) log.batchDone()
         if (this.#mayBeTooLong && this.#cleaning === undefined) {
           this.#reportOldEntries()
-          this.#cleaning = this.#clean().finally(() => {
-            this.#mayBeTooLong = false
-            this.#cleaning = undefined
-          })
+          this.#beginCleaning(this.#clean())
         }
       },
     }
@@ -297,26 +303,49 @@ export class StoreLog implements SharedLog {
     }
   }
 
-  /** Never rejects: if it fails, the log only stays long. */
-  async #clean(): Promise<void> {
-    try {
-      const { sequence: newest } = this.#encoder.segment
-      for (let oldest = this.#oldest; oldest < newest && this.#isTooLong(); oldest = this.#oldest) {
-        if (!(await this.#canCopyFrom(oldest))) return
-        await this.#remove(oldest)
-      }
-    } catch (thrown) {
+  /** If the work fails, the log only stays long. */
+  #beginCleaning(work: Promise<void>): void {
+    const end = () => {
+      this.#mayBeTooLong = false
+      this.#cleaning = undefined
+      if (this.#isShrinkWaiting) this.#shrinkIfWorthIt()
+    }
+    this.#cleaning = work.then(end, (thrown: unknown) => {
       if (this.#closing === undefined && this.failure === undefined)
         this.#options.onWarning?.(SandboxError.from(thrown))
+      end()
+    })
+  }
+
+  async #clean(): Promise<void> {
+    const { sequence: newest } = this.#encoder.segment
+    for (let oldest = this.#oldest; oldest < newest && this.#isTooLong(this.#segmentBytes); oldest = this.#oldest) {
+      if (!(await this.#canCopyFrom(oldest))) return
+      await this.#remove(oldest)
     }
   }
 
-  /** Whether more than half of the log is obsolete. */
-  #isTooLong(): boolean {
+  /** After a table is dropped, no writes may follow that would fill the segment and start the usual cleaning. */
+  #shrinkIfWorthIt(): void {
+    this.#isShrinkWaiting = this.#cleaning !== undefined
+    if (!this.#isShrinkWaiting && this.#isTooLong(IDLE_RESERVE_BYTES)) this.#beginCleaning(this.#shrink())
+  }
+
+  /** Moves all needed entries to a new segment, and removes the other files. */
+  async #shrink(): Promise<void> {
+    const { sequence } = this.#encoder.segment
+    if (!(await this.#canCopyFrom(sequence)) || this.#closing !== undefined) return
+    this.#beginSegment(0)
+    await this.#remove(sequence)
+    await this.#spare.remove()
+  }
+
+  /** Whether more than half of the log is obsolete, if `reserveBytes` count as needed. */
+  #isTooLong(reserveBytes: number): boolean {
     let bytes = 0
     for (const { encodedBytes } of this.#segments.values()) bytes += encodedBytes
     if (this.#closing !== undefined) return false
-    let needed = this.#segmentBytes
+    let needed = reserveBytes
     for (const { positions } of this.#replicas.values())
       needed += RECORD_HEADER_BYTES + REPLICA_HEADER_BYTES + positions.length
     return bytes > 2 * needed

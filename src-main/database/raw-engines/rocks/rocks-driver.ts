@@ -23,6 +23,11 @@ const ROW_CACHE_BYTES = 4 * 1024 * 1024
  */
 const MOST_CACHED_KEYS = 256
 
+/** With more in its logs, all column families are flushed. It is a little less than one of them takes to flush alone. */
+const MAX_LOGGED_BYTES = 14 * 1024 * 1024
+/** About this much is added to each key in a memtable. */
+const ENTRY_OVERHEAD_BYTES = 32
+
 /** Replaces an open start, because RocksDB needs both bounds of a range. */
 const beforeAllKeys = new Uint8Array([0])
 const behindAllKeys = new Uint8Array(rawEngineLimits.maxKeyBytes + 1).fill(0xff)
@@ -52,6 +57,8 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   readonly #flushes = new JoiningQueue<undefined>(() => this.#flush())
   readonly #writeBufferBytes: number
   #backgroundErrors = 0
+  #loggedBytes = 0
+  #limitingLogs: Promise<void> | undefined
   #lastSearch: Promise<unknown> = Promise.resolve()
 
   constructor(
@@ -139,12 +146,25 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
       if (operation.kind === 'put') batch.tryPut(operation.key, operation.value)
       else if (operation.kind === 'delete') batch.tryDelete(operation.key)
       else batch.tryDeleteRange(operation.range.start ?? beforeAllKeys, operation.range.end ?? behindAllKeys)
+      this.#loggedBytes += bytesOf(operation)
     }
     try {
       await batch.flush() // @stage driver.write:rocksdb
     } catch (thrown) {
       throw fromRocks(thrown, 'writeBatch', this.directory)
     }
+    if (this.#loggedBytes > MAX_LOGGED_BYTES) this.#limitLogs()
+  }
+
+  /**
+   * RocksDB flushes each family when its own buffer is full, and keeps a log until all have flushed it. So one quiet family
+   * could keep a gigabyte of logs. The binding lacks `max_total_wal_size`.
+   */
+  #limitLogs(): void {
+    this.#loggedBytes = 0
+    this.#limitingLogs = this.flush().catch(() => {
+      // The next write and `checkBackgroundWork` report it.
+    })
   }
 
   /** The binding cannot sync, and a flush takes several times as long. */
@@ -165,6 +185,7 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
 
   /** RocksDB syncs its closed logs first, so batches over several families stay atomic in a power loss. */
   async #flush(): Promise<void> {
+    this.#loggedBytes = 0
     try {
       for (const session of this.#sessions.values()) await session.flush()
     } catch (thrown) {
@@ -229,6 +250,7 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   }
 
   async close(): Promise<void> {
+    await this.#limitingLogs
     try {
       await this.#root.close()
     } catch (thrown) {
@@ -262,4 +284,9 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
     at.sessions.set(columnFamily, session)
     return session
   }
+}
+
+function bytesOf(operation: RawWriteOperation): number {
+  if (operation.kind === 'delete-range') return ENTRY_OVERHEAD_BYTES
+  return ENTRY_OVERHEAD_BYTES + operation.key.length + (operation.kind === 'put' ? operation.value.length : 0)
 }

@@ -68,6 +68,47 @@ describe('the log of a store', () => {
     await store.close()
   })
 
+  describe('with 3 MB of removed replicas, which do not fill a segment,', () => {
+    const bytesOn = (disk: SimulatedDisk) =>
+      [...disk.visibleFiles().values()].reduce((sum, { length }) => sum + length, 0)
+
+    /** @param onEvent is called for each operation of the disk from the removal on */
+    async function fillAndRemove(onEvent?: (disk: SimulatedDisk) => void): Promise<SimulatedDisk> {
+      let isRemoving = false
+      const disk = newDisk(() => isRemoving && onEvent?.(disk))
+      const store = await openStore(disk)
+      await put(await store.openRegion(1), 3)
+      const regionIds = Array.from({ length: 12 }, (_, position) => position + 2)
+      for (const regionId of regionIds) {
+        const log = await store.openRegion(regionId)
+        await put(log, 1, 250_000)
+        await log.close()
+      }
+      isRemoving = true
+      await Promise.all(regionIds.map((regionId) => store.remove(regionId)))
+      await expect.poll(() => bytesOn(disk)).toBeLessThan(10_000)
+      await store.close()
+      return disk
+    }
+
+    test('frees their space without further writes', async () => {
+      const store = await openStore(await fillAndRemove())
+      expect([...store.replicas].map(({ positions }) => positions.lastIndex)).toEqual([3])
+    })
+
+    test('keeps the others in a power loss at any moment, and frees the space at the next start', async () => {
+      const forks: SimulatedDisk[] = []
+      await fillAndRemove((disk) => forks.push(disk.fork({ random: new SeededRandom(forks.length) })))
+      for (const disk of forks) {
+        disk.crash()
+        const store = await openStore(disk)
+        expect((await store.openRegion(1)).lastIndex).toBe(3)
+        if ([...store.replicas].length === 1) expect(bytesOn(disk)).toBeLessThan(1_100_000)
+        await store.close()
+      }
+    })
+  })
+
   test('removes old files once more than half of the log is obsolete, and keeps needed entries', async () => {
     const disk = newDisk()
     const store = await openStore(disk, { segmentBytes: 2_000, cacheBytes: 0 })

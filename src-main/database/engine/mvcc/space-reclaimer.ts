@@ -1,0 +1,120 @@
+import { compareBytes, largerKey, smallerKey } from '../../../base/bytes/bytes'
+import type { KeyBounds, KeyRange } from '../../model/key-range'
+import type { RawEngine } from '../../raw-engines/raw-engine'
+import type { RawWriteOperation } from '../../raw-engines/raw-write-batch'
+
+/** Less garbage in a column family is left to the compactions that writes cause anyway. */
+const MIN_GARBAGE_BYTES = 1024 * 1024
+/** A compaction covers at most this many bytes for each one that it frees. */
+const MAX_COMPACTED_PER_FREED = 10
+/** Deleted keys among more than this many times as many others are not counted. */
+const MAX_KEPT_PER_DELETED = 4
+/** Shorter ranges count as garbage without a look at their keys. */
+const MIN_SAMPLED_BYTES = 16 * 1024
+/** Commits and commands delete small records here all the time. */
+const busyFamilies: ReadonlySet<string> = new Set(['lock', 'meta'])
+
+interface Deletion {
+  readonly columnFamily: string
+  readonly range: KeyBounds
+  /** The number of deleted keys; missing if the whole range was deleted. */
+  readonly keyCount?: number
+}
+
+/**
+ * Adds up the deletions of all regions, and compacts them in the background once the sum is worth it. RocksDB and LevelDB
+ * free space only in compactions, which an idle store would never start.
+ */
+export class SpaceReclaimer {
+  readonly #engine: RawEngine
+  #waiting: Deletion[] = []
+  /** The estimated garbage of each column family, and a range that contains all of it. */
+  readonly #garbage = new Map<string, { readonly range: KeyBounds; readonly bytes: number }>()
+  #isRunning = false
+
+  constructor(engine: RawEngine) {
+    this.#engine = engine
+  }
+
+  /** Counts the deletions of a batch that has been written. */
+  noteWritten(operations: readonly RawWriteOperation[]): void {
+    let deletedKeys: Map<string, Uint8Array[]> | undefined
+    for (const operation of operations) {
+      const { columnFamily } = operation
+      if (operation.kind === 'delete-range') this.#waiting.push(operation)
+      if (operation.kind !== 'delete' || busyFamilies.has(columnFamily)) continue
+      deletedKeys ??= new Map()
+      if (!deletedKeys.has(columnFamily)) deletedKeys.set(columnFamily, [])
+      deletedKeys.get(columnFamily)?.push(operation.key)
+    }
+    deletedKeys?.forEach((keys, columnFamily) => {
+      const last = keys.reduce(largerKey)
+      const end = new Uint8Array(last.length + 1)
+      end.set(last)
+      this.#waiting.push({ columnFamily, range: { start: keys.reduce(smallerKey), end }, keyCount: keys.length })
+    })
+    this.#start()
+  }
+
+  /** Counts everything outside these disjoint ranges as deleted: the last run may have ended before its compaction. */
+  noteUnusedOutside(used: readonly KeyRange[], columnFamilies: readonly string[]): void {
+    const sorted = used.toSorted((left, right) => compareBytes(left.start, right.start))
+    for (let position = 0; position <= sorted.length; position += 1) {
+      const start = sorted[position - 1]?.end
+      const end = sorted[position]?.start
+      if (start !== undefined && end !== undefined && compareBytes(start, end) >= 0) continue
+      for (const columnFamily of columnFamilies) this.#waiting.push({ columnFamily, range: { start, end } })
+    }
+    this.#start()
+  }
+
+  #start(): void {
+    if (!this.#isRunning && this.#waiting.length > 0) void this.#run()
+  }
+
+  async #run(): Promise<void> {
+    this.#isRunning = true
+    while (this.#waiting.length > 0) {
+      const deletions = this.#waiting
+      this.#waiting = []
+      try {
+        for (const deletion of deletions) await this.#count(deletion)
+        await this.#compactIfWorthIt()
+      } catch {
+        // The engine has reported the error to its node, or is closed.
+      }
+    }
+    this.#isRunning = false
+  }
+
+  async #count({ columnFamily, range, keyCount }: Deletion): Promise<void> {
+    let bytes = await this.#engine.approximateSize(range, { columnFamily })
+    if (keyCount !== undefined && bytes >= MIN_SAMPLED_BYTES) {
+      const limit = keyCount * MAX_KEPT_PER_DELETED
+      const iterator = this.#engine.iterate({ columnFamily, range, limit, keysOnly: true })
+      let kept = 0
+      for (let page = await iterator.nextPage(); page.length > 0; page = await iterator.nextPage()) kept += page.length
+      bytes *= kept < limit ? keyCount / (keyCount + kept) : 0
+    }
+    if (bytes === 0) return
+    const before = this.#garbage.get(columnFamily) ?? { range, bytes: 0 }
+    this.#garbage.set(columnFamily, { range: spanning(before.range, range), bytes: before.bytes + bytes })
+  }
+
+  async #compactIfWorthIt(): Promise<void> {
+    const engine = this.#engine
+    for (const [columnFamily, { range, bytes }] of this.#garbage) {
+      if (bytes < MIN_GARBAGE_BYTES) continue
+      if ((await engine.approximateSize(range, { columnFamily })) > bytes * MAX_COMPACTED_PER_FREED) continue
+      // Also frees the write-ahead log. Engines in memory would write all their data.
+      if (engine.supports.survivesProcessDeath) await engine.flush()
+      await engine.compact({ columnFamily, range })
+      this.#garbage.delete(columnFamily)
+    }
+  }
+}
+
+const spanning = (left: KeyBounds, right: KeyBounds): KeyBounds => ({
+  start: left.start && right.start && smallerKey(left.start, right.start),
+  end: left.end && right.end && largerKey(left.end, right.end),
+})
