@@ -1,7 +1,15 @@
 /** The kinds of faults that a node reports about itself, the most serious first. */
-export const nodeFaultKinds = ['node-damaged', 'node-failed', 'node-errors', 'node-restored'] as const
+export const nodeFaultKinds = [
+  'node-damaged',
+  'node-failed',
+  'node-lost-writes',
+  'node-errors',
+  'node-restored',
+  'node-recovered',
+  'node-unchecked',
+] as const
 
-/** A node has damaged files, a part that has stopped, recent errors of its storage, or has replaced damaged files. */
+/** A kind of fault; docs/reference/inspection.md describes each. */
 export type NodeFaultKind = (typeof nodeFaultKinds)[number]
 
 /** A fault that a node knows of, although it still answers. */

@@ -104,7 +104,8 @@ function openError(
   const place = { name: library, path: directory }
   if (isLocked) return new SandboxError('ENGINE_LOCKED', text('engineErrors.isOpenElsewhere', place), options)
   const notOpened = text('engineErrors.notOpened', { ...place, reason: quoted(reason) })
-  const details = { directory, ...(showsDamage(reason, directory) && { isDamaged: true }) }
+  const isDamaged = codeOf(cause) === 'ENGINE_CORRUPTION' || showsDamage(reason, directory)
+  const details = { directory, ...(isDamaged && { isDamaged: true }) }
   return new SandboxError('ENGINE_OPEN_FAILED', notOpened, { details, cause, advice })
 }
 

@@ -11,6 +11,8 @@ import type { RpcChannels } from '../rpc/rpc-channel'
 import type { SandboxError } from '../../base/errors/sandbox-error'
 import type { TraceProbe } from '../tracing/trace-probe'
 import type { StoreIdentity, StoreMetaManager } from './meta/store-meta-manager'
+import type { StoredReplica } from '../raft/log/store-log'
+import type { Region } from '../model/region'
 import type { NodeFault } from '../model/node-fault'
 import type { Replica } from '../model/replica'
 import type { Storage } from './storage'
@@ -57,6 +59,10 @@ export interface StoreNodeOptions extends StoreIdentity {
   readonly indexSeeds?: readonly IndexSeed[] | undefined
   /** The faults that the node reports about itself. Default: none. */
   readonly faults?: (() => Promise<readonly NodeFault[]>) | undefined
+  /** Set if the raw engine has lost writes that were durable. It may then lack replicas that the Raft log still has. */
+  readonly lostWrites?: { readonly loggedReplicas: () => Promise<readonly StoredReplica[]> } | undefined
+  /** Called for a region whose replica is lost, and cannot be restored. */
+  readonly onReplicaLost?: ((region: Region) => void) | undefined
   /** Called when a request finds a stored key or value that cannot be decoded. */
   readonly onDataError?: ((error: SandboxError) => void) | undefined
   /** Default: no tracing. */
@@ -70,7 +76,15 @@ export interface StoreNodeOptions extends StoreIdentity {
 /** Shared by all parts of a store. */
 export interface StoreContext extends Pick<
   StoreNodeOptions,
-  'env' | 'storeId' | 'rawEngine' | 'coordinators' | 'settings' | 'onFailure' | 'onWarning'
+  | 'env'
+  | 'storeId'
+  | 'rawEngine'
+  | 'coordinators'
+  | 'settings'
+  | 'lostWrites'
+  | 'onReplicaLost'
+  | 'onFailure'
+  | 'onWarning'
 > {
   readonly meta: StoreMetaManager
   readonly storage: Storage

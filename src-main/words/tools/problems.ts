@@ -333,12 +333,20 @@ const seriousness: readonly string[] = [
   // Without them, nothing else is known to be true any more.
   'coordinator-outage',
   'no-coordinator',
-  ...(['read-only', 'forced-read-only', 'node-damaged', 'node-failed'] satisfies ConditionKind[]),
+  ...(['read-only', 'forced-read-only', 'node-damaged', 'node-failed', 'node-lost-writes'] satisfies ConditionKind[]),
   ...Object.keys(en).flatMap((kind) => {
     const before: Readonly<Partial<Record<string, readonly ConditionKind[]>>> = {
       'region-on-no-store': ['timestamps-stalled'],
       'other-state': ['job-stuck'],
-      'old-locks': ['node-errors', 'node-restored', 'gc-stopped', 'safe-point-stuck', 'switched-off'],
+      'old-locks': [
+        'node-errors',
+        'node-restored',
+        'node-recovered',
+        'node-unchecked',
+        'gc-stopped',
+        'safe-point-stuck',
+        'switched-off',
+      ],
     }
     return [...(before[kind] ?? []), kind]
   }),

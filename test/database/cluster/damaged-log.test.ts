@@ -45,6 +45,24 @@ test('a store with a damaged log copies its data from the others, and keeps the 
   expect([await cluster.get('a'), await cluster.get('b')]).toEqual(['1', '2'])
 })
 
+test('a store whose last log record is damaged, although it was applied, copies its data from the others', async () => {
+  const cluster = await startCluster(3)
+  await cluster.createRegion()
+  await cluster.put('a', 'the last value')
+  await cluster.run(cluster.env.clock.sleep(1_000))
+  await cluster.run(cluster.host.killNode(STORE))
+  const { disk } = cluster.simulated.machine(STORE)
+  for (const [path, bytes] of disk.visibleFiles()) {
+    if (path.includes('/store-1/raft/log_'))
+      disk.damage(path, { position: Buffer.from(bytes).indexOf('last value'), length: 1 })
+  }
+  await expect(cluster.run(cluster.host.startNode(STORE))).rejects.toMatchObject({ details: { state: 'failed' } })
+  await cluster.run(cluster.env.clock.sleep(20_000))
+  await cluster.run(cluster.host.killNode(STORE + 1))
+  await cluster.put('b', '2')
+  expect(await cluster.get('a')).toBe('the last value')
+})
+
 test('a region of MemEngine does not keep a store with a damaged log from starting', async () => {
   const cluster = await startCluster(3)
   await cluster.createRegion()

@@ -65,6 +65,9 @@ export const conditionSeverity: Readonly<Record<ClusterCondition['kind'], 'error
   'node-failed': 'error',
   'node-errors': 'warning',
   'node-restored': 'warning',
+  'node-lost-writes': 'error',
+  'node-recovered': 'warning',
+  'node-unchecked': 'warning',
   'read-only': 'error',
   'forced-read-only': 'error',
   'timestamps-stalled': 'error',
@@ -98,6 +101,9 @@ export function conditionWords(condition: ClusterCondition, formats: ConditionFo
     case 'node-failed':
     case 'node-errors':
     case 'node-restored':
+    case 'node-lost-writes':
+    case 'node-recovered':
+    case 'node-unchecked':
       return faultWords(condition, list)
     case 'coordinator-outage':
       return outageWords(condition)

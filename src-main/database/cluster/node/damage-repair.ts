@@ -17,6 +17,8 @@ const ROUND_MS = 2_000
 
 /** Whether the Raft log or the storage library has found wrong bytes in its own files. */
 export function isDamage({ code, details }: SandboxError): boolean {
+  // The log took a damaged last record for an interrupted write, or has lost a file.
+  if (details['code'] === 'RAFT_STATE_AHEAD_OF_LOG') return true
   // Without a directory, the bytes came from another node or passed their checksum: all replicas may have them.
   const isOfEngine = code === 'ENGINE_CORRUPTION' && details['directory'] !== undefined
   return isOfEngine || code === 'RAFT_LOG_DAMAGED' || details['isDamaged'] === true
@@ -66,6 +68,11 @@ export class DamageRepair {
     })
   }
 
+  /** Whether the node is ending. */
+  get isStopped(): boolean {
+    return this.#ending.signal.aborted
+  }
+
   /** Ends all waiting. May be called twice. */
   stop(): void {
     this.#ending.abort()
@@ -79,7 +86,7 @@ export class DamageRepair {
    */
   async setAside(damage: SandboxError): Promise<void> {
     const { env, config, faults, listener } = this.#parts
-    const checked = 'canRestore' in damage.details ? damage : await this.#askOthers(damage)
+    const checked = 'canRestore' in damage.details ? damage : await this.askOthers(damage)
     if (checked.details['canRestore'] !== true || this.#ending.signal.aborted) throw checked
     const directory = await setDataAside(env.disk, config.directory)
     const words = text('dataErrors.setAside', {
@@ -92,7 +99,8 @@ export class DamageRepair {
     faults.replaced(warning, directory)
   }
 
-  async #askOthers(damage: SandboxError): Promise<SandboxError> {
+  /** Asks whether the others have the data of this closed store. See {@link withDataElsewhere}. */
+  async askOthers(damage: SandboxError): Promise<SandboxError> {
     const network = this.#parts.openNetwork()
     try {
       return await withDataElsewhere(damage, this.#asking(network), this.#ending.signal)

@@ -36,6 +36,8 @@ export class KnownFaults {
 
   /** Remembers an error that the node has survived, unless it is about another node. */
   noteError(error: SandboxError): void {
+    // Such damage has a record of its own.
+    if (error.details['canContinue'] === true) return
     if (ownErrors.has(error.code)) this.#recent = { error, atMs: this.#env.clock.monotonicMs() }
   }
 

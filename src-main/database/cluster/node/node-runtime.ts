@@ -9,6 +9,7 @@ import { PauseGate } from '../../../base/env/time/pause-gate'
 import { SlowableDisk } from '../../../base/env/slowable-disk'
 import { TraceAgent } from '../../tracing/trace-agent'
 import type { AgentCommand, AgentReport } from '../../tracing/agent-messages'
+import type { RawEngine } from '../../raw-engines/raw-engine'
 import { RaftNodeManager } from '../../raft/node/raft-node-manager'
 import { ControlService } from '../../rpc/generated/sandbox/control_pb'
 import { StepService as StepServiceDescription } from '../../rpc/generated/sandbox/step_pb'
@@ -18,6 +19,7 @@ import { CleanupStack } from './cleanup-stack'
 import { controlHandlers } from './control-service'
 import { DamageRepair, isDamage } from './damage-repair'
 import { EventLoopDelayMeter } from './event-loop-delay-meter'
+import type { FileChecks } from './file-checks'
 import { handOverGroups } from './hand-over-groups'
 import { serveInspection } from './inspection/serve-inspection'
 import { WatchStreams } from './inspection/watch-streams'
@@ -66,6 +68,7 @@ export class NodeRuntime implements RunnableNode {
   readonly #servers: NodeServers
   readonly #faults: KnownFaults
   readonly #repair: DamageRepair
+  readonly #files: FileChecks | undefined
   #startedMs = 0
   #lastError: SandboxError | undefined
   #isKilled = false
@@ -129,6 +132,7 @@ export class NodeRuntime implements RunnableNode {
       openNetwork: () => this.#openNetwork(),
     })
     const { onWarning } = this.#listener
+    this.#files = surroundings.checkFiles?.({ env, config, repair: this.#repair, cleanups: this.#cleanups, onWarning })
     this.#servers = new NodeServers({ surroundings, config, gate: this.#gate, cleanups: this.#cleanups, onWarning })
   }
 
@@ -232,6 +236,7 @@ export class NodeRuntime implements RunnableNode {
     await disk.makePrivate(directory)
     const { claimFolder, openUsedIds } = this.#surroundings
     if (claimFolder !== undefined) await claimFolder(disk, this.#config)
+    const hasLostWrites = this.#files !== undefined && (await this.#files.beforeOpen())
     const dataDirectory = joinDiskPath(directory, 'data')
     const rawEngine = await openNodeEngine({
       open: this.#surroundings.openRawEngine,
@@ -250,7 +255,7 @@ export class NodeRuntime implements RunnableNode {
     const network = this.#openNetwork()
     this.#parts.network = network
     this.#cleanups.push(() => network.close())
-    const raftManager = this.#createRaftManager(network)
+    const raftManager = this.#createRaftManager(network, rawEngine)
     this.#parts.raftManager = raftManager
     reportLeaderChanges(raftManager, this.#surroundings.env.clock, this.#listener.onLeaderChanges)
     this.#cleanups.push(() => raftManager.close())
@@ -263,6 +268,8 @@ export class NodeRuntime implements RunnableNode {
       probe: this.#tracing,
       listener: this.#listener,
       faults: this.#faults,
+      files: this.#files,
+      hasLostWrites,
       openIndex: this.#surroundings.openIndex,
       openUsedIds,
     })
@@ -287,6 +294,7 @@ export class NodeRuntime implements RunnableNode {
     await this.#serve(ports.raft, raft, 0)
     this.#cleanups.push(() => roleNode.stop())
     await roleNode.start()
+    if (this.#files !== undefined) await this.#files.started(rawEngine, roleNode.regions?.list() ?? [])
     this.#checkAlive()
     const nodeMs = elapsedMs()
     await this.#serve(ports.server, server, this.#config.settings.stopGraceMs)
@@ -313,7 +321,7 @@ export class NodeRuntime implements RunnableNode {
     })
   }
 
-  #createRaftManager({ transport }: NodeNetwork): RaftNodeManager {
+  #createRaftManager({ transport }: NodeNetwork, rawEngine: RawEngine): RaftNodeManager {
     return new RaftNodeManager({
       env: this.#env,
       transport,
@@ -323,6 +331,7 @@ export class NodeRuntime implements RunnableNode {
       probe: this.#tracing,
       instrument: this.#surroundings.hooks?.group,
       log: this.#surroundings.hooks?.log,
+      beforeDeletion: this.#files?.beforeLogDeletion(rawEngine),
       // The owner of each Raft node knows whether the failure is final.
       onFailure: () => undefined,
       onWarning: (_regionId, error) => {

@@ -5,6 +5,7 @@ import type { RaftTransport } from '../../raft/transport/raft-transport'
 import type { RpcTransport } from '../../rpc/rpc-transport'
 import type { OpenIndex } from '../../store/vector-indexes/running-index'
 import type { openRawEngine } from '../engines/open-raw-engine'
+import type { FileCheckParts, FileChecks } from './file-checks'
 import type { RoleNode } from './role-node'
 import type { UsedIdsFile } from '../../coordinator/control/used-ids-file'
 import type { claimFolder } from './claim-folder'
@@ -34,6 +35,8 @@ export interface NodeSurroundings {
   readonly rpc: RpcTransport
   /** Simulations and browsers have only the engine in memory. */
   readonly openRawEngine: typeof openRawEngine
+  /** Missing if there is only the engine in memory, which checks its own files. */
+  readonly checkFiles?: (parts: FileCheckParts) => FileChecks
   /** Where vector indexes run. Default: in the node's thread, in slices. */
   readonly openIndex?: OpenIndex
   /** This and the next are missing in simulations and browsers, where users cannot restore or exchange folders. */

@@ -1,7 +1,9 @@
 import { join } from 'node:path'
 import type { Env } from '../../../base/env'
+import { machineBootTimeMs } from '../../../base/env/real'
 import { grpcTransport } from '../../rpc/grpc/grpc-transport'
 import { openRawEngine } from '../engines/open-raw-engine'
+import { FileChecks } from './file-checks'
 import { indexesInThread } from './index-thread'
 import { createNode } from './node-runtime'
 import type { CreateNode } from './runnable-node'
@@ -15,6 +17,7 @@ const surroundingsOf = (env: Env): NodeSurroundings => ({
   rpc: grpcTransport,
   openRawEngine,
   claimFolder,
+  checkFiles: (parts) => new FileChecks(parts, machineBootTimeMs()),
   openUsedIds: (config, onWarning) => new UsedIdsFile(env.disk, usedIdsPathOf(config), onWarning),
 })
 

@@ -9,12 +9,14 @@ import type { TraceProbe } from '../../tracing/trace-probe'
 import type { RaftNodeManager } from '../../raft/node/raft-node-manager'
 import type { ServiceRegistry } from '../../rpc/service-registry'
 import type { NodeFault } from '../../model/node-fault'
+import { nodeFaultKinds } from '../../model/node-fault'
 import type { GarbageCollector } from '../../store/garbage-collector'
 import type { LockWaits } from '../../store/service/lock-waits'
 import type { StoreMetrics } from '../../store/inspection/store-metrics'
 import { StoreNode } from '../../store/store-node'
 import type { OpenIndex } from '../../store/vector-indexes/running-index'
 import type { VectorIndexes } from '../../store/vector-indexes/vector-indexes'
+import type { FileChecks } from './file-checks'
 import type { KnownFaults } from './known-faults'
 import { resolveOldLocks } from './resolve-old-locks'
 import { hostMetrics } from './host-metrics'
@@ -36,6 +38,8 @@ export interface RoleNode {
   /** Returns the raw engine that has the row with this key. Missing in a coordinator, which has only one. */
   rawEngineOfKey?(key: Uint8Array): RawEngine
   /** Missing in a coordinator. */
+  readonly regions?: StoreNode['regions']
+  /** Missing in a coordinator. */
   readonly metrics?: StoreMetrics
   /** Missing in a coordinator. */
   readonly garbage?: GarbageCollector
@@ -55,6 +59,9 @@ export interface RoleNodeParts {
   readonly probe: TraceProbe
   readonly listener: NodeListener
   readonly faults: KnownFaults
+  readonly files?: FileChecks | undefined
+  /** Whether the raw engine lacks writes that it had made durable. */
+  readonly hasLostWrites?: boolean
   readonly openIndex?: OpenIndex | undefined
   readonly openUsedIds?: NodeSurroundings['openUsedIds']
 }
@@ -107,6 +114,8 @@ function createStore(parts: RoleNodeParts): RoleNode {
     indexSeeds: config.indexSeeds,
     probe,
     faults: () => currentFaults(parts),
+    lostWrites: parts.hasLostWrites === true ? { loggedReplicas: () => raftManager.storedReplicas() } : undefined,
+    onReplicaLost: (region) => parts.files?.noteLost(region),
     onDataError: (error) => {
       faults.noteError(error)
     },
@@ -116,11 +125,13 @@ function createStore(parts: RoleNodeParts): RoleNode {
   return store
 }
 
-async function currentFaults({ rawEngine, faults }: RoleNodeParts): Promise<readonly NodeFault[]> {
+async function currentFaults({ rawEngine, faults, files }: RoleNodeParts): Promise<readonly NodeFault[]> {
   await rawEngine.checkBackgroundWork().catch(() => {
     // The listener of the engine's errors has added it to the faults.
   })
-  return faults.list()
+  if (files === undefined) return faults.list()
+  const all = [...(await faults.list()), ...(await files.faults())]
+  return nodeFaultKinds.flatMap((kind) => all.find((fault) => fault.kind === kind) ?? [])
 }
 
 /** Returns the interval of garbage collection: a minute, or less if versions are kept for less than four minutes. */

@@ -13,11 +13,8 @@ const FOLDERS = ['data', 'snapshot', 'raft'] as const
  * @returns the path of the new folder
  */
 export async function setDataAside(disk: Disk, directory: string): Promise<string> {
-  const names = new Set((await disk.list(directory)).map(({ name }) => name))
-  let number = 1
-  while (names.has(`damaged-${String(number)}`)) number += 1
-  const aside = joinDiskPath(directory, `damaged-${String(number)}`)
-  await disk.makeDirectory(aside)
+  const names = await namesIn(disk, directory)
+  const aside = await makeNextFolder(disk, directory, names)
   for (const name of FOLDERS) {
     if (!names.has(name)) continue
     await disk.rename(joinDiskPath(directory, name), joinDiskPath(aside, name))
@@ -25,4 +22,19 @@ export async function setDataAside(disk: Disk, directory: string): Promise<strin
     await disk.syncDirectory(directory)
   }
   return aside
+}
+
+/** Creates the next folder for damaged files, such as `damaged-1`, and returns its path. Its name is not durable yet. */
+export async function makeDamageFolder(disk: Disk, directory: string): Promise<string> {
+  return makeNextFolder(disk, directory, await namesIn(disk, directory))
+}
+
+const namesIn = async (disk: Disk, directory: string) => new Set((await disk.list(directory)).map(({ name }) => name))
+
+async function makeNextFolder(disk: Disk, directory: string, names: ReadonlySet<string>): Promise<string> {
+  let number = 1
+  while (names.has(`damaged-${String(number)}`)) number += 1
+  const folder = joinDiskPath(directory, `damaged-${String(number)}`)
+  await disk.makeDirectory(folder)
+  return folder
 }

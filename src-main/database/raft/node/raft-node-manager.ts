@@ -51,6 +51,8 @@ export interface RaftNodeManagerOptions {
   readonly instrument?: InstrumentGroup | undefined
   /** Overrides the sizes of the log. Simulations use small ones. */
   readonly log?: Pick<StoreLogOptions, 'segmentBytes' | 'cacheBytes' | 'allEntriesBytes'> | undefined
+  /** Awaited before the log of a stopped node is deleted. It must not reject. */
+  readonly beforeDeletion?: (() => Promise<void>) | undefined
   /** The node stays listed, in STATE_ERROR, until it is removed. */
   readonly onFailure: (regionId: number, error: SandboxError) => void
   /** Reports a problem that does not stop the node. */
@@ -283,6 +285,7 @@ export class RaftNodeManager {
         this.#changes.fire(regionId)
       })
       if (!options.deleteFiles) return
+      if (this.#options.beforeDeletion !== undefined) await this.#options.beforeDeletion()
       await this.#files.remove(regionId)
       this.#removals.fire(regionId)
     })
@@ -291,7 +294,9 @@ export class RaftNodeManager {
   /** Deletes leftovers of an interrupted removal. @throws SandboxError RAFT_NODE_EXISTS, DISK_* */
   async removeFiles(regionId: number): Promise<void> {
     if (this.#nodes.has(regionId)) throw nodeExists(regionId)
-    await this.#exclusively(regionId, () => this.#files.remove(regionId))
+    const { beforeDeletion } = this.#options
+    const remove = () => this.#files.remove(regionId)
+    await this.#exclusively(regionId, beforeDeletion === undefined ? remove : () => beforeDeletion().then(remove))
   }
 
   /**

@@ -6,6 +6,7 @@ import { ALL_TENANTS, peerOn } from '../../model/region'
 import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
 import { askRaftPosition } from '../../rpc/raft-position'
 import type { RpcChannels } from '../../rpc/rpc-channel'
+import { canElectWithout } from '../../raft/node/elect-without'
 import { Slots } from '../../../base/queues'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/database/text'
@@ -35,7 +36,8 @@ export type AskingStore = Pick<StoreNodeOptions, 'env' | 'storeId' | 'coordinato
  * Asks the other stores whether all regions of this one have a leader and a majority without it. Repeats this for up to
  * 20 seconds.
  *
- * @param damage the error of the Raft log or the raw engine
+ * @param damage the error of the Raft log or the raw engine. With `canContinue` in its details, the wait ends as soon as
+ * it is hopeless
  * @returns the same error, with the answer as `canRestore` in its details
  */
 export async function withDataElsewhere(
@@ -48,6 +50,7 @@ export async function withDataElsewhere(
   let isElsewhere = false
   while (stores !== undefined && !isElsewhere && !signal.aborted && env.clock.monotonicMs() < endMs) {
     isElsewhere = await areLedElsewhere(store, stores)
+    if (damage.details['canContinue'] === true && (await hasOnlyCopy(store))) break
     if (!isElsewhere) await env.clock.sleep(PAUSE_MS, signal).catch(() => undefined)
   }
   const { code, text: said = damage.message, details, cause } = damage
@@ -56,6 +59,18 @@ export async function withDataElsewhere(
     details: { ...details, canRestore: isElsewhere },
     cause,
   })
+}
+
+/** Whether a region on the store's disk has too few other replicas to restore it. False if the coordinators do not answer. */
+async function hasOnlyCopy({ storeId, coordinators }: AskingStore): Promise<boolean> {
+  const request = { tenantId: BigInt(ALL_TENANTS) }
+  const answer = await coordinators
+    .call(CoordinatorService.method.getRegionMap, request, { timeoutMs: CALL_TIMEOUT_MS })
+    .catch(() => undefined)
+  return (answer?.regionmap?.regions ?? [])
+    .map(regionEntryOf)
+    .filter((entry) => isAssignedTo(entry, storeId) && entry.storeEngine !== 'STORE_ENG_MEMORY')
+    .some(({ peers }) => !canElectWithout(peers.length))
 }
 
 /** Asks once whether all regions of a store have a leader and a majority without it. Never rejects. */

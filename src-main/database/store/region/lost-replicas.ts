@@ -7,9 +7,10 @@ import type { GroupOfOthers, VoterStatus } from '../../raft/node/elect-without'
 import { canElectWithout, electWithout } from '../../raft/node/elect-without'
 import { GROUP_START } from '../../raft/node/node-recovery'
 import { regionEntryOf } from '../../rpc/messages/region'
+import { rangesOverlap } from '../../model/key-range'
 import type { Peer } from '../../model/peer'
 import type { Region, RegionEntry } from '../../model/region'
-import { ALL_TENANTS, peerOn } from '../../model/region'
+import { ALL_TENANTS, peerOn, usesRaft } from '../../model/region'
 import { reachable } from '../meta/store-meta-manager'
 import { CoordinatorService } from '../../rpc/generated/dingodb/coordinator_pb'
 import { dingoError } from '../../rpc/errors/dingo-error'
@@ -32,6 +33,8 @@ const FIRST_RETRY_MS = 1_000
 const MAX_RETRY_MS = 30_000
 const MAX_AT_A_TIME = 16
 const CALL_TIMEOUT_MS = 3_000
+/** Replaces the record of the lost replicas until the coordinators have listed them again. */
+const SEARCH_AGAIN = new Uint8Array()
 
 interface OpenCommand {
   readonly command: RegionCommand
@@ -84,7 +87,12 @@ export class LostReplicas {
    */
   async load(): Promise<void> {
     const { regions, storage } = this.#context.meta
+    if (this.#context.lostWrites !== undefined) {
+      await storage.write([{ key: lostRegionsKey, value: SEARCH_AGAIN }])
+      await storage.makeDurable()
+    }
     const value = await storage.read(lostRegionsKey)
+    if (value?.length === SEARCH_AGAIN.length) return
     if (value !== undefined) {
       this.#recorded = new Map(decodeRecord({ key: lostRegionsKey, value }, decodeLost))
     } else if (regions.all().length > 0) {
@@ -150,7 +158,8 @@ export class LostReplicas {
     const regions = await this.#listRegions()
     const missing = this.#missingOf(regions).filter(isLost)
     const waiting = missing.filter((region) => isMergeTarget(region, commands, regions))
-    const ready = missing.filter((region) => !waiting.includes(region))
+    const unsplit = missing.filter((region) => this.#awaitsSplit(region, regions))
+    const ready = missing.filter((region) => !waiting.includes(region) && !unsplit.includes(region))
     const outcomes = await Promise.allSettled(ready.map((region) => this.#slots.run(() => this.#takeUp(region))))
     const failed = outcomes.find((outcome) => outcome.status === 'rejected')
     if (failed !== undefined) throw failed.reason
@@ -158,8 +167,19 @@ export class LostReplicas {
       markCovered('a lost replica waits for a merge')
       throw waitsForMerge(waiting[0].id)
     }
+    if (unsplit[0] !== undefined) throw waitsForSplit(unsplit[0].id)
     // The others still count as lost after a restart.
     await this.#record([...lost].filter(([regionId]) => this.#context.meta.find(regionId) === undefined))
+  }
+
+  /** Whether a replica here has lost the split that created the region, and will apply it again. */
+  #awaitsSplit({ range, epoch }: Region, listed: readonly RegionEntry[]): boolean {
+    const { meta, storeId, lostWrites } = this.#context
+    if (lostWrites === undefined) return false
+    return meta
+      .list()
+      .filter((here) => here.epoch.version < epoch.version && rangesOverlap(here.range, range))
+      .some((here) => listed.some((entry) => entry.id === here.id && isAssignedTo(entry, storeId)))
   }
 
   #record(regions: ReadonlyArray<readonly [regionId: number, incarnation: number]>): Promise<void> {
@@ -254,11 +274,24 @@ export class LostReplicas {
 
   async #takeUp(region: RegionEntry): Promise<void> {
     const regionId = region.id
+    if (this.#context.lostWrites !== undefined && (await this.#hasWholeLog(region))) {
+      await this.#controller.betweenCommands(regionId, () => this.#bringUp(region, 0, 'keep-log'))
+      return
+    }
     const known = this.#context.meta.find(regionId)?.lostBeforeTerm ?? this.#terms.get(regionId)
     const lostBeforeTerm = known ?? (await this.#termOfLoss(region))
     if (lostBeforeTerm === undefined) return
     this.#terms.set(regionId, lostBeforeTerm)
     await this.#controller.betweenCommands(regionId, () => this.#bringUp(region, lostBeforeTerm))
+  }
+
+  /** Whether the Raft log has all votes and entries of a region that is still as it was created. Then it needs no others. */
+  async #hasWholeLog({ id, epoch }: Region): Promise<boolean> {
+    const logged = (await this.#context.lostWrites?.loggedReplicas())?.find(({ regionId }) => regionId === id)
+    if (logged === undefined || epoch.version !== 1 || epoch.confVersion !== 1) return false
+    const { positions, hardState } = logged
+    // With a later term, it may be a replica that was being restored, and must not vote yet.
+    return positions.mark.index === GROUP_START.index && positions.term(positions.lastIndex) === hardState.term
   }
 
   /** @returns `lostBeforeTerm`; undefined if the region cannot be recovered, which is reported */
@@ -273,12 +306,15 @@ export class LostReplicas {
     const isNew = isWithoutData(region)
     if (isNew && (await this.#isUnused(regionId, others))) {
       markCovered('a new group begins again after a store has lost its disk')
+      // Without Raft, it may have had rows before its first report.
+      if (!usesRaft(region)) this.#context.onReplicaLost?.(region)
       return 0
     }
     const isReplicated = region.storeEngine === 'STORE_ENG_RAFT_STORE'
     if (!isNew && !(isReplicated && canElectWithout(voters.length))) {
       this.#unrecoverable.add(regionId)
       onWarning(lostForGood(regionId))
+      this.#context.onReplicaLost?.(region)
       return undefined
     }
     const group: GroupOfOthers = {
@@ -320,7 +356,7 @@ export class LostReplicas {
     return statuses.filter((status) => status !== undefined)
   }
 
-  async #bringUp(region: Region, lostBeforeTerm: number): Promise<void> {
+  async #bringUp(region: Region, lostBeforeTerm: number, log?: 'keep-log'): Promise<void> {
     const regionId = region.id
     const { meta, storage, report } = this.#context
     const { regions } = meta
@@ -330,7 +366,7 @@ export class LostReplicas {
     const engine = storage.engineOf(region)
     markCovered('a store restores a replica that was on its lost disk')
     // A log without its data is useless.
-    if (before === undefined) await engine.removeRegion(regionId)
+    if (before === undefined && log === undefined) await engine.removeRegion(regionId)
     const replica = before ?? (await regions.add(region, { lostBeforeTerm, incarnation: this.#incarnationOf(region) }))
     // Before the replica acknowledges anything: after a power loss, its loss would not be noticed again.
     await meta.storage.makeDurable()
@@ -354,6 +390,11 @@ const isMergeTarget = ({ id }: Region, commands: readonly OpenCommand[], regions
 
 function waitsForMerge(regionId: number): SandboxError {
   const message = `Region ${String(regionId)} is restored on this store as soon as it is merged with its neighbour.`
+  return dingoError(Errno.ERETRY_LATER, message, { details: { regionId } })
+}
+
+function waitsForSplit(regionId: number): SandboxError {
+  const message = `Region ${String(regionId)} is restored on this store as soon as the store has repeated its split.`
   return dingoError(Errno.ERETRY_LATER, message, { details: { regionId } })
 }
 

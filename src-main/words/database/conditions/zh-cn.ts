@@ -22,6 +22,22 @@ export const zhCN: Texts<typeof en> = {
     effect: '该节点上有请求或后台任务失败。',
     advice: '请检查磁盘和该节点的消息。最后一次出错五分钟后，此警告会消失。',
   },
+  'node-lost-writes': {
+    title: '{nodes} 因日志损坏而丢失了写入',
+    effect: '没有其他副本的表可能缺少已确认的行，或重新出现旧的行。其余的表由 Raft 修复。',
+    advice:
+      '请检查磁盘，并重新导入所列的表；如果某个表丢失了 Region，请先删除再重建该表。然后删除存放旧文件的文件夹，此错误随即消失。',
+  },
+  'node-recovered': {
+    title: '{nodes} 发现日志已损坏',
+    effect: '底层引擎丢失了最近的写入，Raft 会重放这些写入。',
+    advice: '请检查磁盘，然后删除存放旧文件的文件夹，此警告随即消失。',
+  },
+  'node-unchecked': {
+    title: '{nodes} 无法判断是否丢失了写入',
+    effect: '该 Store 未正常停止，而它的底层引擎可能跳过损坏的日志且不报错。',
+    advice: '请检查所列表中最新的行，然后停止并启动该 Store，此警告随即消失。',
+  },
   'node-restored': {
     title: '{nodes} 已移走损坏的文件',
     effect: '其他 Store 保存着全部数据，会重新发送。',

@@ -3,6 +3,14 @@ export const en = {
   logDamaged: 'The Raft log file {path} is damaged at offset {offset}: {reason}.',
   setAside:
     'The data of {node} is damaged, so it is copied from other stores. {reason} The old files are in {directory}. You can delete them.',
+  fileDamaged: 'The file {path} is damaged at offset {offset}.',
+  fileMissing: 'The file {path} is missing.',
+  fileShort: 'The file {path} has lost its content from offset {offset} on.',
+  logCut:
+    '{reason} The node continues with the writes before the damage. Overview and "doctor" name the tables that may have lost rows.',
+  oldFiles: 'The old files are in {directory}.',
+  mayLackRows: 'These tables may have lost rows: {tables}.',
+  logNotChecked: '{engine} does not declare reportsDamagedLog. These tables have no other copy: {tables}.',
   logFailed: 'The Raft log in {directory} cannot be written, so its state on disk is unknown: {reason}',
   logClosed: 'The Raft log in {directory} is closed.',
   oldLog: '{directory} has a Raft log from before version 1.0.0, which this program cannot read.',

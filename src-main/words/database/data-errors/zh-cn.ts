@@ -4,6 +4,13 @@ import type { en } from './en'
 export const zhCN: Texts<typeof en> = {
   logDamaged: 'Raft 日志文件 {path} 在偏移 {offset} 处已损坏：{reason}。',
   setAside: '{node} 的数据已损坏，正在从其他 Store 复制。{reason}旧文件在 {directory} 中，可以删除。',
+  fileDamaged: '文件 {path} 在偏移 {offset} 处已损坏。',
+  fileMissing: '文件 {path} 已丢失。',
+  fileShort: '文件 {path} 从偏移 {offset} 起的内容已丢失。',
+  logCut: '{reason}节点保留损坏处之前的写入并继续运行。概览和“doctor”会列出可能丢失了行的表。',
+  oldFiles: '旧文件在 {directory} 中。',
+  mayLackRows: '这些表可能丢失了行：{tables}。',
+  logNotChecked: '{engine} 未声明 reportsDamagedLog。这些表没有其他副本：{tables}。',
   logFailed: '无法写入 {directory} 中的 Raft 日志，因此它在磁盘上的状态未知：{reason}',
   logClosed: '{directory} 中的 Raft 日志已关闭。',
   oldLog: '{directory} 中的 Raft 日志来自 1.0.0 之前的版本，本程序无法读取。',

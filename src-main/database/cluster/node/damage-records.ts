@@ -1,0 +1,64 @@
+import type { Disk } from '../../../base/env'
+import { english, text } from '../../../words/database/text'
+import type { NodeFault } from '../../model/node-fault'
+import { joinDiskPath } from '../workspace/disk-path'
+
+const RECORD_NAME = 'damage.json'
+/** A fault has room for 1,000 characters. The file has all names. */
+const MAX_NAMED_TABLES = 10
+
+/** Describes a damaged log after which the node has continued with its own data. */
+export interface DamageRecord {
+  /** The damage, in English. */
+  readonly reason: string
+  /** The tables that may have lost rows, because no Raft log has their writes. */
+  readonly tables: readonly string[]
+  /** False until the node has started with the rest of its data. */
+  readonly isRecovered: boolean
+}
+
+/** A folder such as `damaged-1`. It has no record if the node has moved all its files there. */
+export interface DamageFolder {
+  readonly directory: string
+  readonly record: DamageRecord | undefined
+}
+
+/** Writes a record durably. @throws SandboxError DISK_* */
+export function writeDamageRecord(disk: Disk, directory: string, record: DamageRecord): Promise<void> {
+  const json = `${JSON.stringify(record, null, 2)}\n`
+  return disk.replaceFile(joinDiskPath(directory, RECORD_NAME), new TextEncoder().encode(json))
+}
+
+/** Returns the folders with damaged files in the folder of a node. @throws SandboxError DISK_* */
+export async function readDamageFolders(disk: Disk, nodeDirectory: string): Promise<readonly DamageFolder[]> {
+  const folders: DamageFolder[] = []
+  for (const { name, kind } of await disk.list(nodeDirectory)) {
+    if (kind !== 'directory' || !/^damaged-\d+$/.test(name)) continue
+    const directory = joinDiskPath(nodeDirectory, name)
+    const path = joinDiskPath(directory, RECORD_NAME)
+    const record = (await disk.status(path)) && parseRecord(await disk.readFile(path), path)
+    folders.push({ directory, record })
+  }
+  return folders
+}
+
+function parseRecord(bytes: Uint8Array, path: string): DamageRecord {
+  try {
+    const { reason, tables, isRecovered } = JSON.parse(new TextDecoder().decode(bytes)) as DamageRecord
+    return { reason: reason.trim(), tables: [...tables], isRecovered }
+  } catch {
+    // The next start names the tables again.
+    return { reason: english(text('dataErrors.fileDamaged', { path, offset: 0 })), tables: [], isRecovered: false }
+  }
+}
+
+/** Returns the fault that a node reports as long as the folder exists. */
+export function faultOfFolder({ directory, record }: DamageFolder): NodeFault {
+  const folder = english(text('dataErrors.oldFiles', { directory }))
+  if (record === undefined) return { kind: 'node-restored', reason: folder }
+  const { reason, tables } = record
+  if (tables.length === 0) return { kind: 'node-recovered', reason: `${reason} ${folder}` }
+  const named = tables.slice(0, MAX_NAMED_TABLES).join(', ') + (tables.length > MAX_NAMED_TABLES ? ' …' : '')
+  const lost = english(text('dataErrors.mayLackRows', { tables: named }))
+  return { kind: 'node-lost-writes', reason: `${lost} ${reason} ${folder}` }
+}

@@ -1,0 +1,190 @@
+import type { Env } from '../../../base/env'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { SerialQueue } from '../../../base/queues'
+import { english, text } from '../../../words/database/text'
+import type { NodeFault } from '../../model/node-fault'
+import type { Region } from '../../model/region'
+import { findDamagedBlock } from '../../raw-engines/native-files/level-table'
+import { NativeLogs } from '../../raw-engines/native-files/native-logs'
+import type { RawEngine } from '../../raw-engines/raw-engine'
+import { joinDiskPath } from '../workspace/disk-path'
+import type { CleanupStack } from './cleanup-stack'
+import type { DamageRecord } from './damage-records'
+import { faultOfFolder, readDamageFolders, writeDamageRecord } from './damage-records'
+import type { DamageRepair } from './damage-repair'
+import type { NodeConfig } from './node-config'
+import { makeDamageFolder } from './set-data-aside'
+
+const RECORD_FILES_EVERY_MS = 1_000
+/** This file exists while a store runs on an engine that cannot tell whether its log is damaged. */
+const RUNNING_NAME = 'engine-running'
+
+/** The parts of a node that the checks of its files need. */
+export interface FileCheckParts {
+  readonly env: Pick<Env, 'clock' | 'disk'>
+  readonly config: NodeConfig
+  readonly repair: DamageRepair
+  readonly cleanups: CleanupStack
+  readonly onWarning: (error: SandboxError) => void
+}
+
+/**
+ * Finds the damage that storage libraries tolerate, and keeps a record of it until the user deletes it. See
+ * docs/reference/cluster-host.md.
+ */
+export class FileChecks {
+  readonly #parts: FileCheckParts
+  readonly #dataDirectory: string
+  readonly #logs: NativeLogs
+  readonly #writes = new SerialQueue()
+  #unchecked: NodeFault | undefined
+
+  /** @param bootTimeMs the wall time at which the machine has started */
+  constructor(parts: FileCheckParts, bootTimeMs: number) {
+    this.#parts = parts
+    this.#dataDirectory = joinDiskPath(parts.config.directory, 'data')
+    this.#logs = new NativeLogs(parts.env.disk, this.#dataDirectory, bootTimeMs)
+  }
+
+  /**
+   * Checks the logs of the closed engine, and removes their damage.
+   *
+   * @returns whether the engine lacks writes that it had made durable
+   * @throws SandboxError ENGINE_CORRUPTION if the node cannot continue with these files, or need not; DISK_*
+   */
+  async beforeOpen(): Promise<boolean> {
+    const { env, config, repair, onWarning } = this.#parts
+    const { engine, role, directory } = config
+    if (engine !== 'rocksdb' && engine !== 'level') return false
+    const found = await this.#logs.check(engine)
+    if (found !== undefined) {
+      const { reason, cut } = found
+      const details = { directory: this.#dataDirectory, canContinue: cut !== undefined }
+      const damage = new SandboxError('ENGINE_CORRUPTION', reason, { details, advice: text('advice.rebuild') })
+      if (cut === undefined) throw damage
+      // A new copy is better: the log may have had changes of replicas, which Raft does not repeat.
+      const asked = role === 'store' ? await repair.askOthers(damage) : damage
+      if (asked.details['canRestore'] === true || repair.isStopped) throw asked
+      const folder = await makeDamageFolder(env.disk, directory)
+      await writeDamageRecord(env.disk, folder, { reason: english(reason), tables: [], isRecovered: false })
+      await env.disk.syncDirectory(directory)
+      await this.#logs.cut(cut, folder)
+      onWarning(new SandboxError('ENGINE_CORRUPTION', text('dataErrors.logCut', { reason }), { details }))
+    }
+    return (await readDamageFolders(env.disk, directory)).some(({ record }) => record?.isRecovered === false)
+  }
+
+  /**
+   * Records which tables may have lost rows, and begins the checks in the background. Call it when the node has started.
+   *
+   * @throws SandboxError DISK_*
+   */
+  async started(rawEngine: RawEngine, regions: readonly Region[]): Promise<void> {
+    const { engine } = this.#parts.config
+    const tables = [
+      ...new Set(regions.filter(({ storeEngine }) => storeEngine === 'STORE_ENG_MONO_STORE').map(tableOf)),
+    ]
+    await this.#changeRecords((record) =>
+      record.isRecovered ? record : { ...withTables(record, tables), isRecovered: true },
+    )
+    if (engine === 'rocksdb' || engine === 'level') await this.#keepRecordingFiles()
+    else if (rawEngine.supports.reportsDamagedLog !== true) await this.#noteCrash(rawEngine.name, tables)
+    if (engine === 'level') void this.#checkLevelTables()
+  }
+
+  /**
+   * Returns the step that must precede the deletion of a replica's Raft log. Without it, a damaged write-ahead log could
+   * bring a dropped or merged replica back. The other engines flush with each sync, or are never cut.
+   */
+  beforeLogDeletion(rawEngine: RawEngine): (() => Promise<void>) | undefined {
+    // A full disk must not prevent a drop.
+    return this.#parts.config.engine === 'rocksdb' ? () => rawEngine.flush().catch(this.#warn) : undefined
+  }
+
+  /** Adds the table of a region that is lost as a whole to the records. */
+  noteLost(region: Region): void {
+    this.#changeRecords((record) => withTables(record, [tableOf(region)])).catch(this.#warn)
+  }
+
+  /** Returns the faults that the files of the node show. Never rejects. */
+  async faults(): Promise<readonly NodeFault[]> {
+    const { env, config } = this.#parts
+    try {
+      const recorded = (await readDamageFolders(env.disk, config.directory)).map(faultOfFolder)
+      return this.#unchecked === undefined ? recorded : [...recorded, this.#unchecked]
+    } catch (thrown) {
+      return [{ kind: 'node-errors', reason: SandboxError.from(thrown).message }]
+    }
+  }
+
+  #changeRecords(change: (record: DamageRecord) => DamageRecord): Promise<void> {
+    const { env, config } = this.#parts
+    return this.#writes.run(async () => {
+      for (const { directory, record } of await readDamageFolders(env.disk, config.directory)) {
+        const changed = record && change(record)
+        if (changed !== undefined && changed !== record) await writeDamageRecord(env.disk, directory, changed)
+      }
+    })
+  }
+
+  async #keepRecordingFiles(): Promise<void> {
+    const { env, cleanups } = this.#parts
+    let running: Promise<void> | undefined
+    const record = () =>
+      (running ??= this.#logs
+        .recordFiles()
+        .catch(() => {
+          // The engine has deleted a file meanwhile, or reports the same error of the disk. The next round tries again.
+        })
+        .finally(() => (running = undefined)))
+    const timer = env.clock.setRepeatingTimer(RECORD_FILES_EVERY_MS, () => void record())
+    cleanups.push(async () => {
+      timer.cancel()
+      await running
+    })
+    await record()
+  }
+
+  async #noteCrash(engine: string, tables: readonly string[]): Promise<void> {
+    const { env, config, cleanups } = this.#parts
+    const path = joinDiskPath(config.directory, RUNNING_NAME)
+    if (tables.length > 0 && (await env.disk.status(path)) !== undefined) {
+      const reason = english(text('dataErrors.logNotChecked', { engine, tables: tables.join(', ') }))
+      this.#unchecked = { kind: 'node-unchecked', reason }
+    }
+    await env.disk.replaceFile(path, new Uint8Array())
+    cleanups.push(async ({ isOrderly }) => {
+      if (isOrderly) await env.disk.remove(path).catch(this.#warn)
+    })
+  }
+
+  /** LevelDB's binding never verifies the checksums of table files, and would return wrong values. Never rejects. */
+  async #checkLevelTables(): Promise<void> {
+    const { env, repair } = this.#parts
+    const directory = this.#dataDirectory
+    for (const { name } of (await env.disk.list(directory).catch(this.#warn)) ?? []) {
+      if (!name.endsWith('.ldb') || repair.isStopped) continue
+      const path = joinDiskPath(directory, name)
+      const bytes = await env.disk.readFile(path).catch(this.#warn)
+      const offset = bytes && findDamagedBlock(bytes)
+      if (offset === undefined) continue
+      const reason = text('dataErrors.fileDamaged', { path, offset })
+      repair.note(new SandboxError('ENGINE_CORRUPTION', reason, { details: { directory } }))
+    }
+  }
+
+  /** Compactions and users may delete files at any time. */
+  readonly #warn = (thrown: unknown): undefined => {
+    if (!SandboxError.is(thrown, 'DISK_NOT_FOUND')) this.#parts.onWarning(SandboxError.from(thrown))
+  }
+}
+
+const withTables = (record: DamageRecord, tables: readonly string[]): DamageRecord => ({
+  ...record,
+  tables: [...new Set([...record.tables, ...tables])],
+})
+
+/** A store knows a table only by the name of its region, which begins with the schema. */
+function tableOf({ id, name }: Region): string {
+  return /^(?:T_(?:DINGO_)?|I_\d+_)(.+)_part_\d+/.exec(name)?.[1] ?? `region ${String(id)}`
+}

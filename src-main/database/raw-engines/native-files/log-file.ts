@@ -1,0 +1,81 @@
+// LevelDB and RocksDB write their logs and their MANIFEST in the same format (doc/log_format.md of LevelDB): blocks of
+// 32 KiB, with records that consist of a checksum (u32), a length (u16), a type (u8) and the payload.
+
+import { crc32c } from '../../../base/bytes/crc32c'
+
+/** No record crosses a multiple of this offset. */
+export const LOG_BLOCK_BYTES = 32 * 1024
+const HEADER_BYTES = 7
+const TYPE_OFFSET = 6
+/** The types are 1 for a whole write, and 2, 3 and 4 for its first, a middle and its last part. */
+const WHOLE = 1
+const FIRST = 2
+const LAST = 4
+/** The unit that a disk writes atomically. */
+const SECTOR_BYTES = 512
+/** A file that ends with this many zeros got its length, but not its content. */
+const MIN_UNWRITTEN_BYTES = 32
+
+/** The readable beginning of a log file. */
+export interface LogFileScan {
+  /** The offset after the last record before any invalid bytes. */
+  readonly intactBytes: number
+  /** The payload of each complete write, in its parts. */
+  readonly writes: ReadonlyArray<readonly Uint8Array[]>
+  /**
+   * The kind of the remaining bytes. Any crash can leave a `torn` write. A `hole` has empty sectors before intact
+   * records, which a power loss can cause. No crash explains `damaged` bytes.
+   */
+  readonly rest: 'none' | 'torn' | 'hole' | 'damaged'
+}
+
+/** Converts a CRC-32C to the form in which LevelDB and RocksDB store it. */
+export const maskedCrc = (crc: number): number => (((crc >>> 15) | (crc << 17)) + 0xa282ead8) >>> 0
+
+/** Checks all records of a write-ahead log or a MANIFEST. */
+export function scanLogFile(file: Uint8Array): LogFileScan {
+  const bytes = Buffer.from(file.buffer, file.byteOffset, file.length)
+  const writes: Uint8Array[][] = []
+  let parts: Uint8Array[] = []
+  for (let at = 0; at < bytes.length;) {
+    if (!isIntact(bytes, at)) return { intactBytes: at, writes, rest: judgeRest(bytes, at) }
+    const type = bytes[at + TYPE_OFFSET]
+    const end = endOf(bytes, at)
+    if (type === WHOLE || type === FIRST) parts = []
+    parts.push(bytes.subarray(at + HEADER_BYTES, end))
+    if (type === WHOLE || type === LAST) writes.push(parts)
+    at = blockEnd(at) - end < HEADER_BYTES ? blockEnd(at) : end
+  }
+  return { intactBytes: bytes.length, writes, rest: 'none' }
+}
+
+const blockEnd = (at: number): number => at - (at % LOG_BLOCK_BYTES) + LOG_BLOCK_BYTES
+const endOf = (bytes: Buffer, at: number): number => at + HEADER_BYTES + bytes.readUInt16LE(at + 4)
+const isZero = (bytes: Uint8Array): boolean => bytes.every((byte) => byte === 0)
+
+const checksumHolds = (bytes: Buffer, at: number, end: number): boolean =>
+  maskedCrc(crc32c(bytes, 0, at + TYPE_OFFSET, end)) === bytes.readUInt32LE(at)
+
+function looksComplete(bytes: Buffer, at: number): boolean {
+  const type = bytes[at + TYPE_OFFSET] ?? 0
+  return type >= WHOLE && type <= LAST && endOf(bytes, at) <= Math.min(bytes.length, blockEnd(at))
+}
+
+const isIntact = (bytes: Buffer, at: number): boolean =>
+  looksComplete(bytes, at) && checksumHolds(bytes, at, endOf(bytes, at))
+
+function judgeRest(bytes: Buffer, at: number): LogFileScan['rest'] {
+  if (at + HEADER_BYTES > bytes.length) return 'torn'
+  // Only the length of the last record is wrong.
+  if (checksumHolds(bytes, at, bytes.length)) return 'damaged'
+  const end = endOf(bytes, at)
+  let isUnwritten = false
+  for (let sector = at - (at % SECTOR_BYTES); sector < Math.min(end, bytes.length); sector += SECTOR_BYTES) {
+    isUnwritten ||= isZero(bytes.subarray(Math.max(sector, at), sector + SECTOR_BYTES))
+  }
+  for (let later = at + 1; later < bytes.length; later += 1) {
+    if (isIntact(bytes, later)) return isUnwritten ? 'hole' : 'damaged'
+  }
+  if (isUnwritten || isZero(bytes.subarray(Math.min(end - 1, bytes.length - MIN_UNWRITTEN_BYTES)))) return 'torn'
+  return looksComplete(bytes, at) || end === bytes.length ? 'damaged' : 'torn'
+}

@@ -1,0 +1,132 @@
+import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import type { ClusterOptions } from '../../../src-main/database/cluster/cluster-options'
+import { ClusterReader } from '../../../src-main/tools/inspection/cluster-reader'
+import { OverviewReader } from '../../../src-main/tools/inspection/health/overview-reader'
+import { projectDirectory, requireCapabilityOfAll } from '../../support/capabilities'
+import { temporaryDirectory } from '../raw-engines/support/fixtures'
+import { RealCluster } from './real-cluster'
+
+const STORE = 20_001
+const COORDINATOR = 22_001
+const VALUE = 'an acknowledged value'
+
+async function setUp(engine: NonNullable<ClusterOptions['engine']>, stores = 1) {
+  const directory = await temporaryDirectory()
+  const cluster = new RealCluster({ engine, directory, isolation: 'inline', topology: { coordinators: 1, stores } })
+  onTestFinished(() => cluster.remove().then(() => rm(directory, { recursive: true })))
+  await cluster.start()
+  /** Kills a node, flips a bit in `text` wherever its files have it, and starts it again. */
+  const crash = async (text?: string, nodeId = STORE, ending = '.log') => {
+    await cluster.host.killNode(nodeId)
+    const data = join(directory, nodeId === STORE ? 'store-1' : 'coordinator-1', 'data')
+    for (const name of (await readdir(data)).filter((each) => each.endsWith(ending))) {
+      // The engine of an inline node may still finish a flush.
+      const bytes = await readFile(join(data, name)).catch(() => Buffer.alloc(0))
+      const at = text === undefined ? -1 : bytes.indexOf(text)
+      if (at >= 0) await writeFile(join(data, name), bytes.with(at, bytes.readUInt8(at) ^ 1))
+    }
+    await cluster.host.startNode(nodeId)
+  }
+  const restart = () => cluster.host.stopNode(STORE).then(() => cluster.host.startNode(STORE))
+  const faults = async () => {
+    const reader = new ClusterReader(
+      () => cluster.client,
+      cluster.env.clock,
+      () => ({ timeZone: undefined }),
+    )
+    const { conditions, stores: seen } = await new OverviewReader(reader).read()
+    if (seen.filter(({ answers }) => answers).length < stores) return 'a store does not answer'
+    return conditions.flatMap((each) => ('nodes' in each ? `${each.kind}: ${each.nodes[0]?.reason ?? ''}` : [])).join()
+  }
+  const createLonelyTable = () => cluster.client.tables.create({ name: 'LONELY', engine: 'rocks', storeId: STORE })
+  return { cluster, directory, crash, restart, faults, createLonelyTable }
+}
+
+describe.each(['rocksdb', 'level'] as const)('a damaged write-ahead log of %s', (engine) => {
+  if (engine === 'rocksdb') requireCapabilityOfAll(engine)
+
+  it('is reported with its tables until the user deletes the record, and Raft repeats its writes', async () => {
+    const { cluster, directory, crash, restart, faults, createLonelyTable } = await setUp(engine)
+    await createLonelyTable()
+    await cluster.createRegion()
+    await crash()
+    await expect.poll(faults).toBe('')
+    await cluster.put('a', VALUE)
+    // LevelDB would continue in the next block, with a later applied index.
+    for (const key of ['b', 'c']) await cluster.put(key, 'x'.repeat(40_000))
+    await crash(VALUE)
+    expect(await cluster.get('a')).toBe(VALUE)
+    await restart()
+    await expect.poll(faults).toMatch(/^node-lost-writes: These tables may have lost rows: LONELY\. .*\.log is damaged/)
+    await rm(join(directory, 'store-1', 'damaged-1'), { recursive: true })
+    await expect.poll(faults).toBe('')
+  })
+
+  it('is replaced by the data of the other stores if they have everything', async () => {
+    const { cluster, crash, restart, faults } = await setUp(engine, 3)
+    const regionId = await cluster.createRegion()
+    await cluster.put('a', VALUE)
+    await cluster.untilEqual(regionId)
+    await crash(VALUE)
+    await cluster.untilEqual(regionId)
+    await restart()
+    await expect.poll(faults).toMatch(/^node-restored: .*damaged-1/)
+  })
+
+  it('costs a coordinator no table', async () => {
+    const { crash, faults, createLonelyTable } = await setUp(engine)
+    await createLonelyTable()
+    await crash('LONELY', COORDINATOR)
+    await expect.poll(faults).toMatch(/^node-recovered/)
+    await expect(createLonelyTable()).rejects.toMatchObject({ details: { name: 'ETABLE_EXISTS' } })
+  })
+})
+
+describe('a store whose damaged log had changes of regions', () => {
+  requireCapabilityOfAll('rocksdb')
+
+  it('does not bring a dropped replica back', async () => {
+    const { cluster, crash, faults } = await setUp('rocksdb')
+    const regionId = await cluster.createRegion()
+    await cluster.put('a', VALUE)
+    await cluster.client.regions.drop(regionId)
+    await expect.poll(() => cluster.host.nodeStatus(STORE)).toMatchObject({ regionCount: 0 })
+    await crash(VALUE)
+    await expect.poll(faults).toBe('')
+  })
+
+  it('rebuilds new ones from its Raft log, and names the tables without one', async () => {
+    const { cluster, crash, faults, createLonelyTable } = await setUp('rocksdb')
+    await createLonelyTable()
+    await cluster.createRegion()
+    await cluster.put('a', VALUE)
+    await crash('LONELY')
+    expect(await cluster.get('a')).toBe(VALUE)
+    await expect.poll(faults).toMatch(/^node-lost-writes: .* LONELY\./)
+  })
+})
+
+it('reports a table file of LevelDB that the library would read without an error', async () => {
+  const { cluster, crash, restart, faults } = await setUp('level')
+  await cluster.createRegion()
+  await cluster.put('a', VALUE)
+  await restart()
+  await crash('acknowledged', STORE, '.ldb')
+  await expect.poll(faults).toMatch(/^node-damaged: .*\.ldb is damaged/)
+})
+
+it("says after a crash that a user's engine cannot tell whether its log was damaged", async () => {
+  const folder = await temporaryDirectory()
+  onTestFinished(() => rm(folder, { recursive: true }))
+  const module = join(folder, 'engine.mjs')
+  const example = await readFile(join(projectDirectory, 'resources/engines/my-engine.mjs'), 'utf8')
+  await writeFile(module, example.replace('reportsDamagedLog: true', 'reportsDamagedLog: false'))
+  const { crash, restart, faults, createLonelyTable } = await setUp({ module, settings: {} })
+  await createLonelyTable()
+  await crash()
+  await expect.poll(faults).toMatch(/^node-unchecked: .* LONELY\./)
+  await restart()
+  await expect.poll(faults).toBe('')
+})
