@@ -265,6 +265,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     rpc.openStream(address, method, MAX_WATCH_BYTES, await secrets.find(address))
   const openCalls = openWatch(InspectionService.method.watchEngineCalls)
   const preferences = await openPreferences(env.disk, joinDiskPath(userData, 'preferences.json'))
+  if (preferences.damage !== undefined) session.warn(preferences.damage)
   const onError = (thrown: unknown) => {
     session.warn(SandboxError.from(thrown))
   }

@@ -1,6 +1,7 @@
 import { SerialQueue } from '../../base/queues'
 import { Emitter } from '../../base/emitter'
 import { SandboxError } from '../../base/errors/sandbox-error'
+import { text } from '../../words/base/text'
 import type { Disk } from '../../base/env'
 import { languagePreferences, themePreferences } from './common/preference-choices'
 import type { LanguagePreference, ThemePreference } from './common/preference-choices'
@@ -18,6 +19,8 @@ export const defaultPreferences: Preferences = { theme: 'system', language: 'sys
 /** The preferences of the user, and the file that keeps them. */
 export interface PreferenceFile {
   readonly current: Preferences
+  /** A warning for the user if the file was damaged. */
+  readonly damage: SandboxError | undefined
   /** Resolves when the change is on disk. @throws SandboxError DISK_* */
   readonly change: (choices: Partial<Preferences>) => Promise<Preferences>
   /** Does nothing if the lesson was finished before. @throws SandboxError DISK_* */
@@ -32,7 +35,8 @@ type PreferenceDisk = Pick<Disk, 'readFile' | 'replaceFile'>
 
 /** A missing or damaged file gives the defaults. @param path a Disk path @throws SandboxError DISK_IO */
 export async function openPreferences(disk: PreferenceDisk, path: string): Promise<PreferenceFile> {
-  let current = await readPreferences(disk, path)
+  const stored = await readPreferences(disk, path)
+  let current = stored ?? defaultPreferences
   const changes = new Emitter<Preferences>()
   const writes = new SerialQueue()
 
@@ -49,6 +53,8 @@ export async function openPreferences(disk: PreferenceDisk, path: string): Promi
     get current(): Preferences {
       return current
     },
+    damage:
+      stored === undefined ? new SandboxError('DISK_IO', text('diskErrors.damagedPreferences', { path })) : undefined,
     change,
     async finishLesson(lessonId: string): Promise<void> {
       const { finishedLessons } = current
@@ -59,7 +65,8 @@ export async function openPreferences(disk: PreferenceDisk, path: string): Promi
   }
 }
 
-async function readPreferences(disk: PreferenceDisk, path: string): Promise<Preferences> {
+/** @returns undefined if the file is damaged */
+async function readPreferences(disk: PreferenceDisk, path: string): Promise<Preferences | undefined> {
   try {
     return parse(new TextDecoder().decode(await disk.readFile(path)))
   } catch (error) {
@@ -72,12 +79,12 @@ function serialize(preferences: Preferences): Uint8Array {
   return new TextEncoder().encode(`${JSON.stringify(preferences, null, 2)}\n`)
 }
 
-function parse(text: string): Preferences {
+function parse(json: string): Preferences | undefined {
   let data: unknown
   try {
-    data = JSON.parse(text)
+    data = JSON.parse(json)
   } catch {
-    return defaultPreferences
+    return undefined
   }
   const { theme, language, finishedLessons } = Object(data) as Record<string, unknown>
   return {

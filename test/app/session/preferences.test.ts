@@ -48,6 +48,12 @@ describe('openPreferences', () => {
     expect((await openPreferences(disk, PATH)).current.theme).toBe('light')
   })
 
+  it('warns about a damaged file, but not about a missing one', async () => {
+    expect((await openPreferences(disk, PATH)).damage).toBeUndefined()
+    await put('{"theme":')
+    expect((await openPreferences(disk, PATH)).damage?.message).toContain(PATH)
+  })
+
   it.each(['', '{', '[]', 'null', '"dark"', '{"theme":"pink","language":7}'])(
     'uses the default preferences if the file contains %j',
     async (text) => {

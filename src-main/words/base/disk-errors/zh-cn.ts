@@ -18,6 +18,7 @@ export const zhCN: Texts<typeof en> = {
   usedByTab: '另一个标签页正在使用此浏览器为本页保留的数据。',
   nothingKept: '此浏览器不为本页保留数据。窗口可能是隐私窗口，或者地址不以 https 开头。',
   damagedData: '此浏览器为本页保留的数据在第 {position} 字节处已损坏。没有更改任何内容。',
+  damagedPreferences: '{path} 已损坏，因此主题、语言和已完成的课程已重置。下次更改设置时会替换该文件。',
   newerData: '此浏览器保留的数据由更高版本的页面写入。没有更改任何内容。',
   missingFile: '浏览器无法加载页面的一部分。可能有更新的版本，或者没有网络连接。',
   browserReports: '浏览器报告“{words}”',
