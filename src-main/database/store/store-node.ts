@@ -39,6 +39,9 @@ import { SlicedIndex } from './vector-indexes/sliced-index'
 import type { OpenIndex } from './vector-indexes/running-index'
 import { VectorIndexes } from './vector-indexes/vector-indexes'
 
+/** Reads of a removed replica have usually ended after this time. */
+const RECLAIM_AGAIN_MS = 5_000
+
 /** Serves replicas of regions, executes the coordinators' commands, and sends heartbeats. */
 export class StoreNode {
   readonly meta: StoreMetaManager
@@ -66,6 +69,8 @@ export class StoreNode {
   readonly #asking = new AbortController()
   /** When the last regular report of all regions began, in wall time. */
   #lastRoundMs = 0
+  /** When to look for the data of removed replicas again, on the monotonic clock. */
+  #reclaimAtMs = Infinity
   #starting: Promise<void> | undefined
   #stopping: Promise<void> | undefined
 
@@ -123,6 +128,7 @@ export class StoreNode {
     const forget = (regionId: number): void => {
       this.#requests.forget(regionId)
       this.#revival.forget(regionId)
+      this.#reclaimAtMs = clock.monotonicMs() + RECLAIM_AGAIN_MS
     }
     const isLost = async (regionId: number, incarnation: number) =>
       (await this.#lost?.has(regionId, incarnation)) ?? false
@@ -255,6 +261,18 @@ export class StoreNode {
     this.#reclaimUnusedSpace()
   }
 
+  /** A compaction keeps the data that open iterators and snapshots still see. */
+  #reclaimAgain(): void {
+    const { rawEngine } = this.options
+    this.#reclaimAtMs = Infinity
+    this.#reclaimUnusedSpace()
+    if (rawEngine.supports.nativeDeleteRange) return
+    // LevelDB iterates to delete a range, and removes the files of closed iterators only with its next flush.
+    rawEngine.flush().catch(() => {
+      // The engine has reported the error to its node, or is closed.
+    })
+  }
+
   #reclaimUnusedSpace(): void {
     const { rawEngine } = this.options
     const used = this.meta.regions.all().flatMap(({ range }) => (isPlaceholder(range) ? [] : encodeRange(range)))
@@ -304,6 +322,7 @@ export class StoreNode {
   async #sendHeartbeat(scope: ReportScope, signal: AbortSignal): Promise<void> {
     const { coordinators, hostMetrics, onWarning } = this.options
     this.#figures.refreshGrown()
+    if (this.options.env.clock.monotonicMs() >= this.#reclaimAtMs) this.#reclaimAgain()
     const request = this.#report.heartbeat(scope, (await hostMetrics?.()) ?? {}, this.controller.commands)
     const response = await coordinators.call(CoordinatorService.method.storeHeartbeat, request, { signal })
     if (signal.aborted) return
