@@ -6,11 +6,8 @@ import type { RpcTransport } from '../../rpc/rpc-transport'
 import type { OpenIndex } from '../../store/vector-indexes/running-index'
 import type { openRawEngine } from '../engines/open-raw-engine'
 import type { FileCheckParts, FileChecks } from './file-checks'
-import type { RoleNode } from './role-node'
-import type { UsedIdsFile } from '../../coordinator/control/used-ids-file'
+import type { RoleNode, RoleNodeParts } from './role-node'
 import type { claimFolder } from './claim-folder'
-import type { NodeConfig } from './node-config'
-import type { NodeListener } from './runnable-node'
 
 /** The parts of a node that a simulation inspects. */
 export interface OpenNode {
@@ -41,6 +38,6 @@ export interface NodeSurroundings {
   readonly openIndex?: OpenIndex
   /** This and the next are missing in simulations and browsers, where users cannot restore or exchange folders. */
   readonly claimFolder?: typeof claimFolder
-  readonly openUsedIds?: (config: NodeConfig, onWarning: NodeListener['onWarning']) => UsedIdsFile
+  readonly openUsedIds?: RoleNodeParts['openUsedIds']
   readonly hooks?: NodeHooks
 }

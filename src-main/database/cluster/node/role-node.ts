@@ -24,7 +24,7 @@ import type { NodeListener } from './runnable-node'
 import type { NodeConfig, NodeRole } from './node-config'
 import type { NodeNetwork } from './node-network'
 import type { NodeSettings } from './node-settings'
-import type { NodeSurroundings } from './node-surroundings'
+import type { UsedIdsFile } from '../../coordinator/control/used-ids-file'
 
 /** A store or a coordinator, as the runtime sees it. */
 export interface RoleNode {
@@ -63,7 +63,7 @@ export interface RoleNodeParts {
   /** Whether the raw engine lacks writes that it had made durable. */
   readonly hasLostWrites?: boolean
   readonly openIndex?: OpenIndex | undefined
-  readonly openUsedIds?: NodeSurroundings['openUsedIds']
+  readonly openUsedIds?: ((config: NodeConfig, onWarning: NodeListener['onWarning']) => UsedIdsFile) | undefined
 }
 
 const NO_REGIONS: ReadonlySet<number> = new Set()

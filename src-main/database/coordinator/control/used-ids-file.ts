@@ -1,8 +1,7 @@
 import type { Disk } from '../../../base/env'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/database/text'
-import type { MetaCounter } from '../meta/row-codecs'
-import type { UsedIds } from '../model/used-ids'
+import type { MetaCounter, UsedIds } from '../meta/row-codecs'
 
 /**
  * A copy of the coordinators' counters outside of their folders. A folder that is restored from a backup cannot know which ids

@@ -145,3 +145,13 @@ export const decisionCodec = codec(
   (message): DecisionRecord => plainOf(message),
   (decision) => messageOf(DecisionSchema, decision),
 )
+
+/** The counters whose values must never be handed out twice, even if the metadata is restored from an older copy. */
+export interface UsedIds {
+  /** The last id of each IdEpochType. */
+  readonly ids: readonly MetaCounter[]
+  /** The next value of each table. */
+  readonly autoIncrements: readonly MetaCounter[]
+  /** The physical part below which timestamps may have been allocated, in ms. */
+  readonly timestampBound: number
+}

@@ -5,18 +5,8 @@ import type { MetaDraft } from '../meta/meta-state'
 import { MAX_RESERVED_ID } from '../meta/meta-state'
 import type { MetaView } from '../meta/meta-table'
 import { autoIncrements, counterOf, idEpochs, lastIdOf, timestampBounds } from '../meta/meta-table'
-import type { MetaCounter } from '../meta/row-codecs'
+import type { MetaCounter, UsedIds } from '../meta/row-codecs'
 import { isKnownRegion } from './regions'
-
-/** The counters whose values must never be handed out twice, even if the metadata is restored from an older copy. */
-export interface UsedIds {
-  /** The last id of each IdEpochType. */
-  readonly ids: readonly MetaCounter[]
-  /** The next value of each table. */
-  readonly autoIncrements: readonly MetaCounter[]
-  /** The physical part below which timestamps may have been allocated, in ms. */
-  readonly timestampBound: number
-}
 
 /** No counter gets this far. A client has chosen such an id, and skipping to it could use up the counter. */
 const MAX_SKIPPED_ID = 2 ** 40

@@ -1,4 +1,5 @@
 import { MEBIBYTE } from '../../../base/budget'
+import { pushAll } from '../../../base/collections'
 import type { KeyValue } from '../../../base/bytes/bytes'
 import { compareBytes } from '../../../base/bytes/bytes'
 import { bytesToHex } from '../../../base/bytes/hex'
@@ -89,7 +90,7 @@ export async function importRows(
     }
   }
   const writing = { client, replaces, recovery, options }
-  if (checkedKeys !== undefined) refused.push(...(await rowsWithTakenKeys(placed, checkedKeys, writing)))
+  if (checkedKeys !== undefined) pushAll(refused, await rowsWithTakenKeys(placed, checkedKeys, writing))
   if (placed.length > 0 && !isDry) {
     const engine = storageEngineName(table.definition.storeEngine)
     await writeOnePerKey(placed, replaces, refused, (unique) =>

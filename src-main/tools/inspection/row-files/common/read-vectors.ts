@@ -4,7 +4,7 @@ import type { VectorRow } from '../../../../database/model/vector-row'
 import { checkRowId, checkRowValues } from '../../../../database/model/vector-row'
 import { SandboxError } from '../../../../base/errors/sandbox-error'
 import type { Text } from '../../../../words/text'
-import { text } from '../../../../words/tools/text'
+import { english, text } from '../../../../words/tools/text'
 import type { CsvRecord } from './csv-records'
 import { csvRecords, fieldsWithNulls, isEmptyRecord, recordError } from './csv-records'
 import type { Dialect } from './dialect'
@@ -17,7 +17,6 @@ import { ColumnTypeChoice, parseScalarWord } from './scalar-words'
 import { parseVectorRow } from './vector-json'
 import { parseVectorId, parseVectorValues, vectorValuesOf } from './vector-words'
 import { ValueChanges } from './value-changes'
-import { english } from '../../../../words/app/text'
 
 /** A vector of a file, or the reason why it is invalid. In a .npy file, `line` counts the rows of the array, from 1. */
 export type FileVector =
