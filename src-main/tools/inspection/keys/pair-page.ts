@@ -24,7 +24,7 @@ export interface PairView {
   /** Undefined for a pair without columns. Long cells are shortened. */
   readonly row?: RowView | undefined
   /** The wall time in ms at which it expires, if it does and the store says so. */
-  readonly expiresAtMs?: number
+  readonly expiresAtMs?: number | undefined
   /** Whether a transaction has locked it. Undefined if not, or if unknown. */
   readonly isLocked?: boolean
 }

@@ -43,7 +43,16 @@ export function useRowSelection({ table, view, keyHex, change }: ReturnType<type
     if (listed.length > 0 || shown?.value === undefined || !isMarked(shown)) return listed
     // A link can open a row further down than the list has read.
     const isFurtherDown = list.regions.some(({ range }) => rangeContains(range, shown.key.bytes))
-    return isFurtherDown ? [{ ...shown, value: shown.value, isLocked: shown.isLocked === true }] : []
+    return isFurtherDown
+      ? [
+          {
+            ...shown,
+            value: shown.value,
+            isLocked: shown.isLocked === true,
+            expiresAtMs: shown.expiresAtMs ?? undefined,
+          },
+        ]
+      : []
   })
 
   const dropSeveral = () => void (several.value = undefined)
