@@ -155,6 +155,7 @@ async function openVersion2(
         maxFetchCnt,
         keyOnly: options.keysOnly ?? false,
         disableAutoRelease: false,
+        sandbox: true,
         ts: options.timestamp ?? 0n,
       }),
     },
@@ -170,7 +171,7 @@ async function openVersion2(
     firstPage: open ? pairsOf(response) : undefined,
     async nextPage(pageDeadline) {
       if (!open) return undefined
-      const request = { context, scanId, maxFetchCnt }
+      const request = { context, scanId, maxFetchCnt, sandbox: true }
       const page = checked(await channel.unary(service.kvScanContinueV2, request, pageDeadline.callOptions()))
       open = page.hasMore
       return page.kvs.length > 0 || open ? pairsOf(page) : undefined

@@ -137,7 +137,7 @@ export function scanHandlers(context: StoreServiceContext) {
         const coprocessor = request.coprocessor && openCoprocessor(request.coprocessor, namespace)
         if (range === undefined) return {}
         const { kvs } = await begin(call, request, scanId, range, coprocessor)
-        return { scanId, kvs: [...kvs], sandbox: expiriesOf(kvs) }
+        return { scanId, kvs: [...kvs], sandbox: request.sandbox ? expiriesOf(kvs) : [] }
       },
     }),
 
@@ -146,7 +146,7 @@ export function scanHandlers(context: StoreServiceContext) {
       async answer(request, call) {
         const session = findForContinue(call, request, request.scanId)
         const { kvs, hasMore } = await fetch(call, session, request.scanId, request.maxFetchCnt)
-        return { kvs: [...kvs], hasMore, sandbox: expiriesOf(kvs) }
+        return { kvs: [...kvs], hasMore, sandbox: request.sandbox ? expiriesOf(kvs) : [] }
       },
     }),
 
