@@ -168,7 +168,7 @@ export const commands: readonly ListedCommand[] = [
     path: ['table', 'import'],
     task: 'rows',
     words: 'NAME FILE',
-    summary: 'load a CSV or JSON file, also as a new table',
+    summary: 'load a CSV or JSON file into a new or existing table',
     load: async () => (await import('./row-files/import-command')).importCommand,
   },
   {

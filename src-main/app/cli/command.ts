@@ -105,7 +105,7 @@ export interface Command {
   /** Explains the exit statuses in the command's own help. Default: the meanings in {@link exitStatus}. */
   readonly exitStatusHelp?: string
   readonly options: readonly Option[]
-  /** Whether the command only prints, perhaps for long, and so ends if standard output fails. By default, it finishes its work. */
+  /** Whether the command only prints, perhaps for a long time, and so ends if standard output fails. By default, it finishes its work. */
   readonly endsWithOutput?: (options: ParsedOptions) => boolean
   /** @returns the exit status */
   run(options: ParsedOptions, world: CommandWorld): Promise<number>

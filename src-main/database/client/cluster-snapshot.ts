@@ -25,14 +25,14 @@ import { scanVectors } from './vectors/vector-reads'
 import type { VectorTable } from './vectors/vector-table'
 
 /**
- * Decides what a snapshot does in case of doubt:
+ * Decides what a snapshot does if a row is uncertain:
  * - `copy`, for exports, fails;
  * - `list` leaves out undecided transactions, so that it also works in a cluster with abandoned locks;
  * - `page` does so, too, and is too short to check garbage collection. It also works without the coordinators.
  */
 export type SnapshotPurpose = 'copy' | 'list' | 'page'
 
-/** A commit before the snapshot was in flight when the snapshot began, so its locks usually go within this time. */
+/** A commit before the snapshot was in flight when the snapshot began, so its locks are usually released within this time. */
 const COMMIT_WAIT_MS = { copy: 2_000, list: 2_000, page: 300 } as const
 /** A transaction of this age is probably abandoned, so waiting would not help. */
 const ABANDONED_AFTER_MS = 60_000

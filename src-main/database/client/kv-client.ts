@@ -342,7 +342,7 @@ export type CallForItems<Item> = (
  *
  * @param most items of one call
  * @param bytesOf the size of an item in a request; by default that of its key
- * @throws after all calls have ended: CLIENT_OUTCOME_UNKNOWN if any call has, and otherwise the first error
+ * @throws after all calls have ended: CLIENT_OUTCOME_UNKNOWN if any call threw it, and otherwise the first error
  */
 export async function forEachRegion<Item>(
   core: ClientCore,

@@ -67,7 +67,7 @@ export interface RaftJobSurroundings {
  */
 const SHORTENING_MS = 60_000
 const FURTHER_MS = 5_000
-/** Each step can cost as much as all steps before it, so a short file could ask for hours. */
+/** Each step can cost as much as all steps before it, so a short file could take hours. */
 const MAX_REPLAY_MS = 60_000
 
 /** @throws SandboxError RUN_FILE_INVALID */

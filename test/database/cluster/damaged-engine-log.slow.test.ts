@@ -47,7 +47,7 @@ async function setUp(engine: NonNullable<ClusterOptions['engine']>, stores = 1) 
 describe.each(['rocksdb', 'level'] as const)('a damaged write-ahead log of %s', (engine) => {
   if (engine === 'rocksdb') requireCapabilityOfAll(engine)
 
-  it('is reported with its tables until the user deletes the record, and Raft repeats its writes', async () => {
+  it('is reported with its tables until the user deletes the record, and Raft replays its writes', async () => {
     const { cluster, directory, crash, restart, faults, createLonelyTable } = await setUp(engine)
     await createLonelyTable()
     await cluster.createRegion()
@@ -75,7 +75,7 @@ describe.each(['rocksdb', 'level'] as const)('a damaged write-ahead log of %s', 
     await expect.poll(faults).toMatch(/^node-restored: .*damaged-1/)
   })
 
-  it('costs a coordinator no table', async () => {
+  it('does not make a coordinator lose a table', async () => {
     const { crash, faults, createLonelyTable } = await setUp(engine)
     await createLonelyTable()
     await crash('LONELY', COORDINATOR)

@@ -74,7 +74,7 @@ test.each([
   },
 )
 
-test('a restored coordinator does not use ids again that only a stopped store knows', async () => {
+test('a restored coordinator does not reuse ids that only a stopped store knows', async () => {
   const { host, client, backUp, restore, write, hasRow } = await start(1, 2)
   await backUp('before')
   await write(await client.tables.create({ name: 'T', replicas: 1, storeId: S2 }))

@@ -53,7 +53,7 @@ async function crashed(library: 'rocksdb' | 'level', rows = 100, valueBytes = 1_
 describe.each(['rocksdb', 'level'] as const)('the files of %s', (library) => {
   if (library === 'rocksdb') requireCapabilityOfAll(library)
 
-  it.each([LOG, MANIFEST])('show each flipped bit in %s as damage, and no cut', async (name) => {
+  it.each([LOG, MANIFEST])('show each flipped bit in %s as damage, but not a truncation', async (name) => {
     const bytes = await (await crashed(library, 4, 10)).read(name)
     const afterFlips = new Set<string>()
     const afterCuts = new Set<string>()

@@ -85,7 +85,7 @@ export class FakeDingoDB {
   /** Those with a `finishTime` are in the archive. */
   readonly jobs: Array<MessageInitShape<typeof JobSchema>> = []
   readonly listing: FakeListing = { tenants: [], schemas: [], entities: [] }
-  /** What reads have left behind. Safe reads leave `maxAccessTs` in the past, and no open streams. */
+  /** The side effects of reads. Safe reads leave `maxAccessTs` in the past, and no open streams. */
   readonly effects = { maxAccessTs: 0n, openStreams: 0 }
   /** The keys, in hex, that were written with an empty value and a time to live. Reading one ends the store. */
   readonly fatalKeys = new Set<string>()

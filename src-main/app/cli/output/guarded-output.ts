@@ -16,7 +16,7 @@ export const isOutputClosed = (thrown: unknown): boolean =>
 /**
  * Lets a command finish its work, and reach its verdict, even if standard output fails.
  *
- * @param failedStatus replaces status 0 if output is lost for another reason than a closed pipe
+ * @param failedStatus replaces status 0 if output is lost for a reason other than a closed pipe
  * @returns the exit status
  */
 export async function withGuardedOutput(

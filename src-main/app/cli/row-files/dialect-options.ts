@@ -7,14 +7,14 @@ import { refused } from '../options'
 
 const formats = ['csv', 'tsv', 'json', 'npy'] as const
 
-/** The options that say how a file writes its rows. */
+/** The options that describe the format of a file. */
 export const dialectOptions: readonly Option[] = [
-  { name: 'format', placeholder: formats.join('|'), help: 'default: by the name and the content of the file' },
+  { name: 'format', placeholder: formats.join('|'), help: 'default: detected from the file name and content' },
   { name: 'null', placeholder: 'WORD', repeatable: true, help: 'read this word as NULL, such as NA' },
   { name: 'delimiter', placeholder: 'CHAR', help: 'the character between fields, or "tab" (default: detected)' },
   { name: 'encoding', placeholder: 'NAME', help: 'the encoding of the file, such as latin1 or gbk (default: utf-8)' },
-  { name: 'no-header', help: 'the first line of CSV is a row' },
-  { name: 'no-quotes', help: 'quotes are ordinary characters, as in many files with tabs' },
+  { name: 'no-header', help: 'the first line of CSV is data, not column names' },
+  { name: 'no-quotes', help: 'quotes are ordinary characters, as in many TSV files' },
 ]
 
 /** Reads {@link dialectOptions} and `--header`. @throws SandboxError INVALID_ARGUMENT */
@@ -43,7 +43,7 @@ function readDelimiter(options: ParsedOptions): string | undefined {
   const word = options.text('delimiter')
   if (word === 'tab' || word === '\\t') return DELIMITERS.tab
   if (word === undefined || /^[^"\r\n\ufeff]$/.test(word)) return word
-  throw refused(`--delimiter is "tab" or one character other than a quote, not "${word}"`)
+  throw refused(`--delimiter must be "tab" or one character other than a quote, not "${word}"`)
 }
 
 /** Returns the options that an import into the existing table needs, because only `--create` detects them. */

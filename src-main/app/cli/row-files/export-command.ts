@@ -19,8 +19,8 @@ import type { TableScan } from './table-source'
 import { tableSource } from './table-source'
 
 export const exportCommand: Command = {
-  details: `A table with transactions is read at one timestamp, so the export has only whole transactions. Other tables and
-vectors can have some of the changes made during the export. If rows cannot be read, the export fails, and FILE stays as it was.
+  details: `A table with transactions is read at one timestamp, so the export contains only whole transactions. Other tables and
+vectors may include some of the changes made during the export. If rows cannot be read, the export fails, and FILE stays as it was.
 In CSV, NULL is an empty field, and the empty text is "".
 If rows expire, or a table without columns has binary data, the file gets the column _dingo_expires_at or _dingo_hex.
 Vectors are exported as JSON lines.`,
@@ -30,7 +30,7 @@ Vectors are exported as JSON lines.`,
     {
       name: 'format',
       placeholder: rowFileFormats.join('|'),
-      help: 'default: by the name of the file, such as rows.jsonl, or else csv',
+      help: 'default: from the file extension, such as .jsonl, or else csv',
     },
     scalarsOption,
     ...clusterOptions,

@@ -9,7 +9,7 @@ import type { Output } from '../command'
 import { errorLine, jsonLine } from '../command'
 import { withEncodingOption } from './dialect-options'
 
-/** Lists the rows that an import refuses: each reason once for people, or each row at once as JSON. */
+/** Lists the rows that an import refuses: each reason once as text, or each row immediately as JSON. */
 export class RefusedLines {
   readonly #output: Output
   readonly #isJson: boolean
@@ -46,6 +46,6 @@ export class RefusedLines {
   }
 }
 
-/** Advises `--null` for a word that may mean a missing value. */
+/** Suggests `--null` for a word that may mean a missing value. */
 export const nullAdvice = (word: string): string =>
   `If ${word} means a missing value, add ${quotedLine(['--null', word])}`

@@ -1,4 +1,4 @@
-// What `table import --create` does before it writes rows.
+// Plans and creates the table for `table import --create`.
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { printableLine } from '../../../base/strings/visible-text'
 import type { ClusterClient } from '../../../database/client/cluster-client'
@@ -21,7 +21,7 @@ import { nullAdvice, RefusedLines } from './refused-lines'
 export const creationOptions: readonly Option[] = [
   { name: 'column', placeholder: 'NAME:TYPE', repeatable: true, help: 'use this type instead of the inferred one' },
   { name: 'key', placeholder: 'NAME,...', help: 'the columns of the key, or _row for a row number' },
-  { name: 'header', help: 'the first line of CSV names the columns, even if it looks like a row' },
+  { name: 'header', help: 'the first line of CSV names the columns, even if it looks like data' },
   ...newTableOptions.filter(({ name }) => ['partitions', 'replicas', 'engine', 'namespace'].includes(name)),
 ].map((option) => ({ ...option, help: `with --create: ${option.help}` }))
 

@@ -57,7 +57,7 @@ export async function tableSource(
     },
     *losses() {
       const { skipped, damaged, expiring } = counts
-      // A column of texts would accept them as text when the file is imported.
+      // A text column would accept them as text when the file is imported.
       if (damaged > 0) yield `Wrote the bytes of values that cannot be decoded in ${counted(damaged, 'row')}.`
       if (skipped > 0) yield `Skipped ${counted(skipped, 'pair')} without a valid row key.`
       if (format === 'sql' && expiring > 0)
@@ -84,5 +84,5 @@ async function findExtras(scan: TableScan, hasColumns: boolean): Promise<readonl
 const lateExtras = () =>
   new SandboxError(
     'CLIENT_INCOMPLETE_READ',
-    'Expiring or binary rows have appeared during the export, and the file has no column for that. Export again, or use --format json.',
+    'Expiring or binary rows were added during the export, and the file has no column to mark them. Export again, or use --format json.',
   )

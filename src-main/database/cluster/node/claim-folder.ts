@@ -6,7 +6,7 @@ import { PlainData } from '../plain-data'
 import type { NodeConfig } from './node-config'
 
 /**
- * Records in a node's folder whose it is, unless it has an owner. All clusters use the same ids for regions and tables, so a
+ * Records the owner of a node's folder, unless it already has one. All clusters use the same ids for regions and tables, so a
  * node would take the replicas and votes of another one for its own.
  *
  * @throws SandboxError NODE_FOLDER_MISMATCH if the folder belongs to another node, or its owner cannot be read; DISK_*

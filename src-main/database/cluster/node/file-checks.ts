@@ -39,7 +39,7 @@ export class FileChecks {
   readonly #writes = new SerialQueue()
   #unchecked: NodeFault | undefined
 
-  /** @param bootTimeMs the wall time at which the machine has started */
+  /** @param bootTimeMs the wall time at which the machine booted */
   constructor(parts: FileCheckParts, bootTimeMs: number) {
     this.#parts = parts
     this.#dataDirectory = joinDiskPath(parts.config.directory, 'data')
@@ -62,7 +62,7 @@ export class FileChecks {
       const details = { directory: this.#dataDirectory, canContinue: cut !== undefined }
       const damage = new SandboxError('ENGINE_CORRUPTION', reason, { details, advice: text('advice.rebuild') })
       if (cut === undefined) throw damage
-      // A new copy is better: the log may have had changes of replicas, which Raft does not repeat.
+      // A new copy is better: the log may have had changes of replicas, which Raft does not replay.
       const asked = role === 'store' ? await repair.askOthers(damage) : damage
       if (asked.details['canRestore'] === true || repair.isStopped) throw asked
       const folder = await makeDamageFolder(env.disk, directory)
@@ -94,7 +94,7 @@ export class FileChecks {
 
   /**
    * Returns the step that must precede the deletion of a replica's Raft log. Without it, a damaged write-ahead log could
-   * bring a dropped or merged replica back. The other engines flush with each sync, or are never cut.
+   * bring a dropped or merged replica back. The other engines flush with each sync, or their logs are never truncated.
    */
   beforeLogDeletion(rawEngine: RawEngine): (() => Promise<void>) | undefined {
     // A full disk must not prevent a drop.
@@ -134,7 +134,7 @@ export class FileChecks {
       (running ??= this.#logs
         .recordFiles()
         .catch(() => {
-          // The engine has deleted a file meanwhile, or reports the same error of the disk. The next round tries again.
+          // The engine has deleted a file meanwhile, or reports the same disk error. The next round tries again.
         })
         .finally(() => (running = undefined)))
     const timer = env.clock.setRepeatingTimer(RECORD_FILES_EVERY_MS, () => void record())

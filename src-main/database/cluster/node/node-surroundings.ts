@@ -32,7 +32,7 @@ export interface NodeSurroundings {
   readonly rpc: RpcTransport
   /** Simulations and browsers have only the engine in memory. */
   readonly openRawEngine: typeof openRawEngine
-  /** Missing if there is only the engine in memory, which checks its own files. */
+  /** Missing if there is only the in-memory engine, which checks its own files. */
   readonly checkFiles?: (parts: FileCheckParts) => FileChecks
   /** Where vector indexes run. Default: in the node's thread, in slices. */
   readonly openIndex?: OpenIndex

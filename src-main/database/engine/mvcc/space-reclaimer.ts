@@ -3,11 +3,11 @@ import type { KeyBounds, KeyRange } from '../../model/key-range'
 import type { RawEngine } from '../../raw-engines/raw-engine'
 import type { RawWriteOperation } from '../../raw-engines/raw-write-batch'
 
-/** Less garbage in a column family is left to the compactions that writes cause anyway. */
+/** Below this amount, the garbage in a column family is left to the compactions that writes cause anyway. */
 const MIN_GARBAGE_BYTES = 1024 * 1024
 /** A compaction covers at most this many bytes for each one that it frees. */
 const MAX_COMPACTED_PER_FREED = 10
-/** Deleted keys among more than this many times as many others are not counted. */
+/** Deleted keys are not counted if the other keys in their range outnumber them by more than this factor. */
 const MAX_KEPT_PER_DELETED = 4
 /** Shorter ranges count as garbage without a look at their keys. */
 const MIN_SAMPLED_BYTES = 16 * 1024

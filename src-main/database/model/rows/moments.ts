@@ -119,7 +119,7 @@ function offsetText(offset: number): string {
   return (offset < 0 ? '-' : '+') + (time.endsWith(':00') ? time.slice(0, -3) : time)
 }
 
-/** Days since 1970, from `2012-01-31` or `2012/1/31`. The year must come first, so that day and month are certain. Undefined if the calendar has no such date. */
+/** Days since 1970, from `2012-01-31` or `2012/1/31`. The year must come first, so that day and month are unambiguous. Undefined if the calendar has no such date. */
 function parseDay(given: string, calendar: Calendar, isPossible = (_day: number) => true): number | undefined {
   const text = /^\d{4}\/\d\d?\/\d\d?$/.test(given)
     ? given

@@ -38,7 +38,7 @@ export class NativeLogs {
   readonly #bootTimeMs: number
   #minBytes: Readonly<Record<string, number>> = {}
 
-  /** @param bootTimeMs the wall time at which the machine has started */
+  /** @param bootTimeMs the wall time at which the machine booted */
   constructor(disk: Disk, directory: string, bootTimeMs: number) {
     this.#disk = disk
     this.#directory = directory
@@ -112,7 +112,7 @@ export class NativeLogs {
       if (!isLog && !name.startsWith('MANIFEST-')) continue
       const size = isLog && name in before ? before[name] : (await this.#disk.status(this.#pathOf(name)))?.size
       if (size === undefined || size === 0) continue
-      // Of a log, only the first record counts: syncing all of it again and again would slow down the writes.
+      // Only the first record of a log counts: syncing all of it again and again would slow down the writes.
       const synced = size === before[name] ? size : await this.#sync(name, isLog ? LOG_BLOCK_BYTES : size)
       if (synced > 0) minBytes[name] = isLog ? 1 : synced
     }

@@ -23,7 +23,7 @@ const ROW_CACHE_BYTES = 4 * 1024 * 1024
  */
 const MOST_CACHED_KEYS = 256
 
-/** With more in its logs, all column families are flushed. It is a little less than one of them takes to flush alone. */
+/** All column families are flushed once the logs exceed this size, just before a single family would flush by itself. */
 const MAX_LOGGED_BYTES = 14 * 1024 * 1024
 /** About this much is added to each key in a memtable. */
 const ENTRY_OVERHEAD_BYTES = 32

@@ -394,7 +394,7 @@ function waitsForMerge(regionId: number): SandboxError {
 }
 
 function waitsForSplit(regionId: number): SandboxError {
-  const message = `Region ${String(regionId)} is restored on this store as soon as the store has repeated its split.`
+  const message = `Region ${String(regionId)} is restored on this store as soon as the store has replayed its split.`
   return dingoError(Errno.ERETRY_LATER, message, { details: { regionId } })
 }
 

@@ -87,7 +87,7 @@ export interface TableKeyPrefixes {
 export class ClusterKeyspaceViews {
   readonly #reader: ClusterReader
   readonly #client: () => ClusterClient
-  /** The imports that have written last, oldest first. A page that is closed does not end its import. */
+  /** The most recently active imports, oldest first. A page that is closed does not end its import. */
   readonly #imports = new Map<string, ImportRecovery>()
 
   /** @param client reads and writes keys; its deadlines may pause, those of the reader must not */

@@ -37,7 +37,7 @@ export interface RowFilePart {
   readonly canExpire: boolean
   /** The number of rows that are known to have one. */
   readonly expiring: number
-  /** Is set if a row needs extra columns that the first line lacks. The export must then start again with these `extras`. */
+  /** Set if a row needs extra columns that the first line lacks. The export must then start again with these `extras`. */
   readonly restartWith?: readonly ExtraColumn[]
   /** Where the next part begins; undefined at the end of the table. */
   readonly next: ExportPosition | undefined

@@ -35,10 +35,10 @@ export class ImportRecovery {
   }
 
   /**
-   * Repeats work that fails because a node is lost.
+   * Retries work that fails because a node is lost.
    *
    * @param attempt gets the error of the previous attempt, if there was one
-   * @throws SandboxError CLIENT_OUTCOME_UNKNOWN or CLIENT_STILL_LOCKED if any attempt has, and otherwise the last error
+   * @throws SandboxError CLIENT_OUTCOME_UNKNOWN or CLIENT_STILL_LOCKED if any attempt threw it, and otherwise the last error
    */
   async retry<Result>(
     { clock, timeoutMs }: ClusterClient,

@@ -105,7 +105,7 @@ export const en = {
   sameProgramOrNew: 'Open it with the program that wrote it, or create a new cluster in another folder.',
   sameProgram: 'Open it with the program that wrote it.',
   restoreOrNew:
-    'Restore all nodes from the same backup, or create a new cluster in another folder. A coordinator that is restored alone does not know later tables, splits and merges.',
+    'Restore all nodes from the same backup, or create a new cluster in another folder. A coordinator that is restored alone does not know about later tables, splits and merges.',
   soonOrOther: 'Try again soon, or ask another replica.',
   lookUp: 'Look up the region again.',
   laterTimestamp: 'Read at a later timestamp.',
@@ -119,7 +119,7 @@ export const en = {
   afterOlderLog:
     'If the folder of this node was restored from a backup, stop all nodes and start them again: it then catches up with the others.',
   usedIdsFile:
-    'Check the disk. If the coordinator has its own configuration file, "usedIdsFile" in it chooses another place.',
+    'Check the disk. If the coordinator has its own configuration file, you can set "usedIdsFile" there to another path.',
   ownFolder:
     "Put this node's own folder back. If it is lost and two other nodes have the same data, move this folder away: the node copies the data from them.",
   restoreStore:

@@ -18,7 +18,7 @@ export const en = {
     'This browser keeps no data for the page. The window may be private, or the address may not begin with https.',
   damagedData: 'The data that this browser keeps for the page is damaged at byte {position}. Nothing was changed.',
   damagedPreferences:
-    '{path} is damaged, so the theme, the language and the finished lessons were reset. Your next choice replaces the file.',
+    '{path} is damaged, so the theme, the language and the finished lessons were reset. The file is replaced when you next change a setting.',
   newerData: 'A newer version of the page wrote the data that this browser keeps. Nothing was changed.',
   missingFile: 'The browser cannot load a part of the page. There may be a newer version, or no connection.',
   browserReports: 'the browser reports "{words}"',

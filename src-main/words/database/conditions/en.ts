@@ -23,24 +23,24 @@ export const en = {
   'node-lost-writes': {
     title: '{nodes} has lost writes in a damaged log | {nodes} have lost writes in damaged logs',
     effect:
-      'Tables without another copy may lack acknowledged rows, or have old ones again. Raft repairs the other tables.',
+      'Tables without another copy may have lost acknowledged rows, or reverted to old values. Raft repairs the other tables.',
     advice:
-      'Check the disk. Import the named tables again; if one has lost a region, drop and create it first. Then delete the folder with the old files, which ends this error.',
+      'Check the disk. Import the listed tables again; if one has lost a region, drop and recreate it first. Then delete the folder with the old files to clear this error.',
   },
   'node-recovered': {
     title: '{nodes} has found a damaged log | {nodes} have found damaged logs',
-    effect: 'The raw engine has lost its last writes, and Raft repeats them.',
-    advice: 'Check the disk. Then delete the folder with the old files, which ends this warning.',
+    effect: 'The raw engine has lost its last writes, and Raft replays them.',
+    advice: 'Check the disk. Then delete the folder with the old files to clear this warning.',
   },
   'node-unchecked': {
     title: '{nodes} cannot tell whether it has lost writes | {nodes} cannot tell whether they have lost writes',
     effect: 'The store did not stop cleanly, and its raw engine may skip a damaged log without an error.',
-    advice: 'Check the latest rows of the named tables. Then stop and start the store, which ends this warning.',
+    advice: 'Check the latest rows of the listed tables. Then stop and start the store to clear this warning.',
   },
   'node-restored': {
     title: '{nodes} has set damaged files aside | {nodes} have set damaged files aside',
     effect: 'The other stores have all the data, and send it a new copy.',
-    advice: 'Check the disk. Then delete the folder with the old files, which ends this warning.',
+    advice: 'Check the disk. Then delete the folder with the old files to clear this warning.',
   },
   readOnly: {
     disk: 'The whole cluster refuses writes, because store {stores} is short of disk space | The whole cluster refuses writes, because stores {stores} are short of disk space',

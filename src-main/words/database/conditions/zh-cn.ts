@@ -36,7 +36,7 @@ export const zhCN: Texts<typeof en> = {
   'node-unchecked': {
     title: '{nodes} 无法判断是否丢失了写入',
     effect: '该 Store 未正常停止，而它的底层引擎可能跳过损坏的日志且不报错。',
-    advice: '请检查所列表中最新的行，然后停止并启动该 Store，此警告随即消失。',
+    advice: '请检查列出的各表中最新的行，然后停止并启动该 Store，此警告随即消失。',
   },
   'node-restored': {
     title: '{nodes} 已移走损坏的文件',

@@ -5,7 +5,7 @@ export const en = {
     'The data of {node} is damaged, so it is copied from other stores. {reason} The old files are in {directory}. You can delete them.',
   fileDamaged: 'The file {path} is damaged at offset {offset}.',
   fileMissing: 'The file {path} is missing.',
-  fileShort: 'The file {path} has lost its content from offset {offset} on.',
+  fileShort: 'The file {path} is truncated at offset {offset}.',
   logCut:
     '{reason} The node continues with the writes before the damage. Overview and "doctor" name the tables that may have lost rows.',
   oldFiles: 'The old files are in {directory}.',
@@ -38,8 +38,8 @@ export const en = {
   noNewLeader:
     'This node cannot restore its replica of {name} yet: the other voters had no new leader within {time} ms. It will try again.',
   metadataOutdated:
-    'The metadata of the coordinators is older than {file}, probably because their folders were restored. Tables, splits and merges since then are unknown to them. The stores keep those rows, and their ids are not used again.',
-  usedIdsFailed: 'The coordinator cannot use {file}, which keeps it from using ids again after a restore: {reason}',
+    'The metadata of the coordinators is older than {file}, probably because their folders were restored. They do not know about later tables, splits and merges. The stores keep those rows, and their ids are not reused.',
+  usedIdsFailed: 'The coordinator cannot use {file}, which keeps it from reusing ids after a restore: {reason}',
   foreignFolder:
     '{directory} belongs to node {ownerNode} of cluster {ownerCluster}, but this is node {node} of cluster {cluster}.',
   coordinatorLost:

@@ -6,7 +6,7 @@ export const zhCN: Texts<typeof en> = {
   setAside: '{node} 的数据已损坏，正在从其他 Store 复制。{reason}旧文件在 {directory} 中，可以删除。',
   fileDamaged: '文件 {path} 在偏移 {offset} 处已损坏。',
   fileMissing: '文件 {path} 已丢失。',
-  fileShort: '文件 {path} 从偏移 {offset} 起的内容已丢失。',
+  fileShort: '文件 {path} 在偏移 {offset} 处被截断。',
   logCut: '{reason}节点保留损坏处之前的写入并继续运行。概览和“doctor”会列出可能丢失了行的表。',
   oldFiles: '旧文件在 {directory} 中。',
   mayLackRows: '这些表可能丢失了行：{tables}。',

@@ -52,7 +52,8 @@ export const en = {
     'The result is incomplete, because the keys from {key} on have no region. Check whether the table or one of its regions was dropped.',
   undecidedRow:
     'The row {key} is locked by a transaction that has neither committed nor rolled back. Try again, or end the transaction with "lock resolve".',
-  committedDuringRead: 'The result lacks a change of {key}, whose transaction committed during the read. Read again.',
+  committedDuringRead:
+    'The result is missing a change to {key}, whose transaction committed during the read. Read again.',
   versionsCollected:
     'Garbage collection may have removed versions that this read needs. Read again, or let the cluster keep old versions longer.',
   mayBeCollected:

@@ -79,8 +79,8 @@ export const en = {
     date: 'Enter a date such as 2024-08-15.',
     time: 'Enter a time such as 12:34:56.',
     timestamp: 'Enter a date and time such as 2024-08-15 12:34:56.',
-    expiry: 'Enter a time with its zone, such as 2030-08-15T12:34:56Z, or nothing if the row never expires.',
-    hexColumns: 'Enter "key", "value", "key value", or nothing.',
+    expiry: 'Enter a time with its zone, such as 2030-08-15T12:34:56Z, or leave it empty if the row never expires.',
+    hexColumns: 'Enter "key", "value" or "key value", or leave it empty.',
     skippedTime: 'This time was skipped, because the clocks were set forward. Enter another one.',
     repeatedTime: 'This time occurred twice, because the clocks were set back. Enter one of these:\n{first}\n{second}',
   },
@@ -117,7 +117,7 @@ export const en = {
   lateRow:
     'An earlier write of the key in line {line} got no answer. It may still arrive and overwrite this row, so check the row after you continue.',
   rowsLost:
-    'The row of line {line} was written, but is no longer there. The table has no replication: its store has lost rows in a restart, unless another client has changed them.',
+    'The row in line {line} was written, but is no longer there. The table has no replication: its store has lost rows in a restart, unless another client has changed them.',
   mayLoseRows: {
     memory: '{reason} MemEngine loses all rows when its store restarts.',
     rocks:

@@ -112,10 +112,10 @@ export const zhCN: Texts<typeof en> = {
   importGaveUp: '导入在 {seconds} 秒后放弃。',
   lateRow: '此前对第 {line} 行的 key 的一次写入没有得到响应。它仍可能到达并覆盖这一行，请在继续导入后检查这一行。',
   rowsLost:
-    '第 {line} 行已写入，但现在不在表中。这张表只有一个副本：除非其他客户端修改了数据，否则是它的 Store 在重启时丢失了行。',
+    '第 {line} 行已写入，但现在不在表中。这张表只有一个副本：如果没有其他客户端修改过数据，就说明它的 Store 在重启时丢失了行。',
   mayLoseRows: {
-    memory: '{reason} Store 重启后，MemEngine 会丢失所有行。',
-    rocks: '{reason} 这张表只有一个副本。如果它的 Store 曾断电，或底层引擎是 memory，请重新导入整个文件。',
+    memory: '{reason}Store 重启后，MemEngine 会丢失所有行。',
+    rocks: '{reason}这张表只有一个副本。如果它的 Store 曾断电，或底层引擎是 memory，请重新导入整个文件。',
   },
   keyExists: '已有这个 key 的行。',
 }

@@ -154,7 +154,7 @@ export const en = {
     nullExample: 'such as NA',
     firstLine: 'First line',
     headings: 'Column names',
-    firstRow: 'A row',
+    firstRow: 'Data',
     replace: 'Replace rows with the same key',
     replaceHint: 'Columns that are missing in the file become NULL.',
     preview: 'The first rows of the file',

@@ -18,8 +18,7 @@ export const en = {
   mostlyRefused:
     'Most rows cannot be written ({refused} of {rows}), so no table is created. Check the first line of the file, the delimiter, the types and the key.',
   repeatedKey: 'An earlier row of the file has the same key.',
-  keysNotCompared:
-    'The file has too many rows to compare all keys. Rows after line {line} may repeat each other’s keys.',
+  keysNotCompared: 'The file has too many rows to compare all keys. Rows after line {line} may have duplicate keys.',
   storedAsJson: 'The column {column} holds text, so other values are stored as their JSON text.',
   changed: {
     float: 'The column {column} keeps about 7 digits, so numbers are rounded: {word} becomes {stored}.',
@@ -27,7 +26,7 @@ export const en = {
     blanks: 'The column {column} is a CHAR, so spaces at the end of its values are removed. VARCHAR keeps them.',
     null: 'A vector cannot have null as a value, so {column} is left out where it is null.',
   },
-  noHeader: 'The first line looks like a row, so the columns are numbered.',
+  noHeader: 'The first line looks like data, so the columns are numbered.',
   lines: {
     one: 'Line {lines}:',
     several: 'Lines {lines}:',
@@ -40,7 +39,7 @@ export const en = {
     renamed: 'renamed, because its name is empty or taken',
     empty: 'has no values',
     nullWord: 'would be {type} if {word} meant NULL',
-    changes: 'stays text, because a type would not keep {word} in line {line}',
+    changes: 'stays text, because another type would change {word} in line {line}',
     localTime: 'stays text, because TIMESTAMP would add or change a time zone',
     json: 'values that are not strings are stored as JSON text',
     spelling: '{word} is exported as {exported}',

@@ -72,7 +72,7 @@ export const en = {
 
   notASavedCluster: 'This file is not a saved cluster.',
   noFile: 'There is no file {path}.',
-  fileClosed: 'The file of this link is no longer open. Open it again.',
+  fileClosed: 'The file for this link is no longer open. Open it again.',
   unknownFile:
     '{name} is neither a run of the Lab (.lab), a saved cluster (.dingo-cluster), a list of operations for a raw engine (.ops) nor the run of a Raft.',
   newerSavedCluster: 'A newer version of this program saved this cluster, in format {version}.',

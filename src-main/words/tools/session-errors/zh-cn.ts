@@ -72,7 +72,7 @@ export const zhCN: Texts<typeof en> = {
 
   notASavedCluster: '此文件不是已保存的集群。',
   noFile: '文件 {path} 不存在。',
-  fileClosed: '这个地址对应的文件已关闭。请重新打开。',
+  fileClosed: '此链接对应的文件已关闭。请重新打开。',
   unknownFile:
     '{name} 不是实验室的运行（.lab）、已保存的集群（.dingo-cluster）、引擎操作列表（.ops），也不是 Raft 的运行。',
   newerSavedCluster: '此集群由更新版本的程序保存，格式为 {version}。',

@@ -7,7 +7,7 @@ import ActionButton from '../../../ui/ActionButton.vue'
 import SelectField from '../../../ui/fields/SelectField.vue'
 import TextField from '../../../ui/fields/TextField.vue'
 
-/** Lets the user choose a file, and say how it writes its rows. */
+/** Lets the user choose a file, and describe its format. */
 const { detected = undefined } = defineProps<{ detected?: Dialect | undefined }>()
 const file = defineModel<File | undefined>('file', { required: true })
 const dialect = defineModel<GivenDialect>('dialect', { required: true })

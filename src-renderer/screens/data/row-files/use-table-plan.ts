@@ -15,7 +15,7 @@ import { chosenFile, fileError } from './chosen-file'
 export const tableNameOfFile = ({ name }: File): string =>
   (name.replace(/\.\w+$/, '').match(/[\p{L}\p{N}]+/gu) ?? ['table']).join('_').toUpperCase().slice(0, 64)
 
-/** Plans a table for a file, and tries the plan with all rows. Each change of the user cancels the work on the earlier one. */
+/** Plans a table for a file, and tries the plan with all rows. Each edit cancels the work on the previous plan. */
 export function useTablePlan() {
   const file = shallowRef<File>()
   const dialect = shallowRef<GivenDialect>({})

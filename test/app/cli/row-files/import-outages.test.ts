@@ -122,7 +122,7 @@ describe.each(['plain', 'transactional'] as const)('an import into a table witho
     expect(status).toBe(1)
   })
 
-  it('does not call rows written that were in the memory of a killed store', async () => {
+  it('does not report rows as written if they were in the memory of a killed store', async () => {
     const { faults, write, kill, twoBatches } = await importing(kind, '--engine', 'memory')
     faults.push(undefined, kill)
     expect((await write(twoBatches)).stderr).toMatch(/CLIENT_ROWS_LOST.*MemEngine.*--from-line 1$/s)

@@ -151,7 +151,7 @@ it(
   },
 )
 
-describe('a file of another program', () => {
+describe('a file from another program', () => {
   it.each([
     ['csv', 'key,value\r\n0x41,0x\r\nA,\\x31\r\nflag,0x31\r\n'],
     ['json', '{"key":"0x41","value":"0x"}\n{"key":"A","value":"1"}\n{"key":"flag","value":"0x31"}\n'],

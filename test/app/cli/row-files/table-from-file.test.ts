@@ -39,7 +39,7 @@ describe('table import --create', () => {
     expect(stdout.split('\n')).toEqual([
       'COLUMN  TYPE     KEY',
       'id      INTEGER  key 1',
-      'agent   VARCHAR         stays text, because a type would not keep "007" in line 2',
+      'agent   VARCHAR         stays text, because another type would change "007" in line 2',
       'born    DATE',
       'tall    BOOLEAN',
       '',
@@ -191,7 +191,7 @@ describe('table import --create', () => {
     ])
   })
 
-  it.each(['a\tb\r\n1\tx,y\r\n', 'a\r\nx,y\r\n'])('exports a file with tabs as it was (%#)', async (file) => {
+  it.each(['a\tb\r\n1\tx,y\r\n', 'a\r\nx,y\r\n'])('exports a TSV file as it was (%#)', async (file) => {
     const { line, run } = withFile(file, 'in.tsv')
     await run('--create')
     await line.run('table', 'export', 'T', '--output', 'out.tsv')
@@ -237,7 +237,7 @@ describe('table import --create', () => {
     ['a\n1\n', ['--encoding', 'klingon'], 'There is no encoding klingon.'],
     ['A title\na,b\n1,2\n', [], 'Most rows cannot be written (2 of 2)'],
     ['a\n1\n1\n1\n', ['--key', 'a'], 'Lines 3 to 4: CLIENT_KEY_EXISTS'],
-  ])('creates no table for a mistake of the whole file (%#)', async (file, options, message) => {
+  ])('creates no table if an error affects the whole file (%#)', async (file, options, message) => {
     const { run, hasTable } = withFile(file)
     const { status, stderr } = await run('--create', ...options)
     expect(stderr).toMatch(message)
@@ -275,7 +275,7 @@ describe('table import into an existing table', () => {
     expect(await exported()).toBe('id,v\n1,\n2,NA\n3,\n')
   })
 
-  it('reports a mistake of many rows once, and advises --null', async () => {
+  it('reports an error in many rows once, and suggests --null', async () => {
     const { run } = await withTable(
       `id,v\n${numbered(3_000, (id) => `${String(id)},${id % 2 ? '1' : 'NA'}`)}`,
       'DOUBLE',

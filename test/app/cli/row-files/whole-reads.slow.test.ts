@@ -162,12 +162,12 @@ describe.each(['r', 'x'] as const)('a range without a region (namespace %s)', (n
 describe.each(Object.entries(readers))('%s, of a table with transactions', (_name, read) => {
   beforeEach(() => createBank('x'))
 
-  it('has nothing of a transaction that commits meanwhile', async () => {
+  it('omits a transaction that commits meanwhile', async () => {
     afterFirstPage(transfer)
     expect(await read()).toEqual(['100', '100'])
   })
 
-  it('has all of a committed transaction whose rows are still locked', async () => {
+  it('includes all of a committed transaction whose rows are still locked', async () => {
     const startTs = await lockForEver(cluster, [ada, zoe])
     await callStore(cluster, txnCommit, ada, { startTs, commitTs: await newTimestamp(), keys: [ada] })
     expect(await read()).toEqual(['new', 'new'])

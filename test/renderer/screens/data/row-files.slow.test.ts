@@ -296,7 +296,7 @@ describe('all rows of a table', () => {
     expect(await saved.get('t1.csv')?.text()).toBe('attempt 2')
   })
 
-  it('are said to be incomplete if the table lacks a region', async () => {
+  it('are reported as incomplete if the table lacks a region', async () => {
     screen.unmount()
     api.answers.set('tables.detail', () => ({ ...detail(2), lacksRegions: true }))
     await open('/data/2')

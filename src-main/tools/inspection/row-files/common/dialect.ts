@@ -7,7 +7,7 @@ import { formatOfFile } from './file-table'
 import type { PeekableFile } from './file-text'
 import { fileTexts } from './file-text'
 
-/** How a text file writes its rows. */
+/** The format of a text file. */
 export interface Dialect {
   /** `json` has one row on each line, and `json-array` is one array of rows. */
   readonly format: 'csv' | 'json' | 'json-array'
@@ -17,7 +17,7 @@ export interface Dialect {
   readonly newline: '\n' | '\r'
   /** The character between the fields of CSV. */
   readonly delimiter: string
-  /** Whether quotes enclose fields of CSV. In many files with tabs, they are ordinary characters. */
+  /** Whether quotes enclose fields of CSV. In many TSV files, they are ordinary characters. */
   readonly hasQuotes: boolean
   /** Whether the first line of CSV names the columns. */
   readonly hasHeader: boolean

@@ -3,7 +3,7 @@ import { InputDecoder } from '../../../../base/strings/input-text'
 import { isWellFormed } from '../../../../base/strings/well-formed-text'
 import { text } from '../../../../words/tools/text'
 
-/** A file that can be looked through several times before it is read. Both functions start at its first byte. */
+/** A file that can be scanned several times before it is read. Both functions start at its first byte. */
 export interface PeekableFile {
   peek(): AsyncIterable<Uint8Array>
   read(): AsyncIterable<Uint8Array>

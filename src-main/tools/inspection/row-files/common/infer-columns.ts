@@ -15,7 +15,7 @@ import { jsonRecords } from './json-records'
 import { parseJsonObject } from './row-json'
 import { extraName } from './extra-columns'
 
-/** The most columns of a file. With a row number, the table has as many as the API takes. */
+/** The maximum number of columns in a file. It leaves room for a row number within the limit of the API. */
 const MAX_COLUMNS = 511
 const SAMPLE_ROWS = 50
 
@@ -24,7 +24,7 @@ export interface InferredColumn extends InferredType {
   readonly name: string
 }
 
-/** What a whole file shows about its columns. */
+/** The columns that were inferred from a whole file. */
 export interface InferredColumns {
   readonly dialect: Dialect
   readonly columns: readonly InferredColumn[]
@@ -32,7 +32,7 @@ export interface InferredColumns {
   readonly key: string | undefined
 }
 
-/** What is known about the columns after some rows. */
+/** The state of the inference after some rows. */
 class Survey {
   readonly columns: Array<{
     readonly heading: string | null
@@ -41,7 +41,7 @@ class Survey {
     readonly key: KeyCandidate | undefined
   }> = []
   rows = 0
-  /** The error of the first row that cannot be read. The import refuses such rows, so they have no say in the types. */
+  /** The error of the first row that cannot be read. The import refuses such rows, so they do not affect the types. */
   firstError: SandboxError | undefined
   readonly dialect: Dialect
 
@@ -73,7 +73,7 @@ class Survey {
     this.columns[position]?.key?.add(wordOfValue(value))
   }
 
-  /** A wrong encoding is a mistake of the whole file, even if only one row shows it. */
+  /** A wrong encoding affects the whole file, even if only one row shows it. */
   skip(line: number, error: SandboxError): void {
     if (error.details['encoding'] !== undefined) throw errorInLine(line, error)
     this.firstError ??= errorInLine(line, error)
@@ -98,7 +98,7 @@ class Survey {
 }
 
 /**
- * Looks through a whole file, and infers its dialect, the type of each column, and a key.
+ * Scans a whole file, and infers its dialect, the type of each column, and a key.
  *
  * @throws SandboxError INVALID_ARGUMENT if the file has another encoding or format, no columns, or more than 511; the errors of the file
  */

@@ -82,7 +82,7 @@ const CSV_SPELLINGS: readonly Spelling[] = [
   ...MOMENTS,
 ]
 
-/** JSON says itself what is a number, so `"7"` is text, and `7.0` is the same as `7`. */
+/** JSON has its own number type, so `"7"` is text, and `7.0` is the same as `7`. */
 const JSON_SCALARS: readonly Spelling[] = [
   { sqlType: 'VARCHAR', fits: (value) => typeof value === 'string' },
   { sqlType: 'BOOLEAN', fits: (value) => typeof value === 'boolean' },
@@ -114,7 +114,7 @@ export const mayMeanNull = (word: string): boolean => /^(?:#?n\/?a|nan|null|none
 export const looksLikeValue = (word: string): boolean =>
   isDecimal(word.trim()) || parseTimestamp(word, UTC) !== undefined
 
-/** Returns a value as a column of text stores it. */
+/** Returns a value as a text column stores it. */
 export const wordOfValue = (value: unknown): string => (typeof value === 'string' ? value : exactJsonText(value))
 
 /** The type of a column, and what the user should know about it. */

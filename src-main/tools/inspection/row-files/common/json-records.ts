@@ -36,7 +36,7 @@ export async function* jsonRecords(
   }
 }
 
-/** Splits an array at its own commas. It leaves the parsing to `JSON.parse`, so that a wrong value costs only its row. */
+/** Splits an array at its top-level commas. It leaves the parsing to `JSON.parse`, so that an invalid value fails only its row. */
 async function* arrayElements(parts: AsyncIterable<string>) {
   let line = 1
   let depth = 0

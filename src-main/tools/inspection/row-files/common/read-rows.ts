@@ -24,7 +24,7 @@ export type FileRow =
 export interface RowReading {
   /** The number of the first row, if the table has a row number and the file has none. Default 1. */
   readonly firstId?: bigint | undefined
-  /** Is called once for each change of values that the user should know of. */
+  /** Called once for each change to values that the user should know about. */
   readonly onNote?: (note: Text) => void
 }
 
@@ -136,7 +136,7 @@ async function* jsonRows(
   }
 }
 
-/** Applies the words for null. A column of text takes any other value as its JSON, because files mix types and nest objects. */
+/** Applies the words for null. A text column takes any other value as its JSON, because files mix types and nest objects. */
 function jsonConverter({ nullWords }: Dialect, { rows }: FileTable, onNote: RowReading['onNote']) {
   const noted = new Set<number>()
   return (value: unknown, column: number): unknown => {

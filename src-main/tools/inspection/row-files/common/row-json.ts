@@ -73,7 +73,7 @@ export function cellsOfJson(
 
 const BESIDE_ROW = ['key', 'storeKey', 'found']
 
-/** Tells a line of `scan --json` from a row of a table that has a column named `row`. */
+/** Distinguishes a line of `scan --json` from a row of a table that has a column named `row`. */
 const isPrintedRow = ({ row, ...others }: Readonly<Record<string, unknown>>, { columns }: RowFormat): boolean =>
   isObject(row) &&
   columns.every(({ name }) => Object.hasOwn(row, name)) &&

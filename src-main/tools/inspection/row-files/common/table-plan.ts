@@ -18,7 +18,7 @@ import type { FileRow } from './read-rows'
 import { readRows } from './read-rows'
 import { RepeatedKeys } from './repeated-keys'
 
-/** What the user has chosen instead of the inferred types and key. */
+/** The user's overrides for the inferred types and key. */
 export interface PlanChoices {
   readonly columns?: readonly ColumnDescription[] | undefined
   /** The names of the key columns. An empty list, or `_row`, asks for a row number. */
@@ -62,7 +62,7 @@ export const plannedColumns = ({ columns, keyColumns }: TablePlan) => ({
   keyColumns: [...keyColumns],
 })
 
-/** What an import into the planned table would do. */
+/** The result of a dry run of an import into the planned table. */
 export interface PlanTrial {
   /** The number of rows that can be written. */
   readonly accepted: number
