@@ -3,6 +3,7 @@ import type { ConditionKind } from '../../words/tools/problems'
 import type { Store } from '../../database/model/store'
 import type { FoundConditions } from './health/read-conditions'
 import { SAFE_POINT_STUCK_MS } from './health/read-conditions'
+import { HoleWatch } from './health/hole-watch'
 import { HEARTBEAT_LATE_MS } from './health/read-stores'
 import { SwitchReader } from './health/read-switches'
 import type { FactsOfMaps } from './regions/region-facts'
@@ -44,9 +45,10 @@ interface Answered extends Omit<LastAnswer, 'hasHeartbeats'> {
   readonly heartbeatMs?: number
 }
 
-/** Compares each overview of a remote cluster with the earlier ones. */
+/** Compares each overview of a cluster with the earlier ones. */
 export class ClusterMemory {
   readonly switches = new SwitchReader()
+  readonly holes = new HoleWatch()
   #conditions = new Map<ConditionKind, SeenCondition>()
   #safePoint: { readonly safePointMs: number | undefined; readonly sinceMs: number } | undefined
   #stores = new Map<number, Answered>()

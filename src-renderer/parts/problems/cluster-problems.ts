@@ -181,4 +181,5 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
 const isReportedBySession = ({ about, kind }: FoundProblem): boolean =>
   kind !== 'state-unknown' &&
   about !== 'concern' &&
+  about !== 'difference' &&
   (about !== 'condition' || kind === 'node-failed' || kind === 'coordinator-outage')

@@ -4,6 +4,9 @@ import type { KeyView } from '../../../tools/inspection/keys/key-view'
 import type { LockHolder, LocksView } from '../../../tools/inspection/transactions/locks'
 import { readLocks } from '../../../tools/inspection/transactions/locks'
 import { lacksKeys, readRegionMap } from '../../../tools/inspection/regions/region-map'
+import { findHoles } from '../../../tools/inspection/comparison/compare-ranges'
+import type { CatalogueTable } from '../../../tools/inspection/tables/catalogue'
+import { isTransactionalKey } from '../../../database/model/keys/store-key'
 import { groupBy } from '../../../base/collections'
 import { counted } from '../../../base/strings/counted'
 import { fill } from '../common/fill-text'
@@ -24,6 +27,8 @@ import { readKeys } from './row-arguments'
 import { textTable } from '../output/shapes'
 
 const DEFAULT_LIMIT = 1_000
+
+const canHaveLocks = ({ partitions }: CatalogueTable) => partitions.some(({ range }) => isTransactionalKey(range.start))
 
 const listCommand: Command = {
   details: `Changes nothing, not even expired locks. The state of a transaction is "running", "expired" if its client has probably
@@ -46,7 +51,11 @@ deadlock, transactions wait for each other until one of their clients reaches it
     return withClient(world, options, 'reads', async (client, { reader }) => {
       const table =
         name === undefined ? undefined : await tableFinder(world.output)(reader, name, undefined, world.signal)
+      // Before the map, which would lack the regions of a newer table.
+      const names = await reader.catalogue()
+      let leftOut = 0
       const onLeftOut = (count: number) => {
+        leftOut = count
         noteLeftOut(world.output, count)
       }
       const regions = (await readRegionMap(client, { signal: world.signal, onLeftOut })).filter(
@@ -59,16 +68,22 @@ deadlock, transactions wait for each other until one of their clients reaches it
         const isOfTable = table === undefined || entry.tableId === table.tableId
         return isOfTable && (regionId === undefined || entry.id === regionId)
       }
-      const names = await reader.catalogue()
       const { holders, hasMore, failures } = await readLocks(client, regions, isWanted, names, limit)
-      const json = { transactions: holders.map(holderJson), hasMore, failures }
+      const tables = (table === undefined ? names.tables : [table]).filter(canHaveLocks)
+      const lacksRegions =
+        regionId === undefined &&
+        leftOut === 0 &&
+        (await findHoles(regions, { ...names, tables, vectorTables: [] }, reader.clock)).length > 0
+      const hasFailed = failures.length > 0 || lacksRegions
+      const json = { transactions: holders.map(holderJson), hasMore, failures, ...(lacksRegions && { lacksRegions }) }
       const status = await printResult(world, options, json, () =>
-        locksText(holders, world.env.clock.wallTimeMs(), failures.length === 0 && !hasMore),
+        locksText(holders, world.env.clock.wallTimeMs(), !hasFailed && !hasMore),
       )
-      if (options.flag('json')) return failures.length > 0 ? exitStatus.failed : status
+      if (options.flag('json')) return hasFailed ? exitStatus.failed : status
+      if (lacksRegions) world.output.note('Some keys of a table have no region, so they were not read. Run "doctor".')
       if (hasMore) world.output.note('There may be more locks. Choose a table or region, or raise --limit.')
       for (const line of failureLines(failures, regions, reader.nodeNames)) world.output.note(line)
-      return failures.length > 0 ? exitStatus.failed : status
+      return hasFailed ? exitStatus.failed : status
     })
   },
 }

@@ -26,7 +26,7 @@ import {
 import type { ParsedOptions } from '../options'
 import { clusterOptions, writingOptions } from '../options'
 import { withLivingTableLeaders, rangeJson, rangeTexts, textTable } from '../output/shapes'
-import { distributionCells, distributionJson, readTableRanges, storeNameAt } from './table-regions'
+import { distributionCells, distributionJson, noteMissingRegions, readTableRanges, storeNameAt } from './table-regions'
 import { textOrderNote } from './table-rows'
 import { indexSummary, readVectorTable, vectorTableJson, vectorTableText } from './vector-tables'
 
@@ -169,7 +169,11 @@ const showCommand: Command = {
           client.inspection.stores({ signal }),
         ])
         const regions = withLivingTableLeaders(listed, stores)
-        const json = { ...vectorTableJson(vectors, regions), indexes: [] }
+        const json = {
+          ...vectorTableJson(vectors, regions),
+          indexes: [],
+          ...noteMissingRegions(world, vectors, regions),
+        }
         return printResult(world, options, json, () =>
           vectorTableText(vectors, regions, storeNameAt(stores, reader.nodeNames)),
         )
@@ -189,7 +193,7 @@ const showCommand: Command = {
           .sort((left, right) => left.indexOfKey - right.indexOfKey)
           .map((column) => column.name),
       }))
-      const json = { ...tableJson(table, regions), indexes }
+      const json = { ...tableJson(table, regions), indexes, ...noteMissingRegions(world, table, regions) }
       return printResult(world, options, json, () =>
         tableText(table, regions, names, indexes, storeNameAt(stores, reader.nodeNames)),
       )

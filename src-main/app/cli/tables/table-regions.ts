@@ -1,7 +1,8 @@
 import { create } from '@bufbuild/protobuf'
-import type { ClusterClient } from '../../../database/client/cluster-client'
+import type { ClusterClient, VectorTable } from '../../../database/client/cluster-client'
 import { addressOf } from '../../../database/client/cluster-client'
 import type { CatalogueTable } from '../../../tools/inspection/tables/catalogue'
+import { hasKeysWithoutRegion } from '../../../tools/inspection/tables/catalogue'
 import { RegionState } from '../../../database/rpc/generated/dingodb/common_pb'
 import type { RangeDistribution } from '../../../database/rpc/generated/dingodb/meta_pb'
 import { RangeDistributionSchema } from '../../../database/rpc/generated/dingodb/meta_pb'
@@ -12,6 +13,7 @@ import { Budget } from '../../../base/budget'
 import { Slots } from '../../../base/queues'
 import type { Store } from '../../../database/model/store'
 import type { NodeNames } from '../../../database/model/node-names'
+import type { CommandWorld } from '../command'
 import { epochJson, rangeJson, stateName } from '../output/shapes'
 
 const PARALLEL_READS = 8
@@ -40,6 +42,18 @@ export async function readTableRanges(
     )
   })
   return (await Promise.all(regions)).flat()
+}
+
+/** Warns if some keys of the table have no region. Returns the field that says so in `--json`. */
+export function noteMissingRegions(
+  { output }: CommandWorld,
+  table: CatalogueTable | VectorTable,
+  regions: readonly RangeDistribution[],
+): { readonly lacksRegions?: true } {
+  const ranges = regions.map(({ range }) => keyRangeOf(range))
+  if (!hasKeysWithoutRegion(table, ranges)) return {}
+  output.note('Some keys of this table have no region, so their reads and writes fail. If this lasts, run "doctor".')
+  return { lacksRegions: true }
 }
 
 /** A region of a table, for `--json`. */

@@ -8,6 +8,7 @@ import type { RegionDifference } from './common/region-differences'
 import type { Clock } from '../../../base/env'
 import { sortInSlices, inSlices } from '../../../base/env/time/in-slices'
 import type { Catalogue } from '../tables/catalogue'
+import { isSqlView } from '../tables/catalogue'
 import { difference, keysText } from './compare-replicas'
 import { isIncomplete } from '../regions/region-map'
 
@@ -43,6 +44,10 @@ export async function compareRanges(
   return found
 }
 
+/** Works like {@link compareRanges}, but finds only the keys without a region. */
+export const findHoles: typeof compareRanges = async (regions, names, clock) =>
+  (await compareRanges(regions, names, clock)).filter(({ kind }) => kind === 'hole')
+
 function overlapOf(left: Region, right: Region, names: Catalogue): RegionDifference {
   const end = compareBytes(left.range.end, right.range.end) < 0 ? left.range.end : right.range.end
   const coordinators = `${String(left.id)}: ${keysText({ start: right.range.start, end }, names)}`
@@ -52,9 +57,10 @@ function overlapOf(left: Region, right: Region, names: Catalogue): RegionDiffere
 /** The partitions of all tables, by id. */
 function partitionsOf(names: Catalogue): Map<number, Partition> {
   const partitions = new Map<number, Partition>()
-  for (const table of names.tables.flatMap((each) => [each, ...each.indexes])) {
-    // Partitions of unreadable tables are only known from their regions. Views have no rows.
-    if (table.source === 'regions' || table.definition.tableType.endsWith('VIEW')) continue
+  const vectorTables = names.vectorTables.flatMap(({ indexId }) => names.table(indexId) ?? [])
+  for (const table of [...names.tables, ...vectorTables].flatMap((each) => [each, ...each.indexes])) {
+    // Partitions of unreadable tables are only known from their regions.
+    if (table.source === 'regions' || isSqlView(table)) continue
     for (const { partitionId, range } of table.partitions) {
       if (partitionId !== 0) partitions.set(partitionId, { ...range, tableName: `${table.schema}.${table.name}` })
     }

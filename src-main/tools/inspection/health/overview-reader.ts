@@ -48,7 +48,7 @@ export class OverviewReader {
     const { isRemote, hasOwnNodes } = this.#reader
     const memory = this.#memories.get(client) ?? new ClusterMemory()
     this.#memories.set(client, memory)
-    const [known, checks, found, stuckJobs] = await Promise.all([
+    const [known, checks, found, stuckJobs, holes] = await Promise.all([
       factsOfMaps(maps, this.#reader.clock),
       checkNodes(client, maps, isRemote, memory.returnedStores(maps.stores), signal),
       isRemote ? readConditions(client, maps, hasOwnNodes, signal, memory.switches) : undefined,
@@ -56,6 +56,7 @@ export class OverviewReader {
       isRemote || error !== undefined
         ? []
         : checkJobs(client, maps, true, { signal, timeoutMs: LOCAL_JOBS_TIMEOUT_MS }).catch(unanswered),
+      isRemote || error !== undefined ? 0 : memory.holes.countLasting(this.#reader, maps),
     ])
     const { nowMs } = this.#reader
     const remembered =
@@ -67,6 +68,7 @@ export class OverviewReader {
       nowMs,
       remembered,
       stuckJobs,
+      holes,
       areJobsUnknown: stuckJobs === undefined,
       error: error?.serialize(),
     })

@@ -47,6 +47,8 @@ export interface ClusterOverview {
   readonly concerns: Readonly<Record<RegionConcern, number>>
   /** The conditions of the cluster. For a local cluster, these are only stuck jobs and the faults that its stores report. */
   readonly conditions: readonly SeenCondition[]
+  /** The number of ranges of tables that have no region. Set only for a local cluster that has some. */
+  readonly holes?: number | undefined
   /** The first region without a leader. */
   readonly leaderless: { readonly regionId: number; readonly voters: readonly Voter[] } | undefined
   /** Set if the coordinators did not answer; their data is then older than `takenAtMs`. */
@@ -212,6 +214,7 @@ export interface OverviewSources {
   readonly remembered?: Remembered | undefined
   /** The stuck jobs of a local cluster. Those of a remote one are in `remembered`. */
   readonly stuckJobs?: readonly ClusterCondition[] | undefined
+  readonly holes?: number
   /** Whether the call for the jobs of a local cluster has failed. */
   readonly areJobsUnknown?: boolean
   /** Wall time. */
@@ -223,6 +226,7 @@ export interface OverviewSources {
 export function overviewPicture(sources: OverviewSources): ClusterOverview {
   const { facts, maps, concerns } = sources.known
   const { regionsLeftOut = 0 } = maps
+  const { holes = 0 } = sources
   const tiles: readonly RegionTile[] = facts.slice(0, MOST_TILES).map((region) => regionTile(region, maps.names))
   const leaderless = facts.find((region) => region.concerns.includes('no-leader'))
   const coordinators = coordinatorViews(sources)
@@ -246,6 +250,7 @@ export function overviewPicture(sources: OverviewSources): ClusterOverview {
       voters: votersOf(leaderless, maps.stores, (storeId) => sources.checks.stores.has(storeId)),
     },
     error: sources.error,
+    ...(holes > 0 && { holes }),
     ...(regionsLeftOut > 0 && { regionsLeftOut }),
     ...(maps.reports.tooLarge !== undefined && { areReportsLeftOut: true }),
     ...((sources.remembered?.isStateUnknown ?? sources.areJobsUnknown) === true && { isStateUnknown: true }),

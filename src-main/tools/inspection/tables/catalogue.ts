@@ -1,4 +1,4 @@
-import { largerKey, smallerKey } from '../../../base/bytes/bytes'
+import { compareBytes, largerKey, smallerKey } from '../../../base/bytes/bytes'
 import { groupBy } from '../../../base/collections'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { RowFormat } from '../../../database/model/rows/row-columns'
@@ -9,6 +9,7 @@ import { tableLabel } from '../common/table-label'
 import { text } from '../../../words/tools/text'
 import type { Region, RegionEntry } from '../../../database/model/region'
 import type { KeyRange } from '../../../database/model/key-range'
+import { rangeContains } from '../../../database/model/key-range'
 import { TableDefinitionSchema } from '../../../database/rpc/generated/dingodb/meta_pb'
 import { messageOf } from '../../../database/rpc/messages/plain'
 import { keyRangeOf, wireRangeOf } from '../../../database/rpc/messages/region'
@@ -124,11 +125,26 @@ export function catalogueOf(
   }
 }
 
+/** Whether it is a view of the SQL layer, which has no rows and needs no regions. */
+export const isSqlView = ({ definition }: Partial<DefinedTable>): boolean =>
+  definition?.tableType.endsWith('VIEW') === true
+
+/** Whether some keys of a table are in none of the ranges of its regions. */
+export function hasKeysWithoutRegion(table: CatalogueTable | VectorTable, ranges: readonly KeyRange[]): boolean {
+  if (isSqlView(table)) return false
+  const ordered = ranges.toSorted((left, right) => compareBytes(left.start, right.start))
+  return table.partitions.some(({ range: { start, end } }) => {
+    let reached = start
+    for (const range of ordered) if (rangeContains(range, reached)) reached = range.end
+    return compareBytes(reached, end) < 0
+  })
+}
+
 /** Returns the keys in which tables and their indexes keep pairs. Rows are missing if one of these keys has no region. */
 export const rangesOfTables = (tables: readonly CatalogueTable[]): readonly KeyRange[] =>
   tables
     .flatMap((table) => [table, ...table.indexes])
-    .filter(({ vectors, isDocumentIndex }) => vectors === undefined && isDocumentIndex !== true)
+    .filter((table) => table.vectors === undefined && table.isDocumentIndex !== true && !isSqlView(table))
     .flatMap(({ partitions }) => partitions.map(({ range }) => range))
 
 /** Returns the {@link tableLabel} of a table or index; undefined if the catalogue lacks it. */

@@ -27,19 +27,21 @@ const MOST_JSON_BYTES = MEBIBYTE
 /**
  * Reads {@link SCHEMA_VERSIONS} or {@link DEFINITIONS}.
  *
+ * @param required the ranges that must have regions
  * @throws the errors of a scan; SandboxError CLIENT_TOO_LARGE beyond 200,000 entries, or 128 MiB of definitions and 4 MiB of versions
  */
 export async function readCataloguePairs(
   transactions: TransactionalScans,
   range: KeyRange,
   timeoutMs: number,
+  required: readonly KeyRange[] = [],
 ): Promise<KeyValue[]> {
   const bytes = (range === DEFINITIONS ? 128 : 4) * MEBIBYTE
   const kept = new Budget('tables', { bytes, entries: MOST_ENTRIES })
   // Answers can contain more than their rows.
   const budget = new Budget('tables', { bytes })
   const pairs: KeyValue[] = []
-  for await (const pair of transactions.scan(range, { pageSize: PAGE_SIZE, timeoutMs, budget })) {
+  for await (const pair of transactions.scan(range, { pageSize: PAGE_SIZE, timeoutMs, budget, required })) {
     kept.take(pair.key.length + pair.value.length)
     pairs.push(pair)
   }
@@ -60,7 +62,8 @@ export async function readSqlCatalogue(
   const versions = await readCataloguePairs(transactions, SCHEMA_VERSIONS, timeoutMs)
   const version = versions.map(({ value }) => `${bytesToHex(value)} `).join('')
   if (known?.version === version && version !== '') return known
-  const pairs = await readCataloguePairs(transactions, DEFINITIONS, timeoutMs)
+  // Only a cluster without an SQL layer has no region for the definitions.
+  const pairs = await readCataloguePairs(transactions, DEFINITIONS, timeoutMs, version === '' ? [] : [DEFINITIONS])
   return { version, catalogue: decodeSqlCatalogue(pairs) }
 }
 

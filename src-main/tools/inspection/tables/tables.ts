@@ -21,7 +21,6 @@ import {
 import { describedRows } from '../../../database/model/rows/table-rows'
 import type { MappedRegion } from '../../../database/model/mapped-region'
 import { storeIdsOf } from '../../../database/model/region'
-import { rangeContains } from '../../../database/model/key-range'
 import type { KeyRange } from '../../../database/model/key-range'
 import { errnoOf } from '../../../database/rpc/errors/dingo-error'
 import { keyRangeOf } from '../../../database/rpc/messages/region'
@@ -43,6 +42,7 @@ import {
 import type { TableKeys } from '../../../database/client/table-description'
 import { partitionRange } from '../../../database/client/table-description'
 import type { Catalogue, CatalogueTable } from './catalogue'
+import { hasKeysWithoutRegion } from './catalogue'
 import type { TableNames, TableSource } from '../keys/key-view'
 import { boundaryText, keyViewOf, NO_TABLES } from '../keys/key-view'
 import { messageJson } from '../plain-message'
@@ -195,18 +195,14 @@ export async function readTableDetail(
         partitionView(partitionId, region, region.entry.range, userRange(region.entry.range), names, leaderOf),
       )
     }),
-    lacksRegions: table.partitions.some(({ range }) => !isCovered(range, regions)),
+    lacksRegions: hasKeysWithoutRegion(
+      table,
+      regions.map(({ entry }) => entry.range),
+    ),
     ...sizeOfRegions(regions),
     example: exampleKey(keys, table, names),
     json: messageJson(TableDefinitionSchema, table.definition),
   }
-}
-
-/** @param regions by start key */
-function isCovered({ start, end }: KeyRange, regions: readonly MappedRegion[]): boolean {
-  let reached = start
-  for (const { entry } of regions) if (rangeContains(entry.range, reached)) reached = entry.range.end
-  return compareBytes(reached, end) >= 0
 }
 
 function userRangeOf({ layout }: TableKeys, index: number, rows: RowFormat | undefined): PartitionView['userRange'] {

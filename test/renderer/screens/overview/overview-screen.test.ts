@@ -109,6 +109,13 @@ describe('screen Overview', () => {
     expect(page.text()).toContain('DingoDB 4.0.0, 3 coordinators, 3 stores, 3 regions')
   })
 
+  it('reports keys without a region in a local cluster', async () => {
+    const { api, page } = await open(healthy, undefined, undefined, someSession())
+    useOverviewStore(api.pinia).receive({ ...someOverview([]), holes: 1 })
+    await flushPromises()
+    expect(page.get('h2').text()).toContain('range of keys belongs to no region')
+  })
+
   it('forgets the regions when another cluster opens, also while another screen is visible', async () => {
     const { api, page } = await open(healthy)
     page.unmount()

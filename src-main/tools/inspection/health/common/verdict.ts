@@ -48,6 +48,7 @@ interface OverviewEvidence {
   readonly conditions: readonly ClusterCondition[]
   readonly concerns: Readonly<Record<RegionConcern, number>>
   readonly leaderless: { readonly regionId: number } | undefined
+  readonly holes?: number | undefined
   readonly regionsLeftOut?: number | undefined
   readonly areReportsLeftOut?: boolean | undefined
   readonly isStateUnknown?: boolean | undefined
@@ -198,7 +199,9 @@ function ofDisks({ overview, version }: Evidence): FoundProblem[] {
 /** If the overview and the comparison find the same kind, the overview counts the regions, because it is newer. */
 function ofRegions(evidence: Evidence): FoundProblem[] {
   const { overview, comparison, isComparisonNew = false, epochsDifferForMs = 0 } = evidence
-  const groups = (comparison?.groups ?? []).filter(({ kind }) => kind !== 'no-leader' || isComparisonNew)
+  const groups = (comparison?.groups ?? holeGroups(overview)).filter(
+    ({ kind }) => kind !== 'no-leader' || isComparisonNew,
+  )
   const concerns = regionConcerns.filter((kind) => {
     if (kind === 'other-epoch' && epochsDifferForMs <= EPOCHS_DIFFER_MS) return false
     if (kind === 'no-leader' && areLeaderlessOnNoStore(evidence)) return false
@@ -222,6 +225,9 @@ function ofRegions(evidence: Evidence): FoundProblem[] {
     })
   return [...ofOverview, ...ofComparison]
 }
+
+const holeGroups = ({ holes: count }: OverviewEvidence): readonly DifferenceGroup[] =>
+  count === undefined ? [] : [{ kind: 'hole', severity: 'error', count, regionId: undefined, storeId: undefined }]
 
 /** Whether the regions without a leader are those that no store has. Advice about elections would be wrong. */
 function areLeaderlessOnNoStore({ overview, comparison }: Evidence): boolean {

@@ -1,0 +1,23 @@
+import type { ClusterMaps, ClusterReader } from '../cluster-reader'
+import { findHoles } from '../comparison/compare-ranges'
+import { unanswered } from './read-conditions'
+
+/** This is longer than the reader keeps its list of tables, which can still have a dropped one. */
+const LASTING_MS = 10_000
+
+/** Watches for keys of tables without a region in a local cluster, whose replicas the window does not compare. */
+export class HoleWatch {
+  /** When each hole was first seen, by the monotonic clock. */
+  #sinceMs: ReadonlyMap<string, number> = new Map()
+
+  /** Counts the holes that all calls have found for ten seconds. @throws SandboxError CANCELLED, CLIENT_CLOSED */
+  async countLasting(reader: ClusterReader, { regions, names }: ClusterMaps): Promise<number> {
+    const { clock } = reader
+    const tables = this.#sinceMs.size === 0 ? names : ((await reader.catalogue().catch(unanswered)) ?? names)
+    const holes = await findHoles(regions, tables, clock)
+    const nowMs = clock.monotonicMs()
+    const ids = holes.map(({ tableName = '', coordinators }) => `${tableName} ${coordinators}`)
+    this.#sinceMs = new Map(ids.map((id) => [id, this.#sinceMs.get(id) ?? nowMs]))
+    return ids.filter((id) => nowMs - (this.#sinceMs.get(id) ?? nowMs) >= LASTING_MS).length
+  }
+}
