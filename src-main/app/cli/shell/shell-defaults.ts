@@ -13,6 +13,10 @@ const takeKeys = /^(?:put|get|delete|scan|txn|trace \w+|lock resolve|region spli
 export const usesCluster = ({ options }: Command): boolean =>
   options.some((option) => option.name === 'coordinators' && clusterOptions.includes(option))
 
+/** Whether a command reads a cluster, and cannot change it. Only such commands take a saved connection. */
+export const onlyReadsCluster = (command: Command): boolean =>
+  usesCluster(command) && command.options.some(({ name }) => name === 'connection')
+
 /** The options that say which cluster is meant and how to reach it, as arguments. */
 export const routeArguments = (options: ParsedOptions): readonly string[] =>
   routeOptions.flatMap((name) => options.texts(name).flatMap((value) => [`--${name}`, value]))

@@ -19,7 +19,7 @@ import type { ShellCluster } from './own-cluster'
 import { startShellCluster } from './own-cluster'
 import { PagedOutput } from './paged-output'
 import { completeLine } from './shell-completion'
-import { lacksTable, routeArguments, usesCluster, withDefaults } from './shell-defaults'
+import { lacksTable, onlyReadsCluster, routeArguments, usesCluster, withDefaults } from './shell-defaults'
 import { shellCommandNames, shellHelp } from './shell-help'
 import type { LineSource } from './shell-input'
 import { isOutputClosed } from '../output/guarded-output'
@@ -258,8 +258,8 @@ export class ShellSession {
     if (typed.options.flag('help')) return run(words, world)
     if (onlyOutside.test(path.join(' ')))
       throw refused(`${first} cannot run in the shell`, 'Run it in another terminal')
-    // Other commands report as they work.
-    if (!usesCluster(typed.command)) paged?.stopPaging()
+    // Other commands report as they work, and leaving the pager would cancel one that writes.
+    if (!onlyReadsCluster(typed.command)) paged?.stopPaging()
     if (first === 'cluster') return this.#startCluster(words, world)
     const args = await withDefaults(words, { options: this.#options, table: this.#table })
     const { options } = await parseCommand(args)

@@ -227,6 +227,14 @@ describe('a shell in a terminal', () => {
     expect({ stdout, paged }).toEqual({ stdout: '1\n', paged: '1\n2\n3\n\\u001b4\n' })
   })
 
+  it('pages no command that writes, because leaving the pager would cancel it', async () => {
+    const line = new CommandLine()
+    line.files.set('rows.csv', Buffer.from('a,b,c,d\n1,2,3,4\n'))
+    const { stdout, paged } = await typed(line, 'table import T rows.csv --create')
+    expect(paged).toBe('')
+    expect(stdout).toContain('Wrote 1 row')
+  })
+
   it('repeats a command until Ctrl+C, and then reads the next one', async () => {
     const line = setUp()
     let writes = 0
