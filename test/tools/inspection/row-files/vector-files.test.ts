@@ -16,7 +16,7 @@ async function read(format: 'csv' | 'json' | 'npy', content: string | Uint8Array
   const found: string[] = []
   const file = { peek: () => Readable.from(parts), read: () => Readable.from(parts) }
   const options = { firstId: 5n, onNote: () => undefined }
-  const dialect = format === 'npy' ? format : await detectDialect(file, { format })
+  const dialect = format === 'npy' ? format : await detectDialect(file, { format, nullWords: ['n/a'] })
   for await (const { line, row, error } of readVectors(file, dialect, { name: 't', index: of }, options)) {
     found.push(row === undefined ? `${String(line)}: ${error.message}` : vectorRowJson(row))
   }
@@ -37,6 +37,12 @@ describe('a vector as JSON', () => {
       '{"id":"9223372036854775806","vector":[0.1,-3e-7],"scalars":{"a":9007199254740993,"b":2.0,"c":"2","d":[true,false],"e":{"hex":"00ff"}}}'
     expect(vectorRowJson(parseVectorRow(index, json))).toBe(json)
     expect(vectorRowJson(parseVectorRow(index, `{"row":${json}}`))).toBe(json)
+  })
+
+  it('lacks the values that are a word for null, as in CSV', async () => {
+    const expected = [row(5, '1,2', '"b":"x"')]
+    expect(await read('csv', 'vector,a,b\n"[1,2]",n/a,x')).toEqual(expected)
+    expect(await read('json', '{"vector":[1,2],"a":"n/a","b":"x"}')).toEqual(expected)
   })
 
   it('has a scalar value expiresAtMs unless it has "scalars"', () => {

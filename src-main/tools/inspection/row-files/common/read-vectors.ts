@@ -84,7 +84,7 @@ async function* jsonVectors(
   for await (const { line, words, error } of jsonRecords(file.read(), dialect)) {
     const parse = (id: bigint, changes: ValueChanges) => {
       if (error !== undefined) throw error
-      return parseVectorRow(index, words, id, changes)
+      return parseVectorRow(index, words, id, changes, dialect.nullWords)
     }
     yield { line, parse }
   }

@@ -39,6 +39,7 @@ const isRecord = (value: unknown): value is Readonly<Record<string, unknown>> =>
  * except those of {@link detailsOfJson} in a row that has `scalars`.
  *
  * @param defaultId for a row without an id, or a list alone
+ * @param nullWords scalar values that are read as null
  * @throws SandboxError INVALID_ARGUMENT
  */
 export function parseVectorRow(
@@ -46,6 +47,7 @@ export function parseVectorRow(
   words: string,
   defaultId?: bigint,
   changes?: ValueChanges,
+  nullWords: readonly unknown[] = [],
 ): VectorRow {
   const json = jsonOf(words)
   const row = Array.isArray(json) ? { vector: json } : isRecord(json) ? unwrappedRow(json, ['id', 'found']) : json
@@ -61,6 +63,7 @@ export function parseVectorRow(
   const twice = Object.keys(rest).find((name) => Object.hasOwn(scalars, name))
   if (twice !== undefined) throw nameTwice(twice)
   const members = { ...rest, ...scalars }
+  for (const [key, value] of Object.entries(members)) if (nullWords.includes(value)) members[key] = null
   const parsed = { id, values: valuesOfJson(index, vector, changes), scalars: cellsOfJson(members), ...details }
   if (changes !== undefined) checkScalars(index, parsed, members, changes)
   return parsed
