@@ -67,12 +67,16 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
     () => counter.counts,
   )
 
-  async function* rowsOf(source: File): AsyncGenerator<FileRow, void, undefined> {
+  async function* rowsOf(source: File, signal: AbortSignal): AsyncGenerator<FileRow, void, undefined> {
     const chosen = chosenFile(source)
     const parts = counter.counting(chosen.read())
     const names = fileTable.rows.columns.map(({ name }) => name)
     const dialect = await detectDialect(chosen, { ...dialectOfName(source.name), ...given }, names)
-    yield* readRows(parts, dialect, fileTable, { onNote: (note) => (notes.value = [...notes.value, note]) })
+    yield* readRows(parts, dialect, fileTable, {
+      onNote(note) {
+        if (!signal.aborted) notes.value = [...notes.value, note]
+      },
+    })
   }
 
   /** @returns the rows that were not written */
@@ -109,7 +113,7 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
     // Only the server knows the time zone, and so which times are equal.
     const { keyColumns, types } = fileTable.rows
     const hasTimeInKey = keyColumns.some((index) => types[index]?.kind === 'timestamp')
-    const batches = inBatches(rowsOf(source))
+    const batches = inBatches(rowsOf(source, signal))
     const fed = await feedBatches(options.isDry ? firstOf(batches) : batches, {
       signal,
       fromLine,

@@ -403,6 +403,25 @@ describe('importing rows', () => {
     })
   })
 
+  it('shows no note of a file that the user has replaced while it was being read', async () => {
+    await run('data.import')
+    const input = dialog()?.querySelector('input[type=file]') as HTMLInputElement
+    const slow = new File(['{"id": 1, "item": 5}'], 'slow.jsonl')
+    let finish = (): void => undefined
+    const bytes = await slow.arrayBuffer()
+    const read = new Promise<ArrayBuffer>((resolve) => (finish = () => resolve(bytes)))
+    vi.spyOn(slow, 'slice').mockReturnValue({ arrayBuffer: () => read } as Blob)
+    for (const file of [slow, new File(['{"id": 1, "item": "lamp"}'], 'other.jsonl')]) {
+      Object.defineProperty(input, 'files', { value: [file], configurable: true })
+      input.dispatchEvent(new Event('change'))
+      await flushPromises()
+    }
+    await expect.poll(() => dialog()?.textContent).toContain('lamp')
+    finish()
+    await flushPromises()
+    expect(dialog()?.textContent).not.toContain('holds text')
+  })
+
   it('sends a long file in batches', async () => {
     await choose('rows.jsonl', Array.from({ length: 5_050 }, (_, id) => `{"id": ${String(id)}}\n`).join(''))
     await pressIn('Import')
