@@ -224,7 +224,7 @@ async function importFile(
     })
   } finally {
     removeBar()
-    lines.flush()
+    lines.flush(options.texts('null'))
     if (hasExisting && !options.flag('json')) adviseOnExisting(table, world)
   }
 }

@@ -34,18 +34,20 @@ export class RefusedLines {
     if (typeof cell === 'string' && mayMeanNull(cell)) this.#nullWord ??= cell
   }
 
-  /** Prints the reasons. Call it once, at the end. */
-  flush(): void {
+  /** Prints the reasons. Call it once, at the end. @param nullWords the words of `--null` */
+  flush(nullWords: readonly string[]): void {
     const { list } = this.#refusals
     for (const refusal of list) {
       const error = withEncodingOption(SandboxError.deserialize(refusal.error))
       this.#output.note(`${english(linesOfRefusal(refusal))} ${errorLine(error, false)}`)
     }
     if (list.some(({ more }) => more > 0)) this.#output.note('With --json, every refused line is listed.')
-    if (this.#nullWord !== undefined && !this.#isJson) this.#output.note(nullAdvice(this.#nullWord))
+    if (this.#nullWord !== undefined && !this.#isJson) this.#output.note(nullAdvice(this.#nullWord, nullWords))
   }
 }
 
-/** Suggests `--null` for a word that may mean a missing value. */
-export const nullAdvice = (word: string): string =>
-  `If ${word} means a missing value, add ${quotedLine(['--null', word])}`
+/** Suggests `--null` for a word that may mean a missing value, or explains why the option had no effect. */
+export const nullAdvice = (word: string, nullWords: readonly string[]): string =>
+  nullWords.includes(word)
+    ? `In quotes, ${word} is text, even with --null. If it means a missing value, remove its quotes.`
+    : `If ${word} means a missing value, add ${quotedLine(['--null', word])}`

@@ -53,7 +53,7 @@ export async function planNewTable(
   })
   output.progress(undefined)
   for (const note of trial.notes) output.note(printableLine(english(note)))
-  if (!isJson && (options.flag('check') || trial.objection !== undefined)) lines.flush()
+  if (!isJson && (options.flag('check') || trial.objection !== undefined)) lines.flush(options.texts('null'))
   if (trial.objection !== undefined) throw trial.objection
   return { description: { ...chosen, ...plannedColumns(plan) }, dialect: plan.dialect, counts: trial }
 }
@@ -86,7 +86,8 @@ async function printPlan(
     world.output.note(`${english(text('rowFiles.noHeader'))} If it names the columns, add --header.`)
   }
   const withNullWord = columns.find(({ remark }) => remark?.id === 'rowFiles.remark.nullWord')
-  if (withNullWord !== undefined) world.output.note(nullAdvice(english(withNullWord.remark?.parameters['word'] ?? '')))
+  if (withNullWord !== undefined)
+    world.output.note(nullAdvice(english(withNullWord.remark?.parameters['word'] ?? ''), options.texts('null')))
 }
 
 /** Creates the table of {@link planNewTable}, and waits until it can be used. @throws the errors of `table create` */

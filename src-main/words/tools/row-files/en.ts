@@ -4,6 +4,7 @@ export const en = {
     'The file is JSON, but not a list of rows. It must be an array of objects, or have one object on each line.',
   unknownEncoding: 'There is no encoding {encoding}. Choose one such as utf-8, latin1 or gbk.',
   wrongEncoding: 'This row is not {encoding} text.',
+  unmarkedUtf16: 'The file is not UTF-8 text. It may be UTF-16 without a byte order mark. Save it as UTF-8.',
   nameEncoding: 'Choose the encoding of the file, or save it as UTF-8.',
   afterArray: 'The file continues in line {line}, after the end of its JSON array. Remove the rest.',
   openArray:
@@ -27,6 +28,7 @@ export const en = {
     null: 'A vector cannot have null as a value, so {column} is left out where it is null.',
   },
   noHeader: 'The first line looks like data, so the columns are numbered.',
+  noQuotes: 'Quotes are read as ordinary characters, so they stay in the values.',
   lines: {
     one: 'Line {lines}:',
     several: 'Lines {lines}:',

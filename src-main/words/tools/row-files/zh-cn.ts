@@ -6,6 +6,7 @@ export const zhCN: Texts<typeof en> = {
   notJsonRows: '该文件是 JSON，但不是数据行的列表。它必须是对象数组，或每行一个对象。',
   unknownEncoding: '没有名为 {encoding} 的编码。请选择 utf-8、latin1、gbk 等编码。',
   wrongEncoding: '此行不是 {encoding} 文本。',
+  unmarkedUtf16: '该文件不是 UTF-8 文本，可能是没有字节顺序标记的 UTF-16。请将它另存为 UTF-8。',
   nameEncoding: '请选择文件的编码，或将它另存为 UTF-8。',
   afterArray: 'JSON 数组结束后，文件第 {line} 行还有其他内容。请删除这些内容。',
   openArray: 'JSON 数组从第 {line} 行起不完整。文件可能被截断，也可能缺少括号或引号。',
@@ -26,6 +27,7 @@ export const zhCN: Texts<typeof en> = {
     null: '向量的标量值不能是 null，因此 {column} 为 null 时会被省略。',
   },
   noHeader: '第一行看起来是数据，因此各列按序号命名。',
+  noQuotes: '引号按普通字符读取，因此会保留在值中。',
   lines: {
     one: '第 {lines} 行：',
     several: '第 {lines} 行：',

@@ -133,6 +133,7 @@ describe('table import --create', () => {
     ['name,size\na,1\na,2\n', '_row'],
     ['id,size\n1,1\n,2\n', '_row'],
     ['share,size\n0.5,1\n0.25,2\n', '_row'],
+    ['share,size\n.5,1\n0.250,2\n', '_row'],
     ['_row,size\n1,1\n1,1\n', '_row_2'],
   ])('proposes a key with which no row of %j is lost', async (file, key) => {
     const { plan, run } = withFile(file)
@@ -158,6 +159,21 @@ describe('table import --create', () => {
     ['5.1,3.5,setosa\n4.9,3.0,setosa\n', [], 'column_3'],
     ['country,1960,1961\nPeru,5,6\n', [], '1961'],
     ['0,1,2\n7,5,6\n', [], '2'],
+    [',0,1\n0,5,6\n', [], '1'],
+    ['country,1960,1961\nPeru,1700,6\n', [], '1961'],
+    ['14,14\n', [], 'column_2'],
+    ['id,name\n', [], 'name'],
+    ['0\t1\n0\t2\n', [], 'column_2'],
+    ['Lincoln,1861,1865\nGrant,1869,1877\n', [], 'column_3'],
+    ['Ann,2012-01-01,2012-02-01\nBob,2013-01-01,2013-02-01\n', [], 'column_3'],
+    ['Bonn;1,5\nKiel;2,5\n', [], 'column_2'],
+    ['1,5;2,5\n3,5;4,5\n', [], 'column_2'],
+    ['1\t[1,2,3]\n2\t[4,5,6]\n', [], 'column_2'],
+    ['Ann,1/31/2012 9:30\nBob,2/1/2012 10:00\n', [], 'column_2'],
+    ['1700   5\n1701  11\n', [], 'column_1'],
+    ['city,0-14,15-64\nBonn,5,6\n', [], '15-64'],
+    ['country,1/22/20,1/23/20\nPeru,5,6\n', [], '1/23/20'],
+    ['city,area,2019,2020\nBonn,7,5,6\n', [], '2020'],
     ['size,7\na,5\n', ['--header'], '7'],
     ['a,b\nc,d\n', ['--no-header'], 'column_2'],
   ])('finds out whether the first line of %j is a row', async (file, options, last) => {
@@ -203,6 +219,21 @@ describe('table import --create', () => {
     expect((await run('--create', '--check', '--column', 'v:FLOAT')).stderr).toContain('0.123456789')
   })
 
+  it('takes a single JSON object with an id for a row, although it has a list of objects', async () => {
+    expect(await withFile('{"id":1,"items":[{"a":1},{"a":2}]}').run('--create')).toMatchObject({ status: 0 })
+  })
+
+  it('refuses the cut-off row of a file with tabs and quotes, instead of keeping all quotes', async () => {
+    const { run, exported } = withFile('"id"\t"v"\n1\t"a"\n2\t"b"\n3\t"c')
+    expect(await run('--create')).toMatchObject({ status: 1 })
+    expect(await exported()).toBe('id,v\n1,a\n2,b\n')
+  })
+
+  it('says when it reads quotes as ordinary characters', async () => {
+    const { stderr } = await withFile('id\tv\n1\t"a"\n2\t"b" c\n').run('--create')
+    expect(stderr).toContain('Quotes are read as ordinary characters')
+  })
+
   it('reads standard input', async () => {
     const { line, exported } = withFile('')
     line.standardInput = Buffer.from('a;b\n1;2\n')
@@ -229,6 +260,9 @@ describe('table import --create', () => {
     ['[]', ['--format', 'json'], 'The file has no columns.'],
     [Buffer.from('1f8b0800', 'hex'), [], 'The file is compressed'],
     ['{\n "rows": [\n  {"a": 1}\n ]\n}\n', [], 'not a list of rows'],
+    ['{"count":2,"rows":[{"a":1},{"a":2}]}', [], 'not a list of rows'],
+    [Buffer.from('id,v\n1,a', 'utf16le'), [], 'not UTF-8'],
+    [Buffer.from('id,v\n1,a', 'utf16le').swap16(), [], 'not UTF-8'],
     ['key,value,_dingo_hex\na,0xff,value\n', [], 'Create a table without columns'],
     ['[[1],[2]]', ['--format', 'json'], 'not a list of rows'],
     ['[{"a": 1},\n{"a": 2', [], 'incomplete from line 2 on'],
@@ -258,6 +292,8 @@ describe('table import into an existing table', () => {
     ['bars', 'id|v\n1|é,b', []],
     ['another delimiter', 'id:v\n1:é,b\n', ['--delimiter', ':']],
     ['CR as the line break', 'id,v\r1,"é,b"\r', []],
+    ['CR CR LF, as Python writes on Windows', 'id;v\r\r\n1;é,b\r\r\n', []],
+    ['CR CR LF after quotes', 'id,v\r\r\n1,"é,b"\r\r\n', []],
     ['no header', '1,"é,b"\n', ['--no-header']],
     ['UTF-16', Buffer.from('\ufeffid\tv\r\n1\té,b\r\n', 'utf16le'), []],
     ['Latin-1', Buffer.from('id;v\n1;é,b\n', 'latin1'), ['--encoding', 'latin1']],
@@ -285,6 +321,15 @@ describe('table import into an existing table', () => {
       'With --json, every refused line is listed.',
       'If NA means a missing value, add --null NA',
     ])
+  })
+
+  it('explains why --null has no effect on a word in quotes', async () => {
+    const { run } = await withTable('"id","v"\n"1","5"\n"2","NA"\n', 'DOUBLE')
+    for (const options of [[], ['--create', '--check']]) {
+      const { stderr } = await run('--null', 'NA', ...options)
+      expect(stderr).toContain('In quotes, NA is text')
+      expect(stderr).not.toContain('add --null')
+    }
   })
 
   it('reports lines that are not rows once, although each message quotes its line', async () => {

@@ -19,7 +19,9 @@ export interface CsvRecord {
   readonly error?: SandboxError
 }
 
-const withoutReturn = (words: string) => (words.endsWith('\r') ? words.slice(0, -1) : words)
+/** On Windows, Python's `csv` ends each line with CR CR LF, unless the file was opened with `newline=''`. */
+const withoutReturn = (words: string) =>
+  words.endsWith('\r') ? words.slice(0, words.endsWith('\r\r') ? -2 : -1) : words
 
 const endsWithinQuotes = ({ errors }: ParseResult<string[]>): boolean => errors[0]?.code === 'MissingQuotes'
 

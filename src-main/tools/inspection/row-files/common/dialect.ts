@@ -48,6 +48,8 @@ export async function detectDialect(
   const start = await firstBytes(file)
   if (/^(?:1f8b|504b0304|28b52ffd|d0cf11e0|fd377a58|5041523115)/.test(start)) throw invalidFile('notText')
   const encoding = markedEncoding(start) ?? knownEncoding(given.encoding ?? 'utf-8')
+  // Without a byte order mark, ASCII in UTF-16 is also valid UTF-8, with a NUL beside each character.
+  if (encoding === 'utf-8' && /^(?:..)?00..00/.test(start)) throw invalidFile('unmarkedUtf16')
   const sample = await sampleOf(file, encoding)
   const isJson = given.format === undefined ? /^\s*(?:\[\s*)?\{\s*"/.test(sample) : given.format !== 'csv'
   const isArray = /^\s*\[\s*(?:[[{]|\]\s*$)/.test(sample)
@@ -60,7 +62,7 @@ export async function detectDialect(
   return { format, encoding, newline, delimiter, hasQuotes, hasHeader, nullWords }
 }
 
-const invalidFile = (reason: 'notText' | 'notJsonRows') =>
+const invalidFile = (reason: 'notText' | 'notJsonRows' | 'unmarkedUtf16') =>
   new SandboxError('INVALID_ARGUMENT', text(`rowFiles.${reason}`))
 
 /** Returns at least five bytes in hex, unless the file is shorter. */
@@ -109,11 +111,19 @@ function bestDelimiter(sample: string, hasQuotes: boolean, columns: readonly str
     const [first = []] = data
     const names = first.filter((name) => known.has(name.toLowerCase())).length
     const regular = first.length > 1 ? data.filter(({ length }) => length === first.length).length / data.length : 0
-    return { delimiter, names, regular, fields: first.length }
+    // Commas can outnumber the delimiter, as in `1,5;2,5`.
+    const isCertain = delimiter === '\t' || first.every((field) => /^-?[\d,]+$/.test(field))
+    return { delimiter, names, regular, certain: Number(isCertain), fields: first.length }
   })
   const [best] = tried
     .filter(({ delimiter, fields }) => fields > 1 || delimiter === ',')
-    .sort((one, other) => other.names - one.names || other.regular - one.regular || other.fields - one.fields)
+    .sort(
+      (one, other) =>
+        other.names - one.names ||
+        other.regular - one.regular ||
+        other.certain - one.certain ||
+        other.fields - one.fields,
+    )
   return best?.delimiter ?? ','
 }
 

@@ -2,22 +2,21 @@ import { parseTree } from 'jsonc-parser'
 import { SandboxError } from '../../../../base/errors/sandbox-error'
 import { text } from '../../../../words/tools/text'
 import { distinctNames } from './column-names'
-import type { CsvRecord } from './csv-records'
 import { csvRecords, fieldsWithNulls, isEmptyRecord, recordError } from './csv-records'
 import type { Dialect, GivenDialect } from './dialect'
 import { detectDialect } from './dialect'
 import type { PeekableFile } from './file-text'
 import { errorInLine } from './file-text'
+import { beginsWithRow } from './infer-header'
 import { KeyCandidate, keyRank } from './infer-key'
 import type { InferredType } from './infer-type'
-import { looksLikeValue, mayMeanNull, TypeInference, wordOfValue } from './infer-type'
+import { TypeInference, wordOfValue } from './infer-type'
 import { jsonRecords } from './json-records'
 import { parseJsonObject } from './row-json'
 import { extraName } from './extra-columns'
 
 /** The maximum number of columns in a file. It leaves room for a row number within the limit of the API. */
 const MAX_COLUMNS = 511
-const SAMPLE_ROWS = 50
 
 /** A column of a file, with a name that a table can have. */
 export interface InferredColumn extends InferredType {
@@ -114,33 +113,8 @@ async function bestCsvSurvey(file: PeekableFile, detected: Dialect, given: Given
   const survey = await surveyCsv(file, dialect)
   if (survey.firstError === undefined || dialect.delimiter !== '\t' || given.hasQuotes !== undefined) return survey
   const withoutQuotes = await surveyCsv(file, { ...dialect, hasQuotes: false })
-  return withoutQuotes.firstError === undefined ? withoutQuotes : survey
-}
-
-/** The first line is a row if it has a number or date above each column of such values, unless it counts the columns or years. */
-async function beginsWithRow(file: PeekableFile, dialect: Dialect): Promise<boolean> {
-  const sample: Array<CsvRecord['fields']> = []
-  for await (const record of csvRecords(file.peek(), dialect)) {
-    if (!isEmptyRecord(record) && sample.push(fieldsWithNulls(record, dialect)) === SAMPLE_ROWS) break
-  }
-  const [first = [], ...rows] = sample
-  const isWord = (field: string | null | undefined): field is string => typeof field === 'string' && !mayMeanNull(field)
-  const aboveValues = first
-    .filter((_, at) => {
-      const words = rows.map((fields) => fields[at]).filter(isWord)
-      return words.length > 0 && words.every(looksLikeValue)
-    })
-    .filter(isWord)
-  const isNumbering = aboveValues.length > 1 && aboveValues.every((word, at) => word === String(at))
-  const isTimeline = aboveValues.every(
-    (word, at) => /^(?:1[5-9]|2[01])\d\d(?:$|-)/.test(word) && word > (aboveValues[at - 1] ?? ''),
-  )
-  return (
-    aboveValues.length > 0 &&
-    aboveValues.every(looksLikeValue) &&
-    !isNumbering &&
-    !(isTimeline && aboveValues.length > 1)
-  )
+  const hasQuotedHeading = withoutQuotes.columns.some(({ heading }) => /^".*"$/.test(heading ?? ''))
+  return withoutQuotes.firstError === undefined && !hasQuotedHeading ? withoutQuotes : survey
 }
 
 async function surveyCsv(file: PeekableFile, dialect: Dialect): Promise<Survey> {
@@ -170,6 +144,7 @@ async function surveyJson(file: PeekableFile, dialect: Dialect): Promise<Survey>
   const survey = new Survey(dialect)
   /** As in SQL, the case of a name does not matter. */
   const positions = new Map<string, number>()
+  let isDocument = false
   for await (const { line, words, error } of jsonRecords(file.peek(), dialect)) {
     const row = error === undefined ? parseJsonObject(words) : undefined
     if (row === undefined) {
@@ -177,6 +152,7 @@ async function surveyJson(file: PeekableFile, dialect: Dialect): Promise<Survey>
       continue
     }
     survey.rows += 1
+    isDocument = dialect.format === 'json' && survey.rows === 1 && enclosesRows(row)
     const names = Object.keys(row)
     for (const name of names.every((each) => positions.has(each.toLowerCase())) ? names : namesInOrder(words)) {
       const position = positions.get(name.toLowerCase()) ?? survey.addColumn(name)
@@ -184,8 +160,14 @@ async function surveyJson(file: PeekableFile, dialect: Dialect): Promise<Survey>
       if (!dialect.nullWords.some((word) => word === row[name])) survey.addValue(position, row[name], line)
     }
   }
+  if (isDocument) throw new SandboxError('INVALID_ARGUMENT', text('rowFiles.notJsonRows'))
   return survey
 }
+
+/** The answer of a web API, such as `{"data": [{…}, {…}]}`, is often on one line, and would become a single row. */
+const enclosesRows = (object: Readonly<Record<string, unknown>>): boolean =>
+  !('id' in object) &&
+  Object.values(object).some((value) => Array.isArray(value) && value.length > 1 && wordOfValue(value).startsWith('[{'))
 
 /** A JavaScript object would put names such as `1962` first. */
 const namesInOrder = (object: string): readonly string[] =>

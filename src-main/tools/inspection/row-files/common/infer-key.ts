@@ -22,9 +22,9 @@ export class KeyCandidate {
   #last = -Infinity
   #count = 0
 
-  /** An empty text, a long one and nested JSON count as missing values. */
+  /** An empty text, a long one, nested JSON and a fraction count as missing values. */
   add(word: string): void {
-    if (/^(?:$|[[{])/.test(word) || word.length > MAX_KEY_CHARACTERS) return
+    if (/^(?:$|[[{]|-?\d*\.\d+(?:e[+-]\d+)?$)/i.test(word) || word.length > MAX_KEY_CHARACTERS) return
     this.#count += 1
     this.#last = Number(word) > this.#last ? Number(word) : NaN
     if (this.#count > MAX_COMPARED || this.#seen?.add(word).size !== this.#count) this.#seen = undefined

@@ -97,7 +97,7 @@ export async function tryPlan(
   const problems = checkTable(description)
   if (problems.length > 0) throw invalidTable(name, problems)
   const rows = describedRows(description) as RowFormat
-  const notes: Text[] = []
+  const notes: Text[] = plan.dialect.hasQuotes ? [] : [text('rowFiles.noQuotes')]
   const onNote = (note: Text) => void (isInPlan(note, plan) || notes.push(note))
   const keys = replaces ? undefined : new RepeatedKeys(onNote)
   const firstValues = plan.columns.map((): Cell => null)

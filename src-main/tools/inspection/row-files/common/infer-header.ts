@@ -1,0 +1,39 @@
+import type { CsvRecord } from './csv-records'
+import { csvRecords, fieldsWithNulls, isEmptyRecord } from './csv-records'
+import type { Dialect } from './dialect'
+import type { PeekableFile } from './file-text'
+import { looksLikeValue, mayMeanNull } from './infer-type'
+
+const SAMPLE_ROWS = 50
+
+const isWord = (field: string | null | undefined): field is string => typeof field === 'string' && !mayMeanNull(field)
+const isValue = (word: string) => looksLikeValue(word.replace(',', '.'))
+/** Also matches words for which there is no type, such as `1/31/2012` or several numbers with spaces. */
+const isNumeric = (word: string) => isValue(word) || /^[-+.\s]*\d[-+.,:/e\d\s]*$/i.test(word)
+const beginsWithYear = (word: string) => /^(?:1[5-9]|2[01])\d\d(?:$|-)/.test(word)
+
+/**
+ * Returns whether the first line of CSV is a row: it has a number or date above each column of such values, and does not count
+ * the columns or years. In doubt it is a row, because a row that is taken for the headings is lost.
+ */
+export async function beginsWithRow(file: PeekableFile, dialect: Dialect): Promise<boolean> {
+  const sample: Array<CsvRecord['fields']> = []
+  for await (const record of csvRecords(file.peek(), dialect)) {
+    if (!isEmptyRecord(record) && sample.push(fieldsWithNulls(record, dialect)) === SAMPLE_ROWS) break
+  }
+  const [first = [], ...rows] = sample
+  if (rows.length === 0) return first.filter(isWord).some(isNumeric)
+  const numeric = first.flatMap((top, at) => {
+    const below = rows.map((fields) => fields[at]).filter(isWord)
+    return isWord(top) && below.length > 0 && below.every(isNumeric) ? [{ top, below }] : []
+  })
+  // The edges of a graph often begin with `0,1`. pandas gives its index an empty heading.
+  const isNumbering = (numeric.length > 2 || first[0] === null) && numeric.every(({ top }, at) => top === String(at))
+  const isTimeline =
+    numeric.length > 1 &&
+    numeric.every(({ top }, at) => beginsWithYear(top) && top > (numeric[at - 1]?.top ?? '')) &&
+    !numeric.every(({ below }) => below.every(beginsWithYear))
+  // Above plain numbers, a word such as `0-14` is a heading.
+  const fits = numeric.every(({ top, below }) => (below.every(isValue) ? isValue(top) : isNumeric(top)))
+  return numeric.length > 0 && fits && !isNumbering && !isTimeline
+}
