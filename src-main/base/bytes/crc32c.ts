@@ -17,6 +17,16 @@ export function crc32cJoiner(bytes: number): (first: number, last: number) => nu
   return (first, last) => (shift(table, first) ^ last) >>> 0
 }
 
+/** Returns the offset of a byte in which one flipped bit would make the checksum right, or undefined if there is none. */
+export function findFlippedByte(bytes: Uint8Array, isRight: (crc: number) => boolean): number | undefined {
+  const crc = crc32c(bytes)
+  for (let bit = bytes.length * 8 - 1, effect = 1; bit >= 0; bit -= 1) {
+    effect = effect & 1 ? (effect >>> 1) ^ POLYNOMIAL : effect >>> 1
+    if (isRight((crc ^ effect) >>> 0)) return bit >>> 3
+  }
+  return undefined
+}
+
 /** `[p * 256 + b]`: the effect of byte `b` at position `p` of a checksum, after `bytes` zero bytes. */
 function makeShiftTable(bytes: number): Int32Array {
   const table = new Int32Array(4 * 256)

@@ -102,6 +102,16 @@ describe.each(['rocksdb', 'level'] as const)('the files of %s', (library) => {
     await expectPrefix()
   })
 
+  it.each([1, 3])('are damaged if row %i of 3, which has many zeros, has a flipped bit', async (damagedRow) => {
+    const { rebooted, open, change } = await crashed(library, 1)
+    const engine = await open()
+    for (const row of [1, 2, 3])
+      await engine.write(new RawWriteBatch().put(Buffer.from(`row ${String(row)}`), new Uint8Array(2_000)))
+    await engine.close({ flush: false })
+    await change(LOG, (bytes) => flipped(bytes, Buffer.from(bytes).indexOf(`row ${String(damagedRow)}`) + 100))
+    expect(await rebooted.check(library)).toHaveProperty('cut')
+  })
+
   it('are not damaged after any order of writes, flushes, compactions and restarts', async () => {
     const { logs, open } = await crashed(library)
     for (let steps = 0; steps < 64; steps += 1) {

@@ -1,7 +1,7 @@
 // LevelDB and RocksDB write their logs and their MANIFEST in the same format (doc/log_format.md of LevelDB): blocks of
 // 32 KiB, with records that consist of a checksum (u32), a length (u16), a type (u8) and the payload.
 
-import { crc32c } from '../../../base/bytes/crc32c'
+import { crc32c, findFlippedByte } from '../../../base/bytes/crc32c'
 
 /** No record crosses a multiple of this offset. */
 export const LOG_BLOCK_BYTES = 32 * 1024
@@ -64,10 +64,23 @@ function looksComplete(bytes: Buffer, at: number): boolean {
 const isIntact = (bytes: Buffer, at: number): boolean =>
   looksComplete(bytes, at) && checksumHolds(bytes, at, endOf(bytes, at))
 
+/** A value can consist of zeros, so empty sectors in a record do not show that they are what is wrong with it. */
+function hasFlippedBit(bytes: Buffer, at: number): boolean {
+  if (!looksComplete(bytes, at)) return false
+  const start = at + TYPE_OFFSET
+  const stored = bytes.readUInt32LE(at)
+  const offset = findFlippedByte(bytes.subarray(start, endOf(bytes, at)), (crc) => maskedCrc(crc) === stored)
+  if (offset === undefined) return false
+  const flipped = start + offset
+  // The bit may have been the only one in the unwritten rest of its sector.
+  return !isZero(bytes.subarray(flipped, flipped - (flipped % SECTOR_BYTES) + SECTOR_BYTES))
+}
+
 function judgeRest(bytes: Buffer, at: number): LogFileScan['rest'] {
   if (at + HEADER_BYTES > bytes.length) return 'torn'
   // Only the length of the last record is wrong.
   if (checksumHolds(bytes, at, bytes.length)) return 'damaged'
+  if (hasFlippedBit(bytes, at)) return 'damaged'
   const end = endOf(bytes, at)
   let isUnwritten = false
   for (let sector = at - (at % SECTOR_BYTES); sector < Math.min(end, bytes.length); sector += SECTOR_BYTES) {
