@@ -64,6 +64,18 @@ describe.each(['rocksdb', 'level'] as const)('a damaged write-ahead log of %s', 
     await expect.poll(faults).toBe('')
   })
 
+  it('names the tables of a second damage while the first record exists', async () => {
+    const { cluster, crash, faults, createLonelyTable } = await setUp(engine)
+    await createLonelyTable()
+    await cluster.createRegion()
+    await cluster.put('a', VALUE)
+    await crash(VALUE)
+    await cluster.client.tables.create({ name: 'LATER', engine: 'rocks' })
+    await cluster.put('b', 'a second value')
+    await crash('a second value')
+    await expect.poll(faults).toMatch(/^node-lost-writes: .*LATER/)
+  })
+
   it('is replaced by the data of the other stores if they have everything', async () => {
     const { cluster, crash, restart, faults } = await setUp(engine, 3)
     const regionId = await cluster.createRegion()

@@ -110,7 +110,15 @@ export class FileChecks {
   async faults(): Promise<readonly NodeFault[]> {
     const { env, config } = this.#parts
     try {
-      const recorded = (await readDamageFolders(env.disk, config.directory)).map(faultOfFolder)
+      const folders = await readDamageFolders(env.disk, config.directory)
+      // A node reports only one fault of each kind.
+      const tables = folders.flatMap(({ record }) => record?.tables ?? [])
+      const recorded = folders.map(({ directory, record }) =>
+        faultOfFolder({
+          directory,
+          record: record !== undefined && record.tables.length > 0 ? withTables(record, tables) : record,
+        }),
+      )
       return this.#unchecked === undefined ? recorded : [...recorded, this.#unchecked]
     } catch (thrown) {
       return [{ kind: 'node-errors', reason: SandboxError.from(thrown).message }]
