@@ -90,6 +90,12 @@ export class MetaControl {
     if (!probe.isEmpty) await this.run(plan)
   }
 
+  /** Waits until this coordinator leads, and its counters are above all used ids. @throws the errors of {@link run} */
+  async ready(): Promise<void> {
+    const term = await this.#leadership.ready()
+    if (this.#usedIds !== undefined && term !== this.#comparedTerm) await this.run(() => undefined)
+  }
+
   /** Reads the latest metadata. @throws SandboxError DINGODB_ERROR ERAFT_NOTLEADER, and errors of the function */
   async read<Answer>(reader: (state: MetaView) => Answer): Promise<Answer> {
     await this.#leadership.barrier()

@@ -33,6 +33,8 @@ export class TimestampOracle {
   /** Exclusive upper limit of the physical part in this term. */
   #bound = 0
   #extension: Promise<void> | undefined
+  /** The greatest physical part that {@link announce} has taken from the clock. */
+  #announcedMs = 0
 
   constructor(leadership: Leadership, control: MetaControl, clock: Clock) {
     this.#leadership = leadership
@@ -64,13 +66,18 @@ export class TimestampOracle {
     }
   }
 
-  /** The next timestamp and the bound, for inspection. */
-  get info(): { readonly next: TimestampRun; readonly bound: number } {
+  /**
+   * Returns the next timestamp and the bound. Exports read just below that timestamp, so this coordinator allocates no lower
+   * one later, even if its clock is set back.
+   */
+  announce(): { readonly next: TimestampRun; readonly bound: number } {
     const isValid = this.#term !== 0 && this.#term === this.#leadership.ledTerm
     const stored = this.#control.state.get(timestampBounds, 0) ?? 0
-    return isValid
-      ? { next: this.#next, bound: this.#bound }
-      : { next: { physical: stored, logical: 0 }, bound: stored }
+    const reserved = isValid ? this.#next : { physical: stored, logical: 0 }
+    this.#announcedMs = this.#now()
+    // DingoDB's oracle catches up with the clock continuously, and one that lags counts as stalled.
+    const next = reserved.physical < this.#announcedMs ? { physical: this.#announcedMs, logical: 0 } : reserved
+    return { next, bound: isValid ? this.#bound : stored }
   }
 
   /** Allocates from the reserve of this term; undefined if it is too small. */
@@ -117,6 +124,6 @@ export class TimestampOracle {
   }
 
   #now(): number {
-    return Math.max(0, Math.floor(this.#clock.wallTimeMs()) - TIMESTAMP_EPOCH_MS)
+    return Math.max(this.#announcedMs, Math.floor(this.#clock.wallTimeMs()) - TIMESTAMP_EPOCH_MS)
   }
 }

@@ -85,12 +85,10 @@ async function generate({ oracle }: CoordinatorServiceContext, request: TsoReque
   return messageOf(TsoResponseSchema, { opType: request.opType, startTimestamp, count })
 }
 
-async function tsoInfo({ oracle, leadership, context }: CoordinatorServiceContext) {
-  await leadership.ready()
-  const { next: reserved, bound } = oracle.info
+async function tsoInfo({ oracle, control, context }: CoordinatorServiceContext) {
+  await control.ready()
+  const { next, bound } = oracle.announce()
   const nowMs = Math.floor(context.wallTimeMs()) - TIMESTAMP_EPOCH_MS
-  // The oracle catches up with the clock only for a request. DingoDB's catches up continuously, and an oracle that lags counts as stalled.
-  const next = reserved.physical < nowMs ? { physical: nowMs, logical: 0 } : reserved
   const opType = TsoOpType.OP_QUERY_TSO_INFO
   return messageOf(TsoResponseSchema, { opType, startTimestamp: next, savePhysical: bound, systemTime: nowMs })
 }

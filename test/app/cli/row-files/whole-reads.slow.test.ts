@@ -174,6 +174,24 @@ describe.each(Object.entries(readers))('%s, of a table with transactions', (_nam
   })
 })
 
+it('exports whole transactions if the clock of the coordinator is set back meanwhile', async () => {
+  await createBank('x')
+  await cluster.run(cluster.client.clock.sleep(5_000))
+  const saved = await saveInWindow(() => {
+    cluster.simulated.machine(22_001).clock.setWallOffset(-2_000)
+    return cluster.run(transfer())
+  })
+  expect(valuesIn(saved)).toEqual(['100', '100'])
+})
+
+it('replaces no file by the sample of a saved cluster', async () => {
+  await createBank('x')
+  for (let row = 0; row < 11; row += 1) await run(`put ben${String(row)} 1 --table bank`)
+  await readers['snapshot save']()
+  expect((await line.run('table', 'export', 'bank', '--saved', 'saved', '--output', 'bank.csv')).status).not.toBe(0)
+  expect(textOf(line.files.get('bank.csv'))).toBe('the good file')
+})
+
 describe('a locked row', () => {
   beforeEach(() => createBank('x'))
 
