@@ -20,17 +20,29 @@ export async function claimFolder(
     await disk.replaceFile(path, new TextEncoder().encode(`${JSON.stringify({ clusterId, nodeId })}\n`))
     return
   }
-  const owner = PlainData.parse(new TextDecoder().decode(await disk.readFile(path)), path, 'NODE_FOLDER_MISMATCH')
+  const owner = parseOwner(await disk.readFile(path), path)
   const details = {
     directory,
     node: String(nodeId),
     cluster: String(clusterId),
-    ownerNode: String(owner.field('nodeId').wholeNumber(1)),
-    ownerCluster: String(owner.field('clusterId').wholeNumber(1)),
+    ownerNode: String(owner.nodeId),
+    ownerCluster: String(owner.clusterId),
   }
   if (details.ownerNode === details.node && details.ownerCluster === details.cluster) return
   throw new SandboxError('NODE_FOLDER_MISMATCH', text('dataErrors.foreignFolder', details), {
     advice: text('advice.ownFolder'),
     details,
   })
+}
+
+function parseOwner(bytes: Uint8Array, path: string): Pick<NodeConfig, 'clusterId' | 'nodeId'> {
+  try {
+    const owner = PlainData.parse(new TextDecoder().decode(bytes), path)
+    return { clusterId: owner.field('clusterId').wholeNumber(1), nodeId: owner.field('nodeId').wholeNumber(1) }
+  } catch (cause) {
+    throw new SandboxError('NODE_FOLDER_MISMATCH', SandboxError.from(cause).words, {
+      advice: text('advice.damagedOwner'),
+      cause,
+    })
+  }
 }

@@ -122,6 +122,7 @@ export const en = {
     'Check the disk. If the coordinator has its own configuration file, you can set "usedIdsFile" there to another path.',
   ownFolder:
     "Put this node's own folder back. If it is lost and two other nodes have the same data, move this folder away: the node copies the data from them.",
+  damagedOwner: "If this is the node's own folder, delete owner.json in it and start the node again.",
   restoreStore:
     'Stop the cluster and restore the folder of the store from a backup, or delete the region or its table.',
 } as const

@@ -118,6 +118,7 @@ export const zhCN: Texts<typeof en> = {
     '请检查集群是否有问题。如果某个表有无法读取的 key，请先保留集群的副本，再从同一份备份恢复所有节点的文件夹。',
   afterOlderLog: '如果该节点的文件夹是从备份恢复的，请停止所有节点后重新启动：它随后会追上其他节点。',
   usedIdsFile: '请检查磁盘。如果 Coordinator 有自己的配置文件，可用其中的 "usedIdsFile" 指定其他位置。',
+  damagedOwner: '如果这是该节点自己的文件夹，请删除其中的 owner.json，然后重新启动节点。',
   ownFolder:
     '请放回该节点自己的文件夹。如果它已丢失，且另外两个节点有相同的数据，请移走此文件夹：节点会从它们那里复制数据。',
   restoreStore: '请停止集群并从备份恢复该 Store 的文件夹，或删除该 Region 或其所属的表。',
