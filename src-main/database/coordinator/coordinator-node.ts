@@ -311,6 +311,7 @@ export class CoordinatorNode {
     return {
       node: this.options,
       clock,
+      startedAtMs: clock.monotonicMs(),
       settings,
       keyrings: this.#keyrings,
       machine,

@@ -1,9 +1,13 @@
-import { cp, readdir, rm } from 'node:fs/promises'
+import { cp, readdir, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import type { DefinedTable } from '../../../src-main/database/client/table-client'
 import { usedIdsNameOf } from '../../../src-main/database/cluster/node/node-config'
 import { deleteWorkspace } from '../../../src-main/database/cluster/workspace/delete-workspace'
+import { TIMESTAMP_EPOCH_MS } from '../../../src-main/database/model/keys/timestamp'
+import { CoordinatorService } from '../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
+import { Errno } from '../../../src-main/database/rpc/generated/dingodb/error_pb'
+import { GrpcChannels } from '../../../src-main/database/rpc/grpc/grpc-channels'
 import { keyOf } from '../../support/raft-region'
 import { RealCluster, until } from './real-cluster'
 
@@ -102,6 +106,78 @@ test('without the file of used ids, a restored coordinator skips the ids that st
   await restore('before')
   await until(async () => (await cluster.leaderOf(kept)) === S1)
   for (const name of ['T', 'U']) expect(await hasRow(await client.tables.create({ name }))).toBe(false)
+})
+
+test('a table is empty if it is created right after a coordinator is restored with its file of used ids', async () => {
+  const { client, usedIdsFile, backUp, restore, write, hasRow } = await start(1, 1)
+  await backUp('before')
+  await cp(usedIdsFile, `${usedIdsFile}.before`)
+  await write(await client.tables.create({ name: 'OLD' }))
+  await cp(`${usedIdsFile}.before`, usedIdsFile)
+  await restore('before')
+  expect(await hasRow(await client.tables.create({ name: 'NEW' }))).toBe(false)
+})
+
+test('a restored coordinator refuses the id of a forgotten region if a client chooses it', async () => {
+  const { cluster, backUp, restore } = await start(1, 1)
+  await backUp('before')
+  const regionId = BigInt(await cluster.createRegion())
+  await restore('before')
+  await cluster.close()
+  await cluster.start()
+  const channels = new GrpcChannels({ env: cluster.env })
+  onTestFinished(() => channels.close())
+  const request = { regionId, regionName: 'new', replicaNum: 1n, range: { startKey: keyOf('a'), endKey: keyOf('z') } }
+  const coordinator = channels.to(cluster.host.addresses().coordinators[0] ?? '')
+  const { error } = await coordinator.unary(CoordinatorService.method.createRegion, request, { timeoutMs: 30_000 })
+  expect(error?.errcode).toBe(Errno.EREGION_UNAVAILABLE)
+  expect(error?.errmsg).toContain('in use')
+})
+
+test('an export after a restore has the rows whose timestamps are ahead of the clock', async () => {
+  const { cluster, client, usedIdsFile, whileStopped, backUp, restore } = await start(1, 1)
+  await cluster.createRegion()
+  await backUp('before')
+  const timestampBound = Date.now() - TIMESTAMP_EPOCH_MS + 3_600_000
+  await whileStopped([C1], () =>
+    writeFile(usedIdsFile, JSON.stringify({ ids: {}, autoIncrements: {}, timestampBound })),
+  )
+  await cluster.put('a', '1')
+  await restore('before')
+  const keys = []
+  for await (const { key } of client.snapshot('copy').scanRaw({ start: keyOf('a'), end: keyOf('b') }, {}))
+    keys.push(key)
+  expect(keys).toHaveLength(1)
+})
+
+test('an export fails if the restored coordinator does not know a split', async () => {
+  const { cluster, client, backUp, restore } = await start(1, 1)
+  await cluster.createRegion()
+  for (const name of ['a', 'x']) await cluster.put(name, '1')
+  await backUp('before')
+  await until(() =>
+    client.regions.split(keyOf('m'), { wait: true }).then(
+      () => true,
+      () => false,
+    ),
+  )
+  await restore('before')
+  await cluster.close()
+  await cluster.start()
+  const range = { start: keyOf('a'), end: keyOf('y') }
+  const read = async () => {
+    const keys = []
+    for await (const { key } of cluster.client.snapshot('copy').scanRaw(range, { required: [range], timeoutMs: 4_000 }))
+      keys.push(key)
+    return keys
+  }
+  await expect(read()).rejects.toMatchObject({ code: expect.stringMatching(/^CLIENT_/) as string })
+})
+
+test("a node says how to keep its data if it cannot read its folder's owner", async () => {
+  const { whileStopped } = await start(1, 1)
+  const starting = whileStopped([S1], (folder) => writeFile(join(folder, 'owner.json'), ''))
+  await expect(starting).rejects.toThrow(/delete owner\.json/)
 })
 
 test('a restored coordinator can split and drop a region that has moved since', async () => {

@@ -41,6 +41,7 @@ export async function storeHeartbeat(
   })
   liveness.seen(store.id)
   const { storeMetrics } = request
+  const isFirst = reports.ownOf(store.id) === undefined
   if (storeMetrics?.storeOwnMetrics !== undefined) reports.reportOwn(store.id, storeMetrics.storeOwnMetrics)
   const replicas = Object.values(storeMetrics?.regionMetricsMap ?? {}).map(replicaReportOf)
   const isPartial = storeMetrics?.isPartialRegionMetrics ?? true
@@ -59,6 +60,7 @@ export async function storeHeartbeat(
     }
     await tracer.jobs.applyReport(plan, store.id, replicas)
   }
+  if (isFirst) service.waitingCalls.look()
   const unknown = (listed ?? []).filter((regionId) => reports.replicaOn(store.id, regionId) === undefined)
   const epoch = counterOf(control.state, IdEpochType.EPOCH_STORE)
   return {

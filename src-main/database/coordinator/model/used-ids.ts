@@ -36,7 +36,9 @@ export function skipIdsOfStore(draft: MetaDraft, greatest: GreatestIds): void {
   skipTo(draft, IdEpochType.ID_NEXT_REGION_CMD, Number(greatest.commandId))
   skipTo(draft, IdEpochType.ID_NEXT_JOB, Number(greatest.jobId))
   const regionId = Number(greatest.regionId)
-  if (!isKnownRegion(draft, regionId)) skipTo(draft, IdEpochType.ID_NEXT_REGION, regionId)
+  if (isKnownRegion(draft, regionId)) return
+  skipTo(draft, IdEpochType.ID_NEXT_REGION, regionId)
+  skipTo(draft, IdEpochType.ID_NEXT_TABLE, Number(greatest.tableId))
 }
 
 /** Skips the ids of a region that only stores know, so that no new table gets its replicas or its keys. */

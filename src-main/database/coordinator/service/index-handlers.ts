@@ -37,6 +37,7 @@ import { listSchemas, requireSchema } from '../model/schemas'
 import { nextTableId } from '../model/tables'
 import { commonIdMessage, requireSchemaId } from './request-fields'
 import type { GetServiceContext } from './service-context'
+import { allocateIds } from './allocate-ids'
 
 /** Regions are usually ready much sooner. A call that timed out would be retried, and fail with EINDEX_EXISTS. */
 const NEW_REGIONS_WAIT_MS = 4_000
@@ -104,8 +105,8 @@ export function indexHandlers(service: GetServiceContext): ServiceHandlers<typeo
       })
     },
 
-    createIndexId: ({ schemaId }) =>
-      service().control.run((draft) => ({
+    createIndexId: ({ schemaId }, call) =>
+      allocateIds(service(), call, (draft) => ({
         indexId: indexIdMessage({
           schemaId: schemaToChange(draft, requireSchemaId(schemaId)).id,
           id: nextTableId(draft),

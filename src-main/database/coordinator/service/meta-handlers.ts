@@ -33,6 +33,7 @@ import { createTable, dropTable, nextTableId, regionsOfTable, requireTable, tabl
 import { indexIdMessage } from './index-handlers'
 import { commonIdMessage, requestFields, requireField, requireSchemaId, requireTableId } from './request-fields'
 import type { GetServiceContext } from './service-context'
+import { allocateIds } from './allocate-ids'
 import { memoryInfoOf } from './service-context'
 
 /** Handlers of MetaService for schemas and tables. */
@@ -138,24 +139,24 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
       })
     },
 
-    createTableId(request) {
-      return service().control.run((draft) => {
+    createTableId(request, call) {
+      return allocateIds(service(), call, (draft) => {
         const schema = requireSchema(draft, requireSchemaId(request.schemaId), Errno.EILLEGAL_PARAMTETERS)
         return { tableId: newTableId(draft, schema.id) }
       })
     },
 
-    createTableIds(request) {
+    createTableIds(request, call) {
       const { count } = requestFields(request)
-      return service().control.run((draft) => {
+      return allocateIds(service(), call, (draft) => {
         const schema = requireSchema(draft, requireSchemaId(request.schemaId), Errno.EILLEGAL_PARAMTETERS)
         requireCount(count, 'ids')
         return { tableIds: Array.from({ length: count }, () => newTableId(draft, schema.id)) }
       })
     },
 
-    generateTableIds(request) {
-      return service().control.run((draft) => {
+    generateTableIds(request, call) {
+      return allocateIds(service(), call, (draft) => {
         const schema = requireSchema(draft, requireSchemaId(request.schemaId), Errno.EILLEGAL_PARAMTETERS)
         const { hasTable, tablePartCount, indexCount, indexPartCount } = requireField(request.count, 'count')
         if (indexPartCount.length !== indexCount) {

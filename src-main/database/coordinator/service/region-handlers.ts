@@ -39,6 +39,7 @@ import { nextTableId } from '../model/tables'
 import { planTransfer } from '../model/plan-transfer'
 import { requestFields, requireField } from './request-fields'
 import type { GetServiceContext, CoordinatorServiceContext } from './service-context'
+import { allocateIds, untilStoresReported } from './allocate-ids'
 
 /** The limit of one CreateRegionId (DingoDB, max_create_id_count). */
 const MAX_REGION_IDS = 2_048
@@ -87,6 +88,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
     },
 
     async createRegion(request, call) {
+      await untilStoresReported(service(), call)
       const { context, tracer } = service()
       const { createRegion: method } = CoordinatorService.method
       const asked = { operation: 'CreateRegion', method, request, call } as const
@@ -116,16 +118,16 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
       })
     },
 
-    createRegionId(request) {
+    createRegionId(request, call) {
       const count = requireCount(request.count, 'ids', MAX_REGION_IDS)
-      return service().control.run((draft) => ({
+      return allocateIds(service(), call, (draft) => ({
         regionIds: Array.from({ length: count }, () => BigInt(nextRegionId(draft))),
       }))
     },
 
-    createIds(request) {
+    createIds(request, call) {
       const count = requireCount(requestFields(request).count, 'ids')
-      return service().control.run((draft) => ({
+      return allocateIds(service(), call, (draft) => ({
         ids: Array.from({ length: count }, () => BigInt(nextIdOf(draft, request.idEpochType))),
       }))
     },

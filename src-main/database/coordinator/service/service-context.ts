@@ -26,6 +26,8 @@ import * as tables from '../meta/meta-table'
 export interface CoordinatorServiceContext {
   readonly node: CoordinatorNodeOptions
   readonly clock: Clock
+  /** The coordinator has joined its group at this time, on the monotonic clock. */
+  readonly startedAtMs: number
   readonly settings: CoordinatorSettings
   readonly keyrings: Random
   readonly machine: MetaStateMachine

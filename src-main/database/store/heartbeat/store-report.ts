@@ -79,6 +79,9 @@ export class StoreReporter {
         commandId: greatest(commands.map((command) => command.id)),
         jobId: greatest(commands.map(({ jobId }) => jobId)),
         regionId: greatest([...meta.list().map((region) => region.id), ...meta.regions.deletedIds]),
+        tableId: greatest(
+          meta.list().map(({ tableId, indexId, partitionId }) => Math.max(tableId, indexId, partitionId)),
+        ),
       },
     }
   }

@@ -1,0 +1,36 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { CallContext } from '../../rpc/call'
+import type { ControlFunction } from '../control/meta-control'
+import { stores } from '../meta/meta-table'
+import { isOnline } from '../model/region-checks'
+import type { CoordinatorServiceContext } from './service-context'
+
+/** A store that has not reached the coordinators tries again within 5 s, and they may need an election first. */
+const FIRST_HEARTBEATS_MS = 8_000
+
+/**
+ * Waits for a heartbeat of each online store if this coordinator has just started. Its file of used ids may be as old as its
+ * folder, and then only the stores know the later ids.
+ *
+ * @throws SandboxError DINGODB_ERROR ERAFT_NOTLEADER; CANCELLED
+ */
+export async function untilStoresReported(service: CoordinatorServiceContext, call: CallContext): Promise<void> {
+  const { node, clock, control, reports, startedAtMs, waitingCalls } = service
+  const leftMs = startedAtMs + FIRST_HEARTBEATS_MS - clock.monotonicMs()
+  // A coordinator without that file has no folder that users could restore.
+  if (node.usedIds === undefined || leftMs <= 0) return
+  const isAwaited = (id: number) => isOnline(control.state, id) && reports.ownOf(id) === undefined
+  const look = () => (control.state.list(stores).some(({ id }) => isAwaited(id)) ? undefined : true)
+  await waitingCalls.until(call, look, leftMs)
+  if (call.signal.aborted) throw SandboxError.from(call.signal.reason, 'CANCELLED')
+}
+
+/** Runs a control function that hands out ids of tables or regions, after {@link untilStoresReported}. */
+export async function allocateIds<Answer>(
+  service: CoordinatorServiceContext,
+  call: CallContext,
+  allocate: ControlFunction<Answer>,
+): Promise<Answer> {
+  await untilStoresReported(service, call)
+  return service.control.run(allocate)
+}
