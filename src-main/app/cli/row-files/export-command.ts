@@ -80,5 +80,13 @@ async function exportTable(
   const source = await tableSource(client, table, format, scan, world.signal)
   const status = await exportFile(reader, source, options, world)
   for (const loss of source.losses()) world.output.note(loss)
+  if (!options.flag('format') && !options.flag('json')) noteFormat(options.text('output') ?? '', world)
   return status
+}
+
+/** Says which format a file has if its name suggests another. */
+function noteFormat(path: string, { output }: CommandWorld): void {
+  if (/\.json$/i.test(path)) output.note('The file has one JSON object per line, not an array.')
+  else if (/\.\w+$/.test(path) && formatOfFile(path) === undefined)
+    output.note('The file is CSV. For another format, use --format.')
 }

@@ -111,7 +111,7 @@ async function runImport(
   try {
     return await withClient(world, options, isDry ? 'reads' : 'writes', async (client, { reader }) => {
       if (planned !== undefined) {
-        await createPlannedTable(client, planned.description, options, world)
+        await createPlannedTable(client, planned, options, world)
         unfinished = { end: 'failed', error: undefined, accepted: 0, refused: 0, doneLine: 0, sentLine: 0 }
       }
       const table = await findTableToFill(reader, name, options.text('schema'), world.signal)

@@ -15,6 +15,7 @@ import { refused } from '../options'
 import { textTable } from '../output/shapes'
 import { fullName } from '../tables/find-table'
 import { checkedTable, newTableOptions, readTableOptions, waitingForTable } from '../tables/new-table'
+import { detectedWords } from './dialect-options'
 import { nullAdvice, RefusedLines } from './refused-lines'
 
 /** The options that need `--create`. */
@@ -49,6 +50,8 @@ export async function planNewTable(
   const trial = await tryPlan(file, plan, {
     name,
     replaces: options.flag('replace'),
+    isTransactional: chosen.namespace === 'x',
+    nowMs: world.env.clock.wallTimeMs(),
     onRefused: (row) => lines.add(row),
   })
   output.progress(undefined)
@@ -85,6 +88,9 @@ async function printPlan(
   if (!dialect.hasHeader && !options.flag('no-header')) {
     world.output.note(`${english(text('rowFiles.noHeader'))} If it names the columns, add --header.`)
   }
+  if (columns.some(({ remark }) => remark?.id === 'rowFiles.remark.lastZeros')) {
+    world.output.note('To choose a type, add --column "NAME:TYPE".')
+  }
   const withNullWord = columns.find(({ remark }) => remark?.id === 'rowFiles.remark.nullWord')
   if (withNullWord !== undefined)
     world.output.note(nullAdvice(english(withNullWord.remark?.parameters['word'] ?? ''), options.texts('null')))
@@ -93,7 +99,7 @@ async function printPlan(
 /** Creates the table of {@link planNewTable}, and waits until it can be used. @throws the errors of `table create` */
 export async function createPlannedTable(
   client: ClusterClient,
-  description: ReturnType<typeof readTableOptions>,
+  { description, dialect }: Awaited<ReturnType<typeof planNewTable>>,
   options: ParsedOptions,
   world: CommandWorld,
 ): Promise<void> {
@@ -106,6 +112,10 @@ export async function createPlannedTable(
   } catch (thrown) {
     if (!SandboxError.is(thrown) || thrown.details['name'] !== 'ETABLE_EXISTS') throw thrown
     const { code, message, details } = thrown
-    throw new SandboxError(code, `${message} To add the rows to it, omit --create.`, { details, cause: thrown })
+    const needed = detectedWords(dialect, options).join(' ')
+    throw new SandboxError(code, `${message} To add the rows to it, omit --create${needed && `, and add ${needed}`}.`, {
+      details,
+      cause: thrown,
+    })
   }
 }

@@ -25,7 +25,7 @@ export const en = {
     effect:
       'Tables without another copy may have lost acknowledged rows, or reverted to old values. Raft repairs the other tables.',
     advice:
-      'Check the disk. Import the listed tables again; if one has lost a region, drop and recreate it first. Then delete the folder with the old files to clear this error.',
+      'Check the disk. If you have the rows of the listed tables elsewhere, import them into new tables. Then delete the folder with the old files to clear this error.',
   },
   'node-recovered': {
     title: '{nodes} has found a damaged log | {nodes} have found damaged logs',

@@ -25,8 +25,7 @@ export const zhCN: Texts<typeof en> = {
   'node-lost-writes': {
     title: '{nodes} 因日志损坏而丢失了写入',
     effect: '没有其他副本的表可能缺少已确认的行，或重新出现旧的行。其余的表由 Raft 修复。',
-    advice:
-      '请检查磁盘，并重新导入所列的表；如果某个表丢失了 Region，请先删除再重建该表。然后删除存放旧文件的文件夹，此错误随即消失。',
+    advice: '请检查磁盘。如果所列各表的数据另有备份，请将其导入新表。然后删除存放旧文件的文件夹，此错误随即消失。',
   },
   'node-recovered': {
     title: '{nodes} 发现日志已损坏',

@@ -27,6 +27,9 @@ export const en = {
     blanks: 'The column {column} is a CHAR, so spaces at the end of its values are removed. VARCHAR keeps them.',
     null: 'A vector cannot have null as a value, so {column} is left out where it is null.',
   },
+  expiring:
+    '{count} row will expire at the time that the file gives. | {count} rows will expire at the times that the file gives.',
+  oneColumn: 'The file has only one column. If it should have more, choose its delimiter.',
   noHeader: 'The first line looks like data, so the columns are numbered.',
   noQuotes: 'Quotes are read as ordinary characters, so they stay in the values.',
   lines: {
@@ -42,6 +45,7 @@ export const en = {
     empty: 'has no values',
     nullWord: 'would be {type} if {word} meant NULL',
     changes: 'stays text, because another type would change {word} in line {line}',
+    lastZeros: 'stays text to keep its trailing zeros; for amounts, choose {type}',
     localTime: 'stays text, because TIMESTAMP would add or change a time zone',
     json: 'values that are not strings are stored as JSON text',
     spelling: '{word} is exported as {exported}',

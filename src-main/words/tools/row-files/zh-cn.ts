@@ -26,6 +26,8 @@ export const zhCN: Texts<typeof en> = {
     blanks: '列 {column} 的类型是 CHAR，值末尾的空格会被去掉。VARCHAR 会保留这些空格。',
     null: '向量的标量值不能是 null，因此 {column} 为 null 时会被省略。',
   },
+  expiring: '有 {count} 行将在文件指定的时间过期。',
+  oneColumn: '该文件只有一列。如果应有多列，请选择它的分隔符。',
   noHeader: '第一行看起来是数据，因此各列按序号命名。',
   noQuotes: '引号按普通字符读取，因此会保留在值中。',
   lines: {
@@ -41,6 +43,7 @@ export const zhCN: Texts<typeof en> = {
     empty: '没有任何值',
     nullWord: '如果 {word} 表示 NULL，类型就是 {type}',
     changes: '保留为文本，因为其他类型无法原样保存第 {line} 行的 {word}',
+    lastZeros: '保留为文本，以免丢失末尾的零；如果是数值，请选择 {type}',
     localTime: '保留为文本，因为 TIMESTAMP 会添加或改变时区',
     json: '不是字符串的值会存为 JSON 文本',
     spelling: '{word} 导出为 {exported}',

@@ -48,6 +48,8 @@ export function useTablePlan() {
     const tried = await tryPlan(parts, plan.value, {
       name: tableNameOfFile(source),
       replaces: false,
+      isTransactional: false,
+      nowMs: Date.now(),
       onRefused: (row) => refusals.add(row.line, row.error.serialize()),
     })
     signal.throwIfAborted()

@@ -234,6 +234,38 @@ describe('table import --create', () => {
     expect(stderr).toContain('Quotes are read as ordinary characters')
   })
 
+  it('says in the plan that rows expire, and counts those that cannot be written', async () => {
+    const { run, hasTable } = withFile('id,_dingo_expires_at\n1,\n2,1970-01-01T00:00:00Z\n3,2999-01-01T00:00:00Z\n')
+    const { stdout, stderr } = await run('--create', '--check')
+    expect(stdout).toContain('2 rows can be written to T, 1 row refused.')
+    expect(stderr).toContain('1 row will expire')
+    expect(await run('--create', '--namespace', 'x')).toMatchObject({ status: 2 })
+    expect(await hasTable()).toBe(false)
+  })
+
+  it('keeps 1.10 as text, and names a DECIMAL that would keep it, too', async () => {
+    const file = withColumn(['9.99', '1.10'])
+    const { run, exported } = withFile(file)
+    const { stdout, stderr } = await run('--create', '--check')
+    expect(stdout).toMatch(/v +VARCHAR .*DECIMAL\(18,2\)/)
+    expect(stderr).toContain('--column')
+    await run('--create', '--column', 'v:DECIMAL(18,2)')
+    expect(await exported()).toBe(file)
+  })
+
+  it('warns of a file with a single column, which may have another delimiter', async () => {
+    expect((await withFile('a b\nx y\n').run('--create', '--check')).stderr).toContain('only one column')
+  })
+
+  it('says which format an export has if the name of its file suggests another', async () => {
+    const { line, run } = withFile('a,b\n1,2\n')
+    await run('--create')
+    const noteFor = async (path: string) => (await line.run('table', 'export', 'T', '--output', path)).stderr
+    expect(await noteFor('t.xlsx')).toContain('The file is CSV')
+    expect(await noteFor('t.json')).toContain('one JSON object per line')
+    expect(await noteFor('t.csv')).toBe('')
+  })
+
   it('reads standard input', async () => {
     const { line, exported } = withFile('')
     line.standardInput = Buffer.from('a;b\n1;2\n')

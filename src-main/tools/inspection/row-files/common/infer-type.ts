@@ -2,7 +2,7 @@
 //
 // A column starts with every spelling of every type, and each value removes those that could not have produced it. The first
 // spelling that remains gives the type. Within one spelling, different words are different values, so the type loses nothing.
-// No spelling produces `007` or `1.10`, and none produces both `1` and `1.0`: such columns stay text.
+// No spelling of a number produces `007` or `1.10`, and none produces both `1` and `1.0`: such columns stay text.
 import { ExactNumber, exactJsonText } from '../../../../base/strings/exact-json'
 import { cellText } from '../../../../database/model/rows/cells'
 import { decimalText, isDecimal } from '../../../../database/model/rows/decimals'
@@ -27,6 +27,8 @@ interface Spelling {
   readonly fits: (value: unknown) => boolean
   /** Returns the word as an export writes it. Only for spellings that differ from that of an export. */
   readonly exported?: (word: string) => string
+  /** What the plan says about a column with this spelling. */
+  readonly remark?: Text
 }
 
 const UTC = new TimeZone('UTC')
@@ -80,6 +82,11 @@ const CSV_SPELLINGS: readonly Spelling[] = [
     exported: (word: string) => word.toLowerCase(),
   })),
   ...MOMENTS,
+  // Only the user knows whether 1.10 is a price or a version.
+  ...[2, 3, 4, 5, 6].map((scale) => ({
+    ...ofWords('VARCHAR', new RegExp(String.raw`^(?!-0\.0+$)-?(?:0|[1-9]\d{0,11})\.\d{${scale}}$`)),
+    remark: text('rowFiles.remark.lastZeros', { type: `DECIMAL(18,${String(scale)})` }),
+  })),
 ]
 
 /** JSON has its own number type, so `"7"` is text, and `7.0` is the same as `7`. */
@@ -161,13 +168,14 @@ export class TypeInference {
     const [spelling] = this.#spellings
     if (spelling === undefined || this.#count === 0 || this.#nullWord !== undefined)
       return { sqlType: 'VARCHAR', remark: this.#whyText() }
-    return { sqlType: spelling.sqlType, remark: this.#respelled.get(spelling) }
+    return { sqlType: spelling.sqlType, remark: spelling.remark ?? this.#respelled.get(spelling) }
   }
 
   /** Undefined if the values are plainly text. */
   #whyText(): Text | undefined {
     if (this.#count === 0) return this.#nullWord === undefined ? text('rowFiles.remark.empty') : undefined
     if (this.#misfit === undefined) {
+      if (this.#spellings[0]?.sqlType === 'VARCHAR') return undefined
       return text('rowFiles.remark.nullWord', { type: this.#spellings[0]?.sqlType ?? '', word: this.#nullWord ?? '' })
     }
     if (this.#isJson) return text('rowFiles.remark.json')

@@ -10,8 +10,9 @@ import { checkTable, DEFAULT_SCHEMA, invalidTable } from '../../../../database/m
 import { describedRows } from '../../../../database/model/rows/table-rows'
 import type { Text } from '../../../../words/text'
 import { text } from '../../../../words/tools/text'
-import { distinctNames, ROW_NUMBER } from './column-names'
+import { distinctNames, ROW_NUMBER, rowNumberColumn } from './column-names'
 import type { Dialect } from './dialect'
+import { expiryOfCells } from './extra-columns'
 import type { PeekableFile } from './file-text'
 import type { InferredColumn, InferredColumns } from './infer-columns'
 import type { FileRow } from './read-rows'
@@ -80,6 +81,10 @@ interface TrialOptions {
   readonly name: string
   /** Whether a row may repeat the key of an earlier one. */
   readonly replaces: boolean
+  /** Whether the table is for transactions, whose rows cannot expire. */
+  readonly isTransactional: boolean
+  /** The wall time in ms. Rows that have expired by then are refused. */
+  readonly nowMs: number
   readonly onRefused: (row: { readonly line: number; readonly error: SandboxError }) => void | Promise<void>
 }
 
@@ -88,11 +93,8 @@ interface TrialOptions {
  *
  * @throws SandboxError INVALID_ARGUMENT if no table can have this name or these columns; the errors of `readRows`
  */
-export async function tryPlan(
-  file: PeekableFile,
-  plan: TablePlan,
-  { name, replaces, onRefused }: TrialOptions,
-): Promise<PlanTrial> {
+export async function tryPlan(file: PeekableFile, plan: TablePlan, options: TrialOptions): Promise<PlanTrial> {
+  const { name, replaces, onRefused } = options
   const description = { name, ...plannedColumns(plan) }
   const problems = checkTable(description)
   if (problems.length > 0) throw invalidTable(name, problems)
@@ -103,8 +105,10 @@ export async function tryPlan(
   const firstValues = plan.columns.map((): Cell => null)
   let accepted = 0
   let refused = 0
+  let expiring = 0
   for await (const row of readRows(file.peek(), plan.dialect, { schema: DEFAULT_SCHEMA, name, rows }, { onNote })) {
-    const error = errorOfRow(row, rows, keys)
+    const error = errorOfRow(row, rows, keys, options)
+    if (error === undefined && expiryOfCells(rows, row.cells ?? []) !== undefined) expiring += 1
     if (error === undefined) accepted += 1
     else {
       refused += 1
@@ -112,6 +116,9 @@ export async function tryPlan(
     }
     if (firstValues.includes(null)) row.cells?.forEach((cell, at) => (firstValues[at] ??= cell))
   }
+  if (expiring > 0) notes.push(text('rowFiles.expiring', { count: expiring }))
+  const ofFile = rows.columns.length - (rowNumberColumn(rows) < 0 ? 0 : 1)
+  if (plan.dialect.format === 'csv' && ofFile === 1) notes.push(text('rowFiles.oneColumn'))
   const counts = { refused, rows: accepted + refused }
   const objection =
     refused > accepted ? new SandboxError('INVALID_ARGUMENT', text('rowFiles.mostlyRefused', counts)) : undefined
@@ -127,10 +134,18 @@ function errorOfRow(
   { line, cells, error }: FileRow,
   rows: RowFormat,
   keys: RepeatedKeys | undefined,
+  { isTransactional, nowMs }: TrialOptions,
 ): SandboxError | undefined {
   if (cells === undefined) return error
   try {
     const { key } = encodeRow(rows, cells, { codecVersion: newTableCodec(rows), schemaVersion: 1 })
+    const expiresAtMs = expiryOfCells(rows, cells)
+    if (expiresAtMs !== undefined && (isTransactional || expiresAtMs <= nowMs)) {
+      return new SandboxError(
+        'INVALID_ARGUMENT',
+        text(`tableErrors.${isTransactional ? 'cannotExpire' : 'rowExpired'}`),
+      )
+    }
     return keys?.add(bytesToHex(key), line)
   } catch (thrown) {
     if (SandboxError.is(thrown, 'INVALID_ARGUMENT')) return thrown
