@@ -1,4 +1,4 @@
-import { dataFamilies } from '../engine/apply/raft-record'
+import { dataFamilies } from '../engine/data-families'
 import { SpaceReclaimer } from '../engine/mvcc/space-reclaimer'
 import { encodeRange } from '../engine/mvcc/version-codec'
 import { CoordinatorService } from '../rpc/generated/dingodb/coordinator_pb'

@@ -15,12 +15,9 @@ import { encodeRange } from '../mvcc/version-codec'
 import type { MvccStore } from '../mvcc/mvcc-store'
 import type { RawEngine, RawReader } from '../../raw-engines/raw-engine'
 import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
-import { VECTOR_FAMILIES } from '../vectors/vector-records'
+import { dataFamilies } from '../data-families'
 
 export const META_FAMILY = 'meta'
-
-/** An engine may have only some of them. */
-export const DATA_FAMILIES: readonly string[] = ['default', 'data', 'lock', 'write', ...VECTOR_FAMILIES]
 
 // Of RaftMeta.
 const MEMBERSHIP_FIELD = 1000
@@ -116,14 +113,6 @@ export function versionBoundsOf(stored: {
 }): VersionBounds {
   const { maxAppliedTs, maxEndingTs = maxAppliedTs, safePoint } = stored
   return { maxAppliedTs, maxEndingTs, safePoint }
-}
-
-/** The families in which a region can have keys; without a region, those of all regions. */
-export function dataFamilies({ columnFamilies }: RawEngine, region?: Pick<Replica, 'vectorIndex'>): readonly string[] {
-  const hasVectors = region === undefined || region.vectorIndex !== undefined
-  return DATA_FAMILIES.filter(
-    (family) => columnFamilies.includes(family) && (hasVectors || !VECTOR_FAMILIES.includes(family)),
-  )
 }
 
 /** Deletes a region's data and its Raft record in one batch. It also discards the rest of an interrupted snapshot. */

@@ -23,7 +23,6 @@ import { RawWriteBatch } from '../../raw-engines/raw-write-batch'
 import { stageOfRawWrite } from '../raw-write-stages'
 import { causeOfChange, changesData, regionData, stageOfChange } from '../trace-region-change'
 import {
-  dataFamilies,
   discardIncompleteIngests,
   EMPTY_RECORD,
   encodeRaftRecord,
@@ -32,6 +31,7 @@ import {
   readRecord,
   recordKey,
 } from '../apply/raft-record'
+import { dataFamilies } from '../data-families'
 import type { RaftRecord } from '../apply/raft-record'
 import type { Replica, VersionBounds } from '../../model/replica'
 import type { RegionChange } from '../region-change'

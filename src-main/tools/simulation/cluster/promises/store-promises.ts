@@ -1,4 +1,5 @@
-import { DATA_FAMILIES, META_FAMILY } from '../../../../database/engine/apply/raft-record'
+import { META_FAMILY } from '../../../../database/engine/apply/raft-record'
+import { DATA_FAMILIES } from '../../../../database/engine/data-families'
 import type { EngineContext } from '../../../../database/engine/engine-context'
 import { encodeRange } from '../../../../database/engine/mvcc/version-codec'
 import type { RegionStateMachine } from '../../../../database/engine/raft-kv/region-state-machine'
