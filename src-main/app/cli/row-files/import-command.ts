@@ -2,6 +2,7 @@ import { counted } from '../../../base/strings/counted'
 import type { FeedProgress, FeedResult } from '../../../tools/inspection/row-files/common/feed-batches'
 import { feedBatches } from '../../../tools/inspection/row-files/common/feed-batches'
 import { ImportCounter } from '../../../tools/inspection/row-files/common/import-counter'
+import type { FileRow } from '../../../tools/inspection/row-files/common/read-rows'
 import { readRows } from '../../../tools/inspection/row-files/common/read-rows'
 import { inBatches } from '../../../tools/inspection/row-files/common/row-batches'
 import { fileRowKey } from '../../../tools/inspection/row-files/common/row-key'
@@ -209,11 +210,11 @@ async function importFile(
     const firstId = options.wholeNumber('first-id', 0, Number.MAX_SAFE_INTEGER)
     if (firstId !== undefined && rowNumberColumn(fileTable.rows) < 0)
       throw refused('--first-id needs a vector table, or the key _row')
-    const fileRows = readRows(read(), dialect, fileTable, {
-      firstId: BigInt(firstId ?? 1),
-      onNote,
-    })
-    return await feedBatches(inBatches(fileRows), {
+    const reading = { firstId: BigInt(firstId ?? 1) }
+    if (rowNumberColumn(fileTable.rows) >= 0 && !work.replaces && fromLine === undefined) {
+      await expectFreeRowNumber(reader, table, readRows(file.peek(), dialect, fileTable, reading))
+    }
+    return await feedBatches(inBatches(readRows(read(), dialect, fileTable, { ...reading, onNote })), {
       ...feed,
       keyOf: (row) => fileRowKey(fileTable, row),
       async write(rows) {
@@ -225,16 +226,30 @@ async function importFile(
   } finally {
     removeBar()
     lines.flush(options.texts('null'))
-    if (hasExisting && !options.flag('json')) adviseOnExisting(table, world)
+    if ('indexId' in table && hasExisting && !options.flag('json')) {
+      world.output.note(
+        'Use --replace to replace these vectors, or --first-id ID to give other ids to those without one.',
+      )
+    }
   }
 }
 
-function adviseOnExisting(table: CatalogueTable | VectorTable, { output }: CommandWorld): void {
-  if ('indexId' in table) {
-    output.note('Use --replace to replace these vectors, or --first-id ID to give other ids to those without one.')
-  } else if (rowNumberColumn(fileTableOf(table).rows) >= 0) {
-    output.note(
-      'The key is the row number. To add these rows after the existing ones, use --first-id with the next free number.',
+/** Otherwise, only the end of a second, longer file would be written. @throws SandboxError INVALID_ARGUMENT */
+async function expectFreeRowNumber(
+  reader: TableReader,
+  table: CatalogueTable,
+  rows: AsyncIterable<FileRow>,
+): Promise<void> {
+  for await (const first of rows) {
+    const number = first.cells?.[rowNumberColumn(fileTableOf(table).rows)]
+    // A number that the file itself has is still a text.
+    if (typeof number !== 'bigint') return
+    const check = { replaces: false, isDry: true, checkedKeys: new RepeatedKeys(() => undefined) }
+    const [found] = await importRows(reader.client(), table, [first], check)
+    if (found?.error.code !== 'CLIENT_KEY_EXISTS') return
+    throw refused(
+      `The key of ${shortName(table)} is the row number, and row ${String(number)} exists already`,
+      'To add the rows, use --first-id with a number above the last one. To overwrite the existing rows, use --replace',
     )
   }
 }

@@ -156,6 +156,8 @@ export const en = {
     headings: 'Column names',
     firstRow: 'Data',
     replace: 'Replace rows with the same key',
+    numbered:
+      'The key of this table is the row number, so another file would repeat its keys. To add one, use "table import" with --first-id.',
     replaceHint: 'Columns that are missing in the file become NULL.',
     preview: 'The first rows of the file',
     importDo: 'Import',

@@ -3,6 +3,7 @@ import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { TableDetail } from '../../../../src-main/tools/inspection/tables/table-answers'
 import type { GivenDialect } from '../../../../src-main/tools/inspection/row-files/common/dialect'
+import { rowNumberColumn } from '../../../../src-main/tools/inspection/row-files/common/column-names'
 import { pairFormat } from '../../../../src-main/tools/inspection/row-files/common/file-table'
 import { isShown, rowFormatOf } from '../../../../src-main/database/model/rows/row-columns'
 import { TimeZone } from '../../../../src-main/database/model/rows/time-zone'
@@ -99,6 +100,7 @@ async function start(fromLine: number): Promise<void> {
   <TransferDialog :title :is-running wide @cancel="stop" @close="emit('close')">
     <template v-if="!isRunning && state !== 'done'" #form>
       <FileFields v-model:file="file" v-model:dialect="dialect" />
+      <p v-if="rowNumberColumn(rows) >= 0">{{ t('data.files.numbered') }}</p>
       <div class="choices flex wrap spread gap-3">
         <CheckField
           v-model="replaces"

@@ -1,3 +1,4 @@
+import { timestamp } from '@vueuse/core'
 import { computed, shallowRef, watch } from 'vue'
 import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import type { GivenDialect } from '../../../../src-main/tools/inspection/row-files/common/dialect'
@@ -49,7 +50,7 @@ export function useTablePlan() {
       name: tableNameOfFile(source),
       replaces: false,
       isTransactional: false,
-      nowMs: Date.now(),
+      nowMs: timestamp(),
       onRefused: (row) => refusals.add(row.line, row.error.serialize()),
     })
     signal.throwIfAborted()

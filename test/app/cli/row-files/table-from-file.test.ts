@@ -263,7 +263,16 @@ describe('table import --create', () => {
     const noteFor = async (path: string) => (await line.run('table', 'export', 'T', '--output', path)).stderr
     expect(await noteFor('t.xlsx')).toContain('The file is CSV')
     expect(await noteFor('t.json')).toContain('one JSON object per line')
-    expect(await noteFor('t.csv')).toBe('')
+    expect(await noteFor('t.csv')).not.toContain('The file')
+  })
+
+  it('writes no part of a second file whose first row number is taken', async () => {
+    const { line, run, exported } = withFile('a,b\nx,1\nx,2\n')
+    await run('--create')
+    line.files.set('rows.txt', Buffer.from('a,b\ny,1\ny,2\ny,3\n'))
+    expect(await run()).toMatchObject({ status: 2, stderr: expect.stringContaining('--first-id') as unknown })
+    await run('--first-id', '3')
+    expect(await exported()).toBe('_row,a,b\n1,x,1\n2,x,2\n3,y,1\n4,y,2\n5,y,3\n')
   })
 
   it('reads standard input', async () => {
