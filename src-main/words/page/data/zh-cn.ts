@@ -126,7 +126,7 @@ export const zhCN: Texts<typeof en> = {
     selected: '复制或保存所选行',
     copy: '将 {count} 行复制为 {format}',
     save: '将 {count} 行保存为 {format}',
-    format: { csv: 'CSV', tsv: 'TSV', json: 'JSON Lines', sql: 'INSERT 语句' },
+    format: { csv: 'CSV', tsv: 'TSV（制表符分隔）', json: 'JSON Lines', sql: 'INSERT 语句' },
     formatLabel: '格式',
     saveAll: '保存所有行……',
     saveAllTitle: '保存 {table} 的所有行',
