@@ -17,7 +17,7 @@ async function setUp(engine: NonNullable<ClusterOptions['engine']>, stores = 1) 
   const cluster = new RealCluster({ engine, directory, isolation: 'inline', topology: { coordinators: 1, stores } })
   onTestFinished(() => cluster.remove().then(() => rm(directory, { recursive: true })))
   await cluster.start()
-  /** Kills a node, flips a bit in `text` wherever its files have it, and starts it again. */
+  /** Kills a node, flips a bit in each occurrence of `text` in its files, and starts it again. */
   const crash = async (text?: string, nodeId = STORE, ending = '.log') => {
     await cluster.host.killNode(nodeId)
     const data = join(directory, nodeId === STORE ? 'store-1' : 'coordinator-1', 'data')

@@ -16,7 +16,7 @@ import type { NodeConfig } from './node-config'
 import { makeDamageFolder } from './set-data-aside'
 
 const RECORD_FILES_EVERY_MS = 1_000
-/** This file exists while a store runs on an engine that cannot tell whether its log is damaged. */
+/** This file exists while a store runs on an engine that cannot detect damage in its log. */
 const RUNNING_NAME = 'engine-running'
 
 /** The parts of a node that the checks of its files need. */

@@ -225,7 +225,7 @@ async function replacePairs(rows: readonly PlacedRow[], writing: Writing): Promi
 
 async function insertPairs(rows: readonly PlacedRow[], writing: Writing): Promise<Refusals> {
   const { client, recovery, options } = writing
-  // After a lost answer, it would be too late to tell older rows from those of the import.
+  // After a lost answer, it would be too late to distinguish older rows from those of the import.
   const present = await readStored(rows, writing)
   const absent = rows.filter(({ line }) => !present.has(line))
   const unwritten = await recovery.retry(client, async (failure) => {

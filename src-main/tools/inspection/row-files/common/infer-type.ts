@@ -27,7 +27,7 @@ interface Spelling {
   readonly fits: (value: unknown) => boolean
   /** Returns the word as an export writes it. Only for spellings that differ from that of an export. */
   readonly exported?: (word: string) => string
-  /** What the plan says about a column with this spelling. */
+  /** The plan shows this remark for a column with this spelling. */
   readonly remark?: Text
 }
 
