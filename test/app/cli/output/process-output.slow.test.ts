@@ -1,7 +1,9 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
-import { open } from 'node:fs/promises'
-import { describe, expect, it } from 'vitest'
+import { open, readFile } from 'node:fs/promises'
+import { join } from 'node:path'
+import { describe, expect, it, onTestFinished } from 'vitest'
+import { temporaryDirectory } from '../../../window/support/temporary-directory'
 import { BIN, runProgram } from '../program'
 
 describe('ProcessOutput', () => {
@@ -14,11 +16,19 @@ describe('ProcessOutput', () => {
   })
 
   it('keeps running after the readers of its output have left, and ends with its own status', async () => {
-    const child = spawn(process.execPath, [BIN, 'shell'])
-    child.stdout.destroy()
-    child.stderr.destroy()
-    child.stdin.end('completion bash\ncompletion bash\nunknown\n')
-    expect(await once(child, 'close')).toEqual([2, null])
+    const folder = temporaryDirectory()
+    onTestFinished(() => folder.remove())
+    function endOf(script: string) {
+      const child = spawn(process.execPath, [BIN, 'shell'], { cwd: folder.path })
+      child.stdout.destroy()
+      child.stderr.destroy()
+      child.stdin.end(script)
+      return once(child, 'close')
+    }
+    // A script that fails late has status 1, like a crash, so it would prove nothing.
+    expect(await endOf('unknown\n')).toEqual([2, null])
+    expect(await endOf('completion bash\ncompletion bash\nengine new last.mjs\n')).toEqual([0, null])
+    expect(await readFile(join(folder.path, 'last.mjs'), 'utf8')).not.toBe('')
   })
 
   it('fails with a reason when standard output cannot be written', async () => {

@@ -26,6 +26,8 @@ beforeEach(async () => {
   cluster = await TestCluster.start({ coordinators: 1, stores: 1 })
   const { coordinators } = cluster.client
   line = new CommandLine()
+  // The plan of --create compares expiries with the command's own clock.
+  vi.spyOn(line.envClock, 'wallTimeMs').mockImplementation(() => cluster.env.clock.wallTimeMs())
   line.connect = ({ readOnly }) =>
     new ClusterClient({ ...cluster.env, readOnly, coordinators, channels: cluster.simulated.createChannels() })
 })
@@ -244,7 +246,7 @@ describe('a row that expires', () => {
     expect(await stored('t')).toEqual(before)
   })
 
-  it.each(['csv', 'json'])('keeps its time in a table that is created from its export (%s)', async (format) => {
+  it.each(['csv', 'jsonl'])('keeps its time in a table that is created from its export (%s)', async (format) => {
     await run('table create t --column id:INT --column name:VARCHAR')
     await quietly('put {"id":1,"name":"Ada"} --table t --ttl 600000')
     await quietly(`table export t --output t.${format}`)
