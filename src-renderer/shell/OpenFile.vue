@@ -50,9 +50,10 @@ async function choose(event: Event): Promise<void> {
   if (file !== undefined) await open(file).finally(() => (input.value = ''))
 }
 
-/** File inputs handle files that are dropped on them. */
+/** File inputs and drop zones handle files that are dropped on them. */
 const isForPage = ({ target, dataTransfer }: DragEvent) =>
-  dataTransfer?.types.includes('Files') === true && !(target instanceof HTMLInputElement && target.type === 'file')
+  dataTransfer?.types.includes('Files') === true &&
+  !(target instanceof Element && target.closest('input[type=file], [data-drop-zone]'))
 
 // Without this, the browser would leave the page to show the file.
 useEventListener(document, 'dragover', (event) => {

@@ -29,6 +29,13 @@ it(
     const create = dialog.getByRole('button', { name: 'Create table and import' })
     const see = (words: string) => dialog.getByText(words).first().waitFor()
 
+    const dataTransfer = await page.evaluateHandle(
+      "{ const dragged = new DataTransfer(); dragged.items.add(new File(['a,b\\n1,2'], 'one.csv')); dragged }",
+    )
+    await dialog.getByRole('button', { name: 'Choose a file' }).dispatchEvent('drop', { dataTransfer })
+    await see('1 row will be imported.')
+    expect(await page.getByText('one.csv is neither').count()).toBe(0)
+
     await dialog
       .locator('input[type=file]')
       .setInputFiles({ name: 'my towns.csv', mimeType: 'text/csv', buffer: Buffer.from(towns, 'latin1') })

@@ -45,8 +45,8 @@ function forgetChoice({ target }: Event): void {
   ;(target as HTMLInputElement).value = ''
 }
 
-function pick({ target }: Event): void {
-  const [picked] = (target as HTMLInputElement).files ?? []
+function pick(files: FileList | null | undefined): void {
+  const [picked] = files ?? []
   if (picked === undefined) return
   if (picked.name !== file.value?.name) dialect.value = {}
   file.value = picked
@@ -54,7 +54,7 @@ function pick({ target }: Event): void {
 </script>
 
 <template>
-  <div class="row gap-3">
+  <div class="row gap-3" data-drop-zone @dragover.prevent @drop.prevent="pick($event.dataTransfer?.files)">
     <!-- The browser's own button would be in the language of the system. -->
     <input
       ref="input"
@@ -62,7 +62,7 @@ function pick({ target }: Event): void {
       hidden
       accept=".csv,.tsv,.tab,.txt,.dat,.data,.json,.jsonl,.ndjson"
       @click="forgetChoice"
-      @change="pick"
+      @change="pick(input?.files)"
     />
     <ActionButton class="rigid" :primary="!file" @click="input?.click()">{{ t('data.files.choose') }}</ActionButton>
     <span class="breaks" :class="{ quiet: !file }">{{ file?.name ?? t('data.files.kinds') }}</span>
