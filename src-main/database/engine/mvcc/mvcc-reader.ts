@@ -1,3 +1,4 @@
+import { largerKey, smallerKey } from '../../../base/bytes/bytes'
 import type { RequestTrace, StageDescription } from '../../tracing/trace-probe'
 import { stage } from '../../tracing/stage'
 import { bytesDatum, jsonDatum } from '../../tracing/stage-data'
@@ -81,6 +82,9 @@ export class MvccReader implements EngineReader {
       // Each read copies its value, so a repeated key is read once.
       const names = keys.map((key) => nameOfKey(key))
       const distinct = new Map(keys.map((key, at) => [names[at], key]))
+      // An import reads its keys before it writes them, and each key would take an iterator.
+      const isNew = this.#store.knownNewKeys({ start: keys.reduce(smallerKey), end: keys.reduce(largerKey) })
+      for (const [name, key] of distinct) if (isNew?.(key)) distinct.delete(name)
       const stored = await newestVersions(snapshot, [...distinct.values()], ts, this.#cause) // @stage rawEngine.get:KvBatchGet
       const values = new Map(
         [...distinct.keys()].map((name, at) => [name, stored[at] && visibleValue(stored[at], nowMs)]),

@@ -67,7 +67,7 @@ export class MvccStore {
    * @param count of the keys that the caller is about to look up
    */
   newKeysOf(range: KeyRange, count: number): (key: Uint8Array) => boolean {
-    const isNew = this.#filter?.newKeysOf(range)
+    const isNew = this.knownNewKeys(range)
     if (isNew !== undefined) return isNew
     if (count >= FEWEST_KEYS_OF_BATCH) this.#lookUps += count
     if (count >= FEWEST_KEYS_OF_BATCH && this.#lookUps >= LOOK_UPS_BEFORE_FILTER && this.#replacing === 0) {
@@ -75,6 +75,14 @@ export class MvccStore {
       void this.#filter.scan(this.rawEngine, range)
     }
     return () => false
+  }
+
+  /**
+   * Returns the test of {@link newKeysOf} if writes have already built a filter for the range. The filter gets each later key
+   * before the raw engine does, so the test also holds for a snapshot that is taken in the same turn.
+   */
+  knownNewKeys(range: KeyRange): ((key: Uint8Array) => boolean) | undefined {
+    return this.#filter?.newKeysOf(range)
   }
 
   #discardFilter(): void {

@@ -4,6 +4,7 @@ import { applyCommands } from '../../../../src-main/database/engine/apply/apply-
 import { decodeCommand } from '../../../../src-main/database/engine/command/decode-command'
 import { encodeCommand } from '../../../../src-main/database/engine/command/encode-command'
 import { encodeTransaction } from '../../../../src-main/database/engine/command/transaction-command'
+import { MvccReader } from '../../../../src-main/database/engine/mvcc/mvcc-reader'
 import { MvccStore } from '../../../../src-main/database/engine/mvcc/mvcc-store'
 import { encodeValue, encodeVersionKey } from '../../../../src-main/database/engine/mvcc/version-codec'
 import { RawMemEngine } from '../../../../src-main/database/raw-engines/memory/raw-mem-engine'
@@ -75,6 +76,21 @@ describe('batches of new keys', () => {
     expect(await region.putIfAbsent(numbers(5_000, 300))).toEqual([])
     expect(iterate).not.toHaveBeenCalled()
     expect(await region.putIfAbsent([7, 4_007, 5_007, 6_007])).toEqual([7, 4_007, 5_007])
+  })
+
+  it('need no iterator when an import reads them before it writes them', async () => {
+    const region = await openRegion('w')
+    const reader = new MvccReader(region.store, () => 0)
+    const read = (some: readonly number[]) => reader.kvBatchGet(some.map(region.keyOf))
+    await region.putIfAbsent([1])
+    await region.untilFiltered()
+    await region.putIfAbsent([2])
+    const snapshot = region.rawEngine.snapshot()
+    vi.spyOn(region.rawEngine, 'snapshot').mockReturnValueOnce(snapshot)
+    const iterate = vi.spyOn(snapshot, 'iterate')
+    expect(new Set(await read(numbers(3, 300)))).toEqual(new Set([undefined]))
+    expect(iterate).not.toHaveBeenCalled()
+    expect(await read([3, 2, 4, 1, 2])).toEqual([undefined, value, undefined, value, value])
   })
 
   it('find a key whose write was in flight when the import began', async () => {
