@@ -47,7 +47,11 @@ describe.each(hosts)('every screen ($host.name)', ({ host, seen, visited }) => {
     const { page } = program
     page.setDefaultTimeout(PATIENCE_MS)
     const complaints = followConsole(page)
-    return { page, table: await peopleTable(apiOfPage(page)), complaints }
+    const api = apiOfPage(page)
+    const table = await peopleTable(api)
+    // Otherwise it would depend on timing whether Storage shows a file.
+    if (host === inChromium) await api.inspection.flush.mutate({ nodeId: 20001 })
+    return { page, table, complaints }
   }
 
   async function thePage(context: TestContext): Promise<Prepared> {

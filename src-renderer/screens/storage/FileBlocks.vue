@@ -104,7 +104,6 @@ function onKey(event: KeyboardEvent): void {
       ]"
       role="option"
       :aria-selected="block.file.name === chosen"
-      :aria-label="describe(block.file)"
       :title="describe(block.file)"
       :style="styleOf(block)"
       @click="emit('choose', block.file.name)"
