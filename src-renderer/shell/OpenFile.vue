@@ -55,8 +55,9 @@ const isForPage = ({ target, dataTransfer }: DragEvent) =>
   dataTransfer?.types.includes('Files') === true &&
   !(target instanceof Element && target.closest('input[type=file], [data-drop-zone]'))
 
-// Without this, the browser would leave the page to show the file.
-useEventListener(document, 'dragover', (event) => {
+// Without this, the browser would leave the page to show the file. It asks with `dragenter` whenever the element
+// under the pointer changes, and that can be the last event before the drop.
+useEventListener(document, ['dragenter', 'dragover'], (event) => {
   isDragging.value = isForPage(event)
   if (isDragging.value) event.preventDefault()
 })

@@ -66,6 +66,10 @@ describe('a file that is dropped on the page', () => {
     expect(notice.value).toBeUndefined()
   })
 
+  it('is accepted as soon as it enters an element', async () => {
+    expect((await drag('dragenter')).defaultPrevented).toBe(true)
+  })
+
   it('is announced while it is over the page', async () => {
     const isAnnounced = async (type: string) => {
       await drag(type)

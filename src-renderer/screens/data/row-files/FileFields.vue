@@ -54,7 +54,13 @@ function pick(files: FileList | null | undefined): void {
 </script>
 
 <template>
-  <div class="row gap-3" data-drop-zone @dragover.prevent @drop.prevent="pick($event.dataTransfer?.files)">
+  <div
+    class="row gap-3"
+    data-drop-zone
+    @dragenter.prevent
+    @dragover.prevent
+    @drop.prevent="pick($event.dataTransfer?.files)"
+  >
     <!-- The browser's own button would be in the language of the system. -->
     <input
       ref="input"

@@ -70,6 +70,7 @@ watch(isAsking, (isOpen) => {
           @click="press(storeId)"
           @dragstart="from = storeId"
           @dragend="endDrag"
+          @dragenter="role === undefined && $event.preventDefault()"
           @dragover="role === undefined && $event.preventDefault()"
           @drop.prevent="press(storeId)"
         >
