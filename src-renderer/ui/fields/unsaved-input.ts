@@ -24,8 +24,8 @@ interface Form extends Input {
 }
 
 const forms = new Set<Form>()
-/** The inputs that are kept in stores, which live as long as the page. */
-const stored = new Set<Input>()
+/** The things that are lost only when the page closes: input in stores, and running work. */
+const lostWithPage = new Set<() => boolean>()
 
 function inputOf(typed: () => unknown): Input {
   const now = () => JSON.stringify(typed())
@@ -63,7 +63,7 @@ export const mayDiscardVisible = (): Promise<boolean> => mayDiscard(({ isInView 
 
 // The browser or Electron asks when the window closes or the page reloads.
 window.addEventListener('beforeunload', (event) => {
-  if (![...forms, ...stored].some(({ isChanged }) => isChanged())) return
+  if (![...forms].some(({ isChanged }) => isChanged()) && ![...lostWithPage].some((isLost) => isLost())) return
   event.preventDefault()
   // Chrome before 119 needs it.
   event.returnValue = true
@@ -82,9 +82,14 @@ window.addEventListener('beforeclusterchange', (event) => {
  */
 export function protectStoredInput(typed: () => unknown): Pick<UnsavedInput, 'saved'> {
   const input = inputOf(typed)
-  stored.add(input)
-  onScopeDispose(() => stored.delete(input))
+  askBeforeClosingPage(input.isChanged)
   return input
+}
+
+/** Asks before the window closes or the page reloads, whenever `wouldLose` returns true. */
+export function askBeforeClosingPage(wouldLose: () => boolean): void {
+  lostWithPage.add(wouldLose)
+  onScopeDispose(() => lostWithPage.delete(wouldLose))
 }
 
 const dialogKey: InjectionKey<UnsavedInput> = Symbol('unsaved input of a dialog')

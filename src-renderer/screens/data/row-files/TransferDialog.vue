@@ -3,7 +3,7 @@ import { ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import ActionButton from '../../../ui/ActionButton.vue'
 import ModalDialog from '../../../ui/overlays/ModalDialog.vue'
-import { protectStoredInput } from '../../../ui/fields/unsaved-input'
+import { askBeforeClosingPage } from '../../../ui/fields/unsaved-input'
 
 /**
  * The dialog of an import or export. If the user closes it while the work runs, a card takes its place, and stays until the user
@@ -16,7 +16,7 @@ const { t } = useI18n()
 const isOpen = ref(true)
 watch(isOpen, (now) => !now && !isRunning && emit('close'))
 // Closing the window would end the work.
-protectStoredInput(() => isRunning)
+askBeforeClosingPage(() => isRunning)
 </script>
 
 <template>
