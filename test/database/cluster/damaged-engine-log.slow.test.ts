@@ -142,3 +142,14 @@ it("says after a crash that a user's engine cannot tell whether its log was dama
   await restart()
   await expect.poll(faults).toBe('')
 })
+
+it("does not read the files of a user's engine as LevelDB's, even if they have the same names", async () => {
+  const module = join(projectDirectory, 'resources/engines/my-engine.mjs')
+  const { directory, restart, faults } = await setUp({ module, settings: {} })
+  const data = join(directory, 'store-1', 'data')
+  await writeFile(join(data, 'CURRENT'), 'MANIFEST-000001\n')
+  // To LevelDB, these would be records with wrong checksums.
+  await writeFile(join(data, 'MANIFEST-000001'), 'mine\x01\x00\x01!'.repeat(10))
+  await restart()
+  await expect.poll(faults).toBe('')
+})

@@ -1,7 +1,9 @@
 import fc from 'fast-check'
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import { csvLine } from '../../../../src-main/base/strings/csv'
 import { typedWords } from '../../../../src-main/base/strings/shell-words'
+import { ClusterReader } from '../../../../src-main/tools/inspection/cluster-reader'
 import { CommandLine } from '../support'
 
 interface PlannedColumn {
@@ -119,6 +121,31 @@ describe('table import --create', () => {
       expect((await exported()) === file).toBe(!stdout.includes('is exported as'))
     })
     await fc.assert(property, { numRuns: 150 })
+  })
+
+  it.each([
+    [['', ''], 'has no values'],
+    [['NA', 'NA'], undefined],
+    [['1.10', '2.25', 'NA'], undefined],
+  ])('does not suggest a word for NULL if %j would stay text anyway', async (words, remark) => {
+    const [, column] = await withFile(withColumn(words)).plan()
+    expect([column?.type, column?.remark]).toEqual(['VARCHAR', remark])
+  })
+
+  it('keeps escapes and brackets in the strings of a JSON array', async () => {
+    const rows = ['a\n},{', '\\', '"],', '\t['].map((v, id) => ({ id, v }))
+    const { run, exported } = withFile(JSON.stringify(rows))
+    await run('--create')
+    expect(await exported('json')).toBe(numbered(rows.length, (id) => JSON.stringify(rows[id])))
+  })
+
+  it('is not suggested if the list of tables cannot be read', async () => {
+    const failure = new SandboxError('CLIENT_INCOMPLETE_READ', 'The list broke off.')
+    const catalogue = vi.spyOn(ClusterReader.prototype, 'catalogue').mockRejectedValue(failure)
+    onTestFinished(() => catalogue.mockRestore())
+    const { stderr } = await withFile('id\n1\n').run()
+    expect(stderr).toContain('The list broke off.')
+    expect(stderr).not.toContain('--create')
   })
 
   it('lets the last row decide the type and the key', async () => {
@@ -371,6 +398,11 @@ describe('table import into an existing table', () => {
       expect(stderr).toContain('In quotes, NA is text')
       expect(stderr).not.toContain('add --null')
     }
+  })
+
+  it('refuses a .npy file for a table without vectors', async () => {
+    const { run } = await withTable(withColumn(['a']))
+    expect((await run('--format', 'npy')).stderr).toContain('A .npy file needs a vector table')
   })
 
   it('reports lines that are not rows once, although each message quotes its line', async () => {
