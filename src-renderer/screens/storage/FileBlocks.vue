@@ -109,8 +109,7 @@ function onKey(event: KeyboardEvent): void {
       @click="emit('choose', block.file.name)"
     >
       <p class="one-line">
-        <strong>{{ nameOf(block.file) }}</strong>
-        <span class="size quiet">{{ bytes(block.file.bytes) }}</span>
+        <strong>{{ nameOf(block.file) }}</strong> <span class="size quiet">{{ bytes(block.file.bytes) }}</span>
       </p>
       <span class="one-line quiet">{{ keysOf(block.file) }}</span>
     </div>
@@ -149,7 +148,7 @@ function onKey(event: KeyboardEvent): void {
 }
 
 .size {
-  margin-left: var(--space-2);
+  margin-left: var(--space-1);
 }
 
 @container (max-width: 100px) {

@@ -93,7 +93,7 @@ describe('storage screen', () => {
       'File 12 Not in this file',
       'File 20 Found, 2 B',
     ])
-    expect(screen.get('.block.found').text()).toContain('File 20')
+    expect(screen.get('.block.found').text()).toMatch(/^File 20 \d/)
     expect(screen.get('.search-line').text()).toBe('people/ada')
     expect(query()['key']).toBe(Buffer.from('people/ada').toString('hex'))
     await field.setValue('people/nobody')
