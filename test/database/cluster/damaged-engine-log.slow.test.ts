@@ -129,7 +129,7 @@ it('reports a table file of LevelDB that the library would read without an error
   await expect.poll(faults).toMatch(/^node-damaged: .*\.ldb is damaged/)
 })
 
-it("says after a crash that a user's engine cannot tell whether its log was damaged", async () => {
+it("says after a crash that a user's engine cannot detect a damaged log", async () => {
   const folder = await temporaryDirectory()
   onTestFinished(() => rm(folder, { recursive: true }))
   const module = join(folder, 'engine.mjs')
