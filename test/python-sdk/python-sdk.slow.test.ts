@@ -10,7 +10,7 @@ import { realEnv } from '../../src-main/base/env/real'
 import { ControlService } from '../../src-main/database/rpc/generated/sandbox/control_pb'
 import { BaiduFrameReader, baiduFrameStart } from '../../src-main/database/rpc/grpc/baidu-frames'
 import { GrpcChannels } from '../../src-main/database/rpc/grpc/grpc-channels'
-import { pythonWithDingoSdk, withTheirCompilers } from '../support/capabilities'
+import { needs, pythonWithDingoSdk } from '../support/capabilities'
 import type { ClusterProcess } from '../support/cluster-process'
 import { startCluster } from '../support/cluster-process'
 
@@ -56,7 +56,7 @@ async function createTableWithTypesOfJava(): Promise<void> {
   }
 }
 
-describe.each(await withTheirCompilers([{ file: 'vector-calls.py', needs: 'dingosdk' }]))('$file', ({ file }) => {
+describe('vector-calls.py', await needs('dingosdk'), () => {
   // A hook has a time limit of its own, so a failure says whether our client or the SDK did not finish.
   beforeAll(createTableWithTypesOfJava)
 
@@ -65,7 +65,7 @@ describe.each(await withTheirCompilers([{ file: 'vector-calls.py', needs: 'dingo
     onTestFinished(() => rmSync(logs, { recursive: true, force: true }))
     const { stdout } = await promisify(execFile)(
       pythonWithDingoSdk,
-      [join(import.meta.dirname, file), cluster.ready.coordinators.join(',')],
+      [join(import.meta.dirname, 'vector-calls.py'), cluster.ready.coordinators.join(',')],
       { cwd: logs, env: { ...process.env, GLOG_log_dir: logs }, timeout: 50_000, killSignal: 'SIGKILL' },
     )
     expect(JSON.parse(stdout.trim().split('\n').at(-1) ?? '')).toEqual({

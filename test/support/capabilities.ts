@@ -2,17 +2,25 @@ import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
 import { beforeEach } from 'vitest'
-import type { TestContext } from 'vitest'
+import type { TestContext, TestOptions } from 'vitest'
 import { findElectron, hasDisplay } from '../../src-main/app/launcher/electron.mjs'
 import { findCarriedElectron } from '../carried-electron/carried-electron.mjs'
 import { findChromium } from './find-chromium'
-import { LEFT_OUT } from './left-out'
+import { leaveOut, leftOutIf } from './left-out'
 
 /** Not available on every machine. */
-export type Capability = 'electron' | 'chromium' | 'display' | 'rocksdb' | Compiler
-
-/** Tests of examples, and of DingoDB's Python SDK, may be left out even with CI=true. */
-type Compiler = 'python' | 'go' | 'c++' | 'rust' | 'dingosdk'
+export type Capability =
+  | 'electron'
+  | 'chromium'
+  | 'display'
+  | 'rocksdb'
+  | 'strace'
+  | 'python'
+  | 'go'
+  | 'go-synctest'
+  | 'c++'
+  | 'rust'
+  | 'dingosdk'
 
 /** The Python in which tests look for the package `dingosdk`. */
 export const pythonWithDingoSdk = process.env['DINGOSDK_PYTHON'] ?? 'python3'
@@ -34,8 +42,13 @@ const finders: Readonly<Record<Capability, () => Promise<string | undefined>>> =
       () => undefined,
     ),
   ),
+  strace: once(async () => {
+    const { straceProblem } = await import('../../src-main/tools/workbench/recording/strace-problem')
+    return (await straceProblem()) === undefined ? 'strace' : undefined
+  }),
   python: once(() => programThatAnswers('python3', '--version')),
   go: once(() => programThatAnswers('go', 'version')),
+  'go-synctest': once(() => programThatAnswers('go', 'list', 'testing/synctest')),
   'c++': once(() => programThatAnswers('c++', '--version')),
   rust: once(() => programThatAnswers('rustc', '--version')),
   dingosdk: once(() => programThatAnswers(pythonWithDingoSdk, '-c', 'import dingosdk')),
@@ -45,51 +58,59 @@ const finders: Readonly<Record<Capability, () => Promise<string | undefined>>> =
 const missing: Readonly<Record<Capability, string>> = {
   electron:
     'there is no Electron that can be started; see why with: node test/carried-electron/start.mjs --print-runtime',
-  chromium: 'there is no Chromium; on Debian and Ubuntu: sudo apt-get install chromium',
+  chromium: 'there is no Chrome, Chromium or Edge; install one, or name it in CHROMIUM_PATH',
   display: 'there is no display; on Debian and Ubuntu: sudo apt-get install xvfb, then npm test',
   rocksdb: 'rocksdb-native does not load; on Debian and Ubuntu: sudo apt-get install libatomic1, else npm ci',
+  strace: 'there is no strace that may trace processes; on Debian and Ubuntu: sudo apt-get install strace',
   python: 'there is no python3; on Debian and Ubuntu: sudo apt-get install python3',
   go: 'there is no Go; on Debian and Ubuntu: sudo apt-get install golang-go',
+  'go-synctest': 'there is no Go 1.25 or later; install it from go.dev',
   'c++': 'there is no C++ compiler; on Debian and Ubuntu: sudo apt-get install g++',
   rust: 'there is no rustc; install it from rustup.rs',
   dingosdk: 'there is no Python with the package dingosdk; install it, and name its Python in DINGOSDK_PYTHON',
 }
 
-const compilers: ReadonlySet<Capability> = new Set<Compiler>(['python', 'go', 'c++', 'rust', 'dingosdk'])
+/** Finds a capability. It throws if one is missing that `REQUIRED_CAPABILITIES` names, so that CI cannot lose tests unnoticed. */
+async function findCapability(capability: Capability): Promise<string | undefined> {
+  const required: readonly string[] = process.env['REQUIRED_CAPABILITIES']?.match(/[^,\s]+/g) ?? []
+  const unknown = required.find((name) => !(name in finders))
+  if (unknown !== undefined)
+    throw new Error(`REQUIRED_CAPABILITIES names "${unknown}". Choose from: ${Object.keys(finders).join(', ')}.`)
+  const found = await finders[capability]()
+  if (found === undefined && required.includes(capability))
+    throw new Error(`This test must run, but ${missing[capability]}.`)
+  return found
+}
 
 /**
- * Skips the test with a reason if the capability is missing, or fails it with CI=true unless it is a compiler.
+ * Returns options for `it` or `describe` that leave the tests out if this machine lacks one of the capabilities.
+ * @example describe('a store on RocksDB', await needs('rocksdb'), () => {})
+ */
+export async function needs(...capabilities: readonly Capability[]): Promise<Pick<TestOptions, 'skip' | 'meta'>> {
+  for (const capability of capabilities) {
+    if ((await findCapability(capability)) === undefined) return leftOutIf(true, missing[capability])
+  }
+  return {}
+}
+
+/**
+ * Leaves the running test out if the capability is missing.
  * @returns the path of the executable for `electron` and `chromium`, a name for the others
  */
 export async function requireCapability(context: TestContext, capability: Capability): Promise<string> {
-  const found = await finders[capability]()
-  if (found !== undefined) return found
-  if (compilers.has(capability)) return context.skip(LEFT_OUT + missing[capability])
-  if (process.env['CI'] === 'true') throw new Error(`This test cannot run: ${missing[capability]}.`)
-  return context.skip(missing[capability])
+  return (await findCapability(capability)) ?? leaveOut(context, missing[capability])
 }
 
-/** As {@link requireCapability}, for all tests of the calling `describe`. */
+/** Calls {@link requireCapability} for each test of the calling file or `describe`. */
 export function requireCapabilityOfAll(capability: Capability): void {
   beforeEach(async (context) => {
     await requireCapability(context, capability)
   })
 }
 
-/** For set-up of tests that {@link requireCapabilityOfAll} may skip. */
+/** Returns whether the capability exists, for the set-up of tests that {@link requireCapabilityOfAll} may leave out. */
 export async function hasCapability(capability: Capability): Promise<boolean> {
-  return (await finders[capability]()) !== undefined
-}
-
-/** Leaves out the examples that this machine cannot build, and prints which. Unlike a skip, that does not fail CI. */
-export async function withTheirCompilers<Example extends { readonly file: string; readonly needs: Compiler }>(
-  examples: readonly Example[],
-): Promise<readonly Example[]> {
-  const found = await Promise.all(examples.map(({ needs }) => hasCapability(needs)))
-  for (const { file, needs } of examples.filter((_, place) => found[place] !== true)) {
-    console.warn(`Skipped ${file}: ${missing[needs]}`)
-  }
-  return examples.filter((_, place) => found[place])
+  return (await findCapability(capability)) !== undefined
 }
 
 async function programThatAnswers(program: string, ...question: readonly string[]): Promise<string | undefined> {

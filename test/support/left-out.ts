@@ -1,9 +1,34 @@
-import type { TestContext } from 'vitest'
+import type { TestContext, TestOptions } from 'vitest'
 
-/** The beginning of the reason of a test that was left out. The summary recognizes such tests by it. */
-export const LEFT_OUT = 'left out: '
+declare module 'vitest' {
+  interface TaskMeta {
+    /** The reason why the test does not run here. The summary lists it. */
+    leftOut?: string
+  }
+}
 
-/** Ends a test whose files are not part of the repository. The summary lists it, but unlike a skip it does not fail CI. */
+/**
+ * Returns options for `it` or `describe` that leave the tests out, with their hooks, if the condition holds. The summary
+ * lists them with the reason, and the run still passes.
+ * @example it('refuses a folder of another account', leftOutIf(!isRoot, 'only root can give a folder away'), () => {})
+ */
+export function leftOutIf(condition: boolean, reason: string): Pick<TestOptions, 'skip' | 'meta'> {
+  return condition ? { skip: true, meta: { leftOut: reason } } : {}
+}
+
+/** Leaves tests out on Windows. `feature` names what they need, such as "file modes". */
+export const needsUnix = (feature: string) => leftOutIf(process.platform === 'win32', `Windows has no ${feature}`)
+
+/** Leaves tests out on macOS and Windows. `feature` names what they need, such as "/proc". */
+export const needsLinux = (feature: string) => leftOutIf(process.platform !== 'linux', `only Linux has ${feature}`)
+
+/** Ends a test that has already begun, and lists it as left out. */
+export function leaveOut(context: TestContext, reason: string): never {
+  context.task.meta.leftOut = reason
+  return context.skip(reason)
+}
+
+/** Ends a test whose files are not part of the repository. */
 export function leaveOutWithout(context: TestContext, directory: string): never {
-  return context.skip(`${LEFT_OUT}${directory} is missing; see "Files of other projects" in docs/contributing/tests.md`)
+  return leaveOut(context, `${directory} is missing; see "Files of other projects" in docs/contributing/tests.md`)
 }

@@ -13,9 +13,10 @@ afterEach(() => {
 
 /** Returns the summary of a run in CI, in which one test passes and the other ends as `skipOther` decides. */
 function summaryInCi(skipOther: (context: TestContext) => void): string {
-  const results: object[] = [{ state: 'passed' }]
-  skipOther({ skip: (note: string) => results.push({ state: 'skipped', note }) } as unknown as TestContext)
-  const tests = results.map((result) => ({ result: () => result }))
+  const meta = {}
+  const tests: object[] = [{ result: () => ({ state: 'passed' }), meta: () => ({}) }]
+  const skip = (note: string) => tests.push({ result: () => ({ state: 'skipped', note }), meta: () => meta })
+  skipOther({ skip, task: { meta } } as unknown as TestContext)
   const module = { state: () => 'passed', children: { allTests: () => tests } } as unknown as TestModule
   vi.stubEnv('CI', 'true')
   const log = vi.spyOn(console, 'log').mockImplementation(() => undefined)
@@ -30,8 +31,8 @@ it('lists a test that is left out, and does not fail CI', () => {
 })
 
 it('fails CI if a test is skipped', () => {
-  const summary = summaryInCi((context) => context.skip('there is no Chromium'))
-  expect(summary).toMatch(/1 × there is no Chromium\n\n1 passed, 1 failed$/)
+  const summary = summaryInCi((context) => context.skip('it is broken'))
+  expect(summary).toMatch(/1 × it is broken\n\n1 passed, 1 failed$/)
   expect(process.exitCode).toBe(1)
 })
 

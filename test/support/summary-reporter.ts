@@ -1,5 +1,4 @@
 import type { Reporter, TestModule, TestRunEndReason } from 'vitest/node'
-import { LEFT_OUT } from './left-out'
 
 const countOf = (title: string, entries: ReadonlyMap<string, number>) =>
   entries.size === 0 ? [] : ['', title, ...[...entries].map(([reason, count]) => `  ${String(count)} × ${reason}`)]
@@ -16,8 +15,8 @@ function slowestOf(modules: readonly TestModule[]): readonly string[] {
 }
 
 /**
- * Prints the ten slowest files, why tests were skipped, and the totals. With CI=true, skipped tests fail the run, because
- * they hide a missing installation. Tests that are left out are only listed.
+ * Prints the ten slowest files, why tests were left out, and the totals. With CI=true, a test that is skipped without
+ * the functions of `left-out.ts` fails the run.
  */
 export default class SummaryReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[], reason: TestRunEndReason): void {
@@ -32,11 +31,11 @@ export default class SummaryReporter implements Reporter {
       if (module.state() === 'failed' && module.errors().length > 0) failed += 1
       for (const test of module.children.allTests()) {
         const result = test.result()
+        const { leftOut: whyLeftOut } = test.meta()
         if (result.state === 'passed') passed += 1
         else if (result.state === 'failed') failed += 1
-        else if (result.state === 'skipped' && result.note?.startsWith(LEFT_OUT)) {
-          const why = result.note.slice(LEFT_OUT.length)
-          leftOut.set(why, (leftOut.get(why) ?? 0) + 1)
+        else if (result.state === 'skipped' && whyLeftOut !== undefined) {
+          leftOut.set(whyLeftOut, (leftOut.get(whyLeftOut) ?? 0) + 1)
         } else {
           skipped += 1
           const why = (result.state === 'skipped' ? result.note : undefined) ?? `no reason given (${test.fullName})`

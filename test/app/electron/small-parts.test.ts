@@ -14,6 +14,7 @@ import { GracefulQuit } from '../../../src-main/app/electron/graceful-quit'
 import { isCommandId } from '../../../src-main/app/electron/preload/window-host'
 import { SandboxError } from '../../../src-main/base/errors/sandbox-error'
 import type { ProgramLog } from '../../../src-main/app/session/program-log'
+import { needsUnix } from '../../support/left-out'
 
 describe('parseWindowCommandLine', () => {
   it("finds the program's own options among those of Chromium", () => {
@@ -82,7 +83,7 @@ describe('isOwnBlob', () => {
 })
 
 // Windows has no file modes.
-describe.runIf(process.platform !== 'win32')('saved files', () => {
+describe('saved files', needsUnix('file modes'), () => {
   it('saves a file so that other accounts cannot read it', () => {
     const directory = mkdtempSync(join(tmpdir(), 'saved-'))
     try {

@@ -3,11 +3,12 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import { expect, it } from 'vitest'
 import { projectDirectory } from '../../support/capabilities'
+import { needsUnix } from '../../support/left-out'
 
 const program = `process.on('SIGTERM', () => { console.log('ended'); process.exit() }); setInterval(() => 0, 1e6); console.log('ready')`
 const launcher = `import('./src-main/app/launcher/run.mjs').then(({ spawnWithSignals }) => spawnWithSignals(process.execPath, ['-e', process.argv[1]]))`
 
-it.skipIf(process.platform === 'win32')('ends the program when npm has ended its shell', async () => {
+it('ends the program when npm has ended its shell', needsUnix('sh'), async () => {
   // Without the second command, the shell would become the launcher.
   const shell = spawn('sh', ['-c', '"$0" -e "$1" "$2"; true', process.execPath, launcher, program], {
     cwd: projectDirectory,

@@ -8,6 +8,7 @@ import type { ApiRouter } from '../../../src-main/app/api/router'
 import { transformer } from '../../../src-main/app/api/common/transformer'
 import type { HttpHost } from '../../../src-main/app/server/http-host'
 import { listenHttp } from '../../../src-main/app/server/http-host'
+import { needsLinux } from '../../support/left-out'
 
 let host: HttpHost
 let newAddresses: string[]
@@ -80,8 +81,9 @@ describe('listenHttp', () => {
     expect(host.address).not.toBe(address)
   })
 
-  it.runIf(process.platform === 'linux')(
+  it(
     'refuses another account that has read the address in the arguments of the browser',
+    needsLinux('/proc'),
     async () => {
       const own = process.geteuid?.() ?? 0
       const nobody = 65_534

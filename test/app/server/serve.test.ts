@@ -8,6 +8,7 @@ import { toDiskPath } from '../../../src-main/database/cluster/workspace/disk-pa
 import { hostEnv } from '../../../src-main/database/cluster/host-env'
 import { parseCommandLine } from '../../../src-main/app/server/command-line'
 import { serve } from '../../../src-main/app/server/serve'
+import { needsUnix } from '../../support/left-out'
 
 let directory: string
 beforeEach(() => {
@@ -76,7 +77,7 @@ describe('serve', () => {
   })
 
   // Windows has no file modes.
-  it.runIf(process.platform !== 'win32')('makes the folder of preferences and logs private', async () => {
+  it('makes the folder of preferences and logs private', needsUnix('file modes'), async () => {
     const user = join(directory, 'user')
     mkdirSync(user, { mode: 0o755 })
     await expect(serveHere(hostEnv(), AbortSignal.abort())).rejects.toMatchObject({ code: 'CANCELLED' })

@@ -2,6 +2,7 @@ import { execFileSync } from 'node:child_process'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { quotedLine, quoted, typedWords } from '../../../src-main/base/strings/shell-words'
+import { needsUnix } from '../../support/left-out'
 
 const textOf = (units: readonly string[]) => fc.string({ unit: fc.constantFrom(...units), maxLength: 8 })
 const anyWord = textOf([...Array.from('ab \t\n\r\'"\\$`!#~*?[]{}()<>|&;=%,-é键’\u3000'), '$(echo x)', '~/', '$HOME'])
@@ -21,7 +22,7 @@ function wordsInSh(lines: readonly string[]): readonly string[][] {
   return answers.map((answer) => answer.split('\0').slice(0, -1))
 }
 
-describe.skipIf(process.platform === 'win32')('compared with a real sh', () => {
+describe('compared with a real sh', needsUnix('sh'), () => {
   it('quotes any words so that sh reads them back', () => {
     const commands = fc.sample(fc.array(anyWord, { maxLength: 4 }), 2_000)
     expect(wordsInSh(commands.map(quotedLine))).toEqual(commands)

@@ -14,6 +14,7 @@ import { WORKSPACE_VERSION } from '../../../src-main/database/cluster/cluster-re
 import { topologyNodes } from '../../../src-main/database/cluster/cluster-topology'
 import { openClusterWorkspace } from '../../../src-main/database/cluster/workspace/cluster-workspace'
 import { DEFAULT_NODE_SETTINGS } from '../../../src-main/database/cluster/node/node-settings'
+import { needsUnix } from '../../support/left-out'
 
 let env: Env
 let disk: Disk
@@ -310,7 +311,7 @@ describe('openClusterWorkspace', () => {
 })
 
 // Windows folders inherit their permissions.
-describe.runIf(process.platform !== 'win32')('permissions of workspace folders', () => {
+describe('permissions of workspace folders', needsUnix('file modes'), () => {
   let directory: string
   beforeEach(async () => {
     directory = await mkdtemp(join(tmpdir(), 'workspace-'))

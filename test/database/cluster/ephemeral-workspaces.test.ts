@@ -9,6 +9,7 @@ import {
   makeEphemeralWorkspace,
   sweepEphemeralWorkspaces,
 } from '../../../src-main/database/cluster/workspace/ephemeral-workspaces'
+import { needsUnix } from '../../support/left-out'
 
 /** Sees the files of this account as those of another one. */
 const stranger = new RealDisk({ account: (ownAccount() ?? 0) + 1 })
@@ -56,7 +57,7 @@ describe('sweepEphemeralWorkspaces', () => {
 })
 
 // Windows has no account ids, and a temporary folder for each user.
-describe.runIf(process.platform !== 'win32')('folders of other accounts in the temporary folder', () => {
+describe('folders of other accounts in the temporary folder', needsUnix('user ids'), () => {
   it('does not remove the folder of another account, or kill the process in its lock file', async () => {
     await leaveWorkspace('dingodb-store-sandbox-cluster-2-0000abcd')
     await sweep(stranger)

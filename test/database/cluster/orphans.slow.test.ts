@@ -7,6 +7,7 @@ import { realEnv } from '../../../src-main/base/env/real'
 import { requireCapabilityOfAll } from '../../support/capabilities'
 import type { ClusterProcess } from '../../support/cluster-process'
 import { startCluster } from '../../support/cluster-process'
+import { needsLinux } from '../../support/left-out'
 
 let root: string
 let cluster: ClusterProcess | undefined
@@ -44,7 +45,7 @@ const until = async (isSo: () => Promise<boolean>) => {
   while (!(await isSo())) await new Promise((resolve) => setTimeout(resolve, 10))
 }
 
-describe.runIf(process.platform === 'linux')('node processes of a killed program', () => {
+describe('node processes of a killed program', needsLinux('/proc'), () => {
   requireCapabilityOfAll('rocksdb')
 
   it('ends node processes with their program, and paused ones at the next start, which finds their data', async () => {

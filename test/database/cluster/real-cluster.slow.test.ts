@@ -3,6 +3,7 @@ import { join } from 'node:path'
 import { afterEach, describe, expect, it } from 'vitest'
 import { requireCapabilityOfAll } from '../../support/capabilities'
 import { RealCluster } from './real-cluster'
+import { needsLinux, needsUnix } from '../../support/left-out'
 
 let cluster: RealCluster
 afterEach(() => cluster.remove())
@@ -26,7 +27,7 @@ describe('a cluster over gRPC, RocksDB and files', () => {
   })
 
   // Windows has no file modes.
-  it.runIf(process.platform !== 'win32')('makes the folders of nodes private', async () => {
+  it('makes the folders of nodes private', needsUnix('file modes'), async () => {
     cluster = new RealCluster({ isolation: 'inline', topology: { coordinators: 1, stores: 1 }, engine: 'memory' })
     await cluster.start()
     const folders = ['coordinator-1', 'store-1'].map((name) => join(cluster.host.directory, name))
@@ -39,19 +40,23 @@ describe('a cluster over gRPC, RocksDB and files', () => {
   })
 
   // Other systems have no further loopback address.
-  it.runIf(process.platform === 'linux')('works on 127.0.0.1 after it was created with another address', async () => {
-    cluster = new RealCluster({ isolation: 'worker', basePort: 0, topology: { coordinators: 1, stores: 3 } })
-    await cluster.start({ host: '127.0.0.2' })
-    const regionId = await cluster.createRegion()
-    await cluster.put('a', 'one')
-    expect(cluster.host.addresses().stores[0]).toMatch(/^127\.0\.0\.2:/)
-    await cluster.close()
+  it(
+    'works on 127.0.0.1 after it was created with another address',
+    needsLinux('loopback addresses besides 127.0.0.1 by default'),
+    async () => {
+      cluster = new RealCluster({ isolation: 'worker', basePort: 0, topology: { coordinators: 1, stores: 3 } })
+      await cluster.start({ host: '127.0.0.2' })
+      const regionId = await cluster.createRegion()
+      await cluster.put('a', 'one')
+      expect(cluster.host.addresses().stores[0]).toMatch(/^127\.0\.0\.2:/)
+      await cluster.close()
 
-    await cluster.start()
-    expect(cluster.host.addresses().stores[0]).toMatch(/^127\.0\.0\.1:/)
-    expect(await cluster.get('a')).toBe('one')
-    await cluster.host.killNode(await cluster.leaderOf(regionId))
-    await cluster.put('a', 'two')
-    expect(await cluster.get('a')).toBe('two')
-  })
+      await cluster.start()
+      expect(cluster.host.addresses().stores[0]).toMatch(/^127\.0\.0\.1:/)
+      expect(await cluster.get('a')).toBe('one')
+      await cluster.host.killNode(await cluster.leaderOf(regionId))
+      await cluster.put('a', 'two')
+      expect(await cluster.get('a')).toBe('two')
+    },
+  )
 })

@@ -9,6 +9,7 @@ import type { RawEngine } from '../../../src-main/database/raw-engines/raw-engin
 import { RawWriteBatch } from '../../../src-main/database/raw-engines/raw-write-batch'
 import { RealDisk } from '../../../src-main/base/env/real'
 import { temporaryDirectory } from './support/fixtures'
+import { needsUnix } from '../../support/left-out'
 
 const oddEngine = join(import.meta.dirname, 'support', 'odd-engine.mjs')
 const bytes = (text: string) => new TextEncoder().encode(text)
@@ -78,28 +79,25 @@ it('gives an engine no access tokens of this program', async () => {
   }
 })
 
-it.skipIf(process.platform === 'win32')(
-  'ends an engine in an endless loop when its parent process is killed',
-  async () => {
-    const directory = await temporaryDirectory()
-    try {
-      const entry = join(import.meta.dirname, '../../../src-main/database/raw-engines/process/engine-process.ts')
-      const output = { entryFileNames: 'engine-process.mjs' }
-      const options = { ssr: entry, outDir: directory, target: 'node20', rolldownOptions: { output } }
-      await build({ configFile: false, logLevel: 'error', build: options })
-      const command = [process.execPath, oddEngine, 'loops', join(directory, 'pid')]
-      const script = `
+it('ends an engine in an endless loop when its parent process is killed', needsUnix('sh'), async () => {
+  const directory = await temporaryDirectory()
+  try {
+    const entry = join(import.meta.dirname, '../../../src-main/database/raw-engines/process/engine-process.ts')
+    const output = { entryFileNames: 'engine-process.mjs' }
+    const options = { ssr: entry, outDir: directory, target: 'node20', rolldownOptions: { output } }
+    await build({ configFile: false, logLevel: 'error', build: options })
+    const command = [process.execPath, oddEngine, 'loops', join(directory, 'pid')]
+    const script = `
       import { watch } from 'node:fs'
       import { EngineProcess } from './engine-process.mjs'
       watch('.', (_, name) => name === 'pid' && process.kill(process.pid, 'SIGKILL'))
       void new EngineProcess('odd', ${JSON.stringify(command)}).call('get')`
-      await writeFile(join(directory, 'parent.mjs'), script)
-      const { signal } = spawnSync(process.execPath, ['parent.mjs'], { cwd: directory })
-      expect(signal).toBe('SIGKILL')
-      const engine = Number(await readFile(join(directory, 'pid'), 'utf8'))
-      await vi.waitFor(() => expect(() => process.kill(engine, 0)).toThrow('ESRCH'), { timeout: 20_000 })
-    } finally {
-      await rm(directory, { recursive: true })
-    }
-  },
-)
+    await writeFile(join(directory, 'parent.mjs'), script)
+    const { signal } = spawnSync(process.execPath, ['parent.mjs'], { cwd: directory })
+    expect(signal).toBe('SIGKILL')
+    const engine = Number(await readFile(join(directory, 'pid'), 'utf8'))
+    await vi.waitFor(() => expect(() => process.kill(engine, 0)).toThrow('ESRCH'), { timeout: 20_000 })
+  } finally {
+    await rm(directory, { recursive: true })
+  }
+})

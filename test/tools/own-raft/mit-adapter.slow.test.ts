@@ -10,22 +10,9 @@ import type { RaftJob } from '../../../src-main/tools/own-raft/raft-job'
 import { doRaftJob } from '../../../src-main/tools/own-raft/raft-job'
 import { randomRaftRun } from '../../../src-main/tools/own-raft/search/random-run'
 import { findDifferentAnswer } from '../../../src-main/tools/own-raft/checks/same-answers'
-import { withTheirCompilers } from '../../support/capabilities'
+import { needs } from '../../support/capabilities'
 
 const run = promisify(execFile)
-
-/** Debian's Go is too old for testing/synctest. */
-async function withNewGo<Example extends { readonly file: string }>(examples: readonly Example[]) {
-  if (examples.length === 0) return []
-  const hasSynctest = await run('go', ['list', 'testing/synctest']).then(
-    ({ stderr }) => stderr === '',
-    () => false,
-  )
-  if (!hasSynctest) console.warn('Skipped mit-adapter.go: it needs Go 1.25 or later')
-  return hasSynctest ? examples : []
-}
-
-const adapters = await withNewGo(await withTheirCompilers([{ file: 'mit-adapter.go', needs: 'go' }]))
 
 const fiveWrites = `S1 timer tick 3 times
 S1 -> S2 RequestVote {}
@@ -46,7 +33,7 @@ it('ships the build command that raft new prints in the adapter, too', async () 
   expect(await readFile('resources/raft/mit-adapter.go', 'utf8')).toContain(mitBuildCommand)
 })
 
-describe.each(adapters)('$file beside a solution', ({ file }) => {
+describe('mit-adapter.go beside a solution', await needs('go-synctest'), () => {
   let root = ''
   let printed = ''
   const program = () => join(root, 'raft', 'dingo-raft.exe')
@@ -72,7 +59,7 @@ describe.each(adapters)('$file beside a solution', ({ file }) => {
   beforeAll(async () => {
     root = await mkdtemp(join(tmpdir(), 'mit-lab-'))
     await cp('test/tools/own-raft/mit-lab', root, { recursive: true })
-    await copyFile(join('resources/raft', file), join(root, 'raft', MIT_ADAPTER_FILE))
+    await copyFile('resources/raft/mit-adapter.go', join(root, 'raft', MIT_ADAPTER_FILE))
     await run('go', [...mitBuildCommand.split(' ').slice(1), program()], { cwd: join(root, 'raft') })
   }, 120_000)
   afterAll(() => rm(root, { recursive: true, force: true }))

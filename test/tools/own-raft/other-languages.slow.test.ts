@@ -9,7 +9,7 @@ import { ProcessNodes } from '../../../src-main/tools/own-raft/process/process-n
 import type { RaftJob } from '../../../src-main/tools/own-raft/raft-job'
 import { doRaftJob } from '../../../src-main/tools/own-raft/raft-job'
 import { outputText } from '../../../src-main/tools/own-raft/checks/same-answers'
-import { withTheirCompilers } from '../../support/capabilities'
+import { hasCapability, requireCapabilityOfAll } from '../../support/capabilities'
 import { changedCode, templateCode, withNodes } from './template'
 
 const run = promisify(execFile)
@@ -72,7 +72,8 @@ it.each(templates)('$file has the methods of my-raft.mjs', async ({ file, declar
   expect(methods.filter((method) => !code.includes(declaration(method).toLowerCase()))).toEqual([])
 })
 
-describe.each(await withTheirCompilers(templates))('the template $file', ({ file, build, ...lines }) => {
+describe.each(templates)('the template $file', ({ file, build, needs, ...lines }) => {
+  requireCapabilityOfAll(needs)
   let root = ''
   let command: readonly string[] = []
   const built = async (code: string, program: string) => {
@@ -87,7 +88,7 @@ describe.each(await withTheirCompilers(templates))('the template $file', ({ file
   }
   beforeAll(async () => {
     root = await mkdtemp(join(tmpdir(), 'raft-template-'))
-    command = await built(await codeOf(file), 'correct')
+    if (await hasCapability(needs)) command = await built(await codeOf(file), 'correct')
   })
   afterAll(() => rm(root, { recursive: true, force: true }))
 

@@ -6,10 +6,11 @@ import { startedProcesses } from '../../../src-main/base/env/real'
 import { fromPs } from '../../../src-main/base/env/real/processes/started-processes'
 import { runOn, testedModule } from './support/run-on'
 import { english } from '../../../src-main/words/tools/text'
+import { needsLinux, needsUnix } from '../../support/left-out'
 
 const code = join(import.meta.dirname, 'leaking-engine.mjs')
 
-it.runIf(process.platform === 'linux')('finds the leaks of an engine that is an executable', async () => {
+it('finds the leaks of an engine that is an executable', needsLinux('/proc'), async () => {
   const engine = await testedModule(processEngineModule([process.execPath, code]))
   const { findings } = await runOn({ ...engine, usesDisk: false }, 'resources', [1], { isExecutable: true })
   expect(findings.map(({ title }) => english(title))).toEqual([
@@ -18,7 +19,7 @@ it.runIf(process.platform === 'linux')('finds the leaks of an engine that is an 
   ])
 })
 
-it.skipIf(process.platform === 'win32')('measures the processes that this one has started', async () => {
+it('measures the processes that this one has started', needsUnix('ps'), async () => {
   const child = spawn(process.execPath, ['-e', 'globalThis.kept = Buffer.alloc(1e8, 1); setInterval(() => {}, 1e6)'])
   try {
     for (const measure of [startedProcesses, fromPs]) {

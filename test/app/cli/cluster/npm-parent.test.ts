@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { simulatedEnv } from '../../../../src-main/base/env/simulated'
 import { watchNpm } from '../../../../src-main/app/cli/process'
 import { BIN } from '../program'
+import { needsUnix } from '../../../support/left-out'
 
 describe('watchNpm', () => {
   /** How often the end of the first parent was reported, for a script that npm runs. */
@@ -42,7 +43,7 @@ describe('watchNpm', () => {
     expect(await toldAfterEnd("'dingo-sandbox'", 1)).toBe(0)
   })
 
-  it.skipIf(process.platform === 'win32')('stops a cluster gracefully when npm has ended', async () => {
+  it('stops a cluster gracefully when npm has ended', needsUnix('sh'), async () => {
     const small = '--coordinators 1 --stores 1 --engine memory --isolation inline --base-port 0 --ephemeral'
     // Like npm: a shell that stays the parent, and does not forward signals.
     const shell = spawn('sh', ['-c', `"${process.execPath}" "${BIN}" cluster ${small}; exit $?`], {

@@ -6,6 +6,7 @@ import { RealClock } from '../../../../src-main/base/env'
 import { runEngine } from '../../../../src-main/tools/workbench/process/run-engine'
 import { engineProcesses, engineProgram } from '../../../support/engine-processes'
 import { CommandLine } from '../support'
+import { needsLinux } from '../../../support/left-out'
 
 const oddEngine = resolve('test/database/raw-engines/support/odd-engine.mjs')
 const command = `"${process.execPath}" "${oddEngine}" panics`
@@ -43,7 +44,7 @@ describe('the standard error of an executable', () => {
   })
 })
 
-describe.runIf(process.platform === 'linux')('a debugger', () => {
+describe('a debugger', needsLinux('/proc'), () => {
   const behindShell = `exec:sh -c '${command}; true'`
 
   it('gets the pid of the engine behind a shell, before the operation that fails', async () => {

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterEach, beforeEach, expect, it } from 'vitest'
 import { openWriter, readParts } from '../../../../src-main/app/cli/row-files/file-streams'
+import { needsUnix } from '../../../support/left-out'
 
 let folder: string
 beforeEach(async () => {
@@ -46,7 +47,7 @@ it('keeps an older file until the new one is complete', async () => {
   expect(await readdir(folder)).toEqual(['rows'])
 })
 
-it.skipIf(process.platform === 'win32')('writes through links and to pipes', async () => {
+it('writes through links and to pipes', needsUnix('mkfifo'), async () => {
   const path = join(folder, 'rows')
   await writeFile(path, 'old')
   await symlink(path, join(folder, 'link'))

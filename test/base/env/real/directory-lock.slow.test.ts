@@ -11,6 +11,7 @@ import { LOCK_FILE_NAME } from '../../../../src-main/base/env'
 import { RealDisk } from '../../../../src-main/base/env/real'
 import type { ProcessIdentity } from '../../../../src-main/base/env/real/processes/process-identity'
 import { mayBeAlive, ownIdentity } from '../../../../src-main/base/env/real/processes/process-identity'
+import { needsLinux } from '../../../support/left-out'
 
 /** Another process that takes and releases locks on request. */
 class Holder {
@@ -150,7 +151,7 @@ describe('mayBeAlive', () => {
     expect(await mayBeAlive({ ...gone, pidNamespace: 'pid:[1]' }, own)).toBe(true)
   })
 
-  it.runIf(process.platform === 'linux')('recognizes a reused process id', async () => {
+  it('recognizes a reused process id', needsLinux('/proc'), async () => {
     expect(await mayBeAlive({ ...own, startTicks: '1' }, own)).toBe(false)
     expect(await mayBeAlive({ ...own, bootId: 'an earlier start of the machine' }, own)).toBe(false)
   })

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import { RealDisk } from '../../../../src-main/base/env/real'
 import { ownAccount } from '../../../../src-main/base/env/real/ownership'
+import { needsUnix } from '../../../support/left-out'
 
 const disk = new RealDisk()
 /** Treats the files of this account as those of another one. */
@@ -24,7 +25,7 @@ const makeWithMode = async (name: string, mode: number) => {
 }
 
 // Windows has no modes: folders inherit their permissions.
-describe.runIf(process.platform !== 'win32')('access by other accounts', () => {
+describe('access by other accounts', needsUnix('file modes'), () => {
   it('creates directories and files that only this account can read', async () => {
     await disk.makeDirectory(at('a/b/c'))
     await disk.replaceFile(at('a/replaced'), new Uint8Array())

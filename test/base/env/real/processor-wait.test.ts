@@ -2,12 +2,13 @@ import { spawn } from 'node:child_process'
 import { availableParallelism } from 'node:os'
 import { expect, it } from 'vitest'
 import { processorWait } from '../../../../src-main/base/env/real'
+import { needsLinux } from '../../../support/left-out'
 
 const code = `
 const { Worker } = require('node:worker_threads')
 for (let left = ${String(availableParallelism())}; left >= 0; left -= 1) new Worker('for (;;);', { eval: true })`
 
-it.runIf(process.platform === 'linux')('measures how long a started process waits for a processor', async () => {
+it('measures how long a started process waits for a processor', needsLinux('/proc'), async () => {
   const child = spawn(
     process.execPath,
     ['-e', `require('child_process').spawn(process.execPath, ['-e', ${JSON.stringify(code)}])`],

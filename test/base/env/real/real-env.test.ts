@@ -5,6 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { diskIoError } from '../../../../src-main/base/env/real/disk-io-error'
 import { RealClock } from '../../../../src-main/base/env'
 import { RealDisk, realEnv } from '../../../../src-main/base/env/real'
+import { needsLinux, needsUnix } from '../../../support/left-out'
 
 describe('realEnv', () => {
   it('gives every real environment different random numbers', () => {
@@ -57,18 +58,16 @@ describe('RealDisk', () => {
   })
 
   // Below /proc, creating any directory fails with ENOENT.
-  it.runIf(process.platform === 'linux')(
-    'fails to create a directory below /proc instead of looping forever',
-    async () => {
-      await expect(new RealDisk().makeDirectory('/proc/nowhere/below')).rejects.toMatchObject({
-        code: expect.stringMatching(/^DISK_/) as string,
-        message: expect.stringContaining('/proc/nowhere/below') as string,
-      })
-    },
-  )
+  it('fails to create a directory below /proc instead of looping forever', needsLinux('/proc'), async () => {
+    await expect(new RealDisk().makeDirectory('/proc/nowhere/below')).rejects.toMatchObject({
+      code: expect.stringMatching(/^DISK_/) as string,
+      message: expect.stringContaining('/proc/nowhere/below') as string,
+    })
+  })
 
-  it.runIf(process.platform !== 'win32')(
+  it(
     'refuses a second lock of a directory that is reached through a link',
+    needsUnix('symbolic links for ordinary accounts'),
     async () => {
       const directory = await mkdtemp(join(tmpdir(), 'real-disk-'))
       const disk = new RealDisk()

@@ -17,6 +17,7 @@ import { GrpcChannels } from '../../../../src-main/database/rpc/grpc/grpc-channe
 import { GrpcServer } from '../../../../src-main/database/rpc/grpc/grpc-server'
 import { parseVia } from '../../../../src-main/base/strings/host-port'
 import { echoRegistry, getRequest } from '../../../database/rpc/support/echo-service'
+import { needsUnix } from '../../../support/left-out'
 
 let directory: string
 let echo: Server
@@ -58,7 +59,7 @@ async function exchange(address: string, text: string): Promise<string | undefin
   return (answer[0] as Buffer | undefined)?.toString()
 }
 
-describe.skipIf(process.platform === 'win32')('SshTunnel', () => {
+describe('SshTunnel', needsUnix('executable scripts, such as the fake ssh'), () => {
   it('leads to nodes whose names only the other side knows', async () => {
     const tunnel = open('bastion')
     const { port } = echo.address() as AddressInfo

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs'
 import { afterEach, expect, it, vi } from 'vitest'
 import { WorkClock } from '../../../../src-main/base/env/real'
 import { idleMeter, processorMeter } from '../../../../src-main/base/env/real/processes/processor-meter'
+import { leftOutIf } from '../../../support/left-out'
 
 afterEach(() => {
   vi.restoreAllMocks()
@@ -34,8 +35,12 @@ it('takes the time without an idle processor as waiting, on systems that report 
   expect(meter(1_000).waitedMs).toBe(800)
 })
 
-it.runIf(existsSync('/proc/self/schedstat'))('counts the processor time of a child that has ended', () => {
-  const meter = processorMeter()
-  spawnSync(process.execPath, ['-e', 'while (process.cpuUsage().user < 150_000);'])
-  expect(meter(1).ranMs).toBeGreaterThanOrEqual(130)
-})
+it(
+  'counts the processor time of a child that has ended',
+  leftOutIf(!existsSync('/proc/self/schedstat'), 'there is no /proc/self/schedstat'),
+  () => {
+    const meter = processorMeter()
+    spawnSync(process.execPath, ['-e', 'while (process.cpuUsage().user < 150_000);'])
+    expect(meter(1).ranMs).toBeGreaterThanOrEqual(130)
+  },
+)

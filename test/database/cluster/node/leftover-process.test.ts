@@ -15,6 +15,7 @@ import {
 import type { NodeConfig } from '../../../../src-main/database/cluster/node/node-config'
 import type { RunnableNode } from '../../../../src-main/database/cluster/node/runnable-node'
 import { silentListener } from './silent-listener'
+import { needsLinux } from '../../../support/left-out'
 
 let env: Env
 let clock: SimulatedClock
@@ -92,7 +93,7 @@ describe('the lock of a real folder', () => {
 })
 
 // Other systems cannot identify a process with certainty.
-describe.runIf(process.platform === 'linux')('lock files that another account may have written', () => {
+describe('lock files that another account may have written', needsLinux('/proc'), () => {
   let directory: string
   let release: () => Promise<void>
   beforeEach(async () => {

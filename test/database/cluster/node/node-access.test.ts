@@ -24,6 +24,7 @@ import { parseNodeConfig } from '../../../../src-main/database/cluster/node/node
 import { createRealNode } from '../../../../src-main/database/cluster/node/real-node'
 import { freePorts } from '../../../support/free-ports'
 import { silentListener } from './silent-listener'
+import { needsUnix } from '../../../support/left-out'
 
 let root: string
 let env: Env
@@ -157,7 +158,7 @@ describe('access to a node', () => {
     expect(await call(NodeService.method.getNodeInfo, undefined)).toMatchObject({ nodeInfo: { id: 22_001n } })
   })
 
-  it.skipIf(process.platform === 'win32')('keeps its secret from other accounts', async () => {
+  it('keeps its secret from other accounts', needsUnix('file modes'), async () => {
     const modeOf = async (...names: readonly string[]) => (await stat(join(root, ...names))).mode & 0o777
     expect(await modeOf('secrets')).toBe(0o700)
     expect(await modeOf('secrets', encodeURIComponent(address))).toBe(0o600)

@@ -20,6 +20,7 @@ import { GrpcChannels } from '../../../../src-main/database/rpc/grpc/grpc-channe
 import { openGrpcStream } from '../../../../src-main/database/rpc/grpc/grpc-stream'
 import { freePorts } from '../../../support/free-ports'
 import { silentListener } from './silent-listener'
+import { needsLinux } from '../../../support/left-out'
 
 const NODE = '127.0.0.2'
 /** The node takes callers from this address for other machines. */
@@ -85,49 +86,53 @@ const { getRaftState, getMetrics, flush, compact } = InspectionService.method
 const { getStatus } = ControlService.method
 
 // Other systems have no further loopback addresses.
-describe.runIf(process.platform === 'linux')('a node that listens only on its own address', () => {
-  it('lets callers on its machine inspect and control it, and by default no others', async () => {
-    await start({})
-    for (const method of [getRaftState, getMetrics, flush, getStatus] as DescMethodUnary[]) {
-      await call(method, { from: 'same machine' })
-      await expect(call(method, { from: 'same machine', hasSecret: false })).rejects.toMatchObject({
+describe(
+  'a node that listens only on its own address',
+  needsLinux('loopback addresses besides 127.0.0.1 by default'),
+  () => {
+    it('lets callers on its machine inspect and control it, and by default no others', async () => {
+      await start({})
+      for (const method of [getRaftState, getMetrics, flush, getStatus] as DescMethodUnary[]) {
+        await call(method, { from: 'same machine' })
+        await expect(call(method, { from: 'same machine', hasSecret: false })).rejects.toMatchObject({
+          code: 'RPC_UNAUTHENTICATED',
+        })
+        await expect(call(method, { from: 'other machine' })).rejects.toMatchObject({
+          code: 'RPC_FAILED',
+          details: { grpcCode: 'PERMISSION_DENIED' },
+        })
+      }
+      await expect(call(getMetrics, { from: 'other machine' })).rejects.toThrow('add "inspection" to "remoteAccess"')
+    })
+
+    it('lets other machines read its state if its configuration allows inspection', async () => {
+      await start({ remoteAccess: ['inspection'] })
+      // Its election may still be running.
+      const raftState = expect.stringMatching(/^STATE_(?:LEADER|CANDIDATE|FOLLOWER)$/) as string
+      expect(await call(getRaftState, { from: 'other machine' })).toMatchObject({ raftState })
+      await call(getMetrics, { from: 'other machine' })
+      await expect(call(getMetrics, { from: 'other machine', hasSecret: false })).rejects.toMatchObject({
         code: 'RPC_UNAUTHENTICATED',
       })
-      await expect(call(method, { from: 'other machine' })).rejects.toMatchObject({
-        code: 'RPC_FAILED',
-        details: { grpcCode: 'PERMISSION_DENIED' },
-      })
-    }
-    await expect(call(getMetrics, { from: 'other machine' })).rejects.toThrow('add "inspection" to "remoteAccess"')
-  })
-
-  it('lets other machines read its state if its configuration allows inspection', async () => {
-    await start({ remoteAccess: ['inspection'] })
-    // Its election may still be running.
-    const raftState = expect.stringMatching(/^STATE_(?:LEADER|CANDIDATE|FOLLOWER)$/) as string
-    expect(await call(getRaftState, { from: 'other machine' })).toMatchObject({ raftState })
-    await call(getMetrics, { from: 'other machine' })
-    await expect(call(getMetrics, { from: 'other machine', hasSecret: false })).rejects.toMatchObject({
-      code: 'RPC_UNAUTHENTICATED',
+      for (const method of [flush, compact, getStatus] as DescMethodUnary[]) {
+        await expect(call(method, { from: 'other machine' })).rejects.toMatchObject({
+          details: { grpcCode: 'PERMISSION_DENIED' },
+        })
+      }
     })
-    for (const method of [flush, compact, getStatus] as DescMethodUnary[]) {
-      await expect(call(method, { from: 'other machine' })).rejects.toMatchObject({
-        details: { grpcCode: 'PERMISSION_DENIED' },
-      })
-    }
-  })
 
-  it.each([[['tracing'], undefined] as const, [['inspection'], 'PERMISSION_DENIED'] as const])(
-    'with remote access to %s, ends a trace from another machine with %s',
-    async (remoteAccess, grpcCode) => {
-      await start({ remoteAccess })
-      const [, secret] = (await readFile(join(directory, 'secret'), 'utf8')).trim().split(' ')
-      const stream = openGrpcStream(relayAddress, StepService.method.control, 1 << 20, secret)
-      const error = await new Promise((resolve) => {
-        stream.listen({ frame: ignore, ended: resolve })
-        stream.close()
-      })
-      expect((error as { details?: { grpcCode?: string } } | undefined)?.details?.grpcCode).toBe(grpcCode)
-    },
-  )
-})
+    it.each([[['tracing'], undefined] as const, [['inspection'], 'PERMISSION_DENIED'] as const])(
+      'with remote access to %s, ends a trace from another machine with %s',
+      async (remoteAccess, grpcCode) => {
+        await start({ remoteAccess })
+        const [, secret] = (await readFile(join(directory, 'secret'), 'utf8')).trim().split(' ')
+        const stream = openGrpcStream(relayAddress, StepService.method.control, 1 << 20, secret)
+        const error = await new Promise((resolve) => {
+          stream.listen({ frame: ignore, ended: resolve })
+          stream.close()
+        })
+        expect((error as { details?: { grpcCode?: string } } | undefined)?.details?.grpcCode).toBe(grpcCode)
+      },
+    )
+  },
+)

@@ -7,6 +7,7 @@ import { parseOperations } from '../../../../src-main/database/raw-engines/opera
 import { processEngineModule } from '../../../../src-main/database/raw-engines/process/process-engine-module'
 import { tryOperations } from '../../../../src-main/tools/workbench/operations/try-operations'
 import { temporaryDirectory } from '../../../database/raw-engines/support/fixtures'
+import { needsUnix } from '../../../support/left-out'
 
 const engineWith = (defect: string) => [
   process.execPath,
@@ -34,7 +35,7 @@ it('kills an executable, so that it cannot save anything', async () => {
   expect(await keepsKey(engineWith(''), 'kill')).toBe(true)
 })
 
-it.skipIf(process.platform === 'win32')('also kills an engine that a script has started', async () => {
+it('also kills an engine that a script has started', needsUnix('sh'), async () => {
   const script = ['/bin/sh', '-c', '"$@"; true', 'sh']
   expect(await keepsKey([...script, ...engineWith('saves only at its end')], 'kill')).toBe(false)
 })

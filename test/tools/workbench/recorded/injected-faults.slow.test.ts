@@ -1,12 +1,11 @@
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
-import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { beforeAll, describe, expect, it } from 'vitest'
 import type { RawEngineSpec } from '../../../../src-main/database/cluster/engines/user-engine'
-import { english } from '../../../../src-main/words/tools/text'
 import type { EngineRunner } from '../../../../src-main/tools/workbench/process/run-engine-work'
-import { straceProblem } from '../../../../src-main/tools/workbench/recording/strace-problem'
 import { resultInEnglish } from '../../../../src-main/tools/workbench/run-events'
 import { engineProcesses } from '../../../support/engine-processes'
+import { needs } from '../../../support/capabilities'
 
 /** A wrapper, such as that of pyenv, would take most of the time. */
 const python = spawnSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' }).stdout?.trim()
@@ -33,13 +32,7 @@ async function withFaults(engine: RawEngineSpec) {
   return resultInEnglish(result)
 }
 
-describe('disk faults of an engine that accesses its files directly', () => {
-  beforeEach(async (context) => {
-    const problem = await straceProblem()
-    if (problem !== undefined) context.skip(english(problem))
-    if (!python) context.skip('there is no python3')
-  })
-
+describe('disk faults of an engine that accesses its files directly', await needs('strace', 'python'), () => {
   it('show an ignored error of a write, and name the call and its file', async () => {
     const { findings } = await withFaults(executable({ defect: 'ignores write' }))
     expect(findings).toMatchObject([{ title: 'After a disk error: The engine has lost data that was durable' }])

@@ -1,14 +1,14 @@
 import { spawnSync } from 'node:child_process'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { beforeAll, describe, expect, it } from 'vitest'
 import type { RawEngineSpec } from '../../../../src-main/database/cluster/engines/user-engine'
 import type { FileSystem } from '../../../../src-main/base/env/common/file-systems'
 import type { EngineRunner } from '../../../../src-main/tools/workbench/process/run-engine-work'
-import { straceProblem } from '../../../../src-main/tools/workbench/recording/strace-problem'
 import type { RunResult } from '../../../../src-main/tools/workbench/run-events'
 import { engineProcesses } from '../../../support/engine-processes'
 import { english } from '../../../../src-main/words/tools/text'
+import { needs } from '../../../support/capabilities'
 
 /** A wrapper, such as that of pyenv, would take most of the time. */
 const python = spawnSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' }).stdout?.trim()
@@ -39,13 +39,7 @@ const lose = (engine: RawEngineSpec, fileSystem?: FileSystem): Promise<RunResult
     onEvent: () => undefined,
   })
 
-describe('power losses of an engine that accesses its files directly', () => {
-  beforeEach(async (context) => {
-    const problem = await straceProblem()
-    if (problem !== undefined) context.skip(english(problem))
-    if (!python) context.skip('there is no python3')
-  })
-
+describe('power losses of an engine that accesses its files directly', await needs('strace', 'python'), () => {
   it.each([
     ['log-engine.mjs', 'the log is not synced'],
     ['log-engine.mjs', 'the rename comes before the sync'],
