@@ -3,7 +3,7 @@ import type { Clock } from '../time/clock'
 import type { DirectoryEntry, Disk, DiskCapacity, DiskFile, DiskLock, FileStatus, OpenOptions } from '../disk'
 import type { DiskOperation } from '../disk-error'
 import { checkOpenOptions, diskError } from '../disk-error'
-import { compareNames, isAtOrBelow, normalizePath } from '../disk-path'
+import { compareNames, isAtOrBelow, normalizePath, pathSegments } from '../disk-path'
 import { FileReplacer, readWholeFile } from '../replace-file'
 import type { DiskDevice } from './disk-device'
 import { MUTATIONS } from './disk-device'
@@ -131,8 +131,7 @@ export class DiskMount implements Disk {
         const tree = this.device.tree
         let sequence = 0
         let directory = tree.root
-        for (const name of normal.slice(normal.indexOf('/') + 1).split('/')) {
-          if (name === '') break
+        for (const name of pathSegments(normal)) {
           let next = directory.entries.get(name)
           if (next === undefined) {
             next = new StoredDirectory()

@@ -174,9 +174,9 @@ export class SimulatedDisk extends ForwardingDisk {
     }
   }
 
-  /** Returns the contents of all files by path, as a process sees them. This does not count as an operation. */
-  visibleFiles(): ReadonlyMap<string, Uint8Array> {
-    return this.#device.tree.files('visible')
+  /** Returns the contents of all files below a directory by path, as a process sees them. This does not count as an operation. */
+  visibleFiles(directory = '/'): ReadonlyMap<string, Uint8Array> {
+    return this.#device.tree.files('visible', normalizePath(directory))
   }
 
   /** Files that would differ after a crash. */

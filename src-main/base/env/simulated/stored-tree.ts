@@ -16,7 +16,7 @@ export interface UnsyncedFile {
   readonly isNameUnsynced: boolean
 }
 
-/** The files and directories of a simulated disk. Paths must be normalized. */
+/** The files and directories of a simulated disk. Paths must be normalized. `/`, `C:/` and `//` are the same root. */
 export class StoredTree {
   readonly root: StoredDirectory
   readonly journal: NameJournal
@@ -66,8 +66,8 @@ export class StoredTree {
     return { directory, name }
   }
 
-  /** The contents of all files, by path. */
-  files(which: 'visible' | 'durable'): Map<string, Uint8Array> {
+  /** The contents of all files below a visible directory, by paths that begin with `top`. */
+  files(which: 'visible' | 'durable', top = '/'): Map<string, Uint8Array> {
     const found = new Map<string, Uint8Array>()
     const visit = (directory: StoredDirectory, path: string): void => {
       for (const [name, node] of which === 'visible' ? directory.entries : directory.durableEntries) {
@@ -76,14 +76,15 @@ export class StoredTree {
         else found.set(nodePath, node[which].read(0, node[which].size))
       }
     }
-    visit(this.root, '/')
+    const start = this.find(top)
+    if (start?.kind === 'directory') visit(start, top)
     return found
   }
 
   /** The names in a directory that survive any crash, together with the path to it. */
   durableNames(path: string): readonly string[] {
     let directory = this.root
-    for (const name of path.split('/').filter(Boolean)) {
+    for (const name of pathSegments(path)) {
       const node = directory.durableEntries.get(name)
       if (node?.kind !== 'directory') return []
       directory = node
