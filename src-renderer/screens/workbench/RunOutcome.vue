@@ -44,7 +44,12 @@ const figures = ({ checks, tookMs }: { readonly checks: number; readonly tookMs:
 
 <template>
   <section>
-    <template v-if="total">
+    <template v-if="total && total.skipped.length > 0">
+      <h2 class="headline">{{ t('workbench.someSkipped', total.skipped.length) }}</h2>
+      <p>{{ t('workbench.someSkippedText', { name }) }}</p>
+      <p>{{ coverageWords(total) }}</p>
+    </template>
+    <template v-else-if="total">
       <h2 class="headline">{{ t('workbench.allPassed', figures(total), total.checks) }}</h2>
       <p>{{ t(onWebsite() ? 'workbench.allPassedInTab' : 'workbench.allPassedText', { name }) }}</p>
       <p>{{ coverageWords(total) }}</p>

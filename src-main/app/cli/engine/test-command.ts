@@ -6,7 +6,7 @@ import { effortToRead } from '../../../tools/workbench/clearest-findings'
 import { EngineTests } from '../../../tools/workbench/engine-tests'
 import type { TestEvent, TestResult } from '../../../tools/workbench/engine-tests'
 import { failsUnderStrace } from '../../../tools/workbench/common/fails-under-strace'
-import type { Finding, RunName, TestedEngineView } from '../../../tools/workbench/run-events'
+import type { Finding, RunName, RunResult, TestedEngineView } from '../../../tools/workbench/run-events'
 import { runNames } from '../../../tools/workbench/run-events'
 import type { Baseline } from '../user-code/baseline'
 import {
@@ -188,7 +188,7 @@ class PrintedTests {
       ),
       notes,
       hasBaseline: baseline !== undefined,
-      isPartial: endedEarly.length + leftOut.length > 0,
+      isPartial: endedEarly.length + leftOut.length + skippedRuns(results).length > 0,
     }
   }
 
@@ -264,7 +264,7 @@ class PrintedTests {
       const debug = canWait ? `${DEBUG_HINT}\n` : ''
       return `${isLong ? `To shorten it further, without a time limit:\n${shrink}\n` : ''}${debug}${words}\n${clearest.repeat}\n`
     }
-    if (this.#options.baseline !== undefined) return 'No new defect was found.\n'
+    if (this.#options.baseline !== undefined) return `${noDefectText(results, 'new defect')}.\n`
     const { words } = this.#options.engine
     const next = programCommand(this.#world, `cluster --ephemeral --engine ${words}`)
     const checks = [...results.values()].reduce((sum, result) => sum + result.checks, 0)
@@ -273,11 +273,23 @@ class PrintedTests {
     const rests = runNames.filter((run) => results.get(run)?.endedEarly === true).map((run) => `the rest of ${run}`)
     const missing = [...runNames.filter(isMissing), ...rests, 'more data', 'hours of use'].join(', ')
     return [
-      [`No defect was found in ${counted(checks, 'check')}.`, ...tried].join(' '),
+      [`${noDefectText(results, 'defect')} in ${counted(checks, 'check')}.`, ...tried].join(' '),
       `Not tried: ${missing}. A longer --time tries more.`,
       `Run a cluster on this engine:\n${next}\n`,
     ].join('\n')
   }
+}
+
+const skippedRuns = (results: ReadonlyMap<RunName, RunResult>): readonly RunName[] =>
+  [...results].flatMap(([run, { skipped }]) => (skipped === undefined ? [] : run))
+
+/** Begins with the skipped runs, so that a partial test does not read as a pass. The caller ends the sentence. */
+function noDefectText(results: ReadonlyMap<RunName, RunResult>, defect: string): string {
+  const skipped = skippedRuns(results)
+  if (skipped.length === 0) return `No ${defect} was found`
+  const howMany = `${String(skipped.length)} of ${counted(results.size, 'run')}`
+  const risk = skipped.includes('power-loss') ? ' The engine may still lose data in a power loss.' : ''
+  return `The test is partial: it skipped ${howMany} (${skipped.join(', ')}).${risk}\nIt found no ${defect}`
 }
 
 function outcomeOf(run: RunName, result: TestResult<SavedFinding>): JunitCase['outcome'] {

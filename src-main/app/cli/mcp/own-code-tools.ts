@@ -85,7 +85,9 @@ export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: Assi
       const statuses = runs.map((run) => `${run}: ${runStatus(results.get(run))}`)
       if (ignored.length > 0) statuses.push(ignoredText(ignored))
       if (clearest === undefined) {
-        const verdict = results.size < runs.length ? 'Time ran out. So far, no' : 'No'
+        const hasSkipped = [...results.values()].some(({ skipped }) => skipped !== undefined)
+        const ended = hasSkipped ? 'The test is partial, because runs were skipped. In the others, no' : 'No'
+        const verdict = results.size < runs.length ? 'Time ran out. So far, no' : ended
         return {
           lines: [`${verdict} defect was found.`, ...statuses],
           next: ['A longer search can find rarer defects.'],

@@ -115,7 +115,8 @@ export class PrintedRaftTest {
       if (lacks !== undefined) return { kind: 'skipped', message: `"show" lacks ${lacks}` }
       return knownOutcome(known.filter(({ recording }) => recording.violation?.check === check).length, endedEarly)
     })
-    return { cases, defects: fresh, notes, hasBaseline: baseline !== undefined, isPartial: endedEarly }
+    const isPartial = endedEarly || (outcome.impossible?.size ?? 0) > 0
+    return { cases, defects: fresh, notes, hasBaseline: baseline !== undefined, isPartial }
   }
 
   async #test(run: RunRaftJob, signal: AbortSignal): Promise<Outcome> {

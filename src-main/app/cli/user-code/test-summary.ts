@@ -34,7 +34,7 @@ export interface TestReport {
   /** Lines of plain text. */
   readonly notes: readonly string[]
   readonly hasBaseline: boolean
-  /** Whether a defect has ended a search, or made it leave out operations. */
+  /** Whether a run or check could not be done, ended early, or left out operations. */
   readonly isPartial: boolean
 }
 
@@ -107,7 +107,7 @@ function sharedReport(report: TestReport, { words, sharedWords }: TestSubject): 
 
 function verdictOf(suite: string, { defects, hasBaseline, isPartial }: TestReport): string {
   if (defects.length > 0) return `❌ ${suite}: ${counted(defects.length, hasBaseline ? 'new defect' : 'defect')}`
-  if (isPartial) return `⚠️ ${suite}: no new defect, but the test is partial`
+  if (isPartial) return `⚠️ ${suite}: no ${hasBaseline ? 'new ' : ''}defect, but the test is partial`
   return `✅ ${suite}: ${hasBaseline ? 'no new defect' : 'passed'}`
 }
 

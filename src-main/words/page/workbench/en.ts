@@ -61,6 +61,8 @@ export const en = {
   passed: '{name} passed this test',
   checks: '{count} check in {time} | {count} checks in {time}',
   allPassed: '{count} check passed in {time} | {count} checks passed in {time}',
+  someSkipped: 'Partly tested: {count} test was skipped | Partly tested: {count} tests were skipped',
+  someSkippedText: 'The other tests found no bug in {name}. Select a skipped test to see why it did not run.',
   notTried: 'Larger data and hours of use were not tried.',
   partial: 'This test ended early',
   endedEarly: 'These tests ended early: {tests}.',

@@ -60,6 +60,8 @@ export const zhCN: Texts<typeof en> = {
   passed: '{name} 通过了此测试',
   checks: '{count} 项检查，用时 {time}',
   allPassed: '{count} 项检查全部通过，用时 {time}',
+  someSkipped: '测试不完整：跳过了 {count} 项测试',
+  someSkippedText: '其余测试没有在 {name} 中发现错误。选择被跳过的测试，可查看原因。',
   notTried: '没有尝试更大的数据量和长时间使用。',
   partial: '此测试提前结束',
   endedEarly: '以下测试提前结束：{tests}。',

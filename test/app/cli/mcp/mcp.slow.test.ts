@@ -191,6 +191,10 @@ describe('mcp', () => {
       return Promise.resolve({ findings, checks: 9, notes: [], skipped: undefined, tookMs: 1 })
     }
     expect(await ask('test_engine', { only: ['power-loss'] })).toContain('No defect was found')
+    const { runEngine } = line
+    line.runEngine = () => Promise.resolve({ findings: [], checks: 0, notes: [], skipped: 'no disk', tookMs: 1 })
+    expect(await ask('test_engine', { only: ['power-loss'] })).toContain('The test is partial')
+    line.runEngine = runEngine
     expect(await ask('test_engine', { only: ['power-loss'], fileSystem: 'strict' })).toMatch(
       /A name is lost[^]*engine test \S+ --file-system strict/,
     )

@@ -321,6 +321,16 @@ describe('workbench screen', () => {
     ])
   })
 
+  it('says in the headline that tests were skipped', async () => {
+    const view = withFindings()
+    const runs = view.runs.map((run, at) =>
+      at === 0 && run.result ? { ...run, result: { ...run.result, skipped: 'no disk' } } : run,
+    )
+    const screen = await open({ ...view, runs })
+    expect(screen.get('h2').text()).toBe('Partly tested: 1 test was skipped')
+    expect(screen.text()).not.toContain('No bug was found in')
+  })
+
   it('starts a cluster on an engine without bugs', async () => {
     const screen = await open(withFindings())
     expect(screen.get('h2').text()).toBe('800 checks passed in 2.40 s')
