@@ -1,6 +1,4 @@
 import vue from '@vitejs/plugin-vue'
-import { execFileSync } from 'node:child_process'
-import { availableParallelism, totalmem } from 'node:os'
 import { join } from 'node:path'
 import { defineConfig } from 'vitest/config'
 import { BaseSequencer } from 'vitest/node'
@@ -11,21 +9,7 @@ import { stageCodeModule } from './src-main/app/browser/collect-stage-code.js'
 
 const slowTests = 'test/**/*.slow.test.ts'
 
-/**
- * V8 collects the whole heap after every 64 MB of new buffers, which takes long in a process that has run many files. With
- * these options, it waits until a part of the machine's memory is used. Node 20 does not have the first one.
- */
-function fewerCollections(): string[] {
-  const oneLimit = '--external-memory-accounted-in-global-limit'
-  if (!execFileSync(process.execPath, ['--v8-options'], { encoding: 'utf8' }).includes(oneLimit)) return []
-  const megabytesPerProcess = totalmem() / 2 ** 20 / availableParallelism()
-  // A process then grows to about four times this size.
-  return [oneLimit, `--initial-old-space-size=${String(Math.min(512, Math.floor(megabytesPerProcess / 8)))}`]
-}
-
 const shared = {
-  // Simulations make many short-lived objects. With more room for them, and their shapes kept, they need a tenth less time.
-  execArgv: ['--max-semi-space-size=128', '--retain-maps-for-n-gc=1000000', ...fewerCollections()],
   // A process runs many files, because loading the modules for each takes longer than most tests.
   isolate: false,
   // Generous, because other programs may load the machine.
@@ -48,7 +32,7 @@ const inPage = {
   environment: 'happy-dom',
   setupFiles: 'test/renderer/support/clean-page.ts',
   // Node 25 and later have a `localStorage` of their own, which is undefined and hides that of the page.
-  execArgv: [...shared.execArgv, ...('localStorage' in globalThis ? ['--no-experimental-webstorage'] : [])],
+  execArgv: 'localStorage' in globalThis ? ['--no-experimental-webstorage'] : [],
 }
 
 /** Those of the window take longest, and at the end a processor would have nothing else to do. */
@@ -75,7 +59,7 @@ export default defineConfig({
           ...inNode,
           name: 'node',
           // V8 stops optimising regular expressions once a process has many. Some then overflow the stack on long texts.
-          execArgv: [...shared.execArgv, '--no-regexp-optimization'],
+          execArgv: ['--no-regexp-optimization'],
           include: ['test/**/*.test.ts'],
           exclude: ['test/renderer/**', 'test/window/**', slowTests],
         },

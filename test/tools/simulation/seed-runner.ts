@@ -1,6 +1,5 @@
 import { availableParallelism, totalmem } from 'node:os'
 import { fileURLToPath } from 'node:url'
-import { setFlagsFromString } from 'node:v8'
 import { isMainThread, parentPort, Worker, workerData } from 'node:worker_threads'
 import type { Coverage } from '../../../src-main/tools/simulation/cluster/coverage'
 import { coverCluster } from '../../../src-main/tools/simulation/cluster/coverage'
@@ -49,15 +48,9 @@ const BYTES_PER_WORKER = 1e9
 
 /** Runs requests on all processors, and yields the reports as they come. */
 export async function* runSeeds(requests: Iterator<SeedRequest>): AsyncGenerator<SeedReport> {
-  // Otherwise each full garbage collection drops the shapes of short-lived objects, along with all code optimized for them.
-  setFlagsFromString('--retain-maps-for-n-gc=1000000')
   const workers = Array.from(
     { length: Math.max(1, Math.min(availableParallelism(), Math.floor(totalmem() / BYTES_PER_WORKER))) },
-    () =>
-      new Worker(fileURLToPath(import.meta.url), {
-        workerData: SEEDS,
-        resourceLimits: { maxYoungGenerationSizeMb: 384 },
-      }),
+    () => new Worker(fileURLToPath(import.meta.url), { workerData: SEEDS }),
   )
   try {
     const running = new Map<Worker, Promise<{ readonly worker: Worker; readonly report: SeedReport }>>()
