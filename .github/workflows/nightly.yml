@@ -13,7 +13,7 @@ jobs:
   checks:
     runs-on: ubuntu-latest
     timeout-minutes: 240
-    # .ci/run installs Debian's packages, and a few tests need root.
+    # .ci/run installs Debian's packages.
     container:
       image: node:20-bookworm
       # Tests wait until killed processes are gone, and trace engines with strace. Chromium needs shared memory.
@@ -26,6 +26,11 @@ jobs:
         run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       - name: Install pip, for DingoDB's Python SDK
         run: apt-get update -qq && apt-get install -y -qq --no-install-recommends python3-pip
+      - name: Install micromamba, with which .ci/run gets its tools
+        uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          micromamba-version: 2.9.0-0
+          init-shell: none
       - run: .ci/run
         env:
           THOROUGH: '1'

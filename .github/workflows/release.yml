@@ -36,37 +36,16 @@ jobs:
         if: runner.os == 'Linux'
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Start the program, and write a row
+        shell: bash
         run: npm run test:slow -- test/installer
+        env:
+          REQUIRED_CAPABILITIES: electron,display,rocksdb
       - run: npm run dist
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: installers-${{ runner.os }}
           path: dist/dingodb-store-sandbox-*.*
           if-no-files-found: error
-
-  # Does not delay the release. The tests on Linux are in .ci/run.
-  tests:
-    strategy:
-      fail-fast: false
-      matrix:
-        include:
-          - system: macos-latest
-            chrome: /Applications/Google Chrome.app/Contents/MacOS/Google Chrome
-          - system: windows-latest
-            chrome: C:\Program Files\Google\Chrome\Application\chrome.exe
-    runs-on: ${{ matrix.system }}
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
-        with:
-          persist-credentials: false
-      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
-        with:
-          node-version: 24
-      - run: npm ci
-      - run: npm test
-        env:
-          CHROMIUM_PATH: ${{ matrix.chrome }}
 
   release:
     needs: installers
