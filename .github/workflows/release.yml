@@ -58,7 +58,7 @@ jobs:
         with:
           path: installers
           merge-multiple: true
-      - run: sha256sum * > SHA256SUMS
+      - run: sha256sum -- * > SHA256SUMS
         working-directory: installers
       - run: gh release create "$GITHUB_REF_NAME" --verify-tag --generate-notes installers/*
         env:
