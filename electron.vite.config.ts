@@ -76,6 +76,8 @@ export default defineConfig({
         },
         output: {
           format: 'cjs',
+          // Electron 41 sometimes crashes on a file that begins with `require(` (nodejs/merve#41).
+          postBanner: '\n',
           entryFileNames: '[name].cjs',
           // Beside the entries, so that `__dirname` is the same in every module.
           chunkFileNames: '[name]-[hash].cjs',

@@ -1,4 +1,4 @@
-import { existsSync, readdirSync, readFileSync } from 'node:fs'
+import { copyFileSync, existsSync, mkdirSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import type { FileChooser } from 'playwright-core'
@@ -271,6 +271,24 @@ describe('starting the desktop program', () => {
     const third = await runWindow(context, userData.path, ['missing.dingo-cluster'])
     expect(await third.exit).toBe(1)
     expect(third.output()).toContain('DISK_NOT_FOUND')
+  })
+
+  it('survives a second start from a folder with Chinese letters and a space', async (context) => {
+    const { app } = await theWindow(context)
+    const folder = join(userData.path, '我的 文件')
+    mkdirSync(folder)
+    copyFileSync(join(projectDirectory, 'resources/lab/2-split-vote.lab'), join(folder, '选举.lab'))
+    const second = await runWindow(context, userData.path, ['选举.lab'], folder)
+    expect(await second.exit).toBe(0)
+    expect(second.output()).toContain(join('我的 文件', '选举.lab'))
+    expect(await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows().length)).toBe(1)
+  })
+
+  it('has no built file that begins with require, which crashes some starts of Electron 41', () => {
+    const built = join(projectDirectory, 'out/main')
+    const bundles = readdirSync(built).filter((name) => name.endsWith('.cjs'))
+    expect(bundles).toContain('electron.cjs')
+    expect(bundles.filter((name) => readFileSync(join(built, name), 'utf8').startsWith('require('))).toEqual([])
   })
 
   it('explains that a file cannot be the workspace', async (context) => {

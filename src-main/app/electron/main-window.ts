@@ -107,9 +107,14 @@ export function recoverFromCrashes(window: BrowserWindow, log: ProgramLog, langu
     if (reason === 'clean-exit' || window.isDestroyed()) return
     log.write('error', 'page.gone', { reason, exitCode })
     process.stderr.write(`The page's process has ended (${reason}, exit code ${exitCode}).\n`)
-    if (budget.spend(Date.now())) window.webContents.reload()
+    // A reload inside this event ends the whole program in Electron 41 (electron#51900).
+    if (budget.spend(Date.now())) setImmediate(reload)
     else void askUser()
   })
+
+  function reload(): void {
+    if (!window.isDestroyed()) window.webContents.reload()
+  }
 
   async function askUser(): Promise<void> {
     const text = labels[language()]
@@ -120,8 +125,7 @@ export function recoverFromCrashes(window: BrowserWindow, log: ProgramLog, langu
       buttons: [text.reload, text.quit],
       defaultId: 0,
     })
-    if (window.isDestroyed()) return
-    if (response === 0) window.webContents.reload()
+    if (response === 0) reload()
     else app.quit()
   }
 }

@@ -36,7 +36,7 @@ import type { MenuText } from './menu/labels'
 import { showMenu } from './menu/menu'
 import { GracefulQuit } from './graceful-quit'
 import { OpenedItems } from './opened-items'
-import { answerPath, answerSecondStart, startMessage, waitForAnswer } from './second-start'
+import { answerPath, answerSecondStart, encodeStartMessage, startMessage, waitForAnswer } from './second-start'
 import { askBeforeUnload, mayChangeCluster, mayClosePage } from './unsaved-input'
 import { parseWindowCommandLine } from './window-command-line'
 import { COMMAND_CHANNEL } from './preload/window-host'
@@ -64,7 +64,7 @@ function main(): void {
   app.on('web-contents-created', (_event, contents) => confineContents(contents))
 
   const message = startMessage(programArguments())
-  if (!app.requestSingleInstanceLock({ ...message })) {
+  if (!app.requestSingleInstanceLock(encodeStartMessage(message))) {
     const { sentence, isDone } = waitForAnswer(answerPath(app.getPath('userData'), message))
     const stream = isDone ? process.stdout : process.stderr
     stream.write(`${program.title} is already running. ${sentence}\n`)

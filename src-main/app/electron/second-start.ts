@@ -36,9 +36,32 @@ export const startMessage = (args: readonly string[]): StartMessage => ({
   workingDirectory: process.cwd(),
 })
 
-/** @param data from another process @throws SandboxError INVALID_ARGUMENT */
+/**
+ * Encodes a message for `app.requestSingleInstanceLock`, as one string of ASCII. Other data can contain zero bytes, which
+ * crash the running program in Electron 41 (electron#52020).
+ */
+export function encodeStartMessage(message: StartMessage): { readonly base64: string } {
+  return { base64: Buffer.from(JSON.stringify(message)).toString('base64') }
+}
+
+function decode(data: unknown): unknown {
+  const { base64 } = (data ?? {}) as { readonly base64?: unknown }
+  if (typeof base64 !== 'string') return undefined
+  try {
+    return JSON.parse(Buffer.from(base64, 'base64').toString())
+  } catch {
+    // The caller reports it like any other invalid message.
+    return undefined
+  }
+}
+
+/**
+ * Decodes and checks what another process has sent with {@link encodeStartMessage}.
+ *
+ * @throws SandboxError INVALID_ARGUMENT
+ */
 export function parseStartMessage(data: unknown): StartMessage {
-  const { id, args, workingDirectory } = (data ?? {}) as Partial<Record<keyof StartMessage, unknown>>
+  const { id, args, workingDirectory } = (decode(data) ?? {}) as Partial<Record<keyof StartMessage, unknown>>
   const isText = (value: unknown): value is string =>
     typeof value === 'string' && value.length <= MOST_CHARACTERS && !value.includes('\0')
   if (

@@ -6,6 +6,7 @@ import { openTestSandbox } from '../../support/test-sandbox'
 import {
   answerPath,
   answerSecondStart,
+  encodeStartMessage,
   parseStartMessage,
   startMessage,
   waitForAnswer,
@@ -21,12 +22,12 @@ it('reads the answer of the running program once', () => {
 })
 
 it('accepts only valid messages of other processes', () => {
-  const message = startMessage(['run.lab'])
-  expect(parseStartMessage(JSON.parse(JSON.stringify(message)))).toEqual(message)
+  const message = startMessage(['我的 选举.lab'])
+  expect(parseStartMessage(encodeStartMessage(message))).toEqual(message)
   const invalid = [
-    ...[undefined, null, 'text', {}],
+    ...[undefined, null, 'text', {}, { base64: 1 }, { base64: btoa('{') }, { base64: btoa('null') }],
     ...[{ id: '../../x' }, { args: 'text' }, { args: [1] }, { args: ['a\0'] }, { workingDirectory: 'relative' }].map(
-      (part) => ({ ...message, ...part }),
+      (part) => encodeStartMessage({ ...message, ...part } as typeof message),
     ),
   ]
   for (const data of invalid) expect(() => parseStartMessage(data)).toThrow('invalid message')
@@ -35,7 +36,7 @@ it('accepts only valid messages of other processes', () => {
 it('answers when the options of a second start are invalid', async () => {
   const { sandbox } = await openTestSandbox()
   const message = startMessage(['--stores', '99'])
-  await answerSecondStart(sandbox, message, {
+  await answerSecondStart(sandbox, encodeStartMessage(message), {
     userDataDirectory: '/home/settings',
     stopping: new AbortController().signal,
     mayChangeCluster: () => Promise.resolve(true),

@@ -10,7 +10,7 @@ export interface WindowProgram {
   readonly page: Page
 }
 
-const languageEnvironment = { LANG: 'en_US.UTF-8', LANGUAGE: 'en_US' }
+const languageEnvironment = { LANG: 'C.UTF-8', LANGUAGE: 'en_US' }
 
 /** Chromium cannot use its sandbox as root on Linux. */
 function programArgs(userDataDirectory: string, more: readonly string[] = []): string[] {
@@ -51,10 +51,12 @@ export async function runWindow(
   context: TestContext,
   userDataDirectory: string,
   more: readonly string[] = [],
+  workingDirectory = projectDirectory,
 ): Promise<ProgramRun> {
   const executablePath = await requireCapability(context, 'electron')
   await requireCapability(context, 'display')
   const child = spawn(executablePath, programArgs(userDataDirectory, more), {
+    cwd: workingDirectory,
     env: { ...process.env, ...languageEnvironment },
     stdio: ['ignore', 'pipe', 'pipe'],
   })
