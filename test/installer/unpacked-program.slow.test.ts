@@ -7,12 +7,10 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { chromium } from 'playwright-core'
 import type { Page } from 'playwright-core'
-import { afterAll, describe, expect, it, vi } from 'vitest'
+import { afterAll, describe, expect, it } from 'vitest'
 import type { TestContext } from 'vitest'
 import { buildInstallers } from '../../installer/build-installers.mjs'
-import { findElectron } from '../../src-main/app/launcher/electron.mjs'
-import { findCarriedElectron } from '../carried-electron/carried-electron.mjs'
-import { projectDirectory, requireCapability } from '../support/capabilities'
+import { requireCapability } from '../support/capabilities'
 import { apiOfPage } from '../window/support/api-of-page'
 import { chromiumArgs } from '../window/support/chromium'
 import { goToAddress } from '../window/support/page-scripts.js'
@@ -33,22 +31,15 @@ async function thePage(context: TestContext): Promise<Page> {
 
 /** @returns the path of the executable */
 async function build(): Promise<string> {
-  const electron = await findElectron().then(() => [], useCarriedElectron)
   // On all systems, the installed program has spaces in its path.
   const output = join(outside.path, 'my programs')
-  expect(await buildInstallers(['--dir', ...electron, `--config.directories.output=${output}`])).toBe(0)
+  expect(await buildInstallers(['--dir', `--config.directories.output=${output}`])).toBe(0)
   const folder = readdirSync(output).find((name) => /unpacked$|^mac/.test(name)) ?? ''
   const executable = {
     darwin: 'DingoDB Store Sandbox.app/Contents/MacOS/DingoDB Store Sandbox',
     win32: 'DingoDB Store Sandbox.exe',
   }[process.platform as string]
   return join(output, folder, executable ?? 'dingodb-store-sandbox')
-}
-
-/** @returns the options of electron-builder that this Electron needs */
-async function useCarriedElectron(): Promise<readonly string[]> {
-  vi.stubEnv('ELECTRON_EXEC_PATH', await findCarriedElectron())
-  return [`--config.afterExtract=${join(projectDirectory, 'test/carried-electron/fit-carried-electron.mjs')}`]
 }
 
 /** Through the debugger of its page: the fuses forbid one for the main process, which Playwright's `_electron` needs. */
@@ -78,7 +69,6 @@ async function start(executable: string): Promise<Page> {
 }
 
 afterAll(async () => {
-  vi.unstubAllEnvs()
   if (program?.exitCode === null) {
     program.kill()
     await once(program, 'exit')

@@ -4,7 +4,6 @@ import { promisify } from 'node:util'
 import { beforeEach } from 'vitest'
 import type { TestContext, TestOptions } from 'vitest'
 import { findElectron, hasDisplay } from '../../src-main/app/launcher/electron.mjs'
-import { findCarriedElectron } from '../carried-electron/carried-electron.mjs'
 import { findChromium } from './find-chromium'
 import { leaveOut, leftOutIf } from './left-out'
 
@@ -29,11 +28,7 @@ export const projectDirectory = join(import.meta.dirname, '..', '..')
 
 /** Each runs once; undefined if the capability is missing. */
 const finders: Readonly<Record<Capability, () => Promise<string | undefined>>> = {
-  electron: once(() =>
-    findElectron()
-      .catch(() => findCarriedElectron())
-      .catch(() => undefined),
-  ),
+  electron: once(() => findElectron().catch(() => undefined)),
   chromium: once(() => Promise.resolve(findChromium('shell'))),
   display: once(() => Promise.resolve(hasDisplay() ? 'display' : undefined)),
   rocksdb: once(() =>
@@ -56,8 +51,7 @@ const finders: Readonly<Record<Capability, () => Promise<string | undefined>>> =
 
 /** Names each missing capability, and the command that installs it. */
 const missing: Readonly<Record<Capability, string>> = {
-  electron:
-    'there is no Electron that can be started; see why with: node test/carried-electron/start.mjs --print-runtime',
+  electron: 'there is no Electron; download it with npx install-electron, or name one in ELECTRON_EXEC_PATH',
   chromium: 'there is no Chrome, Chromium or Edge; install one, or name it in CHROMIUM_PATH',
   display: 'there is no display; on Debian and Ubuntu: sudo apt-get install xvfb, then npm test',
   rocksdb: 'rocksdb-native does not load; on Debian and Ubuntu: sudo apt-get install libatomic1, else npm ci',

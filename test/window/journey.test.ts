@@ -1,10 +1,14 @@
 import { describe, expect, it } from 'vitest'
+import { hasCapability } from '../support/capabilities'
 import { beginJourney, takeFirstSteps } from './support/journey'
-import { electron } from './support/window-hosts'
+import { electron, inChromium } from './support/window-hosts'
+
+const hasWindow = (await hasCapability('electron')) && (await hasCapability('display'))
 
 // journey.slow.test.ts continues it in a browser, which has the same pages.
-describe('a first-time user', () => {
-  const journey = beginJourney(electron)
+// Without a window, its tests are listed as left out, and a browser takes the same steps.
+describe.each(hasWindow ? [electron] : [electron, inChromium])('a first-time user in $name', (host) => {
+  const journey = beginJourney(host)
   takeFirstSteps(journey)
 
   it('has caused no errors in the console, keeps the cluster when the page crashes, and stops it at the end', async (context) => {

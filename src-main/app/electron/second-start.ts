@@ -37,8 +37,8 @@ export const startMessage = (args: readonly string[]): StartMessage => ({
 })
 
 /**
- * Encodes a message for `app.requestSingleInstanceLock`, as one string of ASCII. Other data can contain zero bytes, which
- * crash the running program in Electron 41 (electron#52020).
+ * Encodes a message for `app.requestSingleInstanceLock`, as one string of ASCII. Otherwise, a path with Chinese letters
+ * and a space crashes the running program in Electron 41 (electron#52020).
  */
 export function encodeStartMessage(message: StartMessage): { readonly base64: string } {
   return { base64: Buffer.from(JSON.stringify(message)).toString('base64') }

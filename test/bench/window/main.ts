@@ -28,7 +28,6 @@ import { measureSteps } from './steps'
 
 /** Benchmarks run in the project's folder, and this file is bundled. */
 const hookPath = join(process.cwd(), 'test/bench/window/report-interactive.cjs')
-const CARRIED_START = 'test/carried-electron/start.mjs'
 const REGIONS = 30
 const INTERACTION_ROUNDS = 60
 const CHANGE_ROUNDS = 20
@@ -88,9 +87,9 @@ export async function main(args: readonly string[]): Promise<number> {
     return 0
   }
   const npmStart = [process.execPath, join(process.cwd(), 'src-main/app/launcher/start.mjs')]
-  const path = electronOf(npmStart) ?? electronOf([process.execPath, CARRIED_START])
+  const path = electronOf(npmStart)
   if (path === null) {
-    console.error(`There is no Electron that can be started; see why with: node ${CARRIED_START} --print-runtime`)
+    console.error('There is no Electron that can be started; see why with: npm start -- --print-runtime')
     return 1
   }
   process.env['ELECTRON_EXEC_PATH'] = path

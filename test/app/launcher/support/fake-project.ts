@@ -66,7 +66,7 @@ export function createFakeProject(builder = ''): FakeProject {
     const script = join(directory, 'src-main/app/launcher/start.mjs')
     const child = spawn(process.execPath, [...nodeOptions, script, ...args], {
       cwd: directory,
-      env: { PATH: process.env['PATH'], DISPLAY: ':fake', DINGO_SANDBOX_CACHE_DIR: join(directory, 'cache'), ...env },
+      env: { PATH: process.env['PATH'], DISPLAY: ':fake', ...env },
       stdio: ['ignore', 'pipe', 'pipe'],
     })
     onTestFinished(() => {
