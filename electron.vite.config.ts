@@ -38,17 +38,8 @@ const policyInPage: Plugin = {
   ],
 }
 
-/** In the `app.asar` of an installed program, the threads of Electron 25 find packages only with `require`. */
-const requirePackages: Plugin = {
-  name: 'require-packages',
-  renderChunk(code) {
-    const load = 'Promise.resolve().then(() => require($1)).then((module) => ({ ...module, default: module }))'
-    return { code: code.replace(/\bimport\(("[^"]+")\)/g, load), map: null }
-  },
-}
-
 /**
- * The main process is bundled to CommonJS, because Electron 25 does not accept an ES module as its entry. Native
+ * The main process is bundled to CommonJS. Native
  * packages and those that read their own files stay outside. gRPC and Protocol Buffers are bundled: each node's thread
  * loads them, and hundreds of small files made up most of its start time.
  */
@@ -97,7 +88,6 @@ export default defineConfig({
         },
       },
     },
-    plugins: [requirePackages],
   },
   preload: {
     build: {
@@ -117,7 +107,8 @@ export default defineConfig({
     build: {
       outDir: at('out/renderer'),
       license,
-      target: 'chrome114',
+      // The page also runs in other browsers than Electron's.
+      target: 'es2023',
       sourcemap: true,
       minify: true,
       // The content security policy forbids `data:` URLs.

@@ -33,9 +33,8 @@ export default typescript.config(
       'vue/component-api-style': ['error', ['script-setup']],
     },
   },
-  { files: ['src-renderer/**/*.vue'], rules: { ...pageRules, 'local/chrome-114-css': 'error' } },
+  { files: ['src-renderer/**/*.vue'], rules: pageRules },
   {
-    name: 'style sheets run on Chrome 114',
     files: ['src-renderer/**/*.css'],
     plugins: { css },
     language: 'css/css',
@@ -43,7 +42,6 @@ export default typescript.config(
       'css/no-duplicate-imports': 'error',
       'css/no-empty-blocks': 'error',
       'css/no-invalid-properties': ['error', { allowUnknownVariables: true }],
-      'local/chrome-114-css': 'error',
     },
   },
 )

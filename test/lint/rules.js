@@ -58,6 +58,7 @@ const forbiddenImports = [
 /** Results that differ between machines or versions of V8. */
 const VARYING = 'Its result differs between machines, so that simulated runs could not be repeated'
 const varyingGlobals = [
+  { name: 'crypto', message: viaEnv('randomness') },
   { name: 'Intl', message: `${VARYING}. Format by hand, or use base/strings/counted.ts for texts.` },
 ]
 const varyingProperties = [
@@ -67,15 +68,12 @@ const varyingProperties = [
 const varyingImports = modules(['os'], `${VARYING}. Use Env.memory.`)
 
 const LACKING = 'Node 20.19 lacks it, and the build converts syntax only.'
-const LACKING_IN_TESTS = 'The Electron of the tests lacks it (docs/contributing/tests.md).'
 const lackingEverywhere = [
   { object: 'Promise', property: 'withResolvers', message: LACKING },
   { object: 'Promise', property: 'try', message: LACKING },
   { object: 'Object', property: 'groupBy', message: LACKING },
   { object: 'Map', property: 'groupBy', message: LACKING },
   { object: 'Array', property: 'fromAsync', message: LACKING },
-  { object: 'Symbol', property: 'dispose', message: LACKING_IN_TESTS },
-  { object: 'Symbol', property: 'asyncDispose', message: LACKING_IN_TESTS },
   { object: 'AbortSignal', property: 'any', message: 'It leaks memory in Node 20.19. Use LinkedAbortController.' },
 ]
 /** Also of mistakes in the program and in lessons, whose errors are plain strings. */
@@ -102,11 +100,8 @@ const lackingSyntax = [
     message: `Set algebra: ${LACKING}`,
   },
 ]
-const lackingInMain = [
-  ...['WebSocket', 'navigator'].map((name) => ({ name, message: `As a global: ${LACKING}` })),
-  ...['crypto', 'File', 'CustomEvent'].map((name) => ({ name, message: `As a global: ${LACKING_IN_TESTS}` })),
-]
-const lackingImports = [...modules(['sqlite'], LACKING), ...modules(['test', 'sea'], LACKING_IN_TESTS)]
+const lackingInMain = ['WebSocket', 'navigator'].map((name) => ({ name, message: `As a global: ${LACKING}` }))
+const lackingImports = modules(['sqlite'], LACKING)
 
 /** Time, randomness, disk and network come in through Env. */
 export const envRules = {

@@ -120,6 +120,7 @@ describe('time, randomness, disk and network come in through Env', () => {
 
 describe('nodes behave the same on every machine', () => {
   testScript('src-main/database/raft/node/*.ts', 'export const log = Math.log(2)', 'no-restricted-properties')
+  testScript('src-main/database/raft/node/*.ts', 'export const id = crypto.randomUUID()', 'no-restricted-globals')
   testScript(USES_ENV, 'export const log = Math.log(2)')
 })
 
@@ -136,38 +137,18 @@ describe('users get errors in their language, and no output on the console', () 
   testScript(USES_ENV, 'console.log(1)', 'no-console')
 })
 
-describe('shipped code runs on Node 20.19 and on the Electron of the tests', () => {
+describe('shipped code runs on Node 20.19', () => {
   testScript(USES_ENV, 'export const pair = Promise.withResolvers()', 'no-restricted-properties')
   testScript(USES_ENV, 'export const groups = Object.groupBy([1], String)', 'no-restricted-properties')
   testScript(USES_ENV, 'export const list = Array.fromAsync([])', 'no-restricted-properties')
   testScript(USES_ENV, 'export const both = new Set([1]).union(new Set([2]))', 'no-restricted-syntax')
-  testScript(USES_ENV, 'export const key = Symbol.dispose', 'no-restricted-properties')
   testScript(USES_ENV, 'export const either = AbortSignal.any([])', 'no-restricted-properties')
-  testScript(USES_ENV, 'export const id = crypto.randomUUID()', 'no-restricted-globals')
-  testScript(USES_ENV, "export const file = new File([], 'x')", 'no-restricted-globals')
   testScript(
     USES_ENV,
     "import { DatabaseSync } from 'node:sqlite'\nexport default DatabaseSync",
     'no-restricted-imports',
   )
   testScript('src-main/app/cli/*.ts', 'export const pair = Promise.withResolvers()', 'no-restricted-properties')
-
-  test.each([
-    'a { color: light-dark(black, white); }',
-    '@starting-style { a { color: red; } }',
-    'a { grid-template-columns: subgrid; }',
-    'a { anchor-name: --chip; }',
-  ])('%s', async (style) => {
-    expect(await rulesAgainst('src-renderer/any.css', `${style}\n`)).toContain('local/chrome-114-css')
-    const component = `<template><p /></template>\n\n<style scoped>\n${style}\n</style>\n`
-    expect(await rulesAgainst('src-renderer/any.vue', component)).toContain('local/chrome-114-css')
-  })
-
-  test('a style sheet may mention unsupported CSS in comments', async () => {
-    expect(await rulesAgainst('src-renderer/any.css', '/* no light-dark() here */\na {\n  color: red;\n}\n')).toEqual(
-      [],
-    )
-  })
 })
 
 describe('an empty catch block needs a reason', () => {

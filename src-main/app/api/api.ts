@@ -38,12 +38,11 @@ export interface ApiOptions {
 export interface Api {
   /** Answers a request of the page. Never rejects: an unexpected error becomes the status 500. */
   readonly handle: (request: Request) => Promise<Response>
-  /** Ends all event streams. Pages reconnect, and miss nothing. */
-  readonly endStreams: () => void
   /** Resolves when a page has loaded its state. */
   readonly whenFollowed: () => Promise<void>
   /** Informs the pages that the program ends. @returns whether there are any */
   readonly announceStop: () => boolean
+  /** Ends all event streams, and publishes no more events. */
   readonly close: () => void
 }
 
@@ -94,7 +93,7 @@ export function createApi(options: ApiOptions): Api {
     return new Response(eventStreamBody(response.body, stream.ended), response)
   }
 
-  /** Lets {@link Api.endStreams} abort the request. */
+  /** Lets {@link Api.close} abort the request. */
   function startStream(request: Request): { readonly request: Request; readonly ended: () => void } {
     const ending = new LinkedAbortController(request.signal)
     const linked = new Request(request, { signal: ending.signal })
@@ -117,11 +116,6 @@ export function createApi(options: ApiOptions): Api {
     return new Response(page, { headers: { 'content-type': 'text/html; charset=utf-8', 'cache-control': 'no-cache' } })
   }
 
-  function endStreams(): void {
-    for (const stream of streams.keys()) stream.abort()
-    streams.clear()
-  }
-
   return {
     async handle(request: Request): Promise<Response> {
       let response: Response
@@ -136,7 +130,6 @@ export function createApi(options: ApiOptions): Api {
       for (const [name, value] of Object.entries(own)) response.headers.set(name, value)
       return response
     },
-    endStreams,
     whenFollowed: () =>
       new Promise<void>((resolve) => {
         if (hub.isFollowed('session')) {
@@ -154,7 +147,8 @@ export function createApi(options: ApiOptions): Api {
     },
     close(): void {
       stopListening()
-      endStreams()
+      for (const stream of streams.keys()) stream.abort()
+      streams.clear()
     },
   }
 }

@@ -32,9 +32,6 @@ const trpc = initTRPC.context<ApiContext>().create({
     return { code: shape.code, message: forPage.message, data: { httpStatus: shape.data.httpStatus, error: forPage } }
   },
   sse: {
-    // Frees streams that a page has left, because Electron 25 does not report all of them. Pages resume at their
-    // cursor.
-    maxDurationMs: 60_000,
     ping: { enabled: true, intervalMs: 10_000 },
     client: { reconnectAfterInactivityMs: 25_000 },
   },

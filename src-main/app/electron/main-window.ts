@@ -18,9 +18,6 @@ const currentColors = () => frameColors[nativeTheme.shouldUseDarkColors ? 'dark'
 /** The page's title row is the title bar; the system draws the buttons over it. */
 const TITLE_ROW_HEIGHT = 44
 
-/** Electron draws the buttons of a window on Linux since version 31. Before, it keeps the system's title bar. */
-const hasTitleBarOverlay = process.platform !== 'linux' || Number(process.versions.electron?.split('.')[0]) >= 31
-
 const titleBarOverlay = () => ({
   color: currentColors().panel,
   symbolColor: currentColors().symbols,
@@ -45,7 +42,8 @@ export function openMainWindow({ preloadPath, iconPath, statePath }: MainWindowO
     title: program.title,
     icon: iconPath,
     backgroundColor: currentColors().frame,
-    ...(hasTitleBarOverlay && { titleBarStyle: 'hidden', titleBarOverlay: titleBarOverlay() }),
+    titleBarStyle: 'hidden',
+    titleBarOverlay: titleBarOverlay(),
     webPreferences: {
       preload: preloadPath,
       sandbox: true,
@@ -68,7 +66,7 @@ export function openMainWindow({ preloadPath, iconPath, statePath }: MainWindowO
   const followTheme = () => {
     window.setBackgroundColor(currentColors().frame)
     // macOS chooses the colours itself.
-    if (hasTitleBarOverlay && process.platform !== 'darwin') window.setTitleBarOverlay(titleBarOverlay())
+    if (process.platform !== 'darwin') window.setTitleBarOverlay(titleBarOverlay())
   }
   nativeTheme.on('updated', followTheme)
   window.once('closed', () => nativeTheme.off('updated', followTheme))

@@ -5,7 +5,6 @@ import { printableText } from '../../base/strings/visible-text'
 import type { Assets } from '../api/assets'
 import { assetsOnDisk } from '../api/assets'
 import { developmentContentSecurityPolicy } from '../api/security-headers'
-import type { Api } from '../api/api'
 import { createApi } from '../api/api'
 import { escapeOutput } from '../../base/env/real'
 import { toDiskPath } from '../../database/cluster/workspace/disk-path'
@@ -148,7 +147,7 @@ async function start(fatalErrors: FatalErrorHandler, items: OpenedItems): Promis
   })
   serveAppScheme(session.defaultSession.protocol, api)
   followPreferences(sandbox)
-  openWindow(sandbox, api, quit)
+  openWindow(sandbox, quit)
   app.on('window-all-closed', () => app.quit())
   app.once('will-quit', () => api.close())
 }
@@ -194,23 +193,18 @@ function assetsFromServer(address: string): Assets {
   }
 }
 
-function openWindow(sandbox: Sandbox, api: Api, quit: GracefulQuit): void {
+function openWindow(sandbox: Sandbox, quit: GracefulQuit): void {
   const window = openMainWindow({
     preloadPath: join(__dirname, '..', 'preload', 'preload.cjs'),
     iconPath: join(__dirname, '..', '..', 'resources', 'icon.png'),
     statePath: join(app.getPath('userData'), 'window-state.json'),
   })
   recoverFromCrashes(window, sandbox.log, () => menuLanguage(sandbox))
-  // Electron 25 does not report all streams that a page has left.
-  window.webContents.on('did-start-navigation', (event) => {
-    if (event.isMainFrame && !event.isSameDocument) api.endStreams()
-  })
   askBeforeUnload(window, () => menuLanguage(sandbox), quit.wanted)
   // The window shows how the cluster stops.
   window.on('close', (event) => {
     if (!quit.mayLeave()) event.preventDefault()
   })
-  window.once('closed', () => api.endStreams())
 }
 
 function mainWindow(): BrowserWindow | undefined {

@@ -3,7 +3,7 @@ import { joinBytes } from './bytes'
 /** Small, so that few damaged or malicious bytes are expanded before the length is checked. */
 const PIECE_BYTES = 16 * 1024
 
-/** `deflate` is `gzip` with a shorter header and checksum: 12 bytes less. Electron 25 lacks `deflate-raw`. */
+/** `deflate` is `gzip` with a shorter header and checksum: 12 bytes less. */
 type Format = 'gzip' | 'deflate'
 
 export function compress(bytes: Uint8Array, format: Format): Promise<Uint8Array> {

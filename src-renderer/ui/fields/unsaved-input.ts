@@ -65,8 +65,6 @@ export const mayDiscardVisible = (): Promise<boolean> => mayDiscard(({ isInView 
 window.addEventListener('beforeunload', (event) => {
   if (![...forms].some(({ isChanged }) => isChanged()) && ![...lostWithPage].some((isLost) => isLost())) return
   event.preventDefault()
-  // Chrome before 119 needs it.
-  event.returnValue = true
 })
 
 // A second start opens another cluster (src-main/app/electron/unsaved-input.ts).

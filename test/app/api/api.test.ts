@@ -226,11 +226,15 @@ describe('the event stream', () => {
     })
   })
 
-  it('ends a stream without a final event, so that the page reconnects at its cursor', async () => {
-    const first = await openStream({ topics: ['preferences'], lastEventId: await cursorNow() })
+  it('continues at the cursor of a page that reconnects', async () => {
+    const connection = new AbortController()
+    const first = await openStream(
+      { topics: ['preferences'], lastEventId: await cursorNow() },
+      { signal: connection.signal },
+    )
     await call('preferences.change', { theme: 'dark' })
     await until(() => eventsIn(first.text).length === 1)
-    api.endStreams()
+    connection.abort()
     await until(() => first.ended)
     expect(first.text).not.toContain('event: return')
 
