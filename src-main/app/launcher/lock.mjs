@@ -1,41 +1,73 @@
-import { readFileSync, rmSync, statSync, utimes, writeFileSync } from 'node:fs'
+import { randomUUID } from 'node:crypto'
+import { readdirSync, readFileSync, statSync, unlinkSync, utimes, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
+import { basename, dirname, join } from 'node:path'
 import { setTimeout } from 'node:timers/promises'
 
 const HEARTBEAT_MS = 2_000
 const MAX_SILENCE_MS = 30_000
 
 /**
- * Does some work while no other process does work under the same lock file.
+ * Does some work while no other process does work under the same lock.
  *
  * @template Result
- * @param {string} path of the lock file, in an existing folder
+ * @param {string} path of the lock, in an existing folder; the names of its files begin with it
  * @param {() => Promise<Result>} work
  * @returns {Promise<Result>}
  */
 export async function withLock(path, work) {
-  for (let hasWaited = false; !tryLock(path); hasWaited = true) {
+  const own = `${path}.${randomUUID()}`
+  for (let hasWaited = false; !tryLock(path, own); hasWaited = true) {
     if (!hasWaited) console.error('Waiting for another start of this program, which is doing the same work.')
-    await setTimeout(100)
+    // Two processes that gave way to each other must not meet again.
+    await setTimeout(50 + Math.random() * 100)
   }
-  const heartbeat = setInterval(() => utimes(path, new Date(), new Date(), () => undefined), HEARTBEAT_MS)
+  const heartbeat = setInterval(() => utimes(own, new Date(), new Date(), () => undefined), HEARTBEAT_MS)
   try {
     return await work()
   } finally {
     clearInterval(heartbeat)
-    rmSync(path, { force: true })
+    remove(own)
   }
 }
 
+/**
+ * Each process creates its file before it looks for others, so at most one finds itself alone. With one file for all, a
+ * process that removes an abandoned lock could remove the next holder's instead.
+ *
+ * @param {string} path
+ * @param {string} own the file of this process
+ */
+function tryLock(path, own) {
+  if (hasOtherHolder(path, own)) return false
+  writeFileSync(own, `${hostname()} ${process.pid}`)
+  if (!hasOtherHolder(path, own)) return true
+  remove(own)
+  return false
+}
+
+/**
+ * Also removes abandoned files.
+ *
+ * @param {string} path
+ * @param {string} own
+ */
+function hasOtherHolder(path, own) {
+  for (const name of readdirSync(dirname(path))) {
+    if (!name.startsWith(`${basename(path)}.`) || name === basename(own)) continue
+    const other = join(dirname(path), name)
+    if (!isAbandoned(other)) return true
+    remove(other)
+  }
+  return false
+}
+
 /** @param {string} path */
-function tryLock(path) {
-  if (isAbandoned(path)) rmSync(path, { force: true })
+function remove(path) {
   try {
-    writeFileSync(path, `${hostname()} ${process.pid}`, { flag: 'wx' })
-    return true
-  } catch (error) {
-    if (/** @type {NodeJS.ErrnoException} */ (error).code !== 'EEXIST') throw error
-    return false
+    unlinkSync(path)
+  } catch {
+    // Another process has removed it, or Windows is still reading it. It then counts as abandoned in time.
   }
 }
 

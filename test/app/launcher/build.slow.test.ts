@@ -1,4 +1,4 @@
-import { existsSync, rmSync, utimesSync } from 'node:fs'
+import { readdirSync, rmSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { createFakeProject, untilEnd } from './support/fake-project'
@@ -103,7 +103,7 @@ describe('a build', () => {
     const ended = await Promise.all([project.start(headless), project.start(headless)])
     expect(ended.map(({ stdout }) => stdout)).toEqual(['serve\n', 'serve\n'])
     expect(project.builds()).toBe(1)
-    expect(existsSync(join(project.directory, 'out/.build-lock'))).toBe(false)
+    expect(readdirSync(join(project.directory, 'out')).join()).not.toContain('.build-lock')
   })
 })
 

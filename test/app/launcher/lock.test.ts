@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process'
-import { existsSync, utimesSync, writeFileSync } from 'node:fs'
+import { readdirSync, utimesSync, writeFileSync } from 'node:fs'
 import { hostname } from 'node:os'
-import { join } from 'node:path'
+import { dirname, join } from 'node:path'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
 import { withLock } from '../../../src-main/app/launcher/lock.mjs'
 import { temporaryDirectory } from './support/fake-project'
@@ -26,29 +26,32 @@ describe('the lock between processes', () => {
     await Promise.all([work('a'), work('b')])
     expect(log).toEqual(['a starts', 'a ends', 'b starts', 'b ends'])
     expect(print).toHaveBeenCalledOnce()
-    expect(existsSync(path)).toBe(false)
+    expect(readdirSync(dirname(path))).toEqual([])
   })
 
   it('is released when the work fails', async () => {
     const path = lockPath()
     await expect(withLock(path, () => Promise.reject(new Error('It failed.')))).rejects.toThrow('It failed.')
-    expect(existsSync(path)).toBe(false)
+    expect(readdirSync(dirname(path))).toEqual([])
   })
 
   it('is taken at once from a process that was killed', async () => {
     const path = lockPath()
     const { pid } = spawnSync(process.execPath, ['-e', ''])
-    writeFileSync(path, `${hostname()} ${String(pid)}`)
+    writeFileSync(`${path}.other`, `${hostname()} ${String(pid)}`)
     expect(await withLock(path, () => Promise.resolve('done'))).toBe('done')
     expect(print).not.toHaveBeenCalled()
   })
 
-  it('is taken from a process of another machine only after it has not renewed the lock for a while', async () => {
+  it.each([
+    ['of another machine', 'another-machine 1'],
+    ['whose id was reused', `${hostname()} ${String(process.pid)}`],
+  ])('is taken from a process %s only after it has not renewed the lock for a while', async (_, holder) => {
     const path = lockPath()
-    writeFileSync(path, 'another-machine 1')
+    writeFileSync(`${path}.other`, holder)
     print.mockImplementationOnce(() => {
       const longAgo = new Date(Date.now() - 60_000)
-      utimesSync(path, longAgo, longAgo)
+      utimesSync(`${path}.other`, longAgo, longAgo)
     })
     expect(await withLock(path, () => Promise.resolve('done'))).toBe('done')
     expect(print).toHaveBeenCalledOnce()
