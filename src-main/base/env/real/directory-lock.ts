@@ -1,5 +1,6 @@
 import { randomUUID } from 'node:crypto'
 import * as fs from 'node:fs/promises'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { SandboxError } from '../../errors/sandbox-error'
 import { text } from '../../../words/base/text'
 import type { DiskLock } from '../disk'
@@ -12,6 +13,10 @@ import { giveBackLock, lockedError, takeLock } from './lock-protocol'
 import { PRIVATE_FILE_MODE, belongsTo, isTrustedDirectory, ownAccount } from './ownership'
 import type { ProcessIdentity } from './processes/process-identity'
 import { isAliveForCertain, mayBeAlive, ownIdentity } from './processes/process-identity'
+import { whileBusy } from './while-busy'
+
+/** Without hard links, a new lock file is empty until its holder has written it. */
+const REREAD_PAUSES_MS = [10, 50, 200, 800, 0]
 
 /** Detects a second holder even if the user has deleted the lock file. */
 const heldHere = new Set<string>()
@@ -72,44 +77,57 @@ function fileWorld(lockFile: string, own: ProcessIdentity): LockWorld<ProcessIde
   return {
     async createExclusively(name, record) {
       const complete = `${lockFile}.${record.token}.new`
+      const content = JSON.stringify(record)
       try {
-        await writeDurably(complete, JSON.stringify(record))
-        // `link` is atomic and fails if the name exists.
-        await fs.link(complete, name)
+        await createDurably(complete, content)
+        // With a link, the file appears with its content, so that a crash cannot leave an empty one.
+        await fs.link(complete, name).catch((error: unknown) => {
+          if (systemErrorName(error) === 'EEXIST') throw error
+          // exFAT and some network drives have no hard links. Each system reports that with another error.
+          return whileBusy(() => createDurably(name, content))
+        })
         return true
       } catch (error) {
         if (systemErrorName(error) === 'EEXIST') return false
         throw failed(error)
       } finally {
-        await fs.rm(complete, { force: true })
+        await removeFile(complete)
       }
     },
     async read(name) {
-      let text: string
-      try {
-        text = await fs.readFile(name, 'utf8')
-      } catch (error) {
-        if (systemErrorName(error) === 'ENOENT') return undefined
-        throw failed(error)
+      for (const pauseMs of REREAD_PAUSES_MS) {
+        try {
+          const record = parseRecord(await whileBusy(() => fs.readFile(name, 'utf8')))
+          if (record !== undefined) return record
+        } catch (error) {
+          if (systemErrorName(error) === 'ENOENT') return undefined
+          throw failed(error)
+        }
+        await sleep(pauseMs)
       }
-      return parseRecord(text) ?? unreadable(name)
+      return unreadable(name)
     },
     rename: (from, to) =>
-      fs.rename(from, to).catch((error: unknown) => {
+      whileBusy(() => fs.rename(from, to)).catch((error: unknown) => {
         throw failed(error)
       }),
-    remove: (name) => fs.rm(name, { force: true }),
+    remove: removeFile,
     mayBeAlive: (other) => mayBeAlive(other, own),
     describe: ({ pid, host }) => `process ${String(pid)} on ${host}`,
   }
 }
 
-/** Writes and syncs a file before it is linked, so that a power loss cannot leave an empty lock file. */
-async function writeDurably(path: string, text: string): Promise<void> {
-  const handle = await fs.open(path, 'w', PRIVATE_FILE_MODE)
+const removeFile = (path: string): Promise<void> => whileBusy(() => fs.rm(path, { force: true }))
+
+/** Fails with EEXIST if the file exists. Leaves no file if it cannot be written, as on a full disk. */
+async function createDurably(path: string, text: string): Promise<void> {
+  const handle = await fs.open(path, 'wx', PRIVATE_FILE_MODE)
   try {
     await handle.writeFile(text)
     await handle.sync()
+  } catch (error) {
+    await removeFile(path)
+    throw error
   } finally {
     await handle.close()
   }
@@ -129,7 +147,8 @@ function parseRecord(text: string): LockRecord<ProcessIdentity> | undefined {
   const holder = value['process']
   if (!isObject(holder) || typeof holder['pid'] !== 'number') return undefined
   if (IDENTITY_TEXTS.some((name) => typeof holder[name] !== 'string')) return undefined
-  return { token: value['token'], process: holder as unknown as ProcessIdentity }
+  const pipeId = typeof holder['pipeId'] === 'string' ? holder['pipeId'] : ''
+  return { token: value['token'], process: { ...(holder as unknown as ProcessIdentity), pipeId } }
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {

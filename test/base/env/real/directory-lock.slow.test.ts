@@ -6,12 +6,12 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { pathToFileURL } from 'node:url'
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import { LOCK_FILE_NAME } from '../../../../src-main/base/env'
-import { RealDisk } from '../../../../src-main/base/env/real'
+import { lockHolder, RealDisk } from '../../../../src-main/base/env/real'
 import type { ProcessIdentity } from '../../../../src-main/base/env/real/processes/process-identity'
 import { mayBeAlive, ownIdentity } from '../../../../src-main/base/env/real/processes/process-identity'
-import { needsLinux } from '../../../support/left-out'
+import { needsLinux, needsUnix } from '../../../support/left-out'
 
 /** Another process that takes and releases locks on request. */
 class Holder {
@@ -42,7 +42,18 @@ class Holder {
   }
 }
 
-describe('directory lock between processes', () => {
+/** Makes `link` fail as it does on exFAT. */
+const WITHOUT_LINKS = `
+import fs from 'node:fs/promises'
+import { syncBuiltinESMExports } from 'node:module'
+fs.link = () => Promise.reject(Object.assign(new Error('operation not permitted'), { code: 'EPERM' }))
+syncBuiltinESMExports()
+`
+
+describe.each([
+  ['with', ''],
+  ['without', WITHOUT_LINKS],
+])('directory lock between processes, %s hard links', (_, preparation) => {
   let scripts: string
   let script: string
   let directory: string
@@ -57,7 +68,7 @@ describe('directory lock between processes', () => {
     script = join(scripts, 'holder.mjs')
     await writeFile(
       script,
-      `import { runTypeScript } from ${JSON.stringify(runner)}\nawait runTypeScript(${JSON.stringify(entry)}, [])\n`,
+      `${preparation}import { runTypeScript } from ${JSON.stringify(runner)}\nawait runTypeScript(${JSON.stringify(entry)}, [])\n`,
     )
   })
   afterAll(() => rm(scripts, { recursive: true, force: true }))
@@ -97,6 +108,35 @@ describe('directory lock between processes', () => {
     const lock = await disk.lock(directory)
     expect(await readdir(directory)).toEqual([LOCK_FILE_NAME])
     await lock.release()
+  })
+
+  it('gives the lock if another process has the id of its killed holder', async () => {
+    const holder = await startHolder()
+    expect(await holder.asked(`take ${directory}`)).toBe('held')
+    await holder.kill()
+    const file = join(directory, LOCK_FILE_NAME)
+    await writeFile(file, (await readFile(file, 'utf8')).replace(/"pid":\d+/, `"pid":${String(process.ppid)}`))
+    expect(await lockHolder(directory)).toBeUndefined()
+    await (await disk.lock(directory)).release()
+  })
+
+  it('keeps the lock for a holder that does not respond', async () => {
+    const holder = await startHolder()
+    expect(await holder.asked(`take ${directory}`)).toBe('held')
+    expect(await holder.asked('block')).toBe('blocked')
+    for (let attempt = 0; attempt < 20; attempt++)
+      await expect(disk.lock(directory)).rejects.toMatchObject({ code: 'DISK_LOCKED' })
+  })
+
+  it('gives a free lock to exactly one of several processes, and names it to the others', async () => {
+    const contenders = await Promise.all(Array.from({ length: 4 }, startHolder))
+    for (let round = 0; round < 25; round++) {
+      const answers = await Promise.all(contenders.map((contender) => contender.asked(`take ${directory}`)))
+      const winner = contenders[answers.indexOf('held')]
+      const refusal: unknown = expect.stringContaining(`in use by process ${String(winner?.child.pid)}`)
+      expect(answers.toSorted()).toEqual([refusal, refusal, refusal, 'held'])
+      expect(await winner?.asked('release')).toBe('released')
+    }
   })
 
   it('gives the lock of a dead holder to exactly one of several processes', async () => {
@@ -145,10 +185,20 @@ describe('mayBeAlive', () => {
   it('assumes that a process on another machine or in another container is alive', async () => {
     const gone = { ...own, pid: 2 ** 22 + 1, startTicks: '1' }
     expect(await mayBeAlive(gone, own)).toBe(false)
-    expect(await mayBeAlive({ ...gone, host: 'renamed' }, own)).toBe(false)
+    // Only the id of the boot shows that a machine with another name is the same.
+    expect(await mayBeAlive({ ...gone, host: 'renamed' }, own)).toBe(process.platform === 'win32')
     expect(await mayBeAlive({ ...gone, host: 'elsewhere', bootId: 'other' }, own)).toBe(true)
     expect(await mayBeAlive({ ...gone, machineId: 'other', bootId: 'other' }, own)).toBe(true)
     expect(await mayBeAlive({ ...gone, pidNamespace: 'pid:[1]' }, own)).toBe(true)
+  })
+
+  it('recognizes a reused process id with ps, as on macOS', needsUnix('ps'), async (context) => {
+    const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin')
+    context.onTestFinished(() => platform.mockRestore())
+    const onMac = await ownIdentity()
+    expect(onMac.startTicks).toMatch(/^\w{3} \w{3} +\d+ [\d:]+ \d{4}$/)
+    expect(await mayBeAlive(onMac, onMac)).toBe(true)
+    expect(await mayBeAlive({ ...onMac, startTicks: 'Mon Jan  1 00:00:00 2024' }, onMac)).toBe(false)
   })
 
   it('recognizes a reused process id', needsLinux('/proc'), async () => {

@@ -2,8 +2,8 @@ import { RealDisk } from '../../../../src-main/base/env/real'
 import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
 
 /**
- * A process that locks directories on request. Input lines: `take <directory>`, `release`. Output lines: `held`,
- * `released` or an error code.
+ * A process that locks directories on request. Input lines: `take <directory>`, `release`, `block`. Output lines: `held`,
+ * `released`, `blocked` or an error code.
  */
 export async function main(): Promise<number> {
   const disk = new RealDisk()
@@ -16,6 +16,8 @@ export async function main(): Promise<number> {
         if (line === 'release') {
           await release?.()
           console.log('released')
+        } else if (line === 'block') {
+          process.stdout.write('blocked\n', () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0))
         } else {
           const lock = await disk.lock(line.slice('take '.length))
           release = () => lock.release()

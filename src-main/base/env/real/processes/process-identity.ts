@@ -1,7 +1,9 @@
 import { execFile } from 'node:child_process'
 import { readFile, readlink } from 'node:fs/promises'
 import { hostname } from 'node:os'
+import { sep } from 'node:path'
 import { promisify } from 'node:util'
+import { isLivenessPipeGone, ownLivenessPipe } from './liveness-pipe'
 
 /** Identifies a process across machines and restarts. Fields are empty where the system does not report them. */
 export interface ProcessIdentity {
@@ -13,8 +15,10 @@ export interface ProcessIdentity {
   readonly bootId: string
   /** Each container has its own process ids. */
   readonly pidNamespace: string
-  /** When the process started, in ticks since the machine started. Detects a reused process id. */
+  /** When the process started, in ticks since the machine started; on macOS, as a date. Detects a reused process id. */
   readonly startTicks: string
+  /** Detects a reused process id on Windows; see {@link ownLivenessPipe}. */
+  readonly pipeId: string
 }
 
 export async function ownIdentity(): Promise<ProcessIdentity> {
@@ -24,7 +28,8 @@ export async function ownIdentity(): Promise<ProcessIdentity> {
     machineId: await textOrEmpty(() => readFile('/etc/machine-id', 'utf8')),
     bootId: await textOrEmpty(readBootId),
     pidNamespace: await textOrEmpty(() => readlink('/proc/self/ns/pid')),
-    startTicks: (await linuxStatus(process.pid))?.startTicks ?? '',
+    startTicks: (await statusOf(process.pid))?.startTicks ?? '',
+    pipeId: sep === '\\' ? await ownLivenessPipe() : '',
   }
 }
 
@@ -37,7 +42,8 @@ export async function mayBeAlive(other: ProcessIdentity, own: ProcessIdentity): 
   if (other.bootId !== own.bootId) return other.bootId === '' || own.bootId === ''
   if (other.pidNamespace !== own.pidNamespace) return true
   if (!pidExists(other.pid)) return false
-  const status = await linuxStatus(other.pid)
+  if (other.pipeId !== '' && own.pipeId !== '') return !(await isLivenessPipeGone(other.pipeId))
+  const status = await statusOf(other.pid)
   if (status === undefined || other.startTicks === '') return true
   return status.startTicks === other.startTicks && !status.hasEnded
 }
@@ -56,7 +62,8 @@ async function readBootId(): Promise<string> {
   return (await promisify(execFile)('/usr/sbin/sysctl', ['-n', 'kern.bootsessionuuid'])).stdout
 }
 
-function pidExists(pid: number): boolean {
+/** Whether any process has this id now. */
+export function pidExists(pid: number): boolean {
   try {
     process.kill(pid, 0)
     return true
@@ -66,8 +73,27 @@ function pidExists(pid: number): boolean {
   }
 }
 
-/** Undefined on other systems, or if the process is gone or hidden. */
-async function linuxStatus(pid: number): Promise<{ startTicks: string; hasEnded: boolean } | undefined> {
+interface ProcessStatus {
+  readonly startTicks: string
+  readonly hasEnded: boolean
+}
+
+/** Undefined on Windows, or if the process is gone or hidden. */
+async function statusOf(pid: number): Promise<ProcessStatus | undefined> {
+  if (process.platform === 'linux') return linuxStatus(pid)
+  return process.platform === 'darwin' ? macStatus(pid) : undefined
+}
+
+async function macStatus(pid: number): Promise<ProcessStatus | undefined> {
+  // All programs must get the same text, in any language and time zone.
+  const options = { env: { LC_ALL: 'C', TZ: 'UTC0' } }
+  const args = ['-o', 'stat=', '-o', 'lstart=', '-p', String(pid)]
+  const text = await textOrEmpty(async () => (await promisify(execFile)('/bin/ps', args, options)).stdout)
+  const [, state, startTicks] = /^(\S)\S* +(\S.*)$/.exec(text) ?? []
+  return startTicks === undefined ? undefined : { startTicks, hasEnded: state === 'Z' }
+}
+
+async function linuxStatus(pid: number): Promise<ProcessStatus | undefined> {
   const text = await textOrEmpty(() => readFile(`/proc/${String(pid)}/stat`, 'utf8'))
   // See proc(5). The name in parentheses may contain anything: state is field 3, start time 22.
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ')
