@@ -3,7 +3,7 @@ import { once } from 'node:events'
 import { createInterface } from 'node:readline'
 import type { Readable } from 'node:stream'
 import { childEnvironment, closeSoonAfterExit, processorWait } from '../../base/env/real'
-import { endOfChild, hasProcessGroups, killProcessGroup } from '../../base/env/real/processes/process-group'
+import { endOfChild, hasProcessGroups, killChildGroup } from '../../base/env/real/processes/process-group'
 import type { HostOrder } from './serve-host'
 import { EVENT_HANDLE } from './serve-host'
 import type { CodeProcess } from './supervise'
@@ -37,9 +37,7 @@ export async function startCodeProcess<Event>(
     events: eventsOf(child.stdio[EVENT_HANDLE] as Readable),
     ended: new Promise((resolve) => child.once('close', () => resolve(endOfChild(child)))),
     proceed: () => send(null),
-    kill: () => {
-      if (child.pid !== undefined) killProcessGroup(child.pid)
-    },
+    kill: () => killChildGroup(child),
     waitedMs: processorWait(child.pid ?? 0),
   }
 }

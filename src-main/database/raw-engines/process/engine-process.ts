@@ -2,7 +2,7 @@ import type { ChildProcessWithoutNullStreams } from 'node:child_process'
 import { spawn } from 'node:child_process'
 import { RealClock } from '../../../base/env'
 import { childEnvironment, closeSoonAfterExit } from '../../../base/env/real'
-import { endWithParent } from '../../../base/env/real/processes/process-group'
+import { endWithParent, hasExited } from '../../../base/env/real/processes/process-group'
 import { killWithDescendants } from '../../../base/env/real/processes/started-processes'
 import { atNextTurn } from '../../../base/env/time/turns'
 import { outputExcerpt } from '../../../base/strings/output-excerpt'
@@ -123,7 +123,7 @@ export class EngineProcess {
   async crash(): Promise<void> {
     if (this.#failure !== undefined) throw this.#failure
     try {
-      if (this.#child.pid !== undefined) await killWithDescendants(this.#child.pid)
+      if (this.#child.pid !== undefined && !hasExited(this.#child)) await killWithDescendants(this.#child.pid)
     } finally {
       this.kill()
       await this.#ended

@@ -7,7 +7,7 @@ import {
   endOfChild,
   endWithParent,
   hasProcessGroups,
-  killProcessGroup,
+  killChildGroup,
 } from '../../../base/env/real/processes/process-group'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/tools/text'
@@ -194,6 +194,6 @@ export class ProcessNodes implements RaftNodes {
     const { child, silence } = this.#started ?? {}
     this.#started = undefined
     silence?.end()
-    if (child?.pid !== undefined) killProcessGroup(child.pid)
+    if (child !== undefined) killChildGroup(child)
   }
 }

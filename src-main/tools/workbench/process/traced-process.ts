@@ -1,7 +1,7 @@
 import type { ChildProcess } from 'node:child_process'
 import { spawn } from 'node:child_process'
 import { on } from 'node:events'
-import { endOfChild, endWithParent, killProcessGroup } from '../../../base/env/real/processes/process-group'
+import { endOfChild, endWithParent, killChildGroup } from '../../../base/env/real/processes/process-group'
 import { text } from '../../../words/tools/text'
 import type { TextValue } from '../../../words/text'
 import type { EnginePlace } from '../operations/engine-place'
@@ -61,7 +61,7 @@ export class TracedProcess implements TracedEngine {
   }
 
   #killAll(): void {
-    if (this.#child.pid !== undefined) killProcessGroup(this.#child.pid)
+    killChildGroup(this.#child)
   }
 }
 

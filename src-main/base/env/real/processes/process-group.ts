@@ -1,17 +1,28 @@
 import type { ChildProcess } from 'node:child_process'
 import { spawn } from 'node:child_process'
 import { childEnvironment } from './child-environment'
+import { pidExists } from './process-identity'
 
 /** A user's code can start executables, which must not survive it. Windows has no process groups. */
 export const hasProcessGroups = process.platform !== 'win32'
 
-/** @param leader id of a process that was started with `detached: hasProcessGroups` */
+/** @param leader id of a living process that was started with `detached: hasProcessGroups` */
 export function killProcessGroup(leader: number): void {
   try {
     process.kill(hasProcessGroups ? -leader : leader, 'SIGKILL')
   } catch {
     // It has ended.
   }
+}
+
+/** Whether a child has ended. Another process may then have its id. */
+export const hasExited = ({ exitCode, signalCode }: ChildProcess): boolean => exitCode !== null || signalCode !== null
+
+/** Kills a child that was started with `detached: hasProcessGroups`, and what is left of its group. */
+export function killChildGroup(child: ChildProcess): void {
+  if (child.pid === undefined) return
+  // A system does not reuse the id of a group that still has members.
+  if (!hasExited(child) || (hasProcessGroups && !pidExists(child.pid))) killProcessGroup(child.pid)
 }
 
 /** Says how a child process ended, such as `SIGKILL` or `status 1`. */

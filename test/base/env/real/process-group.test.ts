@@ -1,0 +1,15 @@
+import { spawn } from 'node:child_process'
+import { once } from 'node:events'
+import { expect, it } from 'vitest'
+import { hasProcessGroups, killChildGroup } from '../../../../src-main/base/env/real/processes/process-group'
+
+const start = () => spawn(process.execPath, ['-e', 'process.stdin.resume()'], { detached: hasProcessGroups })
+
+it('kills a child, but not the next process that gets its id', async () => {
+  const [child, next] = [start(), start()]
+  killChildGroup(child)
+  await once(child, 'exit')
+  killChildGroup(Object.assign(child, { pid: next.pid }))
+  next.stdin.end()
+  expect(await once(next, 'exit')).toEqual([0, null])
+})
