@@ -1,15 +1,34 @@
-// A raw engine to start from, for Linux and macOS. protocol.hpp describes its five functions.
+// A raw engine to start from. protocol.hpp describes its five functions.
 //
-//   c++ -std=c++17 -g -O1 my-engine.cpp -o my-engine && dingo-sandbox engine test --exec ./my-engine
+//   c++ -std=c++17 -g -O1 my-engine.cpp -o my-engine
+//   dingo-sandbox engine test --exec ./my-engine
 //
 // All pairs are in a sorted map. Each batch is appended to a log, which the next start reads.
 // To test another engine, make the five functions call it, delete the rest, and declare only what that engine promises.
 #include "protocol.hpp"
 
-#include <sys/file.h>
-
 #include <cerrno>
 #include <cstring>
+#include <filesystem>
+
+using std::filesystem::u8path;
+
+#ifdef _WIN32
+#include <sys/locking.h>
+static int Open(const std::string& path, int flags) { return _wopen(u8path(path).c_str(), flags | O_BINARY, 0600); }
+static bool Lock(int file) { return _locking(file, _LK_LOCK, 1) == 0; }  // It waits for 10 seconds at most.
+static bool Sync(int file) { return _commit(file) == 0; }
+static bool SyncDirectory(const std::string&) { return true; }  // Windows cannot do that.
+#else
+#include <sys/file.h>
+static int Open(const std::string& path, int flags) { return open(path.c_str(), flags, 0600); }
+static bool Lock(int file) { return flock(file, LOCK_EX) == 0; }
+static bool Sync(int file) { return fsync(file) == 0; }
+static bool SyncDirectory(const std::string& path) {
+  int directory = Open(path, O_RDONLY);
+  return Sync(directory) && close(directory) == 0;
+}
+#endif
 
 using namespace protocol;
 
@@ -18,8 +37,8 @@ class MyEngine : public Engine {
   explicit MyEngine(const Options& options)
       : directory_(options.directory), path_(directory_ + "/log"), spare_bytes_(options.Number("logBytes", 16 << 20)) {
     // After a crash of the program, the engine's last process may still be writing: wait for its end.
-    int lock = open((directory_ + "/lock").c_str(), O_CREAT | O_RDWR, 0600);
-    Must(lock >= 0 && flock(lock, LOCK_EX) == 0, "lock the directory");
+    int lock = Open(directory_ + "/lock", O_CREAT | O_RDWR);
+    Must(lock >= 0 && Lock(lock), "lock the directory");
     ReadLog();
     ReplaceLog();
   }
@@ -47,7 +66,7 @@ class MyEngine : public Engine {
   }
 
   void Flush() override {
-    Must(fsync(log_) == 0, "sync the log");
+    Must(Sync(log_), "sync the log");
     Append("");  // An empty record marks everything before it as durable.
   }
 
@@ -99,7 +118,7 @@ class MyEngine : public Engine {
   void Append(const Bytes& batch) {
     Bytes record = Record(size_, batch);
     for (size_t written = 0; written < record.size();) {
-      ssize_t more = write(log_, record.data() + written, record.size() - written);
+      auto more = write(log_, record.data() + written, record.size() - written);
       Must(more > 0, "write the log");
       written += more;
     }
@@ -107,11 +126,11 @@ class MyEngine : public Engine {
   }
 
   void ReadLog() {
-    int file = open(path_.c_str(), O_RDONLY);
+    int file = Open(path_, O_RDONLY);
     if (file < 0) return Must(errno == ENOENT, "open the log");
     Bytes log;
     char part[1 << 16];
-    while (ssize_t length = read(file, part, sizeof part)) {
+    while (auto length = read(file, part, sizeof part)) {
       Must(length > 0, "read the log");
       log.append(part, length);
     }
@@ -135,14 +154,17 @@ class MyEngine : public Engine {
     Bytes batch;
     for (const auto& [key, value] : pairs_) batch += Change(Operation::kPut, key, value);
     if (log_ >= 0) close(log_);
-    log_ = open((path_ + ".new").c_str(), O_CREAT | O_TRUNC | O_WRONLY, 0600);
+    log_ = Open(path_ + ".new", O_CREAT | O_TRUNC | O_WRONLY);
     Must(log_ >= 0, "create the log");
     size_ = 0;
     Append(batch);
     Flush();
-    int directory = open(directory_.c_str(), O_RDONLY);
-    Must(std::rename((path_ + ".new").c_str(), path_.c_str()) == 0 && fsync(directory) == 0, "replace the log");
-    close(directory);
+    close(log_);  // Windows cannot rename an open file.
+    std::error_code error;
+    std::filesystem::rename(u8path(path_ + ".new"), u8path(path_), error);
+    Must(!error && SyncDirectory(directory_), "replace the log");
+    log_ = Open(path_, O_WRONLY | O_APPEND);
+    Must(log_ >= 0, "open the log");
     longest_ = spare_bytes_ + 2 * size_;
   }
 

@@ -1,6 +1,9 @@
-// A raw engine to start from, for Linux and macOS. protocol.go describes its six functions.
+// A raw engine to start from. protocol.go describes its six functions.
 //
-//	go build -o my-engine my-engine.go protocol.go && dingo-sandbox engine test --exec ./my-engine
+//	go build -o my-engine my-engine.go protocol.go protocol_unix.go
+//	dingo-sandbox engine test --exec ./my-engine
+//
+// On Windows, build my-engine.exe with protocol_windows.go instead.
 //
 // All pairs are in memory, sorted. Each batch is appended to a log, which the next start reads.
 // To test another engine, make the six functions call it, delete the rest, and declare only what that engine promises.
@@ -12,8 +15,8 @@ import (
 	"fmt"
 	"hash/crc32"
 	"os"
+	"runtime"
 	"slices"
-	"syscall"
 )
 
 func main() { Serve(open) }
@@ -29,10 +32,8 @@ type engine struct {
 
 func open(options Options) (Engine, Capabilities, error) {
 	e := &engine{values: map[string][]byte{}, directory: options.Directory, spareBytes: options.Number("logBytes", 16<<20)}
-	lock, err := syscall.Open(e.directory+"/lock", syscall.O_CREAT|syscall.O_RDWR, 0o600)
-	must(err)
 	// After a crash of the program, the engine's last process may still be writing: wait for its end.
-	must(syscall.Flock(lock, syscall.LOCK_EX))
+	must(LockFile(e.directory + "/lock"))
 	if err := e.readLog(); err != nil {
 		return nil, nil, err
 	}
@@ -190,10 +191,15 @@ func (e *engine) replaceLog() {
 	e.size = 0
 	e.appendRecord(batch)
 	must(e.Flush())
+	must(e.log.Close()) // Windows cannot rename an open file.
 	must(os.Rename(e.directory+"/log.new", e.directory+"/log"))
-	directory, err := os.Open(e.directory)
+	e.log, err = os.OpenFile(e.directory+"/log", os.O_WRONLY|os.O_APPEND, 0)
 	must(err)
-	defer directory.Close()
-	must(directory.Sync())
+	if runtime.GOOS != "windows" { // Windows cannot sync a directory.
+		directory, err := os.Open(e.directory)
+		must(err)
+		defer directory.Close()
+		must(directory.Sync())
+	}
 	e.longest = e.spareBytes + 2*e.size
 }

@@ -1,6 +1,7 @@
 //! A raw engine to start from, for Rust 1.89 or later. protocol.rs describes its five functions.
 //!
-//!     rustc --edition 2021 -g -C opt-level=1 my-engine.rs && dingo-sandbox engine test --exec ./my-engine
+//!     rustc --edition 2021 -g -C opt-level=1 my-engine.rs
+//!     dingo-sandbox engine test --exec ./my-engine
 //!
 //! All pairs are in a sorted map. Each batch is appended to a log, which the next start reads.
 //! To test another engine, make the five functions call it, delete the rest, and declare only what that engine promises.
@@ -33,7 +34,8 @@ fn open(options: Options) -> Result<(MyEngine, Capabilities)> {
     let lock = File::options().create(true).append(true).read(true).open(directory.join("lock"))?;
     lock.lock()?;
     let pairs = read_log(&directory.join("log"))?;
-    let log = Log::replace(&directory, &pairs)?;
+    let log = Log::create(&directory, &pairs)?;
+    Log::replace_old(&directory)?;
     let capabilities = vec![
         ("persistent", "yes"),
         ("survivesProcessDeath", "yes"),
@@ -78,7 +80,9 @@ impl Engine for MyEngine {
             apply(&mut self.pairs, &batch);
         }
         if self.log.size > self.spare_bytes + 2 * self.log.first_size {
-            self.log = Log::replace(&self.directory, &self.pairs).expect("cannot replace the log");
+            // This closes the old log, which Windows may otherwise refuse to replace.
+            self.log = Log::create(&self.directory, &self.pairs).expect("cannot create the log");
+            Log::replace_old(&self.directory).expect("cannot replace the log");
         } else if sync {
             self.flush()?;
         }
@@ -101,7 +105,7 @@ struct Log {
 
 impl Log {
     /// Starts a new log with a single batch that puts all pairs.
-    fn replace(directory: &Path, pairs: &Pairs) -> io::Result<Log> {
+    fn create(directory: &Path, pairs: &Pairs) -> io::Result<Log> {
         let mut batch = Vec::new();
         for (key, value) in pairs {
             add_change(&mut batch, key, Some(value));
@@ -109,11 +113,15 @@ impl Log {
         let mut log = Log { file: File::create(directory.join("log.new"))?, size: 0, first_size: batch.len() };
         log.append(&batch)?;
         log.sync()?;
+        Ok(log)
+    }
+
+    fn replace_old(directory: &Path) -> io::Result<()> {
         fs::rename(directory.join("log.new"), directory.join("log"))?;
         if cfg!(unix) {
             File::open(directory)?.sync_all()?;
         }
-        Ok(log)
+        Ok(())
     }
 
     fn append(&mut self, batch: &[u8]) -> io::Result<()> {

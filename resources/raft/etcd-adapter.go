@@ -1,7 +1,8 @@
 // Runs etcd's Raft library (go.etcd.io/raft/v3, 3.6 or later) with a map of keys and values. In a folder of its own:
 //
 //	go mod init etcd-adapter && go mod tidy
-//	go build && dingo-sandbox raft test --exec ./etcd-adapter
+//	go build
+//	dingo-sandbox raft test --exec ./etcd-adapter
 //
 // To test how you use the library, put your settings into config, and your Ready loop into handleReady. To test a fork:
 //

@@ -1,6 +1,7 @@
 // Raft in one file: it keeps the same map of keys and values on several nodes. Change it, then build and test it:
 //
-//	go build my-raft.go && dingo-sandbox raft test --exec ./my-raft
+//	go build my-raft.go
+//	dingo-sandbox raft test --exec ./my-raft
 //
 // The program calls one function for each input: NewRaft, Timer, Message or Request. The function answers through
 // r.node: Send, Save, SetTimer, StopTimer, Reply, Refuse. Messages can get lost, come late or arrive twice. The power

@@ -1,6 +1,7 @@
 //! Raft in one file: it keeps the same map of keys and values on several nodes. Change it, then build and test it:
 //!
-//!     rustc -O my-raft.rs && dingo-sandbox raft test --exec ./my-raft
+//!     rustc -O my-raft.rs
+//!     dingo-sandbox raft test --exec ./my-raft
 //!
 //! The program calls one method for each input: new, timer, message or request. The method answers through
 //! `self.node`: send, save, set_timer, stop_timer, reply, refuse. Messages can get lost, come late or arrive twice. The

@@ -22,7 +22,7 @@ import type { TableReader } from './tables/find-table'
 import { withReadableNames } from './output/names-in-errors'
 import { readNamedTable } from './tables/named-table'
 import type { ParsedOptions } from './options'
-import { givenTimeoutMs, refused } from './options'
+import { listItems, givenTimeoutMs, refused } from './options'
 import { openSavedFile } from './cluster/saved-file'
 
 const COORDINATORS_VARIABLE = 'DINGO_SANDBOX_COORDINATORS'
@@ -42,7 +42,7 @@ function connectionOptions(
   const variable = environment[COORDINATORS_VARIABLE]
   // As in shells.
   const given = options.text('coordinators') ?? (variable === '' ? undefined : variable) ?? DEFAULT_COORDINATORS
-  const coordinators = saved?.coordinators ?? given.split(',').map((address) => checkAddress(address.trim()))
+  const coordinators = saved?.coordinators ?? listItems(given).map((address) => checkAddress(address))
   const rules = options.texts('address').map((pair) => {
     const [from = '', to = '', ...more] = pair.split('=')
     if (more.length > 0) throw refused(`--address takes one pair of addresses, not "${pair}"`)

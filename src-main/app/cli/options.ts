@@ -201,3 +201,6 @@ function editDistance(left: string, right: string): number {
 /** The value of `--timeout` in ms, at most a day. @throws SandboxError INVALID_ARGUMENT */
 export const givenTimeoutMs = (options: ParsedOptions): number | undefined =>
   options.wholeNumber('timeout', 1, 86_400_000)
+
+/** Splits a list at its commas, or at the spaces that PowerShell puts in their place if the list is not quoted. */
+export const listItems = (list: string): readonly string[] => list.trim().split(/\s*,\s*|\s+/)

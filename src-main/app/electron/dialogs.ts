@@ -2,13 +2,14 @@ import { homedir } from 'node:os'
 import { dirname } from 'node:path'
 import { dialog, clipboard } from 'electron'
 import type { BrowserWindow } from 'electron'
+import { pythonCommand } from '../../base/strings/platform'
 import type { MenuLanguage, MenuText } from './menu/labels'
 import { labels } from './menu/labels'
 import type { UserEngine, WorkbenchSubject } from '../../database/cluster/engines/user-engine'
 import type { RuntimeDescription } from '../../database/cluster/program'
 import { program } from '../../database/cluster/program'
 import { printableText } from '../../base/strings/visible-text'
-import { quotedLine } from '../../base/strings/shell-words'
+import { execLine } from '../../base/strings/shell-words'
 
 /** @param detail the system's reason */
 export async function showError(
@@ -81,7 +82,8 @@ export async function chooseEngine(
   })
   if (path === undefined) return undefined
   const isSource = /\.[cm]?[jt]s$/.test(path) || (subject === 'raft' && /\.(?:go|py|rs)$/.test(path))
-  return isSource ? { module: path } : { command: [path] }
+  if (isSource) return { module: path }
+  return { command: /\.py$/i.test(path) ? [pythonCommand(), path] : [path] }
 }
 
 /** Asks the user whether to run the code of an engine or Raft. The default button is Cancel. @returns whether the user trusts it */
@@ -95,7 +97,7 @@ export async function askToRunEngine(
   const options = {
     type: 'warning',
     message: subject === 'raft' ? text.runRaft : text.runEngine,
-    detail: `${'module' in engine ? engine.module : quotedLine(engine.command)}\n\n${text.runEngineDetail}`,
+    detail: `${'module' in engine ? engine.module : execLine(engine.command)}\n\n${text.runEngineDetail}`,
     buttons: [text.runThis, text.cancel],
     defaultId: 1,
     cancelId: 1,

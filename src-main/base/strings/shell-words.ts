@@ -1,3 +1,5 @@
+import { isWindows } from './platform'
+
 /** A command line, split into words. */
 export interface TypedLine {
   readonly words: readonly string[]
@@ -79,13 +81,34 @@ const specialInDoubleQuotes = /[$`"!“”„]|\\(?:[\\\n]|$)/
 
 /**
  * Quotes a word, if necessary, so that a POSIX shell and {@link typedWords} read it back and run nothing in it.
- * Use it for every name in a command that the user may copy. It prefers double quotes, because cmd knows no others.
  */
-export function quoted(word: string): string {
+export function posixQuoted(word: string): string {
   if (/^[\w@%+:,./-][\w@%+=:,./-]*$/.test(word)) return word
   if (!specialInDoubleQuotes.test(word)) return `"${word}"`
   // Between single quotes, fish interprets backslashes, and PowerShell takes a curly quote for the end.
   return `'${word.replace(/['‘’‚‛\\]/g, (mark) => (mark === '\\' ? String.raw`'\\'` : `'"${mark}"'`))}'`
+}
+
+/** It prefers double quotes, because cmd knows no others. */
+function powerShellQuoted(word: string): string {
+  // PowerShell makes a list of a,b, expands @a, splits -a.b, and drops --.
+  if (/^(?:[\w./][\w@+=:./-]*|--?\w[\w+=-]*|-)$/.test(word)) return word
+  return /[$`"“”„]|\\$/.test(word) ? `'${word.replace(/['‘’‚‛]/g, '$&$&')}'` : `"${word}"`
+}
+
+/**
+ * Quotes a word, if necessary, for the user's shell: PowerShell on Windows, and a POSIX shell elsewhere. Use it for
+ * every name in a command that the user may copy.
+ */
+export const quoted = (word: string): string => (isWindows() ? powerShellQuoted(word) : posixQuoted(word))
+
+/**
+ * Joins words into the value of `--exec`, which this program splits itself. On Windows it uses single quotes, because
+ * Windows PowerShell 5.1 loses double quotes inside an argument.
+ */
+export function execLine(words: readonly string[]): string {
+  const onWindows = (word: string) => (/^[^\s'"|<>;#]+$/.test(word) ? word : `'${word.replaceAll("'", `'"'"'`)}'`)
+  return words.map(isWindows() ? onWindows : posixQuoted).join(' ')
 }
 
 /** Joins words into a command line, each of them {@link quoted}. */

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { quoted } from '../../../src-main/base/strings/shell-words'
 import { onWebsite } from '../../services/commands/platform'
 import { useSessionStore } from '../../services/stores/session-store'
 import CopyButton from '../../ui/CopyButton.vue'
@@ -22,7 +23,7 @@ const options = computed(() => clients.map((value) => ({ value, label: t(`overvi
 const code = computed(() => {
   const list = addresses.join(',')
   const lines = {
-    terminal: `dingo-sandbox status --coordinators ${list}`,
+    terminal: `dingo-sandbox status --coordinators ${quoted(list)}`,
     java: `new MetaServiceClient("${list}")`,
     addresses: list,
   }

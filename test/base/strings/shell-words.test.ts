@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { quotedLine, quoted, typedWords } from '../../../src-main/base/strings/shell-words'
+import { posixQuoted, quotedLine, quoted, typedWords } from '../../../src-main/base/strings/shell-words'
 import { needsUnix } from '../../support/left-out'
 
 const textOf = (units: readonly string[]) => fc.string({ unit: fc.constantFrom(...units), maxLength: 8 })
@@ -39,7 +39,10 @@ describe('the words of a command line', () => {
   it('reads back any words that it has quoted', () => {
     fc.assert(
       fc.property(fc.array(anyWord), (words) => {
-        expect(typedWords(quotedLine(words), { home: '/h' })).toMatchObject({ words, operator: undefined })
+        expect(typedWords(words.map(posixQuoted).join(' '), { home: '/h' })).toMatchObject({
+          words,
+          operator: undefined,
+        })
       }),
     )
   })

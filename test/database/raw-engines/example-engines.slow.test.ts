@@ -1,8 +1,10 @@
 import { execFile } from 'node:child_process'
 import { copyFile, readFile, rm, truncate, writeFile } from 'node:fs/promises'
+import { devNull } from 'node:os'
 import { dirname, join } from 'node:path'
 import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { protocolFiles } from '../../../src-main/app/cli/engine/write-example'
 import { openModuleEngine } from '../../../src-main/database/raw-engines/module/open-module-engine'
 import { processEngineModule } from '../../../src-main/database/raw-engines/process/process-engine-module'
 import { rawEngineLimits } from '../../../src-main/database/raw-engines/limits'
@@ -45,11 +47,13 @@ const examples: readonly Example[] = [
     protocol: 'protocol.go',
     needs: 'go',
     prints: [
+      ['import (\n', '"syscall"\n'],
       ['func main() { Serve(open) }\n', 'func init() { fmt.Println("start") }\n'],
       ['sync bool) error {\n', 'syscall.Write(1, []byte("write"))\n'],
     ],
     build: async (source, program) => {
-      await run('go', ['build', '-o', program, source, join(dirname(source), 'protocol.go')])
+      const files = ['protocol.go', 'protocol_unix.go'].map((name) => join(dirname(source), name))
+      await run('go', ['build', '-o', program, source, ...files])
       return [program]
     },
   },
@@ -96,7 +100,7 @@ describe.each(examples)(
         source = source.replace(after, after + added)
       }
       await writeFile(join(root, file), source)
-      await copyFile(join('resources/engines', protocol), join(root, protocol))
+      for (const name of protocolFiles(protocol)) await copyFile(join('resources/engines', name), join(root, name))
       if (await hasCapability(needs)) command = await build(join(root, file), join(root, 'my-engine'))
     }, 300_000)
     afterAll(() => rm(root, { recursive: true, force: true }))
@@ -148,3 +152,13 @@ describe.each(examples)(
     })
   },
 )
+
+describe('the example in Go', () => {
+  requireCapabilityOfAll('go')
+
+  it('compiles for Windows', { timeout: 300_000 }, async () => {
+    const files = ['my-engine.go', 'protocol.go', 'protocol_windows.go']
+    const options = { cwd: 'resources/engines', env: { ...process.env, GOOS: 'windows' } }
+    expect(await run('go', ['build', '-o', devNull, ...files], options)).toMatchObject({ stderr: '' })
+  })
+})

@@ -1,3 +1,4 @@
+import { quoted } from '../../../base/strings/shell-words'
 import { codeFilesOf } from '../../../database/cluster/engines/user-engine'
 import { counted } from '../../../base/strings/counted'
 import type { FileSystem } from '../../../base/env/common/file-systems'
@@ -22,7 +23,7 @@ import { exitStatus, jsonLine, reportInterruption } from '../command'
 import { engineTextFrom, execOption, refuseUnusedSettings } from '../cluster/engine-option'
 import type { JunitCase } from '../user-code/junit'
 import { junitOption } from '../user-code/junit'
-import { refused } from '../options'
+import { listItems, refused } from '../options'
 import { programCommand, testAtEachChange } from '../user-code/own-code'
 import type { TestReport } from '../user-code/test-summary'
 import { summaryOption, writeTestReports } from '../user-code/test-summary'
@@ -75,7 +76,8 @@ export const testCommand: Command = engineCommand({
   ],
   async run(options, world) {
     const text = engineTextFrom(options)
-    const only = options.text('only')?.split(',')
+    const listed = options.text('only')
+    const only = listed === undefined ? undefined : listItems(listed)
     const unknown = only?.find((name) => !runNames.some((run) => run === name))
     if (unknown !== undefined) throw refused(`There is no run "${unknown}"`, `Use some of: ${runNames.join(', ')}`)
     const engine = namedEngine(text, options)
@@ -87,7 +89,8 @@ export const testCommand: Command = engineCommand({
     }
     const fileSystem = options.choice('file-system', fileSystems)
     const selection =
-      (only === undefined ? '' : ` --only ${only.join(',')}`) + (fileSystem === 'strict' ? ' --file-system strict' : '')
+      (only === undefined ? '' : ` --only ${quoted(only.join(','))}`) +
+      (fileSystem === 'strict' ? ' --file-system strict' : '')
     const tests = new PrintedTests(world, {
       keepsGoing: keepsGoing(options),
       baseline: await readBaseline(world, options, 'engine', engine.words + selection),

@@ -1,10 +1,10 @@
 import { join, normalize } from 'node:path'
+import { executableName, pythonCommand } from '../../../base/strings/platform'
 import { quoted } from '../../../base/strings/shell-words'
 import type { CommandWorld } from '../command'
 import { refused } from '../options'
-import { EXECUTABLE_ENDING } from '../user-code/own-code'
 import type { Commands } from './write-example'
-import { commandLines, createWithProtocol } from './write-example'
+import { commandLines, createWithProtocol, protocolFiles } from './write-example'
 
 interface Adapter extends Commands {
   readonly protocol: string
@@ -17,16 +17,16 @@ const inGo = (program: string): Adapter => ({
   protocol: 'protocol.go',
   build: [
     ['go', 'mod', 'tidy'],
-    ['go', 'build', '-o', program + EXECUTABLE_ENDING],
+    ['go', 'build', '-o', executableName(program)],
   ],
-  start: [`./${program}${EXECUTABLE_ENDING}`],
+  start: [`./${executableName(program)}`],
 })
 
 /** The command names the target folder, because the user's configuration of Cargo can move it. */
 const inRust = (program: string, target = './target'): Adapter => ({
   protocol: 'protocol.rs',
   build: [['cargo', 'build', '--bin', program, '--target-dir', target]],
-  start: [`${target}/debug/${program}${EXECUTABLE_ENDING}`],
+  start: [`${target}/debug/${executableName(program)}`],
 })
 
 /** The adapters, by the name of their folder in `resources/engines/for`. */
@@ -35,7 +35,7 @@ const adapters = new Map<string, Adapter>([
   ['bbolt', inGo('bbolt-engine')],
   ['fjall', inRust('fjall-engine')],
   ['redb', inRust('redb-engine')],
-  ['sqlite', { protocol: 'protocol.py', build: [], start: ['python3', 'main.py'] }],
+  ['sqlite', { protocol: 'protocol.py', build: [], start: [pythonCommand(), 'main.py'] }],
   [MINI_LSM, inRust(MINI_LSM_PROGRAM, '../target')],
 ])
 
@@ -70,7 +70,7 @@ export async function writeAdapter(
   const folder = id === MINI_LSM ? join(project, 'src', 'bin', MINI_LSM_PROGRAM) : project
   await createWithProtocol(world, folder, files, adapter.protocol)
   return [
-    `${folder} now contains the adapter for ${name}: ${[...files.keys(), adapter.protocol].join(', ')}.`,
+    `${folder} now contains the adapter for ${name}: ${[...files.keys(), ...protocolFiles(adapter.protocol)].join(', ')}.`,
     adapter.build.length === 0 ? 'Test it:' : 'Build and test it:',
     ...(project === '.' ? [] : [`cd ${quoted(project)}`]),
     ...commandLines(world, adapter),

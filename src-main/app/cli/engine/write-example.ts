@@ -1,8 +1,9 @@
 import { basename, dirname, extname, join } from 'node:path'
-import { quoted, quotedLine } from '../../../base/strings/shell-words'
+import { executableName, isWindows, pythonCommand } from '../../../base/strings/platform'
+import { execLine, quoted, quotedLine } from '../../../base/strings/shell-words'
 import type { CommandWorld } from '../command'
 import { refused } from '../options'
-import { createExample, EXECUTABLE_ENDING, programCommand } from '../user-code/own-code'
+import { createExample, programCommand } from '../user-code/own-code'
 
 /** The words of the commands for an engine that is an executable. */
 export interface Commands {
@@ -22,11 +23,22 @@ const languages: Readonly<Record<string, { readonly protocol: string; commands(p
   '.go': {
     protocol: 'protocol.go',
     commands: ({ file, protocol, program }) => ({
-      build: [['go', 'build', '-o', program, file, protocol]],
+      // Go builds all files that a command names, even those for another system.
+      build: [
+        [
+          'go',
+          'build',
+          '-o',
+          program,
+          file,
+          protocol,
+          protocol.replace(/\.go$/, isWindows() ? '_windows.go' : '_unix.go'),
+        ],
+      ],
       start: [program],
     }),
   },
-  '.py': { protocol: 'protocol.py', commands: ({ file }) => ({ build: [], start: ['python3', file] }) },
+  '.py': { protocol: 'protocol.py', commands: ({ file }) => ({ build: [], start: [pythonCommand(), file] }) },
   '.cpp': {
     protocol: 'protocol.hpp',
     commands: ({ file, program }) => ({
@@ -35,6 +47,10 @@ const languages: Readonly<Record<string, { readonly protocol: string; commands(p
     }),
   },
 }
+
+/** Returns a protocol file and those that it needs. Go has the code for each system in a file of its own. */
+export const protocolFiles = (protocol: string): readonly string[] =>
+  protocol === 'protocol.go' ? [protocol, 'protocol_unix.go', 'protocol_windows.go'] : [protocol]
 
 /** The file extensions for which there is an example engine. */
 export const exampleEndings = ['.mjs', ...Object.keys(languages)]
@@ -58,14 +74,14 @@ export async function writeExample(world: CommandWorld, file: string): Promise<r
     ]
   }
 
-  if (basename(file).toLowerCase() === language.protocol)
-    throw refused(`${language.protocol} is the name of the protocol file`, 'Choose another name')
+  if (protocolFiles(language.protocol).includes(basename(file).toLowerCase()))
+    throw refused(`${basename(file)} is the name of the protocol file`, 'Choose another name')
   await createWithProtocol(world, dirname(file), new Map([[basename(file), example]]), language.protocol)
   const folder = /[/\\]/.test(file) ? file.slice(0, -basename(file).length) : './'
   const commands = language.commands({
     file: folder + basename(file),
     protocol: folder + language.protocol,
-    program: folder + basename(file, ending) + EXECUTABLE_ENDING,
+    program: folder + executableName(basename(file, ending)),
   })
   const cargoHint = `To use crates, run this in a Cargo package instead: ${programCommand(world, 'engine new examples/adapter/main.rs')}`
   return [
@@ -80,7 +96,7 @@ export async function writeExample(world: CommandWorld, file: string): Promise<r
 /** Returns the lines that build and test an executable. @param options of the test, after a space */
 export const commandLines = (world: CommandWorld, { build, start }: Commands, options = ''): readonly string[] => [
   ...build.map(quotedLine),
-  programCommand(world, `engine test --exec ${quoted(quotedLine(start))}${options}`),
+  programCommand(world, `engine test --exec ${quoted(execLine(start))}${options}`),
 ]
 
 /**
@@ -97,12 +113,15 @@ export async function createWithProtocol(
   const existing = await world.listFolder(folder)
   const taken = existing.find((name) => files.has(name))
   if (taken !== undefined) throw refused(`${join(folder, taken)} exists already`, 'Choose another name or folder')
-  const protocolPath = join(folder, protocolName)
-  const protocol = await world.readExampleEngine(protocolName)
-  if (!existing.includes(protocolName)) await createExample(world, protocolPath, protocol)
-  else if (Buffer.compare(await world.readFile(protocolPath), protocol) !== 0)
-    throw refused(`${protocolPath} exists already, with other content`, 'Choose another folder')
-  for (const [name, bytes] of files) await createExample(world, join(folder, name), bytes)
+  const missing = new Map<string, Uint8Array>()
+  for (const name of protocolFiles(protocolName)) {
+    const path = join(folder, name)
+    const protocol = await world.readExampleEngine(name)
+    if (!existing.includes(name)) missing.set(name, protocol)
+    else if (Buffer.compare(await world.readFile(path), protocol) !== 0)
+      throw refused(`${path} exists already, with other content`, 'Choose another folder')
+  }
+  for (const [name, bytes] of [...missing, ...files]) await createExample(world, join(folder, name), bytes)
 }
 
 function rustCommands({ file, program }: Paths): Commands {
@@ -110,7 +129,7 @@ function rustCommands({ file, program }: Paths): Commands {
   if (example !== undefined) {
     return {
       build: [['cargo', 'build', '--example', example, '--target-dir', 'target']],
-      start: [`./target/debug/examples/${example}${EXECUTABLE_ENDING}`],
+      start: [`./target/debug/examples/${executableName(example)}`],
     }
   }
   // rustc names the crate after the file, and allows only these characters.

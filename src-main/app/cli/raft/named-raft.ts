@@ -1,6 +1,7 @@
 import { extname, resolve } from 'node:path'
+import { pythonCommand } from '../../../base/strings/platform'
 import { codeFilesOf, wordsOfCommand } from '../../../database/cluster/engines/user-engine'
-import { PYTHON, raftCompilers } from '../../../tools/own-raft/process/raft-languages'
+import { raftCompilers } from '../../../tools/own-raft/process/raft-languages'
 import type { RaftSource } from '../../../tools/own-raft/process/run-raft-job'
 import type { RunRaftJob } from '../../../tools/own-raft/raft-runner'
 import { isPlainCommand, nameOfCommand, withoutFolders } from '../../../base/strings/command-name'
@@ -8,7 +9,7 @@ import type { RaftCheck } from '../../../tools/own-raft/common/raft-checks'
 import { raftChecks } from '../../../tools/own-raft/common/raft-checks'
 import { textOfFile } from '../../session/common/file-kind'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { quoted } from '../../../base/strings/shell-words'
+import { execLine, quoted } from '../../../base/strings/shell-words'
 import type { CommandWorld } from '../command'
 import type { Option, ParsedOptions } from '../options'
 import { refused } from '../options'
@@ -87,10 +88,10 @@ export function namedRaft(file: string, command: string | undefined): NamedRaft 
   }
   const compiler = raftCompilers[ending]
   if (compiler !== undefined) return { ...named, source: { compiler: (executable) => compiler(path, executable) } }
-  if (ending === '.py') return { ...named, source: { command: [PYTHON, path] } }
+  if (ending === '.py') return { ...named, source: { command: [pythonCommand(), path] } }
   if (moduleEndings.includes(ending)) return { ...named, source: { module: path } }
   const endings = [...moduleEndings, '.py', ...Object.keys(raftCompilers)].join(', ')
-  throw refused(`"${file}" must end with ${endings}`, `For an executable, use --exec ${quoted(quoted(file))}`)
+  throw refused(`"${file}" must end with ${endings}`, `For an executable, use --exec ${quoted(execLine([file]))}`)
 }
 
 /**

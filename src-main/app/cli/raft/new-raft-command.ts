@@ -1,5 +1,6 @@
 import { extname } from 'node:path'
-import { quoted } from '../../../base/strings/shell-words'
+import { executableName } from '../../../base/strings/platform'
+import { execLine, quoted } from '../../../base/strings/shell-words'
 import { raftCompilers } from '../../../tools/own-raft/process/raft-languages'
 import type { Command } from '../command'
 import { exitStatus } from '../command'
@@ -49,9 +50,9 @@ export const newRaftCommand: Command = {
       throw refused(`"${file}" must end with .mjs, because the template with snapshots is only in JavaScript`)
     const template = hasSnapshots ? 'my-raft-snapshots.mjs' : `my-raft${ending}`
     const raftFile = await createExample(world, file, await world.readExampleRaft(template))
-    const executable = raftFile.slice(0, -ending.length)
+    const executable = executableName(raftFile.slice(0, -ending.length))
     const build = raftCompilers[ending]?.(raftFile, executable).map(quoted).join(' ')
-    const byHand = programCommand(world, `raft test --exec ${quoted(quoted(executable))}`)
+    const byHand = programCommand(world, `raft test --exec ${quoted(execLine([executable]))}`)
     await world.output.write(
       [
         `${file} is a complete Raft. Change it, and test it whenever you save it:`,

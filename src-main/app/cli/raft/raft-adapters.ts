@@ -1,9 +1,10 @@
 import { join } from 'node:path'
+import { executableName, isWindows } from '../../../base/strings/platform'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { quoted } from '../../../base/strings/shell-words'
 import type { CommandWorld } from '../command'
 import { refused } from '../options'
-import { EXECUTABLE_ENDING, programCommand } from '../user-code/own-code'
+import { programCommand } from '../user-code/own-code'
 
 /** A test file, because only those can use `testing/synctest`. */
 export const MIT_ADAPTER_FILE = 'dingo_test.go'
@@ -35,24 +36,29 @@ export async function addMitAdapter(world: CommandWorld, given: string): Promise
       'go.mod',
       ['.', '..', '../..'].map((up) => join(folder, up)),
     )) !== undefined
-  const program = `dingo-raft${EXECUTABLE_ENDING}`
+  const program = executableName('dingo-raft')
+  const build = `${mitBuildCommand} ${program}`
   const path = join(folder, MIT_ADAPTER_FILE)
   await copyAdapter(world, 'mit-adapter.go', path)
   return [
     `${path} runs your solution unchanged. Build it with Go 1.25 or later, and test it:`,
     `cd ${quoted(folder)}`,
     // The labs of 2020 import "../labrpc".
-    `${hasModule ? '' : 'GO111MODULE=off '}${mitBuildCommand} ${program}`,
+    hasModule ? build : withVariable('GO111MODULE=off', build),
     programCommand(world, `raft test --exec ./${program}`),
     'If you have written snapshots, test them, too:',
     programCommand(world, `raft test --exec ${quoted(`./${program} --snapshots`)}`),
   ]
 }
 
+/** PowerShell cannot set a variable for a single command. */
+const withVariable = (setting: string, command: string): string =>
+  isWindows() ? `cmd /c "set ${setting}&& ${command}"` : `${setting} ${command}`
+
 /** Writes the adapter for etcd's Raft into a folder. Otherwise as {@link addMitAdapter}. */
 export async function addEtcdAdapter(world: CommandWorld, folder: string): Promise<readonly string[]> {
   const hasModule = (await world.listFolder(folder)).includes('go.mod')
-  const program = `etcd-adapter${EXECUTABLE_ENDING}`
+  const program = executableName('etcd-adapter')
   const path = join(folder, 'etcd-adapter.go')
   await copyAdapter(world, 'etcd-adapter.go', path)
   return [

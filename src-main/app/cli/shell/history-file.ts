@@ -1,7 +1,7 @@
 import { appendFile, chmod, mkdir, readFile, writeFile } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { printableLine } from '../../../base/strings/visible-text'
-import { quoted } from '../../../base/strings/shell-words'
+import { posixQuoted } from '../../../base/strings/shell-words'
 import type { Command } from '../command'
 import type { ParsedOptions } from '../options'
 import { EXECUTABLE } from '../../../database/cluster/engines/user-engine'
@@ -42,7 +42,7 @@ const plainKey = /^[\p{L}\p{N}_:./@ -]+$/u
 
 /** Returns the line without its comment, which can contain anything. */
 export const withoutComment = (line: string, words: readonly string[]): string =>
-  line.includes('#') ? words.map(quoted).join(' ') : line
+  line.includes('#') ? words.map(posixQuoted).join(' ') : line
 
 /**
  * Reduces a command to what is known to be harmless, or returns undefined if all of it is. Call it only for a command that
@@ -60,5 +60,5 @@ export function withoutSecrets(path: readonly string[], command: Command, option
   )
   // A single word is a row or a value.
   const key = options.words.length === 2 ? options.words.slice(0, 1).filter((word) => plainKey.test(word)) : []
-  return `${[...path, ...given, ...key].map(quoted).join(' ')} `
+  return `${[...path, ...given, ...key].map(posixQuoted).join(' ')} `
 }

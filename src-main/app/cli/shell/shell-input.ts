@@ -1,5 +1,5 @@
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { quotedLine, typedWords } from '../../../base/strings/shell-words'
+import { posixQuoted, typedWords } from '../../../base/strings/shell-words'
 import type { CommandWorld } from '../command'
 import { refused } from '../options'
 import { ourWords } from './other-tools'
@@ -28,7 +28,7 @@ export async function* transactionLines(read: LineSource, signal: AbortSignal, b
     const [verb = ''] = first.toLowerCase() === 'keys' ? [first] : ourWords([first])
     if (verb === 'exit' || line.trim() === '\\q') return
     // `txn` refuses a malformed line, and then does not commit the others.
-    yield isUnfinished || operator !== undefined ? line : quotedLine([...name, verb, ...rest])
+    yield isUnfinished || operator !== undefined ? line : [...name, verb, ...rest].map(posixQuoted).join(' ')
     if (begin !== undefined && name.length === 0 && (verb === 'commit' || verb === 'rollback')) return
   }
 }

@@ -14,9 +14,6 @@ const DOES_NOT_LOAD = 3
 /** Longer lines are shortened to this number of characters. Terminals would wrap longer texts over many lines. */
 const LONGEST_LINE = 300
 
-/** The file extension of programs on this system. */
-export const EXECUTABLE_ENDING = process.platform === 'win32' ? '.exe' : ''
-
 /** Whether an error says that the user's code does not load or start. */
 export const doesNotLoad = (thrown: unknown): boolean =>
   SandboxError.is(thrown) && (thrown.code.startsWith('ENGINE_') || thrown.details['doesNotLoad'] === true)

@@ -9,7 +9,7 @@ import { Emitter } from '../../../base/emitter'
 import { SerialQueue } from '../../../base/queues'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/app/text'
-import { quotedLine } from '../../../base/strings/shell-words'
+import { execLine } from '../../../base/strings/shell-words'
 import type { Machine } from '../machine'
 import type { EngineCode } from './engine-source'
 import { ExampleCopy } from './example-copy'
@@ -152,7 +152,7 @@ export class RaftBench {
     const { own, disk, runners, readExample, copiesDirectory } = this.#parts
     const isInTab = runners === undefined
     const files = own.list.map((code, place): KnownRaft => {
-      const location = 'module' in code ? code.module : quotedLine(code.command)
+      const location = 'module' in code ? code.module : execLine(code.command)
       const choice = { raftId: ownId(place), title: rawEngineTitle(code), language: undefined, location }
       return { code, choice: { ...choice, hasCode: sourceOf(code) !== undefined } }
     })

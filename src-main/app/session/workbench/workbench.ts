@@ -8,7 +8,7 @@ import type { FileSystem } from '../../../base/env/common/file-systems'
 import { SerialQueue } from '../../../base/queues'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { english, text } from '../../../words/app/text'
-import { quotedLine } from '../../../base/strings/shell-words'
+import { execLine } from '../../../base/strings/shell-words'
 import { benchedWith } from '../../../tools/workbench/bench/bench-engines'
 import type { TestEvent } from '../../../tools/workbench/engine-tests'
 import { atEachChange, EngineTests } from '../../../tools/workbench/engine-tests'
@@ -234,7 +234,7 @@ export class Workbench {
         engineId: this.#idOf(engine),
         title: rawEngineTitle(engine),
         kind: 'own',
-        location: 'module' in engine ? engine.module : quotedLine(engine.command),
+        location: 'module' in engine ? engine.module : execLine(engine.command),
         isModule: 'module' in engine,
       })),
       {

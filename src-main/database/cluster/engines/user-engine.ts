@@ -1,5 +1,6 @@
-import { basename, resolve, sep } from 'node:path'
-import { quotedLine } from '../../../base/strings/shell-words'
+import { basename, resolve } from 'node:path'
+import { isWindows, pythonCommand } from '../../../base/strings/platform'
+import { execLine } from '../../../base/strings/shell-words'
 import { wordsOfLine } from '../../../base/strings/words-of-line'
 import type { PlainData } from '../plain-data'
 import type { RawEngineName } from './raw-engine-registry'
@@ -34,8 +35,11 @@ export const userEngineFrom = (text: string): UserEngine =>
   text.startsWith(EXECUTABLE) ? { command: wordsOfCommand(text.slice(EXECUTABLE.length)) } : { module: resolve(text) }
 
 /** Splits the command of an executable. @throws SandboxError INVALID_ARGUMENT, as {@link wordsOfLine} */
-export const wordsOfCommand = (command: string): readonly string[] =>
-  wordsOfLine(command, { keepsBackslashes: sep === '\\' })
+export function wordsOfCommand(command: string): readonly string[] {
+  const words = wordsOfLine(command, { keepsBackslashes: isWindows() })
+  // Windows does not read the #! line of a script.
+  return isWindows() && /\.py$/i.test(words[0] ?? '') ? [pythonCommand(), ...words] : words
+}
 
 /** Returns the absolute paths of an engine's code. The files of a command are its words with a slash or dot. */
 export const codeFilesOf = (engine: UserEngine): readonly string[] =>
@@ -46,7 +50,7 @@ export const codeFilesOf = (engine: UserEngine): readonly string[] =>
 /** Returns an engine's name for display: `rocksdb`, `my-engine.mjs`, `./my-engine --flag`. */
 export function rawEngineTitle(engine: RawEngineSpec): string {
   if (typeof engine === 'string') return engine
-  return 'command' in engine ? quotedLine(engine.command) : basename(engine.module)
+  return 'command' in engine ? execLine(engine.command) : basename(engine.module)
 }
 
 /** The settings may change between starts. */

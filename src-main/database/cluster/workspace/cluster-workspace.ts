@@ -7,7 +7,7 @@ import { SerialQueue } from '../../../base/queues'
 import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/database/text'
-import { quotedLine, quoted } from '../../../base/strings/shell-words'
+import { execLine, quoted } from '../../../base/strings/shell-words'
 import type { Disk, Env } from '../../../base/env'
 import { makeDurableDirectory, LOCK_FILE_NAME } from '../../../base/env'
 import { joinDiskPath, toDiskPath } from './disk-path'
@@ -280,7 +280,7 @@ async function checkEngineMayRun(
   { engine, allowsEngine }: ClusterOptions,
 ): Promise<void> {
   if (engine !== undefined || typeof own === 'string' || (await allowsEngine?.(own)) === true) return
-  const module = 'command' in own ? `exec:${quotedLine(own.command)}` : own.module
+  const module = 'command' in own ? `exec:${execLine(own.command)}` : own.module
   throw new SandboxError('WORKSPACE_RUNS_CODE', text('clusterErrors.runsCode', { directory, engine: module }), {
     advice: text('advice.trustEngine', { engine: quoted(module) }),
     details: { directory, module },

@@ -3,6 +3,3 @@ export const raftCompilers: Readonly<Record<string, (file: string, executable: s
   '.go': (file, executable) => ['go', 'build', '-o', executable, file],
   '.rs': (file, executable) => ['rustc', '-O', '--crate-name=raft', '-o', executable, file],
 }
-
-/** Runs files that end with `.py`. */
-export const PYTHON = process.platform === 'win32' ? 'python' : 'python3'

@@ -1,4 +1,5 @@
 import { basename, extname } from 'node:path'
+import { pythonCommand } from '../../../base/strings/platform'
 import type { CompiledProgram } from '../../../base/env/real/processes/compile-program'
 import { compileProgram } from '../../../base/env/real/processes/compile-program'
 import { untilAborted } from '../../../base/env/until-aborted'
@@ -6,7 +7,7 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/tools/text'
 import type { RunRaftJob } from '../raft-runner'
 import { raftInterrupted } from '../supervise-raft-job'
-import { PYTHON, raftCompilers } from './raft-languages'
+import { raftCompilers } from './raft-languages'
 import type { RaftSource } from './run-raft-job'
 import { raftJobRunner } from './run-raft-job'
 
@@ -45,7 +46,7 @@ export function sourceRaftRunners(program: string, readFile: (file: string) => P
 
   async function runnable(file: string, signal: AbortSignal): Promise<RaftSource> {
     const compiler = raftCompilers[extname(file)]
-    if (compiler === undefined) return file.endsWith('.py') ? { command: [PYTHON, file] } : { module: file }
+    if (compiler === undefined) return file.endsWith('.py') ? { command: [pythonCommand(), file] } : { module: file }
     const bytes = await readFile(file).catch(() => {
       const reason = text('engineErrors.noFile')
       throw new SandboxError('INVALID_ARGUMENT', text('ownRaft.notLoaded', { file: basename(file), reason }))

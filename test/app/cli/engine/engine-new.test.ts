@@ -3,6 +3,10 @@ import { describe, expect, it } from 'vitest'
 import { CommandLine } from '../support'
 
 const resource = (file: string) => readFileSync(`resources/engines/${file}`, 'utf8')
+const withSystemFiles = (protocol: string) => [
+  protocol,
+  ...(protocol.endsWith('.go') ? ['protocol_unix.go', 'protocol_windows.go'] : []),
+]
 
 function commandLine(existing: Readonly<Record<string, string>> = {}) {
   const commands = new CommandLine()
@@ -29,13 +33,20 @@ describe('engine new', () => {
 
   it.each([
     ['.rs', 'protocol.rs', 'rustc --edition 2021 -g -C opt-level=1 ./mine.rs -o ./mine'],
-    ['.go', 'protocol.go', 'go build -o ./mine ./mine.go ./protocol.go'],
+    ['.go', 'protocol.go', 'go build -o ./mine ./mine.go ./protocol.go ./protocol_unix.go'],
     ['.cpp', 'protocol.hpp', 'c++ -std=c++17 -g -O1 ./mine.cpp -o ./mine'],
-  ])('writes two files for %s, and says how to build and test them', async (ending, protocol, build) => {
-    const { engineNew, files } = commandLine()
-    expect((await engineNew(`mine${ending}`)).next).toEqual([build, 'dingo-sandbox engine test --exec ./mine --watch'])
-    expect(files()).toEqual({ [`mine${ending}`]: resource(`my-engine${ending}`), [protocol]: resource(protocol) })
-  })
+  ])(
+    'writes an engine and its protocol for %s, and says how to build and test them',
+    async (ending, protocol, build) => {
+      const { engineNew, files } = commandLine()
+      expect((await engineNew(`mine${ending}`)).next).toEqual([
+        build,
+        'dingo-sandbox engine test --exec ./mine --watch',
+      ])
+      const protocols = Object.fromEntries(withSystemFiles(protocol).map((name) => [name, resource(name)]))
+      expect(files()).toEqual({ [`mine${ending}`]: resource(`my-engine${ending}`), ...protocols })
+    },
+  )
 
   it('builds an example of a Cargo package with Cargo, so that it can use crates', async () => {
     expect((await commandLine().engineNew('examples/adapter/main.rs')).next).toEqual([
@@ -89,7 +100,9 @@ describe('engine new --for', () => {
     const written = Object.keys(files()).filter((path) => !(path in course))
     const own = readdirSync(`resources/engines/for/${name}`)
     const protocol = own.find((file) => file.startsWith('main.'))?.replace('main', 'protocol')
-    expect(written.map((path) => path.split('/').at(-1)).sort()).toEqual([...own, protocol].sort())
+    expect(written.map((path) => path.split('/').at(-1)).sort()).toEqual(
+      [...own, ...withSystemFiles(protocol ?? '')].sort(),
+    )
   })
 
   it('names the folder after the engine, and prints the commands that build and test it', async () => {

@@ -6,12 +6,13 @@ import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { pathToFileURL } from 'node:url'
-import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
+import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { LOCK_FILE_NAME } from '../../../../src-main/base/env'
 import { lockHolder, RealDisk } from '../../../../src-main/base/env/real'
 import type { ProcessIdentity } from '../../../../src-main/base/env/real/processes/process-identity'
 import { mayBeAlive, ownIdentity } from '../../../../src-main/base/env/real/processes/process-identity'
 import { needsLinux, needsUnix } from '../../../support/left-out'
+import { pretendPlatform } from '../../../support/pretend-platform'
 
 /** Another process that takes and releases locks on request. */
 class Holder {
@@ -192,9 +193,8 @@ describe('mayBeAlive', () => {
     expect(await mayBeAlive({ ...gone, pidNamespace: 'pid:[1]' }, own)).toBe(true)
   })
 
-  it('recognizes a reused process id with ps, as on macOS', needsUnix('ps'), async (context) => {
-    const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('darwin')
-    context.onTestFinished(() => platform.mockRestore())
+  it('recognizes a reused process id with ps, as on macOS', needsUnix('ps'), async () => {
+    pretendPlatform('darwin')
     const onMac = await ownIdentity()
     expect(onMac.startTicks).toMatch(/^\w{3} \w{3} +\d+ [\d:]+ \d{4}$/)
     expect(await mayBeAlive(onMac, onMac)).toBe(true)

@@ -1,0 +1,50 @@
+import { expect, it } from 'vitest'
+import { execLine, quoted } from '../../../src-main/base/strings/shell-words'
+import { wordsOfCommand } from '../../../src-main/database/cluster/engines/user-engine'
+import { pretendPlatform } from '../../support/pretend-platform'
+import { CommandLine } from './support'
+
+it.each([
+  ['engine', 'e.go', 'go build -o ./e.exe ./e.go ./protocol.go ./protocol_windows.go\n'],
+  ['engine', 'my engine.py', `--exec "python './my engine.py'" --watch`],
+  ['raft', 'r.go', 'go build -o ./r.exe ./r.go\n'],
+  ['raft', 'my raft.rs', `--exec "'./my raft.exe'"`],
+])('prints commands for Windows after %s new %s', async (subject, file, command) => {
+  pretendPlatform('win32')
+  expect((await new CommandLine().run(subject, 'new', file)).stdout).toContain(command)
+})
+
+it('sets a variable for a build in a way that PowerShell and cmd understand', async () => {
+  pretendPlatform('win32')
+  const commands = new CommandLine()
+  commands.files.set('lab/raft.go', Buffer.from(''))
+  const { stdout } = await commands.run('raft', 'new', '--mit', 'lab')
+  expect(stdout).toMatch(/^cmd \/c "set GO111MODULE=off&& go test .* dingo-raft\.exe"$/m)
+})
+
+it.each([
+  ['a:1,b:2', '"a:1,b:2"'],
+  ['@a', '"@a"'],
+  [String.raw`\\server\share\a.mjs`, String.raw`"\\server\share\a.mjs"`],
+  [String.raw`C:\$o'brien`, String.raw`'C:\$o''brien'`],
+])('quotes %s for PowerShell', (word, expected) => {
+  pretendPlatform('win32')
+  expect(quoted(word)).toBe(expected)
+})
+
+it.each(['win32', 'linux'] as const)('reads back the command of an executable on %s', (platform) => {
+  pretendPlatform(platform)
+  const words = [String.raw`\\server\c$\a.exe`, 'C:\\my files\\', `o'brien "x"`, '', '#1', 'a;b']
+  expect(wordsOfCommand(execLine(words))).toEqual(words)
+})
+
+it('runs a file in Python with Python on Windows, which knows no #! line', () => {
+  pretendPlatform('win32')
+  expect(wordsOfCommand('./mine.PY --flag')).toEqual(['python', './mine.PY', '--flag'])
+})
+
+it('accepts a list whose commas PowerShell has replaced by spaces', async () => {
+  const commands = new CommandLine()
+  commands.runEngine = () => Promise.resolve({ findings: [], checks: 1, notes: [], skipped: undefined, tookMs: 1 })
+  expect((await commands.run('engine', 'test', 'level', '--only', 'volume corruption')).stdout).toContain('in 2 checks')
+})

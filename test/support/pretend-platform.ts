@@ -1,0 +1,9 @@
+import { onTestFinished, vi } from 'vitest'
+
+/** Changes `process.platform` until the test ends, or calls the returned function. */
+export function pretendPlatform(platform: NodeJS.Platform): () => void {
+  const spy = vi.spyOn(process, 'platform', 'get').mockReturnValue(platform)
+  const restore = () => spy.mockRestore()
+  onTestFinished(restore)
+  return restore
+}
