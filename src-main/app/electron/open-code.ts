@@ -4,8 +4,10 @@ import { pathToFileURL } from 'node:url'
 import { app, shell } from 'electron'
 
 /** The address at which Visual Studio Code opens a line of a file. @param path absolute @param line from 1 */
-export const codeAddress = (path: string, line: number): string =>
-  `vscode://file${pathToFileURL(path).pathname}:${String(line)}`
+export function codeAddress(path: string, line: number): string {
+  const { host, pathname } = pathToFileURL(path)
+  return `vscode://file${host === '' ? '' : `//${host}`}${pathname}:${String(line)}`
+}
 
 /** Returns the folder of the repository, or undefined in a package, which has no sources. @param built the folder `out/main` */
 export function checkoutAround(built: string): string | undefined {

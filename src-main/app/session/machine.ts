@@ -34,6 +34,8 @@ export interface Machine {
   readonly createRaftRunners?: () => RaftRunners
   /** Calls back when one of the files or other code in their folders has changed. @returns stops watching */
   watchCode(files: readonly string[], onChange: () => void): () => void
+  /** Resolves links and letter case; returns undefined if there is no such file. A browser tab has neither. */
+  readonly realPath?: (path: string) => Promise<string | undefined>
   readonly resources: ProgramResources
 }
 

@@ -133,10 +133,15 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     random,
     disk: env.disk,
     startsAfter: options.startsAfter,
-    recents: new RecentWorkspaces(env.disk, joinDiskPath(userData, 'recent-workspaces.json'), (damage) => {
-      log.write('warning', 'recent-workspaces.damaged', { error: damage.serialize() })
-      session.warn(damage)
-    }),
+    recents: new RecentWorkspaces(
+      env.disk,
+      joinDiskPath(userData, 'recent-workspaces.json'),
+      (damage) => {
+        log.write('warning', 'recent-workspaces.damaged', { error: damage.serialize() })
+        session.warn(damage)
+      },
+      machine.realPath,
+    ),
     openHost: async (clusterOptions) =>
       machine.openHost({
         ...clusterOptions,

@@ -7,6 +7,7 @@ import { TOPOLOGY_LIMITS } from '../../database/cluster/cluster-topology'
 import { toDiskPath } from '../../database/cluster/workspace/disk-path'
 import { PlainData } from '../../database/cluster/plain-data'
 import { rawEngineTitle } from '../../database/cluster/engines/user-engine'
+import type { Machine } from './machine'
 import type { OpenRequest, RecentWorkspace } from './session-view'
 
 /** The state of the folder is not saved, but read with the list. */
@@ -25,6 +26,7 @@ export class RecentWorkspaces {
   readonly #disk: Disk
   readonly #path: string
   readonly #onDamage: (error: SandboxError) => void
+  readonly #realPath: Machine['realPath']
   readonly #changes = new SerialQueue()
   /** The last error about a damaged file, so that it is reported only once. */
   #reportedDamage: string | undefined
@@ -33,7 +35,8 @@ export class RecentWorkspaces {
    * @param path a Disk path whose folder exists
    * @param onDamage called once; the list is then empty, and the next change replaces the file
    */
-  constructor(disk: Disk, path: string, onDamage: (error: SandboxError) => void) {
+  constructor(disk: Disk, path: string, onDamage: (error: SandboxError) => void, realPath?: Machine['realPath']) {
+    this.#realPath = realPath
     this.#disk = disk
     this.#path = path
     this.#onDamage = onDamage
@@ -41,12 +44,22 @@ export class RecentWorkspaces {
 
   /** Moves a workspace to the top. @throws SandboxError DISK_* */
   remember(workspace: RememberedWorkspace): Promise<void> {
-    return this.#change((kept) => [workspace, ...without(kept, workspace.directory)].slice(0, MOST_KEPT))
+    return this.#change(async (kept) => {
+      const isSame = await Promise.all(kept.map(({ directory }) => this.isSameFolder(directory, workspace.directory)))
+      return [workspace, ...kept.filter((_, at) => isSame[at] === false)].slice(0, MOST_KEPT)
+    })
+  }
+
+  /** Whether two absolute paths lead to one folder, also through links or in another letter case. */
+  async isSameFolder(left: string, right: string): Promise<boolean> {
+    if (left === right) return true
+    const real = await this.#realPath?.(left)
+    return real !== undefined && real === (await this.#realPath?.(right))
   }
 
   /** Removes a cluster from the list, but keeps its folder. @throws SandboxError DISK_* */
   forget(directory: string): Promise<void> {
-    return this.#change((kept) => without(kept, directory))
+    return this.#change((kept) => Promise.resolve(without(kept, directory)))
   }
 
   /**
@@ -58,9 +71,9 @@ export class RecentWorkspaces {
     return Promise.all(kept.map((workspace) => this.#inspect(workspace, openDirectory)))
   }
 
-  #change(how: (kept: readonly RememberedWorkspace[]) => readonly RememberedWorkspace[]): Promise<void> {
+  #change(how: (kept: readonly RememberedWorkspace[]) => Promise<readonly RememberedWorkspace[]>): Promise<void> {
     return this.#changes.run(async () => {
-      const workspaces = how(await this.#read())
+      const workspaces = await how(await this.#read())
       const text = `${JSON.stringify({ version: FILE_VERSION, workspaces }, null, 2)}\n`
       await this.#disk.replaceFile(this.#path, new TextEncoder().encode(text))
     })

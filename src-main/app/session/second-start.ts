@@ -43,8 +43,7 @@ export async function openForSecondStart(
   if (!opensCluster || (workspace === undefined && !isEphemeral && !changesCluster(options))) return IN_FRONT
   const { where } = await startRequest(session, options, surroundings)
   const directory = where.kind === 'directory' ? resolve(where.directory) : undefined
-  const opened = (await session.recent()).find(({ state }) => state === 'open')
-  if (directory !== undefined && opened?.directory === directory && !changesCluster(options)) {
+  if (directory !== undefined && (await session.hasOpen(directory)) && !changesCluster(options)) {
     return `Its window shows the cluster in ${directory}.`
   }
   if (session.view.remote?.lab !== undefined || session.view.phase === 'closed') await askFirst(program)

@@ -213,9 +213,15 @@ export class Session {
     return recents.map((each) => (each.state === 'open' ? { ...each, ...host?.topology } : each))
   }
 
+  /** Whether an absolute path leads to the folder of the open cluster. */
+  async hasOpen(directory: string): Promise<boolean> {
+    const open = this.#open?.workspace?.directory
+    return open !== undefined && this.#parts.recents.isSameFolder(open, directory)
+  }
+
   /** Closes the cluster if it is open, and deletes it from disk. @throws the errors of deleteWorkspace */
   async remove(directory: string): Promise<void> {
-    if (this.#open?.workspace?.directory === directory) await this.close()
+    if (await this.hasOpen(directory)) await this.close()
     await deleteWorkspace(this.#parts.disk, directory)
     await this.forget(directory)
   }

@@ -1,6 +1,7 @@
 import { join } from 'node:path'
 import type { Env } from '../../base/env'
 import { watchCode } from '../../base/env/real'
+import { pathWithoutLinks } from '../../base/env/real/real-path'
 import { toDiskPath } from '../../database/cluster/workspace/disk-path'
 import { hostFigures } from '../../database/cluster/host-figures'
 import type { HostKind } from '../../database/cluster/program'
@@ -39,6 +40,7 @@ export function thisComputer({ host, env, built }: ThisComputerOptions): Machine
     createEngineRunner: (interrupt) => engineRunner(program('engine-process'), interrupt),
     createRaftRunners: () => sourceRaftRunners(program('raft-process'), (file) => env.disk.readFile(toDiskPath(file))),
     watchCode,
+    realPath: pathWithoutLinks,
     resources: {
       disk: env.disk,
       lessonsDirectory: resource('lessons'),

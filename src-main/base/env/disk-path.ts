@@ -2,6 +2,8 @@ import { SandboxError } from '../errors/sandbox-error'
 
 /** Two slashes begin the name of another machine: `//server/share`. */
 const ROOT = /^(?:[A-Za-z]:|\/(?=\/[^/]))?\//
+/** A share is a root like a drive, because its server is not a directory. */
+const SHARE = /^\/\/[^/]+\/[^/]+/
 /**
  * Matches most paths that are already normalized. This shortcut matters because each disk operation checks its path.
  */
@@ -30,7 +32,7 @@ export function normalizePath(path: string): string {
 
 /** The names in a path; none for the root. */
 export function pathSegments(path: string): readonly string[] {
-  const below = path.slice(rootEnd(path))
+  const below = path.slice(rootEnd(path) + (path.startsWith('//') ? 1 : 0))
   return below === '' ? [] : below.split('/')
 }
 
@@ -39,7 +41,8 @@ export function parentPath(path: string): string {
   return path.slice(0, Math.max(path.lastIndexOf('/'), rootEnd(path)))
 }
 
-const rootEnd = (path: string): number => path.indexOf('/') + (path.startsWith('//') ? 2 : 1)
+const rootEnd = (path: string): number =>
+  path.startsWith('//') ? (SHARE.exec(path)?.[0].length ?? path.length) : path.indexOf('/') + 1
 
 export function joinPath(directory: string, name: string): string {
   return directory.endsWith('/') ? directory + name : `${directory}/${name}`

@@ -15,6 +15,9 @@ const codeFile = /\.(?:[cm]?[jt]s|wasm|node|py)$/
 const compiledFile = /\.(?:go|rs|java|kt|scala|c|cc|cpp|h|hpp|cs|zig|rb|exs?|hs|ml|clj)$/
 const skipped = /^(?:node_modules$|\.)/
 
+/** Windows starts `mine.exe` for the command `Mine`, and macOS ignores letter case, too. */
+const plainName = (name: string): string => name.toLowerCase().replace(/\.exe$/, '')
+
 /**
  * Calls back when one of the files has changed, or other code in their folders, without `node_modules`.
  *
@@ -24,11 +27,11 @@ const skipped = /^(?:node_modules$|\.)/
 export function watchCode(files: readonly string[], onChange: () => void): () => void {
   let timer: NodeJS.Timeout | undefined
   const watchers: FSWatcher[] = []
-  const names = new Set(files.map((file) => basename(file)))
+  const names = new Set(files.map((file) => plainName(basename(file))))
   for (const path of foldersIn([...new Set(files.map(dirname))])) {
     const watcher = watch(path, (_event, name) => {
       if (name === null) return
-      if (!(names.has(name) || codeFile.test(name) || (names.has('*') && compiledFile.test(name)))) return
+      if (!(names.has(plainName(name)) || codeFile.test(name) || (names.has('*') && compiledFile.test(name)))) return
       clearTimeout(timer)
       timer = setTimeout(onChange, QUIET_MS)
     })

@@ -16,7 +16,7 @@ export interface UnsyncedFile {
   readonly isNameUnsynced: boolean
 }
 
-/** The files and directories of a simulated disk. Paths must be normalized. `/`, `C:/` and `//` are the same root. */
+/** The files and directories of a simulated disk. Paths must be normalized. `/`, `C:/` and `//server/share` are the same root. */
 export class StoredTree {
   readonly root: StoredDirectory
   readonly journal: NameJournal

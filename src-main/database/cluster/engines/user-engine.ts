@@ -53,11 +53,19 @@ export function rawEngineTitle(engine: RawEngineSpec): string {
   return 'command' in engine ? execLine(engine.command) : basename(engine.module)
 }
 
-/** The settings may change between starts. */
+/** The settings may change between starts. Links are not followed, because a path may come from an untrusted workspace. */
 export const isSameRawEngine = (left: RawEngineSpec, right: RawEngineSpec): boolean => codeOf(left) === codeOf(right)
 
-const codeOf = (engine: RawEngineSpec): string =>
-  typeof engine === 'string' ? engine : JSON.stringify('command' in engine ? engine.command : engine.module)
+function codeOf(engine: RawEngineSpec): string {
+  if (typeof engine === 'string') return engine
+  if ('module' in engine) return JSON.stringify(comparablePath(engine.module))
+  const [executable = '', ...args] = engine.command
+  return JSON.stringify([comparablePath(executable), ...args])
+}
+
+/** Windows has two separators, and its terminals differ in the case of the drive letter. */
+const comparablePath = (path: string): string =>
+  isWindows() ? path.replaceAll('/', '\\').replace(/[A-Z]/g, (letter) => letter.toLowerCase()) : path
 
 export function readRawEngineSpec(data: PlainData): RawEngineSpec {
   if (data.isText) return data.oneOf(rawEngineNames)

@@ -31,7 +31,11 @@ export async function importEngineModule(path: string, address: string): Promise
       cause instanceof SyntaxError && address.startsWith('file:')
         ? text('engineErrors.findLine', { path: quoted(path) })
         : undefined
-    throw refuse(text('engineErrors.quoted', { text: `${String(cause)}${placeIn(path, cause)}` }), cause, advice)
+    throw refuse(
+      text('engineErrors.quoted', { text: `${String(cause)}${placeIn(path, address, cause)}` }),
+      cause,
+      advice,
+    )
   }
   const module = exported.default
   if (typeof module?.open !== 'function' || typeof module.name !== 'string') {
@@ -41,9 +45,11 @@ export async function importEngineModule(path: string, address: string): Promise
 }
 
 /** Browsers based on Chromium do not know the line of a syntax error. @returns ` (my-engine.mjs:63)`, or nothing */
-function placeIn(path: string, thrown: unknown): string {
+function placeIn(path: string, address: string, thrown: unknown): string {
   // Firefox has `lineNumber`, Safari `line`.
   const error = Object(thrown) as Partial<Error & Record<'line' | 'lineNumber', number>>
-  const line = error.line ?? error.lineNumber ?? Number.parseInt(error.stack?.split(`${path}:`)[1] ?? '')
+  // A stack names an ES module by its URL, which has neither backslashes nor spaces.
+  const after = (name: string) => error.stack?.split(`${name}:`)[1]
+  const line = error.line ?? error.lineNumber ?? Number.parseInt(after(address) ?? after(path) ?? '')
   return line > 0 ? ` (${withoutFolders(path)}:${String(line)})` : ''
 }

@@ -40,7 +40,7 @@ describe('on Windows', () => {
     const path = joinDiskPath(toDiskPath('//server\\share'), 'clusters')
     expect(normalizePath(path)).toBe('//server/share/clusters')
     expect(parentPath(path)).toBe('//server/share')
-    expect(pathSegments(path)).toEqual(['server', 'share', 'clusters'])
+    expect(pathSegments(path)).toEqual(['clusters'])
     pretend('linux')
     expect(toDiskPath('//clusters')).toBe('/clusters')
   })
