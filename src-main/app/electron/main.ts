@@ -32,6 +32,7 @@ import { recoverFromCrashes, openMainWindow } from './main-window'
 import { resolveMenuLanguage, labels } from './menu/labels'
 import type { CommandTarget } from './menu/commands'
 import type { MenuText } from './menu/labels'
+import { addToolFoldersToPath } from '../../base/env/real/processes/tool-folders'
 import { showMenu } from './menu/menu'
 import { GracefulQuit } from './graceful-quit'
 import { OpenedItems } from './opened-items'
@@ -45,6 +46,7 @@ const PAGE_USABLE_WITHIN_MS = 3000
 
 function main(): void {
   escapeOutput()
+  addToolFoldersToPath()
   const fatalErrors = new FatalErrorHandler({
     clock: hostEnv().clock,
     async showMessage(sentence) {
