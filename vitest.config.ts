@@ -24,7 +24,6 @@ const inNode = {
   ...shared,
   environment: 'node',
   alias: { electron: join(import.meta.dirname, 'test/support/fake-electron.ts') },
-  globalSetup: 'test/support/own-user-data.ts',
 } as const
 
 const inPage = {
@@ -52,6 +51,7 @@ export default defineConfig({
   test: {
     // One file per processor, of any project.
     maxWorkers: '100%',
+    globalSetup: 'test/support/own-user-data.ts',
     sequence: { sequencer: WindowFirst },
     projects: [
       {

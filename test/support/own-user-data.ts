@@ -1,13 +1,51 @@
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { mkdir, mkdtemp, realpath, rm } from 'node:fs/promises'
+import { homedir, tmpdir } from 'node:os'
 import { join } from 'node:path'
+import type { TestProject } from 'vitest/node'
+
+declare module 'vitest' {
+  interface ProvidedContext {
+    /** The temporary folder of this test run. It contains the home folder. */
+    runDirectory: string
+  }
+}
+
+/** The variables with which tools still find their installation or settings, and their defaults in the real home folder. */
+const TOOL_PATHS = {
+  ASDF_DATA_DIR: '.asdf',
+  RUSTUP_HOME: '.rustup',
+  XAUTHORITY: '.Xauthority',
+  npm_config_userconfig: '.npmrc',
+}
+
+/** The variables that name a user's folders on Linux, macOS or Windows, and their places in the home folder. */
+const USER_FOLDERS = {
+  HOME: '',
+  USERPROFILE: '',
+  APPDATA: 'AppData/Roaming',
+  LOCALAPPDATA: 'AppData/Local',
+  XDG_CACHE_HOME: '.cache',
+  XDG_CONFIG_HOME: '.config',
+  XDG_DATA_HOME: '.local/share',
+  XDG_STATE_HOME: '.local/state',
+}
 
 /**
- * On Linux, redirects the files that nodes publish for other programs, so that tests do not write to the developer's
- * folders.
+ * Gives all tests, and the processes that they start, a home folder and a temporary folder of their own.
+ *
+ * @returns a function that removes both
  */
-export async function setup(): Promise<() => Promise<void>> {
-  const directory = await mkdtemp(join(tmpdir(), 'dingo-user-data-'))
-  process.env['XDG_CONFIG_HOME'] = directory
-  return () => rm(directory, { recursive: true, force: true })
+export async function setup(project: TestProject): Promise<() => Promise<void>> {
+  // The temporary folder is behind a link on macOS, and may have a name like RUNNER~1 on Windows. Our name is short,
+  // because Chromium creates sockets there, whose paths are limited to about 100 bytes.
+  const directory = await realpath(await mkdtemp(join(tmpdir(), 't-')))
+  for (const [name, path] of Object.entries(TOOL_PATHS)) process.env[name] ??= join(homedir(), path)
+  for (const [name, path] of Object.entries(USER_FOLDERS)) {
+    const folder = join(directory, 'home', path)
+    await mkdir(folder, { recursive: true })
+    process.env[name] = folder
+  }
+  for (const name of ['TMPDIR', 'TEMP', 'TMP']) process.env[name] = directory
+  project.provide('runDirectory', directory)
+  return () => rm(directory, { recursive: true, force: true, maxRetries: 5 })
 }

@@ -1,0 +1,21 @@
+import { execFileSync } from 'node:child_process'
+import { homedir, tmpdir } from 'node:os'
+import { expect, inject, it } from 'vitest'
+import { childEnvironment } from '../../src-main/base/env/real/processes/child-environment'
+import { userDataDirectory } from '../../src-main/database/cluster/workspace/user-data-directory'
+
+const isInRunDirectory = (path: string) => path.startsWith(inject('runDirectory'))
+
+it.each(['linux', 'darwin', 'win32'])('keeps the data of the program in the folder of the test run on %s', (system) => {
+  const surroundings = { operatingSystem: system, environment: process.env, homeDirectory: homedir() }
+  expect(userDataDirectory(surroundings)).toSatisfy(isInRunDirectory)
+})
+
+it('keeps temporary clusters in the folder of the test run', () => {
+  expect(tmpdir()).toSatisfy(isInRunDirectory)
+})
+
+it.each(['os.homedir()', 'os.tmpdir()'])('redirects %s in a child process with a reduced environment', (code) => {
+  const path = execFileSync(process.execPath, ['-p', code], { env: childEnvironment(), encoding: 'utf8' })
+  expect(path).toSatisfy(isInRunDirectory)
+})
