@@ -61,13 +61,15 @@ export interface DiskLock {
 
 /**
  * Paths are absolute, with `/` on every system. Changes of names are durable only after {@link syncDirectory}. Errors
- * are SandboxErrors with a DISK_* code, or INVALID_ARGUMENT for a bad path.
+ * are SandboxErrors with a DISK_* code, or INVALID_ARGUMENT for a bad path. Names that differ only in letter case may
+ * be the same file.
  */
 export interface Disk {
   /** @throws SandboxError DISK_NOT_FOUND, DISK_ALREADY_EXISTS, DISK_IO (also for a directory) */
   open(path: string, options: OpenOptions): Promise<DiskFile>
   /**
-   * Moves a file or directory. Atomically replaces a file by a file.
+   * Moves a file or directory. Atomically replaces a file by a file. On Windows, the replaced file and the files in a
+   * moved directory must be closed.
    *
    * @throws SandboxError DISK_ALREADY_EXISTS if a directory would replace or be replaced, INVALID_ARGUMENT if it would
    * move into itself

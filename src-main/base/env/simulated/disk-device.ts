@@ -107,6 +107,7 @@ export class DiskDevice {
   /** Whether operations of an ended process never settle. */
   isSilentAfterEnd = false
   fileSystem: FileSystem = 'strict'
+  hasWindowsRules = false
   /** The paths whose creation, rename or removal the last crash has undone. */
   lostNames: readonly string[] = []
   readonly #capacityBytes: number

@@ -12,6 +12,7 @@ import { SimulatedDiskFile } from './simulated-disk-file'
 import { StoredDirectory } from './stored-directory'
 import type { NameChange, StoredNode } from './stored-directory'
 import { StoredFile } from './stored-file'
+import { checkWindowsName, checkWindowsRename } from './windows-rules'
 
 const ALREADY_RESOLVED = Promise.resolve()
 const SYNCS: ReadonlySet<DiskOperation> = new Set(['sync', 'sync-directory'])
@@ -63,6 +64,7 @@ export class DiskMount implements Disk {
           }
           const slot = tree.slot(normal)
           if (options.mode === 'open' || slot === undefined) throw diskError('DISK_NOT_FOUND', 'open', normal)
+          if (this.device.hasWindowsRules) checkWindowsName('create', normal, slot)
           const file = new StoredFile()
           sequence = this.device.changeNames([{ ...slot, node: file }])
           file.journalThrough = sequence
@@ -134,6 +136,7 @@ export class DiskMount implements Disk {
         for (const name of pathSegments(normal)) {
           let next = directory.entries.get(name)
           if (next === undefined) {
+            if (this.device.hasWindowsRules) checkWindowsName('make-directory', normal, { directory, name })
             next = new StoredDirectory()
             sequence = this.device.changeNames([{ directory, name, node: next }])
           }
@@ -321,6 +324,10 @@ export class DiskMount implements Disk {
         const replaced = tree.find(target)
         if (replaced !== undefined && (replaced.kind === 'directory' || node.kind === 'directory')) {
           throw diskError('DISK_ALREADY_EXISTS', 'rename', target)
+        }
+        if (this.device.hasWindowsRules) {
+          checkWindowsName('rename', target, to)
+          checkWindowsRename(tree, node, target)
         }
         const sequence = this.device.changeNames([
           { ...from, node: undefined },

@@ -21,6 +21,11 @@ export interface SimulatedDiskOptions {
   readonly random: Random
   /** Default: `strict`. A fork inherits the file system of its origin. */
   readonly fileSystem?: FileSystem
+  /**
+   * Names and renames that would not work on Windows fail with DISK_IO. Default false, because a user's engine need not
+   * run there.
+   */
+  readonly windowsRules?: boolean
   /** The clock on which latencies pass. */
   readonly clock?: SimulatedClock
   /** Default: operations complete at once. */
@@ -66,6 +71,7 @@ export class SimulatedDisk extends ForwardingDisk {
     this.#device.beforeMutation = options.beforeMutation
     this.#device.isSilentAfterEnd = options.silentAfterEnd ?? false
     this.#device.fileSystem = options.fileSystem ?? 'strict'
+    this.#device.hasWindowsRules = options.windowsRules ?? false
     this.#clock = clock
     this.#mount = this.#newMount(clock)
   }

@@ -66,6 +66,7 @@ export class Simulation {
     const disk = new SimulatedDisk({
       random: this.#root.fork(`disk ${name}`),
       clock: this.clock,
+      windowsRules: true,
       ...(diskLatency !== undefined && { latency: diskLatency }),
       ...(diskCapacityBytes !== undefined && { capacityBytes: diskCapacityBytes }),
       ...(trace !== undefined && {

@@ -215,23 +215,22 @@ export function diskConformance(name: string, factory: () => Promise<DiskUnderTe
         expect(failure.message).toContain(at('a'))
       })
 
-      it('keeps an open file readable after another file has replaced it', async () => {
+      it('keeps an open file readable after it was removed', async () => {
         const file = await create('a')
         await file.write(0, bytesOf('first'))
-        await put('b', 'second')
-        await disk.rename(at('b'), at('a'))
+        await disk.remove(at('a'))
         expect(textOf(await file.read(0, 10))).toBe('first')
         await file.close()
-        expect(textOf(await disk.readFile(at('a')))).toBe('second')
+        expect(await names()).toEqual([])
       })
     })
 
     describe('names', () => {
       it('lists a directory in byte order of the names', async () => {
-        for (const name of ['b', 'a', 'B', 'a1', '\u{1F600}', '\uFFFD', 'é']) await put(name, '')
+        for (const name of ['b', 'a', 'C', 'a1', '\u{1F600}', '\uFFFD', 'é']) await put(name, '')
         await disk.makeDirectory(at('aa'))
         expect(await names()).toEqual([
-          'file B',
+          'file C',
           'file a',
           'file a1',
           'directory aa',
