@@ -73,7 +73,8 @@ export function fingerprint(inputs = BUILD_INPUTS) {
   const hash = createHash('sha256')
   const add = (/** @type {string} */ path) => {
     const stats = statSync(join(projectDir, path), { throwIfNoEntry: false })
-    if (stats?.isFile()) hash.update(`${path} ${stats.size} ${stats.mtimeMs}\n`)
+    // Linux and Windows report different fractions of a millisecond for the same file.
+    if (stats?.isFile()) hash.update(`${path} ${stats.size} ${Math.floor(stats.mtimeMs)}\n`)
     if (!stats?.isDirectory() || GENERATED.includes(path)) return
     for (const name of readdirSync(join(projectDir, path)).sort()) add(`${path}/${name}`)
   }
