@@ -4,10 +4,11 @@ import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { defects } from './engines/defects.mjs'
 import { reportedDefects } from './engines/reported-defects.mjs'
+import { needs } from '../support/capabilities'
 
 const here = import.meta.dirname
 
-it('has defects that fit the present code of the program', () => {
+it('has defects that fit the present code of the program', await needs('git'), () => {
   const patches = readdirSync(join(here, 'cluster')).map((file) => join(here, 'cluster', file))
   for (const patch of patches)
     expect(() => execFileSync('git', ['apply', '--check', '-C1', patch]), patch).not.toThrow()

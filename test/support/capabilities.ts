@@ -14,6 +14,7 @@ export type Capability =
   | 'display'
   | 'rocksdb'
   | 'strace'
+  | 'git'
   | 'python'
   | 'go'
   | 'go-synctest'
@@ -41,6 +42,7 @@ const finders: Readonly<Record<Capability, () => Promise<string | undefined>>> =
     const { straceProblem } = await import('../../src-main/tools/workbench/recording/strace-problem')
     return (await straceProblem()) === undefined ? 'strace' : undefined
   }),
+  git: once(() => programThatAnswers('git', '--version')),
   python: once(() => programThatAnswers('python3', '--version')),
   go: once(() => programThatAnswers('go', 'version')),
   'go-synctest': once(() => programThatAnswers('go', 'list', 'testing/synctest')),
@@ -56,6 +58,7 @@ const missing: Readonly<Record<Capability, string>> = {
   display: 'there is no display; on Debian and Ubuntu: sudo apt-get install xvfb, then npm test',
   rocksdb: 'rocksdb-native does not load; on Debian and Ubuntu: sudo apt-get install libatomic1, else npm ci',
   strace: 'there is no strace that may trace processes; on Debian and Ubuntu: sudo apt-get install strace',
+  git: 'there is no git; on Debian and Ubuntu: sudo apt-get install git',
   python: 'there is no python3; on Debian and Ubuntu: sudo apt-get install python3',
   go: 'there is no Go; on Debian and Ubuntu: sudo apt-get install golang-go',
   'go-synctest': 'there is no Go 1.25 or later; install it from go.dev',

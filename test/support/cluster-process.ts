@@ -36,6 +36,9 @@ export interface ClusterProcess extends Omit<LaunchedCluster, 'ready'> {
   readonly readyMs: number
 }
 
+/** The exit status of our programs after SIGTERM. Windows has no such signal, so Node kills the process there. */
+export const STATUS_AFTER_SIGTERM = process.platform === 'win32' ? null : 0
+
 const root = join(import.meta.dirname, '..', '..')
 
 /**

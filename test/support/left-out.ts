@@ -22,6 +22,9 @@ export const needsUnix = (feature: string) => leftOutIf(process.platform === 'wi
 /** Leaves tests out on macOS and Windows. `feature` names what they need, such as "/proc". */
 export const needsLinux = (feature: string) => leftOutIf(process.platform !== 'linux', `only Linux has ${feature}`)
 
+/** Leaves tests out under Wine, which sets this variable. `action` is one of the limits in docs/contributing/tests.md. */
+export const wineCannot = (action: string) => leftOutIf('WINECONFIGDIR' in process.env, `Wine cannot ${action}`)
+
 /** Ends a test that has already begun, and lists it as left out. */
 export function leaveOut(context: TestContext, reason: string): never {
   context.task.meta.leftOut = reason

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest'
 import { hasCapability } from '../support/capabilities'
 import { beginJourney, takeFirstSteps } from './support/journey'
 import { electron, inChromium } from './support/window-hosts'
+import { STATUS_AFTER_SIGTERM } from '../support/cluster-process'
 
 const hasWindow = (await hasCapability('electron')) && (await hasCapability('display'))
 
@@ -17,6 +18,6 @@ describe.each(hasWindow ? [electron] : [electron, inChromium])('a first-time use
     await page.getByRole('heading', { name: 'Your cluster is running' }).waitFor()
     expect(journey.complaints()).toEqual([])
     expect(await journey.crashPage('Your cluster is running')).toContain('Short lessons')
-    expect(await journey.end()).toBe(0)
+    expect(await journey.end()).toBe(host.name === 'Electron' ? 0 : STATUS_AFTER_SIGTERM)
   })
 })

@@ -1,3 +1,4 @@
+import { normalize } from 'node:path'
 import { expect, it } from 'vitest'
 import { programName } from '../../../src-main/app/cli/program-name'
 
@@ -8,7 +9,7 @@ it.each([
   [
     'npx dingodb-store-sandbox',
     { npm_command: 'exec' },
-    '/home/ada/.npm/_npx/1/node_modules/dingodb-store-sandbox',
+    normalize('/home/ada/.npm/_npx/1/node_modules/dingodb-store-sandbox'),
     '/home/ada/engine',
   ],
 ])('names the program %s in commands to copy', (name, environment, folder, current) => {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { requireCapability } from '../../support/capabilities'
-import { startCluster } from '../../support/cluster-process'
+import { startCluster, STATUS_AFTER_SIGTERM } from '../../support/cluster-process'
 import { runProgram } from './program'
 
 // commands.test.ts tests all commands in this process, program.slow.test.ts more of them in processes of their own.
@@ -17,7 +17,7 @@ it('starts a cluster that other processes use, and that keeps its data until the
   try {
     expect(await run('table', 'create', 'people')).toMatchObject({ status: 0 })
     expect(await run('put', 'ada', 'Lovelace', '--table', 'people')).toEqual({ status: 0, stdout: '', stderr: '' })
-    expect(await cluster.stop()).toBe(0)
+    expect(await cluster.stop()).toBe(STATUS_AFTER_SIGTERM)
     cluster = await start()
     const found = await run('get', 'ada', '--table', 'people')
     expect(found).toEqual({ status: 0, stdout: 'Lovelace\n', stderr: '' })

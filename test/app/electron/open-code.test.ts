@@ -1,5 +1,6 @@
+import { join } from 'node:path'
 import { app, shell } from 'electron'
-import { beforeEach, expect, it, vi } from 'vitest'
+import { beforeEach, expect, it, onTestFinished, vi } from 'vitest'
 import { openCode } from '../../../src-main/app/electron/open-code'
 
 const openExternal = vi.spyOn(shell, 'openExternal')
@@ -12,12 +13,15 @@ beforeEach(() => {
 
 it('opens the line in Visual Studio Code if that is installed', async () => {
   vi.spyOn(app, 'getApplicationNameForProtocol').mockReturnValueOnce('Code')
-  await openCode('/home/me/my engine#1.mjs', 12)
-  expect(openExternal).toHaveBeenCalledExactlyOnceWith('vscode://file/home/me/my%20engine%231.mjs:12')
+  const [folder, inAddress] = process.platform === 'win32' ? ['C:\\me', '/C:/me'] : ['/home/me', '/home/me']
+  await openCode(join(folder, 'my engine#1.mjs'), 12)
+  expect(openExternal).toHaveBeenCalledExactlyOnceWith(`vscode://file${inAddress}/my%20engine%231.mjs:12`)
   expect(openPath).not.toHaveBeenCalled()
 })
 
 it('opens the file in the program of the system otherwise, and its folder if there is none', async () => {
+  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('linux')
+  onTestFinished(() => platform.mockRestore())
   await openCode('/home/me/mine.mjs', 12)
   expect(openPath).toHaveBeenCalledExactlyOnceWith('/home/me/mine.mjs')
   expect(showItemInFolder).not.toHaveBeenCalled()

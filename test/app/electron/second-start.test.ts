@@ -11,6 +11,7 @@ import {
   startMessage,
   waitForAnswer,
 } from '../../../src-main/app/electron/second-start'
+import { toDiskPath } from '../../../src-main/database/cluster/workspace/disk-path'
 
 it('reads the answer of the running program once', () => {
   const directory = mkdtempSync(join(tmpdir(), 'second-start-'))
@@ -41,7 +42,7 @@ it('answers when the options of a second start are invalid', async () => {
     stopping: new AbortController().signal,
     mayChangeCluster: () => Promise.resolve(true),
   })
-  const answer = await sandbox.env.disk.readFile(answerPath('/home/settings', message))
+  const answer = await sandbox.env.disk.readFile(toDiskPath(answerPath('/home/settings', message)))
   expect(JSON.parse(new TextDecoder().decode(answer))).toEqual({
     sentence: expect.stringContaining('--stores is a whole number from 1 to 9') as string,
     isDone: false,

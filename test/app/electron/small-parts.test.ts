@@ -1,7 +1,8 @@
 import { EventEmitter } from 'node:events'
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
+import { pathToFileURL } from 'node:url'
 import type { Session } from 'electron'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { SimulatedClock } from '../../../src-main/base/env/simulated/simulated-clock'
@@ -34,8 +35,10 @@ describe('what the desktop opens', () => {
 
   it('is a path or, on Linux, a file: URL', () => {
     expect(itemOf('--stores=1', '/home/a b/run.lab')).toBe('/home/a b/run.lab')
-    expect(itemOf('file:///home/a%20b/%E8%BF%90.lab')).toBe('/home/a b/运.lab')
-    expect(itemOf('file://other-machine/run.lab')).toBe('file://other-machine/run.lab')
+    const path = resolve('/home/a b/运.lab')
+    expect(itemOf(pathToFileURL(path).href)).toBe(path)
+    const remote = 'file://other-machine/run.lab'
+    expect(itemOf(remote)).toBe(process.platform === 'win32' ? String.raw`\\other-machine\run.lab` : remote)
   })
 
   it('is not the value of an option for the browser', () => {

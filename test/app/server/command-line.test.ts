@@ -1,3 +1,4 @@
+import { resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { browserCommand } from '../../../src-main/app/server/open-browser'
 import { parseCommandLine } from '../../../src-main/app/server/command-line'
@@ -38,8 +39,8 @@ describe('command line of the HTTP server', () => {
       bindHost: '0.0.0.0',
       start: { ...plainStart, workspace: '/w' },
       userDataDirectory: '/u',
-      testEngines: [{ module: '/a.mjs' }, { module: '/b.mjs' }],
-      testRafts: [{ module: '/c.mjs' }],
+      testEngines: [{ module: resolve('/a.mjs') }, { module: resolve('/b.mjs') }],
+      testRafts: [{ module: resolve('/c.mjs') }],
       openBrowser: true,
       json: true,
     })

@@ -8,7 +8,7 @@ import type { ApiRouter } from '../../../src-main/app/api/router'
 import { transformer } from '../../../src-main/app/api/common/transformer'
 import type { HttpHost } from '../../../src-main/app/server/http-host'
 import { listenHttp } from '../../../src-main/app/server/http-host'
-import { needsLinux } from '../../support/left-out'
+import { needsLinux, wineCannot } from '../../support/left-out'
 
 let host: HttpHost
 let newAddresses: string[]
@@ -49,27 +49,31 @@ function send(path: string, { method = 'GET', headers = {}, body = '' } = {}): P
 }
 
 describe('listenHttp', () => {
-  it('rejects procedure calls without the token, with an error that the page can read', async () => {
-    let calls = 0
-    await open(() => {
-      calls += 1
-      return Promise.resolve(new Response('inside'))
-    })
-    const answer = await send('/api/system.info')
-    expect(answer.status).toBe(401)
-    expect(answer.headers['content-security-policy']).toContain("default-src 'none'")
-    const client = createTRPCClient<ApiRouter>({
-      links: [httpBatchLink({ url: `${origin()}/api`, transformer, headers: { origin: origin() } })],
-    })
-    await expect(client.system.info.query()).rejects.toMatchObject({
-      data: { error: { code: 'API_ACCESS_DENIED' } },
-    })
-    expect(calls).toBe(0)
+  it(
+    'rejects procedure calls without the token, with an error that the page can read',
+    wineCannot('connect with fetch'),
+    async () => {
+      let calls = 0
+      await open(() => {
+        calls += 1
+        return Promise.resolve(new Response('inside'))
+      })
+      const answer = await send('/api/system.info')
+      expect(answer.status).toBe(401)
+      expect(answer.headers['content-security-policy']).toContain("default-src 'none'")
+      const client = createTRPCClient<ApiRouter>({
+        links: [httpBatchLink({ url: `${origin()}/api`, transformer, headers: { origin: origin() } })],
+      })
+      await expect(client.system.info.query()).rejects.toMatchObject({
+        data: { error: { code: 'API_ACCESS_DENIED' } },
+      })
+      expect(calls).toBe(0)
 
-    const { body: token } = await exchangeCode()
-    const headers = { authorization: `Bearer ${token}` }
-    expect(await send('/api/system.info', { headers })).toMatchObject({ status: 200, body: 'inside' })
-  })
+      const { body: token } = await exchangeCode()
+      const headers = { authorization: `Bearer ${token}` }
+      expect(await send('/api/system.info', { headers })).toMatchObject({ status: 200, body: 'inside' })
+    },
+  )
 
   it('exchanges the code in the address for the token, and announces the next address', async () => {
     await open(() => Promise.resolve(new Response()), process.geteuid?.())

@@ -1,3 +1,4 @@
+import { join, resolve } from 'node:path'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { startRequest, readStartOptions } from '../../../src-main/app/session/start-options'
 import { SessionWorld } from './session-world'
@@ -25,9 +26,9 @@ describe('RecentWorkspaces', () => {
     const { disk } = world.cluster.env
     await disk.remove('/two')
     expect(await world.session.recent()).toMatchObject([
-      { directory: '/three', name: 'three', state: 'open', coordinators: 3, stores: 3 },
-      { directory: '/two', state: 'missing' },
-      { directory: '/one', state: 'usable', coordinators: 1, stores: 1, engine: 'rocksdb' },
+      { directory: resolve('/three'), name: 'three', state: 'open', coordinators: 3, stores: 3 },
+      { directory: resolve('/two'), state: 'missing' },
+      { directory: resolve('/one'), state: 'usable', coordinators: 1, stores: 1, engine: 'rocksdb' },
     ])
   })
 
@@ -70,7 +71,7 @@ describe('RecentWorkspaces', () => {
     await world.session.recent()
     expect(world.damages).toMatchObject([{ code: 'WORKSPACE_DAMAGED' }])
     await world.open('/w')
-    expect(await directories()).toEqual(['/w'])
+    expect(await directories()).toEqual([resolve('/w')])
   })
 
   it('opens a cluster although the list of recent workspaces cannot be written', async () => {
@@ -89,19 +90,22 @@ describe('startRequest', () => {
     (await startRequest(world.session, options(values), { ...surroundings, environment })).where
 
   it('opens the default workspace at first, and later the last one that still exists', async () => {
-    expect(await whereOf()).toEqual({ kind: 'directory', directory: '/data/my-first-cluster' })
+    expect(await whereOf()).toEqual({ kind: 'directory', directory: join('/data', 'my-first-cluster') })
     await makeWorkspace('/one', 1)
     await makeWorkspace('/two', 1)
-    expect(await whereOf()).toEqual({ kind: 'directory', directory: '/two' })
+    expect(await whereOf()).toEqual({ kind: 'directory', directory: resolve('/two') })
     await world.cluster.env.disk.remove('/two')
-    expect(await whereOf()).toEqual({ kind: 'directory', directory: '/one' })
+    expect(await whereOf()).toEqual({ kind: 'directory', directory: resolve('/one') })
   })
 
   it('opens the named workspace rather than the last one', async () => {
     await makeWorkspace('/one', 1)
     const named = { DINGO_SANDBOX_WORKSPACE: '/named' }
     expect(await whereOf({}, named)).toEqual({ kind: 'directory', directory: '/named' })
-    expect(await whereOf({ workspace: 'there' }, named)).toEqual({ kind: 'directory', directory: '/here/there' })
+    expect(await whereOf({ workspace: 'there' }, named)).toEqual({
+      kind: 'directory',
+      directory: resolve('/here/there'),
+    })
     expect(await whereOf({ ephemeral: true }, named)).toEqual({ kind: 'ephemeral' })
   })
 

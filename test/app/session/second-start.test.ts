@@ -1,3 +1,4 @@
+import { resolve } from 'node:path'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
 import type { Mock } from 'vitest'
 import { FileOpener } from '../../../src-main/app/session/file-opener'
@@ -51,8 +52,8 @@ describe('a second start', () => {
 
   it('opens a run and a saved cluster, relative to its own folder', async () => {
     await world.open('/w')
-    expect(await startAgain('run.lab')).toBe('It has opened /there/run.lab.')
-    expect(await startAgain('../x.dingo-cluster')).toBe('It has opened /x.dingo-cluster.')
+    expect(await startAgain('run.lab')).toBe(`It has opened ${resolve('/there/run.lab')}.`)
+    expect(await startAgain('../x.dingo-cluster')).toBe(`It has opened ${resolve('/x.dingo-cluster')}.`)
     expect(opened).toEqual(['run', '/lab', 'saved cluster', '/overview'])
   })
 
@@ -83,8 +84,8 @@ describe('a second start', () => {
   })
 
   it('opens a workspace if no cluster is open, and does not close another one', async () => {
-    expect(await startAgain('--workspace', 'w')).toBe('It opens the cluster in /there/w.')
-    expect(await startAgain('--workspace', '/there/w/')).toBe('Its window shows the cluster in /there/w.')
+    expect(await startAgain('--workspace', 'w')).toBe(`It opens the cluster in ${resolve('/there/w')}.`)
+    expect(await startAgain('--workspace', '/there/w/')).toBe(`Its window shows the cluster in ${resolve('/there/w')}.`)
     const refused = {
       code: 'CLUSTER_ALREADY_OPEN',
       message: expect.stringContaining('The cluster w is open.') as string,
@@ -92,6 +93,6 @@ describe('a second start', () => {
     await expect(startAgain('--workspace', '/other')).rejects.toMatchObject(refused)
     await expect(startAgain('--stores', '5')).rejects.toMatchObject(refused)
     await expect(startAgain('--ephemeral')).rejects.toMatchObject(refused)
-    expect(world.session.view.workspace?.directory).toBe('/there/w')
+    expect(world.session.view.workspace?.directory).toBe(resolve('/there/w'))
   })
 })

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path'
 import type { ClusterOptions } from '../../../src-main/database/cluster/cluster-options'
 import { Session } from '../../../src-main/app/session/session'
 import { RecentWorkspaces } from '../../../src-main/app/session/recent-workspaces'
@@ -37,7 +38,7 @@ export class SessionWorld {
         return Promise.resolve()
       },
     }),
-    workspacesDirectory: '/sandboxes',
+    workspacesDirectory: resolve('/sandboxes'),
   })
   readonly views: SessionView[] = []
 

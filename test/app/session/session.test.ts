@@ -1,3 +1,4 @@
+import { resolve } from 'node:path'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
 import type { ClusterClient } from '../../../src-main/database/client/cluster-client'
 import type { RemoteClusterView } from '../../../src-main/app/session/connections/connection'
@@ -31,7 +32,7 @@ describe('Session.open', () => {
     await world.session.open(directoryRequest('/w'))
     expect(world.session.view).toMatchObject({
       phase: 'starting',
-      workspace: { directory: '/w', name: 'w' },
+      workspace: { directory: resolve('/w'), name: 'w' },
       topology: { coordinators: 3, stores: 3 },
       engine: 'rocksdb',
       capabilities: { control: false, pause: false, write: false },
@@ -82,7 +83,7 @@ describe('Session.open', () => {
 
   it('treats two spellings of a folder as one, and refuses a relative path', async () => {
     await world.open('/a/../w/')
-    expect(world.session.view.workspace?.directory).toBe('/w')
+    expect(world.session.view.workspace?.directory).toBe(resolve('/w'))
     await world.cluster.run(world.session.close())
     await expect(world.open('w')).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
     expect(world.session.view).toMatchObject({ phase: 'closed', error: { code: 'INVALID_ARGUMENT' } })
@@ -91,7 +92,7 @@ describe('Session.open', () => {
   it('gives a new cluster its own folder, and an ephemeral one none', async () => {
     await world.cluster.env.disk.makeDirectory('/sandboxes/cluster-1')
     await world.open('', { where: { kind: 'new' } })
-    expect(world.session.view.workspace).toEqual({ directory: '/sandboxes/cluster-2', name: 'cluster-2' })
+    expect(world.session.view.workspace).toEqual({ directory: resolve('/sandboxes/cluster-2'), name: 'cluster-2' })
     await world.cluster.run(world.session.close())
     await world.open('', { where: { kind: 'ephemeral' } })
     expect(world.session.view.workspace).toEqual({ directory: undefined, name: undefined })
@@ -101,7 +102,7 @@ describe('Session.open', () => {
   it('gives the folder of a new cluster the wanted name, or a similar one', async () => {
     for (const name of ['my test', 'my test-2']) {
       await world.open('', { where: { kind: 'new', name: 'my test' } })
-      expect(world.session.view.workspace?.directory).toBe(`/sandboxes/${name}`)
+      expect(world.session.view.workspace?.directory).toBe(resolve(`/sandboxes/${name}`))
       await world.cluster.run(world.session.close())
     }
   })
@@ -113,7 +114,7 @@ describe('Session.open', () => {
     ])
     expect(first).toMatchObject({ status: 'fulfilled' })
     expect(second).toMatchObject({ status: 'rejected', reason: { code: 'CLUSTER_ALREADY_OPEN' } })
-    expect(world.session.view.workspace?.directory).toBe('/one')
+    expect(world.session.view.workspace?.directory).toBe(resolve('/one'))
   })
 
   it('reports a failed opening to the caller and in its view, and can open another cluster', async () => {
@@ -260,7 +261,7 @@ describe('a missing workspace folder', () => {
     await world.until('closed')
     expect(world.session.view.error).toMatchObject({
       code: 'WORKSPACE_GONE',
-      message: expect.stringContaining('/w was removed') as string,
+      message: expect.stringContaining(`${resolve('/w')} was removed`) as string,
     })
     expect(world.phases.slice(-2)).toEqual(['closing', 'closed'])
     // The moved folder is complete.
@@ -358,7 +359,11 @@ describe('Session.show', () => {
     expect(simulated.closed).toBe(1)
     await world.session.leaveFront()
     expect(next.closed).toBe(1)
-    expect(world.session.view).toMatchObject({ phase: 'running', remote: undefined, workspace: { directory: '/w' } })
+    expect(world.session.view).toMatchObject({
+      phase: 'running',
+      remote: undefined,
+      workspace: { directory: resolve('/w') },
+    })
     expect(
       world.session
         .hosted()

@@ -1,3 +1,4 @@
+import { normalize, resolve } from 'node:path'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { SeededRandom } from '../../../src-main/base/env'
 import type { Disk } from '../../../src-main/base/env'
@@ -24,11 +25,13 @@ describe('choice of the workspace folder', () => {
   })
 
   it('uses a workspace in the user data directory if none is named', () => {
-    expect(defaultWorkspaceDirectory('/home/me/.config/program')).toBe('/home/me/.config/program/my-first-cluster')
+    expect(defaultWorkspaceDirectory('/home/me/.config/program')).toBe(
+      normalize('/home/me/.config/program/my-first-cluster'),
+    )
   })
 
   it('resolves a relative workspace folder against the working directory', () => {
-    expect(namedWorkspaceDirectory({ ...surroundings, option: '../other' })).toBe('/home/me/other')
+    expect(namedWorkspaceDirectory({ ...surroundings, option: '../other' })).toBe(resolve('/home/me/other'))
   })
 })
 
@@ -37,10 +40,10 @@ describe('userDataDirectory', () => {
     userDataDirectory({ operatingSystem, environment, homeDirectory: '/home/me' })
 
   it('follows the convention of each operating system for user data', () => {
-    expect(at('linux')).toBe('/home/me/.config/dingodb-store-sandbox')
-    expect(at('linux', { XDG_CONFIG_HOME: '/x' })).toBe('/x/dingodb-store-sandbox')
-    expect(at('darwin')).toBe('/home/me/Library/Application Support/dingodb-store-sandbox')
-    expect(at('win32', { APPDATA: '/roaming' })).toBe('/roaming/dingodb-store-sandbox')
+    expect(at('linux')).toBe(normalize('/home/me/.config/dingodb-store-sandbox'))
+    expect(at('linux', { XDG_CONFIG_HOME: '/x' })).toBe(normalize('/x/dingodb-store-sandbox'))
+    expect(at('darwin')).toBe(normalize('/home/me/Library/Application Support/dingodb-store-sandbox'))
+    expect(at('win32', { APPDATA: '/roaming' })).toBe(normalize('/roaming/dingodb-store-sandbox'))
   })
 })
 

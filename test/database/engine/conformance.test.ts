@@ -1,6 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { rm } from 'node:fs/promises'
 import { RealDisk } from '../../../src-main/base/env/real'
 import { simulatedEnv } from '../../../src-main/base/env/simulated'
 import { engineConformance } from './conformance/engine-conformance'
@@ -9,6 +7,7 @@ import { RawMemEngine } from '../../../src-main/database/raw-engines/memory/raw-
 import { RawRocksEngine } from '../../../src-main/database/raw-engines/rocks/raw-rocks-engine'
 import { replicatedFixture } from './support/replicated-fixture'
 import { singleReplicaFixture } from './support/single-replica-fixture'
+import { temporaryDiskDirectory } from '../../support/temporary-disk-directory'
 
 const columnFamilies = ['meta', 'data', 'lock', 'write']
 
@@ -16,7 +15,7 @@ engineConformance('RaftKvEngine', () => replicatedFixture())
 engineConformance('RaftKvEngine with leases', () => replicatedFixture({ readMode: 'lease' }))
 
 engineConformance('RocksEngine', async () => {
-  const directory = await mkdtemp(join(tmpdir(), 'rocks-engine-'))
+  const directory = await temporaryDiskDirectory('rocks-engine-')
   return singleReplicaFixture(
     (options) => new RocksEngine(options),
     () => RawRocksEngine.open({ directory: `${directory}/data`, columnFamilies, disk: new RealDisk() }),

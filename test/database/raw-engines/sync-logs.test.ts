@@ -56,7 +56,8 @@ describe('the logs of RocksDB', () => {
     const engine = await RawRocksEngine.open({ directory, disk, columnFamilies: ['alpha'] })
     await putAll(engine, { a: '1' }, 'alpha')
     await engine.sync()
-    await cp(directory, copy, { recursive: true })
+    // Windows cannot read the lock file of an open database.
+    await cp(directory, copy, { recursive: true, filter: (path) => !path.endsWith('LOCK') })
     await engine.close()
     const copied = await RawRocksEngine.open({ directory: copy, disk, columnFamilies: ['alpha'] })
     expect(await copied.get(bytes('a'), { columnFamily: 'alpha' })).toEqual(bytes('1'))

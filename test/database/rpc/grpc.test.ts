@@ -14,6 +14,7 @@ import { GrpcServer } from '../../../src-main/database/rpc/grpc/grpc-server'
 import { withPauses } from '../../../src-main/database/rpc/pausable-channels'
 import type { ServiceRegistry } from '../../../src-main/database/rpc/service-registry'
 import { echoRegistry, getRequest, storeRegistry, text } from './support/echo-service'
+import { wineCannot } from '../../support/left-out'
 
 const env = realEnv()
 const { kvGet, kvPut } = StoreService.method
@@ -185,7 +186,7 @@ describe('gRPC server and channels', () => {
     expect((await channel.unary(kvGet, getRequest('5'))).value).toHaveLength(5)
   })
 
-  test('sends and receives 64 MiB', async () => {
+  test('sends and receives 64 MiB', wineCannot('send over 1,024 buffers at once'), async () => {
     const server = await serve(echoRegistry())
     const key = new Uint8Array(64 * 1024 * 1024 - 100).fill(7)
     const { value } = await channels().to(server.address).unary(kvGet, getRequest(key))

@@ -8,6 +8,7 @@ import { StoreService } from '../../../src-main/database/rpc/generated/dingodb/s
 import { GrpcChannels } from '../../../src-main/database/rpc/grpc/grpc-channels'
 import { GrpcServer } from '../../../src-main/database/rpc/grpc/grpc-server'
 import { echoRegistry, getRequest, text } from './support/echo-service'
+import { wineCannot } from '../../support/left-out'
 
 const env = realEnv()
 const { kvGet } = StoreService.method
@@ -116,14 +117,18 @@ describe('a server', () => {
     expect(await Promise.all(keys.map((key) => echo(server, key)))).toEqual(keys)
   })
 
-  it('counts memory shared by large requests on one connection only once', async () => {
-    const server = await serve(12 << 20)
-    const channels = new GrpcChannels({ env })
-    closers.push(() => channels.close())
-    const keys = Array.from({ length: 8 }, (_, count) => String(count).repeat(1 << 20))
-    const answers = keys.map((key) => channels.to(server.address).unary(kvGet, getRequest(key)))
-    expect((await Promise.all(answers)).map(({ value }) => text(value))).toEqual(keys)
-  })
+  it(
+    'counts memory shared by large requests on one connection only once',
+    wineCannot('send over 1,024 buffers at once'),
+    async () => {
+      const server = await serve(12 << 20)
+      const channels = new GrpcChannels({ env })
+      closers.push(() => channels.close())
+      const keys = Array.from({ length: 8 }, (_, count) => String(count).repeat(1 << 20))
+      const answers = keys.map((key) => channels.to(server.address).unary(kvGet, getRequest(key)))
+      expect((await Promise.all(answers)).map(({ value }) => text(value))).toEqual(keys)
+    },
+  )
 
   it('refuses compressed requests, which could expand beyond the limit', async () => {
     const { stream, status } = request(await openSession(await serve()))
@@ -131,15 +136,19 @@ describe('a server', () => {
     expect(await status).toBe(UNIMPLEMENTED)
   })
 
-  it('answers more calls than one connection can have in flight', async () => {
-    const server = await serve()
-    const session = await openSession(server)
-    await arrival(session)
-    const limit = session.remoteSettings.maxConcurrentStreams ?? Infinity
-    expect(limit).toBeLessThan(10_000)
-    const channels = new GrpcChannels({ env })
-    closers.push(() => channels.close())
-    const calls = Array.from({ length: limit + 100 }, () => channels.to(server.address).unary(kvGet, getRequest('k')))
-    expect(await Promise.all(calls)).toHaveLength(limit + 100)
-  })
+  it(
+    'answers more calls than one connection can have in flight',
+    wineCannot('send over 1,024 buffers at once'),
+    async () => {
+      const server = await serve()
+      const session = await openSession(server)
+      await arrival(session)
+      const limit = session.remoteSettings.maxConcurrentStreams ?? Infinity
+      expect(limit).toBeLessThan(10_000)
+      const channels = new GrpcChannels({ env })
+      closers.push(() => channels.close())
+      const calls = Array.from({ length: limit + 100 }, () => channels.to(server.address).unary(kvGet, getRequest('k')))
+      expect(await Promise.all(calls)).toHaveLength(limit + 100)
+    },
+  )
 })

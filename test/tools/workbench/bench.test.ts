@@ -1,6 +1,3 @@
-import { mkdtemp } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { RealClock, SeededRandom } from '../../../src-main/base/env'
 import { RealDisk } from '../../../src-main/base/env/real'
@@ -12,6 +9,7 @@ import { coreWorkloads, parseWorkload, withLoads } from '../../../src-main/tools
 import type { Measurement, ProcessEvent } from '../../../src-main/tools/workbench/run-events'
 import type { TaskContext } from '../../../src-main/tools/workbench/task'
 import { testedMemoryEngine } from './support/run-on'
+import { temporaryDiskDirectory } from '../../support/temporary-disk-directory'
 
 describe('parseWorkload', () => {
   it("reads YCSB's own files", () => {
@@ -77,7 +75,7 @@ describe('bench', () => {
       engine: await testedMemoryEngine(),
       env: { disk: new RealDisk() },
       stopwatch: new RealClock(),
-      directory: () => mkdtemp(join(tmpdir(), 'bench-')),
+      directory: () => temporaryDiskDirectory('bench-'),
       doing: nothing,
       progress: nothing,
       report: nothing,

@@ -1,5 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { setImmediate } from 'node:timers/promises'
 import { setFlagsFromString } from 'node:v8'
@@ -16,6 +15,7 @@ import { observeCapabilities, writeBeforeKill } from '../../../src-main/tools/wo
 import type { ObservationOptions } from '../../../src-main/tools/workbench/observe-capabilities'
 import type { TestedEngineView } from '../../../src-main/tools/workbench/run-events'
 import { lsmEngine } from './planted/lsm-engine'
+import { temporaryDiskDirectory } from '../../support/temporary-disk-directory'
 
 setFlagsFromString('--expose-gc')
 const collectGarbage = runInNewContext('gc') as () => void
@@ -39,7 +39,7 @@ let disk: WatchedDisk
 
 beforeEach(async () => {
   disk = new WatchedDisk()
-  directory = (await mkdtemp(join(tmpdir(), 'observed-'))).replaceAll('\\', '/')
+  directory = await temporaryDiskDirectory('observed-')
 })
 
 afterEach(async () => {

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ClusterHost } from '../../../../src-main/database/cluster/cluster-host'
 import { CommandLine } from '../support'
+import { needsUnix } from '../../../support/left-out'
 
 let directory: string
 beforeEach(async () => {
@@ -34,21 +35,25 @@ describe('command cluster', () => {
     expect(await readdir(directory)).not.toContain('.sandbox-lock')
   })
 
-  it('ends with the reason when the folder of the cluster is moved', async () => {
-    const line = new CommandLine()
-    const moved = `${directory}-moved`
-    line.onWrite = () => rename(directory, moved)
-    try {
-      const { status, stdout, stderr } = await line.run('cluster', ...SMALL, '--data-dir', directory)
-      expect({ status, directory: (JSON.parse(stdout) as { directory: string }).directory }).toEqual({
-        status: 1,
-        directory,
-      })
-      expect(stderr.split('\n').at(-1)).toMatch(/^WORKSPACE_GONE: The workspace folder .* was removed/)
-    } finally {
-      await rm(moved, { recursive: true, force: true })
-    }
-  })
+  it(
+    'ends with the reason when the folder of the cluster is moved',
+    needsUnix('way to move a folder with open files'),
+    async () => {
+      const line = new CommandLine()
+      const moved = `${directory}-moved`
+      line.onWrite = () => rename(directory, moved)
+      try {
+        const { status, stdout, stderr } = await line.run('cluster', ...SMALL, '--data-dir', directory)
+        expect({ status, directory: (JSON.parse(stdout) as { directory: string }).directory }).toEqual({
+          status: 1,
+          directory,
+        })
+        expect(stderr.split('\n').at(-1)).toMatch(/^WORKSPACE_GONE: The workspace folder .* was removed/)
+      } finally {
+        await rm(moved, { recursive: true, force: true })
+      }
+    },
+  )
 
   it('does not end with status 0 when no node is running any more', async () => {
     const line = new CommandLine()

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { RealClock } from '../../../../src-main/base/env'
 import { FakeDingoDB } from '../../../support/fake-dingodb/fake-dingodb'
@@ -54,7 +55,7 @@ describe('snapshot', () => {
   it('opens a file with the program, but not a damaged one', async () => {
     await line.run('snapshot', 'save', 'a')
     expect((await line.run('snapshot', 'open', 'a', '--headless')).status).toBe(0)
-    expect(line.started).toEqual([['--headless', expect.stringMatching(/\/a$/)]])
+    expect(line.started).toEqual([['--headless', resolve('a')]])
     line.files.set('b', (line.files.get('a') ?? new Uint8Array()).subarray(0, -100))
     const { status, stderr } = await line.run('snapshot', 'open', 'b')
     expect({ status, stderr }).toEqual({ status: 1, stderr: expect.stringContaining('Copy the file again') })

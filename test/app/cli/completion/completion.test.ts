@@ -9,6 +9,7 @@ import type { RemoteAccess } from '../../../../src-main/base/env'
 import { setUp } from '../hostile-cluster'
 import { BIN } from '../program'
 import { CommandLine } from '../support'
+import { needsUnix } from '../../../support/left-out'
 
 const ask = (line: string, shell = 'fish') => ['__complete', shell, `dingo-sandbox ${line}`, '']
 const linesOf = ({ stdout }: { readonly stdout: string }) => stdout.split('\n').slice(1, -1)
@@ -99,14 +100,18 @@ describe('names from a cluster', () => {
 describe('quoting', () => {
   const hostile = ['w $(exit 1)', 'w`exit 1`', 'w;exit 1', `w'"\\`, 'w*', 'w{a,b}', 'w!!', 'w&|<>#~', 'w=@']
 
-  it.each(['', '"', "'"])('lets bash read hostile keys as they are after the quotation mark [%s]', async (quote) => {
-    const line = withKeys([...hostile, 'w\nexit 1', 'w\u001b[2J'])
-    const words = linesOf(await line.run(...ask(`get ${quote}w`, 'bash'), 'w', '9'))
-    const script = `printf '%s\\n' ${words.map((word) => quote + word + quote).join(' ')}`
-    const read = execFileSync('bash', ['-c', script], { encoding: 'utf8' }).split('\n').slice(0, -1)
-    expect(hostile).toEqual(expect.arrayContaining(read))
-    expect(read).toHaveLength({ '': 9, '"': 5, "'": 8 }[quote] ?? 0)
-  })
+  it.each(['', '"', "'"])(
+    'lets bash read hostile keys as they are after the quotation mark [%s]',
+    needsUnix('bash'),
+    async (quote) => {
+      const line = withKeys([...hostile, 'w\nexit 1', 'w\u001b[2J'])
+      const words = linesOf(await line.run(...ask(`get ${quote}w`, 'bash'), 'w', '9'))
+      const script = `printf '%s\\n' ${words.map((word) => quote + word + quote).join(' ')}`
+      const read = execFileSync('bash', ['-c', script], { encoding: 'utf8' }).split('\n').slice(0, -1)
+      expect(hostile).toEqual(expect.arrayContaining(read))
+      expect(read).toHaveLength({ '': 9, '"': 5, "'": 8 }[quote] ?? 0)
+    },
+  )
 
   it.each([
     ['get wa:', '', ['b\\ c']],
@@ -143,19 +148,23 @@ describe('completion', () => {
     ([shell]) => shell === 'bash' || !spawnSync(shell, ['--version']).error,
   )
 
-  it.each(installed)('prints a script with which %s offers words and files', async (shell, trial) => {
-    const folder = temporaryFolder()
-    symlinkSync(BIN, join(folder, 'dingo-sandbox'))
-    writeFileSync(join(folder, 'my-engine.mjs'), '')
-    const SCRIPT = (await new CommandLine().run('completion', shell)).stdout
-    const PATH = [folder, dirname(process.execPath), process.env['PATH']].join(delimiter)
-    const args = [...(shell === 'fish' ? ['--no-config'] : []), '-c', trial]
-    // Reading certificates would delay Node, so the script must clear their variable.
-    writeFileSync(join(folder, 'check.cjs'), 'if (process.env.NODE_EXTRA_CA_CERTS) process.exit(1)')
-    const env = { PATH, HOME: folder, SCRIPT, NODE_EXTRA_CA_CERTS: 'any.pem', NODE_OPTIONS: '--require ./check.cjs' }
-    const printed = execFileSync(shell, args, { cwd: folder, env, encoding: 'utf8' })
-    expect(printed.trim().split(/\s+/)).toEqual(['memory', 'my-engine.mjs'])
-  })
+  it.each(installed)(
+    'prints a script with which %s offers words and files',
+    needsUnix('bash'),
+    async (shell, trial) => {
+      const folder = temporaryFolder()
+      symlinkSync(BIN, join(folder, 'dingo-sandbox'))
+      writeFileSync(join(folder, 'my-engine.mjs'), '')
+      const SCRIPT = (await new CommandLine().run('completion', shell)).stdout
+      const PATH = [folder, dirname(process.execPath), process.env['PATH']].join(delimiter)
+      const args = [...(shell === 'fish' ? ['--no-config'] : []), '-c', trial]
+      // Reading certificates would delay Node, so the script must clear their variable.
+      writeFileSync(join(folder, 'check.cjs'), 'if (process.env.NODE_EXTRA_CA_CERTS) process.exit(1)')
+      const env = { PATH, HOME: folder, SCRIPT, NODE_EXTRA_CA_CERTS: 'any.pem', NODE_OPTIONS: '--require ./check.cjs' }
+      const printed = execFileSync(shell, args, { cwd: folder, env, encoding: 'utf8' })
+      expect(printed.trim().split(/\s+/)).toEqual(['memory', 'my-engine.mjs'])
+    },
+  )
 
   it('takes the shell from SHELL, and says how to install its script', async () => {
     const line = new CommandLine()

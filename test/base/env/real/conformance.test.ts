@@ -1,10 +1,9 @@
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { rm } from 'node:fs/promises'
 import { clockConformance } from '../conformance/clock-conformance'
 import { diskConformance } from '../conformance/disk-conformance'
 import { RealClock } from '../../../../src-main/base/env'
 import { RealDisk } from '../../../../src-main/base/env/real'
+import { temporaryDiskDirectory } from '../../../support/temporary-disk-directory'
 
 clockConformance('real', () => {
   const clock = new RealClock()
@@ -20,6 +19,6 @@ clockConformance('real', () => {
 })
 
 diskConformance('real', async () => {
-  const directory = (await mkdtemp(join(tmpdir(), 'real-disk-'))).replaceAll('\\', '/')
+  const directory = await temporaryDiskDirectory('real-disk-')
   return { disk: new RealDisk(), directory, dispose: () => rm(directory, { recursive: true, force: true }) }
 })

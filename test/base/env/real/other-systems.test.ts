@@ -1,19 +1,18 @@
 import type { FileHandle } from 'node:fs/promises'
-import { mkdtemp, open, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { open, rm } from 'node:fs/promises'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { joinDiskPath, toDiskPath } from '../../../../src-main/database/cluster/workspace/disk-path'
 import { normalizePath, parentPath, pathSegments } from '../../../../src-main/base/env/disk-path'
 import { mayBeAlive, ownIdentity } from '../../../../src-main/base/env/real/processes/process-identity'
 import { RealDisk } from '../../../../src-main/base/env/real/real-disk'
 import { whileBusy } from '../../../../src-main/base/env/real/while-busy'
+import { temporaryDiskDirectory } from '../../../support/temporary-disk-directory'
 
 // What this program does on systems that its tests do not run on.
 
 let directory: string
 beforeEach(async () => {
-  directory = await mkdtemp(join(tmpdir(), 'other-systems-'))
+  directory = await temporaryDiskDirectory('other-systems-')
 })
 afterEach(async () => {
   vi.restoreAllMocks()

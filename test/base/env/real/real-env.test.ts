@@ -42,7 +42,7 @@ describe('RealClock', () => {
 })
 
 describe('RealDisk', () => {
-  it('includes the system error in a DISK_IO error', async () => {
+  it('includes the system error in a DISK_IO error', needsUnix('ENAMETOOLONG'), async () => {
     await expect(new RealDisk().open(`/${'a'.repeat(5000)}`, { mode: 'open' })).rejects.toMatchObject({
       code: 'DISK_IO',
       message: expect.stringContaining('ENAMETOOLONG') as string,

@@ -15,7 +15,8 @@ it('calls back once when several files of a folder and its subfolders change', a
   const stop = watchCode([join(folder, 'engine.mjs')], () => {
     changes += 1
   })
-  await Promise.all(['engine.mjs', 'parts/log.mjs'].map((name) => writeFile(join(folder, name), '')))
-  await expect.poll(() => changes).toBe(1)
+  const save = () => Promise.all(['engine.mjs', 'parts/log.mjs'].map((name) => writeFile(join(folder, name), '')))
+  // macOS starts to watch in another thread, and can miss the first change.
+  await expect.poll(() => changes || save(), { interval: 500 }).toBe(1)
   stop()
 })

@@ -1,6 +1,5 @@
 import { spawnSync } from 'node:child_process'
-import { chmod, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
+import { chmod, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
 import type { Env } from '../../../../src-main/base/env'
@@ -16,6 +15,7 @@ import type { NodeConfig } from '../../../../src-main/database/cluster/node/node
 import type { RunnableNode } from '../../../../src-main/database/cluster/node/runnable-node'
 import { silentListener } from './silent-listener'
 import { needsLinux } from '../../../support/left-out'
+import { temporaryDiskDirectory } from '../../../support/temporary-disk-directory'
 
 let env: Env
 let clock: SimulatedClock
@@ -73,7 +73,7 @@ describe('endLeftoverProcess', () => {
 
 describe('the lock of a real folder', () => {
   it('finds the process that has locked a folder, unless it has ended or unlocked it', async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'dingo-holder-'))
+    const directory = await temporaryDiskDirectory('dingo-holder-')
     try {
       expect(await lockHolder(directory)).toBeUndefined()
       const lock = await realEnv().disk.lock(directory)
@@ -97,7 +97,7 @@ describe('lock files that another account may have written', needsLinux('/proc')
   let directory: string
   let release: () => Promise<void>
   beforeEach(async () => {
-    directory = await mkdtemp(join(tmpdir(), 'dingo-planted-'))
+    directory = await temporaryDiskDirectory('dingo-planted-')
     const lock = await realEnv().disk.lock(directory)
     release = () => lock.release()
   })

@@ -1,9 +1,7 @@
 import type { DescMessage, DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
 import { once } from 'node:events'
-import { mkdtemp, readdir, rm, stat, writeFile } from 'node:fs/promises'
+import { readdir, rm, stat, writeFile } from 'node:fs/promises'
 import { connect } from 'node:net'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest'
 import { formatHostPort } from '../../../../src-main/base/strings/host-port'
 import type { Env, NodeSecrets } from '../../../../src-main/base/env'
@@ -25,6 +23,8 @@ import { createRealNode } from '../../../../src-main/database/cluster/node/real-
 import { freePorts } from '../../../support/free-ports'
 import { silentListener } from './silent-listener'
 import { needsUnix } from '../../../support/left-out'
+import { temporaryDiskDirectory } from '../../../support/temporary-disk-directory'
+import { joinDiskPath } from '../../../../src-main/database/cluster/workspace/disk-path'
 
 let root: string
 let env: Env
@@ -37,15 +37,20 @@ const ignore = () => undefined
 const listener = { ...silentListener, onShutdown: () => (shutdowns += 1) }
 
 beforeAll(async () => {
-  root = await mkdtemp(join(tmpdir(), 'dingo-access-'))
-  env = realEnv({ secretsDirectory: join(root, 'secrets') })
+  root = await temporaryDiskDirectory('dingo-access-')
+  env = realEnv({ secretsDirectory: joinDiskPath(root, 'secrets') })
   const [serverPort = 0, raftPort = 0] = await freePorts(2)
   const member = {
     nodeId: 22_001,
     server: { host: '127.0.0.1', port: serverPort },
     raft: { host: '127.0.0.1', port: raftPort },
   }
-  const role = { clusterId: 1, role: 'coordinator', name: 'coordinator-1', directory: join(root, 'coordinator-1') }
+  const role = {
+    clusterId: 1,
+    role: 'coordinator',
+    name: 'coordinator-1',
+    directory: joinDiskPath(root, 'coordinator-1'),
+  }
   config = parseNodeConfig(JSON.stringify({ ...member, ...role, engine: 'memory', coordinators: [member] }))
   address = formatHostPort(config.server)
   node = createRealNode(env)(config, [], listener)
@@ -137,11 +142,11 @@ describe('access to a node', () => {
 
   it('accepts the program that runs it, even if the account has no folder for secrets', async () => {
     // A folder below a file cannot be created.
-    await writeFile(join(root, 'file'), '')
-    const homeless = realEnv({ secretsDirectory: join(root, 'file', 'secrets') })
+    await writeFile(joinDiskPath(root, 'file'), '')
+    const homeless = realEnv({ secretsDirectory: joinDiskPath(root, 'file', 'secrets') })
     const [serverPort = 0, raftPort = 0] = await freePorts(2)
     const server = { ...config.server, port: serverPort }
-    const directory = join(root, 'homeless')
+    const directory = joinDiskPath(root, 'homeless')
     const member = { nodeId: 22_001, server, raft: { ...config.raft, port: raftPort } }
     const other = createRealNode(homeless)({ ...config, ...member, coordinators: [member], directory }, [], listener)
     await other.start()
@@ -159,7 +164,7 @@ describe('access to a node', () => {
   })
 
   it('keeps its secret from other accounts', needsUnix('file modes'), async () => {
-    const modeOf = async (...names: readonly string[]) => (await stat(join(root, ...names))).mode & 0o777
+    const modeOf = async (...names: readonly string[]) => (await stat(joinDiskPath(root, ...names))).mode & 0o777
     expect(await modeOf('secrets')).toBe(0o700)
     expect(await modeOf('secrets', encodeURIComponent(address))).toBe(0o600)
     expect(await modeOf('coordinator-1', 'secret')).toBe(0o600)
@@ -168,13 +173,13 @@ describe('access to a node', () => {
   it('keeps its published secret when another node fails to bind the same address', async () => {
     const [port = 0] = await freePorts(1)
     const raft = { ...config.raft, port }
-    const other = createRealNode(env)({ ...config, raft, directory: join(root, 'other') }, [], listener)
+    const other = createRealNode(env)({ ...config, raft, directory: joinDiskPath(root, 'other') }, [], listener)
     await expect(other.start()).rejects.toMatchObject({ code: 'NETWORK_ADDRESS_IN_USE' })
     await call(ControlService.method.getStatus, env.secrets)
   })
 
   it('keeps the secret of the node that has taken over its address', async () => {
-    const file = join(root, 'secret-of-both')
+    const file = joinDiskPath(root, 'secret-of-both')
     const killed = env.secrets?.create()
     const next = env.secrets?.create()
     await killed?.publish('127.0.0.1:1', file)
@@ -188,7 +193,7 @@ describe('access to a node', () => {
 
   it('gets no secret of a node that only has announced the same address', async () => {
     const victim = env.secrets?.create()
-    await victim?.publish('127.0.0.1:1', join(root, 'secret-of-victim'))
+    await victim?.publish('127.0.0.1:1', joinDiskPath(root, 'secret-of-victim'))
     const find = vi.fn((called: string) => env.secrets?.find(called) ?? Promise.resolve(undefined))
     const channels = new GrpcChannels({ env: { clock: env.clock, secrets: { find } } })
     const client = new ClientChannels(channels, new AddressMap([{ from: '127.0.0.1:1', to: address }]), false)
@@ -200,7 +205,7 @@ describe('access to a node', () => {
 
   it('gets no secret if its address belongs to another machine by now', async () => {
     const moved = env.secrets?.create()
-    await moved?.publish('192.0.2.1:20001', join(root, 'secret-of-moved'))
+    await moved?.publish('192.0.2.1:20001', joinDiskPath(root, 'secret-of-moved'))
     expect(await env.secrets?.find('192.0.2.1:20001')).toBeUndefined()
     await moved?.withdraw()
   })
@@ -209,7 +214,7 @@ describe('access to a node', () => {
     const before = await env.secrets?.find(address)
     await node.stop({ handOver: false })
     expect(await env.secrets?.find(address)).toBeUndefined()
-    expect(await readdir(join(root, 'coordinator-1'))).not.toContain('secret')
+    expect(await readdir(joinDiskPath(root, 'coordinator-1'))).not.toContain('secret')
     node = createRealNode(env)(config, [], listener)
     await node.start()
     const after = await env.secrets?.find(address)

@@ -1,7 +1,5 @@
 import { create, toBinary, fromBinary } from '@bufbuild/protobuf'
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { rm } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
 import { RealDisk } from '../../../../src-main/base/env/real'
 import { simulatedEnv } from '../../../../src-main/base/env/simulated'
@@ -23,6 +21,7 @@ import { CmdType, RaftCmdRequestSchema } from '../../../../src-main/database/rpc
 import { RaftMetaSchema } from '../../../../src-main/database/rpc/generated/dingodb/store_internal_pb'
 import { RaftMetaSchema as StoredRaftMetaSchema } from '../../../../src-main/database/rpc/generated/sandbox/storage_pb'
 import { membersOf } from '../../../../src-main/database/model/peer'
+import { temporaryDiskDirectory } from '../../../support/temporary-disk-directory'
 
 const confState: ConfState = { voters: [1, 2], votersOutgoing: [], learners: [3], learnersNext: [], autoLeave: false }
 const epoch = { confVersion: 1, version: 1 }
@@ -73,7 +72,7 @@ describe('RegionStateMachine', () => {
   })
 
   it('persists its state with the raw engine and returns the last durable entry', async () => {
-    const directory = await mkdtemp(join(tmpdir(), 'region-state-machine-'))
+    const directory = await temporaryDiskDirectory('region-state-machine-')
     const rawEngine = await RawRocksEngine.open({ directory, columnFamilies, disk: new RealDisk() })
     /** The data and the record with the applied index. */
     const inFiles = async () => {

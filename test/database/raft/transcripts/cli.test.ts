@@ -27,7 +27,11 @@ describe('replaying transcripts on the command line', () => {
     writeFileSync(join(directory, 'README.md'), 'not a transcript')
     expect(run()).toEqual({
       status: 0,
-      lines: ['ok      a.txt (1 cases)', 'ok      quorum/b.txt (2 cases)', '2 files, 3 cases: 3 passed, 0 failed'],
+      lines: [
+        'ok      a.txt (1 cases)',
+        `ok      ${join('quorum', 'b.txt')} (2 cases)`,
+        '2 files, 3 cases: 3 passed, 0 failed',
+      ],
     })
   })
 

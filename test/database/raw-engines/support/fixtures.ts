@@ -1,6 +1,4 @@
-import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
+import { rm } from 'node:fs/promises'
 import type { RawEngine, RawEngineOptions } from '../../../../src-main/database/raw-engines/raw-engine'
 import type { Disk } from '../../../../src-main/base/env'
 import { endOfTurn } from '../../../../src-main/base/env/time/end-of-turn'
@@ -18,9 +16,10 @@ import { SortedTree } from '../../../../src-main/database/raw-engines/memory/sor
 import type { RawEngineSupport } from '../../../../src-main/database/raw-engines/raw-engine'
 import type { RawWriteOperation } from '../../../../src-main/database/raw-engines/raw-write-batch'
 import { RawRocksEngine } from '../../../../src-main/database/raw-engines/rocks/raw-rocks-engine'
+import { temporaryDiskDirectory } from '../../../support/temporary-disk-directory'
 
 export async function temporaryDirectory(): Promise<string> {
-  return mkdtemp(join(tmpdir(), 'raw-engine-'))
+  return temporaryDiskDirectory('raw-engine-')
 }
 
 async function onDisk(

@@ -2,8 +2,6 @@ import type { OperationList } from '../../../../src-main/database/raw-engines/op
 import type { FileSystem } from '../../../../src-main/base/env/common/file-systems'
 import type { TextValue } from '../../../../src-main/words/text'
 import { mkdtemp, rm } from 'node:fs/promises'
-import { tmpdir } from 'node:os'
-import { join } from 'node:path'
 import type { EngineModule } from '../../../../src-main/database/raw-engines/module/storage-engine'
 import { openModuleEngine } from '../../../../src-main/database/raw-engines/module/open-module-engine'
 import { RawMemEngine } from '../../../../src-main/database/raw-engines/memory/raw-mem-engine'
@@ -16,6 +14,7 @@ import { runs } from '../../../../src-main/tools/workbench/runs/all-runs'
 import { resourcesRun } from '../../../../src-main/tools/workbench/runs/resources'
 import { explainingStrict } from '../../../../src-main/tools/workbench/runs/strict-findings'
 import type { TestedEngine } from '../../../../src-main/tools/workbench/runs/run'
+import { temporaryDiskDirectory } from '../../../support/temporary-disk-directory'
 
 const machineDisk = new RealDisk()
 
@@ -87,7 +86,7 @@ export async function runOn(
 }> {
   const findings: Finding[] = []
   const noted = new Map<string, TextValue>()
-  const directory = (await mkdtemp(join(tmpdir(), 'workbench-'))).replaceAll('\\', '/')
+  const directory = await temporaryDiskDirectory('workbench-')
   try {
     const clock = new CountingClock(tickMs)
     const run = name === 'resources' && !measuresMemory ? resourcesRun(undefined) : runs[name]
