@@ -149,7 +149,7 @@ const entryPoints = [
   '^src-main/tools/own-raft/process/raft-process\\.ts$',
   '^src-renderer/shell/main\\.ts$',
   '^src-renderer/public/frame-notice\\.js$',
-  '^src-main/app/(cli/dingo-sandbox\\.cjs|launcher/(start|generate|website)\\.mjs)$',
+  '^src-main/app/(cli/dingo-sandbox\\.cjs|launcher/(start|generate|website|observe-download)\\.mjs)$',
 ]
 
 module.exports = {

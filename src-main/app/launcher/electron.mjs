@@ -1,9 +1,9 @@
-import { spawn } from 'node:child_process'
-import { once } from 'node:events'
+import { scryptSync } from 'node:crypto'
 import { existsSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { createRequire } from 'node:module'
 import { join, resolve, sep } from 'node:path'
 import { projectDir, UserError } from './build.mjs'
+import { downloadElectron } from './download-electron.mjs'
 import { withLock } from './lock.mjs'
 
 /**
@@ -21,8 +21,9 @@ export function electronPackageOf(directory) {
 }
 
 const packageDir = electronPackageOf(projectDir)
-/** Electron's downloader reads these. */
-const DOWNLOAD_SETTINGS = ['ELECTRON_MIRROR', 'npm_config_electron_mirror', 'HTTPS_PROXY', 'https_proxy']
+/** Matches the names of the variables that affect the download. */
+const DOWNLOAD_SETTING =
+  /^(?:(?:npm_config_)?electron_.*|(?:https?|no)_proxy|node_(?:options|extra_ca_certs|use_system_ca))$/i
 const RETRY_AFTER_MS = 24 * 60 * 60_000
 
 /** Whether a window can be shown. macOS and Windows always have a display. */
@@ -70,28 +71,54 @@ function installedIn(packageDir) {
 }
 
 /**
- * Runs the installer of the package `electron`. After a failure it waits a day, so that a restricted network does not delay every start.
+ * Downloads Electron. After a failure it waits a day or until a setting changes, so that a restricted network does not delay every start.
  *
  * @param {string} packageDir
  */
 async function downloadTo(packageDir) {
-  const failure = join(packageDir, '.download-failed')
-  const settings = DOWNLOAD_SETTINGS.map((name) => process.env[name] ?? '').join('\n')
-  const hasFailed = () =>
-    !process.env.DINGO_SANDBOX_RETRY_DOWNLOAD &&
-    existsSync(failure) &&
-    readFileSync(failure, 'utf8') === settings &&
-    Date.now() - statSync(failure).mtimeMs < RETRY_AFTER_MS
-  if (!process.env.ELECTRON_SKIP_BINARY_DOWNLOAD && !hasFailed()) {
-    await withLock(join(packageDir, '.download-lock'), async () => {
-      if (installedIn(packageDir) || hasFailed()) return
-      console.error('Downloading Electron (110 MB). To use a browser instead, run: npm start -- --headless')
-      await once(spawn(process.execPath, [join(packageDir, 'install.js')], { stdio: 'ignore' }), 'close')
-      if (installedIn(packageDir)) rmSync(failure, { force: true })
-      else writeFileSync(failure, settings)
-    })
+  if (process.env.ELECTRON_SKIP_BINARY_DOWNLOAD) {
+    throw new UserError('Electron is not installed. To download it, unset ELECTRON_SKIP_BINARY_DOWNLOAD.')
   }
-  const path = installedIn(packageDir)
-  if (path) return path
-  throw new UserError('Electron is not installed and could not be downloaded. To see why, run: npx install-electron')
+  const failureFile = join(packageDir, '.download-failed')
+  const settings = hashSettings(packageDir)
+  return withLock(join(packageDir, '.download-lock'), async () => {
+    const installedMeanwhile = installedIn(packageDir)
+    if (installedMeanwhile) return installedMeanwhile
+    const earlierReason = recentFailure(failureFile, settings)
+    if (earlierReason) throw downloadFailed('The last download of Electron', earlierReason)
+    rmSync(failureFile, { force: true })
+    const reason = (await downloadElectron(packageDir)) ?? 'The archive has no executable for this system'
+    const path = installedIn(packageDir)
+    if (path) return path
+    writeFileSync(failureFile, `${settings}\n${reason}`, { mode: 0o600 })
+    throw downloadFailed('The download of Electron', reason)
+  })
 }
+
+/**
+ * Returns a hash that changes with the settings of the download. It is a password hash, because the address of a proxy can contain a password.
+ *
+ * @param {string} salt
+ */
+function hashSettings(salt) {
+  const names = Object.keys(process.env).filter((name) => DOWNLOAD_SETTING.test(name))
+  return scryptSync(JSON.stringify(process.env, names.sort()), salt, 16).toString('hex')
+}
+
+/**
+ * Returns why the last download failed, or undefined if it is time to try again.
+ *
+ * @param {string} file
+ * @param {string} settings the hash of the present ones
+ */
+function recentFailure(file, settings) {
+  if (process.env.DINGO_SANDBOX_RETRY_DOWNLOAD || !existsSync(file)) return undefined
+  const [failedSettings, reason] = readFileSync(file, 'utf8').split('\n')
+  return failedSettings === settings && Date.now() - statSync(file).mtimeMs < RETRY_AFTER_MS ? reason : undefined
+}
+
+const downloadFailed = (/** @type {string} */ subject, /** @type {string} */ reason) =>
+  new UserError(
+    `${subject} failed: ${reason}.\n` +
+      'To try again, set or correct ELECTRON_MIRROR or HTTPS_PROXY, or set DINGO_SANDBOX_RETRY_DOWNLOAD=yes.',
+  )

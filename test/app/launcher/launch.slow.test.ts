@@ -178,7 +178,7 @@ describe('the search for an Electron', () => {
     const { project, runs } = setUp('process.exit(1)', waitForDownload)
     const { stdout, stderr } = await project.start([], { DINGO_SANDBOX_RETRY_DOWNLOAD: 'yes' })
     expect(stdout).toBe('serve --open\n')
-    expect(stderr).toContain(`${BROWSER}Electron is not installed and could not be downloaded.`)
+    expect(stderr).toContain(`${BROWSER}The download of Electron failed: Its installer ended with status 1.`)
     expect(runs()).toBe(1)
   })
 
@@ -197,8 +197,8 @@ describe('the search for an Electron', () => {
 
   it('repeats a failed download after a day, on request, or from another mirror', async () => {
     const { project, find, runs } = setUp('process.exit(1)')
-    expect((await find()).reason).toContain('npx install-electron')
-    expect((await find()).reason).toContain('npx install-electron')
+    expect((await find()).reason).toContain('The download of Electron failed')
+    expect((await find()).reason).toContain('The last download of Electron failed')
     expect(runs()).toBe(1)
     await find({ DINGO_SANDBOX_RETRY_DOWNLOAD: 'yes' })
     expect(runs()).toBe(2)
@@ -209,4 +209,14 @@ describe('the search for an Electron', () => {
     await find({ ELECTRON_MIRROR: 'https://mirror.example/' })
     expect(runs()).toBe(4)
   })
+
+  it.each(['ELECTRON_GET_USE_PROXY', 'NO_PROXY', 'NODE_EXTRA_CA_CERTS'])(
+    'repeats a failed download once %s is set',
+    async (name) => {
+      const { find, runs } = setUp('process.exit(1)')
+      await find()
+      await find({ [name]: '1' })
+      expect(runs()).toBe(2)
+    },
+  )
 })
