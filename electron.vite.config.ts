@@ -7,7 +7,6 @@ import './src-main/app/launcher/generate.mjs'
 import { contentSecurityPolicy } from './src-main/app/api/security-headers'
 import { stageCodeModule } from './src-main/app/browser/collect-stage-code'
 import { emitServiceWorker } from './src-main/app/browser/emit-service-worker'
-import { limitFirstDownload } from './src-main/app/browser/first-download'
 import { addLinkPreview } from './src-main/app/browser/link-preview'
 import { replaceNodeModules } from './src-main/app/browser/node/replace-node-modules'
 import { WEBSITE_URL } from './src-main/app/browser/common/website'
@@ -73,18 +72,6 @@ export default defineConfig({
           // Beside the entries, so that `__dirname` is the same in every module.
           chunkFileNames: '[name]-[hash].cjs',
           comments: { jsdoc: false },
-          // Only local variables get short names, so stack traces and profiles stay readable. It saves 200 kB of the package.
-          minify: {
-            // It also drops unused code.
-            compress: {
-              target: 'node20.19',
-              joinVars: false,
-              sequences: false,
-              keepNames: { function: true, class: true },
-            },
-            mangle: { toplevel: false, keepNames: { function: true, class: true } },
-            codegen: { removeWhitespace: false },
-          },
         },
       },
     },
@@ -121,7 +108,6 @@ export default defineConfig({
       stageCodeModule(root),
       policyInPage,
       addLinkPreview(at('resources/screenshots/preview.png'), WEBSITE_URL ?? process.env['WEBSITE_URL']),
-      limitFirstDownload,
       emitServiceWorker(at('src-main/app/browser/service-worker.ts')),
     ],
     worker: {
@@ -129,8 +115,6 @@ export default defineConfig({
       plugins: () => [replaceNodeModules()],
       rolldownOptions: {
         output: {
-          // Only the website's worker has further files. The npm package leaves them out by this name.
-          chunkFileNames: 'assets/worker-[name]-[hash].js',
           // All that a worker needs at its start stays in its own file, which saves a round trip.
           codeSplitting: { groups: [{ name: 'start', tags: ['$initial'] }] },
         },

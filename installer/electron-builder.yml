@@ -13,10 +13,6 @@ files:
   - resources/{engines,lab,lessons,raft}/**
   - resources/icon.png
   - '!**/*.map'
-  # They run a cluster in a browser tab. The course needs raft-worker in the window, too.
-  - '!out/renderer/assets/{worker,engine-worker}-*.js'
-  # For links to the website.
-  - '!out/renderer/preview.png'
   - '!node_modules/{classic-level,rocksdb-native}/{deps,prebuilds}/**'
   - node_modules/{classic-level,rocksdb-native}/prebuilds/${platform}-*${arch}*/*.node
 # Operating systems load native code only from real files.

@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { useTitle } from '@vueuse/core'
-import { computed, defineAsyncComponent, ref, watch } from 'vue'
+import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import FailureBoundary from '../parts/frame/FailureBoundary.vue'
@@ -26,6 +26,8 @@ import { leaveMissingScreens } from './leave-missing-screens'
 import { notifyOfFailures } from './notify-of-failures'
 import ReconnectingBanner from './remote/ReconnectingBanner.vue'
 import { reportFailedActions } from './report-failed-actions'
+import InspectorPane from './inspector/InspectorPane.vue'
+import LabBar from './lab/LabBar.vue'
 import { useLayoutStore } from './layout-store'
 import { useLastAddresses } from './last-addresses'
 import NewClusterDialog from './clusters/NewClusterDialog.vue'
@@ -37,10 +39,6 @@ import { screenOf } from './screens'
 import SearchDialog from './search/SearchDialog.vue'
 import SideBar from './side-bar/SideBar.vue'
 import StepAnnouncer from './stepping/StepAnnouncer.vue'
-
-// A first visit of the website shows neither.
-const LabBar = defineAsyncComponent(() => import('./lab/LabBar.vue'))
-const InspectorPane = defineAsyncComponent(() => import('./inspector/InspectorPane.vue'))
 
 const { t } = useI18n()
 const route = useRoute()

@@ -1,7 +1,8 @@
 import type { ClusterClient } from '../../database/client/cluster-client'
 import type { ClusterReader } from '../../tools/inspection/cluster-reader'
 import { MAX_REGIONS_IN_ONE_ANSWER } from '../../tools/inspection/cluster-reader'
-import type { HeatRecording, HeatView } from '../../tools/inspection/heat-map/heat-view'
+import type { HeatRecording } from '../../tools/inspection/heat-map/heat-view'
+import { HeatView } from '../../tools/inspection/heat-map/heat-view'
 import type { HourRecorder } from '../../tools/inspection/last-hour/hour-recorder'
 import { readRegionFacts } from '../../tools/inspection/regions/region-facts'
 import type { HeatMap, HeatSpot, HeatSpotQuery, HeatWindow } from '../../database/model/heat-map'
@@ -39,20 +40,19 @@ export class ClusterHeat {
     const recording = await this.#recording()
     if (recording === undefined) return this.#emptyMap(window)
     const changes = recording.source === 'own' ? await this.changes.recent() : recording.changes
-    return (await this.#view()).map({ ...recording, changes }, window)
+    return this.#view().map({ ...recording, changes }, window)
   }
 
   /** Returns the figures of a cell of the heat map, or undefined if there is no map. */
   async spot(query: HeatSpotQuery): Promise<HeatSpot | undefined> {
     const recording = await this.#recording()
-    return recording && (await this.#view()).spot(recording, query)
+    return recording && this.#view().spot(recording, query)
   }
 
-  async #view(): Promise<HeatView> {
+  #view(): HeatView {
     const { reader } = this.#parts
     const client = reader.client()
-    const loaded = await import('../../tools/inspection/heat-map/heat-view')
-    const view = this.#views.get(client) ?? new loaded.HeatView(reader.clock)
+    const view = this.#views.get(client) ?? new HeatView(reader.clock)
     this.#views.set(client, view)
     return view
   }

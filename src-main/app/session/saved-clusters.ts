@@ -1,6 +1,8 @@
 import type { Clock, Random } from '../../base/env'
 import type { HourRecorder } from '../../tools/inspection/last-hour/hour-recorder'
+import { openSavedCluster } from '../../tools/inspection/saved-cluster/open-saved-cluster'
 import type { SavedFile, SaveOptions } from '../../tools/inspection/saved-cluster/save-cluster'
+import { saveCluster } from '../../tools/inspection/saved-cluster/save-cluster'
 import { SandboxError } from '../../base/errors/sandbox-error'
 import { wallTimeText } from '../../database/model/keys/timestamp'
 import { text } from '../../words/app/text'
@@ -16,7 +18,7 @@ export interface SavedClustersParts {
   readonly lastHour: Pick<HourRecorder, 'view' | 'restore'>
 }
 
-/** Saves the open cluster to a file, and opens such files. It loads that code at the first use, which keeps the website's first download small. */
+/** Saves the open cluster to a file, and opens such files. */
 export class SavedClusters {
   readonly #parts: SavedClustersParts
 
@@ -34,7 +36,6 @@ export class SavedClusters {
       })
     }
     const name = session.view.remote?.name ?? session.view.workspace?.name ?? 'cluster'
-    const { saveCluster } = await import('../../tools/inspection/saved-cluster/save-cluster')
     const file = await saveCluster(client, clock, { ...options, name, lastHour: lastHour.view() })
     const day = wallTimeText(clock.wallTimeMs()).slice(0, 10)
     return { fileName: `${name.replace(/[^\p{L}\p{N}._-]+/gu, '-')}-${day}${fileEndings.savedCluster}`, ...file }
@@ -42,7 +43,6 @@ export class SavedClusters {
 
   /** Shows a saved cluster instead of the open one. @throws the errors of openSavedCluster and Session.show */
   async open(file: Uint8Array): Promise<void> {
-    const { openSavedCluster } = await import('../../tools/inspection/saved-cluster/open-saved-cluster')
     const { client, savedAtMs, name, versionTag, lastHour } = openSavedCluster(file, this.#parts)
     if (lastHour !== undefined) this.#parts.lastHour.restore(client, lastHour)
     await this.#parts.session.show(

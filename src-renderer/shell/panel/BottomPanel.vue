@@ -1,17 +1,15 @@
 <script setup lang="ts">
 import { X } from '@lucide/vue'
-import { computed, defineAsyncComponent } from 'vue'
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import EventList from '../../parts/events/EventList.vue'
 import { useTableJobsStore } from '../../services/stores/table-jobs-store'
 import IconButton from '../../ui/IconButton.vue'
 import TabStrip from '../../ui/TabStrip.vue'
 import { useLayoutStore } from '../layout-store'
+import JobsList from './JobsList.vue'
 import ProblemsList from './ProblemsList.vue'
 import { useProblems } from './use-problems'
-
-// Its grid is large, and the panel is closed at a first visit.
-const JobsList = defineAsyncComponent(() => import('./JobsList.vue'))
 
 const { t } = useI18n()
 const layout = useLayoutStore()

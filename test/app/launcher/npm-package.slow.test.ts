@@ -18,7 +18,7 @@ const runFile = promisify(execFile)
 
 let root: string
 let installed: string
-let packed: { readonly filename: string; readonly size: number; readonly files: ReadonlyArray<{ path: string }> }
+let packed: { readonly filename: string; readonly files: ReadonlyArray<{ path: string }> }
 /** Of a user who has never run this program, and has only Node. */
 let environment: Record<string, string>
 
@@ -83,30 +83,10 @@ function importsOf(path: string): string[] {
 }
 
 describe('the npm package', () => {
-  it('is small, and contains only the built program', () => {
-    expect(packed.size).toBeLessThan(3_000_000)
+  it('contains only the built program', () => {
     const paths = packed.files.map(({ path }) => path)
     expect(paths.filter((path) => /\.(?:map|ts|vue)$|^(?:test|docs)\/|screenshots/.test(path))).toEqual([])
     expect(paths).toEqual(expect.arrayContaining(['LICENSE', 'NOTICE', 'proto/dingodb/store.proto']))
-  })
-
-  it('has the worker of the Raft course, but not those that only the website needs', () => {
-    const workers = packed.files.flatMap(({ path }) => /^out\/renderer\/assets\/([a-z-]*worker)-/.exec(path)?.[1] ?? [])
-    expect(workers).toEqual(['raft-worker'])
-  })
-
-  it('has exactly those scripts of the page that it can load without the website', () => {
-    const built = join(projectDirectory, 'out/renderer')
-    const scripts = readdirSync(join(built, 'assets')).filter((name) => name.endsWith('.js'))
-    const ofWebsite = /^(?:engine-)?worker-[\w-]{8}\.js$/
-    const namedIn = (path: string) => {
-      const code = readFileSync(join(built, path), 'utf8')
-      return scripts.filter((name) => code.includes(name) && !ofWebsite.test(name))
-    }
-    const loaded = new Set(namedIn('index.html'))
-    for (const name of loaded) for (const next of namedIn(`assets/${name}`)) loaded.add(next)
-    const inPackage = packed.files.flatMap(({ path }) => /^out\/renderer\/assets\/(.+\.js)$/.exec(path)?.[1] ?? [])
-    expect(inPackage.sort()).toEqual([...loaded].sort())
   })
 
   it('writes a Raft and tests it', async () => {

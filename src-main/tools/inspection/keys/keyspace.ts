@@ -22,6 +22,7 @@ import { expectChangeable } from '../tables/catalogue'
 import { checkMayChange } from './changeable-key'
 import type { ClusterReader } from '../cluster-reader'
 import type { ExportPosition, RowFilePart } from '../row-files/export-rows'
+import { exportRows } from '../row-files/export-rows'
 import { findKeys } from './find-keys'
 import type { ImportOptions } from '../row-files/import-rows'
 import { ImportRecovery } from '../row-files/import-recovery'
@@ -204,8 +205,6 @@ export class ClusterKeyspaceViews {
     from: ExportPosition | undefined,
     extras?: readonly ExtraColumn[],
   ): Promise<RowFilePart> {
-    // It needs the CSV library, which a first visit of the website should not download.
-    const { exportRows } = await import('../row-files/export-rows')
     const table = await tableOf(tableId, this.#reader)
     return exportRows(this.#client(), await this.#reader.catalogue(), table, format, from, extras)
   }
