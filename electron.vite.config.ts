@@ -6,6 +6,7 @@ import { resolve } from 'node:path'
 import './src-main/app/launcher/generate.mjs'
 import { contentSecurityPolicy } from './src-main/app/api/security-headers'
 import { stageCodeModule } from './src-main/app/browser/collect-stage-code'
+import { compileDocuments } from './src-main/app/browser/compile-documents'
 import { emitServiceWorker } from './src-main/app/browser/emit-service-worker'
 import { addLinkPreview } from './src-main/app/browser/link-preview'
 import { replaceNodeModules } from './src-main/app/browser/node/replace-node-modules'
@@ -16,7 +17,8 @@ const at = (...parts: string[]) => resolve(root, ...parts)
 
 /** Such as `github:OWNER/NAME`. The workflows for releases and for the website add it. */
 const { repository } = JSON.parse(readFileSync(at('package.json'), 'utf8')) as { readonly repository?: string }
-const define = { BUILT_REPOSITORY_URL: JSON.stringify(repository?.replace('github:', 'https://github.com/') ?? null) }
+const repositoryUrl = repository?.replace('github:', 'https://github.com/')
+const define = { BUILT_REPOSITORY_URL: JSON.stringify(repositoryUrl ?? null) }
 
 /** Of the bundled packages. */
 const license = { fileName: 'third-party-licenses.md' }
@@ -104,7 +106,8 @@ export default defineConfig({
       rolldownOptions: { input: { index: at('src-renderer/index.html') } },
     },
     plugins: [
-      vue(),
+      compileDocuments(root, repositoryUrl),
+      vue({ include: /\.(?:vue|md)$/ }),
       stageCodeModule(root),
       policyInPage,
       addLinkPreview(at('resources/screenshots/preview.png'), WEBSITE_URL ?? process.env['WEBSITE_URL']),

@@ -1026,7 +1026,7 @@ func dingoFindFields(t *testing.T) (f dingoFields, doubts string) {
 	var stage string
 	if f.log, stage = trial.findLog(); stage != "" {
 		doubt("cannot read the log and commitIndex: no field had the right entries when %s. That may be a mistake in your code. "+
-			"If not, docs/reference/own-raft-languages.md in the source of DingoDB Store Sandbox says which logs it can read.", stage)
+			"If not, docs/reference/own-raft-languages.md of DingoDB Store Sandbox says which logs it can read.", stage)
 	} else if f.commit = trial.findCommit(f.log); f.commit == "" {
 		doubt("cannot read commitIndex. Keep it in a field, and put its name into dingoCommitNames.")
 	}

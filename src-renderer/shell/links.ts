@@ -73,6 +73,7 @@ function usePlace(): () => Place {
       return { address: () => `/learn?lesson=${lesson.lessonId}`, subject: lessonText(lesson.title) }
     }
     const [, screen = ''] = path.split('/')
+    if (screen === 'docs') return { address: () => fullPath }
     if (screen === 'lab') return { address: lab.link, subject: lab.view?.run && t('sharing.run') }
     return { address: () => `/${screen}` }
   }

@@ -1,6 +1,7 @@
 import { ChartLine, FlaskConical, GraduationCap, Grid3x3, Layers, LayoutDashboard, Table2, Wrench } from '@lucide/vue'
 import type { Component } from 'vue'
 import type { RouteRecordRaw } from 'vue-router'
+import { DOCUMENT_INDEX } from '../../src-main/app/session/common/documents'
 import type { SessionView } from '../../src-main/app/session/session-view'
 import { onWebsite } from '../services/commands/platform'
 import ClusterIcon from '../ui/ClusterIcon.vue'
@@ -19,6 +20,7 @@ export interface Screen {
     | 'lab'
     | 'system'
     | 'connect'
+    | 'docs'
   /** The icon in the sidebar; undefined if other screens link to it. */
   readonly icon: Component | undefined
   readonly needsCluster: boolean
@@ -52,6 +54,7 @@ export const screens: readonly Screen[] = [
   { name: 'lab', icon: FlaskConical, needsCluster: false, isTool: true, digit: 8 },
   { name: 'system', icon: undefined, needsCluster: false },
   { name: 'connect', icon: undefined, needsCluster: false, isFor: () => !onWebsite() },
+  { name: 'docs', icon: undefined, needsCluster: false },
 ]
 
 export const isScreenFor = ({ isFor }: Screen, view: SessionView | undefined): boolean => isFor?.(view) ?? true
@@ -65,6 +68,12 @@ export function screenOf(path: string): Screen | undefined {
   const [, first] = path.split(/[/?]/)
   return screens.find(({ name }) => name === first)
 }
+
+/** The address of a document is its path in the repository. The build makes a component of each. */
+const documentRoutes = Object.entries(import.meta.glob<Component>('../../docs/**/*.md')).map(([file, component]) => ({
+  path: file.replace('../..', ''),
+  component,
+}))
 
 /** Selections are in the query (`tab`, `store`, `key`, `inspect` …), so that back, forward and links restore them. */
 export const routes: RouteRecordRaw[] = [
@@ -109,5 +118,12 @@ export const routes: RouteRecordRaw[] = [
   { path: '/system', name: 'system', component: () => import('../screens/welcome/WelcomeScreen.vue') },
   // `?connection=` edits a saved one.
   { path: '/connect', name: 'connect', component: () => import('../screens/connect/ConnectScreen.vue') },
+  {
+    path: '/docs',
+    name: 'docs',
+    component: () => import('../screens/docs/DocsScreen.vue'),
+    redirect: `/${DOCUMENT_INDEX}`,
+    children: [...documentRoutes, { path: ':unknown(.+)', redirect: `/${DOCUMENT_INDEX}` }],
+  },
   { path: '/:rest(.*)*', redirect: '/learn' },
 ]

@@ -37,6 +37,7 @@ async function refusalOf(args: readonly string[]): Promise<string | undefined> {
     signal: new AbortController().signal,
     environment: {},
     program: 'dingo-sandbox',
+    programFolder: '/app',
     terminalColumns: () => undefined,
   }
   const world = new Proxy({} as CommandWorld, {

@@ -13,6 +13,7 @@ import { buildInstallers } from '../../installer/build-installers.mjs'
 import { requireCapability } from '../support/capabilities'
 import { apiOfPage } from '../window/support/api-of-page'
 import { chromiumArgs } from '../window/support/chromium'
+import { expectHelpOpensDocument } from '../window/support/help'
 import { goToAddress } from '../window/support/page-scripts.js'
 import { peopleTable, putRow, valueOfRow } from '../window/support/people-table'
 import { temporaryDirectory } from '../window/support/temporary-directory'
@@ -93,6 +94,10 @@ describe('the program of an installer', () => {
     const [example] = await api.lab.examples.query()
     await api.lab.openExample.mutate({ exampleId: example?.exampleId ?? '' })
     await expect.poll(async () => (await api.lab.get.query()).run?.branches[0]?.state).toBe('done')
+  })
+
+  it('opens a document from Help', async (context) => {
+    await expectHelpOpensDocument(await thePage(context))
   })
 
   it('tests a Raft in a process of its own', async (context) => {

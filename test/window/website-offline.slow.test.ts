@@ -6,6 +6,7 @@ import { extname } from 'node:path'
 import { afterAll, describe, expect, it } from 'vitest'
 import type { Browser, Page } from 'playwright-core'
 import { apiOfPage } from './support/api-of-page'
+import { expectHelpOpensDocument } from './support/help'
 import { reportPage } from './support/page-checks'
 import { goToAddress } from './support/page-scripts.js'
 import { launchChromium } from './support/window-hosts'
@@ -78,6 +79,7 @@ describe('the website without its server', { timeout: 120_000 }, () => {
       .poll(() => page.evaluate('navigator.serviceWorker.controller !== null'), { timeout: 60_000, interval: 500 })
       .toBe(true)
     version = undefined
+    await expectHelpOpensDocument(page)
     await useOtherScreens(page)
     await page.evaluate(goToAddress, '/workbench')
     await page.getByRole('button', { name: 'Start from an example' }).click()

@@ -33,6 +33,8 @@ export interface CommandWorld extends EngineRunner {
   readonly environment: Readonly<Record<string, string | undefined>>
   /** How the user starts this program, such as `npx .`. */
   readonly program: string
+  /** The absolute path of the clone or the installed package. */
+  readonly programFolder: string
   readonly output: Output
   /** The width of the terminal; undefined if the output goes to a pipe or a file. */
   terminalColumns(): number | undefined

@@ -1,22 +1,23 @@
+import { pathToFileURL } from 'node:url'
 import { program } from '../../database/cluster/program'
 import type { DocumentPath } from '../session/common/documents'
-import { DOCUMENT_INDEX, documentUrl } from '../session/common/documents'
+import { DOCUMENT_INDEX } from '../session/common/documents'
 import { helpColumns, helpParagraphs, optionsHelp, WIDEST_NAME, wrapHelp } from './common/help-layout'
 import { serverOptionsUsage, startOptionsUsage } from './common/start-options-usage'
-import type { Command } from './command'
+import type { Command, CommandWorld } from './command'
 import type { ListedCommand } from './command-list'
 import { commands, commandTasks, pageOfCommand } from './command-list'
 import type { Option } from './options'
 
-const NAME = 'dingo-sandbox'
+type Installation = Pick<CommandWorld, 'program' | 'programFolder'>
 
 /** The lines to print, if the arguments ask for the version or a list of commands. That needs no command's code. */
-export function helpOrVersion([first, second]: readonly string[], name = NAME): string | undefined {
+export function helpOrVersion([first, second]: readonly string[], installation: Installation): string | undefined {
   if (first === '--version' || first === '-v') return `${program.title} ${program.version}\n`
-  if (isHelp(first) || (first === 'help' && second === undefined)) return `${programHelp(name)}\n`
+  if (isHelp(first) || (first === 'help' && second === undefined)) return `${programHelp(installation)}\n`
   const group = commandGroup(first)
   const isCommand = commands.some(({ path }) => path.length === 1 && path[0] === first)
-  return group.length > 0 && !isCommand && isHelp(second) ? `${groupHelp(group, name)}\n` : undefined
+  return group.length > 0 && !isCommand && isHelp(second) ? `${groupHelp(group, installation.program)}\n` : undefined
 }
 
 const isHelp = (word: string | undefined): boolean => word === '--help' || word === '-h'
@@ -32,7 +33,7 @@ export const screenOptions: readonly Option[] = [
   ...serverOptionsUsage,
 ]
 
-function programHelp(name: string): string {
+function programHelp({ program: name, programFolder }: Installation): string {
   return `A distributed key-value store in one program: clusters on this machine, and a
 client for any that speak its protocol.
 
@@ -51,12 +52,12 @@ ${helpColumns([
 
 ${wrapHelp(commonExitStatus, 'Exit status: ')}
 
-${pageToRead(DOCUMENT_INDEX)}`
+${pageToRead(DOCUMENT_INDEX, programFolder)}`
 }
 
-/** The line that names a page, at the end of a help or an error. */
-export const pageToRead = (path: DocumentPath): string =>
-  wrapHelp(documentUrl(path) ?? `${path} in the source of this program`, 'More: ')
+/** Returns the line that names a page, at the end of a help or an error. Unlike a path, a URL can name a section, and terminals make it a link. */
+export const pageToRead = (path: DocumentPath, programFolder: string): string =>
+  `More: ${pathToFileURL(programFolder).href}/${path}`
 
 /** Returns the help for commands with the same first word. */
 function groupHelp(commands: readonly ListedCommand[], name: string): string {
@@ -70,11 +71,11 @@ Add --help to a command to see its options.`
 const overview = (commands: readonly ListedCommand[]) =>
   commands.map(({ path, words, summary }) => [[...path, words].join(' ').trimEnd(), summary] as const)
 
-/** The text that `COMMAND --help` prints. @param name how the user starts the program */
+/** The text that `COMMAND --help` prints. */
 export function commandHelp(
   listed: ListedCommand,
   { details, options, exitStatusHelp = commonExitStatus }: Command,
-  name = NAME,
+  { program: name, programFolder }: Installation,
 ): string {
   const { path, words, summary } = listed
   return `${wrapHelp(`${summary.charAt(0).toUpperCase()}${summary.slice(1)}.`)}
@@ -85,7 +86,7 @@ ${optionsHelp(options)}${details === undefined ? '' : `\n\n${helpParagraphs(deta
 
 ${wrapHelp(exitStatusHelp, 'Exit status: ')}
 
-${pageToRead(pageOfCommand(listed))}`
+${pageToRead(pageOfCommand(listed), programFolder)}`
 }
 
 const commonExitStatus =

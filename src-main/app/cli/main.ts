@@ -33,7 +33,8 @@ function enableCompileCache(): void {
 }
 
 async function main(args: readonly string[]): Promise<void> {
-  const text = helpOrVersion(args, programName(process.env, join(__dirname, '..', '..'), process.cwd()))
+  const programFolder = join(__dirname, '..', '..')
+  const text = helpOrVersion(args, { program: programName(process.env, programFolder, process.cwd()), programFolder })
   if (text !== undefined && tryToPrint(text)) return
   enableCompileCache()
   const { runInProcess } = await import('./run-in-process')

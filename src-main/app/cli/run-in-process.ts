@@ -41,6 +41,7 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
   const worldWith = (signal: AbortSignal): CommandWorld => ({
     environment: process.env,
     program: programName(process.env, PROGRAM_FOLDER, process.cwd()),
+    programFolder: PROGRAM_FOLDER,
     output,
     // A pseudo-terminal without a window has 0 columns.
     terminalColumns: () =>

@@ -21,7 +21,8 @@ export async function run(args: readonly string[], given: CommandWorld): Promise
     world.output.note(errorLine(thrown, json))
     const page = pageOfError(SandboxError.from(thrown).serialize())
     // Scripts get only the error.
-    if (page !== undefined && !json && world.terminalColumns() !== undefined) world.output.note(pageToRead(page))
+    if (page !== undefined && !json && world.terminalColumns() !== undefined)
+      world.output.note(pageToRead(page, world.programFolder))
     return exitStatusOf(thrown)
   }
 }
@@ -37,7 +38,7 @@ async function runCommand(args: readonly string[], world: CommandWorld): Promise
   const [first, second, ...more] = args
   if (first === COMPLETE) return (await import('./completion/answer-shell')).answerShell(args.slice(1), world)
   if (first === 'help' && second !== undefined) return runCommand([second, ...more, '--help'], world)
-  const text = helpOrVersion(args, world.program)
+  const text = helpOrVersion(args, world)
   if (text !== undefined) {
     await world.output.write(text)
     return exitStatus.ok
@@ -45,7 +46,7 @@ async function runCommand(args: readonly string[], world: CommandWorld): Promise
   const { listed, command, options } = await parseCommand(args)
   if (options.flag('help')) {
     await world.output.write(
-      `${commandHelp(listed, { ...command, options: [...command.options, helpOption] }, world.program)}\n`,
+      `${commandHelp(listed, { ...command, options: [...command.options, helpOption] }, world)}\n`,
     )
     return exitStatus.ok
   }

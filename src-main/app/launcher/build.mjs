@@ -15,6 +15,7 @@ const hasSources = existsSync(join(projectDir, 'src-renderer'))
 export const BUILD_INPUTS = [
   'src-main',
   'src-renderer',
+  'docs',
   'proto',
   'resources',
   'electron.vite.config.ts',

@@ -13,7 +13,7 @@ npm run dev -- [options]   the same, but rebuild and reload on every change
 All other options go to the program, such as --ephemeral, --test-engine and
 --test-raft. "npx . --help" lists them.
 
-More: docs/reference/launcher.md in the source of this program`
+More: ${new URL('../../../docs/reference/launcher.md', import.meta.url).href}`
 
 const launcherOptions = ['--dev', '--headless']
 

@@ -156,9 +156,10 @@ export const runServer = (args) => waitForExit(startServer(args))
  * @param {readonly string[]} args
  */
 export async function developInBrowser(args) {
+  const pageInputs = ['src-renderer', 'docs']
   const look = () => ({
-    pages: fingerprint(['src-renderer']),
-    server: fingerprint(BUILD_INPUTS.filter((input) => input !== 'src-renderer')),
+    pages: fingerprint(pageInputs),
+    server: fingerprint(BUILD_INPUTS.filter((input) => !pageInputs.includes(input))),
   })
   let seen = look()
   let running = seen.server

@@ -1,21 +1,23 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { RouterLink, useRouter } from 'vue-router'
 import type { DocumentPath } from '../../../src-main/app/session/common/documents'
-import { documentUrl } from '../../../src-main/app/session/common/documents'
 
-/** The path of a page. It is a link if the repository has an address. */
-const { path, repository } = defineProps<{ path: DocumentPath; repository: string | undefined }>()
+/** Opens a document. An embedded page has no screen for them, so it opens the website in a new tab. */
+defineProps<{ path: DocumentPath }>()
 
-const url = computed(() => documentUrl(path, repository))
+const hasScreen = useRouter().hasRoute('docs')
+const website = window.location.pathname
 </script>
 
 <template>
-  <a v-if="url" class="mono breaks" :href="url" target="_blank" rel="noopener">{{ path }}</a>
-  <span v-else class="mono breaks copyable">{{ path }}</span>
+  <RouterLink v-if="hasScreen" :to="`/${path}`"><slot /></RouterLink>
+  <a v-else :href="`${website}#/${path}`" target="_blank" rel="noopener"><slot /></a>
 </template>
 
 <style scoped>
 a {
+  color: var(--color-accent);
   text-decoration: underline;
+  text-underline-offset: 2px;
 }
 </style>

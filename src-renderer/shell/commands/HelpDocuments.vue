@@ -2,11 +2,10 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
-import { REPOSITORY_URL } from '../../../src-main/app/session/common/documents'
 import DocumentLink from '../../parts/notices/DocumentLink.vue'
 import { helpPages } from './help-pages'
 
-const { repository = REPOSITORY_URL } = defineProps<{ repository?: string }>()
+const emit = defineEmits<{ chosen: [] }>()
 
 const { t, locale } = useI18n()
 const route = useRoute()
@@ -15,14 +14,12 @@ const pages = computed(() => helpPages(route.path, locale.value))
 
 <template>
   <section class="help-documents">
-    <h3 class="small">{{ t('documents.title') }}</h3>
-    <dl>
-      <div v-for="{ name, path } in pages" :key="name" class="row gap-4 spread">
-        <dt>{{ t(`documents.${name}`) }}</dt>
-        <dd><DocumentLink :path :repository /></dd>
-      </div>
-    </dl>
-    <p v-if="repository === undefined" class="quiet">{{ t('documents.inSource') }}</p>
+    <h3 class="small">{{ t('screen.docs') }}</h3>
+    <ul class="row wrap">
+      <li v-for="{ name, path } in pages" :key="name">
+        <DocumentLink :path @click="emit('chosen')">{{ t(`documents.${name}`) }}</DocumentLink>
+      </li>
+    </ul>
   </section>
 </template>
 
@@ -36,7 +33,8 @@ h3 {
   border-bottom: 1px solid var(--color-line);
 }
 
-dl div {
-  min-height: 26px;
+ul {
+  gap: var(--space-2) var(--space-6);
+  padding-top: var(--space-2);
 }
 </style>

@@ -25,7 +25,7 @@ const groups = computed(() =>
 
 <template>
   <ModalDialog v-model:open="open" :title="t('command.help')" wide reading>
-    <HelpDocuments />
+    <HelpDocuments @chosen="open = false" />
     <div class="help-sheet">
       <section v-for="{ group, commands } in groups" :key="group">
         <h3 class="small">{{ t(`command.group.${group}`) }}</h3>

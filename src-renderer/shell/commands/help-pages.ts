@@ -14,6 +14,7 @@ const screenPages: Readonly<Record<Screen['name'], DocumentPath>> = {
   workbench: 'docs/use/test-an-engine.md',
   lab: 'docs/reference/lab.md',
   system: 'docs/reference/session.md',
+  docs: DOCUMENT_INDEX,
   connect: 'docs/use/inspect-a-cluster.md',
 }
 

@@ -106,7 +106,7 @@ describe('commands put, get and delete', () => {
     }
     expect(await lostPut()).not.toContain('More:')
     line.columns = 100
-    expect(await lostPut()).toContain('\nMore: docs/guide/06-a-put-and-a-get.md#when-a-put-fails in the source')
+    expect(await lostPut()).toContain('/my%20app/docs/guide/06-a-put-and-a-get.md#when-a-put-fails')
     expect(await lostPut('--json')).not.toContain('More:')
     expect((await line.run('get', '-5')).stderr).not.toContain('More:')
   })

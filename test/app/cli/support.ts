@@ -114,6 +114,7 @@ export class CommandLine {
     const world: CommandWorld = {
       environment: this.environment,
       program: this.program,
+      programFolder: '/my app',
       terminalColumns: () => this.columns,
       output: {
         write: (data) => {

@@ -51,7 +51,7 @@ describe('help', () => {
     ['raft test --help', 'docs/reference/own-raft.md'],
   ])('ends %s with the page that says more, and where it is', async (line, page) => {
     const { stdout } = await new CommandLine().run(...line.split(' '))
-    expect(stdout.trimEnd().split('\n').at(-1)).toBe(`More: ${page} in the source of this program`)
+    expect(stdout.trimEnd().split('\n').at(-1)).toMatch(new RegExp(`^More: file://.*/my%20app/${page}$`))
   })
 
   it('lists options for reading only with commands that read', async () => {

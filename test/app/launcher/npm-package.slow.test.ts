@@ -10,6 +10,7 @@ import { promisify } from 'node:util'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { projectDirectory, requireCapability, requireCapabilityOfAll } from '../../support/capabilities'
 import { startCluster } from '../../support/cluster-process'
+import { expectHelpOpensDocument } from '../../window/support/help'
 import { followConsole } from '../../window/support/page-checks'
 import { launchChromium } from '../../window/support/window-hosts'
 
@@ -83,10 +84,18 @@ function importsOf(path: string): string[] {
 }
 
 describe('the npm package', () => {
-  it('contains only the built program', () => {
+  it('contains the built program, but no sources', () => {
     const paths = packed.files.map(({ path }) => path)
-    expect(paths.filter((path) => /\.(?:map|ts|vue)$|^(?:test|docs)\/|screenshots/.test(path))).toEqual([])
+    expect(paths.filter((path) => /\.(?:map|ts|vue)$|^test\//.test(path))).toEqual([])
     expect(paths).toEqual(expect.arrayContaining(['LICENSE', 'NOTICE', 'proto/dingodb/store.proto']))
+  })
+
+  it('has the document that a help names, with its picture', async () => {
+    const { stdout } = await npx('engine', 'test', '--help')
+    const page = new URL(/^More: (.*)/m.exec(stdout)?.[1] ?? '')
+    expect(page.href).toContain('/node_modules/dingodb-store-sandbox/')
+    const [, picture = 'none'] = /\((\S+\.png)\)/.exec(readFileSync(page, 'utf8')) ?? []
+    expect(existsSync(new URL(picture, page))).toBe(true)
   })
 
   it('writes a Raft and tests it', async () => {
@@ -125,6 +134,7 @@ describe('the npm package', () => {
       const complaints = followConsole(page)
       await page.goto(address)
       await page.getByRole('heading', { level: 1 }).first().waitFor()
+      await expectHelpOpensDocument(page)
       expect(complaints).toEqual([])
     } finally {
       await browser.close()

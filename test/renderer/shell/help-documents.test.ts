@@ -4,28 +4,25 @@ import HelpDocuments from '../../../src-renderer/shell/commands/HelpDocuments.vu
 import { helpPages } from '../../../src-renderer/shell/commands/help-pages'
 import { FakeApi } from '../support/fake-api'
 
-async function helpOn(path: string, props: { repository?: string } = {}) {
+async function helpOn(path: string) {
   const api = new FakeApi()
   api.router.addRoute({ path, component: { render: () => null } })
   await api.router.push(path)
-  return mount(HelpDocuments, { props, global: { plugins: [api.plugin()] } })
+  return mount(HelpDocuments, { global: { plugins: [api.plugin()] } })
 }
 
-it('links to the page about the shown screen, the guide and the index in the repository', async () => {
-  const help = await helpOn('/regions/80001', { repository: 'https://example.org/sandbox' })
+it('links to the page about the shown screen, the guide and the index', async () => {
+  const help = await helpOn('/regions/80001')
   expect(help.findAll('a').map((link) => link.attributes('href'))).toEqual([
-    'https://example.org/sandbox/blob/HEAD/docs/guide/07-regions.md',
-    'https://example.org/sandbox/blob/HEAD/docs/guide/01-the-whole-store.md',
-    'https://example.org/sandbox/blob/HEAD/docs/README.md',
+    '/docs/guide/07-regions.md',
+    '/docs/guide/01-the-whole-store.md',
+    '/docs/README.md',
   ])
-  expect(help.text()).not.toContain('in the source of this program')
 })
 
-it('says where the files are while the repository has no address', async () => {
+it('links to the page about a part of a screen that has its own', async () => {
   const help = await helpOn('/workbench/raft')
-  expect(help.findAll('a')).toEqual([])
-  expect(help.text()).toContain('docs/use/test-a-raft.md')
-  expect(help.text()).toContain('These files are in the source of this program.')
+  expect(help.get('a').attributes('href')).toBe('/docs/use/test-a-raft.md')
 })
 
 it('offers the Chinese first chapter to readers of Chinese', () => {

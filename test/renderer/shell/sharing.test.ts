@@ -48,6 +48,14 @@ async function embedded(address: string) {
   return [frame.getAttribute('src')?.replace(`${window.location.origin}/`, ''), frame.title.split(': ')[1]]
 }
 
+it('copies a link that leads back to the same section of a document', async () => {
+  await openWebsite()
+  await api.router.push('/docs/reference/regions.md#a-full-disk')
+  await runCommand('view.copyLink')
+  expect(linkedAddress(copied.at(-1) ?? '')).toBe('/docs/reference/regions.md#a-full-disk')
+  expect(linkedAddress('dingodb-sandbox://docs/../connect.md')).toBe('/docs')
+})
+
 describe('the embed code', () => {
   it('is one lazy iframe with the address of the website, with any title', () => {
     const title = '"><script>&amp;'

@@ -27,6 +27,7 @@ async function linkToTwoLeaders(): Promise<string> {
 export const screens: readonly ShownScreen[] = [
   { name: 'learn', address: '/learn', ready: 'li h3' },
   { name: 'learn-raft', address: '/learn/raft?step=3', ready: '.sentence-row' },
+  { name: 'docs', address: '/docs/guide/04-raft.md', ready: 'article figure' },
   { name: 'live', address: '/live', ready: 'article li' },
   { name: 'overview', address: '/overview', ready: '.regions a, canvas' },
   { name: 'data', address: '/data', ready: rows },

@@ -219,7 +219,7 @@ export class ShellSession {
         await pagedWorld.output.write(`${shellHelp}\n${rest.length > 0 ? '' : `\n${commandOverview(listed)}\n`}`)
         return exitStatus.ok
       }
-      if (name === 'help' || helpOrVersion(words) !== undefined) return await run(words, pagedWorld)
+      if (name === 'help' || helpOrVersion(words, pagedWorld) !== undefined) return await run(words, pagedWorld)
       return await this.#runCommand(words, pagedWorld, paged)
     } finally {
       await paged?.end()

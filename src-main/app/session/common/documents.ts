@@ -10,9 +10,5 @@ export type DocumentPath = `docs/${string}`
 /** The page that leads to all others. */
 export const DOCUMENT_INDEX: DocumentPath = 'docs/README.md'
 
-/**
- * Returns the address of a page, or undefined if the repository has none. The npm package and the website do not
- * contain the pages, because they would exceed their size limits.
- */
-export const documentUrl = (path: DocumentPath, repository = REPOSITORY_URL): string | undefined =>
-  repository === undefined ? undefined : `${repository}/blob/HEAD/${path}`
+/** Precedes the anchor in the id of a heading, which could otherwise be that of another element, such as `app`. */
+export const SECTION_ID_PREFIX = 'section-'

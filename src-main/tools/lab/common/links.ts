@@ -37,6 +37,9 @@ export const RAFT_RUN_PATH = '/lab/raft'
 /** Matches the path of the screen Regions with one region chosen. */
 const regionPath = /^regions\/[1-9]\d{0,11}$/
 
+/** Matches the path of a document, perhaps with a section. */
+const documentPath = /^docs\/[\w/-]{1,128}(?:\.zh-CN)?\.md(?:#[\p{L}\w%-]{1,512})?$/u
+
 /** The address of the Workbench with operations for an engine. They follow it, packed by {@link packLinked}. */
 export const OPERATIONS_ADDRESS = '/workbench?operations='
 
@@ -67,7 +70,7 @@ const screens = new Map<string, Readonly<Record<string, RegExp>>>([
   [COLOUR_SEARCH_PATH.slice(1), colourSearchForms],
   ['lab/raft', { run: labForms.run, step: labForms.event }],
   ['workbench', { operations: labForms.run }],
-  ...['overview', 'live', 'data', 'regions', 'storage', 'metrics', 'system', 'connect'].map(
+  ...['overview', 'live', 'data', 'regions', 'storage', 'metrics', 'system', 'connect', 'docs'].map(
     (screen) => [screen, {}] as const,
   ),
 ])
@@ -123,7 +126,7 @@ export function linkedAddress(written: string): string | undefined {
     if (!form.test(value)) throw damagedLink()
     known.set(name, value)
   }
-  return addressOf(regionPath.test(path) ? path : screen, known)
+  return addressOf(regionPath.test(path) || documentPath.test(path) ? path : screen, known)
 }
 
 /** Whether a text contains a link to the Lab. Names of files do not look like this. */

@@ -14,6 +14,7 @@ export const en = {
     lab: 'Lab',
     system: 'About this program',
     connect: 'Connect to a cluster',
+    docs: 'Documents',
   },
   frame: {
     paused: 'Time is paused on all nodes',
@@ -119,11 +120,11 @@ export const en = {
     about: 'About this program',
   },
   documents: {
-    title: 'Documents',
     screen: 'About this screen',
     guide: 'How the store works',
     index: 'All documents',
-    inSource: 'These files are in the source of this program.',
+    sections: 'On this page',
+    inEnglish: 'This page is only available in English.',
   },
   command: {
     help: 'Help and keyboard shortcuts',

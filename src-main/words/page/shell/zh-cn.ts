@@ -15,6 +15,7 @@ export const zhCN: Texts<typeof en> = {
     lab: '实验室',
     system: '关于本程序',
     connect: '连接到集群',
+    docs: '文档',
   },
   frame: {
     paused: '所有节点的时间已暂停',
@@ -119,11 +120,11 @@ export const zhCN: Texts<typeof en> = {
     about: '关于本程序',
   },
   documents: {
-    title: '文档',
     screen: '关于当前页面',
     guide: '存储层的工作原理',
     index: '全部文档',
-    inSource: '这些文件位于本程序的源代码中。除指南第一章外，均为英文。',
+    sections: '本页内容',
+    inEnglish: '本页只有英文版。',
   },
   command: {
     help: '帮助与键盘快捷键',

@@ -10,30 +10,29 @@ const diskFull = new SandboxError('DISK_FULL', 'No space is left.').serialize()
 const refusal = (name: string) => new SandboxError('DINGODB_ERROR', 'Refused.', { details: { name } }).serialize()
 const global = () => ({ plugins: [new FakeApi().plugin()] })
 
-it('links an error to its section in the repository', () => {
-  const props = { error: diskFull, repository: 'https://example.org/sandbox' }
-  const line = mount(ErrorDocument, { props, global: global() })
-  expect(line.text()).toBe('More: docs/reference/regions.md#a-full-disk')
+it('links an error to its section of the documents', () => {
+  const card = mount(ErrorCard, { props: { error: diskFull }, global: global() })
+  expect(card.get('a').attributes('href')).toBe('/docs/reference/regions.md#a-full-disk')
+})
+
+it('opens the section in a new tab from an embedded page', () => {
+  const api = new FakeApi()
+  api.router.removeRoute('docs')
+  const line = mount(ErrorDocument, { props: { error: diskFull }, global: { plugins: [api.plugin()] } })
   expect(line.get('a').attributes()).toMatchObject({
-    href: 'https://example.org/sandbox/blob/HEAD/docs/reference/regions.md#a-full-disk',
+    href: '/#/docs/reference/regions.md#a-full-disk',
     target: '_blank',
   })
 })
 
-it('says where the page of an error is while the repository has no address', () => {
-  const card = mount(ErrorCard, { props: { error: diskFull }, global: global() })
-  expect(card.text()).toContain('More in the source of this program: docs/reference/regions.md#a-full-disk')
-  expect(card.findAll('a')).toEqual([])
-})
-
 it('names the section of the guide that explains why a store has refused a traced request', () => {
   const lesson = mount(TraceError, { props: { error: refusal('EREGION_VERSION') }, global: global() })
-  expect(lesson.text()).toContain('docs/guide/07-regions.md#the-epoch-reveals-outdated-requests')
+  expect(lesson.get('a').attributes('href')).toContain('docs/guide/07-regions.md#the-epoch-reveals-outdated-requests')
 })
 
 it.each([new SandboxError('CANCELLED', 'Cancelled.').serialize(), refusal('EINTERNAL')])(
   'names no page for $code if none helps',
   (error) => {
-    expect(mount(ErrorCard, { props: { error }, global: global() }).text()).not.toContain('More')
+    expect(mount(ErrorCard, { props: { error }, global: global() }).findAll('a')).toEqual([])
   },
 )

@@ -108,7 +108,7 @@ describe('screen Connect', () => {
     await type('Coordinators', '10.20.0.11:22001')
     const error = { code: 'COORDINATOR_NOT_REACHED', message: 'Nothing answers.', details: {} } as const
     await report(step('coordinator', { state: 'failed', error }))
-    expect(page.get('li.failed').text()).toContain('docs/use/inspect-a-cluster.md')
+    expect(page.get('li.failed a').attributes('href')).toContain('docs/use/inspect-a-cluster.md')
   })
 
   it('offers to go to the cluster of this program instead of connecting to it', async () => {

@@ -1,0 +1,91 @@
+import { readFileSync } from 'node:fs'
+import { join, posix, relative, sep } from 'node:path'
+import { renderMermaidSVG } from 'beautiful-mermaid'
+import GithubSlugger from 'github-slugger'
+import { Marked } from 'marked'
+import type { Plugin } from 'vite'
+import { SECTION_ID_PREFIX } from '../session/common/documents'
+
+/**
+ * Turns imported Markdown files into components, so that the page neither parses Markdown nor inserts HTML. Vue's plugin must include `.md`.
+ *
+ * @param root the folder of the repository
+ * @param repositoryUrl where links to source files lead. Without it, they become plain text
+ */
+export function compileDocuments(root: string, repositoryUrl: string | undefined): Plugin {
+  const compile = (markdown: string, file: string) =>
+    `<template><article>${documentTemplate(markdown, { root, path: relative(root, file).replaceAll(sep, '/'), repositoryUrl })}</article></template>`
+  return {
+    name: 'compile-documents',
+    enforce: 'pre',
+    transform: {
+      filter: { id: /\.md$/ },
+      handler: (markdown, file) => ({ code: compile(markdown, file), map: { mappings: '' } }),
+    },
+    handleHotUpdate(update) {
+      // Vue's plugin reads a changed file itself.
+      if (update.file.endsWith('.md')) update.read = () => compile(readFileSync(update.file, 'utf8'), update.file)
+    },
+  }
+}
+
+interface DocumentPlace {
+  readonly root: string
+  /** The path of the document in the repository, with slashes. */
+  readonly path: string
+  readonly repositoryUrl?: string | undefined
+}
+
+/** Returns a document as a Vue template. Headings get the same anchors as on GitHub, and HTML in the document is shown as text. */
+export function documentTemplate(markdown: string, place: DocumentPlace): string {
+  const slugger = new GithubSlugger()
+  const marked = new Marked({
+    renderer: {
+      heading({ tokens, depth }) {
+        const anchor = slugger.slug(this.parser.parseInline(tokens, this.parser.textRenderer))
+        // The title of the screen is the first level.
+        const tag = `h${String(depth + 1)}`
+        return `<${tag} id="${SECTION_ID_PREFIX}${anchor}" tabindex="-1">${this.parser.parseInline(tokens)}</${tag}>`
+      },
+      link({ href, tokens }) {
+        return linkTo(href, this.parser.parseInline(tokens), place)
+      },
+      image: ({ href, text }) =>
+        `<img src="./${escapeHtml(href)}" alt="${escapeHtml(text)}" ${sizeOfPng(join(place.root, place.path, '..', href))}>`,
+      code: ({ lang, text }) => lang === 'mermaid' && diagram(text),
+      html: ({ text }) => escapeHtml(text.replace(/<!--[^]*?-->/g, '')),
+    },
+  })
+  return (
+    marked
+      .parse(markdown, { async: false })
+      // These elements scroll sideways, for which the keyboard must reach them.
+      .replace(/<(pre|table|figure)>/g, '<$1 tabindex="0">')
+      // Vue would evaluate double braces, and drop a line break between two elements.
+      .replaceAll('{', '&#123;')
+      .replace(/>\n *</g, '> <')
+  )
+}
+
+const escapeHtml = (text: string) => text.replace(/[&<>"]/g, (sign) => `&#${String(sign.charCodeAt(0))};`)
+
+function linkTo(href: string, content: string, { path, repositoryUrl }: DocumentPlace): string {
+  const external = (url: string) => `<a href="${escapeHtml(url)}" target="_blank" rel="noopener">${content}</a>`
+  // The window opens no other kind of address.
+  if (URL.canParse(href)) return href.startsWith('https:') ? external(href) : content
+  const target = href.startsWith('#') ? path + href : posix.join(path, '..', href)
+  if (/^docs\/.*\.md(?:#|$)/.test(target)) return `<RouterLink to="/${escapeHtml(target)}">${content}</RouterLink>`
+  if (repositoryUrl !== undefined) return external(`${repositoryUrl}/blob/HEAD/${target}`)
+  return `<span title="${escapeHtml(target)}">${content}</span>`
+}
+
+/** Returns the attributes that reserve the room of a picture. Without them, it would push a linked section away when it loads. */
+function sizeOfPng(file: string): string {
+  if (!file.endsWith('.png')) return ''
+  const header = readFileSync(file)
+  return `width="${String(header.readUInt32BE(16))}" height="${String(header.readUInt32BE(20))}"`
+}
+
+/** The content security policy forbids the styles in the drawing. `document.css` replaces them. */
+const diagram = (source: string) =>
+  `<figure>${renderMermaidSVG(source, { padding: 8 }).replace(/<style>[^]*?<\/style>| (?:style|class|data-[\w-]+)="[^"]*"/g, '')}</figure>`
