@@ -67,7 +67,7 @@ const POLL_INTERVAL_MS = 500
 /** The parent of orphaned processes. */
 const FIRST_PROCESS = 1
 /** npm's shell runs only this program, and waits for it. */
-const waitedFor = /^'?dingo-sandbox'?(?: [^&;|]*)?$/
+const waitedFor = /^['"]?dingo-sandbox['"]?(?: [^&;|]*)?$/
 
 interface ParentWorld {
   readonly environment: Readonly<Record<string, string | undefined>>

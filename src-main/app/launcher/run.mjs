@@ -42,7 +42,7 @@ const STARTUP_PROBLEMS = [
 
 const NPM_CHECK_MS = 500
 /** `npm start`, or `npx` with nothing but this program, as in src-main/app/cli/process.ts. */
-const startedByNpm = /launcher\/start\.mjs|^'?dingo-sandbox'?(?: [^&;|]*)?$/
+const startedByNpm = /launcher\/start\.mjs|^['"]?dingo-sandbox['"]?(?: [^&;|]*)?$/
 /** The shell of npm. Other parents may end: a shell may start a service and exit. In a container, the first process never ends. */
 const npmShell =
   startedByNpm.test(process.env.npm_lifecycle_script ?? '') && process.ppid !== 1 ? process.ppid : undefined

@@ -25,7 +25,7 @@ describe('watchNpm', () => {
     return told
   }
 
-  it.each(["'dingo-sandbox'", 'dingo-sandbox', 'dingo-sandbox cluster --ephemeral'])(
+  it.each(["'dingo-sandbox'", '"dingo-sandbox"', 'dingo-sandbox', 'dingo-sandbox cluster --ephemeral'])(
     'reports the end of npm once if the script is %s',
     async (script) => {
       expect(await toldAfterEnd(script)).toBe(1)
