@@ -8,7 +8,7 @@ const folders = ['.ci', '.github', 'docs', 'installer', 'proto', 'resources', 's
 const filesIn = (folder: string, recursive: boolean) =>
   readdirSync(join(projectDirectory, folder), { recursive, encoding: 'utf8' })
     .map((name) => posix.join(folder, name.replaceAll(sep, '/')))
-    .filter((path) => !path.includes('/generated/') && statSync(join(projectDirectory, path)).isFile())
+    .filter((path) => !/\/(?:generated|node_modules)\//.test(path) && statSync(join(projectDirectory, path)).isFile())
 const files = [...filesIn('.', false), ...folders.flatMap((folder) => filesIn(folder, true))]
 
 /** The notes in `recorded/` came with the recordings, and name files beside their source. */
