@@ -5,6 +5,9 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
 
+/** PowerShell drops a `--` without quotes before npm's script sees it. */
+const HEADLESS_COMMAND = `npm start ${process.platform === 'win32' ? '"--"' : '--'} --headless`
+
 const STALLED_AFTER_SECONDS = 15
 const MAX_IDLE_SECONDS = 60
 /** Without a terminal, each report of the progress is a line of its own. */
@@ -22,7 +25,7 @@ const CLEAR_LINE = '\r\x1b[K'
  * @returns {Promise<string | undefined>} why it failed, without passwords, or undefined if it succeeded
  */
 export async function downloadElectron(packageDir, env = process.env, output = process.stderr) {
-  output.write('Downloading Electron. To use a browser instead, press Ctrl+C and run: npm start -- --headless\n')
+  output.write(`Downloading Electron. To use a browser instead, press Ctrl+C and run: ${HEADLESS_COMMAND}\n`)
   // The installer gets a temporary folder of its own, whose size is the progress.
   const temporary = join(packageDir, '.download')
   const removeTemporary = () => rmSync(temporary, { recursive: true, force: true, maxRetries: 5 })
@@ -98,7 +101,7 @@ function showProgress(output, measure, giveUp) {
     if (idleSeconds === STALLED_AFTER_SECONDS) {
       output.write(
         `${clearLine}The download has stalled. Unless it continues within ${MAX_IDLE_SECONDS - idleSeconds} seconds, a browser is used instead.\n` +
-          'To use one now, press Ctrl+C and run: npm start -- --headless\n',
+          `To use one now, press Ctrl+C and run: ${HEADLESS_COMMAND}\n`,
       )
     }
     // The installer moves the complete file away.
