@@ -6,8 +6,8 @@ import type { PressedKey } from './key-binding'
 import { inBrowser, onMac } from './platform'
 import { runCommand } from './run-command'
 
-/** In a field, this shortcut undoes the typing. */
-const UNDO = 'Mod+Z'
+/** A text field needs these shortcuts itself: to undo the typing, and on macOS to move by words. */
+const EDITING_KEYS = onMac ? ['Mod+Z', 'Alt+Left', 'Alt+Right'] : ['Mod+Z']
 
 /** The shortcuts of a command, which can differ in a browser. */
 export function keyBindingsOf(command: PageCommand): NonNullable<PageCommand['keys']> {
@@ -26,7 +26,7 @@ export function commandOfKey(
   const isTyping = target?.closest('input:not([type=radio],[type=checkbox]),textarea,select,[data-typing]') !== null
   for (const command of commands) {
     for (const binding of keyBindingsOf(command)) {
-      if (target !== undefined && isTyping && (isSingleKey(binding) || binding === UNDO)) continue
+      if (target !== undefined && isTyping && (isSingleKey(binding) || EDITING_KEYS.includes(binding))) continue
       if (matchesBinding(event, binding, onMac)) return command
     }
   }

@@ -4,7 +4,7 @@ import { useApiClient } from '../../services/connection/api-client'
 import type { PageCommand } from '../../services/commands/command'
 import { useColourExample } from '../../parts/tables/colour-example'
 import { provideCommands } from '../../services/commands/command-registry'
-import { onWebsite, RELEASES_URL } from '../../services/commands/platform'
+import { onMac, onWebsite, RELEASES_URL } from '../../services/commands/platform'
 import { useCopyLoaded } from '../../services/copy-loaded'
 import { useSharing } from '../links'
 import { useNodeControlStore } from '../../services/stores/node-control-store'
@@ -59,12 +59,18 @@ function goCommands(t: Translate, { openSearch }: ShellDialogs): readonly PageCo
   const router = useRouter()
   return [
     { id: 'go.search', title: () => t('search.title'), group: 'go', keys: ['Mod+K', 'Mod+P'], run: openSearch },
-    { id: 'go.back', title: () => t('command.back'), group: 'go', keys: ['Alt+Left'], run: () => router.back() },
+    {
+      id: 'go.back',
+      title: () => t('command.back'),
+      group: 'go',
+      keys: onMac ? ['Mod+[', 'Alt+Left'] : ['Alt+Left'],
+      run: () => router.back(),
+    },
     {
       id: 'go.forward',
       title: () => t('command.forward'),
       group: 'go',
-      keys: ['Alt+Right'],
+      keys: onMac ? ['Mod+]', 'Alt+Right'] : ['Alt+Right'],
       run: () => router.forward(),
     },
   ]

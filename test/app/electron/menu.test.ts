@@ -25,14 +25,18 @@ describe('menuTemplate', () => {
   it.each(['linux', 'darwin', 'win32'])('contains every command once on %s', (system) => {
     const ids = items('en', system).flatMap(({ id }) => id ?? [])
     expect(new Set(ids).size).toBe(ids.length)
-    expect(new Set(ids)).toEqual(new Set(items().flatMap(({ id }) => id ?? [])))
+    expect(ids).toEqual(expect.arrayContaining(items().flatMap(({ id }) => id ?? [])))
     expect(ids).toEqual(expect.arrayContaining(Object.values(pageCommands).map(({ id }) => id)))
   })
 
   it('translates every text of the menu', () => {
-    const names = (language: 'en' | 'zh-CN') => items(language).flatMap(({ label }) => label ?? [])
+    const names = (language: 'en' | 'zh-CN') => items(language, 'darwin').flatMap(({ label }) => label ?? [])
     expect(names('zh-CN')).toHaveLength(names('en').length)
-    expect(names('zh-CN').filter((name) => name !== 'English' && !/\p{Script=Han}/u.test(name))).toEqual([])
+    expect(
+      names('zh-CN').filter(
+        (name) => !['English', 'DingoDB Store Sandbox'].includes(name) && !/\p{Script=Han}/u.test(name),
+      ),
+    ).toEqual([])
     expect(names('en').filter((name) => name !== '简体中文' && /\p{Script=Han}/u.test(name))).toEqual([])
     for (const text of Object.values(labels['zh-CN'])) expect(text.trim()).not.toBe('')
   })
@@ -52,6 +56,19 @@ describe('menuTemplate', () => {
     ;(item('go.search')!.click as unknown as () => void)()
     expect(target.runInPage).toHaveBeenCalledExactlyOnceWith('go.search')
     expect(item('page.reload')).not.toHaveProperty('registerAccelerator')
+  })
+
+  it('begins with the application menu on macOS, which can hide the program', () => {
+    const [application, file] = menuTemplate('en', target, 'darwin')
+    const ids = flatten([application!]).flatMap(({ role, id }) => role ?? id ?? [])
+    expect(ids).toEqual(['program.about', 'services', 'hide', 'hideOthers', 'unhide', 'program.quit'])
+    expect(file?.label).toBe('File')
+  })
+
+  it('leaves Option with an arrow to text fields on macOS, where the menu handles every key that it shows', () => {
+    const keys = items('en', 'darwin').flatMap(({ accelerator }) => accelerator ?? [])
+    expect(keys.filter((key) => /Left|Right|Up|Down/.test(key))).toEqual([])
+    expect(keys).toEqual(expect.arrayContaining(['Command+[', 'Command+]']))
   })
 
   it('marks the chosen theme and language', () => {

@@ -1,5 +1,6 @@
 import { Menu } from 'electron'
 import type { MenuItemConstructorOptions as Item } from 'electron'
+import { program } from '../../../database/cluster/program'
 import type { LanguagePreference, ThemePreference } from '../../session/common/preference-choices'
 import type { CommandTarget } from './commands'
 import { pageCommands } from './commands'
@@ -46,9 +47,24 @@ export function menuTemplate(
   })
   const about = action('program.about', 'about', () => target.showAbout())
   const onMac = operatingSystem === 'darwin'
+  const quit = { ...action('program.quit', 'quit', () => target.quit()), accelerator: 'CommandOrControl+Q' }
+  const applicationMenu: Item = {
+    label: program.title,
+    submenu: [
+      about,
+      line,
+      standard('program.services', 'services', 'services'),
+      line,
+      standard('program.hide', 'hide', 'hide', 'Command+H'),
+      standard('program.hideOthers', 'hideOthers', 'hideOthers', 'Command+Alt+H'),
+      standard('program.showAll', 'showAll', 'unhide'),
+      line,
+      quit,
+    ],
+  }
   return [
+    ...(onMac ? [applicationMenu] : []),
     menu('file', [
-      ...(onMac ? [about, line] : []),
       ...(['newCluster', 'connect', 'openFile'] as const).map(inPage),
       line,
       ...(['saveCluster', 'closeCluster'] as const).map(inPage),
@@ -58,8 +74,7 @@ export function menuTemplate(
         accelerator: 'CommandOrControl+Shift+O',
       },
       action('logs.openFolder', 'openLogsFolder', () => target.openLogsFolder()),
-      line,
-      { ...action('program.quit', 'quit', () => target.quit()), accelerator: 'CommandOrControl+Q' },
+      ...(onMac ? [] : [line, quit]),
     ]),
     menu('edit', [
       standard('edit.undo', 'undo', 'undo'),
@@ -95,7 +110,9 @@ export function menuTemplate(
     menu('go', [
       inPage('search'),
       line,
-      ...(['back', 'forward'] as const).map(inPage),
+      // On macOS, the menu handles every key that it shows, and text fields need Option with an arrow.
+      { ...inPage('back'), ...(onMac && { accelerator: 'Command+[' }) },
+      { ...inPage('forward'), ...(onMac && { accelerator: 'Command+]' }) },
       line,
       ...(['learn', 'live', 'data', 'regions', 'storage', 'metrics', 'workbench', 'stages'] as const).map(inPage),
     ]),

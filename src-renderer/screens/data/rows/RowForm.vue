@@ -259,7 +259,14 @@ const watchWrite = () =>
 </script>
 
 <template>
-  <form ref="form" class="stack gap-3" @submit.prevent="save" @keydown.esc.stop="cancel" @keydown.ctrl.enter="save">
+  <form
+    ref="form"
+    class="stack gap-3"
+    @submit.prevent="save"
+    @keydown.esc.stop="cancel"
+    @keydown.ctrl.enter="save"
+    @keydown.meta.enter="save"
+  >
     <template v-if="columns">
       <ColumnFields
         v-if="cells"
