@@ -119,6 +119,13 @@ watch(
   box-shadow: var(--shadow-panel);
 }
 
+/* A banner takes the place of the title row beside the window's buttons. */
+.app .panel > .banner {
+  align-items: center;
+  min-height: min(52px, var(--window-buttons));
+  padding-right: calc(var(--space-4) + var(--window-buttons));
+}
+
 /* The sidebar of a remote cluster is dark. */
 .remote + .panel {
   margin-left: var(--space-2);

@@ -2,6 +2,7 @@ import { onWebsite } from '../services/commands/platform'
 import { connectProgram } from '../services/connection/program'
 import '../ui/tokens.css'
 import '../ui/base.css'
+import './window-frame.css'
 import '../ui/words.css'
 
 /** The browser can have an old page in its cache, whose files are gone. */

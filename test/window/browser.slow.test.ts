@@ -108,7 +108,7 @@ describe('the page in a browser', () => {
   it('can be used by keyboard only', async (context) => {
     const page = await thePage(context)
     await choose(page, 'light', 'en')
-    await page.keyboard.press('Control+K')
+    await page.keyboard.press('ControlOrMeta+K')
     await page.getByRole('dialog').locator(':focus').waitFor()
     await page.keyboard.type('about this program')
     await page.keyboard.press('Enter')

@@ -18,6 +18,7 @@ const VALUE_BYTES = 1024 * 1024
 interface Answers {
   /** Where files are saved. */
   folder: string
+  dialogTitle?: string | undefined
   readonly messages: Array<{ readonly message: string }>
 }
 
@@ -49,6 +50,7 @@ async function start(context: TestContext): Promise<WindowProgram> {
       return Promise.resolve({ response: 0, checkboxChecked: false })
     }
     session.defaultSession.on('will-download', (_event, item) => {
+      answers.dialogTitle = item.getSaveDialogOptions().title
       item.setSavePath(`${answers.folder}/${item.getFilename()}`)
     })
   }, directory.path)
@@ -68,6 +70,13 @@ describe('saving files in the window', () => {
     await saveValue(page)
     const path = join(directory.path, 'people-photo.bin')
     await expect.poll(() => existsSync(path) && readFileSync(path).equals(value)).toBe(true)
+  })
+
+  it('has given the dialog a title instead of the address of the data', async (context) => {
+    const { app } = await theWindow(context)
+    expect(await app.evaluate(() => (globalThis as unknown as { answers: Answers }).answers.dialogTitle)).toBe(
+      'Save a file',
+    )
   })
 
   it('shows that a file cannot be written', async (context) => {

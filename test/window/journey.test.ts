@@ -1,14 +1,10 @@
 import { describe, expect, it } from 'vitest'
-import { hasCapability } from '../support/capabilities'
 import { beginJourney, takeFirstSteps } from './support/journey'
-import { electron, inChromium } from './support/window-hosts'
+import { electron, windowOrBrowser } from './support/window-hosts'
 import { STATUS_AFTER_SIGTERM } from '../support/cluster-process'
 
-const hasWindow = (await hasCapability('electron')) && (await hasCapability('display'))
-
 // journey.slow.test.ts continues it in a browser, which has the same pages.
-// Without a window, its tests are listed as left out, and a browser takes the same steps.
-describe.each(hasWindow ? [electron] : [electron, inChromium])('a first-time user in $name', (host) => {
+describe.each(await windowOrBrowser())('a first-time user in $name', (host) => {
   const journey = beginJourney(host)
   takeFirstSteps(journey)
 

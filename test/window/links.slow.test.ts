@@ -24,7 +24,7 @@ it(
     await expectEvent(310)
 
     await page.evaluate(goToAddress, '/learn')
-    await page.keyboard.press('Control+K')
+    await page.keyboard.press('ControlOrMeta+K')
     await page.keyboard.insertText(`https://example.com/#${await addressOf(320)}`)
     await page.keyboard.press('Enter')
     await expectEvent(320)

@@ -72,7 +72,8 @@ describe('the website on a phone', () => {
   it('no screen is wider than the phone', { timeout: 240_000 }, async (context) => {
     const page = await thePage(context)
     const problems: Record<string, readonly string[]> = {}
-    await visitScreens(page, await peopleTable(apiOfPage(page)), screens, async (name) => {
+    const ofWebsite = screens.filter(({ name }) => name !== 'connect')
+    await visitScreens(page, await peopleTable(apiOfPage(page)), ofWebsite, async (name) => {
       const wide = Math.max(await page.evaluate(horizontalOverflow), await page.evaluate(screenOverflow))
       const found = await brokenRules(page)
       if (wide > 0) found.push(`The screen is ${String(wide)} px too wide.`)

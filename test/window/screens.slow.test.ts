@@ -3,12 +3,12 @@ import type { TestContext } from 'vitest'
 import type { Page } from 'playwright-core'
 import { screens, visitScreens } from './support/all-screens'
 import { apiOfPage } from './support/api-of-page'
-import { brokenRules, choose, followConsole, reportPage } from './support/page-checks'
+import { brokenRules, choose, followConsole, reportPage, unclickable } from './support/page-checks'
 import { capitalisedTexts, goToAddress, horizontalOverflow, verticalOverflow } from './support/page-scripts.js'
 import type { PeopleTable } from './support/people-table'
 import { peopleTable } from './support/people-table'
 import { temporaryDirectory } from './support/temporary-directory'
-import { asWebsite, inChromium } from './support/window-hosts'
+import { asWebsite, windowOrBrowser } from './support/window-hosts'
 import type { RunningProgram } from './support/window-hosts'
 
 const PATIENCE_MS = 30_000
@@ -23,8 +23,7 @@ const appearances = [
 const differOnWebsite = ['learn', 'regions-log', 'storage', 'metrics', 'workbench', 'about', 'inspector']
 
 const hosts = [
-  // The window has the same pages; electron.slow.test.ts tests what differs.
-  { host: inChromium, seen: appearances, visited: screens },
+  ...(await windowOrBrowser()).map((host) => ({ host, seen: appearances, visited: screens })),
   {
     host: asWebsite,
     seen: appearances.slice(0, 1),
@@ -50,7 +49,7 @@ describe.each(hosts)('every screen ($host.name)', ({ host, seen, visited }) => {
     const api = apiOfPage(page)
     const table = await peopleTable(api)
     // Otherwise it would depend on timing whether Storage shows a file.
-    if (host === inChromium) await api.inspection.flush.mutate({ nodeId: 20001 })
+    if (host !== asWebsite) await api.inspection.flush.mutate({ nodeId: 20001 })
     return { page, table, complaints }
   }
 
@@ -67,17 +66,17 @@ describe.each(hosts)('every screen ($host.name)', ({ host, seen, visited }) => {
   })
 
   it.for(seen)(
-    'is accessible and fits into the window: $theme, $language, $width × $height',
+    'is accessible, can be clicked, and fits into the window: $theme, $language, $width × $height',
     { timeout: 240_000 },
     async ({ theme, language, ...size }, context) => {
       const { page, table } = await thePage(context)
-      await page.setViewportSize(size)
+      await program?.resize(size)
       await choose(page, theme, language)
       const problems: Record<string, readonly string[]> = {}
       await visitScreens(page, table, visited, async (name) => {
         const wide = await page.evaluate(horizontalOverflow)
         const high = await page.evaluate(verticalOverflow)
-        const found = await brokenRules(page)
+        const found = [...(await brokenRules(page)), ...(await unclickable(page))]
         if (wide > 0 || high > 0) found.push(`The window scrolls by ${String(wide)} × ${String(high)} px.`)
         // A Chinese sentence can begin with a key, and G is another key than g.
         if (language === 'zh-CN') found.push(...(await page.evaluate(capitalisedTexts)))
@@ -93,7 +92,7 @@ describe.each(hosts)('every screen ($host.name)', ({ host, seen, visited }) => {
     const problems: Record<string, readonly string[]> = {}
     const newCluster = page.getByRole('main').getByRole('button', { name: 'New cluster' })
     for (const [name, open] of [
-      ['search', () => page.keyboard.press('Control+K')],
+      ['search', () => page.keyboard.press('ControlOrMeta+K')],
       ['keys', () => page.keyboard.press('?')],
       ['settings', () => page.getByRole('button', { name: 'Settings' }).click()],
       ['new cluster', () => page.evaluate(goToAddress, '/learn').then(() => newCluster.click())],
@@ -101,7 +100,7 @@ describe.each(hosts)('every screen ($host.name)', ({ host, seen, visited }) => {
       await page.locator('main').focus()
       await open()
       await page.getByRole('dialog').waitFor()
-      const found = await brokenRules(page)
+      const found = [...(await brokenRules(page)), ...(await unclickable(page))]
       if (found.length > 0) problems[name] = found
       await page.keyboard.press('Escape')
       await page.getByRole('dialog').waitFor({ state: 'detached' })

@@ -1,8 +1,8 @@
 import { homedir } from 'node:os'
 import { dirname } from 'node:path'
 import { dialog, clipboard } from 'electron'
-import type { BrowserWindow } from 'electron'
 import { pythonCommand } from '../../base/strings/platform'
+import type { BrowserWindow, Session } from 'electron'
 import type { MenuLanguage, MenuText } from './menu/labels'
 import { labels } from './menu/labels'
 import type { UserEngine, WorkbenchSubject } from '../../database/cluster/engines/user-engine'
@@ -66,6 +66,11 @@ export function chooseDirectory(
     buttonLabel: text.chooseThis,
     properties: ['openDirectory', 'createDirectory'],
   })
+}
+
+/** Gives a title to the dialog that asks where to save a file. Electron would show the `blob:` address of its data. */
+export function titleSaveDialogs(session: Session, language: () => MenuLanguage): void {
+  session.on('will-download', (_event, item) => item.setSaveDialogOptions({ title: labels[language()].saveFile }))
 }
 
 /** A module, or an executable that speaks the protocol of engines or Rafts. @returns undefined if the user cancels */

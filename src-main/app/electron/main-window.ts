@@ -15,13 +15,17 @@ export const frameColors = {
 
 const currentColors = () => frameColors[nativeTheme.shouldUseDarkColors ? 'dark' : 'light']
 
-/** The page's title row is the title bar; the system draws the buttons over it. */
-const TITLE_ROW_HEIGHT = 44
+/** The system draws the window's buttons over the page's title row, which ends this many pixels below the top. */
+const TITLE_ROW_BOTTOM = 60
+
+/** macOS places and colours the window's buttons itself. */
+const hasOwnButtons = process.platform === 'darwin'
 
 const titleBarOverlay = () => ({
-  color: currentColors().panel,
+  // It is transparent, so that the panel's corner and the shade of a dialog show. The hover colour still derives from it.
+  color: `${currentColors().panel}00`,
   symbolColor: currentColors().symbols,
-  height: TITLE_ROW_HEIGHT,
+  height: TITLE_ROW_BOTTOM,
 })
 
 export interface MainWindowOptions {
@@ -43,7 +47,7 @@ export function openMainWindow({ preloadPath, iconPath, statePath }: MainWindowO
     icon: iconPath,
     backgroundColor: currentColors().frame,
     titleBarStyle: 'hidden',
-    titleBarOverlay: titleBarOverlay(),
+    titleBarOverlay: hasOwnButtons || titleBarOverlay(),
     webPreferences: {
       preload: preloadPath,
       sandbox: true,
@@ -65,8 +69,7 @@ export function openMainWindow({ preloadPath, iconPath, statePath }: MainWindowO
   window.setMenuBarVisibility(false)
   const followTheme = () => {
     window.setBackgroundColor(currentColors().frame)
-    // macOS chooses the colours itself.
-    if (process.platform !== 'darwin') window.setTitleBarOverlay(titleBarOverlay())
+    if (!hasOwnButtons) window.setTitleBarOverlay(titleBarOverlay())
   }
   nativeTheme.on('updated', followTheme)
   window.once('closed', () => nativeTheme.off('updated', followTheme))

@@ -27,12 +27,13 @@ import {
   denyPermissions,
 } from './security'
 import { checkoutAround, openCode } from './open-code'
-import { askToRunEngine, showAbout, chooseDirectory, chooseEngine, showError } from './dialogs'
+import { askToRunEngine, showAbout, chooseDirectory, chooseEngine, showError, titleSaveDialogs } from './dialogs'
 import { recoverFromCrashes, openMainWindow } from './main-window'
 import { resolveMenuLanguage, labels } from './menu/labels'
 import type { CommandTarget } from './menu/commands'
 import type { MenuText } from './menu/labels'
 import { addToolFoldersToPath } from '../../base/env/real/processes/tool-folders'
+import { addContextMenu } from './menu/context-menu'
 import { showMenu } from './menu/menu'
 import { GracefulQuit } from './graceful-quit'
 import { OpenedItems } from './opened-items'
@@ -144,6 +145,7 @@ async function start(fatalErrors: FatalErrorHandler, items: OpenedItems): Promis
   void Promise.race([api.whenFollowed(), env.clock.sleep(PAGE_USABLE_WITHIN_MS)]).then(pageIsUsable)
 
   denyPermissions(session.defaultSession)
+  titleSaveDialogs(session.defaultSession, () => menuLanguage(sandbox))
   allowOwnDownloads(session.defaultSession, (path) => {
     void showError(mainWindow(), menuLanguage(sandbox), 'fileNotSaved', path)
   })
@@ -202,6 +204,7 @@ function openWindow(sandbox: Sandbox, quit: GracefulQuit): void {
     statePath: join(app.getPath('userData'), 'window-state.json'),
   })
   recoverFromCrashes(window, sandbox.log, () => menuLanguage(sandbox))
+  addContextMenu(window, () => menuLanguage(sandbox))
   askBeforeUnload(window, () => menuLanguage(sandbox), quit.wanted)
   // The window shows how the cluster stops.
   window.on('close', (event) => {

@@ -89,13 +89,9 @@ async function toggleDrawer(): Promise<void> {
 .title-row {
   flex-wrap: wrap;
   gap: 6px 10px;
-  min-height: 52px;
+  /* The buttons keep their size when the user zooms out. */
+  min-height: max(52px, env(titlebar-area-height, 0px) - var(--space-2));
   padding: 6px calc(16px + var(--window-buttons)) 6px 24px;
-  -webkit-app-region: drag;
-}
-
-.title-row > :not(h1, .space) {
-  -webkit-app-region: no-drag;
 }
 
 h1 {

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { ChevronRight, X } from '@lucide/vue'
+import { ChevronRight } from '@lucide/vue'
 import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
@@ -16,7 +16,6 @@ import ActionButton from '../../ui/ActionButton.vue'
 import DropdownMenu from '../../ui/overlays/DropdownMenu.vue'
 import ErrorCard from '../../parts/notices/ErrorCard.vue'
 import { errorWords } from '../../services/words/error-words'
-import IconButton from '../../ui/IconButton.vue'
 import NumberField from '../../ui/fields/NumberField.vue'
 import SegmentedControl from '../../ui/fields/SegmentedControl.vue'
 import TextField from '../../ui/fields/TextField.vue'
@@ -108,7 +107,8 @@ async function remove(): Promise<void> {
     <template #cluster><ReadOnlyMark /></template>
     <template #commands>
       <DropdownMenu v-if="savedItems.length > 0" :label="t('connect.saved')" :items="savedItems" />
-      <IconButton :label="t('action.close')" :icon="X" :size="17" @click="router.back()" />
+      <!-- A cross would look like the one beside it, which closes the window. -->
+      <ActionButton quiet @click="router.back()">{{ t('action.cancel') }}</ActionButton>
     </template>
     <div class="connect stack">
       <form class="stack shrinkable" @submit.prevent="connect">

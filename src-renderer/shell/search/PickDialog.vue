@@ -115,7 +115,7 @@ function onKey(event: KeyboardEvent): void {
 <!-- Not scoped: the dialog is attached to the end of the page. -->
 <style>
 .pick-dialog {
-  inset-block-start: 8vh;
+  inset-block-start: max(8vh, env(titlebar-area-height, 0px));
   width: min(640px, calc(100vw - 32px));
   overflow: hidden;
 }

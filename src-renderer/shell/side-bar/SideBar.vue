@@ -132,7 +132,6 @@ const state = computed(() => {
 .side-bar {
   width: 208px;
   padding: calc(14px + var(--window-top)) 10px 12px 12px;
-  -webkit-app-region: drag;
 }
 
 /* A remote cluster must never be mistaken for one of this program. */
@@ -156,10 +155,6 @@ const state = computed(() => {
   --color-hover: #434856;
   --color-chosen: #4a4f5e;
   --color-text-muted: #b6bac5;
-}
-
-.side-bar > * {
-  -webkit-app-region: no-drag;
 }
 
 .opener {
@@ -244,7 +239,6 @@ footer {
     background: var(--color-bar);
     overflow: auto;
     visibility: hidden;
-    -webkit-app-region: none;
   }
 
   .open {
@@ -274,7 +268,8 @@ footer {
 
 @media (min-width: 600px) and (max-width: 1099px) and (min-height: 480px) {
   .side-bar {
-    width: 56px;
+    /* On macOS, the window's buttons are here. */
+    width: max(56px, env(titlebar-area-x, 0px));
     padding-right: 6px;
     padding-left: 10px;
   }

@@ -66,6 +66,7 @@ export const screens: readonly ShownScreen[] = [
   { name: 'lab-raft', address: linkToTwoLeaders, ready: 'article.down' },
   { name: 'inside', address: '/live?view=inside', ready: 'text=StoreRegionMeta' },
   { name: 'stages', address: '/live?view=stages', ready: 'section.stages' },
+  { name: 'connect', address: '/connect', ready: 'form' },
   { name: 'about', address: '/system', ready: 'table' },
   { name: 'inspector', address: ({ regionId }) => `/live?inspect=region-${String(regionId)}`, ready: '.fields dd' },
   {

@@ -4,7 +4,7 @@ import axe from 'axe-core'
 import type { ConsoleMessage, Page } from 'playwright-core'
 import { expect } from 'vitest'
 import { projectDirectory } from '../../support/capabilities'
-import { accessibilityViolations, hasAxe, probePolicy } from './page-scripts.js'
+import { accessibilityViolations, hasAxe, hiddenFromPointer, probePolicy } from './page-scripts.js'
 
 const screenshotDirectory = join(projectDirectory, 'test-results')
 
@@ -26,6 +26,11 @@ export async function brokenRules(page: Page): Promise<string[]> {
 /** Fails if the page violates an automatically testable rule of WCAG 2.2 AA. */
 export async function expectAccessible(page: Page): Promise<void> {
   expect(await brokenRules(page)).toEqual([])
+}
+
+/** Describes the controls, or the elements of the selector, that a real pointer cannot click everywhere. */
+export function unclickable(page: Page, selector?: string): Promise<string[]> {
+  return page.evaluate(hiddenFromPointer, selector)
 }
 
 /** Collects console errors, warnings and uncaught errors. */

@@ -56,3 +56,4 @@ export interface LiveFrame {
 }
 export function followLive(): void
 export function takeLiveFrames(): LiveFrame[]
+export function hiddenFromPointer(selector?: string): string[]

@@ -286,3 +286,38 @@ export function capitalisedTexts() {
     .filter((element) => getComputedStyle(element, '::first-letter').textTransform === 'uppercase')
     .map((element) => element.textContent)
 }
+
+/**
+ * Describes the elements that a real pointer cannot click everywhere, because the system takes the click: in a drag region,
+ * or under the window's buttons. The clicks of a test never reach the system, so they do not show this.
+ */
+export function hiddenFromPointer(
+  selector = 'a[href], button, input, select, textarea, summary, label, [role^=menuitem], [role=option], [role=slider]',
+) {
+  // Chromium adds and subtracts the regions in the order of the document, whatever is drawn on top.
+  const regions = [...document.querySelectorAll('body *')].flatMap((element) => {
+    const { appRegion, visibility } = getComputedStyle(element)
+    return appRegion === 'none' || visibility !== 'visible' ? [] : [{ appRegion, box: element.getBoundingClientRect() }]
+  })
+  const contains = (box, x, y) => x >= box.left && x < box.right && y >= box.top && y < box.bottom
+  const titleBar = navigator.windowControlsOverlay?.getTitlebarAreaRect() ?? new DOMRect()
+
+  function obstacleAt(x, y) {
+    if (y < titleBar.bottom && !contains(titleBar, x, y)) return "the window's buttons"
+    return regions.findLast(({ box }) => contains(box, x, y))?.appRegion === 'drag' ? 'a drag region' : undefined
+  }
+
+  function describe(element) {
+    const { left, right, top, bottom } = element.getBoundingClientRect()
+    for (let y = Math.max(top, 0) + 1; y < Math.min(bottom, innerHeight); y += 4) {
+      for (let x = Math.max(left, 0) + 1; x < Math.min(right, innerWidth); x += 4) {
+        const obstacle = obstacleAt(x, y)
+        if (obstacle !== undefined && element.contains(document.elementFromPoint(x, y))) {
+          return [`"${(element.ariaLabel ?? element.textContent).trim()}" overlaps ${obstacle}.`]
+        }
+      }
+    }
+    return []
+  }
+  return [...document.querySelectorAll(selector)].flatMap(describe)
+}

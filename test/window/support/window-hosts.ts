@@ -1,15 +1,16 @@
 import { chromium } from 'playwright-core'
-import type { Browser, BrowserContext, BrowserContextOptions, Page } from 'playwright-core'
+import type { Browser, BrowserContext, BrowserContextOptions, Page, ViewportSize } from 'playwright-core'
 import type { TestContext } from 'vitest'
 import { serveWebsite } from '../../../src-main/app/launcher/serve-website.mjs'
-import { requireCapability } from '../../support/capabilities'
+import { hasCapability, requireCapability } from '../../support/capabilities'
 import { chromiumArgs } from './chromium'
 import { startHeadless } from './headless-program'
-import { startWindow } from './window-program'
+import { resizeWindow, startWindow } from './window-program'
 
 /** The program with one page, in a window or a browser. */
 export interface RunningProgram {
   readonly page: Page
+  resize(size: ViewportSize): Promise<void>
   /**
    * Kills the process of the page. Call it last, because the driver does not follow a page through its crash.
    * @param words expected on the page when it is back
@@ -41,6 +42,7 @@ export const electron: WindowHost = {
     const { app, page } = await startWindow(context, userDataDirectory, more)
     return {
       page,
+      resize: (to) => resizeWindow({ app, page }, to),
       crashPage: (words) =>
         app.evaluate(({ BrowserWindow }, wanted) => {
           const contents = BrowserWindow.getAllWindows()[0]?.webContents
@@ -90,6 +92,7 @@ export const inChromium: WindowHost = {
     await page.getByRole('heading', { level: 1 }).first().waitFor()
     return {
       page,
+      resize: (to) => page.setViewportSize(to),
       crashPage: (words) => crashTab(tabs, page, words),
       async end() {
         await browser.close()
@@ -97,6 +100,12 @@ export const inChromium: WindowHost = {
       },
     }
   },
+}
+
+/** Returns the window. If this machine has none, its tests are listed as left out, and a browser follows in its place. */
+export async function windowOrBrowser(): Promise<readonly WindowHost[]> {
+  const hasWindow = (await hasCapability('electron')) && (await hasCapability('display'))
+  return hasWindow ? [electron] : [electron, inChromium]
 }
 
 /** Without a service worker, whose copy of all files costs as much as the start. website-offline.slow.test.ts tests it. */
@@ -122,6 +131,7 @@ const websiteWith = (tab: BrowserContextOptions): WindowHost => ({
     await page.getByRole('heading', { level: 1 }).first().waitFor()
     return {
       page,
+      resize: (to) => page.setViewportSize(to),
       crashPage: (words) => crashTab(tabs, page, words),
       async end() {
         await browser.close()
@@ -133,6 +143,12 @@ const websiteWith = (tab: BrowserContextOptions): WindowHost => ({
 })
 
 export const asWebsite = websiteWith({ viewport: size })
+
+/** The page chooses its shortcuts by the user agent. */
+export const asWebsiteOnMac = websiteWith({
+  viewport: size,
+  userAgent: 'Mozilla/5.0 (Macintosh; Intel Mac OS X 10_15_7)',
+})
 
 /** Use `tap` instead of `click`. */
 export const onPhone = websiteWith({ viewport: { width: 390, height: 844 }, hasTouch: true, isMobile: true })

@@ -1,8 +1,9 @@
 import { spawn } from 'node:child_process'
 import { _electron } from 'playwright-core'
-import type { ElectronApplication, Page } from 'playwright-core'
+import type { ElectronApplication, Page, ViewportSize } from 'playwright-core'
 import type { TestContext } from 'vitest'
 import { projectDirectory, requireCapability } from '../../support/capabilities'
+import { until } from './until'
 
 /** The built program in a real Electron. */
 export interface WindowProgram {
@@ -34,6 +35,20 @@ export async function startWindow(
   const page = await app.firstWindow()
   await page.getByRole('heading', { level: 1 }).waitFor()
   return { app, page }
+}
+
+/** Resizes the real window, and waits until the page has that width. An emulated size would not move the window's buttons. */
+export async function resizeWindow({ app, page }: WindowProgram, size: ViewportSize): Promise<void> {
+  await app.evaluate(
+    ({ BrowserWindow }, to) => BrowserWindow.getAllWindows()[0]?.setContentSize(to.width, to.height),
+    size,
+  )
+  // A small display may limit the size.
+  const difference = async () => {
+    const width = await app.evaluate(({ BrowserWindow }) => BrowserWindow.getAllWindows()[0]?.getContentBounds().width)
+    return Number(width) - (await page.evaluate<number>('innerWidth'))
+  }
+  await until('the page fills the window', async () => (await difference()) === 0)
 }
 
 /** A run without control over the window. */

@@ -1,0 +1,32 @@
+import { Menu } from 'electron'
+import type { BrowserWindow, ContextMenuParams, MenuItemConstructorOptions as Item } from 'electron'
+import type { MenuLanguage } from './labels'
+import { labels } from './labels'
+
+/** Shows the usual menu after a right click on a text field or on selected text. Unlike a browser, Electron has none. */
+export function addContextMenu(window: BrowserWindow, language: () => MenuLanguage): void {
+  window.webContents.on('context-menu', (_event, click) => {
+    const items = itemsFor(click, language())
+    // A key can open the menu, too, so the pointer may be elsewhere.
+    const { x, y, menuSourceType: sourceType } = click
+    if (items.length > 0) Menu.buildFromTemplate(items).popup({ window, x, y, sourceType })
+  })
+}
+
+function itemsFor({ isEditable, selectionText, editFlags }: ContextMenuParams, language: MenuLanguage): Item[] {
+  const item = (role: 'undo' | 'redo' | 'cut' | 'copy' | 'paste' | 'selectAll', enabled: boolean): Item => ({
+    role,
+    label: labels[language][role],
+    enabled,
+  })
+  if (!isEditable) return selectionText === '' ? [] : [item('copy', editFlags.canCopy)]
+  return [
+    item('undo', editFlags.canUndo),
+    item('redo', editFlags.canRedo),
+    { type: 'separator' },
+    item('cut', editFlags.canCut),
+    item('copy', editFlags.canCopy),
+    item('paste', editFlags.canPaste),
+    item('selectAll', editFlags.canSelectAll),
+  ]
+}
