@@ -345,5 +345,14 @@ td :deep(.menu-button) {
   .disk {
     width: 84px;
   }
+
+  /* Local addresses are short, so the menus of the stores stay in view on a laptop. */
+  .own table {
+    min-width: 690px;
+  }
+
+  .own th:nth-child(2) {
+    width: 140px;
+  }
 }
 </style>

@@ -272,6 +272,8 @@ footer {
     width: max(56px, env(titlebar-area-x, 0px));
     padding-right: 6px;
     padding-left: 10px;
+    overflow: hidden auto;
+    scrollbar-width: none;
   }
 
   .text {
