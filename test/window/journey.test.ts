@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { beginJourney, takeFirstSteps } from './support/journey'
-import { electron, windowOrBrowser } from './support/window-hosts'
+import { windowOrBrowser } from './support/window-hosts'
 import { STATUS_AFTER_SIGTERM } from '../support/cluster-process'
 
 // journey.slow.test.ts continues it in a browser, which has the same pages.
