@@ -35,7 +35,7 @@ const USER_FOLDERS = {
  *
  * @returns a function that removes both
  */
-export async function setup(project: TestProject): Promise<() => Promise<void>> {
+export async function setup(project: Pick<TestProject, 'provide'>): Promise<() => Promise<void>> {
   // The temporary folder is behind a link on macOS, and may have a name like RUNNER~1 on Windows. Our name is short,
   // because Chromium creates sockets there, whose paths are limited to about 100 bytes.
   const directory = await realpath(await mkdtemp(join(tmpdir(), 't-')))
@@ -46,6 +46,9 @@ export async function setup(project: TestProject): Promise<() => Promise<void>> 
     process.env[name] = folder
   }
   for (const name of ['TMPDIR', 'TEMP', 'TMP']) process.env[name] = directory
+  // With these, tests would write to the user's own cluster.
+  delete process.env['DINGO_SANDBOX_WORKSPACE']
+  delete process.env['DINGO_SANDBOX_COORDINATORS']
   project.provide('runDirectory', directory)
   return () => rm(directory, { recursive: true, force: true, maxRetries: 5 })
 }
