@@ -17,6 +17,7 @@ import { runShell } from '../../../src-main/app/cli/shell/run-shell'
 import type { ShellTerminal } from '../../../src-main/app/cli/shell/shell-world'
 import { serveLab } from '../../../src-main/tools/lab/serve-lab'
 import { bytes, FakeCluster } from '../../database/client/support/fake-cluster'
+import { MemoryFiles } from './memory-files'
 
 // A simulated clock would not wait while a command loads its code.
 await Promise.all([
@@ -43,7 +44,7 @@ export class CommandLine {
   openStepping: CommandWorld['openStepping'] = () => Promise.reject(new Error('The fake cluster cannot be traced.'))
   clock: CommandWorld['clock'] = { setTimer: (_delayMs, callback) => this.#later(callback) }
   readonly envClock = new RealClock()
-  readonly files = new Map<string, Uint8Array>()
+  readonly files = new MemoryFiles()
   /** Arguments of the programs that commands have started. */
   readonly started: Array<readonly string[]> = []
   program = 'dingo-sandbox'
@@ -187,10 +188,7 @@ export class CommandLine {
         Promise.resolve(new TextEncoder().encode(this.exampleRaft ?? `a Raft in ${file.replace('my-raft', '')}`)),
       runRaftJob: (source, job, listeners) => this.runRaftJob(source, job, listeners),
       compileProgram: (commandFor, signal) => this.compileProgram(commandFor, signal),
-      listFolder: (path) =>
-        Promise.resolve(
-          [...this.files.keys()].flatMap((file) => (file.startsWith(`${path}/`) ? file.slice(path.length + 1) : [])),
-        ),
+      listFolder: (path) => Promise.resolve(this.files.below(path)),
       watchCode: (files, onChange) => {
         this.watched = files
         this.changeCode = onChange

@@ -1,7 +1,8 @@
 import { join } from 'node:path'
 import { app, shell } from 'electron'
-import { beforeEach, expect, it, onTestFinished, vi } from 'vitest'
+import { beforeEach, expect, it, vi } from 'vitest'
 import { openCode } from '../../../src-main/app/electron/open-code'
+import { pretendPlatform } from '../../support/pretend-platform'
 
 const openExternal = vi.spyOn(shell, 'openExternal')
 const openPath = vi.spyOn(shell, 'openPath')
@@ -20,8 +21,7 @@ it('opens the line in Visual Studio Code if that is installed', async () => {
 })
 
 it('opens the file in the program of the system otherwise, and its folder if there is none', async () => {
-  const platform = vi.spyOn(process, 'platform', 'get').mockReturnValue('linux')
-  onTestFinished(() => platform.mockRestore())
+  pretendPlatform('linux')
   await openCode('/home/me/mine.mjs', 12)
   expect(openPath).toHaveBeenCalledExactlyOnceWith('/home/me/mine.mjs')
   expect(showItemInFolder).not.toHaveBeenCalled()

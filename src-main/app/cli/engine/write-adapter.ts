@@ -29,18 +29,19 @@ const inRust = (program: string, target = './target'): Adapter => ({
   start: [`${target}/debug/${executableName(program)}`],
 })
 
-/** The adapters, by the name of their folder in `resources/engines/for`. */
-const adapters = new Map<string, Adapter>([
-  ['pebble', inGo('pebble-engine')],
-  ['bbolt', inGo('bbolt-engine')],
-  ['fjall', inRust('fjall-engine')],
-  ['redb', inRust('redb-engine')],
-  ['sqlite', { protocol: 'protocol.py', build: [], start: [pythonCommand(), 'main.py'] }],
-  [MINI_LSM, inRust(MINI_LSM_PROGRAM, '../target')],
-])
+/** Returns the adapters for this system, by the name of their folder in `resources/engines/for`. */
+const adapters = () =>
+  new Map<string, Adapter>([
+    ['pebble', inGo('pebble-engine')],
+    ['bbolt', inGo('bbolt-engine')],
+    ['fjall', inRust('fjall-engine')],
+    ['redb', inRust('redb-engine')],
+    ['sqlite', { protocol: 'protocol.py', build: [], start: [pythonCommand(), 'main.py'] }],
+    [MINI_LSM, inRust(MINI_LSM_PROGRAM, '../target')],
+  ])
 
 /** The engines for which there is an adapter. */
-export const adapterNames = [...adapters.keys()]
+export const adapterNames = [...adapters().keys()]
 
 /**
  * Writes the adapter for a well-known engine, with its protocol file.
@@ -55,7 +56,7 @@ export async function writeAdapter(
   given: string | undefined,
 ): Promise<readonly string[]> {
   const id = name.toLowerCase()
-  const adapter = adapters.get(id)
+  const adapter = adapters().get(id)
   if (adapter === undefined) {
     throw refused(
       `There is no adapter for "${name}"`,

@@ -1,12 +1,20 @@
 import { readdirSync, readFileSync } from 'node:fs'
-import { describe, expect, it } from 'vitest'
+import { normalize } from 'node:path'
+import { beforeEach, describe, expect, it } from 'vitest'
 import { CommandLine } from '../support'
+import { quoted } from '../../../../src-main/base/strings/shell-words'
+import { pretendPlatform } from '../../../support/pretend-platform'
 
 const resource = (file: string) => readFileSync(`resources/engines/${file}`, 'utf8')
 const withSystemFiles = (protocol: string) => [
   protocol,
   ...(protocol.endsWith('.go') ? ['protocol_unix.go', 'protocol_windows.go'] : []),
 ]
+
+// windows-commands.test.ts tests the commands that are printed on Windows.
+beforeEach(() => {
+  pretendPlatform('linux')
+})
 
 function commandLine(existing: Readonly<Record<string, string>> = {}) {
   const commands = new CommandLine()
@@ -72,7 +80,7 @@ describe('engine new', () => {
   ])('writes nothing for %s if %s exists', async (file, existing) => {
     const { engineNew, files } = commandLine({ [existing]: 'a month of work' })
     const { status, stderr } = await engineNew(file)
-    expect([status, stderr]).toEqual([2, expect.stringContaining(`${existing} exists already`)])
+    expect([status, stderr]).toEqual([2, expect.stringContaining(`${normalize(existing)} exists already`)])
     expect(files()).toEqual({ [existing]: 'a month of work' })
   })
 
@@ -120,13 +128,15 @@ describe('engine new --for', () => {
 
   it.each(['course', 'course/mini-lsm-starter'])('finds the solution of mini-lsm in %s', async (folder) => {
     const { engineNew, files } = commandLine(course)
-    expect((await engineNew('--for', 'mini-lsm', folder)).next[0]).toBe('cd course/mini-lsm-starter')
+    expect((await engineNew('--for', 'mini-lsm', folder)).next[0]).toBe(
+      `cd ${quoted(normalize('course/mini-lsm-starter'))}`,
+    )
     expect(Object.keys(files())).toContain('course/mini-lsm-starter/src/bin/dingo-engine/main.rs')
   })
 
   it('writes nothing if a file exists, the engine is unknown, or the solution is missing', async () => {
     const { engineNew, files } = commandLine({ 'mine/go.mod': 'module mine' })
-    expect((await engineNew('--for', 'pebble', 'mine')).stderr).toContain('mine/go.mod exists already')
+    expect((await engineNew('--for', 'pebble', 'mine')).stderr).toContain(`${normalize('mine/go.mod')} exists already`)
     expect((await engineNew('--for', 'sled')).stderr).toContain('no adapter for "sled". Use pebble, bbolt')
     expect((await engineNew('--for', 'mini-lsm')).stderr).toContain('contains no solution of mini-lsm')
     expect(files()).toEqual({ 'mine/go.mod': 'module mine' })

@@ -1,5 +1,5 @@
 import { resolve } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { beforeEach, describe, expect, it } from 'vitest'
 import type { RaftSource } from '../../../../src-main/tools/own-raft/process/run-raft-job'
 import type { RaftJob } from '../../../../src-main/tools/own-raft/raft-job'
 import { doRaftJob } from '../../../../src-main/tools/own-raft/raft-job'
@@ -8,6 +8,7 @@ import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import { classicMistakes } from '../../../tools/own-raft/classic-mistakes'
 import { changedCode, templateCode, withNodes } from '../../../tools/own-raft/template'
 import { CommandLine } from '../support'
+import { pretendPlatform } from '../../../support/pretend-platform'
 
 const sendsFirst = changedCode(classicMistakes['answers a vote before it is saved'])
 const twoLeaders = `raft run
@@ -50,6 +51,11 @@ function commandLine(code: string, found = twoLeaders) {
 }
 
 describe('raft new', () => {
+  // windows-commands.test.ts tests the commands that are printed on Windows.
+  beforeEach(() => {
+    pretendPlatform('linux')
+  })
+
   it('writes the template of the language, and says how to test and build it', async () => {
     const { raft, read } = commandLine('')
     expect(lastLine((await raft('new', 'mine.py')).stdout)).toBe('dingo-sandbox raft test ./mine.py --watch')
@@ -71,7 +77,7 @@ describe('raft new', () => {
     write('labs/src/raft1/raft.go', 'package raft')
     write('labs/src/go.mod', 'module 6.5840')
     expect((await raft('new', '--mit', 'labs')).stdout).toMatch(
-      /\ncd labs\/src\/raft1\ngo test -c .* -o dingo-raft\ndingo-sandbox raft test --exec \.\/dingo-raft\n/,
+      /\ncd (labs\/src\/raft1|"labs\\src\\raft1")\ngo test -c .* -o dingo-raft\ndingo-sandbox raft test --exec \.\/dingo-raft\n/,
     )
     expect(read('labs/src/raft1/dingo_test.go')).toBe('a Raft in mit-adapter.go')
     expect((await raft('new', '--mit', 'labs/src/raft1')).stderr).toContain('dingo_test.go exists already')

@@ -19,6 +19,7 @@ import { FakeApi } from '../../support/fake-api'
 import { someHourEvent } from '../../support/hour-event'
 import { keyBytes, keyView } from '../../support/key-views'
 import { remoteSession } from '../../support/remote-session'
+import { quoted } from '../../../../src-main/base/strings/shell-words'
 
 /** Three regions of one table. */
 const healthy: RemoteOverview = {
@@ -430,7 +431,7 @@ describe('Overview of our own cluster', () => {
 
   it('says how a client connects, or why it cannot', async () => {
     expect((await openOwn()).page.get('.connect code').element.textContent).toBe(
-      'dingo-sandbox status --coordinators 127.0.0.1:22001,127.0.0.1:22002,127.0.0.1:22003',
+      `dingo-sandbox status --coordinators ${quoted('127.0.0.1:22001,127.0.0.1:22002,127.0.0.1:22003')}`,
     )
     delete document.documentElement.dataset['served']
     onTestFinished(() => void (document.documentElement.dataset['served'] = ''))
