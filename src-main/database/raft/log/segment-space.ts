@@ -1,5 +1,6 @@
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { DiskFile, Disk } from '../../../base/env'
+import { joinPath } from '../../../base/env'
 import type { Segment } from './segment'
 import { SPARE_SEGMENT_NAME } from './segment'
 import { markCovered } from '../../../base/coverage-points'
@@ -152,6 +153,6 @@ export class SpareSegment {
   }
 
   #pathOf(name: string): string {
-    return `${this.#directory}/${name}`
+    return joinPath(this.#directory, name)
   }
 }
