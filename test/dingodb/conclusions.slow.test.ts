@@ -125,13 +125,12 @@ const withoutFailures = [
 ]
 
 describe('the recorded answers of a real DingoDB', () => {
-  it.each(withoutFailures.flatMap((file) => statesOf(file).map((state) => [file, state] as const)))(
-    'show no failure in "%s" while %s',
-    async (file, state) => {
+  it.each(withoutFailures)('show no failure in any state of "%s"', async (file) => {
+    for (const state of statesOf(file)) {
       const shown = await screens(new RecordedCluster(file, state))
-      expect(shown).toMatch(/^All stores run, 0 of \d+ regions without a leader, 0 with a replica down$/)
-    },
-  )
+      expect(shown, state).toMatch(/^All stores run, 0 of \d+ regions without a leader, 0 with a replica down$/)
+    }
+  })
 
   it.each(states)(
     'lead to the right conclusions in "%s", %s after %i ms',

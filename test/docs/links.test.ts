@@ -51,26 +51,47 @@ const hasName = (code: string, name: string) =>
   code.includes(name) && new RegExp(`\\b${name}\\b`).test(withoutComments(code))
 const spansOf = (page: string) => Array.from(proseOf(page).matchAll(/`([^`]+)`/g), ([, code = '']) => code)
 
-describe.each(pages)('%s', (page) => {
+describe('each page', () => {
   it('links only to files and headings that exist', () => {
-    const broken = linksOf(page).filter(({ path, anchor }) => leadsNowhere(path, anchor))
-    expect(broken.map(({ address }) => address)).toEqual([])
+    for (const page of pages) {
+      const broken = linksOf(page).filter(({ path, anchor }) => leadsNowhere(path, anchor))
+      expect
+        .soft(
+          broken.map(({ address }) => address),
+          page,
+        )
+        .toEqual([])
+    }
   })
 
   it('links the name of a function or class to a file that has it', () => {
-    const wrong = linksOf(page).filter(({ text, path }) => {
-      const [, code] = /^`([^`]+)`$/.exec(text) ?? []
-      if (code === undefined || !sources.includes(path)) return false
-      return identifiersIn(code).some((name) => !hasName(readProjectFile(path), name))
-    })
-    expect(wrong.map(({ text, address }) => `${text} in ${address}`)).toEqual([])
+    for (const page of pages) {
+      const wrong = linksOf(page).filter(({ text, path }) => {
+        const [, code] = /^`([^`]+)`$/.exec(text) ?? []
+        if (code === undefined || !sources.includes(path)) return false
+        return identifiersIn(code).some((name) => !hasName(readProjectFile(path), name))
+      })
+      expect
+        .soft(
+          wrong.map(({ text, address }) => `${text} in ${address}`),
+          page,
+        )
+        .toEqual([])
+    }
   })
 
   it('names only paths that exist', () => {
-    const paths = spansOf(page).filter((code) =>
-      /^(?:docs|proto|resources|src-main|src-renderer|test)\/[a-z\d./-]*$/.test(code),
-    )
-    expect(paths.filter((path) => !exists(path))).toEqual([])
+    for (const page of pages) {
+      const paths = spansOf(page).filter((code) =>
+        /^(?:docs|proto|resources|src-main|src-renderer|test)\/[a-z\d./-]*$/.test(code),
+      )
+      expect
+        .soft(
+          paths.filter((path) => !exists(path)),
+          page,
+        )
+        .toEqual([])
+    }
   })
 })
 

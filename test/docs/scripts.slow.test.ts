@@ -17,8 +17,10 @@ beforeAll(async () => {
   for (const [name, script] of withOptions) helps.set(name, (await runScript(script, '--help')).stdout)
 })
 
-it.each(withOptions)('npm run %s answers --help with its usage', (name) => {
-  expect(helps.get(name)).toMatch(new RegExp(`npm (?:run )?${name}\\s`))
+it('each script answers --help with its usage', () => {
+  for (const [name] of withOptions) {
+    expect(helps.get(name), name).toMatch(new RegExp(`npm (?:run )?${name}\\s`))
+  }
 })
 
 it('names every option that a benchmark reads in its usage', () => {

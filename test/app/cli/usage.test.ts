@@ -37,14 +37,14 @@ describe('help', () => {
     expect(stdout).not.toMatch(/^ {2}mcp /m)
   })
 
-  it.each(commands.map((command) => [command.path.join(' '), command] as const))(
-    'lists all options in the help of %s',
-    async (_name, command) => {
+  it('lists all options in the help of each command', async () => {
+    for (const command of commands) {
       const { status, stdout, stderr } = await new CommandLine().run(...command.path, '--help')
-      expect({ status, stderr }).toEqual({ status: 0, stderr: '' })
-      for (const { name } of (await command.load()).options) expect(stdout).toContain(`--${name}`)
-    },
-  )
+      expect({ status, stderr }, command.path.join(' ')).toEqual({ status: 0, stderr: '' })
+      for (const { name } of (await command.load()).options)
+        expect(stdout, command.path.join(' ')).toContain(`--${name}`)
+    }
+  })
 
   it.each([
     ['--help', 'docs/README.md'],

@@ -42,22 +42,24 @@ const entryOf = (method: string) => {
 }
 
 describe('the request guard', () => {
-  it.each(rows)('treats $method as "$kind"', ({ method, kind }) => {
-    const { methods, name } = entryOf(method)
-    const isAllowed = (context?: GuardContext) => guardRequest(method, {}, context).isAllowed
-    switch (kind) {
-      case 'reads':
-        expect(isAllowed()).toBe(true)
-        break
-      case 'reads-if':
-        expect(methods?.readsIf?.[name]).toBeTypeOf('function')
-        break
-      case 'on request':
-        expect(methods?.onRequest?.[name]).toBeTypeOf('function')
-        expect(isAllowed()).toBe(false)
-        break
-      default:
-        expect(isAllowed({ isRequested: true })).toBe(false)
+  it('treats each method as its class demands', () => {
+    for (const { method, kind } of rows) {
+      const { methods, name } = entryOf(method)
+      const isAllowed = (context?: GuardContext) => guardRequest(method, {}, context).isAllowed
+      switch (kind) {
+        case 'reads':
+          expect(isAllowed(), method).toBe(true)
+          break
+        case 'reads-if':
+          expect(methods?.readsIf?.[name], method).toBeTypeOf('function')
+          break
+        case 'on request':
+          expect(methods?.onRequest?.[name], method).toBeTypeOf('function')
+          expect(isAllowed(), method).toBe(false)
+          break
+        default:
+          expect(isAllowed({ isRequested: true }), method).toBe(false)
+      }
     }
   })
 
@@ -71,16 +73,16 @@ describe('the request guard', () => {
     expect(allowed.map(({ name }) => name)).toEqual(['WatchReplica', 'WatchEngineCalls', 'GetScheduling'])
   })
 
-  it.each(described.map((method) => [nameOf(method), method] as const))(
-    'sends or refuses an empty request of %s, as its class demands',
-    (name, method) => {
+  it('sends or refuses an empty request of each method, as its class demands', () => {
+    for (const method of described) {
+      const name = nameOf(method)
       const kind = rows.find((row) => row.method === name)?.kind
       const request = create(method.input)
       const decision = guardRequest(name, request)
-      if (kind === 'reads') expect(decision).toEqual({ isAllowed: true, request })
-      else if (kind === 'changes' || kind === 'costly') expect(decision.isAllowed).toBe(false)
-    },
-  )
+      if (kind === 'reads') expect(decision, name).toEqual({ isAllowed: true, request })
+      else if (kind === 'changes' || kind === 'costly') expect(decision.isAllowed, name).toBe(false)
+    }
+  })
 
   it('never sends calls that can crash a node, even after the user has allowed changes', () => {
     const context = { mayChange: true, isRequested: true, nodeRole: ClusterRole.STORE }

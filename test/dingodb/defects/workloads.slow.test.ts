@@ -1,4 +1,4 @@
-import { expect, it } from 'vitest'
+import { expect, it, vi } from 'vitest'
 import { simulateCluster } from '../../../src-main/tools/simulation/cluster/simulate-cluster'
 import { isThorough } from '../../support/thorough'
 import { plantDingoDefects } from './plant-defects'
@@ -6,8 +6,16 @@ import { plantDingoDefects } from './plant-defects'
 const EVENTS = 20_000
 const seeds = Array.from({ length: isThorough ? 60 : 8 }, (_, number) => String(number + 1))
 
-it.each(seeds)("the client keeps snapshot isolation on stores with DingoDB's defects (seed %s)", async (seed) => {
-  plantDingoDefects()
-  const { violation } = await simulateCluster(seed, EVENTS, { focus: 'transactions' })
-  expect(violation).toBeUndefined()
-})
+it(
+  "the client keeps snapshot isolation on stores with DingoDB's defects",
+  { timeout: seeds.length * 120_000 },
+  async () => {
+    plantDingoDefects()
+    for (const seed of seeds) {
+      const { violation } = await simulateCluster(seed, EVENTS, { focus: 'transactions' })
+      expect(violation, `seed ${seed}`).toBeUndefined()
+      // The recorded calls would keep each cluster in memory.
+      vi.clearAllMocks()
+    }
+  },
+)

@@ -42,17 +42,19 @@ describe('texts', () => {
     expect(english.size).toBeGreaterThan(50)
   })
 
-  it.each([...english.keys()])('has valid texts with equal parameters in both languages: %s', (key) => {
-    const en = english.get(key) ?? ''
-    const zh = chinese.get(key) ?? ''
-    expect(parametersOf(zh)).toEqual(parametersOf(en))
-    expect(formsOf(en).length).toBeLessThanOrEqual(2)
-    expect(formsOf(zh)).toHaveLength(1)
-    for (const text of [...formsOf(en), zh]) {
-      expect(text.trim()).toBe(text)
-      expect(text).not.toBe('')
-      // vue-i18n interprets `|` and `@`.
-      expect(text).not.toMatch(/[|@]/)
+  it('has valid texts with equal parameters in both languages', () => {
+    for (const key of english.keys()) {
+      const en = english.get(key) ?? ''
+      const zh = chinese.get(key) ?? ''
+      expect(parametersOf(zh), key).toEqual(parametersOf(en))
+      expect(formsOf(en).length, key).toBeLessThanOrEqual(2)
+      expect(formsOf(zh), key).toHaveLength(1)
+      for (const text of [...formsOf(en), zh]) {
+        expect(text.trim(), key).toBe(text)
+        expect(text, key).not.toBe('')
+        // vue-i18n interprets `|` and `@`.
+        expect(text, key).not.toMatch(/[|@]/)
+      }
     }
   })
 

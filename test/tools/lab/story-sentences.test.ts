@@ -10,17 +10,25 @@ const noLeaders = { named: new Map<string, number>(), only: 0 }
 const said = (line: string, leaders = noLeaders) =>
   english(actionSentence(parseStatement(actionForms, actionRules, line), leaders))
 
-it.each(actionForms)('has a whole sentence that names all keys, values and nodes of "%s"', (form) => {
-  const names = argumentNames(form)
-  const values = names.map((name, place) => {
-    const own: Record<string, string> = { KEY: `t/k${place}`, VALUE: `v${place}`, NODE: `store-${place + 1}`, MS: '70' }
-    return own[name] ?? actionRules[name]?.possible.split(/,? /)[0] ?? 'word'
-  })
-  const sentence = english(actionSentence({ form, values }, noLeaders))
-  expect(sentence).toMatch(/^[A-Z\d][^{}]+\.$/)
-  expect(sentence).not.toMatch(/undefined|NaN|story\./)
-  for (const [place, value] of values.entries()) {
-    if (/^(KEY|VALUE|NODE|MS|NAME)$/.test(names[place]!)) expect(sentence).toContain(value.replace('store-', 'S'))
+it('has a whole sentence for each action, which names all its keys, values and nodes', () => {
+  for (const form of actionForms) {
+    const names = argumentNames(form)
+    const values = names.map((name, place) => {
+      const own: Record<string, string> = {
+        KEY: `t/k${place}`,
+        VALUE: `v${place}`,
+        NODE: `store-${place + 1}`,
+        MS: '70',
+      }
+      return own[name] ?? actionRules[name]?.possible.split(/,? /)[0] ?? 'word'
+    })
+    const sentence = english(actionSentence({ form, values }, noLeaders))
+    expect(sentence, form).toMatch(/^[A-Z\d][^{}]+\.$/)
+    expect(sentence, form).not.toMatch(/undefined|NaN|story\./)
+    for (const [place, value] of values.entries()) {
+      if (/^(KEY|VALUE|NODE|MS|NAME)$/.test(names[place]!))
+        expect(sentence, form).toContain(value.replace('store-', 'S'))
+    }
   }
 })
 

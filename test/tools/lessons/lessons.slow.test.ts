@@ -12,12 +12,14 @@ describe('lessons', () => {
     expect(lessons.map(({ number }) => number)).toEqual(lessons.map((_, at) => at + 1))
   })
 
-  it.each(lessons)('translates $lessonId, with the same stores in both languages', (lesson) => {
-    for (const { en, zh } of textsOf(lesson)) {
-      expect(en).not.toMatch(/\p{Script=Han}/u)
-      // Such as the name of a store.
-      if (/[a-z]/.test(en.replace(/\{\w+\}/g, ''))) expect(zh).toMatch(/\p{Script=Han}/u)
-      expect(placeholdersOf(zh)).toEqual(placeholdersOf(en))
+  it('translates each lesson, with the same stores in both languages', () => {
+    for (const lesson of lessons) {
+      for (const { en, zh } of textsOf(lesson)) {
+        expect(en, lesson.lessonId).not.toMatch(/\p{Script=Han}/u)
+        // Such as the name of a store.
+        if (/[a-z]/.test(en.replace(/\{\w+\}/g, ''))) expect(zh, lesson.lessonId).toMatch(/\p{Script=Han}/u)
+        expect(placeholdersOf(zh), lesson.lessonId).toEqual(placeholdersOf(en))
+      }
     }
   })
 

@@ -187,8 +187,12 @@ describe('--json', () => {
     })
   }
 
-  it.each(nodeCommands)('makes "%s" report an error as JSON', async (name) => {
-    expect(JSON.parse((await run(`${name} --json`)).stderr)).toMatchObject({ error: { code: 'INVALID_ARGUMENT' } })
+  it('makes the commands that run a node report an error as JSON', async () => {
+    for (const name of nodeCommands) {
+      expect(JSON.parse((await run(`${name} --json`)).stderr), name).toMatchObject({
+        error: { code: 'INVALID_ARGUMENT' },
+      })
+    }
   })
 
   it('prints the answers and errors of txn with the names of their transactions', async () => {

@@ -118,15 +118,14 @@ describe('access to a node', () => {
     expect(shutdowns).toBe(0)
   })
 
-  it.each(privateMethods.map((method) => [method.name, method] as const))(
-    'refuses %s without its secret, and with a wrong one',
-    async (_name, method) => {
+  it('refuses each private method without its secret, and with a wrong one', async () => {
+    for (const method of privateMethods) {
       const refusal = { code: 'RPC_UNAUTHENTICATED', details: { address } }
-      await expect(call(method, undefined)).rejects.toMatchObject(refusal)
-      await expect(call(method, wrongSecret)).rejects.toMatchObject(refusal)
-      expect(shutdowns).toBe(0)
-    },
-  )
+      await expect(call(method, undefined), method.name).rejects.toMatchObject(refusal)
+      await expect(call(method, wrongSecret), method.name).rejects.toMatchObject(refusal)
+      expect(shutdowns, method.name).toBe(0)
+    }
+  })
 
   it.each([undefined, 'wrong'])('refuses tracing with the secret %s', async (secret) => {
     const stream = openGrpcStream(address, StepService.method.control, 1 << 20, secret)

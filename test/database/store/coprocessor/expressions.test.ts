@@ -231,8 +231,10 @@ describe('expressions of a coprocessor', () => {
     expect(valueOf(type, code)).toEqual(expected)
   })
 
-  it.each(comparisonExamples)('compares %s', (_, type, code, expected) => {
-    expect(valueOf(type, code)).toBe(expected)
+  it('compares values of each type with each operator', () => {
+    for (const [name, type, code, expected] of comparisonExamples) {
+      expect(valueOf(type, code), name).toBe(expected)
+    }
   })
 
   it.each(casts)('casts %s', (_, type, code, expected) => {

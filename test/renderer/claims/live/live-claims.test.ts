@@ -24,11 +24,13 @@ describe('Live says only what is true', () => {
   })
 })
 
-it.each(lessons)('each text of $lessonId has a claim or only explains, and each claim has a text', (lesson) => {
-  const claims =
-    { ...lessonClaims, ...labLessonClaims, ...storageLessonClaims, ...searchLessonClaims }[lesson.lessonId] ?? {}
-  const texts = textsOf(lesson)
-  const missing = texts.filter((text) => keyOf(text, claims) === undefined)
-  expect(missing, 'Add the first words of the text to the claims of its lesson').toEqual([])
-  expect(texts.map((text) => keyOf(text, claims)).sort()).toEqual(Object.keys(claims).sort())
+it('each text of a lesson has a claim or only explains, and each claim has a text', () => {
+  for (const lesson of lessons) {
+    const claims =
+      { ...lessonClaims, ...labLessonClaims, ...storageLessonClaims, ...searchLessonClaims }[lesson.lessonId] ?? {}
+    const texts = textsOf(lesson)
+    const missing = texts.filter((text) => keyOf(text, claims) === undefined)
+    expect(missing, 'Add the first words of the text to the claims of its lesson').toEqual([])
+    expect(texts.map((text) => keyOf(text, claims)).sort(), lesson.lessonId).toEqual(Object.keys(claims).sort())
+  }
 })
