@@ -53,6 +53,13 @@ export default defineConfig({
     maxWorkers: '100%',
     globalSetup: 'test/support/own-user-data.ts',
     sequence: { sequencer: WindowFirst },
+    coverage: {
+      include: ['src-main/**/*.{ts,mjs,cjs}', 'src-renderer/**/*.{ts,vue}'],
+      exclude: ['**/generated/**', '**/*.d.ts'],
+      reporter: ['text-summary', 'html'],
+      reportsDirectory: 'test-results/coverage',
+      reportOnFailure: true,
+    },
     projects: [
       {
         test: {
