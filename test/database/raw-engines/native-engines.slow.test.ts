@@ -46,6 +46,9 @@ describe.each([
   })
 
   it('survives closing during other calls many times', async () => {
+    const first = await open()
+    await putAll(first, { earlier: '1' })
+    await first.close()
     const storm = join(root, 'test/database/raw-engines/support/close-storm.ts')
     const script = `import { runTypeScript } from ${JSON.stringify(join(root, 'test/support/run-typescript.mjs'))}
       await runTypeScript(${JSON.stringify(storm)}, process.argv.slice(1))`
@@ -57,7 +60,7 @@ describe.each([
       )
       expect(outcome).toBe('ended well')
     }
-    expect((await keysOf(await open())).length).toBeGreaterThanOrEqual(0)
+    expect(await keysOf(await open())).toContain('earlier')
   })
 
   it('refuses a directory that another process has open, and opens it after that process has ended', async () => {

@@ -262,7 +262,7 @@ describe('pages of pairs', () => {
   it('reads back what was written, and compares and sets values', async () => {
     const { keyspace } = withRegions()
     const key = raw('w-b')
-    expect((await keyspace.put(key, bytes('one'), undefined)).tookMs).toBeGreaterThanOrEqual(0)
+    await keyspace.put(key, bytes('one'), undefined)
     expect(await keyspace.value(key)).toMatchObject({ value: bytes('one'), regionId: 1 })
     expect(await keyspace.compareAndSet(key, bytes('other'), bytes('two'))).toMatchObject({ isSet: false })
     expect(await keyspace.compareAndSet(key, bytes('one'), bytes('two'))).toMatchObject({ isSet: true })
