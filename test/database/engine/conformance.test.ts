@@ -11,10 +11,10 @@ import { temporaryDiskDirectory } from '../../support/temporary-disk-directory'
 
 const columnFamilies = ['meta', 'data', 'lock', 'write']
 
-engineConformance('RaftKvEngine', () => replicatedFixture())
-engineConformance('RaftKvEngine with leases', () => replicatedFixture({ readMode: 'lease' }))
+engineConformance('RaftKvEngine', 'replicated', () => replicatedFixture())
+engineConformance('RaftKvEngine with leases', 'replicated', () => replicatedFixture({ readMode: 'lease' }))
 
-engineConformance('RocksEngine', async () => {
+engineConformance('RocksEngine', 'single replica', async () => {
   const directory = await temporaryDiskDirectory('rocks-engine-')
   return singleReplicaFixture(
     (options) => new RocksEngine(options),
@@ -23,7 +23,7 @@ engineConformance('RocksEngine', async () => {
   )
 })
 
-engineConformance('MemEngine', async () => {
+engineConformance('MemEngine', 'single replica', async () => {
   const storage = { disk: simulatedEnv({ seed: 1 }).addNode('store').env.disk, directory: '/data' }
   return singleReplicaFixture(
     (options) => new MemEngine(options),

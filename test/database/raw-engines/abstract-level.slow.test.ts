@@ -6,7 +6,7 @@ import { openModuleEngine } from '../../../src-main/database/raw-engines/module/
 import type { EngineModule } from '../../../src-main/database/raw-engines/module/storage-engine'
 import { RealDisk } from '../../../src-main/base/env/real'
 import { temporaryDirectory } from './support/fixtures'
-import { leaveOut } from './support/leave-out'
+import { vitestFunctions } from './support/vitest-functions'
 
 const classicLevel: EngineModule = { name: 'classic-level', open: ({ directory }) => new ClassicLevel(directory) }
 
@@ -32,7 +32,7 @@ const firstVersion: EngineModule = {
 }
 
 describe.each([classicLevel, firstVersion])('the abstract-level database: $name', (tested) => {
-  describeRawEngine(tested === classicLevel ? leaveOut() : leaveOut('ingests'), async () => {
+  describeRawEngine(vitestFunctions, async () => {
     const root = await temporaryDirectory()
     return {
       open: (options) => openModuleEngine(tested, { ...options, directory: `${root}/data`, disk: new RealDisk() }),

@@ -8,15 +8,15 @@ import {
   simpleFixture,
   simulatedFixture,
 } from './support/fixtures'
-import { leaveOut } from './support/leave-out'
+import { vitestFunctions } from './support/vitest-functions'
 
 describe.each([
-  ['RawLevelEngine', levelFixture, leaveOut()],
-  ['RawMemEngine with a disk', memoryFixture, leaveOut('ingests')],
-  ['RawMemEngine with a simulated disk', simulatedFixture, leaveOut('pages', 'ingests')],
-  ['RawMemEngine with a write-ahead log', loggedFixture, leaveOut()],
-  ['RawMemEngine without a disk', ephemeralFixture, leaveOut('pages', 'ingests')],
-  ['a simple engine with short keys', simpleFixture, leaveOut('ingests')],
-])('raw engine conformance: %s', (_name, createFixture, functions) => {
-  describeRawEngine(functions, createFixture)
+  ['RawLevelEngine', levelFixture],
+  ['RawMemEngine with a disk', memoryFixture],
+  ['RawMemEngine with a simulated disk', simulatedFixture],
+  ['RawMemEngine with a write-ahead log', loggedFixture],
+  ['RawMemEngine without a disk', ephemeralFixture],
+  ['a simple engine with short keys', simpleFixture],
+])('raw engine conformance: %s', (_name, createFixture) => {
+  describeRawEngine(vitestFunctions, createFixture)
 })

@@ -9,7 +9,7 @@ import { MemoryDriver } from '../../../src-main/database/raw-engines/memory/memo
 import { SortedTree } from '../../../src-main/database/raw-engines/memory/sorted-tree'
 import { RealDisk } from '../../../src-main/base/env/real'
 import { temporaryDirectory } from './support/fixtures'
-import { leaveOut } from './support/leave-out'
+import { vitestFunctions } from './support/vitest-functions'
 
 const module = await loadEngineModule(resolve('resources/engines/my-engine.mjs'))
 
@@ -31,12 +31,8 @@ const rawDriver: EngineModule = {
   },
 }
 
-describe.each([
-  { tested: module, functions: leaveOut() },
-  { tested: fourMethods, functions: leaveOut('ingests') },
-  { tested: rawDriver, functions: leaveOut('pages', 'ingests') },
-])('the engine $tested.name from a module', ({ tested, functions }) => {
-  describeRawEngine(functions, async () => {
+describe.each([module, fourMethods, rawDriver])('the engine $name from a module', (tested) => {
+  describeRawEngine(vitestFunctions, async () => {
     const root = await temporaryDirectory()
     return {
       open: (options) => openModuleEngine(tested, { ...options, directory: `${root}/data`, disk: new RealDisk() }),

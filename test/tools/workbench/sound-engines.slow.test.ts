@@ -6,7 +6,7 @@ import { openModuleEngine } from '../../../src-main/database/raw-engines/module/
 import { SeededRandom } from '../../../src-main/base/env/seeded-random'
 import { SimulatedDisk } from '../../../src-main/base/env/simulated'
 import { runNames } from '../../../src-main/tools/workbench/run-events'
-import { leaveOut } from '../../database/raw-engines/support/leave-out'
+import { vitestFunctions } from '../../database/raw-engines/support/vitest-functions'
 import { lsmEngine } from './planted/lsm-engine'
 import { runOn, testedMemoryEngine, testedModule } from './support/run-on'
 
@@ -30,7 +30,7 @@ describe.each(Object.entries(engines))('%s', (_, engine) => {
 
 describe('the LSM tree of the tests', () => {
   // The run `volume` gives it large values.
-  describeRawEngine(leaveOut('pages', 'ingests'), async () => {
+  describeRawEngine(vitestFunctions, async () => {
     const disk = new SimulatedDisk({ random: new SeededRandom(1) })
     return {
       open: (options) => openModuleEngine(lsmEngine, { ...options, directory: '/engine', disk }),

@@ -26,15 +26,17 @@ export const counts = {
 /** The test functions of vitest, or of the program, which runs the tests without vitest. */
 export interface TestFunctions {
   describe(title: string, body: () => void): void
-  it(title: string, body: () => Promise<void>): void
+  /** The body returns false if the test does not apply to the engine. */
+  it(title: string, body: () => Promise<boolean>): void
   readonly expect: ExpectStatic
 }
 
 export interface ConformanceContext extends Pick<TestFunctions, 'describe' | 'expect'> {
   /** Another engine in the directory of the test. */
   open(columnFamilies?: readonly string[]): Promise<RawEngine>
-  /** Tests of an ability that the engine lacks return at once. */
   test(title: string, body: (engine: RawEngine) => Promise<void>): void
+  /** Adds a test that applies only to engines that are persistent, or only to those that are not. */
+  testIf(wanted: { readonly persistent?: boolean }, title: string, body: (engine: RawEngine) => Promise<void>): void
 }
 
 export function conformanceContext(
@@ -46,7 +48,7 @@ export function conformanceContext(
     if (openInTest === undefined) throw new Error('Open engines only inside a test.')
     return openInTest(columnFamilies)
   }
-  const test: ConformanceContext['test'] = (title, body) =>
+  const testIf: ConformanceContext['testIf'] = ({ persistent }, title, body) =>
     it(title, async () => {
       const fixture = await createFixture()
       const opened: RawEngine[] = []
@@ -56,13 +58,16 @@ export function conformanceContext(
         return engine
       }
       try {
-        await body(await open())
+        const engine = await open()
+        if (persistent !== undefined && persistent !== engine.supports.persistent) return false
+        await body(engine)
+        return true
       } finally {
         for (const engine of opened) await engine.close({ flush: false })
         await fixture.dispose()
       }
     })
-  return { describe, expect, open, test }
+  return { describe, expect, open, testIf, test: (title, body) => testIf({}, title, body) }
 }
 
 /** Returns a promise for a call that may throw at once, or reject later. */

@@ -4,7 +4,7 @@ import { RawWriteBatch } from '../../../database/raw-engines/raw-write-batch'
 import { bytes, counts, fillEngine, getText, keysOf, numberKey, outcomeOfCall, putAll } from './conformance-context'
 import type { ConformanceContext } from './conformance-context'
 
-export function describeFiguresAndErrors({ describe, test, expect }: ConformanceContext): void {
+export function describeFiguresAndErrors({ describe, test, testIf, expect }: ConformanceContext): void {
   describe('figures', () => {
     test('estimates the size of a range after a flush', async (engine) => {
       await fillEngine(engine, 2000, 500)
@@ -28,8 +28,7 @@ export function describeFiguresAndErrors({ describe, test, expect }: Conformance
       if (engine.supports.persistent) expect(properties.directory).toBeDefined()
     })
 
-    test('has its data on disk after a flush', async (engine) => {
-      if (!engine.supports.persistent) return
+    testIf({ persistent: true }, 'has its data on disk after a flush', async (engine) => {
       await putAll(engine, { a: '1' })
       await engine.flush()
       expect((await engine.properties()).diskBytes, counts.diskBytes).toBeGreaterThan(0)

@@ -5,10 +5,9 @@ import type { ConformanceContext } from './conformance-context'
 
 const closed = { code: 'ENGINE_CLOSED' }
 
-export function describeLifecycle({ describe, test, open, expect }: ConformanceContext): void {
+export function describeLifecycle({ describe, test, testIf, open, expect }: ConformanceContext): void {
   describe('closing and reopening', () => {
-    test('keeps all data after it was closed and reopened', async (engine) => {
-      if (!engine.supports.persistent) return
+    testIf({ persistent: true }, 'keeps all data after it was closed and reopened', async (engine) => {
       await fillEngine(engine, 1000, 100)
       await putAll(engine, { a: '1' }, 'alpha')
       await engine.write(new RawWriteBatch().deleteRange({ start: bytes('00000100') }))
@@ -18,8 +17,7 @@ export function describeLifecycle({ describe, test, open, expect }: ConformanceC
       expect(await pairsOf(again, { columnFamily: 'alpha' })).toEqual(['a=1'])
     })
 
-    test('keeps flushed data after a close without flush', async (engine) => {
-      if (!engine.supports.persistent) return
+    testIf({ persistent: true }, 'keeps flushed data after a close without flush', async (engine) => {
       await putAll(engine, { a: 'flushed' })
       await engine.flush()
       await putAll(engine, { b: 'not flushed' })
@@ -30,21 +28,23 @@ export function describeLifecycle({ describe, test, open, expect }: ConformanceC
       expect(keys).toEqual(again.supports.survivesProcessDeath || keys.length > 1 ? ['a', 'b'] : ['a'])
     })
 
-    test('starts empty after a restart if the engine is not persistent', async (engine) => {
-      if (engine.supports.persistent) return
+    testIf({ persistent: false }, 'starts empty after a restart if the engine is not persistent', async (engine) => {
       await putAll(engine, { a: '1' })
       await engine.close()
       expect(await keysOf(await open())).toEqual([])
     })
 
-    test('refuses a second engine on the same directory until the first is closed', async (engine) => {
-      if (!engine.supports.persistent) return
-      await putAll(engine, { a: '1' })
-      await expect(open()).rejects.toMatchObject({ code: 'ENGINE_LOCKED' })
-      expect(await pairsOf(engine)).toEqual(['a=1'])
-      await engine.close()
-      expect(await pairsOf(await open())).toEqual(['a=1'])
-    })
+    testIf(
+      { persistent: true },
+      'refuses a second engine on the same directory until the first is closed',
+      async (engine) => {
+        await putAll(engine, { a: '1' })
+        await expect(open()).rejects.toMatchObject({ code: 'ENGINE_LOCKED' })
+        expect(await pairsOf(engine)).toEqual(['a=1'])
+        await engine.close()
+        expect(await pairsOf(await open())).toEqual(['a=1'])
+      },
+    )
 
     test('refuses every call after the engine was closed', async (engine) => {
       const iterator = engine.iterate()

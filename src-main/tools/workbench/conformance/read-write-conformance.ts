@@ -12,7 +12,7 @@ import {
 } from './conformance-context'
 import type { ConformanceContext } from './conformance-context'
 
-export function describeReadsAndWrites({ describe, test, open, expect }: ConformanceContext): void {
+export function describeReadsAndWrites({ describe, test, testIf, open, expect }: ConformanceContext): void {
   describe('reads and writes', () => {
     test('returns the value of a written key, and undefined for other keys', async (engine) => {
       await putAll(engine, { a: '1', b: '2' })
@@ -140,18 +140,21 @@ export function describeReadsAndWrites({ describe, test, open, expect }: Conform
       }
     })
 
-    test('opens existing column families that were not requested, and creates new ones', async (engine) => {
-      if (!engine.supports.persistent) return
-      await putAll(engine, { a: 'alpha' }, 'alpha')
-      await engine.close()
-      const fewer = await open(['beta', 'gamma'])
-      expect(fewer.columnFamilies).toEqual(['default', 'alpha', 'beta', 'gamma'])
-      expect(await getText(fewer, 'a', 'alpha')).toBe('alpha')
-      await putAll(fewer, { g: 'gamma' }, 'gamma')
-      await fewer.close()
-      const none = await open([])
-      expect(await getText(none, 'g', 'gamma')).toBe('gamma')
-    })
+    testIf(
+      { persistent: true },
+      'opens existing column families that were not requested, and creates new ones',
+      async (engine) => {
+        await putAll(engine, { a: 'alpha' }, 'alpha')
+        await engine.close()
+        const fewer = await open(['beta', 'gamma'])
+        expect(fewer.columnFamilies).toEqual(['default', 'alpha', 'beta', 'gamma'])
+        expect(await getText(fewer, 'a', 'alpha')).toBe('alpha')
+        await putAll(fewer, { g: 'gamma' }, 'gamma')
+        await fewer.close()
+        const none = await open([])
+        expect(await getText(none, 'g', 'gamma')).toBe('gamma')
+      },
+    )
   })
 
   describe('batches', () => {

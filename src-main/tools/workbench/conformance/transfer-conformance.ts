@@ -4,7 +4,7 @@ import { RawWriteBatch } from '../../../database/raw-engines/raw-write-batch'
 import { bytes, counts, fillEngine, keysOf, numberKey, outcomeOfCall, pairsOf, putAll } from './conformance-context'
 import type { ConformanceContext, TestFunctions } from './conformance-context'
 
-export function describeTransfer({ describe, test, open, expect }: ConformanceContext): void {
+export function describeTransfer({ describe, test, testIf, open, expect }: ConformanceContext): void {
   describe('export and ingest', () => {
     test('ingests a range of all families and changes nothing outside', async (engine) => {
       await putAll(engine, { a: '1', b: '1', c: '1', d: '1' })
@@ -149,8 +149,7 @@ export function describeTransfer({ describe, test, open, expect }: ConformanceCo
       expect(await keysOf(engine)).toEqual(['zzz'])
     })
 
-    test('still reports a failed ingest after a restart', async (engine) => {
-      if (!engine.supports.persistent) return
+    testIf({ persistent: true }, 'still reports a failed ingest after a restart', async (engine) => {
       const { range } = await failHalfWay(expect, engine)
       await engine.close()
       const again = await open()

@@ -48,22 +48,24 @@ export const conformance: WorkbenchRun = async ({
   const tests = all.filter(({ title }) => (rule ?? title) === title && keepGoing?.avoided.includes(title) !== true)
   // A rule that is repeated has the time that it needs.
   const untilMs = rule === undefined ? env.clock.monotonicMs() + limitMs : Infinity
+  let checks = 0
   for (const [index, { title, rule: name, run }] of tests.entries()) {
     if (env.clock.monotonicMs() >= untilMs) {
-      return { checks: index, notes: [text('engines.rulesLeft', { count: tests.length - index, all: tests.length })] }
+      return { checks, notes: [text('engines.rulesLeft', { count: tests.length - index, all: tests.length })] }
     }
     progress(index, tests.length)
     beginAttempt?.()
     doing(() => title)
     log = newLog()
     try {
-      await run()
+      if (await run()) checks += 1
     } catch (thrown) {
       // The rule needs longer keys or values than this engine accepts.
       if (SandboxError.is(thrown, 'ENGINE_INVALID_KEY') || SandboxError.is(thrown, 'ENGINE_INVALID_VALUE')) continue
+      checks += 1
       const error = { steps: log.stepsToError(thrown), expected: NO_ERROR_TEXT, actual: sentenceOf(thrown) }
       report({ title, rule: name, ...(failures.pop() ?? error) })
     }
   }
-  return { checks: tests.length }
+  return { checks }
 }

@@ -7,7 +7,8 @@ export interface CollectedTest {
   readonly title: string
   /** The test's own title. */
   readonly rule: string
-  run(): Promise<void>
+  /** Returns false if the test does not apply to the engine. */
+  run(): Promise<boolean>
 }
 
 /** Collects tests that are written for vitest, to run them without it. */

@@ -47,10 +47,6 @@ export class ConformanceContext {
     return this.#fixture
   }
 
-  get isReplicated(): boolean {
-    return this.engine(this.#fixture.storeIds[0] as number).supports.replicated
-  }
-
   engine(storeId: number): Engine {
     return this.#fixture.engine(storeId)
   }

@@ -10,17 +10,21 @@ import { describeWrites } from './write-conformance'
 export type { EngineFixture } from './conformance-context'
 
 /**
- * The tests that every engine for regions must pass. They branch on `supports`, never on the engine's name.
+ * The tests that every engine for regions must pass.
  *
  * @param createFixture called before each test
  */
-export function engineConformance(name: string, createFixture: () => Promise<EngineFixture>): void {
+export function engineConformance(
+  name: string,
+  kind: 'replicated' | 'single replica',
+  createFixture: () => Promise<EngineFixture>,
+): void {
   describe(`engine conformance: ${name}`, () => {
     const test = conformanceTests(createFixture)
     describeWrites(test)
     describeReads(test)
     describeRegions(test)
-    describeOldVersions(test)
-    describeReplication(test)
+    describeOldVersions(test, kind === 'replicated')
+    if (kind === 'replicated') describeReplication(test)
   })
 }

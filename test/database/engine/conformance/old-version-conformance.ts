@@ -7,7 +7,7 @@ import { otherStores, sameEverywhere } from './replication-conformance'
 
 const HISTORY_MS = 60_000
 
-export function describeOldVersions(test: ConformanceTest): void {
+export function describeOldVersions(test: ConformanceTest, isReplicated: boolean): void {
   describe('old versions', () => {
     test('removes versions older than the newest one at the safe point', async (context) => {
       const region = await context.addRegion()
@@ -106,36 +106,37 @@ export function describeOldVersions(test: ConformanceTest): void {
       expect(removableAt()).toBeUndefined()
     })
 
-    test('removes old versions from all replicas, and continues on the next leader', async (context) => {
-      if (!context.isReplicated) return
-      const region = await context.addRegion()
-      const old = context.leader(region)
-      const keys = Array.from({ length: 1500 }, (_, number) => `k${String(number).padStart(4, '0')}`)
-      const all = (value: string) => put(Object.fromEntries(keys.map((key) => [key, value])))
-      await context.write(region, all('1'))
-      await context.write(region, all('2'))
-      await context.write(region, deleteKeys(...keys))
-      const { ts: safePoint } = await context.write(region, put({ y: 'last' }))
-      const interrupted = context
-        .engine(old)
-        .collector(region.id)
-        ?.collect(context.contextOf(region), safePoint, async () => {
-          const target = otherStores(context, old)[0] as number
-          await context.engine(old).transferLeader(region.id, target)
-        })
-      await expectErrno(context.fixture.settle(interrupted ?? Promise.resolve()), Errno.ERAFT_NOTLEADER)
-      await context.fixture.until(() => (context.leaderOf(region) ?? old) !== old)
-      await sameEverywhere(context, region)
-      const left = await versions(context, region)
-      expect(left.length).toBeGreaterThan(1000)
-      expect(left.length).toBeLessThan(4501)
-      expect(await context.pairs(region), 'no deleted key reappears').toEqual(['y=last'])
-      await collect(context, region, safePoint)
-      await sameEverywhere(context, region)
-      for (const storeId of context.fixture.storeIds) {
-        expect(await versions(context, region, storeId)).toEqual(['y=last'])
-      }
-    })
+    if (isReplicated) {
+      test('removes old versions from all replicas, and continues on the next leader', async (context) => {
+        const region = await context.addRegion()
+        const old = context.leader(region)
+        const keys = Array.from({ length: 1500 }, (_, number) => `k${String(number).padStart(4, '0')}`)
+        const all = (value: string) => put(Object.fromEntries(keys.map((key) => [key, value])))
+        await context.write(region, all('1'))
+        await context.write(region, all('2'))
+        await context.write(region, deleteKeys(...keys))
+        const { ts: safePoint } = await context.write(region, put({ y: 'last' }))
+        const interrupted = context
+          .engine(old)
+          .collector(region.id)
+          ?.collect(context.contextOf(region), safePoint, async () => {
+            const target = otherStores(context, old)[0] as number
+            await context.engine(old).transferLeader(region.id, target)
+          })
+        await expectErrno(context.fixture.settle(interrupted ?? Promise.resolve()), Errno.ERAFT_NOTLEADER)
+        await context.fixture.until(() => (context.leaderOf(region) ?? old) !== old)
+        await sameEverywhere(context, region)
+        const left = await versions(context, region)
+        expect(left.length).toBeGreaterThan(1000)
+        expect(left.length).toBeLessThan(4501)
+        expect(await context.pairs(region), 'no deleted key reappears').toEqual(['y=last'])
+        await collect(context, region, safePoint)
+        await sameEverywhere(context, region)
+        for (const storeId of context.fixture.storeIds) {
+          expect(await versions(context, region, storeId)).toEqual(['y=last'])
+        }
+      })
+    }
   })
 }
 

@@ -60,3 +60,11 @@ it('says how many rules were not tested in the given time', async () => {
   expect(checks).toBeGreaterThan(0)
   expect(notes).toMatchObject([{ id: 'engines.rulesLeft' }])
 })
+
+it('does not count a rule as checked if it does not apply to the engine', async () => {
+  const engine = await testedMemoryEngine()
+  const checksOf = async (rule: string) =>
+    (await runOn(engine, 'conformance', [], { rule: `closing and reopening: ${rule}` })).checks
+  expect(await checksOf('keeps flushed data after a close without flush')).toBe(1)
+  expect(await checksOf('starts empty after a restart if the engine is not persistent')).toBe(0)
+})

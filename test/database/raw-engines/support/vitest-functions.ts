@@ -1,0 +1,14 @@
+import { describe, expect, it } from 'vitest'
+import type { TestFunctions } from '../../../../src-main/tools/workbench/conformance/raw-engine-conformance'
+import { leaveOut } from '../../../support/left-out'
+
+/** Lets vitest run the tests of `describeRawEngine`, without counting those that do not apply as passed. */
+export const vitestFunctions: TestFunctions = {
+  describe,
+  expect,
+  it(title, body) {
+    it(title, async (context) => {
+      if (!(await body())) leaveOut(context, 'the rule is for another kind of raw engine')
+    })
+  },
+}
