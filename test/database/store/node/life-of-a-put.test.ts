@@ -68,7 +68,7 @@ test('docs/guide/06-a-put-and-a-get.md lists the functions that hand a put to th
     let called: string[] = []
     session.post('Profiler.takePreciseCoverage', (_error, { result }) => {
       called = result.flatMap((script) => {
-        const file = script.url.split('/src-main/database/')[1] ?? ''
+        const file = script.url.split('/src-main/database/')[1]?.replace(/\.js$/, '.ts') ?? ''
         if (!COUNTED.test(file)) return []
         return calledIn(script).flatMap((name) => (NOT_COUNTED.test(name) ? [] : [`${file} ${name}`]))
       })
