@@ -78,7 +78,18 @@ export default defineConfig({
       },
       {
         plugins: [compiled, vue(), stageCodeModule(import.meta.dirname)],
-        test: { ...inPage, name: 'renderer', include: ['test/renderer/**/*.test.ts'], exclude: [slowTests] },
+        test: {
+          ...inPage,
+          name: 'renderer',
+          include: ['test/renderer/**/*.test.ts'],
+          exclude: [slowTests],
+          // Each process would load their many small files one by one.
+          deps: {
+            optimizer: {
+              client: { enabled: true, include: ['reka-ui', '@lucide/vue', '@vueuse/core'], exclude: ['vue'] },
+            },
+          },
+        },
       },
       {
         plugins: [compiled],
