@@ -9,7 +9,7 @@ import type { RemoteAccess } from '../../../../src-main/base/env'
 import { setUp } from '../hostile-cluster'
 import { BIN } from '../program'
 import { CommandLine } from '../support'
-import { needsUnix } from '../../../support/left-out'
+import { leaveOut, needsUnix } from '../../../support/left-out'
 
 const ask = (line: string, shell = 'fish') => ['__complete', shell, `dingo-sandbox ${line}`, '']
 const linesOf = ({ stdout }: { readonly stdout: string }) => stdout.split('\n').slice(1, -1)
@@ -144,14 +144,12 @@ describe('completion', () => {
       eval "$SCRIPT"; words=(dingo-sandbox engine test m); CURRENT=4; $found`,
     fish: `echo $SCRIPT | source; complete -C 'dingo-sandbox engine test m'`,
   }
-  const installed = Object.entries(trials).filter(
-    ([shell]) => shell === 'bash' || !spawnSync(shell, ['--version']).error,
-  )
 
-  it.each(installed)(
+  it.for(Object.entries(trials))(
     'prints a script with which %s offers words and files',
     needsUnix('bash'),
-    async (shell, trial) => {
+    async ([shell, trial], context) => {
+      if (spawnSync(shell, ['--version']).error) leaveOut(context, `there is no ${shell}`)
       const folder = temporaryFolder()
       symlinkSync(BIN, join(folder, 'dingo-sandbox'))
       writeFileSync(join(folder, 'my-engine.mjs'), '')
