@@ -33,8 +33,9 @@ export async function runTests(vitestArguments) {
   const command = [process.execPath, ...vitest, ...reporters, ...projects, ...vitestArguments]
   const [program, ...programArguments] =
     needsDisplay() && isOnPath('xvfb-run') ? ['xvfb-run', '-a', ...command] : command
-  const needsSources = vitestArguments.some((argument) => /^--(?:coverage|watch)/.test(argument))
-  const env = { ...process.env, COMPILE_LAYERS: needsSources ? '0' : '1' }
+  const env = { ...process.env }
+  if (vitestArguments.some((argument) => argument.startsWith('--coverage'))) env.COVERAGE = '1'
+  else if (!vitestArguments.includes('--watch')) env.COMPILE_LAYERS = '1'
   return await new Promise((done, failed) => {
     const child = spawn(program, programArguments, { cwd: projectDir, env, stdio: 'inherit' })
     child.on('error', failed)

@@ -10,6 +10,7 @@ import { projectDirectory } from '../../../support/capabilities'
 import { createCommand, rangeOf } from '../support/region-messages'
 import { callerOf } from '../support/test-store'
 import { newRaftStores } from './support/raft-stores'
+import { leftOutIf } from '../../../support/left-out'
 
 const stores = newRaftStores()
 
@@ -43,55 +44,61 @@ function calledIn({ functions }: Profiler.ScriptCoverage): readonly string[] {
   return called.filter((each) => each.name !== '' && !isInline(each)).map(({ name }) => name)
 }
 
-test('docs/guide/06-a-put-and-a-get.md lists the functions that hand a put to the Raft core', async () => {
-  const running = await stores.all((storeId) => stores.startOne(storeId))
-  for (const { node } of running) await node.controller.take([createCommand(1)])
-  const leader = () => running.find(({ node, storeId }) => node.regions.find(1)?.leaderStoreId === storeId)
-  await stores.until(() => leader() !== undefined)
-  const server = new ServiceRegistry()
-  leader()!.node.registerServices({ server, raft: new ServiceRegistry() })
-  const call = callerOf({ simulation: stores.simulation, server })
-  const key = new Uint8Array([...rangeOf(1).startKey, 1])
-  const put = () =>
-    call(StoreService.method.kvPut, {
-      context: { regionId: 1n, regionEpoch: { confVersion: 1n, version: 1n } },
-      kv: { key, value: key },
-    })
-  expect((await put()).error).toBeUndefined()
+const needsCounters = leftOutIf(process.env['COVERAGE'] === '1', 'the test would reset the counters of the coverage')
 
-  const session = new Session()
-  session.connect()
-  session.post('Profiler.enable')
-  session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: false })
-  /** Functions since the last call. */
-  const takeCalled = () => {
-    let called: string[] = []
-    session.post('Profiler.takePreciseCoverage', (_error, { result }) => {
-      called = result.flatMap((script) => {
-        const file = script.url.split('/src-main/database/')[1]?.replace(/\.js$/, '.ts') ?? ''
-        if (!COUNTED.test(file)) return []
-        return calledIn(script).flatMap((name) => (NOT_COUNTED.test(name) ? [] : [`${file} ${name}`]))
+test(
+  'docs/guide/06-a-put-and-a-get.md lists the functions that hand a put to the Raft core',
+  needsCounters,
+  async () => {
+    const running = await stores.all((storeId) => stores.startOne(storeId))
+    for (const { node } of running) await node.controller.take([createCommand(1)])
+    const leader = () => running.find(({ node, storeId }) => node.regions.find(1)?.leaderStoreId === storeId)
+    await stores.until(() => leader() !== undefined)
+    const server = new ServiceRegistry()
+    leader()!.node.registerServices({ server, raft: new ServiceRegistry() })
+    const call = callerOf({ simulation: stores.simulation, server })
+    const key = new Uint8Array([...rangeOf(1).startKey, 1])
+    const put = () =>
+      call(StoreService.method.kvPut, {
+        context: { regionId: 1n, regionEpoch: { confVersion: 1n, version: 1n } },
+        kv: { key, value: key },
       })
-    })
-    return called
-  }
-  let called: string[] = []
-  const find = server.find.bind(server)
-  vi.spyOn(server, 'find').mockImplementation((path) => {
-    const found = find(path)
-    takeCalled()
-    return found
-  })
-  const { proposeAll } = RawNode.prototype
-  vi.spyOn(RawNode.prototype, 'proposeAll').mockImplementation(function (this: RawNode, commands) {
-    called = takeCalled()
-    return proposeAll.call(this, commands)
-  })
-  await put()
-  session.disconnect()
+    expect((await put()).error).toBeUndefined()
 
-  const documented = documentedFunctions()
-  expect(called.sort()).toEqual([...documented].sort())
-  expect(documented.length).toBeLessThanOrEqual(15)
-  expect(new Set(documented.map((row) => row.split(' ')[0])).size).toBeLessThanOrEqual(9)
-})
+    const session = new Session()
+    session.connect()
+    session.post('Profiler.enable')
+    session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: false })
+    /** Functions since the last call. */
+    const takeCalled = () => {
+      let called: string[] = []
+      session.post('Profiler.takePreciseCoverage', (_error, { result }) => {
+        called = result.flatMap((script) => {
+          const file = script.url.split('/src-main/database/')[1]?.replace(/\.js$/, '.ts') ?? ''
+          if (!COUNTED.test(file)) return []
+          return calledIn(script).flatMap((name) => (NOT_COUNTED.test(name) ? [] : [`${file} ${name}`]))
+        })
+      })
+      return called
+    }
+    let called: string[] = []
+    const find = server.find.bind(server)
+    vi.spyOn(server, 'find').mockImplementation((path) => {
+      const found = find(path)
+      takeCalled()
+      return found
+    })
+    const { proposeAll } = RawNode.prototype
+    vi.spyOn(RawNode.prototype, 'proposeAll').mockImplementation(function (this: RawNode, commands) {
+      called = takeCalled()
+      return proposeAll.call(this, commands)
+    })
+    await put()
+    session.disconnect()
+
+    const documented = documentedFunctions()
+    expect(called.sort()).toEqual([...documented].sort())
+    expect(documented.length).toBeLessThanOrEqual(15)
+    expect(new Set(documented.map((row) => row.split(' ')[0])).size).toBeLessThanOrEqual(9)
+  },
+)
