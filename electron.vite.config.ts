@@ -40,9 +40,9 @@ const policyInPage: Plugin = {
 }
 
 /**
- * The main process is bundled to CommonJS. Native
- * packages and those that read their own files stay outside. gRPC and Protocol Buffers are bundled: each node's thread
- * loads them, and hundreds of small files made up most of its start time.
+ * The main process is bundled to CommonJS. Native packages and those that read their own files stay outside.
+ * gRPC and Protocol Buffers are bundled: each node's thread loads them, and hundreds of small files made up most of
+ * its start time.
  */
 export default defineConfig({
   main: {
@@ -96,7 +96,7 @@ export default defineConfig({
     build: {
       outDir: at('out/renderer'),
       license,
-      // The page also runs in other browsers than Electron's.
+      // The page also runs in ordinary browsers, not only in Electron.
       target: 'es2023',
       sourcemap: true,
       minify: true,

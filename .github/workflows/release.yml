@@ -32,7 +32,7 @@ jobs:
       - name: Let Help and "Check for updates" link to this repository
         shell: bash
         run: npm pkg set "repository=github:$GITHUB_REPOSITORY"
-      - name: Allow the sandbox of Electron
+      - name: Allow Electron's sandbox
         if: runner.os == 'Linux'
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
       - name: Start the program, and write a row

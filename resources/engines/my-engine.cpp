@@ -18,7 +18,7 @@ using std::filesystem::u8path;
 static int Open(const std::string& path, int flags) { return _wopen(u8path(path).c_str(), flags | O_BINARY, 0600); }
 static bool Lock(int file) { return _locking(file, _LK_LOCK, 1) == 0; }  // It waits for 10 seconds at most.
 static bool Sync(int file) { return _commit(file) == 0; }
-static bool SyncDirectory(const std::string&) { return true; }  // Windows cannot do that.
+static bool SyncDirectory(const std::string&) { return true; }  // Windows cannot sync a directory.
 #else
 #include <sys/file.h>
 static int Open(const std::string& path, int flags) { return open(path.c_str(), flags, 0600); }

@@ -23,7 +23,7 @@ func LockFile(path string) error {
 	}
 }
 
-// This redirects what Go prints. Code in C must print to standard error itself.
+// This redirects what Go prints. C code must print to standard error itself.
 func takeStandardOutput() *os.File {
 	answers := *os.Stdout
 	*os.Stdout = *os.Stderr // Other packages may have kept the pointer.

@@ -69,7 +69,7 @@ export function screenOf(path: string): Screen | undefined {
   return screens.find(({ name }) => name === first)
 }
 
-/** The address of a document is its path in the repository. The build makes a component of each. */
+/** The address of a document is its path in the repository. The build turns each one into a component. */
 const documentRoutes = Object.entries(import.meta.glob<Component>('../../docs/**/*.md')).map(([file, component]) => ({
   path: file.replace('../..', ''),
   component,

@@ -1,7 +1,7 @@
 import { builtinRules } from 'eslint/use-at-your-own-risk'
 import noFoldedCode from './no-folded-code.js'
 
-/** Our own rule, and the one of ESLint that oxlint lacks. */
+/** Our own rule, and the ESLint rule that oxlint lacks. */
 export default {
   meta: { name: 'local' },
   rules: {

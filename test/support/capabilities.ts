@@ -67,7 +67,7 @@ const missing: Readonly<Record<Capability, string>> = {
   dingosdk: 'there is no Python with the package dingosdk; install it, and name its Python in DINGOSDK_PYTHON',
 }
 
-/** Finds a capability. It throws if one is missing that `REQUIRED_CAPABILITIES` names, so that CI cannot lose tests unnoticed. */
+/** Finds a capability. It throws if a capability in `REQUIRED_CAPABILITIES` is missing, so that CI cannot lose tests unnoticed. */
 async function findCapability(capability: Capability): Promise<string | undefined> {
   const required: readonly string[] = process.env['REQUIRED_CAPABILITIES']?.match(/[^,\s]+/g) ?? []
   const unknown = required.find((name) => !(name in finders))

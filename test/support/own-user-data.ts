@@ -10,7 +10,7 @@ declare module 'vitest' {
   }
 }
 
-/** The variables with which tools still find their installation or settings, and their defaults in the real home folder. */
+/** Tools find their installation or settings through these variables. The values are their defaults in the real home folder. */
 const TOOL_PATHS = {
   ASDF_DATA_DIR: '.asdf',
   RUSTUP_HOME: '.rustup',

@@ -49,7 +49,7 @@ describe.each([electron, inChromium, asWebsite])('the documents ($name)', (host)
     await expect.poll(() => scrollTop(page)).toBeGreaterThan(0)
   })
 
-  it('show a linked section, also when its link is clicked again', async (context) => {
+  it('show a linked section, even when its link is clicked again', async (context) => {
     const page = await pageAt(context, '/docs/reference/commands.md#shared-options')
     await expectAtTop(page, 'Shared options')
     await heading(page, 'raft test').scrollIntoViewIfNeeded()

@@ -57,7 +57,7 @@ describe('the window without a title bar', () => {
 })
 
 describe('a right click in the window', () => {
-  /** Returns the enabled items of the menu, which is not shown: tests cannot close a menu of the system. */
+  /** Returns the enabled items of the menu, which is not shown: tests cannot close a native menu. */
   async function menuOf({ app }: WindowProgram, target: Locator): Promise<readonly string[]> {
     const labels = await app.evaluateHandle(({ Menu }) => {
       const shown: string[] = []
@@ -90,7 +90,7 @@ describe('a right click in the window', () => {
   })
 })
 
-// It is last, because the page cannot reach the program afterwards.
+// This test comes last, because the page cannot reach the program afterwards.
 it("keeps a banner's button clear of the window's buttons", async (context) => {
   const { app, page } = await windowAt(context, '/learn')
   await app.context().addInitScript("window.fetch = () => Promise.reject(new TypeError('Failed to fetch'))")

@@ -72,7 +72,7 @@ describe('saving files in the window', () => {
     await expect.poll(() => existsSync(path) && readFileSync(path).equals(value)).toBe(true)
   })
 
-  it('has given the dialog a title instead of the address of the data', async (context) => {
+  it('gives the dialog a title instead of the blob URL', async (context) => {
     const { app } = await theWindow(context)
     expect(await app.evaluate(() => (globalThis as unknown as { answers: Answers }).answers.dialogTitle)).toBe(
       'Save a file',

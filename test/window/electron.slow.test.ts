@@ -273,7 +273,7 @@ describe('starting the desktop program', () => {
     expect(third.output()).toContain('DISK_NOT_FOUND')
   })
 
-  it('survives a second start from a folder with Chinese letters and a space', async (context) => {
+  it('survives a second start from a folder with Chinese characters and a space', async (context) => {
     const { app } = await theWindow(context)
     const folder = join(userData.path, '我的 文件')
     mkdirSync(folder)

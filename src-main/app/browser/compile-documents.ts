@@ -43,7 +43,7 @@ export function documentTemplate(markdown: string, place: DocumentPlace): string
     renderer: {
       heading({ tokens, depth }) {
         const anchor = slugger.slug(this.parser.parseInline(tokens, this.parser.textRenderer))
-        // The title of the screen is the first level.
+        // The screen's title is already the top-level heading.
         const tag = `h${String(depth + 1)}`
         return `<${tag} id="${SECTION_ID_PREFIX}${anchor}" tabindex="-1">${this.parser.parseInline(tokens)}</${tag}>`
       },
@@ -59,7 +59,7 @@ export function documentTemplate(markdown: string, place: DocumentPlace): string
   return (
     marked
       .parse(markdown, { async: false })
-      // These elements scroll sideways, for which the keyboard must reach them.
+      // These elements scroll sideways, so keyboard users must be able to focus them.
       .replace(/<(pre|table|figure)>/g, '<$1 tabindex="0">')
       // Vue would evaluate double braces, and drop a line break between two elements.
       .replaceAll('{', '&#123;')
@@ -79,7 +79,7 @@ function linkTo(href: string, content: string, { path, repositoryUrl }: Document
   return `<span title="${escapeHtml(target)}">${content}</span>`
 }
 
-/** Returns the attributes that reserve the room of a picture. Without them, it would push a linked section away when it loads. */
+/** Returns the attributes that reserve space for a picture. Without them, it would push a linked section away when it loads. */
 function sizeOfPng(file: string): string {
   if (!file.endsWith('.png')) return ''
   const header = readFileSync(file)

@@ -55,7 +55,7 @@ ${wrapHelp(commonExitStatus, 'Exit status: ')}
 ${pageToRead(DOCUMENT_INDEX, programFolder)}`
 }
 
-/** Returns the line that names a page, at the end of a help or an error. Unlike a path, a URL can name a section, and terminals make it a link. */
+/** Returns the line that names a page, at the end of a help text or an error. Unlike a path, a URL can name a section, and terminals make it a link. */
 export const pageToRead = (path: DocumentPath, programFolder: string): string =>
   `More: ${pathToFileURL(programFolder).href}/${path}`
 

@@ -22,7 +22,7 @@ const TITLE_ROW_BOTTOM = 60
 const hasOwnButtons = process.platform === 'darwin'
 
 const titleBarOverlay = () => ({
-  // It is transparent, so that the panel's corner and the shade of a dialog show. The hover colour still derives from it.
+  // The colour is transparent, so the panel's corner and a dialog's backdrop show through. It still determines the hover colour.
   color: `${currentColors().panel}00`,
   symbolColor: currentColors().symbols,
   height: TITLE_ROW_BOTTOM,
@@ -108,7 +108,7 @@ export function recoverFromCrashes(window: BrowserWindow, log: ProgramLog, langu
     if (reason === 'clean-exit' || window.isDestroyed()) return
     log.write('error', 'page.gone', { reason, exitCode })
     process.stderr.write(`The page's process has ended (${reason}, exit code ${exitCode}).\n`)
-    // A reload inside this event ends the whole program in Electron 41 (electron#51900).
+    // Reloading inside this event handler crashes the whole program in Electron 41 (electron#51900).
     if (budget.spend(Date.now())) setImmediate(reload)
     else void askUser()
   })

@@ -37,7 +37,7 @@ export const startMessage = (args: readonly string[]): StartMessage => ({
 })
 
 /**
- * Encodes a message for `app.requestSingleInstanceLock`, as one string of ASCII. Otherwise, a path with Chinese letters
+ * Encodes a message for `app.requestSingleInstanceLock`, as one ASCII string. Otherwise, a path with Chinese characters
  * and a space crashes the running program in Electron 41 (electron#52020).
  */
 export function encodeStartMessage(message: StartMessage): { readonly base64: string } {

@@ -5,12 +5,12 @@ import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
 
-/** PowerShell drops a `--` without quotes before npm's script sees it. */
+/** PowerShell drops an unquoted `--` before npm's script sees it. */
 const HEADLESS_COMMAND = `npm start ${process.platform === 'win32' ? '"--"' : '--'} --headless`
 
 const STALLED_AFTER_SECONDS = 15
 const MAX_IDLE_SECONDS = 60
-/** Without a terminal, each report of the progress is a line of its own. */
+/** Without a terminal, each progress report takes a new line. */
 const SECONDS_PER_LINE = 10
 const CLEAR_LINE = '\r\x1b[K'
 
@@ -26,7 +26,7 @@ const CLEAR_LINE = '\r\x1b[K'
  */
 export async function downloadElectron(packageDir, env = process.env, output = process.stderr) {
   output.write(`Downloading Electron. To use a browser instead, press Ctrl+C and run: ${HEADLESS_COMMAND}\n`)
-  // The installer gets a temporary folder of its own, whose size is the progress.
+  // The installer gets its own temporary folder, so the folder's size shows the progress.
   const temporary = join(packageDir, '.download')
   const removeTemporary = () => rmSync(temporary, { recursive: true, force: true, maxRetries: 5 })
   removeTemporary()
@@ -56,15 +56,15 @@ export async function downloadElectron(packageDir, env = process.env, output = p
   if (installer.killed) return `No data arrived for ${MAX_IDLE_SECONDS} seconds`
   const [, type, message = `Its installer ended with ${signal ?? `status ${status}`}`] =
     /^(\w*Error)\b.*?: (.+)/m.exec(stderr) ?? []
-  // `fetch` reports all failures of the network as a TypeError.
+  // `fetch` reports every network failure as a TypeError.
   return withoutSecrets(type === 'TypeError' && cause ? cause : message).replace(/\.$/, '')
 }
 
-/** Removes users, passwords and queries from the addresses in a message. */
+/** Removes user names, passwords and query strings from the URLs in a message. */
 const withoutSecrets = (/** @type {string} */ message) => message.replace(/\/\/.*@/, '//').replace(/\?\S+/g, '')
 
 /**
- * Returns the variable without which the installer ignores proxies. It warns of an invalid proxy, which the installer ignores silently.
+ * Returns the variable that makes the installer use a proxy. It warns about an invalid proxy, which the installer ignores silently.
  *
  * @param {NodeJS.ProcessEnv} env
  * @param {ProgressOutput} output
@@ -100,7 +100,7 @@ function showProgress(output, measure, giveUp) {
     if (idleSeconds === MAX_IDLE_SECONDS) giveUp()
     if (idleSeconds === STALLED_AFTER_SECONDS) {
       output.write(
-        `${clearLine}The download has stalled. Unless it continues within ${MAX_IDLE_SECONDS - idleSeconds} seconds, a browser is used instead.\n` +
+        `${clearLine}The download has stalled. Unless it resumes within ${MAX_IDLE_SECONDS - idleSeconds} seconds, the program will use a browser instead.\n` +
           `To use one now, press Ctrl+C and run: ${HEADLESS_COMMAND}\n`,
       )
     }

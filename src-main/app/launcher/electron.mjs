@@ -109,7 +109,7 @@ function hashSettings(salt) {
  * Returns why the last download failed, or undefined if it is time to try again.
  *
  * @param {string} file
- * @param {string} settings the hash of the present ones
+ * @param {string} settings the hash of the current settings
  */
 function recentFailure(file, settings) {
   if (process.env.DINGO_SANDBOX_RETRY_DOWNLOAD || !existsSync(file)) return undefined

@@ -8,7 +8,7 @@ const HEARTBEAT_MS = 2_000
 const MAX_SILENCE_MS = 30_000
 
 /**
- * Does some work while no other process does work under the same lock.
+ * Runs `work` while holding a lock that excludes other processes.
  *
  * @template Result
  * @param {string} path of the lock, in an existing folder; the names of its files begin with it
@@ -19,7 +19,7 @@ export async function withLock(path, work) {
   const own = `${path}.${randomUUID()}`
   for (let hasWaited = false; !tryLock(path, own); hasWaited = true) {
     if (!hasWaited) console.error('Waiting for another start of this program, which is doing the same work.')
-    // Two processes that gave way to each other must not meet again.
+    // The random delay keeps two processes that both backed off from colliding again.
     await setTimeout(50 + Math.random() * 100)
   }
   const heartbeat = setInterval(() => utimes(own, new Date(), new Date(), () => undefined), HEARTBEAT_MS)
@@ -32,7 +32,7 @@ export async function withLock(path, work) {
 }
 
 /**
- * Each process creates its file before it looks for others, so at most one finds itself alone. With one file for all, a
+ * Each process creates its file before it looks for others, so at most one finds itself alone. With one shared file, a
  * process that removes an abandoned lock could remove the next holder's instead.
  *
  * @param {string} path
@@ -47,7 +47,7 @@ function tryLock(path, own) {
 }
 
 /**
- * Also removes abandoned files.
+ * Returns whether another process has a lock file, and removes abandoned ones.
  *
  * @param {string} path
  * @param {string} own
@@ -67,7 +67,7 @@ function remove(path) {
   try {
     unlinkSync(path)
   } catch {
-    // Another process has removed it, or Windows is still reading it. It then counts as abandoned in time.
+    // Another process has removed it, or Windows is still reading it. A leftover file eventually counts as abandoned.
   }
 }
 

@@ -34,7 +34,7 @@ export interface Machine {
   readonly createRaftRunners?: () => RaftRunners
   /** Calls back when one of the files or other code in their folders has changed. @returns stops watching */
   watchCode(files: readonly string[], onChange: () => void): () => void
-  /** Resolves links and letter case; returns undefined if there is no such file. A browser tab has neither. */
+  /** Resolves links and letter case, or returns undefined if there is no such file. A browser tab does not need this. */
   readonly realPath?: (path: string) => Promise<string | undefined>
   readonly resources: ProgramResources
 }

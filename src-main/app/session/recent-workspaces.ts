@@ -50,7 +50,7 @@ export class RecentWorkspaces {
     })
   }
 
-  /** Whether two absolute paths lead to one folder, also through links or in another letter case. */
+  /** Whether two absolute paths lead to the same folder, even through links or in a different letter case. */
   async isSameFolder(left: string, right: string): Promise<boolean> {
     if (left === right) return true
     const real = await this.#realPath?.(left)

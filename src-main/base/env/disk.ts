@@ -68,7 +68,7 @@ export interface Disk {
   /** @throws SandboxError DISK_NOT_FOUND, DISK_ALREADY_EXISTS, DISK_IO (also for a directory) */
   open(path: string, options: OpenOptions): Promise<DiskFile>
   /**
-   * Moves a file or directory. Atomically replaces a file by a file. On Windows, the replaced file and the files in a
+   * Moves a file or directory. Replacing a file with another is atomic. On Windows, the replaced file and the files in a
    * moved directory must be closed.
    *
    * @throws SandboxError DISK_ALREADY_EXISTS if a directory would replace or be replaced, INVALID_ARGUMENT if it would

@@ -89,9 +89,9 @@ export function posixQuoted(word: string): string {
   return `'${word.replace(/['‘’‚‛\\]/g, (mark) => (mark === '\\' ? String.raw`'\\'` : `'"${mark}"'`))}'`
 }
 
-/** It prefers double quotes, because cmd knows no others. */
+/** Prefers double quotes, because cmd does not understand single quotes. */
 function powerShellQuoted(word: string): string {
-  // PowerShell makes a list of a,b, expands @a, splits -a.b, and drops --.
+  // PowerShell turns a,b into a list, expands @a, splits -a.b, and drops --.
   if (/^(?:[\w./][\w@+=:./-]*|--?\w[\w+=-]*|-)$/.test(word)) return word
   return /[$`"“”„]|\\$/.test(word) ? `'${word.replace(/['‘’‚‛]/g, '$&$&')}'` : `"${word}"`
 }

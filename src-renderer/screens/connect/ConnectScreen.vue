@@ -107,7 +107,7 @@ async function remove(): Promise<void> {
     <template #cluster><ReadOnlyMark /></template>
     <template #commands>
       <DropdownMenu v-if="savedItems.length > 0" :label="t('connect.saved')" :items="savedItems" />
-      <!-- A cross would look like the one beside it, which closes the window. -->
+      <!-- An X icon would look like the window's close button beside it. -->
       <ActionButton quiet @click="router.back()">{{ t('action.cancel') }}</ActionButton>
     </template>
     <div class="connect stack">

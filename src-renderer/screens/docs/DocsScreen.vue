@@ -43,7 +43,7 @@ onMounted(showAddress)
 
 let isFromHistory = false
 onScopeDispose(router.options.history.listen((_to, _from, { delta }) => (isFromHistory = delta !== 0)))
-// Unlike a watcher, this also notices a link to the present address, from which the user may have scrolled away.
+// Unlike a watcher, this also notices a link to the current address, from which the user may have scrolled away.
 onScopeDispose(
   router.afterEach((to, from) => {
     const togglesInspector = to.path === from.path && to.query['inspect'] !== from.query['inspect']

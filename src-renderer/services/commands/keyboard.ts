@@ -6,7 +6,7 @@ import type { PressedKey } from './key-binding'
 import { inBrowser, onMac } from './platform'
 import { runCommand } from './run-command'
 
-/** A text field needs these shortcuts itself: to undo the typing, and on macOS to move by words. */
+/** A text field needs these shortcuts itself: to undo typing, and on macOS to move word by word. */
 const EDITING_KEYS = onMac ? ['Mod+Z', 'Alt+Left', 'Alt+Right'] : ['Mod+Z']
 
 /** The shortcuts of a command, which can differ in a browser. */

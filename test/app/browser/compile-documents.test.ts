@@ -20,13 +20,13 @@ it.each([
   expect(await renderToString(createSSRApp({ template: compile(markdown) }))).toBe(`<p>${html}</p>`)
 })
 
-it('links to a source file in the repository, if that has an address', () => {
+it('links to a source file if the repository has a URL', () => {
   expect(compile('[a](../../test/run.mjs)', 'https://example.org/sandbox')).toContain(
     '<a href="https://example.org/sandbox/blob/HEAD/test/run.mjs" target="_blank"',
   )
 })
 
-// The library knows only a part of Mermaid, and leaves out the rest without an error.
+// The library supports only part of Mermaid, and leaves out the rest without an error.
 it('draws all diagrams of the documents with all their labels and colours', () => {
   const styles = readProjectFile('src-renderer/screens/docs/document.css')
   const diagrams = readdirSync(join(projectDirectory, 'docs'), { recursive: true, encoding: 'utf8' })

@@ -38,7 +38,7 @@ it.each(['win32', 'linux'] as const)('reads back the command of an executable on
   expect(wordsOfCommand(execLine(words))).toEqual(words)
 })
 
-it('runs a file in Python with Python on Windows, which knows no #! line', () => {
+it('runs a .py file with Python on Windows, which ignores the #! line', () => {
   pretendPlatform('win32')
   expect(wordsOfCommand('./mine.PY --flag')).toEqual(['python', './mine.PY', '--flag'])
 })

@@ -65,7 +65,7 @@ describe('menuTemplate', () => {
     expect(file?.label).toBe('File')
   })
 
-  it('leaves Option with an arrow to text fields on macOS, where the menu handles every key that it shows', () => {
+  it('leaves Option+Arrow to text fields on macOS, where the menu handles every key that it shows', () => {
     const keys = items('en', 'darwin').flatMap(({ accelerator }) => accelerator ?? [])
     expect(keys.filter((key) => /Left|Right|Up|Down/.test(key))).toEqual([])
     expect(keys).toEqual(expect.arrayContaining(['Command+[', 'Command+]']))

@@ -109,14 +109,14 @@ describe('the download of Electron', () => {
     expect(project.read('node_modules/electron/.download-failed')).toBe('')
   })
 
-  it('shows its progress, offers the browser when it stalls, and gives up in the end', async () => {
+  it('shows its progress, offers the browser when it stalls, and eventually gives up', async () => {
     const { packageDir, env, mirror } = await setUp(sendPart)
     let printed = ''
     vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
     onTestFinished(() => void vi.useRealTimers())
     const failure = downloadElectron(packageDir, env, { isTTY: true, write: (text) => (printed += text) })
     await once(mirror.server, 'request')
-    // While it waits, it advances the fake timers.
+    // `vi.waitFor` advances the fake timers while it waits.
     await vi.waitFor(() => expect(printed).toContain('2.0 of 5.0 MB'), 30_000)
     printed = ''
     vi.advanceTimersByTime(20_000)

@@ -90,7 +90,7 @@ describe('the npm package', () => {
     expect(paths).toEqual(expect.arrayContaining(['LICENSE', 'NOTICE', 'proto/dingodb/store.proto']))
   })
 
-  it('has the document that a help names, with its picture', async () => {
+  it('contains the document that --help links to, with its picture', async () => {
     const { stdout } = await npx('engine', 'test', '--help')
     const page = new URL(/^More: (.*)/m.exec(stdout)?.[1] ?? '')
     expect(page.href).toContain('/node_modules/dingodb-store-sandbox/')

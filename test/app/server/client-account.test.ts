@@ -39,7 +39,7 @@ describe('the account of a client', leftOutIf(endianness() !== 'LE', 'the proces
     expect(accountInTable(table, { ...connection, remoteAddress: '0.0.0.1', localAddress: '0.0.0.1' })).toBeUndefined()
   })
 
-  it('is the own one for a connection of this process', needsLinux('/proc'), async () => {
+  it('is our own for a connection from this process', needsLinux('/proc'), async () => {
     const server = createServer().listen(0)
     await once(server, 'listening')
     const client = connect({ host: '127.0.0.1', port: (server.address() as AddressInfo).port })

@@ -27,7 +27,7 @@ it('ignores letter case in the path of an engine only on Windows', () => {
   expect(isSameRawEngine({ module }, { module: module.toLowerCase() })).toBe(sep === '\\')
 })
 
-it('sees a new build of an executable that was named in other letters and without .exe', async () => {
+it('sees a new build of an executable that was named in a different case and without .exe', async () => {
   const root = temporaryDirectory()
   const onChange = vi.fn()
   onTestFinished(watchCode([join(root, 'Mine')], onChange))

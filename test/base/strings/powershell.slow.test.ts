@@ -13,7 +13,7 @@ const units = [...Array.from("ab01 '\\$`!#~*?[]{}()<>|&;=%,.:@+-–键’“"), 
 const wordsOf = (more: readonly string[]) =>
   fc.sample(fc.string({ unit: fc.constantFrom(...units, ...more), minLength: 1, maxLength: 4 }), 1_000)
 
-/** Returns the arguments that a program gets behind a script like the ones that npm installs. */
+/** Returns the arguments that a program receives through a script like the ones that npm installs. */
 function wordsInPowerShell(line: string, passing: string): unknown {
   const cwd = temporaryDirectory()
   writeFileSync(join(cwd, 'show.cjs'), 'console.log(encodeURI(JSON.stringify(process.argv.slice(2))))')
@@ -23,11 +23,11 @@ function wordsInPowerShell(line: string, passing: string): unknown {
 }
 
 describe('commands for Windows', leftOutIf(!hasPowerShell, 'there is no pwsh; install PowerShell 7'), () => {
-  // Legacy is the only way of Windows PowerShell 5.1, which loses double quotes inside an argument.
+  // Windows PowerShell 5.1 has only the Legacy mode, which loses double quotes inside an argument.
   it.each([
     ['Standard', ['"']],
     ['Legacy', []],
-  ])('reach the program unchanged if PowerShell passes arguments in the %s way', (passing, more) => {
+  ])('reach the program unchanged if PowerShell passes arguments in %s mode', (passing, more) => {
     const restore = pretendPlatform('win32')
     // No quoting protects these from a script: it stops parsing at --%, and expands ~ and, on Unix, patterns.
     const drawn = wordsOf(more).filter((word) => !/^--%$|^~|[*?[]/.test(word))

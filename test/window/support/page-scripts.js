@@ -289,12 +289,12 @@ export function capitalisedTexts() {
 
 /**
  * Describes the elements that a real pointer cannot click everywhere, because the system takes the click: in a drag region,
- * or under the window's buttons. The clicks of a test never reach the system, so they do not show this.
+ * or under the window's buttons. Simulated clicks bypass the window system, so they cannot reveal this.
  */
 export function hiddenFromPointer(
   selector = 'a[href], button, input, select, textarea, summary, label, [role^=menuitem], [role=option], [role=slider]',
 ) {
-  // Chromium adds and subtracts the regions in the order of the document, whatever is drawn on top.
+  // Chromium adds and subtracts the regions in document order, regardless of what is drawn on top.
   const regions = [...document.querySelectorAll('body *')].flatMap((element) => {
     const { appRegion, visibility } = getComputedStyle(element)
     return appRegion === 'none' || visibility !== 'visible' ? [] : [{ appRegion, box: element.getBoundingClientRect() }]

@@ -48,7 +48,7 @@ const languages: Readonly<Record<string, { readonly protocol: string; commands(p
   },
 }
 
-/** Returns a protocol file and those that it needs. Go has the code for each system in a file of its own. */
+/** Returns a protocol file and the files that it needs. Go has a separate file for each system. */
 export const protocolFiles = (protocol: string): readonly string[] =>
   protocol === 'protocol.go' ? [protocol, 'protocol_unix.go', 'protocol_windows.go'] : [protocol]
 

@@ -110,7 +110,7 @@ export function menuTemplate(
     menu('go', [
       inPage('search'),
       line,
-      // On macOS, the menu handles every key that it shows, and text fields need Option with an arrow.
+      // On macOS, the menu handles every key that it shows, and text fields need Option+Arrow.
       { ...inPage('back'), ...(onMac && { accelerator: 'Command+[' }) },
       { ...inPage('forward'), ...(onMac && { accelerator: 'Command+]' }) },
       line,

@@ -10,5 +10,5 @@ export type DocumentPath = `docs/${string}`
 /** The page that leads to all others. */
 export const DOCUMENT_INDEX: DocumentPath = 'docs/README.md'
 
-/** Precedes the anchor in the id of a heading, which could otherwise be that of another element, such as `app`. */
+/** This prefix keeps a heading's id from clashing with another element's, such as `app`. */
 export const SECTION_ID_PREFIX = 'section-'

@@ -83,7 +83,7 @@ function fileWorld(lockFile: string, own: ProcessIdentity): LockWorld<ProcessIde
         // With a link, the file appears with its content, so that a crash cannot leave an empty one.
         await fs.link(complete, name).catch((error: unknown) => {
           if (systemErrorName(error) === 'EEXIST') throw error
-          // exFAT and some network drives have no hard links. Each system reports that with another error.
+          // exFAT and some network drives have no hard links. Each system reports that with a different error.
           return whileBusy(() => createDurably(name, content))
         })
         return true

@@ -31,7 +31,7 @@ export class RealDisk implements Disk {
       checkOpenOptions(options, normal)
       const { mode, readOnly = false } = options
       const handle = await fs.open(normal, openFlags(mode, readOnly), PRIVATE_FILE_MODE)
-      // Every system opens a directory for reading, and Windows also for writing.
+      // Every system lets us open a directory for reading, and Windows even for writing.
       if (await isDirectory(handle)) {
         await handle.close()
         throw diskError('DISK_IO', 'open', normal, 'it is a directory')

@@ -22,7 +22,7 @@ export interface SimulatedDiskOptions {
   /** Default: `strict`. A fork inherits the file system of its origin. */
   readonly fileSystem?: FileSystem
   /**
-   * Names and renames that would not work on Windows fail with DISK_IO. Default false, because a user's engine need not
+   * Names and renames that would not work on Windows fail with DISK_IO. It is off by default, because a user's engine need not
    * run there.
    */
   readonly windowsRules?: boolean

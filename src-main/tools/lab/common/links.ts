@@ -37,7 +37,7 @@ export const RAFT_RUN_PATH = '/lab/raft'
 /** Matches the path of the screen Regions with one region chosen. */
 const regionPath = /^regions\/[1-9]\d{0,11}$/
 
-/** Matches the path of a document, perhaps with a section. */
+/** Matches the path of a document, with an optional section. */
 const documentPath = /^docs\/[\w/-]{1,128}(?:\.zh-CN)?\.md(?:#[\p{L}\w%-]{1,512})?$/u
 
 /** The address of the Workbench with operations for an engine. They follow it, packed by {@link packLinked}. */

@@ -12,7 +12,7 @@ export const en = {
   where: 'Where',
   why: 'Why',
   next: 'What to do',
-  more: 'Read more in the documents',
+  more: 'Read more in the documentation',
   copyDetails: 'Copy details',
   onHost: 'This program',
   betweenPageAndHost: 'Connection between this page and the program',

@@ -111,7 +111,7 @@ describe.each([
     await lock.release()
   })
 
-  it('gives the lock if another process has the id of its killed holder', async () => {
+  it('grants the lock if another process has reused the id of its killed holder', async () => {
     const holder = await startHolder()
     expect(await holder.asked(`take ${directory}`)).toBe('held')
     await holder.kill()
@@ -129,7 +129,7 @@ describe.each([
       await expect(disk.lock(directory)).rejects.toMatchObject({ code: 'DISK_LOCKED' })
   })
 
-  it('gives a free lock to exactly one of several processes, and names it to the others', async () => {
+  it('gives a free lock to exactly one of several processes, and tells the others which one', async () => {
     const contenders = await Promise.all(Array.from({ length: 4 }, startHolder))
     for (let round = 0; round < 25; round++) {
       const answers = await Promise.all(contenders.map((contender) => contender.asked(`take ${directory}`)))
@@ -186,7 +186,7 @@ describe('mayBeAlive', () => {
   it('assumes that a process on another machine or in another container is alive', async () => {
     const gone = { ...own, pid: 2 ** 22 + 1, startTicks: '1' }
     expect(await mayBeAlive(gone, own)).toBe(false)
-    // Only the id of the boot shows that a machine with another name is the same.
+    // Only the boot id shows that a machine with another name is the same.
     expect(await mayBeAlive({ ...gone, host: 'renamed' }, own)).toBe(process.platform === 'win32')
     expect(await mayBeAlive({ ...gone, host: 'elsewhere', bootId: 'other' }, own)).toBe(true)
     expect(await mayBeAlive({ ...gone, machineId: 'other', bootId: 'other' }, own)).toBe(true)

@@ -6,7 +6,7 @@ import { pidExists } from './process-identity'
 /** A user's code can start executables, which must not survive it. Windows has no process groups. */
 export const hasProcessGroups = process.platform !== 'win32'
 
-/** @param leader id of a living process that was started with `detached: hasProcessGroups` */
+/** @param leader id of a running process that was started with `detached: hasProcessGroups` */
 export function killProcessGroup(leader: number): void {
   try {
     process.kill(hasProcessGroups ? -leader : leader, 'SIGKILL')

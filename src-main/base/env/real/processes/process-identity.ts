@@ -85,7 +85,7 @@ async function statusOf(pid: number): Promise<ProcessStatus | undefined> {
 }
 
 async function macStatus(pid: number): Promise<ProcessStatus | undefined> {
-  // All programs must get the same text, in any language and time zone.
+  // Every process must get the same text, regardless of its locale and time zone.
   const options = { env: { LC_ALL: 'C', TZ: 'UTC0' } }
   const args = ['-o', 'stat=', '-o', 'lstart=', '-p', String(pid)]
   const text = await textOrEmpty(async () => (await promisify(execFile)('/bin/ps', args, options)).stdout)

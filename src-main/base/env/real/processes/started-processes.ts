@@ -61,7 +61,7 @@ export async function fromPs(): Promise<StartedProcesses> {
 /** Kills a process and all that it has started, such as the program behind a script. None of them can clean up. */
 export async function killWithDescendants(pid: number): Promise<void> {
   if (process.platform === 'win32') {
-    // It also fails if one of them ends meanwhile. The caller kills the first one again, by its handle.
+    // taskkill also fails if one of the processes exits meanwhile. The caller kills the parent again, by its handle.
     await promisify(execFile)('taskkill', ['/pid', String(pid), '/t', '/f'], { windowsHide: true }).catch(
       () => undefined,
     )

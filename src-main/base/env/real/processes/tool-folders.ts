@@ -1,8 +1,8 @@
 import { homedir } from 'node:os'
 
-/** Where Homebrew, MacPorts and the installer of Go put their programs. */
+/** Homebrew, MacPorts and the Go installer put their programs in these folders. */
 const SYSTEM_FOLDERS = ['/opt/homebrew/bin', '/usr/local/bin', '/opt/local/bin', '/usr/local/go/bin']
-/** The same for rustup, mise, asdf and Nix, below the home folder. */
+/** rustup, mise, asdf and Nix use these folders, relative to the home folder. */
 const HOME_FOLDERS = ['.cargo/bin', '.local/bin', '.local/share/mise/shims', '.asdf/shims', '.nix-profile/bin']
 
 /**
