@@ -83,7 +83,7 @@ export default defineConfig({
           name: 'renderer',
           include: ['test/renderer/**/*.test.ts'],
           exclude: [slowTests],
-          // Each process would load their many small files one by one.
+          // Otherwise each process would load their many small files one by one.
           deps: {
             optimizer: {
               client: { enabled: true, include: ['reka-ui', '@lucide/vue', '@vueuse/core'], exclude: ['vue'] },

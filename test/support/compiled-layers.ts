@@ -3,7 +3,7 @@ import { dirname, join, relative, resolve } from 'node:path'
 import { build, normalizePath } from 'vite'
 import type { Plugin, Rolldown } from 'vite'
 
-/** These folders of `src-main` import no others, and need no feature of Vite. */
+/** These folders of `src-main` import no others, and need no Vite features. */
 const LAYERS = ['base', 'database', 'tools', 'words']
 
 const filesIn = (folder: string) =>
@@ -12,7 +12,7 @@ const filesIn = (folder: string) =>
     .map((entry) => join(entry.parentPath, entry.name))
 
 /**
- * Compiles each module of the lower layers to `out/test-modules`, and returns a plugin with which tests import those files.
+ * Compiles each module of the lower layers to `out/test-modules`, and returns a plugin that makes tests import those files.
  * Otherwise Vite would transform them again for each project, and run them more slowly than Node does.
  *
  * @param root the folder of the repository

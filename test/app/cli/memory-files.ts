@@ -2,7 +2,7 @@ import { sep } from 'node:path'
 
 const withSlashes = (path: string) => path.replaceAll(sep, '/')
 
-/** The contents of files by their paths, which have `/`. On Windows it also accepts `\`, as the real file system does. */
+/** Maps paths, written with `/`, to file contents. On Windows it also accepts `\`, as the real file system does. */
 export class MemoryFiles extends Map<string, Uint8Array> {
   override get(path: string): Uint8Array | undefined {
     return super.get(withSlashes(path))

@@ -44,7 +44,7 @@ function calledIn({ functions }: Profiler.ScriptCoverage): readonly string[] {
   return called.filter((each) => each.name !== '' && !isInline(each)).map(({ name }) => name)
 }
 
-const needsCounters = leftOutIf(process.env['COVERAGE'] === '1', 'the test would reset the counters of the coverage')
+const needsCounters = leftOutIf(process.env['COVERAGE'] === '1', 'the test would reset the coverage counters')
 
 test(
   'docs/guide/06-a-put-and-a-get.md lists the functions that hand a put to the Raft core',
