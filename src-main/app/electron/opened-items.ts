@@ -11,15 +11,19 @@ export class OpenedItems {
   #open: ((item: string) => void) | undefined
 
   /** Call it before the program is ready. */
-  listen(app: Pick<App, 'on' | 'isPackaged' | 'setAsDefaultProtocolClient'>, operatingSystem = process.platform): void {
+  listen(
+    app: Pick<App, 'on' | 'isPackaged' | 'commandLine' | 'setAsDefaultProtocolClient'>,
+    operatingSystem = process.platform,
+  ): void {
     app.on('open-file', (event, path) => {
       this.#take(event, path)
     })
     app.on('open-url', (event, link) => {
       this.#take(event, link)
     })
+    const isInstalled = app.isPackaged && !app.commandLine.hasSwitch('user-data-dir')
     // The installer does it on other systems.
-    if (operatingSystem === 'win32' && app.isPackaged) app.setAsDefaultProtocolClient(LINK_SCHEME)
+    if (operatingSystem === 'win32' && isInstalled) app.setAsDefaultProtocolClient(LINK_SCHEME)
   }
 
   /** The one with which the program was started. macOS sends it before the program is ready. */

@@ -3,9 +3,10 @@ import type { App } from 'electron'
 import { expect, it, vi } from 'vitest'
 import { OpenedItems } from '../../../src-main/app/electron/opened-items'
 
-function start(operatingSystem: NodeJS.Platform, isPackaged = true) {
+function start(operatingSystem: NodeJS.Platform, isPackaged = true, switches: readonly string[] = []) {
   const setAsDefaultProtocolClient = vi.fn()
-  const app = Object.assign(new EventEmitter(), { isPackaged, setAsDefaultProtocolClient })
+  const commandLine = { hasSwitch: (name: string) => switches.includes(name) }
+  const app = Object.assign(new EventEmitter(), { isPackaged, commandLine, setAsDefaultProtocolClient })
   const items = new OpenedItems()
   items.listen(app as unknown as App, operatingSystem)
   const preventDefault = vi.fn()
@@ -33,4 +34,8 @@ it('registers for its links on Windows, where the installer does not, unless it 
   expect(start('win32').setAsDefaultProtocolClient).toHaveBeenCalledExactlyOnceWith('dingodb-sandbox')
   for (const other of [start('win32', false), start('linux')])
     expect(other.setAsDefaultProtocolClient).not.toHaveBeenCalled()
+})
+
+it('leaves the links to the installed program if it has its own data folder, as in tests', () => {
+  expect(start('win32', true, ['user-data-dir']).setAsDefaultProtocolClient).not.toHaveBeenCalled()
 })
