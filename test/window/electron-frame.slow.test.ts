@@ -77,7 +77,7 @@ describe('a right click in the window', () => {
     const field = window.page.getByRole('combobox')
     await field.fill('people')
     await field.selectText()
-    expect(await menuOf(window, field)).toEqual(expect.arrayContaining(['Undo', 'Cut', 'Copy']))
+    expect(await menuOf(window, field)).toEqual(expect.arrayContaining(['Cut', 'Copy']))
   })
 
   it('offers only to copy other selected text, in the language of the page', async (context) => {

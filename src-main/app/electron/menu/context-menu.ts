@@ -14,16 +14,14 @@ export function addContextMenu(window: BrowserWindow, language: () => MenuLangua
 }
 
 function itemsFor({ isEditable, selectionText, editFlags }: ContextMenuParams, language: MenuLanguage): Item[] {
-  const item = (role: 'undo' | 'redo' | 'cut' | 'copy' | 'paste' | 'selectAll', enabled: boolean): Item => ({
+  const item = (role: 'cut' | 'copy' | 'paste' | 'selectAll', enabled: boolean): Item => ({
     role,
     label: labels[language][role],
     enabled,
   })
   if (!isEditable) return selectionText === '' ? [] : [item('copy', editFlags.canCopy)]
+  // There is no Undo or Redo, because Chromium does not know the history of the code editors.
   return [
-    item('undo', editFlags.canUndo),
-    item('redo', editFlags.canRedo),
-    { type: 'separator' },
     item('cut', editFlags.canCut),
     item('copy', editFlags.canCopy),
     item('paste', editFlags.canPaste),
