@@ -1,7 +1,6 @@
 // `npm test`: builds, then runs the tests that can run on this machine, in a virtual display where there is no other.
 // `npm run test:slow` runs `*.slow.test.ts`.
-// What could not run is listed with its reason; with CI=true that fails the run, unless only a compiler or files of
-// other projects are missing. Arguments go to vitest.
+// What could not run is listed with its reason. Arguments go to vitest.
 //
 // An old Node must be able to parse the modules that are imported before its version is checked.
 

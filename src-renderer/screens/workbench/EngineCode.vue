@@ -46,7 +46,12 @@ const address = computed(() => [engine.location, source?.line].filter((each) => 
     <ActionButton v-if="engine.isModule && (onWebsite() || !inBrowser())" @click="emit('open', source?.line ?? 1)">
       {{ t('workbench.code.open') }}<ArrowUpRight :size="14" aria-hidden="true" />
     </ActionButton>
-    <CopyButton v-else :text="address" :label="t('workbench.code.copyPath')" :done-label="t('action.copied')" />
+    <CopyButton
+      v-else
+      :text="address"
+      :label="t(engine.isModule ? 'workbench.code.copyPath' : 'action.copyCommand')"
+      :done-label="t('action.copied')"
+    />
   </section>
 </template>
 

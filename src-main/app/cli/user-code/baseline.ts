@@ -71,7 +71,7 @@ export async function readBaseline(
     ),
   )
   if (results.length === 0 || defects.includes(undefined)) {
-    throw unusable(`The baseline ${file} is not JSON output from this version of "${subject} test"..`)
+    throw unusable(`The baseline ${file} is not JSON output from this version of "${subject} test".`)
   }
   const isPartial = defects.length > 0 && results.some((result) => !('known' in result))
   return { file, defects: defects.filter((each) => each !== undefined), isPartial, update }
