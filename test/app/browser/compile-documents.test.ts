@@ -5,7 +5,8 @@ import { createSSRApp } from 'vue'
 import { renderToString } from 'vue/server-renderer'
 import { documentTemplate } from '../../../src-main/app/browser/compile-documents'
 import { readProjectFile } from '../../docs/support/documents'
-import { projectDirectory } from '../../support/capabilities'
+
+const projectDirectory = join(import.meta.dirname, '../../..')
 
 const compile = (markdown: string, repositoryUrl?: string) =>
   documentTemplate(markdown, { root: projectDirectory, path: 'docs/use/learn.md', repositoryUrl })
