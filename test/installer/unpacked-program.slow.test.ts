@@ -45,7 +45,12 @@ async function build(): Promise<string> {
 
 /** Through the debugger of its page: the fuses forbid one for the main process, which Playwright's `_electron` needs. */
 async function start(executable: string): Promise<Page> {
-  const options = [`--user-data-dir=${join(outside.path, 'data')}`, '--base-port=0', '--remote-debugging-port=0']
+  const options = [
+    `--user-data-dir=${join(outside.path, 'data')}`,
+    '--lang=en-US',
+    '--base-port=0',
+    '--remote-debugging-port=0',
+  ]
   const child = spawn(executable, [...chromiumArgs(), ...options], {
     cwd: outside.path,
     env: { ...process.env, LANG: 'en_US.UTF-8', LANGUAGE: 'en_US', NODE_PATH: undefined },

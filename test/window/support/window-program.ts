@@ -11,12 +11,19 @@ export interface WindowProgram {
   readonly page: Page
 }
 
+/** Linux chooses the language by these variables, and the other systems by `--lang`. */
 const languageEnvironment = { LANG: 'C.UTF-8', LANGUAGE: 'en_US' }
 
 /** Chromium cannot use its sandbox as root on Linux. */
 function programArgs(userDataDirectory: string, more: readonly string[] = []): string[] {
   const asRoot = process.platform === 'linux' && process.getuid?.() === 0
-  return [...(asRoot ? ['--no-sandbox'] : []), projectDirectory, `--user-data-dir=${userDataDirectory}`, ...more]
+  return [
+    ...(asRoot ? ['--no-sandbox'] : []),
+    projectDirectory,
+    `--user-data-dir=${userDataDirectory}`,
+    '--lang=en-US',
+    ...more,
+  ]
 }
 
 /**
