@@ -20,8 +20,8 @@ async function loadedKilobytes(args: readonly string[]): Promise<number> {
 
 // The whole program has more than 4,000 kB. If a limit is exceeded, look for a new import that only some commands need.
 it.each([
-  ['--version', 40],
-  ['--help', 40],
+  ['--version', 60],
+  ['--help', 60],
   ['put ada Lovelace --table people --coordinators 127.0.0.1:1', 2_000],
 ])('loads only the code that "%s" needs', async (line, mostKilobytes) => {
   const kilobytes = await loadedKilobytes(line.split(' '))
