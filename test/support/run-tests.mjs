@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process'
 import { accessSync, constants } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import { buildWhenStale, projectDir } from '../../src-main/app/launcher/build.mjs'
+import { findElectron } from '../../src-main/app/launcher/electron.mjs'
 
 const usage = `Usage: npm test -- [FILE ...] [options]           all tests except the slow ones
        npm run test:slow -- [FILE ...] [options]  the slow ones
@@ -30,6 +31,8 @@ export async function runTests(vitestArguments) {
   const vitest = [join(projectDir, 'node_modules/vitest/vitest.mjs'), 'run']
   const reporters = ['--reporter=default', '--reporter=./test/support/summary-reporter.ts']
   const projects = vitestArguments.some((argument) => argument.startsWith('--project')) ? [] : ['--project', '!slow*']
+  // Inside a test, the download would show no progress and miss the user's cache. If it fails, the summary says what is left out.
+  if (vitestArguments.length === 0) await findElectron().catch(() => undefined)
   const command = [process.execPath, ...vitest, ...reporters, ...projects, ...vitestArguments]
   const [program, ...programArguments] =
     needsDisplay() && isOnPath('xvfb-run') ? ['xvfb-run', '-a', ...command] : command
