@@ -60,6 +60,18 @@ describe.each([electron, inChromium, asWebsite])('the documents ($name)', (host)
     await expectAtTop(page, 'Shared options')
   })
 
+  it('show the linked section of a page that opens while another one is still scrolling', async (context) => {
+    const section = '/docs/reference/commands.md#shared-options'
+    const page = await pageAt(context, section)
+    await expectAtTop(page, 'Shared options')
+    await page.evaluate(goToAddress, '/docs/use/learn.md')
+    await expectAtTop(page, 'Learn how a store works')
+    await page.keyboard.press('PageDown')
+    await expect.poll(() => scrollTop(page), { interval: 1 }).toBeGreaterThan(0)
+    await page.evaluate(goToAddress, section)
+    await expectAtTop(page, 'Shared options')
+  })
+
   it('return to the place of the link with Back', async (context) => {
     const page = await pageAt(context, '/docs/README.md')
     const link = page.getByRole('link', { name: 'what was measured' })

@@ -63,7 +63,8 @@ onScopeDispose(
       <span v-if="language() === 'en' && locale !== 'en'" class="small quiet">{{ t('documents.inEnglish') }}</span>
       <RouterLink class="link quiet" :to="`/${DOCUMENT_INDEX}`">{{ t('documents.index') }}</RouterLink>
     </template>
-    <div ref="scroller" class="scroller full-height scroll" tabindex="0" @scroll="rememberOffset">
+    <!-- Each page has its own element. Otherwise, scrolling that has not ended would move the next page. -->
+    <div ref="scroller" :key="route.path" class="scroller full-height scroll" tabindex="0" @scroll="rememberOffset">
       <RouterView class="document copyable" :lang="language()" :route />
     </div>
     <template #aside>
