@@ -61,7 +61,11 @@ export const conformance: WorkbenchRun = async ({
       if (await run()) checks += 1
     } catch (thrown) {
       // The rule needs longer keys or values than this engine accepts.
-      if (SandboxError.is(thrown, 'ENGINE_INVALID_KEY') || SandboxError.is(thrown, 'ENGINE_INVALID_VALUE')) continue
+      if (SandboxError.is(thrown, 'ENGINE_INVALID_KEY') || SandboxError.is(thrown, 'ENGINE_INVALID_VALUE')) {
+        // For a replay, that is an answer: the defect is gone.
+        if (rule !== undefined) checks += 1
+        continue
+      }
       checks += 1
       const error = { steps: log.stepsToError(thrown), expected: NO_ERROR_TEXT, actual: sentenceOf(thrown) }
       report({ title, rule: name, ...(failures.pop() ?? error) })
