@@ -6,10 +6,6 @@ import type { TestSpecification } from 'vitest/node'
 import './src-main/app/launcher/generate.mjs'
 // Vite warns about an import without a file extension here.
 import { stageCodeModule } from './src-main/app/browser/collect-stage-code.js'
-import { compileLayers } from './test/support/compiled-layers.js'
-
-/** `npm test` sets the variable. Watch mode and coverage need the sources, as do slow tests that replace a module's function. */
-const compiled = process.env['COMPILE_LAYERS'] === '1' && (await compileLayers(import.meta.dirname))
 
 const slowTests = 'test/**/*.slow.test.ts'
 
@@ -66,7 +62,6 @@ export default defineConfig({
     },
     projects: [
       {
-        plugins: [compiled],
         test: {
           ...inNode,
           name: 'node',
@@ -77,7 +72,7 @@ export default defineConfig({
         },
       },
       {
-        plugins: [compiled, vue(), stageCodeModule(import.meta.dirname)],
+        plugins: [vue(), stageCodeModule(import.meta.dirname)],
         test: {
           ...inPage,
           name: 'renderer',
@@ -91,10 +86,7 @@ export default defineConfig({
           },
         },
       },
-      {
-        plugins: [compiled],
-        test: { ...inNode, name: 'window', include: ['test/window/**/*.test.ts'], exclude: [slowTests] },
-      },
+      { test: { ...inNode, name: 'window', include: ['test/window/**/*.test.ts'], exclude: [slowTests] } },
       { test: { ...inNode, name: 'slow', include: [slowTests], exclude: ['test/renderer/**'] } },
       {
         plugins: [vue(), stageCodeModule(import.meta.dirname)],

@@ -38,7 +38,6 @@ export async function runTests(vitestArguments) {
     needsDisplay() && isOnPath('xvfb-run') ? ['xvfb-run', '-a', ...command] : command
   const env = { ...process.env }
   if (vitestArguments.some((argument) => argument.startsWith('--coverage'))) env.COVERAGE = '1'
-  else if (!vitestArguments.includes('--watch')) env.COMPILE_LAYERS = '1'
   return await new Promise((done, failed) => {
     const child = spawn(program, programArguments, { cwd: projectDir, env, stdio: 'inherit' })
     child.on('error', failed)

@@ -74,7 +74,7 @@ test(
       let called: string[] = []
       session.post('Profiler.takePreciseCoverage', (_error, { result }) => {
         called = result.flatMap((script) => {
-          const file = script.url.split('/src-main/database/')[1]?.replace(/\.js$/, '.ts') ?? ''
+          const file = script.url.split('/src-main/database/')[1] ?? ''
           if (!COUNTED.test(file)) return []
           return calledIn(script).flatMap((name) => (NOT_COUNTED.test(name) ? [] : [`${file} ${name}`]))
         })
