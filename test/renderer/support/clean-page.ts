@@ -1,6 +1,6 @@
 import { disableAutoUnmount, enableAutoUnmount } from '@vue/test-utils'
 import { getActivePinia, setActivePinia } from 'pinia'
-import { afterAll, afterEach } from 'vitest'
+import { afterAll, afterEach, vi } from 'vitest'
 import { hovered } from '../../../src-renderer/services/hover-card'
 import { notice } from '../../../src-renderer/services/notice'
 import { disposeTestPinia } from './test-pinia'
@@ -15,7 +15,9 @@ afterEach(() => {
   if (pinia !== undefined) disposeTestPinia(pinia)
   setActivePinia(undefined)
 })
-afterAll(() => {
+afterAll(async () => {
+  // A screen may still be loading a part, which would fail once the page is gone.
+  await vi.dynamicImportSettled()
   document.body.replaceChildren()
   localStorage.clear()
   sessionStorage.clear()
