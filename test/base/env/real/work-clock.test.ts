@@ -37,7 +37,7 @@ it('takes the time without an idle processor as waiting, on systems that report 
 
 it(
   'counts the processor time of a child that has ended',
-  leftOutIf(!existsSync('/proc/self/schedstat'), 'there is no /proc/self/schedstat'),
+  leftOutIf(process.platform !== 'linux' || !existsSync('/proc/self/schedstat'), 'there is no /proc/self/schedstat'),
   () => {
     const meter = processorMeter()
     spawnSync(process.execPath, ['-e', 'while (process.cpuUsage().user < 150_000);'])
