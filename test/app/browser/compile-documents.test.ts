@@ -1,12 +1,12 @@
-import { readdirSync } from 'node:fs'
+import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, it } from 'vitest'
 import { createSSRApp } from 'vue'
 import { renderToString } from 'vue/server-renderer'
 import { documentTemplate } from '../../../src-main/app/browser/compile-documents'
-import { readProjectFile } from '../../docs/support/documents'
 
 const projectDirectory = join(import.meta.dirname, '../../..')
+const readProjectFile = (path: string) => readFileSync(join(projectDirectory, path), 'utf8')
 
 const compile = (markdown: string, repositoryUrl?: string) =>
   documentTemplate(markdown, { root: projectDirectory, path: 'docs/use/learn.md', repositoryUrl })
