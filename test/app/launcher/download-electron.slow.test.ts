@@ -47,7 +47,7 @@ async function setUp(answer: RequestListener = (_request, response) => response.
   return { project, packageDir, mirror, env, start }
 }
 
-/** Starts a proxy that connects the user `ada` with the password `secret` to a port, whichever host she asks for. */
+/** Starts a proxy that connects the user `ada` with the password `secret` to a port. It ignores the requested host. */
 async function proxyTo(port: number): Promise<string> {
   const { server, host } = await listen()
   server.on('connect', ({ headers }, client) => {

@@ -129,7 +129,7 @@ describe.each([
       await expect(disk.lock(directory)).rejects.toMatchObject({ code: 'DISK_LOCKED' })
   })
 
-  it('gives a free lock to exactly one of several processes, and tells the others which one', async () => {
+  it('gives a free lock to exactly one of several processes, and names its owner to the others', async () => {
     const contenders = await Promise.all(Array.from({ length: 4 }, startHolder))
     for (let round = 0; round < 25; round++) {
       const answers = await Promise.all(contenders.map((contender) => contender.asked(`take ${directory}`)))
