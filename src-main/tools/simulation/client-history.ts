@@ -1,9 +1,8 @@
 import { checkHistory } from './linearizability/check'
 import { HistoryRecorder } from './linearizability/history-recorder'
 import type { ClientOperation } from './linearizability/operation'
-import { unknownOutput } from './linearizability/model'
 import type { KeyValueInput, KeyValueOutput } from './linearizability/models/key-value'
-import { keyValueModel } from './linearizability/models/key-value'
+import { keyValueModel, keyValueOperationText } from './linearizability/models/key-value'
 import { text } from '../../words/tools/text'
 import type { Text } from '../../words/text'
 
@@ -35,8 +34,7 @@ export class ClientHistory extends HistoryRecorder<KeyValueInput, KeyValueOutput
     for (const partition of partitions) {
       if (partition.verdict !== 'not-linearizable') continue
       const { blocked } = partition
-      const output = blocked.outcome === 'known' ? blocked.output : unknownOutput
-      const operation = keyValueModel.describeOperation(blocked.input, output)
+      const operation = keyValueOperationText(blocked)
       const lastWrite = partition.operations.reduce<HistoryFault['lastWrite']>((last, each) => {
         const isEarlier = each.outcome === 'known' && each.returnedAt < blocked.calledAt && hasWritten(each)
         return isEarlier && each.returnedAt > (last?.returnedAt ?? 0) ? each : last

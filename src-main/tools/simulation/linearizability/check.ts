@@ -1,6 +1,6 @@
 import { groupBy } from '../../../base/collections'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import type { SequentialModel } from './model'
+import type { ModelValue, SequentialModel } from './model'
 import type { ClientOperation } from './operation'
 import { searchPartition } from './search'
 import type { LimitCheck, SearchLimit } from './search'
@@ -81,7 +81,7 @@ const FREE_BYTES_PER_OPERATION = 400
  *
  * @throws SandboxError INVALID_ARGUMENT if an operation returns before its call, or a position is not finite
  */
-export function checkHistory<State, Input, Output>(
+export function checkHistory<State extends ModelValue, Input, Output extends ModelValue>(
   model: SequentialModel<State, Input, Output>,
   operations: ReadonlyArray<ClientOperation<Input, Output>>,
   limits: CheckLimits = {},
@@ -119,7 +119,7 @@ function validate(operation: ClientOperation<unknown, unknown>): void {
 }
 
 function partitionsOf<Input, Output>(
-  model: Pick<SequentialModel<never, Input, Output>, 'partitionOf'>,
+  model: Pick<SequentialModel<never, Input, never>, 'partitionOf'>,
   operations: ReadonlyArray<ClientOperation<Input, Output>>,
 ): Map<string, Array<ClientOperation<Input, Output>>> {
   const inOrder = [...operations].sort((left, right) => left.calledAt - right.calledAt)

@@ -1,22 +1,17 @@
-export const unknownOutput: unique symbol = Symbol('unknown output')
+/** A state or an answer of a model. It is primitive, so `===` compares it. */
+export type ModelValue = string | number | boolean | null
 
-/** A correct system cannot give this answer. */
-export const illegal: unique symbol = Symbol('illegal')
-
-/**
- * The sequential specification of a system. States are immutable: a step without a change should return the same
- * object.
- */
-export interface SequentialModel<State, Input, Output> {
+/** A deterministic state machine that shows how a correct store answers if it gets one request at a time. */
+export interface SequentialModel<State extends ModelValue, Input, Output extends ModelValue> {
+  /** Each partition begins in this state. */
+  readonly initialState: State
+  /** Returns the only correct answer to a request, and the state after it. */
+  execute(state: State, input: Input): { readonly output: Output; readonly next: State }
   /**
    * Returns the partition of an operation, such as its key. Partitions must be independent; checking them separately is
    * much faster.
    */
   partitionOf?(input: Input): string
-  /** Returns the initial state of a partition. */
-  init(): State
-  /** {@link illegal} if the answer is impossible. With {@link unknownOutput} every answer is possible. */
-  step(state: State, input: Input, output: Output | typeof unknownOutput): State | typeof illegal
   /** Whether this answer proves that the state did not change. Speeds up the search. */
   readsOnly?(input: Input, output: Output): boolean
   /**
@@ -24,11 +19,4 @@ export interface SequentialModel<State, Input, Output> {
    * search.
    */
   mayAnswer?(state: State, output: Output, writes: readonly Input[]): boolean
-  equal(left: State, right: State): boolean
-  /** Hashes a state to a 32-bit integer. */
-  hash(state: State): number
-  /** A state as a text for users. */
-  describeState(state: State): string
-  /** An operation and its result as a text for users. */
-  describeOperation(input: Input, output: Output | typeof unknownOutput): string
 }

@@ -1,6 +1,6 @@
 import { EventList, NO_EVENT } from './event-list'
-import { illegal, unknownOutput } from './model'
-import type { SequentialModel } from './model'
+import { hashState } from './hash'
+import type { ModelValue, SequentialModel } from './model'
 import type { ClientOperation } from './operation'
 import { OperationSet } from './operation-set'
 import { VisitedConfigurations } from './visited-configurations'
@@ -34,7 +34,7 @@ const READS_AHEAD = 4
  * that another one covers: those that postpone a possible read, those where an open operation changes nothing, and
  * those where the next operation hides its effect.
  */
-export class PartitionSearch<State, Input, Output> {
+export class PartitionSearch<State extends ModelValue, Input, Output extends ModelValue> {
   private readonly model: SequentialModel<State, Input, Output>
   /** All operations, the open operations first, as {@link OperationSet} requires. */
   private readonly operations: ReadonlyArray<ClientOperation<Input, Output>>
@@ -63,8 +63,8 @@ export class PartitionSearch<State, Input, Output> {
     })
     this.events = new EventList(this.operations)
     this.placed = new OperationSet(open.length, completed.length)
-    this.visited = new VisitedConfigurations(model)
-    this.state = model.init()
+    this.visited = new VisitedConfigurations<State>(hashState)
+    this.state = model.initialState
   }
 
   /** Runs the search. Call it only once. */
@@ -115,9 +115,9 @@ export class PartitionSearch<State, Input, Output> {
   private tryToPlace(number: number): boolean {
     const operation = this.operation(number)
     const next = this.stateAfter(this.state, operation)
-    if (next === illegal) return false
+    if (next === undefined) return false
     // The same as an open operation that never took effect.
-    if (operation.outcome === 'unknown' && this.model.equal(next, this.state)) return false
+    if (operation.outcome === 'unknown' && next === this.state) return false
     if (this.hidesEffectBefore(operation, next)) return false
     if (this.contradictsNextRead(number, next)) return false
     this.placed.toggle(number)
@@ -132,8 +132,10 @@ export class PartitionSearch<State, Input, Output> {
     return true
   }
 
-  private stateAfter(state: State, operation: ClientOperation<Input, Output>): State | typeof illegal {
-    return this.model.step(state, operation.input, operation.outcome === 'known' ? operation.output : unknownOutput)
+  /** Returns undefined if the client got another answer than the model gives. */
+  private stateAfter(state: State, operation: ClientOperation<Input, Output>): State | undefined {
+    const { output, next } = this.model.execute(state, operation.input)
+    return operation.outcome === 'unknown' || operation.output === output ? next : undefined
   }
 
   /** Whether one of the next reads to return can no longer get its answer, in any order of the operations before it. */
@@ -161,8 +163,7 @@ export class PartitionSearch<State, Input, Output> {
     const last = this.order.length - 1
     const previous = this.order[last]
     if (previous === undefined || this.operation(previous).outcome === 'known') return false
-    const without = this.stateAfter(this.statesBefore[last] as State, operation)
-    return without !== illegal && this.model.equal(without, next)
+    return this.stateAfter(this.statesBefore[last] as State, operation) === next
   }
 
   /**
@@ -201,7 +202,7 @@ export class PartitionSearch<State, Input, Output> {
  * Searches for an order. Looking ahead to the next reads finds the verdict much faster, but hides which operation is
  * blocked, so a second search finds that. If a limit ends it, the result is the best found until then.
  */
-export function searchPartition<State, Input, Output>(
+export function searchPartition<State extends ModelValue, Input, Output extends ModelValue>(
   model: SequentialModel<State, Input, Output>,
   operations: ReadonlyArray<ClientOperation<Input, Output>>,
   limitMet: LimitCheck,

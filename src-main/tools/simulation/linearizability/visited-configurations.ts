@@ -1,5 +1,5 @@
 import { mixBits } from '../../../base/bytes/murmur-hash'
-import type { SequentialModel } from './model'
+import type { ModelValue } from './model'
 import type { OperationSet } from './operation-set'
 
 /** The estimated memory of one entry, besides its words. */
@@ -12,8 +12,8 @@ const HEADER_WORDS = 2
  * Orders that placed the same operations and reached the same state have the same future, so only the first is
  * followed. Having placed fewer open operations is at least as good, because the others can follow later.
  */
-export class VisitedConfigurations<State> {
-  private readonly model: Pick<SequentialModel<State, never, never>, 'equal' | 'hash'>
+export class VisitedConfigurations<State extends ModelValue> {
+  private readonly hashOf: (state: State) => number
   private readonly newestByHash = new Map<number, number>()
   /** The next older entry with the same hash, or -1. */
   private readonly older: number[] = []
@@ -23,8 +23,8 @@ export class VisitedConfigurations<State> {
   private sets = new Int32Array(1024)
   private usedWords = 0
 
-  constructor(model: Pick<SequentialModel<State, never, never>, 'equal' | 'hash'>) {
-    this.model = model
+  constructor(hashOf: (state: State) => number) {
+    this.hashOf = hashOf
   }
 
   /** The memory used, without the contents of states. It is calculated, so it is reproducible. */
@@ -35,11 +35,11 @@ export class VisitedConfigurations<State> {
   /** @returns false if an equal or better configuration is known */
   add(placed: OperationSet, state: State): boolean {
     // Small integers are the fastest map keys in V8.
-    const hash = mixBits(placed.completedHash ^ mixBits(this.model.hash(state))) >>> 2
+    const hash = mixBits(placed.completedHash ^ mixBits(this.hashOf(state))) >>> 2
     const newest = this.newestByHash.get(hash) ?? -1
     // A hash collision would make the verdict wrong.
     for (let entry = newest; entry !== -1; entry = this.older[entry] ?? -1) {
-      if (this.isAsGood(entry, placed) && this.model.equal(this.states[entry] as State, state)) return false
+      if (this.isAsGood(entry, placed) && this.states[entry] === state) return false
     }
     this.newestByHash.set(hash, this.states.length)
     this.older.push(newest)

@@ -1,5 +1,4 @@
-import { illegal, unknownOutput } from '../../../../src-main/tools/simulation/linearizability/model'
-import type { SequentialModel } from '../../../../src-main/tools/simulation/linearizability/model'
+import type { ModelValue, SequentialModel } from '../../../../src-main/tools/simulation/linearizability/model'
 import type { ClientOperation } from '../../../../src-main/tools/simulation/linearizability/operation'
 
 const endOf = (operation: ClientOperation<unknown, unknown>) =>
@@ -11,15 +10,14 @@ export function keepsToRealTime(order: ReadonlyArray<ClientOperation<unknown, un
 }
 
 /** Whether the model gives the recorded answers in this order. */
-export function isExplained<State, Input, Output>(
+export function isExplained<State extends ModelValue, Input, Output extends ModelValue>(
   model: SequentialModel<State, Input, Output>,
   order: ReadonlyArray<ClientOperation<Input, Output>>,
 ): boolean {
-  let state = model.init()
+  let state = model.initialState
   for (const operation of order) {
-    const output = operation.outcome === 'known' ? operation.output : unknownOutput
-    const next = model.step(state, operation.input, output)
-    if (next === illegal) return false
+    const { output, next } = model.execute(state, operation.input)
+    if (operation.outcome === 'known' && operation.output !== output) return false
     state = next
   }
   return true
@@ -29,7 +27,7 @@ export function isExplained<State, Input, Output>(
  * Implements the definition directly: looks for an order of some operations, including all required ones, that respects
  * real time and that the model explains. Tries all orders, so use it for a few operations only.
  */
-export function isLinearizableByDefinition<State, Input, Output>(
+export function isLinearizableByDefinition<State extends ModelValue, Input, Output extends ModelValue>(
   model: SequentialModel<State, Input, Output>,
   operations: ReadonlyArray<ClientOperation<Input, Output>>,
   isRequired: (operation: ClientOperation<Input, Output>) => boolean = ({ outcome }) => outcome === 'known',

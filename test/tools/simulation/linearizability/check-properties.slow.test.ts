@@ -1,8 +1,8 @@
 import fc from 'fast-check'
 import { expect, test } from 'vitest'
 import { checkHistory } from '../../../../src-main/tools/simulation/linearizability/check'
-import { illegal, unknownOutput } from '../../../../src-main/tools/simulation/linearizability/model'
-import type { SequentialModel } from '../../../../src-main/tools/simulation/linearizability/model'
+import { hashState } from '../../../../src-main/tools/simulation/linearizability/hash'
+import type { ModelValue, SequentialModel } from '../../../../src-main/tools/simulation/linearizability/model'
 import { appendMapModel } from '../../../../src-main/tools/simulation/linearizability/models/append-map'
 import type {
   AppendMapInput,
@@ -19,25 +19,29 @@ import type { ClientOperation } from '../../../../src-main/tools/simulation/line
 import { isExplained, isLinearizableByDefinition, keepsToRealTime } from './brute-force'
 
 /** A model with random requests and answers: only a few values, so that they collide. */
-interface Subject<State, Input, Output> {
+interface Subject<State extends ModelValue, Input, Output extends ModelValue> {
   readonly model: SequentialModel<State, Input, Output>
   readonly input: fc.Arbitrary<Input>
   readonly outputs: readonly Output[]
 }
 
-const small = fc.integer({ min: 1, max: 2 })
 const text = fc.constantFrom('a', 'b')
 const nullableText = fc.constantFrom('a', 'b', null)
 
-const register: Subject<number | null, RegisterInput, RegisterOutput> = {
-  model: registerModel,
-  input: fc.oneof(
-    fc.constant({ kind: 'read' } as const),
-    fc.record({ kind: fc.constant('write' as const), value: small }),
-    fc.record({ kind: fc.constant('compare-and-set' as const), expected: small, replacement: small }),
-  ),
-  outputs: [null, 1, 2, true, false],
+function registerOf(...values: number[]): Subject<number | null, RegisterInput, RegisterOutput> {
+  const value = fc.constantFrom(...values)
+  return {
+    model: registerModel,
+    input: fc.oneof(
+      fc.constant({ kind: 'read' } as const),
+      fc.record({ kind: fc.constant('write' as const), value }),
+      fc.record({ kind: fc.constant('compare-and-set' as const), expected: value, replacement: value }),
+    ),
+    outputs: [null, ...values, true, false],
+  }
 }
+
+const register = registerOf(1, 2)
 
 const keyValue = (keys: readonly string[]): Subject<string | null, KeyValueInput, KeyValueOutput> => {
   const key = fc.constantFrom(...keys)
@@ -67,19 +71,11 @@ const appendMap: Subject<string, AppendMapInput, AppendMapOutput> = {
   outputs: ['', 'a', 'b', 'ab', 'ba', true],
 }
 
-/** The answer that the model accepts in a state; these models accept exactly one. */
-function rightOutput<State, Input, Output>(subject: Subject<State, Input, Output>, state: State, input: Input): Output {
-  const described = new Set([...subject.outputs, ...(typeof state === 'string' ? [state as unknown as Output] : [])])
-  const right = [...described].find((output) => subject.model.step(state, input, output) !== illegal)
-  if (right === undefined) throw new Error('The outputs of the subject include no correct answer.')
-  return right
-}
-
 /**
  * A history of a sequential execution: operation i takes effect at time i, between its call and return. Some clients
  * get no answer, and some of those operations never take effect.
  */
-function realHistory<State, Input, Output>(
+function realHistory<State extends ModelValue, Input, Output extends ModelValue>(
   subject: Subject<State, Input, Output>,
   maxLength: number,
 ): fc.Arbitrary<Array<ClientOperation<Input, Output>>> {
@@ -90,20 +86,18 @@ function realHistory<State, Input, Output>(
     const states = new Map<string, State>()
     return steps.map(({ input, before, after, fate }, moment): ClientOperation<Input, Output> => {
       const part = subject.model.partitionOf?.(input) ?? ''
-      const state = states.get(part) ?? subject.model.init()
+      const state = states.get(part) ?? subject.model.initialState
       const base = { client: String(moment), input, calledAt: moment - before }
-      if (fate !== 'lost before its effect') {
-        const next = subject.model.step(state, input, unknownOutput)
-        if (next !== illegal) states.set(part, next)
-      }
+      const { output, next } = subject.model.execute(state, input)
+      if (fate !== 'lost before its effect') states.set(part, next)
       if (fate !== 'answered') return { ...base, outcome: 'unknown' }
-      return { ...base, outcome: 'known', output: rightOutput(subject, state, input), returnedAt: moment + after }
+      return { ...base, outcome: 'known', output, returnedAt: moment + after }
     })
   })
 }
 
 /** The same with some answers replaced, by correct or wrong ones. */
-function mutatedHistory<State, Input, Output>(
+function mutatedHistory<State extends ModelValue, Input, Output extends ModelValue>(
   subject: Subject<State, Input, Output>,
   maxLength: number,
 ): fc.Arbitrary<Array<ClientOperation<Input, Output>>> {
@@ -117,7 +111,7 @@ function mutatedHistory<State, Input, Output>(
   )
 }
 
-function expectSound<State, Input, Output>(
+function expectSound<State extends ModelValue, Input, Output extends ModelValue>(
   model: SequentialModel<State, Input, Output>,
   linearization: ReadonlyArray<ClientOperation<Input, Output>>,
   mustHold: ReadonlyArray<ClientOperation<Input, Output>>,
@@ -128,7 +122,9 @@ function expectSound<State, Input, Output>(
   expect(linearization).toEqual(expect.arrayContaining([...mustHold]))
 }
 
-function acceptsReal<State, Input, Output>(subject: Subject<State, Input, Output>) {
+function acceptsReal<State extends ModelValue, Input, Output extends ModelValue>(
+  subject: Subject<State, Input, Output>,
+) {
   fc.assert(
     fc.property(realHistory(subject, 200), (operations) => {
       const { verdict, partitions } = checkHistory(subject.model, operations)
@@ -143,7 +139,9 @@ function acceptsReal<State, Input, Output>(subject: Subject<State, Input, Output
   )
 }
 
-function agreesWithDefinition<State, Input, Output>(subject: Subject<State, Input, Output>) {
+function agreesWithDefinition<State extends ModelValue, Input, Output extends ModelValue>(
+  subject: Subject<State, Input, Output>,
+) {
   const seen = new Set<string>()
   fc.assert(
     fc.property(mutatedHistory(subject, 7), (operations) => {
@@ -190,8 +188,9 @@ test('agrees with the brute-force search for a map with append', () => {
   agreesWithDefinition(appendMap)
 })
 
-test('returns the correct verdict with a constant hash function', () => {
-  agreesWithDefinition({ ...register, model: { ...registerModel, hash: () => 0 } })
+test('returns the correct verdict if all states have the same hash', () => {
+  expect([null, 0.25, 0.5].map(hashState)).toEqual([0, 0, 0])
+  agreesWithDefinition(registerOf(0.25, 0.5))
 })
 
 test('returns the correct verdict for a model without readsOnly', () => {

@@ -1,20 +1,19 @@
 import { describe, expect, test } from 'vitest'
-import { illegal, unknownOutput } from '../../../../src-main/tools/simulation/linearizability/model'
 import { appendMapModel } from '../../../../src-main/tools/simulation/linearizability/models/append-map'
-import { keyValueModel } from '../../../../src-main/tools/simulation/linearizability/models/key-value'
+import {
+  keyValueModel,
+  keyValueOperationText,
+} from '../../../../src-main/tools/simulation/linearizability/models/key-value'
 import { registerModel } from './models/register'
 
 describe('the register', () => {
-  test('the register model accepts exactly one answer to each request', () => {
+  test('the register model returns the answer and the next state for each request', () => {
     const swap = { kind: 'compare-and-set', expected: 1, replacement: 2 } as const
-    expect(registerModel.step(1, { kind: 'read' }, 1)).toBe(1)
-    expect(registerModel.step(1, { kind: 'read' }, null)).toBe(illegal)
-    expect(registerModel.step(1, { kind: 'write', value: 3 }, true)).toBe(3)
-    expect(registerModel.step(1, swap, true)).toBe(2)
-    expect(registerModel.step(1, swap, false)).toBe(illegal)
-    expect(registerModel.step(3, swap, false)).toBe(3)
-    expect(registerModel.step(null, swap, true)).toBe(illegal)
-    expect(registerModel.step(3, swap, unknownOutput)).toBe(3)
+    expect(registerModel.execute(1, { kind: 'read' })).toEqual({ output: 1, next: 1 })
+    expect(registerModel.execute(1, { kind: 'write', value: 3 })).toEqual({ output: true, next: 3 })
+    expect(registerModel.execute(1, swap)).toEqual({ output: true, next: 2 })
+    expect(registerModel.execute(3, swap)).toEqual({ output: false, next: 3 })
+    expect(registerModel.execute(null, swap)).toEqual({ output: false, next: null })
   })
 })
 
@@ -23,32 +22,35 @@ describe('the key-value store', () => {
   const compareAndSet = { kind: 'compare-and-set', key: 'k', expected: null, replacement: 'v' } as const
   const putIfAbsent = { ...compareAndSet, isInsert: true }
 
-  test('the key-value model accepts exactly one answer to each request', () => {
-    expect(keyValueModel.step(null, { kind: 'get', key: 'k' }, null)).toBe(null)
-    expect(keyValueModel.step('v', { kind: 'get', key: 'k' }, null)).toBe(illegal)
-    expect(keyValueModel.step(null, put, true)).toBe('v')
-    expect(keyValueModel.step('v', { kind: 'delete', key: 'k' }, true)).toBe(null)
-    expect(keyValueModel.step(null, putIfAbsent, true)).toBe('v')
-    expect(keyValueModel.step('w', putIfAbsent, false)).toBe('w')
-    expect(keyValueModel.step('w', putIfAbsent, true)).toBe(illegal)
-    expect(keyValueModel.step('', putIfAbsent, unknownOutput)).toBe('')
-    expect(keyValueModel.step('', compareAndSet, true)).toBe('v')
-    expect(keyValueModel.step('', compareAndSet, false)).toBe(illegal)
+  test('the key-value model returns the answer and the next state for each request', () => {
+    expect(keyValueModel.execute(null, { kind: 'get', key: 'k' })).toEqual({ output: null, next: null })
+    expect(keyValueModel.execute('v', { kind: 'get', key: 'k' })).toEqual({ output: 'v', next: 'v' })
+    expect(keyValueModel.execute(null, put)).toEqual({ output: true, next: 'v' })
+    expect(keyValueModel.execute('v', { kind: 'delete', key: 'k' })).toEqual({ output: true, next: null })
+    expect(keyValueModel.execute(null, putIfAbsent)).toEqual({ output: true, next: 'v' })
+    expect(keyValueModel.execute('w', putIfAbsent)).toEqual({ output: false, next: 'w' })
+    expect(keyValueModel.execute('', putIfAbsent)).toEqual({ output: false, next: '' })
+    expect(keyValueModel.execute('', compareAndSet)).toEqual({ output: true, next: 'v' })
   })
 
-  test('the key-value model describes states and operations for display', () => {
-    expect(keyValueModel.describeState(null)).toBe('nothing')
-    expect(keyValueModel.describeOperation({ kind: 'get', key: 'k' }, null)).toBe('get("k") → nothing')
-    expect(keyValueModel.describeOperation(put, unknownOutput)).toBe('put("k", "v") → unknown')
-    expect(keyValueModel.describeOperation(putIfAbsent, false)).toBe('compareAndSet("k", nothing, "v") → not equal')
+  test('formats key-value operations for display', () => {
+    const open = { client: 'a', calledAt: 1, outcome: 'unknown' } as const
+    const known = { ...open, returnedAt: 2, outcome: 'known' } as const
+    expect(keyValueOperationText({ ...known, input: { kind: 'get', key: 'k' }, output: null })).toBe(
+      'get("k") → nothing',
+    )
+    expect(keyValueOperationText({ ...open, input: put })).toBe('put("k", "v") → unknown')
+    expect(keyValueOperationText({ ...known, input: putIfAbsent, output: false })).toBe(
+      'compareAndSet("k", nothing, "v") → not equal',
+    )
   })
 })
 
 describe('the map of appended strings', () => {
-  test('the append map model accepts exactly one answer to each request', () => {
-    expect(appendMapModel.step('', { kind: 'get', key: 'k' }, '')).toBe('')
-    expect(appendMapModel.step('a', { kind: 'append', key: 'k', value: 'b' }, true)).toBe('ab')
-    expect(appendMapModel.step('a', { kind: 'put', key: 'k', value: 'b' }, unknownOutput)).toBe('b')
-    expect(appendMapModel.step('ab', { kind: 'get', key: 'k' }, 'ba')).toBe(illegal)
+  test('the append map model returns the answer and the next state for each request', () => {
+    expect(appendMapModel.execute('', { kind: 'get', key: 'k' })).toEqual({ output: '', next: '' })
+    expect(appendMapModel.execute('a', { kind: 'append', key: 'k', value: 'b' })).toEqual({ output: true, next: 'ab' })
+    expect(appendMapModel.execute('a', { kind: 'put', key: 'k', value: 'b' })).toEqual({ output: true, next: 'b' })
+    expect(appendMapModel.execute('ab', { kind: 'get', key: 'k' })).toEqual({ output: 'ab', next: 'ab' })
   })
 })

@@ -39,7 +39,7 @@ describe('replayDirectory', () => {
       {
         file: 'jepsen/b.log',
         difference:
-          'expected linearizable, found not-linearizable: after 1 of 2 operations, client 1 has read() → nothing',
+          'expected linearizable, found not-linearizable: after 1 of 2 operations, client 1 has {"kind":"read"} → null',
       },
       { file: 'jepsen/c.log', difference: 'missing in verdicts.tsv' },
       { file: 'jepsen/gone.log', difference: expect.stringContaining('ENOENT') as unknown },

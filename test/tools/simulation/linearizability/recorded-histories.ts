@@ -3,8 +3,7 @@ import { dirname, join, sep } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { checkHistory } from '../../../../src-main/tools/simulation/linearizability/check'
 import type { LinearizabilityResult } from '../../../../src-main/tools/simulation/linearizability/check'
-import { unknownOutput } from '../../../../src-main/tools/simulation/linearizability/model'
-import type { SequentialModel } from '../../../../src-main/tools/simulation/linearizability/model'
+import type { ModelValue, SequentialModel } from '../../../../src-main/tools/simulation/linearizability/model'
 import { appendMapModel } from '../../../../src-main/tools/simulation/linearizability/models/append-map'
 import { registerModel } from './models/register'
 import type { ClientOperation } from '../../../../src-main/tools/simulation/linearizability/operation'
@@ -73,7 +72,7 @@ function differenceOf(directory: string, file: string, expected: string | undefi
   }
 }
 
-function differenceFrom<State, Input, Output>(
+function differenceFrom<State extends ModelValue, Input, Output extends ModelValue>(
   expected: string,
   model: SequentialModel<State, Input, Output>,
   operations: ReadonlyArray<ClientOperation<Input, Output>>,
@@ -82,18 +81,15 @@ function differenceFrom<State, Input, Output>(
   const time = { limitMs: timeLimitMs, monotonicMs: () => performance.now() }
   const result = checkHistory(model, operations, { time })
   if (result.verdict === expected) return undefined
-  return `expected ${expected}, found ${result.verdict}${explain(model, result)}`
+  return `expected ${expected}, found ${result.verdict}${explain(result)}`
 }
 
 /** Describes the first partition that is not linearizable. */
-function explain<State, Input, Output>(
-  model: SequentialModel<State, Input, Output>,
-  result: LinearizabilityResult<Input, Output>,
-): string {
+function explain(result: LinearizabilityResult<unknown, unknown>): string {
   const failed = result.partitions.find(({ verdict }) => verdict === 'not-linearizable')
   if (failed?.verdict !== 'not-linearizable') return ''
   const { blocked, linearization, operations } = failed
-  const output = blocked.outcome === 'known' ? blocked.output : unknownOutput
+  const answer = blocked.outcome === 'known' ? JSON.stringify(blocked.output) : 'unknown'
   const placed = `${String(linearization.length)} of ${String(operations.length)} operations`
-  return `: after ${placed}, client ${blocked.client} has ${model.describeOperation(blocked.input, output)}`
+  return `: after ${placed}, client ${blocked.client} has ${JSON.stringify(blocked.input)} → ${answer}`
 }

@@ -20,13 +20,13 @@ function impossibleRead(key: string, puts: number) {
 /** The number of steps of the model for this many hard keys, and the verdict of an easy key after them. */
 function checkKeys(count: number) {
   let steps = 0
-  const step: typeof appendMapModel.step = (state, input, output) => {
+  const execute: typeof appendMapModel.execute = (state, input) => {
     steps += 1
-    return appendMapModel.step(state, input, output)
+    return appendMapModel.execute(state, input)
   }
   const hard = Array.from({ length: count }, (_, key) => impossibleRead(String(key), 22)).flat()
   const history = [...hard, ...impossibleRead('easy', 3)]
-  const { partitions } = checkHistory({ ...appendMapModel, step }, history, { memoryBytes: MEMORY_BYTES })
+  const { partitions } = checkHistory({ ...appendMapModel, execute }, history, { memoryBytes: MEMORY_BYTES })
   return { steps, last: partitions.at(-1)?.verdict }
 }
 

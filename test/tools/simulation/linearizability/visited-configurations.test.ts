@@ -15,7 +15,7 @@ function collidingSet(...operations: number[]): OperationSet {
 
 const completed = (from: number, to: number) =>
   Array.from({ length: to - from }, (_, index) => openCount + from + index)
-const colliding = () => new VisitedConfigurations<number>({ equal: (left, right) => left === right, hash: () => 0 })
+const colliding = () => new VisitedConfigurations<number>(() => 0)
 
 describe('visited configurations whose hashes collide', () => {
   test('distinguishes configurations with equal hashes by their state', () => {
@@ -73,7 +73,7 @@ describe('OperationSet', () => {
   })
 
   test('needs only a few words per set in a long history', () => {
-    const visited = new VisitedConfigurations<number>({ equal: Object.is, hash: (state) => state })
+    const visited = new VisitedConfigurations<number>((state) => state)
     const set = new OperationSet(0, 100_000)
     for (let operation = 0; operation < 50_000; operation += 1) set.toggle(operation)
     visited.add(set, 1)

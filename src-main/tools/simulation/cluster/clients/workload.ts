@@ -8,8 +8,7 @@ import { visibleText } from '../../../../base/strings/visible-text'
 import { regions } from '../../../../database/coordinator/meta/meta-table'
 import type { MetaView } from '../../../../database/coordinator/meta/meta-table'
 import type { KeyValueOperation } from '../../client-history'
-import { unknownOutput } from '../../linearizability/model'
-import { keyValueModel } from '../../linearizability/models/key-value'
+import { keyValueOperationText } from '../../linearizability/models/key-value'
 import { ClientPool, LAST_READ_MS, OPERATION_MS } from './client-pool'
 import type { KeyValueAnswer, KeyRequest, ScanPaging, WrittenKey } from './key-value-workload'
 import { KeyValueWorkload } from './key-value-workload'
@@ -302,8 +301,7 @@ export class Workload {
 
   /** Describes an operation with the path of its key, instead of the key's name in the history. */
   #describe({ input, ...operation }: KeyValueOperation): string {
-    const output = operation.outcome === 'known' ? operation.output : unknownOutput
-    return keyValueModel.describeOperation({ ...input, key: this.#nameTable(input.key) }, output)
+    return keyValueOperationText({ ...operation, input: { ...input, key: this.#nameTable(input.key) } })
   }
 
   /** @param historyKey see {@link UsedTable.historyKey} */

@@ -1,7 +1,4 @@
-import { hashString } from '../hash'
-import { illegal } from '../model'
 import type { SequentialModel } from '../model'
-import { describeAnswer, explains } from './answer'
 
 export type AppendMapInput =
   | { readonly kind: 'get'; readonly key: string }
@@ -14,17 +11,11 @@ export type AppendMapOutput = string | true
 /** Appends leave traces, so a single get reveals the order of all earlier writes. */
 export const appendMapModel: SequentialModel<string, AppendMapInput, AppendMapOutput> = {
   partitionOf: (input) => input.key,
-  init: () => '',
+  initialState: '',
 
-  step(state, input, output) {
-    switch (input.kind) {
-      case 'get':
-        return explains(output, state) ? state : illegal
-      case 'put':
-        return explains(output, true) ? input.value : illegal
-      case 'append':
-        return explains(output, true) ? state + input.value : illegal
-    }
+  execute(text, input) {
+    if (input.kind === 'get') return { output: text, next: text }
+    return { output: true, next: input.kind === 'append' ? text + input.value : input.value }
   },
 
   mayAnswer: (state, output, writes) =>
@@ -33,15 +24,4 @@ export const appendMapModel: SequentialModel<string, AppendMapInput, AppendMapOu
     writes.some((write) => write.kind === 'put' && output.startsWith(write.value)),
 
   readsOnly: (input) => input.kind === 'get',
-  equal: (left, right) => left === right,
-  hash: hashString,
-  describeState: (state) => JSON.stringify(state),
-
-  describeOperation(input, output) {
-    const answer = describeAnswer(output)
-    const key = JSON.stringify(input.key)
-    return input.kind === 'get'
-      ? `get(${key}) → ${answer}`
-      : `${input.kind}(${key}, ${JSON.stringify(input.value)}) → ${answer}`
-  },
 }

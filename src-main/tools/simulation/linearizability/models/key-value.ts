@@ -1,7 +1,5 @@
-import { hashString } from '../hash'
-import { illegal } from '../model'
 import type { SequentialModel } from '../model'
-import { describeAnswer, describeValue, explains } from './answer'
+import type { ClientOperation } from '../operation'
 
 /** Null means that the key does not exist. */
 export type KeyValueInput =
@@ -24,43 +22,46 @@ export type KeyValueOutput = string | null | boolean
 /** The model of a key-value store. Each key is a partition of the history, and is checked alone. */
 export const keyValueModel: SequentialModel<string | null, KeyValueInput, KeyValueOutput> = {
   partitionOf: (input) => input.key,
-  init: () => null,
+  initialState: null,
 
-  step(state, input, output) {
+  execute(stored, input) {
     switch (input.kind) {
       case 'get':
-        return explains(output, state) ? state : illegal
+        return { output: stored, next: stored }
       case 'put':
-        return explains(output, true) ? input.value : illegal
+        return { output: true, next: input.value }
       case 'delete':
-        return explains(output, true) ? null : illegal
+        return { output: true, next: null }
       case 'compare-and-set': {
-        const matches = input.isInsert === true ? state === null : (state ?? '') === (input.expected ?? '')
-        if (!matches) return explains(output, false) ? state : illegal
-        return explains(output, true) ? input.replacement : illegal
+        const matches = input.isInsert === true ? stored === null : (stored ?? '') === (input.expected ?? '')
+        return { output: matches, next: matches ? input.replacement : stored }
       }
     }
   },
 
   readsOnly: (input, output) => input.kind === 'get' || output === false,
-  equal: (left, right) => left === right,
-  hash: (state) => (state === null ? 0 : hashString(state)),
-  describeState: describeValue,
+}
 
-  describeOperation(input, output) {
-    const key = JSON.stringify(input.key)
-    const answer = describeAnswer(output)
-    switch (input.kind) {
-      case 'get':
-        return `${input.isScanned === true ? 'scan' : 'get'}(${key}) → ${answer}`
-      case 'put':
-        return `put(${key}, ${describeValue(input.value)}) → ${answer}`
-      case 'delete':
-        return `delete(${key}) → ${answer}`
-      case 'compare-and-set': {
-        const { expected, replacement } = input
-        return `compareAndSet(${key}, ${describeValue(expected)}, ${describeValue(replacement)}) → ${answer}`
-      }
+/** Formats an operation and its answer for the report of a violation. */
+export function keyValueOperationText(operation: ClientOperation<KeyValueInput, KeyValueOutput>): string {
+  const { input } = operation
+  const key = JSON.stringify(input.key)
+  const answer = operation.outcome === 'known' ? describeValue(operation.output) : 'unknown'
+  switch (input.kind) {
+    case 'get':
+      return `${input.isScanned === true ? 'scan' : 'get'}(${key}) → ${answer}`
+    case 'put':
+      return `put(${key}, ${describeValue(input.value)}) → ${answer}`
+    case 'delete':
+      return `delete(${key}) → ${answer}`
+    case 'compare-and-set': {
+      const { expected, replacement } = input
+      return `compareAndSet(${key}, ${describeValue(expected)}, ${describeValue(replacement)}) → ${answer}`
     }
-  },
+  }
+}
+
+function describeValue(value: KeyValueOutput): string {
+  if (typeof value === 'boolean') return value ? 'done' : 'not equal'
+  return value === null ? 'nothing' : JSON.stringify(value)
 }

@@ -1,11 +1,4 @@
-import { mixBits } from '../../../../../src-main/base/bytes/murmur-hash'
-import { illegal } from '../../../../../src-main/tools/simulation/linearizability/model'
 import type { SequentialModel } from '../../../../../src-main/tools/simulation/linearizability/model'
-import {
-  describeAnswer,
-  describeValue,
-  explains,
-} from '../../../../../src-main/tools/simulation/linearizability/models/answer'
 
 export type RegisterInput =
   | { readonly kind: 'read' }
@@ -15,36 +8,16 @@ export type RegisterInput =
 /** For a read, the value or null; for compare-and-set, whether the comparison succeeded; otherwise true. */
 export type RegisterOutput = number | null | boolean
 
-/** 32-bit integers; initially null. */
+/** The model of a register that holds one number, or null before the first write. */
 export const registerModel: SequentialModel<number | null, RegisterInput, RegisterOutput> = {
-  init: () => null,
+  initialState: null,
 
-  step(state, input, output) {
-    switch (input.kind) {
-      case 'read':
-        return explains(output, state) ? state : illegal
-      case 'write':
-        return explains(output, true) ? input.value : illegal
-      case 'compare-and-set':
-        if (state !== input.expected) return explains(output, false) ? state : illegal
-        return explains(output, true) ? input.replacement : illegal
-    }
+  execute(stored, input) {
+    if (input.kind === 'read') return { output: stored, next: stored }
+    if (input.kind === 'write') return { output: true, next: input.value }
+    const matches = stored === input.expected
+    return { output: matches, next: matches ? input.replacement : stored }
   },
 
   readsOnly: (input, output) => input.kind === 'read' || (input.kind === 'compare-and-set' && output === false),
-  equal: (left, right) => left === right,
-  hash: (state) => (state === null ? 0 : mixBits(state + 1)),
-  describeState: describeValue,
-
-  describeOperation(input, output) {
-    const answer = describeAnswer(output)
-    switch (input.kind) {
-      case 'read':
-        return `read() → ${answer}`
-      case 'write':
-        return `write(${String(input.value)}) → ${answer}`
-      case 'compare-and-set':
-        return `compareAndSet(${String(input.expected)}, ${String(input.replacement)}) → ${answer}`
-    }
-  },
 }
