@@ -3,42 +3,47 @@ import type {
   TxnCommitRequest,
   TxnResolveLockRequest,
 } from '../../rpc/generated/dingodb/store_pb'
-import type { KeyState, KeyStates } from './key-states'
+import type { KeyProgress } from './key-progress'
+import { progressOnKey } from './key-progress'
+import type { KeyStates } from './key-states'
 import type { Conflict } from './outcomes'
-import { commitRecordOf, isPessimistic, isRollback, lockedBy, rolledBack } from './outcomes'
+import { commitRecordOf, isPessimistic, lockedBy, rolledBack } from './outcomes'
 import type { TransactionAnswers } from './transaction-request'
 import { markCovered } from '../../../base/coverage-points'
 
 /** Commits all keys, or none. The answer has a timestamp only if they were committed before, at another one. */
-export function decideCommit(
-  { startTs, commitTs: attemptedCommitTs, keys: asked }: TxnCommitRequest,
-  keys: KeyStates,
-): TransactionAnswers['commit'] {
-  const locks = []
-  let commitTs = attemptedCommitTs
-  for (const key of asked) {
-    const state = keys.of(key)
-    const { lock } = state
-    const end = commitRecordOf(state, startTs)
-    let conflict: Conflict | undefined
-    if (lock?.lockTs === startTs) {
-      const { minCommitTs } = lock
-      if (isPessimistic(lock)) conflict = lockedBy(lock)
-      else if (attemptedCommitTs >= minCommitTs) locks.push(lock)
-      else {
-        markCovered('a reader has passed a lock before its commit')
-        conflict = { commitTsExpired: { startTs, attemptedCommitTs, key, minCommitTs } }
-      }
-    } else if (end !== undefined) {
-      if (isRollback(end)) conflict = rolledBack(key, startTs)
-      // DingoDB denies a commit that has another timestamp, so the user would repeat a transaction that has taken effect.
-      else if (end.commitTs !== attemptedCommitTs) commitTs = end.commitTs
-    } else if (lock !== undefined) conflict = lockedBy(lock)
-    else conflict = { txnNotFound: { startTs, key } }
-    if (conflict !== undefined) return { txnResult: conflict }
+export function decideCommit(request: TxnCommitRequest, keys: KeyStates): TransactionAnswers['commit'] {
+  const { startTs, commitTs } = request
+  const found = request.keys.map((key) => progressOnKey(keys.of(key), startTs))
+  for (const progress of found) {
+    const txnResult = obstacleToCommit(progress, request)
+    if (txnResult !== undefined) return { txnResult }
   }
-  for (const lock of new Set(locks)) keys.commit(lock, attemptedCommitTs)
-  return commitTs === attemptedCommitTs ? {} : { commitTs }
+  const locks = found.filter((each) => each.phase === 'prewritten').map(({ lock }) => lock)
+  for (const lock of new Set(locks)) keys.commit(lock, commitTs)
+  // DingoDB denies a commit that has another timestamp, so the user would repeat a transaction that has taken effect.
+  const earlier = found.filter((each) => each.phase === 'committed').findLast((each) => each.commitTs !== commitTs)
+  return earlier === undefined ? {} : { commitTs: earlier.commitTs }
+}
+
+function obstacleToCommit(progress: KeyProgress, { startTs, commitTs }: TxnCommitRequest): Conflict | undefined {
+  const { key } = progress
+  switch (progress.phase) {
+    case 'absent':
+      return progress.otherLock === undefined ? { txnNotFound: { startTs, key } } : lockedBy(progress.otherLock)
+    case 'reserved':
+      return lockedBy(progress.lock)
+    case 'prewritten': {
+      const { minCommitTs } = progress.lock
+      if (commitTs >= minCommitTs) return undefined
+      markCovered('a reader has passed a lock before its commit')
+      return { commitTsExpired: { startTs, attemptedCommitTs: commitTs, key, minCommitTs } }
+    }
+    case 'committed':
+      return undefined
+    case 'rolled-back':
+      return rolledBack(key, startTs)
+  }
 }
 
 /**
@@ -50,12 +55,9 @@ export function mayBeForgotten(
   keys: KeyStates,
   safePoint: bigint,
 ): boolean {
-  const isUnknown = (state: KeyState) => {
-    const end = commitRecordOf(state, startTs)
-    // A rollback proves nothing: a late reader writes one if it finds no record.
-    return state.lock?.lockTs !== startTs && (end === undefined || isRollback(end))
-  }
-  return commitTs <= safePoint && asked.some((key) => isUnknown(keys.of(key)))
+  // A rollback proves nothing: a late reader writes one if it finds no record.
+  const isUnknown = ({ phase }: KeyProgress) => phase === 'absent' || phase === 'rolled-back'
+  return commitTs <= safePoint && asked.some((key) => isUnknown(progressOnKey(keys.of(key), startTs)))
 }
 
 /**

@@ -1,4 +1,5 @@
 import type {
+  LockInfo,
   TxnCheckSecondaryLocksRequest,
   TxnCheckTxnStatusRequest,
   TxnHeartBeatRequest,
@@ -6,44 +7,56 @@ import type {
 import { Action } from '../../rpc/generated/dingodb/store_pb'
 import { compareBytes } from '../../../base/bytes/bytes'
 import { LOGICAL_BITS } from '../../model/keys/timestamp'
+import { progressOnKey } from './key-progress'
 import type { KeyStates } from './key-states'
-import { commitRecordOf, commitTsOf, isPessimistic, isRollback, lockedBy } from './outcomes'
+import { commitTsOf, lockedBy } from './outcomes'
 import type { TransactionAnswers } from './transaction-request'
 import { markCovered } from '../../../base/coverage-points'
 
+type Status = Pick<TransactionAnswers['checkTxnStatus'], 'txnResult' | 'commitTs' | 'lockTtl' | 'action'>
+
 /** Whether a transaction is alive, asked at its primary key. Rolls it back if its time is over. */
-export function decideStatus(request: TxnCheckTxnStatusRequest, keys: KeyStates): TransactionAnswers['checkTxnStatus'] {
-  const { primaryKey: key, lockTs: startTs, callerStartTs, currentTs, forceSyncCommit, rollbackIfNotExist } = request
-  const state = keys.of(key)
-  const { lock } = state
+export function decideStatus(request: TxnCheckTxnStatusRequest, keys: KeyStates): Status {
+  const { primaryKey, lockTs: startTs } = request
+  const state = keys.of(primaryKey)
   // DingoDB looks at the lock first. If one was set after the commit and expires, others roll back the remaining keys.
   const commitTs = commitTsOf(state, startTs)
-  if (commitTs !== undefined) return { commitTs, action: Action.LockNotExistDoNothing }
-  if (lock?.lockTs !== startTs) {
-    const end = commitRecordOf(state, startTs)
-    if (end === undefined && !rollbackIfNotExist) return { txnResult: { txnNotFound: { startTs, primaryKey: key } } }
-    // A late prewrite must fail.
-    if (end === undefined) {
+  const progress = commitTs === undefined ? progressOnKey(state, startTs) : ({ phase: 'committed', commitTs } as const)
+  switch (progress.phase) {
+    case 'absent':
+      if (!request.rollbackIfNotExist) return { txnResult: { txnNotFound: { startTs, primaryKey } } }
       markCovered('a transaction is ended before its first lock')
-      keys.rollBack(key, startTs)
-    }
-    return { action: Action.LockNotExistRollback }
+      // A late prewrite must fail.
+      keys.rollBack(primaryKey, startTs)
+      return { action: Action.LockNotExistRollback }
+    case 'reserved':
+      return { txnResult: lockedBy(progress.lock), ...statusOfLock(progress.lock, request, keys) }
+    case 'prewritten':
+      return statusOfLock(progress.lock, request, keys)
+    case 'committed':
+      return { commitTs: progress.commitTs, action: Action.LockNotExistDoNothing }
+    case 'rolled-back':
+      return { action: Action.LockNotExistRollback }
   }
+}
+
+/** Ends the transaction or postpones its commit, so that the caller need not wait, if this lock alone can decide that. */
+function statusOfLock(lock: LockInfo, request: TxnCheckTxnStatusRequest, keys: KeyStates): Status {
+  const { callerStartTs, currentTs, forceSyncCommit } = request
+  const { key, lockTs, lockTtl } = lock
+  const isExpiredAt = (ts: bigint) => ts >> LOGICAL_BITS > lockTtl
   if (compareBytes(lock.primaryLock, key) !== 0) return { txnResult: { primaryMismatch: { lockInfo: lock } } }
   // Its secondary keys may already say that it is committed.
   if (lock.useAsyncCommit && !forceSyncCommit) return { txnResult: lockedBy(lock) }
-  const { lockTtl } = lock
-  const found = isPessimistic(lock) ? { txnResult: lockedBy(lock) } : {}
-  if (lockTtl < currentTs >> LOGICAL_BITS) {
+  if (isExpiredAt(currentTs)) {
     markCovered('the lock of a client that is gone expires')
-    keys.rollBack(key, startTs)
-    return { ...found, action: Action.TTLExpireRollback }
+    keys.rollBack(key, lockTs)
+    return { action: Action.TTLExpireRollback }
   }
   // DingoDB also moves the commit past a reader from the far future. The writer then keeps its locks and tries for ever.
-  const isFromFuture = callerStartTs > currentTs && callerStartTs >> LOGICAL_BITS > lockTtl
-  if (isFromFuture || lock.minCommitTs >= callerStartTs) return { ...found, lockTtl }
+  if (isExpiredAt(callerStartTs) || lock.minCommitTs >= callerStartTs) return { lockTtl }
   keys.lock({ ...lock, minCommitTs: callerStartTs })
-  return { ...found, lockTtl, action: Action.MinCommitTSPushed }
+  return { lockTtl, action: Action.MinCommitTSPushed }
 }
 
 /** Prolongs a lock. */
@@ -66,21 +79,23 @@ export function decideSecondaryLocks(
   { keys: asked, startTs }: TxnCheckSecondaryLocksRequest,
   keys: KeyStates,
 ): TransactionAnswers['checkSecondaryLocks'] {
-  const locks = []
-  for (const key of asked) {
-    const state = keys.of(key)
-    const { lock } = state
-    if (lock?.lockTs === startTs) {
-      if (isPessimistic(lock)) return { locks, txnResult: lockedBy(lock) }
-      locks.push(lock)
-      continue
-    }
-    const end = commitRecordOf(state, startTs)
-    if (end !== undefined) return isRollback(end) ? { locks } : { locks, commitTs: end.commitTs }
-    markCovered('an asynchronous commit is ended before its last lock')
-    keys.rollBack(key, startTs)
-    return { locks, txnResult: { txnNotFound: { startTs, primaryKey: key } } }
+  const found = asked.map((key) => progressOnKey(keys.of(key), startTs))
+  const deciding = found.find((each) => each.phase !== 'prewritten')
+  const before = deciding === undefined ? found : found.slice(0, found.indexOf(deciding))
+  const locks = before.filter((each) => each.phase === 'prewritten').map(({ lock }) => lock)
+  switch (deciding?.phase) {
+    case undefined:
+      markCovered('the locks of an asynchronous commit decide about it')
+      return { locks }
+    case 'absent':
+      markCovered('an asynchronous commit is ended before its last lock')
+      keys.rollBack(deciding.key, startTs)
+      return { locks, txnResult: { txnNotFound: { startTs, primaryKey: deciding.key } } }
+    case 'reserved':
+      return { locks, txnResult: lockedBy(deciding.lock) }
+    case 'committed':
+      return { locks, commitTs: deciding.commitTs }
+    case 'rolled-back':
+      return { locks }
   }
-  markCovered('the locks of an asynchronous commit decide about it')
-  return { locks }
 }

@@ -1,0 +1,34 @@
+// On each of its keys, a transaction of Percolator goes from `absent` through `prewritten` to `committed`. A pessimistic
+// one is `reserved` before it is prewritten. Until it has committed, it can become `rolled-back`.
+//
+// Three requests depend mainly on this progress. DingoDB's clients expect these effects:
+//
+//   progress      commit              status of the primary key    check of a secondary key
+//   absent        refused             rolled back, if so asked     rolled back
+//   reserved      refused             alive until it expires       undecided
+//   prewritten    committed, if late  alive until it expires       counts towards the commit
+//                 enough for readers
+//   committed     nothing to do       reported                     reported
+//   rolled-back   refused             reported                     reported
+
+import type { LockInfo } from '../../rpc/generated/dingodb/store_pb'
+import type { KeyState } from './key-states'
+import { commitRecordOf, isPessimistic, isRollback } from './outcomes'
+
+/** Says how far one transaction has come on one key. */
+export type KeyProgress = { readonly key: Uint8Array } & (
+  | { readonly phase: 'absent'; readonly otherLock: LockInfo | undefined }
+  | { readonly phase: 'reserved'; readonly lock: LockInfo }
+  | { readonly phase: 'prewritten'; readonly lock: LockInfo }
+  | { readonly phase: 'committed'; readonly commitTs: bigint }
+  | { readonly phase: 'rolled-back' }
+)
+
+/** Returns the progress of a transaction. If a late request has locked the key after the transaction's end, the lock counts. */
+export function progressOnKey(state: KeyState, startTs: bigint): KeyProgress {
+  const { key, lock } = state
+  if (lock?.lockTs === startTs) return { key, phase: isPessimistic(lock) ? 'reserved' : 'prewritten', lock }
+  const end = commitRecordOf(state, startTs)
+  if (end === undefined) return { key, phase: 'absent', otherLock: lock }
+  return isRollback(end) ? { key, phase: 'rolled-back' } : { key, phase: 'committed', commitTs: end.commitTs }
+}
