@@ -5,7 +5,8 @@
 // deleted vector is only marked, because its links still lead the way.
 //
 // See Malkov and Yashunin, "Efficient and robust approximate nearest neighbor search using Hierarchical Navigable Small
-// World graphs", 2016.
+// World graphs", 2016. Some ideas beyond the paper are those of its authors' library hnswlib: marks for deleted
+// vectors, a new mark for the visited slots of each search, and keeping all neighbours while there are few.
 
 import { assert } from '../../base/errors/assert'
 import { compareAll, nearestFirst } from './compare-all'
