@@ -4,7 +4,7 @@ import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/l
 import type { LessonProgress } from '../../../src-main/tools/lessons/lesson'
 import type { HistoryEvent } from '../../../src-main/app/session/cluster-history'
 import { tableJobKindOf } from '../../../src-main/database/tracing/common/table-steps'
-import type { Heartbeat, Moment, News, Situation } from './moment'
+import type { ShownHeartbeat, Moment, News, Situation } from './moment'
 import { inRaftOrder, isLedByOther, isNews, isOnlyHeartbeat } from './moment'
 import { MomentTimeline } from './moment-timeline'
 import type { RequestMoment } from './request-moment'
@@ -35,7 +35,7 @@ interface RecorderClock {
 export class MomentRecorder {
   readonly timeline = new MomentTimeline(() => this.#add(undefined))
   /** The last heartbeat of each receiver. Heartbeats are not part of any moment. */
-  readonly heartbeats = shallowRef<ReadonlyMap<number, Heartbeat>>(new Map())
+  readonly heartbeats = shallowRef<ReadonlyMap<number, ShownHeartbeat>>(new Map())
   readonly #clock: RecorderClock
   readonly #gathering = useTimeoutFn(() => this.#update(), GATHER_MS, { immediate: false })
   #present = nothing

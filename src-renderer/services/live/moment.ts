@@ -49,7 +49,7 @@ export interface Moment {
 export type Situation = Omit<Moment, 'id' | 'atMs' | 'news'>
 
 /** A heartbeat that a follower has received. */
-export interface Heartbeat {
+export interface ShownHeartbeat {
   readonly from: number
   /** The number of heartbeats that the follower has received so far. */
   readonly count: number

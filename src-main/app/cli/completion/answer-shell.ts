@@ -4,7 +4,7 @@ import { typedWords } from '../../../base/strings/shell-words'
 import type { CommandWorld } from '../command'
 import { exitStatus } from '../command'
 import { screenOptions } from '../help'
-import type { Candidate, NameLookup, NameQuestion, WordCompletion } from './complete-words'
+import type { CompletionCandidate, NameLookup, NameQuestion, WordCompletion } from './complete-words'
 import { completeArguments, completeWords } from './complete-words'
 
 /** Bash's COMP_TYPE when it only lists the candidates. */
@@ -51,7 +51,7 @@ function completeOutside(
   return completeArguments(screens, words.slice(0, -1), words.at(-1) ?? '', later, undefined)
 }
 
-async function lookUp(question: NameQuestion, world: CommandWorld): Promise<readonly Candidate[]> {
+async function lookUp(question: NameQuestion, world: CommandWorld): Promise<readonly CompletionCandidate[]> {
   if (question.kind === 'connection') {
     const saved = await world.savedConnections()
     return saved.map(({ name, coordinators }) => ({ word: name, description: coordinators.join(', ') }))
@@ -80,7 +80,7 @@ function bashWord(
 }
 
 /** Bash has no descriptions of its own, but shows any text that it gets. */
-function bashList(candidates: readonly Candidate[], typed: TypedLine, replaced: string): readonly string[] {
+function bashList(candidates: readonly CompletionCandidate[], typed: TypedLine, replaced: string): readonly string[] {
   const words = candidates.map(({ word }) => bashWord(word, typed, replaced) ?? word)
   const width = maxOf(words.map((word) => word.length))
   return candidates.map(({ description }, index) => {
@@ -92,7 +92,7 @@ function bashList(candidates: readonly Candidate[], typed: TypedLine, replaced: 
 }
 
 /** Formats a candidate for zsh's `_describe`, which quotes the word when it inserts it. */
-function zshLine({ word, description }: Candidate): string {
+function zshLine({ word, description }: CompletionCandidate): string {
   const name = word.replace(/[\\:]/g, '\\$&')
   return description === '' ? name : `${name}:${description.replaceAll('\\', '\\\\')}`
 }

@@ -16,7 +16,7 @@ import type { TableReader } from '../tables/find-table'
 import { findTable, fullName, shortName } from '../tables/find-table'
 import { readByRegion } from '../rows/pairs-by-region'
 import { shownRow } from '../tables/table-rows'
-import type { Candidate, NameQuestion } from './complete-words'
+import type { CompletionCandidate, NameQuestion } from './complete-words'
 
 const MOST_KEYS = 100
 /** See {@link sampleKeys}. */
@@ -27,7 +27,7 @@ export async function clusterNames(
   reader: TableReader,
   question: NameQuestion,
   signal: AbortSignal,
-): Promise<readonly Candidate[]> {
+): Promise<readonly CompletionCandidate[]> {
   switch (question.kind) {
     case 'table':
       return tableNames(reader, question)
@@ -46,7 +46,10 @@ export async function clusterNames(
   }
 }
 
-async function tableNames(reader: TableReader, { typed, options }: NameQuestion): Promise<readonly Candidate[]> {
+async function tableNames(
+  reader: TableReader,
+  { typed, options }: NameQuestion,
+): Promise<readonly CompletionCandidate[]> {
   const { tables, vectorTables } = await reader.catalogue()
   const schema = options.text('schema')
   const named = (description: string) => (table: Pick<CatalogueTable, 'schema' | 'name'>) => {
@@ -64,7 +67,7 @@ async function storeNames(
   reader: TableReader,
   { typed, region = '' }: NameQuestion,
   signal: AbortSignal,
-): Promise<readonly Candidate[]> {
+): Promise<readonly CompletionCandidate[]> {
   const { inspection, regions } = reader.client()
   const [stores, tag] = await Promise.all([inspection.stores({ signal }), inspection.versionTag({ signal })])
   const hasRoles = stores.some((store) => roleOfStore(store) !== 'store')
@@ -87,7 +90,7 @@ async function keyNames(
   reader: TableReader,
   { typed, options }: NameQuestion,
   signal: AbortSignal,
-): Promise<readonly Candidate[]> {
+): Promise<readonly CompletionCandidate[]> {
   const isHex = options.flag('hex')
   const { keys, table, decode } = await keyWords(reader, options, signal, findTable)
   const columns = isHex || table?.rows === undefined ? undefined : table

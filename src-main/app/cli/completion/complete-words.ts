@@ -6,7 +6,7 @@ import type { Option } from '../options'
 import { helpOption, ParsedOptions } from '../options'
 
 /** A word that Tab can insert. Neither text has control characters, but a shell must still quote the word. */
-export interface Candidate {
+export interface CompletionCandidate {
   readonly word: string
   /** One line; may be empty. */
   readonly description: string
@@ -15,7 +15,7 @@ export interface Candidate {
 /** The completions for one word. */
 export interface WordCompletion {
   /** Each replaces the whole word, and begins with it. */
-  readonly candidates: readonly Candidate[]
+  readonly candidates: readonly CompletionCandidate[]
   /** Set if the name of a file or folder fits, too. */
   readonly paths?: 'files' | 'folders' | undefined
 }
@@ -35,7 +35,7 @@ export interface NameQuestion {
  * Looks up names to suggest, as `clusterNames` does. Its answer may have names that do not fit, or are hostile. Its
  * errors are ignored.
  */
-export type NameLookup = (question: NameQuestion) => Promise<readonly Candidate[]>
+export type NameLookup = (question: NameQuestion) => Promise<readonly CompletionCandidate[]>
 
 /** The arguments that a command accepts. */
 type Arguments = Pick<ListedCommand, 'path' | 'words'> & { load(): Promise<{ readonly options: readonly Option[] }> }
@@ -68,7 +68,7 @@ export async function completeWords(
   return { candidates: [...fitting(next, typed), ...candidates], paths }
 }
 
-function nextCommandWords(before: readonly string[]): readonly Candidate[] {
+function nextCommandWords(before: readonly string[]): readonly CompletionCandidate[] {
   const following = commands.filter(({ path }) => before.every((word, index) => path[index] === word))
   const names = new Set(following.flatMap(({ path }) => path[before.length] ?? []))
   return [...names].map((word) => {
@@ -202,7 +202,7 @@ function valueOfWord({ path: [group, verb] }: Arguments, placeholder: string): V
 const placeholdersOf = ({ words }: Arguments): readonly string[] => words.split(' | ')[0]?.match(/[^ [\]]+/g) ?? []
 
 /** Leaves out words with control characters: escaped, they would be other names. */
-function fitting(candidates: readonly Candidate[], typed: string): readonly Candidate[] {
+function fitting(candidates: readonly CompletionCandidate[], typed: string): readonly CompletionCandidate[] {
   const begun = candidates.filter(({ word }) => word.startsWith(typed) && word.length <= MOST_WORD_CHARACTERS)
   return (
     [...new Map(begun.map((each) => [each.word, each])).values()]

@@ -3,7 +3,7 @@ import { unlessInterrupted } from '../command'
 import { withClient } from '../connection'
 import type { ParsedOptions } from '../options'
 import { clusterNames } from './cluster-names'
-import type { Candidate, NameQuestion } from './complete-words'
+import type { CompletionCandidate, NameQuestion } from './complete-words'
 
 /** The wait for names is long enough for a cluster on another continent. The user cannot type meanwhile. */
 const MOST_WAIT_MS = 1_000
@@ -18,7 +18,7 @@ export function lookUpNames(
   world: CommandWorld,
   options: ParsedOptions,
   question: NameQuestion,
-): Promise<readonly Candidate[]> {
+): Promise<readonly CompletionCandidate[]> {
   const late = new AbortController()
   const { signal } = late
   const startTimer = () => world.clock.setTimer(MOST_WAIT_MS, () => late.abort())
