@@ -186,17 +186,15 @@ export class CoordinatorNode {
       ...(this.#lostBeforeTerm === undefined && {
         initialMembers: {
           voters: coordinators.map(({ id }) => id).sort((left, right) => left - right),
-          votersOutgoing: [],
+          oldVoters: [],
           learners: [],
-          learnersNext: [],
-          autoLeave: false,
         },
       }),
       lostBeforeTerm: this.#lostBeforeTerm,
       settings: { readMode: this.#settings.usesLeases ? 'lease' : 'safe' },
       observer: {
         roleChanged: ({ role }, term) => {
-          this.#duties?.roleChanged(role === 'StateLeader' ? term : 0)
+          this.#duties?.roleChanged(role === 'leader' ? term : 0)
         },
         failed: (error) => {
           this.#failed(error)

@@ -19,7 +19,7 @@ export interface Breakpoint {
   readonly regionId: number | undefined
   readonly operation: OperationName | undefined
   readonly keys: KeyScope | undefined
-  /** The type of a Raft message, such as `MsgApp` or `MsgAppResp`. */
+  /** The type of a Raft message, such as `AppendEntries` or `AppendEntriesReply`. */
   readonly messageType: string | undefined
   /** See condition.ts; empty for none. */
   readonly condition: string

@@ -1,6 +1,7 @@
 import { SandboxError } from '../../base/errors/sandbox-error'
 import { text } from '../../words/database/text'
 import { nodeNameOf, parseNodeName } from '../model/node-number'
+import { breakpointMessageTypes } from './common/raft-message-types'
 
 /** The facts that a condition can compare; undefined where one does not apply. */
 export interface StageFacts {
@@ -13,7 +14,7 @@ export interface StageFacts {
   readonly key: string | undefined
   readonly index: number | undefined
   readonly term: number | undefined
-  /** The type of the Raft message, such as `MsgApp`. */
+  /** The type of the Raft message, such as `AppendEntries`. */
   readonly message: string | undefined
   /** The other end of a message. */
   readonly peer: string | undefined
@@ -114,6 +115,9 @@ class ConditionParser {
     if (comparison === 'startsWith' && typeof value !== 'string') {
       throw conditionError(this.#source, valueToken, 'text')
     }
+    if (name === 'message' && !namesMessageType(comparison, String(value))) {
+      throw conditionError(this.#source, valueToken, 'message')
+    }
     const isOfNode = (name === 'node' || name === 'peer') && (comparison === '==' || comparison === '!=')
     const nodeId = isOfNode ? parseNodeName(String(value)) : undefined
     return compare(name, comparison, nodeId === undefined ? value : nodeNameOf(nodeId))
@@ -135,6 +139,11 @@ class ConditionParser {
     if (this.#takes(kind, text)) return
     throw conditionError(this.#source, this.#peek(), kind === 'end' ? 'end' : 'parenthesis')
   }
+}
+
+/** With an unknown name, such as one of another Raft library, a breakpoint would silently never pause. */
+function namesMessageType(comparison: Comparison, value: string): boolean {
+  return breakpointMessageTypes.some((type) => (comparison === 'startsWith' ? type.startsWith(value) : type === value))
 }
 
 function compare(name: FactName, comparison: Comparison, value: string | number): BreakpointCondition {
@@ -184,7 +193,7 @@ function tokensOf(source: string): readonly Token[] {
   return tokens
 }
 
-export type ExpectedInCondition = 'name' | 'comparison' | 'value' | 'text' | 'parenthesis' | 'sign' | 'end'
+export type ExpectedInCondition = 'name' | 'comparison' | 'value' | 'text' | 'message' | 'parenthesis' | 'sign' | 'end'
 
 export interface ConditionProblem {
   /** Offset in the text, from 0. */

@@ -10,7 +10,7 @@ import type { RaftEvent } from '../../database/raft/core/model/event'
 import type { Entry } from '../../database/raft/core/model/entry'
 import type { Message } from '../../database/raft/core/model/message'
 import type { NodeId } from '../../database/raft/core/model/node-id'
-import type { RaftStatus } from '../../database/raft/core/status'
+import type { RaftStatus } from '../../database/raft/core/model/status'
 import type { LogUpdate, RaftLogStore } from '../../database/raft/log/raft-log-store'
 import type { RaftNodeManager } from '../../database/raft/node/raft-node-manager'
 import type { PeerMessage } from '../../database/raft/transport/peer-message'
@@ -158,7 +158,7 @@ export class RunRecorder implements RunObserver {
     if (this.#part === undefined || peerMessage.kind !== 'raft' || peerMessage.regionId === META_REGION_ID) return
     const message = describeMessage(from, to, peerMessage.message, this.#event)
     if (message === undefined) return
-    const [first] = peerMessage.message.entries
+    const first = peerMessage.message.type === 'AppendEntries' ? peerMessage.message.entries[0] : undefined
     this.#recordSent({ ...message, entry: first && this.#describe(first) }, peerMessage.regionId, this.#part)
   }
 
@@ -201,7 +201,7 @@ export class RunRecorder implements RunObserver {
   leaderOf(regionId: number): number {
     const leaders = [...this.#managers.values()]
       .flatMap((manager) => manager.find(regionId)?.lastStatus ?? [])
-      .filter(({ role }) => role === 'StateLeader')
+      .filter(({ role }) => role === 'leader')
     // An old leader may not know yet that it was replaced.
     return leaders.toSorted((one, other) => other.term - one.term)[0]?.id ?? 0
   }
@@ -270,7 +270,7 @@ export class RunRecorder implements RunObserver {
     const savedIndex = Math.min(most, track.log?.savedIndex ?? Infinity)
     const claimedIndex = savedIndex < claimed.savedIndex ? claimed.savedIndex : undefined
     if (savedIndex < claimed.lastIndex) this.#unsynced.add(track)
-    const voterIds = status.configuration.voters.incoming.map(nodeOfMember)
+    const voterIds = status.membership.voters.map(nodeOfMember)
     const state = { ...claimed, savedIndex, claimedIndex, voterIds }
     const text = JSON.stringify(state)
     if (event === undefined && text === track.last) return
@@ -386,10 +386,30 @@ const linkOf = (from: NodeId, to: NodeId, regionId: number): string =>
 
 /** Undefined for messages that are not recorded, such as heartbeats. */
 function describeMessage(from: NodeId, to: NodeId, message: Message, sentAt: number): RecordedMessage | undefined {
-  const { term, index, reject, entries } = message
   const kind = messageKind(message)
   if (kind === undefined) return undefined
-  const first = kind === 'entries' ? index + 1 : index
-  const lastIndex = entries.length > 1 ? index + entries.length : undefined
-  return { kind, from, to, index: first, lastIndex, term, isRefusal: reject, sentAt, arrivedAt: undefined }
+  const plain = { kind, from, to, index: 0, lastIndex: undefined, term: message.term, isRefusal: false }
+  return { ...plain, ...detailsOf(message), sentAt, arrivedAt: undefined }
+}
+
+function detailsOf(message: Message): Partial<RecordedMessage> {
+  switch (message.type) {
+    case 'AppendEntries': {
+      const { prevLogIndex, entries } = message
+      return { index: prevLogIndex + 1, lastIndex: entries.length > 1 ? prevLogIndex + entries.length : undefined }
+    }
+    case 'AppendEntriesReply':
+      return message.success ? { index: message.matchIndex } : { index: message.prevLogIndex, isRefusal: true }
+    case 'RequestVote':
+      return { index: message.lastLogIndex }
+    case 'RequestVoteReply':
+      return { isRefusal: !message.voteGranted }
+    // A pre-vote is shown with the term that it is about.
+    case 'PreVote':
+      return { index: message.lastLogIndex, term: message.term + 1 }
+    case 'PreVoteReply':
+      return message.voteGranted ? { term: message.term + 1 } : { isRefusal: true }
+    default:
+      return {}
+  }
 }

@@ -391,7 +391,7 @@ export class LessonRun implements LessonPlace {
     this.#receiverId = this.#cluster.nodeOf(role)
     const peer = this.#parts.host.nodes().find(({ nodeId }) => nodeId === this.#receiverId)
     const condition = `peer == '${peer?.name ?? ''}'`
-    return this.#addBreakpoint({ stage: 'raft.send', messageType: 'MsgApp', regionId: this.regionId, condition })
+    return this.#addBreakpoint({ stage: 'raft.send', messageType: 'AppendEntries', regionId: this.regionId, condition })
   }
 
   async #addBreakpoint(breakpoint: Partial<Breakpoint>): Promise<void> {

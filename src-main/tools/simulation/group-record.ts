@@ -1,5 +1,5 @@
-import type { ConfState } from '../../database/raft/core/model/conf-state'
-import { NO_MEMBERS } from '../../database/raft/core/model/conf-state'
+import type { Membership } from '../../database/raft/core/model/membership'
+import { NO_MEMBERS } from '../../database/raft/core/model/membership'
 import type { EntryId } from '../../database/raft/core/model/entry'
 import type { NodeId } from '../../database/raft/core/model/node-id'
 import { CommittedHistory } from './committed-history'
@@ -28,8 +28,8 @@ export class GroupRecord {
   }
 
   /** The membership at the node that has applied most entries. */
-  get confState(): ConfState {
-    return this.#foremost?.confState ?? NO_MEMBERS
+  get membership(): Membership {
+    return this.#foremost?.membership ?? NO_MEMBERS
   }
 
   /** Whether any log may have a change of membership after this index, committed or not. */
@@ -38,7 +38,7 @@ export class GroupRecord {
       if (log === undefined || log.lastIndex <= index) return false
       const entries =
         log.firstIndex <= index + 1 ? log.cachedEntries(index + 1, log.lastIndex + 1, Infinity) : undefined
-      return entries?.every(({ type }) => type === 'EntryNormal') !== true
+      return entries?.every(({ type }) => type === 'command') !== true
     })
   }
 

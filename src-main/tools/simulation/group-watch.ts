@@ -1,8 +1,8 @@
-import type { ConfState } from '../../database/raft/core/model/conf-state'
+import type { Membership } from '../../database/raft/core/model/membership'
 import type { Entry, EntryId } from '../../database/raft/core/model/entry'
 import type { Message } from '../../database/raft/core/model/message'
 import type { NodeId } from '../../database/raft/core/model/node-id'
-import type { Role } from '../../database/raft/core/ready'
+import type { Role } from '../../database/raft/core/model/status'
 import type { LogUpdate, RaftLogStore } from '../../database/raft/log/raft-log-store'
 import type { AppliedState } from '../../database/raft/node/state-machine'
 import type { RaftNodeObserver } from '../../database/raft/node/raft-node-options'
@@ -111,8 +111,8 @@ export class GroupWatch {
       roleChanged: whileCurrent(({ role }, term) => {
         this.#roleChanged(node, role, term)
       }),
-      membershipChanged: whileCurrent((confState) => {
-        this.#membershipChanged(node, confState)
+      membershipChanged: whileCurrent((membership) => {
+        this.#membershipChanged(node, membership)
       }),
       applied: whileCurrent((entries, results) => {
         this.#applied(node, entries, results)
@@ -125,10 +125,10 @@ export class GroupWatch {
 
   #nodeStarted(node: NodeRecord, applied: AppliedState): void {
     node.isRunning = true
-    node.role = 'StateFollower'
+    node.role = 'follower'
     node.applied = applied.last.index
     node.commit = Math.max(node.commit, applied.last.index)
-    node.confState = applied.confState
+    node.membership = applied.membership
     this.#trace.event('started', node.id, applied.last.index)
   }
 
@@ -136,14 +136,14 @@ export class GroupWatch {
     for (const changes of this.#listeners.roleChanges) changes(node, role, term)
     node.role = role
     node.term = Math.max(node.term, term)
-    if (role === 'StateLeader') node.lastLedTerm = term
+    if (role === 'leader') node.lastLedTerm = term
     this.#trace.event(role, node.id, term)
   }
 
-  #membershipChanged(node: NodeRecord, confState: ConfState): void {
-    for (const changes of this.#listeners.membershipChanges) changes(node, confState)
-    node.confState = confState
-    this.#trace.event('membership', node.id, confState.voters.length)
+  #membershipChanged(node: NodeRecord, membership: Membership): void {
+    for (const changes of this.#listeners.membershipChanges) changes(node, membership)
+    node.membership = membership
+    this.#trace.event('membership', node.id, membership.voters.length)
   }
 
   #committed(node: NodeRecord, index: number): void {

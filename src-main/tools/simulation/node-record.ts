@@ -1,11 +1,12 @@
 import { maxOf } from '../../base/collections'
-import type { ConfState } from '../../database/raft/core/model/conf-state'
-import { NO_MEMBERS } from '../../database/raft/core/model/conf-state'
-import type { HardState } from '../../database/raft/core/log/storage'
-import { EMPTY_HARD_STATE } from '../../database/raft/core/log/storage'
+import type { Membership } from '../../database/raft/core/model/membership'
+import { NO_MEMBERS } from '../../database/raft/core/model/membership'
+import type { HardState } from '../../database/raft/core/model/storage'
 import type { NodeId } from '../../database/raft/core/model/node-id'
-import type { Role } from '../../database/raft/core/ready'
+import type { Role } from '../../database/raft/core/model/status'
 import type { CheckedLog } from './checked-log'
+
+const EMPTY_HARD_STATE: HardState = { term: 0, vote: 0, commit: 0 }
 
 /** The observed state of a node over all its runs. */
 export class NodeRecord {
@@ -13,7 +14,7 @@ export class NodeRecord {
   /** The node's log. If the node is down, this is that of its last run, whose durable part still counts. */
   log: CheckedLog | undefined
   isRunning = false
-  role: Role = 'StateFollower'
+  role: Role = 'follower'
   /** The node's term, which outlasts its restarts. */
   term = 0
   /** The last term in which the node has led, over all its runs; 0 if there is none. */
@@ -22,7 +23,7 @@ export class NodeRecord {
   commit = 0
   /** The applied index since the node last started. */
   applied = 0
-  confState: ConfState = NO_MEMBERS
+  membership: Membership = NO_MEMBERS
   /** The hard state that the last completed sync has covered. */
   durableHardState: HardState = EMPTY_HARD_STATE
   /** The last index that the last completed sync has covered. */
@@ -39,7 +40,7 @@ export class NodeRecord {
   }
 
   get isLeader(): boolean {
-    return this.isRunning && this.role === 'StateLeader'
+    return this.isRunning && this.role === 'leader'
   }
 
   /** 0 after the end of the log, undefined before its start. */
@@ -77,7 +78,7 @@ export class NodeRecord {
     this.unsyncedFrom = Number.POSITIVE_INFINITY
     this.commit = 0
     this.applied = 0
-    this.confState = NO_MEMBERS
+    this.membership = NO_MEMBERS
   }
 }
 

@@ -1,9 +1,9 @@
-import type { ConfState } from '../../database/raft/core/model/conf-state'
+import type { Membership } from '../../database/raft/core/model/membership'
 import type { NodeId } from '../../database/raft/core/model/node-id'
 
 /** Whether the nodes for which `holds` is true are a quorum. In a joint membership, both halves need a majority. */
-export function isQuorum(confState: ConfState, holds: (id: NodeId) => boolean): boolean {
-  return hasMajority(confState.voters, holds) && hasMajority(confState.votersOutgoing, holds)
+export function isQuorum(membership: Membership, holds: (id: NodeId) => boolean): boolean {
+  return hasMajority(membership.voters, holds) && hasMajority(membership.oldVoters, holds)
 }
 
 /** The outgoing half is empty outside joint memberships. */

@@ -1,6 +1,7 @@
 import { counted } from '../../base/strings/counted'
 import type { DiskEvent, SimulatedClock } from '../../base/env/simulated'
 import type { NodeId } from '../../database/raft/core/model/node-id'
+import { wireValuesOf } from '../../database/raft/transport/raft-message-codec'
 import type { PeerMessage } from '../../database/raft/transport/peer-message'
 import type { LocalMessage } from '../../database/rpc/local/local-message'
 import { TraceHash } from './trace-hash'
@@ -80,14 +81,11 @@ export class RunTrace {
 
   #hashMessage(message: PeerMessage): void {
     if (message.kind === 'raft') {
-      const { type, term, index, logTerm, commit, entries, reject } = message.message
-      this.#hash.text(type)
-      this.#hash.number(term)
-      this.#hash.number(index)
-      this.#hash.number(logTerm)
-      this.#hash.number(commit)
-      this.#hash.number(entries.length)
-      this.#hash.number(reject ? 1 : 0)
+      const raft = message.message
+      this.#hash.text(raft.type)
+      this.#hash.number(raft.term)
+      for (const value of wireValuesOf(raft)) this.#hash.number(value)
+      if (raft.type === 'AppendEntries') this.#hash.number(raft.entries.length)
     } else if (message.kind === 'heartbeats') {
       this.#hash.text(message.areAnswers ? 'heartbeat-answers' : 'heartbeats')
       for (const number of message.beats) this.#hash.number(number)
@@ -110,9 +108,11 @@ function describe(peerMessage: PeerMessage): string {
   if (peerMessage.kind === 'heartbeats') {
     return `${peerMessage.areAnswers ? 'heartbeat answers' : 'heartbeats'} ${peerMessage.beats.join(' ')}`
   }
-  const { type, term, index, logTerm, commit, entries, reject } = peerMessage.message
-  const numbers = [`term ${String(term)}`, `index ${String(index)}/${String(logTerm)}`, `commit ${String(commit)}`]
-  if (entries.length > 0) numbers.push(counted(entries.length, 'entry', 'entries'))
-  if (reject) numbers.push('rejected')
-  return `${type} ${numbers.join(', ')}`
+  const { message } = peerMessage
+  const fields = Object.entries(message)
+    .filter(([name, value]) => name !== 'from' && name !== 'to' && ['number', 'boolean'].includes(typeof value))
+    .map(([name, value]) => `${name} ${String(value)}`)
+  if (message.type === 'AppendEntries') fields.push(counted(message.entries.length, 'entry', 'entries'))
+  if (message.type === 'InstallSnapshot') fields.push(`up to entry ${String(message.snapshot.index)}`)
+  return `${message.type} ${fields.join(', ')}`
 }

@@ -39,16 +39,3 @@ const operations = {
 } as const satisfies Readonly<Record<OperationName, 'write' | 'read' | 'transaction' | 'change'>>
 
 export const allOperations = Object.keys(operations) as readonly OperationName[]
-
-export const breakpointMessageTypes = [
-  'MsgApp',
-  'MsgAppResp',
-  'MsgHeartbeat',
-  'MsgHeartbeatResp',
-  'MsgVote',
-  'MsgVoteResp',
-  'MsgPreVote',
-  'MsgPreVoteResp',
-  'MsgSnap',
-  'MsgTimeoutNow',
-] as const

@@ -6,12 +6,12 @@ import { useI18n } from 'vue-i18n'
 import type { LinkShape } from './stage-layout'
 
 /** The heartbeats on one link: a heart for each that arrives, or a moon while the region sleeps. */
-const { link, count, isAsleep } = defineProps<{
+const { link, count, isQuiescent } = defineProps<{
   link: LinkShape
   colour: string
   /** Grows with each heartbeat. */
   count: number
-  isAsleep: boolean
+  isQuiescent: boolean
   /** Whether there is no room for a word. */
   isSmall: boolean
 }>()
@@ -56,7 +56,7 @@ const way = computed(() =>
   >
     <Heart :size="11" fill="currentColor" aria-hidden="true" />
   </span>
-  <span v-else-if="isAsleep" class="asleep small quiet nowrap" :style="way" :title="t('live.asleep.text')">
+  <span v-else-if="isQuiescent" class="asleep small quiet nowrap" :style="way" :title="t('live.asleep.text')">
     <Moon :size="12" aria-hidden="true" /><template v-if="!isSmall">{{ t('live.asleep.name') }}</template>
   </span>
 </template>

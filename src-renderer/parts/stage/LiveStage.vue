@@ -236,12 +236,12 @@ function endLine(): void {
             :height="layout.height"
           />
           <HeartbeatMark
-            v-for="{ from, to, link, count, isAsleep } in shownHeartbeats"
+            v-for="{ from, to, link, count, isQuiescent } in shownHeartbeats"
             :key="`${from}-${to}`"
             :link="link"
             :colour="colourOf(from)"
             :count="count"
-            :is-asleep="isAsleep"
+            :is-quiescent="isQuiescent"
             :is-small="stores.length > 3"
           />
           <StageClient v-if="request" :request="request" :layout="outline" />

@@ -50,6 +50,8 @@ export function useLiveWords(names?: NodeNames) {
     const store = nameOf(storeId)
     switch (event?.kind) {
       case 'election-timeout':
+        // Its timer has restarted since it last heard from a leader, so the length of the silence is unknown.
+        if (moment.leaderId === 0) return t('live.event.stillNoLeader', { store })
         return t('live.event.electionTimeout', { store, time: formatSeconds(silentMs, locale.value) })
       case 'asked-to-lead':
         return t('live.event.askedToLead', { store, leader: nameOf(event.leader) })

@@ -55,7 +55,7 @@ export interface StageHeartbeat {
   readonly to: number
   /** Grows with each one that arrives. */
   readonly count: number
-  readonly isAsleep: boolean
+  readonly isQuiescent: boolean
 }
 
 export interface StageMessageView {

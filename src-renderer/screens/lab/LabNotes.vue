@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ruleNames } from '../../../src-main/tools/lab/common/lab-rules'
 import { runAction } from '../../services/commands/run-command'
@@ -38,6 +38,9 @@ const missed = computed(() => {
   const what = kind && t(`lab.sight.${kind}`, { node: nameOf(Number(subject) || 0) })
   return what === undefined ? t('lab.maybeMissed') : t('lab.missed', { what })
 })
+/** The run for which the user has closed the warning. The tab with the rules still has it. */
+const warnedRunId = ref<number>()
+const isDifferent = computed(() => lab.branch?.isDifferent === true && lab.view?.runId !== warnedRunId.value)
 </script>
 
 <template>
@@ -47,6 +50,9 @@ const missed = computed(() => {
     </LabNote>
     <LabNote v-if="missed" :text="missed">
       <ActionButton @click="lab.missed = undefined">{{ t('action.close') }}</ActionButton>
+    </LabNote>
+    <LabNote v-else-if="isDifferent" :text="t('lab.isDifferent')">
+      <ActionButton @click="warnedRunId = lab.view?.runId">{{ t('action.close') }}</ActionButton>
     </LabNote>
     <LabNote
       v-if="lab.view?.run?.pausedAfter !== undefined"

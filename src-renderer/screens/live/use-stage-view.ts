@@ -295,15 +295,15 @@ export function useStageView(region: LiveRegion, actions: Pick<LiveRequest, 'act
   const heartbeats = computed<readonly StageHeartbeat[]>(() => {
     if (!live.isNow) return []
     const followers = stage.replicas.value.filter(({ role }) => role !== 'leader')
-    const isAsleep =
+    const isQuiescent =
       stage.leader.value !== undefined &&
       live.shown?.request?.step === undefined &&
       storeIds.value.every(stage.isRunning) &&
-      followers.every((each) => each.isAsleep === true)
+      followers.every((each) => each.isQuiescent === true)
     return followers.flatMap(({ storeId: to }) => {
       const last = live.heartbeats.get(to)
       if (last === undefined || !stage.isRunning(to) || !stage.isRunning(last.from)) return []
-      return isCut(last.from, to) ? [] : [{ ...last, to, isAsleep }]
+      return isCut(last.from, to) ? [] : [{ ...last, to, isQuiescent }]
     })
   })
 

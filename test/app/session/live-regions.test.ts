@@ -35,12 +35,12 @@ describe('LiveRegions', () => {
       return counts().map((count, at) => count > (before[at] ?? 0))
     }
     expect(await receivers()).toEqual([true, true])
-    await cluster.until(() => followers.every((storeId) => cluster.now(storeId)?.isAsleep === true))
+    await cluster.until(() => followers.every((storeId) => cluster.now(storeId)?.isQuiescent === true))
     expect(await receivers()).toEqual([false, false])
     await cluster.run(cluster.host.faults.disconnectLink(leaderId, cutOff))
     await cluster.put('grace', '2')
     expect(await receivers()).toEqual([false, true])
-    expect(cluster.now(followers[1] ?? 0)?.isAsleep).toBe(false)
+    expect(cluster.now(followers[1] ?? 0)?.isQuiescent).toBe(false)
   })
 
   it('reports the election after the leader was killed, with every vote', async () => {

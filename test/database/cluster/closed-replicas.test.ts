@@ -19,6 +19,8 @@ async function restartedCluster() {
   // Until the followers have applied everything.
   await cluster.run(cluster.env.clock.sleep(20_000))
   await cluster.run(Promise.all(STORES.map((store) => cluster.host.stopNode(store))))
+  // A simulated restart takes no time, so the leader's last heartbeat could arrive afterwards and open the replicas.
+  await cluster.run(cluster.env.clock.sleep(100))
   await cluster.run(Promise.all(STORES.map((store) => cluster.host.startNode(store))))
   await cluster.run(cluster.env.clock.sleep(20_000))
   return { cluster, regionId }

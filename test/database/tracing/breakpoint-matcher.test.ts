@@ -14,7 +14,7 @@ const moment: StageMoment = {
   key: bytes('user-42'),
   index: 7,
   term: 2,
-  messageType: 'MsgApp',
+  messageType: 'AppendEntries',
   peerName: 'store-2',
 }
 const begin = (...prefixes: string[]) => ({ prefixes: prefixes.map(bytes), table: undefined })
@@ -31,7 +31,7 @@ describe('BreakpointMatcher', () => {
     [{ stage: 'raft.send' }, { stage: 'raft.ack' }],
     [{ regionId: 80001 }, { regionId: 80002 }],
     [{ operation: 'KvPut' }, { operation: 'KvGet' }],
-    [{ messageType: 'MsgApp' }, { messageType: 'MsgAppResp' }],
+    [{ messageType: 'AppendEntries' }, { messageType: 'AppendEntriesReply' }],
     [{ keys: begin('user-') }, { keys: begin('users') }],
     [{ keys: begin('x', 'user-') }, { keys: begin('x', 'users', 'user-1-and-more-than-there-is') }],
     [{ condition: 'index > 6' }, { condition: 'index > 7' }],
@@ -50,7 +50,10 @@ describe('BreakpointMatcher', () => {
   })
 
   it('a disabled breakpoint keeps its count and matches nothing', () => {
-    const counted = { ...newBreakpoint({ stage: 'raft.send', messageType: 'MsgApp', hitCount: 2 }), breakpointId: 'g' }
+    const counted = {
+      ...newBreakpoint({ stage: 'raft.send', messageType: 'AppendEntries', hitCount: 2 }),
+      breakpointId: 'g',
+    }
     const matcher = new BreakpointMatcher(1)
     matcher.set([counted])
     expect(matcher.match(moment)).toBeUndefined()
@@ -59,7 +62,7 @@ describe('BreakpointMatcher', () => {
     expect(matcher.takeHits()).toEqual([['g', 1]])
     expect(matcher.isArmed).toBe(false)
     expect(matcher.mayStop('KvPut', 80001, undefined)).toBe(false)
-    expect(matcher.mayStopMessage('MsgApp')).toBe(false)
+    expect(matcher.mayStopMessage('AppendEntries')).toBe(false)
     matcher.set([counted])
     expect(matcher.match(moment)?.breakpointId).toBe('g')
   })
@@ -70,7 +73,7 @@ describe('BreakpointMatcher', () => {
     { nodeId: 1 },
     { regionId: 80001 },
     { operation: 'KvPut' },
-    { messageType: 'MsgApp' },
+    { messageType: 'AppendEntries' },
     { keys: begin('user-4') },
     { keys: undefined },
   ])('a breakpoint restarts its count when it matches other stages: %j', (fields) => {
@@ -91,7 +94,7 @@ describe('BreakpointMatcher', () => {
   })
 
   it('a breakpoint for a message type matches untraced messages, unless it is for an operation', () => {
-    expect(armed({ messageType: 'MsgHeartbeat' }).mayStopMessage('MsgHeartbeat')).toBe(true)
-    expect(armed({ messageType: 'MsgHeartbeat', operation: 'KvPut' }).mayStopMessage('MsgHeartbeat')).toBe(false)
+    expect(armed({ messageType: 'Heartbeat' }).mayStopMessage('Heartbeat')).toBe(true)
+    expect(armed({ messageType: 'Heartbeat', operation: 'KvPut' }).mayStopMessage('Heartbeat')).toBe(false)
   })
 })

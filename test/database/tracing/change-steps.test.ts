@@ -78,6 +78,7 @@ describe('steps through changes of a region', () => {
     await cluster.run(client.regions.setStores(cluster.regionId, storeIds.slice(0, 2), { wait: true }))
     const steps = await stepsOf('AddPeer', (options) => client.regions.setStores(cluster.regionId, storeIds, options))
     expect(steps.indexOf('create-replica')).toBeLessThan(steps.indexOf('catch-up'))
+    expect(steps).toContain('send-snapshot')
     expect(steps.lastIndexOf('catch-up')).toBeLessThan(steps.lastIndexOf('members'))
     expect(steps.length).toBeLessThan(30)
   })

@@ -46,9 +46,9 @@ describe('breakpoint conditions', () => {
   })
 
   it('a condition is false if the stage lacks the compared fact, also with !=', () => {
-    expect(holds("message == 'MsgApp'")).toBe(false)
-    expect(holds("message != 'MsgApp'")).toBe(false)
-    expect(holds("!(message == 'MsgApp')")).toBe(true)
+    expect(holds("message == 'AppendEntries'")).toBe(false)
+    expect(holds("message != 'AppendEntries'")).toBe(false)
+    expect(holds("!(message == 'AppendEntries')")).toBe(true)
   })
 
   it('a condition that compares a number with a text is false', () => {
@@ -67,6 +67,9 @@ describe('breakpoint conditions', () => {
     ['index = 10', 6],
     ['index > 10 ; drop', 11],
     ['key startsWith 3', 15],
+    ["message == 'MsgApp'", 11],
+    ["message != 'Append'", 11],
+    ["message startsWith 'Msg'", 19],
     ["node == 'store", 8],
   ])('refuses the invalid condition "%s" with the position of the error', (condition, at) => {
     let thrown: unknown
@@ -83,6 +86,7 @@ describe('breakpoint conditions', () => {
     expect(conditionProblem('index > 10 && noode == 1')).toEqual({ at: 14, expected: 'name' })
     expect(conditionProblem('(index > 10')).toEqual({ at: 11, expected: 'parenthesis' })
     expect(conditionProblem('index > 10')).toBeUndefined()
+    expect(conditionProblem("message startsWith 'Append'")).toBeUndefined()
     expect(conditionProblem('')).toBeUndefined()
   })
 })

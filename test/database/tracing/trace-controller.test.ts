@@ -234,6 +234,14 @@ describe('breakpoints', () => {
     expect(harness.controller.state.isFrozen).toBe(false)
   })
 
+  it('refuses a breakpoint for a type of message that does not exist', async () => {
+    const { controller } = new TracingHarness()
+    await expect(controller.addBreakpoint(newBreakpoint({ messageType: 'MsgApp' }))).rejects.toThrow(
+      'no Raft message of the type MsgApp',
+    )
+    expect(controller.state.breakpoints).toEqual([])
+  })
+
   it('refuses a breakpoint with an invalid condition', async () => {
     const harness = new TracingHarness()
     await expect(harness.controller.addBreakpoint(newBreakpoint({ condition: 'index >' }))).rejects.toMatchObject({
@@ -545,11 +553,11 @@ describe('paused messages', () => {
     const harness = new TracingHarness()
     const node = harness.addNode(1)
     harness.controller.watch()
-    await harness.controller.addBreakpoint(newBreakpoint({ messageType: 'MsgHeartbeat' }))
+    await harness.controller.addBreakpoint(newBreakpoint({ messageType: 'Heartbeat' }))
     await harness.controller.addBreakpoint(newBreakpoint({ stage: 'storage.kvPut' }))
-    expect(node.agent.wantsMessage('MsgHeartbeat')).toBe(true)
-    expect(node.agent.wantsMessage('MsgApp')).toBe(false)
-    const message = described({ peerId: 2, messageType: 'MsgHeartbeat', messageId: 'h' })
+    expect(node.agent.wantsMessage('Heartbeat')).toBe(true)
+    expect(node.agent.wantsMessage('AppendEntries')).toBe(false)
+    const message = described({ peerId: 2, messageType: 'Heartbeat', messageId: 'h' })
     const outcome = watched(node.agent.enterMessage(80001, 'raft.send', message).held)
     begin(node).enter('storage.kvPut', described())
     await harness.settle()

@@ -1,4 +1,4 @@
-import type { Role } from '../../../src-main/database/raft/core/ready'
+import type { Role } from '../../../src-main/database/raft/core/model/status'
 import type { Claim, Claims, Said } from './claim'
 import type { TrueReplica } from './true-run'
 import type { Truth } from './truth'
@@ -15,7 +15,7 @@ const replica =
 function shownBy(truth: Truth, store: unknown): TrueReplica | undefined {
   const last = truth.replica(store)
   if (last === undefined || truth.isOpen(store)) return last
-  return truth.reopened(store) ?? { ...last, role: 'StateFollower' }
+  return truth.reopened(store) ?? { ...last, role: 'follower' }
 }
 
 const role = (wanted: Role, isLearner = false) =>
@@ -49,11 +49,11 @@ const tile =
 
 /** The texts on the card of a store: its role, its line, and the tiles of its log. */
 export const cardClaims: Claims = {
-  'live.role.leader': role('StateLeader'),
-  'live.role.candidate': role('StateCandidate'),
-  'live.role.pre-candidate': role('StatePreCandidate'),
-  'live.role.follower': role('StateFollower'),
-  'live.role.learner': role('StateFollower', true),
+  'live.role.leader': role('leader'),
+  'live.role.candidate': role('candidate'),
+  'live.role.pre-candidate': role('pre-candidate'),
+  'live.role.follower': role('follower'),
+  'live.role.learner': role('follower', true),
   'live.state.starting': state('starting'),
   'live.state.killed': state('killed'),
   'live.state.paused': state('paused'),
@@ -61,7 +61,7 @@ export const cardClaims: Claims = {
   'live.state.stopped': state('stopped'),
   'lab.oldLeader': replica(
     (own, { card }, truth) =>
-      truth.node(card)?.state === 'running' && own.role === 'StateLeader' && own.term < (truth.leader?.term ?? 0),
+      truth.node(card)?.state === 'running' && own.role === 'leader' && own.term < (truth.leader?.term ?? 0),
   ),
   'lab.noRole': state('running'),
   'lab.powerCut': ({ card }, truth) => truth.node(card)?.hasLostPower === true,
@@ -69,8 +69,7 @@ export const cardClaims: Claims = {
   'live.brokenDisk.hang': ({ card }, truth) => truth.node(card)?.diskFault === 'hang',
   'live.brokenDisk.fail': ({ card }, truth) => truth.node(card)?.diskFault === 'fail',
   'live.term': replica(({ term }, said) => term === said['term']),
-  'live.ledTerm': ({ card, term }, truth) =>
-    truth.ever(card, (then) => then.role === 'StateLeader' && then.term === term),
+  'live.ledTerm': ({ card, term }, truth) => truth.ever(card, (then) => then.role === 'leader' && then.term === term),
   'live.needsVotes': replica(({ voters }, { count }) => count === Math.floor(voters.length / 2) + 1),
 
   'live.line.notRunning': ({ card }, truth) => truth.node(card)?.state !== 'running',
@@ -85,8 +84,8 @@ export const cardClaims: Claims = {
     return count === (truth.leader?.last ?? Math.max(...lasts)) - last
   }),
   'live.line.votes': replica(({ votedFor }, { store }) => votedFor === idOf(store)),
-  'live.line.wouldVote': (said, truth) => wasAsked(truth, said, 'MsgPreVote'),
-  'live.line.refuses': (said, truth) => wasAsked(truth, said, 'MsgPreVote', 'MsgVote'),
+  'live.line.wouldVote': (said, truth) => wasAsked(truth, said, 'PreVote'),
+  'live.line.refuses': (said, truth) => wasAsked(truth, said, 'PreVote', 'RequestVote'),
   'live.line.noEntry': replica(({ last }, { index }, truth) =>
     truth.replicas.some((other) => other.last === Number(index) - 1 && other.last < last),
   ),

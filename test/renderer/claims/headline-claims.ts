@@ -15,7 +15,7 @@ const happened =
 const requests = ({ store, candidate }: Said, truth: Truth) =>
   truth
     .sent(candidate, store)
-    .filter(({ raft, arrivedAt }) => ['MsgVote', 'MsgPreVote'].includes(raft.type) && arrivedAt <= truth.event)
+    .filter(({ raft, arrivedAt }) => ['RequestVote', 'PreVote'].includes(raft.type) && arrivedAt <= truth.event)
     .map(({ raft }) => raft)
 
 const isUp = (state: string | undefined) => state === 'running' || state === 'paused'
@@ -46,7 +46,7 @@ export const headlineClaims: Claims = {
     const isSaved = (state: TrueReplica | undefined) => (state?.durable ?? 0) >= Number(index)
     return truth.ever(node, isSaved) || (!truth.isOpen(node) && isSaved(truth.reopened(node)))
   },
-  'live.passed.committed': happened(({ role, committed }, { index }) => role === 'StateLeader' && committed === index),
+  'live.passed.committed': happened(({ role, committed }, { index }) => role === 'leader' && committed === index),
   'lab.lostEntries': ({ node, index }, truth) => {
     const isLost = (state: TrueReplica | undefined, before: TrueReplica | undefined) =>
       state !== undefined &&
@@ -61,29 +61,27 @@ export const headlineClaims: Claims = {
   'lab.restarted': ({ node }, truth) => isUp(truth.node(node)?.state) && (truth.node(node)?.life ?? 0) > 1,
 
   'live.event.preVoteRequested': happened(
-    ({ role, term }, said) => role === 'StatePreCandidate' && term + 1 === said['term'],
+    ({ role, term }, said) => role === 'pre-candidate' && term + 1 === said['term'],
   ),
   'live.event.votesRequested': happened(
     ({ term, votedFor, storeId }, said) => term === said['term'] && votedFor === storeId,
   ),
-  'live.event.preVoteGranted': (said, truth) => requests(said, truth).some(({ type }) => type === 'MsgPreVote'),
+  'live.event.preVoteGranted': (said, truth) => requests(said, truth).some(({ type }) => type === 'PreVote'),
   'live.event.voteGranted': happened(({ votedFor }, { candidate }) => votedFor === idOf(candidate)),
   'live.event.refused.already-voted': happened(
     ({ term, votedFor }, said) => term === said['term'] && ![0, idOf(said['candidate'])].includes(votedFor),
   ),
   'live.event.refused.log-behind': (said, truth) =>
-    requests(said, truth).some(({ index, logTerm }) =>
+    requests(said, truth).some(({ index, lastLogTerm }) =>
       truth.ever(said['store'], ({ last, storeId }) => {
-        const lastTerm = truth.entry(storeId, last)?.term ?? logTerm
-        return lastTerm > logTerm || (lastTerm === logTerm && last > index)
+        const lastTerm = truth.entry(storeId, last)?.term ?? lastLogTerm
+        return lastTerm > lastLogTerm || (lastTerm === lastLogTerm && last > index)
       }),
     ),
-  'live.event.elected': happened(({ role, term }, said) => role === 'StateLeader' && term === said['term']),
-  'live.event.steppedDown': happened(
-    ({ role }, _said, before) => before?.role === 'StateLeader' && role !== 'StateLeader',
-  ),
+  'live.event.elected': happened(({ role, term }, said) => role === 'leader' && term === said['term']),
+  'live.event.steppedDown': happened(({ role }, _said, before) => before?.role === 'leader' && role !== 'leader'),
   'live.event.askedToLead': ({ leader, store }, truth) =>
-    truth.sent(leader, store).some(({ raft }) => raft.type === 'MsgTimeoutNow'),
+    truth.sent(leader, store).some(({ raft }) => raft.type === 'TimeoutNow'),
   'live.event.entriesReplaced': happened(
     (_state, { from, to }, before) => before !== undefined && before.last === to && before.committed < Number(from),
   ),

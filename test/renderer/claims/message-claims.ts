@@ -7,10 +7,11 @@ import { idOf } from './truth'
 type Test = (message: RaftMessage, said: Said) => boolean
 
 const carries = ({ type, entries }: RaftMessage, first: unknown, last = first) =>
-  type === 'MsgApp' && entries[0]?.index === first && entries.at(-1)?.index === last
-const confirms: Test = ({ type, reject, index }, said) => type === 'MsgAppResp' && !reject && index === said['index']
-const asks: Test = ({ type }) => type === 'MsgVote' || type === 'MsgPreVote'
-const votes: Test = ({ type }) => type === 'MsgVoteResp' || type === 'MsgPreVoteResp'
+  type === 'AppendEntries' && entries[0]?.index === first && entries.at(-1)?.index === last
+const confirms: Test = ({ type, isRefusal, index }, said) =>
+  type === 'AppendEntriesReply' && !isRefusal && index === said['index']
+const asks: Test = ({ type }) => type === 'RequestVote' || type === 'PreVote'
+const votes: Test = ({ type }) => type === 'RequestVoteReply' || type === 'PreVoteReply'
 
 /** Such a message has left, and has not arrived. */
 const envelope =
@@ -48,19 +49,19 @@ export const messageClaims: Claims = {
   'lab.story.entries': envelope((message, { from, to }) => carries(message, from, to)),
   'live.message.saved': envelope(confirms),
   'live.voteForMe': envelope((message, said) => asks(message, said) && message.term === said['term']),
-  'live.yes': envelope((message, said) => votes(message, said) && !message.reject),
-  'live.no': envelope(({ reject }) => reject),
-  'lab.on.lead': envelope(({ type }) => type === 'MsgTimeoutNow'),
-  'lab.on.snapshot': envelope(({ type }) => type === 'MsgSnap'),
+  'live.yes': envelope((message, said) => votes(message, said) && !message.isRefusal),
+  'live.no': envelope(({ isRefusal }) => isRefusal),
+  'lab.on.lead': envelope(({ type }) => type === 'TimeoutNow'),
+  'lab.on.snapshot': envelope(({ type }) => type === 'InstallSnapshot'),
 
   'lab.message.entries': sent((message, { index }) => carries(message, index)),
   'lab.message.severalEntries': sent((message, { index, last }) => carries(message, index, last)),
   'lab.message.saved': sent(confirms),
-  'lab.message.lacks': sent(({ type, reject }) => type === 'MsgAppResp' && reject),
+  'lab.message.lacks': sent(({ type, isRefusal }) => type === 'AppendEntriesReply' && isRefusal),
   'lab.message.ask': sent(asks),
   'lab.message.vote': sent(votes),
-  'lab.message.lead': sent(({ type }) => type === 'MsgTimeoutNow'),
-  'lab.message.snapshot': sent(({ type }) => type === 'MsgSnap'),
+  'lab.message.lead': sent(({ type }) => type === 'TimeoutNow'),
+  'lab.message.snapshot': sent(({ type }) => type === 'InstallSnapshot'),
 
   'live.link.sound': link('sound'),
   'live.link.cut': link('cut'),

@@ -5,6 +5,7 @@ import type { OpenNode } from '../../../src-main/database/cluster/node/node-surr
 import type { ShortEntry } from '../../../src-main/tools/inspection/regions/log-entry'
 import { shortEntry } from '../../../src-main/tools/inspection/regions/log-entry'
 import type { Entry } from '../../../src-main/database/raft/core/model/entry'
+import type { Message } from '../../../src-main/database/raft/core/model/message'
 import type { LogUpdate } from '../../../src-main/database/raft/log/raft-log-store'
 import type { ManagedNode, RaftNodeManager } from '../../../src-main/database/raft/node/raft-node-manager'
 import type { PeerMessage } from '../../../src-main/database/raft/transport/peer-message'
@@ -16,7 +17,7 @@ import type { Action } from '../../../src-main/tools/simulation/cluster/actions'
 import type { KeyValueAnswer } from '../../../src-main/tools/simulation/cluster/clients/key-value-workload'
 import type { Replay } from '../../../src-main/tools/simulation/cluster/replay'
 import type { RunObserver } from '../../../src-main/tools/simulation/cluster/run-observer'
-import type { History, TrueAction, TrueReplica, TrueRun } from './true-run'
+import type { History, RaftMessage, TrueAction, TrueReplica, TrueRun } from './true-run'
 import { valueAt } from './true-run'
 
 const shortOf = (entry: Entry): ShortEntry => shortEntry(create(LogEntrySchema, describeEntry(entry, 0)))
@@ -82,19 +83,18 @@ export class RunWatch implements RunObserver {
   sent(from: number, to: number, message: PeerMessage): void {
     if (message.kind !== 'raft') return
     const { regionId } = message
-    const { type, term, index, logTerm, reject, entries } = message.message
-    const raft = { type, term, index, logTerm, reject, entries: entries.map(shortOf) }
+    const raft = factsOf(message.message)
     this.#run.messages.push({ regionId, from, to, raft, sentAt: this.#event, arrivedAt: Infinity })
   }
 
   received(from: number, to: number, message: PeerMessage): void {
     if (message.kind !== 'raft') return
-    const { type, term, index, reject, entries } = message.message
+    const { type, term, index, isRefusal, entries } = factsOf(message.message)
     const sent = this.#run.messages.findLast(
       ({ raft, ...each }) =>
         each.arrivedAt === Infinity &&
         [each.from === from, each.to === to, each.regionId === message.regionId].every(Boolean) &&
-        [raft.type === type, raft.term === term, raft.index === index, raft.reject === reject].every(Boolean) &&
+        [raft.type === type, raft.term === term, raft.index === index, raft.isRefusal === isRefusal].every(Boolean) &&
         raft.entries.length === entries.length,
     )
     if (sent !== undefined) sent.arrivedAt = this.#event
@@ -161,6 +161,31 @@ export class RunWatch implements RunObserver {
   }
 }
 
+function factsOf(message: Message): RaftMessage {
+  const { type, term } = message
+  const plain = { type, term, senderTerm: term, index: 0, lastLogTerm: 0, isRefusal: false, entries: [] }
+  switch (message.type) {
+    case 'AppendEntries':
+      return { ...plain, index: message.prevLogIndex, entries: message.entries.map(shortOf) }
+    case 'AppendEntriesReply':
+      return {
+        ...plain,
+        index: message.success ? message.matchIndex : message.prevLogIndex,
+        isRefusal: !message.success,
+      }
+    case 'RequestVote':
+      return { ...plain, index: message.lastLogIndex, lastLogTerm: message.lastLogTerm }
+    case 'PreVote':
+      return { ...plain, term: term + 1, index: message.lastLogIndex, lastLogTerm: message.lastLogTerm }
+    case 'RequestVoteReply':
+      return { ...plain, isRefusal: !message.voteGranted }
+    case 'PreVoteReply':
+      return message.voteGranted ? { ...plain, term: term + 1 } : { ...plain, isRefusal: true }
+    default:
+      return plain
+  }
+}
+
 function note<Value>(history: History<Value>, at: number, value: Value): void {
   if (JSON.stringify(value) !== JSON.stringify(history.at(-1)?.value)) history.push({ at, value })
 }
@@ -189,7 +214,7 @@ function historyIn<Value>(histories: Map<number, History<Value>>, id: number): H
 }
 
 function replicaOf({ lastStatus, log: stored }: ManagedNode, life: number): TrueReplica {
-  const { id, role, isLearner, term, vote, log, configuration } = lastStatus
+  const { id, role, isLearner, term, vote, log, membership } = lastStatus
   return {
     storeId: nodeOfMember(id),
     role,
@@ -198,7 +223,7 @@ function replicaOf({ lastStatus, log: stored }: ManagedNode, life: number): True
     votedFor: nodeOfMember(vote),
     life,
     isDeleted: false,
-    voters: [...configuration.voters.incoming].map(nodeOfMember),
+    voters: [...membership.voters].map(nodeOfMember),
     first: log.firstIndex,
     last: log.lastIndex,
     committed: log.committedIndex,

@@ -1,7 +1,7 @@
 import type { ClusterNodeState } from '../../../src-main/database/cluster/cluster-events'
 import type { ShortEntry } from '../../../src-main/tools/inspection/regions/log-entry'
-import type { Message } from '../../../src-main/database/raft/core/model/message'
-import type { Role } from '../../../src-main/database/raft/core/ready'
+import type { MessageType } from '../../../src-main/database/raft/core/model/message'
+import type { Role } from '../../../src-main/database/raft/core/model/status'
 
 /** From its Raft core and its log. The last state stays while the store is down. */
 export interface TrueReplica {
@@ -33,7 +33,17 @@ export interface TrueNode {
   readonly diskFault: string | undefined
 }
 
-export type RaftMessage = Pick<Message, 'type' | 'term' | 'index' | 'logTerm' | 'reject'> & {
+/** The facts about a message that the screens state, in one shape for all types. */
+export interface RaftMessage {
+  readonly type: MessageType
+  /** For a pre-vote and its grant, this is the term that the candidate wants to lead. */
+  readonly term: number
+  readonly senderTerm: number
+  /** The message's `lastLogIndex`, `prevLogIndex` or `matchIndex`, or 0. */
+  readonly index: number
+  /** It is 0 unless the message asks for a vote. */
+  readonly lastLogTerm: number
+  readonly isRefusal: boolean
   readonly entries: readonly ShortEntry[]
 }
 

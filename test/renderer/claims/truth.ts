@@ -38,7 +38,7 @@ export class Truth {
   /** The running one with the highest term. */
   get leader(): TrueReplica | undefined {
     const leaders = this.replicas.filter(
-      ({ role, storeId }) => role === 'StateLeader' && this.node(storeId)?.state === 'running' && this.isOpen(storeId),
+      ({ role, storeId }) => role === 'leader' && this.node(storeId)?.state === 'running' && this.isOpen(storeId),
     )
     return leaders.toSorted((one, other) => other.term - one.term)[0]
   }

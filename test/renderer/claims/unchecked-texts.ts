@@ -33,7 +33,8 @@ export const onlyExplain = idsOf({
     commit.title commit-all.title leader-locks.title leader-applies.title prove-leadership.title read.title
     refuse.title no-answer.title fail.title answer-request.title answer.title followers-lock.title done.title
     plan-change.title send-command.title check-command.title replicate-change.title leave-joint.title
-    save-change.title catch-up.title hand-over.title take-over.title split.title freeze.title unfreeze.title
+    save-change.title catch-up.title send-snapshot.title
+    hand-over.title take-over.title split.title freeze.title unfreeze.title
     merge.title members.title lead.title create-replica.title campaign.title remove-replica.title
     report-change.title decide-merge.title update-map.title finish-change.title running.title
     ask-lock.text ask-commit.text meet-lock.text check.text append-entry.text follower-saves.text

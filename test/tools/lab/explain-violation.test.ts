@@ -96,7 +96,8 @@ const loss = [
 
 it('shows where a committed entry was lost', () => {
   expect(explained(leadsWithout)).toEqual([...loss, '40: S2 leads without entry 3.'])
-  const failed = 'store-2 failed: The Raft core of region 1001 stopped: tocommit(3) is out of range [lastIndex(2)].'
+  const failed =
+    'store-2 failed: The Raft core of region 1001 stopped: This member once had entry 3, but its log now ends at 2.'
   expect(explained(failed)).toEqual([
     ...loss,
     '40: S2 learns that entry 3 is committed, but does not have it, so it stops.',

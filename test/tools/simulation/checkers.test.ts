@@ -17,7 +17,7 @@ import type { NodeRecord } from '../../../src-main/tools/simulation/node-record'
 const entry = (index: number, term: number, text = `${String(index)}/${String(term)}`): Entry => ({
   index,
   term,
-  type: 'EntryNormal',
+  type: 'command',
   data: new TextEncoder().encode(text),
 })
 
@@ -41,11 +41,11 @@ describe('checkers', () => {
     await log.sync()
     node.log = log
     node.isRunning = true
-    node.confState = { voters: [1, 2, 3], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }
+    node.membership = { voters: [1, 2, 3], oldVoters: [], learners: [] }
     return node
   }
   const leads = (node: NodeRecord, term: number): void => {
-    node.role = 'StateLeader'
+    node.role = 'leader'
     node.lastLedTerm = term
   }
   const found = (checker: GroupChecker): boolean => group.violation?.check === checker.name
@@ -54,11 +54,11 @@ describe('checkers', () => {
     const one = await nodeWith(1, [])
     const two = await nodeWith(2, [])
     const checker = new ElectionSafety(group)
-    checker.roleChanges(one, 'StateLeader', 4)
-    checker.roleChanges(one, 'StateLeader', 4)
-    checker.roleChanges(two, 'StateLeader', 5)
+    checker.roleChanges(one, 'leader', 4)
+    checker.roleChanges(one, 'leader', 4)
+    checker.roleChanges(two, 'leader', 5)
     expect(found(checker)).toBe(false)
-    checker.roleChanges(two, 'StateLeader', 4)
+    checker.roleChanges(two, 'leader', 4)
     expect(found(checker)).toBe(true)
   })
 
@@ -88,7 +88,7 @@ describe('checkers', () => {
     await nodeWith(2, [1])
     await nodeWith(3, [])
     leads(one, 1)
-    one.confState = { ...one.confState, voters: [1, 2], votersOutgoing: [1, 3] }
+    one.membership = { ...one.membership, voters: [1, 2], oldVoters: [1, 3] }
     const checker = new CommittedOnQuorum(group)
     checker.commits(one, 1)
     expect(found(checker)).toBe(true)
@@ -127,7 +127,7 @@ describe('checkers', () => {
     const two = await nodeWith(2, [2])
     leads(two, 2)
     const checker = new LeaderCompleteness(group)
-    checker.roleChanges(two, 'StateLeader', 2)
+    checker.roleChanges(two, 'leader', 2)
     expect(found(checker)).toBe(false)
     group.history.append([entry(1, 1)])
     checker.commits(one)
@@ -138,7 +138,7 @@ describe('checkers', () => {
     const late = await nodeWith(2, [2])
     const checker = new LeaderCompleteness(group)
     group.history.append([entry(1, 3)])
-    checker.roleChanges(late, 'StateLeader', 2)
+    checker.roleChanges(late, 'leader', 2)
     expect(found(checker)).toBe(false)
   })
 

@@ -39,8 +39,8 @@ const shortScenario = (mix: FaultMix, flushesOnRequest: boolean): FaultMix => ({
 const LEADER = 1
 const JOINER = 3
 const WANTED = [
-  `node ${String(LEADER)}  StateLeader`,
-  'node 2  StateLeader',
+  `node ${String(LEADER)}  leader`,
+  'node 2  leader',
   `node ${String(LEADER)}  disk rename /raft/`,
   `node ${String(LEADER)}  disk remove /raft/`,
   `node ${String(LEADER)}  disk rename /snapshot/`,

@@ -6,7 +6,7 @@ import { logMutants } from './mutants/log-mutants'
 import { lostDiskMutants } from './mutants/lost-disk-mutants'
 import type { Mutant } from './mutants/mutant'
 import { networkMutants } from './mutants/network-mutants'
-import { sleepMutants } from './mutants/sleep-mutants'
+import { quiescenceMutants } from './mutants/quiescence-mutants'
 import { storageMutants } from './mutants/storage-mutants'
 
 const MAX_SEEDS = 20
@@ -27,7 +27,7 @@ describe('checkers', () => {
     ...storageMutants,
     ...networkMutants,
     ...lostDiskMutants,
-    ...sleepMutants,
+    ...quiescenceMutants,
   ]
 
   it.each(mutants)('notice that $name', async (mutant) => {

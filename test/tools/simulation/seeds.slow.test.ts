@@ -34,8 +34,8 @@ describe('simulateGroup', () => {
     const lines: string[] = []
     const report = await simulateGroup({ seed: 2, events: 1_000, print: (line) => lines.push(line) })
     expect(report.traceHash).toBe((await simulate(2, 1_000)).traceHash)
-    expect(lines.some((line) => /node \d {2}StateLeader \d/.test(line))).toBe(true)
-    expect(lines.some((line) => line.includes('MsgApp term'))).toBe(true)
+    expect(lines.some((line) => /node \d {2}leader \d/.test(line))).toBe(true)
+    expect(lines.some((line) => line.includes('AppendEntries term'))).toBe(true)
     expect(lines.some((line) => line.includes('disk sync /raft/'))).toBe(true)
   })
 })

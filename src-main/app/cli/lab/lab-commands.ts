@@ -135,6 +135,7 @@ const shrinkCommand: Command = {
     const given = await readRun(options, world)
     world.output.progress(`${counted(given.actions.length, 'action', 'actions')} left`)
     const found = await replayRun(given, limitsOf(options, world))
+    for (const line of differenceText(found)) world.output.note(line)
     const shortest = parseRun(
       await shrinkInThreads(world, formatRun({ ...found.run, branches: [] }), (actions) => {
         world.output.progress(`${counted(actions, 'action', 'actions')} left`)
@@ -232,7 +233,10 @@ function summary({ events, virtualMs, traceHash }: Result): string {
 function differenceText({ differsBetween }: ReplayReport): readonly string[] {
   if (differsBetween === undefined) return []
   const events = differsBetween.map(String).join(' and ')
-  return [`This version begins to behave differently between events ${events}.`]
+  return [
+    'Warning: this run was recorded by another version, or edited later. It may no longer show the same result.',
+    `This version begins to behave differently between events ${events}.`,
+  ]
 }
 
 function violationText({ violation, events }: Result): readonly string[] {

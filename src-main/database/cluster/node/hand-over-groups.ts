@@ -11,7 +11,7 @@ export async function handOverGroups(groups: readonly ManagedNode[], clock: Cloc
 async function handOverGroup(group: ManagedNode): Promise<void> {
   const { raftState, stableFollowers } = group.status()
   if (raftState !== 'STATE_LEADER') return
-  const voters = new Set(group.confState.voters)
+  const voters = new Set(group.membership.voters)
   const candidates = [...stableFollowers].filter(([nodeId, { valid }]) => valid && voters.has(nodeId))
   candidates.sort(([, left], [, right]) => right.nextIndex - left.nextIndex)
   const target = candidates[0]?.[0]

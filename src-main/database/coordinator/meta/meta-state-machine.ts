@@ -5,9 +5,11 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/database/text'
 import type { Clock } from '../../../base/env'
 import { inSlices } from '../../../base/env/time/in-slices'
-import type { ConfState } from '../../raft/core/model/conf-state'
+import { fromStoredMembership, toStoredMembership } from '../../raft/common/stored-membership'
+import type { Membership } from '../../raft/core/model/membership'
 import type { Entry } from '../../raft/core/model/entry'
-import type { AppliedState, ApplyBatch, StateMachine, StateMachineSnapshot } from '../../raft/node/state-machine'
+import type { ApplyRequest } from '../../raft/core/model/storage'
+import type { AppliedState, StateMachine, StateMachineSnapshot } from '../../raft/node/state-machine'
 import type { MetaChange, MetaIncrement } from '../../rpc/generated/sandbox/coordinator_meta_pb'
 import { AppliedMetaSchema, MetaIncrementSchema } from '../../rpc/generated/sandbox/coordinator_meta_pb'
 import { messageOf, plainOf } from '../../rpc/messages/plain'
@@ -17,7 +19,7 @@ import { metaKey, metaTables, parseMetaKey } from './meta-table'
 
 const FAMILY = 'meta'
 const APPLIED_KEY = new TextEncoder().encode('APPLIED')
-const NO_MEMBERS: ConfState = { voters: [], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }
+const NO_MEMBERS: Membership = { voters: [], oldVoters: [], learners: [] }
 
 /** The outcome of an entry. `stale`: it was based on an outdated state and changed nothing. `nothing`: it has no increment. */
 export type MetaResult = 'applied' | 'stale' | 'nothing'
@@ -30,7 +32,7 @@ export class MetaStateMachine implements StateMachine<MetaResult> {
   readonly state = new MetaState()
   readonly #engine: RawEngine
   readonly #clock: Pick<Clock, 'atEndOfTurn'>
-  #applied: AppliedState = { last: { index: 0, term: 0 }, confState: NO_MEMBERS }
+  #applied: AppliedState = { last: { index: 0, term: 0 }, membership: NO_MEMBERS }
   #lastIncrementIndex = 0
 
   private constructor(engine: RawEngine, clock: Pick<Clock, 'atEndOfTurn'>) {
@@ -58,7 +60,7 @@ export class MetaStateMachine implements StateMachine<MetaResult> {
   }
 
   /** Readers see the changes and the index only after both are written. */
-  async apply({ entries, confState }: ApplyBatch): Promise<readonly MetaResult[]> {
+  async apply({ entries, membership }: ApplyRequest): Promise<readonly MetaResult[]> {
     const batch = new RawWriteBatch()
     const accepted: MetaIncrement[] = []
     let lastIncrementIndex = this.#lastIncrementIndex
@@ -79,7 +81,7 @@ export class MetaStateMachine implements StateMachine<MetaResult> {
     })
     const last = entries.at(-1)
     if (last === undefined) return results
-    const applied: AppliedState = { last: { index: last.index, term: last.term }, confState }
+    const applied: AppliedState = { last: { index: last.index, term: last.term }, membership }
     batch.put(APPLIED_KEY, encodeApplied(applied, lastIncrementIndex), FAMILY)
     const changes = await this.#decode(accepted.flatMap((increment) => increment.changes))
     await this.#engine.write(batch)
@@ -134,12 +136,12 @@ export class MetaStateMachine implements StateMachine<MetaResult> {
 
   async #load(): Promise<void> {
     this.state.clear()
-    this.#applied = { last: { index: 0, term: 0 }, confState: NO_MEMBERS }
+    this.#applied = { last: { index: 0, term: 0 }, membership: NO_MEMBERS }
     this.#lastIncrementIndex = 0
     const stored = await this.#engine.get(APPLIED_KEY, { columnFamily: FAMILY })
     if (stored === undefined) return
     const { index, term, lastIncrementIndex, membership } = plainOf(fromBinary(AppliedMetaSchema, stored))
-    this.#applied = { last: { index, term }, confState: membership ?? NO_MEMBERS }
+    this.#applied = { last: { index, term }, membership: fromStoredMembership(membership) }
     this.#lastIncrementIndex = lastIncrementIndex
     for await (const { key, value } of this.#engine.iterate({ columnFamily: FAMILY })) {
       const row = parseMetaKey(key)
@@ -152,7 +154,7 @@ export class MetaStateMachine implements StateMachine<MetaResult> {
 const keyOf = ({ key, textKey }: MetaChange): MetaKey => (textKey === '' ? Number(key) : textKey)
 
 function incrementOf(entry: Entry): MetaIncrement | undefined {
-  if (entry.type !== 'EntryNormal' || entry.data.length === 0) return undefined
+  if (entry.type !== 'command' || entry.data.length === 0) return undefined
   const increment = fromBinary(MetaIncrementSchema, entry.data)
   for (const { table } of increment.changes) {
     if (!metaTables.some(({ prefix }) => prefix === table)) throw unknownTable(table)
@@ -168,10 +170,10 @@ function unknownTable(prefix: string): SandboxError {
   })
 }
 
-function encodeApplied({ last, confState }: AppliedState, lastIncrementIndex: number): Uint8Array {
+function encodeApplied({ last, membership }: AppliedState, lastIncrementIndex: number): Uint8Array {
   return toBinary(
     AppliedMetaSchema,
-    messageOf(AppliedMetaSchema, { ...last, lastIncrementIndex, membership: confState }),
+    messageOf(AppliedMetaSchema, { ...last, lastIncrementIndex, membership: toStoredMembership(membership) }),
   )
 }
 

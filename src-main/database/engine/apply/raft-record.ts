@@ -1,7 +1,12 @@
 import { fromBinary } from '@bufbuild/protobuf'
 import type { AppliedState } from '../../raft/node/state-machine'
 import { RaftMetaSchema } from '../../rpc/generated/sandbox/storage_pb'
-import { confStateSize, writeConfState } from '../../raft/common/encode-conf-state'
+import {
+  fromStoredMembership,
+  storedMembershipSize,
+  toStoredMembership,
+  writeStoredMembership,
+} from '../../raft/common/stored-membership'
 import { rangeCovers, rangesOverlap } from '../../model/key-range'
 import {
   bytesFieldSize,
@@ -34,7 +39,7 @@ export interface RaftRecord extends VersionBounds {
 export const EMPTY_RECORD: RaftRecord = {
   applied: {
     last: { index: 0, term: 0 },
-    confState: { voters: [], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false },
+    membership: { voters: [], oldVoters: [], learners: [] },
   },
   maxAppliedTs: 0n,
   maxEndingTs: 0n,
@@ -64,8 +69,9 @@ export async function readRecords(reader: RawReader, regionIds: readonly number[
  */
 export function encodeRaftRecord(regionId: number, record: RaftRecord): Uint8Array {
   const { maxAppliedTs, maxEndingTs, safePoint } = record
-  const { last, confState } = record.applied
-  const membershipSize = confStateSize(confState)
+  const { last } = record.applied
+  const membership = toStoredMembership(record.applied.membership)
+  const membershipSize = storedMembershipSize(membership)
   const writer = new ProtobufWriter(
     new Uint8Array(
       numberFieldSize(regionId) +
@@ -82,7 +88,7 @@ export function encodeRaftRecord(regionId: number, record: RaftRecord): Uint8Arr
   writer.number(2, last.term)
   writer.number(3, last.index)
   writer.begin(MEMBERSHIP_FIELD, membershipSize)
-  writeConfState(writer, confState)
+  writeStoredMembership(writer, membership)
   writer.bigint(MAX_APPLIED_TS_FIELD, maxAppliedTs)
   writer.optionalBigint(MAX_ENDING_TS_FIELD, maxEndingTs)
   writer.bigint(SAFE_POINT_FIELD, safePoint)
@@ -95,14 +101,7 @@ function decodeRecord(bytes: Uint8Array): RaftRecord {
   const record = fromBinary(RaftMetaSchema, bytes)
   const { term, appliedIndex, membership } = record
   const last = { index: Number(appliedIndex), term: Number(term) }
-  const confState = {
-    voters: (membership?.voters ?? []).map(Number),
-    votersOutgoing: (membership?.votersOutgoing ?? []).map(Number),
-    learners: (membership?.learners ?? []).map(Number),
-    learnersNext: (membership?.learnersNext ?? []).map(Number),
-    autoLeave: membership?.autoLeave ?? false,
-  }
-  return { applied: { last, confState }, ...versionBoundsOf(record) }
+  return { applied: { last, membership: fromStoredMembership(membership) }, ...versionBoundsOf(record) }
 }
 
 /** Without `max_ending_ts`, any version may be a tombstone. */

@@ -79,8 +79,8 @@ export class ClosedReplicas implements ClosedNodes {
     const replica = this.#replicas.get(regionId)
     if (replica === undefined) return undefined
     const { region, record } = replica
-    const { last, confState } = record.applied
-    if (confState.voters[0] !== this.#memberIn(region)) return undefined
+    const { last, membership } = record.applied
+    if (membership.voters[0] !== this.#memberIn(region)) return undefined
     replica.collector ??= createCollector(rawEngine, region.range, {
       bounds: () => record,
       appliedIndex: () => last.index,
@@ -145,14 +145,14 @@ export class ClosedReplicas implements ClosedNodes {
 
   /** Whether the replica votes, has applied all entries, and no change of the region waits for its group. */
   #isIdle(region: Replica, { applied }: RaftRecord, { positions }: StoredReplica): boolean {
-    const { last, confState } = applied
+    const { last, membership } = applied
     // After a lost disk, it first needs an entry of a later leader.
     const mayVote = last.term >= (region.lostBeforeTerm ?? 0)
     if (region.frozen !== undefined || !mayVote || last.index === 0) return false
     const isApplied = positions.lastIndex === last.index && positions.term(last.index) === last.term
-    const isJoint = confState.votersOutgoing.length > 0 || confState.learnersNext.length > 0
-    const isVoter = confState.voters.includes(this.#memberIn(region))
-    const isRecorded = samePeers(membersOf(region), peersOf(confState))
+    const isJoint = membership.oldVoters.length > 0
+    const isVoter = membership.voters.includes(this.#memberIn(region))
+    const isRecorded = samePeers(membersOf(region), peersOf(membership))
     return isApplied && !isJoint && isVoter && isRecorded
   }
 

@@ -1,7 +1,7 @@
 import { maxOf } from '../../../base/collections'
 import { text } from '../../../words/database/text'
 import type { Clock } from '../../../base/env'
-import type { ConfChangeSingle, ConfChangeType } from '../../raft/core/model/conf-change'
+import type { MemberChange } from '../../raft/core/model/membership-change'
 import type { NodeId } from '../../raft/core/model/node-id'
 import type { RaftNode } from '../../raft/node/raft-node'
 import { noBytes } from '../../../base/bytes/bytes'
@@ -30,7 +30,7 @@ interface ChangingReplica {
     | 'id'
     | 'regionId'
     | 'traceMembership'
-    | 'confState'
+    | 'membership'
     | 'coreStatus'
     | 'proposeMembershipChange'
     | 'transferLeadership'
@@ -78,14 +78,14 @@ export class PeerChange {
     const { regionId, node, leadership } = this.#replica
     if (!this.#options.mayContinue()) throw changeRefused(regionId)
     if (!leadership.isReady) throw notLeader(regionId, leadership.leader)
-    const { voters, votersOutgoing, learners, learnersNext } = node.confState
+    const { voters, oldVoters, learners } = node.membership
     // The group leaves a joint configuration by itself.
-    if (votersOutgoing.length > 0) return this.#pause()
+    if (oldVoters.length > 0) return this.#pause()
     const target = this.#target
-    const all = [...voters, ...learners, ...learnersNext]
+    const all = [...voters, ...learners]
     const unknown = [...target.voters, ...target.learners].filter((id) => !all.includes(id))
     // One after the other: each is a change without a joint configuration.
-    if (unknown[0] !== undefined) return this.#propose('ConfChangeAddLearnerNode', [unknown[0]]) // @stage raft.addLearner
+    if (unknown[0] !== undefined) return this.#propose('learner', [unknown[0]]) // @stage raft.addLearner
     const promoted = target.voters.filter((id) => !voters.includes(id))
     if (!promoted.every((id) => this.#hasCaughtUp(id))) return this.#catchUp(promoted)
     this.#catchingUp?.leave()
@@ -93,37 +93,37 @@ export class PeerChange {
     if (removed.includes(node.id)) {
       // Only voters can take over. So for a moment, a group with one member has two, and needs both.
       const isAlone = removed.length === voters.length
-      return isAlone ? this.#propose('ConfChangeAddNode', promoted) : this.#handOver()
+      return isAlone ? this.#propose('voter', promoted) : this.#handOver()
     }
     if (promoted.length + removed.length > 0) {
       const changes = [
-        ...promoted.map((nodeId) => ({ type: 'ConfChangeAddNode', nodeId }) as const),
-        ...removed.map((nodeId) => this.#removal(nodeId)),
+        ...promoted.map((id) => ({ id, becomes: 'voter' }) as const),
+        ...removed.map((id) => this.#removal(id)),
       ]
       return this.#change(changes) // @stage raft.changeVoters
     }
     const spare = learners.find((id) => !target.learners.includes(id))
-    if (spare !== undefined) return this.#propose('ConfChangeRemoveNode', [spare]) // @stage raft.removeLearner
+    if (spare !== undefined) return this.#propose('removed', [spare]) // @stage raft.removeLearner
     const { lastChangeJobId, hasRecordedMembers } = this.#replica
     // The replica confirms the removal by itself.
     if (!hasRecordedMembers) return this.#pause()
     if (lastChangeJobId >= this.#options.jobId) return false
     // Records the job, although the members stay: commands of earlier jobs, which stores may still have, must have no effect from now on.
-    return this.#propose('ConfChangeAddNode', [node.id])
+    return this.#propose('voter', [node.id])
   }
 
-  #removal(nodeId: NodeId): ConfChangeSingle {
-    const type = this.#target.learners.includes(nodeId) ? 'ConfChangeAddLearnerNode' : 'ConfChangeRemoveNode'
-    return { type, nodeId }
+  #removal(id: NodeId): MemberChange {
+    const becomes = this.#target.learners.includes(id) ? 'learner' : 'removed'
+    return { id, becomes }
   }
 
   /** Pauses once while members catch up. A trace shows all these pauses as one stage. */
   async #catchUp(ids: readonly NodeId[]): Promise<true> {
     this.#catchingUp ??= this.#options.trace?.enter('raft.catchUp', () => {
-      const { members, log } = this.#replica.node.coreStatus()
-      const missing = members.filter(({ id }) => ids.includes(id)).map(({ match }) => log.lastIndex - match)
+      const { followers, log } = this.#replica.node.coreStatus()
+      const missing = followers.filter(({ id }) => ids.includes(id)).map(({ matchIndex }) => log.lastIndex - matchIndex)
       return {
-        before: [jsonDatum('members', 'meta', members)],
+        before: [jsonDatum('members', 'meta', followers)],
         cause: text('causes.raft.catchUp', { entries: maxOf(missing, 0) }),
       }
     })
@@ -132,15 +132,15 @@ export class PeerChange {
   }
 
   #hasCaughtUp(id: NodeId): boolean {
-    const { members, log } = this.#replica.node.coreStatus()
-    const member = members.find((each) => each.id === id)
-    return member !== undefined && member.state === 'StateReplicate' && log.lastIndex - member.match <= MAX_LAG // @stage raft.catchUp
+    const { followers, log } = this.#replica.node.coreStatus()
+    const member = followers.find((each) => each.id === id)
+    return member !== undefined && member.isPipelined && log.lastIndex - member.matchIndex <= MAX_LAG // @stage raft.catchUp
   }
 
   /** A leader that removes itself would leave the others without one. */
   async #handOver(): Promise<boolean> {
     const { regionId, node, leadership } = this.#replica
-    const { voters } = node.confState
+    const { voters } = node.membership
     const candidates = this.#target.voters.filter((id) => voters.includes(id) && this.#hasCaughtUp(id))
     const successor = candidates.find((id) => !this.#unwilling.has(id))
     if (successor === undefined) {
@@ -158,20 +158,15 @@ export class PeerChange {
     return this.#pause()
   }
 
-  #propose(type: ConfChangeType, nodeIds: readonly NodeId[]): Promise<boolean> {
-    return this.#change(nodeIds.map((nodeId) => ({ type, nodeId })))
+  #propose(becomes: MemberChange['becomes'], ids: readonly NodeId[]): Promise<boolean> {
+    return this.#change(ids.map((id) => ({ id, becomes })))
   }
 
-  async #change(changes: readonly ConfChangeSingle[]): Promise<boolean> {
+  async #change(changes: readonly MemberChange[]): Promise<boolean> {
     const { regionId, node, failure } = this.#replica
-    const change = {
-      version: 2,
-      transition: 'ConfChangeTransitionAuto',
-      changes,
-      context: peerChangeContext(this.#options.jobId),
-    } as const
+    const change = { members: changes, context: peerChangeContext(this.#options.jobId) }
     const describe = () => ({
-      before: [jsonDatum('members', 'meta', node.confState), jsonDatum('changes', 'meta', changes)],
+      before: [jsonDatum('members', 'meta', node.membership), jsonDatum('changes', 'meta', changes)],
       cause: text('causes.raft.changeMembers'),
     })
     const result = await stageOfEntry(this.#options.trace, regionId, stageOf(changes), describe, (appended) =>
@@ -193,17 +188,12 @@ export class PeerChange {
  * forget removed members; see `peersAfterChange`.
  */
 export function confirmMembers(
-  node: Pick<RaftNode<unknown>, 'id' | 'regionId' | 'confState' | 'proposeMembershipChange'>,
+  node: Pick<RaftNode<unknown>, 'id' | 'regionId' | 'membership' | 'proposeMembershipChange'>,
   trace: RequestTrace | undefined,
 ) {
-  const change = {
-    version: 2,
-    transition: 'ConfChangeTransitionAuto',
-    changes: [{ type: 'ConfChangeAddNode', nodeId: node.id }], // @stage raft.confirmMembers
-    context: noBytes,
-  } as const
+  const change = { members: [{ id: node.id, becomes: 'voter' }], context: noBytes } as const // @stage raft.confirmMembers
   const describe = () => ({
-    before: [jsonDatum('members', 'meta', node.confState)],
+    before: [jsonDatum('members', 'meta', node.membership)],
     cause: text('causes.raft.confirmMembers'),
   })
   return stageOfEntry(trace, node.regionId, 'raft.confirmMembers', describe, (appended) =>
@@ -212,8 +202,8 @@ export function confirmMembers(
 }
 
 /** A learner is added or removed by itself. */
-function stageOf(changes: readonly ConfChangeSingle[]): StageName {
+function stageOf(changes: readonly MemberChange[]): StageName {
   const [first, second] = changes
-  if (second !== undefined || first?.type === 'ConfChangeAddNode') return 'raft.changeVoters'
-  return first?.type === 'ConfChangeAddLearnerNode' ? 'raft.addLearner' : 'raft.removeLearner'
+  if (second !== undefined || first?.becomes === 'voter') return 'raft.changeVoters'
+  return first?.becomes === 'learner' ? 'raft.addLearner' : 'raft.removeLearner'
 }

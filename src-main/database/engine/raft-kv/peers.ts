@@ -1,4 +1,4 @@
-import type { ConfState } from '../../raft/core/model/conf-state'
+import type { Membership } from '../../raft/core/model/membership'
 import { noBytes } from '../../../base/bytes/bytes'
 import { haveSameItems } from '../../../base/collections'
 import type { Members } from '../../model/peer'
@@ -7,16 +7,16 @@ import type { Members } from '../../model/peer'
  * The members that a region needs. In a joint configuration these are the old voters, too: their stores must not delete
  * their replicas yet.
  */
-export function peersOf({ voters, votersOutgoing, learners, learnersNext }: ConfState): Members {
-  const allVoters = [...new Set([...voters, ...votersOutgoing])]
-  return { voters: allVoters, learners: [...learners, ...learnersNext].filter((id) => !allVoters.includes(id)) }
+export function peersOf({ voters, oldVoters, learners }: Membership): Members {
+  const allVoters = [...new Set([...voters, ...oldVoters])]
+  return { voters: allVoters, learners: learners.filter((id) => !allVoters.includes(id)) }
 }
 
 /**
  * The members that a region needs right after a change: removed ones stay as learners until the next change. If their stores deleted
  * them at once, the others might restart, not know that the change is committed, and lack the votes that it no longer needs.
  */
-export function peersAfterChange(before: ConfState, after: ConfState): Members {
+export function peersAfterChange(before: Membership, after: Membership): Members {
   const { voters, learners } = peersOf(after)
   const { voters: votersBefore, learners: learnersBefore } = peersOf(before)
   const removed = [...votersBefore, ...learnersBefore].filter((id) => !voters.includes(id) && !learners.includes(id))
@@ -27,14 +27,12 @@ export function samePeers(left: Members, right: Members): boolean {
   return haveSameItems(left.voters, right.voters) && haveSameItems(left.learners, right.learners)
 }
 
-export function toConfState({ voters, learners }: Members): ConfState {
+export function toMembership({ voters, learners }: Members): Membership {
   const sorted = (ids: readonly number[]) => [...ids].sort((left, right) => left - right)
   return {
     voters: sorted(voters),
-    votersOutgoing: [],
+    oldVoters: [],
     learners: sorted(learners),
-    learnersNext: [],
-    autoLeave: false,
   }
 }
 

@@ -211,7 +211,7 @@ export class RaftKvEngine implements Engine {
 
   async transferLeader(regionId: number, targetStoreId: number, trace?: RequestTrace): Promise<void> {
     const { node } = this.#requireReplica(regionId)
-    const target = node.confState.voters.find((id) => nodeOfMember(id) === targetStoreId)
+    const target = node.membership.voters.find((id) => nodeOfMember(id) === targetStoreId)
     const result = await handOver(trace, node, target ?? targetStoreId)
     if (result.kind === 'transferred') return
     const { code } = result

@@ -1,6 +1,6 @@
 import type { Clock } from '../../../base/env'
 import type { Entry } from '../../raft/core/model/entry'
-import type { SoftState } from '../../raft/core/ready'
+import type { RoleState } from '../../raft/node/raft-node-options'
 import { nodeOfMember } from '../../model/member-id'
 import { Emitter, rethrow } from '../../../base/emitter'
 import type { EngineListener } from '../engine-listener'
@@ -63,9 +63,9 @@ export class RegionLeadership {
     })
   }
 
-  roleChanged({ leader: leaderId, role }: SoftState, currentTerm: number): void {
+  roleChanged({ leader: leaderId, role }: RoleState, currentTerm: number): void {
     const leader = nodeOfMember(leaderId)
-    const term = role === 'StateLeader' ? currentTerm : 0
+    const term = role === 'leader' ? currentTerm : 0
     const isLost = this.term !== 0 && term !== this.term
     if (term !== this.term) {
       this.#stopLeading()

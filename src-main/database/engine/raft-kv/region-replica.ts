@@ -25,7 +25,7 @@ import type { TransactionAnswer } from '../transactions/decide-transaction'
 import { RegionTransactions } from '../transactions/region-transactions'
 import { createCollector } from './create-collector'
 import { confirmMembers, PAUSE_MS, PeerChange } from './peer-change'
-import { peersOf, samePeers, toConfState } from './peers'
+import { peersOf, samePeers, toMembership } from './peers'
 import { changeRefused, toTransactionAnswer, toWriteResult } from './proposal-outcome'
 import { RegionLeadership } from './region-leadership'
 import { RegionStateMachine } from './region-state-machine'
@@ -149,7 +149,7 @@ export class RegionReplica {
       incarnation: region.incarnation,
       stateMachine: machine,
       onStep,
-      ...(peers !== undefined && { initialMembers: toConfState(peers) }),
+      ...(peers !== undefined && { initialMembers: toMembership(peers) }),
       lostBeforeTerm: region.lostBeforeTerm,
       settings: { readMode: readMode === 'lease' ? 'lease' : 'safe' },
       observer: {
@@ -159,8 +159,7 @@ export class RegionReplica {
         applied: (entries) => {
           const wasReady = leadership.isReady
           leadership.applied(entries)
-          if (leadership.isReady && (!wasReady || entries[0]?.type !== 'EntryNormal'))
-            void opened.replica?.confirmRemoval()
+          if (leadership.isReady && (!wasReady || entries[0]?.type !== 'command')) void opened.replica?.confirmRemoval()
         },
         failed: (error) => {
           failure.error = error
@@ -257,7 +256,7 @@ export class RegionReplica {
 
   /** Whether the region's record has exactly the group's members. */
   get hasRecordedMembers(): boolean {
-    return samePeers(membersOf(this.#region), peersOf(this.node.confState))
+    return samePeers(membersOf(this.#region), peersOf(this.node.membership))
   }
 
   get lastChangeJobId(): number {

@@ -6,9 +6,10 @@ import { noProbe } from '../../tracing/trace-probe'
 import { stage } from '../../tracing/stage'
 import type { Tracer } from '../../tracing/stage'
 import { jsonDatum } from '../../tracing/stage-data'
-import type { ConfState } from '../../raft/core/model/conf-state'
+import type { Membership } from '../../raft/core/model/membership'
 import type { Entry, EntryId } from '../../raft/core/model/entry'
-import type { AppliedState, ApplyBatch, StateMachine, StateMachineSnapshot } from '../../raft/node/state-machine'
+import type { ApplyRequest } from '../../raft/core/model/storage'
+import type { AppliedState, StateMachine, StateMachineSnapshot } from '../../raft/node/state-machine'
 import { applyCommands } from '../apply/apply-commands'
 import type { ApplyMoments, ApplyResult } from '../apply/apply-commands'
 import { decideChange, decidePeerChange } from '../apply/decide-change'
@@ -130,25 +131,25 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     return { ...this.#record, safePoint: this.#safePoint }
   }
 
-  async apply({ entries, confState, changeContext }: ApplyBatch): Promise<readonly ApplyResult[]> {
+  async apply({ entries, membership, changeContext }: ApplyRequest): Promise<readonly ApplyResult[]> {
     const commands = entries.map(({ type, data }) =>
-      type === 'EntryNormal' && data.length > 0 ? decodeCommand(data) : undefined,
+      type === 'command' && data.length > 0 ? decodeCommand(data) : undefined,
     )
     const first = commands.findIndex((command) => command?.change !== undefined)
-    if (first < 0) return this.#applyCommands(entries, commands, confState, changeContext)
+    if (first < 0) return this.#applyCommands(entries, commands, membership, changeContext)
     // A change of regions is applied alone: earlier commands see the old epoch, later ones the new one.
     const end = Math.max(first, 1)
     const results = await (first === 0
-      ? this.#applyChange(entries[0] as Entry, commands[0] as RaftCommand, confState)
-      : this.#applyCommands(entries.slice(0, end), commands.slice(0, end), confState))
+      ? this.#applyChange(entries[0] as Entry, commands[0] as RaftCommand, membership)
+      : this.#applyCommands(entries.slice(0, end), commands.slice(0, end), membership))
     if (end === entries.length) return results
-    return [...results, ...(await this.apply({ entries: entries.slice(end), confState }))]
+    return [...results, ...(await this.apply({ entries: entries.slice(end), membership }))]
   }
 
   async #applyCommands(
     entries: readonly Entry[],
     commands: ReadonlyArray<RaftCommand | undefined>,
-    confState: ConfState,
+    membership: Membership,
     changeContext?: Uint8Array,
   ): Promise<readonly ApplyResult[]> {
     const last = entries.at(-1)
@@ -163,11 +164,11 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
       moments,
       terms,
     )
-    const record = { applied: { last: { index: last.index, term: last.term }, confState }, ...bounds }
+    const record = { applied: { last: { index: last.index, term: last.term }, membership }, ...bounds }
     // A membership change is alone in its batch. With a job, it counts even if the members stay: earlier jobs end with it.
     const jobId = jobOfPeerChange(changeContext)
     const changesPeers =
-      last.type !== 'EntryNormal' && (jobId > 0 || !samePeers(membersOf(this.#region), peersOf(confState)))
+      last.type !== 'command' && (jobId > 0 || !samePeers(membersOf(this.#region), peersOf(membership)))
     this.#listener.writing?.(this.#region.id)
     if (changesPeers) await this.#changePeers(last, jobId, batch, record)
     else await this.#write(entries, batch, record, moments)
@@ -176,14 +177,14 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
   }
 
   async #changePeers(entry: Entry, jobId: number, batch: RawWriteBatch, record: RaftRecord): Promise<void> {
-    const { confState } = record.applied
+    const { membership } = record.applied
     const [trace] = this.#tracesOf([entry])
     const describe = () => ({
-      before: [jsonDatum('members', 'meta', this.#record.applied.confState)],
-      after: [jsonDatum('members', 'meta', confState)],
+      before: [jsonDatum('members', 'meta', this.#record.applied.membership)],
+      after: [jsonDatum('members', 'meta', membership)],
       cause: text('causes.region.peersChanged'),
     })
-    const members = peersAfterChange(this.#record.applied.confState, confState)
+    const members = peersAfterChange(this.#record.applied.membership, membership)
     const change = await stage(trace, 'region.peersChanged', describe, () =>
       decidePeerChange(this.#region, members, jobId),
     )
@@ -191,11 +192,11 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     this.#listener.regionsChanged?.({ kind: 'changed', regionId: change.id }, trace)
   }
 
-  async #applyChange(entry: Entry, command: RaftCommand, confState: ConfState): Promise<readonly ApplyResult[]> {
+  async #applyChange(entry: Entry, command: RaftCommand, membership: Membership): Promise<readonly ApplyResult[]> {
     const { index, term } = entry
     const region = this.#region
-    const applied = { last: { index, term }, confState }
-    const context = { region, records: this.#records, bounds: this.#record, members: peersOf(confState), index }
+    const applied = { last: { index, term }, membership }
+    const context = { region, records: this.#records, bounds: this.#record, members: peersOf(membership), index }
     const { change, epoch } = command
     const decided = change && (await this.#decide(entry, change, () => decideChange(change, epoch, context)))
     const batch = new RawWriteBatch()
@@ -282,7 +283,7 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     // After a crash from here on, the empty record causes another restore.
     this.#isBeingReplaced = true
     this.#safePoint = safePoint
-    const decided = decideRestore(preamble, peersOf(applied.confState), this.#region, this.#records)
+    const decided = decideRestore(preamble, peersOf(applied.membership), this.#region, this.#records)
     await this.#takeRange(decided)
     const within = encodeRange(this.#region.range)
     await this.#store.replace((rawEngine) => rawEngine.ingestRange(() => exportedRange(bytes, position), { within })) // @stage snapshot.install

@@ -1,24 +1,34 @@
-import type { NodeId } from './model/node-id'
+/** Says why a proposal was not appended. It has had no effect. */
+export type ProposalRefusal =
+  | 'NOT_LEADER'
+  | 'TRANSFER_IN_PROGRESS'
+  /** Too many bytes are waiting to be committed and applied. */
+  | 'UNCOMMITTED_LIMIT'
+  /** The next index would not be a safe integer. */
+  | 'INDEX_EXHAUSTED'
+  /** An earlier change may still be in progress, or this one names no member or leaves no voter. */
+  | 'MEMBERSHIP_CHANGE_REFUSED'
 
-/** Stable codes. The core has its own error class because it imports nothing; its driver converts the errors. */
-export const raftErrorCodes = {
-  INVALID_CONFIG: 'the configuration is never valid',
-  INVALID_ARGUMENT: 'the argument is never valid',
-  /** A second Ready before advance(), or advance() with asynchronous storage. */
-  OUT_OF_ORDER: 'the call is not allowed now',
-  MALFORMED_CONF_CHANGE: 'the configuration change cannot be decoded',
-  /** The change is not allowed in the current configuration. Nothing was changed. */
-  CONF_CHANGE_REFUSED: 'the configuration change is not allowed now',
-  INVALID_CONF_STATE: 'the membership is inconsistent',
-  /** An invariant of Raft does not hold, because of a bug or damaged storage. The node must stop. */
-  INVARIANT_VIOLATED: 'an invariant does not hold',
-} as const
+/** Says why a message was dropped without any effect. */
+export type MessageRefusal =
+  | 'MALFORMED_MESSAGE'
+  /** The message is for another member, or has a snapshot of a group that does not include this one. */
+  | 'WRONG_RECEIVER'
+  /** The message is a reply from a node outside the group. */
+  | 'UNKNOWN_PEER'
+  /** The request is from a second leader of the term, or would replace a committed entry. */
+  | 'IMPOSSIBLE_REQUEST'
 
-export type RaftErrorCode = keyof typeof raftErrorCodes
+type RaftErrorCode =
+  /** The call has had no effect, and the core can still be used. */
+  | 'INVALID_ARGUMENT'
+  /** The log lacks entries that this member has acknowledged. */
+  | 'ENTRIES_LOST'
+  | 'INVARIANT_VIOLATED'
 
-/** An error of the core. Refusals in normal operation are returned as values instead, see {@link Refusal}. */
+/** The core's only error. It is not a SandboxError, because the core imports nothing. */
 export class RaftError extends Error {
-  override readonly name: string = 'RaftError'
+  override readonly name = 'RaftError'
   readonly code: RaftErrorCode
 
   constructor(code: RaftErrorCode, message: string) {
@@ -27,63 +37,7 @@ export class RaftError extends Error {
   }
 }
 
-/** A bug or damaged storage. The driver must stop the node without writing its last output. */
-export class RaftInvariantError extends RaftError {
-  override readonly name = 'RaftInvariantError'
-
-  constructor(message: string) {
-    super('INVARIANT_VIOLATED', message)
-  }
-}
-
-/** Why a message or proposal had no effect. Refusals are values, because a healthy cluster has them, too. */
-export const refusalCodes = {
-  NO_LEADER: 'no leader is known',
-  /** The proposal was dropped: this node is not the leader and does not forward. The leader is the hint. */
-  NOT_LEADER: 'this node is not the leader',
-  NOT_A_MEMBER: 'this node is no longer a member',
-  TRANSFER_IN_PROGRESS: 'leadership is being transferred',
-  UNCOMMITTED_LIMIT: 'too much is uncommitted',
-  INDEX_EXHAUSTED: 'indexes are used up',
-  /** An internal message type arrived from another node. */
-  LOCAL_MESSAGE: 'a local message came from outside',
-  /** A response came from a node that is not a member, such as one removed meanwhile. */
-  UNKNOWN_PEER: 'the sender is not a member',
-  WRONG_RECEIVER: 'the message is for another node',
-  UNKNOWN_MESSAGE_TYPE: 'the message type is not known',
-  /** A field of the message is missing, of the wrong kind, negative, or beyond 2^53 - 1. */
-  MALFORMED_MESSAGE: 'the message is malformed',
-} as const
-
-export type RefusalCode = keyof typeof refusalCodes
-
-export interface Refusal {
-  readonly code: RefusalCode
-  readonly message: string
-  /** The leader as far as this node knows, 0 if unknown. */
-  readonly leader: NodeId
-}
-
-/** Receives the node's log lines, without line breaks. Transcripts compare them word for word. */
-export interface RaftLogger {
-  /** Detail that matters when a single follower is looked at. */
-  debug(line: string): void
-  /** Changes of role, term, vote and membership. */
-  info(line: string): void
-  /** Something was refused or given up, and an operator may want to know. */
-  warning(line: string): void
-  /** A request that this configuration cannot serve safely. */
-  error(line: string): void
-  /** The last line before a {@link RaftInvariantError} is thrown. */
-  fatal(line: string): void
-}
-
-const ignore = (): void => undefined
-
-export const silentLogger: RaftLogger = { debug: ignore, info: ignore, warning: ignore, error: ignore, fatal: ignore }
-
-/** Logs a violated invariant. @throws RaftInvariantError always */
-export function violated(logger: RaftLogger, sentence: string): never {
-  logger.fatal(sentence)
-  throw new RaftInvariantError(sentence)
+/** Stops the member before it can do harm. @throws RaftError INVARIANT_VIOLATED unless the condition holds */
+export function invariant(condition: boolean, rule: string): asserts condition {
+  if (!condition) throw new RaftError('INVARIANT_VIOLATED', `The invariant "${rule}" does not hold.`)
 }

@@ -1,144 +1,99 @@
-import { RaftError } from './errors'
-import { restoreMembership } from './membership'
-import { decodeConfChange } from './model/conf-change'
-import type { Entry } from './model/entry'
-import { entryTypes, NO_LIMIT } from './model/entry'
-import type { Message } from './model/message'
-import { isLocalMessage, isMessageType, isResponseMessage } from './model/message'
+// Raft trusts its members, but anything can arrive from a network. These checks run before a message has any effect, so
+// the rules can rely on its shape.
+
+import type { MessageRefusal } from './errors'
+import { isInGroup } from './model/membership'
+import { decodeMembershipChange } from './model/membership-change'
+import type { AppendEntries, InstallSnapshot, Message } from './model/message'
 import type { NodeId } from './model/node-id'
-import { isMemberId, isStorageThread } from './model/node-id'
-import type { RefusalCode } from './errors'
+import { NO_NODE } from './model/node-id'
+import type { ReplicatedLog } from './state/replicated-log'
+import type { ServerState } from './state/server-state'
 
-export interface MessageFault {
-  readonly code: RefusalCode
-  readonly message: string
+/**
+ * Returns why a member must drop a message, or undefined if it can handle it.
+ *
+ * @param leader the leader of the member's current term, or 0
+ */
+export function checkMessage(message: Message, server: ServerState, leader: NodeId): MessageRefusal | undefined {
+  const { type, from, to, term } = message
+  const { id, membership, currentTerm } = server
+  if (!isPositive(from) || from === id || !isCount(term) || !hasValidFields(message)) return 'MALFORMED_MESSAGE'
+  // Only a member that has never seen an election is in term 0.
+  if (term === 0 && type !== 'PreVote' && type !== 'PreVoteReply') return 'MALFORMED_MESSAGE'
+  if (to !== id) return 'WRONG_RECEIVER'
+  if (type === 'InstallSnapshot' && !isInGroup(message.snapshot.membership, id)) return 'WRONG_RECEIVER'
+  // Requests from strangers are handled, because this member may not know yet that they have joined (thesis 4.1).
+  if (type.endsWith('Reply')) return isInGroup(membership, from) ? undefined : 'UNKNOWN_PEER'
+  if (type === 'RequestVote' || type === 'PreVote' || term < currentTerm) return undefined
+  // A term has at most one leader (§5.2), and that leader has all committed entries (§5.4).
+  const isSecondLeader = term === currentTerm && leader !== NO_NODE && leader !== from
+  const isImpossible = isSecondLeader || (type === 'AppendEntries' && replacesCommitted(message, server.log))
+  return isImpossible ? 'IMPOSSIBLE_REQUEST' : undefined
 }
 
-const knownEntryTypes: ReadonlySet<string> = new Set(entryTypes)
-
-/** Validates a message before it is handled, so that a damaged or forged one has no effect. */
-export function findMessageFault(
-  message: Message,
-  receiver: NodeId,
-  isMember: (id: NodeId) => boolean,
-): MessageFault | undefined {
-  const { type, from, to } = message
-  if (!isMessageType(type)) return fault('UNKNOWN_MESSAGE_TYPE', `The message type "${String(type)}" is not known.`)
-  if (isStorageThread(from)) {
-    if (type !== 'MsgStorageAppendResp' && type !== 'MsgStorageApplyResp') {
-      return fault('LOCAL_MESSAGE', `A storage thread does not send ${type}.`)
-    }
-  } else {
-    if (isLocalMessage(type)) return fault('LOCAL_MESSAGE', `A ${type} may only come from this node itself.`)
-    if (!isMemberId(from)) return malformed(message, `${from} cannot be the id of a sender`)
-    if (isResponseMessage(type) && !isMember(from)) {
-      return fault('UNKNOWN_PEER', `A ${type} came from node ${from}, which is not a member.`)
-    }
-  }
-  if (to !== receiver) return fault('WRONG_RECEIVER', `A ${type} for node ${to} came to node ${receiver}.`)
-  const reason = findNumberFault(message) ?? findContentFault(message)
-  return reason === undefined ? undefined : malformed(message, reason)
+function replacesCommitted({ entries }: AppendEntries, log: ReplicatedLog): boolean {
+  return entries.some(({ index, term }) => index <= log.commitIndex && term !== (log.termAt(index) ?? term))
 }
 
-function findNumberFault(message: Message): string | undefined {
-  const { term, logTerm, index, commit, rejectHint, leaseTime } = message
-  if (!isCount(term)) return wrongNumber('term', term)
-  if (!isCount(logTerm)) return wrongNumber('logTerm', logTerm)
-  if (!isIndex(index)) return wrongNumber('index', index)
-  if (!isIndex(commit)) return wrongNumber('commit', commit)
-  if (!isIndex(rejectHint)) return wrongNumber('rejectHint', rejectHint)
-  if (!isCount(leaseTime)) return wrongNumber('leaseTime', leaseTime)
-  return undefined
-}
+const isCount = (value: number): boolean => Number.isSafeInteger(value) && value >= 0
+const isPositive = (value: number): boolean => Number.isSafeInteger(value) && value > 0
+const isFlag = (value: unknown): boolean => typeof value === 'boolean'
+const isList = (value: unknown): boolean => Array.isArray(value)
+const isObject = (value: unknown): boolean => typeof value === 'object' && value !== null
 
-function findContentFault(message: Message): string | undefined {
-  if (!(message.context instanceof Uint8Array)) return 'context is no byte array'
-  if (!Array.isArray(message.entries)) return 'entries is no list'
+function hasValidFields(message: Message): boolean {
   switch (message.type) {
-    case 'MsgProp':
-      return message.entries.length === 0 ? 'it proposes nothing' : findEntryFault(message.entries)
-    case 'MsgReadIndex':
-    case 'MsgReadIndexResp':
-      return message.context.length === 0 ? 'a read needs a token' : undefined
-    case 'MsgStorageAppendResp':
-    case 'MsgStorageApplyResp':
-      return undefined
-    case 'MsgApp':
-      return findTermFault(message) ?? findEntryFault(message.entries) ?? findOrderFault(message)
-    case 'MsgSnap':
-      return findTermFault(message) ?? findSnapshotFault(message)
+    case 'AppendEntries':
+      return isCount(message.leaderCommit) && continuesLog(message)
+    case 'AppendEntriesReply':
+      if (!isFlag(message.success)) return false
+      return message.success
+        ? isCount(message.matchIndex)
+        : isCount(message.prevLogIndex) && isCount(message.retryIndex)
+    case 'Heartbeat':
+      return isCount(message.round) && isCount(message.leaderCommit) && isFlag(message.mayQuiesce)
+    case 'HeartbeatReply':
+      return isCount(message.round) && isFlag(message.isQuiescent)
+    case 'RequestVote':
+    case 'PreVote':
+      if (message.type === 'RequestVote' && !isFlag(message.isTransfer)) return false
+      return [message.lastLogIndex, message.lastLogTerm, message.changeIndex].every(isCount)
+    case 'RequestVoteReply':
+    case 'PreVoteReply':
+      return isCount(message.changeIndex) && isCount(message.changeTerm) && isFlag(message.voteGranted)
+    case 'InstallSnapshot':
+      return hasValidSnapshot(message)
+    case 'TimeoutNow':
+      return true
     default:
-      return findTermFault(message)
+      return false
   }
 }
 
-function findTermFault(message: Message): string | undefined {
-  return message.term === 0 ? 'it has no term' : undefined
-}
-
-function findEntryFault(entries: readonly Entry[]): string | undefined {
+/** In a log, indexes have no gaps, and terms neither fall nor exceed the leader's. */
+function continuesLog({ term, prevLogIndex, prevLogTerm, entries }: AppendEntries): boolean {
+  if (!isCount(prevLogIndex) || !isCount(prevLogTerm) || !isList(entries)) return false
+  let previous = { index: prevLogIndex, term: prevLogTerm }
   for (const entry of entries) {
-    if (!knownEntryTypes.has(entry.type)) return `the entry type "${String(entry.type)}" is not known`
-    if (!(entry.data instanceof Uint8Array)) return `the data of entry ${entry.index} is no byte array`
-    if (entry.type === 'EntryNormal') continue
-    const reason = reasonOf(() => decodeConfChange(entry))
-    if (reason !== undefined) return reason
+    if (!isObject(entry) || !isPositive(entry.index) || !isPositive(entry.term)) return false
+    if (entry.index !== previous.index + 1 || entry.term < previous.term) return false
+    if (!(entry.data instanceof Uint8Array)) return false
+    const isChange = entry.type === 'membership' && decodeMembershipChange(entry.data) !== undefined
+    if (entry.type !== 'command' && !isChange) return false
+    previous = entry
   }
-  return undefined
+  return previous.term <= term
 }
 
-/** Entries follow each other, and their terms only grow, up to that of the leader who sends them. */
-function findOrderFault({ entries, index, logTerm, term }: Message): string | undefined {
-  let previousTerm = logTerm
-  let expectedIndex = index
-  for (const entry of entries) {
-    expectedIndex += 1
-    if (!isIndex(entry.index)) return wrongNumber('the index of an entry', entry.index)
-    if (entry.index !== expectedIndex) return `entry ${entry.index} follows entry ${expectedIndex - 1}`
-    if (!isCount(entry.term) || entry.term < previousTerm || entry.term > term || entry.term === 0) {
-      return `term ${entry.term} of entry ${entry.index} does not fit between ${previousTerm} and ${term}`
-    }
-    previousTerm = entry.term
-  }
-  return undefined
+function hasValidSnapshot({ term, snapshot }: InstallSnapshot): boolean {
+  if (!isObject(snapshot) || !isObject(snapshot.membership) || !(snapshot.data instanceof Uint8Array)) return false
+  if (!isPositive(snapshot.index) || !isPositive(snapshot.term) || snapshot.term > term) return false
+  const { voters, oldVoters, learners } = snapshot.membership
+  if (![voters, oldVoters, learners].every(isList)) return false
+  return voters.length > 0 && areDistinctIds([...voters, ...learners]) && areDistinctIds(oldVoters)
 }
 
-function findSnapshotFault({ snapshot }: Message): string | undefined {
-  if (snapshot === null) return 'it has no snapshot'
-  if (!isIndex(snapshot.index) || snapshot.index === 0) return wrongNumber('the index of the snapshot', snapshot.index)
-  if (!isCount(snapshot.term) || snapshot.term === 0) return wrongNumber('the term of the snapshot', snapshot.term)
-  return reasonOf(() =>
-    restoreMembership(snapshot.confState, snapshot.index, { maxInflightMessages: 1, maxInflightBytes: NO_LIMIT }),
-  )
-}
-
-function reasonOf(attempt: () => unknown): string | undefined {
-  try {
-    attempt()
-    return undefined
-  } catch (error) {
-    if (error instanceof RaftError) return error.message
-    throw error
-  }
-}
-
-function isCount(value: number): boolean {
-  return Number.isSafeInteger(value) && value >= 0
-}
-
-/** An index must leave room for the one after it. */
-function isIndex(value: number): boolean {
-  return isCount(value) && value < Number.MAX_SAFE_INTEGER
-}
-
-function wrongNumber(field: string, value: number): string {
-  return `${field} is ${String(value)}, which is no whole number from 0 to below 2^53`
-}
-
-function malformed(message: Message, reason: string): MessageFault {
-  return fault('MALFORMED_MESSAGE', `A ${message.type} from node ${message.from} is malformed: ${reason}.`)
-}
-
-function fault(code: RefusalCode, message: string): MessageFault {
-  return { code, message }
+function areDistinctIds(ids: readonly NodeId[]): boolean {
+  return ids.every(isPositive) && new Set(ids).size === ids.length
 }

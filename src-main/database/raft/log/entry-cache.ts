@@ -5,7 +5,7 @@ import type { Entry } from '../core/model/entry'
 const ENTRY_OVERHEAD_BYTES = 100
 
 /** Replaces dropped entries until the array is shortened. */
-const DROPPED: Entry = { type: 'EntryNormal', index: 0, term: 0, data: noBytes }
+const DROPPED: Entry = { type: 'command', index: 0, term: 0, data: noBytes }
 
 /**
  * The newest entries, up to a number of bytes. Keeps more until they are durable, because they exist nowhere else, and

@@ -1,5 +1,5 @@
 import type { Entry, EntryId } from '../core/model/entry'
-import type { HardState } from '../core/log/storage'
+import type { HardState } from '../core/model/storage'
 
 /** See {@link RaftLogStore.append}. */
 export interface LogUpdate {

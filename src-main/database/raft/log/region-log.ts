@@ -2,7 +2,7 @@ import { assert } from '../../../base/errors/assert'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/database/text'
 import { markCovered } from '../../../base/coverage-points'
-import type { HardState } from '../core/log/storage'
+import type { HardState } from '../core/model/storage'
 import type { Entry, EntryId } from '../core/model/entry'
 import { EntryCache } from './entry-cache'
 import {

@@ -1,5 +1,5 @@
 import type { EntryId } from '../core/model/entry'
-import type { HardState } from '../core/log/storage'
+import type { HardState } from '../core/model/storage'
 import { decodeFields, encodeFields } from './segment'
 
 /** The beginning of a `replica` record. The entries follow, each encoded as a record. */

@@ -1,5 +1,5 @@
 import type { EntryId } from '../core/model/entry'
-import type { HardState } from '../core/log/storage'
+import type { HardState } from '../core/model/storage'
 import { LogPositions } from './log-positions'
 import {
   RECORD_HEADER_BYTES,

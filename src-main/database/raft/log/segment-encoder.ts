@@ -1,6 +1,6 @@
 import { noBytes } from '../../../base/bytes/bytes'
 import type { Entry, EntryId } from '../core/model/entry'
-import type { HardState } from '../core/log/storage'
+import type { HardState } from '../core/model/storage'
 import { RECORD_HEADER_BYTES, RecordType, encodeRecord, recordBytes, writeUint64 } from './log-record'
 import type { RecordTypeNumber } from './log-record'
 import type { ReplicaHeader } from './replica-record'
@@ -9,9 +9,8 @@ import type { Segment, SegmentPart } from './segment'
 import { encodeSegmentHeader, segmentName } from './segment'
 
 const entryRecordTypes = {
-  EntryNormal: RecordType.entryNormal,
-  EntryConfChange: RecordType.entryConfChange,
-  EntryConfChangeV2: RecordType.entryConfChangeV2,
+  command: RecordType.entryNormal,
+  membership: RecordType.entryConfChangeV2,
 } as const
 
 /** The first size of the buffer, which grows as necessary. */

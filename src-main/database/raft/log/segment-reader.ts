@@ -6,9 +6,9 @@ import { RecordType, decodeRecordHeader, payloadHolds, payloadOf } from './log-r
 import type { Segment } from './segment'
 
 const entryTypeByRecordType: Readonly<Record<number, EntryType | undefined>> = {
-  [RecordType.entryNormal]: 'EntryNormal',
-  [RecordType.entryConfChange]: 'EntryConfChange',
-  [RecordType.entryConfChangeV2]: 'EntryConfChangeV2',
+  [RecordType.entryNormal]: 'command',
+  [RecordType.entryConfChange]: 'membership',
+  [RecordType.entryConfChangeV2]: 'membership',
 }
 
 /** The most bytes of one read, unless a single record is longer. */

@@ -1,11 +1,9 @@
 import { endOfTurn } from '../../../base/env/time/end-of-turn'
-import { assert } from '../../../base/errors/assert'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { decodeConfChange } from '../core/model/conf-change'
-import type { ConfState } from '../core/model/conf-state'
-import type { Entry, EntryId } from '../core/model/entry'
-import type { Message } from '../core/model/message'
-import type { RawNode } from '../core/raw-node'
+import type { Membership } from '../core/model/membership'
+import type { EntryId } from '../core/model/entry'
+import type { ApplyRequest } from '../core/model/storage'
+import type { RaftCore } from '../core/raft-core'
 import type { GroupRequests } from './group-requests'
 import type { NodeContext } from './raft-node-options'
 import { entryData } from './replication-tracer'
@@ -15,10 +13,9 @@ import type { AppliedState, StateMachineSnapshot } from './state-machine'
 /** Commands, or one membership change. */
 interface Batch {
   readonly kind: 'batch'
-  /** None if a snapshot has replaced them. */
-  entries: Entry[]
-  /** The messages that the core gets when these entries and all before them are applied. */
-  readonly responses: Message[]
+  readonly request: ApplyRequest
+  /** Whether a snapshot has replaced the entries. */
+  isDropped: boolean
 }
 
 /** Other work, during which no entries are applied. */
@@ -30,30 +27,28 @@ interface ExclusiveWork {
 
 type Task = Batch | ExclusiveWork
 
-const MAX_BATCH_ENTRIES = 4096
-
 /**
  * Calls the state machine, one call at a time. After each batch, it answers the requests that waited for these entries
- * and puts the responses for the core into the inbox.
+ * and puts the core's request into the inbox.
  */
 export class ApplyQueue<Result> {
   readonly #context: NodeContext<Result>
-  readonly #core: RawNode
+  readonly #core: RaftCore
   readonly #requests: GroupRequests<Result>
   #applied: EntryId
   #applyingIndex: number
-  #confState: ConfState
+  #membership: Membership
   /** The tasks that have not begun. */
   readonly #tasks: Task[] = []
   #running: Promise<void> | undefined
 
-  constructor(context: NodeContext<Result>, core: RawNode, requests: GroupRequests<Result>, applied: AppliedState) {
+  constructor(context: NodeContext<Result>, core: RaftCore, requests: GroupRequests<Result>, applied: AppliedState) {
     this.#context = context
     this.#core = core
     this.#requests = requests
     this.#applied = applied.last
     this.#applyingIndex = applied.last.index
-    this.#confState = applied.confState
+    this.#membership = applied.membership
   }
 
   /** The last entry that the state machine has applied. */
@@ -67,18 +62,12 @@ export class ApplyQueue<Result> {
   }
 
   /** The members as of {@link applyingIndex}. */
-  get confState(): ConfState {
-    return this.#confState
+  get membership(): Membership {
+    return this.#membership
   }
 
-  /** @param entries at least one */
-  apply(entries: readonly Entry[], responses: readonly Message[]): void {
-    let batch: Batch | undefined
-    for (const entry of entries) {
-      batch = this.#batchFor(entry)
-      batch.entries.push(entry)
-    }
-    for (const response of responses) batch?.responses.push(response)
+  apply(request: ApplyRequest): void {
+    this.#add({ kind: 'batch', request, isDropped: false })
   }
 
   /** Pauses the queue. The promise must not reject. */
@@ -88,7 +77,7 @@ export class ApplyQueue<Result> {
 
   /** Drops entries that a snapshot replaces. The core already uses the snapshot's membership. */
   dropWaiting(): void {
-    for (const task of this.#tasks) if (task.kind === 'batch') task.entries = []
+    for (const task of this.#tasks) if (task.kind === 'batch') task.isDropped = true
   }
 
   /** @throws SandboxError RAFT_NODE_STOPPED, also if an error of the state machine has stopped the node */
@@ -104,7 +93,7 @@ export class ApplyQueue<Result> {
       if (inbox.isClosed) return
       this.#applied = applied.last
       this.#applyingIndex = applied.last.index
-      this.#confState = applied.confState
+      this.#membership = applied.membership
       observer?.snapshotInstalled?.(applied.last)
       this.#requests.reads.appliedTo(applied.last.index)
     })
@@ -114,16 +103,6 @@ export class ApplyQueue<Result> {
   async stop(): Promise<void> {
     for (const task of this.#tasks.splice(0)) cancel(task)
     await this.#running
-  }
-
-  /** A command joins the commands that wait before it. */
-  #batchFor(entry: Entry): Batch {
-    const last = this.#tasks.at(-1)
-    const isOpen = last?.kind === 'batch' && isCommand(last.entries[0]) && last.entries.length < MAX_BATCH_ENTRIES
-    if (isOpen && isCommand(entry)) return last
-    const batch: Batch = { kind: 'batch', entries: [], responses: [] }
-    this.#add(batch)
-    return batch
   }
 
   #exclusively<T>(work: () => Promise<T>): Promise<T> {
@@ -161,12 +140,12 @@ export class ApplyQueue<Result> {
     this.#running = undefined
   }
 
-  async #applyBatch({ entries, responses }: Batch): Promise<void> {
+  async #applyBatch({ request, isDropped }: Batch): Promise<void> {
     const { stateMachine, inbox, tracer, observer } = this.#context
-    const [first] = entries
+    const { entries } = request
     const last = entries.at(-1)
-    if (first === undefined || last === undefined) {
-      inbox.put(responses)
+    if (isDropped || last === undefined) {
+      inbox.put({ kind: 'applied', request })
       return
     }
     const applying = tracer.entriesOf(entries)?.enter('stateMachine.onApply', ({ index }) => ({
@@ -177,38 +156,23 @@ export class ApplyQueue<Result> {
       await applying.held
       if (inbox.isClosed) return
     }
-    const changeContext = isCommand(first) ? undefined : this.#changeMembership(first)
+    this.#membership = request.membership
     this.#applyingIndex = last.index
-    const results = await stateMachine.apply({ entries, confState: this.#confState, changeContext }) // @stage stateMachine.onApply
+    const results = await stateMachine.apply(request) // @stage stateMachine.onApply
     if (results.length !== entries.length) throw wrongResultCount(entries.length, results.length)
     if (inbox.isClosed) return
     applying?.leave()
     if (tracer.isOn) tracer.applied(last.index)
     this.#applied = { index: last.index, term: last.term }
     // First the core: it must know that a membership change is applied before the owner proposes the next one.
-    inbox.put(responses)
+    inbox.put({ kind: 'applied', request })
     observer?.applied?.(entries, results)
-    this.#requests.applied(entries, results, this.#confState)
-  }
-
-  /** @returns its context */
-  #changeMembership(entry: Entry): Uint8Array {
-    const change = decodeConfChange(entry)
-    // Undefined only for changes that a snapshot replaced.
-    const confState = this.#core.applyConfChange(change, entry.index)
-    assert(confState !== undefined, 'a membership change that is applied is news to the core', { index: entry.index })
-    this.#context.observer?.membershipChanged?.(confState)
-    this.#confState = confState
-    return change.context
+    this.#requests.applied(entries, results, this.#membership)
   }
 }
 
 function cancel(task: Task): void {
   if (task.kind === 'exclusive') task.cancel?.()
-}
-
-function isCommand(entry: Entry | undefined): boolean {
-  return entry?.type === 'EntryNormal'
 }
 
 function wrongResultCount(expected: number, found: number): SandboxError {

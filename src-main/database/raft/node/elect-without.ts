@@ -4,7 +4,7 @@ import type { TextValue } from '../../../words/text'
 import { text } from '../../../words/database/text'
 import type { Clock } from '../../../base/env'
 import type { NodeId } from '../core/model/node-id'
-import { quorumSize } from '../core/quorum'
+import { quorumSize } from '../core/model/membership'
 
 export interface VoterStatus {
   readonly id: NodeId

@@ -1,6 +1,8 @@
-import type { ConfState } from '../core/model/conf-state'
+import type { Membership } from '../core/model/membership'
 import type { Entry } from '../core/model/entry'
 import type { NodeId } from '../core/model/node-id'
+import type { RaftCore } from '../core/raft-core'
+import type { PendingRead } from '../core/roles/leader'
 import type { Refused, TransferResult, Readable, ReadResult } from './outcome'
 import { notLeading } from './outcome'
 import type { ProposalLimits } from './proposals'
@@ -17,11 +19,11 @@ export class GroupRequests<Result> {
     this.proposals = new Proposals(limits, observer)
   }
 
-  applied(entries: readonly Entry[], results: readonly Result[], confState: ConfState): void {
+  applied(entries: readonly Entry[], results: readonly Result[], membership: Membership): void {
     this.proposals.answerApplied(entries, results)
     const last = entries.at(-1)
     if (last === undefined) return
-    if (last.type !== 'EntryNormal') this.proposals.answerMembershipChange(last, confState)
+    if (last.type !== 'command') this.proposals.answerMembershipChange(last, membership)
     this.reads.appliedTo(last.index)
   }
 
@@ -110,9 +112,7 @@ interface ConfirmedReads {
 /** Reads that wait for the state machine. A confirmation round only counts for those requested before it. */
 export class ReadBarriers {
   #waiting: Answer[] = []
-  #inRound: readonly Answer[] | undefined
-  /** The number of the current round. Responses to earlier rounds are ignored. */
-  #round = 0
+  #inRound: { readonly read: PendingRead; readonly answers: readonly Answer[] } | undefined
   /** The confirmed reads, in ascending order of their indexes. */
   #confirmed: ConfirmedReads[] = []
 
@@ -132,21 +132,17 @@ export class ReadBarriers {
     })
   }
 
-  /** @returns the token of the round */
-  beginRound(): Uint8Array {
-    this.#inRound = this.#waiting
+  /** Lets all waiting reads share the one that the core has just begun. */
+  beginRound(read: PendingRead): void {
+    this.#inRound = { read, answers: this.#waiting }
     this.#waiting = []
-    this.#round += 1
-    const token = new Uint8Array(8)
-    new DataView(token.buffer).setBigUint64(0, BigInt(this.#round))
-    return token
   }
 
-  confirmed(token: Uint8Array, index: number, appliedIndex: number): void {
-    if (this.#inRound === undefined || token.length !== 8) return
-    const round = Number(new DataView(token.buffer, token.byteOffset).getBigUint64(0))
-    if (round !== this.#round) return
-    this.#insert({ index, proof: 'quorum', answers: this.#inRound })
+  /** Ends the round if a majority has confirmed it. */
+  releaseConfirmed(core: RaftCore, appliedIndex: number): void {
+    if (this.#inRound === undefined || !core.isConfirmed(this.#inRound.read)) return
+    const { read, answers } = this.#inRound
+    this.#insert({ index: read.readIndex, proof: 'quorum', answers })
     this.#inRound = undefined
     this.appliedTo(appliedIndex)
   }
@@ -169,7 +165,7 @@ export class ReadBarriers {
 
   /** Confirmed reads stay: their entries are committed and will be applied. */
   leadershipLost(refusal: Refused): void {
-    const refused = [...(this.#inRound ?? []), ...this.#waiting]
+    const refused = [...(this.#inRound?.answers ?? []), ...this.#waiting]
     this.#inRound = undefined
     this.#waiting = []
     for (const answer of refused) answer(refusal)

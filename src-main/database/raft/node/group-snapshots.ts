@@ -1,13 +1,12 @@
+import { haveSameItems } from '../../../base/collections'
 import { assert } from '../../../base/errors/assert'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { describeConfState } from '../core/describe'
-import type { ConfState } from '../core/model/conf-state'
+import type { Membership } from '../core/model/membership'
 import type { EntryId } from '../core/model/entry'
-import type { Message } from '../core/model/message'
-import { draftMessage } from '../core/model/message'
+import type { InstallSnapshot } from '../core/model/message'
 import type { NodeId } from '../core/model/node-id'
 import type { Snapshot } from '../core/model/snapshot'
-import type { RawNode } from '../core/raw-node'
+import type { RaftCore } from '../core/raft-core'
 import type { SnapshotChunkMessage, SnapshotProgressMessage } from '../transport/peer-message'
 import { stage } from '../../tracing/stage'
 import type { Tracer } from '../../tracing/stage'
@@ -33,8 +32,8 @@ type SnapshotContext = Pick<
 }
 
 interface SnapshotParts {
-  readonly core: Pick<RawNode, 'id' | 'committedIndex' | 'appliedIndex'>
-  readonly applyQueue: Pick<ApplyQueue<unknown>, 'confState' | 'createSnapshot' | 'restore'>
+  readonly core: Pick<RaftCore, 'commitIndex' | 'lastApplied'>
+  readonly applyQueue: Pick<ApplyQueue<unknown>, 'membership' | 'createSnapshot' | 'restore'>
   readonly outbox: Pick<Outbox, 'send' | 'sendRaft'>
 }
 
@@ -77,14 +76,15 @@ export class GroupSnapshots {
       sendRaft: outbox.sendRaft.bind(outbox),
       warn,
       reportSnapshot: (to, arrived) => {
-        inbox.put([{ ...draftMessage('MsgSnapStatus', core.id), from: to, reject: !arrived }])
+        if (!arrived) markCovered('a snapshot does not arrive')
+        inbox.put({ kind: 'snapshot-ended', to })
       },
     })
     this.#receiver = new SnapshotReceiver(store, {
       regionId,
       send,
       warn,
-      isKnown: ({ snapshot }) => snapshot.index <= core.committedIndex,
+      isKnown: ({ snapshot }) => snapshot.index <= core.commitIndex,
       isInstalling: () => this.#installing !== undefined,
       received: ({ last }) => observer?.snapshotReceived?.(last),
     })
@@ -102,7 +102,7 @@ export class GroupSnapshots {
     if (!this.#sender.isIdle) this.#sender.tick()
   }
 
-  send(message: Message): void {
+  send(message: InstallSnapshot): void {
     this.#sender.begin(message)
   }
 
@@ -112,13 +112,13 @@ export class GroupSnapshots {
   }
 
   /**
-   * Whether the file of a MsgSnap is here and can be restored, or is not needed. The next progress message informs the
+   * Whether the file of an InstallSnapshot is here and can be restored, or is not needed. The next progress message informs the
    * sender.
    *
    * @param retry called once the state machine has accepted the snapshot
    */
-  mayStep({ snapshot }: Message, retry: () => void): boolean {
-    if (snapshot === null || snapshot.index <= this.#parts.core.committedIndex) return true
+  mayDeliver({ snapshot }: InstallSnapshot, retry: () => void): boolean {
+    if (snapshot.index <= this.#parts.core.commitIndex) return true
     const { newest } = this.#store
     if (this.#installing !== undefined || this.#store.isChanging || !isSnapshot(newest, snapshot)) return false
     const { stateMachine } = this.#context
@@ -142,8 +142,8 @@ export class GroupSnapshots {
     return false
   }
 
-  /** Call it after the core has handled a MsgSnap. */
-  stepped(): void {
+  /** Call it after the core has handled an InstallSnapshot. */
+  delivered(): void {
     if (this.#accepted === undefined || this.#installing !== undefined) return
     // The core did not need it.
     this.#accepted = undefined
@@ -157,10 +157,10 @@ export class GroupSnapshots {
 
   /** Restores the state from the received file. Call when the reset of the log is saved. */
   async install(snapshot: Snapshot): Promise<void> {
-    const { index, term, confState } = snapshot
+    const { index, term, membership } = snapshot
     const stored = this.#store.newest
     assert(isSnapshot(stored, snapshot), 'a snapshot stays while it is being installed', { index })
-    await this.#parts.applyQueue.restore({ last: { index, term }, confState }, this.#store.read(stored))
+    await this.#parts.applyQueue.restore({ last: { index, term }, membership }, this.#store.read(stored))
     this.#installing = undefined
     this.#accepted = undefined
     this.#compactedIndex = Math.max(this.#compactedIndex, index)
@@ -185,7 +185,7 @@ export class GroupSnapshots {
     const serves =
       newest !== undefined &&
       newest.last.index >= Math.max(this.#context.log.mark.index, this.#context.stateMachine.snapshotsFrom ?? 0) &&
-      isSameMembership(newest.confState, this.#parts.applyQueue.confState)
+      isSameMembership(newest.membership, this.#parts.applyQueue.membership)
     if (serves) return toCoreSnapshot(newest)
     void this.save(this.#context.tracer.membershipTrace)
     return undefined
@@ -199,7 +199,7 @@ export class GroupSnapshots {
   /** See RaftNode.cutLogUpTo. */
   cutLogUpTo(index: number): void {
     this.#unwantedIndex = index
-    if (this.#installing === undefined) this.#beginCut(this.#parts.core.appliedIndex)
+    if (this.#installing === undefined) this.#beginCut(this.#parts.core.lastApplied)
   }
 
   #beginCut(index: number): void {
@@ -246,7 +246,7 @@ export class GroupSnapshots {
       await this.#store.discardBefore(this.#context.log.mark.index).catch(this.#warn)
   }
 
-  /** Call it while the group sleeps: all members have all entries, so the files only take space. */
+  /** Call it while the group is quiescent: all members have all entries, so the files only take space. */
   discardUnneeded(): void {
     const { newest, hasArriving } = this.#store
     if (hasArriving) this.#store.discardArriving().catch(this.#warn)
@@ -312,12 +312,13 @@ export class GroupSnapshots {
     // A founder has the data of a new group, which cannot apply its first entry while most members still need a snapshot.
     const isFounder =
       state.applied.last.index === 0 && mark.index === GROUP_START.index && this.#installing === undefined
-    const applied = isFounder ? { last: mark, confState: this.#parts.applyQueue.confState } : state.applied
+    const applied = isFounder ? { last: mark, membership: this.#parts.applyQueue.membership } : state.applied
     this.#compactedIndex = Math.max(this.#compactedIndex, applied.last.index)
     try {
       if (applied.last.index === 0) return undefined
       const { newest } = this.#store
-      const isThere = newest?.last.index === applied.last.index && isSameMembership(newest.confState, applied.confState)
+      const isThere =
+        newest?.last.index === applied.last.index && isSameMembership(newest.membership, applied.membership)
       return isThere ? newest : await this.#store.save(applied, state.read(), () => this.#isStopped)
     } catch (error) {
       this.#warn(error)
@@ -333,8 +334,8 @@ export class GroupSnapshots {
     if (index <= log.mark.index) return
     const { keepLogEntries, snapshotLogBytes } = this.#context.settings
     const keptAfter = Math.max(index - keepLogEntries, log.startOfNewest(snapshotLogBytes, index), this.#unwantedIndex)
-    // The core needs entries until the whole apply order is applied.
-    const lastIndexToDrop = Math.min(keptAfter, index, this.#parts.core.appliedIndex)
+    // The core may not have heard yet that the newest entries are applied.
+    const lastIndexToDrop = Math.min(keptAfter, index, this.#parts.core.lastApplied)
     if (lastIndexToDrop <= log.mark.index) return
     await log.cutPrefix(lastIndexToDrop).catch(this.#context.fail)
   }
@@ -349,6 +350,6 @@ function isSame(left: Snapshot | undefined, right: Snapshot): boolean {
   return left?.index === right.index && left.term === right.term
 }
 
-function isSameMembership(left: ConfState, right: ConfState): boolean {
-  return describeConfState(left) === describeConfState(right)
+function isSameMembership(left: Membership, right: Membership): boolean {
+  return (['voters', 'oldVoters', 'learners'] as const).every((list) => haveSameItems(left[list], right[list]))
 }

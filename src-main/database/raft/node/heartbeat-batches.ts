@@ -1,4 +1,4 @@
-import { draftMessage } from '../core/model/message'
+import type { Message } from '../core/model/message'
 import type { NodeId } from '../core/model/node-id'
 import { maxOf } from '../../../base/collections'
 import { incarnationOf, memberIdOf, nodeOfMember } from '../../model/member-id'
@@ -10,10 +10,10 @@ import type { TickSchedule } from './ticks'
 export interface HeartbeatReceiver {
   /** The receiver's id as a member of its group. */
   readonly id: NodeId
-  readonly isAsleep: boolean
-  acceptHeartbeat(from: NodeId, term: number, commit: number, leaseTime: number, maySleep: boolean): number | undefined
-  acceptHeartbeatAnswer(from: NodeId, term: number, leaseTime: number, isAsleep: boolean): boolean
+  readonly isQuiescent: boolean
   receive(from: NodeId, message: PeerMessage): void
+  /** Does the work that is waiting, such as sending a reply, before it returns. */
+  workNow(): void
   /**
    * Called if a node has restarted, or has been silent for almost an election timeout. Repeated at each tick of
    * silence.
@@ -22,7 +22,7 @@ export interface HeartbeatReceiver {
 }
 
 export interface HeartbeatBatchesOptions {
-  readonly transport: Pick<RaftTransport, 'send'>
+  readonly transport: Pick<RaftTransport, 'nodeId' | 'send'>
   /** A number that differs between runs of this node. */
   readonly run: number
   readonly electionTicks: number
@@ -38,7 +38,7 @@ interface WakeCall {
 }
 
 /**
- * Combines the heartbeats of all groups into one message per destination, with some numbers per group. Sleeping groups
+ * Combines the heartbeats of all groups into one message per destination, with some numbers per group. Quiescent groups
  * need none: the message itself shows that this node is alive. So nodes with common groups always send it, also without
  * numbers.
  */
@@ -46,35 +46,60 @@ export class HeartbeatBatches {
   readonly #options: HeartbeatBatchesOptions
   /** When other nodes last sent heartbeats, in counted ticks. */
   readonly #heard = new Map<NodeId, { readonly run: number; readonly tick: number }>()
-  /** The heartbeats that wait for each node. A node with only sleeping groups has an empty list. */
+  /** The heartbeats that wait for each node. A node with only quiescent groups has an empty list. */
   readonly #waiting = new Map<NodeId, number[]>()
   #wakeCalls: WakeCall[] = []
+  #isCollecting = false
+  /** The replies to the batch that is being received. */
+  #replies: { readonly to: NodeId; readonly beats: number[] } | undefined
 
   constructor(options: HeartbeatBatchesOptions) {
     this.#options = options
   }
 
-  /** Adds a heartbeat for the next {@link flush}. */
-  add(
-    from: NodeId,
-    to: NodeId,
-    regionId: number,
-    term: number,
-    commit: number,
-    leaseTime: number,
-    maySleep: boolean,
-  ): void {
+  /**
+   * Adds a heartbeat or a reply to the batch that is being put together. Returns false if there is none for it: the
+   * heartbeats for a read must not wait for the next tick.
+   */
+  takes(regionId: number, message: Message): boolean {
+    if (message.type !== 'Heartbeat' && message.type !== 'HeartbeatReply') return false
+    const { from, to, term, round } = message
     const nodeId = nodeOfMember(to)
-    let beats = this.#waiting.get(nodeId)
-    if (beats === undefined) {
-      beats = []
-      this.#waiting.set(nodeId, beats)
+    if (message.type === 'HeartbeatReply') {
+      if (this.#replies?.to !== nodeId) return false
+      this.#replies.beats.push(
+        regionId,
+        term,
+        0,
+        round,
+        incarnationOf(from),
+        incarnationOf(to),
+        Number(message.isQuiescent),
+      )
+    } else {
+      if (!this.#isCollecting || !this.#options.ticks.isHeartbeatDue) return false
+      const { leaderCommit, mayQuiesce } = message
+      this.#waitingFor(nodeId).push(
+        regionId,
+        term,
+        leaderCommit,
+        round,
+        incarnationOf(from),
+        incarnationOf(to),
+        Number(mayQuiesce),
+      )
     }
-    beats.push(regionId, term, commit, leaseTime, incarnationOf(from), incarnationOf(to), maySleep ? 1 : 0)
+    return true
+  }
+
+  #waitingFor(nodeId: NodeId): number[] {
+    const beats = this.#waiting.get(nodeId) ?? []
+    this.#waiting.set(nodeId, beats)
+    return beats
   }
 
   /**
-   * Wakes a sleeping member with a message. Repeats it for an election timeout, in case it is lost: after a longer
+   * Wakes a quiescent member with a message. Repeats it for an election timeout, in case it is lost: after a longer
    * interruption, the member wakes without it.
    */
   wake(to: NodeId, message: RaftPeerMessage): void {
@@ -82,8 +107,15 @@ export class HeartbeatBatches {
     this.#wakeCalls.push({ to, message, untilTick: ticks.countedTicks + electionTicks })
   }
 
-  /** Call after ticking all groups. */
-  flush(): void {
+  /** Ticks all groups with the given function, and sends the heartbeats that they produce meanwhile. */
+  collect(tickGroups: () => void): void {
+    this.#isCollecting = true
+    tickGroups()
+    this.#isCollecting = false
+    this.#flush()
+  }
+
+  #flush(): void {
     const { transport, ticks, electionTicks } = this.#options
     for (const nodeId of this.#heard.keys()) {
       const silentTicks = this.silentTicks(nodeId)
@@ -110,14 +142,15 @@ export class HeartbeatBatches {
     return heard === undefined ? 0 : this.#options.ticks.countedTicks - heard.tick
   }
 
-  /** Ticks until {@link flush} must be called, at least 1; Infinity if no other node is known. */
+  /** Ticks until {@link collect} must be called, at least 1; Infinity if no other node is known. */
   get ticksUntilDue(): number {
     const longestSilence = maxOf([...this.#heard.keys()].map((nodeId) => this.silentTicks(nodeId)))
     return Math.max(1, this.#options.electionTicks - 1 - longestSilence)
   }
 
   /** @param nodeId the sender */
-  receive(nodeId: NodeId, { areAnswers, run, beats }: HeartbeatsMessage): void {
+  receive(nodeId: NodeId, batch: HeartbeatsMessage): void {
+    const { areAnswers, run } = batch
     if (!areAnswers) {
       const known = this.#heard.get(nodeId)
       if (known !== undefined && known.run !== run) this.#doubt(nodeId, true)
@@ -126,34 +159,20 @@ export class HeartbeatBatches {
       if (!this.#waiting.has(nodeId)) this.#waiting.set(nodeId, [])
     }
     const answers: number[] = []
-    for (let at = 0; at < beats.length; at += NUMBERS_PER_BEAT) {
-      const regionId = beats[at] as number
-      const term = beats[at + 1] as number
-      const commit = beats[at + 2] as number
-      const leaseTime = beats[at + 3] as number
-      const fromIncarnation = beats[at + 4] as number
-      const toIncarnation = beats[at + 5] as number
-      const isSleepy = beats[at + 6] === 1
-      const node = this.#options.find(regionId)
+    this.#replies = { to: nodeId, beats: answers }
+    for (const single of messagesOf(nodeId, this.#options.transport.nodeId, batch)) {
+      const node = this.#options.find(single.regionId)
       // A member that has not started yet, has stopped or was replaced does not answer.
-      if (node === undefined || incarnationOf(node.id) !== toIncarnation) continue
-      const from = memberIdOf(nodeId, fromIncarnation)
-      if (areAnswers) {
-        if (node.acceptHeartbeatAnswer(from, term, leaseTime, isSleepy)) continue
-      } else {
-        const lentTime = node.acceptHeartbeat(from, term, commit, leaseTime, isSleepy)
-        if (lentTime !== undefined) {
-          answers.push(regionId, term, 0, lentTime, toIncarnation, fromIncarnation, node.isAsleep ? 1 : 0)
-          continue
-        }
-      }
-      node.receive(nodeId, messageOf(areAnswers, from, node.id, regionId, term, commit, leaseTime))
+      if (node?.id !== single.message.to) continue
+      node.receive(nodeId, single)
+      node.workNow()
     }
+    this.#replies = undefined
     if (answers.length > 0) this.#send(nodeId, answers, true)
   }
 
   #doubt(nodeId: NodeId, hasRestarted: boolean): void {
-    for (const node of this.#options.all()) if (node.isAsleep) node.doubt(nodeId, hasRestarted)
+    for (const node of this.#options.all()) if (node.isQuiescent) node.doubt(nodeId, hasRestarted)
   }
 
   #send(to: NodeId, beats: readonly number[], areAnswers: boolean): void {
@@ -162,36 +181,20 @@ export class HeartbeatBatches {
   }
 }
 
-/** Unpacks a batch that the node `from` has sent to the node `to` into single messages. */
+/** Unpacks a batch that one node has sent to another into single messages. */
 export function* messagesOf(
-  from: NodeId,
-  to: NodeId,
+  sender: NodeId,
+  receiver: NodeId,
   { areAnswers, beats }: HeartbeatsMessage,
 ): Iterable<RaftPeerMessage> {
   for (let at = 0; at < beats.length; at += NUMBERS_PER_BEAT) {
-    const [regionId = 0, term = 0, commit = 0, leaseTime = 0, fromIncarnation = 0, toIncarnation = 0] = beats.slice(
-      at,
-      at + NUMBERS_PER_BEAT,
-    )
-    const sender = memberIdOf(from, fromIncarnation)
-    const receiver = memberIdOf(to, toIncarnation)
-    yield messageOf(areAnswers, sender, receiver, regionId, term, commit, leaseTime)
+    const beat = beats.slice(at, at + NUMBERS_PER_BEAT)
+    const [regionId = 0, term = 0, leaderCommit = 0, round = 0, fromIncarnation = 0, toIncarnation = 0, quiesces] = beat
+    const from = memberIdOf(sender, fromIncarnation)
+    const to = memberIdOf(receiver, toIncarnation)
+    const message: Message = areAnswers
+      ? { type: 'HeartbeatReply', from, to, term, round, isQuiescent: quiesces === 1 }
+      : { type: 'Heartbeat', from, to, term, round, leaderCommit, mayQuiesce: quiesces === 1 }
+    yield { kind: 'raft', regionId, message }
   }
-}
-
-function messageOf(
-  isAnswer: boolean,
-  from: NodeId,
-  to: NodeId,
-  regionId: number,
-  term: number,
-  commit: number,
-  leaseTime: number,
-): RaftPeerMessage {
-  const message = draftMessage(isAnswer ? 'MsgHeartbeatResp' : 'MsgHeartbeat', to)
-  message.from = from
-  message.term = term
-  message.commit = commit
-  message.leaseTime = leaseTime
-  return { kind: 'raft', regionId, message }
 }

@@ -1,19 +1,26 @@
-import type { Message } from '../core/model/message'
+import type { NodeId } from '../core/model/node-id'
+import type { ApplyRequest, SaveRequest } from '../core/model/storage'
 
-/** A queue of responses from a node's background work, which the loop takes in its next round. */
+/** A piece of background work that has finished. */
+export type Completion =
+  | { readonly kind: 'saved'; readonly request: SaveRequest }
+  | { readonly kind: 'applied'; readonly request: ApplyRequest }
+  | { readonly kind: 'snapshot-ended'; readonly to: NodeId }
+
+/** A queue of a node's finished background work, which the loop takes in its next round. */
 export class Inbox {
   readonly #runLoop: () => void
-  #messages: Message[] = []
+  #completions: Completion[] = []
   #runsSoon = false
   #isClosed = false
 
-  /** @param runLoop never called from within a method of the inbox */
+  /** @param runLoop called only from a microtask or by {@link runIfDue} */
   constructor(runLoop: () => void) {
     this.#runLoop = runLoop
   }
 
   get isEmpty(): boolean {
-    return this.#messages.length === 0
+    return this.#completions.length === 0
   }
 
   /** Whether the node has stopped or failed. */
@@ -21,27 +28,31 @@ export class Inbox {
     return this.#isClosed
   }
 
-  put(messages: readonly Message[]): void {
+  put(completion: Completion): void {
     if (this.#isClosed) return
-    for (const message of messages) this.#messages.push(message)
+    this.#completions.push(completion)
     this.runSoon()
   }
 
-  /** Removes and returns all messages, oldest first. */
-  take(): readonly Message[] {
-    const messages = this.#messages
-    this.#messages = []
-    return messages
+  /** Removes and returns all completions, oldest first. */
+  take(): readonly Completion[] {
+    const completions = this.#completions
+    this.#completions = []
+    return completions
   }
 
   /** Runs the loop in a microtask. */
   runSoon(): void {
     if (this.#runsSoon) return
     this.#runsSoon = true
-    queueMicrotask(() => {
-      this.#runsSoon = false
-      this.#runLoop()
-    })
+    queueMicrotask(this.runIfDue)
+  }
+
+  /** Runs the loop now if it would run soon. */
+  readonly runIfDue = (): void => {
+    if (!this.#runsSoon) return
+    this.#runsSoon = false
+    this.#runLoop()
   }
 
   close(): void {

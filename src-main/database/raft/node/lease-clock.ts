@@ -1,16 +1,14 @@
 import type { Clock } from '../../../base/env'
-import { TICKS_LOST_TO_ROUNDING } from '../core/protocol/lease'
 import { markCovered } from '../../../base/coverage-points'
 
 /** The unused part of a lease: clocks drift (by about 0.0001), and {@link LeaseClock} ignores small jumps. */
 const MARGIN = 0.1
+/** A voter's promise may begin at the end of a tick, and its last tick may come early. */
+const TICKS_LOST_TO_ROUNDING = 2
 /** The clocks are read one after the other, one of them in whole ms. */
 const SMALLEST_JUMP_MS = 20
 
-/**
- * Returns the length of a lease in ms; 0 if the election timeout is too short. Two ticks do not count: a promise may
- * begin within one, and the last may come early.
- */
+/** Returns the length of a lease in ms; 0 if the election timeout is too short. */
 export function leaseLengthMs(electionTicks: number, tickMs: number): number {
   return Math.max(0, Math.floor((electionTicks - TICKS_LOST_TO_ROUNDING) * tickMs * (1 - MARGIN)))
 }

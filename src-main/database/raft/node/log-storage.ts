@@ -1,74 +1,41 @@
-import type { LogGap, RaftStorage, HardState } from '../core/log/storage'
-import type { ConfState } from '../core/model/conf-state'
+import type { HardState, StoredLog } from '../core/model/storage'
 import type { Entry } from '../core/model/entry'
-import { countWithinSize } from '../core/model/entry'
+import { takeBatch } from '../core/model/entry'
 import type { Snapshot } from '../core/model/snapshot'
 import type { RaftLogStore } from '../log/raft-log-store'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 
-/**
- * Lets the core read the log from memory. For entries on disk it returns "compacted" and then no snapshot, so the core
- * retries while {@link CatchUpReader} reads them. So slow followers get entries instead of a snapshot.
- */
-export class LogStorage implements RaftStorage {
+/** Lets the core read the log without waiting. {@link CatchUpReader} loads the entries that are only on disk. */
+export class LogStorage implements StoredLog {
   readonly #log: RaftLogStore
   readonly #catchUp: CatchUpReader
-  readonly #confState: ConfState
-  readonly #newestSnapshot: () => Snapshot | undefined
-  #waitsForDisk = false
+  readonly snapshot: () => Snapshot | undefined
 
-  /**
-   * @param confState at the state machine's initial position
-   * @param newestSnapshot may start to save one
-   */
-  constructor(
-    log: RaftLogStore,
-    catchUp: CatchUpReader,
-    confState: ConfState,
-    newestSnapshot: () => Snapshot | undefined,
-  ) {
+  /** @param newestSnapshot may start to save one */
+  constructor(log: RaftLogStore, catchUp: CatchUpReader, newestSnapshot: () => Snapshot | undefined) {
     this.#log = log
     this.#catchUp = catchUp
-    this.#confState = confState
-    this.#newestSnapshot = newestSnapshot
+    this.snapshot = newestSnapshot
   }
 
-  initialState(): { readonly hardState: HardState; readonly confState: ConfState } {
-    return { hardState: this.#log.hardState, confState: this.#confState }
+  get hardState(): HardState {
+    return this.#log.hardState
   }
 
-  firstIndex(): number {
+  get firstIndex(): number {
     return this.#log.firstIndex
   }
 
-  lastIndex(): number {
+  get lastIndex(): number {
     return this.#log.lastIndex
   }
 
-  term(index: number): number | LogGap {
-    if (index < this.#log.mark.index) return 'compacted'
-    if (index > this.#log.lastIndex) return 'unavailable'
+  termAt(index: number): number {
     return this.#log.term(index)
   }
 
-  entries(low: number, high: number, maxBytes: number): readonly Entry[] | LogGap {
-    this.#waitsForDisk = false
-    if (low < this.#log.firstIndex) return 'compacted'
-    if (high > this.#log.lastIndex + 1) return 'unavailable'
-    const entries = this.#log.cachedEntries(low, high, maxBytes) ?? this.#catchUp.read(low, high, maxBytes)
-    if (entries === undefined) {
-      this.#waitsForDisk = true
-      return 'compacted'
-    }
-    // The log ignores the overhead per entry.
-    const count = countWithinSize(entries, 0, entries.length, maxBytes)
-    return count === entries.length ? entries : entries.slice(0, count)
-  }
-
-  snapshot(): Snapshot | undefined {
-    const waitsForDisk = this.#waitsForDisk
-    this.#waitsForDisk = false
-    return waitsForDisk ? undefined : this.#newestSnapshot()
+  read(first: number, last: number, maxBytes: number): readonly Entry[] | undefined {
+    return this.#log.cachedEntries(first, last + 1, maxBytes) ?? this.#catchUp.read(first, last + 1, maxBytes)
   }
 }
 
@@ -102,8 +69,7 @@ export class CatchUpReader {
     const next = lastIndexOf(chunk) + 1
     if (next <= high - 1) this.#readAhead(next)
     const from = low - firstIndexOf(chunk)
-    const count = countWithinSize(chunk, from, chunk.length, maxBytes)
-    const entries = chunk.slice(from, Math.min(from + count, high - firstIndexOf(chunk)))
+    const entries = takeBatch(chunk, from, Math.min(chunk.length, high - firstIndexOf(chunk)), maxBytes)
     if (lastIndexOf(entries) === next - 1) this.#chunks = this.#chunks.filter((other) => other !== chunk)
     return entries
   }

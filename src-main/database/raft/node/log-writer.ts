@@ -1,6 +1,7 @@
 import { stage } from '../../tracing/stage'
 import type { EntryId } from '../core/model/entry'
-import type { Message } from '../core/model/message'
+import type { Snapshot } from '../core/model/snapshot'
+import type { SaveRequest } from '../core/model/storage'
 import { recordBytes } from '../log/log-record'
 import type { LogUpdate } from '../log/raft-log-store'
 import type { NodeContext } from './raft-node-options'
@@ -10,29 +11,19 @@ import { text } from '../../../words/database/text'
 
 type WriterContext = Pick<NodeContext<never>, 'log' | 'inbox' | 'tracer' | 'observer' | 'fail'>
 
-export interface SaveOrder {
-  readonly update: LogUpdate
-  /** Further work for which the responses of this order and of later ones wait. */
-  readonly afterSync?: (() => Promise<void>) | undefined
-  /**
-   * The messages that are delivered after the sync. Without any, there is no sync: the next one covers this update,
-   * too.
-   */
-  readonly responses: readonly Message[]
-}
-
-/** Writes updates to the log. When they are on the disk, it puts their responses into the inbox, in order. */
+/** Writes the core's requests to the log. When they are on the disk, it puts them into the inbox, in order. */
 export class LogWriter {
   readonly #context: WriterContext
-  /** The orders that are not appended yet, because the first is traced and may be paused at a breakpoint. */
-  readonly #waiting: SaveOrder[] = []
-  /** Resolves when all appended orders have their responses in the inbox. Never rejects. */
+  readonly #install: (snapshot: Snapshot) => Promise<void>
+  /** The requests that are not appended yet, because the first is traced and may be paused at a breakpoint. */
+  readonly #waiting: SaveRequest[] = []
+  /** Resolves when all appended requests that need an answer are in the inbox. Never rejects. */
   #responded: Promise<void> | undefined
   #syncsInFlight = 0
-  /** Whether an update since the last sync has entries, a term or a vote. Nodes can learn a commit index again. */
-  #needsSync = false
 
-  constructor(context: WriterContext) {
+  /** @param install restores the state machine from a snapshot, once the log is reset for it */
+  constructor(context: WriterContext, install: (snapshot: Snapshot) => Promise<void>) {
+    this.#install = install
     this.#context = context
   }
 
@@ -41,8 +32,8 @@ export class LogWriter {
     return this.#syncsInFlight > 0 || this.#waiting.length > 0
   }
 
-  save(order: SaveOrder): void {
-    this.#waiting.push(order)
+  save(request: SaveRequest): void {
+    this.#waiting.push(request)
     if (this.#waiting.length === 1) void this.#writeWaiting()
   }
 
@@ -50,12 +41,12 @@ export class LogWriter {
   async #writeWaiting(): Promise<void> {
     const { tracer, inbox, fail } = this.#context
     try {
-      for (let order = this.#waiting[0]; order !== undefined && !inbox.isClosed; order = this.#waiting[0]) {
-        const trace = tracer.entriesOf(order.update.entries ?? [])
-        if (trace !== undefined) await this.#writeTraced(order, trace)
+      for (let request = this.#waiting[0]; request !== undefined && !inbox.isClosed; request = this.#waiting[0]) {
+        const trace = tracer.entriesOf(request.entries)
+        if (trace !== undefined) await this.#writeTraced(request, trace)
         else {
-          this.#append(order.update)
-          void this.#syncAndRespond(order)
+          this.#append(request)
+          void this.#syncAndRespond(request)
         }
         this.#waiting.shift()
       }
@@ -64,21 +55,20 @@ export class LogWriter {
     }
   }
 
-  #append(update: LogUpdate): void {
+  #append({ hardState, snapshot, entries }: SaveRequest): void {
     const { log, inbox, observer } = this.#context
     if (inbox.isClosed) return
-    const { entries, reset, hardState = log.hardState } = update
-    const changesVote = hardState.term !== log.hardState.term || hardState.vote !== log.hardState.vote
-    this.#needsSync ||= entries !== undefined || reset !== undefined || changesVote
+    const reset = snapshot && { index: snapshot.index, term: snapshot.term }
+    const update: LogUpdate = { hardState, reset, entries: entries.length > 0 ? entries : undefined }
     log.append(update) // @stage log.append
     observer?.appended?.(update)
   }
 
   /** @returns the sync, if one is needed. Its error stops the node, so the caller need not handle it */
-  #syncAndRespond(order: SaveOrder): Promise<void> | undefined {
-    if (order.responses.length === 0 || this.#context.inbox.isClosed) return undefined
-    const synced = this.#needsSync ? this.#sync() : undefined
-    this.#responded = this.#respond(order, synced, this.#responded)
+  #syncAndRespond(request: SaveRequest): Promise<void> | undefined {
+    if (!request.needsSync || this.#context.inbox.isClosed) return undefined
+    const synced = this.#sync()
+    this.#responded = this.#respond(request, synced, this.#responded)
     return synced
   }
 
@@ -87,7 +77,6 @@ export class LogWriter {
     const { log, inbox, observer } = this.#context
     const { lastIndex } = log
     const written = observer?.written
-    this.#needsSync = false
     this.#syncsInFlight += 1
     await log.sync(written && (() => written(lastIndex))) // @stage log.sync
     this.#syncsInFlight -= 1
@@ -95,23 +84,23 @@ export class LogWriter {
   }
 
   /** Never rejects. */
-  async #respond(order: SaveOrder, synced?: Promise<void>, earlier?: Promise<void>): Promise<void> {
+  async #respond(request: SaveRequest, synced: Promise<void>, earlier?: Promise<void>): Promise<void> {
     const { inbox, fail } = this.#context
     try {
       await synced
-      // Also an order without a sync of its own may acknowledge entries that an earlier one is still saving.
+      // An earlier request may still be installing a snapshot.
       await earlier
-      if (order.afterSync !== undefined && !inbox.isClosed) await order.afterSync()
-      inbox.put(order.responses)
+      if (request.snapshot !== undefined && !inbox.isClosed) await this.#install(request.snapshot)
+      inbox.put({ kind: 'saved', request })
     } catch (error) {
       fail(error)
     }
   }
 
-  /** Takes the same two steps as stages. Resolves when the sync has started, so that the next order can share it. */
-  async #writeTraced(order: SaveOrder, trace: EntriesTrace): Promise<void> {
+  /** Takes the same two steps as stages. Resolves when the sync has started, so that the next request can share it. */
+  async #writeTraced(request: SaveRequest, trace: EntriesTrace): Promise<void> {
     const { log, tracer } = this.#context
-    const { entries = [] } = order.update
+    const { entries } = request
     const recording = await stage(
       trace,
       'log.append',
@@ -122,14 +111,14 @@ export class LogWriter {
           return { before: entryData(entries, index), cause: text('causes.log.record', { bytes }) }
         })
         if (record.held !== undefined) await record.held
-        this.#append(order.update)
+        this.#append(request)
         return record
       },
     )
     if (this.#context.inbox.isClosed) return
     const syncing = trace.enter('log.sync', () => ({ before: [], cause: text('causes.log.sync') }))
     if (syncing.held !== undefined) await syncing.held
-    this.#syncAndRespond(order)?.then(
+    this.#syncAndRespond(request)?.then(
       () => {
         syncing.leave()
         // Only a saved record can be read.

@@ -1,6 +1,6 @@
 import { nodeOfMember } from '../../model/member-id'
 import type { NodeId } from '../core/model/node-id'
-import type { RawNode } from '../core/raw-node'
+import type { RaftCore } from '../core/raft-core'
 import type { ApplyQueue } from './apply-queue'
 import type { GroupRequests } from './group-requests'
 import type { GroupSnapshots } from './group-snapshots'
@@ -10,7 +10,7 @@ import type { Outbox } from './outbox'
 import type { NodeContext } from './raft-node-options'
 
 interface TimedParts<Result> {
-  readonly core: RawNode
+  readonly core: RaftCore
   readonly requests: GroupRequests<Result>
   readonly outbox: Outbox
   readonly applyQueue: ApplyQueue<Result>
@@ -19,7 +19,7 @@ interface TimedParts<Result> {
 }
 
 /**
- * Lets time pass for one member: its ticks, its sleep and its lease. The schedule ticks a member only when something is
+ * Lets time pass for one member: its ticks, its quiescence and its lease. The schedule ticks a member only when something is
  * due, so the member catches up on the ticks in between before anything that depends on time.
  */
 export class MemberTime<Result> {
@@ -46,24 +46,24 @@ export class MemberTime<Result> {
 
   /** Whether {@link wake} has anything to do. */
   get isBehind(): boolean {
-    return this.#parts.core.isAsleep || this.#countedTicks < this.#context.ticks.countedTicks
+    return this.#parts.core.isQuiescent || this.#countedTicks < this.#context.ticks.countedTicks
   }
 
   /** Ticks until one must be on time, at least 1; Infinity if only another event can cause that. */
   get ticksUntilUrgent(): number {
     const { core, requests, snapshots, dataLoss } = this.#parts
     if (requests.transfer.isPending) return 1
-    if (this.#context.inbox.isClosed || core.isAsleep) return Infinity
+    if (this.#context.inbox.isClosed || core.isQuiescent) return Infinity
     if (snapshots.isSending) return 1
     return dataLoss.lasts ? Infinity : core.ticksUntilElection
   }
 
-  /** Processes overdue ticks, but lets a sleeping member sleep on. Call before reading the status. */
+  /** Processes overdue ticks, but does not wake a quiescent member. Call before reading the status. */
   catchUp(): void {
     const { core } = this.#parts
     const { ticks, heartbeats } = this.#context
-    if (core.isAsleep) {
-      core.sleepOn(ticks.countedTicks - this.#countedTicks, heartbeats?.silentTicks(nodeOfMember(core.leader)) ?? 0)
+    if (core.isQuiescent) {
+      core.skipTicks(ticks.countedTicks - this.#countedTicks, (id) => heartbeats?.silentTicks(nodeOfMember(id)) ?? 0)
       this.begin()
     }
     while (this.#countedTicks < ticks.countedTicks) {
@@ -72,38 +72,31 @@ export class MemberTime<Result> {
     }
   }
 
-  /** Processes overdue ticks and ends sleep. Call before anything that depends on time. */
+  /** Processes overdue ticks and wakes the member. Call before anything that depends on time. */
   wake(): void {
     const { core } = this.#parts
     this.catchUp()
-    if (!core.isAsleep) return
+    if (!core.isQuiescent) return
     core.wake()
     this.#context.tickSoon()
   }
 
   /**
-   * Wakes a sleeping member if it relies on that node and it is time to do something. Followers wait for their random
+   * Wakes a quiescent member if it relies on that node and it is time to do something. Followers wait for their random
    * timeout, so that only some groups hold elections at the same time.
    */
   doubt(nodeId: NodeId, hasRestarted: boolean): void {
     const { core, applyQueue } = this.#parts
-    const { voters, learners } = applyQueue.confState
+    const { voters, learners } = applyQueue.membership
     const reliesOn = core.isLeader ? [...voters, ...learners] : [core.leader]
     if (!reliesOn.some((id) => nodeOfMember(id) === nodeId)) return
     this.catchUp()
     if (hasRestarted || core.isLeader || core.ticksUntilElection === 1) this.wake()
   }
 
-  /** Call before the core uses or renews a lease: a late tick must not extend it. */
-  updateLeaseTime(): void {
-    if (this.#leaseClock !== undefined) this.#parts.core.leaseTimeIs(this.#leaseClock.nowMs())
-  }
-
-  /** Undefined if a quorum must confirm the read. */
-  leasedReadIndex(): number | undefined {
-    if (this.#leaseClock === undefined) return undefined
-    this.updateLeaseTime()
-    return this.#parts.core.leasedReadIndex()
+  /** Returns the time for leases, in ms. It is always 0 without lease reads. */
+  leaseTimeMs(): number {
+    return this.#leaseClock?.nowMs() ?? 0
   }
 
   #tick(tickNumber: number): void {
@@ -115,11 +108,11 @@ export class MemberTime<Result> {
     if (core.ticksUntilElection === 1 && campaigns?.mayBegin(core, tickNumber) === false) return
     try {
       // Only leaders hold leases.
-      if (core.isLeader) this.updateLeaseTime()
+      const nowMs = core.isLeader ? this.leaseTimeMs() : 0
+      const tick = { number: tickNumber, nowMs, mayQuiesce: outbox.combinesHeartbeats }
       // Followers campaign when they are ticked.
-      if (!dataLoss.lasts) core.tick(tickNumber, outbox.sendHeartbeat)
+      if (!dataLoss.lasts && core.tick(tick)) inbox.runSoon()
       snapshots.tick()
-      if (core.hasReady()) inbox.runSoon()
     } catch (error) {
       fail(error)
     }

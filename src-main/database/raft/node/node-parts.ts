@@ -1,5 +1,6 @@
-import type { RawNode } from '../core/raw-node'
+import type { RaftCore } from '../core/raft-core'
 import { ApplyQueue } from './apply-queue'
+import { createCore } from './create-core'
 import { GroupRequests } from './group-requests'
 import { GroupSnapshots } from './group-snapshots'
 import { CatchUpReader, LogStorage } from './log-storage'
@@ -8,14 +9,13 @@ import { MemberTime } from './member-time'
 import { DataLossGuard } from './node-recovery'
 import { Outbox } from './outbox'
 import type { NodeContext } from './raft-node-options'
-import { createCore } from './raft-node-options'
 import { RecentCommits } from './recent-commits'
 import type { SnapshotStore } from './snapshot/snapshot-store'
 import type { AppliedState } from './state-machine'
 
 /** The parts of a node, to which the loop hands work. None of them knows the loop. */
 export interface NodeParts<Result> {
-  readonly core: RawNode
+  readonly core: RaftCore
   readonly requests: GroupRequests<Result>
   readonly outbox: Outbox
   readonly logWriter: LogWriter
@@ -38,13 +38,13 @@ export function createNodeParts<Result>(
   applied: AppliedState,
 ): NodeParts<Result> {
   const catchUpReader = new CatchUpReader(context.log, context.fail)
-  const storage = new LogStorage(context.log, catchUpReader, applied.confState, () => snapshots.newestForMembers())
-  const core = createCore(context, storage, applied.last.index)
+  const storage = new LogStorage(context.log, catchUpReader, () => snapshots.newestForMembers())
+  const core = createCore(context, storage, applied)
   const requests = new GroupRequests(context.settings, context.observer)
   const outbox = new Outbox(context)
-  const logWriter = new LogWriter(context)
   const applyQueue = new ApplyQueue(context, core, requests, applied)
   const snapshots: GroupSnapshots = new GroupSnapshots(context, { core, applyQueue, outbox }, store)
+  const logWriter = new LogWriter(context, (snapshot) => snapshots.install(snapshot))
   const dataLoss = new DataLossGuard(context.log, context.lostBeforeTerm)
   const time = new MemberTime(context, { core, requests, outbox, applyQueue, snapshots, dataLoss })
   const commits = new RecentCommits(context.env.clock)

@@ -1,9 +1,8 @@
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/database/text'
-import type { ConfState } from '../core/model/conf-state'
-import { NO_MEMBERS } from '../core/model/conf-state'
+import type { Membership } from '../core/model/membership'
+import { NO_MEMBERS } from '../core/model/membership'
 import type { EntryId } from '../core/model/entry'
-import { isEmptyHardState } from '../core/log/storage'
 import type { RaftLogStore } from '../log/raft-log-store'
 import type { SnapshotStore } from './snapshot/snapshot-store'
 import type { AppliedState, StateMachine } from './state-machine'
@@ -18,7 +17,7 @@ export interface RecoverySources {
   readonly log: RaftLogStore
   readonly snapshots: SnapshotStore
   readonly stateMachine: StateMachine<unknown>
-  readonly initialMembers?: ConfState | undefined
+  readonly initialMembers?: Membership | undefined
   readonly lostBeforeTerm?: number | undefined
 }
 
@@ -41,7 +40,7 @@ export async function recoverNode(sources: RecoverySources): Promise<AppliedStat
       log.append({ reset: GROUP_START, hardState: { term: GROUP_START.term, vote: 0, commit: GROUP_START.index } })
     }
     await log.sync()
-    if (initialMembers === undefined) return { last: log.mark, confState: NO_MEMBERS }
+    if (initialMembers === undefined) return { last: log.mark, membership: NO_MEMBERS }
   }
   const isUnused = stateMachine.applied.last.index === 0 && log.mark.index === GROUP_START.index
   // A member that did not know the group may have lost the state of its first snapshot.
@@ -52,12 +51,12 @@ export async function recoverNode(sources: RecoverySources): Promise<AppliedStat
 }
 
 export function hasNeverRun({ log, stateMachine }: Pick<RecoverySources, 'log' | 'stateMachine'>): boolean {
-  return log.lastIndex === 0 && isEmptyHardState(log.hardState) && stateMachine.applied.last.index === 0
+  return log.lastIndex === 0 && log.hardState.term === 0 && stateMachine.applied.last.index === 0
 }
 
 /** Nothing is applied, but the log still has all entries. */
 function founded({ regionId, initialMembers }: RecoverySources): AppliedState {
-  if (initialMembers !== undefined) return { last: GROUP_START, confState: initialMembers }
+  if (initialMembers !== undefined) return { last: GROUP_START, membership: initialMembers }
   throw new SandboxError(
     'INVALID_ARGUMENT',
     `The Raft node of region ${String(regionId)} has not applied any entry yet. Open it with its initial members again.`,
@@ -77,7 +76,7 @@ async function restoreFromSnapshot({ regionId, log, snapshots, stateMachine }: R
       details: { regionId, ...gap },
     })
   }
-  const { last, confState } = snapshot
+  const { last, membership } = snapshot
   if (!holds(log, last)) {
     // The snapshot is newer than the log. Reset the log first: after a crash in between, the state is restored again.
     const { term, vote } = log.hardState
@@ -85,7 +84,7 @@ async function restoreFromSnapshot({ regionId, log, snapshots, stateMachine }: R
     log.append({ reset: last, hardState: { ...hardState, commit: last.index } })
     await log.sync()
   }
-  await stateMachine.restoreSnapshot({ last, confState }, snapshots.read(snapshot))
+  await stateMachine.restoreSnapshot({ last, membership }, snapshots.read(snapshot))
 }
 
 function checkAgainstLog({ regionId, log, stateMachine }: RecoverySources): void {
@@ -104,7 +103,7 @@ function holds(log: RaftLogStore, { index, term }: EntryId): boolean {
   return index >= log.mark.index && index <= log.lastIndex && log.term(index) === term
 }
 
-const ELECTION_MESSAGES: ReadonlySet<MessageType> = new Set<MessageType>(['MsgVote', 'MsgPreVote', 'MsgTimeoutNow'])
+const ELECTION_MESSAGES: ReadonlySet<MessageType> = new Set<MessageType>(['RequestVote', 'PreVote', 'TimeoutNow'])
 
 /**
  * Keeps a voter that lost its disk out of elections. It has forgotten its votes and acknowledgements, so it could help

@@ -1,10 +1,8 @@
 import type { Clock, Timer } from '../../../base/env'
-import type { Message } from '../core/model/message'
-import { draftMessage } from '../core/model/message'
+import type { AppendEntries, Message } from '../core/model/message'
 import type { NodeId } from '../core/model/node-id'
-import type { SendHeartbeat } from '../core/protocol/replication'
-import type { RawNode } from '../core/raw-node'
-import { memberIdOf, nodeOfMember } from '../../model/member-id'
+import type { RaftCore } from '../core/raft-core'
+import { nodeOfMember } from '../../model/member-id'
 import type { PeerMessage } from '../transport/peer-message'
 import type { NodeContext } from './raft-node-options'
 import { PeerContacts } from './raft-node-status'
@@ -16,34 +14,30 @@ export class Outbox {
   readonly contacts = new PeerContacts()
   readonly #context: OutboxContext
   readonly #notices: CommitNotices
-  readonly #addHeartbeat: SendHeartbeat | undefined
+  /** The members that this one has ever allowed to quiesce. */
+  readonly #mayBeQuiescent = new Set<NodeId>()
 
   constructor(context: OutboxContext) {
-    const { regionId, env, heartbeats, transport, incarnation = 0 } = context
-    const from = memberIdOf(transport.nodeId, incarnation)
     this.#context = context
-    this.#notices = new CommitNotices(env.clock, this.#sendNow)
-    this.#addHeartbeat =
-      heartbeats &&
-      ((to, term, commit, leaseTime, maySleep) => {
-        this.contacts.sent(to, env.clock.wallTimeMs())
-        heartbeats.add(from, to, regionId, term, commit, leaseTime, maySleep)
-      })
+    this.#notices = new CommitNotices(context.env.clock, this.#sendNow)
   }
 
-  /** Combines heartbeats of all groups. Undefined if each must be a message, for instance to be visible. */
-  get sendHeartbeat(): SendHeartbeat | undefined {
-    const { tracer, observer } = this.#context
-    return tracer.isOn || observer?.sent !== undefined ? undefined : this.#addHeartbeat
+  /** Whether heartbeats travel with those of other groups. They do not if a debugger or an observer must see them. */
+  get combinesHeartbeats(): boolean {
+    const { tracer, observer, heartbeats } = this.#context
+    return heartbeats !== undefined && !tracer.isOn && observer?.sent === undefined
   }
 
-  /** May delay a message that carries only a commit index: see {@link CommitNotices}. */
+  /** Sends a message of the core. It may delay one that carries only a commit index: see {@link CommitNotices}. */
   sendRaft(message: Message): void {
-    const { tracer, regionId } = this.#context
-    if (tracer.isOn || (message.type === 'MsgSnap' && tracer.membershipTrace !== undefined)) {
+    const { tracer, regionId, heartbeats, env } = this.#context
+    if (message.type === 'Heartbeat' && message.mayQuiesce) this.#mayBeQuiescent.add(message.to)
+    if (tracer.isOn || (message.type === 'InstallSnapshot' && tracer.membershipTrace !== undefined)) {
       tracer.send({ kind: 'raft', regionId, message }, (traced) => {
         this.send(message.to, traced)
       })
+    } else if (this.combinesHeartbeats && heartbeats?.takes(regionId, message) === true) {
+      this.contacts.sent(message.to, env.clock.wallTimeMs())
     } else if (!this.#notices.keeps(message)) this.#sendNow(message)
   }
 
@@ -60,14 +54,13 @@ export class Outbox {
     this.#notices.clear()
   }
 
-  /** Wakes the sleeping members: while this member's node is alive, they would not notice that it has ended. */
-  stop(core: RawNode): void {
+  /** Wakes the quiescent members: while this member's node is alive, they would not notice that it has ended. */
+  stop({ id: from, term }: RaftCore): void {
     this.#notices.clear()
     const { regionId, heartbeats } = this.#context
-    for (const [to, { isAsleep }] of core.memberProgress()) {
-      if (!isAsleep) continue
-      // A follower ignores its content.
-      const message = { ...draftMessage('MsgHeartbeatResp', to), from: core.id, term: core.term }
+    for (const to of this.#mayBeQuiescent) {
+      // This reply confirms nothing, so waking is its only effect.
+      const message: Message = { type: 'HeartbeatReply', from, to, term, round: 0, isQuiescent: false }
       heartbeats?.wake(nodeOfMember(to), { kind: 'raft', regionId, message })
     }
   }
@@ -87,7 +80,7 @@ const MAX_WAIT_MS = 5
 export class CommitNotices {
   readonly #clock: Pick<Clock, 'setTimer'>
   readonly #send: (message: Message) => void
-  readonly #delayed = new Map<NodeId, Message>()
+  readonly #delayed = new Map<NodeId, AppendEntries>()
   /** The highest commit index that each follower was sent, in any message. */
   readonly #sentCommit = new Map<NodeId, number>()
   #timer: Timer | undefined
@@ -99,8 +92,8 @@ export class CommitNotices {
 
   /** @returns whether the message is delayed; a later one may replace it */
   keeps(message: Message): boolean {
-    const { type, to, commit } = message
-    if (type !== 'MsgApp') return false
+    if (message.type !== 'AppendEntries') return false
+    const { to, leaderCommit: commit } = message
     const isNewCommit = commit > (this.#sentCommit.get(to) ?? 0)
     // Otherwise the message probes the follower's log position.
     if (message.entries.length > 0 || !isNewCommit) {
@@ -125,7 +118,7 @@ export class CommitNotices {
     const due = [...this.#delayed.values()]
     this.#delayed.clear()
     for (const message of due) {
-      this.#sentCommit.set(message.to, message.commit)
+      this.#sentCommit.set(message.to, message.leaderCommit)
       this.#send(message)
     }
   }

@@ -1,15 +1,16 @@
 import type { NodeId } from '../core/model/node-id'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/database/text'
-import type { RefusalCode } from '../core/errors'
+import type { ProposalRefusal } from '../core/errors'
 import { RaftError } from '../core/errors'
 
 export type NodeRefusalCode =
-  | RefusalCode
+  | ProposalRefusal
+  | 'NO_LEADER'
+  /** The target of a transfer is not a voter. */
+  | 'NOT_A_MEMBER'
   /** The node is stopping, stopped or failed. */
   | 'NODE_STOPPED'
-  /** Invalid for the current membership, or another change is in progress. */
-  | 'MEMBERSHIP_CHANGE_REFUSED'
   | 'TRANSFER_FAILED'
 
 /** The request has no effect and never will. */
@@ -66,6 +67,19 @@ export function notLeading(leader: NodeId): Refused {
       }
 }
 
+const refusalMessages: Readonly<Record<Exclude<ProposalRefusal, 'NOT_LEADER'>, string>> = {
+  TRANSFER_IN_PROGRESS: 'The leader is handing over to another member. Try again soon.',
+  UNCOMMITTED_LIMIT: 'Too many commands are waiting. Try again soon.',
+  INDEX_EXHAUSTED: 'The Raft log has reached the highest possible index. Copy the data to a new table.',
+  MEMBERSHIP_CHANGE_REFUSED:
+    'The membership change was refused: another change may be in progress, it names no member, or it would remove the last voter.',
+}
+
+/** Returns the answer to a proposal that was not appended. */
+export function refusalOfProposal(code: ProposalRefusal, leader: NodeId): Refused {
+  return code === 'NOT_LEADER' ? notLeading(leader) : { kind: 'refused', code, message: refusalMessages[code], leader }
+}
+
 export function nodeStopped(leader: NodeId): Refused {
   const message = 'This Raft node is stopped. Ask another member.'
   return { kind: 'refused', code: 'NODE_STOPPED', message, leader }
@@ -81,7 +95,7 @@ export function toNodeError(thrown: unknown, regionId: number): SandboxError {
   }
   const stopped = text('dataErrors.coreStopped', { region: regionId, reason: thrown.message })
   // The leader remembers entries that this member has acknowledged and no longer has. A restart would fail again.
-  const hasLostEntries = thrown.message.startsWith('tocommit(')
+  const hasLostEntries = thrown.code === 'ENTRIES_LOST'
   return new SandboxError('RAFT_INVARIANT_VIOLATED', stopped, {
     advice: text(hasLostEntries ? 'advice.afterOlderLog' : 'advice.restartNode'),
     details: { ...details, reason: thrown.code },

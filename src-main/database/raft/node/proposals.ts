@@ -1,10 +1,10 @@
 import { assert } from '../../../base/errors/assert'
-import type { ConfState } from '../core/model/conf-state'
+import type { Membership } from '../core/model/membership'
 import type { Entry, EntryId } from '../core/model/entry'
 import type { NodeId } from '../core/model/node-id'
-import type { ProposalOutcome, RawNode } from '../core/raw-node'
+import type { RaftCore } from '../core/raft-core'
 import type { ProposalResult, Refused, Unknown } from './outcome'
-import { notLeading } from './outcome'
+import { refusalOfProposal } from './outcome'
 import type { RaftNodeObserver } from './raft-node-options'
 
 const coreFailed: Unknown = {
@@ -31,7 +31,7 @@ interface InFlight<Result> {
   readonly answer: (result: ProposalResult<Result>) => void
 }
 
-interface InFlightMembershipChange extends InFlight<ConfState> {
+interface InFlightMembershipChange extends InFlight<Membership> {
   readonly index: number
 }
 
@@ -69,19 +69,19 @@ export class Proposals<Result> {
    * Hands the next batch of waiting commands to the core. After a refusal it tries the next one, because the core then has
    * no work that would lead the loop back here.
    */
-  proposeBatch(core: RawNode): void {
+  proposeBatch(core: RaftCore): void {
     while (this.#waiting.length > 0) {
       const batch = this.#waiting.splice(0, batchLength(this.#waiting, this.#limits))
       for (const { data } of batch) this.#waitingBytes -= data.length
       let outcome
       try {
-        outcome = core.proposeAll(batch.map(({ data }) => data))
+        outcome = core.propose(batch.map(({ data }) => data))
       } catch (error) {
         for (const { answer } of batch) answer(coreFailed)
         throw error
       }
-      if (outcome.kind === 'appended') {
-        this.#awaitEntries(batch, { index: outcome.firstIndex, term: outcome.term })
+      if (typeof outcome !== 'string') {
+        this.#awaitEntries(batch, outcome)
         return
       }
       const refusal = refusalOfProposal(outcome, core.leader)
@@ -101,7 +101,7 @@ export class Proposals<Result> {
     this.#observer?.proposed?.(first, batch.length)
   }
 
-  recordMembershipChange({ index, term }: EntryId): Promise<ProposalResult<ConfState>> {
+  recordMembershipChange({ index, term }: EntryId): Promise<ProposalResult<Membership>> {
     this.#membership?.answer(replaced())
     return new Promise((answer) => {
       this.#membership = { index, term, answer }
@@ -121,11 +121,11 @@ export class Proposals<Result> {
     }
   }
 
-  answerMembershipChange({ index, term }: Entry, confState: ConfState): void {
+  answerMembershipChange({ index, term }: Entry, membership: Membership): void {
     const change = this.#membership
     if (change?.index !== index) return
     this.#membership = undefined
-    change.answer(change.term === term ? { kind: 'applied', index, term, result: confState } : replaced())
+    change.answer(change.term === term ? { kind: 'applied', index, term, result: membership } : replaced())
   }
 
   /** Refuses waiting commands. Uncommitted entries become unknown; committed ones will still be applied here. */
@@ -181,19 +181,6 @@ function batchLength(waiting: ReadonlyArray<{ readonly data: Uint8Array }>, limi
     count += 1
   }
   return count
-}
-
-/** The answer to a proposal that the core has not appended. It ignores only membership changes. */
-export function refusalOfProposal(outcome: Exclude<ProposalOutcome, { kind: 'appended' }>, leader: NodeId): Refused {
-  if (outcome.kind === 'refused') return { kind: 'refused', ...outcome.refusal }
-  if (outcome.kind === 'forwarded') return notLeading(outcome.leader)
-  return {
-    kind: 'refused',
-    code: 'MEMBERSHIP_CHANGE_REFUSED',
-    message:
-      'The membership change was refused: another change is in progress, it changes nothing, or it would remove the last voter.',
-    leader,
-  }
 }
 
 /** The replaced entry can never be committed. */

@@ -8,7 +8,7 @@ import type { TraceProbe } from '../../tracing/trace-probe'
 import { noProbe } from '../../tracing/trace-probe'
 import type { RaftEvent } from '../core/model/event'
 import type { NodeId } from '../core/model/node-id'
-import type { RaftStatus } from '../core/status'
+import type { RaftStatus } from '../core/model/status'
 import type { StoredReplica, StoreLogOptions } from '../log/store-log'
 import type { RaftTransport } from '../transport/raft-transport'
 import { Campaigns } from './campaigns'
@@ -65,7 +65,7 @@ export type OnNodeStep = (step: NodeStep) => Promise<void> | void
 
 export type RaftGroupOptions<Result> = Pick<
   RaftNodeOptions<Result>,
-  'regionId' | 'incarnation' | 'stateMachine' | 'initialMembers' | 'lostBeforeTerm' | 'observer' | 'logger' | 'settings'
+  'regionId' | 'incarnation' | 'stateMachine' | 'initialMembers' | 'lostBeforeTerm' | 'observer' | 'settings'
 > & { readonly onStep?: OnNodeStep | undefined }
 
 /** Stored nodes that are not open yet, because they have not been needed. */
@@ -158,8 +158,7 @@ export class RaftNodeManager {
       tick: (tickNumber) => {
         // A debugger shows their heartbeats.
         if (options.probe?.isOn === true) for (const node of this.#nodes.values()) node.wake()
-        this.#ticks.tick(tickNumber)
-        this.#heartbeats.flush()
+        this.#heartbeats.collect(() => this.#ticks.tick(tickNumber))
       },
       drop: (count) => {
         this.#ticks.drop(count)

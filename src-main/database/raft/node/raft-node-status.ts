@@ -1,5 +1,5 @@
 import type { NodeId } from '../core/model/node-id'
-import type { MemberStatus, RaftStatus } from '../core/status'
+import type { FollowerStatus, RaftStatus } from '../core/model/status'
 import { nodeOfMember } from '../../model/member-id'
 
 /** State of a node, named as in DingoDB's common.proto. */
@@ -69,13 +69,12 @@ export interface StatusSources {
 export function toRaftNodeStatus(sources: StatusSources): RaftNodeStatus {
   const { core } = sources
   const { log } = core
-  const leads = core.role === 'StateLeader'
+  const leads = core.role === 'leader'
   const stable = new Map<NodeId, RaftPeerStatus>()
   const unstable = new Map<NodeId, RaftPeerStatus>()
-  for (const member of core.members) {
-    if (member.id === core.id) continue
+  for (const member of core.followers) {
     const peer = toPeerStatus(member, sources)
-    const isStable = member.state === 'StateReplicate' && peer.valid
+    const isStable = member.isPipelined && peer.valid
     ;(isStable ? stable : unstable).set(member.id, peer)
   }
   return {
@@ -111,25 +110,25 @@ function toRaftState(lifecycle: Lifecycle, core: RaftStatus): RaftNodeState {
   }
 }
 
-function toRoleState({ role, leadTransferee, configuration }: RaftStatus): RaftNodeState {
+function toRoleState({ role, transferTarget, membership }: RaftStatus): RaftNodeState {
   switch (role) {
-    case 'StateLeader':
-      return leadTransferee === 0 ? 'STATE_LEADER' : 'STATE_TRANSFERRING'
-    case 'StateCandidate':
-    case 'StatePreCandidate':
+    case 'leader':
+      return transferTarget === 0 ? 'STATE_LEADER' : 'STATE_TRANSFERRING'
+    case 'candidate':
+    case 'pre-candidate':
       return 'STATE_CANDIDATE'
-    case 'StateFollower':
+    case 'follower':
       // The node does not know its group yet.
-      return configuration.voters.incoming.length === 0 ? 'STATE_UNINITIALIZED' : 'STATE_FOLLOWER'
+      return membership.voters.length === 0 ? 'STATE_UNINITIALIZED' : 'STATE_FOLLOWER'
   }
 }
 
-function toPeerStatus(member: MemberStatus, { contacts, electionTicks }: StatusSources): RaftPeerStatus {
+function toPeerStatus(member: FollowerStatus, { contacts, electionTicks }: StatusSources): RaftPeerStatus {
   const silentTimeouts = Math.floor(contacts.silentTicks(member.id) / electionTicks)
   return {
     valid: silentTimeouts === 0,
-    installingSnapshot: member.state === 'StateSnapshot',
-    nextIndex: member.next,
+    installingSnapshot: member.isReceivingSnapshot,
+    nextIndex: member.nextIndex,
     lastRpcSendTimestamp: contacts.sentAtMs(member.id),
     flyingAppendEntriesSize: member.inflightBytes,
     readonlyIndex: 0,

@@ -1,26 +1,25 @@
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/database/text'
+import type { MessageRefusal } from '../core/errors'
 import { RaftError } from '../core/errors'
-import type { ConfChange } from '../core/model/conf-change'
-import type { ConfState } from '../core/model/conf-state'
+import type { MembershipChange } from '../core/model/membership-change'
+import type { Membership } from '../core/model/membership'
 import type { EntryId } from '../core/model/entry'
 import type { NodeId } from '../core/model/node-id'
-import { grantsLeases } from '../core/protocol/lease'
-import type { RaftStatus } from '../core/status'
+import type { RaftStatus } from '../core/model/status'
 import type { RequestTrace } from '../../tracing/trace-probe'
 import { MAX_PAYLOAD_BYTES } from '../log/log-record'
 import type { LogReader } from '../log/raft-log-store'
 import type { PeerMessage } from '../transport/peer-message'
 import { noProbe } from '../../tracing/trace-probe'
 import type { Message } from '../core/model/message'
-import type { RawNode } from '../core/raw-node'
+import type { RaftCore } from '../core/raft-core'
 import { Inbox } from './inbox'
 import type { NodeParts } from './node-parts'
 import { createNodeParts } from './node-parts'
 import { hasNeverRun, recoverNode } from './node-recovery'
 import type { ProposalResult, ReadResult, Refused, TransferResult } from './outcome'
-import { toNodeError, nodeStopped, notLeading } from './outcome'
-import { refusalOfProposal } from './proposals'
+import { toNodeError, nodeStopped, notLeading, refusalOfProposal } from './outcome'
 import { RaftLoop } from './raft-loop'
 import type { CommitMoment } from './recent-commits'
 import type { NodeContext, RaftNodeOptions } from './raft-node-options'
@@ -41,9 +40,10 @@ export class RaftNode<Result> {
   readonly regionId: number
   readonly #context: NodeContext<Result>
   readonly #parts: NodeParts<Result>
-  readonly #core: RawNode
+  readonly #core: RaftCore
   readonly #loop: RaftLoop<Result>
   #heartbeats = 0
+  #warnedInTerm: number | undefined
   #lifecycle: Lifecycle = 'running'
   #closing: Promise<void> | undefined
 
@@ -118,8 +118,8 @@ export class RaftNode<Result> {
   }
 
   /** The members as of the last entry passed to the state machine. */
-  get confState(): ConfState {
-    return this.#parts.applyQueue.confState
+  get membership(): Membership {
+    return this.#parts.applyQueue.membership
   }
 
   /** Number of heartbeats that this member has received from its leaders. */
@@ -127,30 +127,36 @@ export class RaftNode<Result> {
     return this.#heartbeats
   }
 
-  /** See {@link RawNode.isAsleep}. */
-  get isAsleep(): boolean {
-    return this.#lifecycle === 'running' && this.#core.isAsleep
+  /** See {@link RaftCore.isQuiescent}. */
+  get isQuiescent(): boolean {
+    return this.#lifecycle === 'running' && this.#core.isQuiescent
   }
 
   get sendsHeartbeats(): boolean {
-    return this.isLeader && !this.isAsleep
+    return this.isLeader && !this.isQuiescent
   }
 
-  /** Call if {@link isAsleep}; see {@link MemberTime.doubt}. */
+  /** Call if {@link isQuiescent}; see {@link MemberTime.doubt}. */
   doubt(nodeId: NodeId, hasRestarted: boolean): void {
     this.#parts.time.doubt(nodeId, hasRestarted)
   }
 
-  /** Ends sleep, so that the group exchanges heartbeats for a while. */
+  /** Wakes a quiescent member, so that the group exchanges heartbeats for a while. */
   wake(): void {
-    if (this.isAsleep) this.#parts.time.wake()
+    if (this.isQuiescent) this.#parts.time.wake()
   }
 
   /** Processes the ticks up to the schedule's present one. Never throws. */
   tick(): void {
     this.#parts.requests.transfer.tick(this.leader)
-    if (this.isAsleep) this.#parts.snapshots.discardUnneeded()
+    if (this.isQuiescent) this.#parts.snapshots.discardUnneeded()
     else this.#parts.time.catchUp()
+    this.workNow()
+  }
+
+  /** Does the waiting work now instead of in a microtask, so that heartbeats and their replies join a batch. */
+  workNow(): void {
+    this.#context.inbox.runIfDue()
   }
 
   /** Earlier ticks do not count for this node. */
@@ -171,12 +177,12 @@ export class RaftNode<Result> {
     observer?.received?.(from, message)
     if (message.kind !== 'raft') {
       if (message.kind !== 'heartbeats') this.#parts.snapshots.take(from, message)
-    } else if (message.followed === undefined && !tracer.isOn) this.#step(from, message.message)
+    } else if (message.followed === undefined && !tracer.isOn) this.#deliver(from, message.message)
     else {
       tracer.receive(from, message, () => {
         // A breakpoint may have delayed the message.
         catchUpTicks?.()
-        this.#step(from, message.message)
+        this.#deliver(from, message.message)
       })
     }
   }
@@ -186,61 +192,38 @@ export class RaftNode<Result> {
     return this.#parts.commits.of(index)
   }
 
-  #step(from: NodeId, message: Message): void {
-    const { inbox, observer, onChange } = this.#context
-    const { core, time, dataLoss, snapshots } = this.#parts
+  #deliver(from: NodeId, message: Message): void {
+    const { inbox } = this.#context
+    const { core, time, dataLoss, snapshots, commits } = this.#parts
+    // A follower has agreed to quiesce once more.
+    if (core.isQuiescent && message.type === 'HeartbeatReply' && message.isQuiescent) return
     time.wake()
     if (inbox.isClosed || dataLoss.ignores(message.type)) return
-    if (message.type === 'MsgSnap' && !snapshots.mayStep(message, () => this.#step(from, message))) return
+    if (message.type === 'InstallSnapshot' && !snapshots.mayDeliver(message, () => this.#deliver(from, message))) return
     try {
-      // A leader may use its lease for another member's read.
-      if (message.type === 'MsgReadIndex') time.updateLeaseTime()
-      const refusal = core.step(message) // @stage raft.receive:message raft.receive:receiveSnapshot raft.receive:campaign
-      this.#parts.commits.stepped(message, core)
-      if (message.type === 'MsgHeartbeat' && message.from === core.leader) this.#heartbeats++
-      if (refusal !== undefined) observer?.refused?.(from, { kind: 'raft', regionId: this.regionId, message }, refusal)
-      if (message.type === 'MsgSnap') {
+      const refusal = core.receive(message) // @stage raft.receive:message raft.receive:receiveSnapshot raft.receive:campaign
+      if (message.type === 'AppendEntriesReply' && message.success) commits.savedBy(message.from)
+      if (message.type === 'Heartbeat' && message.from === core.leader) this.#heartbeats++
+      if (refusal !== undefined) this.#warnOfDropped(from, message, refusal)
+      if (message.type === 'InstallSnapshot') {
         // At once, because the state machine must not get the entries that the snapshot replaces.
         this.#loop.run()
-        snapshots.stepped()
-      } else if (core.hasReady()) inbox.runSoon()
-      // For instance, a follower has confirmed entries that are already committed.
-      else onChange?.()
+        snapshots.delivered()
+      } else inbox.runSoon()
     } catch (error) {
       this.fail(error)
     }
   }
 
-  /** Returns the lease time for the response; undefined, without any effect, if {@link receive} must handle it. */
-  acceptHeartbeat(
-    from: NodeId,
-    term: number,
-    commit: number,
-    leaseTime: number,
-    maySleep: boolean,
-  ): number | undefined {
-    if (!this.#acceptsHeartbeats() || !this.#core.acceptHeartbeat(from, term, commit, maySleep)) return undefined
-    this.#parts.outbox.contacts.received(from)
-    this.#heartbeats++
-    this.#context.onChange?.()
-    return grantsLeases(this.#context.settings) ? leaseTime : 0
-  }
-
-  /** Returns false, without any effect, if {@link receive} must handle the response. */
-  acceptHeartbeatAnswer(from: NodeId, term: number, leaseTime: number, isAsleep: boolean): boolean {
-    // A repeated answer.
-    if (isAsleep && this.isAsleep) return true
-    if (!this.#acceptsHeartbeats()) return false
-    if (!this.#core.acceptHeartbeatAnswer(from, term, leaseTime, isAsleep)) return false
-    this.#parts.outbox.contacts.received(from)
-    return true
-  }
-
-  /** Traced and observed heartbeats must be messages. */
-  #acceptsHeartbeats(): boolean {
-    if (this.#lifecycle !== 'running') return false
-    this.#parts.time.wake()
-    return !this.#context.tracer.isOn && this.#context.observer?.received === undefined
+  /** Warns once in a term. A message for a former member, or a reply from one, is normal. */
+  #warnOfDropped(from: NodeId, { type }: Message, reason: MessageRefusal): void {
+    if (reason === 'WRONG_RECEIVER' || reason === 'UNKNOWN_PEER' || this.#warnedInTerm === this.term) return
+    this.#warnedInTerm = this.term
+    const details = { regionId: this.regionId, reason }
+    const dropped = { region: this.regionId, type, node: from }
+    this.#context.onWarning(
+      new SandboxError('RAFT_INVARIANT_VIOLATED', text('dataErrors.droppedMessage', dropped), { details }),
+    )
   }
 
   /**
@@ -263,10 +246,8 @@ export class RaftNode<Result> {
     }
     const refusal = this.#refusal()
     if (refusal !== undefined) return refusal
-    if (!this.#parts.requests.proposals.hasRoomFor(data.length)) {
-      const message = 'Too many commands are waiting. Try again soon.'
-      return { kind: 'refused', code: 'UNCOMMITTED_LIMIT', message, leader: this.leader }
-    }
+    if (!this.#parts.requests.proposals.hasRoomFor(data.length))
+      return refusalOfProposal('UNCOMMITTED_LIMIT', this.leader)
     const answer = this.#parts.requests.proposals.add(data, onAppended) // @stage raftNode.propose
     this.#loop.gather()
     return answer
@@ -281,7 +262,7 @@ export class RaftNode<Result> {
     const refusal = this.#refusal()
     if (refusal !== undefined) return refusal
     const { reads } = this.#parts.requests
-    const index = proof === 'quorum' ? undefined : this.#parts.time.leasedReadIndex()
+    const index = proof === 'quorum' ? undefined : this.#core.readOnLease(this.#parts.time.leaseTimeMs())
     if (index === undefined) {
       const answer = reads.add()
       this.#loop.gather()
@@ -294,18 +275,18 @@ export class RaftNode<Result> {
    * Proposes a membership change. Answered when it applies on this node; a joint change is then in its joint phase.
    *
    * @param onAppended called when the change has a log entry
-   * @throws SandboxError INVALID_ARGUMENT for an invalid member id, type or transition
+   * @throws SandboxError INVALID_ARGUMENT for an invalid member id or part
    */
   async proposeMembershipChange(
-    change: ConfChange,
+    change: MembershipChange,
     onAppended?: (entry: EntryId) => void,
-  ): Promise<ProposalResult<ConfState>> {
+  ): Promise<ProposalResult<Membership>> {
     const refusal = this.#refusal()
     if (refusal !== undefined) return refusal
     this.#parts.time.wake()
     let outcome
     try {
-      outcome = this.#core.proposeConfChange(change)
+      outcome = this.#core.proposeMembershipChange(change)
     } catch (error) {
       if (error instanceof RaftError && error.code === 'INVALID_ARGUMENT') {
         throw SandboxError.from(error, 'INVALID_ARGUMENT')
@@ -314,10 +295,9 @@ export class RaftNode<Result> {
       return nodeStopped(this.leader)
     }
     this.#context.inbox.runSoon()
-    if (outcome.kind !== 'appended') return refusalOfProposal(outcome, this.leader)
-    const entry = { index: outcome.lastIndex, term: outcome.term }
-    onAppended?.(entry)
-    return this.#parts.requests.proposals.recordMembershipChange(entry)
+    if (typeof outcome === 'string') return refusalOfProposal(outcome, this.leader)
+    onAppended?.(outcome)
+    return this.#parts.requests.proposals.recordMembershipChange(outcome)
   }
 
   /**
@@ -329,13 +309,13 @@ export class RaftNode<Result> {
     const refusal = this.#refusal()
     if (refusal !== undefined) return refusal
     if (target === this.id) return { kind: 'transferred', leader: target }
-    if (!this.confState.voters.includes(target)) {
+    if (!this.membership.voters.includes(target)) {
       const message = `Node ${String(target)} cannot lead, because it is not a voter of the group.`
       return { kind: 'refused', code: 'NOT_A_MEMBER', message, leader: this.id }
     }
     onBegin?.({ index: this.coreStatus().log.lastIndex + 1, term: this.term + 1 })
     const answer = this.#parts.requests.transfer.begin(target, this.#context.settings.electionTicks, this.id)
-    this.#changeCore(() => this.#core.transferLeader(target)) // @stage raft.handOver
+    this.#changeCore(() => this.#core.transferLeadership(target)) // @stage raft.handOver
     return answer
   }
 

@@ -1,7 +1,6 @@
 import type { Clock } from '../../../base/env'
-import type { Message } from '../core/model/message'
 import type { NodeId } from '../core/model/node-id'
-import type { RawNode } from '../core/raw-node'
+import type { RaftCore } from '../core/raft-core'
 
 /** The moment from which a leader could apply some entries: a majority had saved them, and so had its own disk. */
 export interface CommitMoment {
@@ -22,25 +21,29 @@ const KEPT = 32
 export class RecentCommits {
   readonly #clock: Pick<Clock, 'monotonicMs'>
   readonly #moments: CommitMoment[] = []
-  #savedIndex = 0
+  #lastToSave: NodeId = 0
   #readyIndex = 0
 
   constructor(clock: Pick<Clock, 'monotonicMs'>) {
     this.#clock = clock
   }
 
-  /** Call it after the core has stepped a message. */
-  stepped({ type, from, index, reject }: Message, core: RawNode): void {
-    if (type !== 'MsgAppResp' || reject || !core.isLeader) return
-    const isOwnDisk = from === core.id
-    if (isOwnDisk) this.#savedIndex = index
+  /** Notes that a member has saved entries. */
+  savedBy(id: NodeId): void {
+    this.#lastToSave = id
+  }
+
+  /** Call it whenever the core may have committed entries. */
+  update(core: RaftCore): void {
     // The followers can be a majority by themselves, but the leader applies only what it has saved.
-    const lastIndex = Math.min(core.committedIndex, this.#savedIndex)
-    if (lastIndex <= this.#readyIndex) return
-    const atMs = this.#clock.monotonicMs()
-    this.#moments.push({ firstIndex: this.#readyIndex + 1, lastIndex, atMs, completedBy: from, isOwnDisk })
-    if (this.#moments.length > KEPT) this.#moments.shift()
+    const lastIndex = Math.min(core.commitIndex, core.savedIndex)
+    const firstIndex = this.#readyIndex + 1
     this.#readyIndex = lastIndex
+    if (lastIndex < firstIndex || !core.isLeader) return
+    const completedBy = this.#lastToSave
+    const atMs = this.#clock.monotonicMs()
+    this.#moments.push({ firstIndex, lastIndex, atMs, completedBy, isOwnDisk: completedBy === core.id })
+    if (this.#moments.length > KEPT) this.#moments.shift()
   }
 
   /** Undefined if it is forgotten, or if this node has not committed the entry as leader. */

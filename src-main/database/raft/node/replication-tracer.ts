@@ -114,16 +114,18 @@ export class ReplicationTracer {
   }
 
   /** The traced entries that a message carries or represents. */
-  #tracedIn({ type, term, entries, snapshot }: Message): readonly TracedEntry[] {
+  #tracedIn(message: Message): readonly TracedEntry[] {
+    const { type, term } = message
     const regionId = this.#regionId
-    const first = entries[0]?.index
-    if (type === 'MsgApp' && first !== undefined)
-      return this.#probe.entries(regionId, first, first + entries.length - 1)
-    if (type === 'MsgTimeoutNow') {
+    if (type === 'AppendEntries' && message.entries.length > 0) {
+      return this.#probe.entries(regionId, message.prevLogIndex + 1, message.prevLogIndex + message.entries.length)
+    }
+    if (type === 'TimeoutNow') {
       // A transfer of leadership ends with the first entry of the next term.
       return this.#probe.entries(regionId, 0, Infinity).filter((entry) => entry.term === term + 1)
     }
-    if (type !== 'MsgSnap' || snapshot === null || this.membershipTrace === undefined) return []
+    if (type !== 'InstallSnapshot' || this.membershipTrace === undefined) return []
+    const { snapshot } = message
     // Its last entry represents the snapshot.
     this.membershipTrace.follows({ regionId, index: snapshot.index, term: snapshot.term })
     return this.#probe.entries(regionId, snapshot.index, snapshot.index)
@@ -131,8 +133,8 @@ export class ReplicationTracer {
 
   /** Undefined unless the message is the first to acknowledge a traced entry. */
   #enterAck(message: Message, to: NodeId): OpenStage | undefined {
-    const { type, reject, index } = message
-    if (type !== 'MsgAppResp' || reject || index <= this.#acknowledgedIndex) return undefined
+    const index = message.type === 'AppendEntriesReply' && message.success ? message.matchIndex : 0
+    if (index <= this.#acknowledgedIndex) return undefined
     const acknowledged = this.#entriesWithin(this.#acknowledgedIndex + 1, index)
     this.#acknowledgedIndex = index
     return acknowledged?.enter('raft.ack', () => describeMessage(message, to, text('causes.raft.ack', { to, index })))
@@ -165,7 +167,7 @@ export class ReplicationTracer {
     const trace = this.membershipTrace
     if (trace === undefined) return
     for (const { type, term, index, data } of entries) {
-      if (type !== 'EntryConfChangeV2' || data.length > 0) continue
+      if (type !== 'membership' || data.length > 0) continue
       trace.follows({ regionId: this.#regionId, term, index })
       const leaving = trace.enter('raft.leaveJoint', () => ({
         before: entryData(entries, index),
@@ -242,15 +244,15 @@ function describeMessage(message: Message, peerId: NodeId, cause: StageDescripti
 }
 
 function sendCause({ type }: Message, to: NodeId) {
-  if (type === 'MsgTimeoutNow') return text('causes.raft.askToLead', { to })
-  return type === 'MsgSnap' ? text('causes.raft.sendSnapshot', { to }) : text('causes.raft.send', { to })
+  if (type === 'TimeoutNow') return text('causes.raft.askToLead', { to })
+  return type === 'InstallSnapshot' ? text('causes.raft.sendSnapshot', { to }) : text('causes.raft.send', { to })
 }
 
-function receiveCause({ type, logTerm, index }: Message, from: NodeId) {
-  if (type === 'MsgTimeoutNow') return text('causes.raft.campaign', { from })
-  return type === 'MsgSnap'
-    ? text('causes.raft.receiveSnapshot', { from })
-    : text('causes.raft.receive', { logTerm, index })
+function receiveCause(message: Message, from: NodeId) {
+  if (message.type === 'TimeoutNow') return text('causes.raft.campaign', { from })
+  return message.type === 'AppendEntries'
+    ? text('causes.raft.receive', { term: message.prevLogTerm, index: message.prevLogIndex })
+    : text('causes.raft.receiveSnapshot', { from })
 }
 
 function commandDatum(data: Uint8Array): StageDatum {
@@ -262,13 +264,19 @@ function recordDatum(place: EntryPlace, bytes: Uint8Array): StageDatum {
 }
 
 function messageData(message: Message): readonly StageDatum[] {
-  const { type, from, to, term, logTerm, index, commit, reject, entries } = message
-  const shown = { type, from, to, term, logTerm, index, commit, reject, entries: entries.map(describeEntry) }
-  const json = JSON.stringify(shown)
+  const entries = message.type === 'AppendEntries' ? message.entries : []
+  const json = JSON.stringify(withoutData(message))
   return [
-    { name: type, type: 'raft-message', bytes: noBytes, length: 0, json },
+    { name: message.type, type: 'raft-message', bytes: noBytes, length: 0, json },
     ...entries.slice(0, 1).map(({ data }) => commandDatum(data)),
   ]
+}
+
+function withoutData(message: Message): object {
+  if (message.type === 'AppendEntries') return { ...message, entries: message.entries.map(describeEntry) }
+  if (message.type !== 'InstallSnapshot') return message
+  const { index, term, membership } = message.snapshot
+  return { ...message, snapshot: { index, term, membership } }
 }
 
 function describeEntry({ index, term, type, data }: Entry) {
@@ -279,6 +287,6 @@ export function entryData(entries: readonly Entry[], index: number): readonly St
   const entry = entries.find((each) => each.index === index)
   if (entry === undefined) return []
   const json = JSON.stringify(describeEntry(entry))
-  const data = entry.type === 'EntryNormal' ? commandDatum(entry.data) : bytesDatum('change', 'bytes', entry.data)
+  const data = entry.type === 'command' ? commandDatum(entry.data) : bytesDatum('change', 'bytes', entry.data)
   return [{ name: 'entry', type: 'raft-entry', bytes: noBytes, length: 0, json }, data]
 }

@@ -1,21 +1,12 @@
-import type { ConfState } from '../core/model/conf-state'
-import type { Entry, EntryId } from '../core/model/entry'
+import type { Membership } from '../core/model/membership'
+import type { EntryId } from '../core/model/entry'
+import type { ApplyRequest } from '../core/model/storage'
 
 /** The applied position and membership, which change atomically with the data. */
 export interface AppliedState {
   /** Index 0 if none is applied. */
   readonly last: EntryId
-  readonly confState: ConfState
-}
-
-/** Committed entries that follow the applied ones without a gap. */
-export interface ApplyBatch {
-  /** A command without data does nothing. A membership change is alone in its batch and already in force. */
-  readonly entries: readonly Entry[]
-  /** The membership to store with the last entry. */
-  readonly confState: ConfState
-  /** The context of a membership change; see `ConfChange`. */
-  readonly changeContext?: Uint8Array | undefined
+  readonly membership: Membership
 }
 
 /** The state at one moment. It can be read while the state machine continues. */
@@ -37,7 +28,7 @@ export interface StateMachineSnapshot {
 export interface StateMachine<Result> {
   readonly applied: AppliedState
   /** Returns one result per entry. An error ends the node, because it must not skip a committed entry. */
-  apply(batch: ApplyBatch): Promise<readonly Result[]>
+  apply(request: ApplyRequest): Promise<readonly Result[]>
   createSnapshot(): Promise<StateMachineSnapshot>
   /** Makes the applied state durable and returns its last entry. Omit if that needs writing the whole state. */
   readonly persist?: (() => Promise<EntryId>) | undefined

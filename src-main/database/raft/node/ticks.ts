@@ -2,7 +2,7 @@ import type { Clock, Timer } from '../../../base/env'
 import { markCovered } from '../../../base/coverage-points'
 
 export interface TickerGroups {
-  /** See {@link RawNode.tick} for the number. */
+  /** See {@link RaftCore.tick} for the number. */
   tick(tickNumber: number): void
   /** Skips ticks while this node could not read messages. */
   drop(count: number): void
@@ -95,7 +95,7 @@ export interface TickedNode {
 
 /**
  * Ticks each node only when something may be due. Nodes catch up on skipped ticks before anything else, so their
- * behaviour is the same. An idle node costs one comparison per tick, and a sleeping one nothing.
+ * behaviour is the same. An idle node costs one comparison per tick, and a quiescent one nothing.
  */
 export class TickSchedule {
   readonly #heartbeatTicks: number

@@ -7,7 +7,7 @@ import type { PeerMessage } from './peer-message'
 import { LinkFilter } from './link-filter'
 import { decodeFrame } from './peer-decoder'
 import type { PeerHello } from './peer-encoder'
-import { encodeWelcome } from './peer-encoder'
+import { encodeWelcome, PEER_PROTOCOL_VERSION } from './peer-encoder'
 import type { TransportCounters } from './transport-counters'
 
 export interface IncomingPeerOptions {
@@ -97,6 +97,9 @@ export class IncomingPeer {
 /** Returns why a hello is refused, or undefined if it is valid. */
 function refusalOf(hello: PeerHello | undefined, clusterId: number, nodeId: number): string | undefined {
   if (hello === undefined) return 'The first frame has no hello.'
+  if (hello.protocolVersion !== PEER_PROTOCOL_VERSION) {
+    return `Node ${String(hello.fromNodeId)} speaks version ${String(hello.protocolVersion)} of the protocol between nodes, but node ${String(nodeId)} speaks version ${String(PEER_PROTOCOL_VERSION)}: run the same version of the program on all nodes.`
+  }
   if (hello.clusterId !== clusterId) {
     return `Node ${String(hello.fromNodeId)} of cluster ${String(hello.clusterId)} called node ${String(nodeId)} of cluster ${String(clusterId)}: check its configuration.`
   }

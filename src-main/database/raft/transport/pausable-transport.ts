@@ -66,6 +66,7 @@ function payloadBytes(message: PeerMessage): number {
   if (message.kind === 'snapshot-chunk') return message.bytes.length
   if (message.kind === 'snapshot-progress') return 0
   if (message.kind === 'heartbeats') return message.beats.length * Float64Array.BYTES_PER_ELEMENT
+  if (message.message.type !== 'AppendEntries') return 0
   let bytes = 0
   for (const { data } of message.message.entries) bytes += data.length
   return bytes

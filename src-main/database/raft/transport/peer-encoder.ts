@@ -1,16 +1,17 @@
-import { bytesFieldSize, numberFieldSize, packedSize, ProtobufWriter } from '../../../base/bytes/protobuf-writer'
+import { bytesFieldSize, numberFieldSize, ProtobufWriter } from '../../../base/bytes/protobuf-writer'
 import { assert } from '../../../base/errors/assert'
-import { confStateSize, writeConfState } from '../common/encode-conf-state'
-import type { Entry } from '../core/model/entry'
-import type { Message } from '../core/model/message'
-import type { Snapshot } from '../core/model/snapshot'
 import type { TracedEntryMark, PeerMessage, SnapshotTransferId } from './peer-message'
-import { entryTypeNumbers, messageTypeNumbers } from './message-types'
+import { raftMessageSize, writeRaftMessage } from './raft-message-codec'
+import { dataFieldSize, listFieldSize, writeData } from './wire-fields'
+
+/** The version of the protocol between nodes. Nodes with different versions refuse each other. */
+export const PEER_PROTOCOL_VERSION = 2
 
 export interface PeerHello {
   readonly clusterId: number
   readonly fromNodeId: number
   readonly toNodeId: number
+  readonly protocolVersion: number
 }
 
 /**
@@ -30,6 +31,7 @@ export function encodeFrame(hello: PeerHello | undefined, messages: readonly Pee
     writer.number(1, hello.clusterId)
     writer.number(2, hello.fromNodeId)
     writer.number(3, hello.toNodeId)
+    writer.number(4, hello.protocolVersion)
   }
   messages.forEach((message, position) => {
     writePeerMessage(writer, message, sizes[position] ?? 0)
@@ -43,8 +45,13 @@ export function encodedSize(message: PeerMessage): number {
   return bytesFieldSize(peerMessageSize(message, contentSize(message)))
 }
 
-function helloSize({ clusterId, fromNodeId, toNodeId }: PeerHello): number {
-  return numberFieldSize(clusterId) + numberFieldSize(fromNodeId) + numberFieldSize(toNodeId)
+function helloSize({ clusterId, fromNodeId, toNodeId, protocolVersion }: PeerHello): number {
+  return (
+    numberFieldSize(clusterId) +
+    numberFieldSize(fromNodeId) +
+    numberFieldSize(toNodeId) +
+    numberFieldSize(protocolVersion)
+  )
 }
 
 function peerMessageSize(message: PeerMessage, size: number): number {
@@ -82,7 +89,7 @@ const textBytes = (text: string): Uint8Array => textEncoder.encode(text)
 function contentSize(message: PeerMessage): number {
   switch (message.kind) {
     case 'raft':
-      return raftSize(message.message)
+      return raftMessageSize(message.message)
     case 'snapshot-chunk':
       return (
         bytesFieldSize(transferSize(message.transfer)) +
@@ -97,7 +104,7 @@ function contentSize(message: PeerMessage): number {
         numberFieldSize(message.refused ? 1 : 0)
       )
     case 'heartbeats':
-      return numberFieldSize(message.run) + (message.beats.length === 0 ? 0 : bytesFieldSize(packedSize(message.beats)))
+      return numberFieldSize(message.run) + listFieldSize(message.beats)
   }
 }
 
@@ -106,8 +113,8 @@ function writePeerMessage(writer: ProtobufWriter, message: PeerMessage, size: nu
   writer.number(1, message.regionId)
   switch (message.kind) {
     case 'raft':
-      writer.begin(2, size)
-      writeRaft(writer, message.message)
+      writer.begin(9, size)
+      writeRaftMessage(writer, message.message)
       if (message.followed === undefined) return
       for (const mark of message.followed) writeMark(writer, mark)
       writeData(writer, 6, textBytes(message.messageId ?? ''))
@@ -126,85 +133,10 @@ function writePeerMessage(writer: ProtobufWriter, message: PeerMessage, size: nu
       writer.boolean(3, message.refused)
       return
     case 'heartbeats':
-      writer.begin(message.areAnswers ? 8 : 7, size)
+      writer.begin(message.areAnswers ? 11 : 10, size)
       writer.packed(1, message.beats)
       writer.number(2, message.run)
   }
-}
-
-function raftSize(message: Message): number {
-  let size =
-    numberFieldSize(messageTypeNumbers[message.type]) +
-    numberFieldSize(message.to) +
-    numberFieldSize(message.from) +
-    numberFieldSize(message.term) +
-    numberFieldSize(message.logTerm) +
-    numberFieldSize(message.index) +
-    numberFieldSize(message.commit) +
-    numberFieldSize(message.vote) +
-    numberFieldSize(message.reject ? 1 : 0) +
-    numberFieldSize(message.rejectHint) +
-    dataFieldSize(message.context) +
-    numberFieldSize(message.leaseTime)
-  for (const entry of message.entries) size += bytesFieldSize(entrySize(entry))
-  if (message.snapshot !== null) size += bytesFieldSize(snapshotSize(message.snapshot))
-  for (const response of message.responses) size += bytesFieldSize(raftSize(response))
-  return size
-}
-
-function writeRaft(writer: ProtobufWriter, message: Message): void {
-  writer.number(1, messageTypeNumbers[message.type])
-  writer.number(2, message.to)
-  writer.number(3, message.from)
-  writer.number(4, message.term)
-  writer.number(5, message.logTerm)
-  writer.number(6, message.index)
-  for (const entry of message.entries) {
-    writer.begin(7, entrySize(entry))
-    writer.number(1, entry.term)
-    writer.number(2, entry.index)
-    writer.number(3, entryTypeNumbers[entry.type])
-    writeData(writer, 4, entry.data)
-  }
-  writer.number(8, message.commit)
-  writer.number(9, message.vote)
-  if (message.snapshot !== null) writeSnapshot(writer, message.snapshot)
-  writer.boolean(11, message.reject)
-  writer.number(12, message.rejectHint)
-  writeData(writer, 13, message.context)
-  writer.number(14, message.leaseTime)
-  for (const response of message.responses) {
-    writer.begin(15, raftSize(response))
-    writeRaft(writer, response)
-  }
-}
-
-function entrySize(entry: Entry): number {
-  return (
-    numberFieldSize(entry.term) +
-    numberFieldSize(entry.index) +
-    numberFieldSize(entryTypeNumbers[entry.type]) +
-    dataFieldSize(entry.data)
-  )
-}
-
-function snapshotSize(snapshot: Snapshot): number {
-  return (
-    numberFieldSize(snapshot.index) +
-    numberFieldSize(snapshot.term) +
-    bytesFieldSize(confStateSize(snapshot.confState)) +
-    dataFieldSize(snapshot.data)
-  )
-}
-
-function writeSnapshot(writer: ProtobufWriter, snapshot: Snapshot): void {
-  const { confState } = snapshot
-  writer.begin(10, snapshotSize(snapshot))
-  writer.number(1, snapshot.index)
-  writer.number(2, snapshot.term)
-  writer.begin(3, confStateSize(confState))
-  writeConfState(writer, confState)
-  writeData(writer, 4, snapshot.data)
 }
 
 function transferSize({ snapshot, checksum }: SnapshotTransferId): number {
@@ -218,19 +150,10 @@ function writeTransfer(writer: ProtobufWriter, transfer: SnapshotTransferId): vo
   writer.number(3, transfer.checksum)
 }
 
-/** An empty field is left out. */
-function writeData(writer: ProtobufWriter, field: number, data: Uint8Array): void {
-  if (data.length > 0) writer.data(field, data)
-}
-
 /** Memory that is not cleared, because every byte is written. */
 function unfilled(size: number): Uint8Array {
   const buffer = Buffer.allocUnsafe(size)
   return new Uint8Array(buffer.buffer, buffer.byteOffset, size)
-}
-
-function dataFieldSize(data: Uint8Array): number {
-  return data.length === 0 ? 0 : bytesFieldSize(data.length)
 }
 
 export function encodeWelcome(clusterId: number, nodeId: number): Uint8Array {

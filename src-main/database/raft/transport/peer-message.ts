@@ -61,8 +61,8 @@ export interface HeartbeatsMessage {
   /** A number that differs between runs of the sender. */
   readonly run: number
   /**
-   * {@link NUMBERS_PER_BEAT} per group: region id, term, commit index (0 in answers), lease time, the incarnations of
-   * sender and receiver, and whether the group may sleep or, in answers, the member sleeps (1 or 0). A flat list,
+   * {@link NUMBERS_PER_BEAT} per group: region id, term, commit index (0 in answers), round, the incarnations of
+   * sender and receiver, and whether the group may quiesce or, in answers, the member has (1 or 0). A flat list,
    * because there can be thousands of groups.
    */
   readonly beats: readonly number[]

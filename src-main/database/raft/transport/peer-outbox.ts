@@ -106,5 +106,5 @@ export class PeerOutbox {
 function isRepeated(message: PeerMessage): boolean {
   if (message.kind !== 'raft') return message.kind === 'heartbeats'
   const { type } = message.message
-  return type === 'MsgHeartbeat' || type === 'MsgHeartbeatResp'
+  return type === 'Heartbeat' || type === 'HeartbeatReply'
 }

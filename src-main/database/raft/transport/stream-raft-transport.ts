@@ -11,6 +11,7 @@ import type { PeerMessage, PeerMessageHandler } from './peer-message'
 import type { RaftTransport } from './raft-transport'
 import { IncomingPeer } from './incoming-peer'
 import { OutgoingPeer } from './outgoing-peer'
+import { PEER_PROTOCOL_VERSION } from './peer-encoder'
 import { TransportCounters } from './transport-counters'
 
 /** The room in a frame for everything besides the command of an entry. */
@@ -98,7 +99,7 @@ export class StreamRaftTransport implements RaftTransport {
     // For the hello in the first frame.
     const maxMessageBytes = this.#maxMessageBytes - 64
     return new OutgoingPeer({
-      hello: { clusterId, fromNodeId: nodeId, toNodeId: to },
+      hello: { clusterId, fromNodeId: nodeId, toNodeId: to, protocolVersion: PEER_PROTOCOL_VERSION },
       link: this.#links.link(to, 'outgoing'),
       clock: env.clock,
       random: env.random,

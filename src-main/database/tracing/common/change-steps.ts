@@ -13,6 +13,7 @@ const steps = {
   'replicate-change': { phase: 'replicate', rank: 4 },
   'save-change': { phase: 'replicate', rank: 5 },
   'catch-up': { phase: 'replicate', rank: 6 },
+  'send-snapshot': { phase: 'replicate', rank: 6 },
   'hand-over': { phase: 'replicate', rank: 6 },
   'take-over': { phase: 'replicate', rank: 6 },
   commit: { phase: 'replicate', rank: 7 },
@@ -132,7 +133,8 @@ function kindOf(event: StepStage, passed: readonly StepStage[]): ChangeStepKind 
   const known = kindOfStage[stage]
   // Some messages are no entries, but are sent and received like them.
   const cause = event.cause?.id ?? ''
-  if (/Snapshot$/.test(cause)) return 'catch-up'
+  if (cause === 'causes.raft.sendSnapshot') return 'send-snapshot'
+  if (cause === 'causes.raft.receiveSnapshot') return 'catch-up'
   if (cause === 'causes.raft.askToLead') return 'hand-over'
   if (isTakeOver(event)) return 'take-over'
   if (known !== undefined) return known

@@ -3,6 +3,7 @@ import { text } from '../../../words/database/text'
 import { parseCondition } from '../condition'
 import type { Breakpoint, BreakpointView } from '../breakpoint'
 import { matchesTheSame } from '../breakpoint-matcher'
+import { breakpointMessageTypes } from '../common/raft-message-types'
 import type { OperationName, StageName } from '../common/stages'
 import { regionOperationOf, stagesOfOperation } from '../common/stages'
 
@@ -62,13 +63,28 @@ export class BreakpointList {
   }
 }
 
-function checkBreakpoint({ stage, operation, condition, hitCount }: Omit<Breakpoint, 'breakpointId'>): void {
+function checkBreakpoint({
+  stage,
+  operation,
+  messageType,
+  condition,
+  hitCount,
+}: Omit<Breakpoint, 'breakpointId'>): void {
   parseCondition(condition)
+  if (messageType !== undefined) checkMessageType(messageType)
   if (stage !== undefined && operation !== undefined) checkIsReachable(operation, stage)
   if (Number.isSafeInteger(hitCount) && hitCount >= 1) return
   throw new SandboxError('INVALID_ARGUMENT', text('traceErrors.hitCount', { count: hitCount }), {
     advice: text('traceErrors.wrongCount'),
     details: { field: 'hitCount', hitCount },
+  })
+}
+
+function checkMessageType(messageType: string): void {
+  if (breakpointMessageTypes.includes(messageType)) return
+  throw new SandboxError('INVALID_ARGUMENT', text('traceErrors.noMessageType', { type: messageType }), {
+    advice: text('traceErrors.messageTypes', { types: breakpointMessageTypes.join(', ') }),
+    details: { field: 'messageType', messageType },
   })
 }
 

@@ -42,7 +42,7 @@ export interface ReplicaMoment {
   /** Number of heartbeats that it has received from its leaders since it was opened. The Lab does not record them. */
   readonly heartbeats?: number
   /** Whether the replica's group is idle, so that it expects no heartbeats. */
-  readonly isAsleep?: boolean
+  readonly isQuiescent?: boolean
   /** The state of the vector index, only while the replica leads a region with vectors. */
   readonly index?: IndexSummary | undefined
   /** The latest event of that index. */
@@ -80,7 +80,7 @@ function momentView(message: MomentMessage, regionId: number, storeId: number): 
     appliedIndex: state.appliedIndex,
     followers: state.followers.map((follower) => ({ storeId: follower.storeId, savedIndex: follower.savedIndex })),
     heartbeats: state.heartbeats,
-    isAsleep: state.isAsleep,
+    isQuiescent: state.isQuiescent,
     ...(state.index !== undefined && { index: JSON.parse(state.index) as IndexSummary }),
     ...(indexEvent !== undefined && { indexEvent: JSON.parse(indexEvent) as IndexEvent }),
     entries: entries.map(shortEntry),

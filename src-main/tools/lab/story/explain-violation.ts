@@ -123,8 +123,8 @@ function explainResults(violation: LabViolation, isTwice: boolean, byStore: Repl
 function explainLoss(violation: LabViolation, byStore: Replicas) {
   const { message, event, nodeId } = violation
   const found = parametersOf(violation, 'violations.leadsWithout')
-  // An error of the Raft core, in the words of etcd.
-  const wanted = found?.['index'] ?? /tocommit\((\d+)/.exec(message)?.[1]
+  // The Raft core's error ENTRIES_LOST arrives here only as a part of the message.
+  const wanted = found?.['index'] ?? /once had entry (\d+)/.exec(message)?.[1]
   const knownTerm = found?.['term'] === undefined ? undefined : Number(found['term'])
   if (wanted === undefined) return undefined
   const index = Number(wanted)

@@ -88,7 +88,7 @@ export class ShownLog implements CheckedLog {
     for (const { term, command } of shown.slice(lastKept - snapshot.index)) {
       const data = encoder.encode(sortedCommandJson(command))
       const index = this.lastIndex + 1
-      this.#entries.push({ term, index, type: 'EntryNormal', data, command, json: JSON.stringify(command) })
+      this.#entries.push({ term, index, type: 'command', data, command, json: JSON.stringify(command) })
     }
     return this.cachedEntries(lastKept + 1, this.lastIndex + 1)
   }

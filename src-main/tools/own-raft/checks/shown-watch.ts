@@ -25,7 +25,7 @@ import type { ShownState } from '../node-interface'
 import type { ReportViolation } from './raft-violation'
 import { ShownLog } from './shown-log'
 
-const roleNames = { leader: 'StateLeader', candidate: 'StateCandidate', follower: 'StateFollower' } as const
+const roleNames = { leader: 'leader', candidate: 'candidate', follower: 'follower' } as const
 
 /** The checkers speak of the simulation's nodes. These texts say the same to a learner. */
 const ownTexts: Partial<Record<TextId, TextId>> = {
@@ -80,7 +80,7 @@ export class ShownWatch {
     const voters = names.map((_, place) => place + 1)
     for (const [place, name] of names.entries()) {
       const record = group.node(place + 1)
-      record.confState = { ...record.confState, voters }
+      record.membership = { ...record.membership, voters }
       this.#nodes.set(name, {
         name,
         record,
@@ -103,7 +103,7 @@ export class ShownWatch {
     const node = this.#node(name)
     const { record, last } = node
     const isStart = !record.isRunning
-    if (isStart) Object.assign(record, { isRunning: true, role: 'StateFollower', commit: 0 })
+    if (isStart) Object.assign(record, { isRunning: true, role: 'follower', commit: 0 })
     const isSame = role === last?.role && votedFor === last?.votedFor && commitIndex === last?.commitIndex
     let hasChanged = isStart || !isSame || (term !== undefined && term !== record.term)
     if (log !== undefined) {
@@ -148,7 +148,7 @@ export class ShownWatch {
     const { record, last, votes } = this.#node(name)
     const votedFor = last?.votedFor
     const { term, role } = record
-    const counts = votedFor === name ? role !== 'StateFollower' : votedFor === to
+    const counts = votedFor === name ? role !== 'follower' : votedFor === to
     if (!counts || typeof votedFor !== 'string' || term === 0) return
     // Some note the leader of a term as their vote, which does no harm.
     if (votedFor !== name && this.#leaders.get(term) === votedFor) return

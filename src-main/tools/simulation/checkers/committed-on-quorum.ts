@@ -38,10 +38,10 @@ export class CommittedOnQuorum implements GroupChecker {
       return
     }
     if (
-      leader.confState.voters.length === 0 ||
-      !isQuorum(leader.confState, (id) => this.#group.node(id).holdsDurably(index, term))
+      leader.membership.voters.length === 0 ||
+      !isQuorum(leader.membership, (id) => this.#group.node(id).holdsDurably(index, term))
     ) {
-      const voters = [...new Set([...leader.confState.voters, ...leader.confState.votersOutgoing])].join(', ')
+      const voters = [...new Set([...leader.membership.voters, ...leader.membership.oldVoters])].join(', ')
       const isReported = this.#group.report(this.name, leader.id, text('violations.notOnQuorum', { ...place, voters }))
       if (isReported) return
     }

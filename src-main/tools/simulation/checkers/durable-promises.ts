@@ -1,4 +1,4 @@
-import type { Message } from '../../../database/raft/core/model/message'
+import type { AppendSuccess, Message } from '../../../database/raft/core/model/message'
 import type { NodeId } from '../../../database/raft/core/model/node-id'
 import type { GroupRecord } from '../group-record'
 import type { NodeRecord } from '../node-record'
@@ -22,9 +22,8 @@ export class DurablePromises implements GroupChecker {
   }
 
   readonly messageSent = (node: NodeRecord, to: NodeId, message: Message): void => {
-    if (message.reject) return
-    if (message.type === 'MsgVoteResp') this.#checkVote(node, to, message.term)
-    else if (message.type === 'MsgAppResp') this.#checkAcknowledgement(node, message)
+    if (message.type === 'RequestVoteReply' && message.voteGranted) this.#checkVote(node, to, message.term)
+    else if (message.type === 'AppendEntriesReply' && message.success) this.#checkAcknowledgement(node, message)
   }
 
   #checkVote(node: NodeRecord, candidate: NodeId, term: number): void {
@@ -43,7 +42,7 @@ export class DurablePromises implements GroupChecker {
     )
   }
 
-  #checkAcknowledgement(node: NodeRecord, { index, term }: Message): void {
+  #checkAcknowledgement(node: NodeRecord, { matchIndex: index, term }: AppendSuccess): void {
     const { log, durableHardState } = node
     // A later term may have replaced the entries.
     if (log === undefined || log.hardState.term > term) return

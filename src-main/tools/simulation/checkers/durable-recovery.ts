@@ -1,4 +1,4 @@
-import type { HardState } from '../../../database/raft/core/log/storage'
+import type { HardState } from '../../../database/raft/core/model/storage'
 import type { CheckedLog } from '../checked-log'
 import type { GroupRecord } from '../group-record'
 import type { NodeRecord } from '../node-record'

@@ -16,12 +16,12 @@ export class ElectionSafety implements GroupChecker {
   }
 
   readonly roleChanges = (node: NodeRecord, role: NodeRecord['role'], term: number): void => {
-    if (role === 'StateLeader') this.#leads(node, term)
+    if (role === 'leader') this.#leads(node, term)
   }
 
   readonly messageSent = (node: NodeRecord, _to: NodeId, message: Message): void => {
     const { type } = message
-    if (type === 'MsgApp' || type === 'MsgHeartbeat' || type === 'MsgSnap') this.#leads(node, message.term)
+    if (type === 'AppendEntries' || type === 'Heartbeat' || type === 'InstallSnapshot') this.#leads(node, message.term)
   }
 
   #leads(node: NodeRecord, term: number): void {

@@ -1,4 +1,4 @@
-import type { ConfState } from '../../../database/raft/core/model/conf-state'
+import type { Membership } from '../../../database/raft/core/model/membership'
 import type { Entry } from '../../../database/raft/core/model/entry'
 import type { Message } from '../../../database/raft/core/model/message'
 import type { NodeId } from '../../../database/raft/core/model/node-id'
@@ -23,7 +23,7 @@ export interface GroupChecker {
   readonly logAppended?: (node: NodeRecord, update: LogUpdate) => void
   readonly messageSent?: (node: NodeRecord, to: NodeId, message: Message) => void
   readonly roleChanges?: (node: NodeRecord, role: NodeRecord['role'], term: number) => void
-  readonly membershipChanges?: (node: NodeRecord, confState: ConfState) => void
+  readonly membershipChanges?: (node: NodeRecord, membership: Membership) => void
   /** All entries up to `index` are committed. */
   readonly commits?: (node: NodeRecord, index: number) => void
   /** The state machine has applied them. */

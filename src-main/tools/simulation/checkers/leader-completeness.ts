@@ -16,7 +16,7 @@ export class LeaderCompleteness implements GroupChecker {
   }
 
   readonly roleChanges = (node: NodeRecord, role: NodeRecord['role'], term: number): void => {
-    if (role === 'StateLeader' && node.lastLedTerm !== term) this.#check(node, this.#group.history.lastIndex, term)
+    if (role === 'leader' && node.lastLedTerm !== term) this.#check(node, this.#group.history.lastIndex, term)
   }
 
   /** The quorum may have been complete before a later leader was elected. */

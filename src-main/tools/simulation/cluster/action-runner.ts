@@ -231,7 +231,7 @@ export class ActionRunner {
       'transfer KEY': (path) =>
         this.#each([`leader of ${path}`], (from) => {
           const member = this.#watch.nodes.get(from)?.raftManager.find(this.#workload.regionIdOf(path) ?? -1)
-          const other = member?.confState.voters.find((id) => nodeOfMember(id) !== from)
+          const other = member?.membership.voters.find((id) => nodeOfMember(id) !== from)
           return other === undefined ? undefined : member?.transferLeadership(other)
         }),
       'move KEY to NODE': (path, name) => this.#each([name], (storeId) => this.#workload.move(path, storeId)),

@@ -5,18 +5,17 @@ export const messageKinds = ['entries', 'saved', 'ask', 'vote', 'snapshot', 'lea
 export type MessageKind = (typeof messageKinds)[number]
 
 const kinds: Readonly<Partial<Record<Message['type'], MessageKind>>> = {
-  MsgApp: 'entries',
-  MsgAppResp: 'saved',
-  MsgPreVote: 'ask',
-  MsgVote: 'ask',
-  MsgPreVoteResp: 'vote',
-  MsgVoteResp: 'vote',
-  MsgSnap: 'snapshot',
-  MsgTimeoutNow: 'lead',
+  AppendEntries: 'entries',
+  AppendEntriesReply: 'saved',
+  PreVote: 'ask',
+  RequestVote: 'ask',
+  PreVoteReply: 'vote',
+  RequestVoteReply: 'vote',
+  InstallSnapshot: 'snapshot',
+  TimeoutNow: 'lead',
 }
 
 /** Undefined for heartbeats and the like. */
-export function messageKind({ type, entries }: Message): MessageKind | undefined {
-  const kind = kinds[type]
-  return kind === 'entries' && entries.length === 0 ? undefined : kind
+export function messageKind(message: Message): MessageKind | undefined {
+  return message.type === 'AppendEntries' && message.entries.length === 0 ? undefined : kinds[message.type]
 }

@@ -103,7 +103,7 @@ export const en = {
     propose: 'Only the leader may add a command to the log. It gives the command the next index.',
     send: 'The leader sends the entry to {to} before it saves the entry to its own disk.',
     receive:
-      'The previous entry (index {index}, term {logTerm}) must also be in this log. Otherwise, the follower rejects the message.',
+      'The previous entry (index {index}, term {term}) must also be in this log. Otherwise, the follower rejects the message.',
     ack: 'The log is durable up to index {index}, and the follower confirms this to the leader, {to}.',
     commit:
       'A majority has index {index} on disk, and the entry is of the leader’s own term {term}. It can no longer be lost (Raft paper, section 5.4.2).',

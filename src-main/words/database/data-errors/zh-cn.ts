@@ -27,7 +27,9 @@ export const zhCN: Texts<typeof en> = {
   entryDamaged: '某个日志条目已损坏，或由其他程序写入：{reason}。',
   entryNewer: '更新版本的程序写入了本程序无法应用的日志条目：{what}。',
   stateMachineFailed: '状态机出错：{reason} 该副本已停止，因为它不能跳过已提交的条目。',
-  coreStopped: 'Region {region} 的 Raft 核心已停止：{reason}。',
+  coreStopped: 'Region {region} 的 Raft 核心已停止：{reason}',
+  droppedMessage:
+    'Region {region} 丢弃了来自节点 {node} 的 {type} 消息，因为它违反了 Raft 的规则。请确认该节点属于本集群，且使用的是它自己的文件夹。',
   longCommand: '此写入有 {bytes} 字节，而一个日志条目最多 {most} 字节。请拆分它。',
   stopped: '该副本已停止。',
   noReplica: '此 Store 上没有 Region {region} 的副本。',

@@ -343,6 +343,7 @@ export const en = {
     nextLesson: 'Next lesson',
   },
   event: {
+    stillNoLeader: '{store} has still not heard from a leader',
     electionTimeout: '{store} has not heard from a leader for {time}',
     askedToLead: '{leader} asks {store} to take over',
     preVoteRequested: '{store} asks whether it could win term {term}',
@@ -354,7 +355,7 @@ export const en = {
       'has-leader': '{store} does not vote for {candidate}: it still hears from a leader',
       'log-behind': '{store} does not vote for {candidate}, whose log lacks entries',
       'just-started': '{store} does not vote for {candidate}: it has just started, and a leader may still be running',
-      'old-term': '{store} does not vote for {candidate}, whose term {term} is over',
+      'old-term': '{store} does not vote for {candidate}, whose request is from an earlier term',
     },
     electionLost: '{store} did not get enough votes',
     elected: '{store} leads term {term}',

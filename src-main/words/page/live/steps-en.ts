@@ -59,6 +59,7 @@ export const steps = {
     'leave-joint': '{node} ends the transition to the new members',
     'save-change': 'The other replicas save the change and confirm it',
     'catch-up': 'The new replica gets the data',
+    'send-snapshot': '{node} sends a snapshot',
     'hand-over': '{node} hands over its leadership',
     'take-over': '{node} asks the others for their votes',
     split: '{node} splits the region in its own records',
@@ -216,6 +217,10 @@ export const steps = {
     'catch-up': {
       title: 'Why does it have no vote yet?',
       text: 'A voter without data would weaken the majority. So it first gets a snapshot and the newest entries.',
+    },
+    'send-snapshot': {
+      title: 'Why not the entries?',
+      text: 'The leader’s log no longer has the first entries. The snapshot contains their result.',
     },
     'hand-over': {
       title: 'What happens to writes?',

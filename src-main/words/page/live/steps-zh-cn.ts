@@ -60,6 +60,7 @@ export const steps: Texts<typeof en> = {
     'leave-joint': '{node} 结束新旧成员之间的过渡',
     'save-change': '其他副本保存更改并确认',
     'catch-up': '新副本正在接收数据',
+    'send-snapshot': '{node} 发送快照',
     'hand-over': '{node} 移交领导权',
     'take-over': '{node} 请其他 Store 投票',
     split: '{node} 在自己的记录中分裂 Region',
@@ -208,6 +209,10 @@ export const steps: Texts<typeof en> = {
     'catch-up': {
       title: '为什么它还没有投票权？',
       text: '没有数据的投票成员会削弱多数派，所以它要先得到快照和最新的条目。',
+    },
+    'send-snapshot': {
+      title: '为什么不发送条目？',
+      text: 'leader 的日志里已经没有最早的条目。快照包含了这些条目的结果。',
     },
     'hand-over': { title: '写入怎么办？', text: '写入会稍等片刻。下一个 leader 必须先拥有所有条目，才能接管。' },
     'take-over': {

@@ -337,6 +337,7 @@ export const zhCN: Texts<typeof en> = {
     nextLesson: '下一课',
   },
   event: {
+    stillNoLeader: '{store} 仍未收到 leader 的消息',
     electionTimeout: '{store} 已有 {time} 没有收到 leader 的消息',
     askedToLead: '{leader} 请 {store} 接任 leader',
     preVoteRequested: '{store} 询问自己能否赢得 term {term}',
@@ -348,7 +349,7 @@ export const zhCN: Texts<typeof en> = {
       'has-leader': '{store} 不投票给 {candidate}：它仍能收到 leader 的消息',
       'log-behind': '{store} 不投票给 {candidate}，因为后者的日志缺少条目',
       'just-started': '{store} 不投票给 {candidate}：它刚刚启动，可能仍有 leader 在运行',
-      'old-term': '{store} 不投票给 {candidate}，因为 term {term} 已经过去',
+      'old-term': '{store} 不投票给 {candidate}，因为它的请求来自更早的 term',
     },
     electionLost: '{store} 没有得到足够的票',
     elected: '{store} 成为 term {term} 的 leader',

@@ -284,7 +284,8 @@ export const en = {
     'No broken rule was found. But only the final check reads all rows and verifies the answers that clients got.',
   notChecked: 'not fully checked',
   finish: 'Run the final check',
-  isDifferent: 'This run behaves differently from the one that its text has recorded.',
+  isDifferent:
+    'This run was recorded by another version, or edited later. It now behaves differently, and may no longer show the same result.',
   without: 'without: {action}',
   doneHere: 'Done at this event',
   leaveOut: 'Leave it out',

@@ -280,7 +280,7 @@ export const zhCN: Texts<typeof en> = {
   noneFound: '没有发现被违反的规则。但只有最终检查才会读取所有行，并核对客户端收到的应答。',
   notChecked: '尚未完整检查',
   finish: '运行最终检查',
-  isDifferent: '这次运行的过程与文本中记录的不同。',
+  isDifferent: '这次运行由其他版本记录，或在记录后被修改过。现在的过程与记录不同，结果也可能不同。',
   without: '不执行：{action}',
   doneHere: '在此事件执行的操作',
   leaveOut: '不执行',

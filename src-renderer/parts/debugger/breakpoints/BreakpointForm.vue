@@ -18,7 +18,8 @@ import SelectField from '../../../ui/fields/SelectField.vue'
 import TextField from '../../../ui/fields/TextField.vue'
 import { useUnsavedInput } from '../../../ui/fields/unsaved-input'
 import TraceError from '../TraceError.vue'
-import { allOperations, messageStages, breakpointMessageTypes } from '../stage-catalogue'
+import { breakpointMessageTypes } from '../../../../src-main/database/tracing/common/raft-message-types'
+import { allOperations, messageStages } from '../stage-catalogue'
 import { regionOperationOf } from '../../../../src-main/database/tracing/common/stages'
 import {
   ANY_NODE,

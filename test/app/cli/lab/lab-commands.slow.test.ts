@@ -30,6 +30,12 @@ describe('lab run', () => {
     expect([status, stderr]).toEqual([2, expect.stringMatching(/not ended after 1000 events.*--max-events 10000/)])
   })
 
+  it.each(['run', 'shrink'])('warns in "lab %s" that another version has recorded the run', async (command) => {
+    const commands = commandLine(`${head}@0/1000ms table t\n@0/2000ms trace-hash 0123456789abcdef`)
+    const { stdout, stderr } = await commands.run('lab', command, 'run.lab')
+    expect(stdout + stderr).toContain('Warning: this run was recorded by another version')
+  })
+
   it('prints nothing more for a run with final checks', async () => {
     const { status, stderr } = await commandLine(`${head}@0/3000ms finish`).run('lab', 'run', 'run.lab')
     expect([status, stderr]).toEqual([0, ''])

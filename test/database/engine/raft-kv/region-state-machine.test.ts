@@ -14,7 +14,7 @@ import { RawRocksEngine } from '../../../../src-main/database/raw-engines/rocks/
 import { RawWriteBatch } from '../../../../src-main/database/raw-engines/raw-write-batch'
 import { recordKey } from '../../../../src-main/database/engine/apply/raft-record'
 import type { Entry } from '../../../../src-main/database/raft/core/model/entry'
-import type { ConfState } from '../../../../src-main/database/raft/core/model/conf-state'
+import type { Membership } from '../../../../src-main/database/raft/core/model/membership'
 import { again, collect } from '../support/snapshot-pieces'
 import { TestRecords, testReplica, peersOfMembers } from '../support/test-records'
 import { CmdType, RaftCmdRequestSchema } from '../../../../src-main/database/rpc/generated/dingodb/raft_pb'
@@ -23,14 +23,14 @@ import { RaftMetaSchema as StoredRaftMetaSchema } from '../../../../src-main/dat
 import { membersOf } from '../../../../src-main/database/model/peer'
 import { temporaryDiskDirectory } from '../../../support/temporary-disk-directory'
 
-const confState: ConfState = { voters: [1, 2], votersOutgoing: [], learners: [3], learnersNext: [], autoLeave: false }
+const membership: Membership = { voters: [1, 2], oldVoters: [], learners: [3] }
 const epoch = { confVersion: 1, version: 1 }
 const columnFamilies = ['meta', 'data', 'lock', 'write']
 const bytes = (content: string) => new TextEncoder().encode(content)
 
 function regionOf(id = 1, startKey = 'a', endKey = 'z'): Replica {
   const range = { start: bytes(startKey), end: bytes(endKey) }
-  return testReplica({ id, epoch, range, peers: peersOfMembers(confState) })
+  return testReplica({ id, epoch, range, peers: peersOfMembers(membership) })
 }
 
 function putEntry(index: number, key: string, value: string | Uint8Array, confVersion = 1): Entry {
@@ -41,7 +41,7 @@ function putEntry(index: number, key: string, value: string | Uint8Array, confVe
     ts: BigInt(index),
     datums: [{ kind: 'put', entries: [entry] }],
   })
-  return { index, term: 1, type: 'EntryNormal', data }
+  return { index, term: 1, type: 'command', data }
 }
 
 const openMachine = (region: Replica, store: MvccStore, records = new TestRecords(region)) =>
@@ -57,8 +57,8 @@ describe('RegionStateMachine', () => {
     const rawEngine = await RawMemEngine.open({ columnFamilies })
     const store = new MvccStore(rawEngine)
     const machine = await openMachine(regionOf(), store)
-    const nothing: Entry = { index: 3, term: 2, type: 'EntryNormal', data: new Uint8Array(0) }
-    const results = await machine.apply({ entries: [putEntry(2, 'b', '1'), nothing], confState })
+    const nothing: Entry = { index: 3, term: 2, type: 'command', data: new Uint8Array(0) }
+    const results = await machine.apply({ entries: [putEntry(2, 'b', '1'), nothing], membership })
     expect(results.map(({ kind }) => kind)).toEqual(['applied', 'nothing'])
     const record = await rawEngine.get(recordKey(1), { columnFamily: 'meta' })
     expect(fromBinary(RaftMetaSchema, record ?? new Uint8Array(0))).toMatchObject({
@@ -67,7 +67,7 @@ describe('RegionStateMachine', () => {
       appliedIndex: 3n,
     })
     const reopened = await openMachine(regionOf(), store)
-    expect(reopened.applied).toEqual({ last: { index: 3, term: 2 }, confState })
+    expect(reopened.applied).toEqual({ last: { index: 3, term: 2 }, membership })
     expect(reopened.maxAppliedTs).toBe(2n)
   })
 
@@ -81,10 +81,10 @@ describe('RegionStateMachine', () => {
     }
     try {
       const machine = await openMachine(regionOf(), new MvccStore(rawEngine))
-      await machine.apply({ entries: [putEntry(2, 'b', '1')], confState })
+      await machine.apply({ entries: [putEntry(2, 'b', '1')], membership })
       expect(await inFiles()).toEqual([false, false])
       const persisted = machine.persist?.()
-      await machine.apply({ entries: [putEntry(3, 'c', '2')], confState })
+      await machine.apply({ entries: [putEntry(3, 'c', '2')], membership })
       expect(await persisted).toEqual({ index: 2, term: 1 })
       expect(await inFiles()).toEqual([true, true])
     } finally {
@@ -104,8 +104,8 @@ describe('RegionStateMachine', () => {
     const machine = await openMachine(regionOf(), new MvccStore(rawEngine))
     const request = { cmdType: CmdType.DOCUMENT_ADD, cmdBody: { case: 'documentAdd' as const, value: {} } }
     const data = toBinary(RaftCmdRequestSchema, create(RaftCmdRequestSchema, { requests: [request] }))
-    const entries: Entry[] = [putEntry(2, 'b', '1'), { index: 3, term: 1, type: 'EntryNormal', data }]
-    const applied = machine.apply({ entries, confState })
+    const entries: Entry[] = [putEntry(2, 'b', '1'), { index: 3, term: 1, type: 'command', data }]
+    const applied = machine.apply({ entries, membership })
     await expect(applied).rejects.toThrow('DOCUMENT_ADD')
     expect(machine.applied.last.index).toBe(0)
   })
@@ -123,21 +123,21 @@ describe('RegionStateMachine', () => {
     const source = await openMachine(regionOf(), from)
     const removal = [{ kind: 'delete-versions' as const, safePoint: 2n, keys: [] }]
     const data = encodeCommand({ regionId: 1, epoch, ts: 9n, datums: removal })
-    const removed: Entry = { index: 4, term: 1, type: 'EntryNormal', data }
-    await source.apply({ entries: [putEntry(2, 'b', '1'), putEntry(3, 'c', '1'), removed], confState })
+    const removed: Entry = { index: 4, term: 1, type: 'command', data }
+    await source.apply({ entries: [putEntry(2, 'b', '1'), putEntry(3, 'c', '1'), removed], membership })
     const snapshot = await source.createSnapshot()
-    await source.apply({ entries: [putEntry(5, 'b', 'later')], confState })
+    await source.apply({ entries: [putEntry(5, 'b', 'later')], membership })
     const pieces = await collect(snapshot.read())
     await snapshot.close()
 
     const to = new MvccStore(await RawMemEngine.open({ columnFamilies }))
     const neighbour = await openMachine(regionOf(2, 'z', 'zz'), to)
-    await neighbour.apply({ entries: [putEntry(2, 'z', 'stays')], confState })
+    await neighbour.apply({ entries: [putEntry(2, 'z', 'stays')], membership })
     const target = await openMachine(regionOf(), to)
-    await target.apply({ entries: [putEntry(2, 'x', 'goes')], confState })
+    await target.apply({ entries: [putEntry(2, 'x', 'goes')], membership })
     expect(await get(to, 'x')).toBe('goes')
     await target.restoreSnapshot(snapshot.applied, again(pieces))
-    expect(target.applied).toEqual({ last: { index: 4, term: 1 }, confState })
+    expect(target.applied).toEqual({ last: { index: 4, term: 1 }, membership })
     expect(target.bounds).toMatchObject({ maxAppliedTs: 3n, safePoint: 2n })
     expect([await get(to, 'b'), await get(to, 'x'), await get(to, 'z')]).toEqual(['1', undefined, 'stays'])
   })
@@ -147,7 +147,7 @@ describe('RegionStateMachine', () => {
     const source = await openMachine(regionOf(), from)
     // More than one batch of an ingest.
     const large = (index: number) => putEntry(index, `b${String(index)}`, new Uint8Array(1024 * 1024).fill(index))
-    await source.apply({ entries: [2, 3, 4, 5, 6, 7].map(large), confState })
+    await source.apply({ entries: [2, 3, 4, 5, 6, 7].map(large), membership })
     const snapshot = await source.createSnapshot()
     const pieces = await collect(snapshot.read())
     await snapshot.close()
@@ -159,7 +159,7 @@ describe('RegionStateMachine', () => {
     }
     const rawEngine = await open()
     const target = await openMachine(regionOf(), new MvccStore(rawEngine))
-    await target.apply({ entries: [putEntry(2, 'x', 'old')], confState })
+    await target.apply({ entries: [putEntry(2, 'x', 'old')], membership })
     // The second iteration writes. It ends halfway, and what was written until then is durable.
     let walks = 0
     const cut: AsyncIterable<Uint8Array> = {
@@ -195,10 +195,10 @@ describe('RegionStateMachine', () => {
     const records = new TestRecords(region)
     const store = new MvccStore(await RawMemEngine.open({ columnFamilies }))
     const machine = await openMachine(region, store, records)
-    await machine.apply({ entries: [putEntry(2, 'b', 'before')], confState })
-    const next: ConfState = { ...confState, voters: [1, 2, 4] }
-    const change: Entry = { index: 3, term: 1, type: 'EntryConfChangeV2', data: new Uint8Array(0) }
-    await machine.apply({ entries: [change], confState: next })
+    await machine.apply({ entries: [putEntry(2, 'b', 'before')], membership })
+    const next: Membership = { ...membership, voters: [1, 2, 4] }
+    const change: Entry = { index: 3, term: 1, type: 'membership', data: new Uint8Array(0) }
+    await machine.apply({ entries: [change], membership: next })
     const changed = {
       id: 1,
       members: { voters: [1, 2, 4], learners: [3] },
@@ -207,14 +207,14 @@ describe('RegionStateMachine', () => {
     expect(records.updates).toMatchObject([changed])
     const late = await machine.apply({
       entries: [putEntry(4, 'b', 'late'), putEntry(5, 'b', 'new', 2)],
-      confState: next,
+      membership: next,
     })
     expect(late).toMatchObject([{ kind: 'applied' }, { kind: 'applied' }])
     // A change that keeps the peers, such as the end of a joint change, does not count.
-    await machine.apply({ entries: [{ ...change, index: 6 }], confState: next })
+    await machine.apply({ entries: [{ ...change, index: 6 }], membership: next })
     expect(records.updates).toHaveLength(1)
     // Unless a job made it: from then on, commands of earlier jobs have no effect.
-    const ofJob = { entries: [{ ...change, index: 7 }], confState: next, changeContext: peerChangeContext(12) }
+    const ofJob = { entries: [{ ...change, index: 7 }], membership: next, changeContext: peerChangeContext(12) }
     await machine.apply(ofJob)
     expect(records.updates.at(-1)).toMatchObject({ epoch: { confVersion: 3, version: 1 }, lastChangeJobId: 12 })
 
@@ -227,7 +227,7 @@ describe('RegionStateMachine', () => {
     const restored = await openMachine(away, other)
     await restored.restoreSnapshot(snapshot.applied, again(pieces))
     expect(away.epoch).toEqual({ confVersion: 3, version: 1 })
-    expect(await restored.apply({ entries: [putEntry(8, 'c', 'on', 3)], confState: next })).toMatchObject([
+    expect(await restored.apply({ entries: [putEntry(8, 'c', 'on', 3)], membership: next })).toMatchObject([
       { kind: 'applied' },
     ])
   })
@@ -235,11 +235,11 @@ describe('RegionStateMachine', () => {
   it('keeps a removed member in the record, without a vote, until the next change of members', async () => {
     const region = regionOf()
     const machine = await openMachine(region, new MvccStore(await RawMemEngine.open({ columnFamilies })))
-    const change: Entry = { index: 2, term: 1, type: 'EntryConfChangeV2', data: new Uint8Array(0) }
-    const before: ConfState = { ...confState, voters: [1, 2, 3], learners: [] }
-    const after: ConfState = { ...before, voters: [1, 2] }
-    await machine.apply({ entries: [change], confState: before })
-    await machine.apply({ entries: [{ ...change, index: 3 }], confState: after })
+    const change: Entry = { index: 2, term: 1, type: 'membership', data: new Uint8Array(0) }
+    const before: Membership = { ...membership, voters: [1, 2, 3], learners: [] }
+    const after: Membership = { ...before, voters: [1, 2] }
+    await machine.apply({ entries: [change], membership: before })
+    await machine.apply({ entries: [{ ...change, index: 3 }], membership: after })
     expect(membersOf(region)).toEqual({ voters: [1, 2], learners: [3] })
 
     // A replica that gets a snapshot now must have the same record.
@@ -251,7 +251,7 @@ describe('RegionStateMachine', () => {
     await restored.restoreSnapshot(snapshot.applied, again(pieces))
     expect(membersOf(restoredRegion)).toEqual(membersOf(region))
 
-    const confirmed = { entries: [{ ...change, index: 4 }], confState: after, changeContext: peerChangeContext(1) }
+    const confirmed = { entries: [{ ...change, index: 4 }], membership: after, changeContext: peerChangeContext(1) }
     await machine.apply(confirmed)
     expect(membersOf(region)).toEqual({ voters: [1, 2], learners: [] })
   })

@@ -20,8 +20,8 @@ let proposed: number
 beforeEach(() => {
   const clock = new SimulatedClock()
   leadership = new RegionLeadership(REGION, clock, {})
-  leadership.roleChanged({ leader: 1, role: 'StateLeader' }, 1)
-  leadership.applied([{ index: 1, term: 1, type: 'EntryNormal', data: new Uint8Array() }])
+  leadership.roleChanged({ leader: 1, role: 'leader' }, 1)
+  leadership.applied([{ index: 1, term: 1, type: 'command', data: new Uint8Array() }])
   let ts = 0n
   proposed = 0
   queue = new WriteQueue({
@@ -82,7 +82,7 @@ test('writes behind a paused one are refused when leadership is lost', async () 
   const first = errorOf(queue.write(paused.context, datums))
   const second = errorOf(queue.write(context, datums))
   await new Promise<void>((resolve) => void queueMicrotask(resolve))
-  leadership.roleChanged({ leader: 2, role: 'StateFollower' }, 2)
+  leadership.roleChanged({ leader: 2, role: 'follower' }, 2)
   expect(await second).toBe(Errno.ERAFT_NOTLEADER)
   paused.resume()
   expect(await first).toBe(Errno.ERAFT_NOTLEADER)

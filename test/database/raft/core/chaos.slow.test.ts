@@ -1,35 +1,44 @@
 import { describe, expect, it } from 'vitest'
+import type { ChaosOptions } from './support/chaos'
 import { Chaos } from './support/chaos'
+import { oneTo } from './support/examples'
 
-/** Runs groups with faults. An error contains the seed, so that the run can be repeated. */
-function runSeeds(count: number, options: Omit<ConstructorParameters<typeof Chaos>[0], 'seed'>): number {
-  let answeredReads = 0
-  let committed = 0
-  for (let seed = 1; seed <= count; seed += 1) {
-    const chaos = new Chaos({ ...options, seed })
-    try {
-      chaos.run()
-    } catch (error) {
-      throw new Error(`seed ${seed} of ${JSON.stringify(options)}`, { cause: error })
+/** Set RAFT_CHAOS_SEEDS for a longer search. */
+const SEEDS = Number(process.env.RAFT_CHAOS_SEEDS ?? 100)
+
+/** A search that never gets this far proves little. */
+const ALWAYS_REACHED = [
+  'asked-to-lead',
+  'confirmed-read',
+  'consistency-check-failed',
+  'entries-replaced',
+  'quiescent',
+  'resumed-after-snapshot',
+  'saved-in-later-term',
+  'snapshot-installed',
+  'torn-save',
+  'transfer-timed-out',
+]
+const WITH_LEASES = ['lease-read', 'promise-kept']
+const WITH_CHANGES = ['campaign-postponed', 'commit-learned-from-voter', 'joint-consensus-ending']
+
+describe('a group with a faulty network, crashes, torn saves and slow disks', () => {
+  it.each<ChaosOptions>([
+    { voters: 3, hasLeases: false, changesMembers: false },
+    { voters: 5, hasLeases: false, changesMembers: false },
+    { voters: 3, hasLeases: true, changesMembers: false },
+    { voters: 3, hasLeases: false, changesMembers: true },
+    { voters: 2, hasLeases: true, changesMembers: true },
+  ])('stays safe, and recovers when the faults end: %j', { timeout: SEEDS * 2000 }, (options) => {
+    const reached = new Set<string>()
+    for (const seed of oneTo(SEEDS)) {
+      try {
+        for (const name of new Chaos(seed, options).run()) reached.add(name)
+      } catch (cause) {
+        throw new Error(`The run with seed ${seed} fails.`, { cause })
+      }
     }
-    answeredReads += chaos.watcher.answeredReads
-    committed += chaos.watcher.highestCommitted
-  }
-  // A run without commits would prove nothing.
-  expect(committed).toBeGreaterThan(count * 5)
-  return answeredReads
-}
-
-describe('groups with lost, repeated and reordered messages, partitions, crashes and slow storage', () => {
-  it.each([3, 5])('keeps a group of %i safe despite faults and lets it recover', (nodes) => {
-    expect(runSeeds(60, { nodes, rounds: 250, readMode: 'safe', changesMembers: false })).toBeGreaterThan(0)
-  })
-
-  it('never answers a lease read with less than was committed before', () => {
-    expect(runSeeds(60, { nodes: 3, rounds: 400, readMode: 'lease', changesMembers: false })).toBeGreaterThan(0)
-  })
-
-  it('keeps a group safe while members are added and removed despite faults', () => {
-    expect(runSeeds(60, { nodes: 3, rounds: 400, readMode: 'safe', changesMembers: true })).toBeGreaterThan(0)
+    const expected = [ALWAYS_REACHED, options.hasLeases ? WITH_LEASES : [], options.changesMembers ? WITH_CHANGES : []]
+    expect(expected.flat().filter((name) => !reached.has(name))).toEqual([])
   })
 })

@@ -1,58 +1,103 @@
-import { beforeEach, describe, expect, it } from 'vitest'
-import type { RaftEvent } from '../../../../src-main/database/raft/core/model/event'
-import type { Member } from './support/cluster'
-import { Cluster, entriesOfTerms, exchange } from './support/cluster'
+import { describe, expect, it } from 'vitest'
+import { RaftCore } from '../../../../src-main/database/raft/core/raft-core'
+import {
+  aCandidate,
+  ack,
+  aFollower,
+  appendEntries,
+  heartbeat,
+  installSnapshot,
+  logOf,
+  requestVote,
+  snapshotAt,
+  timeoutNow,
+  voteReply,
+} from './support/examples'
+import { PLAIN_RAFT } from './support/test-member'
 
-let events: RaftEvent[]
-/** Node 1 of three; its log ends with entry 3 of term 2. */
-let member: Member
-beforeEach(() => {
-  events = []
-  const options = { checkQuorum: false, onEvent: (event: RaftEvent) => events.push(event) }
-  member = new Cluster([1, 2, 3], options).member(1)
-  exchange(member, 'MsgApp', 2, { term: 2, index: 1, logTerm: 1, entries: entriesOfTerms([2, 2]) })
-  events.length = 0
-})
+describe('the events of the Raft core', () => {
+  it('follow a member from its timeout to the end of its leadership', () => {
+    const member = aFollower({ preVote: true }).tick(10)
+    for (const reply of [voteReply({ type: 'PreVoteReply', term: 0 }), voteReply(), ack(0, { term: 2 })])
+      member.handle(reply)
+    const ballot = (isPreVote: boolean) => [
+      { kind: 'votes-requested', term: 1, isPreVote },
+      ...[1, 2].map((voter) => ({ kind: 'vote-received', voter, isGranted: true, isPreVote })),
+    ]
+    expect(member.events).toEqual([
+      { kind: 'election-timeout' },
+      ...ballot(true),
+      ...ballot(false),
+      { kind: 'elected' },
+      { kind: 'stepped-down', reason: 'newer-term' },
+    ])
+    expect(member.rareCases).toEqual([])
+  })
 
-describe('events of the Raft core', () => {
   it('say why a voter refuses a candidate', () => {
-    const upToDate = { index: 3, logTerm: 2 }
-    exchange(member, 'MsgVote', 3, { term: 2, ...upToDate })
-    exchange(member, 'MsgVote', 3, { term: 3, index: 2, logTerm: 2 })
-    exchange(member, 'MsgVote', 2, { term: 3, ...upToDate })
-    exchange(member, 'MsgVote', 3, { term: 3, ...upToDate })
-    exchange(member, 'MsgPreVote', 3, { term: 2, ...upToDate })
-    expect(events).toEqual([
-      { kind: 'vote-refused', candidate: 3, term: 2, isPreVote: false, reason: 'has-leader' },
-      { kind: 'vote-refused', candidate: 3, term: 3, isPreVote: false, reason: 'log-behind' },
-      { kind: 'vote-granted', candidate: 2, term: 3, isPreVote: false },
-      { kind: 'vote-refused', candidate: 3, term: 3, isPreVote: false, reason: 'already-voted' },
+    const member = aFollower({ entries: logOf([1]) })
+    const upToDate = { from: 3, lastLogIndex: 1, lastLogTerm: 1 }
+    member.handle(
+      heartbeat(),
+      requestVote(upToDate),
+      requestVote({ from: 3, term: 2 }),
+      requestVote({ ...upToDate, from: 2, term: 2 }),
+      requestVote({ ...upToDate, term: 2 }),
+      requestVote({ ...upToDate, type: 'PreVote' }),
+    )
+    expect(member.events).toEqual([
+      { kind: 'vote-refused', candidate: 3, term: 1, isPreVote: false, reason: 'has-leader' },
+      { kind: 'vote-refused', candidate: 3, term: 2, isPreVote: false, reason: 'log-behind' },
+      { kind: 'vote-granted', candidate: 2, term: 2, isPreVote: false },
+      { kind: 'vote-refused', candidate: 3, term: 2, isPreVote: false, reason: 'already-voted' },
       { kind: 'vote-refused', candidate: 3, term: 2, isPreVote: true, reason: 'old-term' },
     ])
   })
 
-  it('name a lost election and the votes against the candidate', () => {
-    member.raw.campaign()
-    member.process()
-    for (const voter of [2, 3]) exchange(member, 'MsgPreVoteResp', voter, { term: 2, reject: true })
-    expect(events.slice(-3)).toEqual([
-      { kind: 'vote-received', voter: 2, isGranted: false, isPreVote: true },
-      { kind: 'vote-received', voter: 3, isGranted: false, isPreVote: true },
-      { kind: 'election-lost', isPreVote: true },
+  it('name a lost election, and each refusal once', () => {
+    const member = aCandidate()
+    for (const from of [2, 2, 3]) member.handle(voteReply({ from, voteGranted: false }))
+    expect(member.events.slice(2)).toEqual([
+      ...[2, 3].map((voter) => ({ kind: 'vote-received', voter, isGranted: false, isPreVote: false })),
+      { kind: 'election-lost', isPreVote: false },
     ])
   })
 
-  it('name the entries that a new leader replaces, but not those that it adds', () => {
-    exchange(member, 'MsgApp', 2, { term: 2, index: 3, logTerm: 2, entries: entriesOfTerms([2], 4) })
-    expect(events).toEqual([])
-    exchange(member, 'MsgApp', 3, { term: 3, index: 2, logTerm: 2, entries: entriesOfTerms([3], 3) })
-    expect(events).toEqual([{ kind: 'entries-replaced', from: 3, to: 4 }])
+  it('name the entries that a leader replaces, but not those that it adds', () => {
+    const member = aFollower()
+    member.handle(appendEntries({ entries: logOf([1, 1, 1]) }), appendEntries({ term: 2, entries: logOf([1, 2]) }))
+    expect(member.events).toEqual([{ kind: 'entries-replaced', from: 2, to: 3 }])
   })
 
-  it('report a snapshot when it is installed', () => {
-    const { confState } = member
-    const snapshot = { index: 9, term: 2, confState, data: new Uint8Array(0) }
-    exchange(member, 'MsgSnap', 2, { term: 2, snapshot })
-    expect(events).toEqual([{ kind: 'snapshot-installed', index: 9 }])
+  it('report a snapshot once', () => {
+    const member = aFollower()
+    member.handle(installSnapshot(snapshotAt(9)), installSnapshot(snapshotAt(9)))
+    expect(member.events).toEqual([{ kind: 'snapshot-installed', index: 9 }])
+  })
+
+  it('come right after the change, so that a listener sees the new status', () => {
+    const seen: string[] = []
+    const { disk, state } = aFollower()
+    const core: RaftCore = new RaftCore({
+      id: 1,
+      settings: PLAIN_RAFT,
+      storedLog: disk,
+      appliedIndex: 0,
+      membership: state.membership,
+      randomBelow: () => 0,
+      onEvent: ({ kind }) => seen.push(`${kind}: ${core.status().role} ${core.term}`),
+    })
+    core.receive(timeoutNow())
+    core.saved(core.takeWork()!.save!)
+    core.receive(voteReply({ term: 2 }))
+    core.receive(heartbeat({ term: 3 }))
+    expect(seen).toEqual([
+      'asked-to-lead: follower 1',
+      'votes-requested: candidate 2',
+      'vote-received: candidate 2',
+      'vote-received: candidate 2',
+      'elected: leader 2',
+      'stepped-down: follower 3',
+    ])
   })
 })

@@ -1,163 +1,178 @@
 import { describe, expect, it } from 'vitest'
-import { Cluster, bytesOf, exchange } from './support/cluster'
-import type { Member, NodeOptions } from './support/cluster'
+import {
+  aCandidate,
+  ack,
+  aFollower,
+  aLeader,
+  aNewLeader,
+  batchesTo,
+  changeOf,
+  heartbeat,
+  heartbeatReply,
+  logOf,
+  oneTo,
+  rejection,
+  viewOfSecond,
+  votersOf,
+} from './support/examples'
+import type { TestMember, TestMemberOptions } from './support/test-member'
 
-/** A leader of two nodes. Its follower is in StateReplicate and does not respond by itself. */
-function leaderOf(options: NodeOptions): Member {
-  const cluster = new Cluster([1, 2], { preVote: false, checkQuorum: false, ...options })
-  cluster.campaign(1)
-  return cluster.member(1)
+/** Proposes one command after the other, and returns the batches that member 2 is sent. */
+function proposeEach(leader: TestMember, ...commands: string[]): number[][] {
+  return commands.flatMap((command) => {
+    leader.propose(command)
+    return batchesTo(2, leader.run())
+  })
 }
 
-function sendMany(leader: Member, count: number, bytes = 1) {
-  for (let sent = 0; sent < count; sent += 1) leader.raw.propose(new Uint8Array(bytes))
-  return leader.process().filter(({ type }) => type === 'MsgApp')
-}
+/** With five voters, the replies of member 2 commit nothing. */
+const leaderOfFive = (options: TestMemberOptions = {}) => aLeader({ membership: votersOf(oneTo(5)), ...options })
 
-const follower = (leader: Member) => leader.raw.status().members[1]
-
-describe('flow control', () => {
-  it('sends no more messages than the window allows', () => {
-    const leader = leaderOf({ maxInflightMessages: 3 })
-    expect(sendMany(leader, 10)).toHaveLength(3)
-    expect(follower(leader)).toMatchObject({ inflightMessages: 3, inflightFull: true, paused: true })
+describe('the pipeline to a follower', () => {
+  it('holds a limited number of requests, and sends the waiting entries together when one is answered', () => {
+    const leader = leaderOfFive({ maxInflightMessages: 2 })
+    expect(proposeEach(leader, 'a', 'b', 'c', 'd')).toEqual([[2], [3]])
+    expect(batchesTo(2, leader.handle(ack(2)))).toEqual([[4, 5]])
+    expect(proposeEach(leader, 'e')).toEqual([])
   })
 
-  it('frees the window up to an acknowledged message and then sends the waiting entries together', () => {
-    const leader = leaderOf({ maxInflightMessages: 3 })
-    sendMany(leader, 10)
-    const { sent } = exchange(leader, 'MsgAppResp', 2, { term: 1, index: 4 })
-    const appends = sent.filter(({ entries }) => entries.length > 0)
-    expect(appends.map(({ entries }) => entries.length)).toEqual([7])
-    expect(follower(leader)).toMatchObject({ inflightMessages: 2, match: 4 })
+  it('takes no more requests once it holds the most bytes', () => {
+    const leader = leaderOfFive({ maxInflightBytes: 5 })
+    expect(proposeEach(leader, 'abc', 'de', 'too long')).toEqual([[2], [3]])
+    expect(batchesTo(2, leader.handle(ack(2)))).toEqual([[4]])
+    expect(viewOfSecond(leader).inflightBytes).toBe(10)
+    leader.handle(ack(4))
+    expect(viewOfSecond(leader).inflightBytes).toBe(0)
   })
 
-  it('accepts acknowledgements in any order and repeatedly', () => {
-    const leader = leaderOf({ maxInflightMessages: 3 })
-    sendMany(leader, 3)
-    for (const index of [4, 3, 5, 4, 2, 5]) exchange(leader, 'MsgAppResp', 2, { term: 1, index })
-    expect(follower(leader)).toMatchObject({ inflightMessages: 0, match: 5, next: 6 })
+  it.each([
+    [0, [[2], [3], [4]]],
+    [65, [[2], [3], [4]]],
+    [66, [[2, 3], [4]]],
+  ])('splits entries of 33 bytes at a limit of %i into %j', (maxMessageBytes, batches) => {
+    const leader = aLeader({ maxMessageBytes })
+    leader.propose('a', 'b', 'c')
+    expect(batchesTo(2, leader.run())).toEqual(batches)
   })
 
-  it('resumes replication after a heartbeat if all messages in a full window were lost', () => {
-    const leader = leaderOf({ maxInflightMessages: 2 })
-    sendMany(leader, 5)
-    const { sent } = exchange(leader, 'MsgHeartbeatResp', 2, { term: 1 })
-    expect(sent).toMatchObject([{ type: 'MsgApp', entries: [], index: 4 }])
-    expect(follower(leader)).toMatchObject({ paused: true })
-    const again = exchange(leader, 'MsgAppResp', 2, { term: 1, index: 4, reject: true, rejectHint: 2, logTerm: 1 })
-    expect(again.sent.map(({ index, entries }) => [index, entries.length])).toEqual([[2, 5]])
-    expect(follower(leader)).toMatchObject({ state: 'StateProbe', inflightMessages: 0 })
+  it('is not disturbed by repeated, overtaken or impossible replies', () => {
+    const leader = leaderOfFive()
+    proposeEach(leader, 'a', 'b', 'c')
+    expect(leader.handle(ack(3), ack(3), ack(2), ack(5), rejection(3), rejection(5))).toEqual([])
+    expect(viewOfSecond(leader)).toMatchObject({ matchIndex: 3, nextIndex: 5, isPipelined: true, inflightBytes: 1 })
   })
 
-  it('keeps no more bytes in flight than allowed, except for a single message', () => {
-    const leader = leaderOf({ maxInflightBytes: 100, maxMessageBytes: 100 })
-    expect(sendMany(leader, 5, 40)).toHaveLength(3)
-    expect(follower(leader)).toMatchObject({ inflightBytes: 120, inflightFull: true })
+  it('is sent again once after a loss, without the acknowledged entries', () => {
+    const leader = leaderOfFive()
+    proposeEach(leader, 'a', 'b', 'c')
+    expect(batchesTo(2, leader.handle(rejection(2, { retryIndex: 1 })))).toEqual([[2, 3, 4]])
+    expect(leader.handle(rejection(3, { retryIndex: 1 }))).toEqual([])
   })
 
-  it('limits the size of a message, except for a single entry', () => {
-    const leader = leaderOf({ maxMessageBytes: 250 })
-    leader.raw.reportUnreachable(2)
-    for (let sent = 0; sent < 6; sent += 1) leader.raw.propose(new Uint8Array(60))
-    leader.raw.propose(new Uint8Array(1000))
-    leader.process()
-    const { sent } = exchange(leader, 'MsgAppResp', 2, { term: 1, index: 3 })
-    // 60 bytes plus the overhead per entry: two fit.
-    expect(sent.filter(({ entries }) => entries.length > 0).map(({ entries }) => entries.length)).toEqual([2, 2, 1, 1])
+  it('is checked once with an empty request if a heartbeat is answered without progress', () => {
+    const leader = leaderOfFive({ maxInflightMessages: 1 })
+    proposeEach(leader, 'a', 'b')
+    leader.tick().run()
+    expect(leader.handle(ack(1), heartbeatReply(1))).toMatchObject([{ prevLogIndex: 2, entries: [] }])
+    expect(leader.handle(heartbeatReply(1))).toEqual([])
+    expect(batchesTo(2, leader.handle(rejection(2)))).toEqual([[2, 3]])
   })
 
-  it('sends every entry separately with maxMessageBytes 0', () => {
-    const leader = leaderOf({ maxMessageBytes: 0 })
-    leader.raw.proposeAll([bytesOf('a'), bytesOf('b'), bytesOf('c')])
-    expect(leader.process().map(({ entries }) => entries.length)).toEqual([1])
-    const { sent } = exchange(leader, 'MsgAppResp', 2, { term: 1, index: 3 })
-    expect(sent.filter(({ entries }) => entries.length > 0).map(({ entries }) => entries.length)).toEqual([1, 1])
+  it('is not checked if it has made progress, or was empty at the heartbeat', () => {
+    const leader = leaderOfFive().tick()
+    proposeEach(leader, 'a', 'b')
+    expect(leader.handle(heartbeatReply(1))).toEqual([])
+    leader.tick().run()
+    expect(leader.handle(ack(2), heartbeatReply(2))).toEqual([])
   })
 
-  it('sends one message while probing and the next after a heartbeat', () => {
-    const leader = leaderOf({})
-    leader.raw.reportUnreachable(2)
-    expect(sendMany(leader, 3).map(({ entries }) => entries.length)).toEqual([1])
-    expect(follower(leader)).toMatchObject({ state: 'StateProbe', paused: true })
-    expect(sendMany(leader, 3)).toEqual([])
-    const { sent } = exchange(leader, 'MsgHeartbeatResp', 2, { term: 1 })
-    expect(sent.map(({ entries }) => entries.length)).toEqual([6])
-  })
-
-  it('limits the bytes being applied until they are acknowledged', () => {
-    const cluster = new Cluster([1], { maxApplyingBytes: 1 })
-    cluster.campaign(1)
-    const { raw, storage } = cluster.member(1)
-    raw.proposeAll([bytesOf('a'), bytesOf('b')])
-    storage.append(raw.ready().entries)
-    raw.advance()
-    const ready = raw.ready()
-    expect(ready.committedEntries.map(({ index }) => index)).toEqual([3])
-    raw.advance()
-    expect(raw.ready().committedEntries.map(({ index }) => index)).toEqual([4])
+  it('brings a new commit index with the waiting entries, and not separately', () => {
+    const leader = aLeader({ maxInflightMessages: 1 })
+    proposeEach(leader, 'a', 'b')
+    expect(batchesTo(2, leader.handle(ack(2, { from: 3 })))).toEqual([])
+    expect(leader.handle(ack(2))).toMatchObject([{ to: 2, leaderCommit: 2 }])
   })
 })
 
-describe('proposals', () => {
-  it('refuses a proposal on a follower by default and names the leader', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(2)
-    const outcome = cluster.propose(1, 'a')
-    expect(outcome).toEqual({
-      kind: 'refused',
-      refusal: { code: 'NOT_LEADER', leader: 2, message: 'This node is not the leader; propose to node 2.' },
-    })
-    expect(cluster.member(1).commands).toEqual([])
+describe("the search for a follower's last matching entry", () => {
+  const term = 2
+  const searching = (options: TestMemberOptions = {}) => aNewLeader({ entries: logOf([1, 1, 1, 1]), ...options })
+
+  it('has one request in flight, and repeats it when a heartbeat is answered', () => {
+    const leader = searching()
+    expect(proposeEach(leader, 'a')).toEqual([])
+    expect(viewOfSecond(leader)).toMatchObject({ nextIndex: 5, matchIndex: 0, isPipelined: false })
+    expect(batchesTo(2, leader.tick().run())).toEqual([])
+    expect(batchesTo(2, leader.handle(heartbeatReply(1, { term })))).toEqual([[5, 6]])
   })
 
-  it('forwards a proposal to the leader if configured', () => {
-    const cluster = new Cluster([1, 2, 3], { forwardProposals: true })
-    cluster.campaign(2)
-    expect(cluster.propose(1, 'a')).toEqual({ kind: 'forwarded', leader: 2 })
-    expect(cluster.member(1).commands).toEqual(['a'])
+  it('goes back at least one entry, and ignores replies that bring nothing new', () => {
+    const leader = searching().tick()
+    expect(batchesTo(2, leader.handle(rejection(4, { term, retryIndex: 50 })))).toEqual([[4, 5]])
+    expect(leader.handle(rejection(4, { term }), ack(0, { term }), heartbeatReply(1, { term }))).toEqual([])
   })
 
-  it.each(['StateFollower', 'StatePreCandidate'])('refuses a proposal on a %s without a known leader', (role) => {
-    const cluster = new Cluster([1, 2, 3])
-    if (role === 'StatePreCandidate') cluster.raw(1).campaign()
-    expect(cluster.raw(1).status().role).toBe(role)
-    expect(cluster.raw(1).propose(bytesOf('a'))).toMatchObject({ refusal: { code: 'NO_LEADER', leader: 0 } })
+  it('goes back even if the reply to a heartbeat always arrives just before the failure', () => {
+    const leader = searching()
+    leader.tick().run()
+    expect(batchesTo(2, leader.handle(heartbeatReply(1, { term }), rejection(4, { term })))).toEqual([[4, 5]])
   })
 
-  it('appends several commands either all or none, and consecutively', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    const outcome = cluster.raw(1).proposeAll([bytesOf('a'), bytesOf('b'), bytesOf('c')])
-    expect(outcome).toEqual({ kind: 'appended', term: 1, firstIndex: 3, lastIndex: 5 })
-    expect(() => cluster.raw(1).proposeAll([])).toThrowError(/At least one command is needed/)
+  it('ends when its request succeeds, and not with an older acknowledgement', () => {
+    const leader = searching({ maxMessageBytes: 0 })
+    expect(batchesTo(2, leader.handle(rejection(4, { term, retryIndex: 2 })))).toEqual([[2]])
+    expect(leader.handle(ack(1, { term }))).toEqual([])
+    expect(batchesTo(2, leader.handle(ack(2, { term })))).toEqual([[3], [4], [5]])
   })
 
-  it('refuses proposals beyond the limit of uncommitted bytes until some are applied, except for a single one', () => {
-    const cluster = new Cluster([1, 2, 3], { maxUncommittedBytes: 100 })
-    cluster.campaign(1)
-    cluster.isolate(1)
-    expect(cluster.raw(1).propose(new Uint8Array(150)).kind).toBe('appended')
-    expect(cluster.raw(1).propose(new Uint8Array(1))).toMatchObject({ refusal: { code: 'UNCOMMITTED_LIMIT' } })
-    expect(cluster.raw(1).propose(new Uint8Array(0)).kind).toBe('appended')
-    expect(cluster.raw(1).status().uncommittedBytes).toBe(150)
-    cluster.settle()
-    cluster.heal()
-    cluster.tickAll(2)
-    expect(cluster.raw(1).status().uncommittedBytes).toBe(0)
-    expect(cluster.raw(1).propose(new Uint8Array(1)).kind).toBe('appended')
+  it('passes on the commit index if the follower turns out to have more than it was sent', () => {
+    const leader = searching({ maxMessageBytes: 0 })
+    leader.handle(ack(5, { from: 3, term }), rejection(4, { term }))
+    expect(leader.handle(ack(5, { term }))).toMatchObject([{ to: 2, prevLogIndex: 5, leaderCommit: 5 }])
   })
 
-  it('accepts another membership change after refusing one', () => {
-    const cluster = new Cluster([1, 2, 3], { maxUncommittedBytes: 10 })
-    cluster.campaign(1)
-    cluster.isolate(1)
-    cluster.raw(1).propose(new Uint8Array(10))
-    const change = { version: 1, type: 'ConfChangeRemoveNode', nodeId: 3, context: bytesOf('') } as const
-    expect(cluster.raw(1).proposeConfChange(change)).toMatchObject({ refusal: { code: 'UNCOMMITTED_LIMIT' } })
-    cluster.settle()
-    cluster.heal()
-    cluster.tickAll(2)
-    expect(cluster.raw(1).proposeConfChange(change).kind).toBe('appended')
+  it('waits for applied entries to be loaded, and limits their size, too', () => {
+    const leader = searching({ hardState: { commit: 4 }, maxMessageBytes: 70 })
+    leader.disk.isLoading = true
+    expect(leader.handle(rejection(4, { term, retryIndex: 1 }))).toEqual([])
+    leader.disk.isLoading = false
+    expect(batchesTo(2, leader.run())).toEqual([[1, 2]])
+  })
+})
+
+describe('a request to apply', () => {
+  it.each([
+    [70, 2],
+    [0, 1],
+    [Infinity, 4096],
+  ])('is alone in flight, and at a limit of %d bytes has %i entries', (maxApplyingBytes, count) => {
+    const { core } = aFollower({ entries: logOf(oneTo(5000).fill(1)), hardState: { commit: 5000 }, maxApplyingBytes })
+    const request = core.takeWork()!.apply!
+    expect([request.entries.length, core.takeWork()]).toEqual([count, undefined])
+    core.applied(request)
+    expect(core.takeWork()?.apply?.entries[0]?.index).toBe(count + 1)
+  })
+})
+
+describe('a proposal', () => {
+  it('is refused by all but the leader', () => {
+    const follower = aFollower()
+    follower.handle(heartbeat())
+    for (const member of [follower, aFollower(), aCandidate(), aCandidate({ preVote: true })]) {
+      expect(member.propose('a')).toBe('NOT_LEADER')
+      expect(member.core.proposeMembershipChange(changeOf({ 4: 'voter' }))).toBe('NOT_LEADER')
+      expect(member.run()).toEqual([])
+    }
+  })
+
+  it('is refused as a whole if too many bytes would wait to be applied, unless it is the only one', () => {
+    const leader = aLeader({ maxUncommittedBytes: 4 })
+    leader.propose('ab')
+    expect(leader.propose('c', 'de')).toBe('UNCOMMITTED_LIMIT')
+    expect(leader.propose('c', 'd')).toEqual({ index: 3, term: 1 })
+    leader.handle(ack(4))
+    expect(leader.propose('too long')).toEqual({ index: 5, term: 1 })
+    expect(leader.propose('e')).toBe('UNCOMMITTED_LIMIT')
+    expect(leader.core.proposeMembershipChange(changeOf({ 3: 'removed' }))).toEqual({ index: 6, term: 1 })
   })
 })

@@ -1,96 +1,68 @@
 import { describe, expect, it } from 'vitest'
-import { MemoryStorage } from './support/memory-storage'
-import { NO_BYTES } from '../../../../src-main/database/raft/core/model/entry'
-import { RawNode } from '../../../../src-main/database/raft/core/raw-node'
-import { Cluster, entriesOfTerms } from './support/cluster'
+import { aFollower, errorCodeOf, heartbeat, logOf, snapshotAt, votersOf } from './support/examples'
+import { TestGroup } from './support/test-group'
+import type { TestMember } from './support/test-member'
 
-const confState = { voters: [1, 2], votersOutgoing: [], learners: [], learnersNext: [], autoLeave: false }
-
-function start(storage: MemoryStorage, appliedIndex = 0): RawNode {
-  return new RawNode({
-    id: 1,
-    storage,
-    electionTicks: 10,
-    heartbeatTicks: 1,
-    random: { integer: (low) => low },
-    appliedIndex,
-  })
-}
-
-describe('a restarted node', () => {
-  it('a restarted node restores term, vote, commit index, membership and log, and applies committed entries again', () => {
-    const storage = new MemoryStorage()
-    storage.applySnapshot({ index: 1, term: 1, confState, data: NO_BYTES })
-    storage.append(entriesOfTerms([1, 2, 2]))
-    storage.setHardState({ term: 3, vote: 2, commit: 3 })
-    const node = start(storage)
-    expect(node.status()).toMatchObject({
-      role: 'StateFollower',
-      term: 3,
-      vote: 2,
-      leader: 0,
-      log: { firstIndex: 2, lastIndex: 4, savedIndex: 4, committedIndex: 3, appliedIndex: 1 },
+describe('a restarted member', () => {
+  it('follows with its stored state, saves nothing again, and applies the remaining committed entries', () => {
+    const membership = votersOf([1, 4], { oldVoters: [1, 2], learners: [2] })
+    const { core } = aFollower({
+      snapshot: snapshotAt(4, 1, membership),
+      entries: logOf([2, 2, 3], 5),
+      hardState: { term: 7, vote: 2, commit: 6 },
     })
-    const ready = node.ready()
-    expect(ready).toMatchObject({ hardState: undefined, softState: undefined, entries: [], mustSync: false })
-    expect(ready.committedEntries.map(({ index }) => index)).toEqual([2, 3])
-    node.advance()
-    expect(node.hasReady()).toBe(false)
+    expect(core.status()).toMatchObject({ role: 'follower', term: 7, vote: 2, leader: 0, membership })
+    expect(core.status().log).toEqual({
+      firstIndex: 5,
+      lastIndex: 7,
+      savedIndex: 7,
+      committedIndex: 6,
+      appliedIndex: 4,
+    })
+    expect(core.takeWork()).toEqual({ messages: [], apply: { entries: logOf([2, 2], 5), membership } })
   })
 
-  it('a restarted node applies only entries after its configured applied index', () => {
-    const storage = new MemoryStorage()
-    storage.applySnapshot({ index: 1, term: 1, confState, data: NO_BYTES })
-    storage.append(entriesOfTerms([1, 1]))
-    storage.setHardState({ term: 1, vote: 0, commit: 3 })
-    expect(
-      start(storage, 2)
-        .ready()
-        .committedEntries.map(({ index }) => index),
-    ).toEqual([3])
+  it('treats applied entries as committed if the stored commit index is older, and does not apply them again', () => {
+    const member = aFollower({ entries: logOf([1, 1, 1]) })
+    member.state = snapshotAt(2)
+    member.restart()
+    expect(member.core.commitIndex).toBe(2)
+    member.handle(heartbeat({ leaderCommit: 3 }))
+    expect(member.commands).toEqual(['3/1'])
   })
 
-  it('a node refuses to start if its hard state is beyond the log, because entries were lost', () => {
-    const storage = new MemoryStorage()
-    storage.applySnapshot({ index: 1, term: 1, confState, data: NO_BYTES })
-    storage.setHardState({ term: 1, vote: 0, commit: 7 })
-    expect(() => start(storage)).toThrowError('1 state.commit 7 is out of range [1, 1]')
+  it('reads all unapplied entries, even in pieces, and needs no disk to campaign', () => {
+    const member = aFollower({ entries: logOf([1, 1, 2]) })
+    member.disk.read = (first) => member.disk.entries.slice(first - 1, first)
+    member.restart()
+    member.disk.read = () => expect.unreachable()
+    expect(member.tick(10).run()[0]).toMatchObject({ lastLogIndex: 3, lastLogTerm: 2 })
   })
 
-  it('a restarted node treats removed and applied entries as committed, because the stored commit index may be older', () => {
-    const storage = new MemoryStorage()
-    storage.applySnapshot({ index: 1, term: 1, confState, data: NO_BYTES })
-    storage.append(entriesOfTerms([1, 1, 1]))
-    storage.setHardState({ term: 1, vote: 0, commit: 1 })
-    expect(start(storage, 3).status().log).toMatchObject({ committedIndex: 3, appliedIndex: 3 })
-    storage.compact(2)
-    expect(start(storage).status().log).toMatchObject({ committedIndex: 2, appliedIndex: 2 })
+  it('does not start if its commit index is beyond its log', () => {
+    expect(errorCodeOf(() => aFollower({ entries: logOf([1]), hardState: { commit: 2 } }))).toBe('ENTRIES_LOST')
   })
 
-  it('a node refuses to start with an applied index beyond the log or before its first entry', () => {
-    const storage = new MemoryStorage()
-    storage.applySnapshot({ index: 5, term: 1, confState, data: NO_BYTES })
-    expect(() => start(storage, 6)).toThrowError('1 state.commit 6 is out of range [5, 5]')
-    expect(() => start(storage, 4)).toThrowError('applied(4) is out of range [prevApplied(5), committed(5)]')
+  it.each<[string, (member: TestMember) => unknown]>([
+    ['begins after the applied state', (member) => (member.state = snapshotAt(4))],
+    ['ends before the applied state', (member) => (member.state = snapshotAt(7))],
+    ['cannot be read', ({ disk }) => (disk.read = () => undefined)],
+    ['has a gap', ({ disk }) => (disk.read = () => logOf([2], 7))],
+    ['has falling terms', ({ disk }) => (disk.entries = logOf([2, 1], 6))],
+  ])('does not start if its log %s', (_name, damage) => {
+    const member = aFollower({ snapshot: snapshotAt(5), entries: logOf([2], 6) })
+    damage(member)
+    expect(errorCodeOf(() => member.restart())).toBe('INVARIANT_VIOLATED')
   })
 
-  it('a restarted node rejoins its group without losing entries', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    cluster.propose(1, 'a')
-    cluster.member(2).restart()
-    cluster.propose(1, 'b')
-    cluster.tick(1, 2)
-    expect(cluster.member(2).commands).toEqual(['a', 'b'])
-  })
-
-  it('a whole group restarts with all acknowledged entries', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    for (const command of ['a', 'b', 'c']) cluster.propose(1, command)
-    for (const member of cluster.members.values()) member.restart()
-    cluster.tickAll(40)
-    expect(cluster.leaders).toHaveLength(1)
-    for (const member of cluster.members.values()) expect(member.commands).toEqual(['a', 'b', 'c'])
+  it.each([[[3]], [[1]], [[1, 2, 3]]])('keeps an acknowledged command when the members %j restart', (ids) => {
+    const group = new TestGroup(3).elect(1)
+    for (const member of group.members) member.isApplyPaused = true
+    group.propose(1, 'a')
+    for (const id of ids) group.at(id).restart()
+    for (const member of group.members) member.isApplyPaused = false
+    group.tick(20)
+    group.propose(group.leaders[0]!, 'b')
+    for (const member of group.members) expect(member.commands).toEqual(['a', 'b'])
   })
 })

@@ -4,7 +4,7 @@ import type { Random } from '../../../../src-main/base/env'
 import { SeededRandom } from '../../../../src-main/base/env/seeded-random'
 import { SimulatedDisk } from '../../../../src-main/base/env/simulated'
 import type { Entry, EntryId } from '../../../../src-main/database/raft/core/model/entry'
-import type { HardState } from '../../../../src-main/database/raft/core/log/storage'
+import type { HardState } from '../../../../src-main/database/raft/core/model/storage'
 import type { LogUpdate, RaftLogStore } from '../../../../src-main/database/raft/log/raft-log-store'
 import { StoreLog } from '../../../../src-main/database/raft/log/store-log'
 
@@ -87,7 +87,7 @@ function drawSteps(random: Random, count: number): Step[] {
       const appended = random.integer(0, 4)
       const entries = Array.from({ length: appended }, (_, position): Entry => {
         const data = random.bytes(random.pick([0, 3, 40, 700]))
-        return { index: first + position, term, type: 'EntryNormal', data }
+        return { index: first + position, term, type: 'command', data }
       })
       if (appended > 0) terms = [...terms.slice(0, first - mark), ...entries.map((entry) => entry.term)]
       commit = random.integer(commit, last())
@@ -199,7 +199,7 @@ async function checkAfterCrash(disk: SimulatedDisk, results: readonly Run[]): Pr
   expect(again.contents).toEqual(recovered)
   for (const log of again.logs) {
     const { lastIndex, hardState } = log
-    const entry = { index: lastIndex + 1, term: hardState.term, type: 'EntryNormal', data: Uint8Array.of(1) } as const
+    const entry = { index: lastIndex + 1, term: hardState.term, type: 'command', data: Uint8Array.of(1) } as const
     log.append({ entries: [entry] })
   }
   await again.store.close()

@@ -11,7 +11,7 @@ test('frees the data of dropped entries', async () => {
   const cache = new EntryCache(1000)
   const references = [1, 2, 3].map((index) => {
     const data = new Uint8Array(900)
-    cache.push({ index, term: 1, type: 'EntryNormal', data })
+    cache.push({ index, term: 1, type: 'command', data })
     return new WeakRef(data)
   })
   cache.evict(3)

@@ -23,7 +23,7 @@ const entries = (first: number, last: number, term: number): Entry[] =>
   Array.from({ length: last - first + 1 }, (_, position) => ({
     index: first + position,
     term,
-    type: 'EntryNormal',
+    type: 'command',
     data: new TextEncoder().encode(`${String(first + position)}@${String(term)}`),
   }))
 
@@ -252,7 +252,7 @@ describe('log recovery', () => {
   async function crashedWithLongBatch(): Promise<SimulatedDisk> {
     const disk = await crashed()
     const log = await openLog(disk)
-    const long = { index: 7, term: 1, type: 'EntryNormal' as const, data: new Uint8Array(2000).fill(1) }
+    const long = { index: 7, term: 1, type: 'command' as const, data: new Uint8Array(2000).fill(1) }
     log.append({ entries: [long, { ...long, index: 8 }] })
     await log.sync()
     disk.endProcess()

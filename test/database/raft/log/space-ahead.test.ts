@@ -24,7 +24,7 @@ const openLog = async (disk: Disk, segmentBytes = 1_000_000) => {
 async function put(log: SingleLog, count = 1, dataBytes = 8): Promise<void> {
   for (let entry = 0; entry < count; entry += 1) {
     const data = new Uint8Array(dataBytes).fill(255)
-    log.append({ entries: [{ index: log.lastIndex + 1, term: 1, type: 'EntryNormal', data }] })
+    log.append({ entries: [{ index: log.lastIndex + 1, term: 1, type: 'command', data }] })
     await log.sync()
   }
 }

@@ -30,7 +30,7 @@ async function put(log: SingleLog, count: number, moreBytes = 0): Promise<void> 
   for (let entry = 0; entry < count; entry += 1) {
     const index = log.lastIndex + 1
     const text = padded(index).slice(4) + ' '.repeat(moreBytes)
-    log.append({ entries: [{ index, term: 1, type: 'EntryNormal', data: new TextEncoder().encode(text) }] })
+    log.append({ entries: [{ index, term: 1, type: 'command', data: new TextEncoder().encode(text) }] })
     await log.sync()
   }
 }
@@ -163,7 +163,7 @@ describe('reuse of an obsolete segment file', () => {
       })
       const log = await cleaned(disk)
       while (!events.includes('open log_spare')) {
-        const entry = { index: log.lastIndex + 1, term: 1, type: 'EntryNormal', data: new Uint8Array(16) } as const
+        const entry = { index: log.lastIndex + 1, term: 1, type: 'command', data: new Uint8Array(16) } as const
         log.append({ entries: [entry] })
         await log.sync(apart ? () => undefined : undefined)
       }
@@ -204,7 +204,7 @@ describe('reuse of an obsolete segment file', () => {
     const big = (index: number) => ({
       index,
       term: 1,
-      type: 'EntryNormal' as const,
+      type: 'command' as const,
       data: new Uint8Array(90).fill(index),
     })
     log.append({ entries: [big(lastIndex + 1), big(lastIndex + 2), big(lastIndex + 3)] })

@@ -16,7 +16,7 @@ const newDisk = (trace?: (event: DiskEvent) => void) =>
 const openStore = (disk: SimulatedDisk, options: Partial<StoreLogOptions> = {}) =>
   StoreLog.open({ disk: disk.mount(), directory: '/raft', ...options })
 
-const entry = (index: number, data = new Uint8Array(16)): Entry => ({ index, term: 1, type: 'EntryNormal', data })
+const entry = (index: number, data = new Uint8Array(16)): Entry => ({ index, term: 1, type: 'command', data })
 
 async function put(log: RaftLogStore, count = 1, bytes = 16): Promise<void> {
   for (let left = count; left > 0; left -= 1) {

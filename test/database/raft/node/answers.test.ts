@@ -30,9 +30,7 @@ describe('requests to a follower', () => {
     expect(await node.transferLeadership(follower!.id)).toMatchObject(refused)
     expect(
       await node.proposeMembershipChange({
-        version: 2,
-        transition: 'ConfChangeTransitionAuto',
-        changes: [],
+        members: [],
         context: new Uint8Array(0),
       }),
     ).toMatchObject(refused)
@@ -207,7 +205,7 @@ describe('a failed node', () => {
     const leader = await group.leader()
     // No real leader makes a member commit an entry that it lacks.
     const { log } = follower!.node.coreStatus()
-    const message = { ...heartbeatOf(leader, follower!), commit: log.committedIndex + 100 }
+    const message = { ...heartbeatOf(leader, follower!), leaderCommit: log.committedIndex + 100 }
     follower!.node.receive(leader.id, { kind: 'raft', regionId: 7, message })
     expect(follower!.failures).toMatchObject([{ code: 'RAFT_INVARIANT_VIOLATED' }])
     expect(follower!.node.status().raftState).toBe('STATE_ERROR')
@@ -221,7 +219,7 @@ describe('invalid requests', () => {
     const tooLong = { length: MAX_PAYLOAD_BYTES + 1 } as Uint8Array
     await expect(node.propose(tooLong)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
     await expect(
-      node.proposeMembershipChange({ version: 1, type: 'ConfChangeAddNode', nodeId: -5, context: new Uint8Array(0) }),
+      node.proposeMembershipChange({ members: [{ id: -5, becomes: 'voter' }], context: new Uint8Array(0) }),
     ).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
     await group.put('k', 'still works')
   })
@@ -236,22 +234,13 @@ describe('invalid requests', () => {
 })
 
 function heartbeatOf(leader: TestMember, to: TestMember) {
-  const nothing = new Uint8Array(0)
   return {
-    type: 'MsgHeartbeat',
+    type: 'Heartbeat',
     from: leader.id,
     to: to.id,
     term: leader.node.term,
-    logTerm: 0,
-    index: 0,
-    entries: [],
-    commit: 0,
-    vote: 0,
-    snapshot: null,
-    reject: false,
-    rejectHint: 0,
-    context: nothing,
-    leaseTime: 0,
-    responses: [],
+    round: 1,
+    leaderCommit: 0,
+    mayQuiesce: false,
   } as const
 }

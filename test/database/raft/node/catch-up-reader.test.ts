@@ -13,7 +13,7 @@ async function newReader() {
   const disk = new SimulatedDisk({ random: new SeededRandom(1) })
   const log = await SingleLog.open({ disk, directory: '/log', regionId: 1, cacheBytes: 0 })
   const data = new Uint8Array(MIB)
-  const entries = Array.from({ length: 16 }, (_, at): Entry => ({ index: at + 1, term: 1, type: 'EntryNormal', data }))
+  const entries = Array.from({ length: 16 }, (_, at): Entry => ({ index: at + 1, term: 1, type: 'command', data }))
   log.append({ entries })
   await log.sync()
   const failures: unknown[] = []

@@ -19,8 +19,8 @@ describe('a follower that is far behind', () => {
     await group.restart(follower!.id)
     await group.converge()
     expect(group.member(follower!.id).state.pairs.size).toBe(301)
-    expect(messages.filter((type) => type === 'MsgApp').length).toBeGreaterThan(15)
-    expect(messages).not.toContain('MsgSnap')
+    expect(messages.filter((type) => type === 'AppendEntries').length).toBeGreaterThan(15)
+    expect(messages).not.toContain('InstallSnapshot')
     expect(messages).not.toContain('snapshot-chunk')
   })
 

@@ -1,20 +1,18 @@
 import { describe, expect, test } from 'vitest'
 import type { Message } from '../../../../src-main/database/raft/core/model/message'
-import { draftMessage } from '../../../../src-main/database/raft/core/model/message'
+import { sampleAppendEntries, sampleHeartbeat } from '../support/sample-messages'
 import { simulatedEnv } from '../../../../src-main/base/env/simulated'
 import { CommitNotices } from '../../../../src-main/database/raft/node/outbox'
 import { TestGroup } from './support/test-group'
 
-function append(to: number, commit: number, entries = 0): Message {
-  const message = draftMessage('MsgApp', to)
-  message.commit = commit
-  message.entries = Array.from({ length: entries }, (_, index) => ({
+function append(to: number, commit: number, count = 0): Message {
+  const entries = Array.from({ length: count }, (_, index) => ({
     term: 1,
     index: index + 1,
-    type: 'EntryNormal' as const,
+    type: 'command' as const,
     data: new Uint8Array(0),
   }))
-  return message
+  return sampleAppendEntries({ to, leaderCommit: commit, entries })
 }
 
 function start() {
@@ -65,7 +63,7 @@ describe('messages with only a new commit index', () => {
 
   test('drops delayed commit indexes when leadership is lost, and never delays other messages', async () => {
     const { clock, sent, notices } = start()
-    expect(notices.keeps({ ...draftMessage('MsgHeartbeat', 2), commit: 9 })).toBe(false)
+    expect(notices.keeps(sampleHeartbeat({ leaderCommit: 9 }))).toBe(false)
     notices.keeps(append(2, 7))
     notices.clear()
     await clock.advance(20)
@@ -87,7 +85,7 @@ describe('the commit index on followers', () => {
     await group.clock.advance(1_000)
     const appends: number[] = []
     group.network.trace = ({ kind, message }) => {
-      if (kind !== 'sent' || message.kind !== 'raft' || message.message.type !== 'MsgApp') return
+      if (kind !== 'sent' || message.kind !== 'raft' || message.message.type !== 'AppendEntries') return
       appends.push(message.message.entries.length)
     }
     for (let write = 0; write < 20; write += 1) await group.put('k', String(write))

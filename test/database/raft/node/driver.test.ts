@@ -1,12 +1,14 @@
 import { describe, expect, test } from 'vitest'
 import { PausableClock } from '../../../../src-main/base/env/time/pausable-clock'
 import { PauseGate } from '../../../../src-main/base/env/time/pause-gate'
-import type { ApplyBatch, StateMachine } from '../../../../src-main/database/raft/node/state-machine'
-import type { HardState } from '../../../../src-main/database/raft/core/log/storage'
+import type { ApplyRequest } from '../../../../src-main/database/raft/core/model/storage'
+import type { StateMachine } from '../../../../src-main/database/raft/node/state-machine'
+import type { HardState } from '../../../../src-main/database/raft/core/model/storage'
 import type { LogUpdate } from '../../../../src-main/database/raft/log/raft-log-store'
 import { ForwardingLog } from '../../../../src-main/tools/simulation/forwarding-log'
 import type { KeyValueResult } from '../../../tools/simulation/group/key-value-state-machine'
-import { LOG_DIRECTORY, TestGroup, encodeCommand } from './support/test-group'
+import { heartbeat } from '../core/support/examples'
+import { LOG_DIRECTORY, REGION_ID, TestGroup, encodeCommand } from './support/test-group'
 import { withOther } from './support/wrapped-state-machine'
 
 const put = (key: string, value = 'v') => encodeCommand({ kind: 'put', key, value })
@@ -39,7 +41,7 @@ describe('elections of a node', () => {
       },
     })
     group.network.trace = ({ kind, from, message }) => {
-      if (kind !== 'sent' || message.kind !== 'raft' || message.message.type !== 'MsgVote') return
+      if (kind !== 'sent' || message.kind !== 'raft' || message.message.type !== 'RequestVote') return
       const { term, vote } = logs.get(from)?.durable ?? { term: 0, vote: 0 }
       asked.push({ term: message.message.term - term, isForItself: vote === from })
     }
@@ -48,6 +50,18 @@ describe('elections of a node', () => {
     await group.leader()
     expect(asked.length).toBeGreaterThan(1)
     expect(asked).toEqual(asked.map(() => ({ term: 0, isForItself: true })))
+  })
+})
+
+describe('a node that hears from a second leader of its term', () => {
+  test('keeps working, and warns once', async () => {
+    const group = await TestGroup.start([1, 2, 3])
+    const { node, id, warnings } = await group.leader()
+    const message = heartbeat({ from: 9, to: id, term: node.term })
+    for (let count = 0; count < 3; count++) node.receive(9, { kind: 'raft', regionId: REGION_ID, message })
+    expect(warnings).toMatchObject([{ code: 'RAFT_INVARIANT_VIOLATED', details: { reason: 'IMPOSSIBLE_REQUEST' } }])
+    await group.put('k', 'v')
+    expect(node.isLeader).toBe(true)
   })
 })
 
@@ -192,9 +206,9 @@ describe('the life of an entry', () => {
     await group.put('first', '0')
     const promises: boolean[] = []
     group.network.trace = ({ kind, from, message }) => {
-      if (kind !== 'sent' || message.kind !== 'raft' || message.message.type !== 'MsgAppResp') return
-      const { index, reject } = message.message
-      if (!reject) promises.push(group.member(from).node.status().savedIndex >= index)
+      if (kind !== 'sent' || message.kind !== 'raft' || message.message.type !== 'AppendEntriesReply') return
+      const reply = message.message
+      if (reply.success) promises.push(group.member(from).node.status().savedIndex >= reply.matchIndex)
     }
     for (const { machine } of group.running) {
       machine.disk.faults.add({ fault: { kind: 'delay', delayMs: 7 }, operations: ['sync'], path: LOG_DIRECTORY })
@@ -207,7 +221,7 @@ describe('the life of an entry', () => {
 
 /** A slow state machine that records its batches. */
 function slowStateMachine(sleep: (ms: number) => Promise<void>) {
-  const batches: ApplyBatch[] = []
+  const batches: ApplyRequest[] = []
   let running = 0
   const wrap = (machine: StateMachine<KeyValueResult>) =>
     withOther(machine, {
@@ -258,21 +272,19 @@ describe('applying entries', () => {
     await proposeTwice()
     proposals.push(
       node.proposeMembershipChange({
-        version: 1,
-        type: 'ConfChangeAddLearnerNode',
-        nodeId: 2,
+        members: [{ id: 2, becomes: 'learner' }],
         context: new Uint8Array(0),
       }),
     )
     await group.clock.advance(1)
     await proposeTwice()
     await group.wait(Promise.all(proposals))
-    const shape = batches.map(({ entries, confState }) => [entries.map(({ type }) => type), confState.learners])
+    const shape = batches.map(({ entries, membership }) => [entries.map(({ type }) => type), membership.learners])
     expect(shape).toEqual([
-      [['EntryNormal'], []],
-      [['EntryNormal'], []],
-      [['EntryConfChange'], [2]],
-      [['EntryNormal', 'EntryNormal'], [2]],
+      [['command'], []],
+      [['command'], []],
+      [['membership'], [2]],
+      [['command', 'command'], [2]],
     ])
   })
 })

@@ -38,7 +38,7 @@ test('a late vote from before a disk loss elects no leader that lacks entries co
     settings: { electionTicks: 300, checkQuorum: false, preVote: false },
     observer: (id) => ({
       roleChanged: ({ role }) => {
-        if (role === 'StateLeader') whenLeading(id)
+        if (role === 'leader') whenLeading(id)
       },
     }),
   })

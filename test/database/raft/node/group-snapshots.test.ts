@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { SeededRandom } from '../../../../src-main/base/env'
 import { SimulatedClock, SimulatedDisk } from '../../../../src-main/base/env/simulated'
-import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/conf-state'
-import { draftMessage } from '../../../../src-main/database/raft/core/model/message'
+import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/membership'
+import { sampleInstallSnapshot } from '../support/sample-messages'
 import { MemoryRaftLogStore } from '../log/support/memory-raft-log-store'
 import { GroupSnapshots } from '../../../../src-main/database/raft/node/group-snapshots'
 import { Inbox } from '../../../../src-main/database/raft/node/inbox'
@@ -12,7 +12,7 @@ import { resolveSettings } from '../../../../src-main/database/raft/node/raft-no
 import { SnapshotStore } from '../../../../src-main/database/raft/node/snapshot/snapshot-store'
 import { toCoreSnapshot, transferIdOf } from '../../../../src-main/database/raft/node/snapshot/snapshot-file'
 
-const confState = { ...NO_MEMBERS, voters: [1, 2] }
+const membership = { ...NO_MEMBERS, voters: [1, 2] }
 const clock = new SimulatedClock()
 const newDisk = () => new SimulatedDisk({ random: new SeededRandom(1) })
 const openStore = (disk: SimulatedDisk) => SnapshotStore.open({ disk, directory: '/snapshot', regionId: 1 })
@@ -22,7 +22,7 @@ async function* pieces(): AsyncGenerator<Uint8Array, void, void> {
 }
 
 async function stored(store: SnapshotStore, index: number) {
-  const snapshot = await store.save({ last: { index, term: 2 }, confState }, pieces(), () => false)
+  const snapshot = await store.save({ last: { index, term: 2 }, membership }, pieces(), () => false)
   if (snapshot === undefined) throw new Error('the snapshot was not saved')
   return snapshot
 }
@@ -49,9 +49,9 @@ test('a snapshot being installed is not replaced by the next one', async () => {
         fail: () => undefined,
       },
       {
-        core: { id: 1, committedIndex: 10, appliedIndex: 10 },
+        core: { commitIndex: 10, lastApplied: 10 },
         applyQueue: {
-          confState,
+          membership,
           createSnapshot: () => Promise.reject(new Error('This test saves no snapshot.')),
           restore: () => Promise.resolve(),
         },
@@ -66,7 +66,7 @@ test('a snapshot being installed is not replaced by the next one', async () => {
     )
     snapshots.take(2, { ...chunk, offset: 0, bytes })
     for (let turn = 0; turn < turns; turn += 1) await Promise.resolve()
-    const isAllowed = snapshots.mayStep({ ...draftMessage('MsgSnap', 1), snapshot: first }, () => undefined)
+    const isAllowed = snapshots.mayDeliver(sampleInstallSnapshot(first), () => undefined)
     if (isAllowed) snapshots.beginInstalling(first)
     while (answers === 0) await Promise.resolve()
     if (isAllowed) await expect(snapshots.install(first)).resolves.toBeUndefined()

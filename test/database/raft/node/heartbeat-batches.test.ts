@@ -30,7 +30,7 @@ async function idleGroups() {
         transport: network.join(id),
         directory: '/store',
         timing: TIMING,
-        settings: { readMode: 'lease', sleepAfterHeartbeats: Infinity },
+        settings: { readMode: 'lease', quiesceAfterHeartbeats: Infinity },
         onFailure: (_regionId, error) => expect.unreachable(error.message),
         onWarning: (_regionId, error) => expect.unreachable(error.message),
       }),

@@ -18,8 +18,8 @@ afterEach(() => {
   for (const simulation of simulations.splice(0)) for (const node of simulation.nodes) node.kill()
 })
 
-/** Groups on three stores, after they have fallen asleep. */
-async function sleepingGroups() {
+/** Groups on three stores, after they have quiesced. */
+async function quiescentGroups() {
   const simulation = simulatedEnv({ seed: 3 })
   simulations.push(simulation)
   const { clock } = simulation
@@ -57,68 +57,68 @@ async function sleepingGroups() {
   for (const id of STORES) managers.set(id, await start(id))
   const nodesOf = (regionId: number) => [...managers.values()].flatMap((manager) => manager.find(regionId) ?? [])
   const leaderOf = (regionId: number) => nodesOf(regionId).find((node) => node.isLeader)
-  const areAsleep = () => regionIds.every((regionId) => nodesOf(regionId).every(({ isAsleep }) => isAsleep))
-  await clock.runUntil(areAsleep, { timeMs: 60_000 })
-  expect(areAsleep()).toBe(true)
+  const areQuiescent = () => regionIds.every((regionId) => nodesOf(regionId).every(({ isQuiescent }) => isQuiescent))
+  await clock.runUntil(areQuiescent, { timeMs: 60_000 })
+  expect(areQuiescent()).toBe(true)
   const sent: PeerMessage[] = []
   network.trace = ({ kind, message }) => {
     if (kind === 'sent') sent.push(message)
   }
-  return { simulation, clock, network, managers, regionIds, nodesOf, leaderOf, areAsleep, sent, start }
+  return { simulation, clock, network, managers, regionIds, nodesOf, leaderOf, areQuiescent, sent, start }
 }
 
-describe('sleeping groups', () => {
+describe('quiescent groups', () => {
   it('exchange one empty heartbeat per pair of stores', async () => {
-    const { clock, sent, areAsleep } = await sleepingGroups()
+    const { clock, sent, areQuiescent } = await quiescentGroups()
     await clock.advance(10 * TIMING.heartbeatMs)
-    expect(areAsleep()).toBe(true)
+    expect(areQuiescent()).toBe(true)
     expect(sent.every((message) => message.kind === 'heartbeats' && message.beats.length === 0)).toBe(true)
     expect(sent.length).toBeLessThanOrEqual(10 * STORES.length * (STORES.length - 1))
   })
 
   it('delete their snapshots, and start again without them', async () => {
-    const { simulation, clock, nodesOf, areAsleep, start } = await sleepingGroups()
+    const { simulation, clock, nodesOf, areQuiescent, start } = await quiescentGroups()
     const snapshots = (id: number) =>
       [...simulation.node(String(id)).disk.visibleFiles().keys()].filter((path) => path.includes('/snapshot_'))
     await clock.finish(Promise.all(nodesOf(1).map((node) => node.saveSnapshot())))
     expect(STORES.flatMap(snapshots)).toHaveLength(STORES.length)
     nodesOf(1).forEach((node) => node.wake())
     await clock.runUntil(() => STORES.flatMap(snapshots).length === 0, { timeMs: 60_000 })
-    expect(areAsleep()).toBe(true)
+    expect(areQuiescent()).toBe(true)
     simulation.node('1').crash({ writes: 'none', names: 'none' })
     const restarted = await start(1)
     expect(restarted.find(1)?.status().appliedIndex).toBeGreaterThan(0)
   })
 
   it('look healthy', async () => {
-    const { clock, regionIds, leaderOf, nodesOf } = await sleepingGroups()
+    const { clock, regionIds, leaderOf, nodesOf } = await quiescentGroups()
     await clock.advance(60_000)
     for (const regionId of regionIds) {
       const { stableFollowers, unstableFollowers } = leaderOf(regionId)!.status()
       expect([...stableFollowers.values()]).toMatchObject([{ valid: true }, { valid: true }])
       expect(unstableFollowers.size).toBe(0)
       for (const node of nodesOf(regionId)) {
-        expect(node.coreStatus()).toMatchObject({ isAsleep: true, leader: leaderOf(regionId)!.id })
-        expect(node.coreStatus().electionElapsed).toBeLessThan(TIMING.electionTimeoutMs / TIMING.tickMs)
+        expect(node.coreStatus()).toMatchObject({ isQuiescent: true, leader: leaderOf(regionId)!.id })
+        expect(node.coreStatus().waitedTicks).toBeLessThan(TIMING.electionTimeoutMs / TIMING.tickMs)
       }
     }
   })
 
-  it('wake for a write and sleep again', async () => {
-    const { clock, leaderOf, nodesOf, areAsleep, managers } = await sleepingGroups()
+  it('wake for a write and quiesce again', async () => {
+    const { clock, leaderOf, nodesOf, areQuiescent, managers } = await quiescentGroups()
     const manager = managers.get(leaderOf(1)!.id)!
     const node = manager.find(1) as unknown as { propose(command: Uint8Array): Promise<unknown> }
     const answer = node.propose(encodeCommand({ kind: 'put', key: 'k', value: 'v' }))
-    expect(nodesOf(1).some(({ isAsleep }) => isAsleep)).toBe(true)
+    expect(nodesOf(1).some(({ isQuiescent }) => isQuiescent)).toBe(true)
     expect(await clock.finish(answer)).toMatchObject({ kind: 'applied' })
-    expect(nodesOf(2).every(({ isAsleep }) => isAsleep)).toBe(true)
+    expect(nodesOf(2).every(({ isQuiescent }) => isQuiescent)).toBe(true)
     await clock.advance(20_000)
-    expect(areAsleep()).toBe(true)
+    expect(areQuiescent()).toBe(true)
     expect(new Set(nodesOf(1).map(({ applied }) => applied.index)).size).toBe(1)
   })
 
   it('have no lease, so that the first read asks a quorum', async () => {
-    const { clock, leaderOf } = await sleepingGroups()
+    const { clock, leaderOf } = await quiescentGroups()
     await clock.advance(TIMING.electionTimeoutMs)
     expect(await clock.finish(leaderOf(1)!.readBarrier())).toMatchObject({ kind: 'readable', proof: 'quorum' })
     await clock.advance(TIMING.heartbeatMs + 10)
@@ -126,7 +126,7 @@ describe('sleeping groups', () => {
   })
 
   it('elect new leaders as fast as others when a store falls silent', async () => {
-    const { simulation, clock, network, managers, regionIds, leaderOf } = await sleepingGroups()
+    const { simulation, clock, network, managers, regionIds, leaderOf } = await quiescentGroups()
     const lost = leaderOf(1)!.id
     await clock.advance(60_000)
     simulation.node(String(lost)).kill()
@@ -140,18 +140,18 @@ describe('sleeping groups', () => {
   })
 
   it('notice that a store has restarted before it was missed', async () => {
-    const { simulation, clock, managers, regionIds, leaderOf, areAsleep, start } = await sleepingGroups()
+    const { simulation, clock, managers, regionIds, leaderOf, areQuiescent, start } = await quiescentGroups()
     const restarted = leaderOf(1)!.id
     simulation.node(String(restarted)).kill()
     managers.set(restarted, await start(restarted))
     await clock.runUntil(() => regionIds.every((regionId) => leaderOf(regionId) !== undefined), { timeMs: 10_000 })
     for (const regionId of regionIds) expect(leaderOf(regionId)).toBeDefined()
-    await clock.runUntil(areAsleep, { timeMs: 20_000 })
-    expect(areAsleep()).toBe(true)
+    await clock.runUntil(areQuiescent, { timeMs: 20_000 })
+    expect(areQuiescent()).toBe(true)
   })
 
   it('replace a leader that ends although its store continues', async () => {
-    const { clock, network, managers, leaderOf } = await sleepingGroups()
+    const { clock, network, managers, leaderOf } = await quiescentGroups()
     const old = leaderOf(1)!.id
     // The first message about it is lost.
     network.setAllLinks({ isCut: true })
@@ -163,7 +163,7 @@ describe('sleeping groups', () => {
   })
 
   it('step down if their leader was separated from all others', async () => {
-    const { clock, network, leaderOf, managers } = await sleepingGroups()
+    const { clock, network, leaderOf, managers } = await quiescentGroups()
     const old = leaderOf(1)!
     network.partition(
       [old.id],

@@ -3,7 +3,7 @@ import type { SimulatedNode } from '../../../../src-main/base/env/simulated'
 import { simulatedEnv } from '../../../../src-main/base/env/simulated'
 import type { TraceProbe } from '../../../../src-main/database/tracing/trace-probe'
 import { noProbe } from '../../../../src-main/database/tracing/trace-probe'
-import { draftMessage } from '../../../../src-main/database/raft/core/model/message'
+import { sampleHeartbeat } from '../support/sample-messages'
 import { leaseLengthMs } from '../../../../src-main/database/raft/node/lease-clock'
 import { RaftNodeManager } from '../../../../src-main/database/raft/node/raft-node-manager'
 import { KeyValueStateMachine } from '../../../tools/simulation/group/key-value-state-machine'
@@ -59,7 +59,7 @@ function newMember() {
     return { manager, node }
   }
   const heartbeat = () => {
-    const message = { ...draftMessage('MsgHeartbeat', MEMBER), from: LEADER, term: 5, leaseTime: 1 }
+    const message = sampleHeartbeat({ from: LEADER, to: MEMBER, term: 5 })
     arrive(LEADER, { kind: 'raft', regionId: REGION_ID, message })
   }
   return { clock, open, heartbeat }
@@ -68,7 +68,7 @@ function newMember() {
 /** Whether a member campaigns when asked to. */
 const campaigns = ({ node }: Awaited<ReturnType<ReturnType<typeof newMember>['open']>>) => {
   node.campaign()
-  return node.coreStatus().role !== 'StateFollower'
+  return node.coreStatus().role !== 'follower'
 }
 
 describe('lease promises of a member with overdue ticks', () => {

@@ -2,16 +2,17 @@ import { simulatedEnv } from '../../../../src-main/base/env/simulated'
 import { noProbe } from '../../../../src-main/database/tracing/trace-probe'
 import { ReplicationTracer } from '../../../../src-main/database/raft/node/replication-tracer'
 import { describe, expect, it } from 'vitest'
-import type { HardState } from '../../../../src-main/database/raft/core/log/storage'
+import type { HardState, SaveRequest } from '../../../../src-main/database/raft/core/model/storage'
 import type { LogUpdate, RaftLogStore } from '../../../../src-main/database/raft/log/raft-log-store'
-import { draftMessage } from '../../../../src-main/database/raft/core/model/message'
+import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/membership'
 import { Inbox } from '../../../../src-main/database/raft/node/inbox'
 import { LogWriter } from '../../../../src-main/database/raft/node/log-writer'
 
-/** A writer on a fake log with only a hard state. The test completes its syncs. */
+/** A writer on a fake log with only a hard state. The test completes its syncs and installations. */
 function writerOverFakeLog() {
   const syncs: Array<() => void> = []
-  const delivered: string[] = []
+  const installs: Array<() => void> = []
+  const answered: SaveRequest[] = []
   const log = {
     hardState: { term: 1, vote: 1, commit: 0 } as HardState,
     lastIndex: 0,
@@ -26,76 +27,73 @@ function writerOverFakeLog() {
   const { clock } = simulatedEnv({ seed: 1 })
   const tracer = new ReplicationTracer(noProbe, 80001, 1, clock)
   const inbox: Inbox = new Inbox(() => {
-    delivered.push(...inbox.take().map(({ context }) => new TextDecoder().decode(context)))
+    for (const completion of inbox.take()) if (completion.kind === 'saved') answered.push(completion.request)
   })
-  const writer = new LogWriter({ log: log as unknown as RaftLogStore, inbox, tracer, fail })
-  const say = (what: string) => [{ ...draftMessage('MsgAppResp', 2), context: new TextEncoder().encode(what) }]
+  const install = () => new Promise<void>((resolve) => installs.push(resolve))
+  const writer = new LogWriter({ log: log as unknown as RaftLogStore, inbox, tracer, fail }, install)
   const settled = async () => {
     for (let turn = 0; turn < 20; turn += 1) await Promise.resolve()
   }
-  return { writer, inbox, syncs, delivered, say, settled }
+  return { writer, log, inbox, syncs, installs, answered, settled }
 }
 
-const ENTRIES = [{ index: 1, term: 1, type: 'EntryNormal' as const, data: new Uint8Array() }]
+const ENTRIES = [{ index: 1, term: 1, type: 'command' as const, data: new Uint8Array() }]
+
+const SNAPSHOT = { index: 5, term: 1, membership: NO_MEMBERS, data: new Uint8Array() }
+
+function request(fields: Partial<SaveRequest>): SaveRequest {
+  return { hardState: undefined, snapshot: undefined, entries: [], needsSync: true, ...fields }
+}
 
 describe('LogWriter', () => {
-  it('reports an update without a sync if only the commit index changed, but never synchronously', async () => {
-    const { writer, syncs, delivered, say, settled } = writerOverFakeLog()
-    writer.save({ update: { hardState: { term: 1, vote: 1, commit: 5 } }, responses: say('committed') })
-    expect(delivered).toEqual([])
+  it('writes a new commit index without a sync, and does not answer', async () => {
+    const { writer, log, syncs, answered, settled } = writerOverFakeLog()
+    writer.save(request({ hardState: { term: 1, vote: 1, commit: 5 }, needsSync: false }))
     await settled()
-    expect(delivered).toEqual(['committed'])
+    expect(log.hardState.commit).toBe(5)
+    expect(answered).toEqual([])
     expect(syncs).toHaveLength(0)
     expect(writer.isSyncing).toBe(false)
   })
 
-  it('reports updates after earlier syncs', async () => {
-    const { writer, syncs, delivered, say, settled } = writerOverFakeLog()
-    writer.save({ update: { entries: ENTRIES }, responses: say('entries') })
-    writer.save({ update: { hardState: { term: 1, vote: 1, commit: 1 } }, responses: say('committed') })
-    await settled()
-    expect(delivered).toEqual([])
-    syncs[0]?.()
-    await settled()
-    expect(delivered).toEqual(['entries', 'committed'])
-    expect(syncs).toHaveLength(1)
-  })
-
   it.each([
-    ['a term', { term: 2, vote: 0, commit: 0 }],
-    ['a vote', { term: 1, vote: 3, commit: 0 }],
-  ])('syncs %s before it reports later updates', async (_what, hardState) => {
-    const { writer, syncs, delivered, say, settled } = writerOverFakeLog()
-    writer.save({ update: { hardState }, responses: [] })
-    writer.save({ update: { hardState: { ...hardState, commit: 1 } }, responses: say('committed') })
+    ['entries', request({ entries: ENTRIES })],
+    ['a term', request({ hardState: { term: 2, vote: 0, commit: 0 } })],
+    ['a vote', request({ hardState: { term: 1, vote: 3, commit: 0 } })],
+  ])('syncs %s before it answers this request and later ones', async (_what, first) => {
+    const { writer, syncs, answered, settled } = writerOverFakeLog()
+    const second = request({ hardState: { term: 3, vote: 0, commit: 0 } })
+    writer.save(first)
+    writer.save(second)
+    syncs[1]?.()
     await settled()
-    expect(delivered).toEqual([])
+    expect(answered).toEqual([])
     syncs[0]?.()
     await settled()
-    expect(delivered).toEqual(['committed'])
+    expect(answered).toEqual([first, second])
   })
 
-  it('reports later updates after the promise of an earlier one', async () => {
-    const { writer, delivered, say, settled } = writerOverFakeLog()
-    let installed: () => void = () => undefined
-    writer.save({
-      update: { hardState: { term: 1, vote: 1, commit: 5 } },
-      afterSync: () => new Promise((resolve) => (installed = resolve)),
-      responses: say('installed'),
-    })
-    writer.save({ update: { hardState: { term: 1, vote: 1, commit: 6 } }, responses: say('committed') })
+  it('installs a snapshot after the sync, and only then answers this request and later ones', async () => {
+    const { writer, syncs, installs, answered, settled } = writerOverFakeLog()
+    const requests = [request({ snapshot: SNAPSHOT }), request({ hardState: { term: 2, vote: 0, commit: 5 } })]
+    for (const each of requests) writer.save(each)
     await settled()
-    expect(delivered).toEqual([])
-    installed()
+    expect(installs).toHaveLength(0)
+    for (const complete of syncs) complete()
     await settled()
-    expect(delivered).toEqual(['installed', 'committed'])
+    expect(answered).toEqual([])
+    installs[0]?.()
+    await settled()
+    expect(answered).toEqual(requests)
   })
 
-  it('reports nothing after it was stopped', async () => {
-    const { writer, inbox, delivered, say, settled } = writerOverFakeLog()
-    writer.save({ update: { hardState: { term: 1, vote: 1, commit: 5 } }, responses: say('committed') })
+  it('installs and answers nothing after it was stopped', async () => {
+    const { writer, inbox, syncs, installs, answered, settled } = writerOverFakeLog()
+    writer.save(request({ snapshot: SNAPSHOT }))
     inbox.close()
+    syncs[0]?.()
     await settled()
-    expect(delivered).toEqual([])
+    expect(installs).toHaveLength(0)
+    expect(answered).toEqual([])
   })
 })

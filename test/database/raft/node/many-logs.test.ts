@@ -13,7 +13,7 @@ async function logsWithOneEntryEach(count: number, appliedIndex: number) {
   const logs = []
   for (let regionId = 1; regionId <= count; regionId += 1) {
     const log = await store.openRegion(regionId, appliedIndex)
-    log.append({ entries: [{ index: 1, term: 1, type: 'EntryNormal', data: new Uint8Array(1_000).fill(regionId) }] })
+    log.append({ entries: [{ index: 1, term: 1, type: 'command', data: new Uint8Array(1_000).fill(regionId) }] })
     await log.sync()
     logs.push(log)
   }

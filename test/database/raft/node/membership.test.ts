@@ -1,18 +1,16 @@
 import { describe, expect, test } from 'vitest'
-import type { ConfChangeSingle, ConfChangeV2 } from '../../../../src-main/database/raft/core/model/conf-change'
-import type { ConfState } from '../../../../src-main/database/raft/core/model/conf-state'
+import type { MemberChange, MembershipChange } from '../../../../src-main/database/raft/core/model/membership-change'
+import type { Membership } from '../../../../src-main/database/raft/core/model/membership'
 import { TestGroup, encodeCommand, members } from './support/test-group'
 
-const change = (...changes: readonly ConfChangeSingle[]): ConfChangeV2 => ({
-  version: 2,
-  transition: 'ConfChangeTransitionAuto',
-  changes,
+const change = (...changes: readonly MemberChange[]): MembershipChange => ({
+  members: changes,
   context: new Uint8Array(0),
 })
 
-const add = (nodeId: number): ConfChangeSingle => ({ type: 'ConfChangeAddNode', nodeId })
-const learn = (nodeId: number): ConfChangeSingle => ({ type: 'ConfChangeAddLearnerNode', nodeId })
-const remove = (nodeId: number): ConfChangeSingle => ({ type: 'ConfChangeRemoveNode', nodeId })
+const add = (id: number): MemberChange => ({ id, becomes: 'voter' })
+const learn = (id: number): MemberChange => ({ id, becomes: 'learner' })
+const remove = (id: number): MemberChange => ({ id, becomes: 'removed' })
 
 describe('membership changes of a node', () => {
   test('a membership change returns the new membership', async () => {
@@ -21,7 +19,7 @@ describe('membership changes of a node', () => {
     const { node } = await group.leader()
     const answer = await group.wait(node.proposeMembershipChange(change(learn(4))))
     expect(answer).toMatchObject({ kind: 'applied', result: { voters: [1, 2, 3], learners: [4] } })
-    expect(node.confState.learners).toEqual([4])
+    expect(node.membership.learners).toEqual([4])
   })
 
   test('a new learner gets a snapshot, because the log does not name the founding members', async () => {
@@ -41,11 +39,11 @@ describe('membership changes of a node', () => {
     await group.put('after', 'v')
     expect((await group.converge()).size).toBe(11)
     expect(installed).toEqual([4])
-    expect(learner.node.confState).toEqual(node.confState)
+    expect(learner.node.membership).toEqual(node.membership)
     await group.wait(node.proposeMembershipChange(change(add(4))))
     await group.put('later', 'v')
     await group.converge()
-    expect(learner.node.confState).toEqual(members(1, 2, 3, 4))
+    expect(learner.node.membership).toEqual(members(1, 2, 3, 4))
   })
 
   test('a group whose members do not know it, except one, elects that one and sends the others a snapshot', async () => {
@@ -53,7 +51,7 @@ describe('membership changes of a node', () => {
     await group.put('k', 'v')
     expect((await group.leader()).id).toBe(1)
     expect(await group.converge()).toEqual(new Map([['k', 'v']]))
-    expect(group.member(3).node.confState).toEqual(members(1, 2, 3))
+    expect(group.member(3).node.membership).toEqual(members(1, 2, 3))
   })
 
   test('a member that installs its first snapshot does not replace it with an empty one', async () => {
@@ -67,11 +65,11 @@ describe('membership changes of a node', () => {
   })
 
   test('a change of several members enters a joint configuration and leaves it automatically', async () => {
-    const seen: ConfState[] = []
+    const seen: Membership[] = []
     const group = await TestGroup.start([1, 2, 3], {
       observer: (id) => ({
-        membershipChanged: (confState) => {
-          if (id === 1) seen.push(confState)
+        membershipChanged: (membership) => {
+          if (id === 1) seen.push(membership)
         },
       }),
     })
@@ -84,10 +82,10 @@ describe('membership changes of a node', () => {
     const answer = await group.wait(node.proposeMembershipChange(change(add(4), add(5), remove(2))))
     expect(answer).toMatchObject({
       kind: 'applied',
-      result: { voters: [1, 3, 4, 5], votersOutgoing: [1, 2, 3], autoLeave: true },
+      result: { voters: [1, 3, 4, 5], oldVoters: [1, 2, 3] },
     })
-    await group.until(() => node.confState.votersOutgoing.length === 0, 'the joint phase ends')
-    expect(seen.map(({ voters, votersOutgoing }) => [voters, votersOutgoing])).toEqual([
+    await group.until(() => node.membership.oldVoters.length === 0, 'the joint phase ends')
+    expect(seen.map(({ voters, oldVoters }) => [voters, oldVoters])).toEqual([
       [
         [1, 3, 4, 5],
         [1, 2, 3],
@@ -97,7 +95,7 @@ describe('membership changes of a node', () => {
     group.kill(2)
     await group.put('k', 'w')
     expect((await group.converge()).get('k')).toBe('w')
-    expect(group.member(5).node.confState.voters).toEqual([1, 3, 4, 5])
+    expect(group.member(5).node.membership.voters).toEqual([1, 3, 4, 5])
   })
 
   test('an invalid membership change is refused without any effect', async () => {
@@ -115,7 +113,7 @@ describe('membership changes of a node', () => {
     )
     await group.put('k', 'w')
     expect((await group.converge()).get('k')).toBe('w')
-    for (const member of group.running) expect(member.node.confState).toEqual({ ...members(1, 2, 3), learners: [4] })
+    for (const member of group.running) expect(member.node.membership).toEqual({ ...members(1, 2, 3), learners: [4] })
   })
 
   test('removing the leader is answered, and the others elect a new one', async () => {
@@ -130,7 +128,7 @@ describe('membership changes of a node', () => {
     })
     await group.stop(old.id)
     await group.put('k', 'w')
-    expect((await group.leader()).node.confState.voters).not.toContain(old.id)
+    expect((await group.leader()).node.membership.voters).not.toContain(old.id)
   })
 
   test('the membership survives a restart of all members at any applied index', async () => {
@@ -139,7 +137,7 @@ describe('membership changes of a node', () => {
     await group.join(4)
     const { node } = await group.leader()
     await group.wait(node.proposeMembershipChange(change(add(4), remove(3))))
-    await group.until(() => node.confState.votersOutgoing.length === 0, 'the joint phase ends')
+    await group.until(() => node.membership.oldVoters.length === 0, 'the joint phase ends')
     await group.put('k', 'w')
     await group.stop(3)
     await group.converge()
@@ -147,7 +145,7 @@ describe('membership changes of a node', () => {
     for (const id of [1, 2, 4]) await group.restart(id)
     await group.put('k', 'x')
     await group.converge()
-    for (const member of group.running) expect(member.node.confState).toEqual(members(1, 2, 4))
+    for (const member of group.running) expect(member.node.membership).toEqual(members(1, 2, 4))
   })
 })
 

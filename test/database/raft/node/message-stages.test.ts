@@ -3,11 +3,11 @@ import { simulatedEnv } from '../../../../src-main/base/env/simulated'
 import type { StageOutcome } from '../../../../src-main/database/tracing/trace-probe'
 import { noProbe } from '../../../../src-main/database/tracing/trace-probe'
 import type { MessageAction } from '../../../../src-main/database/tracing/breakpoint'
-import { draftMessage } from '../../../../src-main/database/raft/core/model/message'
+import { sampleHeartbeat } from '../support/sample-messages'
 import { ReplicationTracer } from '../../../../src-main/database/raft/node/replication-tracer'
 import type { RaftPeerMessage } from '../../../../src-main/database/raft/transport/peer-message'
 
-const message: RaftPeerMessage = { kind: 'raft', regionId: 7, message: draftMessage('MsgHeartbeat', 2) }
+const message: RaftPeerMessage = { kind: 'raft', regionId: 7, message: sampleHeartbeat() }
 
 /** Pauses one message on sending and on receiving, and records the results. */
 function heldMessage() {

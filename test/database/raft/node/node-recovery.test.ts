@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest'
 import { SeededRandom } from '../../../../src-main/base/env'
 import { SimulatedDisk } from '../../../../src-main/base/env/simulated'
-import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/conf-state'
+import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/membership'
 import { MemoryRaftLogStore } from '../log/support/memory-raft-log-store'
 import { recoverNode } from '../../../../src-main/database/raft/node/node-recovery'
 import { SnapshotStore } from '../../../../src-main/database/raft/node/snapshot/snapshot-store'
@@ -19,7 +19,7 @@ test('resets the log durably before restoring a snapshot that ends beyond it', a
   const disk = new SimulatedDisk({ random: new SeededRandom(1) })
   const snapshots = await SnapshotStore.open({ disk, directory: '/snapshot', regionId: 1 })
   const last = { index: 12, term: 4 }
-  await snapshots.save({ last, confState: { ...NO_MEMBERS, voters: [1, 2] } }, noPairs(), () => false)
+  await snapshots.save({ last, membership: { ...NO_MEMBERS, voters: [1, 2] } }, noPairs(), () => false)
   const machine = new KeyValueStateMachine()
   const durableAtRestore: number[] = []
   const stateMachine = withOther(machine, {

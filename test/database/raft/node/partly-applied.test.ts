@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest'
-import type { ConfChangeV2 } from '../../../../src-main/database/raft/core/model/conf-change'
+import type { MembershipChange } from '../../../../src-main/database/raft/core/model/membership-change'
 import type { TestGroupOptions } from './support/test-group'
 import { TestGroup } from './support/test-group'
 import { withOther } from './support/wrapped-state-machine'
@@ -24,17 +24,15 @@ async function memberWithinRun(options: TestGroupOptions) {
       withOther(machine, {
         persist: () => (isRestarted ? machine.persist!() : Promise.reject(new Error('The disk takes nothing.'))),
         apply: async (batch) => {
-          if (isRestarted && batch.entries[0]?.type !== 'EntryNormal') await held
+          if (isRestarted && batch.entries[0]?.type !== 'command') await held
           return machine.apply(batch)
         },
       }),
   })
   for (let index = 0; index < ENTRIES; index += 1) await group.put(String(index), 'v')
   const { node } = group.member(1)
-  const change: ConfChangeV2 = {
-    version: 2,
-    transition: 'ConfChangeTransitionAuto',
-    changes: [{ type: 'ConfChangeAddLearnerNode', nodeId: 9 }],
+  const change: MembershipChange = {
+    members: [{ id: 9, becomes: 'learner' }],
     context: new Uint8Array(0),
   }
   await group.wait(node.proposeMembershipChange(change))

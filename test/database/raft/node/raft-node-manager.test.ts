@@ -117,7 +117,7 @@ describe('many groups on three stores', () => {
     const { simulation, network, stores } = newStores({ timing })
     const campaignsAtMs = new Set<number>()
     network.trace = ({ kind, message }) => {
-      if (kind !== 'sent' || message.kind !== 'raft' || message.message.type !== 'MsgPreVote') return
+      if (kind !== 'sent' || message.kind !== 'raft' || message.message.type !== 'PreVote') return
       campaignsAtMs.add(simulation.clock.monotonicMs())
     }
     for (let regionId = 1; regionId <= 30; regionId += 1) await openGroup(stores, regionId)
@@ -232,14 +232,14 @@ describe('RaftNodeManager', () => {
         onWarning: () => undefined,
       })
     simulation.node(String(follower)).kill()
-    expect(await rolesAfterCampaign(newManager(false))).toEqual(['StateFollower', 'StateFollower'])
+    expect(await rolesAfterCampaign(newManager(false))).toEqual(['follower', 'follower'])
     simulation.node(String(follower)).kill()
     // When opened again, it may have promised a lease to a leader since this start.
-    expect(await rolesAfterCampaign(newManager(true))).toEqual(['StatePreCandidate', 'StateFollower'])
+    expect(await rolesAfterCampaign(newManager(true))).toEqual(['pre-candidate', 'follower'])
   })
 
   test('does not count ticks from before a node was opened', async () => {
-    const { simulation, network, stores } = newStores({ settings: { sleepAfterHeartbeats: Infinity } })
+    const { simulation, network, stores } = newStores({ settings: { quiesceAfterHeartbeats: Infinity } })
     const nodes = await openGroup(stores, 17)
     await simulation.clock.runUntil(() => nodes.some(({ isLeader }) => isLeader), { timeMs: 30_000 })
     const leader = nodes.find(({ isLeader }) => isLeader)!
@@ -250,7 +250,7 @@ describe('RaftNodeManager', () => {
     await manager.remove(17, { deleteFiles: false })
     const campaigns: string[] = []
     network.trace = ({ kind, message }) => {
-      if (kind === 'sent' && message.kind === 'raft' && message.message.type === 'MsgPreVote') campaigns.push('one')
+      if (kind === 'sent' && message.kind === 'raft' && message.message.type === 'PreVote') campaigns.push('one')
     }
     // It applies committed entries while the next step waits.
     const opening = manager.open({

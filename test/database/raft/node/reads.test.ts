@@ -1,9 +1,8 @@
 import { describe, expect, test } from 'vitest'
 import type { Message } from '../../../../src-main/database/raft/core/model/message'
-import { draftMessage } from '../../../../src-main/database/raft/core/model/message'
 import { leaseLengthMs } from '../../../../src-main/database/raft/node/lease-clock'
 import { encodeCommand } from '../../../tools/simulation/group/key-value-state-machine'
-import { REGION_ID, TICK_MS, TestGroup } from './support/test-group'
+import { TICK_MS, TestGroup } from './support/test-group'
 import { ApplyHold } from './support/wrapped-state-machine'
 
 /** Records sent messages of a type. */
@@ -56,14 +55,14 @@ describe('reads of a node', () => {
     await group.put('k', 'v')
     await group.converge()
     const { node } = await group.leader()
-    const heartbeats = record(group, 'MsgHeartbeat')
+    const heartbeats = record(group, 'Heartbeat')
     const first = node.readBarrier()
     // The turn of the event loop ends and its round begins.
     for (let turn = 0; turn < 3; turn += 1) await Promise.resolve()
     const rest = Array.from({ length: 50 }, () => node.readBarrier())
     const answers = await group.wait(Promise.all([first, ...rest]))
     expect(new Set(answers.map(({ kind }) => kind))).toEqual(new Set(['readable']))
-    const rounds = new Set(heartbeats.filter(({ context }) => context.length > 0).map(({ context }) => String(context)))
+    const rounds = new Set(heartbeats.map((message) => message.type === 'Heartbeat' && message.round))
     expect(rounds.size).toBe(2)
   })
 
@@ -75,7 +74,7 @@ describe('reads of a node', () => {
     await group.converge()
     await group.clock.advance(1_000)
     const { node } = await group.leader()
-    const heartbeats = record(group, 'MsgHeartbeat')
+    const heartbeats = record(group, 'Heartbeat')
     const sent = heartbeats.length
     let answer: unknown
     void node.readBarrier().then((result) => {
@@ -121,28 +120,19 @@ describe('reads of a node', () => {
     await group.until(() => group.running[0]!.node.isLeader, 'it leads', 500)
   })
 
-  test("a leader that was suspended does not answer another member's read on its old lease", async () => {
-    const group = await TestGroup.start([1, 2, 3], { settings: leases })
+  test('a restarted voter waits for an election timeout even without lease reads, because its leader may use them', async () => {
+    const group = await TestGroup.start([1, 2, 3], { settings: { readMode: 'safe' } })
     await group.put('k', 'v')
-    await group.clock.advance(1_000)
-    const leader = await group.leader()
-    const [other] = await group.followers()
-    const answers = record(group, 'MsgReadIndexResp')
-    const message = { ...draftMessage('MsgReadIndex', leader.id), from: other!.id, context: new Uint8Array([1]) }
-    const ask = async () => {
-      leader.node.receive(other!.id, { kind: 'raft', regionId: REGION_ID, message })
-      await group.clock.settle()
-      return answers.length
-    }
-    expect(await ask()).toBe(1)
-    group.network.partition(
-      [leader.id],
-      [1, 2, 3].filter((id) => id !== leader.id),
-    )
-    leader.machine.clock.pause()
-    await group.clock.advance(5_000)
-    leader.machine.clock.resume()
-    expect(await ask()).toBe(1)
+    for (const id of [1, 2, 3]) await group.stop(id)
+    // The last messages are lost meanwhile.
+    await group.clock.advance(TICK_MS)
+    const { node } = await group.open(1)
+    await group.clock.advance(9 * TICK_MS)
+    node.campaign()
+    expect(node.coreStatus().role).toBe('follower')
+    await group.clock.advance(TICK_MS)
+    node.campaign()
+    expect(node.coreStatus().role).toBe('pre-candidate')
   })
 
   test('a leader that was suspended does not answer its own read on the old lease', async () => {

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { SeededRandom } from '../../../../src-main/base/env'
 import { SimulatedDisk } from '../../../../src-main/base/env/simulated'
-import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/conf-state'
+import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/membership'
 import { SnapshotReceiver } from '../../../../src-main/database/raft/node/snapshot/snapshot-receiver'
 import { SnapshotStore } from '../../../../src-main/database/raft/node/snapshot/snapshot-store'
 import { transferIdOf } from '../../../../src-main/database/raft/node/snapshot/snapshot-file'
@@ -18,7 +18,7 @@ async function* pieces(): AsyncGenerator<Uint8Array, void, void> {
 
 it('writes a partly received snapshot again if its sync had failed', async () => {
   const source = newDisk()
-  const applied = { last: { index: 7, term: 2 }, confState: { ...NO_MEMBERS, voters: [1, 2] } }
+  const applied = { last: { index: 7, term: 2 }, membership: { ...NO_MEMBERS, voters: [1, 2] } }
   const sent = await (await openStore(source)).save(applied, pieces(), () => false)
   if (sent === undefined) throw new Error('the snapshot was not saved')
   const bytes = await source.readFile(sent.path)

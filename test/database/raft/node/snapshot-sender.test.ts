@@ -1,8 +1,8 @@
 import { expect, test } from 'vitest'
 import { SeededRandom } from '../../../../src-main/base/env'
 import { SimulatedClock, SimulatedDisk } from '../../../../src-main/base/env/simulated'
-import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/conf-state'
-import { draftMessage } from '../../../../src-main/database/raft/core/model/message'
+import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/membership'
+import { sampleInstallSnapshot } from '../support/sample-messages'
 import { resolveSettings } from '../../../../src-main/database/raft/node/raft-node-options'
 import { toCoreSnapshot } from '../../../../src-main/database/raft/node/snapshot/snapshot-file'
 import { SnapshotSender } from '../../../../src-main/database/raft/node/snapshot/snapshot-sender'
@@ -21,8 +21,8 @@ async function send(bytesPerSecond: number) {
   const clock = new SimulatedClock()
   const disk = new SimulatedDisk({ random: new SeededRandom(1) })
   const store = await SnapshotStore.open({ disk, directory: '/snapshot', regionId: 1 })
-  const confState = { ...NO_MEMBERS, voters: [1, 2] }
-  const snapshot = await store.save({ last: { index: 9, term: 1 }, confState }, state(), () => false)
+  const membership = { ...NO_MEMBERS, voters: [1, 2] }
+  const snapshot = await store.save({ last: { index: 9, term: 1 }, membership }, state(), () => false)
   if (snapshot === undefined) throw new Error('The snapshot was not saved.')
   let sentBytes = 0
   let receivedBytes = 0
@@ -50,7 +50,7 @@ async function send(bytesPerSecond: number) {
   const ticks = clock.setRepeatingTimer(TICK_MS, () => {
     sender.tick()
   })
-  sender.begin({ ...draftMessage('MsgSnap', 2), snapshot: toCoreSnapshot(snapshot) })
+  sender.begin(sampleInstallSnapshot(toCoreSnapshot(snapshot)))
   await clock.runUntil(() => arrived !== undefined, { timeMs: 3_600_000 })
   ticks.cancel()
   return { arrived, seconds: clock.monotonicMs() / 1_000, sentBytes }

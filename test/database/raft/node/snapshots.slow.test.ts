@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import type { ConfChangeV2 } from '../../../../src-main/database/raft/core/model/conf-change'
-import { draftMessage } from '../../../../src-main/database/raft/core/model/message'
+import type { MembershipChange } from '../../../../src-main/database/raft/core/model/membership-change'
+import { sampleInstallSnapshot } from '../support/sample-messages'
 import type { SnapshotChunkMessage } from '../../../../src-main/database/raft/transport/peer-message'
 import type { TestGroupOptions } from './support/test-group'
 import { withOther } from './support/wrapped-state-machine'
@@ -14,10 +14,8 @@ import {
 } from './support/test-group'
 import { parentPath } from '../../../../src-main/base/env'
 
-const change = (type: 'ConfChangeAddNode' | 'ConfChangeAddLearnerNode', nodeId: number): ConfChangeV2 => ({
-  version: 2,
-  transition: 'ConfChangeTransitionAuto',
-  changes: [{ type, nodeId }],
+const change = (becomes: 'voter' | 'learner', id: number): MembershipChange => ({
+  members: [{ id, becomes }],
   context: new Uint8Array(0),
 })
 
@@ -285,13 +283,13 @@ describe('a member that lacks removed entries', () => {
     const chunks = recordChunks(group)
     const learner = await group.join(4)
     const { node } = await group.leader()
-    await group.wait(node.proposeMembershipChange(change('ConfChangeAddLearnerNode', 4)))
+    await group.wait(node.proposeMembershipChange(change('learner', 4)))
     await group.put('after', 'w')
     expect((await group.converge()).size).toBe(41)
     expect(chunks.length).toBeGreaterThan(10)
     expect(Math.max(...chunks.map(({ bytes }) => bytes.length))).toBe(10_000)
     expect(learner.node.status().firstIndex).toBeGreaterThan(40)
-    await group.wait(node.proposeMembershipChange(change('ConfChangeAddNode', 4)))
+    await group.wait(node.proposeMembershipChange(change('voter', 4)))
     group.kill(1)
     await group.put('later', 'w')
     expect((await group.converge()).size).toBe(42)
@@ -306,7 +304,7 @@ describe('a member that lacks removed entries', () => {
       group.network.setAllLinks({ lossProbability: 0.1, duplicateProbability: 0.2, reorderProbability: 0.3 })
       await group.join(4)
       const { node } = await group.leader()
-      await group.wait(node.proposeMembershipChange(change('ConfChangeAddLearnerNode', 4)))
+      await group.wait(node.proposeMembershipChange(change('learner', 4)))
       await group.until(() => group.member(4).state.pairs.size === 40, 'it has caught up', 60_000)
       group.network.setAllLinks({ lossProbability: 0, duplicateProbability: 0, reorderProbability: 0 })
       await group.converge()
@@ -318,7 +316,7 @@ describe('a member that lacks removed entries', () => {
     await group.join(4)
     const leader = await group.leader()
     const chunks = recordChunks(group)
-    await group.wait(leader.node.proposeMembershipChange(change('ConfChangeAddLearnerNode', 4)))
+    await group.wait(leader.node.proposeMembershipChange(change('learner', 4)))
     await group.until(() => chunks.length >= 8, 'some of it is sent')
     group.network.partition([leader.id], [4])
     // The sender gives up, and starts again when the member responds.
@@ -337,7 +335,7 @@ describe('a member that lacks removed entries', () => {
       await group.join(4)
       const leader = await group.leader()
       const chunks = recordChunks(group)
-      void leader.node.proposeMembershipChange(change('ConfChangeAddLearnerNode', 4))
+      void leader.node.proposeMembershipChange(change('learner', 4))
       await group.until(() => chunks.length >= 3 * seed, 'some of it is sent')
       if (how === 'killed') group.kill(4)
       else group.crash(4, {})
@@ -364,7 +362,7 @@ describe('a member that lacks removed entries', () => {
       const { machine } = await group.join(4)
       machine.crashAt(machine.disk.mutationCount + mutation, mutation % 2 === 0 ? 'before' : 'after')
       const { node } = await group.leader()
-      void node.proposeMembershipChange(change('ConfChangeAddLearnerNode', 4))
+      void node.proposeMembershipChange(change('learner', 4))
       await group.clock.advance(2_000)
       machine.disk.crashAt(undefined)
       if (!machine.isRunning) {
@@ -415,7 +413,7 @@ describe('a member that lacks removed entries', () => {
     await group.join(4)
     const leader = await group.leader()
     const chunks = recordChunks(group)
-    await group.wait(leader.node.proposeMembershipChange(change('ConfChangeAddLearnerNode', 4)))
+    await group.wait(leader.node.proposeMembershipChange(change('learner', 4)))
     await group.until(() => chunks.length >= 6, 'some of it is sent')
     group.network.setLink(leader.id, 4, { lossProbability: 1 })
     await group.until(() => chunks.length >= 9, 'some of it is lost')
@@ -444,17 +442,17 @@ describe('a member that lacks removed entries', () => {
     group.network.trace = ({ kind, from, to, message }) => {
       if (kind !== 'sent' || message.kind !== 'raft') return
       if (to === 4) sent.push(message.message.type)
-      if (from === 4 && message.message.type === 'MsgAppResp' && !message.message.reject) {
-        acknowledged.push(message.message.index)
+      if (from === 4 && message.message.type === 'AppendEntriesReply' && message.message.success) {
+        acknowledged.push(message.message.matchIndex)
       }
     }
     await group.join(4)
     const { node } = await group.leader()
-    await group.wait(node.proposeMembershipChange(change('ConfChangeAddLearnerNode', 4)))
-    await group.until(() => sent.includes('MsgSnap'), 'the snapshot is there')
+    await group.wait(node.proposeMembershipChange(change('learner', 4)))
+    await group.until(() => sent.includes('InstallSnapshot'), 'the snapshot is there')
     for (let index = 0; index < 5; index += 1) await group.put('after', String(index))
     await group.clock.advance(500)
-    expect(sent.slice(sent.indexOf('MsgSnap'))).toContain('MsgApp')
+    expect(sent.slice(sent.indexOf('InstallSnapshot'))).toContain('AppendEntries')
     expect(Math.max(0, ...acknowledged)).toBe(0)
     expect(group.member(4).node.status().appliedIndex).toBe(0)
     release()
@@ -512,17 +510,17 @@ describe('a member that lacks removed entries', () => {
     expect(applied.filter((index) => index <= committedIndex)).toEqual([4])
   })
 
-  test('a member ignores a MsgSnap without its file', async () => {
+  test('a member ignores an InstallSnapshot without its file', async () => {
     const group = await groupWithCutLog()
     const { node, failures } = await group.join(4)
     const leader = await group.leader()
     const snapshot = {
       index: 40,
       term: 1,
-      confState: { ...leader.node.confState, learners: [4] },
+      membership: { ...leader.node.membership, learners: [4] },
       data: new Uint8Array(12),
     }
-    const message = { ...draftMessage('MsgSnap', 4), from: leader.id, term: leader.node.term, snapshot }
+    const message = sampleInstallSnapshot(snapshot, { from: leader.id, to: 4, term: leader.node.term })
     node.receive(leader.id, { kind: 'raft', regionId: REGION_ID, message })
     await group.clock.advance(100)
     expect(node.status()).toMatchObject({
@@ -539,11 +537,12 @@ describe('a member that lacks removed entries', () => {
     const { node } = await group.leader()
     const saved: number[] = []
     group.network.trace = ({ message }) => {
-      if (message.kind === 'raft' && message.message.snapshot !== null) saved.push(message.message.snapshot.index)
+      if (message.kind === 'raft' && message.message.type === 'InstallSnapshot')
+        saved.push(message.message.snapshot.index)
     }
     const before = node.applied.index
     await group.join(4)
-    await group.wait(node.proposeMembershipChange(change('ConfChangeAddLearnerNode', 4)))
+    await group.wait(node.proposeMembershipChange(change('learner', 4)))
     await group.converge()
     expect(Math.min(...saved)).toBeGreaterThan(before)
   })
@@ -556,7 +555,7 @@ describe('damaged snapshots', () => {
     await group.join(4)
     // The file is damaged only after the new member has received a snapshot.
     group.network.partition([leader.id], [4])
-    await group.wait(leader.node.proposeMembershipChange(change('ConfChangeAddLearnerNode', 4)))
+    await group.wait(leader.node.proposeMembershipChange(change('learner', 4)))
     await group.wait(leader.node.saveSnapshot())
     const [name] = filesOf(group, leader.id)
     leader.machine.disk.damage(`${SNAPSHOT_DIRECTORY}/${name!}`, { position: 70_000, length: 100 })

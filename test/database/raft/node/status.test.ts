@@ -1,11 +1,9 @@
 import { describe, expect, test } from 'vitest'
-import type { ConfChangeV2 } from '../../../../src-main/database/raft/core/model/conf-change'
+import type { MembershipChange } from '../../../../src-main/database/raft/core/model/membership-change'
 import { LOG_DIRECTORY, TestGroup, encodeCommand } from './support/test-group'
 
-const addLearner = (nodeId: number): ConfChangeV2 => ({
-  version: 2,
-  transition: 'ConfChangeTransitionAuto',
-  changes: [{ type: 'ConfChangeAddLearnerNode', nodeId }],
+const addLearner = (id: number): MembershipChange => ({
+  members: [{ id, becomes: 'learner' }],
   context: new Uint8Array(0),
 })
 

@@ -1,13 +1,13 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { PauseGate } from '../../../../src-main/base/env/time/pause-gate'
-import { draftMessage } from '../../../../src-main/database/raft/core/model/message'
+import { sampleHeartbeat } from '../support/sample-messages'
 import { PausableTransport } from '../../../../src-main/database/raft/transport/pausable-transport'
 import type { PeerMessage, PeerMessageHandler } from '../../../../src-main/database/raft/transport/peer-message'
 
 const message = (regionId: number): PeerMessage => ({
   kind: 'raft',
   regionId,
-  message: { ...draftMessage('MsgHeartbeat', 2), from: 1, term: 1 },
+  message: sampleHeartbeat(),
 })
 const chunk = (regionId: number, length: number): PeerMessage => ({
   kind: 'snapshot-chunk',

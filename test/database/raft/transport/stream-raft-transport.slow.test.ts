@@ -3,7 +3,7 @@ import { realEnv } from '../../../../src-main/base/env/real'
 import { SimulatedClock } from '../../../../src-main/base/env/simulated'
 import type { ByteStream } from '../../../../src-main/database/rpc/byte-stream'
 import type { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
-import { draftMessage } from '../../../../src-main/database/raft/core/model/message'
+import { sampleAppendEntries, sampleHeartbeat } from '../support/sample-messages'
 import type { StreamRaftTransportOptions } from '../../../../src-main/database/raft/transport/stream-raft-transport'
 import { StreamRaftTransport } from '../../../../src-main/database/raft/transport/stream-raft-transport'
 import type { PeerMessage } from '../../../../src-main/database/raft/transport/peer-message'
@@ -87,7 +87,7 @@ const chunk = (regionId: number, length: number): PeerMessage => ({
 const heartbeat = (regionId: number): PeerMessage => ({
   kind: 'raft',
   regionId,
-  message: draftMessage('MsgHeartbeat', 2),
+  message: sampleHeartbeat(),
 })
 const range = (count: number) => Array.from({ length: count }, (_, index) => index + 1)
 
@@ -272,16 +272,15 @@ describe('StreamRaftTransport', () => {
     const { maxCommandBytes } = one.transport
     const data = new Uint8Array(maxCommandBytes)
     const most = Number.MAX_SAFE_INTEGER
-    const message = {
-      ...draftMessage('MsgApp', most),
+    const message = sampleAppendEntries({
       from: most,
+      to: most,
       term: most,
-      logTerm: most,
-      index: most,
-      commit: most,
-      context: new Uint8Array(64),
-      entries: [{ term: most, index: most, type: 'EntryNormal' as const, data }],
-    }
+      prevLogIndex: most,
+      prevLogTerm: most,
+      leaderCommit: most,
+      entries: [{ term: most, index: most, type: 'command', data }],
+    })
     one.transport.send(2, { kind: 'raft', regionId: most, message })
     await expect.poll(() => two.received).toEqual([`1>2 ${String(most)}`])
     expect(maxCommandBytes).toBeLessThan(MAX_BYTES)

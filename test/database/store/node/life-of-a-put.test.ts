@@ -3,7 +3,7 @@ import type { Profiler } from 'node:inspector'
 import { Session } from 'node:inspector'
 import { join } from 'node:path'
 import { afterEach, expect, test, vi } from 'vitest'
-import { RawNode } from '../../../../src-main/database/raft/core/raw-node'
+import { RaftCore } from '../../../../src-main/database/raft/core/raft-core'
 import { StoreService } from '../../../../src-main/database/rpc/generated/dingodb/store_pb'
 import { ServiceRegistry } from '../../../../src-main/database/rpc/service-registry'
 import { projectDirectory } from '../../../support/capabilities'
@@ -88,10 +88,10 @@ test(
       takeCalled()
       return found
     })
-    const { proposeAll } = RawNode.prototype
-    vi.spyOn(RawNode.prototype, 'proposeAll').mockImplementation(function (this: RawNode, commands) {
+    const { propose } = RaftCore.prototype
+    vi.spyOn(RaftCore.prototype, 'propose').mockImplementation(function (this: RaftCore, commands) {
       called = takeCalled()
-      return proposeAll.call(this, commands)
+      return propose.call(this, commands)
     })
     await put()
     session.disconnect()

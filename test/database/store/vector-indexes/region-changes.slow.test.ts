@@ -84,6 +84,8 @@ describe('the index of a region that changes', () => {
     await cluster.pass(20_000)
     const { host, storeIds } = cluster
     await cluster.run(Promise.all(storeIds.map((id) => host.stopNode(id))))
+    // A simulated restart takes no time, so the leader's last heartbeat could arrive afterwards and open the replicas.
+    await cluster.pass(100)
     await cluster.run(Promise.all(storeIds.map((id) => host.startNode(id))))
     await cluster.pass(5_000)
     expect(cluster.holders()).toEqual([])

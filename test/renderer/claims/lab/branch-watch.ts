@@ -59,7 +59,7 @@ export class BranchWatch extends RunWatch {
     const all = message.kind === 'heartbeats' ? messagesOf(from, to, message) : message.kind === 'raft' ? [message] : []
     const at = this.#source?.replay.event ?? 0
     for (const { regionId, message: raft } of all) {
-      if (['MsgApp', 'MsgHeartbeat'].includes(raft.type))
+      if (['AppendEntries', 'Heartbeat'].includes(raft.type))
         this.#heard.push({ at, regionId, storeId: to, term: raft.term })
     }
   }

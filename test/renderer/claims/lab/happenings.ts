@@ -13,7 +13,7 @@ export interface Happening {
 
 type Change = (now: TrueReplica, before: TrueReplica) => boolean
 
-const leads = ({ role }: TrueReplica) => role === 'StateLeader'
+const leads = ({ role }: TrueReplica) => role === 'leader'
 const inOneLife =
   (test: Change): Change =>
   (now, before) =>
@@ -30,13 +30,13 @@ const changes: Readonly<Record<string, Change>> = {
   candidate: inOneLife((now, before) => now.votedFor === now.storeId && now.term > before.term),
 }
 
-const isAnswerToVote = ({ raft }: TrueMessage) => raft.type === 'MsgVoteResp' || raft.type === 'MsgPreVoteResp'
+const isAnswerToVote = ({ raft }: TrueMessage) => raft.type === 'RequestVoteReply' || raft.type === 'PreVoteReply'
 export const isRequestForVote = ({ raft }: TrueMessage): boolean =>
-  raft.type === 'MsgVote' || raft.type === 'MsgPreVote'
+  raft.type === 'RequestVote' || raft.type === 'PreVote'
 
 /** Those that the Lab draws. */
 export const isDrawn = ({ raft: { type, entries } }: TrueMessage): boolean =>
-  type === 'MsgApp' ? entries.length > 0 : /^Msg(AppResp|(Pre)?Vote(Resp)?|Snap|TimeoutNow)$/.test(type)
+  type === 'AppendEntries' ? entries.length > 0 : type !== 'Heartbeat' && type !== 'HeartbeatReply'
 
 const isUp = (state: string | undefined) => state === 'running' || state === 'paused'
 
@@ -81,17 +81,17 @@ export function happeningsOf(truth: LabTruth): readonly Happening[] {
     const { from, to, raft, sentAt: at, arrivedAt } = message
     if (isRequestForVote(message)) all.push({ at, kind: 'votes-requested', storeId: from })
     // The first candidate of a new region does not wait.
-    if (raft.type === 'MsgPreVote' && all.some((each) => each.kind === 'elected' && each.at < at))
+    if (raft.type === 'PreVote' && all.some((each) => each.kind === 'elected' && each.at < at))
       all.push({ at, kind: 'election-timeout', storeId: from })
-    if (isAnswerToVote(message)) all.push({ at, kind: raft.reject ? 'vote-refused' : 'vote-granted', storeId: from })
+    if (isAnswerToVote(message)) all.push({ at, kind: raft.isRefusal ? 'vote-refused' : 'vote-granted', storeId: from })
     if (arrivedAt === Infinity) continue
     const [before, after] = [arrivedAt - 1, arrivedAt].map((event) => truth.at(event).replica(to))
     const kind =
-      raft.type === 'MsgTimeoutNow' && after?.role === 'StateCandidate'
+      raft.type === 'TimeoutNow' && after?.role === 'candidate'
         ? 'asked-to-lead'
-        : raft.type === 'MsgSnap' && after?.first !== before?.first
+        : raft.type === 'InstallSnapshot' && after?.first !== before?.first
           ? 'snapshot-installed'
-          : raft.type === 'MsgVoteResp' && before?.role === 'StateCandidate' && after?.role === 'StateFollower'
+          : raft.type === 'RequestVoteReply' && before?.role === 'candidate' && after?.role === 'follower'
             ? before.term === after.term && 'election-lost'
             : false
     if (kind !== false) all.push({ at: arrivedAt, kind, storeId: to })

@@ -37,7 +37,7 @@ const notShown = [
     .filter((name) => !['loseWrite', 'differ'].includes(name))
     .map((name) => `lab.could.${name}`),
   ...['otherKeys', 'refused', 'locked', 'conflict'].map((result) => `lab.result.${result}`),
-  ...['lab.story.applied', 'live.ballot.old-term', 'live.line.empty', 'lab.isLong'],
+  ...['lab.story.applied', 'live.line.empty', 'lab.isLong'],
 ]
 
 /** What has really happened in a run, not only been tried. */
@@ -53,7 +53,7 @@ function kindsIn({ branches }: SimulatedRun): readonly string[] {
     split: hasEntry('split'),
     merge: hasEntry('merge'),
     move: states.some(({ voters }) => voters.some((id) => !states[0]!.voters.includes(id))),
-    snapshot: messages.some(({ raft, arrivedAt }) => raft.type === 'MsgSnap' && arrivedAt < Infinity),
+    snapshot: messages.some(({ raft, arrivedAt }) => raft.type === 'InstallSnapshot' && arrivedAt < Infinity),
     'five stores': nodes.size === 5,
   }).flatMap(([kind, hasHappened]) => (hasHappened ? kind : []))
 }

@@ -32,7 +32,7 @@ const isMissed =
         !truth
           .at(Infinity)
           .sent(node)
-          .some(({ raft }) => raft.type === 'MsgSnap')
+          .some(({ raft }) => raft.type === 'InstallSnapshot')
       )
     if (kind === 'action' || kind === 'answer')
       return !truth.run.actions.some(({ text }) => sight === `${kind}.${text}`)

@@ -79,6 +79,15 @@ export const plannedRuns = (): Readonly<Record<string, RunPlan>> => ({
     ),
     tries: [],
   },
+  // S3 has lost the leader long before S2, which still keeps its promise when S3 asks.
+  'refused-after-kill': {
+    text: run(
+      'seed 1, cluster 1+3',
+      ...['3000ms table people', `4900ms ${write}`, '5000ms disconnect store-3 from store-1', `6700ms ${paris}`],
+      ...['6800ms kill store-1', '7600ms get people/ada', '8100ms get people/ada', '8600ms get people/ada'],
+    ),
+    tries: [],
+  },
   'early-results': {
     text: run(
       'seed 1, cluster 1+3, network delay=20..20ms, bug early-results',

@@ -36,7 +36,7 @@ function hasStaleRead(branch: TrueBranch): boolean {
 
 const statesOf = ({ run, regionId }: LabTruth) =>
   [...(run.replicas.get(regionId)?.values() ?? [])].flat().map(({ at, value }) => ({ at, ...value }))
-const leadersOf = (truth: LabTruth) => statesOf(truth).filter(({ role }) => role === 'StateLeader')
+const leadersOf = (truth: LabTruth) => statesOf(truth).filter(({ role }) => role === 'leader')
 const atEnd = (truth: LabTruth, regionId = truth.regionId) => truth.at(truth.branch.lastEvent, truth.branch, regionId)
 const inAnyRegion = (truth: LabTruth, test: (end: LabTruth) => boolean) =>
   [...truth.run.replicas.keys()].some((regionId) => test(atEnd(truth, regionId)))
@@ -154,7 +154,7 @@ export const ruleClaims = inLab({
   'lab.cursor': ({ event }, truth) => event === truth.event && truth.event <= truth.branch.lastEvent,
   'lab.planted': (_said, { scene }, { parts }) => scene.runText.includes(`bug ${parts[0]?.id.replace('lab.bug.', '')}`),
 
-  'story.news.leader': ({ node }, truth) => truth.replica(node)?.role === 'StateLeader',
+  'story.news.leader': ({ node }, truth) => truth.replica(node)?.role === 'leader',
   'story.answer.value': ({ node, value }, { branch, event }) =>
     !branch.statements.some(({ form, at }) => form === 'get KEY' && at === event) ||
     requestsOf(branch).some(
@@ -175,10 +175,10 @@ export const ruleClaims = inLab({
     const before = truth.at(truth.event - 1)
     const now = truth.replica(said['node'])
     const isNew = (before.replica(said['node'])?.committed ?? 0) < index
-    return now?.role === 'StateLeader' && now.committed >= index && isNew && namesEntry(said, truth)
+    return now?.role === 'leader' && now.committed >= index && isNew && namesEntry(said, truth)
   },
   'lab.story.lost': ({ node, index }, truth) => (truth.replica(node)?.durable ?? 0) < Number(index),
-  'lab.story.leads': ({ node }, truth) => truth.replica(node)?.role === 'StateLeader' && lacksCommitted(truth),
+  'lab.story.leads': ({ node }, truth) => truth.replica(node)?.role === 'leader' && lacksCommitted(truth),
   'lab.story.told': ({ node, index }, truth) => {
     const { last = Infinity } = truth.replica(node) ?? {}
     return last < Number(index) && leadersOf(truth).some(({ committed }) => committed >= Number(index))

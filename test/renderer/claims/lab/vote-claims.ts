@@ -26,7 +26,7 @@ const reasons = {
   'has-leader': (_request, { role, storeId }, then) => {
     // It counts ticks, which stop in a pause.
     const wasPaused = then.run.nodes.get(storeId)?.some(({ at, value }) => at <= then.event && value.state === 'paused')
-    return role === 'StateLeader' || wasPaused === true || silentMs(storeId, then) < FORGOTTEN_MS
+    return role === 'leader' || wasPaused === true || silentMs(storeId, then) < FORGOTTEN_MS
   },
   'just-started': (_request, { storeId, life }, then) => {
     const started = then.run.nodes.get(storeId)?.find(({ value }) => value.life === life && value.state === 'running')
@@ -42,12 +42,12 @@ const reasons = {
       2 * FORGOTTEN_MS
     )
   },
-  'old-term': ({ term }, voter, _then, said) => term < voter.term && (said['term'] ?? term) === term,
+  'old-term': ({ senderTerm }, voter) => senderTerm < voter.term,
   'already-voted': ({ term }, voter, _then, { candidate }) =>
     voter.term === term && ![0, idOf(candidate)].includes(voter.votedFor),
-  'log-behind': ({ index, logTerm }, { storeId, last }, then) => {
-    const lastTerm = then.entry(storeId, last)?.term ?? logTerm
-    return lastTerm > logTerm || (lastTerm === logTerm && last > index)
+  'log-behind': ({ index, lastLogTerm }, { storeId, last }, then) => {
+    const lastTerm = then.entry(storeId, last)?.term ?? lastLogTerm
+    return lastTerm > lastLogTerm || (lastTerm === lastLogTerm && last > index)
   },
 } satisfies Readonly<Record<string, Reason>>
 
@@ -73,28 +73,28 @@ const onCard =
 /** On the card of a candidate, about the term that it wants to lead. */
 function ballotOf({ card, voter }: Said, truth: LabTruth) {
   const { role, term: now = 0 } = truth.replica(card) ?? {}
-  const [type, term] = role === 'StatePreCandidate' ? ['MsgPreVote', now + 1] : ['MsgVote', now]
+  const [type, term] = role === 'pre-candidate' ? ['PreVote', now + 1] : ['RequestVote', now]
   const isAsked = truth
     .sent(card, voter)
     .some(({ raft, arrivedAt }) => raft.type === type && raft.term === term && arrivedAt <= truth.event)
   const grants = truth
     .sent(voter, card)
-    .filter(({ raft }) => raft.type === `${type}Resp` && raft.term === term && !raft.reject)
+    .filter(({ raft }) => raft.type === `${type}Reply` && raft.term === term && !raft.isRefusal)
   const hasVoted = truth.ever(voter, (then) => then.term === term && then.votedFor === idOf(card))
-  return { isPreVote: type === 'MsgPreVote', isAsked, grants, hasVoted }
+  return { isPreVote: type === 'PreVote', isAsked, grants, hasVoted }
 }
 
 /** Elections, and what else the stage of the Lab shares with Live. */
 export const voteClaims = inLab({
   'lab.noLeader': ({ node }, truth) => {
-    const asked = truth.sent(node).findLast(({ raft }) => raft.type === 'MsgPreVote')
+    const asked = truth.sent(node).findLast(({ raft }) => raft.type === 'PreVote')
     return silentMs(node, truth.at(asked?.sentAt ?? truth.event)) > SILENCE_MS || silentMs(node, truth) > SILENCE_MS
   },
   'live.event.refused.has-leader': headline(reasons['has-leader']),
   'live.event.refused.just-started': headline(reasons['just-started']),
   'live.event.refused.old-term': headline(reasons['old-term']),
   'live.event.electionLost': ({ store }, truth) =>
-    truth.ever(store, (now, before) => before?.role === 'StateCandidate' && now.role === 'StateFollower'),
+    truth.ever(store, (now, before) => before?.role === 'candidate' && now.role === 'follower'),
   ...Object.fromEntries(Object.entries(reasons).map(([name, reason]) => [`live.ballot.${name}`, onCard(reason)])),
 
   'voteChip.yes': (said, truth) => {

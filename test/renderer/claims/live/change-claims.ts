@@ -55,7 +55,7 @@ const replicates =
       truth,
       node,
       ({ role, committed }, there) =>
-        role === 'StateLeader' && there.will((then) => kinds.includes(then.entry(node, committed + 1)?.kind ?? 'put')),
+        role === 'leader' && there.will((then) => kinds.includes(then.entry(node, committed + 1)?.kind ?? 'put')),
     )
 
 /** Whether the stores have changed a region or its members or leader since the request began. */
@@ -99,6 +99,9 @@ export const changeClaims = ofLive({
     truth.will((then) =>
       then.replicas.some(({ storeId, last }) => !truth.atRequest.replica(storeId) && last >= truth.newest),
     ),
+  'live.step.send-snapshot': ({ node }, truth) =>
+    truth.isPausedAt('raft.send', node) &&
+    truth.will((then) => then.sent(node).some(({ raft }) => raft.type === 'InstallSnapshot')),
   'live.step.hand-over': ({ node }, truth) =>
     truth.leads(node) && truth.will((then) => then.leader !== undefined && !then.leads(node)),
   'live.step.take-over': ({ node }, truth) => !truth.leads(node) && nextLeader(truth, node),
@@ -133,6 +136,7 @@ export const changeClaims = ofLive({
   'live.step.finish-change': (_said, truth) => hasEffect(truth) && truth.will((then) => then.isDone),
 
   'live.why.catch-up.text': (_said, truth) => truth.voters.every((id) => truth.atRequest.voters.includes(id)),
+  'live.why.send-snapshot.text': (_said, truth) => (truth.leader?.first ?? 0) > 1,
   'live.why.take-over.text': (_said, truth) =>
     truth.replicas.some(
       ({ storeId, last }) => !truth.leads(storeId) && nextLeader(truth, storeId) && last === truth.newest,

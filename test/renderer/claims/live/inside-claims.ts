@@ -83,7 +83,7 @@ export const insideClaims = ofLive({
   'inside.more': atLastRefresh((said, truth) =>
     [MOST_LISTED, MOST_LISTED - 1].some((listed) => isCount(said, truth, Number(said['count']) + listed)),
   ),
-  'inside.leads': atLastRefresh(inRegion(({ store }, truth) => truth.replica(store)?.role === 'StateLeader')),
+  'inside.leads': atLastRefresh(inRegion(({ store }, truth) => truth.replica(store)?.role === 'leader')),
   'inside.logEnd': atLastRefresh(inRegion(({ store, index }, truth) => truth.replica(store)?.last === index)),
   'inside.server': ({ store, id }, truth) => idOf(store) === Number(id) && truth.isRunning(store),
   'inside.recordEpoch': atLastRefresh(hasRecord),
@@ -110,7 +110,7 @@ export const insideClaims = ofLive({
   'inside.did.appended': inRegion(({ store, index }, truth) => (truth.replica(store)?.last ?? 0) >= Number(index)),
   'inside.did.synced': inRegion(({ store, index }, truth) => truth.hasSaved(store, Number(index))),
   'inside.did.confirmed': inRegion(({ store, peer, index }, truth) =>
-    truth.sent(store, peer).some(({ raft }) => raft.type === 'MsgAppResp' && raft.index >= Number(index)),
+    truth.sent(store, peer).some(({ raft }) => raft.type === 'AppendEntriesReply' && raft.index >= Number(index)),
   ),
   'inside.did.committed': inRegion(({ index }, truth) => truth.hasMajority((id) => truth.hasSaved(id, Number(index)))),
   'inside.did.tookEntry': inRegion(

@@ -62,7 +62,7 @@ const isConfirmed = (truth: Truth, action: string) =>
 const hasBegun = (truth: Truth, action: string) => truth.actions.some(({ text }) => text === action)
 const votesFor = (truth: Truth, store: string, candidate: string) =>
   truth.replica(store)?.votedFor === idOf(candidate) && truth.replica(store)?.term === truth.replica(candidate)?.term
-const isAsking = (truth: Truth, store: string) => /Candidate/.test(truth.replica(store)?.role ?? '')
+const isAsking = (truth: Truth, store: string) => /candidate/.test(truth.replica(store)?.role ?? '')
 /** Its refusal may leave after the cursor. */
 const refuses = ({ run, regionId }: Truth, store: string, candidate: string) =>
   run.messages.some(
@@ -71,7 +71,7 @@ const refuses = ({ run, regionId }: Truth, store: string, candidate: string) =>
       from === idOf(store) &&
       to === idOf(candidate) &&
       /Vote/.test(raft.type) &&
-      raft.reject,
+      raft.isRefusal,
   )
 
 const ADA = 'put people/ada Lovelace'
@@ -110,10 +110,7 @@ export const labLessonClaims: Readonly<Record<string, LessonClaims<LabStop>>> = 
   },
   'two-candidates': {
     'The leader of this simulated': (_named, truth) =>
-      truth.replica('S1')?.role === 'StateLeader' &&
-      isDown(truth, 'S1') &&
-      !isAsking(truth, 'S2') &&
-      !isAsking(truth, 'S3'),
+      truth.replica('S1')?.role === 'leader' && isDown(truth, 'S1') && !isAsking(truth, 'S2') && !isAsking(truth, 'S3'),
     'S2 and S3 noticed': (_named, truth) =>
       votesFor(truth, 'S2', 'S2') && votesFor(truth, 'S3', 'S3') && truth.leader === undefined,
     'This is called': (_named, truth) =>
@@ -127,7 +124,7 @@ export const labLessonClaims: Readonly<Record<string, LessonClaims<LabStop>>> = 
     'In this branch': (_named, truth) =>
       leads(truth, 'S3', (truth.replica('S1')?.term ?? 0) + 1) &&
       votesFor(truth, 'S2', 'S3') &&
-      !truth.ever('S2', ({ role, term }) => /Candidate/.test(role) && term >= (truth.replica('S1')?.term ?? 0)),
+      !truth.ever('S2', ({ role, term }) => /candidate/.test(role) && term >= (truth.replica('S1')?.term ?? 0)),
     'A split vote costs': EXPLAINS,
   },
   'who-can-win': {
@@ -169,17 +166,17 @@ export const labLessonClaims: Readonly<Record<string, LessonClaims<LabStop>>> = 
       !has(truth, 'S2', 'Paris') &&
       !has(truth, 'S3', 'Paris'),
     'S1 led again': (_named, truth) =>
-      truth.replica('S1')?.role === 'StateLeader' &&
+      truth.replica('S1')?.role === 'leader' &&
       truth.replica('S1')?.term === 5 &&
       isDown(truth, 'S1') &&
       ['S1', 'S2'].every((store) => entryOf(truth, store, 'Paris')?.term === 3 && isOnDisk(truth, store, 'Paris')),
     'S3 was down': (_named, truth) =>
       isDown(truth, 'S3') &&
-      truth.ever('S3', ({ role, term }) => role === 'StateLeader' && term === 4) &&
+      truth.ever('S3', ({ role, term }) => role === 'leader' && term === 4) &&
       truth.entry('S3', entryOf(truth, 'S1', 'Paris')?.index ?? 0)?.term === 4,
     'Yes, if S3 wins': (_named, truth) => truth.later((then) => leads(then, 'S3') && !has(then, 'S2', 'Paris')),
     'The last entry of S3': (_named, truth) => lastTerm(truth, 'S3') === 4 && lastTerm(truth, 'S2') === 3,
-    'S3 starts again': (_named, truth) => truth.next('S3', ({ role }) => role === 'StateCandidate') !== undefined,
+    'S3 starts again': (_named, truth) => truth.next('S3', ({ role }) => role === 'candidate') !== undefined,
     'Let S3 win': (_named, truth) => truth.later((then) => leads(then, 'S3')),
     'S3 leads, and all': (_named, truth) =>
       leads(truth, 'S3') &&

@@ -21,8 +21,7 @@ const is = (truth: LiveTruth, store: Store, state: string) => truth.node(store)?
 const isUnknown = (truth: LiveTruth) => truth.request?.error === 'CLIENT_OUTCOME_UNKNOWN'
 const hasRead = (truth: LiveTruth, value: string) => truth.isDone && truth.calls.at(-1)?.end?.value === value
 const leads = ({ leader }: Named, truth: LiveTruth) => truth.leads(leader)
-const follows = (truth: LiveTruth, store: Store) =>
-  truth.isRunning(store) && truth.replica(store)?.role === 'StateFollower'
+const follows = (truth: LiveTruth, store: Store) => truth.isRunning(store) && truth.replica(store)?.role === 'follower'
 const reads = (truth: LiveTruth, rows: Readonly<Record<string, number>>) =>
   Object.entries(rows).every(([row, value]) => truth.read(row) === String(value))
 /** At the moment when the client of the request gets its result. */
@@ -40,7 +39,7 @@ const endsWithAda = (truth: LiveTruth, store: Store) => truth.replica(store)?.la
 const firstEntries = (truth: LiveTruth, store: Store, after: number) =>
   truth
     .at(Infinity)
-    .received(store, 'MsgApp')
+    .received(store, 'AppendEntries')
     .flatMap(({ arrivedAt, raft }) =>
       arrivedAt > after && Number.isFinite(arrivedAt) ? (raft.entries[0]?.index ?? []) : [],
     )
@@ -55,7 +54,7 @@ const wasRefusedForVersion = (truth: LiveTruth) =>
 const copiesNoRows = (truth: LiveTruth) =>
   truth.run.messages.every(
     ({ sentAt, raft }) =>
-      sentAt < truth.event || (raft.type !== 'MsgSnap' && raft.entries.every(({ kind }) => kind !== 'put')),
+      sentAt < truth.event || (raft.type !== 'InstallSnapshot' && raft.entries.every(({ kind }) => kind !== 'put')),
   )
 const isVoter = (truth: LiveTruth, store: Store) => truth.voters.includes(idOf(store))
 /** Its rows may have come in a snapshot. */

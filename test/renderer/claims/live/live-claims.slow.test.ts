@@ -32,7 +32,7 @@ const notShown = [
   ...['create-others', 'delete-others'].map((name) => `live.step.${name}`),
   // A rare order of messages in a vote.
   ...['event.electionLost', 'whyVote.lost.title', 'whyVote.lost.text'].map((name) => `live.${name}`),
-  ...['event.refused.old-term', 'ballot.old-term', 'ballot.already-voted'].map((name) => `live.${name}`),
+  'live.ballot.already-voted',
   // Live shows a deleted table for longer than the claims allow, until its next overview.
   'live.tableGone',
   // The only store fails or refuses during a step, or a read or a delete gets no answer.

@@ -68,9 +68,7 @@ export class LiveTruth extends Truth {
     const [key, value] = Object.entries(call?.rows ?? {})[0] ?? []
     return (
       appended ??
-      (key === undefined || index !== last || role !== 'StateLeader'
-        ? undefined
-        : { index, term, kind: 'put', key, value })
+      (key === undefined || index !== last || role !== 'leader' ? undefined : { index, term, kind: 'put', key, value })
     )
   }
 

@@ -43,7 +43,7 @@ function calls(truth: LiveTruth, row: unknown, method: RegExp): boolean {
 /** Other labels have the claims of their headlines. */
 export const barClaims = ofLive({
   'momentBar.vote': (_said, truth) =>
-    truth.will((then) => then.replicas.some(({ role }) => /Candidate/.test(role)), 1_000),
+    truth.will((then) => then.replicas.some(({ role }) => /candidate/.test(role)), 1_000),
   'momentBar.read': ({ row }, truth) => calls(truth, row, /Get$/),
   'momentBar.write': ({ row }, truth) => calls(truth, row, /Put|CompareAndSet|Prewrite/),
   'momentBar.delete': ({ row }, truth) => calls(truth, row, /Delete|Prewrite/),

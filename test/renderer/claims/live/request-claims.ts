@@ -10,7 +10,7 @@ const waitsFor = (truth: LiveTruth, node: unknown) =>
   lastCall(truth)?.end === undefined && lastCall(truth)?.storeId === idOf(node)
 const isRead = (truth: LiveTruth) => /Get$/.test(lastCall(truth)?.method ?? '')
 const isSafe = (truth: LiveTruth) => truth.hasMajority((id) => truth.hasSaved(id))
-const follows = (truth: LiveTruth, node: unknown) => truth.replica(node)?.role === 'StateFollower'
+const follows = (truth: LiveTruth, node: unknown) => truth.replica(node)?.role === 'follower'
 const hasRaft = (truth: LiveTruth) => truth.replicas.length > 0
 const rowsOf = (truth: LiveTruth) => [...new Set(truth.calls.flatMap(({ rows }) => Object.keys(rows)))]
 

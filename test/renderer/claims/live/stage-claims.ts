@@ -100,7 +100,7 @@ export const stageClaims = ofLive({
   },
   'lab.on.lead': (said, truth) => waits(said, truth) && truth.will((then) => then.leads(said['receiver'])),
   'lab.on.snapshot': (said, truth) =>
-    waits(said, truth) && truth.will((then) => then.received(said['receiver'], 'MsgSnap').length > 0),
+    waits(said, truth) && truth.will((then) => then.received(said['receiver'], 'InstallSnapshot').length > 0),
   'live.message.entry': carries,
   'live.message.entries': (said, truth) =>
     waits(said, truth) && truth.leads(said['sender']) && !truth.hasSaved(said['receiver']),

@@ -3,8 +3,8 @@ import { idOf } from '../truth'
 import type { LiveClaim, LiveTruth } from './live-truth'
 import { isAbout, ofLive } from './live-truth'
 
-const REQUESTS = ['MsgVote', 'MsgPreVote']
-const ANSWERS = ['MsgVoteResp', 'MsgPreVoteResp']
+const REQUESTS = ['RequestVote', 'PreVote']
+const ANSWERS = ['RequestVoteReply', 'PreVoteReply']
 /** A store sends a vote, or a request for one, once it is on disk. */
 const SAVING_MS = 20
 /** Silence begins with the last heartbeat, which is not in the truth. */
@@ -29,17 +29,17 @@ function ballotOf(said: Said, truth: LiveTruth) {
   const before = truth.at(request.arrivedAt - 1)
   const state = before.replica(voter)
   if (state === undefined) return undefined
-  const { index, logTerm, term } = request.raft
-  const lastTerm = before.entry(voter, state.last)?.term ?? logTerm
+  const { index, lastLogTerm, term } = request.raft
+  const lastTerm = before.entry(voter, state.last)?.term ?? lastLogTerm
   return {
-    isGranted: answer?.raft.reject === false,
+    isGranted: answer?.raft.isRefusal === false,
     /** Of the voter's log: above 0 if it is newer than the candidate's. */
-    order: lastTerm - logTerm || state.last - index,
+    order: lastTerm - lastLogTerm || state.last - index,
     hasVoted: state.term === term && ![0, request.from].includes(state.votedFor),
     // For an election timeout after the last message of a leader, and after its own start.
     hasLeader:
-      state.role === 'StateLeader' || before.msWithout((then) => hears(then, voter) || !then.isRunning(voter)) < 4_000,
-    isLater: state.term > term,
+      state.role === 'leader' || before.msWithout((then) => hears(then, voter) || !then.isRunning(voter)) < 4_000,
+    isLater: state.term > request.raft.senderTerm,
   }
 }
 
@@ -56,9 +56,9 @@ const hears = (truth: LiveTruth, store: unknown) =>
   truth.leader !== undefined && (truth.leads(store) || !truth.isCut(store, truth.leader.storeId))
 const asked = (truth: LiveTruth, store: unknown) => truth.sent(store).filter(({ raft }) => REQUESTS.includes(raft.type))
 const asks: LiveClaim = ({ store }, truth) => truth.will((then) => asked(then, store).length > 0, SAVING_MS)
-const isCandidate = (truth: LiveTruth, store: unknown) => /Candidate/.test(truth.replica(store)?.role ?? '')
+const isCandidate = (truth: LiveTruth, store: unknown) => /candidate/.test(truth.replica(store)?.role ?? '')
 const wasHandedOver = (truth: LiveTruth, store: unknown) =>
-  truth.received(store, 'MsgTimeoutNow').findLast(({ raft }) => raft.term + 1 >= (truth.replica(store)?.term ?? 0))
+  truth.received(store, 'TimeoutNow').findLast(({ raft }) => raft.term + 1 >= (truth.replica(store)?.term ?? 0))
 
 /** Since the last leader has lost its majority, or since it has noticed that. */
 const isLeaderlessFor = (time: unknown, truth: LiveTruth) =>
@@ -67,16 +67,16 @@ const isLeaderlessFor = (time: unknown, truth: LiveTruth) =>
   )
 
 const hasLost: LiveClaim = ({ store }, truth) =>
-  truth.ever(store, ({ role }, before) => before?.role === 'StateCandidate' && role === 'StateFollower')
+  truth.ever(store, ({ role }, before) => before?.role === 'candidate' && role === 'follower')
 const takesOver: LiveClaim = ({ store }, truth) => wasHandedOver(truth, store) !== undefined
 
 const elected = (truth: LiveTruth, { store, term }: Said, test: (then: LiveTruth) => boolean) =>
-  truth.once((then) => then.replica(store)?.term === term && then.replica(store)?.role === 'StateLeader' && test(then))
+  truth.once((then) => then.replica(store)?.term === term && then.replica(store)?.role === 'leader' && test(then))
 
 const hasWon: LiveClaim = ({ store }, truth) =>
   truth.once(
     (then) =>
-      then.replica(store)?.role === 'StateLeader' &&
+      then.replica(store)?.role === 'leader' &&
       then.hasMajority(
         (id) => then.replica(id)?.votedFor === idOf(store) && then.replica(id)?.term === then.replica(store)?.term,
       ),
@@ -84,6 +84,8 @@ const hasWon: LiveClaim = ({ store }, truth) =>
 
 /** Elections: headlines, the table of votes, envelopes, chips and explanations. */
 export const voteClaims = ofLive({
+  'live.event.stillNoLeader': ({ store }, truth) =>
+    truth.once((then) => isCandidate(then, store) && !hears(then, store)),
   'live.event.electionTimeout': ({ store, time }, truth) =>
     truth.once(
       (then) =>
@@ -115,7 +117,7 @@ export const voteClaims = ofLive({
 
   'live.votesIn': ({ store, term }, truth) =>
     truth.ever(store, (then) => then.term === term && then.votedFor === idOf(store)),
-  'live.preVotesIn': ({ store }, truth) => truth.ever(store, ({ role }) => role === 'StatePreCandidate'),
+  'live.preVotesIn': ({ store }, truth) => truth.ever(store, ({ role }) => role === 'pre-candidate'),
   'live.voteForMe': ({ sender, receiver, term }, truth) =>
     truth.will((then) => asked(then, sender).some(({ to, raft }) => to === receiver && raft.term === term), SAVING_MS),
   'live.yes': (said, truth) =>
@@ -130,7 +132,7 @@ export const voteClaims = ofLive({
       (crossed as number[]).every((id) => isGranted(id) === false)
     )
   },
-  'live.ballot.own': ({ voter }, truth) => truth.ever(voter, ({ role }) => /Candidate/.test(role)),
+  'live.ballot.own': ({ voter }, truth) => truth.ever(voter, ({ role }) => /candidate/.test(role)),
   'live.ballot.equal': ballot(({ order }) => order === 0),
   'live.ballot.older': ballot(({ order }) => order < 0),
   'live.ballot.log-behind': ballot(({ order }) => order > 0),
@@ -162,7 +164,7 @@ export const voteClaims = ofLive({
   'live.whyVote.lead.text': hasWon,
   'live.linkAction.tooSlow': ({ delay }, truth) => {
     const tries = truth.program.messages.filter(
-      ({ raft, regionId }) => raft.type === 'MsgPreVote' && regionId === truth.regionId,
+      ({ raft, regionId }) => raft.type === 'PreVote' && regionId === truth.regionId,
     )
     // A candidate that gets no answer tries again. Time that was paused does not count.
     return tries.every((first) => {

@@ -580,6 +580,20 @@ describe('lab screen', () => {
     expect(api.router.currentRoute.value.query).toMatchObject({ event: '30', see: what })
   })
 
+  it.each([
+    ['en', 'recorded by another version'],
+    ['zh-CN', '由其他版本记录'],
+  ] as const)(
+    'warns at the top in %s that a run differs from its recording, until the user closes the warning',
+    async (language, said) => {
+      view = { ...view, run: { ...view.run!, branches: [{ ...main, isDifferent: true }] } }
+      const screen = await open(language)
+      expect(screen.get('[role=status]').text()).toContain(said)
+      await screen.get('[role=status] button').trigger('click')
+      expect(screen.find('[role=status]').exists()).toBe(false)
+    },
+  )
+
   it('says why a link cannot be opened, and keeps the open run or begins with an example', async () => {
     const error = { code: 'LINK_INVALID', message: 'The link is damaged.', details: {} } as const
     api.answers.set('lab.open', () => Promise.reject(apiError(error)))

@@ -236,7 +236,7 @@ it('draws a heartbeat only when one arrives, and keeps no animation running', as
 
   await vi.advanceTimersByTimeAsync(750)
   expect([hearts(), textsOf('.asleep')]).toEqual([[], []])
-  await report(followerId, { heartbeats: 30, isAsleep: true }, 1_500)
+  await report(followerId, { heartbeats: 30, isQuiescent: true }, 1_500)
   expect([hearts(), textsOf('.asleep')]).toEqual([[], ['asleep']])
   // Its silence now has other reasons.
   const cutOff = { ...someSession(), cutLinks: [{ from: leaderId, to: followerId }] }

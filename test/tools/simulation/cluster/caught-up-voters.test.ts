@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/conf-state'
+import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/membership'
 import { CaughtUpVoters } from '../../../../src-main/tools/simulation/cluster/checks/caught-up-voters'
 import { GroupRecord } from '../../../../src-main/tools/simulation/group-record'
 
@@ -7,7 +7,7 @@ import { GroupRecord } from '../../../../src-main/tools/simulation/group-record'
 function promoteAt(index: number) {
   const group = new GroupRecord({ index: 1, term: 1 })
   const leader = group.node(1)
-  leader.confState = { ...NO_MEMBERS, voters: [1] }
+  leader.membership = { ...NO_MEMBERS, voters: [1] }
   leader.applied = index - 1
   leader.commit = 207
   group.node(2).durableLastIndex = 96

@@ -106,12 +106,12 @@ export function drawFaultMix(random: Random, nodes = random.integer(3, 7)): Faul
   const syncMs = random.pick([0.2, 2, 10])
   const tickMs = drawTick(random, settings.electionTicks, 2 * (link.maxDelayMs + syncMs))
   const sleep = random.fork('sleep')
-  const sleepAfterHeartbeats = sleep.pick([1, 2, 8])
+  const quiesceAfterHeartbeats = sleep.pick([1, 2, 8])
   return {
     nodes,
     founders,
     tickMs,
-    settings: { ...settings, sleepAfterHeartbeats, leaseMs: leaseLengthMs(settings.electionTicks, tickMs) },
+    settings: { ...settings, quiesceAfterHeartbeats, leaseMs: leaseLengthMs(settings.electionTicks, tickMs) },
     clockDrift: random.pick([0, 0, 0.001, 0.01]),
     segmentBytes: random.pick([1024, 4096, 64 * 1024]),
     flushEveryEntries: random.pick([undefined, 1, 50]),

@@ -2,12 +2,12 @@ import { assert } from '../../../../src-main/base/errors/assert'
 import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import type { Disk } from '../../../../src-main/base/env'
 import { makeDurableDirectory, parentPath } from '../../../../src-main/base/env'
-import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/conf-state'
+import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/membership'
 import type { Entry, EntryId } from '../../../../src-main/database/raft/core/model/entry'
 import type { KeyValueInput } from '../../../../src-main/tools/simulation/linearizability/models/key-value'
+import type { ApplyRequest } from '../../../../src-main/database/raft/core/model/storage'
 import type {
   AppliedState,
-  ApplyBatch,
   StateMachine,
   StateMachineSnapshot,
 } from '../../../../src-main/database/raft/node/state-machine'
@@ -34,7 +34,7 @@ interface StoredState {
   readonly pairs: ReadonlyArray<readonly [string, string]>
 }
 
-const NOTHING_APPLIED: AppliedState = { last: { index: 0, term: 0 }, confState: NO_MEMBERS }
+const NOTHING_APPLIED: AppliedState = { last: { index: 0, term: 0 }, membership: NO_MEMBERS }
 /** In characters. */
 const PIECE_LENGTH = 16 * 1024
 
@@ -83,10 +83,10 @@ export class KeyValueStateMachine implements StateMachine<KeyValueResult> {
     return this.#pairs
   }
 
-  async apply({ entries, confState }: ApplyBatch): Promise<readonly KeyValueResult[]> {
+  async apply({ entries, membership }: ApplyRequest): Promise<readonly KeyValueResult[]> {
     const results = entries.map((entry) => this.#applyEntry(entry))
     const last = entries.at(-1)
-    if (last !== undefined) this.#applied = { last: { index: last.index, term: last.term }, confState }
+    if (last !== undefined) this.#applied = { last: { index: last.index, term: last.term }, membership }
     this.#unflushedEntries += entries.length
     const { flushEveryEntries = Number.POSITIVE_INFINITY } = this.#persistence ?? {}
     if (this.#unflushedEntries >= flushEveryEntries) await this.flush()
@@ -127,7 +127,7 @@ export class KeyValueStateMachine implements StateMachine<KeyValueResult> {
   }
 
   #applyEntry(entry: Entry): KeyValueResult {
-    const hasCommand = entry.type === 'EntryNormal' && entry.data.length > 0
+    const hasCommand = entry.type === 'command' && entry.data.length > 0
     return hasCommand ? this.#execute(JSON.parse(decoder.decode(entry.data)) as KeyValueInput) : null
   }
 

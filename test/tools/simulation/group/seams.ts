@@ -1,7 +1,7 @@
 import type { Disk } from '../../../../src-main/base/env'
-import type { RaftConfig } from '../../../../src-main/database/raft/core/config'
+import type { CoreOptions } from '../../../../src-main/database/raft/core/options'
 import type { NodeId } from '../../../../src-main/database/raft/core/model/node-id'
-import type { RawNode } from '../../../../src-main/database/raft/core/raw-node'
+import type { RaftCore } from '../../../../src-main/database/raft/core/raft-core'
 import type { RaftLogStore } from '../../../../src-main/database/raft/log/raft-log-store'
 import type { StateMachine } from '../../../../src-main/database/raft/node/state-machine'
 import type { RaftTransport } from '../../../../src-main/database/raft/transport/raft-transport'
@@ -15,6 +15,6 @@ export interface Seams {
   readonly log?: (log: RaftLogStore, nodeId: NodeId) => RaftLogStore
   readonly transport?: (transport: RaftTransport) => RaftTransport
   readonly stateMachine?: <Result>(stateMachine: StateMachine<Result>) => StateMachine<Result>
-  readonly core?: (config: RaftConfig) => RawNode
+  readonly core?: (config: CoreOptions) => RaftCore
   readonly termOfLoss?: typeof termOfLoss
 }

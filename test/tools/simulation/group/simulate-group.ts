@@ -54,8 +54,6 @@ export interface SimulationReport {
 const CONVERGENCE_LIMIT_MS = 60_000
 /** For a healed group without requests to fall asleep. */
 const SLEEP_LIMIT_MS = 10_000
-/** Ends joint memberships that nodes do not leave by themselves. */
-const LEAVE_JOINT_PERIOD_MS = 200
 const LAST_READ_ATTEMPTS = 100
 
 /**
@@ -167,8 +165,8 @@ class GroupSimulation {
   readonly #replaceLeader = async (): Promise<void> => {
     const group = this.#group
     const leader = group.members.find(({ working }) => working?.node.isLeader === true)
-    if (leader?.working === undefined || leader.working.node.confState.voters.length < 3) return
-    await this.#runUntil(() => leader.working?.node.isAsleep === true, SLEEP_LIMIT_MS)
+    if (leader?.working === undefined || leader.working.node.membership.voters.length < 3) return
+    await this.#runUntil(() => leader.working?.node.isQuiescent === true, SLEEP_LIMIT_MS)
     leader.pause()
     const isReplaced = () => group.members.some((member) => member !== leader && member.working?.node.isLeader === true)
     if (!(await this.#runUntil(isReplaced, CONVERGENCE_LIMIT_MS))) {
@@ -217,11 +215,7 @@ class GroupSimulation {
 
   async #converge(when: string): Promise<void> {
     const group = this.#group
-    const leaving = group.clock.setRepeatingTimer(LEAVE_JOINT_PERIOD_MS, () => {
-      group.leaveJoint()
-    })
     const converged = await this.#runUntil(() => group.hasConverged(), CONVERGENCE_LIMIT_MS)
-    leaving.cancel()
     if (converged) return
     const states = group.members.map(
       ({ id, working }) => `${String(id)}: ${JSON.stringify(working?.node.status().raftState ?? 'down')}`,

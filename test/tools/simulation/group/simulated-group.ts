@@ -2,9 +2,8 @@ import type { SandboxError } from '../../../../src-main/base/errors/sandbox-erro
 import type { Random } from '../../../../src-main/base/env'
 import type { SimulatedClock, Simulation, SimulationEvent } from '../../../../src-main/base/env/simulated'
 import { simulatedEnv } from '../../../../src-main/base/env/simulated'
-import type { ConfState } from '../../../../src-main/database/raft/core/model/conf-state'
-import { LEAVE_JOINT } from '../../../../src-main/database/raft/core/model/conf-change'
-import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/conf-state'
+import type { Membership } from '../../../../src-main/database/raft/core/model/membership'
+import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/membership'
 import { messagesOf } from '../../../../src-main/database/raft/node/heartbeat-batches'
 import { GROUP_START } from '../../../../src-main/database/raft/node/node-recovery'
 import { InProcessNetwork } from '../../../database/raft/support/in-process-transport'
@@ -59,7 +58,7 @@ export class SimulatedGroup {
         for (const each of messagesOf(from, to, message)) this.watch.messageSent(from, to, each.message)
       }
     }
-    const founders: ConfState = { ...NO_MEMBERS, voters: ids.slice(0, mix.founders) }
+    const founders: Membership = { ...NO_MEMBERS, voters: ids.slice(0, mix.founders) }
     const parts = {
       network: this.network,
       watch: this.watch,
@@ -88,27 +87,18 @@ export class SimulatedGroup {
     for (const member of this.members) member.start()
   }
 
-  /** For one that does not end automatically. */
-  leaveJoint(): void {
-    for (const { working } of this.members) {
-      if (working?.node.isLeader !== true) continue
-      const { votersOutgoing, autoLeave } = working.node.confState
-      if (votersOutgoing.length > 0 && !autoLeave) void working.node.proposeMembershipChange(LEAVE_JOINT)
-    }
-  }
-
   get currentMembers(): readonly SimulatedMember[] {
     const leader = this.members.find(({ working }) => working?.node.isLeader === true)?.working?.node
-    return leader === undefined ? [] : this.membersOf(leader.confState)
+    return leader === undefined ? [] : this.membersOf(leader.membership)
   }
 
   /** One member leads, all others follow it, and all have applied the whole log. */
   hasConverged(): boolean {
     const leader = this.members.find(({ working }) => working?.node.isLeader === true)?.working?.node
-    if (leader === undefined || leader.confState.votersOutgoing.length > 0) return false
-    const { applied, term, confState } = leader
+    if (leader === undefined || leader.membership.oldVoters.length > 0) return false
+    const { applied, term, membership } = leader
     if (this.watch.group.node(leader.id).log?.lastIndex !== applied.index || applied.term !== term) return false
-    return this.membersOf(confState).every(({ working }) => {
+    return this.membersOf(membership).every(({ working }) => {
       if (working === undefined) return false
       const { node } = working
       return node.leader === leader.id && node.applied.index === applied.index
@@ -116,7 +106,7 @@ export class SimulatedGroup {
   }
 
   /** Includes learners. */
-  membersOf({ voters, learners }: ConfState): readonly SimulatedMember[] {
+  membersOf({ voters, learners }: Membership): readonly SimulatedMember[] {
     return this.members.filter(({ id }) => voters.includes(id) || learners.includes(id))
   }
 

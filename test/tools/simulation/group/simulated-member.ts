@@ -1,8 +1,8 @@
 import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import type { Env, Timer } from '../../../../src-main/base/env'
 import type { CrashOptions, SimulatedNode } from '../../../../src-main/base/env/simulated'
-import type { ConfState } from '../../../../src-main/database/raft/core/model/conf-state'
-import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/conf-state'
+import type { Membership } from '../../../../src-main/database/raft/core/model/membership'
+import { NO_MEMBERS } from '../../../../src-main/database/raft/core/model/membership'
 import type { NodeId } from '../../../../src-main/database/raft/core/model/node-id'
 import { SingleLog } from '../../../database/raft/log/support/single-log'
 import { HeartbeatBatches } from '../../../../src-main/database/raft/node/heartbeat-batches'
@@ -25,8 +25,8 @@ export interface MemberParts {
   readonly watch: GroupWatch
   readonly mix: FaultMix
   readonly seams: Seams
-  readonly founders: ConfState
-  readonly membersOf: (confState: ConfState) => readonly SimulatedMember[]
+  readonly founders: Membership
+  readonly membersOf: (membership: Membership) => readonly SimulatedMember[]
   /** Its process has ended. */
   readonly onFailure: (member: SimulatedMember, error: SandboxError) => void
 }
@@ -244,8 +244,7 @@ export class SimulatedMember {
     })
     ticks.add(node)
     run.ticks = run.env.clock.setRepeatingTimer(mix.tickMs, () => {
-      ticks.tick(ticks.tickNumber + 1)
-      heartbeats.flush()
+      heartbeats.collect(() => ticks.tick(ticks.tickNumber + 1))
     })
   }
 
@@ -257,7 +256,7 @@ export class SimulatedMember {
       random,
       disk,
       network,
-      voters: membersOf({ ...NO_MEMBERS, voters: watch.group.confState.voters }),
+      voters: membersOf({ ...NO_MEMBERS, voters: watch.group.membership.voters }),
     })
   }
 

@@ -1,149 +1,115 @@
-import type { RaftConfig } from '../../../../src-main/database/raft/core/config'
-import type { ConfChange } from '../../../../src-main/database/raft/core/model/conf-change'
-import type { ConfState } from '../../../../src-main/database/raft/core/model/conf-state'
-import type { Entry } from '../../../../src-main/database/raft/core/model/entry'
+import type { MessageRefusal } from '../../../../src-main/database/raft/core/errors'
+import { reachedByMajority } from '../../../../src-main/database/raft/core/model/membership'
 import type { Message } from '../../../../src-main/database/raft/core/model/message'
-import { APPEND_THREAD, APPLY_THREAD } from '../../../../src-main/database/raft/core/model/node-id'
-import { RawNode } from '../../../../src-main/database/raft/core/raw-node'
-import type { ReadState, Ready } from '../../../../src-main/database/raft/core/ready'
-import type { Refusal } from '../../../../src-main/database/raft/core/errors'
+import type { ApplyRequest } from '../../../../src-main/database/raft/core/model/storage'
+import type { CoreOptions } from '../../../../src-main/database/raft/core/options'
+import type { CoreWork, Tick } from '../../../../src-main/database/raft/core/raft-core'
+import { RaftCore } from '../../../../src-main/database/raft/core/raft-core'
+import type { PendingRead } from '../../../../src-main/database/raft/core/roles/leader'
 import type { FaultMix } from '../group/fault-mix'
 import type { Mutant } from './mutant'
 import { withDeposedLeaders, withFaults, withLeases } from './mutant'
 
-/** Replaces the messages of a Ready, including those that wait for storage. */
-function mapMessages(ready: Ready, map: (message: Message) => Message): Ready {
-  const messages = ready.messages.map((message) =>
-    message.to === APPEND_THREAD ? { ...message, responses: message.responses.map(map) } : map(message),
-  )
-  return { ...ready, messages }
+function mapMessages(work: CoreWork | undefined, map: (message: Message) => Message): CoreWork | undefined {
+  return work && { ...work, messages: work.messages.map(map) }
 }
 
-class GrantsEveryVote extends RawNode {
-  override ready(): Ready {
-    return mapMessages(super.ready(), (message) =>
-      message.type === 'MsgVoteResp' ? { ...message, reject: false } : message,
+class GrantsEveryVote extends RaftCore {
+  override takeWork(): CoreWork | undefined {
+    return mapMessages(super.takeWork(), (message) =>
+      message.type === 'RequestVoteReply' ? { ...message, voteGranted: true } : message,
     )
   }
 }
 
-class VotesForShorterLogs extends RawNode {
-  override step(message: Message): Refusal | undefined {
-    const asksForVote = message.type === 'MsgVote' || message.type === 'MsgPreVote'
-    return super.step(asksForVote ? { ...message, index: 2 ** 50, logTerm: 2 ** 50 } : message)
+class VotesForShorterLogs extends RaftCore {
+  override receive(message: Message): MessageRefusal | undefined {
+    const asksForVote = message.type === 'RequestVote' || message.type === 'PreVote'
+    return super.receive(asksForVote ? { ...message, lastLogIndex: 2 ** 50, lastLogTerm: 2 ** 50 } : message)
   }
 }
 
-class AcceptsWhatDoesNotFit extends RawNode {
-  override ready(): Ready {
-    return mapMessages(super.ready(), (message) =>
-      message.type === 'MsgAppResp' && message.reject ? { ...message, reject: false } : message,
+class AcceptsWhatDoesNotFit extends RaftCore {
+  override takeWork(): CoreWork | undefined {
+    return mapMessages(super.takeWork(), (message) =>
+      message.type === 'AppendEntriesReply' && !message.success
+        ? { ...message, success: true, matchIndex: message.prevLogIndex }
+        : message,
     )
   }
 }
 
 /** Figure 8 of the Raft paper: commits an entry of an earlier term as soon as a majority has it. */
-class CommitsEarlierTermsByCount extends RawNode {
-  override ready(): Ready {
-    const ready = super.ready()
-    if (!this.isLeader) return ready
-    const matches = [...this.memberProgress().values()].map(({ match }) => match).sort((left, right) => right - left)
-    const onMajority = matches[Math.floor(matches.length / 2)] ?? 0
-    return mapMessages(ready, (message) =>
-      message.type === 'MsgApp' ? { ...message, commit: Math.max(message.commit, onMajority) } : message,
-    )
+class CommitsEarlierTermsByCount extends RaftCore {
+  override takeWork(): CoreWork | undefined {
+    const work = super.takeWork()
+    if (!this.isLeader) return work
+    const { followers } = this.status()
+    const matchIndexOf = (voter: number): number =>
+      voter === this.id ? this.savedIndex : (followers.find(({ id }) => id === voter)?.matchIndex ?? 0)
+    const leaderCommit = Math.max(this.commitIndex, reachedByMajority(this.membership, matchIndexOf))
+    return mapMessages(work, (message) => (message.type === 'AppendEntries' ? { ...message, leaderCommit } : message))
   }
 }
 
 /** A leader applies its entries as soon as it writes them. */
-class AppliesBeforeCommit extends RawNode {
-  #handedOut: number
-
-  constructor(config: RaftConfig) {
-    super(config)
-    this.#handedOut = config.appliedIndex ?? 0
-  }
-
-  override ready(): Ready {
-    const ready = super.ready()
-    const messages = ready.messages.map((message) =>
-      message.to === APPLY_THREAD ? this.#withoutEarlier(message) : message,
-    )
-    const { entries } = ready
-    const order = ready.messages.find(({ to }) => to === APPEND_THREAD)
-    const isNext = entries[0]?.index === this.#handedOut + 1 && entries.every(({ type }) => type === 'EntryNormal')
-    if (!this.isLeader || !isNext || order === undefined) return { ...ready, messages }
-    this.#handedOut = entries.at(-1)?.index ?? this.#handedOut
-    return { ...ready, messages: [...messages, { ...order, type: 'MsgStorageApply', to: APPLY_THREAD, responses: [] }] }
-  }
-
-  #withoutEarlier(message: Message): Message {
-    const entries = message.entries.filter((entry: Entry) => entry.index > this.#handedOut)
-    this.#handedOut = entries.at(-1)?.index ?? this.#handedOut
-    return { ...message, entries }
+class AppliesBeforeCommit extends RaftCore {
+  override takeWork(): CoreWork | undefined {
+    const work = super.takeWork()
+    const entries = work?.save?.entries ?? []
+    const isNext = entries[0]?.index === this.lastApplied + 1 && entries.every(({ type }) => type === 'command')
+    return work && this.isLeader && isNext ? { ...work, apply: { entries, membership: this.membership } } : work
   }
 }
 
 /** A leader answers reads without confirming its leadership. */
-class ReadsWithoutAsking extends RawNode {
-  #readStates: ReadState[] = []
-
-  override readIndex(context: Uint8Array): void {
-    if (this.isLeader) this.#readStates.push({ context, index: this.status().log.committedIndex })
-    else super.readIndex(context)
-  }
-
-  override hasReady(): boolean {
-    return this.#readStates.length > 0 || super.hasReady()
-  }
-
-  override ready(): Ready {
-    const ready = super.ready()
-    const readStates = [...ready.readStates, ...this.#readStates]
-    this.#readStates = []
-    return { ...ready, readStates }
+class ReadsWithoutAsking extends RaftCore {
+  override isConfirmed({ term }: PendingRead): boolean {
+    return this.isLeader && term === this.term
   }
 }
 
 /** A leader's clock runs four times slower, so that its lease outlasts the others' promises. */
-class CountsLeaseSlowly extends RawNode {
-  override leaseTimeIs(timeMs: number): void {
-    super.leaseTimeIs(Math.ceil(timeMs / 4))
+class CountsLeaseSlowly extends RaftCore {
+  constructor(options: CoreOptions) {
+    super({ ...options, settings: { ...options.settings, leaseMs: 4 * options.settings.leaseMs } })
   }
 }
 
-/** A leader measures its lease in ticks, which do not advance while the process is paused. */
-class CountsLeaseInTicks extends RawNode {
-  constructor(config: RaftConfig) {
-    super({ ...config, leaseMs: undefined })
+/** A leader measures its lease by its last tick, and ticks do not advance while the process is paused. */
+class CountsLeaseInTicks extends RaftCore {
+  #lastTickMs = 0
+
+  override tick(tick: Tick): boolean {
+    this.#lastTickMs = tick.nowMs
+    return super.tick(tick)
+  }
+
+  override readOnLease(): number | undefined {
+    return super.readOnLease(this.#lastTickMs)
   }
 }
 
 /** Reports a new membership as applied, but continues with the initial one. */
-class KeepsOldMembership extends RawNode {
-  readonly #informed: RawNode
-
-  constructor(config: RaftConfig) {
-    super(config)
-    this.#informed = new RawNode(config)
-  }
-
-  override applyConfChange(change: ConfChange, index: number): ConfState | undefined {
-    return this.#informed.applyConfChange(change, index)
+class KeepsOldMembership extends RaftCore {
+  override applied(request: ApplyRequest): void {
+    super.applied(Object.assign(request, { membership: this.membership }))
   }
 }
 
-class NeverAsksForVotes extends RawNode {
-  override ready(): Ready {
-    const ready = super.ready()
-    return { ...ready, messages: ready.messages.filter(({ type }) => type !== 'MsgVote' && type !== 'MsgPreVote') }
+class NeverAsksForVotes extends RaftCore {
+  override takeWork(): CoreWork | undefined {
+    const work = super.takeWork()
+    return (
+      work && { ...work, messages: work.messages.filter(({ type }) => type !== 'RequestVote' && type !== 'PreVote') }
+    )
   }
 }
 
 const withCore = (
   name: string,
   caughtBy: readonly string[],
-  core: new (config: RaftConfig) => RawNode,
+  core: new (config: CoreOptions) => RaftCore,
   mix: (mix: FaultMix) => FaultMix = (drawn) => drawn,
 ): Mutant => ({ name, caughtBy, seams: () => ({ core: (config) => new core(config), mix }) })
 

@@ -21,8 +21,9 @@ function altering(transport: RaftTransport, alter: (message: Message) => Message
 function bitFlips(): (message: Message) => Message {
   let count = 0
   return (message) => {
+    if (message.type !== 'AppendEntries') return message
     const last = message.entries.at(-1)
-    if (last === undefined || last.type !== 'EntryNormal' || last.data.length === 0) return message
+    if (last === undefined || last.type !== 'command' || last.data.length === 0) return message
     count += 1
     if (count % 20 !== 0) return message
     const data = last.data.slice()
@@ -33,7 +34,9 @@ function bitFlips(): (message: Message) => Message {
 
 /** Acknowledges one entry too many. */
 function oneMore(message: Message): Message {
-  return message.type === 'MsgAppResp' && !message.reject ? { ...message, index: message.index + 1 } : message
+  return message.type === 'AppendEntriesReply' && message.success
+    ? { ...message, matchIndex: message.matchIndex + 1 }
+    : message
 }
 
 export const networkMutants: readonly Mutant[] = [

@@ -1,6 +1,6 @@
 import type { Disk, DiskFile, OpenOptions } from '../../../../src-main/base/env'
+import type { ApplyRequest } from '../../../../src-main/database/raft/core/model/storage'
 import type {
-  ApplyBatch,
   AppliedState,
   StateMachine,
   StateMachineSnapshot,
@@ -44,7 +44,7 @@ class ForwardingStateMachine<Result> implements StateMachine<Result> {
     return this.#inner.applied
   }
 
-  apply(batch: ApplyBatch): Promise<readonly Result[]> {
+  apply(batch: ApplyRequest): Promise<readonly Result[]> {
     return this.#inner.apply(batch)
   }
 
@@ -61,10 +61,10 @@ class ForwardingStateMachine<Result> implements StateMachine<Result> {
 class SkipsCommands<Result> extends ForwardingStateMachine<Result> {
   #applied = 0
 
-  override apply(batch: ApplyBatch): Promise<readonly Result[]> {
+  override apply(batch: ApplyRequest): Promise<readonly Result[]> {
     const entries = batch.entries.map((entry) => {
       this.#applied += 1
-      return this.#applied % 20 === 0 && entry.type === 'EntryNormal' ? { ...entry, data: NO_BYTES } : entry
+      return this.#applied % 20 === 0 && entry.type === 'command' ? { ...entry, data: NO_BYTES } : entry
     })
     return super.apply({ ...batch, entries })
   }

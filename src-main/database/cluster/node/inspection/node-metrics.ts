@@ -91,7 +91,7 @@ export class NodeMetrics {
       logs.add(node.id, lastIndex)
       if (!node.isLeader) continue
       led.set(node.regionId, this.#countCommitted(node))
-      const { voters, learners } = node.confState
+      const { voters, learners } = node.membership
       for (const id of [...voters, ...learners]) ledLogs.add(id, lastIndex)
     }
     this.#led = led

@@ -180,7 +180,7 @@ export function entryMessage(node: ManagedNode, entry: Entry, maxBytes: number):
 }
 
 export function describeEntry({ index, term, type, data }: Entry, maxBytes: number): EntryMessage {
-  const kind = type !== 'EntryNormal' ? EntryKind.CONF_CHANGE : data.length === 0 ? EntryKind.EMPTY : EntryKind.NORMAL
+  const kind = type !== 'command' ? EntryKind.CONF_CHANGE : data.length === 0 ? EntryKind.EMPTY : EntryKind.NORMAL
   return {
     index,
     term,

@@ -1,11 +1,11 @@
 import { nodeOfMember } from '../../../model/member-id'
-import type { RaftStatus } from '../../../raft/core/status'
+import type { RaftStatus } from '../../../raft/core/model/status'
 
 /** A replica as users see it, with stores instead of members. */
 export function replicaState(status: RaftStatus) {
-  const { id, term, leader, vote, log, votes, members } = status
+  const { term, leader, vote, log, votes, followers, role, isLearner } = status
   return {
-    role: roleOf(status),
+    role: isLearner ? ('learner' as const) : role,
     term,
     leaderId: nodeOfMember(leader),
     votedFor: nodeOfMember(vote),
@@ -15,22 +15,7 @@ export function replicaState(status: RaftStatus) {
     savedIndex: log.savedIndex,
     committedIndex: log.committedIndex,
     appliedIndex: log.appliedIndex,
-    followers: members
-      .filter((member) => member.id !== id)
-      .map((member) => ({ storeId: nodeOfMember(member.id), savedIndex: member.match })),
-  }
-}
-
-function roleOf({ role, isLearner }: RaftStatus): 'leader' | 'candidate' | 'pre-candidate' | 'follower' | 'learner' {
-  switch (role) {
-    case 'StateLeader':
-      return 'leader'
-    case 'StateCandidate':
-      return 'candidate'
-    case 'StatePreCandidate':
-      return 'pre-candidate'
-    case 'StateFollower':
-      return isLearner ? 'learner' : 'follower'
+    followers: followers.map(({ id, matchIndex }) => ({ storeId: nodeOfMember(id), savedIndex: matchIndex })),
   }
 }
 

@@ -3,7 +3,7 @@ import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
 import { compareBytes, noBytes } from '../../../../base/bytes/bytes'
 import { SerialQueue } from '../../../../base/queues'
 import type { Clock, Timer } from '../../../../base/env'
-import type { RaftStatus } from '../../../raft/core/status'
+import type { RaftStatus } from '../../../raft/core/model/status'
 import type { ManagedNode, RaftNodeManager } from '../../../raft/node/raft-node-manager'
 import type { ByteStream } from '../../../rpc/byte-stream'
 import type { ReplicaMomentSchema } from '../../../rpc/generated/sandbox/inspection_pb'
@@ -145,13 +145,13 @@ class ReplicaWatch {
     const index = state.role === 'leader' ? indexes?.summaryOf(this.#regionId) : undefined
     return {
       atMs: clock.wallTimeMs(),
-      silentMs: state.role === 'leader' ? 0 : Math.round(status.electionElapsed * tickMs),
+      silentMs: state.role === 'leader' ? 0 : Math.round(status.waitedTicks * tickMs),
       state: {
         ...state,
         votes: [...state.votes],
         followers: [...state.followers],
         heartbeats: raftManager.find(this.#regionId)?.heartbeats ?? 0,
-        isAsleep: status.isAsleep,
+        isQuiescent: status.isQuiescent,
         ...(index && { index: JSON.stringify(index) }),
       },
     }

@@ -1,53 +1,37 @@
-/** Command, change of one member, and change that may be joint. */
-export const entryTypes = ['EntryNormal', 'EntryConfChange', 'EntryConfChangeV2'] as const
-export type EntryType = (typeof entryTypes)[number]
-
-/** A log entry. Immutable: the same object can be in the log, in messages and in a Ready. */
-export interface Entry {
-  /** The term of the leader that appended it; 0 in a proposal. */
-  readonly term: number
-  /** Position in the log, from 1; 0 in a proposal. */
+/** Identifies an entry. Two logs with the same index and term are identical up to there (§5.3). */
+export interface EntryId {
   readonly index: number
+  readonly term: number
+}
+
+/** A `command` is for the state machine, and does nothing if it is empty. A `membership` entry changes the group. */
+export type EntryType = 'command' | 'membership'
+
+/** One item of the log. */
+export interface Entry extends EntryId {
   readonly type: EntryType
-  /** Empty for the first entry of a new leader. Must not change after it was passed in. */
   readonly data: Uint8Array
 }
 
-/** Identifies an entry: two logs with the same (term, index) have the same entries up to it. */
-export interface EntryId {
-  readonly term: number
-  readonly index: number
-}
+/** The data of an empty entry. */
+export const NO_BYTES: Uint8Array = new Uint8Array(0)
 
-export const NO_BYTES = new Uint8Array(0)
-
-export const NO_ENTRIES: readonly Entry[] = Object.freeze([])
-
-export const NO_LIMIT = Number.POSITIVE_INFINITY
-
-/** Bytes of an entry besides its data when stored or sent: term, index, type, lengths and checksums. */
+/** This allowance for index, term and type makes a limit in bytes also limit a batch of empty entries. */
 const ENTRY_OVERHEAD_BYTES = 32
 
-export function entriesSize(entries: readonly Entry[]): number {
+/** Returns the longest start of `entries[start, end)` that fits into `maxBytes`. The first entry always fits. */
+export function takeBatch(entries: readonly Entry[], start: number, end: number, maxBytes: number): Entry[] {
   let bytes = 0
-  for (const entry of entries) bytes += entry.data.length + ENTRY_OVERHEAD_BYTES
-  return bytes
-}
-
-/** The bytes that proposers put into entries. Entries without data count nothing, so that they are never refused. */
-export function payloadSize(entries: readonly Entry[]): number {
-  let bytes = 0
-  for (const entry of entries) bytes += entry.data.length
-  return bytes
-}
-
-/** How many of `entries[from..to)` fit into `maxBytes`; at least one, so that a large entry makes progress. */
-export function countWithinSize(entries: readonly Entry[], from: number, to: number, maxBytes: number): number {
-  if (maxBytes === NO_LIMIT) return to - from
-  let bytes = 0
-  for (let position = from; position < to; position += 1) {
-    bytes += (entries[position]?.data.length ?? 0) + ENTRY_OVERHEAD_BYTES
-    if (bytes > maxBytes && position > from) return position - from
+  for (let position = start; position < end; position++) {
+    bytes += ENTRY_OVERHEAD_BYTES + (entries[position]?.data.length ?? 0)
+    if (bytes > maxBytes && position > start) return entries.slice(start, position)
   }
-  return to - from
+  return entries.slice(start, end)
+}
+
+/** Returns the total length of the entries' data. */
+export function dataBytesOf(entries: readonly Entry[]): number {
+  let bytes = 0
+  for (const { data } of entries) bytes += data.length
+  return bytes
 }

@@ -37,3 +37,18 @@ export type RaftEvent =
   | { readonly kind: 'entries-replaced'; readonly from: number; readonly to: number }
   /** A snapshot replaced the log up to `index`. */
   | { readonly kind: 'snapshot-installed'; readonly index: number }
+
+/** A rule for races or repairs has taken effect. Simulations count these events, to show what they have tried. */
+export interface RareCaseEvent {
+  readonly kind: 'rare-case'
+  readonly name:
+    | 'campaign-postponed'
+    | 'commit-learned-from-voter'
+    | 'consistency-check-failed'
+    | 'joint-consensus-ending'
+    | 'promise-kept'
+    | 'resumed-after-snapshot'
+    | 'saved-in-later-term'
+    | 'snapshot-needed'
+    | 'transfer-timed-out'
+}

@@ -1,133 +1,116 @@
+// The RPCs of the paper's figures 2 and 13, and those that the thesis adds. A request and its reply travel as separate
+// messages, so a reply says what it refers to.
+
 import type { Entry } from './entry'
-import { NO_BYTES, NO_ENTRIES } from './entry'
 import type { NodeId } from './node-id'
-import { NO_NODE } from './node-id'
 import type { Snapshot } from './snapshot'
 
-/** Every type of message. The names are those of the transcripts. */
-export const messageTypes = [
-  'MsgHup',
-  'MsgBeat',
-  'MsgProp',
-  'MsgApp',
-  'MsgAppResp',
-  'MsgVote',
-  'MsgVoteResp',
-  'MsgSnap',
-  'MsgHeartbeat',
-  'MsgHeartbeatResp',
-  'MsgUnreachable',
-  'MsgSnapStatus',
-  'MsgCheckQuorum',
-  'MsgTransferLeader',
-  'MsgTimeoutNow',
-  'MsgReadIndex',
-  'MsgReadIndexResp',
-  'MsgPreVote',
-  'MsgPreVoteResp',
-  'MsgStorageAppend',
-  'MsgStorageAppendResp',
-  'MsgStorageApply',
-  'MsgStorageApplyResp',
-  'MsgForgetLeader',
-] as const
-export type MessageType = (typeof messageTypes)[number]
-
-const knownTypes: ReadonlySet<string> = new Set(messageTypes)
-
-const localTypes: ReadonlySet<MessageType> = new Set<MessageType>([
-  'MsgHup',
-  'MsgBeat',
-  'MsgUnreachable',
-  'MsgSnapStatus',
-  'MsgCheckQuorum',
-  'MsgForgetLeader',
-  'MsgStorageAppend',
-  'MsgStorageAppendResp',
-  'MsgStorageApply',
-  'MsgStorageApplyResp',
-])
-
-const responseTypes: ReadonlySet<MessageType> = new Set<MessageType>([
-  'MsgAppResp',
-  'MsgVoteResp',
-  'MsgHeartbeatResp',
-  'MsgReadIndexResp',
-  'MsgPreVoteResp',
-  'MsgStorageAppendResp',
-  'MsgStorageApplyResp',
-])
-
-export function isMessageType(type: string): type is MessageType {
-  return knownTypes.has(type)
-}
-
-/** Whether messages of the type never cross the network. */
-export function isLocalMessage(type: MessageType): boolean {
-  return localTypes.has(type)
-}
-
-/** Whether messages of the type answer a request, so that only members may send them. */
-export function isResponseMessage(type: MessageType): boolean {
-  return responseTypes.has(type)
-}
-
-/**
- * A message between members, or between a node and its storage threads. All types have the same fields, which keeps
- * handling fast; unused fields are zero or empty. Immutable once sent: a simulation may queue or duplicate the same
- * object.
- */
-export interface Message {
-  readonly type: MessageType
-  readonly to: NodeId
+interface Envelope {
+  /** The sender, which the paper calls `candidateId` or `leaderId`. */
   readonly from: NodeId
-  /** The sender's term; 0 in proposals, reads and storage messages. MsgPreVote: the planned term. */
+  readonly to: NodeId
+  /** The sender's current term. */
   readonly term: number
-  /** The term at `index`. Rejected appends: at `rejectHint`. Votes with a commit index: there. */
-  readonly logTerm: number
-  /** MsgApp: the entry before the first. Responses: the entry acknowledged or rejected. Votes: the last entry. */
-  readonly index: number
+}
+
+interface Candidacy extends Envelope {
+  readonly lastLogIndex: number
+  readonly lastLogTerm: number
+  /** The index of a membership change that the candidate does not know to be committed, or 0. */
+  readonly changeIndex: number
+}
+
+/** Asks for a vote (§5.2). */
+export interface RequestVote extends Candidacy {
+  readonly type: 'RequestVote'
+  /** Whether the leader has asked for this election, which frees the voters from their promise (thesis 4.2.3). */
+  readonly isTransfer: boolean
+}
+
+/** Asks whether the sender would get a vote in the next term (thesis 9.6). */
+export interface PreVote extends Candidacy {
+  readonly type: 'PreVote'
+}
+
+/** Answers a {@link RequestVote} or a {@link PreVote}. */
+export interface RequestVoteReply extends Envelope {
+  readonly type: 'RequestVoteReply' | 'PreVoteReply'
+  readonly voteGranted: boolean
+  /** Repeats the request's `changeIndex`. If the voter has compacted that entry, it names the last compacted one. */
+  readonly changeIndex: number
+  /** The term of the committed entry at `changeIndex`, or 0 if the voter knows none. */
+  readonly changeTerm: number
+}
+
+/** Replicates entries (§5.3). Without any, it checks the follower's log and passes on the commit index. */
+export interface AppendEntries extends Envelope {
+  readonly type: 'AppendEntries'
+  readonly prevLogIndex: number
+  readonly prevLogTerm: number
   readonly entries: readonly Entry[]
-  /**
-   * The sender's commit index, limited to what the receiver may commit. Votes: a candidate sends its own if its log
-   * has a later membership change, and the voter responds with its own if that is higher.
-   */
-  readonly commit: number
-  /** MsgStorageAppend only: the vote to store. */
-  readonly vote: NodeId
-  readonly snapshot: Snapshot | null
-  readonly reject: boolean
-  /** Rejected MsgAppResp: the highest index at which the logs may still agree. */
-  readonly rejectHint: number
-  /** MsgReadIndex(Resp): the read's token. MsgHeartbeat: the newest waiting one. MsgVote: marks a transfer. */
-  readonly context: Uint8Array
-  /** MsgHeartbeat: the leader's lease clock, 0 for none. MsgHeartbeatResp returns it: the lease starts then. */
-  readonly leaseTime: number
-  /** MsgStorageAppend and MsgStorageApply: messages to deliver, in order, when the work is done. */
-  readonly responses: readonly Message[]
+  readonly leaderCommit: number
 }
 
-export type MessageDraft = { -readonly [Field in keyof Message]: Message[Field] }
-
-const NO_MESSAGES: readonly Message[] = Object.freeze([])
-
-/** An empty message of a type; the sender fills in what the type uses. */
-export function draftMessage(type: MessageType, to: NodeId): MessageDraft {
-  return {
-    type,
-    to,
-    from: NO_NODE,
-    term: 0,
-    logTerm: 0,
-    index: 0,
-    entries: NO_ENTRIES,
-    commit: 0,
-    vote: NO_NODE,
-    snapshot: null,
-    reject: false,
-    rejectHint: 0,
-    context: NO_BYTES,
-    leaseTime: 0,
-    responses: NO_MESSAGES,
-  }
+/** Acknowledges an {@link AppendEntries} or an {@link InstallSnapshot}. */
+export interface AppendSuccess extends Envelope {
+  readonly type: 'AppendEntriesReply'
+  readonly success: true
+  /** Up to this index, the follower's log is durable and the same as the leader's. */
+  readonly matchIndex: number
 }
+
+/** Reports that the consistency check has failed, or that the leader's term is over. */
+export interface AppendFailure extends Envelope {
+  readonly type: 'AppendEntriesReply'
+  readonly success: false
+  /** Repeats the request's `prevLogIndex`. It is 0 in the reply to a request of an earlier term. */
+  readonly prevLogIndex: number
+  /** The `nextIndex` that the leader should try instead (end of §5.3). */
+  readonly retryIndex: number
+}
+
+/** Answers an {@link AppendEntries} or an {@link InstallSnapshot}. */
+export type AppendEntriesReply = AppendSuccess | AppendFailure
+
+/** Replaces the log of a follower that needs entries which the leader has compacted (§7). */
+export interface InstallSnapshot extends Envelope {
+  readonly type: 'InstallSnapshot'
+  readonly snapshot: Snapshot
+}
+
+/** Shows that the leader is alive (§5.2). Unlike an empty {@link AppendEntries}, it is answered without the disk. */
+export interface Heartbeat extends Envelope {
+  readonly type: 'Heartbeat'
+  /** The leader numbers its rounds of heartbeats from 1. */
+  readonly round: number
+  /** There is no consistency check, so this never exceeds the follower's `matchIndex`. */
+  readonly leaderCommit: number
+  /** Whether the group is idle, so that the follower may stop its election timer. */
+  readonly mayQuiesce: boolean
+}
+
+/** Answers a {@link Heartbeat}. */
+export interface HeartbeatReply extends Envelope {
+  readonly type: 'HeartbeatReply'
+  /** Repeats the heartbeat's round. It is 0 if the reply confirms nothing. */
+  readonly round: number
+  /** Whether the follower has stopped its election timer. */
+  readonly isQuiescent: boolean
+}
+
+/** Asks a follower to start an election at once, to take over the leadership (thesis 3.10). */
+export interface TimeoutNow extends Envelope {
+  readonly type: 'TimeoutNow'
+}
+
+/** A message that only a leader sends. */
+export type LeaderRequest = AppendEntries | InstallSnapshot | Heartbeat | TimeoutNow
+
+/** A message that only a candidate sends. */
+export type VoteRequest = RequestVote | PreVote
+
+/** A message between two members of a group. */
+export type Message = LeaderRequest | VoteRequest | RequestVoteReply | AppendEntriesReply | HeartbeatReply
+
+/** The name of a message, such as `AppendEntries`. */
+export type MessageType = Message['type']

@@ -1,18 +1,9 @@
-import type { ConfState } from './conf-state'
-import { NO_MEMBERS } from './conf-state'
-import { NO_BYTES } from './entry'
+import type { EntryId } from './entry'
+import type { Membership } from './membership'
 
-/** The state of the state machine after applying everything up to an index, with the membership at that point. */
-export interface Snapshot {
-  readonly index: number
-  readonly term: number
-  readonly confState: ConfState
-  /** The state, or a reference to it; the core does not read it. */
+/** The state after an entry, which replaces the log up to there (§7). `index` and `term` are those of that entry. */
+export interface Snapshot extends EntryId {
+  readonly membership: Membership
+  /** The core does not look at these bytes. Our nodes use them to identify a file. */
   readonly data: Uint8Array
-}
-
-export const EMPTY_SNAPSHOT: Snapshot = Object.freeze({ index: 0, term: 0, confState: NO_MEMBERS, data: NO_BYTES })
-
-export function isEmptySnapshot(snapshot: Snapshot): boolean {
-  return snapshot.index === 0
 }

@@ -1,7 +1,8 @@
 import { compareBytes } from '../../../../base/bytes/bytes'
 import { SandboxError } from '../../../../base/errors/sandbox-error'
 import { text } from '../../../../words/database/text'
-import type { ConfState } from '../../core/model/conf-state'
+import { fromStoredMembership, toStoredMembership } from '../../common/stored-membership'
+import type { Membership } from '../../core/model/membership'
 import type { EntryId } from '../../core/model/entry'
 import { crc32c } from '../../../../base/bytes/crc32c'
 import type { Snapshot } from '../../core/model/snapshot'
@@ -12,7 +13,7 @@ import type { AppliedState } from '../state-machine'
 export interface SnapshotHeader {
   readonly regionId: number
   readonly last: EntryId
-  readonly confState: ConfState
+  readonly membership: Membership
   readonly totalBytes: number
   /** Checksum of the last chunk, which covers all others; 0 without chunks. */
   readonly contentChecksum: number
@@ -37,8 +38,8 @@ export const CHUNK_BYTES = 64 * 1024
  * all that (u32).
  */
 export function encodeSnapshotHeader(header: SnapshotHeader): Uint8Array {
-  const lists = memberLists(header.confState)
-  const length = headerBytesFor(header.confState)
+  const lists = memberLists(header.membership)
+  const length = headerBytesFor(header.membership)
   const bytes = new Uint8Array(length)
   const view = new DataView(bytes.buffer)
   view.setUint32(0, MAGIC, true)
@@ -49,7 +50,7 @@ export function encodeSnapshotHeader(header: SnapshotHeader): Uint8Array {
   view.setBigUint64(28, BigInt(header.last.term), true)
   view.setBigUint64(36, BigInt(header.totalBytes), true)
   view.setUint32(44, header.contentChecksum, true)
-  view.setUint32(48, header.confState.autoLeave ? 1 : 0, true)
+  view.setUint32(48, toStoredMembership(header.membership).autoLeave ? 1 : 0, true)
   let position = FIXED_BYTES
   for (const ids of lists) {
     view.setUint32(position, ids.length, true)
@@ -63,8 +64,8 @@ export function encodeSnapshotHeader(header: SnapshotHeader): Uint8Array {
   return bytes
 }
 
-export function headerBytesFor(confState: ConfState): number {
-  const memberBytes = memberLists(confState).reduce((bytes, ids) => bytes + 4 + 8 * ids.length, 0)
+export function headerBytesFor(membership: Membership): number {
+  const memberBytes = memberLists(membership).reduce((bytes, ids) => bytes + 4 + 8 * ids.length, 0)
   return FIXED_BYTES + memberBytes + CHECKSUM_BYTES
 }
 
@@ -113,13 +114,12 @@ export function decodeSnapshotHeader(bytes: Uint8Array, path: string): SnapshotH
     last: { index: number(20), term: number(28) },
     totalBytes: number(36),
     contentChecksum: view.getUint32(44, true),
-    confState: {
+    membership: fromStoredMembership({
       voters: list(),
       votersOutgoing: list(),
       learners: list(),
       learnersNext: list(),
-      autoLeave: view.getUint32(48, true) === 1,
-    },
+    }),
   }
 }
 
@@ -130,13 +130,14 @@ export function damagedSnapshotFile(path: string, reason: string): SandboxError 
   })
 }
 
-function memberLists(confState: ConfState): ReadonlyArray<readonly number[]> {
-  return [confState.voters, confState.votersOutgoing, confState.learners, confState.learnersNext]
+function memberLists(membership: Membership): ReadonlyArray<readonly number[]> {
+  const { voters, votersOutgoing, learners, learnersNext } = toStoredMembership(membership)
+  return [voters, votersOutgoing, learners, learnersNext]
 }
 
 export interface StoredSnapshot {
   readonly last: EntryId
-  readonly confState: ConfState
+  readonly membership: Membership
   readonly path: string
   readonly totalBytes: number
   /** Distinguishes snapshots of the same entry. */
@@ -151,7 +152,7 @@ export function toCoreSnapshot(stored: StoredSnapshot): Snapshot {
   const view = new DataView(data.buffer)
   view.setBigUint64(0, BigInt(stored.totalBytes), true)
   view.setUint32(8, stored.checksum, true)
-  return { ...stored.last, confState: stored.confState, data }
+  return { ...stored.last, membership: stored.membership, data }
 }
 
 export function isSnapshot(stored: StoredSnapshot | undefined, snapshot: Snapshot): stored is StoredSnapshot {
@@ -184,7 +185,7 @@ export async function writeSnapshot(
   state: AsyncIterable<Uint8Array>,
   isCancelled: () => boolean,
 ): Promise<{ readonly header: SnapshotHeader; readonly encoded: Uint8Array } | undefined> {
-  const chunks = new ChunkWriter(file, headerBytesFor(applied.confState))
+  const chunks = new ChunkWriter(file, headerBytesFor(applied.membership))
   for await (const bytes of state) {
     if (isCancelled()) return undefined
     await chunks.write(bytes)
@@ -194,7 +195,7 @@ export async function writeSnapshot(
   const header: SnapshotHeader = {
     regionId,
     last: applied.last,
-    confState: applied.confState,
+    membership: applied.membership,
     totalBytes: chunks.position,
     contentChecksum: chunks.checksum,
   }

@@ -112,11 +112,11 @@ export async function describeSnapshot(disk: Disk, path: string, regionId: numbe
   const file = await disk.open(path, { mode: 'open', readOnly: true })
   try {
     const encoded = await readHeader(file)
-    const { last, confState, totalBytes, regionId: owner } = decodeSnapshotHeader(encoded, path)
+    const { last, membership, totalBytes, regionId: owner } = decodeSnapshotHeader(encoded, path)
     if (owner !== regionId)
       throw damagedSnapshotFile(path, `it belongs to region ${String(owner)}, not ${String(regionId)}`)
     if ((await file.size()) !== totalBytes) throw damagedSnapshotFile(path, 'its length does not match its header')
-    return { last, confState, totalBytes, path, checksum: checksumOf(encoded) }
+    return { last, membership, totalBytes, path, checksum: checksumOf(encoded) }
   } finally {
     await file.close()
   }

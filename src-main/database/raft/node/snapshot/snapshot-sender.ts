@@ -1,7 +1,7 @@
 import { noBytes } from '../../../../base/bytes/bytes'
 import { SandboxError } from '../../../../base/errors/sandbox-error'
 import type { DiskFile } from '../../../../base/env'
-import type { Message } from '../../core/model/message'
+import type { InstallSnapshot } from '../../core/model/message'
 import type { NodeId } from '../../core/model/node-id'
 import { nodeOfMember } from '../../../model/member-id'
 import type { PeerMessage, SnapshotProgressMessage } from '../../transport/peer-message'
@@ -15,7 +15,7 @@ interface SnapshotSenderHost {
   readonly regionId: number
   send(to: NodeId, message: PeerMessage): void
   /** Sends a message of the core. */
-  sendRaft(message: Message): void
+  sendRaft(message: InstallSnapshot): void
   reportSnapshot(to: NodeId, arrived: boolean): void
   warn(error: SandboxError): void
 }
@@ -23,8 +23,8 @@ interface SnapshotSenderHost {
 interface Sending {
   to: NodeId
   readonly snapshot: StoredSnapshot
-  /** The core's MsgSnap, sent after the file. */
-  message: Message
+  /** The core's InstallSnapshot, sent after the file. */
+  message: InstallSnapshot
   file: DiskFile | undefined
   acknowledged: number
   /** A lower number than this is a setback. */
@@ -51,7 +51,7 @@ const MAX_RESENDS = 10
 /** After more setbacks than this, the sender checks the local file for damage. */
 const MAX_SETBACKS = 3
 
-/** Sends the file in chunks, from the receiver's position on, then the core's MsgSnap to install it. */
+/** Sends the file in chunks, from the receiver's position on, then the core's InstallSnapshot to install it. */
 export class SnapshotSender {
   readonly #store: SnapshotStore
   readonly #settings: RaftSettings
@@ -69,17 +69,17 @@ export class SnapshotSender {
     return this.#sendings.size === 0
   }
 
-  begin(message: Message): void {
+  begin(message: InstallSnapshot): void {
     const { to, snapshot } = message
     const running = this.#sendings.get(nodeOfMember(to))
-    if (running !== undefined && snapshot !== null && isSnapshot(running.snapshot, snapshot)) {
+    if (running !== undefined && isSnapshot(running.snapshot, snapshot)) {
       running.message = message
       running.to = to
       return
     }
     if (running !== undefined) this.#close(running)
     const stored = this.#store.newest
-    if (snapshot === null || !isSnapshot(stored, snapshot)) {
+    if (!isSnapshot(stored, snapshot)) {
       // The core will ask again.
       this.#host.reportSnapshot(to, false)
       return

@@ -83,11 +83,11 @@ export class SnapshotStore {
       await file.close()
     }
     if (written === undefined) return undefined
-    const { last, confState, totalBytes } = written.header
+    const { last, membership, totalBytes } = written.header
     const checksum = checksumOf(written.encoded)
     return this.#changeNames(async () => {
       if (this.#newest !== undefined && this.#newest.last.index > last.index) return this.#newest
-      return this.#makeNewest(path, { last, confState, totalBytes, checksum, path: this.#pathOf(storedName(last)) })
+      return this.#makeNewest(path, { last, membership, totalBytes, checksum, path: this.#pathOf(storedName(last)) })
     })
   }
 

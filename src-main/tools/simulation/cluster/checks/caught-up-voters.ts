@@ -1,4 +1,4 @@
-import type { ConfState } from '../../../../database/raft/core/model/conf-state'
+import type { Membership } from '../../../../database/raft/core/model/membership'
 import type { NodeId } from '../../../../database/raft/core/model/node-id'
 import { text } from '../../../../words/tools/text'
 import type { GroupChecker } from '../../checkers/group-checker'
@@ -21,8 +21,8 @@ export class CaughtUpVoters implements GroupChecker {
     this.#group = group
   }
 
-  readonly membershipChanges = (node: NodeRecord, { voters }: ConfState): void => {
-    const before = node.confState.voters
+  readonly membershipChanges = (node: NodeRecord, { voters }: Membership): void => {
+    const before = node.membership.voters
     const added = before.length === 0 ? [] : voters.filter((id) => !before.includes(id) && !this.#known.has(id))
     for (const id of [...before, ...voters]) this.#known.add(id)
     for (const id of added) {

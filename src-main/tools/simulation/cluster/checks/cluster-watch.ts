@@ -179,21 +179,21 @@ export class ClusterWatch {
   /** Whether a majority of each group would still have all votes and acknowledged entries. */
   mayLoseDisk(nodeId: NodeId): boolean {
     return [...this.#groups].every(([regionId, { group }]) => {
-      const { voters, votersOutgoing } = group.confState
+      const { voters, oldVoters } = group.membership
       const isHere = (id: NodeId) => nodeOfMember(id) === nodeId
       // A group without a vote can begin again. After a split, it has data that one store must not be the last to have.
       if ([...group.nodes].every(({ term }) => term <= GROUP_START.term)) {
         const lost = voters.filter((id) => isHere(id) || this.#lostIn.has(`${String(regionId)} ${String(id)}`))
         return !this.#hasSplit(regionId) || lost.length * 2 < voters.length
       }
-      const others = [...group.nodes].filter(({ id }) => !isHere(id) && [...voters, ...votersOutgoing].includes(id))
+      const others = [...group.nodes].filter(({ id }) => !isHere(id) && [...voters, ...oldVoters].includes(id))
       const remaining = new Set(others.map(({ id }) => id).filter((id) => this.#remembers(regionId, id)))
       // A learner may already be a voter in a change that is in the log, but not committed.
       const isLost = (id: NodeId) =>
         isHere(id) || (this.#lostIn.has(`${String(regionId)} ${String(id)}`) && !this.#remembers(regionId, id))
       // A member that has not applied the last change still needs the votes of those that were removed, and may be deleted.
-      const known = [group.confState, ...others.map(({ confState }) => confState)]
-      return known.every(({ voters: present, votersOutgoing: before, learners }) =>
+      const known = [group.membership, ...others.map(({ membership }) => membership)]
+      return known.every(({ voters: present, oldVoters: before, learners }) =>
         [present, before].every((half) => {
           if (half.length === 0 || ![...half, ...learners].some(isHere)) return true
           const lost = half.filter((id) => !remaining.has(id)).length + learners.filter(isLost).length
@@ -210,7 +210,7 @@ export class ClusterWatch {
       const { group } = watch
       const terms = [...group.nodes].map(({ term }) => term)
       // A store may have accepted a replica, and lost it before it existed.
-      const members = new Set([...[...group.nodes].map(({ id }) => id), ...group.confState.voters])
+      const members = new Set([...[...group.nodes].map(({ id }) => id), ...group.membership.voters])
       for (const id of members) {
         if (nodeOfMember(id) !== nodeId) continue
         this.#lostIn.set(`${String(regionId)} ${String(id)}`, maxOf(terms, 0))
@@ -284,7 +284,7 @@ export class ClusterWatch {
           {
             name: 'leaders',
             roleChanges: ({ id }, role) => {
-              if (role === 'StateLeader') this.onRegionChange?.(regionId, nodeOfMember(id))
+              if (role === 'leader') this.onRegionChange?.(regionId, nodeOfMember(id))
             },
           },
         ],

@@ -1,7 +1,8 @@
 import type { Clock } from '../../../../base/env'
-import type { RaftConfig } from '../../../../database/raft/core/config'
+import type { CoreOptions } from '../../../../database/raft/core/options'
 import type { NodeId } from '../../../../database/raft/core/model/node-id'
-import { RawNode } from '../../../../database/raft/core/raw-node'
+import type { Tick } from '../../../../database/raft/core/raft-core'
+import { RaftCore } from '../../../../database/raft/core/raft-core'
 import { nodeOfMember } from '../../../../database/model/member-id'
 import { text } from '../../../../words/tools/text'
 import type { ReportPromise } from './promise-checks'
@@ -10,10 +11,37 @@ import type { ReportPromise } from './promise-checks'
 export const MOST_CLOCK_DRIFT = 0.04
 
 interface Member {
-  readonly core: RawNode
+  readonly core: RaftCore
   readonly isCurrent: () => boolean
   /** When the core was last given the time, by the clock of the run. */
   timeSetAtMs: number
+  /** The time that it was given, by the clock of its node. */
+  leaseTimeMs: number
+}
+
+/** A core that reports each time which its driver gives it. */
+class TimedCore extends RaftCore {
+  readonly #onTime: (nowMs: number) => void
+
+  constructor(options: CoreOptions, onTime: (nowMs: number) => void) {
+    super(options)
+    this.#onTime = onTime
+  }
+
+  override tick(tick: Tick): boolean {
+    this.#onTime(tick.nowMs)
+    return super.tick(tick)
+  }
+
+  override beginRead(nowMs: number) {
+    this.#onTime(nowMs)
+    return super.beginRead(nowMs)
+  }
+
+  override readOnLease(nowMs: number): number | undefined {
+    this.#onTime(nowMs)
+    return super.readOnLease(nowMs)
+  }
 }
 
 /** Checks that no leader of a group holds a lease once another one has been elected in a later term. */
@@ -30,17 +58,17 @@ export class OneLease {
   }
 
   /** Creates the core of a member, and observes its lease. @param clock the run's clock, which keeps going while machines sleep */
-  createCore(config: RaftConfig, clock: Pick<Clock, 'monotonicMs'>, isCurrent: () => boolean): RawNode {
-    const core = new RawNode(config)
-    const member = { core, isCurrent, timeSetAtMs: 0 }
+  createCore(options: CoreOptions, clock: Pick<Clock, 'monotonicMs'>, isCurrent: () => boolean): RaftCore {
+    const core: RaftCore = new TimedCore(options, (nowMs) => noteTime(nowMs))
+    const member = { core, isCurrent, timeSetAtMs: 0, leaseTimeMs: 0 }
     this.#clock = clock
     this.#members.set(core.id, member)
-    const leaseTimeIs = core.leaseTimeIs.bind(core)
-    core.leaseTimeIs = (timeMs) => {
+    const noteTime = (nowMs: number): void => {
+      if (!core.isLeader) return
       member.timeSetAtMs = clock.monotonicMs()
-      leaseTimeIs(timeMs)
+      member.leaseTimeMs = nowMs
       // The node is about to use or renew its lease. Its own clock may have missed some time.
-      if (core.isLeader && core.id !== this.#newest.id) this.#check(member)
+      if (core.id !== this.#newest.id) this.#check(member)
     }
     return core
   }
@@ -51,10 +79,10 @@ export class OneLease {
     for (const member of this.#members.values()) if (member.core.id !== id) this.#check(member)
   }
 
-  #check({ core, isCurrent, timeSetAtMs }: Member): void {
-    if (!isCurrent() || core.leasedReadIndex() === undefined) return
-    const { term, leaseTimeLeft } = core.status()
-    const leftMs = Math.floor(leaseTimeLeft - ((this.#clock?.monotonicMs() ?? 0) - timeSetAtMs))
+  #check({ core, isCurrent, timeSetAtMs, leaseTimeMs }: Member): void {
+    const { term, leaseEndMs } = core.status()
+    if (!isCurrent() || leaseEndMs === 0) return
+    const leftMs = Math.floor(leaseEndMs - leaseTimeMs - ((this.#clock?.monotonicMs() ?? 0) - timeSetAtMs))
     if (term >= this.#newest.term || leftMs <= 0) return
     const node = nodeOfMember(core.id)
     const later = { other: nodeOfMember(this.#newest.id), later: this.#newest.term }

@@ -83,7 +83,7 @@ export class PromiseWatch {
           createCore: (config) => leases.createCore(config, clock, isCurrent),
           observer: {
             roleChanged: ({ role }, term) => {
-              if (role === 'StateLeader' && isCurrent()) leases.elected(memberIdOf(nodeId, incarnation), term)
+              if (role === 'leader' && isCurrent()) leases.elected(memberIdOf(nodeId, incarnation), term)
             },
             applied: () => {
               if (machine instanceof MetaStateMachine) coordinators.applied(nodeId, machine)

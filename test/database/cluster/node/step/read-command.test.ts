@@ -14,7 +14,7 @@ const commands: readonly AgentCommand[] = [
     kind: 'configure',
     breakpoints: [
       {
-        ...newBreakpoint({ keys: ofStore, stage: 'raft.send', nodeId: 0, messageType: 'MsgApp' }),
+        ...newBreakpoint({ keys: ofStore, stage: 'raft.send', nodeId: 0, messageType: 'AppendEntries' }),
         breakpointId: 'breakpoint-1',
       },
       {

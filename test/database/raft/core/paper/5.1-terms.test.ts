@@ -1,45 +1,101 @@
 import { describe, expect, it } from 'vitest'
-import type { MessageType } from '../../../../../src-main/database/raft/core/model/message'
-import { Cluster, exchange } from '../support/cluster'
+import type { Message } from '../../../../../src-main/database/raft/core/model/message'
+import {
+  aCandidate,
+  ack,
+  aFollower,
+  aLeader,
+  aNewLeader,
+  appendEntries,
+  heartbeat,
+  heartbeatReply,
+  installSnapshot,
+  rejection,
+  requestVote,
+  snapshotAt,
+  timeoutNow,
+  voteReply,
+} from '../support/examples'
+import { TestGroup } from '../support/test-group'
+import { TestMember } from '../support/test-member'
 
-describe('section 5.1: terms', () => {
-  it.each<[string, (cluster: Cluster) => void]>([
-    ['follower', () => undefined],
-    ['candidate', (cluster) => cluster.raw(1).campaign()],
-    ['leader', (cluster) => cluster.campaign(1)],
-  ])('a %s that sees a higher term becomes a follower of that term', (_role, prepare) => {
-    const cluster = new Cluster([1, 2, 3], { preVote: false })
-    cluster.isolate()
-    prepare(cluster)
-    exchange(cluster.member(1), 'MsgApp', 2, { term: 7, index: 1, logTerm: 1 })
-    expect(cluster.raw(1).status()).toMatchObject({ term: 7, role: 'StateFollower', leader: 2, vote: 0 })
-  })
+const messagesOfTerm = (term: number): Message[] => [
+  requestVote({ term }),
+  requestVote({ type: 'PreVote', term }),
+  voteReply({ term }),
+  voteReply({ type: 'PreVoteReply', term }),
+  appendEntries({ term }),
+  ack(1, { term }),
+  heartbeat({ term }),
+  heartbeatReply(1, { term }),
+  installSnapshot(snapshotAt(7), { term }),
+]
 
-  it('a node keeps its term and does not respond to a request of an earlier one', () => {
-    const cluster = new Cluster([1, 2, 3], { preVote: false, checkQuorum: false })
-    for (const candidate of [1, 3, 2]) cluster.campaign(candidate)
-    const { term } = cluster.raw(3).status()
-    expect(term).toBe(3)
-    for (const type of ['MsgVote', 'MsgApp', 'MsgHeartbeat', 'MsgSnap'] satisfies MessageType[]) {
-      const snapshot = { index: 9, term: 1, confState: cluster.member(3).confState, data: new Uint8Array(0) }
-      const { sent } = exchange(cluster.member(3), type, 1, { term: 2, snapshot })
-      expect(sent).toEqual([])
+describe.each([
+  ['follower', () => aFollower({ hardState: { term: 4, vote: 3 } })],
+  ['pre-candidate', () => aCandidate({ hardState: { term: 4 }, preVote: true })],
+  ['candidate', () => aCandidate({ hardState: { term: 3 } })],
+  ['leader', () => aNewLeader({ hardState: { term: 3 } })],
+])('§5.1: a %s', (_role, inTermFour) => {
+  it('saves the later term of any message, and follows', () => {
+    for (const message of messagesOfTerm(6)) {
+      const member = inTermFour()
+      member.handle(message)
+      expect([member.core.role, member.disk.hardState.term], message.type).toEqual(['follower', 6])
     }
-    expect(cluster.raw(3).status()).toMatchObject({ term: 3, leader: 2 })
   })
 
-  it('a node with checkQuorum or preVote shows its higher term to an earlier leader, so that a stuck node can return', () => {
-    const cluster = new Cluster([1, 2, 3], { preVote: false, checkQuorum: true })
-    cluster.campaign(1)
-    cluster.isolate(3)
-    cluster.raw(3).tick()
-    for (let ticks = 0; ticks < 40; ticks += 1) cluster.raw(3).tick()
-    cluster.settle()
-    expect(cluster.raw(3).term).toBeGreaterThan(cluster.raw(1).term)
-    cluster.heal()
-    cluster.tickAll(40)
-    expect(cluster.leaders).toHaveLength(1)
-    const terms = [1, 2, 3].map((id) => cluster.raw(id).term)
-    expect(new Set(terms).size).toBe(1)
+  it('has no vote and no leader in a new term', () => {
+    const member = inTermFour()
+    member.handle(ack(0, { term: 5 }))
+    expect(member.core.status()).toMatchObject({ term: 5, vote: 0, leader: 0 })
+  })
+
+  it('is not changed by any message of an earlier term', () => {
+    const member = inTermFour().tick(3)
+    const before = member.core.status()
+    member.handle(...messagesOfTerm(3), timeoutNow({ term: 3 }))
+    expect(member.core.status()).toEqual(before)
+  })
+
+  it('shows its term to the sender of an outdated request, and confirms nothing', () => {
+    const back = { from: 1, to: 2, term: 4 }
+    const requests = [heartbeat({ round: 8 }), appendEntries({ prevLogIndex: 8, prevLogTerm: 1 }), requestVote()]
+    expect(inTermFour().handle(...requests)).toEqual([
+      heartbeatReply(0, back),
+      rejection(0, back),
+      voteReply({ ...back, voteGranted: false }),
+    ])
+  })
+})
+
+describe('§5.1: an outdated leader', () => {
+  it('takes nothing from the replies to its old requests when it leads again', () => {
+    const leader = aLeader({ hardState: { term: 3 } })
+    const read = leader.core.beginRead(0)!
+    leader.propose('a', 'b')
+    leader.run()
+    const before = leader.core.status()
+    const old = { from: 1, to: 2, term: 2 }
+    const follower = new TestMember(2, { hardState: { term: 4 } })
+    const replies = follower.handle(
+      heartbeat({ ...old, round: read.round }),
+      appendEntries({ ...old, prevLogIndex: 2 }),
+    )
+    expect(replies).toHaveLength(2)
+    expect(leader.handle(...replies)).toEqual([])
+    expect(leader.core.isConfirmed(read)).toBe(false)
+    expect(leader.core.status()).toEqual(before)
+  })
+
+  it('makes way for a member that has raised its term alone, so that the member can rejoin', () => {
+    const group = new TestGroup(3, { checkQuorum: true }).elect(1)
+    group.partition(3)
+    group.propose(1, 'a')
+    group.tick(40)
+    expect(group.at(3).core.term).toBeGreaterThan(2)
+    group.reconnect()
+    group.tick(40)
+    expect(group.at(3).commands).toEqual(['a'])
   })
 })

@@ -1,177 +1,89 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { RaftError } from '../../../../../src-main/database/raft/core/errors'
-import { Changer, checkMembership, restoreMembership } from '../../../../../src-main/database/raft/core/membership'
-import type { ConfChange, ConfChangeSingle } from '../../../../../src-main/database/raft/core/model/conf-change'
 import {
-  confChangeEntryType,
-  confChangeTransitions,
-  confChangeTypes,
-  decodeConfChange,
-  encodeConfChange,
-} from '../../../../../src-main/database/raft/core/model/conf-change'
-import { NO_LIMIT } from '../../../../../src-main/database/raft/core/model/entry'
-import {
-  EMPTY_CONFIGURATION,
-  isJoint,
-  confStateOf,
-} from '../../../../../src-main/database/raft/core/tracker/progress-tracker'
-import type { Membership } from '../../../../../src-main/database/raft/core/tracker/progress-tracker'
+  decodeMembershipChange,
+  encodeMembershipChange,
+  membershipAfter,
+} from '../../../../../src-main/database/raft/core/model/membership-change'
+import type { Membership } from '../../../../../src-main/database/raft/core/model/membership'
+import { isJoint, isMajority } from '../../../../../src-main/database/raft/core/model/membership'
+import { changeOf, oneTo, votersOf } from '../support/examples'
 
-const LIMITS = { maxInflightMessages: 10, maxInflightBytes: NO_LIMIT }
-const FOUNDED: Membership = changerOf({ configuration: EMPTY_CONFIGURATION, progress: new Map() }).simple([
-  { type: 'ConfChangeAddNode', nodeId: 1 },
-])
-
-const single: fc.Arbitrary<ConfChangeSingle> = fc.record({
-  type: fc.constantFrom(...confChangeTypes),
-  nodeId: fc.integer({ min: 0, max: 6 }),
-})
-const changes = fc.array(single, { maxLength: 6 })
-
-function changerOf(membership: Membership): Changer {
-  return new Changer(membership, 10, LIMITS)
-}
-
-/** A membership with roles but without replication progress. */
-function shape({ configuration, progress }: Membership) {
-  return { configuration, learners: [...progress].map(([id, { isLearner }]) => [id, isLearner]).sort() }
-}
-
-/** Applies changes one at a time; undefined if that would remove the last voter. */
-function oneByOne(start: Membership, list: readonly ConfChangeSingle[]): Membership | undefined {
-  try {
-    return list.reduce((membership, change) => changerOf(membership).simple([change]), start)
-  } catch (error) {
-    if (error instanceof RaftError) return undefined
-    throw error
-  }
-}
-
-describe('membership changes', () => {
-  it('a joint membership change has the same result as single changes', () => {
-    fc.assert(
-      fc.property(changes, changes, (before, list) => {
-        const start = oneByOne(FOUNDED, before)
-        const simple = start && oneByOne(start, list)
-        fc.pre(start !== undefined && simple !== undefined)
-        const joint = changerOf(start).enterJoint(false, list)
-        expect(isJoint(joint.configuration)).toBe(true)
-        expect(joint.configuration.voters.outgoing).toEqual(start.configuration.voters.incoming)
-        expect(shape(changerOf(joint).leaveJoint())).toEqual(shape(simple))
-      }),
-      { numRuns: 2000 },
-    )
+/** These ids would have another order as texts. */
+const IDS = [1, 2, 3, 10, 20]
+const SUBSETS = oneTo(2 ** IDS.length).map((bits) => IDS.filter((_, position) => (bits >> position) & 1))
+const becomes = fc.constantFrom('voter', 'learner', 'removed')
+const memberships = fc
+  .tuple(fc.subarray(IDS, { minLength: 1 }), fc.subarray(IDS))
+  .map(([voters, others]) => votersOf(voters, { learners: others.filter((id) => !voters.includes(id)) }))
+const changesOf = (id: fc.Arbitrary<number>) =>
+  fc.record({
+    members: fc.array(fc.record({ id, becomes }), { minLength: 1, maxLength: 4 }),
+    context: fc.uint8Array({ maxLength: 150, size: 'max' }),
   })
+const changes = changesOf(fc.constantFrom(...IDS))
+const majoritiesOf = (membership: Membership) =>
+  SUBSETS.filter((ids) => isMajority(membership, (id) => ids.includes(id)))
 
-  it('a membership change never modifies the original membership, even if it is refused', () => {
+describe('any membership change', () => {
+  it('gives each node the last part that it names, and leaves the original membership alone', () => {
     fc.assert(
-      fc.property(changes, changes, fc.boolean(), (before, list, joint) => {
-        const start = oneByOne(FOUNDED, before) ?? FOUNDED
-        const members = shape(start)
-        try {
-          const changer = changerOf(start)
-          checkMembership(joint ? changer.enterJoint(true, list) : changer.simple(list))
-        } catch (error) {
-          expect(error).toBeInstanceOf(RaftError)
+      fc.property(memberships, changes, (before, change) => {
+        const copy = structuredClone(before)
+        const withPart = (part: string, earlier: readonly number[]) =>
+          IDS.filter((id) => {
+            const named = change.members.findLast((member) => member.id === id)
+            return named === undefined ? earlier.includes(id) : named.becomes === part
+          })
+        const voters = withPart('voter', before.voters)
+        const expected = {
+          voters,
+          learners: withPart('learner', before.learners),
+          oldVoters: change.members.length > 1 ? before.voters : [],
         }
-        expect(shape(start)).toEqual(members)
+        expect(membershipAfter(before, change)).toEqual(voters.length > 0 ? expected : undefined)
+        expect(before).toEqual(copy)
       }),
     )
   })
 
-  it('majorities before and after a single membership change always overlap', () => {
+  it('takes only steps whose majorities overlap, and allows no other change in between', () => {
+    const overlap = (one: Membership, other: Membership) =>
+      majoritiesOf(one).every((left) => majoritiesOf(other).every((right) => left.some((id) => right.includes(id))))
     fc.assert(
-      fc.property(changes, single, (before, change) => {
-        const start = oneByOne(FOUNDED, before) ?? FOUNDED
-        const after = oneByOne(start, [change])
+      fc.property(memberships, changes, (before, change) => {
+        const after = membershipAfter(before, change)
         fc.pre(after !== undefined)
-        const [old, young] = [start, after].map(({ configuration }) => configuration.voters.incoming)
-        const all = new Set([...(old ?? []), ...(young ?? [])])
-        const majority = (ids: readonly number[] = []) => Math.floor(ids.length / 2) + 1
-        expect(majority(old) + majority(young)).toBeGreaterThan(all.size)
+        expect(overlap(before, after)).toBe(true)
+        if (!isJoint(after)) return
+        expect(membershipAfter(after, change)).toBeUndefined()
+        expect(overlap(after, membershipAfter(after, changeOf({}))!)).toBe(true)
       }),
     )
   })
 
-  it('a stored membership, joint or not, can be restored', () => {
+  it('is decoded from its bytes, but not from fewer or more', () => {
     fc.assert(
-      fc.property(changes, changes, fc.boolean(), (before, list, autoLeave) => {
-        const start = oneByOne(FOUNDED, before) ?? FOUNDED
-        fc.pre(oneByOne(start, list) !== undefined)
-        const joint = changerOf(start).enterJoint(autoLeave, list)
-        for (const membership of [start, joint]) {
-          const restored = restoreMembership(confStateOf(membership.configuration), 10, LIMITS)
-          expect(shape(restored)).toEqual(shape(membership))
-        }
+      fc.property(changesOf(fc.integer({ min: 1, max: Number.MAX_SAFE_INTEGER })), (change) => {
+        const bytes = encodeMembershipChange(change)
+        expect(decodeMembershipChange(bytes)).toEqual(change)
+        const damaged = [
+          Uint8Array.of(...bytes, 0),
+          ...oneTo(bytes.length - 1).map((length) => bytes.subarray(0, length)),
+        ]
+        expect(damaged.filter((data) => decodeMembershipChange(data) !== undefined)).toEqual([])
       }),
     )
   })
 
-  it('a membership change keeps the progress of remaining members', () => {
-    const start = oneByOne(FOUNDED, [{ type: 'ConfChangeAddNode', nodeId: 2 }])
-    const progress = start?.progress.get(2)
-    progress?.maybeUpdate(7)
-    const demoted = start && changerOf(start).simple([{ type: 'ConfChangeAddLearnerNode', nodeId: 2 }])
-    expect(demoted?.progress.get(2)).toMatchObject({ match: 7, isLearner: true })
-    expect(progress).toMatchObject({ match: 7, isLearner: false })
-  })
-})
-
-describe('encoded membership changes', () => {
-  const context = fc.uint8Array({ maxLength: 20 })
-  const nodeId = fc.oneof(fc.integer({ min: 0, max: 300 }), fc.maxSafeNat())
-  const type = fc.constantFrom(...confChangeTypes)
-  const change: fc.Arbitrary<ConfChange> = fc.oneof(
-    fc.record({ version: fc.constant(1 as const), type, nodeId, context }),
-    fc.record({
-      version: fc.constant(2 as const),
-      transition: fc.constantFrom(...confChangeTransitions),
-      changes: fc.array(fc.record({ type, nodeId }), { maxLength: 5 }),
-      context,
-    }),
-  )
-
-  it('an encoded membership change can be decoded', () => {
+  it('that is decoded from random bytes has exactly these bytes', () => {
     fc.assert(
-      fc.property(change, (original) => {
-        const data = encodeConfChange(original)
-        expect(decodeConfChange({ type: confChangeEntryType(original), data })).toEqual(original)
+      fc.property(fc.array(fc.nat(4), { maxLength: 6 }), (rest) => {
+        const bytes = Uint8Array.of(1, 0, ...rest)
+        const change = decodeMembershipChange(bytes)
+        if (change !== undefined) expect(encodeMembershipChange(change)).toEqual(bytes)
       }),
       { numRuns: 1000 },
     )
-  })
-
-  it('truncated, extended or random bytes are not accepted as another membership change', () => {
-    fc.assert(
-      fc.property(
-        change,
-        fc.nat({ max: 40 }),
-        fc.uint8Array({ minLength: 1, maxLength: 30 }),
-        (original, cut, noise) => {
-          const data = encodeConfChange(original)
-          const decode = (bytes: Uint8Array) => () =>
-            decodeConfChange({ type: confChangeEntryType(original), data: bytes })
-          if (cut > 0 && cut < data.length) expect(decode(data.subarray(0, cut))).toThrowError(RaftError)
-          if (data.length > 0) expect(decode(Uint8Array.of(...data, 0))).toThrowError(/length of its context/)
-          try {
-            encodeConfChange(decode(noise)())
-          } catch (error) {
-            expect(error).toBeInstanceOf(RaftError)
-          }
-        },
-      ),
-      { numRuns: 1000 },
-    )
-  })
-
-  it('leaving a joint configuration needs no bytes, so that no limit can refuse it', () => {
-    const leave = {
-      version: 2,
-      transition: 'ConfChangeTransitionAuto',
-      changes: [],
-      context: new Uint8Array(0),
-    } as const
-    expect(encodeConfChange(leave)).toHaveLength(0)
   })
 })

@@ -1,356 +1,277 @@
-import type { RaftConfig } from '../../../../../src-main/database/raft/core/config'
-import { MemoryStorage } from './memory-storage'
-import type { ConfChangeSingle } from '../../../../../src-main/database/raft/core/model/conf-change'
-import { decodeConfChange } from '../../../../../src-main/database/raft/core/model/conf-change'
-import type { ConfState } from '../../../../../src-main/database/raft/core/model/conf-state'
-import { NO_MEMBERS } from '../../../../../src-main/database/raft/core/model/conf-state'
-import type { Entry } from '../../../../../src-main/database/raft/core/model/entry'
+import assert from 'node:assert/strict'
+import { SeededRandom } from '../../../../../src-main/base/env/seeded-random'
 import { NO_BYTES } from '../../../../../src-main/database/raft/core/model/entry'
+import { allMembers, isJoint } from '../../../../../src-main/database/raft/core/model/membership'
 import type { Message } from '../../../../../src-main/database/raft/core/model/message'
 import type { NodeId } from '../../../../../src-main/database/raft/core/model/node-id'
-import { RawNode } from '../../../../../src-main/database/raft/core/raw-node'
-import { bytesOf, storedEntries } from './cluster'
-import { SeededRandom } from './seeded-random'
+import type { RaftCore } from '../../../../../src-main/database/raft/core/raft-core'
+import type { PendingRead } from '../../../../../src-main/database/raft/core/roles/leader'
+import { oneTo, snapshotAt, votersOf } from './examples'
+import { SafetyChecker } from './safety-checker'
+import type { TestMemberOptions } from './test-member'
+import { MS_PER_TEST_TICK, TestMember } from './test-member'
 
+/** The group of a run. The seed decides the remaining settings, and how frequent each fault is. */
 export interface ChaosOptions {
-  readonly seed: number
-  readonly nodes: number
-  readonly rounds: number
-  readonly readMode: 'safe' | 'lease'
-  /** Whether members are added and removed. */
+  readonly voters: number
+  readonly hasLeases: boolean
   readonly changesMembers: boolean
 }
 
-class InvariantBroken extends Error {}
+const ELECTION_TICKS = 6
+const TICKS_WITH_FAULTS = 400
+const TICKS_TO_RECOVER = 100 * ELECTION_TICKS
 
-/** Checks the invariants of the whole group, including nodes that are down. */
-class Watcher {
-  readonly #leaders = new Map<number, NodeId>()
-  readonly #committed = new Map<number, string>()
-  readonly #votes = new Map<string, NodeId>()
-  readonly #terms = new Map<NodeId, number>()
-  readonly #reads = new Map<string, number>()
-  highestCommitted = 0
-  answeredReads = 0
-
-  leads(id: NodeId, term: number): void {
-    const other = this.#leaders.get(term) ?? id
-    check(other === id, `${other} and ${id} both lead term ${term}`)
-    this.#leaders.set(term, id)
-  }
-
-  applies(id: NodeId, entry: Entry): void {
-    const shown = `${entry.term} ${entry.type} ${entry.data.join(' ')}`
-    const before = this.#committed.get(entry.index) ?? shown
-    check(before === shown, `${id} applies ${shown} at ${entry.index}, where ${before} was applied`)
-    this.#committed.set(entry.index, shown)
-  }
-
-  commits(index: number): void {
-    this.highestCommitted = Math.max(this.highestCommitted, index)
-  }
-
-  stores(id: NodeId, term: number, vote: NodeId): void {
-    check(term >= (this.#terms.get(id) ?? 0), `the term of ${id} falls to ${term}`)
-    this.#terms.set(id, term)
-    if (vote === 0) return
-    const before = this.#votes.get(`${id} in ${term}`) ?? vote
-    check(before === vote, `${id} votes for ${before} and for ${vote} in term ${term}`)
-    this.#votes.set(`${id} in ${term}`, vote)
-  }
-
-  asks(token: string): void {
-    this.#reads.set(token, this.highestCommitted)
-  }
-
-  answers(token: string, index: number): void {
-    const needed = this.#reads.get(token) ?? 0
-    check(index >= needed, `read ${token} is answered at ${index}, but ${needed} was committed when it was asked`)
-    this.answeredReads += 1
-  }
-}
-
-function check(condition: boolean, sentence: string): void {
-  if (!condition) throw new InvariantBroken(sentence)
-}
-
-/** A node that loses its memory in a crash; its storage keeps finished work of the append thread. */
-class ChaosNode {
-  readonly id: NodeId
-  readonly storage = new MemoryStorage()
-  readonly #config: Omit<RaftConfig, 'storage' | 'appliedIndex'>
-  readonly #watcher: Watcher
-  #appendWork: Message[] = []
-  #applyWork: Message[] = []
-  #confState: ConfState = NO_MEMBERS
-  #applied = 0
-  raw: RawNode | undefined
-
-  constructor(
-    config: Omit<RaftConfig, 'storage' | 'appliedIndex'>,
-    watcher: Watcher,
-    confState: ConfState | undefined,
-  ) {
-    this.id = config.id
-    this.#config = config
-    this.#watcher = watcher
-    if (confState !== undefined) this.storage.applySnapshot({ index: 1, term: 1, confState, data: NO_BYTES })
-    this.start()
-  }
-
-  start(): void {
-    const snapshot = this.storage.snapshot()
-    this.#confState = snapshot?.confState ?? NO_MEMBERS
-    this.#applied = snapshot?.index ?? 0
-    this.#appendWork = []
-    this.#applyWork = []
-    this.raw = new RawNode({ ...this.#config, storage: this.storage, appliedIndex: this.#applied })
-  }
-
-  crash(): void {
-    this.raw = undefined
-  }
-
-  /** Takes the node's work and returns the messages that can be sent at once. */
-  handOut(): readonly Message[] {
-    const { raw } = this
-    const sent: Message[] = []
-    while (raw?.hasReady()) {
-      const ready = raw.ready()
-      for (const message of ready.messages) {
-        if (message.type === 'MsgStorageAppend') this.#appendWork.push(message)
-        else if (message.type === 'MsgStorageApply') this.#applyWork.push(message)
-        else sent.push(message)
-      }
-      for (const { index, context } of ready.readStates) this.#watcher.answers(new TextDecoder().decode(context), index)
-    }
-    if (raw !== undefined) {
-      const { role, term, log } = raw.status()
-      if (role === 'StateLeader') this.#watcher.leads(this.id, term)
-      this.#watcher.commits(log.committedIndex)
-    }
-    return sent
-  }
-
-  /** The append thread makes its oldest order durable. */
-  append(): readonly Message[] {
-    const work = this.#appendWork.shift()
-    if (work === undefined) return []
-    if (work.term !== 0) {
-      this.#watcher.stores(this.id, work.term, work.vote)
-      this.storage.setHardState({ term: work.term, vote: work.vote, commit: work.commit })
-    }
-    if (work.snapshot !== null) {
-      this.storage.applySnapshot(work.snapshot)
-      this.#applied = work.snapshot.index
-      this.#confState = work.snapshot.confState
-    }
-    this.storage.append(work.entries)
-    return this.#deliver(work)
-  }
-
-  /** The apply thread finishes its oldest order. */
-  apply(): readonly Message[] {
-    const work = this.#applyWork.shift()
-    if (work === undefined) return []
-    for (const entry of work.entries) {
-      // A snapshot already includes it.
-      if (entry.index <= this.#applied) continue
-      check(entry.index === this.#applied + 1, `${this.id} applies ${entry.index} after ${this.#applied}`)
-      this.#watcher.applies(this.id, entry)
-      if (entry.type !== 'EntryNormal') {
-        this.#confState = this.raw?.applyConfChange(decodeConfChange(entry), entry.index) ?? this.#confState
-      }
-      this.#applied = entry.index
-    }
-    return this.#deliver(work)
-  }
-
-  #deliver(work: Message): readonly Message[] {
-    for (const response of work.responses) if (response.to === this.id) this.raw?.step(response)
-    return work.responses.filter(({ to }) => to !== this.id)
-  }
-
-  /** Takes a snapshot of the applied state and removes entries before it, except for some. */
-  compact(keep: number): void {
-    const index = this.#applied
-    if (this.raw?.awaitsSnapshot) return
-    if (index > this.storage.lastIndex() || index <= (this.storage.snapshot()?.index ?? 0)) return
-    this.storage.createSnapshot(index, this.#confState, NO_BYTES)
-    if (index - keep >= this.storage.firstIndex()) this.storage.compact(index - keep)
-  }
-}
-
-/** A group with all kinds of faults, controlled by a seed. */
+/** One run of a group, first with random faults and requests, and then without faults. */
 export class Chaos {
   readonly #options: ChaosOptions
   readonly #random: SeededRandom
-  readonly watcher = new Watcher()
-  readonly #nodes: readonly ChaosNode[]
-  #messages: Message[] = []
-  #cut: ReadonlySet<NodeId> = new Set()
-  #serial = 0
+  readonly #checker = new SafetyChecker()
+  readonly #members: readonly TestMember[]
+  readonly #rates: { readonly loss: number; readonly fault: number; readonly request: number }
+  readonly #down = new Set<TestMember>()
+  readonly #reached: string[] = []
+  #isBlocked: (message: Message) => boolean = () => false
+  #network: Message[] = []
+  /** These messages arrive much later, often in another term. */
+  #delayed: Message[] = []
+  #transfers: Array<{ readonly core: RaftCore; readonly to: NodeId }> = []
+  #reads: Array<{ readonly member: TestMember; readonly read: PendingRead; readonly minIndex: number }> = []
+  #tick = 0
+  #commandCount = 0
 
-  constructor(options: ChaosOptions) {
+  constructor(seed: number, options: ChaosOptions) {
+    const random = new SeededRandom(seed)
+    const { voters, hasLeases, changesMembers } = options
     this.#options = options
-    this.#random = new SeededRandom(options.seed)
-    const voters = Array.from({ length: options.nodes }, (_, position) => position + 1)
-    const confState = { ...NO_MEMBERS, voters }
-    const spare = options.changesMembers ? [options.nodes + 1] : []
-    this.#nodes = [...voters, ...spare].map((id) => {
-      const config = {
-        id,
-        electionTicks: 8,
-        heartbeatTicks: 1,
-        asyncStorageWrites: true,
-        maxInflightMessages: 3,
-        maxMessageBytes: 200,
-        maxApplyingBytes: 200,
-        readMode: options.readMode,
-        preVote: options.seed % 2 === 0,
-        random: this.#random,
+    this.#random = random
+    this.#rates = {
+      loss: random.pick([0, 0.03, 0.2]),
+      fault: random.pick([0.05, 0.2, 0.5]),
+      request: random.pick([0.005, 0.05, 0.15]),
+    }
+    const settings: TestMemberOptions = {
+      electionTicks: ELECTION_TICKS,
+      heartbeatTicks: random.pick([1, 2]),
+      quiesceAfterHeartbeats: random.pick([2, Infinity]),
+      preVote: random.chance(0.5),
+      checkQuorum: hasLeases || random.chance(0.5),
+      // This is the longest safe lease, because a voter's first tick can come right after the heartbeat.
+      leaseMs: hasLeases ? (ELECTION_TICKS - 1) * MS_PER_TEST_TICK : 0,
+      mayOweLease: hasLeases,
+      maxMessageBytes: random.pick([0, 120, Infinity]),
+      maxApplyingBytes: random.pick([0, 120, Infinity]),
+      maxUncommittedBytes: random.pick([40, Infinity]),
+      maxInflightMessages: random.pick([1, 3, Infinity]),
+      maxInflightBytes: random.pick([10, Infinity]),
+      randomBelow: (limit) => random.integer(0, limit - 1),
+    }
+    const snapshot = snapshotAt(1, 1, votersOf(oneTo(voters)))
+    this.#members = oneTo(changesMembers ? voters + 2 : voters).map(
+      (id) => new TestMember(id, id <= voters ? { ...settings, snapshot } : settings),
+    )
+  }
+
+  /** Returns the names of all events and rare cases of the run. @throws if the group is unsafe or does not recover */
+  run(): string[] {
+    while (this.#tick < TICKS_WITH_FAULTS) this.#tickWithFaults()
+    this.#recover()
+    const reported = this.#members.flatMap(({ events, rareCases }) => [...events.map(({ kind }) => kind), ...rareCases])
+    return [...this.#reached, ...reported]
+  }
+
+  get #nowMs(): number {
+    return this.#tick * MS_PER_TEST_TICK
+  }
+
+  #tickWithFaults(): void {
+    const random = this.#random
+    this.#tick += 1
+    if (random.chance(this.#rates.fault)) this.#injectFault()
+    if (random.chance(0.06)) this.#isBlocked = () => false
+    if (random.chance(0.3)) this.#endTransfer()
+    if (random.chance(0.3)) this.#deliver(this.#takeAny(this.#delayed))
+    for (const member of this.#members) {
+      if (random.chance(0.15)) this.#repair(member)
+      // A suspended process misses ticks while its clock runs on.
+      if (!this.#down.has(member) && random.chance(0.95)) this.#tickMember(member)
+      for (let step = 0; step < 10; step++) this.#step(random.pick(this.#members))
+    }
+  }
+
+  #tickMember({ core }: TestMember): void {
+    if (core.isQuiescent) this.#reached.push('quiescent')
+    core.tick({ number: this.#tick, nowMs: this.#nowMs, mayQuiesce: true })
+  }
+
+  #injectFault(): void {
+    const random = this.#random
+    const leader = this.#members.find(({ core }) => core.isLeader)
+    const victim = leader !== undefined && random.chance(0.3) ? leader : random.pick(this.#members)
+    const side = [victim.id, random.pick(this.#members).id]
+    random.pick<() => unknown>([
+      () => (this.#isBlocked = ({ from, to }) => side.includes(from) !== side.includes(to)),
+      () => (this.#isBlocked = ({ from, to }) => side.includes(from) && side.includes(to)),
+      () => (this.#isBlocked = ({ to }) => to === victim.id),
+      () => (victim.isDiskPaused = true),
+      () => (victim.isApplyPaused = true),
+      () => (victim.disk.isLoading = true),
+      () => this.#crash(victim),
+      () => this.#crash(victim),
+    ])()
+  }
+
+  /** A crash may tear the oldest save, and may lose commit indexes. */
+  #crash(member: TestMember): void {
+    const random = this.#random
+    const { disk } = member
+    const [save] = member.saves
+    const commit = random.pick([0, disk.hardState.commit])
+    if (save !== undefined && random.chance(0.7)) {
+      this.#reached.push('torn-save')
+      disk.write({ hardState: save.hardState })
+      if (random.chance(0.7)) {
+        const entries = save.entries.slice(0, random.integer(0, save.entries.length))
+        disk.write({ snapshot: save.snapshot, entries })
+        member.state = save.snapshot ?? member.state
+        this.#checker.checkSaved(member, entries)
       }
-      return new ChaosNode(config, this.watcher, voters.includes(id) ? confState : undefined)
+    }
+    disk.hardState = { ...disk.hardState, commit }
+    member.restart()
+    if (random.chance(0.5)) this.#down.add(member)
+    for (const { core } of this.#members) core.wake()
+  }
+
+  #repair(member: TestMember): void {
+    this.#down.delete(member)
+    member.isDiskPaused = false
+    member.isApplyPaused = false
+    member.disk.isLoading = false
+  }
+
+  /** Each part is left to chance, so that the core gets its inputs in any order and in batches of any size. */
+  #step(member: TestMember): void {
+    const random = this.#random
+    for (let count = Math.ceil(this.#network.length / 10); count > 0; count--) {
+      const message = this.#takeAny(this.#network)!
+      if (random.chance(0.05)) random.pick([this.#network, this.#delayed]).push(message)
+      if (!random.chance(this.#rates.loss)) this.#deliver(message)
+    }
+    if (this.#down.has(member)) return
+    if (random.chance(this.#rates.request)) this.#request(member)
+    if (!member.isDiskPaused && random.chance(0.6)) this.#save(member)
+    if (!member.isApplyPaused && random.chance(0.5)) this.#apply(member)
+    if (random.chance(0.01)) member.compact(random.integer(0, 4))
+    if (random.chance(0.7)) this.#send(member)
+    this.#checkReads(member)
+  }
+
+  #request(member: TestMember): void {
+    const random = this.#random
+    const { core } = member
+    const choice = random.fraction()
+    if (choice < 0.01) core.campaign()
+    else if (choice < 0.04) core.transferLeadership(random.pick(this.#members).id)
+    else if (choice < 0.3) {
+      const read = core.beginRead(this.#nowMs)
+      if (read !== undefined) this.#reads.push({ member, read, minIndex: this.#checker.commitIndex })
+    } else if (choice < 0.55 && this.#options.changesMembers) {
+      const members = oneTo(random.pick([1, 1, 2, 4])).map(() => ({
+        id: random.pick(this.#members).id,
+        becomes: random.pick(['voter', 'voter', 'learner', 'removed'] as const),
+      }))
+      core.proposeMembershipChange({ members, context: NO_BYTES })
+    } else member.propose(...oneTo(random.integer(1, 2)).map(() => String(++this.#commandCount)))
+  }
+
+  #checkReads(reader: TestMember): void {
+    const { core } = reader
+    if (!core.isLeader) return
+    // Reads keep a group awake, so only those that would be stale are certain to be tried.
+    const isStale = core.commitIndex < this.#checker.commitIndex
+    if ((isStale || this.#random.chance(this.#rates.request)) && core.readOnLease(this.#nowMs) !== undefined) {
+      assert(!isStale, `Member ${core.id} answers a stale read on its lease.`)
+      this.#reached.push('lease-read')
+    }
+    this.#reads = this.#reads.filter(({ member, read, minIndex }) => {
+      if (member !== reader || !core.isConfirmed(read)) return true
+      assert(read.readIndex >= minIndex, `Member ${core.id} confirms a stale read.`)
+      this.#reached.push('confirmed-read')
+      return false
     })
   }
 
-  /** Runs with faults, then without, and expects the group to recover. */
-  run(): void {
-    for (let round = 0; round < this.#options.rounds; round += 1) this.#faultyRound()
-    this.#cut = new Set()
-    for (const node of this.#nodes) if (node.raw === undefined) node.start()
-    for (let round = 0; round < 400 && !this.#converged(); round += 1) this.#quietRound()
-    check(this.#converged(), 'the group does not come together again')
-    this.#checkLogs()
+  #save(member: TestMember): void {
+    const entries = member.saves[0]?.entries ?? []
+    if (member.finishSave()) this.#checker.checkSaved(member, entries)
   }
 
-  /** Ticks all running nodes in random order, with other events in between. */
-  #faultyRound(): void {
-    const random = this.#random
-    if (random.chance(0.03)) this.#cut = new Set(this.#nodes.filter(() => random.chance(0.3)).map(({ id }) => id))
-    if (random.chance(0.05)) this.#cut = new Set()
-    const order = [...this.#nodes].sort(() => random.fraction() - 0.5)
-    for (const node of order) {
-      if (node.raw === undefined) {
-        if (random.chance(0.1)) node.start()
-      } else if (random.chance(0.01)) node.crash()
-      node.raw?.tick()
-      for (let act = random.integer(0, 6); act > 0; act -= 1) this.#act()
+  #apply(member: TestMember): void {
+    const entries = member.applying?.entries ?? []
+    if (member.finishApply()) this.#checker.checkApplied(member, entries)
+  }
+
+  #send(member: TestMember): void {
+    member.collectWork()
+    this.#checker.checkOutput(member)
+    for (const message of member.outbox.splice(0)) {
+      this.#network.push(message)
+      if (message.type === 'InstallSnapshot') this.#transfers.push({ core: member.core, to: message.to })
     }
-    if (random.chance(0.05)) this.#checkLogs()
   }
 
-  #act(): void {
-    const random = this.#random
-    const node = random.pick(this.#nodes)
-    if (node?.raw === undefined) return
-    const choice = random.fraction()
-    if (choice < 0.3) this.#send(node.append())
-    else if (choice < 0.45) this.#send(node.apply())
-    else if (choice < 0.8) this.#deliverAny()
-    else if (choice < 0.9) this.#propose(node.raw)
-    else if (choice < 0.95) this.#read(node.raw)
-    else if (choice < 0.97) node.compact(random.integer(0, 5))
-    else if (choice < 0.98) node.raw.transferLeader(random.integer(1, this.#options.nodes))
-    else if (choice < 0.99) node.raw.reportUnreachable(random.integer(1, this.#options.nodes))
-    else node.raw.reportSnapshot(random.integer(1, this.#nodes.length), random.chance(0.5))
-    this.#send(node.handOut())
+  #deliver(message: Message | undefined): void {
+    if (message === undefined || this.#isBlocked(message)) return
+    const receiver = this.#members[message.to - 1]!
+    const refusal = this.#down.has(receiver) ? undefined : receiver.core.receive(message)
+    if (refusal !== 'UNKNOWN_PEER') assert.equal(refusal, undefined)
   }
 
-  #propose(raw: RawNode): void {
-    this.#serial += 1
-    if (!this.#options.changesMembers || this.#random.chance(0.8)) {
-      raw.propose(bytesOf(`command ${this.#serial}`))
-      return
+  #endTransfer(): void {
+    const transfer = this.#takeAny(this.#transfers)
+    transfer?.core.snapshotEnded(transfer.to)
+  }
+
+  #takeAny<Item>(items: Item[]): Item | undefined {
+    return items.length === 0 ? undefined : items.splice(this.#random.integer(0, items.length - 1), 1)[0]
+  }
+
+  /** The members must first agree without the help of new requests, and then apply one more command. */
+  #recover(): void {
+    this.#isBlocked = () => false
+    for (const member of this.#members) this.#repair(member)
+    this.#settle()
+    for (const { core } of this.#members) core.wake()
+    while (this.#tick++ < TICKS_WITH_FAULTS + TICKS_TO_RECOVER) {
+      for (const member of this.#members) this.#tickMember(member)
+      this.#settle()
+      const leader = this.#members.find((member) => this.#leadsSettledGroup(member))
+      if (leader?.commands.includes('last')) return
+      leader?.propose('last')
     }
-    const types: ReadonlyArray<ConfChangeSingle['type']> = [
-      'ConfChangeAddNode',
-      'ConfChangeAddNode',
-      'ConfChangeAddLearnerNode',
-      'ConfChangeRemoveNode',
-    ]
-    const changes = Array.from({ length: this.#random.integer(0, 2) }, () => ({
-      type: this.#random.pick(types) ?? 'ConfChangeAddNode',
-      // Nodes 1 and 2 remain, so that there are always voters.
-      nodeId: this.#random.integer(3, this.#nodes.length),
-    }))
-    raw.proposeConfChange({ version: 2, transition: 'ConfChangeTransitionJointImplicit', changes, context: NO_BYTES })
+    const states = this.#members.map(({ core }) => JSON.stringify(core.status()))
+    assert.fail(`The group does not recover:\n${states.join('\n')}`)
   }
 
-  #read(raw: RawNode): void {
-    this.#serial += 1
-    this.watcher.asks(`read ${this.#serial}`)
-    raw.readIndex(bytesOf(`read ${this.#serial}`))
-  }
-
-  #send(messages: readonly Message[]): void {
-    this.#messages.push(...messages)
-  }
-
-  /** Loses, repeats or delivers a random message in flight. */
-  #deliverAny(): void {
-    const position = this.#random.integer(0, this.#messages.length - 1)
-    const message = this.#messages[position]
-    if (message === undefined) return
-    if (!this.#random.chance(0.1)) this.#messages.splice(position, 1)
-    if (this.#cut.has(message.from) !== this.#cut.has(message.to) || this.#random.chance(0.05)) return
-    this.#deliver(message)
-  }
-
-  #deliver(message: Message): void {
-    const receiver = this.#nodes[message.to - 1]
-    receiver?.raw?.step(message)
-    if (receiver !== undefined) this.#send(receiver.handOut())
-  }
-
-  #quietRound(): void {
-    for (const node of this.#nodes) {
-      node.raw?.tick()
-      // Snapshots lost during the faults were not reported.
-      for (const { id, state } of node.raw?.status().members ?? []) {
-        if (state === 'StateSnapshot' && this.#random.chance(0.2)) node.raw?.reportSnapshot(id, false)
+  #settle(): void {
+    for (let exchange = 0; exchange < 10_000; exchange++) {
+      for (const message of this.#network.splice(0)) this.#deliver(message)
+      this.#endTransfer()
+      for (const member of this.#members) {
+        this.#save(member)
+        this.#apply(member)
+        this.#send(member)
+        this.#checkReads(member)
       }
-      for (let act = 0; act < 3; act += 1) {
-        this.#send(node.handOut())
-        this.#send(node.append())
-        this.#send(node.apply())
-      }
+      const isBusy = this.#members.some(({ saves, applying }) => saves.length > 0 || applying !== undefined)
+      if (!isBusy && this.#network.length === 0) return
     }
-    const batch = this.#messages
-    this.#messages = []
-    for (const message of batch) this.#deliver(message)
-    const leader = this.#nodes.find(({ raw }) => raw?.isLeader)
-    // If the leader's last snapshot does not include a new member, it could not be used for it.
-    leader?.compact(0)
+    assert.fail('The members never stop sending messages.')
   }
 
-  #converged(): boolean {
-    const leaders = this.#nodes.filter(({ raw }) => raw?.isLeader)
-    const [leader] = leaders
-    if (leader?.raw === undefined || leaders.length > 1) return false
-    const { log, configuration, members } = leader.raw.status()
-    if (log.appliedIndex !== log.lastIndex || configuration.voters.outgoing.length > 0) return false
-    return members.every(({ id }) => this.#nodes[id - 1]?.raw?.status().log.appliedIndex === log.lastIndex)
-  }
-
-  /** Checks that two logs with the same (index, term) have the same entries up to there. */
-  #checkLogs(): void {
-    const logs = this.#nodes.map(({ storage }) => new Map(storedEntries(storage).map((entry) => [entry.index, entry])))
-    for (const [position, left] of logs.entries()) {
-      for (const right of logs.slice(position + 1)) checkMatching(left, right)
-    }
-  }
-}
-
-function checkMatching(left: ReadonlyMap<number, Entry>, right: ReadonlyMap<number, Entry>): void {
-  let agreed = false
-  for (const index of [...left.keys()].sort((one, other) => other - one)) {
-    const ours = left.get(index)
-    const theirs = right.get(index)
-    if (ours === undefined || theirs === undefined) continue
-    agreed ||= ours.term === theirs.term
-    if (!agreed) continue
-    const same = ours.term === theirs.term && ours.type === theirs.type && ours.data.join() === theirs.data.join()
-    check(same, `two logs that agree after ${index} differ there`)
+  #leadsSettledGroup({ core, disk }: TestMember): boolean {
+    if (!core.isLeader || isJoint(core.membership) || disk.lastIndex < this.#checker.commitIndex) return false
+    return allMembers(core.membership).every((id) => this.#members[id - 1]!.state.index === disk.lastIndex)
   }
 }

@@ -1,94 +1,83 @@
 import { describe, expect, it } from 'vitest'
-import { Cluster, bytesOf } from '../support/cluster'
+import { ack, aFollower, aLeader, aNewLeader, changeOf, timeoutNow, votersOf } from '../support/examples'
+import { TestGroup } from '../support/test-group'
 
-const electionTicks = 10
-
-describe('thesis section 3.10: leadership transfer', () => {
-  it('leadership moves at once to an up-to-date voter, despite pre-vote and leases', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    cluster.raw(1).transferLeader(2)
-    cluster.settle()
-    expect(cluster.leaders).toEqual([2])
-    expect(cluster.raw(2).term).toBe(2)
+describe('thesis 3.10: a leadership transfer', () => {
+  it('needs no tick and no pre-vote, and overrides the promises of the voters', () => {
+    const group = new TestGroup(3, { preVote: true, checkQuorum: true, leaseMs: 800 }).elect(1)
+    group.tick()
+    group.at(1).core.transferLeadership(3)
+    group.settle()
+    expect(group.leaders).toEqual([3])
+    expect(group.sent.filter(({ type, from }) => type === 'PreVote' && from === 3)).toEqual([])
   })
 
-  it('leadership moves to a slow voter after it has caught up', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    cluster.isolate(3)
-    cluster.propose(1, 'a')
-    cluster.heal()
-    cluster.raw(1).reportUnreachable(3)
-    cluster.raw(1).transferLeader(3)
-    cluster.settle()
-    expect(cluster.leaders).toEqual([3])
-    expect(cluster.member(3).commands).toEqual(['a'])
+  it('asks the target once, when it has the whole log', () => {
+    const leader = aNewLeader()
+    leader.core.transferLeadership(2)
+    expect(leader.run()).toEqual([])
+    expect(leader.handle(ack(1))).toContainEqual(timeoutNow({ from: 1, to: 2 }))
+    expect(leader.handle(ack(1))).toEqual([])
   })
 
-  it('a follower forwards a leadership transfer to the leader', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    cluster.raw(2).transferLeader(3)
-    cluster.settle()
-    expect(cluster.leaders).toEqual([3])
+  it('asks again with each heartbeat, because a target that was just promoted cannot campaign yet', () => {
+    const group = new TestGroup(3, { membership: votersOf([1, 2], { learners: [3] }) }).elect(1)
+    group.at(3).isApplyPaused = true
+    group.at(1).core.proposeMembershipChange(changeOf({ 3: 'voter' }))
+    group.settle()
+    group.at(1).core.transferLeadership(3)
+    group.settle()
+    expect(group.leaders).toEqual([1])
+    group.at(3).resume()
+    group.tick()
+    expect(group.leaders).toEqual([3])
   })
 
-  it('proposals are refused during a leadership transfer and accepted again if it takes longer than an election timeout', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    cluster.isolate(2)
-    cluster.raw(1).transferLeader(2)
-    cluster.settle()
-    expect(cluster.raw(1).status().leadTransferee).toBe(2)
-    expect(cluster.propose(1, 'a')).toMatchObject({ kind: 'refused', refusal: { code: 'TRANSFER_IN_PROGRESS' } })
-    cluster.tickAll(electionTicks)
-    expect(cluster.raw(1).status()).toMatchObject({ leadTransferee: 0, role: 'StateLeader' })
-    expect(cluster.propose(1, 'b')).toMatchObject({ kind: 'appended' })
-    expect(cluster.member(1).commands).toEqual(['b'])
+  it('blocks proposals for one election timeout, even if it is requested again', () => {
+    const leader = aLeader()
+    leader.core.transferLeadership(2)
+    leader.tick(9).core.transferLeadership(2)
+    expect(leader.propose('a')).toBe('TRANSFER_IN_PROGRESS')
+    expect(leader.core.proposeMembershipChange(changeOf({ 4: 'learner' }))).toBe('TRANSFER_IN_PROGRESS')
+    expect(leader.tick().propose('a')).toEqual({ index: 2, term: 1 })
+    expect(leader.rareCases).toEqual(['transfer-timed-out'])
   })
 
-  it('a new leadership transfer replaces an earlier one, and a repeated one has no effect', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    cluster.isolate(2)
-    cluster.raw(1).transferLeader(2)
-    cluster.raw(1).transferLeader(2)
-    cluster.raw(1).transferLeader(3)
-    expect(cluster.member(1).logger.lines).toContain(
-      'INFO 1 [term 1] transfer leadership to 2 is in progress, ignores request to same node 2',
-    )
-    expect(cluster.member(1).logger.lines).toContain('INFO 1 [term 1] abort previous transferring leadership to 2')
-    cluster.settle()
-    expect(cluster.leaders).toEqual([3])
+  it('replaces a transfer to another target', () => {
+    const leader = aLeader()
+    leader.core.transferLeadership(2)
+    leader.core.transferLeadership(3)
+    expect(leader.run()).toEqual([timeoutNow({ from: 1, to: 3 })])
   })
 
   it.each([
-    [1, 'itself'],
-    [4, 'a learner'],
-    [9, 'a stranger'],
-  ])('a leadership transfer to %i (%s) has no effect', (target) => {
-    const cluster = new Cluster([1, 2, 3], {}, [4])
-    cluster.campaign(1)
-    cluster.raw(1).transferLeader(target)
-    cluster.settle()
-    expect(cluster.leaders).toEqual([1])
-    expect(cluster.raw(1).status().leadTransferee).toBe(0)
+    ['the leader', 1],
+    ['a learner', 3],
+    ['a stranger', 4],
+    ['an impossible id', NaN],
+  ])('to %s has no effect', (_name, target) => {
+    const leader = aLeader({ membership: votersOf([1, 2], { learners: [3] }) })
+    leader.core.transferLeadership(target)
+    expect([leader.run(), leader.core.status().transferTarget]).toEqual([[], 0])
   })
 
-  it('a leadership transfer ends if its target is removed', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    cluster.isolate(3)
-    cluster.raw(1).transferLeader(3)
-    const removal = { version: 1, type: 'ConfChangeRemoveNode', nodeId: 3, context: bytesOf('') } as const
-    cluster.raw(1).applyConfChange(removal, 9)
-    expect(cluster.raw(1).status().leadTransferee).toBe(0)
+  it.each(['removed', 'learner'] as const)('ends when its target becomes %s', (becomes) => {
+    const leader = aLeader()
+    leader.core.proposeMembershipChange(changeOf({ 3: becomes }))
+    leader.core.transferLeadership(3)
+    expect(leader.core.status().transferTarget).toBe(3)
+    leader.handle(ack(2))
+    expect(leader.core.status().transferTarget).toBe(0)
   })
 
-  it('a leadership transfer without a leader is dropped', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.raw(1).transferLeader(2)
-    expect(cluster.member(1).logger.lines.at(-1)).toBe('INFO 1 no leader at term 0; dropping leader transfer msg')
+  it('cannot be started by a follower', () => {
+    const member = aFollower()
+    member.core.transferLeadership(2)
+    expect(member.run()).toEqual([])
+  })
+
+  it('is ignored by a target that may not campaign', () => {
+    const learner = aFollower({ membership: votersOf([2, 3], { learners: [1] }) })
+    expect(learner.handle(timeoutNow())).toEqual([])
   })
 })

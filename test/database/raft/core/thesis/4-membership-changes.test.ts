@@ -1,269 +1,301 @@
 import { describe, expect, it } from 'vitest'
-import type {
-  ConfChangeSingle,
-  ConfChangeTransition,
-} from '../../../../../src-main/database/raft/core/model/conf-change'
-import { LEAVE_JOINT } from '../../../../../src-main/database/raft/core/model/conf-change'
 import { NO_BYTES } from '../../../../../src-main/database/raft/core/model/entry'
-import { describeConfiguration } from '../../../../../src-main/database/raft/core/describe'
-import { Cluster, bytesOf, exchange } from '../support/cluster'
+import type { Message } from '../../../../../src-main/database/raft/core/model/message'
+import {
+  aCandidate,
+  ack,
+  aFollower,
+  aLeader,
+  aNewLeader,
+  appendEntries,
+  changeEntry,
+  changeOf,
+  heartbeatReply,
+  logOf,
+  oneTo,
+  requestVote,
+  snapshotAt,
+  voteReply,
+  votersOf,
+} from '../support/examples'
+import { TestGroup } from '../support/test-group'
+import type { TestMemberOptions } from '../support/test-member'
+import { TestMember } from '../support/test-member'
 
-const add = (nodeId: number): ConfChangeSingle => ({ type: 'ConfChangeAddNode', nodeId })
-const remove = (nodeId: number): ConfChangeSingle => ({ type: 'ConfChangeRemoveNode', nodeId })
-const learn = (nodeId: number): ConfChangeSingle => ({ type: 'ConfChangeAddLearnerNode', nodeId })
+const REFUSED = 'MEMBERSHIP_CHANGE_REFUSED'
+const JOINT = votersOf([1, 4, 5], { oldVoters: [1, 2, 3] })
 
-function change(cluster: Cluster, changes: readonly ConfChangeSingle[], transition: ConfChangeTransition) {
-  const [leader = 0] = cluster.leaders
-  const outcome = cluster.raw(leader).proposeConfChange({ version: 2, transition, changes, context: NO_BYTES })
-  cluster.settle()
-  return outcome
+/** The log begins after a snapshot, from which new nodes learn the first members. */
+function groupOfThree(options: TestMemberOptions = {}): TestGroup {
+  const group = new TestGroup(3, options).elect(1)
+  for (const member of group.members) member.compact()
+  return group
 }
 
-function configurations(cluster: Cluster): ReadonlySet<string> {
-  return new Set([...cluster.members.values()].map(({ raw }) => describeConfiguration(raw.status().configuration)))
+function change(group: TestGroup, parts: Parameters<typeof changeOf>[0]): void {
+  expect(group.at(1).core.proposeMembershipChange(changeOf(parts))).toHaveProperty('index')
+  group.settle()
 }
 
-describe('thesis section 4: membership changes', () => {
-  it('4.1: a new voter counts from the moment when the change is applied', () => {
-    const cluster = new Cluster([1])
-    cluster.campaign(1)
-    cluster.addEmpty(2)
-    const outcome = cluster.raw(1).proposeConfChange({ version: 1, ...add(2), context: bytesOf('host:2') })
-    expect(outcome).toMatchObject({ kind: 'appended' })
-    expect(cluster.raw(1).status().configuration.voters.incoming).toEqual([1])
-    cluster.settle()
-    cluster.tick(1, 2)
-    expect(configurations(cluster)).toEqual(new Set(['voters=(1 2)']))
-    cluster.propose(1, 'a')
-    expect(cluster.member(2).commands).toContain('a')
+describe('thesis 4.1: a membership change', () => {
+  it('counts from when it is applied, and the next one must wait until then', () => {
+    const leader = aLeader({ membership: votersOf([1]) })
+    leader.isApplyPaused = true
+    leader.core.proposeMembershipChange(changeOf({ 2: 'voter' }))
+    leader.propose('a')
+    expect(leader.run()).toEqual([])
+    expect(leader.core.commitIndex).toBe(3)
+    expect(leader.core.proposeMembershipChange(changeOf({ 3: 'voter' }))).toBe(REFUSED)
+    expect(leader.resume()).toMatchObject([{ to: 2 }])
+    expect(leader.core.proposeMembershipChange(changeOf({ 3: 'voter' }))).toEqual({ index: 4, term: 1 })
+    leader.run()
+    expect(leader.core.commitIndex).toBe(3)
   })
 
-  it('4.2.1: a learner catches up without a vote and is then promoted', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    cluster.propose(1, 'a')
-    cluster.addEmpty(4)
-    change(cluster, [learn(4)], 'ConfChangeTransitionAuto')
-    cluster.tick(1, 2)
-    expect(cluster.raw(4).status()).toMatchObject({ isLearner: true, leader: 1 })
-    expect(cluster.member(4).storage.lastIndex()).toBe(cluster.member(1).storage.lastIndex())
-    // Its acknowledgement does not count.
-    cluster.isolate(1, 4)
-    cluster.propose(1, 'b')
-    expect(cluster.member(1).commands).toEqual(['a'])
-    cluster.heal()
-    cluster.tick(1, 2)
-    change(cluster, [add(4)], 'ConfChangeTransitionAuto')
-    expect(configurations(cluster)).toEqual(new Set(['voters=(1 2 3 4)']))
+  it('is refused until a new leader has applied an entry of its own term', () => {
+    const leader = aNewLeader()
+    expect(leader.core.proposeMembershipChange(changeOf({ 4: 'voter' }))).toBe(REFUSED)
+    leader.handle(ack(1))
+    expect(leader.core.proposeMembershipChange(changeOf({ 4: 'voter' }))).toEqual({ index: 2, term: 1 })
   })
 
-  it('4.2.2: a leader that removes itself steps down once the change is applied, without a transfer', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    change(cluster, [remove(1)], 'ConfChangeTransitionAuto')
-    expect(cluster.raw(1).status()).toMatchObject({ role: 'StateFollower', leader: 0 })
-    expect(cluster.propose(1, 'a')).toMatchObject({ kind: 'refused' })
-    cluster.isolate(1)
-    cluster.tickAll(40)
-    expect(cluster.leaders).toHaveLength(1)
-    expect(cluster.leaders).not.toContain(1)
-  })
-
-  it("a node learns from a removed member's vote response that it is the only voter now", () => {
-    const cluster = new Cluster([1, 2])
-    cluster.campaign(1)
-    const outcome = cluster.raw(1).proposeConfChange({ version: 1, ...remove(1), context: NO_BYTES })
-    const changeIndex = outcome.kind === 'appended' ? outcome.lastIndex : 0
-    cluster.raw(1).propose(bytesOf('lost'))
-    // Node 2 receives the change, but does not learn that it is committed.
-    cluster.deliverOnly(
-      ({ to, commit, entries }) => to !== 2 || (commit < changeIndex && (entries.at(-1)?.index ?? 0) <= changeIndex),
-    )
-    cluster.settle()
-    expect(cluster.leaders).toEqual([])
-    expect(cluster.raw(1).status().log.committedIndex).toBe(changeIndex)
-    expect(cluster.raw(2).status().log).toMatchObject({ lastIndex: changeIndex, committedIndex: changeIndex - 1 })
-    // Node 1 has a longer log, so it grants no vote, and it does not campaign because it is no longer a member.
-    cluster.heal()
-    cluster.tickAll(100)
-    expect(cluster.leaders).toEqual([2])
-    expect(configurations(cluster)).toEqual(new Set(['voters=(2)']))
-  })
-
-  it('without stepDownOnRemoval, a removed leader continues to lead but refuses proposals', () => {
-    const cluster = new Cluster([1, 2, 3], { stepDownOnRemoval: false })
-    cluster.campaign(1)
-    change(cluster, [remove(1)], 'ConfChangeTransitionAuto')
-    expect(cluster.leaders).toEqual([1])
-    expect(cluster.propose(1, 'a')).toMatchObject({ kind: 'refused', refusal: { code: 'NOT_A_MEMBER' } })
-  })
-
-  it('4.2.3: a removed voter that campaigns does not disrupt the group', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    // Node 3 does not learn that it was removed.
-    cluster.isolate(3)
-    change(cluster, [remove(3)], 'ConfChangeTransitionAuto')
-    cluster.heal()
-    const { term } = cluster.raw(1)
-    for (let ticks = 0; ticks < 100; ticks += 1) cluster.tickAll()
-    expect(cluster.leaders).toEqual([1])
-    expect(cluster.raw(1).term).toBe(term)
-  })
-
-  it('4.3: several voters change at once through a joint configuration that ends automatically', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    cluster.addEmpty(4)
-    cluster.addEmpty(5)
-    change(cluster, [add(4), add(5), remove(2), remove(3)], 'ConfChangeTransitionAuto')
-    cluster.tick(1, 3)
-    expect(describeConfiguration(cluster.raw(1).status().configuration)).toBe('voters=(1 4 5)')
-    expect(describeConfiguration(cluster.raw(5).status().configuration)).toBe('voters=(1 4 5)')
-  })
-
-  it('4.3: in a joint configuration both halves must agree', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    cluster.addEmpty(4)
-    cluster.addEmpty(5)
-    change(cluster, [add(4), add(5), remove(2), remove(3)], 'ConfChangeTransitionJointExplicit')
-    cluster.tick(1, 3)
-    expect(describeConfiguration(cluster.raw(1).status().configuration)).toBe('voters=(1 4 5)&&(1 2 3)')
-    cluster.isolate(2, 3)
-    cluster.propose(1, 'a')
-    expect(cluster.member(1).commands).toEqual([])
-    cluster.heal()
-    cluster.tick(1, 2)
-    expect(cluster.member(1).commands).toEqual(['a'])
-    cluster.isolate(4, 5)
-    cluster.propose(1, 'b')
-    expect(cluster.member(1).commands).toEqual(['a'])
-    cluster.heal()
-    cluster.tick(1, 2)
-    expect(cluster.member(1).commands).toEqual(['a', 'b'])
-  })
-
-  it('4.3: an empty change leaves an explicit joint configuration', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    change(cluster, [learn(3)], 'ConfChangeTransitionJointExplicit')
-    expect(configurations(cluster)).toEqual(new Set(['voters=(1 2)&&(1 2 3) learners_next=(3)']))
-    cluster.raw(1).proposeConfChange(LEAVE_JOINT)
-    cluster.settle()
-    expect(configurations(cluster)).toEqual(new Set(['voters=(1 2) learners=(3)']))
-  })
-
-  it('a new leader leaves a joint configuration that its predecessor should have left', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    // The leader's proposal to leave reaches no other node.
-    cluster.deliverOnly(({ type, entries }) => type !== 'MsgApp' || entries.every(({ data }) => data.length > 0))
-    change(cluster, [learn(3)], 'ConfChangeTransitionJointImplicit')
-    expect(describeConfiguration(cluster.raw(2).status().configuration)).toContain('autoleave')
-    cluster.isolate(1)
-    cluster.tickAll(40)
-    cluster.heal()
-    cluster.tickAll(5)
-    expect(configurations(cluster)).toEqual(new Set(['voters=(1 2) learners=(3)']))
-  })
-
-  it('a joint configuration that cannot be left during a leadership transfer is left afterwards', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    cluster.deliverOnly(({ type }) => type !== 'MsgTimeoutNow')
-    const joint = { version: 2, transition: 'ConfChangeTransitionJointImplicit', changes: [learn(3)] } as const
-    cluster.raw(1).proposeConfChange({ ...joint, context: NO_BYTES })
-    cluster.raw(1).transferLeader(2)
-    cluster.settle()
-    expect(configurations(cluster)).toEqual(new Set(['voters=(1 2)&&(1 2 3) learners_next=(3) autoleave']))
-    cluster.tickAll(11)
-    expect(configurations(cluster)).toEqual(new Set(['voters=(1 2) learners=(3)']))
-  })
-
-  it('a second membership change in progress becomes an empty entry, and its proposer gets `ignored`', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    const first = cluster.raw(1).proposeConfChange({ version: 1, ...remove(3), context: NO_BYTES })
-    const second = cluster.raw(1).proposeConfChange({ version: 1, ...remove(2), context: NO_BYTES })
-    expect([first.kind, second.kind]).toEqual(['appended', 'ignored'])
-    cluster.settle()
-    expect(configurations(cluster)).toContain('voters=(1 2)')
-  })
-
-  it('a new leader refuses membership changes until all inherited entries are applied', () => {
-    const cluster = new Cluster([1, 2, 3], { preVote: false, checkQuorum: false })
-    cluster.campaign(1)
-    cluster.deliverOnly(({ type }) => type !== 'MsgAppResp')
-    cluster.propose(1, 'a')
-    cluster.campaign(2)
-    expect(cluster.leaders).toContain(2)
-    const outcome = cluster.raw(2).proposeConfChange({ version: 1, ...remove(3), context: NO_BYTES })
-    expect(outcome.kind).toBe('ignored')
-  })
-
-  it.each<[string, readonly ConfChangeSingle[], ConfChangeTransition, string]>([
-    ['removes every voter', [remove(1), remove(2), remove(3)], 'ConfChangeTransitionAuto', 'removed all voters'],
-    ['is empty', [], 'ConfChangeTransitionJointExplicit', 'not in joint state; refusing empty conf change'],
-  ])(
-    'a membership change that %s is not logged, because applying it would stop every member',
-    (_what, changes, transition, reason) => {
-      const cluster = new Cluster([1, 2, 3])
-      cluster.campaign(1)
-      expect(change(cluster, changes, transition)).toMatchObject({ kind: 'ignored' })
-      expect(cluster.member(1).logger.lines.some((line) => line.endsWith(reason))).toBe(true)
-      expect(configurations(cluster)).toEqual(new Set(['voters=(1 2 3)']))
+  it.each([changeOf({}), changeOf({ 1: 'removed' }), changeOf({ 1: 'learner', 2: 'learner' })])(
+    'is not logged if it names no member or leaves no voter: $members',
+    (invalid) => {
+      const { core } = aLeader({ membership: votersOf([1]) })
+      expect(core.proposeMembershipChange(invalid)).toBe(REFUSED)
+      expect(core.proposeMembershipChange(changeOf({ 2: 'learner' }))).toEqual({ index: 2, term: 1 })
     },
   )
 
-  it('in a joint configuration, an empty change that would enter another one is not logged', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    change(cluster, [learn(3)], 'ConfChangeTransitionJointExplicit')
-    expect(change(cluster, [], 'ConfChangeTransitionJointImplicit')).toMatchObject({ kind: 'ignored' })
-    expect(change(cluster, [], 'ConfChangeTransitionAuto')).toMatchObject({ kind: 'appended' })
+  it('reaches the state machine alone and with its context, even if it changes nothing', () => {
+    const leader = aLeader({ membership: votersOf([1]) })
+    leader.isApplyPaused = true
+    leader.propose('a', 'b')
+    leader.core.proposeMembershipChange(changeOf({ 1: 'voter' }, Uint8Array.of(7)))
+    leader.propose('c')
+    const requests = oneTo(3).map(() => {
+      leader.finishApply()
+      leader.run()
+      return [leader.applying?.entries.map(({ index }) => index), leader.applying?.changeContext]
+    })
+    expect(requests).toEqual([
+      [[2, 3], undefined],
+      [[4], Uint8Array.of(7)],
+      [[5], undefined],
+    ])
   })
 
-  it('a membership change that is not allowed when applied is refused without any effect', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    const before = cluster.raw(1).status().configuration
-    const apply =
-      (changes: readonly ConfChangeSingle[], index = 9) =>
-      () =>
-        cluster
-          .raw(1)
-          .applyConfChange(
-            { version: 2, transition: 'ConfChangeTransitionJointExplicit', changes, context: NO_BYTES },
-            index,
-          )
-    expect(apply([remove(1), remove(2), remove(3)])).toThrowError('removed all voters')
-    expect(() => cluster.raw(1).applyConfChange(LEAVE_JOINT, 9)).toThrowError("can't leave a non-joint config")
-    expect(cluster.raw(1).status().configuration).toEqual(before)
-    apply([add(4)])()
-    expect(apply([add(5)], 10)).toThrowError('config is already joint')
+  it('commits waiting entries if the remaining voters have them', () => {
+    const leader = aLeader({ membership: votersOf([1, 2]) })
+    leader.core.proposeMembershipChange(changeOf({ 2: 'removed' }))
+    leader.propose('a')
+    leader.handle(ack(2))
+    expect([leader.commands, leader.core.status().followers]).toEqual([['a'], []])
   })
 
-  it('a membership change that a snapshot already includes is skipped', () => {
-    const cluster = new Cluster([1, 2, 3])
-    const member = cluster.member(1)
-    const confState = { ...member.confState, voters: [1, 2] }
-    exchange(member, 'MsgSnap', 2, { term: 1, snapshot: { index: 9, term: 1, confState, data: NO_BYTES } })
-    const late = { version: 1, ...remove(2), context: NO_BYTES } as const
-    expect(member.raw.applyConfChange(late, 9)).toBeUndefined()
-    expect(member.raw.applyConfChange({ version: 1, ...add(3), context: NO_BYTES }, 10)?.voters).toEqual([1, 2, 3])
-    expect(member.raw.applyConfChange(late, 10)).toBeUndefined()
-    expect(member.raw.status().configuration.voters.incoming).toEqual([1, 2, 3])
+  it("keeps the leader's knowledge of the remaining members", () => {
+    const leader = aLeader()
+    leader.core.proposeMembershipChange(changeOf({ 2: 'learner' }))
+    leader.handle(ack(2))
+    expect(leader.core.membership.learners).toEqual([2])
+    expect(leader.core.status().followers).toMatchObject([{ matchIndex: 2 }, { matchIndex: 1 }])
+  })
+})
+
+describe('thesis 4.1: a member with changes in its log', () => {
+  const addFour = changeEntry(1, 1, { 4: 'voter' })
+
+  it('campaigns only after it has applied the committed ones', () => {
+    const member = aFollower({ entries: [addFour], hardState: { commit: 1 } })
+    member.isApplyPaused = true
+    expect(member.tick(10).run()).toEqual([])
+    expect(member.rareCases).toEqual(['campaign-postponed'])
+    member.resume()
+    expect(
+      member
+        .tick(10)
+        .run()
+        .map(({ to }) => to),
+    ).toEqual([2, 3, 4])
   })
 
-  it('removing voters can commit more entries', () => {
-    const cluster = new Cluster([1, 2, 3, 4])
-    cluster.campaign(1)
-    cluster.isolate(3, 4)
-    cluster.propose(1, 'a')
-    expect(cluster.member(1).commands).toEqual([])
-    cluster.raw(1).applyConfChange({ version: 1, ...remove(4), context: NO_BYTES }, 9)
-    cluster.settle()
-    expect(cluster.member(1).commands).toEqual(['a'])
+  it('concludes from two changes that the first is committed, even if a crash has lost the commit index', () => {
+    const member = aFollower({ entries: [addFour, changeEntry(2, 1, { 5: 'voter' })] })
+    expect(member.tick(10).run()).toEqual([])
+    expect(member.core.commitIndex).toBe(1)
+    expect(member.tick(10).run()).toMatchObject([2, 3, 4].map((to) => ({ to, changeIndex: 2 })))
+  })
+
+  it('learns from a removed member with a longer log that it is the only voter', () => {
+    const removal = changeEntry(1, 1, { 1: 'removed' })
+    const group = new TestGroup(2, { entries: [removal], membership: votersOf([1, 2]), preVote: true })
+    group.add(1, { entries: [removal, ...logOf([1], 2)], hardState: { commit: 1 } })
+    group.tick(30)
+    expect(group.leaders).toEqual([2])
+    expect(group.at(2).rareCases).toContain('commit-learned-from-voter')
+  })
+
+  it.each([
+    { own: [1], compactedTerm: 1, commitIndex: 2 },
+    { own: [2, 2, 2], compactedTerm: 2, commitIndex: 3 },
+    { own: [1], compactedTerm: 2, commitIndex: 0 },
+  ])(
+    'learns what the last compacted entry proves if the voter has compacted the change: %j',
+    ({ own, compactedTerm, commitIndex }) => {
+      const member = aFollower({
+        membership: votersOf([1, 2]),
+        entries: [changeEntry(1, 1, { 2: 'learner' }), ...logOf(own, 2)],
+      })
+      const demoted = new TestMember(2, {
+        snapshot: snapshotAt(3, compactedTerm, votersOf([1], { learners: [2] })),
+        entries: logOf([2, 2], 4),
+      })
+      member.isApplyPaused = true
+      member.handle(...demoted.handle(...member.tick(10).run()))
+      expect(member.core.commitIndex).toBe(commitIndex)
+    },
+  )
+
+  it('names no entry to a candidate that has no change', () => {
+    expect(aFollower({ snapshot: snapshotAt(3) }).handle(requestVote())).toMatchObject([
+      { changeIndex: 0, changeTerm: 0 },
+    ])
+  })
+
+  it.each([0, 1])('names the term of a change to a candidate only if it is committed (commit index %i)', (commit) => {
+    const voter = aFollower({ entries: [addFour], hardState: { commit } })
+    expect(voter.handle(requestVote({ term: 2, changeIndex: 1 }))).toMatchObject([
+      { changeIndex: 1, changeTerm: commit },
+    ])
+  })
+
+  it.each([0, 2])('does not commit its change of term 1 if a voter names term %i', (changeTerm) => {
+    const member = aCandidate({ entries: [addFour], hardState: { term: 2 } })
+    member.handle(voteReply({ term: 3, voteGranted: false, changeIndex: 1, changeTerm }))
+    expect(member.core.commitIndex).toBe(0)
+  })
+
+  it.each([
+    [1, 'follower'],
+    [4, 'leader'],
+  ])('that applies the removal of member %i during its election becomes a %s', (id, role) => {
+    const member = aCandidate({ membership: votersOf(oneTo(4)), entries: [changeEntry(1, 1, { [id]: 'removed' })] })
+    member.handle(voteReply({ term: 2, changeIndex: 1, changeTerm: 1 }))
+    expect(member.core.role).toBe(role)
+  })
+})
+
+describe('thesis 4.2: learners and removed members', () => {
+  it('a learner gets the log, but counts for commits only after its promotion', () => {
+    const group = groupOfThree()
+    const learner = group.add(4)
+    change(group, { 3: 'removed' })
+    change(group, { 4: 'learner' })
+    expect(learner.core.status()).toMatchObject({ isLearner: true, leader: 1 })
+    group.partition(2)
+    group.propose(1, 'a')
+    expect([learner.disk.lastIndex, learner.commands]).toEqual([4, []])
+    group.reconnect()
+    change(group, { 4: 'voter' })
+    group.partition(2)
+    group.propose(1, 'b')
+    expect(learner.commands).toEqual(['a', 'b'])
+  })
+
+  it('a learner never campaigns, but votes on request, even for a stranger', () => {
+    const learner = aFollower({ membership: votersOf([2], { learners: [1] }) })
+    expect([learner.tick(50).run(), learner.events]).toEqual([[], []])
+    expect(learner.handle(requestVote({ from: 9 }))).toMatchObject([{ to: 9, voteGranted: true }])
+  })
+
+  it('a learner waits again after its timeout, so that the driver need not tick it at once', () => {
+    expect(aFollower({ membership: votersOf([2], { learners: [1] }) }).tick(10).core.ticksUntilElection).toBe(10)
+  })
+
+  it('a leader lists learners and voters in the order of their ids', () => {
+    const { core } = aLeader({ membership: votersOf([1, 10], { learners: [2] }) })
+    expect(core.status().followers).toMatchObject([{ id: 2 }, { id: 10 }])
+  })
+
+  it('a candidate neither asks nor counts a learner', () => {
+    const member = aFollower({ membership: votersOf([1, 3], { learners: [2] }) })
+    expect(member.tick(10).run()).toMatchObject([{ to: 3 }])
+    member.handle(voteReply())
+    expect(member.core.role).toBe('candidate')
+  })
+
+  it('a demoted follower still knows its leader', () => {
+    const member = aFollower()
+    member.handle(appendEntries({ entries: [changeEntry(1, 1, { 1: 'learner' })], leaderCommit: 1 }))
+    expect(member.core.status()).toMatchObject({ isLearner: true, leader: 2 })
+  })
+
+  it.each(['removed', 'learner'] as const)(
+    'a leader that becomes %s steps down, and the others elect a new one',
+    (becomes) => {
+      const group = groupOfThree()
+      change(group, { 1: becomes })
+      expect(group.leaders).toEqual([])
+      expect(group.at(1).events.at(-1)).toEqual({ kind: 'stepped-down', reason: 'removed' })
+      group.tick(20)
+      expect(group.leaders).toEqual([2])
+    },
+  )
+
+  it('a member that does not know of its removal cannot disrupt the group', () => {
+    const group = groupOfThree({ checkQuorum: true })
+    group.partition(3)
+    change(group, { 3: 'removed' })
+    group.reconnect()
+    group.tick(50)
+    expect(group.members.map(({ core }) => core.term)).toEqual([1, 1, 5])
+  })
+})
+
+describe('thesis 4.3: joint consensus', () => {
+  it('replaces several voters, and ends by itself with an entry without data', () => {
+    const group = groupOfThree()
+    for (const id of [4, 5]) group.add(id)
+    change(group, { 2: 'learner', 3: 'removed', 4: 'voter', 5: 'voter' })
+    for (const id of [1, 2, 4, 5]) expect(group.at(id).state.membership).toEqual(votersOf([1, 4, 5], { learners: [2] }))
+    expect(group.at(1).disk.entries.at(-1)).toEqual({ index: 3, term: 1, type: 'membership', data: NO_BYTES })
+  })
+
+  it.each([
+    [2, 3, 4],
+    [4, 5, 2],
+  ])('needs both majorities to elect, commit and read: %i and %i need %i', (first, second, last) => {
+    const member = aCandidate({ membership: JOINT })
+    const expectBothNeeded = (reply: Message, isDecided: () => boolean): void => {
+      member.handle({ ...reply, from: first }, { ...reply, from: second })
+      expect(isDecided()).toBe(false)
+      member.handle({ ...reply, from: last })
+      expect(isDecided()).toBe(true)
+    }
+    expectBothNeeded(voteReply(), () => member.core.isLeader)
+    expectBothNeeded(ack(1), () => member.core.commitIndex === 1)
+    const read = member.core.beginRead(0)!
+    expectBothNeeded(heartbeatReply(read.round), () => member.core.isConfirmed(read))
+  })
+
+  it('is ended by a later leader, even by one that it demotes', () => {
+    const membership = votersOf([2, 3], { oldVoters: [1, 2], learners: [1] })
+    const group = new TestGroup(3, { membership })
+    expect(group.at(1).core.status().isLearner).toBe(false)
+    group.tick(10)
+    for (const { core } of group.members) expect(core.membership).toEqual({ ...membership, oldVoters: [] })
+  })
+
+  it('allows no other change, and ends after a transfer that has delayed it', () => {
+    const leader = aNewLeader({ membership: JOINT })
+    leader.core.transferLeadership(5)
+    leader.handle(ack(1), ack(1, { from: 4 }))
+    for (const other of [changeOf({}), changeOf({ 6: 'learner' })])
+      expect(leader.core.proposeMembershipChange(other)).toBe(REFUSED)
+    expect(leader.disk.lastIndex).toBe(1)
+    leader.tick(10).run()
+    leader.handle(ack(2), ack(2, { from: 4 }))
+    expect(leader.core.membership).toEqual(votersOf([1, 4, 5]))
   })
 })

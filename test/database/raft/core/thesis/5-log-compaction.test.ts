@@ -1,141 +1,191 @@
 import { describe, expect, it } from 'vitest'
-import { MemoryStorage } from '../support/memory-storage'
-import { NO_MEMBERS } from '../../../../../src-main/database/raft/core/model/conf-state'
-import { NO_BYTES } from '../../../../../src-main/database/raft/core/model/entry'
-import type { Message, MessageDraft, MessageType } from '../../../../../src-main/database/raft/core/model/message'
-import { draftMessage } from '../../../../../src-main/database/raft/core/model/message'
-import type { Snapshot } from '../../../../../src-main/database/raft/core/model/snapshot'
-import { RawNode } from '../../../../../src-main/database/raft/core/raw-node'
-import { Cluster, bytesOf, entriesOfTerms, exchange } from '../support/cluster'
-import { RecordingLogger } from '../support/recording-logger'
+import type { Message } from '../../../../../src-main/database/raft/core/model/message'
+import {
+  ack,
+  aFollower,
+  aLeader,
+  aNewLeader,
+  appendEntries,
+  batchesTo,
+  changeEntry,
+  errorCodeOf,
+  heartbeat,
+  heartbeatReply,
+  installSnapshot,
+  logOf,
+  rejection,
+  snapshotAt,
+  viewOfSecond,
+  votersOf,
+} from '../support/examples'
+import { TestGroup } from '../support/test-group'
+import { TestMember } from '../support/test-member'
 
-/** A group of three in which node 3 lacks entries that the others have removed. */
-function groupWithStraggler(): Cluster {
-  const cluster = new Cluster([1, 2, 3])
-  cluster.campaign(1)
-  cluster.isolate(3)
-  for (const command of ['a', 'b', 'c']) cluster.propose(1, command)
-  cluster.member(1).compact()
-  cluster.heal()
-  return cluster
+/** Member 1 leads term 2. Its log is compacted up to entry 5, and it has just sent entry 6. */
+const compactedLeader = () => aNewLeader({ snapshot: snapshotAt(5) })
+const LACKS_ALL = rejection(5, { term: 2, retryIndex: 1 })
+const SNAPSHOT = installSnapshot(snapshotAt(5), { from: 1, to: 2, term: 2 })
+
+function answerHeartbeat(leader: TestMember): Message[] {
+  const { round, term } = leader
+    .tick()
+    .run()
+    .find((message) => message.type === 'Heartbeat')!
+  return leader.handle(heartbeatReply(round, { term }))
 }
 
-describe('thesis section 5: snapshots and compaction', () => {
-  it('a follower that lacks removed entries gets a snapshot and then the remaining entries', () => {
-    const cluster = groupWithStraggler()
-    cluster.tick(1, 2)
-    expect(cluster.member(3).storage.snapshot()?.index).toBe(cluster.member(1).storage.snapshot()?.index)
-    cluster.propose(1, 'd')
-    expect(cluster.member(3).commands).toEqual(['d'])
-    expect(cluster.raw(1).status().members[2]).toMatchObject({ id: 3, state: 'StateReplicate' })
+describe('thesis 5: a leader with a compacted log', () => {
+  it.each([
+    [2, 0],
+    [1, 1],
+  ])('that has kept %i of 2 missed entries sends %i snapshots', (keep, snapshots) => {
+    const group = new TestGroup(3).elect(1)
+    group.partition(3)
+    group.propose(1, 'a', 'b')
+    group.at(1).compact(keep)
+    group.reconnect()
+    group.tick()
+    group.propose(1, 'c')
+    expect(group.at(3).commands).toEqual(['a', 'b', 'c'])
+    expect(group.sent.filter(({ type }) => type === 'InstallSnapshot')).toHaveLength(snapshots)
   })
 
-  it('a leader sends nothing else during a snapshot and retries a failed one after a heartbeat', () => {
-    const cluster = groupWithStraggler()
-    const snapshots: Message[] = []
-    cluster.deliverOnly((message) => {
-      if (message.type === 'MsgSnap') snapshots.push(message)
-      return message.type !== 'MsgSnap'
+  it('sends only heartbeats during a snapshot, whatever old replies arrive, and then the remaining entries', () => {
+    const leader = compactedLeader()
+    expect(leader.handle(LACKS_ALL)).toEqual([SNAPSHOT])
+    leader.propose('a')
+    expect([...leader.handle(LACKS_ALL, ack(2, { term: 2 })), ...answerHeartbeat(leader)]).toEqual([])
+    expect(viewOfSecond(leader)).toMatchObject({ isReceivingSnapshot: true, matchIndex: 2, nextIndex: 3 })
+    expect(batchesTo(2, leader.handle(ack(5, { term: 2 })))).toEqual([[6, 7]])
+    expect(viewOfSecond(leader).isReceivingSnapshot).toBe(false)
+    expect(leader.rareCases).toEqual(['consistency-check-failed', 'snapshot-needed', 'resumed-after-snapshot'])
+  })
+
+  it('repeats a lost snapshot, but only after a heartbeat and a failed consistency check', () => {
+    const leader = compactedLeader()
+    leader.handle(LACKS_ALL)
+    leader.core.snapshotEnded(2)
+    expect(leader.run()).toEqual([])
+    expect(answerHeartbeat(leader)).toMatchObject([{ type: 'AppendEntries', prevLogIndex: 5 }])
+    expect(leader.handle(LACKS_ALL)).toEqual([SNAPSHOT])
+  })
+
+  it('sends no second snapshot if only the reply was lost', () => {
+    const leader = compactedLeader()
+    const follower = new TestMember(2)
+    follower.handle(...leader.handle(LACKS_ALL))
+    leader.core.snapshotEnded(2)
+    expect(follower.handle(...answerHeartbeat(leader))).toEqual([ack(6, { term: 2 })])
+  })
+
+  it('waits until the snapshot is ready, and until a silent follower answers again', () => {
+    const leader = compactedLeader()
+    leader.disk.isLoading = true
+    expect(leader.handle(LACKS_ALL)).toEqual([])
+    leader.tick(10).run()
+    leader.disk.isLoading = false
+    expect(leader.run()).toEqual([])
+    expect(answerHeartbeat(leader)).toEqual([SNAPSHOT])
+  })
+
+  it('does not go back before a late acknowledgement of compacted entries', () => {
+    const leader = aNewLeader()
+    leader.propose('a', 'b')
+    leader.handle(ack(3, { from: 3 }))
+    expect(batchesTo(2, answerHeartbeat(leader))).toEqual([[1, 2, 3]])
+    leader.compact()
+    leader.handle(ack(1))
+    expect(answerHeartbeat(leader)).toMatchObject([{ type: 'InstallSnapshot' }])
+  })
+
+  it('leaves the pipeline if the next entries are compacted meanwhile', () => {
+    const leader = aLeader({ maxInflightMessages: 2, maxMessageBytes: 0 })
+    leader.propose('a', 'b', 'c')
+    leader.handle(ack(4, { from: 3 }))
+    leader.compact()
+    expect(leader.handle(ack(3))).toMatchObject([{ type: 'InstallSnapshot', to: 2 }])
+    leader.propose('d')
+    expect(batchesTo(2, leader.run())).toEqual([])
+  })
+
+  it("stops if the driver's snapshot does not reach the entry that the follower needs", () => {
+    const leader = compactedLeader()
+    leader.state = snapshotAt(4)
+    expect(errorCodeOf(() => leader.handle(rejection(5, { term: 2 })))).toBe('INVARIANT_VIOLATED')
+  })
+})
+
+describe('thesis 5: a follower', () => {
+  it('replaces a conflicting log and its membership with a snapshot', () => {
+    const member = aFollower({ entries: logOf([1, 1, 1, 1]) })
+    const snapshot = snapshotAt(3, 2, votersOf([2, 4], { oldVoters: [1, 2], learners: [1] }))
+    member.core.receive(installSnapshot(snapshot, { term: 2 }))
+    expect(member.core.status().log).toEqual({
+      firstIndex: 4,
+      lastIndex: 3,
+      savedIndex: 0,
+      committedIndex: 3,
+      appliedIndex: 0,
     })
-    cluster.tick(1, 2)
-    expect(cluster.raw(1).status().members[2]).toMatchObject({
-      state: 'StateSnapshot',
-      paused: true,
-      pendingSnapshot: 5,
-    })
-    cluster.propose(1, 'd')
-    cluster.tick(1, 3)
-    expect(snapshots).toHaveLength(1)
-
-    cluster.raw(1).reportSnapshot(3, false)
-    expect(cluster.raw(1).status().members[2]).toMatchObject({ state: 'StateProbe', paused: true, match: 2, next: 3 })
-    cluster.tick(1)
-    expect(snapshots).toHaveLength(2)
-
-    cluster.raw(1).reportSnapshot(3, true)
-    expect(cluster.raw(1).status().members[2]).toMatchObject({ state: 'StateProbe', paused: true })
-    expect(cluster.raw(1).status().members[2]?.next).toBeGreaterThan(5)
+    expect(member.run()).toMatchObject([{ matchIndex: 3 }])
+    expect([member.state, member.savedTerms, member.core.membership]).toEqual([snapshot, [], snapshot.membership])
   })
 
-  it('a leader sends no snapshot to a member that has not responded recently', () => {
-    const cluster = groupWithStraggler()
-    const member = cluster.member(1)
-    cluster.isolate(3)
-    cluster.tickAll(21)
-    member.raw.reportUnreachable(3)
-    cluster.propose(1, 'd')
-    expect(member.logger.lines).toContain('DEBUG ignore sending snapshot to 3 since it is not recently active')
-    expect(member.raw.status().members[2]).toMatchObject({ state: 'StateProbe', recentActive: false })
-    exchange(member, 'MsgHeartbeatResp', 3, { term: 1 })
-    expect(member.raw.status().members[2]).toMatchObject({ state: 'StateSnapshot', recentActive: true })
+  it('keeps its log if that has the last entry of the snapshot', () => {
+    const member = aFollower({ entries: logOf([1, 1, 1]) })
+    expect(member.handle(installSnapshot(snapshotAt(2)))).toMatchObject([{ matchIndex: 2 }])
+    expect([member.commands, member.savedTerms]).toEqual([
+      ['1/1', '2/1'],
+      [1, 1, 1],
+    ])
   })
 
-  it('a leader asks again later for a snapshot that is not available yet', () => {
-    class Unready extends MemoryStorage {
-      override snapshot(): Snapshot | undefined {
-        return undefined
-      }
-    }
-    const storage = new Unready()
-    const logger = new RecordingLogger()
-    const confState = { ...NO_MEMBERS, voters: [1, 2] }
-    storage.applySnapshot({ index: 9, term: 1, confState, data: NO_BYTES })
-    const config = { id: 1, storage, logger, electionTicks: 10, heartbeatTicks: 1, preVote: false, appliedIndex: 9 }
-    const node = new RawNode({ ...config, random: { integer: (low) => low } })
-    const answer = (type: MessageType, fields: Partial<MessageDraft>) =>
-      node.step(Object.assign(draftMessage(type, 1), { from: 2, term: 1 }, fields))
-    node.campaign()
-    node.ready()
-    node.advance()
-    answer('MsgVoteResp', {})
-    answer('MsgAppResp', { index: 9, reject: true, rejectHint: 3 })
-    expect(node.status().members[1]).toMatchObject({ state: 'StateProbe', next: 4 })
-    expect(logger.lines.at(-1)).toBe('DEBUG 1 failed to send snapshot to 2 because snapshot is temporarily unavailable')
+  it('answers an outdated snapshot with its commit index', () => {
+    const member = aFollower({ snapshot: snapshotAt(8) })
+    expect(member.handle(installSnapshot(snapshotAt(3)))).toMatchObject([{ matchIndex: 8 }])
   })
 
-  it('a follower that already has the last entry of a snapshot keeps its log and only learns the commit index', () => {
-    const cluster = new Cluster([1, 2, 3])
-    const member = cluster.member(1)
-    exchange(member, 'MsgApp', 2, { term: 2, index: 1, logTerm: 1, entries: entriesOfTerms([2, 2, 2]) })
-    const snapshot = { index: 3, term: 2, confState: member.confState, data: NO_BYTES }
-    const { sent } = exchange(member, 'MsgSnap', 2, { term: 2, snapshot })
-    expect(sent).toMatchObject([{ type: 'MsgAppResp', index: 3, reject: false }])
-    expect(member.raw.status().log).toMatchObject({ committedIndex: 3, lastIndex: 4, firstIndex: 2 })
+  it('accepts a request that begins among its compacted entries', () => {
+    const member = aFollower({ snapshot: snapshotAt(3) })
+    expect(member.handle(appendEntries({ entries: logOf([1, 1, 1, 1]) }))).toMatchObject([{ matchIndex: 4 }])
+    expect(member.disk.entries).toEqual(logOf([1], 4))
   })
 
-  it('a follower responds to an outdated snapshot with its commit index', () => {
-    const cluster = new Cluster([1, 2, 3])
-    const member = cluster.member(1)
-    exchange(member, 'MsgApp', 2, { term: 2, index: 1, logTerm: 1, commit: 4, entries: entriesOfTerms([2, 2, 2]) })
-    const snapshot = { index: 3, term: 2, confState: member.confState, data: NO_BYTES }
-    const { sent } = exchange(member, 'MsgSnap', 2, { term: 2, snapshot })
-    expect(sent).toMatchObject([{ type: 'MsgAppResp', index: 4 }])
+  it('still checks the term of its last compacted entry', () => {
+    const request = appendEntries({ term: 2, prevLogIndex: 3, prevLogTerm: 2 })
+    expect(aFollower({ snapshot: snapshotAt(3) }).handle(request)).toMatchObject([{ success: false }])
   })
 
-  it('a node refuses a snapshot of a group that it does not belong to', () => {
-    const cluster = new Cluster([1, 2, 3])
-    const member = cluster.member(1)
-    const confState = { ...member.confState, voters: [2, 3] }
-    exchange(member, 'MsgSnap', 2, { term: 2, snapshot: { index: 9, term: 2, confState, data: bytesOf('x') } })
-    expect(member.raw.status().log).toMatchObject({ lastIndex: 1, committedIndex: 1 })
-    expect(member.logger.lines.join('\n')).toContain('it is not in the ConfState')
+  it('saves a snapshot together with all entries that arrive right after it', () => {
+    const member = aFollower()
+    const entries = logOf([1, 1, 1], 3)
+    member.handle(installSnapshot(snapshotAt(2)), appendEntries({ prevLogIndex: 2, prevLogTerm: 1, entries }))
+    expect(member.disk.entries).toEqual(entries)
   })
 
-  it('a node neither campaigns nor applies entries before a received snapshot is stored', () => {
-    const cluster = new Cluster([1, 2, 3], { preVote: false })
-    const { raw, confState, storage } = cluster.member(1)
-    const fromLeader = (type: MessageType, fields: Partial<MessageDraft>) =>
-      raw.step(Object.assign(draftMessage(type, 1), { from: 2, term: 2 }, fields))
-    fromLeader('MsgSnap', { snapshot: { index: 9, term: 2, confState, data: NO_BYTES } })
-    fromLeader('MsgApp', { index: 9, logTerm: 2, entries: entriesOfTerms([2], 10), commit: 10 })
-    raw.campaign()
-    expect(raw.status().role).toBe('StateFollower')
-    const ready = raw.ready()
-    expect(ready.snapshot?.index).toBe(9)
-    expect(ready.committedEntries).toEqual([])
-    if (ready.snapshot !== undefined) storage.applySnapshot(ready.snapshot)
-    storage.append(ready.entries)
-    raw.advance()
-    expect(raw.ready().committedEntries.map(({ index }) => index)).toEqual([10])
+  it('does not acknowledge, apply or campaign until the snapshot is saved', () => {
+    const member = aFollower({ hardState: { term: 1 } })
+    member.isDiskPaused = true
+    expect(member.handle(installSnapshot(snapshotAt(5)))).toEqual([])
+    member.handle(appendEntries({ prevLogIndex: 5, prevLogTerm: 1, entries: logOf([1], 6), leaderCommit: 6 }))
+    expect([member.tick(30).core.role, member.commands]).toEqual(['follower', []])
+    expect(member.resume()).toMatchObject([{ matchIndex: 5 }, { matchIndex: 6 }])
+    expect(member.commands).toEqual(['6/1'])
+  })
+
+  it('ignores a membership change that a snapshot has overtaken', () => {
+    const member = aFollower({ entries: [changeEntry(1, 1, { 3: 'removed' })], hardState: { commit: 1 } })
+    member.collectWork()
+    member.handle(installSnapshot(snapshotAt(5)))
+    expect([member.core.lastApplied, member.core.membership]).toEqual([5, votersOf([1, 2, 3])])
+  })
+
+  it('installs the later of two snapshots in flight, even if its term has ended', () => {
+    const member = aFollower()
+    member.isDiskPaused = true
+    for (const message of [installSnapshot(snapshotAt(5)), installSnapshot(snapshotAt(9)), heartbeat({ term: 2 })])
+      member.handle(message)
+    member.resume()
+    expect(member.core.status().log).toMatchObject({ firstIndex: 10, savedIndex: 9, appliedIndex: 9 })
   })
 })

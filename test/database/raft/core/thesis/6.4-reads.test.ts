@@ -1,321 +1,148 @@
 import { describe, expect, it } from 'vitest'
-import { Cluster, bytesOf, exchange } from '../support/cluster'
+import {
+  aCandidate,
+  ack,
+  aFollower,
+  aLeader,
+  aNewLeader,
+  heartbeat,
+  heartbeatReply,
+  logOf,
+  oneTo,
+  requestVote,
+  voteReply,
+  votersOf,
+} from '../support/examples'
+import { TestGroup } from '../support/test-group'
+import type { TestMember } from '../support/test-member'
+import { MS_PER_TEST_TICK } from '../support/test-member'
 
-const token = bytesOf('read')
-const readsOf = (cluster: Cluster, id: number) =>
-  cluster.member(id).readStates.map(({ index, context }) => [index, new TextDecoder().decode(context)])
-
-describe('thesis section 6.4: reads that do not go through the log', () => {
-  it('a leader answers a read at its commit index after a quorum has answered a later heartbeat', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    cluster.propose(1, 'a')
-    const member = cluster.member(1)
-    member.raw.readIndex(token)
-    expect(member.process().map(({ type, to, context }) => [type, to, context])).toEqual([
-      ['MsgHeartbeat', 2, token],
-      ['MsgHeartbeat', 3, token],
-    ])
-    expect(member.readStates).toEqual([])
-    cluster.tick(1)
-    expect(readsOf(cluster, 1)).toEqual([[3, 'read']])
+describe('thesis 6.4: a read', () => {
+  it('is confirmed when a majority answers a heartbeat that was sent after it began', () => {
+    const leader = aLeader({ membership: votersOf(oneTo(4), { learners: [5] }) })
+    leader.propose('uncommitted')
+    leader.tick().run()
+    const read = leader.core.beginRead(0)!
+    expect(read.readIndex).toBe(1)
+    expect(leader.run()).toMatchObject([2, 3, 4, 5].map((to) => ({ type: 'Heartbeat', to, round: 2 })))
+    leader.handle(heartbeatReply(2), heartbeatReply(2), heartbeatReply(1, { from: 3 }), heartbeatReply(2, { from: 5 }))
+    expect(leader.core.isConfirmed(read)).toBe(false)
+    leader.handle(heartbeatReply(2, { from: 3 }))
+    expect(leader.core.isConfirmed(read)).toBe(true)
   })
 
-  it('a leader without a majority does not answer reads', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    cluster.isolate(1)
-    cluster.raw(1).readIndex(token)
-    cluster.tick(1, 5)
-    expect(cluster.member(1).readStates).toEqual([])
-    cluster.tick(1, 20)
-    expect(cluster.raw(1).status()).toMatchObject({ role: 'StateFollower', waitingReads: 0 })
-  })
-
-  it('a follower forwards a read to the leader and may serve it once it has applied that index', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    cluster.raw(3).readIndex(token)
-    cluster.settle()
-    expect(readsOf(cluster, 3)).toEqual([[2, 'read']])
-    expect(cluster.member(1).readStates).toEqual([])
-  })
-
-  it('a new leader delays reads until it has committed an entry of its term', () => {
-    const cluster = new Cluster([1, 2, 3], { preVote: false, checkQuorum: false })
-    cluster.campaign(2)
-    cluster.deliverOnly(({ type }) => type !== 'MsgAppResp')
-    cluster.campaign(1)
-    cluster.raw(1).readIndex(token)
-    cluster.tick(1, 2)
-    expect(cluster.member(1).readStates).toEqual([])
-    expect(cluster.raw(1).status().waitingReads).toBe(1)
-    cluster.heal()
-    cluster.propose(1, 'a')
-    cluster.tick(1, 2)
-    expect(readsOf(cluster, 1)).toEqual([[4, 'read']])
-  })
-
-  it('one round of heartbeats answers all earlier reads in order, each at its own index', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    cluster.deliverOnly(({ type }) => type !== 'MsgHeartbeat')
-    cluster.raw(1).readIndex(bytesOf('first'))
-    cluster.settle()
-    cluster.propose(1, 'a')
-    cluster.raw(1).readIndex(bytesOf('second'))
-    cluster.settle()
-    expect(cluster.member(1).readStates).toEqual([])
-    cluster.heal()
-    cluster.tick(1)
-    expect(readsOf(cluster, 1)).toEqual([
-      [2, 'first'],
-      [3, 'second'],
-    ])
-  })
-
-  it('the only voter answers reads at once', () => {
-    const cluster = new Cluster([1], {}, [2])
-    cluster.campaign(1)
-    cluster.raw(1).readIndex(token)
-    expect(cluster.raw(1).ready().readStates).toMatchObject([{ index: 2 }])
-  })
-
-  it('the only voter, too, delays reads until it has committed an entry of its term', () => {
-    const cluster = new Cluster([1], { preVote: false })
-    cluster.campaign(1)
-    cluster.member(1).restart()
-    const raw = cluster.raw(1)
-    raw.campaign()
-    raw.ready()
-    raw.advance()
-    expect(raw.isLeader).toBe(true)
-    raw.readIndex(token)
-    expect(raw.status().waitingReads).toBe(1)
-    cluster.settle()
-    expect(readsOf(cluster, 1)).toEqual([[3, 'read']])
-  })
-
-  it('a read without a leader is dropped, and one without a token is refused', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.raw(1).readIndex(token)
-    cluster.settle()
-    expect(cluster.member(1).readStates).toEqual([])
-    expect(cluster.member(1).logger.lines.at(-1)).toBe('INFO 1 no leader at term 0; dropping index reading msg')
-    expect(() => cluster.raw(1).readIndex(new Uint8Array(0))).toThrowError(/token/)
-  })
-
-  it('in a joint configuration, both halves must confirm a read', () => {
-    const cluster = new Cluster([1, 2, 3])
-    cluster.campaign(1)
-    cluster.raw(1).proposeConfChange({
-      version: 2,
-      transition: 'ConfChangeTransitionJointExplicit',
-      changes: [
-        { type: 'ConfChangeRemoveNode', nodeId: 2 },
-        { type: 'ConfChangeRemoveNode', nodeId: 3 },
-      ],
-      context: new Uint8Array(0),
+  it('keeps its own index, and is confirmed by any later round', () => {
+    const leader = aLeader()
+    const reads = [2, 3, 4].map((index) => {
+      leader.propose('a')
+      leader.handle(ack(index))
+      return leader.core.beginRead(0)!
     })
-    cluster.settle()
-    cluster.isolate(2, 3)
-    cluster.raw(1).readIndex(token)
-    cluster.tick(1)
-    expect(cluster.member(1).readStates).toEqual([])
-    cluster.heal()
-    cluster.tick(1)
-    expect(cluster.member(1).readStates).toHaveLength(1)
+    leader.handle(heartbeatReply(2), heartbeatReply(1))
+    expect(reads.filter((read) => leader.core.isConfirmed(read))).toMatchObject([{ readIndex: 2 }, { readIndex: 3 }])
+  })
+
+  it('is not confirmed by a reply to a round that had not begun', () => {
+    const leader = aLeader()
+    leader.handle(heartbeatReply(1))
+    expect(leader.core.isConfirmed(leader.core.beginRead(0)!)).toBe(false)
+  })
+
+  it('cannot begin without a leader that has committed an entry of its term', () => {
+    for (const { core } of [aFollower(), aCandidate(), aNewLeader()])
+      expect([core.beginRead(0), core.readOnLease(0)]).toEqual([undefined, undefined])
+  })
+
+  it('waits for that commit on the only voter, too, and is then confirmed at once', () => {
+    const member = aFollower({ membership: votersOf([1]), entries: logOf([1, 1]) })
+    member.tick(10).collectWork()
+    member.finishSave()
+    expect([member.core.role, member.core.beginRead(0)]).toEqual(['leader', undefined])
+    member.run()
+    const read = member.core.beginRead(0)!
+    expect([read.readIndex, member.core.isConfirmed(read)]).toEqual([3, true])
+  })
+
+  it('is never confirmed after its term, even if the member leads again', () => {
+    const member = aLeader()
+    const read = member.core.beginRead(0)!
+    member.handle(heartbeat({ term: 2 }))
+    expect(member.core.isConfirmed(read)).toBe(false)
+    member.tick(10).handle(voteReply({ term: 3 }))
+    member.tick().handle(heartbeatReply(read.round, { term: 3 }))
+    expect([member.core.role, member.core.isConfirmed(read)]).toEqual(['leader', false])
   })
 })
 
-describe('thesis section 6.4.1: reads on a lease', () => {
-  const lease = { readMode: 'lease', electionTicks: 10, heartbeatTicks: 1 } as const
+const LEASES = { checkQuorum: true, leaseMs: 900 }
 
-  function leaderWithLease(options = {}): Cluster {
-    const cluster = new Cluster([1, 2, 3], { ...lease, ...options })
-    cluster.campaign(1)
-    cluster.tickAll()
-    return cluster
-  }
-
-  const answersAlone = (cluster: Cluster, id = 1) => {
-    const { raw } = cluster.member(id)
-    raw.readIndex(token)
-    const ready = raw.ready()
-    raw.advance()
-    return ready.readStates.length === 1
-  }
-
-  it('a leader with a lease answers reads without asking a quorum', () => {
-    const cluster = leaderWithLease()
-    expect(cluster.raw(1).status().leaseTimeLeft).toBeGreaterThan(0)
-    expect(answersAlone(cluster)).toBe(true)
+describe('thesis 6.4.1: a lease', () => {
+  it("needs a majority, and counts on the driver's clock from the start of the answered round", () => {
+    const leader = aLeader(LEASES).tick(5)
+    expect(leader.core.readOnLease(500)).toBeUndefined()
+    leader.propose('uncommitted')
+    leader.handle(heartbeatReply(2))
+    expect([leader.core.readOnLease(1099), leader.core.readOnLease(1100)]).toEqual([1, undefined])
+    expect(leader.run()).toEqual([])
+    leader.handle(heartbeatReply(5))
+    expect(leader.core.status().leaseEndMs).toBe(1400)
   })
 
-  it('a leader asks a quorum for reads until its first heartbeats are answered', () => {
-    const cluster = new Cluster([1, 2, 3], lease)
-    cluster.campaign(1)
-    expect(answersAlone(cluster)).toBe(false)
+  it("is of no use before the term's first commit, which does not extend it", () => {
+    const leader = aNewLeader(LEASES)
+    leader.tick().handle(heartbeatReply(1))
+    expect(leader.core.readOnLease(100)).toBeUndefined()
+    leader.handle(ack(1))
+    expect([leader.core.readOnLease(100), leader.core.readOnLease(1000)]).toEqual([1, undefined])
   })
 
-  it('a leader with a lease answers no reads until it has committed an entry of its own term', () => {
-    const cluster = leaderWithLease()
-    cluster.deliverOnly(({ type }) => type !== 'MsgAppResp')
-    cluster.raw(1).transferLeader(2)
-    cluster.settle()
-    cluster.tickAll()
-    expect(cluster.leaders).toEqual([2])
-    expect(cluster.raw(2).status().leaseTimeLeft).toBeGreaterThan(0)
-    expect(cluster.raw(2).leasedReadIndex()).toBeUndefined()
-    expect(answersAlone(cluster, 2)).toBe(false)
-    cluster.heal()
-    cluster.tickAll(2)
-    expect(cluster.raw(2).leasedReadIndex()).toBe(3)
+  it('does not exist with the length 0', () => {
+    const leader = aLeader({ checkQuorum: true })
+    leader.tick().handle(heartbeatReply(1))
+    expect([leader.core.readOnLease(100), leader.core.status().leaseEndMs]).toEqual([undefined, 0])
   })
 
-  it('a read that waited for the first commit asks a quorum, because the lease clock was not updated meanwhile', () => {
-    const cluster = leaderWithLease({ leaseMs: 100 })
-    cluster.deliverOnly(({ type }) => type !== 'MsgAppResp')
-    cluster.raw(1).transferLeader(2)
-    cluster.settle()
-    cluster.tickAll()
-    cluster.raw(3).readIndex(token)
-    cluster.settle()
-    expect(cluster.raw(2).status()).toMatchObject({ role: 'StateLeader', waitingReads: 1, leaseTimeLeft: 100 })
-    cluster.deliverOnly(({ type, context }) => type !== 'MsgHeartbeatResp' || context.length === 0)
-    cluster.tickAll()
-    expect(cluster.raw(2).leasedReadIndex()).toBe(3)
-    expect(cluster.member(3).readStates).toEqual([])
-    cluster.heal()
-    cluster.tickAll()
-    expect(readsOf(cluster, 3)).toEqual([[3, 'read']])
+  it('does not confirm a read that asks the majority', () => {
+    const leader = aLeader(LEASES)
+    leader.tick().handle(heartbeatReply(1))
+    expect(leader.core.isConfirmed(leader.core.beginRead(100)!)).toBe(false)
   })
 
-  it('a lease ends before any of its voters may elect another leader, regardless of when their ticks are', () => {
-    const cluster = leaderWithLease()
-    cluster.isolate(1)
-    let ticks = 0
-    while (answersAlone(cluster)) {
-      cluster.raw(1).tick()
-      ticks += 1
+  it('ends before the others can elect a leader, even if the leader is suspended', () => {
+    const group = new TestGroup(3, LEASES).elect(1)
+    group.tick()
+    group.partition(1)
+    const { leaseEndMs } = group.at(1).core.status()
+    expect(leaseEndMs).toBe(1000)
+    for (let count = 0; count < 20 && group.leaders.length === 1; count++) {
+      for (const id of [2, 3]) group.at(id).tick()
+      group.at(2).core.campaign()
+      group.settle()
     }
-    expect(ticks).toBeGreaterThan(0)
-    // Until the leader's last tick, a voter can have counted at most as many ticks as the leader.
-    const request = { term: cluster.raw(1).term + 1, index: 99, logTerm: 99 }
-    for (let ticked = 0; ticked < ticks; ticked += 1) cluster.raw(3).tick()
-    expect(exchange(cluster.member(3), 'MsgVote', 2, request).sent).toEqual([])
-    // One tick later it may vote: the lease is no shorter than necessary.
-    cluster.raw(3).tick()
-    expect(exchange(cluster.member(3), 'MsgVote', 2, request).sent).toMatchObject([{ reject: false }])
+    expect(group.at(2).nowMs).toBe(leaseEndMs + MS_PER_TEST_TICK)
   })
 
-  it("a lease is measured by the driver's clock, not by the leader's ticks", () => {
-    const cluster = new Cluster([1, 2, 3], { ...lease, leaseMs: 100 })
-    cluster.raw(1).leaseTimeIs(1_000)
-    cluster.campaign(1)
-    cluster.tickAll()
-    expect(cluster.raw(1).status().leaseTimeLeft).toBe(100)
-    expect(cluster.raw(1).leasedReadIndex()).toBe(2)
-    cluster.isolate(1)
-    cluster.raw(1).leaseTimeIs(1_099)
-    cluster.tick(1)
-    expect(cluster.raw(1).leasedReadIndex()).toBe(2)
-    // The leader was suspended: it has counted no tick, but its lease is over.
-    cluster.raw(1).leaseTimeIs(1_100)
-    expect(cluster.raw(1).leasedReadIndex()).toBeUndefined()
-    cluster.raw(1).leaseTimeIs(1_050)
-    expect(cluster.raw(1).leasedReadIndex()).toBeUndefined()
+  it('is given up for the rest of the term when a TimeoutNow leaves', () => {
+    const group = new TestGroup(3, LEASES).elect(1)
+    const leader = group.at(1)
+    group.loses = ({ type }) => type === 'TimeoutNow'
+    leader.core.transferLeadership(2)
+    group.tick(30)
+    expect([leader.core.role, leader.core.readOnLease(leader.nowMs)]).toEqual(['leader', undefined])
   })
+})
 
-  it('a voter without lease reads grants no lease', () => {
-    const heartbeat = { term: 1, leaseTime: 7 }
-    const honouring = new Cluster([1, 2, 3], lease).member(2)
-    expect(exchange(honouring, 'MsgHeartbeat', 1, heartbeat).sent).toMatchObject([{ leaseTime: 7 }])
-    const other = new Cluster([1, 2, 3]).member(2)
-    expect(exchange(other, 'MsgHeartbeat', 1, heartbeat).sent).toMatchObject([{ leaseTime: 0 }])
-  })
-
-  it('a leader holds no lease if the lease length is 0', () => {
-    const cluster = new Cluster([1, 2, 3], { ...lease, leaseMs: 0 })
-    cluster.campaign(1)
-    cluster.tickAll()
-    expect(answersAlone(cluster)).toBe(false)
-  })
-
-  it('a read can ask a quorum despite a lease', () => {
-    const { raw } = leaderWithLease().member(1)
-    raw.readIndex(token, 'safe')
-    const ready = raw.ready()
-    expect(ready.readStates).toEqual([])
-    expect(ready.messages.map(({ type }) => type)).toEqual(['MsgHeartbeat', 'MsgHeartbeat'])
-  })
-
-  it('a restarted voter that cannot have promised a lease need not wait', () => {
-    const owing = leaderWithLease()
-    owing.member(2).restart()
-    owing.raw(2).campaign()
-    expect(owing.raw(2).status().role).toBe('StateFollower')
-    const free = leaderWithLease({ mayOweLease: false })
-    free.member(2).restart()
-    free.raw(2).campaign()
-    expect(free.raw(2).status().role).toBe('StatePreCandidate')
-  })
-
-  it('maxClockDriftTicks shortens the lease', () => {
-    const straight = leaderWithLease().raw(1).status().leaseTimeLeft
-    const drifting = leaderWithLease({ maxClockDriftTicks: 3 }).raw(1).status().leaseTimeLeft
-    expect(straight - drifting).toBe(3)
-  })
-
-  it('a voter keeps its lease promise after a restart', () => {
-    const cluster = leaderWithLease()
-    cluster.isolate(3)
-    cluster.tickAll(30)
-    // Node 3 has reached its election timeout. Node 2 follows the leader and restarts.
-    cluster.isolate(1)
-    cluster.member(2).restart()
-    cluster.raw(3).campaign()
-    cluster.settle()
-    expect(cluster.raw(3).isLeader).toBe(false)
-    expect(answersAlone(cluster)).toBe(true)
-  })
-
-  it('a voter keeps its lease promise after a change of term without a new leader', () => {
-    const cluster = new Cluster([1, 2, 3], { ...lease, preVote: false })
-    cluster.campaign(1)
-    cluster.tickAll()
-    cluster.isolate(1)
-    // A response to an old pre-vote moves node 2 to a later term; then node 3 requests its vote in that term.
-    const member = cluster.member(2)
-    const term = cluster.raw(1).term + 5
-    exchange(member, 'MsgPreVoteResp', 3, { term, reject: true })
-    expect(member.raw.status()).toMatchObject({ term, leader: 0 })
-    expect(exchange(member, 'MsgVote', 3, { term, index: 99, logTerm: term }).sent).toEqual([])
-    expect(member.raw.status().vote).toBe(0)
-    expect(answersAlone(cluster)).toBe(true)
-  })
-
-  it('a leader that asked another node to campaign uses no lease for the rest of its term', () => {
-    const cluster = leaderWithLease()
-    cluster.deliverOnly(({ type }) => type !== 'MsgTimeoutNow')
-    cluster.raw(1).transferLeader(2)
-    cluster.settle()
-    cluster.tickAll(15)
-    expect(cluster.leaders).toEqual([1])
-    expect(cluster.raw(1).status().leaseTimeLeft).toBe(0)
-    expect(answersAlone(cluster)).toBe(false)
-    cluster.tickAll()
-    expect(cluster.member(1).readStates).toHaveLength(1)
-  })
-
-  it('no node campaigns early or forgets its leader while a lease may depend on it', () => {
-    const cluster = leaderWithLease()
-    cluster.raw(2).campaign()
-    cluster.raw(3).forgetLeader()
-    cluster.settle()
-    expect(cluster.raw(2).status()).toMatchObject({ role: 'StateFollower', leader: 1 })
-    expect(cluster.raw(3).leader).toBe(1)
-    expect(cluster.member(2).logger.lines.at(-1)).toBe('WARN 2 cannot campaign at term 1 since a lease is not expired')
-    expect(cluster.member(3).logger.lines.at(-1)).toBe('ERROR ignoring MsgForgetLeader due to ReadOnlyLeaseBased')
+describe("thesis 6.4.1: a voter's promise", () => {
+  it.each<[string, (member: TestMember) => unknown, boolean]>([
+    ['holds after a request to campaign', ({ core }) => core.campaign(), true],
+    ['holds after a change of term', (member) => member.handle(voteReply({ from: 3, term: 5 })), true],
+    ['holds after a restart', (member) => member.restart({ mayOweLease: true }), true],
+    ['ends with a restart if no lease can depend on it', (member) => member.restart({ mayOweLease: false }), false],
+  ])('%s', (_name, disturb, holds) => {
+    // The promise does not depend on whether this voter would use leases itself.
+    const member = aFollower({ checkQuorum: true })
+    member.handle(heartbeat())
+    disturb(member)
+    expect(member.handle(requestVote({ from: 3, term: 5 }))).toMatchObject(holds ? [] : [{ voteGranted: true }])
   })
 })

@@ -1,6 +1,6 @@
 import { SandboxError } from '../../../../../src-main/base/errors/sandbox-error'
 import type { Entry, EntryId } from '../../../../../src-main/database/raft/core/model/entry'
-import type { HardState } from '../../../../../src-main/database/raft/core/log/storage'
+import type { HardState } from '../../../../../src-main/database/raft/core/model/storage'
 import {
   checkPrefixCut,
   checkIndexRange,

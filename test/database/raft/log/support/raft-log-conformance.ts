@@ -13,7 +13,7 @@ const NO_LIMIT = Number.POSITIVE_INFINITY
 const entry = (index: number, term: number, data = `${String(index)}@${String(term)}`): Entry => ({
   index,
   term,
-  type: 'EntryNormal',
+  type: 'command',
   data: new TextEncoder().encode(data),
 })
 
@@ -88,14 +88,14 @@ export function raftLogConformance(name: string, factory: RaftLogFactory): void 
       const log = await factory.create()
       const long = new Uint8Array(200_001).map((_, index) => index % 251)
       const list: Entry[] = [
-        { index: 1, term: 1, type: 'EntryNormal', data: new Uint8Array(0) },
-        { index: 2, term: 1, type: 'EntryConfChange', data: Uint8Array.of(0, 255) },
-        { index: 3, term: 1, type: 'EntryConfChangeV2', data: long },
+        { index: 1, term: 1, type: 'command', data: new Uint8Array(0) },
+        { index: 2, term: 1, type: 'membership', data: Uint8Array.of(0, 255) },
+        { index: 3, term: 1, type: 'membership', data: long },
       ]
       log.append({ entries: list })
       await log.sync()
       const read = await log.readEntries(1, 4, NO_LIMIT)
-      expect(read.map(({ type }) => type)).toEqual(['EntryNormal', 'EntryConfChange', 'EntryConfChangeV2'])
+      expect(read.map(({ type }) => type)).toEqual(['command', 'membership', 'membership'])
       expect(read.map(({ data }) => Buffer.from(data).equals(Buffer.from(list.shift()?.data ?? [])))).toEqual([
         true,
         true,

@@ -2,18 +2,16 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { SeededRandom } from '../../../../../src-main/base/env'
 import { SimulatedDisk } from '../../../../../src-main/base/env/simulated'
-import type { ConfState } from '../../../../../src-main/database/raft/core/model/conf-state'
+import type { Membership } from '../../../../../src-main/database/raft/core/model/membership'
 import { SnapshotStore } from '../../../../../src-main/database/raft/node/snapshot/snapshot-store'
 import { SnapshotVerifier } from '../../../../../src-main/database/raft/node/snapshot/snapshot-reader'
 import { transferIdOf } from '../../../../../src-main/database/raft/node/snapshot/snapshot-file'
 
 const DIRECTORY = '/node/snapshot/7'
-const confState: ConfState = {
+const membership: Membership = {
   voters: [1, 2, 2 ** 40],
-  votersOutgoing: [3],
-  learners: [],
-  learnersNext: [9],
-  autoLeave: true,
+  oldVoters: [3],
+  learners: [3, 9],
 }
 const never = () => false
 
@@ -45,11 +43,11 @@ describe('SnapshotStore', () => {
       const store = await openStore(disk)
       const state = bytesOf(length)
       const parts = [state.subarray(0, length >> 1), new Uint8Array(0), state.subarray(length >> 1)]
-      const saved = await store.save({ last: { index: 2 ** 45, term: 3 }, confState }, pieces(...parts), never)
+      const saved = await store.save({ last: { index: 2 ** 45, term: 3 }, membership }, pieces(...parts), never)
       disk.crash({ writes: 'none', names: 'none' })
       const again = await openStore(disk)
       expect(again.newest).toEqual(saved)
-      expect(again.newest).toMatchObject({ last: { index: 2 ** 45, term: 3 }, confState })
+      expect(again.newest).toMatchObject({ last: { index: 2 ** 45, term: 3 }, membership })
       expect(Buffer.compare(await readAll(again), state)).toBe(0)
     },
   )
@@ -57,7 +55,7 @@ describe('SnapshotStore', () => {
   test('a new snapshot replaces the old one only when it is complete', async () => {
     const disk = newDisk()
     const store = await openStore(disk)
-    const state = (index: number) => ({ last: { index, term: 1 }, confState })
+    const state = (index: number) => ({ last: { index, term: 1 }, membership })
     await store.save(state(5), pieces(bytesOf(10)), never)
     let asked = 0
     const cancelled = await store.save(state(6), pieces(bytesOf(10), bytesOf(10)), () => (asked += 1) > 1)
@@ -90,13 +88,13 @@ describe('SnapshotStore', () => {
   test('a renamed snapshot is made durable at the next start if its directory was not synced', async () => {
     const disk = newDisk()
     const store = await openStore(disk)
-    await store.save({ last: { index: 5, term: 1 }, confState }, pieces(bytesOf(10)), never)
+    await store.save({ last: { index: 5, term: 1 }, membership }, pieces(bytesOf(10)), never)
     const fault = disk.faults.add({
       fault: { kind: 'fail', code: 'DISK_IO' },
       operations: ['sync-directory'],
       path: DIRECTORY,
     })
-    const state = { last: { index: 6, term: 1 }, confState }
+    const state = { last: { index: 6, term: 1 }, membership }
     await expect(store.save(state, pieces(bytesOf(10)), never)).rejects.toMatchObject({ code: 'DISK_IO' })
     fault.remove()
     expect((await openStore(disk)).newest!.last.index).toBe(6)
@@ -108,9 +106,9 @@ describe('SnapshotStore', () => {
     for (let mutation = 1; mutation <= 10; mutation += 1) {
       const disk = newDisk(mutation)
       const store = await openStore(disk)
-      await store.save({ last: { index: 5, term: 1 }, confState }, pieces(bytesOf(100_000)), never)
+      await store.save({ last: { index: 5, term: 1 }, membership }, pieces(bytesOf(100_000)), never)
       disk.crashAt({ mutation: disk.mutationCount + mutation, moment: 'after' })
-      const saving = store.save({ last: { index: 9, term: 2 }, confState }, pieces(bytesOf(150_000)), never)
+      const saving = store.save({ last: { index: 9, term: 2 }, membership }, pieces(bytesOf(150_000)), never)
       await saving.catch(() => undefined)
       disk.crashAt(undefined)
       disk.crash()
@@ -126,7 +124,7 @@ describe('SnapshotStore', () => {
   test('a snapshot of another region or with missing data is not used', async () => {
     const disk = newDisk()
     const store = await openStore(disk)
-    const { path } = (await store.save({ last: { index: 5, term: 1 }, confState }, pieces(bytesOf(100)), never))!
+    const { path } = (await store.save({ last: { index: 5, term: 1 }, membership }, pieces(bytesOf(100)), never))!
     const other = await openStore(disk, 8)
     expect(other.newest).toBeUndefined()
     expect(other.damage).toMatchObject({ code: 'RAFT_SNAPSHOT_DAMAGED', details: { path } })
@@ -138,7 +136,7 @@ describe('SnapshotStore', () => {
   test('a snapshot of a later format version is distinguished from a damaged one', async () => {
     const disk = newDisk()
     const store = await openStore(disk)
-    const { path } = (await store.save({ last: { index: 5, term: 1 }, confState }, pieces(), never))!
+    const { path } = (await store.save({ last: { index: 5, term: 1 }, membership }, pieces(), never))!
     const file = await disk.open(path, { mode: 'open' })
     await file.write(4, Uint8Array.of(2))
     expect((await openStore(disk)).damage).toMatchObject({ code: 'RAFT_SNAPSHOT_VERSION', details: { version: 2 } })
@@ -147,7 +145,7 @@ describe('SnapshotStore', () => {
   test('a snapshot with any wrong bit is reported as damaged', async () => {
     const disk = newDisk()
     const store = await openStore(disk)
-    const saved = (await store.save({ last: { index: 5, term: 1 }, confState }, pieces(bytesOf(70_000)), never))!
+    const saved = (await store.save({ last: { index: 5, term: 1 }, membership }, pieces(bytesOf(70_000)), never))!
     const sound = await disk.readFile(saved.path)
     const file = await disk.open(saved.path, { mode: 'open' })
     await fc.assert(
@@ -178,7 +176,7 @@ describe('SnapshotVerifier', () => {
   const file = (async () => {
     const disk = newDisk()
     const store = await openStore(disk)
-    const saved = (await store.save({ last: { index: 5, term: 1 }, confState }, pieces(bytesOf(150_000)), never))!
+    const saved = (await store.save({ last: { index: 5, term: 1 }, membership }, pieces(bytesOf(150_000)), never))!
     return { bytes: await disk.readFile(saved.path), id: transferIdOf(saved) }
   })()
 
@@ -194,7 +192,7 @@ describe('SnapshotVerifier', () => {
         }
         expect(verifier.isComplete).toBe(true)
         expect(verifier.headerChecksum).toBe(id.checksum)
-        expect(verifier.header).toMatchObject({ regionId: 7, last: { index: 5, term: 1 }, confState })
+        expect(verifier.header).toMatchObject({ regionId: 7, last: { index: 5, term: 1 }, membership })
       }),
       { numRuns: 40 },
     )

@@ -3,8 +3,8 @@ import type { SandboxError } from '../../../../../src-main/base/errors/sandbox-e
 import type { Clock, Env, Timer } from '../../../../../src-main/base/env'
 import type { CrashOptions, DiskLatency, SimulatedNode, Simulation } from '../../../../../src-main/base/env/simulated'
 import { simulatedEnv } from '../../../../../src-main/base/env/simulated'
-import type { ConfState } from '../../../../../src-main/database/raft/core/model/conf-state'
-import { NO_MEMBERS } from '../../../../../src-main/database/raft/core/model/conf-state'
+import type { Membership } from '../../../../../src-main/database/raft/core/model/membership'
+import { NO_MEMBERS } from '../../../../../src-main/database/raft/core/model/membership'
 import type { NodeId } from '../../../../../src-main/database/raft/core/model/node-id'
 import type { RaftLogStore } from '../../../../../src-main/database/raft/log/raft-log-store'
 import type { SingleLogOptions } from '../../log/support/single-log'
@@ -56,7 +56,7 @@ export interface TestMember {
   readonly ticker: Timer
 }
 
-export function members(...voters: readonly NodeId[]): ConfState {
+export function members(...voters: readonly NodeId[]): Membership {
   return { ...NO_MEMBERS, voters }
 }
 
@@ -236,7 +236,7 @@ export class TestGroup {
         others.length === 0 &&
         this.running.every(
           ({ node }) =>
-            node.confState.voters.length === 0 || (node.leader === leader.id && node.term === leader.node.term),
+            node.membership.voters.length === 0 || (node.leader === leader.id && node.term === leader.node.term),
         )
       )
     }

@@ -53,6 +53,8 @@ export function newRaftStores(): RaftStores {
       transport: network.join(storeId),
       directory: '/store',
       timing: { tickMs: 100, electionTimeoutMs: ELECTION_TIMEOUT_MS, heartbeatMs: 200 },
+      // These stores read without leases, so a restarted voter owes none.
+      startsWithAll: true,
       // The engine reports it to the store.
       onFailure: () => undefined,
       onWarning: (_, error) => warnings.push(error),

@@ -161,13 +161,13 @@ cluster 3+4
       })
       withStateMachines(node, (machine) => {
         if (!(machine instanceof MetaStateMachine)) return
-        replaceMethod(machine, 'apply', (apply) => async ({ entries, confState }) => {
+        replaceMethod(machine, 'apply', (apply) => async ({ entries, membership }) => {
           const results: MetaResult[] = []
           for (const entry of entries) {
             const increment = fromBinary(MetaIncrementSchema, entry.data)
             increment.baseIndex = BigInt(machine.lastIncrementIndex)
             const data = entry.data.length === 0 ? entry.data : toBinary(MetaIncrementSchema, increment)
-            results.push(...(await apply({ entries: [{ ...entry, data }], confState })))
+            results.push(...(await apply({ entries: [{ ...entry, data }], membership })))
           }
           return results
         })

@@ -145,8 +145,8 @@ cluster 3+3
         const node = await open(options)
         replaceMethod(node, 'coreStatus', (coreStatus) => () => {
           const status = coreStatus()
-          const caughtUp = { state: 'StateReplicate', match: status.log.lastIndex } as const
-          return { ...status, members: status.members.map((member) => ({ ...member, ...caughtUp })) }
+          const caughtUp = { isPipelined: true, isReceivingSnapshot: false, matchIndex: status.log.lastIndex }
+          return { ...status, followers: status.followers.map((follower) => ({ ...follower, ...caughtUp })) }
         })
         return node
       })

@@ -37,8 +37,8 @@ const diskLoss: Fault = ({ members, random, group }) => {
  * may ask the previous voters, which may include the lost one.
  */
 function canBearLossOf(lost: SimulatedMember, members: readonly SimulatedMember[], group: GroupRecord): boolean {
-  const { voters, votersOutgoing } = group.confState
-  if (!voters.includes(lost.id) || votersOutgoing.length > 0) return false
+  const { voters, oldVoters } = group.membership
+  if (!voters.includes(lost.id) || oldVoters.length > 0) return false
   const rememberers = members.filter((member) => {
     if (member === lost || !voters.includes(member.id) || !member.remembers) return false
     return !group.mayHaveChangeAfter(group.node(member.id).durableHardState.commit)

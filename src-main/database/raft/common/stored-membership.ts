@@ -1,0 +1,55 @@
+import type { ProtobufWriter } from '../../../base/bytes/protobuf-writer'
+import { bytesFieldSize, numberFieldSize, packedSize } from '../../../base/bytes/protobuf-writer'
+
+/** The Membership of the Raft core. */
+type Membership = Readonly<Record<'voters' | 'oldVoters' | 'learners', readonly number[]>>
+
+/** A membership as disks have it, in snapshot files and as the message Membership of storage.proto. */
+interface StoredMembership<Id = number> {
+  readonly voters: readonly Id[]
+  readonly votersOutgoing: readonly Id[]
+  readonly learners: readonly Id[]
+  /** The learners that are still old voters. They are not in `learners`. */
+  readonly learnersNext: readonly Id[]
+  /** This is true during joint consensus. */
+  readonly autoLeave: boolean
+}
+
+/** Converts a membership to the form that it has on disk. */
+export function toStoredMembership({ voters, oldVoters, learners }: Membership): StoredMembership {
+  return {
+    voters,
+    votersOutgoing: oldVoters,
+    learners: learners.filter((id) => !oldVoters.includes(id)),
+    learnersNext: learners.filter((id) => oldVoters.includes(id)),
+    autoLeave: oldVoters.length > 0,
+  }
+}
+
+/** Converts a membership that was read from disk. A missing one has no members. */
+export function fromStoredMembership(stored: Partial<StoredMembership<number | bigint>> = {}): Membership {
+  const { voters = [], votersOutgoing = [], learners = [], learnersNext = [] } = stored
+  return {
+    voters: voters.map(Number),
+    oldVoters: votersOutgoing.map(Number),
+    learners: [...learners, ...learnersNext].map(Number).sort((one, other) => one - other),
+  }
+}
+
+/** Returns the number of bytes that {@link writeStoredMembership} writes. */
+export function storedMembershipSize(stored: StoredMembership): number {
+  let size = numberFieldSize(stored.autoLeave ? 1 : 0)
+  for (const list of [stored.voters, stored.votersOutgoing, stored.learners, stored.learnersNext]) {
+    if (list.length > 0) size += bytesFieldSize(packedSize(list))
+  }
+  return size
+}
+
+/** Writes the content of a Membership of storage.proto. */
+export function writeStoredMembership(writer: ProtobufWriter, stored: StoredMembership): void {
+  writer.packed(1, stored.voters)
+  writer.packed(2, stored.votersOutgoing)
+  writer.packed(3, stored.learners)
+  writer.packed(4, stored.learnersNext)
+  writer.boolean(5, stored.autoLeave)
+}

@@ -1,0 +1,85 @@
+import { NO_BYTES } from './entry'
+import type { Membership } from './membership'
+import { isJoint } from './membership'
+import type { NodeId } from './node-id'
+
+/** Says what one node is to become, whatever it is now. */
+export interface MemberChange {
+  readonly id: NodeId
+  readonly becomes: 'voter' | 'learner' | 'removed'
+}
+
+/** The content of a `membership` entry. */
+export interface MembershipChange {
+  /** One member changes directly, and several begin joint consensus. The leader ends that with an empty list. */
+  readonly members: readonly MemberChange[]
+  /** The core passes these bytes on to the state machine. */
+  readonly context: Uint8Array
+}
+
+/** Returns the membership after a change, or undefined if the change is out of turn or leaves no voter (§6). */
+export function membershipAfter(before: Membership, { members }: MembershipChange): Membership | undefined {
+  if (isJoint(before)) return members.length === 0 ? { ...before, oldVoters: [] } : undefined
+  const parts = new Map<NodeId, MemberChange['becomes']>()
+  for (const id of before.voters) parts.set(id, 'voter')
+  for (const id of before.learners) parts.set(id, 'learner')
+  for (const { id, becomes } of members) parts.set(id, becomes)
+  const ids = [...parts.keys()].sort((one, other) => one - other)
+  const voters = ids.filter((id) => parts.get(id) === 'voter')
+  const learners = ids.filter((id) => parts.get(id) === 'learner')
+  if (members.length === 0 || voters.length === 0) return undefined
+  return { voters, oldVoters: members.length > 1 ? before.voters : [], learners }
+}
+
+/** The format's version, and a reserved number. */
+const HEADER = [1, 0]
+/** The position in this list is the code on disk. */
+const CODES = ['voter', 'removed', undefined, 'learner'] as const
+
+/** Returns whether a change names a possible id and a known part. */
+export function isMemberChange(change: {
+  id: NodeId
+  becomes: MemberChange['becomes'] | undefined
+}): change is MemberChange {
+  const { id, becomes } = change
+  return Number.isSafeInteger(id) && id > 0 && becomes !== undefined && CODES.includes(becomes)
+}
+
+/**
+ * Encodes a change for the log: the header, the number of members, a code and an id for each, and the length of the
+ * context, all as unsigned LEB128 numbers. The context follows. The entry that ends joint consensus has no data at all.
+ */
+export function encodeMembershipChange({ members, context }: MembershipChange): Uint8Array {
+  const pairs = members.flatMap(({ id, becomes }) => [CODES.indexOf(becomes), id])
+  const bytes: number[] = []
+  for (let rest of [...HEADER, members.length, ...pairs, context.length]) {
+    for (; rest >= 128; rest = Math.floor(rest / 128)) bytes.push(128 + (rest % 128))
+    bytes.push(rest)
+  }
+  return Uint8Array.from([...bytes, ...context])
+}
+
+/** Decodes the data of a `membership` entry. Returns undefined if it is malformed. */
+export function decodeMembershipChange(data: Uint8Array): MembershipChange | undefined {
+  if (data.length === 0) return { members: [], context: NO_BYTES }
+  let position = 0
+  // At the end of the data this returns NaN, which fails each of the checks below.
+  const readNumber = (): number => {
+    for (let value = 0, weight = 1; ; weight *= 128) {
+      const byte = data[position++]
+      if (byte === undefined) return NaN
+      value += (byte % 128) * weight
+      if (byte < 128) return value
+    }
+  }
+  if (!HEADER.every((expected) => readNumber() === expected)) return undefined
+  const count = readNumber()
+  const members: MemberChange[] = []
+  while (members.length !== count) {
+    const member = { becomes: CODES[readNumber()], id: readNumber() }
+    if (!isMemberChange(member)) return undefined
+    members.push(member)
+  }
+  const contextLength = readNumber()
+  return position + contextLength === data.length ? { members, context: data.subarray(position) } : undefined
+}

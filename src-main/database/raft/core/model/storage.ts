@@ -1,0 +1,51 @@
+import type { Entry } from './entry'
+import type { Membership } from './membership'
+import type { NodeId } from './node-id'
+import type { Snapshot } from './snapshot'
+
+/** The record that is stored beside the entries: the paper's `currentTerm`, `votedFor` and `commitIndex`. */
+export interface HardState {
+  readonly term: number
+  readonly vote: NodeId
+  /** After a crash, this may be lower than it was. */
+  readonly commit: number
+}
+
+/** The driver's log. The core reads its end once at the start, and afterwards only applied entries. */
+export interface StoredLog {
+  readonly hardState: HardState
+  /** The entries before this index are compacted. */
+  readonly firstIndex: number
+  readonly lastIndex: number
+  /** Returns the term at an index from `firstIndex - 1` to `lastIndex`. */
+  termAt(index: number): number
+  /**
+   * Returns entries from `first` on, at least one and none after `last`. It may stop after `maxBytes`. It returns
+   * undefined while it loads applied entries from disk, and the core asks again later.
+   */
+  read(first: number, last: number, maxBytes: number): readonly Entry[] | undefined
+  /** Returns a snapshot that covers the compacted entries, or undefined while the driver prepares one. */
+  snapshot(): Snapshot | undefined
+}
+
+/** Asks the driver to write to its log. */
+export interface SaveRequest {
+  /** The new record, if it has changed. */
+  readonly hardState: HardState | undefined
+  /** A snapshot replaces the whole log and the state machine's data. It comes before `entries`. */
+  readonly snapshot: Snapshot | undefined
+  /** These replace all stored entries from the first one's index on. */
+  readonly entries: readonly Entry[]
+  /** Whether the driver must make the request durable and answer it. It need not if only `commit` has changed. */
+  readonly needsSync: boolean
+}
+
+/** Asks the driver to apply the next committed entries. */
+export interface ApplyRequest {
+  /** These are one or more commands, or a single membership change. A command without data does nothing. */
+  readonly entries: readonly Entry[]
+  /** The membership after these entries, which must be stored with them. */
+  readonly membership: Membership
+  /** The context of the membership change, if the entry is one. */
+  readonly changeContext?: Uint8Array | undefined
+}

@@ -1,0 +1,61 @@
+// How a leader proves that it has not been replaced, so that it can answer reads without the log (§8).
+//
+// It numbers its rounds of heartbeats. When a majority has answered a round, the leader knows two things:
+// - No later leader existed when the round began. That confirms the reads from before it (read index, thesis 6.4).
+// - That majority ignores candidates for an election timeout. Until shortly before then, reads need no further proof
+//   (lease, thesis 6.4.1). The lease counts from the start of the round, because a reply may have been delayed.
+
+import { reachedByMajority } from '../model/membership'
+import type { NodeId } from '../model/node-id'
+import type { ServerState } from '../state/server-state'
+
+/** The rounds of heartbeats of one leader, and the lease that they give it. */
+export class HeartbeatRounds {
+  readonly #server: ServerState
+  #lastRound = 0
+  /** The highest round that each member has answered. */
+  readonly #answered = new Map<NodeId, number>()
+  /** The rounds that would extend the lease if a majority answered them, oldest first. */
+  #renewals: Array<{ readonly round: number; readonly leaseEndMs: number }> = []
+  #leaseEndMs = 0
+  #hasGivenUpLease = false
+
+  constructor(server: ServerState) {
+    this.#server = server
+  }
+
+  /** The highest round that a majority has answered. */
+  get confirmedRound(): number {
+    return reachedByMajority(this.#server.membership, (voter) => this.#answered.get(voter) ?? 0)
+  }
+
+  /** No other leader can be elected before this time on the driver's clock. It is 0 without a lease. */
+  get leaseEndMs(): number {
+    return this.#hasGivenUpLease ? 0 : this.#leaseEndMs
+  }
+
+  /** Begins a round, and returns its number. */
+  begin(nowMs: number): number {
+    const { id, settings } = this.#server
+    const round = ++this.#lastRound
+    this.#renewals.push({ round, leaseEndMs: nowMs + settings.leaseMs })
+    this.#renewals = this.#renewals.filter(({ leaseEndMs }) => leaseEndMs > nowMs)
+    this.answered(id, round)
+    return round
+  }
+
+  /** Notes a member's reply, and renews the lease if that completes a majority. */
+  answered(id: NodeId, round: number): void {
+    if (round > this.#lastRound || round <= (this.#answered.get(id) ?? 0)) return
+    this.#answered.set(id, round)
+    while (this.#renewals[0] !== undefined && this.#renewals[0].round <= this.confirmedRound) {
+      this.#leaseEndMs = this.#renewals[0].leaseEndMs
+      this.#renewals.shift()
+    }
+  }
+
+  /** Ends the lease for the rest of the term. A TimeoutNow overrides the voters' promises, however late it arrives. */
+  giveUpLease(): void {
+    this.#hasGivenUpLease = true
+  }
+}

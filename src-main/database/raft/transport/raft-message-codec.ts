@@ -1,0 +1,220 @@
+// Encodes the core's messages as RaftMessage of proto/sandbox/peer.proto. Each type of message has at most four numbers of
+// its own, which travel as one packed list.
+
+import { noBytes } from '../../../base/bytes/bytes'
+import type { ProtobufWriter } from '../../../base/bytes/protobuf-writer'
+import { bytesFieldSize, numberFieldSize } from '../../../base/bytes/protobuf-writer'
+import type { Entry } from '../core/model/entry'
+import type { Message, MessageType } from '../core/model/message'
+import type { Snapshot } from '../core/model/snapshot'
+import { dataFieldSize, listFieldSize, writeData } from './wire-fields'
+import type { WireReader } from './wire-reader'
+import { malformed } from './wire-reader'
+
+/** The position in this list is the number in the enum RaftMessageType. */
+const TYPES: ReadonlyArray<MessageType | undefined> = [
+  undefined,
+  'AppendEntries',
+  'AppendEntriesReply',
+  'Heartbeat',
+  'HeartbeatReply',
+  'RequestVote',
+  'RequestVoteReply',
+  'PreVote',
+  'PreVoteReply',
+  'InstallSnapshot',
+  'TimeoutNow',
+]
+
+/** Shorter payloads are copied from long frames, so that a cached entry does not keep the frame in memory. */
+const SHORT_PAYLOAD_BYTES = 4 * 1024
+
+/** Returns the numbers and flags that belong to a message's type, as RaftMessageType lists them. */
+export function wireValuesOf(message: Message): readonly number[] {
+  switch (message.type) {
+    case 'AppendEntries':
+      return [message.prevLogIndex, message.prevLogTerm, message.leaderCommit]
+    case 'AppendEntriesReply':
+      return message.success ? [1, message.matchIndex] : [0, message.prevLogIndex, message.retryIndex]
+    case 'Heartbeat':
+      return [message.round, message.leaderCommit, Number(message.mayQuiesce)]
+    case 'HeartbeatReply':
+      return [message.round, Number(message.isQuiescent)]
+    case 'RequestVote':
+      return [message.lastLogIndex, message.lastLogTerm, message.changeIndex, Number(message.isTransfer)]
+    case 'PreVote':
+      return [message.lastLogIndex, message.lastLogTerm, message.changeIndex]
+    case 'RequestVoteReply':
+    case 'PreVoteReply':
+      return [Number(message.voteGranted), message.changeIndex, message.changeTerm]
+    case 'InstallSnapshot':
+    case 'TimeoutNow':
+      return []
+  }
+}
+
+interface MessageFields {
+  type: MessageType | undefined
+  from: number
+  to: number
+  term: number
+  readonly values: number[]
+  readonly entries: Entry[]
+  snapshot: Snapshot | undefined
+}
+
+function messageOf({ type, from, to, term, values, entries, snapshot }: MessageFields): Message {
+  let position = 0
+  const number = (): number => {
+    const value = values[position++]
+    if (value === undefined) throw malformed('a Raft message is incomplete')
+    return value
+  }
+  const flag = (): boolean => number() !== 0
+  switch (type) {
+    case 'AppendEntries':
+      return { type, from, to, term, prevLogIndex: number(), prevLogTerm: number(), entries, leaderCommit: number() }
+    case 'AppendEntriesReply':
+      return flag()
+        ? { type, from, to, term, success: true, matchIndex: number() }
+        : { type, from, to, term, success: false, prevLogIndex: number(), retryIndex: number() }
+    case 'Heartbeat':
+      return { type, from, to, term, round: number(), leaderCommit: number(), mayQuiesce: flag() }
+    case 'HeartbeatReply':
+      return { type, from, to, term, round: number(), isQuiescent: flag() }
+    case 'RequestVote':
+      return {
+        type,
+        from,
+        to,
+        term,
+        lastLogIndex: number(),
+        lastLogTerm: number(),
+        changeIndex: number(),
+        isTransfer: flag(),
+      }
+    case 'PreVote':
+      return { type, from, to, term, lastLogIndex: number(), lastLogTerm: number(), changeIndex: number() }
+    case 'RequestVoteReply':
+    case 'PreVoteReply':
+      return { type, from, to, term, voteGranted: flag(), changeIndex: number(), changeTerm: number() }
+    case 'InstallSnapshot':
+      if (snapshot === undefined) throw malformed('a Raft message is incomplete')
+      return { type, from, to, term, snapshot }
+    case 'TimeoutNow':
+      return { type, from, to, term }
+    case undefined:
+      throw malformed('a Raft message has an unknown type; run the same version on all nodes')
+  }
+}
+
+/** Returns the number of bytes that {@link writeRaftMessage} writes. */
+export function raftMessageSize(message: Message): number {
+  let size =
+    numberFieldSize(TYPES.indexOf(message.type)) +
+    numberFieldSize(message.from) +
+    numberFieldSize(message.to) +
+    numberFieldSize(message.term) +
+    listFieldSize(wireValuesOf(message))
+  if (message.type === 'AppendEntries') for (const entry of message.entries) size += bytesFieldSize(entrySize(entry))
+  if (message.type === 'InstallSnapshot') size += bytesFieldSize(snapshotSize(message.snapshot))
+  return size
+}
+
+/** Writes the content of a RaftMessage. @throws SandboxError INVALID_ARGUMENT for a negative or fractional number */
+export function writeRaftMessage(writer: ProtobufWriter, message: Message): void {
+  writer.number(1, TYPES.indexOf(message.type))
+  writer.number(2, message.from)
+  writer.number(3, message.to)
+  writer.number(4, message.term)
+  writer.packed(5, wireValuesOf(message))
+  if (message.type === 'AppendEntries') for (const entry of message.entries) writeEntry(writer, entry)
+  if (message.type === 'InstallSnapshot') writeSnapshot(writer, message.snapshot)
+}
+
+/** Reads the content of a RaftMessage. @throws SandboxError INVALID_ARGUMENT if it is malformed */
+export function readRaftMessage(reader: WireReader, isLongFrame: boolean): Message {
+  const fields: MessageFields = {
+    type: undefined,
+    from: 0,
+    to: 0,
+    term: 0,
+    values: [],
+    entries: [],
+    snapshot: undefined,
+  }
+  for (let field = reader.field(); field !== 0; field = reader.field()) {
+    if (field === 1) fields.type = TYPES[reader.number()]
+    else if (field === 2) fields.from = reader.number()
+    else if (field === 3) fields.to = reader.number()
+    else if (field === 4) fields.term = reader.number()
+    else if (field === 5) reader.numbers(fields.values)
+    else if (field === 6) fields.entries.push(reader.message((inner) => readEntry(inner, isLongFrame)))
+    else if (field === 7) fields.snapshot = reader.message(readSnapshot)
+    else reader.skip()
+  }
+  return messageOf(fields)
+}
+
+function entrySize({ term, index, type, data }: Entry): number {
+  return (
+    numberFieldSize(term) +
+    numberFieldSize(index) +
+    numberFieldSize(type === 'membership' ? 1 : 0) +
+    dataFieldSize(data)
+  )
+}
+
+function writeEntry(writer: ProtobufWriter, entry: Entry): void {
+  writer.begin(6, entrySize(entry))
+  writer.number(1, entry.term)
+  writer.number(2, entry.index)
+  writer.boolean(3, entry.type === 'membership')
+  writeData(writer, 4, entry.data)
+}
+
+function readEntry(reader: WireReader, isLongFrame: boolean): Entry {
+  let term = 0
+  let index = 0
+  let type: Entry['type'] = 'command'
+  let data: Uint8Array = noBytes
+  for (let field = reader.field(); field !== 0; field = reader.field()) {
+    if (field === 1) term = reader.number()
+    else if (field === 2) index = reader.number()
+    else if (field === 3) type = reader.boolean() ? 'membership' : 'command'
+    else if (field === 4) data = reader.data()
+    else reader.skip()
+  }
+  return { term, index, type, data: isLongFrame && data.length < SHORT_PAYLOAD_BYTES ? data.slice() : data }
+}
+
+function snapshotSize({ index, term, membership, data }: Snapshot): number {
+  const { voters, oldVoters, learners } = membership
+  const membersSize = listFieldSize(voters) + listFieldSize(oldVoters) + listFieldSize(learners)
+  return numberFieldSize(index) + numberFieldSize(term) + membersSize + dataFieldSize(data)
+}
+
+function writeSnapshot(writer: ProtobufWriter, snapshot: Snapshot): void {
+  writer.begin(7, snapshotSize(snapshot))
+  writer.number(1, snapshot.index)
+  writer.number(2, snapshot.term)
+  writer.packed(3, snapshot.membership.voters)
+  writer.packed(4, snapshot.membership.oldVoters)
+  writer.packed(5, snapshot.membership.learners)
+  writeData(writer, 6, snapshot.data)
+}
+
+function readSnapshot(reader: WireReader): Snapshot {
+  const membership: Record<keyof Snapshot['membership'], number[]> = { voters: [], oldVoters: [], learners: [] }
+  const snapshot = { index: 0, term: 0, membership, data: noBytes as Uint8Array }
+  for (let field = reader.field(); field !== 0; field = reader.field()) {
+    if (field === 1) snapshot.index = reader.number()
+    else if (field === 2) snapshot.term = reader.number()
+    else if (field === 3) reader.numbers(membership.voters)
+    else if (field === 4) reader.numbers(membership.oldVoters)
+    else if (field === 5) reader.numbers(membership.learners)
+    else if (field === 6) snapshot.data = reader.data()
+    else reader.skip()
+  }
+  return snapshot
+}

@@ -1,0 +1,88 @@
+// An earlier version of the program has written the bytes in this file. Existing workspaces have them, so they must not change.
+
+import { describe, expect, test } from 'vitest'
+import { MetaStateMachine } from '../../../../src-main/database/coordinator/meta/meta-state-machine'
+import {
+  EMPTY_RECORD,
+  encodeRaftRecord,
+  readRecord,
+  recordKey,
+} from '../../../../src-main/database/engine/apply/raft-record'
+import type { MembershipChange } from '../../../../src-main/database/raft/core/model/membership-change'
+import {
+  decodeMembershipChange,
+  encodeMembershipChange,
+} from '../../../../src-main/database/raft/core/model/membership-change'
+import {
+  decodeSnapshotHeader,
+  encodeSnapshotHeader,
+} from '../../../../src-main/database/raft/node/snapshot/snapshot-file'
+import { RawWriteBatch } from '../../../../src-main/database/raw-engines/raw-write-batch'
+import { RawMemEngine } from '../../../../src-main/database/raw-engines/memory/raw-mem-engine'
+
+const hexOf = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toString('hex')
+const bytesOf = (hex: string) => Uint8Array.from(Buffer.from(hex, 'hex'))
+const openEngine = () => RawMemEngine.open({ columnFamilies: ['meta'] })
+const last = { index: 9, term: 2 }
+
+describe.each([
+  {
+    name: 'a membership with a learner',
+    membership: { voters: [1, 2, 3], oldVoters: [], learners: [5] },
+    raftRecord: '080710021809c23e080a030102031a0105d83e00',
+    coordinatorRecord: '0809100222080a030102031a0105',
+    snapshotHeader:
+      '44534e500100000068000000070000000000000009000000000000000200000000000000c8000000000000000000000000000000' +
+      '030000000100000000000000020000000000000003000000000000000000000001000000050000000000000000000000fe1edc18',
+  },
+  {
+    name: 'a joint membership with a demoted voter',
+    membership: { voters: [1, 2, 4], oldVoters: [1, 2, 3], learners: [3, 5] },
+    raftRecord: '080710021809c23e120a0301020412030102031a01052201032801d83e00',
+    coordinatorRecord: '0809100222120a0301020412030102031a01052201032801',
+    snapshotHeader:
+      '44534e500100000088000000070000000000000009000000000000000200000000000000c8000000000000000000000001000000' +
+      '03000000010000000000000002000000000000000400000000000000030000000100000000000000020000000000000003000000' +
+      '000000000100000005000000000000000100000003000000000000005ec460f0',
+  },
+])('$name', ({ membership, raftRecord, coordinatorRecord, snapshotHeader }) => {
+  const applied = { last, membership }
+
+  test("keeps its bytes in a replica's Raft record", async () => {
+    expect(hexOf(encodeRaftRecord(7, { ...EMPTY_RECORD, applied }))).toBe(raftRecord)
+    const engine = await openEngine()
+    const batch = new RawWriteBatch()
+    batch.put(recordKey(7), bytesOf(raftRecord), 'meta')
+    await engine.write(batch)
+    expect((await readRecord(engine, 7)).applied).toEqual(applied)
+  })
+
+  test("keeps its bytes in the coordinators' record", async () => {
+    const engine = await openEngine()
+    const clock = { atEndOfTurn: (callback: () => void) => void setImmediate(callback) }
+    const machine = await MetaStateMachine.open(engine, clock)
+    await machine.apply({ entries: [{ ...last, type: 'command', data: new Uint8Array() }], membership })
+    expect(hexOf(await engine.get(Buffer.from('APPLIED'), { columnFamily: 'meta' }))).toBe(coordinatorRecord)
+    expect((await MetaStateMachine.open(engine, clock)).applied).toEqual(applied)
+  })
+
+  test('keeps its bytes in the header of a snapshot', () => {
+    const header = { regionId: 7, ...applied, totalBytes: 200, contentChecksum: 0 }
+    expect(hexOf(encodeSnapshotHeader(header))).toBe(snapshotHeader)
+    expect(decodeSnapshotHeader(bytesOf(snapshotHeader), '/snapshot')).toEqual(header)
+  })
+})
+
+test('a membership change keeps its bytes in the log', () => {
+  const stored = '01000300a49c0103030102012a'
+  const change: MembershipChange = {
+    members: [
+      { id: 20_004, becomes: 'voter' },
+      { id: 3, becomes: 'learner' },
+      { id: 2, becomes: 'removed' },
+    ],
+    context: Uint8Array.of(42),
+  }
+  expect(hexOf(encodeMembershipChange(change))).toBe(stored)
+  expect(decodeMembershipChange(bytesOf(stored))).toEqual(change)
+})

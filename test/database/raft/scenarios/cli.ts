@@ -1,0 +1,57 @@
+// Usage: npm run test:raft-transcripts -- [DIR]
+// Runs the scenarios of etcd's Raft library on our core, and compares the facts: see docs/reference/raft-core.md.
+import { readFileSync } from 'node:fs'
+import { basename, relative, resolve } from 'node:path'
+import type { ScenarioReport } from './compare-scenario'
+import { compareScenario, listScenarios } from './compare-scenario'
+
+/** The folder of the scenarios, relative to the working copy. */
+export const DEFAULT_DIRECTORY = '../shared/conformance/raft'
+
+/**
+ * Compares all scenarios in a folder, and prints a line for each and a summary. A missing folder is reported as skipped.
+ *
+ * @returns the exit code: 1 if a file has failed or the folder has none, otherwise 0
+ */
+export function compareDirectory(directory: string, print: (line: string) => void): number {
+  const paths = listScenarios(directory)
+  if (paths === undefined) {
+    print(`Skipped: there is no directory ${directory}. Give another one as the argument.`)
+    return 0
+  }
+  const reports = paths.map((path) => {
+    const report = compareScenario(readFileSync(path, 'utf8'))
+    printReport(relative(directory, path) || basename(path), report, print)
+    return report
+  })
+  const sum = (name: 'cases' | 'passed' | 'unsupported' | 'facts') =>
+    reports.reduce((total, report) => total + report[name], 0)
+  const failed = sum('cases') - sum('passed') - sum('unsupported')
+  const files = (verdict: string) => reports.filter((report) => verdictOf(report) === verdict).length
+  print(
+    `${sum('facts')} facts compared; files: ${files('ok')} ok, ${files('partly')} partly, ${files('FAILED')} failed`,
+  )
+  const rest = sum('unsupported') === 0 ? '' : `, ${sum('unsupported')} need removed features`
+  print(`${reports.length} files, ${sum('cases')} cases: ${sum('passed')} passed, ${failed} failed${rest}`)
+  return reports.length > 0 && files('FAILED') === 0 ? 0 : 1
+}
+
+function verdictOf({ failure, features }: ScenarioReport): string {
+  if (failure !== undefined) return 'FAILED'
+  return features.size > 0 ? 'partly' : 'ok'
+}
+
+function printReport(file: string, report: ScenarioReport, print: (line: string) => void): void {
+  const { cases, passed, facts, features, failure } = report
+  const count = passed === cases ? `${cases} cases` : `${passed} of ${cases} cases passed`
+  print(`${verdictOf(report).padEnd(8)}${file} (${count}, ${facts} facts)`)
+  for (const [feature, line] of features) print(`  line ${line} needs a removed feature: ${feature}`)
+  if (failure !== undefined) print(`  ${failure}`)
+}
+
+/** Runs the command, by default on {@link DEFAULT_DIRECTORY}. */
+export function main(args: readonly string[]): number {
+  return compareDirectory(resolve(args[0] ?? DEFAULT_DIRECTORY), (line) => {
+    process.stdout.write(`${line}\n`)
+  })
+}

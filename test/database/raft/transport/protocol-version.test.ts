@@ -1,0 +1,64 @@
+import { expect, test, vi } from 'vitest'
+import { SimulatedClock } from '../../../../src-main/base/env/simulated'
+import type { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import { IncomingPeer } from '../../../../src-main/database/raft/transport/incoming-peer'
+import { encodeFrame, PEER_PROTOCOL_VERSION } from '../../../../src-main/database/raft/transport/peer-encoder'
+import { TransportCounters } from '../../../../src-main/database/raft/transport/transport-counters'
+import type { ByteStream } from '../../../../src-main/database/rpc/byte-stream'
+import { NodeLinks } from '../../../../src-main/database/rpc/links'
+import { sampleHeartbeat } from '../support/sample-messages'
+
+/** Gives node 2 of cluster 5 the first frame of a stream, and returns what it does. */
+function receiveFirstFrame(frame: Uint8Array) {
+  const clock = new SimulatedClock()
+  const stream = {
+    peer: '10.0.0.1:4000',
+    listen: vi.fn<ByteStream['listen']>(),
+    write: vi.fn<ByteStream['write']>(),
+    close: vi.fn<ByteStream['close']>(),
+  }
+  const warnings: SandboxError[] = []
+  const deliver = vi.fn<() => void>()
+  const peer = new IncomingPeer(stream, {
+    clusterId: 5,
+    nodeId: 2,
+    clock,
+    links: new NodeLinks(clock),
+    counters: new TransportCounters(),
+    accepted: () => undefined,
+    ended: () => undefined,
+    deliver,
+    onWarning: (error) => warnings.push(error),
+  })
+  stream.listen.mock.lastCall?.[0].frame(frame)
+  return { peer, stream, warnings, deliver }
+}
+
+function frameOfVersion(protocolVersion: number): Uint8Array {
+  const hello = { clusterId: 5, fromNodeId: 1, toNodeId: 2, protocolVersion }
+  return encodeFrame(hello, [{ kind: 'raft', regionId: 7, message: sampleHeartbeat() }])
+}
+
+// The encoder of version 1 has written the first three frames.
+test.each([
+  [1, 'only its hello', Buffer.from('0a06080510011802', 'hex')],
+  [1, 'an entry', Buffer.from('0a06080510011802121b080712170804100218012003280330043a070803100522012a4004', 'hex')],
+  [1, 'heartbeats', Buffer.from('0a06080510011802120d3a0b0a07070304640000001009', 'hex')],
+  [3, 'a message that this version can read', frameOfVersion(3)],
+])('refuses a peer of protocol version %d that sends %s, and gives both ends the reason', (version, _what, frame) => {
+  const { stream, warnings, deliver } = receiveFirstFrame(frame)
+  expect(warnings).toHaveLength(1)
+  expect(warnings[0]?.message).toContain(
+    `Node 1 speaks version ${String(version)} of the protocol between nodes, but node 2 speaks version 2: run the same version`,
+  )
+  expect(stream.close).toHaveBeenCalledWith(warnings[0])
+  expect(stream.write).not.toHaveBeenCalled()
+  expect(deliver).not.toHaveBeenCalled()
+})
+
+test('accepts a peer of the same protocol version', () => {
+  const { peer, warnings, deliver } = receiveFirstFrame(frameOfVersion(PEER_PROTOCOL_VERSION))
+  expect(peer.from).toBe(1)
+  expect(warnings).toEqual([])
+  expect(deliver).toHaveBeenCalledOnce()
+})
