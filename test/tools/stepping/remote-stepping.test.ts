@@ -121,6 +121,16 @@ describe('tracing through StepService', () => {
     await openRemote()
   })
 
+  // Its breakpoints have the old names of Raft messages, and would never match.
+  it('refuses a client of version 2 of the protocol, and says what to do', async () => {
+    const stream = openStream()
+    const frames: string[] = []
+    stream.listen({ frame: (bytes) => frames.push(Buffer.from(bytes).toString()), ended: () => undefined })
+    stream.write(Uint8Array.of(0x08, 2))
+    await cluster.until(() => frames.length > 0)
+    expect(frames.join()).toContain('Use the same version of this program on both sides.')
+  })
+
   it('rejects invalid commands, and continues to serve other clients', async () => {
     const stream = openStream()
     const frames: string[] = []

@@ -8,8 +8,8 @@ import type { RemoteTracer, TracingLock } from './tracing-lock'
 import { readCommand } from './read-command'
 import { toStepJson } from './step-json'
 
-/** Must be the same at both ends. */
-export const STEP_PROTOCOL = 2
+/** Must be the same at both ends. Raise it when the names of Raft messages, stages or the parameters of causes change. */
+export const STEP_PROTOCOL = 3
 
 /** A client traces the node while its stream is open. When it ends, paused requests are resumed. */
 export class StepService {
