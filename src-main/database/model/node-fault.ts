@@ -3,6 +3,7 @@ export const nodeFaultKinds = [
   'node-damaged',
   'node-failed',
   'node-lost-writes',
+  'node-refuses-version',
   'node-errors',
   'node-restored',
   'node-recovered',

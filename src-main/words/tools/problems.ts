@@ -333,7 +333,14 @@ const seriousness: readonly string[] = [
   // Without them, nothing else is known to be true any more.
   'coordinator-outage',
   'no-coordinator',
-  ...(['read-only', 'forced-read-only', 'node-damaged', 'node-failed', 'node-lost-writes'] satisfies ConditionKind[]),
+  ...([
+    'read-only',
+    'forced-read-only',
+    'node-damaged',
+    'node-failed',
+    'node-lost-writes',
+    'node-refuses-version',
+  ] satisfies ConditionKind[]),
   ...Object.keys(en).flatMap((kind) => {
     const before: Readonly<Partial<Record<string, readonly ConditionKind[]>>> = {
       'region-on-no-store': ['timestamps-stalled'],

@@ -63,6 +63,7 @@ export const conditionSeverity: Readonly<Record<ClusterCondition['kind'], 'error
   'coordinator-outage': 'error',
   'node-damaged': 'error',
   'node-failed': 'error',
+  'node-refuses-version': 'error',
   'node-errors': 'warning',
   'node-restored': 'warning',
   'node-lost-writes': 'error',
@@ -99,6 +100,7 @@ export function conditionWords(condition: ClusterCondition, formats: ConditionFo
   switch (condition.kind) {
     case 'node-damaged':
     case 'node-failed':
+    case 'node-refuses-version':
     case 'node-errors':
     case 'node-restored':
     case 'node-lost-writes':

@@ -28,10 +28,13 @@ export class KnownFaults {
   failure: SandboxError | undefined
   #restored: { readonly damage: SandboxError; readonly directory: string } | undefined
   readonly #env: Pick<Env, 'clock' | 'disk'>
+  readonly #otherVersion: (() => SandboxError | undefined) | undefined
   #recent: { readonly error: SandboxError; readonly atMs: number } | undefined
 
-  constructor(env: Pick<Env, 'clock' | 'disk'>) {
+  /** @param otherVersion returns the error with which the node currently refuses a peer of another version */
+  constructor(env: Pick<Env, 'clock' | 'disk'>, otherVersion?: () => SandboxError | undefined) {
     this.#env = env
+    this.#otherVersion = otherVersion
   }
 
   /** Remembers an error that the node has survived, unless it is about another node. */
@@ -53,6 +56,8 @@ export class KnownFaults {
     if (this.damage !== undefined) return [faultOf('node-damaged', this.damage)]
     if (this.failure !== undefined) return [faultOf('node-failed', this.failure)]
     const faults: NodeFault[] = []
+    const refusal = this.#otherVersion?.()
+    if (refusal !== undefined) faults.push(faultOf('node-refuses-version', refusal))
     const recent = this.#recent
     if (recent !== undefined && this.#env.clock.monotonicMs() - recent.atMs < RECENT_MS) {
       faults.push(faultOf('node-errors', recent.error))

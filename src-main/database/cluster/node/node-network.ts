@@ -64,6 +64,11 @@ export class NodeNetwork {
     this.transport = new PausableTransport(wrapTransport?.(this.#carrier) ?? this.#carrier, gate)
   }
 
+  /** The error with which this node refuses a node of another version, while that one keeps calling. */
+  get otherVersion(): SandboxError | undefined {
+    return this.#carrier.refusals.otherVersion
+  }
+
   /** Accepts Raft streams, see {@link StreamRaftTransport.registerServices}. */
   registerServices(registry: ServiceRegistry): void {
     this.#carrier.registerServices(registry)

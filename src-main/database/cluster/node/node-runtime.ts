@@ -123,7 +123,7 @@ export class NodeRuntime implements RunnableNode {
         if (!this.#isKilled) listener.onLeaderChanges(changes)
       },
     }
-    this.#faults = new KnownFaults(env)
+    this.#faults = new KnownFaults(env, () => this.#parts.network?.otherVersion)
     this.#repair = new DamageRepair({
       env: this.#env,
       config,

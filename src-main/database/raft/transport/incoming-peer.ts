@@ -1,5 +1,6 @@
 import type { SandboxError } from '../../../base/errors/sandbox-error'
 import type { Clock } from '../../../base/env'
+import { text } from '../../../words/database/text'
 import type { ByteStream } from '../../rpc/byte-stream'
 import { callRefused } from '../../rpc/errors/grpc-status'
 import type { NodeLinks } from '../../rpc/links'
@@ -8,6 +9,7 @@ import { LinkFilter } from './link-filter'
 import { decodeFrame } from './peer-decoder'
 import type { PeerHello } from './peer-encoder'
 import { encodeWelcome, PEER_PROTOCOL_VERSION } from './peer-encoder'
+import type { StreamRefusal } from './recent-refusals'
 import type { TransportCounters } from './transport-counters'
 
 export interface IncomingPeerOptions {
@@ -19,7 +21,7 @@ export interface IncomingPeerOptions {
   accepted(peer: IncomingPeer, from: number): void
   deliver(from: number, message: PeerMessage): void
   ended(peer: IncomingPeer): void
-  onWarning(error: SandboxError): void
+  refused(refusal: StreamRefusal): void
 }
 
 /** Receives messages over a stream that a peer has opened. */
@@ -56,9 +58,13 @@ export class IncomingPeer {
 
   #receive(bytes: Uint8Array): void {
     if (this.#isOver) return
-    const { counters, onWarning } = this.#options
+    const { counters } = this.#options
     try {
       const { hello, messages } = decodeFrame(bytes)
+      if (hello !== undefined && hello.protocolVersion !== PEER_PROTOCOL_VERSION) {
+        this.#refuse(versionRefusal(hello, this.#options.nodeId))
+        return
+      }
       if (this.#gate === undefined) this.#welcome(hello)
       counters.receivedFrames += 1
       counters.receivedBytes += bytes.length
@@ -67,10 +73,14 @@ export class IncomingPeer {
     } catch (thrown) {
       const reason = thrown instanceof Error ? thrown.message : String(thrown)
       const error = callRefused('INVALID_ARGUMENT', `${reason} It came from ${this.#stream.peer}.`)
-      counters.refusedStreams += 1
-      onWarning(error)
-      this.close(error)
+      this.#refuse({ reason, error })
     }
+  }
+
+  #refuse(refusal: StreamRefusal): void {
+    this.#options.counters.refusedStreams += 1
+    this.#options.refused(refusal)
+    this.close(refusal.error)
   }
 
   #welcome(hello: PeerHello | undefined): void {
@@ -94,12 +104,22 @@ export class IncomingPeer {
   }
 }
 
+function versionRefusal({ fromNodeId, protocolVersion }: PeerHello, nodeId: number): StreamRefusal {
+  const error = callRefused(
+    'INVALID_ARGUMENT',
+    text('clusterErrors.otherPeerVersion', {
+      peer: String(fromNodeId),
+      peerVersion: protocolVersion,
+      node: String(nodeId),
+      version: PEER_PROTOCOL_VERSION,
+    }),
+  )
+  return { reason: error.message, error, nodeOfOtherVersion: fromNodeId }
+}
+
 /** Returns why a hello is refused, or undefined if it is valid. */
 function refusalOf(hello: PeerHello | undefined, clusterId: number, nodeId: number): string | undefined {
   if (hello === undefined) return 'The first frame has no hello.'
-  if (hello.protocolVersion !== PEER_PROTOCOL_VERSION) {
-    return `Node ${String(hello.fromNodeId)} speaks version ${String(hello.protocolVersion)} of the protocol between nodes, but node ${String(nodeId)} speaks version ${String(PEER_PROTOCOL_VERSION)}: run the same version of the program on all nodes.`
-  }
   if (hello.clusterId !== clusterId) {
     return `Node ${String(hello.fromNodeId)} of cluster ${String(hello.clusterId)} called node ${String(nodeId)} of cluster ${String(clusterId)}: check its configuration.`
   }

@@ -41,6 +41,8 @@ export class OutgoingPeer {
   readonly #unwatch: () => void
   #stream: ByteStream | undefined
   #isWelcome = false
+  /** Whether the peer has refused the last attempt. A series of refusals gets one warning. */
+  #isRefused = false
   #isFlushDue = false
   /** The number of messages that the stream is writing. */
   #beingWritten = 0
@@ -192,6 +194,7 @@ export class OutgoingPeer {
         if (this.#stream !== stream) return
         this.#connecting?.cancel()
         this.#isWelcome = true
+        this.#isRefused = false
         this.#failures = 0
         this.#beingWritten = 0
         this.#flush()
@@ -213,7 +216,8 @@ export class OutgoingPeer {
     this.#failures += 1
     counters.drop('connection-lost', this.#outbox.clear() + this.#beingWritten)
     this.#beingWritten = 0
-    if (error?.code === 'RPC_FAILED') onWarning(error)
+    if (error?.code === 'RPC_FAILED' && !this.#isRefused) onWarning(error)
+    this.#isRefused = error?.code === 'RPC_FAILED'
     const pauseMs = backOffMs(this.#failures, MIN_BACKOFF_MS, MAX_BACKOFF_MS, random)
     this.#pause = clock.setTimer(pauseMs, () => {
       this.#pause = undefined

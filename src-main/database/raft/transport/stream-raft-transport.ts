@@ -12,6 +12,7 @@ import type { RaftTransport } from './raft-transport'
 import { IncomingPeer } from './incoming-peer'
 import { OutgoingPeer } from './outgoing-peer'
 import { PEER_PROTOCOL_VERSION } from './peer-encoder'
+import { RecentRefusals } from './recent-refusals'
 import { TransportCounters } from './transport-counters'
 
 /** The room in a frame for everything besides the command of an entry. */
@@ -32,7 +33,7 @@ export interface StreamRaftTransportOptions {
   readonly maxMessageBytes?: number
   /** The size limit of each peer's queue. Default 32 MiB. */
   readonly maxQueueBytes?: number
-  /** Called when a node is refused or a message is too large. */
+  /** Called when a message is too large, and once when a node is refused, however often it calls again. */
   onWarning?(error: SandboxError): void
   readonly openStream: RpcTransport['openStream']
 }
@@ -41,6 +42,7 @@ export interface StreamRaftTransportOptions {
 export class StreamRaftTransport implements RaftTransport {
   readonly nodeId: NodeId
   readonly counters = new TransportCounters()
+  readonly refusals: RecentRefusals
   readonly #options: StreamRaftTransportOptions
   readonly #links: NodeLinks
   readonly #maxMessageBytes: number
@@ -51,6 +53,7 @@ export class StreamRaftTransport implements RaftTransport {
 
   constructor(options: StreamRaftTransportOptions) {
     this.nodeId = options.nodeId
+    this.refusals = new RecentRefusals(options.env.clock)
     this.#options = options
     this.#links = options.links ?? new NodeLinks(options.env.clock)
     this.#maxMessageBytes = options.maxMessageBytes ?? DEFAULT_MAX_MESSAGE_BYTES
@@ -124,6 +127,7 @@ export class StreamRaftTransport implements RaftTransport {
       links: this.#links,
       counters: this.counters,
       accepted: (accepted, from) => {
+        this.refusals.accepted(from)
         // The node has reconnected.
         for (const other of [...this.#incoming]) if (other !== accepted && other.from === from) other.close()
         this.#outgoing.get(from)?.peerCalled()
@@ -135,7 +139,9 @@ export class StreamRaftTransport implements RaftTransport {
       ended: (ended) => {
         this.#incoming.delete(ended)
       },
-      onWarning: (error) => this.#options.onWarning?.(error),
+      refused: (refusal) => {
+        if (this.refusals.add(refusal)) this.#options.onWarning?.(refusal.error)
+      },
     })
     this.#incoming.add(peer)
     if (this.#isClosed) peer.close()

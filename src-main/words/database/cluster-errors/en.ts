@@ -31,6 +31,8 @@ export const en = {
   mostStores: 'The cluster has {count} stores, and cannot have more.',
   storeInUse: '{store} has replicas of {regions}.',
   regions: '{count} region | {count} regions',
+  otherPeerVersion:
+    'Node {peer} speaks version {peerVersion} of the protocol between nodes, but node {node} speaks version {version}: run the same version of the program on all nodes.',
   linkToItself: 'A node has no link to itself.',
 
   portTaken: 'Port {wanted} is taken. Node {node} uses {chosen} as its server port instead.',

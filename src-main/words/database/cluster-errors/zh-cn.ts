@@ -33,6 +33,8 @@ export const zhCN: Texts<typeof en> = {
   mostStores: '集群有 {count} 个 Store，不能再增加。',
   storeInUse: '{store} 上还有 {regions} 的副本。',
   regions: '{count} 个 Region',
+  otherPeerVersion:
+    '节点 {peer} 使用的节点间协议版本是 {peerVersion}，而节点 {node} 是 {version}：请在所有节点上运行相同版本的程序。',
   linkToItself: '节点与自身之间没有链路。',
 
   portTaken: '端口 {wanted} 已被占用。节点 {node} 改用 {chosen} 作为服务端口。',

@@ -15,6 +15,11 @@ export const en = {
     effect: 'The node still answers, but at least one of its replicas does not work.',
     advice: 'Remove the cause, then restart the node.',
   },
+  'node-refuses-version': {
+    title: '{nodes} refuses a node of another version | {nodes} refuse nodes of another version',
+    effect: 'Nodes of different versions exchange no Raft messages, so their replicas seem to be down.',
+    advice: 'Run the same version of this program on all nodes. They can keep their data.',
+  },
   'node-errors': {
     title: '{nodes} has had errors in the last five minutes | {nodes} have had errors in the last five minutes',
     effect: 'Requests or work in the background have failed there.',

@@ -17,6 +17,11 @@ export const zhCN: Texts<typeof en> = {
     effect: '节点仍有响应，但至少有一个副本无法工作。',
     advice: '请排除原因，然后重启该节点。',
   },
+  'node-refuses-version': {
+    title: '{nodes} 拒绝了其他版本的节点',
+    effect: '版本不同的节点之间不交换 Raft 消息，因此它们的副本看起来像是宕机了。',
+    advice: '请在所有节点上运行相同版本的程序。节点的数据可以保留。',
+  },
   'node-errors': {
     title: '{nodes} 在最近五分钟内出过错',
     effect: '该节点上有请求或后台任务失败。',

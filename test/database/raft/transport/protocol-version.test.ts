@@ -28,7 +28,7 @@ function receiveFirstFrame(frame: Uint8Array) {
     accepted: () => undefined,
     ended: () => undefined,
     deliver,
-    onWarning: (error) => warnings.push(error),
+    refused: ({ error }) => warnings.push(error),
   })
   stream.listen.mock.lastCall?.[0].frame(frame)
   return { peer, stream, warnings, deliver }

@@ -1,0 +1,55 @@
+import type { Clock } from '../../../base/env'
+import type { SandboxError } from '../../../base/errors/sandbox-error'
+
+/** A refused node calls again every few seconds. After this long without a call, its refusal is forgotten. */
+const RECENT_MS = 30_000
+/** Strangers choose the reasons, so their number needs a limit. */
+const MAX_REASONS = 100
+
+/** A stream that this node has refused. */
+export interface StreamRefusal {
+  /** The same for each attempt of a caller, unlike the error, which names the caller's port. */
+  readonly reason: string
+  readonly error: SandboxError
+  /** The caller, if it was refused for its version of the protocol. */
+  readonly nodeOfOtherVersion?: number
+}
+
+/** Remembers refused streams, so that a node warns once about each cause, and reports peers of another version. */
+export class RecentRefusals {
+  readonly #clock: Clock
+  /** The oldest comes first. */
+  readonly #byReason = new Map<string, StreamRefusal & { readonly atMs: number }>()
+
+  constructor(clock: Clock) {
+    this.#clock = clock
+  }
+
+  /** The refusal of a node that has another version, if one has called recently. */
+  get otherVersion(): SandboxError | undefined {
+    this.#forgetOld()
+    return [...this.#byReason.values()].find(({ nodeOfOtherVersion }) => nodeOfOtherVersion !== undefined)?.error
+  }
+
+  /** Records a refusal, and returns whether its reason is new. */
+  add(refusal: StreamRefusal): boolean {
+    this.#forgetOld()
+    const isKnown = this.#byReason.delete(refusal.reason)
+    this.#byReason.set(refusal.reason, { ...refusal, atMs: this.#clock.monotonicMs() })
+    return !isKnown
+  }
+
+  /** Forgets that a node had another version. */
+  accepted(nodeId: number): void {
+    for (const [reason, { nodeOfOtherVersion }] of this.#byReason) {
+      if (nodeOfOtherVersion === nodeId) this.#byReason.delete(reason)
+    }
+  }
+
+  #forgetOld(): void {
+    for (const [reason, { atMs }] of this.#byReason) {
+      if (this.#byReason.size < MAX_REASONS && this.#clock.monotonicMs() - atMs < RECENT_MS) return
+      this.#byReason.delete(reason)
+    }
+  }
+}
