@@ -20,7 +20,7 @@ export const zhCN: Texts<typeof en> = {
   'node-refuses-version': {
     title: '{nodes} 拒绝了其他版本的节点',
     effect: '版本不同的节点之间不交换 Raft 消息，因此它们的副本看起来像是宕机了。',
-    advice: '请在所有节点上运行相同版本的程序。节点的数据可以保留。',
+    advice: '请在所有节点上运行相同版本的程序。节点的数据可以保留。此错误最迟在 30 秒后消失。',
   },
   'node-errors': {
     title: '{nodes} 在最近五分钟内出过错',
