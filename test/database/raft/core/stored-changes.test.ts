@@ -43,6 +43,40 @@ describe('the stored bytes of a membership change', () => {
     expect(replay(votersOf([1]), '01 00 02 03 04 03 05 00').oldVoters).toEqual([1])
   })
 
+  // Nodes with the previous core wrote these entries. The context is the id of a job, and a new member's id has its incarnation.
+  const added = 2 * 2 ** 32 + 20_005
+  it.each<[string, Membership, ReadonlyArray<readonly [string, Membership]>]>([
+    [
+      'one of three replicas',
+      votersOf([20_001, 20_002, 20_003]),
+      [
+        ['01000103a59c8180200431303034', votersOf([20_001, 20_002, 20_003], { learners: [added] })],
+        [
+          '01000200a59c81802001a39c010431303034',
+          { voters: [20_001, 20_002, added], oldVoters: [20_001, 20_002, 20_003], learners: [] },
+        ],
+        ['', votersOf([20_001, 20_002, added])],
+        ['01000100a19c0100', votersOf([20_001, 20_002, added])],
+      ],
+    ],
+    [
+      'the only replica',
+      votersOf([20_004]),
+      [
+        ['01000103a59c8180200431303037', votersOf([20_004], { learners: [added] })],
+        ['01000100a59c8180200431303037', votersOf([20_004, added])],
+        ['01000101a49c010431303037', votersOf([added])],
+        ['01000100a59c81802000', votersOf([added])],
+      ],
+    ],
+  ])('lead to the same members as in the previous core when %s moves', (_name, first, steps) => {
+    let membership = first
+    for (const [hex, expected] of steps) {
+      membership = membershipAfter(membership, decodeMembershipChange(fromHex(hex))!)!
+      expect(membership).toEqual(expected)
+    }
+  })
+
   it.each([
     ['another version', '02 00 01 03 04 00'],
     ['another reserved number', '01 01 01 03 04 00'],
