@@ -28,8 +28,9 @@ export const RecordType = {
   segmentHeader: 1,
   /** The payload is the entry's data. */
   entryNormal: 2,
-  entryConfChange: 3,
-  entryConfChangeV2: 4,
+  /** Read like `entryMembership`, but no longer written. */
+  entrySingleChange: 3,
+  entryMembership: 4,
   /** Term, vote and commit index: `term`, the payload (u64) and `index`. */
   hardState: 5,
   /** Deletes the entries after `index`. */

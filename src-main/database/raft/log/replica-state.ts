@@ -37,7 +37,7 @@ export const newReplica = (number: number, regionId: number): ReplicaState => ({
 })
 
 const isEntry = (type: number): boolean =>
-  type === RecordType.entryNormal || type === RecordType.entryConfChange || type === RecordType.entryConfChangeV2
+  type === RecordType.entryNormal || type === RecordType.entrySingleChange || type === RecordType.entryMembership
 
 /** Applies the records of a store's log in order. */
 export class LogReplay {

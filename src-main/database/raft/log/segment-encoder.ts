@@ -10,7 +10,7 @@ import { encodeSegmentHeader, segmentName } from './segment'
 
 const entryRecordTypes = {
   command: RecordType.entryNormal,
-  membership: RecordType.entryConfChangeV2,
+  membership: RecordType.entryMembership,
 } as const
 
 /** The first size of the buffer, which grows as necessary. */

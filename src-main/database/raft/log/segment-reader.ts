@@ -7,8 +7,8 @@ import type { Segment } from './segment'
 
 const entryTypeByRecordType: Readonly<Record<number, EntryType | undefined>> = {
   [RecordType.entryNormal]: 'command',
-  [RecordType.entryConfChange]: 'membership',
-  [RecordType.entryConfChangeV2]: 'membership',
+  [RecordType.entrySingleChange]: 'membership',
+  [RecordType.entryMembership]: 'membership',
 }
 
 /** The most bytes of one read, unless a single record is longer. */
