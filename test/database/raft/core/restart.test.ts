@@ -3,6 +3,8 @@ import { aFollower, errorCodeOf, heartbeat, logOf, snapshotAt, votersOf } from '
 import { TestGroup } from './support/test-group'
 import type { TestMember } from './support/test-member'
 
+const LIKE_A_NODE = { preVote: true, checkQuorum: true }
+
 describe('a restarted member', () => {
   it('follows with its stored state, saves nothing again, and applies the remaining committed entries', () => {
     const membership = votersOf([1, 4], { oldVoters: [1, 2], learners: [2] })
@@ -20,6 +22,7 @@ describe('a restarted member', () => {
       appliedIndex: 4,
     })
     expect(core.takeWork()).toEqual({ messages: [], apply: { entries: logOf([2, 2], 5), membership } })
+    expect(core.takeWork()).toBeUndefined()
   })
 
   it('treats applied entries as committed if the stored commit index is older, and does not apply them again', () => {
@@ -53,6 +56,37 @@ describe('a restarted member', () => {
     const member = aFollower({ snapshot: snapshotAt(5), entries: logOf([2], 6) })
     damage(member)
     expect(errorCodeOf(() => member.restart())).toBe('INVARIANT_VIOLATED')
+  })
+
+  it('treats compacted entries as committed if the stored commit index is older', () => {
+    const { core } = aFollower({ snapshot: snapshotAt(2), entries: logOf([1], 3), hardState: { commit: 1 } })
+    expect(core.status().log).toMatchObject({ committedIndex: 2, appliedIndex: 2 })
+  })
+
+  it('catches up with the next heartbeat, and does not disturb its leader', () => {
+    const group = new TestGroup(3, LIKE_A_NODE).elect(1)
+    group.propose(1, 'a')
+    group.partition(2)
+    group.propose(1, 'b')
+    group.at(2).restart({ mayOweLease: true })
+    group.reconnect()
+    group.tick()
+    expect(group.at(2).commands).toEqual(['a', 'b'])
+    expect(group.members.map(({ core }) => [core.term, core.leader])).toEqual([1, 2, 3].map(() => [1, 1]))
+  })
+
+  it('has one leader and all commands within two election timeouts if the whole group restarts', () => {
+    const group = new TestGroup(3, LIKE_A_NODE).elect(1)
+    for (const member of group.members) member.isApplyPaused = true
+    group.propose(1, 'a', 'b', 'c')
+    for (const member of group.members) {
+      member.disk.hardState = { ...member.disk.hardState, commit: 0 }
+      member.restart({ mayOweLease: true })
+      member.isApplyPaused = false
+    }
+    group.tick(20)
+    expect(group.leaders).toHaveLength(1)
+    for (const member of group.members) expect(member.commands).toEqual(['a', 'b', 'c'])
   })
 
   it.each([[[3]], [[1]], [[1, 2, 3]]])('keeps an acknowledged command when the members %j restart', (ids) => {
