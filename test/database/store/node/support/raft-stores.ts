@@ -53,7 +53,7 @@ export function newRaftStores(): RaftStores {
       transport: network.join(storeId),
       directory: '/store',
       timing: { tickMs: 100, electionTimeoutMs: ELECTION_TIMEOUT_MS, heartbeatMs: 200 },
-      // These stores read without leases, so a restarted voter owes none.
+      // None of these stores reads with a lease, so a restarted voter need not wait for one to end.
       startsWithAll: true,
       // The engine reports it to the store.
       onFailure: () => undefined,
