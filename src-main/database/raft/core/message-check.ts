@@ -2,6 +2,7 @@
 // the rules can rely on its shape.
 
 import type { MessageRefusal } from './errors'
+import type { Entry } from './model/entry'
 import { isInGroup } from './model/membership'
 import { decodeMembershipChange } from './model/membership-change'
 import type { AppendEntries, InstallSnapshot, Message } from './model/message'
@@ -23,7 +24,7 @@ export function checkMessage(message: Message, server: ServerState, leader: Node
   if (term === 0 && type !== 'PreVote' && type !== 'PreVoteReply') return 'MALFORMED_MESSAGE'
   if (to !== id) return 'WRONG_RECEIVER'
   if (type === 'InstallSnapshot' && !isInGroup(message.snapshot.membership, id)) return 'WRONG_RECEIVER'
-  // Requests from strangers are handled, because this member may not know yet that they have joined (thesis 4.1).
+  // A node outside the group may send requests, because this member may not know yet that it has joined (thesis 4.1).
   if (type.endsWith('Reply')) return isInGroup(membership, from) ? undefined : 'UNKNOWN_PEER'
   if (type === 'RequestVote' || type === 'PreVote' || term < currentTerm) return undefined
   // A term has at most one leader (§5.2), and that leader has all committed entries (§5.4).
@@ -45,7 +46,9 @@ const isObject = (value: unknown): boolean => typeof value === 'object' && value
 function hasValidFields(message: Message): boolean {
   switch (message.type) {
     case 'AppendEntries':
-      return isCount(message.leaderCommit) && continuesLog(message)
+      return (
+        [message.prevLogIndex, message.prevLogTerm, message.leaderCommit].every(isCount) && hasValidEntries(message)
+      )
     case 'AppendEntriesReply':
       if (!isFlag(message.success)) return false
       return message.success
@@ -71,19 +74,17 @@ function hasValidFields(message: Message): boolean {
   }
 }
 
-/** In a log, indexes have no gaps, and terms neither fall nor exceed the leader's. */
-function continuesLog({ term, prevLogIndex, prevLogTerm, entries }: AppendEntries): boolean {
-  if (!isCount(prevLogIndex) || !isCount(prevLogTerm) || !isList(entries)) return false
-  let previous = { index: prevLogIndex, term: prevLogTerm }
-  for (const entry of entries) {
-    if (!isObject(entry) || !isPositive(entry.index) || !isPositive(entry.term)) return false
-    if (entry.index !== previous.index + 1 || entry.term < previous.term) return false
-    if (!(entry.data instanceof Uint8Array)) return false
-    const isChange = entry.type === 'membership' && decodeMembershipChange(entry.data) !== undefined
-    if (entry.type !== 'command' && !isChange) return false
-    previous = entry
-  }
-  return previous.term <= term
+function hasValidEntries({ term, prevLogIndex, prevLogTerm, entries }: AppendEntries): boolean {
+  if (!isList(entries) || !entries.every(isEntry)) return false
+  const terms = [prevLogTerm, ...entries.map((entry) => entry.term), term]
+  const areTermsSorted = terms.every((each, position) => each <= (terms[position + 1] ?? each))
+  return areTermsSorted && entries.every(({ index }, position) => index === prevLogIndex + 1 + position)
+}
+
+function isEntry(entry: Entry): boolean {
+  if (!isObject(entry) || !isPositive(entry.index) || !isPositive(entry.term) || !(entry.data instanceof Uint8Array))
+    return false
+  return entry.type === 'command' || (entry.type === 'membership' && decodeMembershipChange(entry.data) !== undefined)
 }
 
 function hasValidSnapshot({ term, snapshot }: InstallSnapshot): boolean {

@@ -26,13 +26,13 @@ export interface CoreSettings {
    * if its own `leaseMs` is 0, because its leader's may not be.
    */
   readonly mayOweLease: boolean
-  /** The most bytes of entries in one message. A single entry may be larger. */
+  /** The maximum size of the entries in one message. A single entry may be larger. */
   readonly maxMessageBytes: number
-  /** The most bytes of entries in one request to apply. A single entry may be larger. */
+  /** The maximum size of the entries in one request to apply. A single entry may be larger. */
   readonly maxApplyingBytes: number
-  /** The most bytes of commands that a leader holds before they are applied. A single proposal may be larger. */
+  /** The maximum size of the commands that a leader holds before they are applied. A single proposal may be larger. */
   readonly maxUncommittedBytes: number
-  /** The most unanswered messages with entries to one follower. */
+  /** The maximum number of unanswered messages with entries to one follower. */
   readonly maxInflightMessages: number
   /** A follower gets no further entries while this many bytes are unacknowledged. */
   readonly maxInflightBytes: number

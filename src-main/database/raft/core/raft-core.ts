@@ -13,8 +13,8 @@
 // the logs agree, and the follower replaces the rest. So two logs that share an entry also share all earlier ones.
 //
 // By the COMMIT RULE, an entry of the leader's own term is committed once a majority has saved it, and all earlier entries
-// with it. Every later leader needs a vote from that majority, and therefore has the entry. Each member applies the
-// committed entries in order.
+// with it. Every later leader needs the vote of at least one member of that majority, and therefore has the entry (§5.4.3).
+// Each member applies the committed entries in order.
 //
 // Figure 2 of the paper                            File                        Name
 // State
@@ -45,6 +45,7 @@
 // Leaders
 //   send heartbeats                                roles/leader.ts             sendHeartbeats
 //   append a client's command                      roles/leader.ts             propose
+//   respond when it is applied                     ../node/group-requests.ts   applied
 //   send entries from nextIndex on                 roles/replication.ts        sendWhatIsMissing
 //   after a success, update both indexes           roles/replication.ts        onSuccess
 //   after a failure, lower nextIndex               roles/replication.ts        onFailure
@@ -57,8 +58,13 @@
 //   pre-vote (thesis 9.6)                          roles/candidate.ts          Candidate
 //   idle groups                                    roles/quiescence.ts         Quiescence
 //
-// The core has no disk, network or clock. Its driver reports what has happened, and does the work that `takeWork` returns.
-// docs/reference/raft-core.md has the contract between the two.
+// The core has no disk, network or clock. Its driver, in `../node`, reports what has happened, and does the work that
+// `takeWork` returns. docs/reference/raft-core.md has the contract between the two.
+//
+// Some words are not the paper's. A TICK is one step of the driver's clock. To CAMPAIGN is to start an election. The
+// MEMBERSHIP is the paper's configuration: a VOTER counts towards majorities, and a LEARNER only gets the log. A member that
+// hears from a leader PROMISES to ignore candidates for a while (§6). A QUIESCENT group is idle, and has stopped its timers.
+// A comment with "@stage" marks a line that the window can show while it steps through a request.
 
 import type { MessageRefusal, ProposalRefusal } from './errors'
 import { invariant, RaftError } from './errors'
@@ -138,7 +144,10 @@ export class RaftCore {
     return undefined
   }
 
-  /** While a member believes that there is a leader, it takes neither a candidate's term nor its request (§6). */
+  /**
+   * With `checkQuorum`, a leader and the members that have recently heard from one ignore candidates and their terms (§6),
+   * except in a leadership transfer (thesis 4.2.3).
+   */
   #mustIgnore(request: VoteRequest): boolean {
     const { currentTerm, settings, timer } = this.#server
     if (request.term < currentTerm || (request.type === 'RequestVote' && request.isTransfer)) return false
@@ -184,7 +193,7 @@ export class RaftCore {
   }
 
   /**
-   * Shows the current term to the leader of an earlier one, which then steps down (§5.1). The reply refers to no request,
+   * Rejects the leader of an earlier term, which steps down when it sees this one (§5.1). The reply refers to no request,
    * because its receiver may lead the current term by the time it arrives.
    */
   #rejectOldLeader({ type, from: to }: LeaderRequest): void {
@@ -333,7 +342,7 @@ export class RaftCore {
     return this.#asLeader?.beginRead(nowMs)
   }
 
-  /** Returns whether a majority has confirmed the read. It never will once this member has stopped leading. */
+  /** Returns whether a majority has confirmed the read. That is false once this member has stopped leading. */
   isConfirmed(read: PendingRead): boolean {
     return this.#asLeader?.isConfirmed(read) ?? false
   }

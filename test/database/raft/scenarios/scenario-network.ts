@@ -55,7 +55,10 @@ export class ScenarioNetwork {
     return messages.length > 0
   }
 
-  /** Runs these nodes until they have neither work nor messages. Messages to the others stay in flight. */
+  /**
+   * Runs these nodes until they have neither work nor messages. Messages to the others stay in flight. The scenarios rely on
+   * the order of the steps, which is that of etcd's command `stabilize`.
+   */
   settle(nodes: readonly ScenarioNode[]): void {
     for (let round = 0; round < MAX_ROUNDS; round++) {
       for (const node of nodes) this.work(node)

@@ -1,4 +1,4 @@
-/** Identifies an entry. Two logs with the same index and term are identical up to there (§5.3). */
+/** Identifies an entry. If two logs have an entry with the same index and term, they are identical up to it (§5.3). */
 export interface EntryId {
   readonly index: number
   readonly term: number
@@ -19,7 +19,7 @@ export const NO_BYTES: Uint8Array = new Uint8Array(0)
 /** This allowance for index, term and type makes a limit in bytes also limit a batch of empty entries. */
 const ENTRY_OVERHEAD_BYTES = 32
 
-/** Returns the longest start of `entries[start, end)` that fits into `maxBytes`. The first entry always fits. */
+/** Returns the longest prefix of `entries[start, end)` that fits into `maxBytes`. The first entry always fits. */
 export function takeBatch(entries: readonly Entry[], start: number, end: number, maxBytes: number): Entry[] {
   let bytes = 0
   for (let position = start; position < end; position++) {

@@ -10,8 +10,8 @@ export type VoteRefusal = 'already-voted' | 'has-leader' | 'log-behind' | 'old-t
 export type StepDownReason = 'newer-term' | 'no-quorum' | 'removed'
 
 /**
- * An election, a vote, or another change apart from normal replication. Rare, so a driver can report the events of all
- * its groups. `term` is the one that the candidate wants to lead; with a pre-vote, it has not entered that term yet.
+ * An election, a vote, or another change apart from normal replication. These are rare, so a driver can report those of
+ * all its groups. `term` is the one that the candidate wants to lead; with a pre-vote, it has not entered that term yet.
  */
 export type RaftEvent =
   /** The node has not heard from a leader for an election timeout. */
@@ -29,7 +29,7 @@ export type RaftEvent =
     }
   /** A vote has arrived. This is also reported for the candidate's own vote. */
   | { readonly kind: 'vote-received'; readonly voter: NodeId; readonly isGranted: boolean; readonly isPreVote: boolean }
-  /** A majority has refused. */
+  /** So many voters have refused that the candidate cannot win. */
   | { readonly kind: 'election-lost'; readonly isPreVote: boolean }
   | { readonly kind: 'elected' }
   | { readonly kind: 'stepped-down'; readonly reason: StepDownReason }

@@ -17,7 +17,10 @@ export interface MembershipChange {
   readonly context: Uint8Array
 }
 
-/** Returns the membership after a change, or undefined if the change is out of turn or leaves no voter (§6). */
+/**
+ * Returns the membership after a change (§6). Returns undefined if the change leaves no voter, names members during joint
+ * consensus, or names none outside it.
+ */
 export function membershipAfter(before: Membership, { members }: MembershipChange): Membership | undefined {
   if (isJoint(before)) return members.length === 0 ? { ...before, oldVoters: [] } : undefined
   const parts = new Map<NodeId, MemberChange['becomes']>()
@@ -33,10 +36,10 @@ export function membershipAfter(before: Membership, { members }: MembershipChang
 
 /** The format's version, and a reserved number. */
 const HEADER = [1, 0]
-/** The position in this list is the code on disk. */
+/** The position in this list is the code on disk. Earlier versions took these numbers from etcd; 2 is unused. */
 const CODES = ['voter', 'removed', undefined, 'learner'] as const
 
-/** Returns whether a change names a possible id and a known part. */
+/** Returns whether a change has a valid id and a known value of `becomes`. */
 export function isMemberChange(change: {
   id: NodeId
   becomes: MemberChange['becomes'] | undefined

@@ -16,7 +16,7 @@ interface Envelope {
 interface Candidacy extends Envelope {
   readonly lastLogIndex: number
   readonly lastLogTerm: number
-  /** The index of a membership change that the candidate does not know to be committed, or 0. */
+  /** A membership change that the candidate does not know to be committed, or 0; see `learnCommitFromVoter`. */
   readonly changeIndex: number
 }
 
@@ -55,7 +55,10 @@ export interface AppendEntries extends Envelope {
 export interface AppendSuccess extends Envelope {
   readonly type: 'AppendEntriesReply'
   readonly success: true
-  /** Up to this index, the follower's log is durable and the same as the leader's. */
+  /**
+   * Up to this index, the follower's log is durable and the same as the leader's. The paper's reply lacks this, because its
+   * leader knows which request is answered.
+   */
   readonly matchIndex: number
 }
 
@@ -78,7 +81,7 @@ export interface InstallSnapshot extends Envelope {
   readonly snapshot: Snapshot
 }
 
-/** Shows that the leader is alive (§5.2). Unlike an empty {@link AppendEntries}, it is answered without the disk. */
+/** Shows that the leader is alive. The paper uses an empty AppendEntries (§5.2), whose reply would wait for the disk. */
 export interface Heartbeat extends Envelope {
   readonly type: 'Heartbeat'
   /** The leader numbers its rounds of heartbeats from 1. */

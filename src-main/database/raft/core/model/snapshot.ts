@@ -1,7 +1,10 @@
 import type { EntryId } from './entry'
 import type { Membership } from './membership'
 
-/** The state after an entry, which replaces the log up to there (§7). `index` and `term` are those of that entry. */
+/**
+ * The state after an entry, which replaces the log up to there (§7). `index` and `term` are the paper's
+ * `lastIncludedIndex` and `lastIncludedTerm`.
+ */
 export interface Snapshot extends EntryId {
   readonly membership: Membership
   /** The core does not look at these bytes. Our nodes use them to identify a file. */

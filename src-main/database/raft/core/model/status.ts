@@ -21,6 +21,7 @@ export interface RaftStatus {
   readonly id: NodeId
   readonly role: Role
   readonly term: number
+  /** The paper's `votedFor`. */
   readonly vote: NodeId
   readonly leader: NodeId
   readonly membership: Membership
@@ -32,7 +33,9 @@ export interface RaftStatus {
     readonly firstIndex: number
     readonly lastIndex: number
     readonly savedIndex: number
+    /** The paper's `commitIndex`. */
     readonly committedIndex: number
+    /** The paper's `lastApplied`. */
     readonly appliedIndex: number
   }
   /** The replies that a candidate has received. The list is empty in other roles. */

@@ -3,7 +3,7 @@ import type { Membership } from './membership'
 import type { NodeId } from './node-id'
 import type { Snapshot } from './snapshot'
 
-/** The record that is stored beside the entries: the paper's `currentTerm`, `votedFor` and `commitIndex`. */
+/** The paper's persistent `currentTerm` and `votedFor`. Unlike the paper, we also save `commitIndex`. */
 export interface HardState {
   readonly term: number
   readonly vote: NodeId
@@ -11,7 +11,7 @@ export interface HardState {
   readonly commit: number
 }
 
-/** The driver's log. The core reads its end once at the start, and afterwards only applied entries. */
+/** The driver's log. At the start, the core reads the entries that are not applied. Later it reads only applied ones. */
 export interface StoredLog {
   readonly hardState: HardState
   /** The entries before this index are compacted. */

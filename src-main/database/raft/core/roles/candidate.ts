@@ -36,7 +36,7 @@ export class Candidate {
     return isMajority(this.#server.membership, (voter) => this.#replies.get(voter) === true)
   }
 
-  /** Whether the candidate would lack a majority even with all votes that are still missing. */
+  /** Whether even all missing votes would make no majority. In the paper, such a candidate waits for its timeout. */
   get hasLost(): boolean {
     return !isMajority(this.#server.membership, (voter) => this.#replies.get(voter) !== false)
   }

@@ -46,7 +46,7 @@ export class Leader {
   #lastChangeIndex: number
   #transfer: Transfer | undefined
 
-  /** Begins the term with an empty entry. It announces the leader, and commits the entries of earlier terms (§8). */
+  /** Begins the term with a no-op entry (§8). Committing it also commits the entries of earlier terms (§5.4.2). */
   constructor(server: ServerState) {
     this.#server = server
     this.#rounds = new HeartbeatRounds(server)
@@ -60,7 +60,7 @@ export class Leader {
     return this.#server.id
   }
 
-  /** Does everything that follows from the present state. */
+  /** Commits, ends joint consensus, sends missing entries and continues a transfer, where that is possible. */
   act(): void {
     this.#advanceCommitIndex()
     this.#endJointConsensus()
@@ -133,7 +133,7 @@ export class Leader {
 
   // Time and heartbeats (§5.2, thesis 6.2)
 
-  /** Counts the silence of the followers, and gives up a transfer after an election timeout (thesis 3.10). */
+  /** Counts the ticks since each follower's last reply, and gives up a transfer that takes too long (thesis 3.10). */
   tick(): void {
     for (const follower of this.#followers.values()) follower.silentTicks += 1
     if (this.#transfer === undefined || --this.#transfer.ticksLeft > 0) return
@@ -141,7 +141,7 @@ export class Leader {
     this.#server.report({ kind: 'rare-case', name: 'transfer-timed-out' })
   }
 
-  /** Counts the silence of the followers while the group is quiescent; see {@link RaftCore.skipTicks}. */
+  /** Counts the ticks since each follower's last sign of life; see {@link RaftCore.skipTicks}. */
   skipTicks(ticks: number, silentTicksOf: (member: NodeId) => number): void {
     for (const follower of this.#followers.values())
       follower.silentTicks = Math.min(follower.silentTicks + ticks, silentTicksOf(follower.id))
@@ -210,7 +210,10 @@ export class Leader {
 
   // Membership changes (§6, thesis 4)
 
-  /** Appends a valid change, once the earlier ones and the first entry of this term are applied (thesis 4.1). */
+  /**
+   * Appends a valid change once the earlier ones are applied (thesis 4.1). The term's first entry must be applied, too:
+   * Ongaro added this rule in 2015 (raft-dev, "bug in single-server membership changes").
+   */
   proposeMembershipChange(change: MembershipChange): EntryId | ProposalRefusal {
     const { membership } = this.#server
     const isValid = !isJoint(membership) && membershipAfter(membership, change) !== undefined
@@ -255,7 +258,7 @@ export class Leader {
     this.quiescence.postpone()
   }
 
-  /** Asks the target to campaign once it has the whole log, because no voter can then refuse it. */
+  /** Asks the target to campaign once it has the whole log, which then passes every election restriction (§5.4.1). */
   #handOverIfCaughtUp(): void {
     const server = this.#server
     const transfer = this.#transfer

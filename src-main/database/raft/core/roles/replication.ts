@@ -25,13 +25,13 @@ export class Replication {
   #nextIndex: number
   #matchIndex = 0
   #isPipelined = false
-  #inFlight: Array<{ readonly lastIndex: number; readonly bytes: number }> = []
+  #inflight: Array<{ readonly lastIndex: number; readonly bytes: number }> = []
   #inflightBytes = 0
   /** The snapshot that the follower has not acknowledged yet. */
   #snapshot: { readonly index: number; isInTransfer: boolean } | undefined
   /** Whether a reply was outstanding at the last regular heartbeat, and none has brought progress since. */
   #isOverdue = false
-  /** Two reasons to send a request even without entries. Any request settles both. */
+  /** Either flag forces a request, even without entries. */
   #needsCheck = false
   #hasNewCommit = false
 
@@ -69,19 +69,19 @@ export class Replication {
   }
 
   get #awaitsReply(): boolean {
-    return this.#inFlight.length > 0 || this.#snapshot !== undefined
+    return this.#inflight.length > 0 || this.#snapshot !== undefined
   }
 
   get #maySendEntries(): boolean {
     const { log, settings } = this.#server
     if (!this.#isPipelined) return !this.#awaitsReply
     const hasRoom =
-      this.#inFlight.length < settings.maxInflightMessages && this.#inflightBytes < settings.maxInflightBytes
+      this.#inflight.length < settings.maxInflightMessages && this.#inflightBytes < settings.maxInflightBytes
     return hasRoom && this.#nextIndex <= log.lastIndex
   }
 
   get #needsEmptyRequest(): boolean {
-    // Entries that are still to be sent will take the commit index along.
+    // If entries are waiting, their request will carry the commit index.
     const lacksOnlyCommit = this.#hasNewCommit && this.#nextIndex > this.#server.log.lastIndex
     return this.#isPipelined && (this.#needsCheck || lacksOnlyCommit)
   }
@@ -94,14 +94,14 @@ export class Replication {
     const lastIndex = prevLogIndex + entries.length
     server.send({ type: 'AppendEntries', from, to: this.id, term, prevLogIndex, prevLogTerm, entries, leaderCommit }) // @stage raft.send
     this.#needsCheck = false
-    // A follower commits no further than the request reaches.
+    // A follower commits only up to the request's last entry.
     this.#hasNewCommit = lastIndex < leaderCommit
     if (this.#isPipelined) {
       if (entries.length === 0) return
       this.#nextIndex = lastIndex + 1
     }
     const bytes = dataBytesOf(entries)
-    this.#inFlight.push({ lastIndex, bytes })
+    this.#inflight.push({ lastIndex, bytes })
     this.#inflightBytes += bytes
   }
 
@@ -123,14 +123,14 @@ export class Replication {
   /** Updates `matchIndex` and `nextIndex` after a successful request (§5.3). */
   onSuccess({ matchIndex }: AppendSuccess): void {
     const { log, report } = this.#server
-    // The first is an overtaken reply. The second cannot come from a follower of this leader.
+    // The reply has arrived out of order, or acknowledges entries that this leader does not have.
     if (matchIndex < this.#matchIndex || matchIndex > log.lastIndex) return
     if (matchIndex > this.#matchIndex) this.#isOverdue = false
     this.#matchIndex = matchIndex
     this.#nextIndex = Math.max(this.#nextIndex, matchIndex + 1)
-    while (this.#inFlight[0] !== undefined && this.#inFlight[0].lastIndex <= matchIndex) {
-      this.#inflightBytes -= this.#inFlight[0].bytes
-      this.#inFlight.shift()
+    while (this.#inflight[0] !== undefined && this.#inflight[0].lastIndex <= matchIndex) {
+      this.#inflightBytes -= this.#inflight[0].bytes
+      this.#inflight.shift()
     }
     if (this.#snapshot !== undefined && this.#snapshot.index <= matchIndex) {
       this.#snapshot = undefined
@@ -172,7 +172,7 @@ export class Replication {
     invariant(nextIndex > this.#matchIndex, 'a leader does not go back to acknowledged entries')
     this.#nextIndex = nextIndex
     this.#isPipelined = false
-    this.#inFlight = []
+    this.#inflight = []
     this.#inflightBytes = 0
     this.#snapshot = undefined
     this.#isOverdue = false

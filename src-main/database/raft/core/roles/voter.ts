@@ -14,6 +14,7 @@ function votingRule(server: ServerState, request: VoteRequest, leader: NodeId): 
   // A pre-vote is about the next term, which has no votes and no leader yet.
   if (request.type === 'RequestVote' && server.votedFor !== request.from) {
     if (server.votedFor !== NO_NODE) return 'already-voted'
+    // Not in figure 2: this term already has a leader, so the candidate cannot win.
     if (leader !== NO_NODE) return 'has-leader'
   }
   return isAtLeastAsUpToDate(request, server.log) ? undefined : 'log-behind'
@@ -29,6 +30,7 @@ function isAtLeastAsUpToDate(candidate: VoteRequest, own: ReplicatedLog): boolea
 export function onRequestVote(server: ServerState, request: VoteRequest, leader: NodeId): void {
   const { log } = server
   const candidate = request.from
+  // The two fields about a change are not in the paper; see `learnCommitFromVoter`.
   const changeIndex = request.changeIndex === 0 ? 0 : Math.max(request.changeIndex, log.firstIndex - 1)
   const isPreVote = request.type === 'PreVote'
   const refusal = votingRule(server, request, leader)
@@ -56,8 +58,9 @@ export function reportVote(server: ServerState, request: VoteRequest, reason: Vo
 }
 
 /**
- * Commits a membership change if a voter knows that it is committed. Without this rule, a group could stay without a
- * leader: a removed member with a longer log neither votes nor campaigns, while the others still count on its vote.
+ * Commits a membership change if a voter knows that it is committed. Otherwise a group could stay without a leader: a
+ * removed member with a longer log refuses every candidate and does not campaign, while the others still need its vote.
+ * The paper does not need this rule; see `model/membership.ts`.
  */
 export function learnCommitFromVoter(server: ServerState, { changeIndex, changeTerm }: RequestVoteReply): void {
   const { log } = server

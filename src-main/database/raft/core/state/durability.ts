@@ -13,7 +13,7 @@ interface SaveInFlight {
   readonly term: number
   /** After this save, the disk agrees with the log in memory up to here. It falls when entries are replaced. */
   lastIndex: number
-  readonly promises: Message[]
+  readonly waitingMessages: Message[]
 }
 
 /** Tracks how far the disk is behind the memory, and the messages that wait for it. */
@@ -23,9 +23,9 @@ export class Durability {
   /** The record and the last index that the disk will have after all requests so far. */
   #requestedState: HardState
   #requestedIndex: number
-  /** The snapshot and the promises since the last request. */
+  /** The snapshot and the waiting messages since the last request. */
   #snapshot: Snapshot | undefined
-  #promises: Message[] = []
+  #waitingMessages: Message[] = []
   readonly #inFlight: SaveInFlight[] = []
   #savedIndex: number
   #savedTerm: number
@@ -51,10 +51,10 @@ export class Durability {
 
   /** Sends a message as soon as all changes made so far are durable. */
   sendWhenSaved(message: Message): void {
-    this.#promises.push(message)
+    this.#waitingMessages.push(message)
   }
 
-  /** Notes that the entries after an index are gone. Saves that are still writing them no longer count for them. */
+  /** Notes that the log was truncated. A save in flight must then not raise `savedIndex` above this index. */
   forgetAfter(index: number): void {
     this.#requestedIndex = Math.min(this.#requestedIndex, index)
     this.#savedIndex = Math.min(this.#savedIndex, index)
@@ -75,14 +75,14 @@ export class Durability {
     this.#requestedState = now
     this.#requestedIndex = lastIndex
     this.#snapshot = undefined
-    if (request?.needsSync === true) this.#inFlight.push({ request, term: now.term, lastIndex, promises: [] })
-    // A promise that has changed nothing may still depend on an earlier save.
+    if (request?.needsSync === true) this.#inFlight.push({ request, term: now.term, lastIndex, waitingMessages: [] })
+    // A message may depend on an earlier save, even if nothing has changed since.
     const newest = this.#inFlight.at(-1)
-    for (const promise of this.#promises) {
-      if (newest === undefined) this.#send(promise)
-      else newest.promises.push(promise)
+    for (const message of this.#waitingMessages) {
+      if (newest === undefined) this.#send(message)
+      else newest.waitingMessages.push(message)
     }
-    this.#promises = []
+    this.#waitingMessages = []
     return request
   }
 
@@ -92,7 +92,7 @@ export class Durability {
     invariant(save?.request === request, 'saves are answered once, and in order')
     this.#savedIndex = save.lastIndex
     this.#savedTerm = save.term
-    for (const promise of save.promises) this.#send(promise)
+    for (const message of save.waitingMessages) this.#send(message)
   }
 
   #requestFor(now: HardState): SaveRequest | undefined {

@@ -71,7 +71,10 @@ export class ServerState {
     this.#votedFor = candidate
   }
 
-  /** Returns whether this member is a voter, and its membership is recent enough to count votes; see `membership.ts`. */
+  /**
+   * Returns whether this member is a voter, and its membership is recent enough to count votes; see `membership.ts`.
+   * It may raise the commit index.
+   */
   mayCampaign(): boolean {
     const { log } = this
     const changes = log.unappliedChanges()
