@@ -98,12 +98,13 @@ describe("the search for a follower's last matching entry", () => {
   const term = 2
   const searching = (options: TestMemberOptions = {}) => aNewLeader({ entries: logOf([1, 1, 1, 1]), ...options })
 
-  it('has one request in flight, and repeats it when a heartbeat is answered', () => {
+  it('has one request in flight, and repeats only its consistency check when a heartbeat is answered', () => {
     const leader = searching()
     expect(proposeEach(leader, 'a')).toEqual([])
     expect(viewOfSecond(leader)).toMatchObject({ nextIndex: 5, matchIndex: 0, isPipelined: false })
     expect(batchesTo(2, leader.tick().run())).toEqual([])
-    expect(batchesTo(2, leader.handle(heartbeatReply(1, { term })))).toEqual([[5, 6]])
+    expect(leader.handle(heartbeatReply(1, { term }))).toMatchObject([{ prevLogIndex: 4, entries: [] }])
+    expect(batchesTo(2, leader.handle(ack(4, { term })))).toEqual([[5, 6]])
   })
 
   it('goes back at least one entry, and ignores replies that bring nothing new', () => {

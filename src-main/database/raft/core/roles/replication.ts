@@ -74,7 +74,7 @@ export class Replication {
 
   get #maySendEntries(): boolean {
     const { log, settings } = this.#server
-    if (!this.#isPipelined) return !this.#awaitsReply
+    if (!this.#isPipelined) return !this.#awaitsReply && !this.#needsCheck
     const hasRoom =
       this.#inflight.length < settings.maxInflightMessages && this.#inflightBytes < settings.maxInflightBytes
     return hasRoom && this.#nextIndex <= log.lastIndex
@@ -83,7 +83,7 @@ export class Replication {
   get #needsEmptyRequest(): boolean {
     // If entries are waiting, their request will carry the commit index.
     const lacksOnlyCommit = this.#hasNewCommit && this.#nextIndex > this.#server.log.lastIndex
-    return this.#isPipelined && (this.#needsCheck || lacksOnlyCommit)
+    return this.#needsCheck || (this.#isPipelined && lacksOnlyCommit)
   }
 
   #sendAppendEntries(prevLogTerm: number, entries: readonly Entry[]): void {
@@ -162,9 +162,9 @@ export class Replication {
   retryIfOverdue(): void {
     if (!this.#isOverdue) return
     this.#isOverdue = false
-    // The follower's disk may only be slow, so neither the pipeline nor a snapshot is sent again until a check fails.
-    if (this.#isPipelined) this.#needsCheck = true
-    else this.#searchFrom(this.#snapshot === undefined ? this.#nextIndex : this.#snapshot.index + 1)
+    if (!this.#isPipelined) this.#searchFrom(this.#snapshot === undefined ? this.#nextIndex : this.#snapshot.index + 1)
+    // The follower's disk may only be slow, so the check does not bring the same data again.
+    this.#needsCheck = true
   }
 
   /** Stops waiting for the requests in flight. The next one checks the entry before `nextIndex`. */
@@ -176,6 +176,7 @@ export class Replication {
     this.#inflightBytes = 0
     this.#snapshot = undefined
     this.#isOverdue = false
+    this.#needsCheck = false
   }
 
   /** Returns a copy of this state. */

@@ -42,7 +42,8 @@ describe('replication to one follower', () => {
           expect(matchIndex).toBeGreaterThanOrEqual(before.matchIndex)
           expect(nextIndex).toBeGreaterThan(matchIndex)
           expect(inflightBytes).toBeLessThanOrEqual(3)
-          if (isPipelined) expect(inflightBytes).toBe(nextIndex - 1 - matchIndex)
+          // The leader's first entry is empty, and each later one has one byte.
+          if (isPipelined) expect(inflightBytes).toBe(nextIndex - 1 - Math.max(matchIndex, 1))
           if (isReceivingSnapshot) expect(sent).toEqual([])
         }
       }),

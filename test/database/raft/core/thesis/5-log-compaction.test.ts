@@ -75,7 +75,8 @@ describe('thesis 5: a leader with a compacted log', () => {
     const follower = new TestMember(2)
     follower.handle(...leader.handle(LACKS_ALL))
     leader.core.snapshotEnded(2)
-    expect(follower.handle(...answerHeartbeat(leader))).toEqual([ack(6, { term: 2 })])
+    expect(follower.handle(...answerHeartbeat(leader))).toEqual([ack(5, { term: 2 })])
+    expect(leader.handle(ack(5, { term: 2 }))).toMatchObject([{ type: 'AppendEntries', prevLogIndex: 5 }])
   })
 
   it('waits until the snapshot is ready, and until a silent follower answers again', () => {
@@ -92,10 +93,10 @@ describe('thesis 5: a leader with a compacted log', () => {
     const leader = aNewLeader()
     leader.propose('a', 'b')
     leader.handle(ack(3, { from: 3 }))
-    expect(batchesTo(2, answerHeartbeat(leader))).toEqual([[1, 2, 3]])
+    expect(answerHeartbeat(leader)).toMatchObject([{ prevLogIndex: 0 }])
     leader.compact()
-    leader.handle(ack(1))
-    expect(answerHeartbeat(leader)).toMatchObject([{ type: 'InstallSnapshot' }])
+    expect(leader.handle(ack(1))).toMatchObject([{ type: 'InstallSnapshot' }])
+    expect(viewOfSecond(leader)).toMatchObject({ matchIndex: 1, nextIndex: 2 })
   })
 
   it('leaves the pipeline if the next entries are compacted meanwhile', () => {
