@@ -76,8 +76,10 @@ export class RaftNode<Result> {
     try {
       const snapshots = await SnapshotStore.open({ disk: env.disk, directory: snapshotDirectory, regionId })
       if (snapshots.damage !== undefined) options.onWarning(snapshots.damage)
-      // Check before recovery, which writes to the log. A new member cannot have promised a lease.
-      const mayOweLease = (options.settings?.mayOweLease ?? true) && !hasNeverRun({ log, stateMachine })
+      // Check before recovery, which writes to the log. A founder saves its start before it promises anything, but a member
+      // that joins can answer a heartbeat before its first sync.
+      const isNewFounder = options.initialMembers !== undefined && hasNeverRun({ log, stateMachine })
+      const mayOweLease = (options.settings?.mayOweLease ?? true) && !isNewFounder
       const applied = await recoverNode({ ...options, snapshots })
       log.releaseUpTo(applied.last.index)
       options.observer?.started?.(applied)

@@ -2,7 +2,8 @@ import { describe, expect, test } from 'vitest'
 import type { Message } from '../../../../src-main/database/raft/core/model/message'
 import { leaseLengthMs } from '../../../../src-main/database/raft/node/lease-clock'
 import { encodeCommand } from '../../../tools/simulation/group/key-value-state-machine'
-import { TICK_MS, TestGroup } from './support/test-group'
+import { requestVote } from '../core/support/examples'
+import { REGION_ID, TICK_MS, TestGroup } from './support/test-group'
 import { ApplyHold } from './support/wrapped-state-machine'
 
 /** Records sent messages of a type. */
@@ -112,6 +113,15 @@ describe('reads of a node', () => {
     applying.end()
     await group.until(() => read !== undefined, 'the read is answered')
     expect(read).toEqual({ applied: committed, value: 'new' })
+  })
+
+  test('a member that joins with an empty disk keeps a promise that it may have made before its first sync', async () => {
+    const group = await TestGroup.start([1, 2, 3], { strangers: [3], settings: leases })
+    const replies = record(group, 'PreVoteReply')
+    const message = requestVote({ type: 'PreVote', from: 1, to: 3, lastLogIndex: 1, lastLogTerm: 1 })
+    group.member(3).node.receive(1, { kind: 'raft', regionId: REGION_ID, message })
+    await group.clock.advance(TICK_MS)
+    expect(replies).toEqual([])
   })
 
   test('lease reads work at once in a new group', async () => {
