@@ -47,6 +47,7 @@ const MAX_CHUNKS = 4
 /** Reads old entries for slow followers in the background, one chunk ahead, because the core cannot wait. */
 export class CatchUpReader {
   readonly #log: RaftLogStore
+  readonly #onRead: () => void
   readonly #onFailure: (error: unknown) => void
   #chunks: Array<readonly Entry[]> = []
   /** The first index of each chunk that is being read. */
@@ -54,8 +55,10 @@ export class CatchUpReader {
   /** Changes with each `forget()`, to discard reads in flight. */
   #generation = 0
 
-  constructor(log: RaftLogStore, onFailure: (error: unknown) => void) {
+  /** @param onRead is called when further entries can be read at once */
+  constructor(log: RaftLogStore, onRead: () => void, onFailure: (error: unknown) => void) {
     this.#log = log
+    this.#onRead = onRead
     this.#onFailure = onFailure
   }
 
@@ -98,6 +101,7 @@ export class CatchUpReader {
       if (entries.length === 0) return
       this.#chunks.push(entries)
       if (this.#chunks.length > MAX_CHUNKS) this.#chunks.shift()
+      this.#onRead()
     } catch (error) {
       if (generation === this.#generation) this.#reading.delete(low)
       // The entries are not needed any more.

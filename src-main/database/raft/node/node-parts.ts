@@ -37,7 +37,7 @@ export function createNodeParts<Result>(
   store: SnapshotStore,
   applied: AppliedState,
 ): NodeParts<Result> {
-  const catchUpReader = new CatchUpReader(context.log, context.fail)
+  const catchUpReader = new CatchUpReader(context.log, () => context.inbox.runSoon(), context.fail)
   const storage = new LogStorage(context.log, catchUpReader, () => snapshots.newestForMembers())
   const core = createCore(context, storage, applied)
   const requests = new GroupRequests(context.settings, context.observer)

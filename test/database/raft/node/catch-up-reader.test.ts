@@ -17,7 +17,16 @@ async function newReader() {
   log.append({ entries })
   await log.sync()
   const failures: unknown[] = []
-  return { log, disk, reader: new CatchUpReader(log, (error) => failures.push(error)), failures }
+  return {
+    log,
+    disk,
+    reader: new CatchUpReader(
+      log,
+      () => undefined,
+      (error) => failures.push(error),
+    ),
+    failures,
+  }
 }
 
 const indexesOf = (entries: readonly Entry[] | undefined) => entries?.map(({ index }) => index)

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { TestGroup } from './support/test-group'
+import type { RaftLogStore } from '../../../../src-main/database/raft/log/raft-log-store'
+import { TestGroup, TICK_MS } from './support/test-group'
 
 describe('a follower that is far behind', () => {
   test('a follower that is far behind gets entries from disk instead of a snapshot', async () => {
@@ -22,6 +23,22 @@ describe('a follower that is far behind', () => {
     expect(messages.filter((type) => type === 'AppendEntries').length).toBeGreaterThan(15)
     expect(messages).not.toContain('InstallSnapshot')
     expect(messages).not.toContain('snapshot-chunk')
+  })
+
+  test('a follower that is far behind gets entries as soon as they are read, and not with the next tick', async () => {
+    const group = await TestGroup.start([1, 2, 3], { log: { cacheBytes: 0 }, diskLatency: { read: 3 } })
+    await group.put('k', 'v')
+    const [follower] = await group.followers()
+    group.kill(follower!.id)
+    await group.put('missed', 'v')
+    const { node } = await group.leader()
+    const log = node.log as RaftLogStore
+    const readEntries = log.readEntries.bind(log)
+    let readAtMs = NaN
+    log.readEntries = (...range) => readEntries(...range).finally(() => (readAtMs = group.clock.monotonicMs()))
+    const { state } = await group.restart(follower!.id)
+    await group.until(() => state.pairs.has('missed'), 'it has caught up')
+    expect(group.clock.monotonicMs() - readAtMs).toBeLessThan(TICK_MS / 2)
   })
 
   test('a follower that is far behind catches up while the log is cut', async () => {
