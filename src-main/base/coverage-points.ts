@@ -6,7 +6,7 @@ import { assert } from './errors/assert'
  */
 export const coveragePoints = [
   // raft
-  'a candidate learns from a voter that an entry is committed',
+  'a member learns in an election that an entry is committed',
   'a candidate waits for a change of members in its log',
   'a voter keeps its promise to the leader, and ignores a candidate',
   'a leader steps down because no majority answers',

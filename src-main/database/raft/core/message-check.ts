@@ -61,7 +61,13 @@ function hasValidFields(message: Message): boolean {
     case 'RequestVote':
     case 'PreVote':
       if (message.type === 'RequestVote' && !isFlag(message.isTransfer)) return false
-      return [message.lastLogIndex, message.lastLogTerm, message.changeIndex].every(isCount)
+      return [
+        message.lastLogIndex,
+        message.lastLogTerm,
+        message.commitIndex,
+        message.commitTerm,
+        message.changeIndex,
+      ].every(isCount)
     case 'RequestVoteReply':
     case 'PreVoteReply':
       return isCount(message.changeIndex) && isCount(message.changeTerm) && isFlag(message.voteGranted)

@@ -86,7 +86,7 @@ import { Candidate } from './roles/candidate'
 import { Follower } from './roles/follower'
 import type { PendingRead } from './roles/leader'
 import { Leader } from './roles/leader'
-import { learnCommitFromVoter, onRequestVote, reportVote } from './roles/voter'
+import { learnCommit, onRequestVote, reportVote } from './roles/voter'
 import { ServerState } from './state/server-state'
 
 /** The work that the core has for its driver. The three parts can run at the same time. */
@@ -159,6 +159,7 @@ export class RaftCore {
     switch (message.type) {
       case 'RequestVote':
       case 'PreVote':
+        if (!this.isLeader) learnCommit(this.#server, { index: message.commitIndex, term: message.commitTerm })
         onRequestVote(this.#server, message, this.leader)
         break
       case 'RequestVoteReply':
@@ -206,7 +207,7 @@ export class RaftCore {
   }
 
   #onRequestVoteReply(reply: RequestVoteReply): void {
-    if (!this.isLeader) learnCommitFromVoter(this.#server, reply)
+    if (!this.isLeader) learnCommit(this.#server, { index: reply.changeIndex, term: reply.changeTerm })
     this.#asCandidate?.onRequestVoteReply(reply)
     this.#concludeElection()
   }
@@ -281,7 +282,7 @@ export class RaftCore {
     return follower
   }
 
-  /** Restarts the timers of a quiescent member. Messages and requests do that, too. */
+  /** Restarts the timers of a quiescent member. Messages and all requests that need one do that, too. */
   wake(): void {
     if (!this.#server.isQuiescent) return
     this.#server.isQuiescent = false

@@ -10,7 +10,7 @@ import type { AppliedState } from './state-machine'
 /** The core imports nothing, so its coverage points are marked here. */
 const markRareCase: Readonly<Record<RareCaseEvent['name'], () => void>> = {
   'campaign-postponed': () => markCovered('a candidate waits for a change of members in its log'),
-  'commit-learned-from-voter': () => markCovered('a candidate learns from a voter that an entry is committed'),
+  'commit-learned-in-election': () => markCovered('a member learns in an election that an entry is committed'),
   'consistency-check-failed': () => markCovered('a leader searches for the last entry that a follower shares'),
   'joint-consensus-ending': () => markCovered('a group leaves the joint configuration of two changes'),
   'promise-kept': () => markCovered('a voter keeps its promise to the leader, and ignores a candidate'),

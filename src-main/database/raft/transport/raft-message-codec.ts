@@ -1,11 +1,11 @@
-// Encodes the core's messages as RaftMessage of proto/sandbox/peer.proto. Each type of message has at most four numbers of
+// Encodes the core's messages as RaftMessage of proto/sandbox/peer.proto. Each type of message has a few numbers of
 // its own, which travel as one packed list.
 
 import { noBytes } from '../../../base/bytes/bytes'
 import type { ProtobufWriter } from '../../../base/bytes/protobuf-writer'
 import { bytesFieldSize, numberFieldSize } from '../../../base/bytes/protobuf-writer'
 import type { Entry } from '../core/model/entry'
-import type { Message, MessageType } from '../core/model/message'
+import type { Message, MessageType, VoteRequest } from '../core/model/message'
 import type { Snapshot } from '../core/model/snapshot'
 import { dataFieldSize, listFieldSize, writeData } from './wire-fields'
 import type { WireReader } from './wire-reader'
@@ -41,9 +41,9 @@ export function wireValuesOf(message: Message): readonly number[] {
     case 'HeartbeatReply':
       return [message.round, Number(message.isQuiescent)]
     case 'RequestVote':
-      return [message.lastLogIndex, message.lastLogTerm, message.changeIndex, Number(message.isTransfer)]
+      return [...candidacyOf(message), Number(message.isTransfer)]
     case 'PreVote':
-      return [message.lastLogIndex, message.lastLogTerm, message.changeIndex]
+      return candidacyOf(message)
     case 'RequestVoteReply':
     case 'PreVoteReply':
       return [Number(message.voteGranted), message.changeIndex, message.changeTerm]
@@ -51,6 +51,10 @@ export function wireValuesOf(message: Message): readonly number[] {
     case 'TimeoutNow':
       return []
   }
+}
+
+function candidacyOf({ lastLogIndex, lastLogTerm, commitIndex, commitTerm, changeIndex }: VoteRequest): number[] {
+  return [lastLogIndex, lastLogTerm, commitIndex, commitTerm, changeIndex]
 }
 
 interface MessageFields {
@@ -83,18 +87,11 @@ function messageOf({ type, from, to, term, values, entries, snapshot }: MessageF
     case 'HeartbeatReply':
       return { type, from, to, term, round: number(), isQuiescent: flag() }
     case 'RequestVote':
-      return {
-        type,
-        from,
-        to,
-        term,
-        lastLogIndex: number(),
-        lastLogTerm: number(),
-        changeIndex: number(),
-        isTransfer: flag(),
-      }
-    case 'PreVote':
-      return { type, from, to, term, lastLogIndex: number(), lastLogTerm: number(), changeIndex: number() }
+    case 'PreVote': {
+      const log = { lastLogIndex: number(), lastLogTerm: number(), commitIndex: number(), commitTerm: number() }
+      const request = { from, to, term, ...log, changeIndex: number() }
+      return type === 'PreVote' ? { type, ...request } : { type, ...request, isTransfer: flag() }
+    }
     case 'RequestVoteReply':
     case 'PreVoteReply':
       return { type, from, to, term, voteGranted: flag(), changeIndex: number(), changeTerm: number() }

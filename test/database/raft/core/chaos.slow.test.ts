@@ -20,7 +20,7 @@ const ALWAYS_REACHED = [
   'transfer-timed-out',
 ]
 const WITH_LEASES = ['lease-read', 'promise-kept']
-const WITH_CHANGES = ['campaign-postponed', 'commit-learned-from-voter', 'joint-consensus-ending']
+const WITH_CHANGES = ['campaign-postponed', 'commit-learned-in-election', 'joint-consensus-ending']
 
 describe('a group with a faulty network, crashes, torn saves and slow disks', () => {
   it.each<ChaosOptions>([

@@ -56,10 +56,19 @@ const raftMessage: fc.Arbitrary<Message> = fc.oneof(
     ...envelope('RequestVote'),
     lastLogIndex: number,
     lastLogTerm: number,
+    commitIndex: number,
+    commitTerm: number,
     isTransfer: flag,
     changeIndex: number,
   }),
-  fc.record({ ...envelope('PreVote'), lastLogIndex: number, lastLogTerm: number, changeIndex: number }),
+  fc.record({
+    ...envelope('PreVote'),
+    lastLogIndex: number,
+    lastLogTerm: number,
+    commitIndex: number,
+    commitTerm: number,
+    changeIndex: number,
+  }),
   fc.record({
     ...envelope('RequestVoteReply', 'PreVoteReply'),
     voteGranted: flag,
@@ -230,7 +239,7 @@ describe('encoding of peer messages', () => {
 describe('each type of Raft message', () => {
   const ends = { from: 2, to: 3, term: 9 }
   const data = Uint8Array.of(42)
-  const ballot = { ...ends, lastLogIndex: 5, lastLogTerm: 6, changeIndex: 4 }
+  const ballot = { ...ends, lastLogIndex: 5, lastLogTerm: 6, commitIndex: 3, commitTerm: 2, changeIndex: 4 }
   const vote = { ...ends, changeIndex: 5, changeTerm: 6 }
   /** Each row has a name in the enum RaftMessageType, a message, and its fields according to peer.proto. */
   const examples: Array<[string, Message, object]> = [
@@ -271,9 +280,9 @@ describe('each type of Raft message', () => {
       { values: [5n, 6n, 1n] },
     ],
     ['HEARTBEAT_REPLY', { type: 'HeartbeatReply', ...ends, round: 5, isQuiescent: true }, { values: [5n, 1n] }],
-    ['REQUEST_VOTE', { type: 'RequestVote', ...ballot, isTransfer: true }, { values: [5n, 6n, 4n, 1n] }],
+    ['REQUEST_VOTE', { type: 'RequestVote', ...ballot, isTransfer: true }, { values: [5n, 6n, 3n, 2n, 4n, 1n] }],
     ['REQUEST_VOTE_REPLY', { type: 'RequestVoteReply', ...vote, voteGranted: true }, { values: [1n, 5n, 6n] }],
-    ['PRE_VOTE', { type: 'PreVote', ...ballot }, { values: [5n, 6n, 4n] }],
+    ['PRE_VOTE', { type: 'PreVote', ...ballot }, { values: [5n, 6n, 3n, 2n, 4n] }],
     ['PRE_VOTE_REPLY', { type: 'PreVoteReply', ...vote, voteGranted: false }, { values: [0n, 5n, 6n] }],
     [
       'INSTALL_SNAPSHOT',

@@ -43,7 +43,7 @@ export interface RareCaseEvent {
   readonly kind: 'rare-case'
   readonly name:
     | 'campaign-postponed'
-    | 'commit-learned-from-voter'
+    | 'commit-learned-in-election'
     | 'consistency-check-failed'
     | 'joint-consensus-ending'
     | 'promise-kept'

@@ -16,7 +16,10 @@ interface Envelope {
 interface Candidacy extends Envelope {
   readonly lastLogIndex: number
   readonly lastLogTerm: number
-  /** A membership change that the candidate does not know to be committed, or 0; see `learnCommitFromVoter`. */
+  /** The candidate's last committed entry. This and `changeIndex` are not in the paper; see `learnCommit`. */
+  readonly commitIndex: number
+  readonly commitTerm: number
+  /** The last membership change that the candidate has not applied, or 0. It asks whether that is committed. */
   readonly changeIndex: number
 }
 

@@ -63,11 +63,13 @@ export class Candidate {
   /** The requests wait for the disk. Otherwise the candidate could forget its term in a crash, and win it twice. */
   #requestVotes(): void {
     const { id: from, currentTerm: term, log, membership, durability } = this.#server
+    const { lastIndex: lastLogIndex, lastTerm: lastLogTerm, commitIndex } = log
+    const commitTerm = log.termAt(commitIndex) ?? 0
     const changeIndex = log.unappliedChanges().at(-1)?.index ?? 0
     const isTransfer = this.#kind === 'transfer'
     for (const to of allMembers(membership)) {
       if (to === from || !hasVote(membership, to)) continue
-      const request = { from, to, term, lastLogIndex: log.lastIndex, lastLogTerm: log.lastTerm, changeIndex }
+      const request = { from, to, term, lastLogIndex, lastLogTerm, commitIndex, commitTerm, changeIndex }
       durability.sendWhenSaved(
         this.isPreVote ? { type: 'PreVote', ...request } : { type: 'RequestVote', ...request, isTransfer },
       )

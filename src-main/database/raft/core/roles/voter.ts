@@ -1,8 +1,9 @@
 // The receiver of RequestVote in figure 2. A member answers in every role. A learner does, too: the candidate may know of
 // a promotion that the learner has not applied yet (thesis 4.1).
 
+import type { EntryId } from '../model/entry'
 import type { VoteRefusal } from '../model/event'
-import type { RequestVoteReply, VoteRequest } from '../model/message'
+import type { VoteRequest } from '../model/message'
 import type { NodeId } from '../model/node-id'
 import { NO_NODE } from '../model/node-id'
 import type { ReplicatedLog } from '../state/replicated-log'
@@ -30,7 +31,7 @@ function isAtLeastAsUpToDate(candidate: VoteRequest, own: ReplicatedLog): boolea
 export function onRequestVote(server: ServerState, request: VoteRequest, leader: NodeId): void {
   const { log } = server
   const candidate = request.from
-  // The two fields about a change are not in the paper; see `learnCommitFromVoter`.
+  // The two fields about a change are not in the paper; see `learnCommit`.
   const changeIndex = request.changeIndex === 0 ? 0 : Math.max(request.changeIndex, log.firstIndex - 1)
   const isPreVote = request.type === 'PreVote'
   const refusal = votingRule(server, request, leader)
@@ -58,15 +59,17 @@ export function reportVote(server: ServerState, request: VoteRequest, reason: Vo
 }
 
 /**
- * Commits a membership change if a voter knows that it is committed. Otherwise a group could stay without a leader: a
- * removed member with a longer log refuses every candidate and does not campaign, while the others still need its vote.
- * The paper does not need this rule; see `model/membership.ts`.
+ * Commits an entry that another member knows to be committed. Voters and candidates pass this on to each other, because a
+ * membership change counts only after its commit, and the leader may have failed before it told everyone. Otherwise, the
+ * group could stay without a leader:
+ * - A removed member with a longer log refuses every candidate, but they still count on its vote.
+ * - A promoted member with a longer log refuses every candidate, but still takes itself for a learner.
  */
-export function learnCommitFromVoter(server: ServerState, { changeIndex, changeTerm }: RequestVoteReply): void {
+export function learnCommit(server: ServerState, committed: EntryId): void {
   const { log } = server
   // One leader wrote all entries of a term, so a committed one also commits the earlier ones of that term.
-  const index = Math.min(changeIndex, log.lastIndex)
-  if (index <= log.commitIndex || log.termAt(index) !== changeTerm) return
+  const index = Math.min(committed.index, log.lastIndex)
+  if (index <= log.commitIndex || log.termAt(index) !== committed.term) return
   log.commitUpTo(index)
-  server.report({ kind: 'rare-case', name: 'commit-learned-from-voter' })
+  server.report({ kind: 'rare-case', name: 'commit-learned-in-election' })
 }

@@ -65,7 +65,15 @@ export function snapshotAt(index: number, term = 1, membership = votersOf([1, 2,
 
 /** Returns a RequestVote, or a PreVote if `type` says so. */
 export function requestVote(fields: Partial<VoteRequest> = {}): VoteRequest {
-  const request = { ...ENVELOPE, lastLogIndex: 0, lastLogTerm: 0, changeIndex: 0, ...fields }
+  const request = {
+    ...ENVELOPE,
+    lastLogIndex: 0,
+    lastLogTerm: 0,
+    commitIndex: 0,
+    commitTerm: 0,
+    changeIndex: 0,
+    ...fields,
+  }
   return fields.type === 'PreVote'
     ? { ...request, type: 'PreVote' }
     : { isTransfer: false, ...request, type: 'RequestVote' }

@@ -86,6 +86,17 @@ describe('thesis 4.1: a membership change', () => {
     ])
   })
 
+  it('reaches a promoted member with the longest log through a candidate, if the leader fails first', () => {
+    const entries = [changeEntry(1, 1, { 4: 'voter' })]
+    const membership = votersOf([1, 2, 3], { learners: [4] })
+    const group = new TestGroup(4, { preVote: true, membership, entries, hardState: { commit: 1 } })
+    group.add(4, { entries: [...entries, ...logOf([1], 2)], hardState: { commit: 0 } })
+    group.partition(1)
+    group.tick(40)
+    expect(group.at(4).core.isLeader).toBe(true)
+    expect(group.at(2).commands).toEqual(['2/1'])
+  })
+
   it('commits waiting entries if the remaining voters have them', () => {
     const leader = aLeader({ membership: votersOf([1, 2]) })
     leader.core.proposeMembershipChange(changeOf({ 2: 'removed' }))
@@ -133,7 +144,7 @@ describe('thesis 4.1: a member with changes in its log', () => {
     group.add(1, { entries: [removal, ...logOf([1], 2)], hardState: { commit: 1 } })
     group.tick(30)
     expect(group.leaders).toEqual([2])
-    expect(group.at(2).rareCases).toContain('commit-learned-from-voter')
+    expect(group.at(2).rareCases).toContain('commit-learned-in-election')
   })
 
   it.each([
