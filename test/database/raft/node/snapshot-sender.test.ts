@@ -17,7 +17,7 @@ async function* state(): AsyncGenerator<Uint8Array, void, void> {
 }
 
 /** Sends a snapshot over a line on which messages wait for each other. */
-async function send(bytesPerSecond: number) {
+async function send(bytesPerSecond: number, isReceiverSilent = false) {
   const clock = new SimulatedClock()
   const disk = new SimulatedDisk({ random: new SeededRandom(1) })
   const store = await SnapshotStore.open({ disk, directory: '/snapshot', regionId: 1 })
@@ -29,7 +29,7 @@ async function send(bytesPerSecond: number) {
   let freeAtMs = 0
   let arrived: boolean | undefined
   const transmit = (_to: number, message: PeerMessage): void => {
-    if (message.kind !== 'snapshot-chunk') return
+    if (message.kind !== 'snapshot-chunk' || isReceiverSilent) return
     const { bytes, offset, transfer } = message
     sentBytes += bytes.length
     freeAtMs = Math.max(freeAtMs, clock.monotonicMs()) + 1 + (bytes.length / bytesPerSecond) * 1_000
@@ -65,3 +65,8 @@ test.each([20_000, 100_000, 1_000_000, 100_000_000])(
     expect(seconds).toBeLessThan(1.2 * (STATE_BYTES / bytesPerSecond) + 1)
   },
 )
+
+test('reports a snapshot as failed if its receiver stays silent', async () => {
+  const { arrived } = await send(1_000_000, true)
+  expect(arrived).toBe(false)
+})

@@ -43,6 +43,14 @@ describe('thesis 3.10: a leadership transfer', () => {
     expect(leader.rareCases).toEqual(['transfer-timed-out'])
   })
 
+  it('ends after an election timeout if the target was asked to campaign but does not', () => {
+    const group = new TestGroup(3).elect(1)
+    group.loses = ({ type }) => type === 'TimeoutNow'
+    group.at(1).core.transferLeadership(2)
+    group.tick(10)
+    expect(group.at(1).propose('a')).toEqual({ index: 2, term: 1 })
+  })
+
   it('replaces a transfer to another target', () => {
     const leader = aLeader()
     leader.core.transferLeadership(2)

@@ -130,6 +130,18 @@ describe('thesis 6.4.1: a lease', () => {
     group.tick(30)
     expect([leader.core.role, leader.core.readOnLease(leader.nowMs)]).toEqual(['leader', undefined])
   })
+
+  it('is also given up if the target of a transfer has to catch up first', () => {
+    const group = new TestGroup(3, LEASES).elect(1)
+    const leader = group.at(1)
+    group.loses = ({ type }) => type === 'TimeoutNow'
+    group.tick()
+    leader.core.propose([Uint8Array.of(1)])
+    leader.core.transferLeadership(2)
+    expect(leader.core.readOnLease(leader.nowMs)).toBe(1)
+    group.settle()
+    expect([leader.core.role, leader.core.readOnLease(leader.nowMs)]).toEqual(['leader', undefined])
+  })
 })
 
 describe("thesis 6.4.1: a voter's promise", () => {
