@@ -24,7 +24,7 @@ export function checkMessage(message: Message, server: ServerState, leader: Node
   if (term === 0 && type !== 'PreVote' && type !== 'PreVoteReply') return 'MALFORMED_MESSAGE'
   if (to !== id) return 'WRONG_RECEIVER'
   if (type === 'InstallSnapshot' && !isInGroup(message.snapshot.membership, id)) return 'WRONG_RECEIVER'
-  // A node outside the group may send requests, because this member may not know yet that it has joined (thesis 4.1).
+  // A node outside the group may send requests, because it may have joined without this member knowing yet (thesis 4.1).
   if (type.endsWith('Reply')) return isInGroup(membership, from) ? undefined : 'UNKNOWN_PEER'
   if (type === 'RequestVote' || type === 'PreVote' || term < currentTerm) return undefined
   // A term has at most one leader (§5.2), and that leader has all committed entries (§5.4).

@@ -8,7 +8,7 @@ import type { StoredLog } from './model/storage'
 export interface CoreSettings {
   /** The shortest election timeout. Each actual timeout is random, and less than twice as long (§5.2). */
   readonly electionTicks: number
-  /** The interval of heartbeats, which must be less than `electionTicks`. */
+  /** The heartbeat interval, which must be less than `electionTicks`. */
   readonly heartbeatTicks: number
   /** A group quiesces after this many heartbeats without a request. Infinity means never. */
   readonly quiesceAfterHeartbeats: number
@@ -23,12 +23,12 @@ export interface CoreSettings {
   readonly leaseMs: number
   /**
    * Whether the member may have made that promise just before it started. It then waits until the promise is over, even
-   * if its own `leaseMs` is 0, because its leader's may not be.
+   * if its own `leaseMs` is 0, because its leader may use leases.
    */
   readonly mayOweLease: boolean
   /** The maximum size of the entries in one message. A single entry may be larger. */
   readonly maxMessageBytes: number
-  /** The maximum size of the entries in one request to apply. A single entry may be larger. */
+  /** The maximum size of the entries in one ApplyRequest. A single entry may be larger. */
   readonly maxApplyingBytes: number
   /** The maximum size of the commands that a leader holds before they are applied. A single proposal may be larger. */
   readonly maxUncommittedBytes: number

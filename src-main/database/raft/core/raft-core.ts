@@ -61,7 +61,7 @@
 // The core has no disk, network or clock. Its driver, in `../node`, reports what has happened, and does the work that
 // `takeWork` returns. docs/reference/raft-core.md has the contract between the two.
 //
-// Some words are not the paper's. A TICK is one step of the driver's clock. To CAMPAIGN is to start an election. The
+// Some terms are not in the paper. A TICK is one step of the driver's clock. To CAMPAIGN is to start an election. The
 // MEMBERSHIP is the paper's configuration: a VOTER counts towards majorities, and a LEARNER only gets the log. A member that
 // hears from a leader PROMISES to ignore candidates for a while (§6). A QUIESCENT group is idle, and has stopped its timers.
 // A comment with "@stage" marks a line that the window can show while it steps through a request.
@@ -100,14 +100,14 @@ export interface CoreWork {
 export interface Tick {
   /** Leaders send heartbeats at multiples of `heartbeatTicks`, so all groups of a node send theirs together. */
   readonly number: number
-  /** The time for leases, which never falls and is not negative. Only a leader looks at it. */
+  /** The time for leases, which never decreases and is not negative. Only a leader looks at it. */
   readonly nowMs: number
   /** Whether an idle group may quiesce. The driver must then wake its members if one of their nodes falls silent. */
   readonly mayQuiesce: boolean
 }
 
 /**
- * One member of a Raft group. It has the rules for all servers, and the changes of role in the paper's figure 4.
+ * One member of a Raft group. It implements the rules for all servers, and the role changes in the paper's figure 4.
  *
  * Any call may throw a RaftError with the code INVARIANT_VIOLATED or ENTRIES_LOST. The core must not be used after that.
  */
@@ -194,7 +194,7 @@ export class RaftCore {
   }
 
   /**
-   * Rejects the leader of an earlier term, which steps down when it sees this one (§5.1). The reply refers to no request,
+   * Rejects the leader of an earlier term, which steps down when it sees our term (§5.1). The reply refers to no request,
    * because its receiver may lead the current term by the time it arrives.
    */
   #rejectOldLeader({ type, from: to }: LeaderRequest): void {
@@ -282,7 +282,7 @@ export class RaftCore {
     return follower
   }
 
-  /** Restarts the timers of a quiescent member. Messages and all requests that need one do that, too. */
+  /** Restarts the timers of a quiescent member. Messages, and requests that need a timer, wake it automatically. */
   wake(): void {
     if (!this.#server.isQuiescent) return
     this.#server.isQuiescent = false
@@ -300,12 +300,12 @@ export class RaftCore {
     leader?.skipTicks(ticks, silentTicksOf)
   }
 
-  // Requests of clients
+  // Client requests
 
   /**
    * Appends all commands or none. Returns the first entry, or the reason for refusing them.
    *
-   * @throws RaftError INVALID_ARGUMENT without a command
+   * @throws RaftError INVALID_ARGUMENT if there is no command
    */
   propose(commands: readonly Uint8Array[]): EntryId | ProposalRefusal {
     if (commands.length === 0) throw new RaftError('INVALID_ARGUMENT', 'A proposal needs at least one command.')
@@ -316,7 +316,7 @@ export class RaftCore {
   /**
    * Appends a membership change (§6). Returns its entry, or the reason for refusing it.
    *
-   * @throws RaftError INVALID_ARGUMENT for an impossible id or an unknown value of `becomes`
+   * @throws RaftError INVALID_ARGUMENT for an invalid id or an unknown value of `becomes`
    */
   proposeMembershipChange(change: MembershipChange): EntryId | ProposalRefusal {
     if (!change.members.every(isMemberChange)) {

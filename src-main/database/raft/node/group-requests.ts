@@ -132,7 +132,7 @@ export class ReadBarriers {
     })
   }
 
-  /** Lets all waiting reads share the one that the core has just begun. */
+  /** Attaches all waiting reads to the round that the core has just begun. */
   beginRound(read: PendingRead): void {
     this.#inRound = { read, answers: this.#waiting }
     this.#waiting = []

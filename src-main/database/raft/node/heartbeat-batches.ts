@@ -58,7 +58,7 @@ export class HeartbeatBatches {
   }
 
   /**
-   * Adds a heartbeat or a reply to the batch that is being put together. Returns false if there is none for it: the
+   * Adds a heartbeat or a reply to the batch that is being built. Returns false if there is no such batch, because
    * heartbeats for a read must not wait for the next tick.
    */
   takes(regionId: number, message: Message): boolean {

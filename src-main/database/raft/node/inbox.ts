@@ -48,7 +48,7 @@ export class Inbox {
     queueMicrotask(this.runIfDue)
   }
 
-  /** Runs the loop now if it would run soon. */
+  /** Runs the loop now if a run is scheduled. */
   readonly runIfDue = (): void => {
     if (!this.#runsSoon) return
     this.#runsSoon = false

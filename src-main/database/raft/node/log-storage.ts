@@ -11,7 +11,7 @@ export class LogStorage implements StoredLog {
   readonly #catchUp: CatchUpReader
   readonly snapshot: () => Snapshot | undefined
 
-  /** @param newestSnapshot may start to save one */
+  /** @param newestSnapshot may start saving a snapshot */
   constructor(log: RaftLogStore, catchUp: CatchUpReader, newestSnapshot: () => Snapshot | undefined) {
     this.#log = log
     this.#catchUp = catchUp
@@ -55,7 +55,7 @@ export class CatchUpReader {
   /** Changes with each `forget()`, to discard reads in flight. */
   #generation = 0
 
-  /** @param onRead is called when further entries can be read at once */
+  /** @param onRead is called when more entries can be read without waiting */
   constructor(log: RaftLogStore, onRead: () => void, onFailure: (error: unknown) => void) {
     this.#log = log
     this.#onRead = onRead

@@ -97,7 +97,7 @@ export class LogWriter {
     }
   }
 
-  /** Takes the same two steps as stages. Resolves when the sync has started, so that the next request can share it. */
+  /** Appends and syncs as traced stages. Resolves when the sync has started, so that the next request can share it. */
   async #writeTraced(request: SaveRequest, trace: EntriesTrace): Promise<void> {
     const { log, tracer } = this.#context
     const { entries } = request

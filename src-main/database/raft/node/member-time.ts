@@ -82,8 +82,8 @@ export class MemberTime<Result> {
   }
 
   /**
-   * Wakes a quiescent member if it relies on that node and it is time to do something. Followers wait for their random
-   * timeout, so that only some groups hold elections at the same time.
+   * Wakes a quiescent member if it relies on the given node, which is silent or has restarted. After silence, a
+   * follower waits for its random timeout, so that only some groups hold elections at the same time.
    */
   doubt(nodeId: NodeId, hasRestarted: boolean): void {
     const { core, applyQueue } = this.#parts

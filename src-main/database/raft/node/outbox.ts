@@ -54,7 +54,7 @@ export class Outbox {
     this.#notices.clear()
   }
 
-  /** Wakes the quiescent members: while this member's node is alive, they would not notice that it has ended. */
+  /** Wakes the quiescent members: as long as its node is alive, they would not notice that this member has stopped. */
   stop({ id: from, term }: RaftCore): void {
     this.#notices.clear()
     const { regionId, heartbeats } = this.#context

@@ -80,7 +80,7 @@ export class RaftLoop<Result> {
     snapshots.cutLogIfDue(core.lastApplied)
   }
 
-  /** Releases the reads that a majority has confirmed, and asks it again for all that have arrived meanwhile. */
+  /** Releases the reads that a majority has confirmed, and begins a new round for those that have arrived since. */
   #serveReads(): void {
     const { core, time, requests, applyQueue } = this.#parts
     const { reads } = requests
@@ -89,7 +89,7 @@ export class RaftLoop<Result> {
     if (read === undefined) return
     markCovered('a leader without a lease asks its followers before a read')
     reads.beginRound(read)
-    // The only voter of a group is its own majority.
+    // A sole voter is a majority on its own.
     reads.releaseConfirmed(core, applyQueue.applied.index)
   }
 
@@ -130,8 +130,8 @@ export class RaftLoop<Result> {
   }
 
   /**
-   * Answers the requests that depend on who leads. A leader cannot be elected again without this noticing, because an
-   * election waits for the disk.
+   * Answers the requests that depend on who leads. This cannot miss a leader that steps down and is re-elected,
+   * because an election waits for the disk.
    */
   #noteRole(): void {
     const { core, requests, outbox } = this.#parts

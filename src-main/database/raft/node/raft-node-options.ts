@@ -19,7 +19,7 @@ import type { RaftCore } from '../core/raft-core'
 
 /** Settings of a group, which should be the same on all members. The defaults are below. */
 export interface RaftSettings extends CoreSettings {
-  /** With `safe`, each read asks a majority, and `leaseMs` does not count. */
+  /** With `safe`, each read asks a majority, and `leaseMs` is ignored. */
   readonly readMode: 'safe' | 'lease'
   readonly maxBatchEntries: number
   /** A single command may be larger. */

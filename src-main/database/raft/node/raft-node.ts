@@ -76,8 +76,8 @@ export class RaftNode<Result> {
     try {
       const snapshots = await SnapshotStore.open({ disk: env.disk, directory: snapshotDirectory, regionId })
       if (snapshots.damage !== undefined) options.onWarning(snapshots.damage)
-      // Check before recovery, which writes to the log. A founder saves its start before it promises anything, but a member
-      // that joins can answer a heartbeat before its first sync.
+      // Check before recovery, which writes to the log. A founder writes to its log before it promises anything, but
+      // a member that joins can answer a heartbeat before its first sync.
       const isNewFounder = options.initialMembers !== undefined && hasNeverRun({ log, stateMachine })
       const mayOweLease = (options.settings?.mayOweLease ?? true) && !isNewFounder
       const applied = await recoverNode({ ...options, snapshots })
@@ -197,7 +197,7 @@ export class RaftNode<Result> {
   #deliver(from: NodeId, message: Message): void {
     const { inbox } = this.#context
     const { core, time, dataLoss, snapshots, commits } = this.#parts
-    // A follower has agreed to quiesce once more.
+    // A repeated agreement to quiesce must not wake the leader.
     if (core.isQuiescent && message.type === 'HeartbeatReply' && message.isQuiescent) return
     time.wake()
     if (inbox.isClosed || dataLoss.ignores(message.type)) return
@@ -217,7 +217,7 @@ export class RaftNode<Result> {
     }
   }
 
-  /** Warns once in a term. A message for a former member, or a reply from one, is normal. */
+  /** Warns once per term. A message for a former member, or a reply from one, is normal. */
   #warnOfDropped(from: NodeId, { type }: Message, reason: MessageRefusal): void {
     if (reason === 'WRONG_RECEIVER' || reason === 'UNKNOWN_PEER' || this.#warnedInTerm === this.term) return
     this.#warnedInTerm = this.term
@@ -277,7 +277,7 @@ export class RaftNode<Result> {
    * Proposes a membership change. Answered when it applies on this node; a joint change is then in its joint phase.
    *
    * @param onAppended called when the change has a log entry
-   * @throws SandboxError INVALID_ARGUMENT for an invalid member id or part
+   * @throws SandboxError INVALID_ARGUMENT for an invalid member id or an unknown value of `becomes`
    */
   async proposeMembershipChange(
     change: MembershipChange,

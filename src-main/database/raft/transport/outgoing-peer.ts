@@ -41,7 +41,7 @@ export class OutgoingPeer {
   readonly #unwatch: () => void
   #stream: ByteStream | undefined
   #isWelcome = false
-  /** Whether the peer has refused the last attempt. A series of refusals gets one warning. */
+  /** Whether the peer refused the last attempt. A series of refusals gets one warning. */
   #isRefused = false
   #isFlushDue = false
   /** The number of messages that the stream is writing. */

@@ -62,7 +62,7 @@ export interface HeartbeatsMessage {
   readonly run: number
   /**
    * {@link NUMBERS_PER_BEAT} per group: region id, term, commit index (0 in answers), round, the incarnations of
-   * sender and receiver, and whether the group may quiesce or, in answers, the member has (1 or 0). A flat list,
+   * sender and receiver, and 1 or 0 for `mayQuiesce` (in answers, `isQuiescent`). The list is flat
    * because there can be thousands of groups.
    */
   readonly beats: readonly number[]

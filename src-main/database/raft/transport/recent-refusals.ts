@@ -3,7 +3,7 @@ import type { SandboxError } from '../../../base/errors/sandbox-error'
 
 /** A refused node calls again every few seconds. After this long without a call, its refusal is forgotten. */
 const RECENT_MS = 30_000
-/** Strangers choose the reasons, so their number needs a limit. */
+/** Unknown callers can cause any number of distinct reasons, so the map needs a limit. */
 const MAX_REASONS = 100
 
 /** A stream that this node has refused. */

@@ -19,7 +19,7 @@ export const en = {
     title: '{nodes} refuses a node of another version | {nodes} refuse nodes of another version',
     effect: 'Nodes of different versions exchange no Raft messages, so their replicas seem to be down.',
     advice:
-      'Run the same version of this program on all nodes. They can keep their data. This error ends at most 30 seconds later.',
+      'Run the same version of this program on all nodes. They can keep their data. This error then clears within 30 seconds.',
   },
   'node-errors': {
     title: '{nodes} has had errors in the last five minutes | {nodes} have had errors in the last five minutes',

@@ -31,7 +31,7 @@ export const en = {
     'The state machine failed: {reason} The replica stopped, because it must not skip a committed entry.',
   coreStopped: 'The Raft core of region {region} has stopped: {reason}',
   droppedMessage:
-    'Region {region} has dropped a message of type {type} from node {node}, because it breaks the rules of Raft. Check that this node belongs to the cluster and has its own folder.',
+    'Region {region} has dropped a message of type {type} from node {node}, because it breaks the rules of Raft. Check that the sender belongs to the cluster and has its own folder.',
   longCommand: 'The write has {bytes} bytes, but a log entry can have at most {most}. Split it.',
   stopped: 'The replica is stopped.',
   noReplica: 'This store has no replica of region {region}.',

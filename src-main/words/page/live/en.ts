@@ -343,7 +343,7 @@ export const en = {
     nextLesson: 'Next lesson',
   },
   event: {
-    stillNoLeader: '{store} has still not heard from a leader',
+    stillNoLeader: '{store} still has not heard from a leader',
     electionTimeout: '{store} has not heard from a leader for {time}',
     askedToLead: '{leader} asks {store} to take over',
     preVoteRequested: '{store} asks whether it could win term {term}',

@@ -11,7 +11,7 @@ import { parseScenario } from './scenario-file'
 export interface ScenarioReport {
   cases: number
   passed: number
-  /** The cases that need a removed feature. The cases of a group depend on each other, so there it is all or none. */
+  /** The cases that need a removed feature. The cases of a group depend on each other, so it is all of them or none. */
   unsupported: number
   facts: number
   /** The first line that needs each feature. */

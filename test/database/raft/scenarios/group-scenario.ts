@@ -100,13 +100,13 @@ export class GroupScenario {
     allowOptions(step, OPTIONS[step.command] ?? [])
   }
 
-  /** Runs a checked command, and compares what it allows. Returns the feature that it needs, if ours lacks one. */
+  /** Runs a checked command, and compares the facts it yields. Returns a feature that it needs and our core lacks. */
   run(step: ScenarioCase): RemovedFeature | undefined {
     this.#commands[step.command]?.(step)
     const feature = this.#requests[step.command]?.(step)
     if (feature !== undefined) return feature
     if (this.#network.nodes.some(stepsDownUnlikeEtcd)) return 'a leader that stays after its removal'
-    // Above `info`, the output lacks the changes of membership, or everything.
+    // Above `info`, the output omits membership changes, or is empty.
     const level = logLevelFrom(step.options.get('log-level')?.[0] ?? this.#logLevel)
     if (level === 'debug' || level === 'info') this.#recording.read(step)
     else if (step.command !== 'log-level') this.#recording.forget()
@@ -134,7 +134,7 @@ export class GroupScenario {
     const isOn = (name: string) => choiceOf(step, name, ['false', 'true']) === 'true'
     const numberOr = (name: string, usual: number) => (options.has(name) ? countFrom(options.get(name)?.[0]) : usual)
     const idsOf = (name: string) => (options.get(name) ?? []).map(countFrom).sort((one, other) => one - other)
-    // No command reads, so the kind of reads has no effect.
+    // No command reads, so the read mode has no effect.
     choiceOf(step, 'read-only', ['safe', 'lease-based'])
     const index = numberOr('index', 0)
     const membership = { voters: idsOf('voters'), oldVoters: [], learners: idsOf('learners') }
@@ -234,7 +234,7 @@ function logLevelFrom(text = ''): string {
   return text.toLowerCase()
 }
 
-/** etcd campaigns on request at any time. Our member keeps its promise to the leader, so that time passes first. */
+/** etcd campaigns on request at any time. Our member keeps its promise to the leader, so we let it expire first. */
 function campaign({ id, core }: TestMember): void {
   if (!core.isLeader && hasVote(core.membership, id)) core.skipTicks(ELECTION_TICKS, () => Infinity)
   core.campaign()
@@ -247,7 +247,7 @@ function tick({ member, timeout }: ScenarioNode, count: number): void {
   }
 }
 
-/** Such a node of etcd would pass a request on to its leader. */
+/** Whether etcd would forward a request from this node to its leader. */
 function followsLeader({ core }: TestMember): boolean {
   return !core.isLeader && core.leader !== NO_NODE
 }

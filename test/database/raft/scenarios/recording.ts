@@ -1,4 +1,4 @@
-// The recorded output shows each change of a node's state, but not the whole state. This file adds up the changes.
+// The recorded output shows each change of a node's state, but not the whole state. This file accumulates the changes.
 
 import assert from 'node:assert/strict'
 import { hasVote } from '../../../../src-main/database/raft/core/model/membership'
@@ -60,7 +60,7 @@ export function compareRoles(members: readonly TestMember[], output: readonly st
   }
 }
 
-/** Compares the output of `status`: how far a leader knows that each log matches its own. */
+/** Compares the output of `status`: a leader's match index for each member. */
 export function compareMatches(leader: TestMember, output: readonly string[], compare: CompareFact): void {
   for (const line of output) {
     const [id, match] = fieldsOf(/^(\d+): \w+ match=(\d+)/, line)
@@ -146,7 +146,7 @@ export class Recording {
     this.#nodes.clear()
   }
 
-  /** Compares all that is known of a node. Neither it nor ours may have work left. */
+  /** Compares all that is known of a node. Neither etcd's node nor our member may have work left. */
   compareWith(member: TestMember, compare: CompareFact): void {
     compareFacts(member, this.#nodes.get(member.id) ?? {}, compare)
   }

@@ -16,7 +16,7 @@ export interface Entry extends EntryId {
 /** The data of an empty entry. */
 export const NO_BYTES: Uint8Array = new Uint8Array(0)
 
-/** This allowance for index, term and type makes a limit in bytes also limit a batch of empty entries. */
+/** An allowance for index, term and type, so that a byte limit also bounds a batch of empty entries. */
 const ENTRY_OVERHEAD_BYTES = 32
 
 /** Returns the longest prefix of `entries[start, end)` that fits into `maxBytes`. The first entry always fits. */

@@ -6,11 +6,11 @@ import type { NodeId } from './node-id'
  */
 export type VoteRefusal = 'already-voted' | 'has-leader' | 'log-behind' | 'old-term'
 
-/** `removed`: it is no longer a voter. */
+/** Why a leader steps down. `removed`: it is no longer a voter. */
 export type StepDownReason = 'newer-term' | 'no-quorum' | 'removed'
 
 /**
- * An election, a vote, or another change apart from normal replication. These are rare, so a driver can report those of
+ * An election, a vote, or another change outside normal replication. These are rare, so a driver can report them for
  * all its groups. `term` is the one that the candidate wants to lead; with a pre-vote, it has not entered that term yet.
  */
 export type RaftEvent =
@@ -33,12 +33,12 @@ export type RaftEvent =
   | { readonly kind: 'election-lost'; readonly isPreVote: boolean }
   | { readonly kind: 'elected' }
   | { readonly kind: 'stepped-down'; readonly reason: StepDownReason }
-  /** Entries `from` to `to` were not committed, and the leader has others. */
+  /** Entries `from` to `to` were not committed, and the leader's entries have replaced them. */
   | { readonly kind: 'entries-replaced'; readonly from: number; readonly to: number }
   /** A snapshot replaced the log up to `index`. */
   | { readonly kind: 'snapshot-installed'; readonly index: number }
 
-/** A rule for races or repairs has taken effect. Simulations count these events, to show what they have tried. */
+/** A rule for races or repairs has taken effect. Simulations count these events, to show which cases they have covered. */
 export interface RareCaseEvent {
   readonly kind: 'rare-case'
   readonly name:

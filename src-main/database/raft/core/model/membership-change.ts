@@ -11,7 +11,7 @@ export interface MemberChange {
 
 /** The content of a `membership` entry. */
 export interface MembershipChange {
-  /** One member changes directly, and several begin joint consensus. The leader ends that with an empty list. */
+  /** A single item applies directly. Several begin joint consensus, which the leader ends with an empty list. */
   readonly members: readonly MemberChange[]
   /** The core passes these bytes on to the state machine. */
   readonly context: Uint8Array

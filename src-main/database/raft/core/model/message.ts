@@ -19,7 +19,7 @@ interface Candidacy extends Envelope {
   /** The candidate's last committed entry. This and `changeIndex` are not in the paper; see `learnCommit`. */
   readonly commitIndex: number
   readonly commitTerm: number
-  /** The last membership change that the candidate has not applied, or 0. It asks whether that is committed. */
+  /** The last membership change that the candidate has not applied, or 0. The reply says whether it is committed. */
   readonly changeIndex: number
 }
 
@@ -91,7 +91,7 @@ export interface Heartbeat extends Envelope {
   readonly round: number
   /** There is no consistency check, so this never exceeds the follower's `matchIndex`. */
   readonly leaderCommit: number
-  /** Whether the group is idle, so that the follower may stop its election timer. */
+  /** Whether the group is idle, in which case the follower may stop its election timer. */
   readonly mayQuiesce: boolean
 }
 

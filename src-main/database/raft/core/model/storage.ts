@@ -30,13 +30,13 @@ export interface StoredLog {
 
 /** Asks the driver to write to its log. */
 export interface SaveRequest {
-  /** The new record, if it has changed. */
+  /** The new hard state, if it has changed. */
   readonly hardState: HardState | undefined
   /** A snapshot replaces the whole log and the state machine's data. It comes before `entries`. */
   readonly snapshot: Snapshot | undefined
   /** These replace all stored entries from the first one's index on. */
   readonly entries: readonly Entry[]
-  /** Whether the driver must make the request durable and answer it. It need not if only `commit` has changed. */
+  /** Whether the driver must make the request durable and answer it. False if only `commit` has changed. */
   readonly needsSync: boolean
 }
 

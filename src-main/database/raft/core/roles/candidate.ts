@@ -36,7 +36,7 @@ export class Candidate {
     return isMajority(this.#server.membership, (voter) => this.#replies.get(voter) === true)
   }
 
-  /** Whether even all missing votes would make no majority. In the paper, such a candidate waits for its timeout. */
+  /** Whether it cannot win even with all outstanding votes. In the paper, such a candidate waits for its timeout. */
   get hasLost(): boolean {
     return !isMajority(this.#server.membership, (voter) => this.#replies.get(voter) !== false)
   }
@@ -88,7 +88,7 @@ export class Candidate {
   }
 
   #count(voter: NodeId, isGranted: boolean): void {
-    // A vote is final. A refusal is not, because it may answer a delayed request of an earlier term.
+    // A granted vote is final. A refusal is not, because it may answer a delayed request of an earlier term.
     const earlier = this.#replies.get(voter)
     if (earlier === true || earlier === isGranted) return
     this.#replies.set(voter, isGranted)

@@ -28,7 +28,7 @@ export class Follower {
     this.#server.timer.heardFromLeader()
   }
 
-  /** Takes steps 2 to 5 of the receiver of AppendEntries in figure 2 (§5.3). */
+  /** Implements steps 2 to 5 of the AppendEntries receiver in figure 2 (§5.3). */
   onAppendEntries(request: AppendEntries): void {
     const { log } = this.#server
     const { prevLogIndex, entries, leaderCommit } = request
@@ -65,7 +65,7 @@ export class Follower {
     if (isConflict) report({ kind: 'entries-replaced', from: firstNew.index, to: lastIndex })
   }
 
-  /** Takes steps 6 to 8 of the receiver of InstallSnapshot in figure 13 (§7). The driver has received the data. */
+  /** Implements steps 6 to 8 of the InstallSnapshot receiver in figure 13 (§7). The driver has received the data. */
   onInstallSnapshot({ snapshot }: InstallSnapshot): void {
     const server = this.#server
     const { log } = server

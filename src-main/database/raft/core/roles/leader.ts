@@ -122,7 +122,7 @@ export class Leader {
     else follower.onFailure(reply)
   }
 
-  /** Notes that the driver no longer transfers a snapshot to this follower. */
+  /** Notes that the driver has stopped sending a snapshot to this follower. */
   onSnapshotEnded(id: NodeId): void {
     this.#followers.get(id)?.onSnapshotEnded()
   }
@@ -225,7 +225,7 @@ export class Leader {
     return this.#server.log.lastApplied >= this.#lastChangeIndex
   }
 
-  /** Appends the entry after which only the new voters count, whichever leader has begun the change (§6). */
+  /** Appends the entry after which only the new voters count, even if another leader began the change (§6). */
   #endJointConsensus(): void {
     const { membership, report } = this.#server
     if (!isJoint(membership) || !this.#hasAppliedAllChanges || this.#refusalToAppend(1) !== undefined) return
@@ -249,7 +249,7 @@ export class Leader {
     return this.#transfer?.target.id ?? NO_NODE
   }
 
-  /** Begins a transfer, which replaces one to another target. It does nothing unless the target is another voter. */
+  /** Begins a transfer, and cancels any to another target. It does nothing unless the target is another voter. */
   transferTo(id: NodeId): void {
     const { membership, settings } = this.#server
     const target = this.#followers.get(id)
@@ -258,7 +258,7 @@ export class Leader {
     this.quiescence.postpone()
   }
 
-  /** Asks the target to campaign once it has the whole log, which then passes every election restriction (§5.4.1). */
+  /** Asks the target to campaign once it has the whole log, so that no voter finds its log out of date (§5.4.1). */
   #handOverIfCaughtUp(): void {
     const server = this.#server
     const transfer = this.#transfer

@@ -4,7 +4,7 @@
 // and stops its election timer. When all have accepted, the leader stops its heartbeats. A message or a request wakes a
 // member. So does the driver, when the node of another member falls silent.
 //
-// Safety does not depend on any of this: to Raft, a quiescent member is only one whose clock is slow.
+// Safety does not depend on any of this: to Raft, a quiescent member is just one with a slow clock.
 
 import type { HeartbeatReply } from '../model/message'
 import type { NodeId } from '../model/node-id'
@@ -28,13 +28,13 @@ export class Quiescence {
     return this.#offer?.awaited.size === 0
   }
 
-  /** Withdraws the offer and counts from the start, because the group has something to do. */
+  /** Withdraws the offer and restarts the count, because the group has something to do. */
   postpone(): void {
     this.#idleHeartbeats = 0
     this.#offer = undefined
   }
 
-  /** Counts a regular round of heartbeats at which the group had nothing to do. */
+  /** Counts a regular round of heartbeats during which the group had nothing to do. */
   countIdleRound(round: number, followers: Iterable<NodeId>): void {
     this.#idleHeartbeats += 1
     if (this.#idleHeartbeats >= this.#afterHeartbeats)

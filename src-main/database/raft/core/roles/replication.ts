@@ -6,7 +6,7 @@
 // it sends a snapshot instead (§7).
 //
 // Requests have no timers. If the follower answers a heartbeat but has made no progress, the leader repeats the
-// consistency check. The reply shows what has arrived, whether entries, a reply or a snapshot were lost.
+// consistency check. The reply shows what has arrived, so this repairs lost entries, replies and snapshots alike.
 
 import { invariant } from '../errors'
 import type { Entry } from '../model/entry'
@@ -148,7 +148,7 @@ export class Replication {
     this.#server.report({ kind: 'rare-case', name: 'consistency-check-failed' })
   }
 
-  /** Notes that the driver no longer transfers the snapshot. The follower's replies will show whether it has arrived. */
+  /** Notes that the driver has stopped sending the snapshot. The follower's replies will show whether it arrived. */
   onSnapshotEnded(): void {
     if (this.#snapshot !== undefined) this.#snapshot.isInTransfer = false
   }
@@ -163,7 +163,7 @@ export class Replication {
     if (!this.#isOverdue) return
     this.#isOverdue = false
     if (!this.#isPipelined) this.#searchFrom(this.#snapshot === undefined ? this.#nextIndex : this.#snapshot.index + 1)
-    // The follower's disk may only be slow, so the check does not bring the same data again.
+    // The follower's disk may only be slow, so the check does not resend the data.
     this.#needsCheck = true
   }
 

@@ -62,8 +62,8 @@ export function reportVote(server: ServerState, request: VoteRequest, reason: Vo
  * Commits an entry that another member knows to be committed. Voters and candidates pass this on to each other, because a
  * membership change counts only after its commit, and the leader may have failed before it told everyone. Otherwise, the
  * group could stay without a leader:
- * - A removed member with a longer log refuses every candidate, but they still count on its vote.
- * - A promoted member with a longer log refuses every candidate, but still takes itself for a learner.
+ * - A removed member with a longer log refuses every candidate, but they still need its vote.
+ * - A promoted member with a longer log refuses every candidate, but still believes that it is a learner.
  */
 export function learnCommit(server: ServerState, committed: EntryId): void {
   const { log } = server

@@ -11,7 +11,7 @@ import type { ReplicatedLog } from './replicated-log'
 interface SaveInFlight {
   readonly request: SaveRequest
   readonly term: number
-  /** After this save, the disk agrees with the log in memory up to here. It falls when entries are replaced. */
+  /** After this save, the disk agrees with the log in memory up to here. Replacing entries lowers it. */
   lastIndex: number
   readonly waitingMessages: Message[]
 }
@@ -20,7 +20,7 @@ interface SaveInFlight {
 export class Durability {
   readonly #log: ReplicatedLog
   readonly #send: (message: Message) => void
-  /** The record and the last index that the disk will have after all requests so far. */
+  /** The hard state and the last index that the disk will have after all requests so far. */
   #requestedState: HardState
   #requestedIndex: number
   /** The snapshot and the waiting messages since the last request. */

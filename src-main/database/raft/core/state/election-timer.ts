@@ -18,7 +18,7 @@ export class ElectionTimer {
     this.restart()
   }
 
-  /** The present random timeout. */
+  /** The current random timeout. */
   get timeoutTicks(): number {
     return this.#timeoutTicks
   }

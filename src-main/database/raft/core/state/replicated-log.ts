@@ -88,7 +88,7 @@ export class ReplicatedLog {
     return applied && takeBatch(applied, 0, applied.length, maxBytes)
   }
 
-  /** Returns all entries after an index that is not below the applied one. */
+  /** Returns all entries after `index`, which must not be below the applied index. */
   entriesAfter(index: number): readonly Entry[] {
     return this.#tail.slice(this.#positionOf(index + 1))
   }

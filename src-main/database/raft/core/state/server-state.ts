@@ -12,7 +12,7 @@ import { Durability } from './durability'
 import { ElectionTimer } from './election-timer'
 import { ReplicatedLog } from './replicated-log'
 
-/** The state that a member has in every role: the box "State" in figure 2, without the part for leaders. */
+/** The state that a member has in every role: the "State" box in figure 2, without the part for leaders. */
 export class ServerState {
   readonly id: NodeId
   readonly settings: CoreSettings
@@ -112,7 +112,7 @@ export class ServerState {
     if (last <= log.lastApplied || this.#applying !== undefined) return undefined
     const entries = log.nextToApply(last, this.settings.maxApplyingBytes)
     const change = entries[0]?.type === 'membership' ? decodeMembershipChange(entries[0].data) : undefined
-    // No leader appends an invalid change. If one is in the log nevertheless, all members skip it alike.
+    // No leader appends an invalid change. If one is in the log nevertheless, all members skip it.
     const after = change && membershipAfter(this.membership, change)
     this.#applying = { entries, membership: after ?? this.membership, changeContext: after && change?.context }
     return this.#applying
