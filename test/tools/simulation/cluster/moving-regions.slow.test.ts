@@ -251,21 +251,17 @@ ${Array.from({ length: 12 }, (_, at) => `@0/${String(14_000 + at * 100)}ms put t
   },
   {
     name: 'a store deletes its replica although the leader that removed it is gone, and the move was cancelled',
-    cluster: 'seed 700148\ncluster 1+6\nnetwork delay=1ms\ndisk sync=0ms',
-    done: { DeleteReplica: 1 },
+    cluster: 'seed 1\ncluster 1+3\nnetwork delay=5ms\ndisk sync=0ms',
+    done: { 'cancelled ChangePeerRegion': 1, DeleteReplica: 1 },
+    // The leader loses power after the removal, and before it has confirmed the members.
     actions: `
-@48/148.76ms        table t1 5
-@175/243.314ms      delete t1/0-4
-@328/3972.717ms     lose-disk store-6
-@343/4256.16ms      start store-6
-@403/5474.513ms     table t2 5
-@841/11719.051ms    move t2/2-4 to store-3
-@897/11918.32ms     put t2/2-4 v170
-@955/11958.108ms    put t2/2-1 v171 if v152
-@970/11978.65ms     lose-disk leader of t2/2-5
-@1198/14440.726ms   power-loss leader of t2/3-5 keeps none
-@1872/31353.266ms   cancel-changes
-@1955/33634.693ms   finish`,
+@0/3000ms  table t
+@0/4000ms  add-store
+@0/5000ms  put t/a 1
+@0/5500ms  move t/a to store-4
+@0/7340ms  cancel-changes
+@0/7366ms  power-loss leader of t/a keeps none
+@0/15000ms finish`,
   },
   {
     name: 'a store that lost its disk during a merge gets the merged region',
