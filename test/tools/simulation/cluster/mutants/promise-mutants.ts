@@ -39,6 +39,23 @@ cluster 1+3
 @0/6000ms  pause leader of t/a
 @0/12000ms reconnect`
 
+/** Store 2 campaigns all the time, and store 3 restarts again and again while store 1 holds a lease. */
+const restartingVoter = `
+cluster 1+3
+@0/3000ms  table t
+@0/5000ms  put t/a 1
+@0/5200ms  transfer t/a to store-1
+@0/6000ms  disconnect store-2 from store-1
+${Array.from({ length: 12 }, (_, round) => {
+  const at = (ms: number) => `@0/${String(7_000 + round * 2_000 + ms)}ms`
+  return `${at(0)} get t/a
+${at(100)} disconnect store-3 from store-1
+${at(110)} kill store-3
+${at(120)} start store-3
+${at(1_000)} reconnect
+${at(1_000)} disconnect store-2 from store-1`
+}).join('\n')}`
+
 const twoCommits = `
 cluster 1+1
 @0/2000ms  transactional-table lists 2
@@ -106,6 +123,18 @@ export const promiseMutants: readonly ClusterMutant[] = [
     caughtBy: ['one-lease'],
     actions: slowLeader,
     plant: plantedBugs['long-leases'].plant,
+  },
+  {
+    name: 'a restarted voter forgets its promise to the leader',
+    caughtBy: ['one-lease'],
+    actions: restartingVoter,
+    plant: inStore((_store, { raftManager }) => {
+      replaceMethod(
+        raftManager,
+        'open',
+        (open) => (options) => open({ ...options, settings: { ...options.settings, mayOweLease: false } }),
+      )
+    }),
   },
   {
     name: 'a leader reads before it has applied what is committed',
