@@ -135,7 +135,7 @@ export class RaftCore {
       reportVote(server, message, 'has-leader')
       return undefined
     }
-    // §5.1: a later term ends whatever this member was doing.
+    // §5.1: in any role, a member that sees a later term becomes a follower.
     if (message.term > server.currentTerm) {
       server.enterTerm(message.term)
       this.#convertToFollower('newer-term')

@@ -147,7 +147,7 @@ describe('a request that no leader can have sent', () => {
 })
 
 describe('at the limits of terms and indexes', () => {
-  it('a member keeps working, whichever number of a message is extreme', () => {
+  it('a member keeps working if any number of a message is extreme', () => {
     for (const message of MESSAGES) {
       // A commit index beyond the log stops a member on purpose.
       for (const field of Object.keys(message).filter((name) => name !== 'leaderCommit')) {

@@ -29,7 +29,7 @@ export type RaftEvent =
     }
   /** A vote has arrived. This is also reported for the candidate's own vote. */
   | { readonly kind: 'vote-received'; readonly voter: NodeId; readonly isGranted: boolean; readonly isPreVote: boolean }
-  /** So many voters have refused that the candidate cannot win. */
+  /** The candidate cannot win, because too many voters have refused. */
   | { readonly kind: 'election-lost'; readonly isPreVote: boolean }
   | { readonly kind: 'elected' }
   | { readonly kind: 'stepped-down'; readonly reason: StepDownReason }

@@ -3,7 +3,7 @@ import type { Membership } from './membership'
 import { isJoint } from './membership'
 import type { NodeId } from './node-id'
 
-/** Says what one node is to become, whatever it is now. */
+/** Says what one node is to become. It need not be a member yet. */
 export interface MemberChange {
   readonly id: NodeId
   readonly becomes: 'voter' | 'learner' | 'removed'

@@ -20,7 +20,7 @@ describe('replication to one follower', () => {
     )
   })
 
-  it('keeps its indexes in order and its bytes within the limit, whatever replies arrive', () => {
+  it('keeps its indexes in order and its bytes within the limit, with any replies', () => {
     const actions = {
       propose: (leader: TestMember) => leader.propose('a', 'b'),
       succeed: (leader: TestMember, index: number) => leader.core.receive(ack(index)),

@@ -50,7 +50,7 @@ describe('thesis 5: a leader with a compacted log', () => {
     expect(group.sent.filter(({ type }) => type === 'InstallSnapshot')).toHaveLength(snapshots)
   })
 
-  it('sends only heartbeats during a snapshot, whatever old replies arrive, and then the remaining entries', () => {
+  it('sends only heartbeats during a snapshot, even if old replies arrive, and then the remaining entries', () => {
     const leader = compactedLeader()
     expect(leader.handle(LACKS_ALL)).toEqual([SNAPSHOT])
     leader.propose('a')
