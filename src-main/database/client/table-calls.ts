@@ -5,6 +5,7 @@ import { Slots } from '../../base/queues'
 import { SandboxError } from '../../base/errors/sandbox-error'
 import { text } from '../../words/database/text'
 import { errnoOf, isUnknownMethod } from '../rpc/errors/dingo-error'
+import { RegionState } from '../rpc/generated/dingodb/common_pb'
 import { Errno } from '../rpc/generated/dingodb/error_pb'
 import type { DingoCommonId, RangeDistribution, Schema } from '../rpc/generated/dingodb/meta_pb'
 import { EntityType, MetaService, ReservedSchemaIds } from '../rpc/generated/dingodb/meta_pb'
@@ -127,7 +128,7 @@ export async function absentAs<Found>(
   }
 }
 
-/** Waits until all `total` regions of a new table have leaders. @throws as {@link awaitLeaders} */
+/** Waits until all `total` regions of a new table are ready. @throws as {@link awaitLeaders} */
 export async function awaitTable(
   core: ClientCore,
   deadline: Deadline,
@@ -139,7 +140,7 @@ export async function awaitTable(
   await awaitLeaders(core, deadline, {
     look: async () => {
       const regions = await read()
-      const waiting = regions.filter((region) => addressOf(region.leader) === undefined)
+      const waiting = regions.filter((region) => !isReady(region))
       const ready = regions.length - waiting.length
       if (ready !== before) onProgress?.({ ready, total })
       before = ready
@@ -148,6 +149,10 @@ export async function awaitTable(
     progress: () => text('regionErrors.regionsWithLeader', { ready: Math.max(0, before), count: total, table: name }),
   })
 }
+
+/** Applies the rule of `isRegionReady` to the form in which the coordinators list a table's regions. */
+const isReady = ({ leader, status }: RangeDistribution): boolean =>
+  status?.state !== RegionState.REGION_NEW && addressOf(leader) !== undefined
 
 const regionIdIn = ({ id }: RangeDistribution): number => toNumber(id?.entityId ?? 0n, 'The id of a region')
 

@@ -41,7 +41,7 @@ export interface DefinedTable {
 
 /** `timeoutMs` includes the wait; default 30,000. */
 export interface CreateTableOptions extends OperationOptions {
-  /** Waits until every region has a leader. Default true. */
+  /** Waits until every region has a leader and is no longer NEW. Default true. */
   readonly wait?: boolean | undefined
   readonly onProgress?: ((progress: RegionProgress) => void) | undefined
 }

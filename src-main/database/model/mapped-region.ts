@@ -25,3 +25,10 @@ export interface MeasuredSize {
   /** Undefined before the first measurement, and for transactional regions of DingoDB. */
   readonly keyCount: number | undefined
 }
+
+/**
+ * Returns whether a new region can be used. A leader alone is not enough: the coordinators know it before they have
+ * committed the region's next state, and until then they refuse to split or move the region.
+ */
+export const isRegionReady = ({ entry, status }: MappedRegion): boolean =>
+  entry.state !== 'REGION_NEW' && status.lastLeaderId !== undefined

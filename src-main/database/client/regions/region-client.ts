@@ -21,6 +21,7 @@ import { toNumber } from '../../rpc/messages/int64'
 import { mappedRegionOf } from '../../rpc/messages/mapped-region'
 import { messageOf } from '../../rpc/messages/plain'
 import type { MappedRegion } from '../../model/mapped-region'
+import { isRegionReady } from '../../model/mapped-region'
 import type { ClientCore, MapOptions } from '../client-core'
 import { checkClientRange } from '../client-core'
 import type { Deadline, OperationOptions } from '../calls/deadline'
@@ -121,7 +122,7 @@ export class RegionClient {
   }
 
   /**
-   * Creates a region and waits until it has a leader.
+   * Creates a region and waits until it has a leader and is no longer NEW.
    *
    * @returns the region's id
    * @throws SandboxError DINGODB_ERROR with the stores' error if too many of them refuse the region
@@ -386,7 +387,7 @@ export class RegionClient {
       look: async () => {
         region = await this.#query(regionId, deadline)
         onProgress?.(region)
-        return hasLeader(region) ? undefined : [regionId]
+        return isRegionReady(region) ? undefined : [regionId]
       },
       progress: () => text('regionErrors.withoutLeader', { region: regionId }),
     })
@@ -401,10 +402,6 @@ export class RegionClient {
     })
   }
 }
-
-/** Whether a new region can be used. */
-const hasLeader = ({ entry, status }: MappedRegion): boolean =>
-  entry.state !== 'REGION_NEW' && status.lastLeaderId !== undefined
 
 /** @throws SandboxError INVALID_ARGUMENT if the stores do not have this engine */
 export async function requireServedEngine(

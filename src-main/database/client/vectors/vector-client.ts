@@ -56,7 +56,10 @@ export class VectorClient {
     this.#core = core
   }
 
-  /** Waits until each region has a leader. @throws SandboxError INVALID_ARGUMENT; DINGODB_ERROR: EINDEX_EXISTS, ENOT_SUPPORT */
+  /**
+   * Creates a vector table. By default, it waits until each region has a leader and is no longer NEW.
+   * @throws SandboxError INVALID_ARGUMENT; DINGODB_ERROR: EINDEX_EXISTS, ENOT_SUPPORT
+   */
   async create(description: VectorTableDescription, options: CreateTableOptions = {}): Promise<VectorTable> {
     checkVectorTable(description)
     const core = this.#core

@@ -3,6 +3,7 @@ import { Emitter } from '../../../base/emitter'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/tools/text'
 import type { MappedRegion } from '../../../database/model/mapped-region'
+import { isRegionReady } from '../../../database/model/mapped-region'
 import { storeIdsOf } from '../../../database/model/region'
 import type { Clock } from '../../../base/env'
 import type { ClusterClient } from '../../../database/client/cluster-client'
@@ -204,9 +205,7 @@ export async function runCreation(
       const deleted = text('tableErrors.deletedMeanwhile', { schema: table.schema, table: table.name })
       throw new SandboxError('CLIENT_NOT_FOUND', deleted, { details: { tableId: table.tableId } })
     }
-    const waiting = regions.filter(
-      ({ entry, status }) => entry.state === 'REGION_NEW' || status.lastLeaderId === undefined,
-    )
+    const waiting = regions.filter((region) => !isRegionReady(region))
     const ready = regions.length - waiting.length
     progress.step({ regions: regions.map(jobRegion), ready })
     return ready >= total ? undefined : waiting.map(({ entry }) => entry.id)
