@@ -1,7 +1,7 @@
 import { SandboxError } from '../../base/errors/sandbox-error'
 import { text } from '../../words/database/text'
 import { nodeNameOf, parseNodeName } from '../model/node-number'
-import { breakpointMessageTypes } from './common/raft-message-types'
+import { raftMessageTypes } from '../model/raft-message-types'
 
 /** The facts that a condition can compare; undefined where one does not apply. */
 export interface StageFacts {
@@ -143,7 +143,7 @@ class ConditionParser {
 
 /** With an unknown name, such as one of another Raft library, a breakpoint would silently never pause. */
 function namesMessageType(comparison: Comparison, value: string): boolean {
-  return breakpointMessageTypes.some((type) => (comparison === 'startsWith' ? type.startsWith(value) : type === value))
+  return raftMessageTypes.some((type) => (comparison === 'startsWith' ? type.startsWith(value) : type === value))
 }
 
 function compare(name: FactName, comparison: Comparison, value: string | number): BreakpointCondition {

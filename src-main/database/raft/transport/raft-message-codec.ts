@@ -4,6 +4,7 @@
 import { noBytes } from '../../../base/bytes/bytes'
 import type { ProtobufWriter } from '../../../base/bytes/protobuf-writer'
 import { bytesFieldSize, numberFieldSize } from '../../../base/bytes/protobuf-writer'
+import { raftMessageTypes } from '../../model/raft-message-types'
 import type { Entry } from '../core/model/entry'
 import type { Message, MessageType, VoteRequest } from '../core/model/message'
 import type { Snapshot } from '../core/model/snapshot'
@@ -12,19 +13,7 @@ import type { WireReader } from './wire-reader'
 import { malformed } from './wire-reader'
 
 /** The position in this list is the number in the enum RaftMessageType. */
-const TYPES: ReadonlyArray<MessageType | undefined> = [
-  undefined,
-  'AppendEntries',
-  'AppendEntriesReply',
-  'Heartbeat',
-  'HeartbeatReply',
-  'RequestVote',
-  'RequestVoteReply',
-  'PreVote',
-  'PreVoteReply',
-  'InstallSnapshot',
-  'TimeoutNow',
-]
+const TYPES: ReadonlyArray<MessageType | undefined> = [undefined, ...raftMessageTypes]
 
 /** Shorter payloads are copied from long frames, so that a cached entry does not keep the frame in memory. */
 const SHORT_PAYLOAD_BYTES = 4 * 1024

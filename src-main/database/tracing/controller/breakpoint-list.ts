@@ -3,7 +3,7 @@ import { text } from '../../../words/database/text'
 import { parseCondition } from '../condition'
 import type { Breakpoint, BreakpointView } from '../breakpoint'
 import { matchesTheSame } from '../breakpoint-matcher'
-import { breakpointMessageTypes } from '../common/raft-message-types'
+import { raftMessageTypes } from '../../model/raft-message-types'
 import type { OperationName, StageName } from '../common/stages'
 import { regionOperationOf, stagesOfOperation } from '../common/stages'
 
@@ -81,9 +81,9 @@ function checkBreakpoint({
 }
 
 function checkMessageType(messageType: string): void {
-  if (breakpointMessageTypes.includes(messageType)) return
+  if (raftMessageTypes.some((type) => type === messageType)) return
   throw new SandboxError('INVALID_ARGUMENT', text('traceErrors.noMessageType', { type: messageType }), {
-    advice: text('traceErrors.messageTypes', { types: breakpointMessageTypes.join(', ') }),
+    advice: text('traceErrors.messageTypes', { types: raftMessageTypes.join(', ') }),
     details: { field: 'messageType', messageType },
   })
 }

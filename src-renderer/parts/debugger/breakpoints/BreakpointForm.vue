@@ -18,7 +18,7 @@ import SelectField from '../../../ui/fields/SelectField.vue'
 import TextField from '../../../ui/fields/TextField.vue'
 import { useUnsavedInput } from '../../../ui/fields/unsaved-input'
 import TraceError from '../TraceError.vue'
-import { breakpointMessageTypes } from '../../../../src-main/database/tracing/common/raft-message-types'
+import { raftMessageTypes } from '../../../../src-main/database/model/raft-message-types'
 import { allOperations, messageStages } from '../stage-catalogue'
 import { regionOperationOf } from '../../../../src-main/database/tracing/common/stages'
 import {
@@ -92,7 +92,7 @@ const operationHint = computed(() => {
   const regionOperation = operation === '' ? undefined : regionOperationOf[operation]
   return regionOperation && t('traceErrors.endsAtCoordinators', { operation: regionOperation })
 })
-const messages = computed(() => [any.value, ...same(breakpointMessageTypes)])
+const messages = computed(() => [any.value, ...same(raftMessageTypes)])
 const nodes = computed(() => [
   { value: ANY_NODE, label: t('tracing.breakpoint.any') },
   { value: 0, label: t('tracing.client') },

@@ -1,5 +1,5 @@
-/** The types of Raft messages that a breakpoint can name. */
-export const breakpointMessageTypes: readonly string[] = [
+/** The types of Raft messages, in the order of the enum RaftMessageType in `proto/sandbox/peer.proto`. */
+export const raftMessageTypes = [
   'AppendEntries',
   'AppendEntriesReply',
   'Heartbeat',
@@ -10,4 +10,4 @@ export const breakpointMessageTypes: readonly string[] = [
   'PreVoteReply',
   'InstallSnapshot',
   'TimeoutNow',
-]
+] as const
