@@ -68,6 +68,8 @@ export const coveragePoints = [
   'a new group begins again after a store has lost its disk',
   'a store restores a replica that was on its lost disk',
   'a lost replica waits for a merge',
+  'a store may have lost a replica of an unreported split',
+  'a store deletes a replica that it does not have',
   'a restart repeats a split or merge',
   'timestamps that a store has reserved are too old',
   // coordinator

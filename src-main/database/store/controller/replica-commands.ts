@@ -1,3 +1,4 @@
+import { markCovered } from '../../../base/coverage-points'
 import { requireOpenFiles } from '../../engine/open-files'
 import { dingoError, errnoOf } from '../../rpc/errors/dingo-error'
 import { Errno } from '../../rpc/generated/dingodb/error_pb'
@@ -156,6 +157,7 @@ async function destroyRegion(command: RegionCommand, context: RegionCommandConte
   } else if (region === undefined) {
     // A lost replica is not created again. Without its deletion, the store would have nothing to report.
     await meta.regions.noteDeletion(regionId, incarnation ?? 0)
+    markCovered('a store deletes a replica that it does not have')
   }
   await stage(command, 'region.reportDeleted')
   context.report(regionId) // @stage region.reportDeleted

@@ -158,15 +158,13 @@ export class LostReplicas {
     const regions = await this.#listRegions()
     const missing = this.#missingOf(regions).filter(isLost)
     const waiting = missing.filter((region) => isMergeTarget(region, commands, regions))
+    if (waiting.length > 0) markCovered('a lost replica waits for a merge')
     const unsplit = missing.filter((region) => this.#awaitsSplit(region, regions))
     const ready = missing.filter((region) => !waiting.includes(region) && !unsplit.includes(region))
     const outcomes = await Promise.allSettled(ready.map((region) => this.#slots.run(() => this.#takeUp(region))))
     const failed = outcomes.find((outcome) => outcome.status === 'rejected')
     if (failed !== undefined) throw failed.reason
-    if (waiting[0] !== undefined) {
-      markCovered('a lost replica waits for a merge')
-      throw waitsForMerge(waiting[0].id)
-    }
+    if (waiting[0] !== undefined) throw waitsForMerge(waiting[0].id)
     if (unsplit[0] !== undefined) throw waitsForSplit(unsplit[0].id)
     // The others still count as lost after a restart.
     await this.#record([...lost].filter(([regionId]) => this.#context.meta.find(regionId) === undefined))
@@ -264,7 +262,10 @@ export class LostReplicas {
       if (command.type !== 'CMD_SPLIT') return []
       const parent = regions.find(({ id }) => id === command.regionId)
       const own = parent && peerOn(parent, storeId)
-      return own === undefined ? [] : [[command.childId, own.incarnation] as const]
+      if (own === undefined) return []
+      if (!regions.some(({ id }) => id === command.childId))
+        markCovered('a store may have lost a replica of an unreported split')
+      return [[command.childId, own.incarnation] as const]
     })
   }
 

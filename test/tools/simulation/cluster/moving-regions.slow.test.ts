@@ -1,4 +1,6 @@
 import { expect, it } from 'vitest'
+import type { CoveragePoint } from '../../../../src-main/base/coverage-points'
+import { countCovered } from '../../../../src-main/base/coverage-points'
 import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import { parseRun } from '../../../../src-main/tools/simulation/cluster/run-file'
 import { replayRun } from '../../../../src-main/tools/simulation/cluster/simulate-cluster'
@@ -10,6 +12,8 @@ interface Scenario {
   readonly cluster?: string
   /** How many changes must have succeeded. */
   readonly done: Readonly<Record<string, number>>
+  /** Shows that the run still gets to its situation after the timing has changed. */
+  readonly reaches?: CoveragePoint
   readonly actions: string
 }
 
@@ -81,6 +85,7 @@ const scenarios: readonly Scenario[] = [
   {
     name: 'a region leaves its leader although the next voter has lost its disk',
     done: { ChangePeerRegion: 4 },
+    reaches: 'a voter does not take over the leadership',
     actions: `
 cluster 1+4
 @0/140ms   table t 1
@@ -191,6 +196,7 @@ cluster 3+4
   {
     name: 'a split succeeds although only one store has executed it',
     done: { SplitRegion: 1 },
+    reaches: 'a split has reached only a minority',
     actions: `
 @0/3000ms  table t
 @0/5000ms  put t/a 1
@@ -210,21 +216,20 @@ ${Array.from({ length: 12 }, (_, at) => `@0/${String(14_000 + at * 100)}ms put t
   },
   {
     name: 'a store that has lost its disk confirms the deletion of a replica that it does not create again',
-    cluster: 'seed 620029\ncluster 3+4\nnetwork delay=0.1ms\ndisk sync=0ms',
-    done: { DeleteReplica: 1 },
+    cluster: 'seed 1\ncluster 1+3',
+    done: { 'cancelled ChangePeerRegion': 1, DeleteReplica: 1 },
+    reaches: 'a store deletes a replica that it does not have',
+    // The creation waits until the store knows its lost replicas, so the deletion queues up after it.
     actions: `
-@158/101.82ms transactional-table lists 1
-@158/101.82ms table t1 5
-@598/3828.352ms power-loss coordinator-1 keeps none
-@598/3828.352ms power-loss coordinator-2 keeps none
-@656/4489.706ms start coordinator-1
-@656/4489.706ms start coordinator-2
-@704/4796.826ms pause coordinator-1
-@704/13467ms lose-disk store-3
-@704/13500ms move t1/2-2 to store-3
-@704/16000ms cancel-changes
-@704/18797ms start store-3
-@704/31609ms finish`,
+@0/3000ms  table t
+@0/4000ms  add-store
+@0/6000ms  lose-disk store-4
+@0/6000ms  disconnect store-4 to coordinator-1
+@0/6100ms  start store-4
+@0/6200ms  move t/a to store-4
+@0/7000ms  cancel-changes
+@0/8000ms  reconnect
+@0/15000ms finish`,
   },
   {
     name: 'a region that has just moved elects a leader although its members restart, and one has lost its disk',
@@ -317,25 +322,19 @@ ${Array.from({ length: 12 }, (_, at) => `@0/${String(14_000 + at * 100)}ms put t
   },
   {
     name: 'a merged region is dropped after a store has lost its disk, and with it the merge',
-    cluster: 'seed 4\ncluster 3+3\nnetwork delay=0.2..2ms\ndisk sync=0ms',
+    cluster: 'seed 1\ncluster 1+3',
     done: { MergeRegion: 1 },
-    actions: `
-@0/132.942ms      schedulers
-@0/132.942ms      table t1 4
-@0/4410.539ms     kill store-3
-@0/11771.385ms    start store-3
-@0/11860.144ms    put t1/2-1 v162
-@0/12015.527ms    split t1/2-3
-@0/14477.933ms   kill leader of t1/3-4
-@0/14845.142ms   merge t1/3-2
-@0/15503.758ms   start store-1
-@0/15965.841ms   transfer t1/3-5 to store-1
-@0/15984.923ms   table t3 2
-@0/18250.238ms   disconnect coordinator-1 from coordinator-2
-@0/18250.238ms   disconnect coordinator-1 from coordinator-3
-@0/20295.208ms   lose-disk leader of t1/5-3
-@0/27218.473ms   drop t1
-@0/29139.355ms   finish`,
+    reaches: 'a merge ends without a replica that was lost',
+    // Store 3 loses its disk after it has applied the freeze, and before it applies the merge.
+    actions: `${split}
+@0/7000ms  transfer t/a to store-1
+@0/7000ms  transfer t/z to store-1
+@0/8000ms  slow-apply store-3 1000
+@0/9000ms  merge t/a
+@0/10500ms lose-disk store-3
+@0/11000ms drop t
+@0/12000ms start store-3
+@0/15000ms finish`,
   },
   {
     name: 'a region is dropped while a store is down that has split it a moment before',
@@ -348,57 +347,61 @@ ${Array.from({ length: 12 }, (_, at) => `@0/${String(14_000 + at * 100)}ms put t
   },
   {
     name: 'a store loses its disk before the coordinators know of a split',
-    cluster: 'seed 720363\ncluster 3+3\nnetwork delay=0.2ms\ndisk sync=0..0.1ms',
+    cluster: 'seed 1\ncluster 1+3',
     done: { SplitRegion: 1 },
+    reaches: 'a store may have lost a replica of an unreported split',
+    // The split is slow, so that the stores are disconnected before they can report it.
     actions: `
-@330/5850.767ms    power-loss coordinator-1 keeps none
-@632/13438.308ms   table t5 1
-@777/14585.84ms    get t5/3-5
-@780/14633.618ms   put t5/3-3 v216 if v215
-@783/14635.203ms   put t5/3-3 v215 if ""
-@832/14854.111ms   split t5/3-3
-@850/14856.515ms   power-loss coordinator-3 keeps random
-@922/14878.395ms   put t5/3-3 v220
-@924/14878.958ms   put t5/3-3 v219
-@944/14880.32ms    put t5/3-3 v221
-@1039/15502.002ms  start coordinator-1
-@1089/16077.048ms  lose-disk store-2
-@1110/16249.789ms  start store-2
-@1110/32000ms finish`,
+@0/3000ms  table t
+@0/5000ms  put t/a 1
+@0/5000ms  put t/z 1
+@0/5200ms  transfer t/a to store-1
+@0/6000ms  slow-apply store-1 300
+@0/6000ms  slow-apply store-2 300
+@0/6000ms  slow-apply store-3 300
+@0/6000ms  split t/m
+@0/6150ms  disconnect store-1 to coordinator-1
+@0/6150ms  disconnect store-2 to coordinator-1
+@0/6150ms  disconnect store-3 to coordinator-1
+@0/6150ms  slow-apply store-1 0
+@0/6150ms  slow-apply store-2 0
+@0/6150ms  slow-apply store-3 0
+@0/8000ms  lose-disk store-3
+@0/8000ms  reconnect
+@0/8001ms  disconnect store-1 to coordinator-1
+@0/8001ms  disconnect store-2 to coordinator-1
+@0/8100ms  start store-3
+@0/9000ms  reconnect
+@0/32000ms finish`,
   },
   {
     name: 'a store loses its disk after it has frozen a region for a merge',
-    cluster: 'seed 813074\ncluster 1+3\nnetwork delay=0.1ms\ndisk sync=0.1ms',
+    cluster: 'seed 1\ncluster 1+3',
     done: { MergeRegion: 1 },
-    actions: `
-@0/102.5ms        clock store-3 0.99
-@0/102.5ms        schedulers
-@0/102.5ms        table t1 4
-@0/634.28ms       split t1/0-3
-@0/1233.26ms      split t1/0-5
-@0/3333.214ms     power-loss coordinator-1 keeps none
-@0/3333.214ms     power-loss store-1 keeps random
-@0/6305.652ms     start coordinator-1
-@0/6305.652ms     start store-1
-@0/13798.636ms    put t1/3-2 v237 if ""
-@0/14353.434ms    split t1/3-4
-@0/15384.091ms    delay coordinator-1 to store-3 2595
-@0/15683.531ms    merge t1/4-1
-@0/18741.01ms     disconnect store-1 from coordinator-1
-@0/18741.01ms     disconnect store-1 from store-3
-@0/18741.01ms     disconnect store-2 from coordinator-1
-@0/18741.01ms     disconnect store-2 from store-3
-@0/21890.87ms     lose-disk leader of t1/6-4
-@0/22189.121ms    reconnect
-@0/23351.338ms    start store-1
-@0/31421.509ms    finish`,
+    reaches: 'a lost replica waits for a merge',
+    // The merge is decided, but its command cannot reach the target. After the transfer, store 3 could restore the target.
+    actions: `${split}
+@0/7000ms  transfer t/a to store-2
+@0/7000ms  transfer t/z to store-2
+@0/8000ms  slow-apply store-3 1000
+@0/9000ms  merge t/a
+@0/9500ms  disconnect coordinator-1 from store-1
+@0/9500ms  disconnect coordinator-1 from store-2
+@0/10500ms lose-disk store-3
+@0/10500ms slow-apply store-3 0
+@0/10600ms start store-3
+@0/11000ms transfer t/z to store-1
+@0/13000ms reconnect
+@0/25000ms finish`,
   },
 ]
 
-it.each(scenarios)('$name', async ({ cluster = 'seed 1', actions, done }) => {
-  const report = await replayRun(parseRun(`dingo-lab 1\n${cluster}\n${actions}`))
+it.each(scenarios)('$name', async ({ cluster = 'seed 1', actions, done, reaches }) => {
+  const run = parseRun(`dingo-lab 1\n${cluster}\n${actions}`)
+  const { result: report, reached } = await countCovered(() => replayRun(run))
   expect(report.violation).toBeUndefined()
   expect(report.done).toMatchObject(done)
+  if (reaches !== undefined) expect([...reached.keys()]).toContain(reaches)
 })
 
 it('a new region that could not start at first, because the disk was full, survives a power loss', async () => {
