@@ -5,6 +5,7 @@ import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import { parseRun } from '../../../../src-main/tools/simulation/cluster/run-file'
 import { replayRun } from '../../../../src-main/tools/simulation/cluster/simulate-cluster'
 import { StoreNode } from '../../../../src-main/database/store/store-node'
+import { replaceMethod } from './mutants/mutant'
 
 interface Scenario {
   readonly name: string
@@ -415,9 +416,15 @@ it('a new region that could not start at first, because the disk was full, survi
 @0/9500ms  start store-3
 @0/16000ms finish`
   const full = new Set<StoreNode>()
+  /** For each start of a store, whether its disk has the record of the new region. */
+  const hasRecord: boolean[] = []
   const report = await replayRun(parseRun(`dingo-lab 1\nseed 1\n${actions}`), {
     onOpen: ({ role }) => {
       if (!(role instanceof StoreNode)) return
+      replaceMethod(role.storage, 'removeUnused', (removeUnused) => (regionIds) => {
+        hasRecord.push(regionIds.has(1002))
+        return removeUnused(regionIds)
+      })
       const { storage } = role.meta
       const makeDurable = storage.makeDurable.bind(storage)
       storage.makeDurable = () => {
@@ -430,5 +437,6 @@ it('a new region that could not start at first, because the disk was full, survi
     },
   })
   expect(full.size).toBe(3)
+  expect(hasRecord.slice(3, 6), 'after the power loss').toEqual([true, true, true])
   expect(report.violation).toBeUndefined()
 })
