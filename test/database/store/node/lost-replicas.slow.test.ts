@@ -1,5 +1,7 @@
 import { create } from '@bufbuild/protobuf'
 import { afterEach, expect, test } from 'vitest'
+import type { CoveragePoint } from '../../../../src-main/base/coverage-points'
+import { countCovered } from '../../../../src-main/base/coverage-points'
 import type { EngineContext } from '../../../../src-main/database/engine/engine-context'
 import { RegionState } from '../../../../src-main/database/rpc/generated/dingodb/common_pb'
 import { GetRegionMapResponseSchema } from '../../../../src-main/database/rpc/generated/dingodb/coordinator_pb'
@@ -207,7 +209,7 @@ const unconfirmedReplica = `
 @0/4700ms  reconnect
 @0/4800ms  start store-2`
 
-const runs: ReadonlyArray<readonly [title: string, actions: string]> = [
+const runs: ReadonlyArray<readonly [title: string, actions: string, reaches?: readonly CoveragePoint[]]> = [
   [
     'a store with a damaged log copies its data from the others, even if they start at the same time',
     `cluster 3+3
@@ -243,17 +245,29 @@ const runs: ReadonlyArray<readonly [title: string, actions: string]> = [
   ],
   [
     'restores a replica that votes before the coordinators know it',
-    `cluster 3+4
+    // The leader applies slowly, so that all stores are disconnected before they can report the new member.
+    `cluster 1+4
 @0/3000ms  table t
 @0/4000ms  put t/k 1
 @0/4800ms  transfer t/k to store-2
+@0/5400ms  slow-apply store-2 300
+@0/5400ms  disconnect store-1 to coordinator-1
+@0/5400ms  disconnect store-3 to coordinator-1
 @0/5500ms  move t/k to store-4
-${[1, 2, 3, 4].flatMap((store) => [1, 2, 3].map((coordinator) => `@0/5506.5ms disconnect store-${String(store)} to coordinator-${String(coordinator)}`)).join('\n')}
-@0/6200ms  lose-disk store-4
-@0/6250ms  start store-4
-@0/7000ms  put t/k 2
+@0/5650ms  slow-apply store-2 0
+@0/5650ms  disconnect store-2 to coordinator-1
+@0/5650ms  disconnect store-4 to coordinator-1
+@0/7500ms  lose-disk store-4
+@0/7500ms  reconnect
+@0/7501ms  disconnect store-1 to coordinator-1
+@0/7501ms  disconnect store-2 to coordinator-1
+@0/7501ms  disconnect store-3 to coordinator-1
+@0/7600ms  start store-4
+@0/8000ms  put t/k 2
 @0/9000ms  reconnect
 @0/14000ms finish`,
+    // The coordinators repeat the creation, and the store must treat the replica as lost.
+    ['a store gets a missing replica again', 'a store restores a replica that was on its lost disk'],
   ],
   [
     'restores a replica if its store loses its disk before the region has a first leader',
@@ -264,16 +278,19 @@ ${[1, 2, 3, 4].flatMap((store) => [1, 2, 3].map((coordinator) => `@0/5506.5ms di
 @0/6000ms  lose-disk store-2
 @0/7000ms  start store-2
 @0/12000ms finish`,
+    ['a store restores a replica that was on its lost disk'],
   ],
   [
     'creates a region whose only store lost its disk before',
+    // If the store were down, the coordinators would create the table only after its return.
     `cluster 3+1
-@0/3000ms  kill store-1
+@0/3000ms  disk store-1 hang
 @0/3100ms  table t
 @0/3500ms  lose-disk store-1
 @0/3600ms  start store-1
 @0/9000ms  put t/k 1
 @0/12000ms finish`,
+    ['a new group begins again after a store has lost its disk'],
   ],
   [
     'creates a region whose stores all lost their disks before',
@@ -290,6 +307,7 @@ ${[1, 2, 3, 4].flatMap((store) => [1, 2, 3].map((coordinator) => `@0/5506.5ms di
 @0/3800ms  start store-3
 @0/9000ms  put t/k 1
 @0/12000ms finish`,
+    ['a new group begins again after a store has lost its disk'],
   ],
   [
     'creates a region if two of its stores lost their disks before, and one has an empty replica',
@@ -303,10 +321,12 @@ ${[1, 2, 3, 4].flatMap((store) => [1, 2, 3].map((coordinator) => `@0/5506.5ms di
 @0/4600ms  start store-2
 @0/9000ms  put t/k 1
 @0/12000ms finish`,
+    ['a new group begins again after a store has lost its disk'],
   ],
 ]
 
-test.each(runs)('%s', async (_title, actions) => {
-  const { violation } = await replayRun(parseRun(`dingo-lab 1\nseed 1\n${actions}`))
-  expect(violation).toBeUndefined()
+test.each(runs)('%s', async (_title, actions, reaches = []) => {
+  const { result, reached } = await countCovered(() => replayRun(parseRun(`dingo-lab 1\nseed 1\n${actions}`)))
+  expect(result.violation).toBeUndefined()
+  for (const point of reaches) expect([...reached.keys()]).toContain(point)
 })
