@@ -5,6 +5,7 @@ import type { RawEngine } from '../../../../src-main/database/raw-engines/raw-en
 import { StoreRegionState } from '../../../../src-main/database/rpc/generated/dingodb/common_pb'
 import { RegionSchema } from '../../../../src-main/database/rpc/generated/dingodb/store_internal_pb'
 import { MetaStorage } from '../../../../src-main/database/store/meta/meta-storage'
+import { PLACEHOLDER } from '../../../../src-main/database/model/key-range'
 import { replicaStateMoves, appliesCommands } from '../../../../src-main/database/model/replica'
 import { decodeReplica, replicaMessage } from '../../../../src-main/database/store/meta/replica-record'
 import { StoreRegionMeta } from '../../../../src-main/database/store/meta/store-region-meta'
@@ -65,6 +66,14 @@ describe('a region', () => {
     const again = (await newMeta(engine)).meta
     expect(again.find(7)).toMatchObject({ state: 'NORMAL', epoch: { confVersion: 1, version: 1 }, leaderStoreId: 0 })
     expect(again.find(7)?.lastChangeJobId).toBe(5)
+  })
+
+  test('is restored without keys, because a region that was merged into it may still have them', async () => {
+    const { meta } = await newMeta()
+    const source = await meta.add(region(7))
+    const merged = { ...region(8), range: { start: source.range.start, end: region(8).range.end } }
+    await expect(meta.add(merged)).rejects.toThrow(/overlap/)
+    expect(await meta.add(merged, { lostBeforeTerm: 3 })).toMatchObject({ range: PLACEHOLDER, isJoining: true })
   })
 
   test('applies commands and changes as its other replicas do while it is being deleted', async () => {
