@@ -1,7 +1,9 @@
 import { afterEach, expect, test } from 'vitest'
 import { regionsInLog } from '../../raft/log/support/regions-in-log'
 import type { EngineContext } from '../../../../src-main/database/engine/engine-context'
-import { createCommand, deleteCommand, PEERS, rangeOf } from '../support/region-messages'
+import { testReplica } from '../../engine/support/test-records'
+import { regionOf } from '../../../../src-main/database/rpc/messages/region'
+import { createCommand, definition, deleteCommand, PEERS, rangeOf } from '../support/region-messages'
 import { commandProbe } from '../support/test-store'
 import type { RaftStore } from './support/raft-stores'
 import { ELECTION_TIMEOUT_MS, newRaftStores } from './support/raft-stores'
@@ -77,4 +79,16 @@ test('a replica that is still being created misses no committed entries of its g
   expect(await reader.kvGet(key)).toEqual(key)
   expect(problemsOf(running)).toEqual([])
   for (const store of running) await stopOne(store)
+})
+
+test('a starting store deletes the unused log of a region whose record a crash took back', async () => {
+  const { simulation, startOne, stopOne, settle } = stores
+  const { disk } = simulation.node('20001')
+  const before = await startOne(20001)
+  // As after a split, the log is durable before the record.
+  await settle(before.engine.addRegion(testReplica(regionOf(definition(1))), { voters: PEERS, learners: [] }))
+  await stopOne(before)
+  expect(await regionsInLog(disk)).toEqual([1])
+  await stopOne(await startOne(20001))
+  expect(await regionsInLog(disk)).toEqual([])
 })
