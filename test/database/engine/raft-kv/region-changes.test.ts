@@ -169,3 +169,17 @@ it('takes the range of a snapshot, and deletes what it no longer has', async () 
   expect([rangeOf(to.records.regions.get(1)), to.records.regions.get(1)?.epoch]).toEqual(['m-z', at(2)])
   expect([await to.get('b'), await to.get('n')]).toEqual([undefined, '3'])
 })
+
+it('keeps the data of a frozen replica that gets a snapshot, because its neighbour may have written there', async () => {
+  const { store, open, get } = await openStore(regionOf(1, 'a', 'm'))
+  const source = await open(1)
+  await source.apply({ entries: [put(2, 'b'), changeEntry(3, { kind: 'freeze', jobId: 9, targetId: 2 })], membership })
+  const snapshot = await source.createSnapshot()
+  const pieces = again(await collect(snapshot.read()))
+
+  const merged = regionOf(2, 'a', 'z')
+  const target = await RegionStateMachine.open({ region: merged, store, records: new TestRecords(merged) })
+  await target.apply({ entries: [put(4, 'b')], membership })
+  await source.restoreSnapshot(snapshot.applied, pieces)
+  expect(await get('b')).toBe('4')
+})
