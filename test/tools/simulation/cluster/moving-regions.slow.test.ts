@@ -128,9 +128,12 @@ cluster 1+4
   {
     name: 'a store that misses the end of a merge gets the merged region by snapshot',
     done: { SplitRegion: 1, MergeRegion: 1 },
+    reaches: 'a replica gets a merge with a snapshot',
     actions: `${split}
 @0/8000ms  slow-apply store-3 1000
 @0/9000ms  merge t/a
+@0/9500ms  disconnect store-3 from store-1
+@0/9500ms  disconnect store-3 from store-2
 @0/10500ms disconnect store-3
 @0/12000ms put t/a 2
 @0/12100ms put t/a 3
