@@ -6,8 +6,13 @@ import type { RegionEntry } from '../../../database/model/region'
 import { storeIdsOf } from '../../../database/model/region'
 import { roleOfReplicas, roleOfStore, storeRoleNouns } from '../../../database/model/store'
 import type { Job } from '../../../database/model/job'
+import type { MappedRegion } from '../../../database/model/mapped-region'
 import { NodeNames } from '../../../database/model/node-names'
 import type { ClusterClient } from '../../../database/client/cluster-client'
+import { dingoError } from '../../../database/rpc/errors/dingo-error'
+import { Errno } from '../../../database/rpc/generated/dingodb/error_pb'
+import type { ClusterReader } from '../../../tools/inspection/cluster-reader'
+import { readStores } from '../../../tools/inspection/health/read-stores'
 import { changeReplicas } from '../../../tools/inspection/changes/change-replicas'
 import type { RegionChangeStep, RegionJob } from '../../../tools/inspection/changes/region-change'
 import { middleKeyOf, neighboursOf, regionChangeOf } from '../../../tools/inspection/changes/region-change'
@@ -159,11 +164,29 @@ Without --force, DingoDB refuses until the region has had no request for 6 secon
         await expectChangeableRegions(reader, [regionId], options, world.signal)
         const force = options.flag('force')
         await client.regions.planTransfer(regionId, leaderStoreId, { signal: world.signal, wait: true, force })
+      } else if (!(await isLeaderConfirmed(client, reader, { entry: found, status }, world.signal))) {
+        throw dingoError(
+          Errno.ERAFT_TRANSFER_LEADER,
+          `The coordinators name ${name} as the leader of region ${region}, but the stores do not confirm it. Run "doctor" to find the cause.`,
+          { details: { regionId, storeId: leaderStoreId } },
+        )
       }
       const text = `${capitalized(name)} leads region ${region}.`
       return printResult(world, options, { regionId, leaderStoreId }, () => text)
     })
   },
+}
+
+/** Asks the stores, because the coordinators keep naming a leader that has died until another one reports. */
+async function isLeaderConfirmed(
+  client: ClusterClient,
+  reader: ClusterReader,
+  region: MappedRegion,
+  signal: AbortSignal,
+) {
+  const stores = await readStores(client, reader.nowMs, { signal })
+  const { elected, leaderless, unconfirmed } = await reader.askLeaders(client, stores, [region])
+  return ![elected, leaderless, unconfirmed].some((regions) => regions.has(region.entry.id))
 }
 
 export const regionChangeCommands = {

@@ -21,12 +21,16 @@ function entryMatches(view: MetaView, check: EntryCheck): boolean {
 
 function reportMatches(reports: ReplicaReports, check: ReplicaCheck): boolean {
   const { storeId, regionId, state, mustLead = false, lastChangeJobId } = check
-  const report = reports.replicaOn(storeId || reports.leaderOf(regionId), regionId)
+  const leaderId = reports.leaderOf(regionId)
+  const checkedId = storeId || leaderId
+  const report = reports.replicaOn(checkedId, regionId)
   if (report === undefined) return false
+  // The last report of a leader that has died still says that it leads.
+  const leads = checkedId === leaderId && report.raft?.raftState === RaftNodeState.STATE_LEADER
   return (
     regionMatches(report.region ?? NO_DEFINITION, check) &&
     (state === undefined || state === report.state) &&
-    (!mustLead || report.raft?.raftState === RaftNodeState.STATE_LEADER) &&
+    (!mustLead || leads) &&
     (lastChangeJobId === undefined || lastChangeJobId === report.lastChangeJobId)
   )
 }

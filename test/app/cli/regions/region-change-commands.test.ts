@@ -156,6 +156,32 @@ describe('with three stores', () => {
     }
   })
 
+  describe('after a transfer to S3', () => {
+    const transfer = () => run('transfer', String(regionId), 'S3')
+    beforeEach(async () => {
+      expect((await transfer()).status).toBe(0)
+    })
+
+    it('accepts another transfer to S3', async () => {
+      expect(await transfer()).toMatchObject({ status: 0, stdout: `S3 leads region ${String(regionId)}.\n` })
+    })
+
+    it('does not say that S3 leads if it has died, and the coordinators still name it', async () => {
+      await cluster.run(cluster.host.killNode(20_003))
+      const { status, stdout, stderr } = await transfer()
+      expect({ status, stdout }).toEqual({ status: 1, stdout: '' })
+      expect(stderr).toMatch(/The coordinators name S3 as the leader of region \d+, but the stores do not confirm it/)
+    })
+
+    it('does not say that S3 leads if it has died, and another store has taken over', async () => {
+      await cluster.run(cluster.host.killNode(20_003))
+      await cluster.until(async () => (await cluster.client.regions.get(regionId)).status.lastLeaderId !== 20_003)
+      const { status, stdout, stderr } = await transfer()
+      expect({ status, stdout }).toEqual({ status: 1, stdout: '' })
+      expect(stderr).toMatch(/job \d+ (has )?failed/i)
+    })
+  })
+
   it('says how to list the regions if there is none with this id', async () => {
     const unknown = {
       status: 3,
