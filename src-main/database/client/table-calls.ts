@@ -150,7 +150,7 @@ export async function awaitTable(
   })
 }
 
-/** Applies the rule of `isRegionReady` to the form in which the coordinators list a table's regions. */
+/** Applies the same rule as `isRegionReady` to a `RangeDistribution`. */
 const isReady = ({ leader, status }: RangeDistribution): boolean =>
   status?.state !== RegionState.REGION_NEW && addressOf(leader) !== undefined
 

@@ -27,8 +27,8 @@ export interface MeasuredSize {
 }
 
 /**
- * Returns whether a new region can be used. A leader alone is not enough: the coordinators know it before they have
- * committed the region's next state, and until then they refuse to split or move the region.
+ * Returns whether a new region can be used. A leader alone is not enough: the coordinators know the leader before
+ * they have committed the region's next state, and until then they refuse to split or move the region.
  */
 export const isRegionReady = ({ entry, status }: MappedRegion): boolean =>
   entry.state !== 'REGION_NEW' && status.lastLeaderId !== undefined

@@ -2,7 +2,8 @@ import { describe, expect, it } from 'vitest'
 import type { ClusterClient } from '../../../src-main/database/client/cluster-client'
 import { TestCluster } from '../../support/test-cluster'
 
-// The coordinators know a region's leader as soon as a heartbeat arrives, but its state changes only after a sync.
+// The coordinators know a region's leader as soon as a heartbeat arrives, but the region's state changes only after a
+// disk sync.
 
 async function startWithSlowCoordinator(stores: number): Promise<TestCluster> {
   const cluster = await TestCluster.start({ coordinators: 1, stores })
@@ -19,7 +20,7 @@ async function regionStates(cluster: TestCluster): Promise<string[]> {
   return regions.map(({ entry }) => entry.state)
 }
 
-describe.each([1, 3])('a client of a coordinator with a slow disk (stores: %i)', (stores) => {
+describe.each([1, 3])('a client of a %i-store cluster whose coordinator has a slow disk', (stores) => {
   it.each<[string, (client: ClusterClient) => Promise<unknown>]>([
     ['table', ({ tables }) => tables.create({ name: 'things' })],
     ['vector table', ({ vectors }) => vectors.create({ name: 'points', dimension: 2, type: 'flat', metric: 'l2' })],

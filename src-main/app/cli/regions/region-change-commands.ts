@@ -177,7 +177,7 @@ Without --force, DingoDB refuses until the region has had no request for 6 secon
   },
 }
 
-/** Asks the stores, because the coordinators keep naming a leader that has died until another one reports. */
+/** Asks the stores, because the coordinators keep naming a dead leader until a new leader reports. */
 async function isLeaderConfirmed(
   client: ClusterClient,
   reader: ClusterReader,

@@ -166,14 +166,14 @@ describe('with three stores', () => {
       expect(await transfer()).toMatchObject({ status: 0, stdout: `S3 leads region ${String(regionId)}.\n` })
     })
 
-    it('does not say that S3 leads if it has died, and the coordinators still name it', async () => {
+    it('does not say that S3 leads if it has died but the coordinators still name it as the leader', async () => {
       await cluster.run(cluster.host.killNode(20_003))
       const { status, stdout, stderr } = await transfer()
       expect({ status, stdout }).toEqual({ status: 1, stdout: '' })
       expect(stderr).toMatch(/The coordinators name S3 as the leader of region \d+, but the stores do not confirm it/)
     })
 
-    it('does not say that S3 leads if it has died, and another store has taken over', async () => {
+    it('does not say that S3 leads if it has died and another store has taken over', async () => {
       await cluster.run(cluster.host.killNode(20_003))
       await cluster.until(async () => (await cluster.client.regions.get(regionId)).status.lastLeaderId !== 20_003)
       const { status, stdout, stderr } = await transfer()

@@ -282,7 +282,7 @@ const runs: ReadonlyArray<readonly [title: string, actions: string, reaches?: re
   ],
   [
     'creates a region whose only store lost its disk before',
-    // If the store were down, the coordinators would create the table only after its return.
+    // If the store were down, the coordinators would create the table only after the store restarted.
     `cluster 3+1
 @0/3000ms  disk store-1 hang
 @0/3100ms  table t

@@ -81,11 +81,11 @@ test('a replica that is still being created misses no committed entries of its g
   for (const store of running) await stopOne(store)
 })
 
-test('a starting store deletes the unused log of a region whose record a crash took back', async () => {
+test('a starting store deletes the unused log of a region whose record was lost in a crash', async () => {
   const { simulation, startOne, stopOne, settle } = stores
   const { disk } = simulation.node('20001')
   const before = await startOne(20001)
-  // As after a split, the log is durable before the record.
+  // The log becomes durable before the record, as it does after a split.
   await settle(before.engine.addRegion(testReplica(regionOf(definition(1))), { voters: PEERS, learners: [] }))
   await stopOne(before)
   expect(await regionsInLog(disk)).toEqual([1])

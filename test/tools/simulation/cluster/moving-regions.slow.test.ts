@@ -13,7 +13,7 @@ interface Scenario {
   readonly cluster?: string
   /** How many changes must have succeeded. */
   readonly done: Readonly<Record<string, number>>
-  /** Shows that the run still gets to its situation after the timing has changed. */
+  /** The run must reach this point, so that a timing change cannot silently bypass the case under test. */
   readonly reaches?: CoveragePoint
   readonly actions: string
 }
@@ -223,7 +223,7 @@ ${Array.from({ length: 12 }, (_, at) => `@0/${String(14_000 + at * 100)}ms put t
     cluster: 'seed 1\ncluster 1+3',
     done: { 'cancelled ChangePeerRegion': 1, DeleteReplica: 1 },
     reaches: 'a store deletes a replica that it does not have',
-    // The creation waits until the store knows its lost replicas, so the deletion queues up after it.
+    // The create command waits until the store knows which replicas it lost, so the delete command is queued after it.
     actions: `
 @0/3000ms  table t
 @0/4000ms  add-store
