@@ -146,7 +146,7 @@ export async function awaitTable(
       before = ready
       return ready >= total ? undefined : waiting.map(regionIdIn)
     },
-    progress: () => text('regionErrors.regionsWithLeader', { ready: Math.max(0, before), count: total, table: name }),
+    progress: () => text('regionErrors.regionsReady', { ready: Math.max(0, before), count: total, table: name }),
   })
 }
 

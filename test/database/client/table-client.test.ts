@@ -90,9 +90,7 @@ describe('a table', () => {
     cluster.meta.looksWithoutLeader = Infinity
     await expect(client.tables.create({ name: 'large', partitions: 3 }, { timeoutMs: 500 })).rejects.toMatchObject({
       code: 'CLIENT_TIMED_OUT',
-      message: expect.stringContaining(
-        '0 of 3 regions of table large have a leader after 500 ms. The cluster continues.',
-      ),
+      message: expect.stringContaining('0 of 3 regions of table large are ready after 500 ms. The cluster continues.'),
       details: { isUnderWay: true },
     })
   })

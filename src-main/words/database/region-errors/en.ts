@@ -128,8 +128,7 @@ export const en = {
   changeFailed: 'Region {region} was not changed: job {job} failed.',
   changeCancelled: 'Region {region} was not changed: job {job} was cancelled.',
   withoutLeader: 'Region {region} has no leader',
-  regionsWithLeader:
-    'the region of table {table} has no leader | {ready} of {count} regions of table {table} have a leader',
+  regionsReady: 'the region of table {table} is not ready | {ready} of {count} regions of table {table} are ready',
   tableIncomplete: 'The table {table} is not complete',
   beingDeleted: {
     table: 'The table is being deleted: {progress}.',

@@ -126,7 +126,7 @@ describe('with three stores', () => {
 
   it.each([
     [['region', 'split', 'r-test--m'], /^Region \d+ is still being changed, by job \d+\. The cluster continues\./],
-    [['table', 'create', 'people', '--partitions', '9'], /^\d of 9 regions .* have a leader\. The cluster continues/],
+    [['table', 'create', 'people', '--partitions', '9'], /^\d of 9 regions .* are ready\. The cluster continues/],
   ])('says that the cluster continues when the user interrupts %j', async (words, sentences) => {
     const running = line.run(...words)
     await cluster.until(() => line.progress.length > 0)
