@@ -2,6 +2,7 @@ import { expect, test } from 'vitest'
 import { simulatedEnv } from '../../../src-main/base/env/simulated'
 import { SimulatedCluster } from '../../../src-main/tools/simulation/cluster/simulated-cluster'
 import { RaftNodeState } from '../../../src-main/database/rpc/generated/dingodb/common_pb'
+import { askLeaders } from '../../../src-main/tools/inspection/regions/ask-leaders'
 import { keyOf } from '../../support/raft-region'
 import { TestCluster } from '../../support/test-cluster'
 
@@ -52,6 +53,20 @@ test('replicas without work stay closed until the first request, which does not 
   expect([...(await cluster.run(states(cluster)))].sort()).toEqual([LEADER, FOLLOWER, FOLLOWER])
   await cluster.put('a', '2')
   expect(await cluster.get('a')).toBe('2')
+})
+
+test('a closed region counts as leaderless only if a majority of its stores is down', async () => {
+  const { cluster, regionId } = await restartedCluster()
+  const { client, env, host } = cluster
+  const leaderlessAfterKilling = async (store: number) => {
+    await host.killNode(store)
+    await env.clock.sleep(30_000)
+    const [stores, regions] = await Promise.all([client.inspection.stores(), client.regions.list()])
+    const question = { stores, regions, withFollowers: false, timeoutMs: 1_000 }
+    return [...(await askLeaders(client, env.clock, question)).leaderless]
+  }
+  expect(await cluster.run(leaderlessAfterKilling(20_001))).toEqual([])
+  expect(await cluster.run(leaderlessAfterKilling(20_002))).toEqual([regionId])
 })
 
 test.each(STORES)('the first request does not wait for killed store %s', async (store) => {

@@ -7,6 +7,7 @@ import { storeIdsOf } from '../../../database/model/region'
 import { roleOfReplicas, roleOfStore, storeRoleNouns } from '../../../database/model/store'
 import type { Job } from '../../../database/model/job'
 import type { MappedRegion } from '../../../database/model/mapped-region'
+import { isRegionReady } from '../../../database/model/mapped-region'
 import { NodeNames } from '../../../database/model/node-names'
 import type { ClusterClient } from '../../../database/client/cluster-client'
 import { dingoError } from '../../../database/rpc/errors/dingo-error'
@@ -167,7 +168,7 @@ Without --force, DingoDB refuses until the region has had no request for 6 secon
       } else if (!(await isLeaderConfirmed(client, reader, { entry: found, status }, world.signal))) {
         throw dingoError(
           Errno.ERAFT_TRANSFER_LEADER,
-          `The coordinators name ${name} as the leader of region ${region}, but the stores do not confirm it. Run "doctor" to find the cause.`,
+          `The coordinators name ${name} as the leader of region ${region}, but the stores do not confirm it. Try again, or run "doctor" to find the cause.`,
           { details: { regionId, storeId: leaderStoreId } },
         )
       }
@@ -184,6 +185,8 @@ async function isLeaderConfirmed(
   region: MappedRegion,
   signal: AbortSignal,
 ) {
+  // The stores are not asked about a region that is still NEW.
+  if (!isRegionReady(region)) return false
   const stores = await readStores(client, reader.nowMs, { signal })
   const { elected, leaderless, unconfirmed } = await reader.askLeaders(client, stores, [region])
   return ![elected, leaderless, unconfirmed].some((regions) => regions.has(region.entry.id))

@@ -86,7 +86,8 @@ export async function askLeaders(
       if (leader.isDegraded) degraded.add(entry.id)
     } else if (named === undefined || !running.has(lastLeaderId)) leaderless.add(entry.id)
     else if (named === 'silent') unconfirmed.set(entry.id, lastLeaderId)
-    else if (named !== 'unsupported' && !named.closed.has(entry.id)) leaderless.add(entry.id)
+    else if (named !== 'unsupported' && !(named.closed.has(entry.id) && canElect(entry, running)))
+      leaderless.add(entry.id)
   })
   return { elected, leaderless, degraded, unconfirmed }
 }
@@ -203,6 +204,12 @@ function workingLeader({ id, peers }: Region, replies: ReadonlyMap<number, Store
     if (2 * lostVoters < peers.filter(isVoter).length) return { storeId, isDegraded: lost.length + lostUnnamed > 0 }
   }
   return undefined
+}
+
+/** Returns whether a majority of the region's voters is running. */
+function canElect({ peers }: Region, running: ReadonlySet<number>): boolean {
+  const voters = peers.filter(isVoter)
+  return 2 * voters.filter(({ storeId }) => running.has(storeId)).length > voters.length
 }
 
 const isVoter = ({ role }: Region['peers'][number]): boolean => role === 'voter'
