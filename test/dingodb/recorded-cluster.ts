@@ -1,5 +1,5 @@
 import type { DescMethodUnary, Message, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
-import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import { create, fromBinary, isMessage, toBinary } from '@bufbuild/protobuf'
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
@@ -8,7 +8,12 @@ import { ClusterClient } from '../../src-main/database/client/cluster-client'
 import { SeededRandom } from '../../src-main/base/env'
 import { SimulatedClock } from '../../src-main/base/env/simulated'
 import type { GetJobListRequestSchema, Job } from '../../src-main/database/rpc/generated/dingodb/coordinator_pb'
-import { GetJobListResponseSchema, JobSchema } from '../../src-main/database/rpc/generated/dingodb/coordinator_pb'
+import {
+  GetJobListResponseSchema,
+  GetRegionMapResponseSchema,
+  JobSchema,
+  QueryRegionResponseSchema,
+} from '../../src-main/database/rpc/generated/dingodb/coordinator_pb'
 import { deadlineExceeded, methodName, nodeUnavailable } from '../../src-main/database/rpc/errors/call-errors'
 import { callRefused } from '../../src-main/database/rpc/errors/grpc-status'
 import type { RpcChannels } from '../../src-main/database/rpc/rpc-channel'
@@ -104,7 +109,11 @@ export class RecordedCluster {
             this.unknownCalls.add(`${addresses[address] ?? address} ${method.name}`)
             throw refusal('UNIMPLEMENTED', `${method.name} was not recorded.`)
           }
-          if (call.response !== null) return fromBinary(method.output, Buffer.from(call.response, 'base64'))
+          if (call.response !== null) {
+            const answer = fromBinary(method.output, Buffer.from(call.response, 'base64'))
+            if (!this.#calls.includes(call)) this.#updateLeader(answer, call.node)
+            return answer
+          }
           const { code = 0, message = '' } = call.error ?? {}
           if (code === UNAVAILABLE) throw nodeUnavailable(address, methodName(method), false, message)
           if (code === DEADLINE_EXCEEDED) {
@@ -127,6 +136,18 @@ export class RecordedCluster {
       readOnly: true,
       ...options,
     })
+  }
+
+  /** A region from another state gets the leader that the node's newest map names. */
+  #updateLeader(answer: Message, node: string): void {
+    if (!isMessage(answer, QueryRegionResponseSchema) || answer.region === undefined) return
+    const { region } = answer
+    const nowMs = this.clock.wallTimeMs() - this.#startedMs
+    const map = this.#calls.findLast(
+      (call) => call.node === node && call.method === 'GetRegionMap' && call.atMs <= nowMs,
+    )
+    const { regionmap } = fromBinary(GetRegionMapResponseSchema, Buffer.from(map?.response ?? '', 'base64'))
+    region.leaderStoreId = (regionmap?.regions.find(({ id }) => id === region.id) ?? region).leaderStoreId
   }
 
   /** As a coordinator answers from the jobs that all recorded answers have up to now. */

@@ -99,7 +99,7 @@ export const jobHandlers = (
       finishTime: wallTimeText(cluster.nowMs()),
       nextStep: isRefused ? 0n : 1n,
     })
-    if (!isRefused) region.leaderStoreId = Number(leaderStoreId)
+    if (!isRefused && region.keepsLeader !== true) region.leaderStoreId = Number(leaderStoreId)
     return {}
   },
 })

@@ -11,6 +11,7 @@ import { commandErrorMessage } from '../../rpc/messages/region-command'
 import type { ClientCore } from '../client-core'
 import type { Deadline, OperationOptions } from '../calls/deadline'
 import { PollPace } from '../calls/deadline'
+import { findMappedRegion } from './find-mapped-region'
 import { findJob, readJobs } from './read-jobs'
 import { regionIdsOfCommand } from '../../model/region-command'
 
@@ -25,12 +26,14 @@ export interface ChangeRegionOptions extends OperationOptions {
 }
 
 const WAIT_MS = 300_000
+/** DingoDB's coordinators usually know the new leader within a second. */
+const TAKEOVER_TIMEOUT_MS = 30_000
 const MOST_FINISHED_JOBS = 1_000
 
 const changes: ReadonlySet<CommandType> = new Set(['CMD_SPLIT', 'CMD_MERGE', 'CMD_CHANGE_PEER', 'CMD_TRANSFER_LEADER'])
 
 /**
- * Waits until the newest job that changes the range or the replicas of a region has ended.
+ * Waits until the newest job that changes the range or the replicas of a region has ended, and returns it.
  *
  * @param known the job to wait for instead of the newest
  * @throws SandboxError CLIENT_TIMED_OUT or CANCELLED with `isUnderWay` in its details, because the cluster continues the change;
@@ -41,7 +44,7 @@ export async function awaitRegionChange(
   regionId: number,
   options: ChangeRegionOptions,
   known?: Job,
-): Promise<void> {
+): Promise<Job> {
   const deadline = core.deadline(options, WAIT_MS)
   const pace = new PollPace(deadline, text('requestErrors.waitingForChange', { region: regionId }))
   let job = known ?? (await findRegionChange(core, regionId, deadline))
@@ -65,10 +68,38 @@ export async function awaitRegionChange(
       cause: thrown,
     })
   }
-  if (job.status !== 'FAILED' && job.status !== 'CANCELLED') return
+  if (job.status !== 'FAILED' && job.status !== 'CANCELLED') return job
   const id = job.status === 'FAILED' ? 'regionErrors.changeFailed' : 'regionErrors.changeCancelled'
   const notChanged = [text(id, { region: regionId, job: jobId }), ...reasonOf(job)]
   throw dingoError(lastErrorOf(job)?.errcode ?? Errno.EINTERNAL, notChanged, { details: { jobId } })
+}
+
+/**
+ * Waits until the job of a leadership transfer has ended and the store has taken over. DingoDB's job does not check the
+ * outcome (`AddTransferLeaderTask` in coordinator_control_coor.cc), so the client does.
+ *
+ * @throws as {@link awaitRegionChange}; SandboxError DINGODB_ERROR ERAFT_TRANSFER_LEADER if the store does not take over
+ */
+export async function awaitTransfer(
+  core: ClientCore,
+  regionId: number,
+  storeId: number,
+  options: ChangeRegionOptions,
+): Promise<void> {
+  const { steps } = await awaitRegionChange(core, regionId, options)
+  if (steps.flat().some(({ check }) => check?.kind === 'replica' && check.mustLead === true)) return
+  const endMs = core.clock.monotonicMs() + TAKEOVER_TIMEOUT_MS
+  const deadline = core.deadline(options, WAIT_MS)
+  const pace = new PollPace(deadline, text('requestErrors.waitingForChange', { region: regionId }))
+  while (core.clock.monotonicMs() < endMs) {
+    if ((await findMappedRegion(core, regionId, deadline))?.status.lastLeaderId === storeId) return
+    await pace.pause()
+  }
+  const notTransferred = text('storeErrors.notTransferred', { store: storeId, region: regionId })
+  throw dingoError(Errno.ERAFT_TRANSFER_LEADER, notTransferred, {
+    advice: text('advice.soon'),
+    details: { regionId, storeId },
+  })
 }
 
 /** The newest job that changes the range or the replicas of a region. @throws SandboxError CLIENT_NOT_FOUND */

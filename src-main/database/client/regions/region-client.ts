@@ -29,7 +29,7 @@ import { findMappedRegion } from './find-mapped-region'
 import { askForRegionsIn } from './regions-in-range'
 import { InspectionClient, isSandboxVersion } from '../inspection-client'
 import type { ChangeRegionOptions } from './region-changes'
-import { awaitRegionChange, findNewestJob, findRegionChange, namingBlockingJob } from './region-changes'
+import { awaitRegionChange, awaitTransfer, findNewestJob, findRegionChange, namingBlockingJob } from './region-changes'
 import type { LeaderWait } from './region-creations'
 import { awaitLeaders, awaitStores } from './region-creations'
 import type { DeletionOptions } from './region-deletions'
@@ -188,7 +188,7 @@ export class RegionClient {
   /**
    * Works like {@link transferLeadership}, but as a job of the coordinators.
    * @param options.force transfers even if the region has had a request in the last 6 s, which DingoDB otherwise refuses
-   * @throws with `wait` as {@link awaitRegionChange}, with `needsForce` in the details after such a refusal
+   * @throws with `wait` as {@link awaitTransfer}, with `needsForce` in the details after such a refusal
    */
   async planTransfer(
     regionId: number,
@@ -197,7 +197,8 @@ export class RegionClient {
   ): Promise<void> {
     const request = { regionId, leaderStoreId: storeId, isForce: force }
     await this.#core.change(CoordinatorService.method.transferLeaderRegion, request, this.#core.deadline(options))
-    await this.#waitForChange(regionId, options).catch((thrown: unknown) => {
+    if (options.wait !== true) return
+    await awaitTransfer(this.#core, regionId, storeId, options).catch((thrown: unknown) => {
       // Stores of this program use the same code for other reasons.
       if (errnoOf(thrown) !== Errno.EREGION_BUSY || !String(thrown).includes('Region is busy')) throw thrown
       throw dingoError(Errno.EREGION_BUSY, text('regionErrors.busy', { region: regionId }), {

@@ -162,6 +162,13 @@ describe('a split in DingoDB that waits for a store', () => {
   })
 })
 
+it("fails a transfer whose target does not take over, although DingoDB's job succeeds", async () => {
+  const { cluster, run } = await whileSplitWaits()
+  Object.assign(cluster.region(1_056), { keepsLeader: true, leaderStoreId: 20_001 })
+  expect(await run('region transfer 1056 20003')).toMatch(/20003 has not taken over the leadership of region 1056/)
+  expect(await run('region transfer 1056 20001')).toBe('Store 20001 leads region 1056.\n')
+})
+
 it('explains why DingoDB refuses another leader for a region in use, and forces it on request', async () => {
   const { cluster, run } = await whileSplitWaits()
   const region = Object.assign(cluster.region(1_056), { isBusy: true, leaderStoreId: 20_001 })
