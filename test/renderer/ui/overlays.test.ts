@@ -38,7 +38,9 @@ it.each([
   control?.dispatchEvent(new KeyboardEvent('keydown', { key: 'Enter', bubbles: true }))
   control?.dispatchEvent(new MouseEvent('contextmenu', { bubbles: true }))
   control?.focus()
-  control?.dispatchEvent(new FocusEvent('focus', { relatedTarget: document.getElementById('before') }))
+  // With `dispatchEvent`, Vue would skip the second listener if it was attached in this millisecond.
+  if (control !== null)
+    await page.get('#control').trigger('focus', { relatedTarget: document.getElementById('before') })
   await nextTick()
   await nextTick()
   expect(isOpen()).toBe(true)

@@ -1,5 +1,4 @@
 import { mount } from '@vue/test-utils'
-import { nextTick } from 'vue'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import Tooltip from '../../../src-renderer/ui/overlays/Tooltip.vue'
 
@@ -24,8 +23,8 @@ function withTooltip() {
     document.getElementById(id)?.focus()
     // A browser would set this.
     const relatedTarget = from === undefined ? null : document.getElementById(from)
-    document.getElementById(id)?.dispatchEvent(new FocusEvent('focus', { relatedTarget }))
-    await nextTick()
+    // With `dispatchEvent`, Vue would skip the second listener if it was attached in this millisecond.
+    await mounted.get(`#${id}`).trigger('focus', { relatedTarget })
   }
   return { mounted, focus }
 }
