@@ -24,8 +24,12 @@ const hasButton = (now: Notice | undefined) =>
 const timeout = useTimeoutFn(hide, () => (hasButton(notice.value) ? BUTTON_SHOWN_MS : SHOWN_MS), {
   immediate: false,
 })
-watch(notice, (now) => (now === undefined ? timeout.stop() : timeout.start()))
-watch([() => session.generation, () => session.isRunning], hide)
+watch(notice, (now) => (now === undefined ? timeout.stop() : timeout.start()), { immediate: true })
+// A notice from the start of the page is not about a cluster, so the start of one must not hide it.
+const startupNotice = notice.value
+watch([() => session.generation, () => session.isRunning], () => {
+  if (notice.value !== startupNotice) hide()
+})
 
 function undo(): void {
   const now = notice.value

@@ -1,7 +1,9 @@
 import { mount } from '@vue/test-utils'
 import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { notice } from '../../../src-renderer/services/notice'
+import { useSessionStore } from '../../../src-renderer/services/stores/session-store'
 import NoticeCard from '../../../src-renderer/shell/NoticeCard.vue'
+import { someSession } from '../support/cluster-scene'
 import { FakeApi } from '../support/fake-api'
 
 beforeEach(() => vi.useFakeTimers())
@@ -24,4 +26,24 @@ it('offers to undo a deletion longer than it shows other notices, and as long as
   expect(await isShownAfter(60_000)).toBe(true)
   await card.get('.notice').trigger('pointerleave')
   expect(await isShownAfter(16_000)).toBe(false)
+})
+
+it('shows a notice from the start of the page for its full time, although the cluster starts meanwhile', async () => {
+  notice.value = { kind: 'reason', title: 'Language', text: 'The texts could not be loaded.' }
+  const api = new FakeApi()
+  const card = mount(NoticeCard, { global: { plugins: [api.plugin()] } })
+  useSessionStore(api.pinia).receive(someSession())
+  await vi.advanceTimersByTimeAsync(5_000)
+  expect(card.find('.notice').exists()).toBe(true)
+  await vi.advanceTimersByTimeAsync(2_000)
+  expect(card.find('.notice').exists()).toBe(false)
+})
+
+it('hides a later notice when the cluster changes', async () => {
+  const api = new FakeApi()
+  const card = mount(NoticeCard, { global: { plugins: [api.plugin()] } })
+  notice.value = { kind: 'reason', title: 'Not now', text: 'No cluster is open.' }
+  useSessionStore(api.pinia).receive(someSession())
+  await vi.advanceTimersByTimeAsync(1)
+  expect(card.find('.notice').exists()).toBe(false)
 })
