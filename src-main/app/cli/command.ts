@@ -191,6 +191,8 @@ export const exitStatus = {
   outcomeUnknown: 4,
   /** `doctor` or `region compare` has found problems in the cluster. */
   findings: 5,
+  /** A test of the user's engine or Raft has found no defect, but could not test all that it should. */
+  incomplete: 6,
   /** Shells report this status for a program that SIGINT has ended. */
   interrupted: 130,
   /** Shells report this status for a program that SIGPIPE has ended. */

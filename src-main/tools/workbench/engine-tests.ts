@@ -10,6 +10,7 @@ import type { EngineRunner, EngineWork } from './process/run-engine-work'
 import type { Finding, ProcessEvent, RunName, RunResult, TestedEngineView } from './run-events'
 import { runNames } from './run-events'
 import { canBeCause, explainsRule } from './same-defect'
+import { isWholeRun } from './common/run-verdict'
 
 export interface TestResult<Kept extends Finding> extends RunResult {
   readonly findings: readonly Kept[]
@@ -180,7 +181,7 @@ export class EngineTests<Kept extends Finding> {
       const isOutdated = [last, finding].some((each) => each.output !== undefined || each.remains !== undefined)
       return { ...result, findings: [isOutdated ? await this.#options.keep(run, again) : again] }
     }
-    await this.#options.onEvent({ kind: 'fixed', finding: last })
+    if (isWholeRun(result)) await this.#options.onEvent({ kind: 'fixed', finding: last })
     return undefined
   }
 

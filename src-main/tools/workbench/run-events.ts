@@ -8,6 +8,7 @@ import type { SerializedSandboxError } from '../../base/errors/sandbox-error'
 import { english } from '../../words/tools/text'
 import type { Text, TextValue } from '../../words/text'
 import type { EngineOutput } from './common/engine-output'
+import { runVerdict } from './common/run-verdict'
 
 /**
  * The runs, in the order in which they run: the first one finds most defects within a second, and explains them best.
@@ -128,6 +129,7 @@ export type ProcessEvent =
     }
   | { readonly kind: 'finding'; readonly finding: Finding }
   | { readonly kind: 'note'; readonly note: Text }
+  | { readonly kind: 'gap'; readonly gap: Text }
   | { readonly kind: 'step'; readonly step: ReplayStep }
   | { readonly kind: 'printed'; readonly output: EngineOutput }
   /** Sent before each operation, if the job reports all of them. */
@@ -147,7 +149,7 @@ export type ProcessEvent =
   | { readonly kind: 'measured'; readonly measurement: Measurement }
   /** The process waits for a line on its standard input. */
   | { readonly kind: 'paused' }
-  | { readonly kind: 'skipped'; readonly reason: TextValue }
+  | { readonly kind: 'skipped'; readonly reason: TextValue; readonly isInapplicable?: boolean | undefined }
   | { readonly kind: 'ended'; readonly checks: number; readonly notes?: readonly TextValue[] }
 
 export interface TestedEngineView {
@@ -246,6 +248,10 @@ export interface RunResult {
   readonly notes: readonly TextValue[]
   /** Why the engine cannot be tested this way. */
   readonly skipped: TextValue | undefined
+  /** Whether the run was skipped because it does not apply to this engine. Any other skipped run is incomplete. */
+  readonly isInapplicable?: boolean | undefined
+  /** Sentences about what the run could not test. They make it incomplete. */
+  readonly gaps?: readonly TextValue[] | undefined
   readonly tookMs: number
   /** Whether the run should have continued after a defect or an excused crash, but could not. */
   readonly endedEarly?: boolean
@@ -276,9 +282,12 @@ export function findingInEnglish(finding: Finding) {
   }
 }
 
-export const resultInEnglish = ({ findings, notes, skipped, ...rest }: RunResult) => ({
-  ...rest,
-  findings: findings.map(findingInEnglish),
-  notes: notes.map(english),
-  skipped: skipped === undefined ? undefined : english(skipped),
+/** Translates a result into English, and adds its verdict. */
+export const resultInEnglish = (result: RunResult) => ({
+  verdict: runVerdict(result),
+  ...result,
+  findings: result.findings.map(findingInEnglish),
+  notes: result.notes.map(english),
+  gaps: (result.gaps ?? []).map(english),
+  skipped: result.skipped === undefined ? undefined : english(result.skipped),
 })

@@ -6,6 +6,7 @@ import type { PastResults } from '../../../src-main/app/session/workbench/engine
 import type { RunView } from '../../../src-main/app/session/workbench/workbench-view'
 import { formatDay } from '../../ui/format'
 import { useCaseWords } from './findings/use-case-words'
+import { isWholeRun } from '../../../src-main/tools/workbench/common/run-verdict'
 
 /** Bugs that are new or fixed since the last time. */
 const { runs, before } = defineProps<{ runs: readonly RunView[]; before: PastResults }>()
@@ -22,10 +23,7 @@ const changes = computed(() => {
   )
   // A crash or an endless loop hides other bugs.
   const hasEnded = (name: string) =>
-    current.some(
-      ({ run, skipped, endedEarly, findings }) =>
-        run === name && !skipped && !endedEarly && !findings.some(({ crash }) => crash),
-    )
+    current.some((result) => result.run === name && isWholeRun(result) && !result.findings.some(({ crash }) => crash))
   const fixed = past.filter(({ run, words }) => hasEnded(run) && !present.includes(words)).map(({ words }) => words)
   return {
     new: [...new Set(present.filter((bug) => !past.some(({ words }) => words === bug)))],

@@ -13,6 +13,7 @@ import type { MenuItem } from '../../ui/overlays/menu-item'
 import { useOneTabStop } from '../../ui/move-focus'
 import RunChanges from './RunChanges.vue'
 import TestRow from './TestRow.vue'
+import { runVerdict } from '../../../src-main/tools/workbench/common/run-verdict'
 
 const { runs, chosen, before } = defineProps<{
   runs: readonly RunView[]
@@ -43,10 +44,8 @@ const rows = computed(() =>
   runs.map(({ run, state, progress, isOutdated, ...last }) => {
     const result = isOutdated ? undefined : last.result
     const bugs = result?.findings.length ?? 0
-    const isSkipped = result?.skipped !== undefined
-    const ended = result?.endedEarly === true ? 'partial' : 'passed'
-    const look =
-      state === 'running' ? 'running' : bugs > 0 ? 'bugs' : isSkipped ? 'skipped' : result ? ended : 'waiting'
+    const verdict = result ? runVerdict(result) : 'waiting'
+    const look = state === 'running' ? 'running' : verdict === 'failed' ? 'bugs' : verdict
     const words = look === 'bugs' ? t('workbench.state.bugs', bugs) : t(`workbench.state.${look}`)
     const figure =
       look === 'running'
@@ -55,9 +54,9 @@ const rows = computed(() =>
           : t('workbench.progress', { percent: Math.round(100 * progress) })
         : look === 'passed'
           ? formatCount(result?.checks ?? 0, locale.value)
-          : look === 'bugs' || look === 'partial'
-            ? words
-            : ''
+          : look === 'waiting'
+            ? ''
+            : words
     return { run, look, words, figure, share: progress } as const
   }),
 )

@@ -1,40 +1,47 @@
 <script setup lang="ts">
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { TextValue } from '../../../src-main/words/text'
-import type { RunName } from '../../../src-main/tools/workbench/run-events'
+import type { RunResult } from '../../../src-main/tools/workbench/run-events'
 import type { RunView } from '../../../src-main/app/session/workbench/workbench-view'
 import { onWebsite } from '../../services/commands/platform'
 import AdviceText from '../../parts/notices/AdviceText.vue'
 import { formatCount, formatDurationMs, formatList } from '../../ui/format'
 import { useEngineWords } from './use-engine-words'
-
-interface Total {
-  readonly checks: number
-  readonly tookMs: number
-  /** Sentences, such as the most keys. */
-  readonly tried: readonly TextValue[]
-  readonly skipped: readonly RunName[]
-  readonly partial: readonly RunName[]
-}
+import { runVerdict } from '../../../src-main/tools/workbench/common/run-verdict'
 
 /** A test without bugs, or one that has not ended. The slot has the buttons. */
-defineProps<{
+const { name, all } = defineProps<{
   /** The name of the engine. */
   name: string
   run: RunView
-  /** The totals of all tests, once they have passed. */
-  total: Total | undefined
+  /** All tests, to show their totals once they have ended without bugs. */
+  all: readonly RunView[] | undefined
 }>()
 
 const { t, locale } = useI18n()
 const engineWords = useEngineWords()
+const results = computed(() =>
+  (all ?? []).flatMap(({ run, result }) => (result ? [{ ...result, run, title: t(`workbench.run.${run}.name`) }] : [])),
+)
+const incomplete = computed(() => results.value.filter((result) => runVerdict(result) === 'incomplete'))
+const total = computed(() => ({
+  checks: results.value.reduce((sum, { checks }) => sum + checks, 0),
+  tookMs: results.value.reduce((sum, { tookMs }) => sum + tookMs, 0),
+}))
 /** Tests without bugs do not show that there is none. */
-function coverageWords({ tried, skipped, partial }: Total): string {
-  const nameOf = (run: RunName) => t(`workbench.run.${run}.name`)
-  const about = (id: string, runs: readonly RunName[]) =>
-    runs.length === 0 ? [] : [t(id, { tests: formatList(runs.map(nameOf), locale.value) })]
-  const others = [...about('workbench.notRun', skipped), ...about('workbench.endedEarly', partial)]
-  return [...tried.map(engineWords), t('workbench.notTried'), ...others].join(' ')
+const coverage = computed(() => {
+  const limits = results.value.flatMap(({ run, notes }) => (run === 'volume' || run === 'resources' ? notes : []))
+  const titles = results.value.flatMap((result) => (runVerdict(result) === 'inapplicable' ? result.title : []))
+  const others = titles.length === 0 ? [] : [t('workbench.notRun', { tests: formatList(titles, locale.value) })]
+  return [...limits.map(engineWords), t('workbench.notTried'), ...others].join(' ')
+})
+function reasonsOf({ skipped, gaps = [], notes }: RunResult): string {
+  const reasons = skipped === undefined ? gaps : [skipped]
+  return (reasons.length > 0 ? reasons : notes).map(engineWords).join(' ')
+}
+function headlineOf(result: RunResult): string {
+  const verdict = runVerdict(result)
+  return verdict === 'failed' ? '' : t(`workbench.${verdict}`, { name })
 }
 const figures = ({ checks, tookMs }: { readonly checks: number; readonly tookMs: number }) => ({
   count: formatCount(checks, locale.value),
@@ -44,15 +51,18 @@ const figures = ({ checks, tookMs }: { readonly checks: number; readonly tookMs:
 
 <template>
   <section>
-    <template v-if="total && total.skipped.length > 0">
-      <h2 class="headline">{{ t('workbench.someSkipped', total.skipped.length) }}</h2>
-      <p>{{ t('workbench.someSkippedText', { name }) }}</p>
-      <p>{{ coverageWords(total) }}</p>
+    <template v-if="incomplete.length > 0">
+      <h2 class="headline">{{ t('workbench.someIncomplete', incomplete.length) }}</h2>
+      <p>{{ t('workbench.someIncompleteText', { name }) }}</p>
+      <template v-for="result in incomplete" :key="result.run">
+        <h3>{{ result.title }}</h3>
+        <p><AdviceText :text="reasonsOf(result)" /></p>
+      </template>
     </template>
-    <template v-else-if="total">
+    <template v-else-if="all">
       <h2 class="headline">{{ t('workbench.allPassed', figures(total), total.checks) }}</h2>
       <p>{{ t(onWebsite() ? 'workbench.allPassedInTab' : 'workbench.allPassedText', { name }) }}</p>
-      <p>{{ coverageWords(total) }}</p>
+      <p>{{ coverage }}</p>
     </template>
     <template v-else>
       <p>{{ t(`workbench.run.${run.run}.name`) }}</p>
@@ -62,9 +72,7 @@ const figures = ({ checks, tookMs }: { readonly checks: number; readonly tookMs:
             ? t('workbench.running', { name })
             : run.result === undefined
               ? t('workbench.waits')
-              : run.result.skipped === undefined
-                ? t(run.result.endedEarly ? 'workbench.partial' : 'workbench.passed', { name })
-                : t('workbench.skipped')
+              : headlineOf(run.result)
         }}
       </h2>
       <p>
@@ -72,7 +80,9 @@ const figures = ({ checks, tookMs }: { readonly checks: number; readonly tookMs:
           :text="run.result?.skipped ? engineWords(run.result.skipped) : t(`workbench.run.${run.run}.text`)"
         />
       </p>
-      <p v-for="(note, at) in run.result?.notes" :key="at"><AdviceText :text="engineWords(note)" /></p>
+      <p v-for="(note, at) in [...(run.result?.gaps ?? []), ...(run.result?.notes ?? [])]" :key="at">
+        <AdviceText :text="engineWords(note)" />
+      </p>
       <p v-if="run.result && run.result.checks > 0">
         {{ t('workbench.checks', figures(run.result), run.result.checks) }}
       </p>
@@ -88,6 +98,11 @@ p {
 
 p:lang(en)::first-letter {
   text-transform: uppercase;
+}
+
+h3 {
+  margin-top: 14px;
+  font-weight: 600;
 }
 
 div {

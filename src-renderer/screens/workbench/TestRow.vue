@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { Check, Minus, X } from '@lucide/vue'
+import { Check, Minus, TriangleAlert, X } from '@lucide/vue'
 import type { Component } from 'vue'
 
 /** A row of the list on the left. The slot has its name. */
@@ -10,7 +10,7 @@ const {
   figure = '',
   share = 0.5,
 } = defineProps<{
-  look?: 'waiting' | 'running' | 'passed' | 'partial' | 'skipped' | 'bugs'
+  look?: 'waiting' | 'running' | 'passed' | 'incomplete' | 'inapplicable' | 'bugs'
   /** An icon to show instead of a look. */
   icon?: Component
   /** The look, for screen readers. */
@@ -28,7 +28,8 @@ const {
       <component :is="icon" v-if="icon" :size="14" />
       <X v-else-if="look === 'bugs'" :size="13" :stroke-width="3" />
       <Check v-else-if="look === 'passed'" :size="13" :stroke-width="2.6" />
-      <Minus v-else-if="look === 'skipped' || look === 'partial'" :size="13" />
+      <TriangleAlert v-else-if="look === 'incomplete'" :size="13" :stroke-width="2.4" />
+      <Minus v-else-if="look === 'inapplicable'" :size="13" />
       <span v-else :style="{ '--share': `${100 * share}%` }" />
     </i>
     <slot />
@@ -68,8 +69,14 @@ i {
   font-weight: 600;
 }
 
+.incomplete i,
+.incomplete .figure {
+  color: var(--color-text);
+  font-weight: 600;
+}
+
 .waiting,
-.skipped {
+.inapplicable {
   color: var(--color-text-muted);
 }
 

@@ -91,13 +91,6 @@ const hasFiles = computed(
 const isAllDone = computed(() => runs.value.every(({ state }) => state === 'ended') && !hasBugs.value)
 /** Whether the results of all tests are shown, which lasts until the user chooses one. */
 const isShowingAll = computed(() => isAllDone.value && route.query['run'] === undefined)
-const total = computed(() => ({
-  checks: runs.value.reduce((sum, { result }) => sum + (result?.checks ?? 0), 0),
-  tookMs: runs.value.reduce((sum, { result }) => sum + (result?.tookMs ?? 0), 0),
-  tried: runs.value.find((each) => each.run === 'volume')?.result?.notes ?? [],
-  skipped: runs.value.flatMap(({ run: name, result }) => (result?.skipped === undefined ? [] : [name])),
-  partial: runs.value.flatMap(({ run: name, result }) => (result?.endedEarly === true ? [name] : [])),
-}))
 /** How the engine crashed, if it did so before the first test. */
 const crash = computed(() => {
   const { doing, end, output } = view.value?.error?.details ?? {}
@@ -316,7 +309,7 @@ provideCommands(
             v-else-if="run"
             :name
             :run="view.observed ? run : { ...run, state: 'running' }"
-            :total="isShowingAll ? total : undefined"
+            :all="isShowingAll ? runs : undefined"
           >
             <ActionButton v-if="isAllDone && !onWebsite()" primary large @click="startCluster">
               {{ t('workbench.startCluster') }}

@@ -28,6 +28,7 @@ async function replayed(module: EngineModule, operations: readonly string[]) {
     report: nothing,
     stopwatch: env.clock,
     note: nothing,
+    reportGap: () => undefined,
     record: () => Promise.reject(new Error()),
     trace: () => {
       throw new Error()

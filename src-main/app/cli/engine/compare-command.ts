@@ -18,6 +18,7 @@ import { pushAll } from '../../../base/collections'
 import { english } from '../../../words/app/text'
 import { quoted } from '../../../base/strings/shell-words'
 import { resultInEnglish } from '../../../tools/workbench/run-events'
+import { isIncompleteRun } from '../../../tools/workbench/common/run-verdict'
 
 const summaries = {
   compare: 'the same random operations on both engines',
@@ -46,6 +47,7 @@ export const compareEnginesCommand: Command = engineCommand({
     const timeMs = timeLimit(options)
     const areModules = typeof engine.spec === 'object' && typeof other === 'object'
     const findings: SavedFinding[] = []
+    let isIncomplete = false
     for (const kind of areModules ? (['compare', 'upgrade'] as const) : (['compare'] as const)) {
       const result = await world.runEngine({
         engine: engine.spec,
@@ -57,6 +59,7 @@ export const compareEnginesCommand: Command = engineCommand({
           if (event.kind === 'progress') world.output.progress(`${summaries[kind]}: ${english(event.doing)}`)
         },
       })
+      isIncomplete ||= isIncompleteRun(result)
       const saved: SavedFinding[] = []
       for (const finding of result.findings) {
         const again = finding.seed === undefined ? '' : ` --seed ${String(finding.seed)}`
@@ -76,7 +79,7 @@ export const compareEnginesCommand: Command = engineCommand({
       )
     }
     const [first] = findings
-    if (first === undefined) return exitStatus.ok
+    if (first === undefined) return isIncomplete ? exitStatus.incomplete : exitStatus.ok
     if (!options.flag('json')) await world.output.write(`Repeat it:\n${first.repeat}\n`)
     return exitStatus.failed
   },

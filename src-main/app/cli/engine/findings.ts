@@ -15,6 +15,7 @@ import { linkToPage } from '../output/link-to-page'
 import { shortenedLine } from '../user-code/own-code'
 import { outputHeading, outputLines } from './printed-output'
 import { english, text } from '../../../words/app/text'
+import { runVerdict } from '../../../tools/workbench/common/run-verdict'
 
 /** Findings are saved to this folder in the working directory. */
 export const ENGINE_FAILURES = 'engine-failures'
@@ -87,27 +88,21 @@ export async function linkToFinding(run: string, finding: Finding): Promise<stri
   return packed === undefined ? undefined : linkToPage(OPERATIONS_ADDRESS + packed)
 }
 
+const verdictWords = { failed: 'FAILED', incomplete: 'incomplete', inapplicable: 'n/a', passed: 'passed' } as const
+
 /** @param summary what the run tries */
 export function resultText(
   name: string,
   summary: string,
-  {
-    findings,
-    checks,
-    notes,
-    skipped,
-    tookMs,
-    endedEarly,
-    leftOut = [],
-  }: Omit<RunResult, 'findings'> & { readonly findings: readonly SavedFinding[] },
+  result: Omit<RunResult, 'findings'> & { readonly findings: readonly SavedFinding[] },
 ): string {
-  const verdict = findings.length > 0 ? 'FAILED' : endedEarly === true || leftOut.length > 0 ? 'partial' : 'passed'
-  const status = skipped === undefined ? verdict : 'skipped'
+  const { findings, checks, notes, gaps = [], skipped, tookMs } = result
+  const status = verdictWords[runVerdict(result)]
   const seconds = `${(tookMs / 1000).toFixed(1)} s`
   const words = (skipped && english(skipped)) ?? `${summary}: ${counted(checks, 'check')} in ${seconds}`
   const repeated = findings.find(({ sameAs }) => sameAs !== undefined)
-  const more = [...notes.map(english), ...(repeated === undefined ? [] : [sameAsText(repeated)])]
-  const lines = [`${status.padEnd(8)} ${name.padEnd(13)} ${words}`, ...more.map((note) => `${' '.repeat(23)}${note}`)]
+  const more = [...[...gaps, ...notes].map(english), ...(repeated === undefined ? [] : [sameAsText(repeated)])]
+  const lines = [`${status.padEnd(10)} ${name.padEnd(13)} ${words}`, ...more.map((note) => `${' '.repeat(25)}${note}`)]
   return `${lines.join('\n')}\n${findingsText(findings.filter(({ sameAs }) => sameAs === undefined))}`
 }
 

@@ -6,6 +6,7 @@ import { english } from '../../../words/app/text'
 import type { Baseline } from '../user-code/baseline'
 import { goneFromBaseline, isInBaseline } from '../user-code/baseline'
 import type { SavedFinding } from './findings'
+import { isWholeRun } from '../../../tools/workbench/common/run-verdict'
 
 /** A run beside the baseline. Without one, all findings are new. */
 export interface ComparedRun {
@@ -40,9 +41,9 @@ export function compareEngineRun(
   run: RunName,
   result: TestResult<SavedFinding>,
 ): ComparedRun {
-  const { findings, skipped, endedEarly, notes, leftOut = [] } = result
-  // Of `conformance`, a note says that rules were left out.
-  const isWhole = skipped === undefined && endedEarly !== true && (run !== 'conformance' || notes.length === 0)
+  const { findings, leftOut = [] } = result
+  // The baseline is compared without the kinds of operations that were left out.
+  const isWhole = isWholeRun({ ...result, leftOut: [] })
   const signatures = findings.map((finding) => signatureOfFinding(run, finding))
   // A new finding must not point to a run that is shown as passed.
   const fresh = findings

@@ -22,7 +22,8 @@ import type { Command, CommandWorld } from '../command'
 import { exitStatus, jsonLine, reportInterruption } from '../command'
 import { engineTextFrom, execOption, refuseUnusedSettings } from '../cluster/engine-option'
 import type { JunitCase } from '../user-code/junit'
-import { junitOption } from '../user-code/junit'
+import { incompleteOutcome, junitOption } from '../user-code/junit'
+import type { ParsedOptions } from '../options'
 import { listItems, refused } from '../options'
 import { programCommand, testAtEachChange } from '../user-code/own-code'
 import type { TestReport } from '../user-code/test-summary'
@@ -36,6 +37,7 @@ import { ENGINE_FAILURES, findingText, linkToFinding, resultText, saveFinding } 
 import type { ComparedRun } from './known-findings'
 import { compareEngineRun, comparedRunJson, isKnownFinding } from './known-findings'
 import { english } from '../../../words/app/text'
+import { runVerdict } from '../../../tools/workbench/common/run-verdict'
 
 const summaries: Readonly<Record<RunName, string>> = {
   conformance: 'the rules of each method',
@@ -59,6 +61,12 @@ export const testCommand: Command = engineCommand({
     execOption,
     { name: 'watch', help: 'test again whenever code in the folder of the engine changes, failed tests first' },
     { name: 'only', placeholder: 'RUN,...', choices: runNames, help: `only some of: ${runNames.join(', ')}` },
+    {
+      name: 'skip',
+      placeholder: 'RUN,...',
+      choices: runNames,
+      help: 'leave out these runs, such as those that are incomplete on this machine',
+    },
     { name: 'seed', placeholder: 'N', help: 'only the random operations with this number' },
     timeOption,
     {
@@ -76,10 +84,7 @@ export const testCommand: Command = engineCommand({
   ],
   async run(options, world) {
     const text = engineTextFrom(options)
-    const listed = options.text('only')
-    const only = listed === undefined ? undefined : listItems(listed)
-    const unknown = only?.find((name) => !runNames.some((run) => run === name))
-    if (unknown !== undefined) throw refused(`There is no run "${unknown}"`, `Use some of: ${runNames.join(', ')}`)
+    const runs = chosenRuns(options)
     const engine = namedEngine(text, options)
     refuseUnusedSettings(options, [engine.spec])
     const seed = options.wholeNumber('seed', 0, Number.MAX_SAFE_INTEGER)
@@ -89,13 +94,13 @@ export const testCommand: Command = engineCommand({
     }
     const fileSystem = options.choice('file-system', fileSystems)
     const selection =
-      (only === undefined ? '' : ` --only ${quoted(only.join(','))}`) +
+      (runs.length === runNames.length ? '' : ` --only ${quoted(runs.join(','))}`) +
       (fileSystem === 'strict' ? ' --file-system strict' : '')
     const tests = new PrintedTests(world, {
       keepsGoing: keepsGoing(options),
       baseline: await readBaseline(world, options, 'engine', engine.words + selection),
       engine,
-      runs: runNames.filter((run) => only?.includes(run) !== false),
+      runs,
       seed,
       timeMs,
       fileSystem,
@@ -109,12 +114,25 @@ export const testCommand: Command = engineCommand({
       sharedWords,
     }
     const test = (signal?: AbortSignal) => writeTestReports(world, options, report, tests.run(signal))
-    if (!options.flag('watch')) return (await test()) ? exitStatus.ok : exitStatus.failed
+    if (!options.flag('watch')) return test()
     if (typeof engine.spec === 'string') throw refused(`--watch needs an engine of your own, not ${engine.spec}`)
     await testAtEachChange(world, { files: codeFilesOf(engine.spec), json: options.flag('json') }, test)
     return exitStatus.ok
   },
 })
+
+function chosenRuns(options: ParsedOptions): readonly RunName[] {
+  const [only, skip] = ['only', 'skip'].map((option) => {
+    const listed = options.text(option)
+    const names = listed === undefined ? undefined : listItems(listed)
+    const unknown = names?.find((name) => !runNames.some((run) => run === name))
+    if (unknown !== undefined) throw refused(`There is no run "${unknown}"`, `Use some of: ${runNames.join(', ')}`)
+    return names
+  })
+  const runs = runNames.filter((run) => only?.includes(run) !== false && skip?.includes(run) !== true)
+  if (runs.length === 0) throw refused('No run is left to test', 'Change --only or --skip')
+  return runs
+}
 
 interface TestOptions {
   readonly engine: NamedEngine
@@ -172,13 +190,13 @@ class PrintedTests {
       leftOut,
     })
     if (!json) await this.#world.output.write([...notes, this.#conclusion(results)].join('\n'))
+    const incomplete = incompleteRuns(results)
+    const excluded = runNames.filter((run) => !this.#options.runs.includes(run))
     return {
       cases: [...results].map(([run, result]) => ({
         name: run,
         tookMs: result.tookMs,
-        outcome:
-          outcomeOf(run, result) ??
-          knownOutcome(this.#compared.get(run)?.known.length ?? 0, result.endedEarly === true, result.leftOut),
+        outcome: outcomeOf(run, result, this.#compared.get(run)?.known.length ?? 0, incomplete.includes(run)),
       })),
       defects: await Promise.all(
         shown.map(async ({ run, finding }) => ({
@@ -189,9 +207,9 @@ class PrintedTests {
           link: await linkToFinding(run, finding),
         })),
       ),
-      notes,
+      notes: [...notes, ...(excluded.length === 0 ? [] : [`Excluded runs: ${excluded.join(', ')}.`])],
       hasBaseline: baseline !== undefined,
-      isPartial: endedEarly.length + leftOut.length + skippedRuns(results).length > 0,
+      isIncomplete: incomplete.length > 0,
     }
   }
 
@@ -226,7 +244,7 @@ class PrintedTests {
         output.progress(`${event.run}: ${english(event.progress.doing)}`)
         return
       case 'fixed':
-        if (!json) await output.write(`fixed    ${event.finding.file}\n`)
+        if (!json) await output.write(`fixed      ${event.finding.file}\n`)
         return
       case 'shortened':
         await output.write(`${event.run} also fails with fewer operations:\n${findingText(event.finding)}\n`)
@@ -267,38 +285,60 @@ class PrintedTests {
       const debug = canWait ? `${DEBUG_HINT}\n` : ''
       return `${isLong ? `To shorten it further, without a time limit:\n${shrink}\n` : ''}${debug}${words}\n${clearest.repeat}\n`
     }
-    if (this.#options.baseline !== undefined) return `${noDefectText(results, 'new defect')}.\n`
+    const defect = this.#options.baseline === undefined ? 'defect' : 'new defect'
+    if (incompleteRuns(results).length > 0) return incompleteText(results, defect)
+    if (this.#options.baseline !== undefined) return 'No new defect was found.\n'
     const { words } = this.#options.engine
     const next = programCommand(this.#world, `cluster --ephemeral --engine ${words}`)
     const checks = [...results.values()].reduce((sum, result) => sum + result.checks, 0)
     const tried = results.get('volume')?.notes.map(english) ?? []
     const isMissing = (run: RunName) => results.get(run)?.skipped !== undefined || !results.has(run)
-    const rests = runNames.filter((run) => results.get(run)?.endedEarly === true).map((run) => `the rest of ${run}`)
-    const missing = [...runNames.filter(isMissing), ...rests, 'more data', 'hours of use'].join(', ')
+    const missing = [...runNames.filter(isMissing), 'more data', 'hours of use'].join(', ')
     return [
-      [`${noDefectText(results, 'defect')} in ${counted(checks, 'check')}.`, ...tried].join(' '),
+      [`No defect was found in ${counted(checks, 'check')}.`, ...tried].join(' '),
       `Not tried: ${missing}. A longer --time tries more.`,
       `Run a cluster on this engine:\n${next}\n`,
     ].join('\n')
   }
 }
 
-const skippedRuns = (results: ReadonlyMap<RunName, RunResult>): readonly RunName[] =>
-  [...results].flatMap(([run, { skipped }]) => (skipped === undefined ? [] : run))
-
-/** Begins with the skipped runs, so that a partial test does not read as a pass. The caller ends the sentence. */
-function noDefectText(results: ReadonlyMap<RunName, RunResult>, defect: string): string {
-  const skipped = skippedRuns(results)
-  if (skipped.length === 0) return `No ${defect} was found`
-  const howMany = `${String(skipped.length)} of ${counted(results.size, 'run')}`
-  const risk = skipped.includes('power-loss') ? ' The engine may still lose data in a power loss.' : ''
-  return `The test is partial: it skipped ${howMany} (${skipped.join(', ')}).${risk}\nIt found no ${defect}`
+/** If no run applies, nothing was tested, so all of them count. */
+function incompleteRuns(results: ReadonlyMap<RunName, RunResult>): readonly RunName[] {
+  const isEmpty = [...results.values()].every((result) => runVerdict(result) === 'inapplicable')
+  return [...results].flatMap(([run, result]) => (isEmpty || runVerdict(result) === 'incomplete' ? run : []))
 }
 
-function outcomeOf(run: RunName, result: TestResult<SavedFinding>): JunitCase['outcome'] {
-  const [first] = result.findings
+function incompleteText(results: ReadonlyMap<RunName, RunResult>, defect: string): string {
+  const runs = incompleteRuns(results)
+  const howMany = `${String(runs.length)} of ${counted(results.size, 'run')}`
+  const risk = runs.includes('power-loss') ? ' The engine may still lose data in a power loss.' : ''
+  const skip = runNames.filter((run) => runs.includes(run) || !results.has(run)).join(',')
+  const others = `The other runs found no ${defect}. To test only those, use --skip ${quoted(skip)}\n`
+  const hasOthers = [...results.values()].some((result) => runVerdict(result) === 'passed')
+  return `The test is incomplete: ${howMany} could not test everything (${runs.join(', ')}).${risk}\n${hasOthers ? others : ''}`
+}
+
+/** @param known the number of its defects that are in the baseline */
+function outcomeOf(
+  run: RunName,
+  result: TestResult<SavedFinding>,
+  known: number,
+  isIncomplete: boolean,
+): JunitCase['outcome'] {
+  const {
+    findings: [first],
+    skipped,
+    gaps = [],
+    notes,
+    endedEarly = false,
+    leftOut,
+  } = result
   if (first === undefined) {
-    return result.skipped === undefined ? undefined : { kind: 'skipped', message: english(result.skipped) }
+    const reasons = (skipped === undefined ? gaps : [skipped]).map(english).join(' ')
+    // With the baseline, the user has accepted what its defects hide.
+    if (known > 0 && reasons === '') return knownOutcome(known, endedEarly, leftOut)
+    if (isIncomplete) return incompleteOutcome(reasons || notes.map(english).join(' ') || 'nothing was checked')
+    return skipped === undefined ? undefined : { kind: 'skipped', message: `Does not apply: ${reasons}` }
   }
   return {
     kind: 'failure',

@@ -24,6 +24,7 @@ import { raftRecordingText, raftVerdictTitle } from '../raft/recording-text'
 import { runLink } from './answer-text'
 import type { AssistantSettings } from './assistant-tool'
 import { assistantTool, withTimeLimit } from './assistant-tool'
+import { runVerdict } from '../../../tools/workbench/common/run-verdict'
 
 /** A fraction of the time limit. Starting the processes and shortening need the rest. */
 const SEARCH_SHARE = 0.4
@@ -85,8 +86,9 @@ export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: Assi
       const statuses = runs.map((run) => `${run}: ${runStatus(results.get(run))}`)
       if (ignored.length > 0) statuses.push(ignoredText(ignored))
       if (clearest === undefined) {
-        const hasSkipped = [...results.values()].some(({ skipped }) => skipped !== undefined)
-        const ended = hasSkipped ? 'The test is partial, because runs were skipped. In the others, no' : 'No'
+        const verdicts = [...results.values()].map(runVerdict)
+        const isIncomplete = verdicts.includes('incomplete') || !verdicts.includes('passed')
+        const ended = isIncomplete ? 'The test is incomplete. In what could be tested, no' : 'No'
         const verdict = results.size < runs.length ? 'Time ran out. So far, no' : ended
         return {
           lines: [`${verdict} defect was found.`, ...statuses],
@@ -114,10 +116,11 @@ function runStatus(result: TestResult<Finding> | undefined): string {
   if (result === undefined) return 'not finished'
   const [first] = result.findings
   if (first !== undefined) return `FAILED, ${english(first.title)}`
-  const verdict = result.endedEarly === true ? 'partial, after' : 'passed'
-  return result.skipped === undefined
-    ? [`${verdict} ${counted(result.checks, 'check')}.`, ...result.notes.map(english)].join(' ')
-    : `skipped, ${english(result.skipped)}`
+  const { skipped, checks, gaps = [], notes } = result
+  const verdict = runVerdict(result)
+  if (skipped !== undefined) return `${verdict}, ${english(skipped)}`
+  const words = verdict === 'passed' ? verdict : `${verdict}, after`
+  return [`${words} ${counted(checks, 'check')}.`, ...[...gaps, ...notes].map(english)].join(' ')
 }
 
 /** The tool that runs `raft test`, without saving files. */
@@ -165,7 +168,7 @@ export const raftTool = (raft: NamedRaft, { website }: AssistantSettings) =>
       if (recording === undefined) {
         return {
           lines: [
-            `Passed: no rule was broken in ${counted(result.runs, 'run')}.`,
+            `${result.runs === 0 || unchecked?.size ? 'Incomplete' : 'Passed'}: no rule was broken in ${counted(result.runs, 'run')}.`,
             ...[...(unchecked ?? [])].map(
               ([check, fields]) => `Not checked: ${check}; "show" lacks ${fields.join(', ')}.`,
             ),

@@ -15,6 +15,7 @@ import { baselineLines, goneFromBaseline, isInBaseline, knownOutcome } from '../
 import type { CommandWorld } from '../command'
 import { jsonLine, reportInterruption } from '../command'
 import type { JunitCase } from '../user-code/junit'
+import { incompleteOutcome } from '../user-code/junit'
 import { programCommand } from '../user-code/own-code'
 import type { ReportedDefect, TestReport } from '../user-code/test-summary'
 import type { RaftDefect } from './all-raft-defects'
@@ -38,14 +39,15 @@ export interface RaftTestOptions {
 /** Shows which fields `show` has. */
 const HEALTHY_RUN = formatRaftRun({ nodes: 3, seed: 1, steps: [], isRepaired: true })
 
-/** The checks that need more fields in `show`, with these fields. */
+/** Returns the checks that need more fields in `show` and are not ignored, with these fields. */
 export async function uncheckedRaftRules(
   run: RunRaftJob,
   rules: RaftJob['rules'],
   signal: AbortSignal,
 ): Promise<ReadonlyMap<RaftCheck, readonly string[]>> {
   const { recording } = await run({ kind: 'replay', run: HEALTHY_RUN, rules }, { signal })
-  return recording === undefined ? new Map() : impossibleRaftChecks(recording)
+  const impossible = recording === undefined ? [] : [...impossibleRaftChecks(recording)]
+  return new Map(impossible.filter(([check]) => rules?.ignoredChecks?.includes(check) !== true))
 }
 
 /** A saved run that does not fail. */
@@ -92,7 +94,11 @@ export class PrintedRaftTest {
     const fresh: DescribedDefect[] = []
     for (const defect of all) if (!known.includes(defect)) fresh.push(await this.#described(defect))
     const signatures = all.map(({ signature }) => signature)
-    const gone = endedEarly ? [] : goneFromBaseline(baseline, '', signatures, search.rules?.ignoredChecks ?? [])
+    const notChecked = [...(outcome.impossible?.keys() ?? [])]
+    const isIncomplete = isIncompleteSearch(outcome)
+    const gone = endedEarly
+      ? []
+      : goneFromBaseline(baseline, '', signatures, [...(search.rules?.ignoredChecks ?? []), ...notChecked])
     const notes = baselineLines(baseline, {
       fresh: fresh.length,
       known: known.length,
@@ -102,7 +108,8 @@ export class PrintedRaftTest {
     })
     const parts = fresh.length === 0 ? [this.#passedText(outcome)] : fresh.map(({ details }) => details)
     await this.#write(outcome, [...parts, ...notes.map((note) => `${note}\n`)].join(''), {
-      notChecked: [...(outcome.impossible?.keys() ?? [])],
+      verdict: fresh.length > 0 ? 'failed' : isIncomplete ? 'incomplete' : 'passed',
+      notChecked,
       finding: fresh[0]?.json ?? null,
       ...(keepsGoing && { findings: fresh.map(({ json }) => json), known: known.map(knownJson), gone, endedEarly }),
     })
@@ -112,11 +119,11 @@ export class PrintedRaftTest {
       if (own[0] !== undefined)
         return { kind: 'failure', message: own[0].title, details: own.map(({ details }) => details).join('\n') }
       if (all.length > 0 && !keepsGoing) return { kind: 'skipped', message: 'The test ends at the first broken rule.' }
-      if (lacks !== undefined) return { kind: 'skipped', message: `"show" lacks ${lacks}` }
+      if (lacks !== undefined) return incompleteOutcome(`"show" lacks ${lacks}`)
+      if (outcome.result.runs === 0) return incompleteOutcome('the time was over before the first run')
       return knownOutcome(known.filter(({ recording }) => recording.violation?.check === check).length, endedEarly)
     })
-    const isPartial = endedEarly || (outcome.impossible?.size ?? 0) > 0
-    return { cases, defects: fresh, notes, hasBaseline: baseline !== undefined, isPartial }
+    return { cases, defects: fresh, notes, hasBaseline: baseline !== undefined, isIncomplete }
   }
 
   async #test(run: RunRaftJob, signal: AbortSignal): Promise<Outcome> {
@@ -184,10 +191,13 @@ export class PrintedRaftTest {
     const ignored = this.#options.search.rules?.ignoredChecks ?? []
     const fields = [...new Set([...impossible.values()].flat())].join(', ')
     const lines = [
-      `${outcome.defects.endedEarly ? 'partial' : 'passed '} ${outcome.defects.all.length === 0 ? 'No rule was broken' : 'No new defect was found'} in ${counted(result.runs, 'run')} with ${counted(result.inputs, 'input')}, in ${seconds(result.tookMs)}.`,
+      `${isIncompleteSearch(outcome) ? 'incomplete' : 'passed '} ${outcome.defects.all.length === 0 ? 'No rule was broken' : 'No new defect was found'} in ${counted(result.runs, 'run')} with ${counted(result.inputs, 'input')}, in ${seconds(result.tookMs)}.`,
       ...(impossible.size === 0
         ? []
-        : [`Not checked, because "show" lacks ${fields}: ${[...impossible.keys()].join(', ')}.`]),
+        : [
+            `Not checked, because "show" lacks ${fields}: ${[...impossible.keys()].join(', ')}.`,
+            `Add these fields, or leave out the checks with${ignoreWords([...impossible.keys()])}`,
+          ]),
       ...(ignored.length === 0 ? [] : [`Ignored: ${ignored.join(', ')}.`]),
       'Rare mistakes need more runs: a longer --time tries more.\n',
     ]
@@ -260,6 +270,9 @@ export class PrintedRaftTest {
     ]
   }
 }
+
+const isIncompleteSearch = ({ defects, impossible, result }: Outcome): boolean =>
+  defects.endedEarly || (impossible?.size ?? 0) > 0 || result.runs === 0
 
 const knownJson = ({ recording, signature }: RaftDefect) => ({
   title: raftVerdictTitle(recording),

@@ -68,6 +68,7 @@ export const replayRaftCommand: Command = ownCodeCommand('Raft', {
         `${verdict} ${counted(steps, 'step')}.\n${ignored}${notPossible}\n${raftRecordingText(recording, codeAt)}${next}`,
       )
     }
-    return violation === undefined ? exitStatus.ok : exitStatus.failed
+    if (violation !== undefined) return exitStatus.failed
+    return isUnfitRun(recording) ? exitStatus.incomplete : exitStatus.ok
   },
 })

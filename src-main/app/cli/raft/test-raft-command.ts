@@ -69,7 +69,7 @@ export const testRaftCommand: Command = ownCodeCommand('Raft', {
       sharedWords,
     }
     const test = (signal: AbortSignal) => writeTestReports(world, options, report, tests.run(signal))
-    if (!options.flag('watch')) return (await test(world.signal)) ? exitStatus.ok : exitStatus.failed
+    if (!options.flag('watch')) return test(world.signal)
     await testAtEachChange(world, { files: raft.files, json }, test)
     return exitStatus.ok
   },

@@ -12,11 +12,17 @@ export const junitOption: Option = {
 export interface JunitCase {
   readonly name: string
   readonly tookMs?: number | undefined
-  /** Undefined if it has passed. */
+  /** Undefined if it has passed. An `error` means that it could not be tested, and `skipped` that it need not be. */
   readonly outcome?:
     | { readonly kind: 'failure' | 'error' | 'skipped'; readonly message: string; readonly details?: string }
     | undefined
 }
+
+/** Returns the outcome of a case that could not test its subject. CI would show a skipped one as green. */
+export const incompleteOutcome = (reason: string): JunitCase['outcome'] => ({
+  kind: 'error',
+  message: `Incomplete: ${reason}`,
+})
 
 /** One test suite, in the form that Jenkins, GitLab and the actions of GitHub read. */
 export function junitXml(suite: string, cases: readonly JunitCase[]): string {
@@ -47,14 +53,12 @@ export function junitXml(suite: string, cases: readonly JunitCase[]): string {
 /**
  * Writes the cases of a test to the file of `--junit`, if there is one. Also if the code does not load: CI would show the
  * result of an earlier test.
- *
- * @returns whether no case has failed
  */
 export async function reportAsJunit(
   world: Pick<CommandWorld, 'replaceFile'>,
   { file, suite }: { readonly file: string | undefined; readonly suite: string },
   test: Promise<readonly JunitCase[]>,
-): Promise<boolean> {
+): Promise<void> {
   const write = async (cases: readonly JunitCase[]) => {
     if (file !== undefined) await world.replaceFile(file, Buffer.from(junitXml(suite, cases)))
   }
@@ -64,7 +68,6 @@ export async function reportAsJunit(
     throw thrown
   })
   await write(cases)
-  return cases.every(({ outcome }) => outcome?.kind !== 'failure')
 }
 
 const seconds = (ms: number): string => (ms / 1000).toFixed(3)

@@ -32,7 +32,7 @@ function withoutWorkflowCommands(output: Output, json: boolean): Output {
 /** Adds the exit status of commands that run a user's code. @param subject such as `engine` */
 export const ownCodeCommand = (subject: string, command: Command): Command => ({
   ...command,
-  exitStatusHelp: `0 no defect, 1 defect found, 2 wrong usage, 3 the ${subject} does not load, 130 interrupted.`,
+  exitStatusHelp: `0 no defect, 1 defect found, 2 wrong usage, 3 the ${subject} does not load, 6 the test is incomplete, 130 interrupted.`,
   endsWithOutput: (options) => options.flag('watch'),
   async run(options, world) {
     const output = withoutWorkflowCommands(world.output, options.flag('json'))

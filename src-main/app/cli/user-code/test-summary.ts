@@ -3,6 +3,7 @@ import { counted } from '../../../base/strings/counted'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { quoted } from '../../../base/strings/shell-words'
 import type { CommandWorld } from '../command'
+import { exitStatus } from '../command'
 import type { JunitCase } from './junit'
 import { junitOption, reportAsJunit } from './junit'
 import type { Option, ParsedOptions } from '../options'
@@ -35,7 +36,7 @@ export interface TestReport {
   readonly notes: readonly string[]
   readonly hasBaseline: boolean
   /** Whether a run or check could not be done, ended early, or left out operations. */
-  readonly isPartial: boolean
+  readonly isIncomplete: boolean
 }
 
 /** The engine or Raft that a report is about. */
@@ -60,14 +61,14 @@ const LONGEST_LINK = 16_000
 /**
  * Writes the files of `--junit` and `--summary`, also if the code does not load.
  *
- * @returns whether the test has passed
+ * @returns the exit status of the test
  */
 export async function writeTestReports(
   world: CommandWorld,
   options: ParsedOptions,
   subject: TestSubject,
   running: Promise<TestReport>,
-): Promise<boolean> {
+): Promise<number> {
   const { suite, folder } = subject
   const test = running.then((report) => sharedReport(report, subject))
   const file = options.text(summaryOption.name)
@@ -76,7 +77,7 @@ export async function writeTestReports(
   }
   const junit = { file: options.text(junitOption.name), suite }
   const cases = test.then((report) => report.cases)
-  const hasPassed = await reportAsJunit(world, junit, cases).catch(async (thrown: unknown) => {
+  await reportAsJunit(world, junit, cases).catch(async (thrown: unknown) => {
     const reason = codeBlock(shortenedLine(SandboxError.from(thrown).message, LONGEST_DETAILS))
     if (doesNotLoad(thrown)) await append(`\n## ❌ ${plain(suite)} does not load\n\n${reason}\n`)
     throw thrown
@@ -88,7 +89,8 @@ export async function writeTestReports(
     const page = [`# ${plain(suite)}`, `The commands expect this folder as ${folder}/ in your project.`, ...all]
     await world.replaceFile(`${folder}/README.md`, Buffer.from(`${page.join('\n\n')}\n`))
   }
-  return hasPassed
+  const has = (kind: string) => report.cases.some(({ outcome }) => outcome?.kind === kind)
+  return has('failure') ? exitStatus.failed : has('error') ? exitStatus.incomplete : exitStatus.ok
 }
 
 function sharedReport(report: TestReport, { words, sharedWords }: TestSubject): TestReport {
@@ -105,16 +107,18 @@ function sharedReport(report: TestReport, { words, sharedWords }: TestSubject): 
   }
 }
 
-function verdictOf(suite: string, { defects, hasBaseline, isPartial }: TestReport): string {
+function verdictOf(suite: string, { defects, hasBaseline, isIncomplete }: TestReport): string {
   if (defects.length > 0) return `❌ ${suite}: ${counted(defects.length, hasBaseline ? 'new defect' : 'defect')}`
-  if (isPartial) return `⚠️ ${suite}: no ${hasBaseline ? 'new ' : ''}defect, but the test is partial`
+  if (isIncomplete) return `⚠️ ${suite}: no ${hasBaseline ? 'new ' : ''}defect, but the test is incomplete`
   return `✅ ${suite}: ${hasBaseline ? 'no new defect' : 'passed'}`
 }
+
+const outcomeWords = { skipped: 'skipped', error: '**incomplete**', failure: '**failed**' } as const
 
 function summaryMarkdown(world: World, suite: string, report: TestReport): string {
   const { cases, defects, notes } = report
   const rows = cases.slice(-MOST_CASES).map(({ name, outcome }) => {
-    const result = outcome === undefined ? 'passed' : outcome.kind === 'skipped' ? 'skipped' : '**failed**'
+    const result = outcome === undefined ? 'passed' : outcomeWords[outcome.kind]
     return `| ${plain(name)} | ${result} | ${plain(outcome?.message ?? '')} |`
   })
   const others = defects.length - MOST_SHOWN

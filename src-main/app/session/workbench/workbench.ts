@@ -26,6 +26,7 @@ import { OperationsFile } from './operations-file'
 import type { EngineCode } from './engine-source'
 import { findSource } from './engine-source'
 import type { EngineChoice, RunView, ShownStep, SpeedChoice, WorkbenchView } from './workbench-view'
+import { isWholeRun } from '../../../tools/workbench/common/run-verdict'
 
 const EXAMPLE = 'example'
 
@@ -354,7 +355,9 @@ export class Workbench {
         const { location } = this.view.engine ?? {}
         // Bugs that only the strict file system shows would look fixed on ext4.
         // So would those that a run has not reached.
-        const isCompared = location !== undefined && this.#fileSystem === 'ext4' && event.result.endedEarly !== true
+        const hasEvidence =
+          event.result.findings.length > 0 ? event.result.endedEarly !== true : isWholeRun(event.result)
+        const isCompared = location !== undefined && this.#fileSystem === 'ext4' && hasEvidence
         // Without it, only the comparison with the next time is missing.
         if (isCompared) this.#parts.history.add(location, event.run, event.result.findings).catch(() => undefined)
         this.#changeRun(event.run, { state: 'ended', progress: undefined, result: event.result, isOutdated: false })

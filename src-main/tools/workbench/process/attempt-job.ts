@@ -31,7 +31,7 @@ export interface AttemptOptions {
   readonly signal: AbortSignal
 }
 
-export interface JobAttempt {
+export interface JobAttempt extends Pick<RunResult, 'isInapplicable' | 'gaps'> {
   readonly observed: TestedEngineView | undefined
   readonly findings: readonly Finding[]
   readonly checks: number
@@ -76,6 +76,7 @@ export async function attemptJob(
   const findings: Finding[] = []
   const heldLogs: OutputLog[] = []
   const notes: TextValue[] = []
+  const gaps: TextValue[] = []
   let excuse: CrashExcuse | undefined
   let settings: ChosenSettings | undefined
   let observed: TestedEngineView | undefined
@@ -116,6 +117,7 @@ export async function attemptJob(
         // A thorough search reports the same attempt again at its end.
         failedLog = finding.shortened === undefined ? undefined : failedLog
       }
+      if (event.kind === 'gap') gaps.push(event.gap)
       if (event.kind === 'note') notes.push(event.note)
       if (event.kind === 'progress') {
         lastOperation = event.doing
@@ -141,6 +143,7 @@ export async function attemptJob(
       findings,
       checks: excuse.checks,
       notes,
+      gaps,
       skipped: undefined,
       endedEarly: true,
       end: undefined,
@@ -156,6 +159,8 @@ export async function attemptJob(
     checks: last?.kind === 'ended' ? last.checks : 0,
     notes: last?.kind === 'ended' ? [...(last.notes ?? []), ...notes] : notes,
     skipped: last?.kind === 'skipped' ? last.reason : undefined,
+    isInapplicable: last?.kind === 'skipped' ? last.isInapplicable : undefined,
+    gaps,
     end,
     lastOperation,
     calls,
@@ -195,9 +200,17 @@ export async function resultOf(
     // A crash may not happen again, and still counts. But an engine can seem silent because the disk is busy.
     if (repeated.end !== undefined || attempt.end.status === undefined) shown = repeated
   }
-  const { findings, checks, notes, skipped, end, lastOperation, output, allOutput } = shown
+  const { findings, checks, notes, skipped, isInapplicable, gaps, end, lastOperation, output, allOutput } = shown
   if (end === undefined)
-    return { findings, checks, notes, skipped, ...(shown.endedEarly === true && { endedEarly: true }) }
+    return {
+      findings,
+      checks,
+      notes,
+      skipped,
+      isInapplicable,
+      gaps,
+      ...(shown.endedEarly === true && { endedEarly: true }),
+    }
   const crash: Finding = {
     title: endText(end, lastOperation),
     steps: stepsToCrash(shown),

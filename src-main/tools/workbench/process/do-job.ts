@@ -253,6 +253,10 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
       if (!noted.has(note.id)) post({ kind: 'note', note })
       noted.add(note.id)
     },
+    reportGap: (gap) => {
+      if (!noted.has(english(gap))) post({ kind: 'gap', gap })
+      noted.add(english(gap))
+    },
     post,
     usage,
     pause,
@@ -263,5 +267,9 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     report({ title: thrown.words, steps: [{ operation: currentWords() }] })
     return { checks: 0 }
   })
-  post('skipped' in outcome ? { kind: 'skipped', reason: outcome.skipped } : { kind: 'ended', ...outcome })
+  post(
+    'skipped' in outcome
+      ? { kind: 'skipped', reason: outcome.skipped, isInapplicable: outcome.isInapplicable }
+      : { kind: 'ended', ...outcome },
+  )
 }

@@ -9,6 +9,7 @@ import { firstDifference, formatOutcome } from '../operations/outcome'
 import type { Failure } from '../run-events'
 import { emptyPlace } from './differential'
 import type { WorkbenchRun, RunContext, TestedEngine } from './run'
+import { skipUnlessPersistent } from './run'
 import { search } from './search'
 import { english } from '../../../words/tools/text'
 
@@ -50,8 +51,10 @@ export const upgradeFrom =
   async (context) => {
     const { engine } = context
     if (engine.name !== older.name) {
-      return { skipped: `${engine.name} and ${older.name} are not versions of the same engine` }
+      return { skipped: `${engine.name} and ${older.name} are not versions of the same engine`, isInapplicable: true }
     }
+    const skipped = skipUnlessPersistent(older)
+    if (skipped !== undefined) return skipped
     return search(context, {
       name: 'an upgrade',
       draw: (random) => draw(random, engine, older),

@@ -15,7 +15,6 @@ import { findLostWrite, findRace, scanOf } from '../operations/parallel-history'
 import type { Call, Race } from '../operations/parallel-history'
 import type { Failure } from '../run-events'
 import { emptyPlace } from './differential'
-import { NOT_PERSISTENT } from './run'
 import type { WorkbenchRun, RunContext } from './run'
 import { unlessEmpty } from './faults/power-loss-moment'
 import { search } from './search'
@@ -47,7 +46,6 @@ const SYNC_STALL_PROBABILITY = 0.15
 
 /** Runs operations at the same time; if the engine uses `disk`, on one with random delays and power losses. */
 export const concurrency: WorkbenchRun = async (context) => {
-  if (!context.engine.supports.persistent) return { skipped: NOT_PERSISTENT }
   const inAll = OPERATIONS_IN_ALL * (context.operations === undefined ? 1 : PATIENCE)
   return search(context, {
     name: 'concurrency',
@@ -95,7 +93,7 @@ class ParallelTest {
 
   async run(): Promise<Failure | undefined> {
     const { engine, env, fileSystem } = this.#context
-    if (!engine.usesDisk) return this.#runOnMachine()
+    if (!engine.usesDisk || !engine.supports.persistent) return this.#runOnMachine()
     const clock = new SimulatedClock()
     const delay = () => ({ kind: 'uniform', minMs: 0, maxMs: this.#random.pick(mostDelays) }) as const
     const latency = { read: delay(), write: delay(), name: delay(), sync: delay() }
@@ -166,8 +164,10 @@ class ParallelTest {
       for (const family of ['default', ...this.#list.columnFamilies]) await this.#call(session, scanOf(family))
     }
     await readAll()
-    await session.run({ kind: 'reopen' })
-    await readAll()
+    if (this.#context.engine.supports.persistent) {
+      await session.run({ kind: 'reopen' })
+      await readAll()
+    }
     await session.close({ flush: false })
   }
 

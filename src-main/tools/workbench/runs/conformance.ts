@@ -25,6 +25,7 @@ export const conformance: WorkbenchRun = async ({
   beginAttempt,
   progress,
   report,
+  reportGap,
 }) => {
   const newLog = () => new RuleLog((operation) => calling?.(operation))
   let log = newLog()
@@ -51,7 +52,8 @@ export const conformance: WorkbenchRun = async ({
   let checks = 0
   for (const [index, { title, rule: name, run }] of tests.entries()) {
     if (env.clock.monotonicMs() >= untilMs) {
-      return { checks, notes: [text('engines.rulesLeft', { count: tests.length - index, all: tests.length })] }
+      reportGap(text('engines.rulesLeft', { count: tests.length - index, all: tests.length }))
+      break
     }
     progress(index, tests.length)
     beginAttempt?.()

@@ -14,7 +14,7 @@ import { findKeptRecords, findKeptSpace } from './find-kept-space'
 import type { Meter } from './machine-meter'
 import { continueAfterErrors, putsOf, repeatedUses } from './repeated-uses'
 import type { RepeatedUse, Round } from './repeated-uses'
-import { NOT_PERSISTENT } from './run'
+import { skipUnlessPersistent } from './run'
 import type { WorkbenchRun, RunContext } from './run'
 import { text } from '../../../words/tools/text'
 import type { Text, TextValue } from '../../../words/text'
@@ -56,7 +56,8 @@ export const resourcesRun =
   (machine: Measurements | undefined): WorkbenchRun =>
   async (context) => {
     const { engine, isExecutable, doing, progress, report } = context
-    if (!engine.supports.persistent) return { skipped: NOT_PERSISTENT }
+    const skipped = skipUnlessPersistent(engine)
+    if (skipped !== undefined) return skipped
     if (!engine.usesDisk && machine === undefined) return { skipped: text('engines.noDisk') }
     const checks: ReadonlyArray<readonly [Text, Check]> = [
       [text('engines.overwriteKeys'), findLeaks],
@@ -85,7 +86,8 @@ export const resourcesRun =
     } catch (thrown) {
       report(errorDuring([text('engines.overwriteLarge'), measuring], measuring, thrown))
     }
-    return { checks: checks.length + 1, notes: engine.usesDisk ? [] : await machine.missing(isExecutable) }
+    if (!engine.usesDisk) for (const gap of await machine.missing(isExecutable)) context.reportGap(gap)
+    return { checks: checks.length + 1 }
   }
 
 async function findingOf(

@@ -88,6 +88,8 @@ export interface RunContext {
   report(finding: Finding): void
   /** Reports a weakness that breaks no promise of the engine. The user sees only the first note with each text. */
   note(note: Text): void
+  /** Reports, in a sentence, what the run could not test. The run is then incomplete, unless it finds a defect. */
+  reportGap(gap: Text): void
 }
 
 export interface RunOutcome {
@@ -100,16 +102,22 @@ export interface RunOutcome {
 export interface SkippedRun {
   /** Why the engine cannot be tested this way. */
   readonly skipped: TextValue
+  /** Whether the engine lacks the subject of the run, by its own declaration. Otherwise the test is incomplete. */
+  readonly isInapplicable?: boolean
 }
 
 export type WorkbenchRun = (context: RunContext) => Promise<RunOutcome | SkippedRun>
 
 export type Runs = Readonly<Record<RunName, WorkbenchRun>>
 
-export const NOT_PERSISTENT = text('engines.notPersistent')
-
-/** Why an engine cannot be tested on a simulated disk. */
-export function reasonToSkip({ usesDisk, supports }: TestedEngineView): Text | undefined {
-  if (!usesDisk) return text('engines.noDisk')
-  return supports.persistent ? undefined : NOT_PERSISTENT
+/** Skips a run that needs stored data. An engine that loses its data without declaring that may simply be broken. */
+export function skipUnlessPersistent({ supports, declared }: TestedEngineView): SkippedRun | undefined {
+  if (supports.persistent) return undefined
+  return declared.persistent === false
+    ? { skipped: text('engines.notPersistent'), isInapplicable: true }
+    : { skipped: text('engines.keptNothing') }
 }
+
+/** Skips a run that needs stored data on a simulated disk. */
+export const skipUnlessSimulated = (engine: TestedEngineView): SkippedRun | undefined =>
+  skipUnlessPersistent(engine) ?? (engine.usesDisk ? undefined : { skipped: text('engines.noDisk') })

@@ -24,6 +24,8 @@ export const en = {
   shortening:
     'A run breaks a rule. The program shortens it: {count} step is left. | A run breaks a rule. The program shortens it: {count} steps are left.',
   passed: '{runs} run broke no rule | {runs} runs broke no rule',
+  incomplete: 'Incomplete: {count} rule could not be checked | Incomplete: {count} rules could not be checked',
+  incompleteText: 'No other rule was broken in {runs} run. | No other rule was broken in {runs} runs.',
   passedText: 'The search took {time}. Rare bugs need a longer one.',
   passedInTab: 'Change the code, and see how the search finds the mistake.',
   notSearched: 'Search for further bugs',

@@ -21,6 +21,8 @@ export const zhCN: Texts<typeof en> = {
   searching: '到目前为止，{runs} 次运行都没有违反规则。',
   shortening: '有一次运行违反了规则。程序正在缩短它，还剩 {count} 步。',
   passed: '{runs} 次运行都没有违反规则',
+  incomplete: '不完整：有 {count} 条规则无法检查',
+  incompleteText: '在 {runs} 次运行中，其余规则都没有被违反。',
   passedText: '搜索用时 {time}。罕见的缺陷需要搜索更久。',
   passedInTab: '改一改代码，看看搜索如何发现错误。',
   notSearched: '搜索其他缺陷',

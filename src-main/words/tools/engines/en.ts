@@ -222,9 +222,14 @@ export const en = {
     'Note: with a damaged file, the engine can drop its last writes without an error. {flipped}. {excuse}',
   excusedCrash: 'Note: the test ended early, so it did not try the remaining damage. {crash}. {excuse}',
   nothingDurable: 'Note: this is not a defect, because no data was durable yet. {what}',
-  mayLoseSynced: 'A power loss can take flushed data and writes with "sync". The engine does not declare "syncWrites".',
-  mapped: 'Less reliable: the engine changes {files} through shared memory (mmap), which the recording does not show.',
-  notPersistent: 'the engine does not keep its data',
+  mayLoseSynced:
+    'A power loss can take flushed data and writes with "sync". Declare "syncWrites" to have that judged as a defect.',
+  mapped:
+    'Not fully tested: the engine changes {files} through shared memory (mmap), which the recording does not show.',
+  notPersistent: 'the engine declares that it keeps no data',
+  keptNothing:
+    'the engine kept no data when it was closed. If that is intended, declare "persistent" as false ("no" in an executable).',
+  noDamagePromise: 'the engine does not promise to notice damaged files ("verifiesReads", "reportsDamagedLog")',
   notReopened: 'It cannot read its own files when it opens again, so it is unknown what they keep: {reason}',
   noDisk: 'the engine does not access its files through "disk"',
   onlyLinux: 'the engine does not access its files through "disk", and only Linux can record what it does',

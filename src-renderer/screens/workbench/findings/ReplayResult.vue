@@ -6,6 +6,7 @@ import { placeOutput, withOutputOnce } from '../../../../src-main/tools/workbenc
 import { formatCount, formatDurationMs } from '../../../ui/format'
 import { useEngineName } from '../../../parts/nodes/engine-name'
 import { useEngineWords } from '../use-engine-words'
+import { runVerdict } from '../../../../src-main/tools/workbench/common/run-verdict'
 
 /** How an engine has answered the operations of a file or recording. */
 const { replay, isTest = false } = defineProps<{
@@ -24,8 +25,9 @@ const summary = computed(() => {
   if (replay.error !== undefined) return t('workbench.notLoaded', { name })
   if (replay.result === undefined) return t(isTest ? 'workbench.running' : 'workbench.calls.replaying', { name })
   if (finding.value !== undefined) return t('workbench.calls.wrong', { name })
-  const { checks, tookMs, skipped } = replay.result
-  if (skipped !== undefined) return t('workbench.skipped')
+  const { checks, tookMs } = replay.result
+  const verdict = runVerdict(replay.result)
+  if (verdict === 'incomplete' || verdict === 'inapplicable') return t(`workbench.${verdict}`, { name })
   if (isTest) return t('workbench.passed', { name })
   const figures = { name, count: formatCount(checks, locale.value), time: formatDurationMs(tookMs, locale.value) }
   return t('workbench.calls.right', figures, checks)
@@ -34,7 +36,8 @@ const details = computed(() => {
   const { error, result } = replay
   if (error !== undefined) return engineWords(error.text ?? error.message)
   if (result?.skipped !== undefined) return engineWords(result.skipped)
-  if (finding.value === undefined) return result?.notes.map((note) => engineWords(note)).join('\n')
+  if (finding.value === undefined)
+    return [...(result?.gaps ?? []), ...(result?.notes ?? [])].map((note) => engineWords(note)).join('\n')
   const { title, expected, actual, crash, details: lines = [], output = [] } = withOutputOnce(finding.value)
   return [
     engineWords(title),

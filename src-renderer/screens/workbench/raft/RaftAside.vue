@@ -1,7 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { impossibleRaftChecks } from '../../../../src-main/tools/own-raft/common/impossible-checks'
 import { raftChecks } from '../../../../src-main/tools/own-raft/common/raft-checks'
 import { sourceExcerpt } from '../../../../src-main/tools/user-code/common/source-excerpt'
 import { onWebsite } from '../../../services/commands/platform'
@@ -10,6 +9,7 @@ import type { BenchedRaft } from '../../../parts/own-raft/raft-tests-store'
 import { formatList } from '../../../ui/format'
 import EngineCode from '../EngineCode.vue'
 import { placeOfFinding } from './finding-place'
+import { lackingChecks } from './lacking-checks'
 
 /** The user's file, what it prints, and the checks that need more of `show`. */
 const { raft, finding } = defineProps<{ raft: BenchedRaft; finding: RaftFinding | undefined }>()
@@ -26,13 +26,7 @@ const source = computed(() => {
 })
 const output = computed(() => (finding ?? raft.tests.state).output)
 
-const lacking = computed(() => {
-  const { healthy } = raft.tests.state
-  // Nodes that fail at once have had no chance to show anything.
-  if (healthy === undefined || healthy.moments.length < 3) return undefined
-  const impossible = impossibleRaftChecks(healthy)
-  return { checks: [...impossible.keys()], fields: [...new Set([...impossible.values()].flat())] }
-})
+const lacking = computed(() => lackingChecks(raft.tests.state))
 </script>
 
 <template>

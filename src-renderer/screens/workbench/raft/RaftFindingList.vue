@@ -8,6 +8,7 @@ import DropdownMenu from '../../../ui/overlays/DropdownMenu.vue'
 import { formatCount } from '../../../ui/format'
 import { useOneTabStop } from '../../../ui/move-focus'
 import TestRow from '../TestRow.vue'
+import { lackingChecks } from './lacking-checks'
 
 /** The search, and below it the findings. */
 const { state, chosen } = defineProps<{
@@ -19,15 +20,16 @@ const emit = defineEmits<{ choose: [id: number] }>()
 
 const { t, locale } = useI18n()
 useOneTabStop(useTemplateRef<HTMLElement>('list'), 'button')
-const looks = { new: 'bugs', failing: 'bugs', fixed: 'passed', unproven: 'skipped', waiting: 'waiting' } as const
+const looks = { new: 'bugs', failing: 'bugs', fixed: 'passed', unproven: 'incomplete', waiting: 'waiting' } as const
 
 const search = computed(() => {
   const { phase, searched, progress, findings } = state
   const runs = searched.runs + (progress?.runs ?? 0)
   const bugs = findings.filter((finding) => finding.state === 'new').length
-  const look = phase === 'searching' ? 'running' : bugs > 0 ? 'bugs' : runs > 0 ? 'passed' : 'waiting'
+  const ended = lackingChecks(state)?.checks.length ? 'incomplete' : 'passed'
+  const look = phase === 'searching' ? 'running' : bugs > 0 ? 'bugs' : runs > 0 ? ended : 'waiting'
   const words = look === 'bugs' ? t('workbench.state.bugs', bugs) : t(`workbench.state.${look}`)
-  const figure = look === 'bugs' ? words : runs > 0 ? formatCount(runs, locale.value) : ''
+  const figure = look === 'bugs' || look === 'incomplete' ? words : runs > 0 ? formatCount(runs, locale.value) : ''
   return { look, words, figure } as const
 })
 const rows = computed(() =>

@@ -8,6 +8,7 @@ import { isOpenFinding } from '../../../parts/own-raft/raft-tests'
 import type { BenchedRaft } from '../../../parts/own-raft/raft-tests-store'
 import ActionButton from '../../../ui/ActionButton.vue'
 import { formatCount, formatDurationMs } from '../../../ui/format'
+import { lackingChecks } from './lacking-checks'
 
 /** The progress of the search, or how it has ended. */
 const { raft } = defineProps<{ raft: BenchedRaft }>()
@@ -28,6 +29,8 @@ const words = computed((): readonly [headline: string, ...sentences: string[]] =
   }
   if (hasBugs) return [t('raftBench.notSearched'), t('raftBench.fixFirst')]
   if (count === 0) return [t('raftBench.stopped')]
+  const lacking = lackingChecks(raft.tests.state)?.checks.length ?? 0
+  if (lacking > 0) return [t('raftBench.incomplete', lacking), t('raftBench.incompleteText', { runs }, count)]
   return [
     t('raftBench.passed', { runs }, count),
     t('raftBench.passedText', { time: formatDurationMs(searched.tookMs, locale.value) }),

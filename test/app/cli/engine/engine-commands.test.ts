@@ -63,27 +63,6 @@ describe('engine test', () => {
     expect((await commands.run('engine', 'test', './mine.mjs')).stdout).toContain('the tests ignore: verifyReads.')
   })
 
-  it.each([[[]], [['--keep-going']]])('calls a run partial after an excused crash, with status 0 %j', async (more) => {
-    const commands = new CommandLine()
-    commands.runEngine = () => Promise.resolve({ ...result(), endedEarly: true })
-    const { status, stdout } = await commands.run('engine', 'test', './mine.mjs', '--only', 'corruption', ...more)
-    expect(stdout).toMatch(/^partial +corruption[^]*Not tried: .*the rest of corruption/m)
-    expect(status).toBe(0)
-  })
-
-  it.each([[[]], [['--baseline', 'known.jsonl']]])('calls a test partial if it skipped runs %j', async (more) => {
-    const { commands } = commandLine(() => [])
-    const test = (...options: string[]) => commands.run('engine', 'test', './mine.mjs', ...options)
-    commands.files.set('known.jsonl', Buffer.from((await test('--json', '--keep-going')).stdout))
-    commands.runEngine = ({ run }) =>
-      Promise.resolve({ ...result(), skipped: run === 'power-loss' || run === 'corruption' ? 'no disk' : undefined })
-    const { stdout } = await test('--summary', 'a.md', ...more)
-    expect(stdout).toContain('The test is partial: it skipped 2 of 8 runs (power-loss, corruption).')
-    expect(stdout).toContain('The engine may still lose data')
-    expect(stdout).not.toMatch(/^No (new )?defect was found/m)
-    expect(Buffer.from(commands.files.get('a.md') ?? []).toString()).toMatch(/## ⚠️ .* the test is partial/)
-  })
-
   it('names the runs that have not finished when it is interrupted', async () => {
     const { commands } = commandLine(({ run }) => {
       if (run === 'conformance') return []

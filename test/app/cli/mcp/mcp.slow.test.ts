@@ -176,7 +176,7 @@ describe('mcp', () => {
     const line = new CommandLine()
     const { ask } = await connectAssistant(line, '--engine', './my-engine.mjs')
     const result = { findings: [], checks: 9, notes: [], skipped: undefined, tookMs: 1 }
-    line.runEngine = () => Promise.resolve({ ...result, notes: [text('engines.rulesLeft', { count: 70, all: 79 })] })
+    line.runEngine = () => Promise.resolve({ ...result, gaps: [text('engines.rulesLeft', { count: 70, all: 79 })] })
     expect(await ask('test_engine', { only: ['conformance'] })).toContain('70 of 79 rules were not tested')
     const findings = [{ title: 'Wrong', operations: "# dingo-sandbox operations 1\nget default 'a'\n" }]
     line.runEngine = () => Promise.resolve({ ...result, findings })
@@ -193,7 +193,7 @@ describe('mcp', () => {
     expect(await ask('test_engine', { only: ['power-loss'] })).toContain('No defect was found')
     const { runEngine } = line
     line.runEngine = () => Promise.resolve({ findings: [], checks: 0, notes: [], skipped: 'no disk', tookMs: 1 })
-    expect(await ask('test_engine', { only: ['power-loss'] })).toContain('The test is partial')
+    expect(await ask('test_engine', { only: ['power-loss'] })).toContain('The test is incomplete')
     line.runEngine = runEngine
     expect(await ask('test_engine', { only: ['power-loss'], fileSystem: 'strict' })).toMatch(
       /A name is lost[^]*engine test \S+ --file-system strict/,

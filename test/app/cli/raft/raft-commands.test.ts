@@ -181,7 +181,9 @@ describe('raft test', () => {
     ])
     const { test, read } = commandLine(code)
     expect((await test('--junit', 'out.xml')).stdout).toContain('Not checked, because "show" lacks votedFor: one-vote.')
-    expect(read('out.xml')).toMatch(/failures="0".* skipped="1">[^]*name="one-vote"[^>]*>\s*<skipped/)
+    expect(read('out.xml')).toMatch(/failures="0" errors="1"[^]*name="one-vote"[^>]*>\s*<error/)
+    expect(await test()).toMatchObject({ status: 6, stdout: expect.stringMatching(/^incomplete /) as unknown })
+    expect((await test('--ignore', 'one-vote')).status).toBe(0)
     expect((await commandLine(templateCode).test()).stdout).not.toContain('Not checked')
   })
 

@@ -82,7 +82,7 @@ describe('engine test --baseline', () => {
     await accept('--keep-going')
     finds(({ keepGoing }) => (keepGoing?.avoided.includes('reopen') === true ? [] : [crash('reopen')]))
     const { status, stdout } = await test('--baseline', 'known.json', '--junit', 'a.xml', '--summary', 'a.md')
-    expect([status, stdout]).toEqual([0, expect.stringMatching(/^partial +differential[^]*1 known, 1 no longer/m)])
+    expect([status, stdout]).toEqual([0, expect.stringMatching(/^incomplete +differential[^]*1 known, 1 no longer/m)])
     for (const report of [stdout, read('a.md')]) expect(report).toContain('may be hidden: reopen in differential.')
     expect(read('a.md')).toContain('⚠️')
     expect(read('a.xml')).toContain('<skipped message="Left out after a crash, so other defects may be hidden: reopen"')
@@ -100,9 +100,9 @@ describe('engine test --baseline', () => {
     finds(() => [crash('compact')])
     await accept('--keep-going')
     const { status, stdout } = await check()
-    expect([status, stdout]).toEqual([0, expect.stringMatching(/^partial +differential/m)])
+    expect([status, stdout]).toEqual([0, expect.stringMatching(/^incomplete +differential/m)])
     expect(read('a.xml')).toContain('<skipped message="Ended early')
-    expect(read('a.md')).toContain('⚠️ engine ./mine.mjs: no new defect, but the test is partial')
+    expect(read('a.md')).toContain('⚠️ engine ./mine.mjs: no new defect, but the test is incomplete')
   })
 
   it('blames a known defect of an earlier run only if the operations fail there in the same way', async () => {

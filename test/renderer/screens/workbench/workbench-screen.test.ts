@@ -133,8 +133,8 @@ describe('workbench screen', () => {
       result: { ...result([]), endedEarly: run.run === 'conformance' },
     }))
     const screen = await open({ ...passed, runs })
-    expect(screen.text()).toContain('These tests ended early: Basic rules.')
-    expect(screen.text()).toMatch(/Basic rules\s*partial/)
+    expect(screen.get('h2').text()).toBe('1 test is incomplete')
+    expect(screen.text()).toMatch(/Basic rules\s*incomplete/)
   })
 
   it('lists the capabilities that the tests ignore', async () => {
@@ -321,14 +321,14 @@ describe('workbench screen', () => {
     ])
   })
 
-  it('says in the headline that tests were skipped', async () => {
+  it('says in the headline that a test is incomplete, and below it why', async () => {
     const view = withFindings()
     const runs = view.runs.map((run, at) =>
       at === 0 && run.result ? { ...run, result: { ...run.result, skipped: 'no disk' } } : run,
     )
     const screen = await open({ ...view, runs })
-    expect(screen.get('h2').text()).toBe('Partly tested: 1 test was skipped')
-    expect(screen.text()).not.toContain('No bug was found in')
+    expect(screen.get('h2').text()).toBe('1 test is incomplete')
+    expect(screen.text()).toContain('no disk')
   })
 
   it('starts a cluster on an engine without bugs', async () => {

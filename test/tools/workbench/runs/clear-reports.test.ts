@@ -56,9 +56,9 @@ it('begins long lists with the first difference', () => {
 })
 
 it('says how many rules were not tested in the given time', async () => {
-  const { checks, notes } = await runOn(await testedMemoryEngine(), 'conformance', [], { limitMs: 1_000 })
+  const { checks, gaps } = await runOn(await testedMemoryEngine(), 'conformance', [], { limitMs: 1_000 })
   expect(checks).toBeGreaterThan(0)
-  expect(notes).toMatchObject([{ id: 'engines.rulesLeft' }])
+  expect(gaps).toMatchObject([{ id: 'engines.rulesLeft' }])
 })
 
 it('does not count a rule as checked if it does not apply to the engine', async () => {

@@ -8,7 +8,7 @@ import { RawMemEngine } from '../../../../src-main/database/raw-engines/memory/r
 import { RealClock } from '../../../../src-main/base/env'
 import { RealDisk } from '../../../../src-main/base/env/real'
 import { memoryUsage } from '../../../../src-main/base/env/real/memory-usage'
-import type { Finding, RunName } from '../../../../src-main/tools/workbench/run-events'
+import type { Finding, RunName, RunResult } from '../../../../src-main/tools/workbench/run-events'
 import { observeEngine } from '../../../../src-main/tools/workbench/observe-engine'
 import { runs } from '../../../../src-main/tools/workbench/runs/all-runs'
 import { resourcesRun } from '../../../../src-main/tools/workbench/runs/resources'
@@ -78,12 +78,8 @@ export async function runOn(
     /** In the run `resources`; a browser does not. It takes seconds to collect the garbage of a process that tests share. */
     measuresMemory?: boolean
   } = {},
-): Promise<{
-  readonly findings: readonly Finding[]
-  readonly checks: number
-  readonly notes: readonly TextValue[]
-  readonly skipped: TextValue | undefined
-}> {
+): Promise<RunResult> {
+  const gaps: TextValue[] = []
   const findings: Finding[] = []
   const noted = new Map<string, TextValue>()
   const directory = await temporaryDiskDirectory('workbench-')
@@ -113,13 +109,14 @@ export async function runOn(
       note: (note) => {
         if (!noted.has(note.id)) noted.set(note.id, note)
       },
+      reportGap: (gap) => void gaps.push(gap),
       report: (finding) => {
         findings.push(finding)
       },
     })
-    if ('skipped' in outcome) return { findings, checks: 0, notes: [], skipped: outcome.skipped }
+    if ('skipped' in outcome) return { findings, checks: 0, notes: [...noted.values()], tookMs: 0, ...outcome }
     const { checks, notes = [] } = outcome
-    return { findings, checks, notes: [...notes, ...noted.values()], skipped: undefined }
+    return { findings, checks, notes: [...notes, ...noted.values()], gaps, skipped: undefined, tookMs: 0 }
   } finally {
     await rm(directory, { recursive: true })
   }

@@ -17,7 +17,7 @@ import type { Failure } from '../../run-events'
 import { answersOf, MachineFiles, SimulatedFiles } from '../engine-files'
 import { FlipJudge } from './flip-judge'
 import type { Harm } from './flip-judge'
-import { reasonToSkip } from '../run'
+import { skipUnlessPersistent } from '../run'
 import type { WorkbenchRun, RunContext } from '../run'
 import type { CaseAttempt } from '../search'
 import { search } from '../search'
@@ -48,11 +48,14 @@ const FLIPS_DURING_USE = 50
  */
 export const corruption: WorkbenchRun = async (context) => {
   const { engine, isExecutable } = context
-  // Native packages are not the work of the user, and some ignore damage.
-  const reason = reasonToSkip({ ...engine, usesDisk: engine.usesDisk || isExecutable })
-  if (reason !== undefined) return { skipped: reason }
+  const skipped = skipUnlessPersistent(engine)
+  if (skipped !== undefined) return skipped
+  const hasPromise = engine.declared.verifiesReads === true || engine.declared.reportsDamagedLog === true
+  const inapplicable = { skipped: text('engines.noDamagePromise'), isInapplicable: true }
+  // Native packages often crash on damaged files, which would end the process of the test for a mere note.
+  if (!hasPromise && !engine.usesDisk && !isExecutable) return inapplicable
   const judge = new FlipJudge(context)
-  return search(context, {
+  const outcome = await search(context, {
     name: 'corruption',
     draw: (random, seed) => {
       const drawn = drawOperations(random, { count: OPERATIONS, limits, mix, syncProbability: 1 })
@@ -70,6 +73,7 @@ export const corruption: WorkbenchRun = async (context) => {
         : undefined,
     attempt: (list, seed) => flipBits(context, judge, list, seed),
   })
+  return !hasPromise && judge.hasExcused && context.operations === undefined ? inapplicable : outcome
 }
 
 async function flipBits(

@@ -15,7 +15,7 @@ import { formatAnswer, formatOperation } from '../../../../database/raw-engines/
 import { WriteHistory } from '../../operations/write-history'
 import type { Failure } from '../../run-events'
 import { unlessEmpty } from './power-loss-moment'
-import { reasonToSkip } from '../run'
+import { skipUnlessSimulated } from '../run'
 import type { WorkbenchRun, RunContext, TestedEngine } from '../run'
 import type { CaseAttempt } from '../search'
 import { search } from '../search'
@@ -56,8 +56,8 @@ export function drawForFaults(random: Random, engine: TestedEngine): OperationLi
 
 /** Lets the first disk operation fail, then the second, … until none is left. */
 export const diskFaults: WorkbenchRun = async (context) => {
-  const reason = reasonToSkip(context.engine)
-  if (reason !== undefined) return { skipped: reason }
+  const skipped = skipUnlessSimulated(context.engine)
+  if (skipped !== undefined) return skipped
   return search(context, {
     name: 'disk-faults',
     draw: (random) => drawForFaults(random, context.engine),
@@ -69,7 +69,7 @@ export const diskFaults: WorkbenchRun = async (context) => {
         for (let skip = seed % step, isHit = true; isHit; skip += step) {
           const test = new FaultTest(context, list, { ...fault, skip }, seed)
           const failure = await test.run()
-          checks += 1
+          if (test.isHit) checks += 1
           if (failure !== undefined) return { checks, failure }
           isHit = test.isHit
         }

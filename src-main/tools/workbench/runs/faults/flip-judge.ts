@@ -16,6 +16,8 @@ export interface Harm {
 export class FlipJudge {
   readonly #context: RunContext
   #flips = 0
+  /** Whether a flipped bit has caused harm that breaks no promise. */
+  hasExcused = false
 
   constructor(context: RunContext) {
     this.#context = context
@@ -37,6 +39,7 @@ export class FlipJudge {
   defectOf({ promise, failure }: Harm, details: readonly Text[]): Failure | undefined {
     const { engine, note } = this.#context
     if (engine.declared[promise] === true) return { ...failure, details }
+    this.hasExcused = true
     const parts = { flipped: details[0] ?? '', excuse: notPromised(promise) }
     note(promise === 'verifiesReads' ? text('engines.unverifiedNote', parts) : text('engines.droppedLogNote', parts))
     return undefined

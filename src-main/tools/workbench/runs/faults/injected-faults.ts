@@ -68,7 +68,8 @@ class FaultSearch {
   outcome(checks: number): { readonly checks: number; readonly notes: readonly Text[] } | { readonly skipped: Text } {
     if (this.#tried === 0 && !this.#hasFailed) return { skipped: text('engines.noFailedCall') }
     const notes = [text('engines.triedFaults', { count: this.#tried, all: this.#possible })]
-    if (this.#mapped.size > 0) notes.push(text('engines.mappedFaults', { files: [...this.#mapped].join(', ') }))
+    if (this.#mapped.size > 0)
+      this.#context.reportGap(text('engines.mappedFaults', { files: [...this.#mapped].join(', ') }))
     return { checks, notes }
   }
 

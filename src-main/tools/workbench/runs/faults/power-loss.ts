@@ -23,7 +23,7 @@ import {
 } from './power-loss-moment'
 import type { PowerLossMoment } from './power-loss-moment'
 import { laterLines, laterWrites } from './second-power-loss'
-import { reasonToSkip } from '../run'
+import { skipUnlessSimulated } from '../run'
 import type { WorkbenchRun, RunContext } from '../run'
 import type { CaseAttempt } from '../search'
 import { search } from '../search'
@@ -31,8 +31,8 @@ import { text } from '../../../../words/tools/text'
 
 /** Loses the power before each change of the disk, also during the recovery. */
 export const powerLoss: WorkbenchRun = async (context) => {
-  const reason = reasonToSkip(context.engine)
-  if (reason !== undefined) return { skipped: reason }
+  const skipped = skipUnlessSimulated(context.engine)
+  if (skipped !== undefined) return skipped
   return search(context, {
     name: 'power-loss',
     draw: (random) => drawWrites(random, context.engine.supports.limits),

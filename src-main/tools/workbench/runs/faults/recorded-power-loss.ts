@@ -81,6 +81,7 @@ export const recordedPowerLoss: WorkbenchRun = async (context) => {
     },
   )
   if ('skipped' in outcome) return outcome
+  for (const gap of test.mappedNote()) context.reportGap(gap)
   return test.unreliable === undefined ? { ...outcome, notes: test.notes() } : { skipped: test.unreliable }
 }
 
@@ -90,8 +91,6 @@ class RecordedPowerLossTest {
   #mostOpenings = MOST_OPENINGS
   #tried = 0
   #possible = 0
-  /** An engine that does not declare `syncWrites` has promised nothing. */
-  #losesSyncedWrites = false
   /** Why the recording shows too little. */
   unreliable: Text | undefined
 
@@ -108,9 +107,7 @@ class RecordedPowerLossTest {
 
   notes(): readonly Text[] {
     const [count, all] = [this.#tried, this.#possible].map((number) => number.toLocaleString('en')) as [string, string]
-    const tried = text('engines.tried', { count, all })
-    const lost = text('engines.mayLoseSynced')
-    return [tried, ...(this.#losesSyncedWrites ? [lost] : []), ...this.#mappedNote()]
+    return [text('engines.tried', { count, all })]
   }
 
   async attempt(list: OperationList, seed: number): Promise<CaseAttempt> {
@@ -196,7 +193,7 @@ class RecordedPowerLossTest {
       for (const loss of losses) {
         const failure = this.#judge(loss, content, history)
         if (failure === undefined) continue
-        const details = [...describe(loss), ...this.#mappedNote()]
+        const details = [...describe(loss), ...this.mappedNote()]
         const pack = () => packRemains(REPLAYED_DIRECTORY, tree, loss.fates, callNames)
         return {
           checks,
@@ -299,7 +296,8 @@ class RecordedPowerLossTest {
     const { syncWrites } = this.#context.engine.declared
     if (failure === undefined || loss.kind === processEnd || syncWrites !== undefined) return failure
     const otherFailure = wrongContent(known, 0, content)
-    if (otherFailure === undefined) this.#losesSyncedWrites = true
+    // An engine that does not declare `syncWrites` has promised nothing, so it neither fails nor passes.
+    if (otherFailure === undefined) this.#context.reportGap(text('engines.mayLoseSynced'))
     return otherFailure
   }
 
@@ -325,7 +323,7 @@ class RecordedPowerLossTest {
     }
   }
 
-  #mappedNote(): readonly Text[] {
+  mappedNote(): readonly Text[] {
     if (this.#mapped.size === 0) return []
     const files = [...this.#mapped].map((path) => path.slice(REPLAYED_DIRECTORY.length + 1)).join(', ')
     return [text('engines.mapped', { files })]

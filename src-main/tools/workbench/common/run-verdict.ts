@@ -1,0 +1,21 @@
+import type { RunResult } from '../run-events'
+
+/** A run is `incomplete` if it could not test its subject, and `inapplicable` if the engine has no such subject. */
+export type RunVerdict = 'failed' | 'incomplete' | 'inapplicable' | 'passed'
+
+/** Returns whether a run has left a part of its subject untested, whatever it found in the rest. */
+export function isIncompleteRun(result: RunResult): boolean {
+  const { findings, checks, skipped, isInapplicable, gaps = [], endedEarly, leftOut = [] } = result
+  if (skipped !== undefined) return isInapplicable !== true
+  return gaps.length + leftOut.length > 0 || endedEarly === true || checks + findings.length === 0
+}
+
+/** Judges a run for the terminal, the window and all reports. A run passes only with evidence. */
+export function runVerdict(result: RunResult): RunVerdict {
+  if (result.findings.length > 0) return 'failed'
+  if (isIncompleteRun(result)) return 'incomplete'
+  return result.skipped === undefined ? 'passed' : 'inapplicable'
+}
+
+/** Returns whether the absence of an earlier defect from this result shows that it is gone. */
+export const isWholeRun = (result: RunResult): boolean => result.skipped === undefined && !isIncompleteRun(result)

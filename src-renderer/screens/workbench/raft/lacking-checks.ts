@@ -1,0 +1,10 @@
+import { impossibleRaftChecks } from '../../../../src-main/tools/own-raft/common/impossible-checks'
+import type { RaftTestState } from '../../../parts/own-raft/raft-tests'
+
+/** Returns the checks that need more fields in `show`, and these fields. Returns undefined while that is unknown. */
+export function lackingChecks({ healthy }: RaftTestState) {
+  // Nodes that fail at once have had no chance to show anything.
+  if (healthy === undefined || healthy.moments.length < 3) return undefined
+  const impossible = impossibleRaftChecks(healthy)
+  return { checks: [...impossible.keys()], fields: [...new Set([...impossible.values()].flat())] }
+}

@@ -1,0 +1,66 @@
+import { describe, expect, it } from 'vitest'
+import type { RunResult } from '../../../../src-main/tools/workbench/run-events'
+import { CommandLine } from '../support'
+
+const passed: RunResult = { findings: [], checks: 400, notes: [], skipped: undefined, tookMs: 100 }
+
+/** All runs pass, except `power-loss` and comparisons. */
+function withResult(result: Partial<RunResult>) {
+  const commands = new CommandLine()
+  commands.runEngine = ({ run }) =>
+    Promise.resolve(run === 'power-loss' || typeof run === 'object' ? { ...passed, ...result } : passed)
+  return {
+    commands,
+    test: (...options: string[]) => commands.run('engine', 'test', './mine.mjs', ...options),
+    read: (file: string) => Buffer.from(commands.files.get(file) ?? []).toString(),
+  }
+}
+
+describe.each<[string, Partial<RunResult>, string]>([
+  ['could not start', { checks: 0, skipped: 'no strace' }, 'no strace'],
+  ['has a gap', { gaps: ['It uses mmap.'] }, 'It uses mmap.'],
+  ['ended early', { endedEarly: true, notes: ['It hung.'] }, 'It hung.'],
+  ['made no check', { checks: 0 }, 'nothing was checked'],
+])('a run that %s', (_, result, reason) => {
+  it('makes the test incomplete in the terminal, the exit status and each report', async () => {
+    const { test, read } = withResult(result)
+    const { status, stdout } = await test('--junit', 'a.xml', '--summary', 'a.md')
+    expect(status).toBe(6)
+    expect(stdout).toMatch(/^incomplete power-loss[^]*The test is incomplete[^]*--skip power-loss\n$/m)
+    expect(stdout).not.toContain('No defect was found')
+    expect(read('a.xml')).toContain(`<error message="Incomplete: ${reason}"`)
+    expect(read('a.md')).toMatch(/## ⚠️ .*the test is incomplete[^]*power-loss \| \*\*incomplete/)
+    expect((await test('--json')).stdout).toContain('{"run":"power-loss","verdict":"incomplete"')
+  })
+
+  it('is not accepted by a baseline', async () => {
+    const { test, commands } = withResult(result)
+    commands.files.set('known.jsonl', Buffer.from((await test('--json', '--keep-going')).stdout))
+    expect((await test('--baseline', 'known.jsonl')).status).toBe(6)
+  })
+
+  it('does not count if the user has excluded it', async () => {
+    const { test, read } = withResult(result)
+    expect((await test('--skip', 'power-loss', '--summary', 'a.md')).status).toBe(0)
+    expect(read('a.md')).toContain('Excluded runs: power-loss.')
+  })
+
+  it('makes a comparison incomplete', async () => {
+    const { commands } = withResult(result)
+    expect((await commands.run('engine', 'compare', './mine.mjs', '--with', 'memory')).status).toBe(6)
+  })
+})
+
+it('lets a test pass beside a run that does not apply, but not with that run alone', async () => {
+  const { test } = withResult({ checks: 0, skipped: 'no data', isInapplicable: true })
+  expect(await test()).toMatchObject({ status: 0, stdout: expect.stringMatching(/^n\/a +power-loss/m) as unknown })
+  expect((await test('--only', 'power-loss')).status).toBe(6)
+})
+
+it('fails a run that has both a defect and a gap', async () => {
+  expect((await withResult({ findings: [{ title: 'Lost' }], gaps: ['It uses mmap.'] }).test()).status).toBe(1)
+})
+
+it('refuses to exclude all runs', async () => {
+  expect((await withResult({}).test('--only', 'volume', '--skip', 'volume')).status).toBe(2)
+})
