@@ -1,21 +1,30 @@
-import type { RunResult } from '../run-events'
+/** The fields of a run's result that decide its verdict. */
+interface RunEvidence {
+  readonly findings: readonly unknown[]
+  readonly checks: number
+  readonly skipped: unknown
+  readonly isInapplicable?: boolean | undefined
+  readonly gaps?: readonly unknown[] | undefined
+  readonly endedEarly?: boolean
+  readonly leftOut?: readonly string[]
+}
 
 /** A run is `incomplete` if it could not test its subject, and `inapplicable` if the engine has no such subject. */
 export type RunVerdict = 'failed' | 'incomplete' | 'inapplicable' | 'passed'
 
 /** Returns whether a run has left a part of its subject untested, whatever it found in the rest. */
-export function isIncompleteRun(result: RunResult): boolean {
+export function isIncompleteRun(result: RunEvidence): boolean {
   const { findings, checks, skipped, isInapplicable, gaps = [], endedEarly, leftOut = [] } = result
   if (skipped !== undefined) return isInapplicable !== true
   return gaps.length + leftOut.length > 0 || endedEarly === true || checks + findings.length === 0
 }
 
 /** Judges a run for the terminal, the window and all reports. A run passes only with evidence. */
-export function runVerdict(result: RunResult): RunVerdict {
+export function runVerdict(result: RunEvidence): RunVerdict {
   if (result.findings.length > 0) return 'failed'
   if (isIncompleteRun(result)) return 'incomplete'
   return result.skipped === undefined ? 'passed' : 'inapplicable'
 }
 
 /** Returns whether the absence of an earlier defect from this result shows that it is gone. */
-export const isWholeRun = (result: RunResult): boolean => result.skipped === undefined && !isIncompleteRun(result)
+export const isWholeRun = (result: RunEvidence): boolean => result.skipped === undefined && !isIncompleteRun(result)
