@@ -67,6 +67,7 @@ func (options Options) Number(name string, fallback int) int {
 }
 
 // Capabilities are the engine's promises, such as "persistent": "yes".
+// An engine that refuses large batches declares "maxBatchBytes" and "maxBatchOperations".
 type Capabilities map[string]string
 
 // Kind says what an Operation does.

@@ -247,6 +247,7 @@ struct Server {
 }  // namespace detail
 
 // Answers requests until standard input ends. The capabilities are the engine's promises, such as {"persistent", "yes"}.
+// An engine that refuses large batches declares "maxBatchBytes" and "maxBatchOperations".
 template <class YourEngine>
 [[noreturn]] void Serve(const Texts& capabilities) {
   detail::Server server;

@@ -4,6 +4,7 @@ Import it before your other modules. Then you can print as usual: standard outpu
 Call serve(Engine) with a class like this one. It gets one call at a time. Keys and values are bytes.
 
     class Engine:
+        # An engine that refuses large batches declares "maxBatchBytes" and "maxBatchOperations".
         capabilities = {"persistent": "yes"}
         def __init__(self, options): ...        # Opens the engine. See Options.
         def get(self, family, key): ...         # Returns the value, or None.

@@ -15,6 +15,7 @@ pub type Error = Box<dyn std::error::Error>;
 pub type Result<T> = std::result::Result<T, Error>;
 
 /// The engine's promises, such as `("persistent", "yes")`.
+/// An engine that refuses large batches declares "maxBatchBytes" and "maxBatchOperations".
 pub type Capabilities = Vec<(&'static str, &'static str)>;
 
 /// Takes a key and its value, and returns whether the scan should continue.

@@ -16,6 +16,13 @@ export const rawEngineLimits = {
 export interface RawEngineLimits {
   readonly maxKeyBytes: number
   readonly maxValueBytes: number
+  /**
+   * The most bytes in one `write`, at least 2,048. An operation counts as its column family, key and value, plus 32 bytes.
+   * Default: no limit.
+   */
+  readonly maxBatchBytes?: number
+  /** The most operations in one `write`, at least 10. Default: no limit. */
+  readonly maxBatchOperations?: number
 }
 
 export const leastLimits = (left: RawEngineLimits, right: RawEngineLimits): RawEngineLimits => ({

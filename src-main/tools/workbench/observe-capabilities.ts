@@ -12,6 +12,7 @@ import type { TestedEngineView } from './run-events'
 import { compareBytes } from '../../base/bytes/bytes'
 import { text } from '../../words/tools/text'
 import type { Text } from '../../words/text'
+import { limitsWithinBatch } from '../../database/raw-engines/batch-limits'
 
 export interface ObservationOptions {
   readonly engine: RawEngineSpec
@@ -70,7 +71,11 @@ export async function* observeCapabilities(options: ObservationOptions): AsyncGe
       usesDisk,
       notReopened,
       ignoredCapabilities: known.ignoredCapabilities,
-      supports: { ...supports, ...others, limits: { ...supports.limits, ...observed.limits, ...limits } },
+      supports: {
+        ...supports,
+        ...others,
+        limits: limitsWithinBatch({ ...supports.limits, ...observed.limits, ...limits }, declared.limits),
+      },
     }
   }
   yield view()

@@ -176,7 +176,7 @@ export interface TestedEngineView {
 export const neededByCluster: Partial<EngineCapabilities> = {
   persistent: true,
   // Of the cluster's own records; clients' data may need more.
-  limits: { maxKeyBytes: 100, maxValueBytes: 64 * 1024 },
+  limits: { maxKeyBytes: 100, maxValueBytes: 64 * 1024, maxBatchBytes: 128 * 1024 },
 }
 
 /** An operation of a replayed file. */

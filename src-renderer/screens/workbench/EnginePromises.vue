@@ -37,7 +37,9 @@ const rows = computed(() => {
     })),
     ...capabilityLimits.map((name) => ({
       name,
-      cells: sources.map(({ limits: given }) => size(given?.[name])),
+      cells: sources.map(({ limits: given }) =>
+        name === 'maxBatchOperations' ? (given?.[name]?.toLocaleString(locale.value) ?? '') : size(given?.[name]),
+      ),
       isBroken: false,
     })),
   ].filter(({ cells }) => cells.some((cell) => cell !== ''))

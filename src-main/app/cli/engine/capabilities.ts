@@ -34,6 +34,8 @@ export function capabilitiesText(engine: TestedEngineView): string {
       flag('reports a damaged log', 'reportsDamagedLog'),
       row('bytes of a key', ({ limits }) => limits?.maxKeyBytes?.toLocaleString('en')),
       row('bytes of a value', ({ limits }) => limits?.maxValueBytes?.toLocaleString('en')),
+      row('bytes of a batch', ({ limits }) => limits?.maxBatchBytes?.toLocaleString('en')),
+      row('operations of a batch', ({ limits }) => limits?.maxBatchOperations?.toLocaleString('en')),
     ].filter(([, ...cells]) => cells.some((cell) => cell !== '')),
   )
   const varied = Object.entries(declared.vary ?? {}).map(([setting, choices]) => `  ${setting}: ${choices.join(', ')}`)

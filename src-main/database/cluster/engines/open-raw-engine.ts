@@ -20,6 +20,8 @@ export interface OpenRawEngineOptions {
   readonly observed?: Partial<EngineCapabilities> | undefined
   /** Called after each call that a user's engine has answered. */
   readonly onAnswer?: (() => void) | undefined
+  /** Called before a batch is written in parts, because it is above the engine's limit. */
+  readonly onBatchSplit?: (() => void) | undefined
   /** Observes a user's engine during a test. */
   readonly watcher?: EngineWatcher | undefined
 }

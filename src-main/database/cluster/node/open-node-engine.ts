@@ -20,7 +20,7 @@ export interface NodeEngineParts {
   readonly directory: string
   /** Close the engine, and the files with its calls. */
   readonly cleanups: CleanupStack
-  /** Gets a failure if an engine of the user has ended or hangs, and a warning if calls can no longer be recorded. */
+  /** Gets a failure if an engine of the user has ended or hangs, and a warning if calls can no longer be recorded or a batch is split. */
   readonly listener: Pick<NodeListener, 'onFailure' | 'onWarning'>
 }
 
@@ -30,7 +30,16 @@ export async function openNodeEngine(parts: NodeEngineParts): Promise<WatchedEng
   const { disk, clock } = parts.env
   const { name, recording } = config
   const columnFamilies = COLUMN_FAMILIES[config.role]
-  const engine = new WatchedEngine(await parts.open(config.engine, { disk, directory, columnFamilies }), clock)
+  let hasWarned = false
+  const onBatchSplit = () => {
+    if (hasWarned) return
+    hasWarned = true
+    listener.onWarning(new SandboxError('ENGINE_NOT_SUPPORTED', text('engineErrors.batchSplit', { name: engine.name })))
+  }
+  const engine: WatchedEngine = new WatchedEngine(
+    await parts.open(config.engine, { disk, directory, columnFamilies, onBatchSplit }),
+    clock,
+  )
   if (typeof config.engine === 'object') watchEngine(clock, engine, listener.onFailure)
   if (recording !== undefined) {
     const log = new CallLog({

@@ -9,8 +9,8 @@ export const capabilityFlags = [
   'reportsDamagedLog',
 ] as const
 
-/** The capabilities that are numbers of bytes. A module declares them in `limits`. */
-export const capabilityLimits = ['maxKeyBytes', 'maxValueBytes'] as const
+/** The capabilities that are numbers. A module declares them in `limits`. */
+export const capabilityLimits = ['maxKeyBytes', 'maxValueBytes', 'maxBatchBytes', 'maxBatchOperations'] as const
 
 /** Returns the names that are not among the known ones. */
 export const unknownNames = (names: Iterable<string>, known: readonly string[]): readonly string[] =>

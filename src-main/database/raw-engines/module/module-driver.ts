@@ -17,6 +17,7 @@ import type { DebuggerStops } from './engine-watcher'
 import { PastStates } from './past-states'
 import { readRange } from './read-range'
 import type { EngineSnapshot, ScanRequest, StorageEngine } from './storage-engine'
+import { hasBatchLimit, splitBatch } from '../batch-limits'
 
 const PAGE_ENTRIES = 256
 
@@ -38,6 +39,9 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
   readonly #stops: DebuggerStops | undefined
   /** Snapshots, and writes that first read what they delete, need an engine without other writes. */
   readonly #writes = new SharedExclusiveLock()
+  /** Keeps other calls from seeing a part of a batch. Only an engine that limits its batches has it. */
+  readonly #parts: SharedExclusiveLock | undefined
+  readonly #onBatchSplit: (() => void) | undefined
 
   constructor(
     name: string,
@@ -47,6 +51,7 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
     supports: RawEngineSupport,
     onAnswer?: () => void,
     stops?: DebuggerStops,
+    onBatchSplit?: () => void,
   ) {
     this.name = name
     this.#engine = engine
@@ -55,6 +60,8 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
     this.#supports = supports
     this.#onAnswer = onAnswer
     this.#stops = stops
+    this.#onBatchSplit = onBatchSplit
+    this.#parts = hasBatchLimit(supports.limits) ? new SharedExclusiveLock() : undefined
     this.#reads = checkedReads(name, engine, supports.limits.maxKeyBytes)
     this.#pastStates = new PastStates(this.#reads)
     this.columnFamilies = place.columnFamilies
@@ -64,7 +71,7 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
   get(columnFamily: string, key: Uint8Array, at: ModuleSnapshot | undefined): Promise<Uint8Array | undefined> {
     return this.#call('readKey', async () => {
       const reader = at === undefined ? this.#reads : await at
-      return reader.get(columnFamily, key)
+      return this.#betweenBatches(() => reader.get(columnFamily, key))
     })
   }
 
@@ -75,7 +82,8 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
   ): Promise<ReadonlyArray<Uint8Array | undefined>> {
     return this.#call('readKeys', async () => {
       const reader = at === undefined ? this.#reads : await at
-      if (reader.getMany !== undefined) return reader.getMany(columnFamily, keys)
+      const getMany = reader.getMany?.bind(reader)
+      if (getMany !== undefined) return this.#betweenBatches(() => getMany(columnFamily, keys))
       const readAll = () => Promise.all(keys.map((key) => reader.get(columnFamily, key)))
       return at === undefined ? this.#writes.exclusive(readAll) : readAll()
     })
@@ -163,7 +171,16 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
 
   async #apply(operations: readonly RawWriteOperation[], sync: boolean): Promise<void> {
     if (this.#engine.snapshot === undefined) await this.#pastStates.save(operations)
-    await this.#engine.write(operations, { sync })
+    const parts = this.#parts === undefined ? [operations] : splitBatch(operations, this.#supports.limits)
+    if (parts.length === 1) return this.#betweenBatches(() => this.#engine.write(operations, { sync }))
+    this.#onBatchSplit?.()
+    await this.#parts?.exclusive(async () => {
+      for (const part of parts) await this.#engine.write(part, { sync: sync && part === parts.at(-1) })
+    })
+  }
+
+  #betweenBatches<T>(call: () => Promise<T>): Promise<T> {
+    return this.#parts === undefined ? call() : this.#parts.shared(call)
   }
 
   async *#keysIn(columnFamily: string, range: KeyBounds): AsyncGenerator<readonly Uint8Array[], void> {

@@ -13,6 +13,7 @@ import type { ModuleSnapshot } from './module-driver'
 import { ModuleDriver } from './module-driver'
 import type { EngineCapabilities, EngineModule, OptionalMethod, StorageEngine } from './storage-engine'
 import { storageEngineFrom } from './storage-engine-from'
+import { limitsWithinBatch, MIN_BATCH_LIMITS } from '../batch-limits'
 
 export interface OpenModuleEngineOptions extends RawEngineOptions {
   readonly disk: Disk
@@ -21,6 +22,8 @@ export interface OpenModuleEngineOptions extends RawEngineOptions {
   readonly observed?: Partial<EngineCapabilities> | undefined
   /** Called after each call that the engine has answered. */
   readonly onAnswer?: (() => void) | undefined
+  /** Called before a batch is written in parts, because it is above the engine's limit. */
+  readonly onBatchSplit?: (() => void) | undefined
   readonly watcher?: EngineWatcher | undefined
 }
 
@@ -71,8 +74,9 @@ export async function openModuleEngine(
     const opened: unknown = await module.open({ directory, columnFamilies, disk, settings })
     const engine = await storageEngineFrom(opened, name, { disk, directory })
     await checkChoices(engine)
+    await checkBatchLimits(engine)
     const supports = supportOf({ ...observed, ...engine.capabilities }, observed.limits)
-    const driver = new ModuleDriver(name, engine, place, disk, supports, onAnswer, watcher?.stops)
+    const driver = new ModuleDriver(name, engine, place, disk, supports, onAnswer, watcher?.stops, options.onBatchSplit)
     return new ModuleRawEngine(driver, supports, engine)
   } catch (thrown) {
     await place.release()
@@ -89,6 +93,16 @@ async function checkChoices(engine: StorageEngine): Promise<void> {
   }
 }
 
+/** Closes the engine and throws if a limit of batches is too low, or not a number. */
+async function checkBatchLimits(engine: StorageEngine): Promise<void> {
+  for (const name of ['maxBatchBytes', 'maxBatchOperations'] as const) {
+    const min = MIN_BATCH_LIMITS[name]
+    if ((engine.capabilities?.limits?.[name] ?? min) >= min) continue
+    await engine.close()
+    throw new SandboxError('ENGINE_OPEN_FAILED', text('engineErrors.lowBatchLimit', { name, min }))
+  }
+}
+
 /** Careful where nothing is known: the program then flushes more often. */
 function supportOf(known: Partial<EngineCapabilities>, observedLimits?: Partial<RawEngineLimits>): RawEngineSupport {
   return {
@@ -98,6 +112,6 @@ function supportOf(known: Partial<EngineCapabilities>, observedLimits?: Partial<
     nativeColumnFamilies: true,
     nativeDeleteRange: known.nativeDeleteRange ?? false,
     inspection: false,
-    limits: { ...rawEngineLimits, ...observedLimits, ...known.limits },
+    limits: limitsWithinBatch({ ...rawEngineLimits, ...observedLimits, ...known.limits }, known.limits),
   }
 }

@@ -4,6 +4,7 @@ import { noBytes } from '../../../base/bytes/bytes'
 import type { RawWriteOperation } from '../../../database/raw-engines/raw-write-batch'
 import type { ReadPoint, EngineOperation, OperationList } from '../../../database/raw-engines/operations/operation'
 import { formatOperation } from '../../../database/raw-engines/operations/operation-text'
+import { MAX_OPERATION_OVERHEAD_BYTES } from '../../../database/raw-engines/batch-limits'
 
 // Each write changes all keys of a group, in two column families, to the same new value. So a read of several keys shows
 // whether it saw a part of a batch, and each group behaves like a single register.
@@ -68,7 +69,10 @@ export function isWholeGroup(operation: EngineOperation): boolean {
   return formatOperation({ ...operation, changes }) === formatOperation(operation)
 }
 
-export function drawParallel(random: Random, count: number, { maxValueBytes }: RawEngineLimits): OperationList {
+export function drawParallel(random: Random, count: number, limits: RawEngineLimits): OperationList {
+  const shareOfBatch = Math.floor((limits.maxBatchBytes ?? Infinity) / (KEYS * columnFamilies.length))
+  const maxValueBytes = Math.min(limits.maxValueBytes, shareOfBatch - MAX_OPERATION_OVERHEAD_BYTES)
+  const moreBytes = maxValueBytes < count + MORE_BYTES ? 0 : MORE_BYTES
   const mostBytes = Math.max(0, maxValueBytes - count - MORE_BYTES)
   const longBytes = Math.min(LONG_BYTES, mostBytes)
   const style = random.fraction()
@@ -78,7 +82,7 @@ export function drawParallel(random: Random, count: number, { maxValueBytes }: R
     written += 1
     const group = random.integer(0, BUSY_GROUPS - 1)
     // Told apart by their lengths.
-    const value = new Uint8Array(written + random.pick([0, 0, MORE_BYTES])).fill(0x76)
+    const value = new Uint8Array(written + random.pick([0, 0, moreBytes])).fill(0x76)
     const kind = random.pick(['put', 'put', 'put', 'delete', 'delete-range'] as const)
     // A sync would hide that a merge has relied on writes that were not durable.
     return { kind: 'write', changes: changesOf(group, kind, value), sync: random.chance(hasOldFiles ? 0.05 : 0.3) }

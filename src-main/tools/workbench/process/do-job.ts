@@ -21,6 +21,7 @@ import { VariedSettings } from '../varied-settings'
 import { JobStops } from './job-stops'
 import type { JobStopsParts } from './job-stops'
 import { prepareTask } from './prepare-task'
+import { explainRefusedBatch, loweredBatchLimit } from '../declared-limits'
 
 const REPORT_EVERY_MS = 100
 /** The time for random operations, if the user sets no limit. */
@@ -115,6 +116,10 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
         onAnswer: () => {
           reportProgress(false)
         },
+      }).then((opened) => {
+        const lowered = spec === job.engine && job.observed && loweredBatchLimit(opened, job.observed)
+        if (lowered) onBrokenProtocol(lowered)
+        return opened
       })
   const load = async (spec: RawEngineSpec): Promise<TestedEngine> => {
     const open = openOf(spec)
@@ -201,7 +206,7 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     }
   }
   const report = (finding: Finding) => {
-    post({ kind: 'finding', finding: varied.addTo(explainMissingMethods(finding, engine)) })
+    post({ kind: 'finding', finding: varied.addTo(explainMissingMethods(explainRefusedBatch(finding), engine)) })
   }
   for (const note of varied.notes) post({ kind: 'note', note })
   /** Returns the job for another process, which must open the engine with the same settings. */

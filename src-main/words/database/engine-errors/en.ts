@@ -69,6 +69,9 @@ export const en = {
   manyFamilies: 'A raw engine supports {limit} column families, not {count}.',
   emptyKey: 'The {what} is empty: give it at least one byte.',
   longKey: 'The {what} has {count} bytes, but the limit is {limit}: shorten it.',
+  lowBatchLimit: 'The capability {name} must be a number of at least {min}.',
+  batchSplit:
+    'A batch is above the limit of the engine {name}, so the node writes it in parts. A crash between them can damage its replicas: raise the limit if you can.',
   longValue: 'The value has {count} bytes, but the limit is {limit}: split it.',
   key: 'key',
   value: 'value',

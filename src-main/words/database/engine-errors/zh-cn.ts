@@ -64,6 +64,8 @@ export const zhCN: Texts<typeof en> = {
   manyFamilies: '引擎最多支持 {limit} 个列族，而不是 {count} 个。',
   emptyKey: '{what} 为空：至少需要一个字节。',
   longKey: '{what} 有 {count} 字节，超过上限 {limit}：请缩短。',
+  lowBatchLimit: '能力 {name} 必须是不小于 {min} 的数字。',
+  batchSplit: '一个批次超过了引擎 {name} 的上限，节点将其分成多次写入。若在其间崩溃，副本可能损坏：请尽量提高上限。',
   longValue: '值有 {count} 字节，超过上限 {limit}：请拆分。',
   key: 'key',
   value: '值',

@@ -184,6 +184,8 @@ export const en = {
     nativeDeleteRange: 'Deletes ranges',
     maxKeyBytes: 'Longest key',
     maxValueBytes: 'Longest value',
+    maxBatchBytes: 'Largest batch',
+    maxBatchOperations: 'Operations in a batch',
     yes: 'yes',
     no: 'no',
     varied: 'The tests vary the setting {name}: {choices}',

@@ -176,6 +176,8 @@ export const zhCN: Texts<typeof en> = {
     nativeDeleteRange: '删除范围',
     maxKeyBytes: '最长的 key',
     maxValueBytes: '最长的值',
+    maxBatchBytes: '最大的批次',
+    maxBatchOperations: '每批操作数',
     yes: '是',
     no: '否',
     varied: '测试会尝试设置 {name} 的不同取值：{choices}',

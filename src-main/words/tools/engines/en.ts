@@ -237,6 +237,11 @@ export const en = {
     'the engine does not access its files through "disk", so strace must record them. Install it, on Debian and Ubuntu with "{command}".',
   straceFails: 'strace cannot record the engine here: {reason}. A container needs the option --cap-add=SYS_PTRACE.',
   straceMisses: 'strace does not show all that the engine writes, such as to {files}',
+  aboveBatchLimit: 'A batch of these operations is above the limit that the engine declares.',
+  declareBatchLimit:
+    'If the engine limits its batches, this is no defect: declare maxBatchBytes and maxBatchOperations, or lower them.',
+  variedBatchLimit:
+    'With some varied settings, the engine declares only {limit} for {name}. Declare the lowest limit for all settings.',
   needsSyncs: 'after each write, this test needs "; sync"',
   needsGroups: 'this test needs writes that change whole groups of keys, as in the saved file',
   noRun: 'This run does not exist yet.',

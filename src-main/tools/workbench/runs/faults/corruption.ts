@@ -20,7 +20,7 @@ import type { Harm } from './flip-judge'
 import { skipUnlessPersistent } from '../run'
 import type { WorkbenchRun, RunContext } from '../run'
 import type { CaseAttempt } from '../search'
-import { search } from '../search'
+import { searchAtomicBatches } from '../atomic-batches'
 import { text } from '../../../../words/tools/text'
 
 /** Keys and values are short, so that many of the bytes on the disk are the engine's own. */
@@ -55,7 +55,7 @@ export const corruption: WorkbenchRun = async (context) => {
   // Native packages often crash on damaged files, which would end the process of the test for a mere note.
   if (!hasPromise && !engine.usesDisk && !isExecutable) return inapplicable
   const judge = new FlipJudge(context)
-  const outcome = await search(context, {
+  const outcome = await searchAtomicBatches(context, {
     name: 'corruption',
     draw: (random, seed) => {
       const drawn = drawOperations(random, { count: OPERATIONS, limits, mix, syncProbability: 1 })

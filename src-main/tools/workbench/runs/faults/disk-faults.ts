@@ -18,7 +18,7 @@ import { unlessEmpty } from './power-loss-moment'
 import { skipUnlessSimulated } from '../run'
 import type { WorkbenchRun, RunContext, TestedEngine } from '../run'
 import type { CaseAttempt } from '../search'
-import { search } from '../search'
+import { searchAtomicBatches } from '../atomic-batches'
 import { english, text } from '../../../../words/tools/text'
 
 const limits = { maxKeyBytes: 100, maxValueBytes: 5_000 }
@@ -58,7 +58,7 @@ export function drawForFaults(random: Random, engine: TestedEngine): OperationLi
 export const diskFaults: WorkbenchRun = async (context) => {
   const skipped = skipUnlessSimulated(context.engine)
   if (skipped !== undefined) return skipped
-  return search(context, {
+  return searchAtomicBatches(context, {
     name: 'disk-faults',
     draw: (random) => drawForFaults(random, context.engine),
     attempt: async (list, seed): Promise<CaseAttempt> => {

@@ -13,7 +13,7 @@ import { drawForFaults } from './disk-faults'
 import { InjectedFaultTest, nameInPlace } from './injected-fault'
 import type { EngineLife } from './injected-fault'
 import type { RunContext, WorkbenchRun } from '../run'
-import { search } from '../search'
+import { searchAtomicBatches } from '../atomic-batches'
 import type { CaseAttempt } from '../search'
 
 /** The first list gets this many faults, even if the time is up. */
@@ -30,7 +30,7 @@ export const injectedFaults: WorkbenchRun = async (context) => {
   const problem = await straceProblem()
   if (problem !== undefined) return { skipped: problem }
   const faults = new FaultSearch(context)
-  const outcome = await search(context, {
+  const outcome = await searchAtomicBatches(context, {
     name: 'disk-faults',
     draw: (random) => drawForFaults(random, context.engine),
     refuses: ({ operations }) => (operations.every(canBeJudged) ? undefined : text('engines.notForFaults')),

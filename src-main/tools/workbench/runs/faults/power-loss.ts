@@ -26,14 +26,14 @@ import { laterLines, laterWrites } from './second-power-loss'
 import { skipUnlessSimulated } from '../run'
 import type { WorkbenchRun, RunContext } from '../run'
 import type { CaseAttempt } from '../search'
-import { search } from '../search'
+import { searchAtomicBatches } from '../atomic-batches'
 import { text } from '../../../../words/tools/text'
 
 /** Loses the power before each change of the disk, also during the recovery. */
 export const powerLoss: WorkbenchRun = async (context) => {
   const skipped = skipUnlessSimulated(context.engine)
   if (skipped !== undefined) return skipped
-  return search(context, {
+  return searchAtomicBatches(context, {
     name: 'power-loss',
     draw: (random) => drawWrites(random, context.engine.supports.limits),
     attempt: (list, seed) => new PowerLossTest(context, list, seed).run(),

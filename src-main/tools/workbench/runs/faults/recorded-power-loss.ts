@@ -35,7 +35,7 @@ import {
 } from './power-loss-moment'
 import type { PowerLossMoment } from './power-loss-moment'
 import type { WorkbenchRun, RunContext } from '../run'
-import { search } from '../search'
+import { searchAtomicBatches } from '../atomic-batches'
 import type { CaseAttempt } from '../search'
 import { laterLines, laterWrites } from './second-power-loss'
 import { text } from '../../../../words/tools/text'
@@ -72,7 +72,7 @@ export const recordedPowerLoss: WorkbenchRun = async (context) => {
   const problem = await straceProblem()
   if (problem !== undefined) return { skipped: problem }
   const test = new RecordedPowerLossTest(context)
-  const outcome = await search(
+  const outcome = await searchAtomicBatches(
     { ...context, seeds: () => test.whileReliable(context.seeds()) },
     {
       name: 'power-loss',

@@ -1,0 +1,54 @@
+import type { RawEngineLimits } from './limits'
+import type { RawWriteOperation } from './raw-write-batch'
+
+/** The lowest limits that an engine can declare. The tests of atomicity need batches of this size. */
+export const MIN_BATCH_LIMITS = { maxBatchBytes: 2_048, maxBatchOperations: 10 } as const
+
+/** Engines count their own header of each operation, too. */
+const HEADER_BYTES = 32
+/** The most bytes that an operation counts besides its key and value: a header and the longest name of a column family. */
+export const MAX_OPERATION_OVERHEAD_BYTES = HEADER_BYTES + 64
+
+/** Returns whether an engine limits its batches. */
+export const hasBatchLimit = ({ maxBatchBytes, maxBatchOperations }: Partial<RawEngineLimits>): boolean =>
+  maxBatchBytes !== undefined || maxBatchOperations !== undefined
+
+/**
+ * Lowers the limits of keys and values so that each operation fits into a batch. A declared limit of values that is above
+ * the limit of a batch stays, because some engines store long values elsewhere. Such a value is written alone.
+ */
+export function limitsWithinBatch(limits: RawEngineLimits, declared: Partial<RawEngineLimits> = {}): RawEngineLimits {
+  const { maxBatchBytes } = limits
+  if (maxBatchBytes === undefined) return limits
+  const maxKeyBytes = Math.min(limits.maxKeyBytes, Math.floor(maxBatchBytes / 4))
+  if ((declared.maxValueBytes ?? 0) > maxBatchBytes) return { ...limits, maxKeyBytes }
+  const room = maxBatchBytes - maxKeyBytes - MAX_OPERATION_OVERHEAD_BYTES
+  return { ...limits, maxKeyBytes, maxValueBytes: Math.min(limits.maxValueBytes, room) }
+}
+
+/** Splits a batch into the fewest parts that are within the limits, in order. An empty batch has one part. */
+export function splitBatch(
+  operations: readonly RawWriteOperation[],
+  { maxBatchBytes = Infinity, maxBatchOperations = Infinity }: RawEngineLimits,
+): ReadonlyArray<readonly RawWriteOperation[]> {
+  let part: RawWriteOperation[] = []
+  let partBytes = 0
+  const parts = [part]
+  for (const operation of operations) {
+    const bytes = HEADER_BYTES + operation.columnFamily.length + payloadBytes(operation)
+    if (part.length >= maxBatchOperations || (part.length > 0 && partBytes + bytes > maxBatchBytes)) {
+      part = []
+      partBytes = 0
+      parts.push(part)
+    }
+    part.push(operation)
+    partBytes += bytes
+  }
+  return parts
+}
+
+function payloadBytes(operation: RawWriteOperation): number {
+  if (operation.kind === 'delete-range')
+    return (operation.range.start?.length ?? 0) + (operation.range.end?.length ?? 0)
+  return operation.key.length + (operation.kind === 'put' ? operation.value.length : 0)
+}

@@ -1,0 +1,50 @@
+// The program splits a batch that is above an engine's limit. A fault can come between the parts, and the engine is not to
+// blame for that. So in runs with faults, each part is a write of its own in the list of operations.
+
+import { hasBatchLimit, splitBatch } from '../../../database/raw-engines/batch-limits'
+import { entriesOf } from '../../../database/raw-engines/memory/sorted-tree'
+import type { EngineOperation, OperationList } from '../../../database/raw-engines/operations/operation'
+import type { RawEngineSupport } from '../../../database/raw-engines/raw-engine'
+import type { RawWriteOperation } from '../../../database/raw-engines/raw-write-batch'
+import { rangeContains } from '../../../database/model/key-range'
+import { text } from '../../../words/tools/text'
+import { ModelEngine } from '../operations/model'
+import { search } from './search'
+
+/** Searches like {@link search}, but only with writes that reach the engine in one call. */
+export const searchAtomicBatches: typeof search = (context, run) => {
+  const { supports } = context.engine
+  if (!hasBatchLimit(supports.limits)) return search(context, run)
+  const fits = (list: OperationList) => withSplitWrites(list, supports).operations.length === list.operations.length
+  return search(context, {
+    ...run,
+    draw: (random, seed) => withSplitWrites(run.draw(random, seed), supports),
+    refuses: (list) => (fits(list) ? run.refuses?.(list) : text('engines.aboveBatchLimit')),
+  })
+}
+
+function withSplitWrites(list: OperationList, { limits, nativeDeleteRange }: RawEngineSupport): OperationList {
+  // It never deletes, because a fault can undo a deletion.
+  const written = new ModelEngine()
+  const operations = list.operations.flatMap((operation): EngineOperation[] => {
+    if (operation.kind !== 'write') return [operation]
+    const parts = splitBatch(nativeDeleteRange ? operation.changes : withoutRanges(operation.changes, written), limits)
+    written.apply(operation.changes.filter(({ kind }) => kind === 'put'))
+    return parts.length === 1 ? [operation] : parts.map((changes) => ({ ...operation, changes }))
+  })
+  return { ...list, operations }
+}
+
+/** Returns the longest batch that an engine without `nativeDeleteRange` can get for these changes. */
+function withoutRanges(changes: readonly RawWriteOperation[], written: ModelEngine): readonly RawWriteOperation[] {
+  return changes.flatMap((change, index): RawWriteOperation[] => {
+    if (change.kind !== 'delete-range') return [change]
+    const { columnFamily, range } = change
+    const earlier = changes
+      .slice(0, index)
+      .filter((each) => each.kind === 'put')
+      .filter((put) => put.columnFamily === columnFamily && rangeContains(range, put.key))
+    const stored = entriesOf(written.state().get(columnFamily), range, false)
+    return [...stored, ...earlier].map(({ key }) => ({ kind: 'delete', columnFamily, key }))
+  })
+}
