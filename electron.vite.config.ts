@@ -64,6 +64,7 @@ export default defineConfig({
           'lab-worker': at('src-main/tools/lab/lab-worker.ts'),
           'engine-process': at('src-main/tools/workbench/process/engine-process.ts'),
           'raft-process': at('src-main/tools/own-raft/process/raft-process.ts'),
+          'typescript-hooks': at('src-main/base/env/real/user-modules/typescript-hooks.ts'),
           'dingo-sandbox': at('src-main/app/cli/main.ts'),
         },
         output: {

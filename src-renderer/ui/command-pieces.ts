@@ -4,7 +4,7 @@ export interface CommandPiece {
   readonly text: string
 }
 
-const PROGRAM = '(?:dingo-sandbox|dingodb_cli|node --check|npm|strace -f|sudo)'
+const PROGRAM = '(?:dingo-sandbox|dingodb_cli|npm|strace -f|sudo)'
 const found = new RegExp(
   [
     `["“](?<quoted>${PROGRAM} [^"”\\n]+)["”]`,

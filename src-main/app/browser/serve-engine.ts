@@ -40,7 +40,9 @@ export async function serveEngine(port: MessagePort, addressOf: (code: string) =
       if (code === undefined || !('module' in engine)) throw new SandboxError('INTERNAL', 'not here')
       // Errors then name the line in the user's file.
       const address = addressOf(`${code}\n//# sourceURL=file://${engine.module}`)
-      return (module ??= importEngineModule(rawEngineTitle(engine), address))
+      const name = rawEngineTitle(engine)
+      const load = () => import(/* @vite-ignore */ address) as Promise<object>
+      return (module ??= importEngineModule(name, address, load, (thrown) => placeIn(name, address, thrown)))
     }
     const mount = disk.mount()
     const surroundings: JobSurroundings = {
@@ -67,4 +69,13 @@ export async function serveEngine(port: MessagePort, addressOf: (code: string) =
   if (job.run === 'observe' && code !== undefined) await actAsProcess('write-and-die')
   await actAsProcess(job.run)
   post({ kind: 'ended', status: 'status 0' })
+}
+
+/** Returns a place such as `my-engine.mjs:63`. Browsers based on Chromium do not know the line of a syntax error. */
+function placeIn(name: string, address: string, thrown: unknown): string | undefined {
+  // Firefox has `lineNumber`, Safari `line`.
+  const error = Object(thrown) as Partial<Error & Record<'line' | 'lineNumber', number>>
+  const after = (file: string) => error.stack?.split(`${file}:`)[1]
+  const line = error.line ?? error.lineNumber ?? Number.parseInt(after(address) ?? after(name) ?? '')
+  return line > 0 ? `${name}:${String(line)}` : undefined
 }

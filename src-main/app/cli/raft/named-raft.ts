@@ -36,7 +36,7 @@ export const ignoredRaftChecks = (options: ParsedOptions): readonly RaftCheck[] 
 export const ignoreWords = (checks: readonly RaftCheck[]): string =>
   checks.map((check) => ` --ignore ${check}`).join('')
 
-const moduleEndings = ['.mjs', '.js', '.cjs']
+const moduleEndings = ['.ts', '.mts', '.mjs', '.js', '.cjs']
 
 /** A Raft as the user named it. */
 export interface NamedRaft {
@@ -129,7 +129,7 @@ export type CodeAtPlace = (place: string) => string | undefined
 
 export async function readRaftCode(world: CommandWorld, { files }: NamedRaft): Promise<CodeAtPlace> {
   const linesByName = new Map<string, readonly string[]>()
-  for (const file of files.filter((path) => /\.(?:[cm]?js|py|go|rs)$/.test(path))) {
+  for (const file of files.filter((path) => /\.(?:[cm]?[jt]s|py|go|rs)$/.test(path))) {
     const bytes = await world.readFile(file).catch(() => new Uint8Array())
     linesByName.set(withoutFolders(file), textOfFile(bytes).split('\n'))
   }

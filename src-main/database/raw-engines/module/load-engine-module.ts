@@ -1,4 +1,5 @@
 import { pathToFileURL } from 'node:url'
+import { importUserModule, locateImportError } from '../../../base/env/real/user-modules/import-user-module'
 import { importEngineModule } from './import-engine-module'
 import type { EngineModule } from './storage-engine'
 
@@ -7,4 +8,9 @@ import type { EngineModule } from './storage-engine'
  * @throws as {@link importEngineModule}
  */
 export const loadEngineModule = (path: string): Promise<EngineModule> =>
-  importEngineModule(path, pathToFileURL(path).href)
+  importEngineModule(
+    path,
+    pathToFileURL(path).href,
+    () => importUserModule(path),
+    (thrown) => locateImportError(thrown)?.place,
+  )

@@ -1,7 +1,7 @@
 import { basename } from 'node:path'
-import { pathToFileURL } from 'node:url'
 import { format } from 'node:util'
 import { ProcessClock } from '../../../base/env/real/processes/process-clock'
+import { importUserModule, locateImportError } from '../../../base/env/real/user-modules/import-user-module'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/tools/text'
 import { endWithHost, postToHost, serveHost } from '../../user-code/serve-host'
@@ -34,16 +34,11 @@ async function load({ module: path, borrowed }: RaftProcessOrder, printed: Print
       return true
     }
   }
-  let module: { readonly default?: unknown }
-  try {
-    module = (await import(/* @vite-ignore */ pathToFileURL(path).href)) as typeof module
-  } catch (thrown) {
-    // Node prints the line of a syntax error only if the error is not caught. The host reads that.
-    if (thrown instanceof SyntaxError) await new Promise(() => void Promise.reject(thrown))
-    const line = /file:\/\/\S*\/([^/\s]+:\d+):\d+/.exec(thrown instanceof Error ? (thrown.stack ?? '') : '')?.[1]
-    const reason = line === undefined ? String(thrown) : `${String(thrown)} (${line})`
+  const module = await importUserModule(path).catch((thrown: unknown) => {
+    const at = locateImportError(thrown)
+    const reason = at === undefined ? String(thrown) : `${String(thrown)} (${at.place})\n${at.markedLine}`.trimEnd()
     throw new SandboxError('INVALID_ARGUMENT', text('ownRaft.notLoaded', { file: basename(path), reason }))
-  }
+  })
   if (borrowed !== undefined) await borrow(module.default, borrowed)
   return new ModuleNodes(module, basename(path))
 }

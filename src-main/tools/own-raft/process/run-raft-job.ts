@@ -102,7 +102,7 @@ async function runModule(
       const { message } = SandboxError.from(thrown)
       // It may import from another folder.
       if (nodeOptions.length > 0 && isDenied(message)) return run([])
-      throw syntaxErrorIn(message, module) ?? thrown
+      throw thrown
     }
   }
   return run(confiningOptions(module, program) ?? [])
@@ -110,14 +110,6 @@ async function runModule(
 
 const notLoaded = (path: string, reason: TextValue): SandboxError =>
   new SandboxError('INVALID_ARGUMENT', text('ownRaft.notLoaded', { file: basename(path), reason }))
-
-/** Node prints the place, the line of code, a mark below it, and the error. */
-function syntaxErrorIn(output: string, module: string): SandboxError | undefined {
-  const [, file = '', line, code = '', error] =
-    /^(?:\S*[/\\])?([^/\\\n]+):(\d+)\r?\n(.*\r?\n.*\r?\n)\s*^(SyntaxError: .*)$/m.exec(output) ?? []
-  if (error === undefined) return undefined
-  return notLoaded(module, `${error} (${file}:${String(line)})\n${code}`.trimEnd())
-}
 
 async function startProcess(args: readonly string[], order: RaftProcessOrder): Promise<RaftJobProcess> {
   let output = ''

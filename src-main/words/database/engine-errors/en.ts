@@ -7,7 +7,6 @@ export const en = {
   noFile: 'there is no such file.',
   noExport:
     'its default export must be an object with "name" and "open". "dingo-sandbox engine new" writes an example.',
-  findLine: 'To see the line, run: node --check {path}',
   noEngine: '"open" of {name} did not return a raw engine: it has no method {methods}.',
   notOpened: 'Cannot open {name} in {path}: {reason}',
   isOpenElsewhere: 'The {name} directory {path} is already open, in this or another process: close it there first.',

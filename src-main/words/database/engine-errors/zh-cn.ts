@@ -7,7 +7,6 @@ export const zhCN: Texts<typeof en> = {
   notLoaded: '无法加载引擎 {path}：{reason}',
   noFile: '该文件不存在。',
   noExport: '它的默认导出必须是包含 name 和 open 的对象。可以用“dingo-sandbox engine new”生成示例。',
-  findLine: '要查看出错的行，请运行：node --check {path}',
   noEngine: '{name} 的 open 返回的不是底层引擎：缺少方法 {methods}。',
   notOpened: '无法在 {path} 中打开 {name}：{reason}',
   isOpenElsewhere: '{name} 的目录 {path} 已被本进程或其他进程打开，请先在那里关闭。',

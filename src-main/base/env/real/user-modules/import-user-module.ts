@@ -1,0 +1,97 @@
+import type { SourceMapPayload } from 'node:module'
+import Module, { SourceMap } from 'node:module'
+import { basename, join } from 'node:path'
+import { fileURLToPath, pathToFileURL } from 'node:url'
+import { runInNewContext } from 'node:vm'
+import type { MessagePort } from 'node:worker_threads'
+import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads'
+import { isTypeScript } from './is-typescript'
+import type { PostedSourceMap } from './typescript-hooks'
+
+// Node's own loader imports a user's code, so that packages, `import.meta` and debuggers work as usual. Hooks add
+// TypeScript, in the same way on every version of Node. They cannot be removed, so their state belongs to the thread.
+
+let registered: Promise<void> | undefined
+let postedMaps: MessagePort | undefined
+const sourceMaps = new Map<string, SourceMap>()
+
+/**
+ * Runs a module in JavaScript or TypeScript with the rights of this process, and returns its exports.
+ *
+ * @param path absolute, in the system's notation
+ * @throws the error of Node or of the module; {@link locateImportError} finds its line
+ */
+export async function importUserModule(path: string): Promise<{ readonly default?: unknown }> {
+  if (isTypeScript(path)) await (registered ??= registerTypeScript())
+  return (await import(/* @vite-ignore */ pathToFileURL(path).href)) as { readonly default?: unknown }
+}
+
+/** The place in a user's code at which an import has failed. */
+export interface ImportErrorLocation {
+  /** The file and its line, such as `log.ts:12`. */
+  readonly place: string
+  /** For most syntax errors, this is the line of code with a mark below it. Otherwise it is empty. */
+  readonly markedLine: string
+}
+
+/** Finds the line of an error of {@link importUserModule}, in the module or in a file that it imports. */
+export function locateImportError(thrown: unknown): ImportErrorLocation | undefined {
+  if (!(thrown instanceof Error)) return undefined
+  const placeOf = (file: string, line: number | string) =>
+    `${basename(file.startsWith('file:') ? fileURLToPath(file) : file)}:${String(line)}`
+  const syntaxError = /^((?:file:|[A-Za-z]:)?[/\\].*):(\d+)\n(.*)\r?\n([\t ^]*)/m
+  const [, file, line, code = '', mark = ''] =
+    (thrown.name === 'SyntaxError' && syntaxError.exec(decoratedStack(thrown))) || []
+  if (file !== undefined) {
+    const original = originalPosition(file, Number(line), Math.max(0, mark.indexOf('^')) + 1)
+    const markedLine = original === undefined ? `${code}\n${mark}`.trimEnd() : ''
+    return { place: placeOf(file, original?.line ?? Number(line)), markedLine }
+  }
+  const frames = [...(thrown.stack ?? '').matchAll(/^ +at .*?(file:\/\/\S+):(\d+):\d+\)?$/gm)]
+  const [, url, frameLine = ''] = frames.find(([frame]) => !frame.includes('/node_modules/')) ?? frames[0] ?? []
+  return url === undefined ? undefined : { place: placeOf(url, frameLine), markedLine: '' }
+}
+
+/** Node knows the line of a module's syntax error, but adds it to the stack only if the error leaves a script. */
+function decoratedStack(error: Error): string {
+  try {
+    runInNewContext('throw error', { error }, { displayErrors: true })
+  } catch {
+    // It is the same error.
+  }
+  return error.stack ?? ''
+}
+
+async function registerTypeScript(): Promise<void> {
+  const { port1, port2 } = new MessageChannel()
+  postedMaps = port1
+  // Node has it since 22.15, and deprecates `register` in 26.
+  const { registerHooks } = Module as { readonly registerHooks?: (hooks: object) => void }
+  if (registerHooks === undefined) {
+    Module.register(pathToFileURL(join(__dirname, 'typescript-hooks.cjs')), { data: port2, transferList: [port2] })
+  } else {
+    const { initialize, resolve, load } = await import('./typescript-hooks')
+    initialize(port2)
+    registerHooks({ resolve, load })
+  }
+  // Node's own support for source maps would replace the URLs by which findings recognize a user's frames.
+  const heading = Error.prepareStackTrace ?? String
+  Error.prepareStackTrace = (error, frames) => [heading(error, []), ...frames.map(originalFrame)].join('\n    at ')
+}
+
+const originalFrame = (frame: NodeJS.CallSite): string =>
+  String(frame).replace(/(file:\/\/\S+):(\d+):(\d+)/, (generated, url: string, line, column) => {
+    const original = originalPosition(url, Number(line), Number(column))
+    return original === undefined ? generated : `${url}:${String(original.line)}:${String(original.column)}`
+  })
+
+/** Lines and columns count from 1. Returns undefined for a file whose positions have not changed. */
+function originalPosition(url: string, line: number, column: number) {
+  for (let posted; (posted = postedMaps && receiveMessageOnPort(postedMaps));) {
+    const [file, json] = posted.message as PostedSourceMap
+    sourceMaps.set(file, new SourceMap(JSON.parse(json) as SourceMapPayload))
+  }
+  const entry = sourceMaps.get(url)?.findEntry(line - 1, column - 1)
+  if (entry === undefined || !('originalLine' in entry)) return undefined
+  return { line: entry.originalLine + 1, column: entry.originalColumn + 1 }
+}

@@ -1,0 +1,42 @@
+import { readFileSync, statSync } from 'node:fs'
+import type { InitializeHook, LoadHook, ResolveHook } from 'node:module'
+import type { MessagePort } from 'node:worker_threads'
+import { compileTypeScript } from './compile-typescript'
+import { isTypeScript } from './is-typescript'
+
+// `typescript-hooks.cjs`: Node's module hooks, which have these names. No hook looks at the result of the next one, so they
+// work both in the importing thread (`registerHooks`) and in a thread of their own (`register`).
+
+/** The hooks post this for each file whose positions have changed. */
+export type PostedSourceMap = readonly [url: string, json: string]
+
+let sourceMaps: MessagePort | undefined
+
+/** Receives the port for {@link PostedSourceMap}. */
+export const initialize = ((port) => {
+  sourceMaps = port
+}) satisfies InitializeHook<MessagePort>
+
+/** Finds the relative imports of a TypeScript file as `tsc` does: `./log.js`, `./log` and `./log.ts` all name `log.ts`. */
+export const resolve: ResolveHook = (specifier, context, next) => {
+  const { parentURL = '', conditions } = context
+  const isOwnImport = isTypeScript(parentURL) && /^\.\.?(?:\/|$)/.test(specifier) && [...conditions].includes('import')
+  if (!isOwnImport) return next(specifier, context)
+  const endings = ['', '.ts', '.js', '/index.ts', '/index.js']
+  const candidates = [
+    specifier.replace(/\.(m?)js$/, '.$1ts'),
+    ...endings.map((ending) => specifier.replace(/\/$/, '') + ending),
+  ]
+  const found = candidates.find((name) => statSync(new URL(name, parentURL), { throwIfNoEntry: false })?.isFile())
+  if (found?.endsWith('.json') !== true) return next(found ?? specifier, context)
+  return { url: new URL(found, parentURL).href, format: 'json', importAttributes: { type: 'json' }, shortCircuit: true }
+}
+
+/** Loads TypeScript as an ES module, whatever the nearest `package.json` says. */
+export const load: LoadHook = (url, context, next) => {
+  if (!url.startsWith('file:') || !isTypeScript(url)) return next(url, context)
+  // Unlike `readFileSync`, the decoder drops a byte order mark.
+  const { code, map } = compileTypeScript(new TextDecoder().decode(readFileSync(new URL(url))), url)
+  if (map !== undefined) sourceMaps?.postMessage([url, map] satisfies PostedSourceMap)
+  return { format: 'module', source: code, shortCircuit: true }
+}
