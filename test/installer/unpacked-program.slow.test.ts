@@ -128,7 +128,7 @@ describe('the program of an installer', () => {
     const api = apiOfPage(await thePage(context))
     await api.workbench.choose.mutate({ engineId: 'example' })
     await expect.poll(async () => (await api.workbench.get.query()).observed?.name).toBe('my-engine')
-    await api.workbench.startCluster.mutate({ engineId: 'example' })
+    await api.workbench.startCluster.mutate({ engineId: 'example', on: 'all-nodes' })
     await expect.poll(async () => (await api.session.get.query()).phase).toBe('running')
     expect((await api.session.get.query()).isolation).toBe('process')
   })

@@ -63,7 +63,7 @@ export interface SessionView {
   readonly phase: 'closed' | 'starting' | 'running' | 'closing'
   readonly workspace: WorkspaceReference | undefined
   readonly topology: ClusterTopology | undefined
-  /** The name of the raw engine as it is shown: `rocksdb`, `my-engine.mjs`. */
+  /** The name of the raw engine as it is shown: `rocksdb`, `my-engine.mjs`. A store in `nodes` can have another. */
   readonly engine: string | undefined
   readonly isolation: NodeIsolation | undefined
   readonly clusterId: number | undefined
@@ -108,6 +108,8 @@ export interface OpenRequest {
 /** Never from a page: an engine of the user runs with the user's rights. */
 export interface TrustedOpenRequest extends Omit<OpenRequest, 'engine'> {
   readonly engine: RawEngineSpec | undefined
+  /** See {@link ClusterOptions.storeEngines}. */
+  readonly storeEngines?: readonly RawEngineSpec[] | undefined
 }
 
 export interface RecentWorkspace {

@@ -25,11 +25,17 @@ export class StoreClient {
   /**
    * Resolves when the store is running.
    *
+   * @param options.engineJson its raw engine, as `engine` in `workspace.json`. Default: that of the cluster
    * @throws SandboxError DINGODB_ERROR ENOT_SUPPORT if the nodes were started one by one; CLIENT_OUTCOME_UNKNOWN
    */
-  async add(options: OperationOptions = {}): Promise<AddedStore> {
+  async add(options: OperationOptions & { readonly engineJson?: string | undefined } = {}): Promise<AddedStore> {
     const deadline = this.#core.deadline(options, CHANGE_TIMEOUT_MS)
-    const { storeId, name, serverAddress } = await this.#core.changeOnce(ControlService.method.addStore, {}, deadline)
+    const request = { engineJson: options.engineJson ?? '' }
+    const { storeId, name, serverAddress } = await this.#core.changeOnce(
+      ControlService.method.addStore,
+      request,
+      deadline,
+    )
     return { storeId: toNumber(storeId, 'The id of the store'), name, serverAddress }
   }
 

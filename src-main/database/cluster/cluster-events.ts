@@ -15,6 +15,8 @@ export interface ClusterNodeInfo {
   readonly name: string
   readonly state: ClusterNodeState
   readonly isolation: NodeIsolation
+  /** The title of its raw engine, such as `level` or `my-engine.ts`, if that is not the cluster's own. */
+  readonly engine?: string
   /** `host:port` for clients. */
   readonly serverAddress: string
   /** `host:port` for the other nodes. */

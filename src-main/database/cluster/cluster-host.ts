@@ -159,10 +159,11 @@ export class ClusterHost implements TraceableNodes {
   /**
    * Adds a store with a new id, and starts it. Resolves when the coordinators know it. If it does not start, it stays in
    * the cluster, and can be started again or removed.
+   * @param engine default: that of the cluster. If the store does not start on this one, it is removed again
    * @throws SandboxError STORE_LIMIT, CLUSTER_NOT_READY, CANCELLED, and the error of a failed start
    */
-  addStore(): Promise<ClusterNodeInfo> {
-    return this.#stores.add()
+  addStore(engine?: RawEngineSpec): Promise<ClusterNodeInfo> {
+    return this.#stores.add(engine)
   }
 
   /**
@@ -282,11 +283,14 @@ export class ClusterHost implements TraceableNodes {
   /** @param place see {@link ClusterParts.createHandle} */
   #createNode(config: NodeConfig, place: number): ClusterNode {
     const { nodeId } = config
+    // The user's code must not crash or block the other nodes of a thread.
+    const needsProcess = config.checksRows === true && typeof config.engine === 'object'
+    const isolation = needsProcess && this.#isolation === 'worker' ? 'process' : this.#isolation
     return new ClusterNode({
       clock: this.#clock,
       config,
-      isolation: this.#isolation,
-      createHandle: (listener) => this.#parts.createHandle(this.#isolation, place, listener),
+      isolation,
+      createHandle: (listener) => this.#parts.createHandle(isolation, place, listener),
       hasLostData: (its) => this.#hasLostData(its),
       onStarted: (its) => this.#noteStarted(its),
       links: () => this.faults.linkRulesOf(nodeId),
@@ -297,7 +301,7 @@ export class ClusterHost implements TraceableNodes {
         this.#events.fire({ kind: 'node', node: info })
       },
       onStoreRequest: async (request) => {
-        if (request.kind === 'add') return this.addStore()
+        if (request.kind === 'add') return this.#addRequestedStore(request.engine)
         await this.removeStore(request.storeId, request)
         return undefined
       },
@@ -311,6 +315,14 @@ export class ClusterHost implements TraceableNodes {
         this.#warn(nodeId, error)
       },
     })
+  }
+
+  async #addRequestedStore(engine: RawEngineSpec | undefined): Promise<ClusterNodeInfo> {
+    // With remote access, other people have the secrets, which must not let them run code.
+    if (typeof engine === 'object' && (this.#options.remoteAccess?.length ?? 0) > 0) {
+      throw new SandboxError('NODE_NOT_SUPPORTED', text('clusterErrors.secretsShared'))
+    }
+    return this.addStore(engine)
   }
 
   #openChannels(): RpcChannels {

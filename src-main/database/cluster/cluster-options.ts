@@ -32,11 +32,16 @@ export interface ClusterOptions {
   /** Default `rocksdb`. Fixed at the first start. A user's own engine must be given at each start, or allowed. */
   readonly engine?: RawEngineSpec | undefined
   /**
-   * Asked if the workspace uses an engine of the user that `engine` does not name: the folder may come from someone else.
+   * The engines of the last stores of a new cluster, in their order. In an existing cluster, each must be the engine of
+   * some store, which may then run with the settings given here.
+   */
+  readonly storeEngines?: readonly RawEngineSpec[] | undefined
+  /**
+   * Asked if the workspace uses an engine of the user that these options do not name: the folder may come from someone else.
    * Default: it may not run.
    */
   readonly allowsEngine?: ((engine: UserEngine) => Promise<boolean>) | undefined
-  /** Default `worker`; with a user's own engine `process`, because it may crash. */
+  /** Default `worker`; with a user's own engine `process`, because it may crash. A single store on such an engine never runs in a worker. */
   readonly isolation?: NodeIsolation | undefined
   /** Worker threads that the nodes share. Default {@link defaultThreads}. */
   readonly threads?: number | undefined

@@ -9,6 +9,8 @@ import { readNodeSettings } from './node/node-settings'
 import { PlainData } from './plain-data'
 import type { RawEngineSpec } from './engines/user-engine'
 import { readRawEngineSpec } from './engines/user-engine'
+import type { StoreEngineChoice } from './engines/store-engines'
+import { readStoreEngines } from './engines/store-engines'
 import type { NodePorts } from './cluster-ports'
 import type { ClusterTopology, TopologyNode } from './cluster-topology'
 import { TOPOLOGY_LIMITS, topologyNodes } from './cluster-topology'
@@ -25,6 +27,8 @@ export interface ClusterRecord {
   /** The removed stores whose folders are still to be deleted. Later, a folder with such a name belongs to the user. */
   readonly undeletedStores: readonly number[]
   readonly engine: RawEngineSpec
+  /** The stores that do not run on `engine`. */
+  readonly storeEngines: readonly StoreEngineChoice[]
   /** The host of the last start. It is not reused: a folder from another machine must not open this one to others. */
   readonly host: string
   readonly settings: NodeSettings
@@ -64,19 +68,23 @@ export function withoutStore(record: ClusterRecord, storeId: number): ClusterRec
     topology: { ...topology, stores: topology.stores - 1 },
     removedStores: [...removedStores, storeId],
     undeletedStores: [...record.undeletedStores, storeId],
+    storeEngines: record.storeEngines.filter((each) => each.storeId !== storeId),
     ports: ports.filter(({ nodeId }) => nodeId !== storeId),
   }
 }
 
 /** Increase it only if older programs would misread the file. Older versions stay readable. */
-export const WORKSPACE_VERSION = 2
+export const WORKSPACE_VERSION = 3
+/** A cluster with a single engine keeps this version, so that older programs still open it. */
+const SINGLE_ENGINE_VERSION = 2
 
 export const CLUSTER_RECORD_NAME = 'workspace.json'
 const DOCUMENT = 'workspace.json'
 
 /** Replaces `workspace.json` atomically. @throws SandboxError DISK_* */
 export async function writeClusterRecord(disk: Disk, directory: string, record: ClusterRecord): Promise<void> {
-  const text = `${JSON.stringify({ version: WORKSPACE_VERSION, ...record }, null, 2)}\n`
+  const version = record.storeEngines.length === 0 ? SINGLE_ENGINE_VERSION : WORKSPACE_VERSION
+  const text = `${JSON.stringify({ version, ...record }, null, 2)}\n`
   await disk.replaceFile(joinDiskPath(directory, CLUSTER_RECORD_NAME), new TextEncoder().encode(text))
 }
 
@@ -115,6 +123,7 @@ export async function readClusterRecord(disk: Disk, directory: string): Promise<
     removedStores: readNodeIds(data.field('removedStores')),
     undeletedStores: readNodeIds(data.field('undeletedStores')),
     engine: readRawEngineSpec(data.field('engine')),
+    storeEngines: readStoreEngines(data.field('storeEngines')),
     host: data.field('host').text(),
     settings: readNodeSettings(data.field('settings')),
     ports: data

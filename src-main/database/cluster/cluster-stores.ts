@@ -2,6 +2,7 @@ import { SerialQueue } from '../../base/queues'
 import { SandboxError } from '../../base/errors/sandbox-error'
 import { text } from '../../words/database/text'
 import type { Env, Random } from '../../base/env'
+import { endsWithin } from '../../base/env/ends-within'
 import type { NodeId } from '../raft/core/model/node-id'
 import { CoordinatorChannel } from '../rpc/coordinator-channel'
 import { errnoOf } from '../rpc/errors/dingo-error'
@@ -17,9 +18,12 @@ import { Errno } from '../rpc/generated/dingodb/error_pb'
 import type { RpcChannels } from '../rpc/rpc-channel'
 import type { ClusterNodeInfo } from './cluster-events'
 import type { ClusterNode } from './cluster-node'
+import type { RawEngineSpec } from './engines/user-engine'
 import { awaitReadiness } from './cluster-readiness'
 import type { ClusterWorkspace } from './workspace/cluster-workspace'
 
+/** Less than a client waits for the answer. */
+const ENGINE_OPENS_WITHIN_MS = 45_000
 const REGISTERED_WITHIN_MS = 30_000
 /** The pause between attempts to forget a removed store, while regions still list it. */
 const FORGET_EVERY_MS = 10_000
@@ -54,17 +58,17 @@ export class ClusterStores {
   }
 
   /** Resolves when the coordinators know the new store. After an error, it may exist, but not run. */
-  add(): Promise<ClusterNodeInfo> {
+  add(engine?: RawEngineSpec): Promise<ClusterNodeInfo> {
     return this.#changes.run(async () => {
       const { env, workspace, channels, coordinators, ending, createNodes, find } = this.#parts
       ending.throwIfAborted()
       // Without a leader, no store can join.
       await this.#stores()
-      const storeId = await workspace.addStore()
+      const storeId = await workspace.addStore(engine)
       createNodes()
       const node = find(storeId)
       if (node === undefined) throw new SandboxError('INTERNAL', `Store ${String(storeId)} was not created.`)
-      await node.start()
+      await (engine === undefined ? node.start() : this.#startOrDiscard(node))
       await awaitReadiness({
         clock: env.clock,
         channels: channels(),
@@ -81,18 +85,14 @@ export class ClusterStores {
   /** Removes a store, or continues a removal that was interrupted. @param force even if regions lose a replica */
   remove(storeId: NodeId, force: boolean): Promise<void> {
     return this.#changes.run(async () => {
-      const { workspace, ending, find, dropNode } = this.#parts
+      const { workspace, ending } = this.#parts
       ending.throwIfAborted()
       if (!workspace.record.removedStores.includes(storeId)) {
         const name = this.#removable(storeId)
         if (force) await this.#stores()
         else await this.#forgetUnused(storeId, name)
       }
-      await workspace.removeStore(storeId)
-      const node = find(storeId)
-      if (node !== undefined) await dropNode(node)
-      await workspace.deleteRemovedFolders()
-      void this.forgetRemoved()
+      await this.#discard(storeId)
     })
   }
 
@@ -104,6 +104,28 @@ export class ClusterStores {
     return (this.#forgetting ??= this.#forgetRemoved().finally(() => {
       this.#forgetting = undefined
     }))
+  }
+
+  /** If the store stayed, each later start of the cluster would ask for an engine that has never worked. */
+  async #startOrDiscard(node: ClusterNode): Promise<void> {
+    try {
+      if (await endsWithin(this.#parts.env.clock, ENGINE_OPENS_WITHIN_MS, node.start())) return
+      const silent = { engine: node.info.engine ?? '', seconds: ENGINE_OPENS_WITHIN_MS / 1000 }
+      throw new SandboxError('ENGINE_OPEN_FAILED', text('clusterErrors.engineSilent', silent))
+    } catch (thrown) {
+      await node.kill()
+      await this.#discard(node.info.nodeId)
+      throw thrown
+    }
+  }
+
+  async #discard(storeId: NodeId): Promise<void> {
+    const { workspace, find, dropNode } = this.#parts
+    await workspace.removeStore(storeId)
+    const node = find(storeId)
+    if (node !== undefined) await dropNode(node)
+    await workspace.deleteRemovedFolders()
+    void this.forgetRemoved()
   }
 
   /** @returns its name @throws SandboxError NODE_NOT_FOUND, STORE_LIMIT */

@@ -20,7 +20,7 @@ export function nodeConfigs(
   { directory, record }: ClusterWorkspace,
   { remoteAccess = [], recording, indexSeeds }: StartChoices = {},
 ): readonly NodeConfig[] {
-  const { clusterId, engine, host, settings, ports } = record
+  const { clusterId, engine, storeEngines, host, settings, ports } = record
   const placed = recordedNodes(record).map(({ nodeId, role, name }) => {
     const own = ports.find((candidate) => candidate.nodeId === nodeId)
     if (own === undefined) {
@@ -30,7 +30,8 @@ export function nodeConfigs(
       })
     }
     const endpoints = { server: { host, port: own.serverPort }, raft: { host, port: own.raftPort } }
-    return { nodeId, role, name, ...endpoints }
+    const chosen = role === 'store' ? storeEngines.find(({ storeId }) => storeId === nodeId) : undefined
+    return { nodeId, role, name, ...endpoints, engine, ...(chosen && { engine: chosen.engine, checksRows: true }) }
   })
   const members = (wanted: NodeRole) =>
     placed.flatMap(({ nodeId, role, server, raft }) => (role === wanted ? [{ nodeId, server, raft }] : []))
@@ -40,7 +41,6 @@ export function nodeConfigs(
     ...node,
     clusterId,
     directory: joinDiskPath(directory, node.name),
-    engine,
     coordinators,
     stores,
     settings,

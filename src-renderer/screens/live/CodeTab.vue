@@ -52,7 +52,9 @@ const keeping = computed(() => {
   return keepingOf(stages.value, region)
 })
 const code = computed(() => codes.value && codeOfStage(codes.value, stage, stages.value))
-const driver = computed(() => codes.value && codeOfDriver(codes.value, stage, keeping.value, session.view?.engine))
+const driver = computed(
+  () => codes.value && codeOfDriver(codes.value, stage, keeping.value, session.engineOf(stage.nodeId)),
+)
 const original = computed(() => dingoDbSourceOf(stage, keeping.value))
 const caller = computed(() => causingStage(stage, stages.value))
 </script>

@@ -55,9 +55,9 @@ export function useStageSentence() {
   const engineName = useEngineName()
   const nameOf = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? t('stageSentence.client')
 
-  function rawEngineOf({ regionId }: StageEvent, stages: readonly StageEvent[]): string {
+  function rawEngineOf({ regionId, nodeId }: StageEvent, stages: readonly StageEvent[]): string {
     const region = overview.overview?.tiles.find((tile) => tile.regionId === regionId)
-    const title = keepingOf(stages, region) === 'memory' ? 'memory' : session.view?.engine
+    const title = keepingOf(stages, region) === 'memory' ? 'memory' : session.engineOf(nodeId)
     if (title === 'memory') return t('stageSentence.memory')
     return title === undefined ? t('stageSentence.rawEngine') : engineName(title)
   }

@@ -13,6 +13,7 @@ import { formatBytes, formatCount, formatTime } from '../../ui/format'
 import type { ClusterPicture, CoordinatorOfPicture, StoreOfPicture } from '../../parts/nodes/cluster-picture'
 import { nodeEntity } from '../../parts/nodes/node-entity'
 import NodeConditionBadge from '../../parts/nodes/NodeConditionBadge.vue'
+import { useEngineName } from '../../parts/nodes/engine-name'
 import { useNodeMenu } from '../../parts/nodes/use-node-menu'
 
 /** The stores and coordinators, with a menu for those of our own cluster. Arrow keys select a store, Enter shows its regions. */
@@ -23,8 +24,10 @@ const { t, locale } = useI18n()
 const router = useRouter()
 const heartbeatAge = useHeartbeatAge()
 const session = useSessionStore()
+const engineName = useEngineName()
 const { itemsOf } = useNodeMenu()
 const isOwn = computed(() => session.remote === undefined)
+const enginesDiffer = computed(() => session.view?.nodes.some(({ engine }) => engine !== undefined))
 const count = (value: number) => formatCount(value, locale.value)
 
 function rowOf(node: StoreOfPicture) {
@@ -39,6 +42,7 @@ function rowOf(node: StoreOfPicture) {
     storeId: node.nodeId,
     role: roleOfStore(node.view ?? {}),
     isNormal,
+    engine: enginesDiffer.value ? engineName(session.engineOf(node.nodeId) ?? '') : undefined,
     leads: t('overview.stores.leadsOf', { leaders: count(leaders), all: count(regionCount) }),
     leadsPart: (100 * leaders) / Math.max(1, regionCount),
     used: used === undefined ? undefined : Math.round(100 * used),
@@ -107,6 +111,7 @@ function onKey(event: KeyboardEvent, at: number): void {
           <td><EntityChip :entity="nodeEntity(row.node)" /></td>
           <td :title="raftTitle(row.node.raftAddress)">
             <span class="address mono">{{ row.node.serverAddress }}</span>
+            <span v-if="row.engine" class="kind engine small quiet" :title="row.engine">{{ row.engine }}</span>
             <span v-if="row.role !== 'store'" class="kind small quiet">{{
               t(`overview.stores.kind.${row.role}`)
             }}</span>
@@ -354,5 +359,13 @@ td :deep(.menu-button) {
   .own th:nth-child(2) {
     width: 140px;
   }
+}
+
+.engine {
+  display: inline-block;
+  max-width: 14em;
+  overflow: hidden;
+  text-overflow: ellipsis;
+  vertical-align: middle;
 }
 </style>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { ChartNoAxesColumn, RotateCcw } from '@lucide/vue'
+import { ChartNoAxesColumn, ChevronDown, RotateCcw } from '@lucide/vue'
 import { computed, defineAsyncComponent, onActivated, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
@@ -24,6 +24,7 @@ import ErrorCard from '../../parts/notices/ErrorCard.vue'
 import LoadingNote from '../../ui/LoadingNote.vue'
 import type { SpeedChoice } from '../../../src-main/app/session/workbench/workbench-view'
 import type { RunName } from '../../../src-main/tools/workbench/run-events'
+import DropdownMenu from '../../ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '../../ui/overlays/menu-item'
 import CallAside from './calls/CallAside.vue'
 import CallsView from './calls/CallsView.vue'
@@ -147,13 +148,28 @@ async function compareSpeed(choice = view.value?.speed?.choice ?? QUICK): Promis
   show({ view: 'speed' })
 }
 
-async function startCluster(): Promise<void> {
+async function startCluster(on: 'one-store' | 'all-nodes' = 'one-store'): Promise<void> {
   const engineId = engine.value?.engineId
   if (engineId === undefined) return
   await runAction(t('workbench.startCluster'), async () => {
-    if (await workbench.startCluster(engineId)) await router.push('/learn')
+    if (await workbench.startCluster(engineId, on)) await router.push('/overview')
   })
 }
+
+const clusterChoices = computed<readonly MenuItem[]>(() => [
+  {
+    id: 'one-store',
+    label: t('workbench.cluster.oneStore'),
+    note: t('workbench.cluster.oneStoreNote'),
+    run: () => void startCluster('one-store'),
+  },
+  {
+    id: 'all-nodes',
+    label: t('workbench.cluster.allNodes'),
+    note: t('workbench.cluster.allNodesNote'),
+    run: () => void startCluster('all-nodes'),
+  },
+])
 
 const engines = computed<readonly MenuItem[]>(() =>
   (view.value?.engines ?? []).map(({ engineId, title, kind }, index, all) => ({
@@ -214,9 +230,12 @@ provideCommands(
       <ActionButton v-else quiet @click="compareSpeed()">
         <ChartNoAxesColumn :size="15" aria-hidden="true" />{{ t('workbench.compare') }}
       </ActionButton>
-      <ActionButton quiet @click="startCluster">
+      <ActionButton quiet @click="startCluster()">
         <ClusterIcon :size="15" aria-hidden="true" />{{ t('workbench.startCluster') }}
       </ActionButton>
+      <DropdownMenu :label="t('workbench.cluster.choose')" :items="clusterChoices">
+        <ChevronDown :size="15" aria-hidden="true" />
+      </DropdownMenu>
     </template>
     <template v-else-if="editor" #commands>
       <IconButton
@@ -311,7 +330,7 @@ provideCommands(
             :run="view.observed ? run : { ...run, state: 'running' }"
             :all="isShowingAll ? runs : undefined"
           >
-            <ActionButton v-if="isAllDone && !onWebsite()" primary large @click="startCluster">
+            <ActionButton v-if="isAllDone && !onWebsite()" primary large @click="startCluster()">
               {{ t('workbench.startCluster') }}
             </ActionButton>
             <ActionButton v-if="run.result" large @click="testAgain">{{ t('workbench.testAgain') }}</ActionButton>

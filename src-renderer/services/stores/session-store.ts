@@ -31,6 +31,10 @@ export const useSessionStore = defineStore('session', () => {
   /** Changes with each cluster start, which makes older data invalid. */
   const generation = ref(0)
 
+  /** Returns the title of a node's raw engine; undefined in a remote cluster. */
+  const engineOf = (nodeId: number | undefined): string | undefined =>
+    view.value?.nodes.find((node) => node.nodeId === nodeId)?.engine ?? view.value?.engine
+
   function receive(next: SessionView): void {
     latestRequest.forget()
     if (next.phase === 'running' && !isSameCluster(view.value, next)) generation.value += 1
@@ -48,6 +52,7 @@ export const useSessionStore = defineStore('session', () => {
     isSaved,
     labEvent,
     engines,
+    engineOf,
     generation,
     receive,
     load,

@@ -101,9 +101,9 @@ export const useWorkbenchStore = defineStore('workbench', () => {
     testAgain: () => client.workbench.testAgain.mutate(),
     compareSpeed: (choice: SpeedChoice) => client.workbench.compareSpeed.mutate(choice),
     /** @returns false if the user wants to keep what would be lost */
-    startCluster: async (engineId: string): Promise<boolean> => {
+    startCluster: async (engineId: string, on: 'one-store' | 'all-nodes'): Promise<boolean> => {
       if (!(await mayDiscardAll())) return false
-      await client.workbench.startCluster.mutate({ engineId })
+      await client.workbench.startCluster.mutate({ engineId, on })
       return true
     },
   }

@@ -39,6 +39,7 @@ export function useInspectorFields() {
       exact(t('inspector.serverAddress'), node.serverAddress),
       exact(t('inspector.raftAddress'), node.raftAddress),
       { term: t('inspector.isolation'), text: node.isolation, exact: true },
+      ...(node.engine === undefined ? [] : [exact(t('newCluster.engine'), node.engine)]),
       exact(t('inspector.folder'), node.directory),
       ...(node.lastError
         ? [{ term: t('inspector.lastError'), text: node.lastError.message, tone: 'alarm' as const }]

@@ -14,6 +14,7 @@ import { WORKSPACE_VERSION } from '../../../src-main/database/cluster/cluster-re
 import { topologyNodes } from '../../../src-main/database/cluster/cluster-topology'
 import { openClusterWorkspace } from '../../../src-main/database/cluster/workspace/cluster-workspace'
 import { DEFAULT_NODE_SETTINGS } from '../../../src-main/database/cluster/node/node-settings'
+import { nodeConfigs } from '../../../src-main/database/cluster/node-configs'
 import { needsUnix } from '../../support/left-out'
 
 let env: Env
@@ -34,9 +35,9 @@ const readStored = async () =>
 const store = (value: unknown) => disk.replaceFile('/w/workspace.json', new TextEncoder().encode(JSON.stringify(value)))
 
 describe('openClusterWorkspace', () => {
-  it('writes the record of a new cluster in the current version', async () => {
+  it('writes the record of a new cluster in a version that older programs read', async () => {
     const { record } = await open({ topology: { coordinators: 1, stores: 2 }, engine: 'level' })
-    expect(await readStored()).toEqual({ version: WORKSPACE_VERSION, ...record })
+    expect(await readStored()).toEqual({ version: 2, ...record })
     expect(record).toMatchObject({
       topology: { coordinators: 1, stores: 2 },
       engine: 'level',
@@ -409,5 +410,54 @@ describe('ports of a cluster', () => {
     const wanted = [{ nodeId: 1, serverPort: port, raftPort: port + 1 }]
     const first = await choosePorts(network, '127.0.0.1', wanted)
     expect(await choosePorts(network, '127.0.0.1', first.ports)).toEqual({ ports: first.ports, changes: [] })
+  })
+})
+
+describe('the engines of single stores', () => {
+  const mine = { module: '/home/me/mine.mjs' }
+
+  it('go to the last stores, which then check their rows, also after a restart', async () => {
+    const workspace = await reopen(
+      { topology: { coordinators: 1, stores: 4 }, storeEngines: ['rocksdb', 'level', mine] },
+      { storeEngines: [mine] },
+    )
+    expect(nodeConfigs(workspace).map(({ engine, checksRows = false }) => [engine, checksRows])).toEqual([
+      ['rocksdb', false],
+      ['rocksdb', false],
+      ['rocksdb', false],
+      ['level', true],
+      [mine, true],
+    ])
+  })
+
+  it('keep older programs out of the workspace until their store is removed', async () => {
+    const workspace = await open()
+    const storeId = await workspace.addStore(mine)
+    expect(await readStored()).toMatchObject({ version: 3, storeEngines: [{ storeId, engine: mine }] })
+    await workspace.removeStore(storeId)
+    expect(await readStored()).toMatchObject({ version: 2, storeEngines: [] })
+  })
+
+  it('run only if this start names or allows each of them', async () => {
+    const storeEngines = [mine, { command: ['other'] }]
+    await expect(reopen({ storeEngines }, { engine: 'rocksdb', storeEngines: [mine] })).rejects.toMatchObject({
+      code: 'WORKSPACE_RUNS_CODE',
+      message: expect.stringContaining('--store-engine exec:other'),
+    })
+    await expect(open({ allowsEngine: async (engine) => 'command' in engine })).rejects.toMatchObject({ details: mine })
+    expect((await open({ allowsEngine: async () => true })).record.storeEngines).toHaveLength(2)
+  })
+
+  it('get the settings of this start, because those of the folder may come from someone else', async () => {
+    const { record } = await reopen(
+      { storeEngines: [{ ...mine, settings: { plugin: 'x' } }] },
+      { storeEngines: [mine] },
+    )
+    expect(record.storeEngines).toEqual([{ storeId: 20_003, engine: mine }])
+  })
+
+  it('are refused if there are too few stores, or the cluster exists without them', async () => {
+    await expect(open({ topology: { stores: 1 }, storeEngines: ['level', mine] })).rejects.toThrow('too few stores')
+    await expect(reopen({}, { storeEngines: ['level'] })).rejects.toThrow('none of its stores runs on level')
   })
 })

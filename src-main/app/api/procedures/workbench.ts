@@ -7,6 +7,8 @@ import { chooseCodeFile, codeLine, exampleCode, openCodeFile } from './own-code'
 
 const engine = z.strictObject({ engineId: z.string().max(64) })
 
+const clusterChoice = engine.extend({ on: z.enum(['one-store', 'all-nodes']) })
+
 const speedChoice = z.strictObject({
   engineId: z.string().max(64).optional(),
   dataBytes: z.int().min(1e6).max(1e11),
@@ -77,8 +79,8 @@ export const workbenchRouter = router({
   replayRecording: procedure.mutation(({ ctx }) => {
     ctx.callRecorder.replay()
   }),
-  /** Closes the open cluster, and creates one on this engine. */
-  startCluster: procedure.input(engine).mutation(async ({ ctx, input }) => {
+  /** Closes the open cluster, and creates one in which one store or all nodes run on this engine. */
+  startCluster: procedure.input(clusterChoice).mutation(async ({ ctx, input }) => {
     const spec = ctx.workbench.specOf(input.engineId)
     const title = ctx.workbench.view.engines.find(({ engineId }) => engineId === input.engineId)?.title ?? ''
     const name = title.replace(/\.\w+$/, '')
@@ -86,7 +88,7 @@ export const workbenchRouter = router({
     await ctx.session.open({
       where: { kind: 'new', name: isWorkspaceName(name) ? name : undefined },
       topology: undefined,
-      engine: spec,
+      ...(input.on === 'all-nodes' ? { engine: spec } : { engine: undefined, storeEngines: [spec] }),
       exampleTable: true,
     })
   }),

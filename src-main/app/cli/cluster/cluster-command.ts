@@ -25,7 +25,7 @@ import { remoteAccesses } from '../../../database/rpc/node-access'
 import type { Command, CommandWorld } from '../command'
 import { exitStatus, errorLine, jsonLine } from '../command'
 import { DEFAULT_COORDINATORS } from '../connection'
-import { rawEngineFrom, refuseUnusedSettings } from './engine-option'
+import { rawEngineFrom, refuseUnusedSettings, storeEngineFrom } from './engine-option'
 import { refused } from '../options'
 import { EXAMPLE_SEEDS } from '../../../tools/examples/common/colour-vector'
 
@@ -52,6 +52,12 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`
       name: 'engine',
       placeholder: `${rawEngineNames.join('|')}|MODULE`,
       help: 'the raw engine in which the nodes store their data (default: rocksdb), or the path of your own: see "engine new"',
+    },
+    {
+      name: 'store-engine',
+      placeholder: 'ENGINE',
+      repeatable: true,
+      help: 'run only the last store on this raw engine, and compare its rows with the other replicas; repeat it for more stores',
     },
     { name: 'set', placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting for your own raw engine' },
     {
@@ -114,7 +120,11 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`
     const keepVersions = options.text('keep-versions')
     const engineText = options.text('engine')
     const engine = engineText === undefined ? undefined : rawEngineFrom(engineText, options.texts('set'))
-    refuseUnusedSettings(options, [engine])
+    const env = hostEnv()
+    const storeEngines = await Promise.all(
+      options.texts('store-engine').map((text) => storeEngineFrom(text, options.texts('set'))),
+    )
+    refuseUnusedSettings(options, [engine, ...storeEngines])
     const isolation = options.choice('isolation', nodeIsolations)
     if (options.flag('threads') && (isolation ?? 'worker') !== 'worker')
       throw refused('--threads needs --isolation worker')
@@ -122,7 +132,6 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`
     const hidesValues = options.flag('hide-values')
     const basePort = options.wholeNumber('base-port', 0, GREATEST_BASE_PORT)
     if (hidesValues && record === undefined) throw refused('--hide-values is only for --record')
-    const env = hostEnv()
     const directory = options.flag('ephemeral') ? undefined : resolve(dataDirectory ?? DEFAULT_DIRECTORY)
     const host = await openHost({
       env,
@@ -132,6 +141,7 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`
         ...(stores === undefined ? {} : { stores }),
       },
       engine,
+      storeEngines,
       isolation,
       threads: options.wholeNumber('threads', 1, MOST_THREADS),
       basePort,
@@ -238,16 +248,19 @@ function readyEvent(host: ClusterHost, report: ClusterStartReport) {
     clusterId: String(host.clusterId),
     directory: host.directory,
     ...host.addresses(),
-    nodes: host.nodes().map(({ nodeId, role, name, state, isolation, serverAddress, raftAddress, lastError }) => ({
-      id: String(nodeId),
-      role,
-      name,
-      state,
-      isolation,
-      server: serverAddress,
-      raft: raftAddress,
-      error: lastError ?? null,
-    })),
+    nodes: host
+      .nodes()
+      .map(({ nodeId, role, name, state, isolation, engine, serverAddress, raftAddress, lastError }) => ({
+        id: String(nodeId),
+        role,
+        name,
+        state,
+        isolation,
+        engine,
+        server: serverAddress,
+        raft: raftAddress,
+        error: lastError ?? null,
+      })),
     readyMs: Math.round(report.readyMs),
     processId: process.pid,
   }

@@ -1,3 +1,6 @@
+import { resolve } from 'node:path'
+import { hostEnv } from '../../../database/cluster/host-env'
+import { toDiskPath } from '../../../database/cluster/workspace/disk-path'
 import { rawEngineNames } from '../../../database/cluster/engines/raw-engine-registry'
 import type { RawEngineSpec } from '../../../database/cluster/engines/user-engine'
 import { EXECUTABLE, userEngineFrom } from '../../../database/cluster/engines/user-engine'
@@ -39,6 +42,28 @@ export function rawEngineFrom(text: string, settings: readonly string[]): RawEng
     throw refused(`There is no engine "${text}"`, `Use ${rawEngineNames.join(', ')}, or a path such as ./my-engine.mjs`)
   }
   return { ...userEngineFrom(text), settings: settingsFrom(settings) }
+}
+
+/**
+ * Reads the engine of a single store, as {@link rawEngineFrom} does. The files of a command get absolute paths, because
+ * the cluster may run in another working directory.
+ * @throws SandboxError INVALID_ARGUMENT, also if a module does not exist
+ */
+export async function storeEngineFrom(text: string, settings: readonly string[]): Promise<RawEngineSpec> {
+  const engine = rawEngineFrom(text, settings)
+  if (typeof engine === 'string') return engine
+  const { disk } = hostEnv()
+  const isFile = async (path: string) =>
+    (await disk.status(toDiskPath(resolve(path))).catch(() => undefined))?.kind === 'file'
+  if ('module' in engine) {
+    if (await isFile(engine.module)) return engine
+    throw refused(`There is no file ${engine.module}`, 'Check the path of the engine')
+  }
+  const words = engine.command.map(async (word, index) => {
+    const isPath = index === 0 ? /[/\\]/.test(word) : /[/\\.]/.test(word) && (await isFile(word))
+    return isPath ? resolve(word) : word
+  })
+  return { ...engine, command: await Promise.all(words) }
 }
 
 /** Refuses `--set` if none of the engines is the user's own. @throws SandboxError INVALID_ARGUMENT */

@@ -58,6 +58,7 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, world: C
   const versionAt = new Map(versions.map(({ address, version }) => [address, version]))
   const storeViews = new Map(overview.stores.map((view) => [view.storeId, view]))
   const ownReport = (address: string) => ({ version: versionAt.get(address), faults: faultsAt(overview, address) })
+  const engines = reader.hasOwnNodes ? await differingEngines(client, overview, signal) : undefined
   const status = {
     /** The findings of `doctor`, except those that need a comparison of replicas or a scan of locks. */
     findings,
@@ -70,7 +71,7 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, world: C
     blockedJobs: blocked.filter(({ missingStoreIds }) => missingStoreIds.length > 0),
     stores: stores.map((store) => {
       const { answers = false, silence, isOtherNode = false, serverAddress = '' } = storeViews.get(store.id) ?? {}
-      const status = storeStatus(store, replicas, leaders)
+      const status = { ...storeStatus(store, replicas, leaders), engine: engines?.get(store.id) }
       return { ...status, away: !answers, silence, otherNode: isOtherNode, ...ownReport(serverAddress) }
     }),
     regions: {
@@ -84,6 +85,20 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, world: C
   const nodes = reader.nodeNames
   const coordinators = overview.coordinators.map(({ nodeId }) => (reader.hasOwnNodes ? [nodes.short(nodeId)] : []))
   return { status, named: { findings: namedFindings, nodes, coordinators } }
+}
+
+/** Returns the raw engine of each store that names it, by store id; undefined if all have the same. */
+async function differingEngines(client: ClusterClient, { stores }: ClusterOverview, signal: AbortSignal) {
+  const engines = new Map<number, string>()
+  // A store on another machine refuses the call.
+  await Promise.allSettled(
+    stores
+      .filter(({ answers }) => answers)
+      .map(async ({ storeId, serverAddress }) => {
+        engines.set(storeId, (await client.inspection.node(serverAddress).storeContents(0, { signal })).rawEngine)
+      }),
+  )
+  return new Set(engines.values()).size > 1 ? engines : undefined
 }
 
 /** The faults that a node reports about itself; undefined if there are none. */
@@ -136,7 +151,11 @@ function statusText({ coordinators, stores, regions, blockedJobs }: ClusterStatu
     store.raft ?? '',
     String(store.regions),
     String(store.leaders),
-    [store.leaving ? (store.regions > 0 ? 'being drained' : 'drained') : '', reachText(store)]
+    [
+      store.engine && `on ${store.engine}`,
+      store.leaving ? (store.regions > 0 ? 'being drained' : 'drained') : '',
+      reachText(store),
+    ]
       .filter(Boolean)
       .join(', '),
   ]

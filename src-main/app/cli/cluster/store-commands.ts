@@ -4,6 +4,7 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { Command } from '../command'
 import { printResult } from '../command'
 import { withClient } from '../connection'
+import { refuseUnusedSettings, storeEngineFrom } from './engine-option'
 import { refused, writingOptions } from '../options'
 
 const whose =
@@ -11,14 +12,35 @@ const whose =
 
 const addCommand: Command = {
   details: `${whose} New regions can use the store at once. If the
-schedulers are on, existing replicas move there, one after the other.`,
-  options: writingOptions,
+schedulers are on, existing replicas move there, one after the other.
+ENGINE is rocksdb, level, memory, the path of your module, or "exec:COMMAND". Your own engine runs in a child process, with
+your permissions, in the working directory of the cluster. If it does not open, no store is added.`,
+  options: [
+    {
+      name: 'engine',
+      placeholder: 'ENGINE',
+      help: 'run the store on this raw engine, and compare its rows with the other replicas (default: that of the cluster)',
+    },
+    { name: 'set', placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting for your own raw engine' },
+    ...writingOptions,
+  ],
   async run(options, world) {
     options.expectWords()
+    const engineText = options.text('engine')
+    const engine = engineText === undefined ? undefined : await storeEngineFrom(engineText, options.texts('set'))
+    refuseUnusedSettings(options, [engine])
     return withClient(world, options, 'writes', async ({ stores }) => {
       world.output.progress('Starting the store')
-      const added = await stores.add({ signal: world.signal })
-      return printResult(world, options, added, () => `Added ${shortNodeName(added.name)} at ${added.serverAddress}.`)
+      const added = await stores.add({ engineJson: engine && JSON.stringify(engine), signal: world.signal })
+      const store = shortNodeName(added.name)
+      const place = `Added ${store} at ${added.serverAddress}`
+      return printResult(world, options, added, () =>
+        engineText === undefined
+          ? `${place}.`
+          : `${place}, on ${engineText}.
+It has no replicas yet. New tables use it, and the schedulers move replicas there if other stores have at least two more.
+To give it one now, choose a region from "region list": dingo-sandbox region move REGION --to ${store}`,
+      )
     })
   },
 }

@@ -7,6 +7,8 @@ import { Errno } from '../../rpc/generated/dingodb/error_pb'
 import type { ControlService, GetStatusResponseSchema, Link } from '../../rpc/generated/sandbox/control_pb'
 import * as control from '../../rpc/generated/sandbox/control_pb'
 import { toNumber } from '../../rpc/messages/int64'
+import { readRawEngineSpec } from '../engines/user-engine'
+import { PlainData } from '../plain-data'
 import type { LinkRule } from './containers/node-link'
 import type { NodeStatus } from './node-status'
 import type { OnStoreRequest, StoreAnswer, StoreRequest } from './store-request'
@@ -50,8 +52,9 @@ export function controlHandlers(node: ControlledNode): ServiceHandlers<typeof Co
       node.shutDown()
       return {}
     },
-    async addStore() {
-      const added = await changeStores(node, { kind: 'add' })
+    async addStore({ engineJson }) {
+      const engine = engineJson === '' ? undefined : readRawEngineSpec(PlainData.parse(engineJson, 'engine_json'))
+      const added = await changeStores(node, { kind: 'add', engine })
       if (added === undefined) return {}
       const { nodeId, name, serverAddress } = added
       return { storeId: BigInt(nodeId), name, serverAddress }

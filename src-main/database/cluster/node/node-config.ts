@@ -42,6 +42,8 @@ export interface NodeConfig {
   /** Where the node listens for Raft messages. */
   readonly raft: NodeEndpoint
   readonly engine: RawEngineSpec
+  /** Whether this store regularly compares its rows with the other replicas. A cluster sets it if `engine` is not its own. Default false. */
+  readonly checksRows?: boolean
   /** The coordinators, sorted by id. The first one of a new cluster campaigns at once. */
   readonly coordinators: readonly NodeMember[]
   /** The stores known at the start. The node learns of others from the coordinators. */
@@ -97,6 +99,7 @@ export function readNodeConfig(data: PlainData): NodeConfig {
     coordinators: readMembers(data.field('coordinators')),
     stores: data.field('stores').exists ? readMembers(data.field('stores')) : [],
     settings: readNodeSettings(data.field('settings')),
+    ...(data.field('checksRows').exists && { checksRows: data.field('checksRows').truth() }),
     ...(data.field('startsWithAll').exists && { startsWithAll: data.field('startsWithAll').truth() }),
     ...(data.field('hasLostData').exists && { hasLostData: data.field('hasLostData').truth() }),
     ...(data.field('usedIdsFile').exists && { usedIdsFile: data.field('usedIdsFile').text() }),

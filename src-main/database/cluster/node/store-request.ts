@@ -1,8 +1,9 @@
 import type { NodeId } from '../../raft/core/model/node-id'
+import type { RawEngineSpec } from '../engines/user-engine'
 
 /** A node passes it on to the program that runs the cluster. */
 export type StoreRequest =
-  | { readonly kind: 'add' }
+  | { readonly kind: 'add'; readonly engine?: RawEngineSpec | undefined }
   | { readonly kind: 'remove'; readonly storeId: NodeId; readonly force: boolean }
 
 export interface AddedStoreNode {

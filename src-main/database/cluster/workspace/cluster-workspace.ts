@@ -21,6 +21,7 @@ import type { ClusterParts } from '../cluster-parts'
 import { GREATEST_BASE_PORT, choosePorts, portsAfter, wantedPorts } from '../cluster-ports'
 import type { PortChange } from '../cluster-ports'
 import type { ClusterRecord } from '../cluster-record'
+import { assignStoreEngines, storeEngineChoice } from '../engines/store-engines'
 import type { RawEngineSpec } from '../engines/user-engine'
 import { isSameRawEngine, rawEngineTitle } from '../engines/user-engine'
 import {
@@ -51,7 +52,7 @@ export interface ClusterWorkspace {
   /** Replaces taken ports while no node runs. @returns the changes */
   chooseAgain(): Promise<readonly PortChange[]>
   /** Records a new store, with an id that the cluster never had. @throws SandboxError STORE_LIMIT, DISK_* */
-  addStore(): Promise<NodeId>
+  addStore(engine?: RawEngineSpec): Promise<NodeId>
   /**
    * Removes a store for good: a crash does not bring it back. May be called twice.
    * @throws SandboxError DISK_*
@@ -97,7 +98,7 @@ export async function openClusterWorkspace(
     if (stored === undefined) await checkHasNoNodes(env, directory)
     else {
       checkSameCluster(directory, stored, options)
-      await checkEngineMayRun(directory, stored, options)
+      await checkEnginesMayRun(directory, stored, options)
     }
     const wanted = stored === undefined ? newRecord(options) : { ...stored, ...changeable(stored, options) }
     let record = wanted
@@ -146,16 +147,21 @@ export async function openClusterWorkspace(
         pushAll(portChanges, changes)
         return changes
       },
-      async addStore() {
-        const { topology, ports, host } = record
+      async addStore(engine) {
+        const { topology, ports, host, storeEngines } = record
         const storeId = nextStoreId(record)
         const choice = await choosePorts(env.network, host, [portsAfter(ports, storeId)], ports)
         const stores = topology.stores + 1
-        record = { ...record, topology: { ...topology, stores }, ports: [...ports, ...choice.ports] }
+        record = {
+          ...record,
+          topology: { ...topology, stores },
+          ports: [...ports, ...choice.ports],
+          storeEngines: [...storeEngines, ...storeEngineChoice(storeId, engine, record.engine)],
+        }
         try {
           await save()
         } catch (thrown) {
-          record = { ...record, topology, ports }
+          record = { ...record, topology, ports, storeEngines }
           throw thrown
         }
         return storeId
@@ -245,7 +251,11 @@ async function checkHasNoNodes({ disk }: Env, directory: string): Promise<void> 
   })
 }
 
-function checkSameCluster(directory: string, stored: ClusterRecord, { topology, engine }: ClusterOptions): void {
+function checkSameCluster(
+  directory: string,
+  stored: ClusterRecord,
+  { topology, engine, storeEngines = [] }: ClusterOptions,
+): void {
   const mismatches: string[] = []
   for (const kind of ['coordinators', 'stores'] as const) {
     const requested = topology?.[kind]
@@ -262,6 +272,16 @@ function checkSameCluster(directory: string, stored: ClusterRecord, { topology, 
       own === given ? `its engine ${own} has another path or other arguments` : `its engine is ${own}, not ${given}`,
     )
   }
+  const used = [stored.engine, ...stored.storeEngines.map((store) => store.engine)]
+  for (const named of storeEngines) {
+    if (used.some((own) => isSameRawEngine(own, named))) continue
+    const name = engineName(named)
+    mismatches.push(
+      used.map(engineName).includes(name)
+        ? `its engine ${name} has another path or other arguments`
+        : `none of its stores runs on ${name}`,
+    )
+  }
   if (mismatches.length === 0) return
   const other = text('clusterErrors.otherCluster', { directory, differences: mismatches.join(', and ') })
   throw new SandboxError('WORKSPACE_MISMATCH', other, {
@@ -274,28 +294,40 @@ function checkSameCluster(directory: string, stored: ClusterRecord, { topology, 
 const engineName = (engine: RawEngineSpec): string =>
   typeof engine === 'object' && 'command' in engine ? nameOfCommand(engine.command) : rawEngineTitle(engine)
 
-async function checkEngineMayRun(
-  directory: string,
-  { engine: own }: ClusterRecord,
-  { engine, allowsEngine }: ClusterOptions,
-): Promise<void> {
-  if (engine !== undefined || typeof own === 'string' || (await allowsEngine?.(own)) === true) return
-  const module = 'command' in own ? `exec:${execLine(own.command)}` : own.module
-  throw new SandboxError('WORKSPACE_RUNS_CODE', text('clusterErrors.runsCode', { directory, engine: module }), {
-    advice: text('advice.trustEngine', { engine: quoted(module) }),
-    details: { directory, module },
-  })
+/** Finds the engine of a store among those that this start names. */
+const namedStoreEngine = (own: RawEngineSpec, { storeEngines = [] }: ClusterOptions): RawEngineSpec | undefined =>
+  storeEngines.find((named) => isSameRawEngine(named, own))
+
+async function checkEnginesMayRun(directory: string, stored: ClusterRecord, options: ClusterOptions): Promise<void> {
+  const engines = [
+    { own: stored.engine, named: options.engine, option: '--engine' },
+    ...stored.storeEngines.map(({ engine: own }) => ({
+      own,
+      named: namedStoreEngine(own, options),
+      option: '--store-engine',
+    })),
+  ]
+  for (const { own, named, option } of engines) {
+    if (named !== undefined || typeof own === 'string' || (await options.allowsEngine?.(own)) === true) continue
+    const module = 'command' in own ? `exec:${execLine(own.command)}` : own.module
+    throw new SandboxError('WORKSPACE_RUNS_CODE', text('clusterErrors.runsCode', { directory, engine: module }), {
+      advice: text('advice.trustEngine', { option, engine: quoted(module) }),
+      details: { directory, module },
+    })
+  }
 }
 
 function newRecord(options: ClusterOptions): ClusterRecord {
   const topology: ClusterTopology = { ...DEFAULT_TOPOLOGY, ...definedOnly(options.topology ?? {}) }
+  const { engine = 'rocksdb', storeEngines = [] } = options
   return {
     clusterId: options.env.random.integer(1, 2 ** 31),
     topology,
     initialStores: topology.stores,
     removedStores: [],
     undeletedStores: [],
-    engine: options.engine ?? 'rocksdb',
+    engine,
+    storeEngines: assignStoreEngines(topology, storeEngines, engine),
     host: options.host ?? LOCAL_HOST,
     settings: {
       ...DEFAULT_NODE_SETTINGS,
@@ -309,11 +341,16 @@ function newRecord(options: ClusterOptions): ClusterRecord {
 
 function changeable(
   stored: ClusterRecord,
-  { engine, host, basePort, settings }: ClusterOptions,
-): Pick<ClusterRecord, 'engine' | 'host' | 'settings' | 'ports'> {
+  options: ClusterOptions,
+): Pick<ClusterRecord, 'engine' | 'storeEngines' | 'host' | 'settings' | 'ports'> {
+  const { engine, host, basePort, settings } = options
   return {
     // The same one, maybe with other settings.
     engine: engine ?? stored.engine,
+    storeEngines: stored.storeEngines.map((store) => ({
+      ...store,
+      engine: namedStoreEngine(store.engine, options) ?? store.engine,
+    })),
     host: host ?? LOCAL_HOST,
     settings: { ...stored.settings, ...definedOnly(settings ?? {}) },
     ports: basePort === undefined ? stored.ports : recordedNodes(stored).map((node) => wantedPorts(node, basePort)),

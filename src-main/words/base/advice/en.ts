@@ -59,7 +59,7 @@ export const en = {
   ownAddress: 'Give the address at which other machines reach this one.',
   omitOptions: 'Omit these options to open it as it is, or choose another folder.',
   trustEngine:
-    'If you trust it, open the cluster in the desktop window and choose “Run”, or start with --engine {engine}.',
+    'If you trust it, open the cluster in the desktop window and choose “Run”, or start with {option} {engine}.',
   closeQuote: `A quotation mark in the command is not closed. Close it, or put its word in other quotes, such as "o'brien".`,
   quoteOperator:
     'No shell runs this command, so it cannot contain {operator}. If that is part of a word, quote the word.',

@@ -60,7 +60,7 @@ export const zhCN: Texts<typeof en> = {
   wholeNumber: '请输入 {least} 到 {most} 之间的整数。',
   ownAddress: '请输入其他机器访问本机所用的地址。',
   omitOptions: '要按原样打开它，请去掉这些选项；或选择其他文件夹。',
-  trustEngine: '如果您信任它，请在桌面窗口中打开集群并选择“运行”，或用 --engine {engine} 启动。',
+  trustEngine: '如果您信任它，请在桌面窗口中打开集群并选择“运行”，或用 {option} {engine} 启动。',
   closeQuote: `命令中有引号没有闭合。请闭合它，或用另一种引号括起这个词，例如 "o'brien"。`,
   quoteOperator: '这条命令不经过 shell 运行，因此不能包含 {operator}。如果它是词的一部分，请给这个词加上引号。',
   allowOthers: '如需允许它们连接，请用 "dingo-sandbox cluster --host ADDRESS" 启动。',

@@ -55,6 +55,10 @@ export const en = {
   noRecord: 'The workspace {directory} has nodes ({nodes}), but its {file} is missing.',
   noPorts: 'The file workspace.json in {directory} has no ports for {node}.',
   otherCluster: 'The workspace {directory} holds another cluster: {differences}.',
+  tooManyEngines:
+    'The cluster has too few stores for {count} raw engines. Name fewer engines, or add stores with --stores.',
+  secretsShared:
+    'A cluster with --remote-access does not accept your own engine while it runs. Start it without that option, and add the store then.',
   runsCode: 'The workspace {directory} uses the raw engine {engine}, whose code would run with your permissions.',
   wrongSize: 'A cluster has 1 to {coordinators} coordinators and 1 to {stores} stores.',
   wrongDelay: 'A delay of {time} ms is not possible.',

@@ -7,6 +7,13 @@ export const en = {
   compare: 'Compare speed',
   showTests: 'Show tests',
   startCluster: 'Start a cluster with it',
+  cluster: {
+    choose: 'Choose which nodes use the engine',
+    oneStore: 'Start with it on one store',
+    oneStoreNote: 'The cluster compares its rows with those of the others.',
+    allNodes: 'Start with it on all nodes',
+    allNodesNote: 'The coordinators use it, too.',
+  },
   chooseFile: 'Choose a file',
   example: 'Start from an example',
   tryLevel: 'Try LevelDB',

@@ -10,6 +10,13 @@ export const zhCN: Texts<typeof en> = {
   compare: '比较速度',
   showTests: '显示测试',
   startCluster: '用它启动集群',
+  cluster: {
+    choose: '选择哪些节点使用此引擎',
+    oneStore: '在一个 Store 上用它启动',
+    oneStoreNote: '集群会把它的行与其他 Store 比较。',
+    allNodes: '在所有节点上用它启动',
+    allNodesNote: 'Coordinator 也使用它。',
+  },
   chooseFile: '选择文件',
   example: '从示例开始',
   tryLevel: '试试 LevelDB',

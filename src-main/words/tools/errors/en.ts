@@ -206,7 +206,7 @@ export const en = {
     },
     WORKSPACE_RUNS_CODE: {
       what: 'The cluster uses a raw engine of its own, which can do anything on this machine',
-      next: 'If you trust it, open the cluster again in the desktop window and choose “Run”, or use “--engine” and its path on the command line.',
+      next: 'If you trust it, open the cluster again in the desktop window and choose “Run”, or use “--engine” or “--store-engine” and its path on the command line.',
     },
     NODE_NOT_FOUND: {
       what: 'The cluster has no such node',

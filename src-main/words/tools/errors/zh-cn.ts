@@ -143,7 +143,7 @@ export const zhCN: Texts<typeof en> = {
     },
     WORKSPACE_RUNS_CODE: {
       what: '此集群使用自带的底层引擎，其代码可在本机上执行任何操作',
-      next: '如果信任它，请在桌面窗口中重新打开集群并选择“运行”，或在命令行中使用 --engine 加上其路径。',
+      next: '如果信任它，请在桌面窗口中重新打开集群并选择“运行”，或在命令行中使用 --engine 或 --store-engine 加上其路径。',
     },
     NODE_NOT_FOUND: { what: '集群中没有此节点', next: '请在“概览”页面中选择一个节点。' },
     NODE_WRONG_STATE: { what: '节点当前状态不允许此操作', next: '请等待其状态改变，然后重试。' },

@@ -26,6 +26,8 @@ export function useMetadataNames(): MetadataNames {
     store: overview.storeName,
     keys: (keys, { startKey, endKey }) => keysText(keys ?? { from: startKey, to: endKey }, 'short'),
     get rawEngine() {
+      // The replicas share this field, so it cannot name engines that differ.
+      if (session.view?.nodes.some(({ engine }) => engine !== undefined)) return undefined
       // DingoDB runs what its definitions name. Our own nodes in another program do not say what they run.
       const title = overview.overview?.hasOwnNodes === false ? 'rocksdb' : session.view?.engine
       return title === undefined ? undefined : engineName(title)

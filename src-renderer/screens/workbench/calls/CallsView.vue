@@ -43,7 +43,7 @@ const picked = computed({
   get: () => node.value?.nodeId,
   set: (id) => id !== undefined && emit('node', id),
 })
-const engine = computed(() => engineName(session.view?.engine ?? ''))
+const engine = computed(() => engineName(session.engineOf(node.value?.nodeId) ?? ''))
 
 const isInFront = ref(true)
 onActivated(() => (isInFront.value = true))

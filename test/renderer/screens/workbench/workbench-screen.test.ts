@@ -336,8 +336,8 @@ describe('workbench screen', () => {
     expect(screen.get('h2').text()).toBe('800 checks passed in 2.40 s')
     expect(screen.text()).toContain('Larger data and hours of use were not tried.')
     await press(screen, 'Start a cluster with it')
-    expect(called('workbench.startCluster')).toEqual([{ engineId: 'own-0' }])
-    expect(api.router.currentRoute.value.path).toBe('/learn')
+    expect(called('workbench.startCluster')).toEqual([{ engineId: 'own-0', on: 'one-store' }])
+    expect(api.router.currentRoute.value.path).toBe('/overview')
   })
 
   it('compares the speed of two engines as figures, and measures again with more clients', async () => {

@@ -27,6 +27,7 @@ const options: Readonly<Record<string, string | ((settings: RunSettings) => unkn
   engine: ({ engine }) => engine,
   'keep-versions': ({ overrides }) => nodeSettingsOf(overrides).keepVersionsMs,
   schedulers: ({ overrides }) => nodeSettingsOf(overrides).schedulers,
+  'store-engine': 'it compares real engines, and a run has only simulated ones',
   set: 'engines of users run in the workbench',
   'data-dir': 'disks are simulated',
   ephemeral: 'disks are simulated',

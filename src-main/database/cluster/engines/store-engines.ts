@@ -1,0 +1,50 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/database/text'
+import type { ClusterTopology } from '../cluster-topology'
+import { topologyNodes } from '../cluster-topology'
+import type { PlainData } from '../plain-data'
+import type { RawEngineSpec } from './user-engine'
+import { isSameRawEngine, readRawEngineSpec } from './user-engine'
+
+/** A store that runs on another raw engine than its cluster. */
+export interface StoreEngineChoice {
+  readonly storeId: number
+  readonly engine: RawEngineSpec
+}
+
+/** Returns the choice to record for a store, or none if `engine` is the cluster's own, with the same settings. */
+export function storeEngineChoice(
+  storeId: number,
+  engine: RawEngineSpec | undefined,
+  ofCluster: RawEngineSpec,
+): readonly StoreEngineChoice[] {
+  if (engine === undefined) return []
+  return isSameRawEngine(engine, ofCluster) && settingsOf(engine) === settingsOf(ofCluster) ? [] : [{ storeId, engine }]
+}
+
+const settingsOf = (engine: RawEngineSpec): string =>
+  JSON.stringify(typeof engine === 'string' ? [] : Object.entries(engine.settings ?? {}).sort())
+
+/**
+ * Gives the engines to the last stores of a new cluster, in their order.
+ * @throws SandboxError INVALID_ARGUMENT if there are more engines than stores
+ */
+export function assignStoreEngines(
+  topology: ClusterTopology,
+  engines: readonly RawEngineSpec[],
+  ofCluster: RawEngineSpec,
+): readonly StoreEngineChoice[] {
+  const first = topology.stores - engines.length
+  if (first < 0)
+    throw new SandboxError('INVALID_ARGUMENT', text('clusterErrors.tooManyEngines', { count: engines.length }))
+  return topologyNodes(topology).flatMap(({ role, nodeId, index }) =>
+    role === 'store' ? storeEngineChoice(nodeId, engines[index - first], ofCluster) : [],
+  )
+}
+
+/** Reads the choices of `workspace.json`. There are none if an older record lacks the field. */
+export const readStoreEngines = (data: PlainData): readonly StoreEngineChoice[] =>
+  (data.exists ? data.list() : []).map((each) => ({
+    storeId: each.field('storeId').wholeNumber(1),
+    engine: readRawEngineSpec(each.field('engine')),
+  }))
