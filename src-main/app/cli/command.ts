@@ -16,6 +16,7 @@ import type { CompiledProgram } from '../../base/env/real/processes/compile-prog
 import type { FileWriter } from './row-files/file-streams'
 import type { Option, ParsedOptions } from './options'
 import type { SavedClusterEnv } from '../../tools/inspection/saved-cluster/open-saved-cluster'
+import type { FileTree } from '../../tools/workbench/recording/file-tree'
 
 export interface ConnectionOptions {
   /** `host:port` of the coordinators. */
@@ -48,7 +49,7 @@ export interface CommandWorld extends EngineRunner {
   /** Creates a file, and the folders on its path that are missing. @throws SandboxError DISK_ALREADY_EXISTS */
   createFile(path: string, bytes: Uint8Array): Promise<void>
   /** Replaces a folder and all that it contains. @param tree by relative path; undefined for a folder */
-  replaceFolder(path: string, tree: ReadonlyMap<string, Uint8Array | undefined>): Promise<void>
+  replaceFolder(path: string, tree: FileTree): Promise<void>
   /** The names in a folder. None if there is no such folder. */
   listFolder(path: string): Promise<readonly string[]>
   /** The content of a file as it is read, or of standard input for `-`. @throws SandboxError DISK_*, CANCELLED */

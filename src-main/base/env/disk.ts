@@ -14,6 +14,8 @@ export interface FileStatus {
   readonly kind: 'file' | 'directory'
   /** The size in bytes; 0 for a directory. */
   readonly size: number
+  /** The space in bytes that a sparse or compressed file takes. It is set only if that is at least 1 MiB below its size. */
+  readonly allocatedBytes?: number
 }
 
 export interface DiskCapacity {

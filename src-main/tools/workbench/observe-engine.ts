@@ -37,8 +37,8 @@ export async function observeEngine(open: OpenObserved, directory: string): Prom
   await engine.write(probeBatch, { sync: supports.syncWrites }).catch(() => undefined)
   // A user's engine has its files in `data`; the rest belongs to this program.
   const usesDisk = () =>
-    disk.visibleFiles(`${directory}/data`).size > 0 ||
-    [...disk.visibleFiles().keys()].some((path) => path.endsWith('/image'))
+    disk.sparseFiles(`${directory}/data`).size > 0 ||
+    [...disk.sparseFiles().keys()].some((path) => path.endsWith('/image'))
   if (!usesDisk() || !supports.syncWrites) {
     await engine.close().catch(() => undefined)
     const known = declared.syncWrites ?? false

@@ -1,8 +1,10 @@
-import type { ChangeFate, Fate } from '../../base/env/simulated'
+import type { ChangeFate, Fate, FileExtent } from '../../base/env/simulated'
 import { toBase64 } from '../stepping/common/composed-request'
 import { compress, expand } from '../../base/bytes/compression'
 import { english, text } from '../../words/tools/text'
 import type { FileTree } from './recording/file-tree'
+import { ByteStore } from '../../base/env/simulated'
+import { extentsOf } from './recording/sparse-file'
 
 /** A system call that was not yet synced when the power was lost. */
 export interface UnsyncedCall {
@@ -13,14 +15,20 @@ export interface UnsyncedCall {
   readonly missing?: string | undefined
 }
 
+interface PackedExtent {
+  readonly position: number
+  /** The bytes, as gzip in Base64. */
+  readonly packed: string
+}
+
 /** The state of an engine's directory after a power loss, before the engine opened it again. */
 export interface PowerLossRemains {
   /** The calls that were not synced, in their order. */
   readonly calls: readonly UnsyncedCall[]
   /** The paths are relative to the directory. `bytes` is the length of a file; a folder has none. */
   readonly files: ReadonlyArray<{ readonly path: string; readonly bytes?: number | undefined }>
-  /** The content of each file, as gzip in Base64. It is dropped once the files are saved. */
-  readonly contents?: readonly string[] | undefined
+  /** The parts of each file that are not zero. They are dropped once the files are saved. */
+  readonly contents?: ReadonlyArray<readonly PackedExtent[]> | undefined
   /** The folder in which they are saved. */
   readonly savedIn?: string | undefined
 }
@@ -61,11 +69,25 @@ export async function packRemains(
   const own = [...tree].filter(([path]) => path.startsWith(OWN_FOLDER))
   return {
     calls,
-    files: own.map(([path, content]) => ({ path: path.slice(OWN_FOLDER.length), bytes: content?.length })),
+    files: own.map(([path, content]) => ({ path: path.slice(OWN_FOLDER.length), bytes: content?.size })),
     contents: await Promise.all(
-      own.map(async ([, content]) => (content ? toBase64(await compress(content, 'gzip')) : '')),
+      own.map(([, content]) => Promise.all((content ? extentsOf(content) : []).map(packExtent))),
     ),
   }
+}
+
+async function packExtent({ position, bytes }: FileExtent): Promise<PackedExtent> {
+  return { position, packed: toBase64(await compress(bytes, 'gzip')) }
+}
+
+async function unpackFile(extents: readonly PackedExtent[], size: number): Promise<ByteStore> {
+  const content = new ByteStore()
+  for (const { position, packed } of extents) {
+    const bytes = Uint8Array.from(atob(packed), (each) => each.charCodeAt(0))
+    content.write(position, await expand(bytes, 'gzip', size))
+  }
+  content.truncate(size)
+  return content
 }
 
 /** One line for each call, with its fate first. */
@@ -78,13 +100,15 @@ export function callLines(calls: readonly UnsyncedCall[]): readonly string[] {
 
 /** The folder in which remains are saved: the engine's directory, and the list of calls. */
 export async function remainsFolder({ calls, files, contents = [] }: PowerLossRemains): Promise<FileTree> {
-  const tree = new Map<string, Uint8Array | undefined>([[remainsNames.directory, undefined]])
+  const tree = new Map<string, ByteStore | undefined>([[remainsNames.directory, undefined]])
   for (const [index, { path, bytes }] of files.entries()) {
     // The list comes from the process of the engine, so it must not lead out of the folder.
     if (path.split(/[/\\]/).includes('..')) continue
-    const packed = Uint8Array.from(atob(contents[index] ?? ''), (each) => each.charCodeAt(0))
-    tree.set(`${remainsNames.directory}/${path}`, bytes === undefined ? undefined : await expand(packed, 'gzip', bytes))
+    tree.set(
+      `${remainsNames.directory}/${path}`,
+      bytes === undefined ? undefined : await unpackFile(contents[index] ?? [], bytes),
+    )
   }
   const lines = [`# ${english(text('engines.unsyncedCalls'))}`, ...callLines(calls)]
-  return tree.set(remainsNames.calls, new TextEncoder().encode(`${lines.join('\n')}\n`))
+  return tree.set(remainsNames.calls, ByteStore.of(new TextEncoder().encode(`${lines.join('\n')}\n`)))
 }

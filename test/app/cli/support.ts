@@ -172,7 +172,8 @@ export class CommandLine {
       savedConnections: () => Promise.resolve(this.savedConnections),
       openStepping: this.openStepping,
       replaceFolder: (path, tree) => {
-        for (const [name, bytes] of tree) if (bytes !== undefined) this.files.set(`${path}/${name}`, bytes)
+        for (const [name, bytes] of tree)
+          if (bytes !== undefined) this.files.set(`${path}/${name}`, bytes.read(0, bytes.size))
         return Promise.resolve()
       },
       createFile: (path, bytes) => {

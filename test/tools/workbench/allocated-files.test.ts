@@ -1,13 +1,20 @@
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { SeededRandom } from '../../../src-main/base/env/seeded-random'
-import { SimulatedDisk } from '../../../src-main/base/env/simulated'
+import { ByteStore, SimulatedDisk } from '../../../src-main/base/env/simulated'
 import { differentFiles, readTree, treeKey, writeTree } from '../../../src-main/tools/workbench/recording/file-tree'
+import { RealDisk } from '../../../src-main/base/env/real'
+import type { EngineModule } from '../../../src-main/database/raw-engines/module/storage-engine'
+import { parseOperations } from '../../../src-main/database/raw-engines/operations/operation-text'
+import { packRemains, remainsFolder } from '../../../src-main/tools/workbench/power-loss-remains'
+import { temporaryDiskDirectory } from '../../support/temporary-disk-directory'
+import { lsmEngine } from './planted/lsm-engine'
+import { runOn, testedModule } from './support/run-on'
 
 const MEGABYTE = 1024 * 1024
 
 function allocated(bytes: number, ...start: number[]) {
-  const content = new Uint8Array(bytes)
-  content.set(start)
+  const content = ByteStore.of(Uint8Array.from(start))
+  content.truncate(bytes)
   return new Map([['log', content]])
 }
 
@@ -19,4 +26,38 @@ it('copies a file that ends with many zeros, and distinguishes it from similar o
     expect(differentFiles(await readTree(disk, '/engine'), tree)).toEqual([])
   }
   expect(new Set(trees.map(treeKey)).size).toBe(trees.length)
+})
+
+it('keeps the data after a hole through the disk and a saved finding, without memory for the hole', async () => {
+  const disk = new RealDisk()
+  const directory = await temporaryDiskDirectory('sparse-')
+  onTestFinished(() => disk.remove(directory))
+  const log = ByteStore.of(Uint8Array.of(1))
+  log.write(40 * MEGABYTE, Uint8Array.of(2))
+  log.truncate(80 * MEGABYTE)
+  await writeTree(disk, `${directory}/data`, new Map([['log', log]]))
+  const tree = await readTree(disk, directory)
+  const saved = await remainsFolder(await packRemains('/engine', tree, []))
+  for (const copy of [tree.get('data/log'), saved.get('directory/log')]) {
+    expect([copy?.size, copy?.allocatedBytes, copy?.read(40 * MEGABYTE, 1)[0]]).toEqual([80 * MEGABYTE, 8_192, 2])
+  }
+})
+
+/** Has a file that no machine can hold in memory. */
+const allocating: EngineModule = {
+  name: 'allocating',
+  async open(options) {
+    const engine: unknown = await lsmEngine.open(options)
+    const file = await options.disk.open(`${options.directory}/reserve`, { mode: 'open-or-create' })
+    await file.write(2 ** 40, Uint8Array.of(1))
+    await file.close()
+    return engine
+  },
+}
+
+it.each(['power-loss', 'corruption'] as const)('%s tests an engine with a sparse file of 1 TiB', async (run) => {
+  const operations = parseOperations("# dingo-sandbox operations 1\nput default 'a' 'x'; sync")
+  const { findings, checks } = await runOn(await testedModule(allocating), run, [1], { operations })
+  expect(findings).toEqual([])
+  expect(checks).toBeGreaterThan(0)
 })

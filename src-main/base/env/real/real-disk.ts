@@ -156,10 +156,16 @@ async function isDirectory(handle: fs.FileHandle): Promise<boolean> {
   return (await handle.stat()).isDirectory()
 }
 
+const STAT_BLOCK_BYTES = 512
+/** Some file systems keep short files in their metadata, without any block. */
+const MIN_HOLE_BYTES = 1024 * 1024
+
 async function statusOf(path: string): Promise<FileStatus | undefined> {
   try {
     const stats = await fs.stat(path)
-    return stats.isDirectory() ? { kind: 'directory', size: 0 } : { kind: 'file', size: stats.size }
+    if (stats.isDirectory()) return { kind: 'directory', size: 0 }
+    const allocatedBytes = stats.blocks * STAT_BLOCK_BYTES
+    return { kind: 'file', size: stats.size, ...(stats.size - allocatedBytes >= MIN_HOLE_BYTES && { allocatedBytes }) }
   } catch (error) {
     const name = systemErrorName(error)
     if (name === 'ENOENT' || name === 'ENOTDIR') return undefined

@@ -1,11 +1,28 @@
 const PAGE_BYTES = 4096
+const PAGES_PER_GROUP = 1024
 
-/** The content of a simulated file. Copies share each page until one of them changes it, because most files exist twice. */
+/**
+ * The content of a file in memory. Pages that were never written take no space. Copies share each page until one of them
+ * changes it, because most files exist twice.
+ */
 export class ByteStore {
-  #pages: Uint8Array[] = []
-  /** For each page, whether only this store has it; other pages are shared. */
-  #isOwn: boolean[] = []
+  /** The pages are in groups, so that a copy takes little time for both full and sparse files. */
+  #groups = new Map<number, Array<Uint8Array | undefined>>()
+  /** The numbers of the pages that only this store has; other pages are shared. */
+  readonly #own = new Set<number>()
   #size = 0
+
+  /** Returns a store with a copy of these bytes. */
+  static of(bytes: Uint8Array): ByteStore {
+    const store = new ByteStore()
+    store.write(0, bytes)
+    return store
+  }
+
+  /** The size in bytes without the holes. */
+  get allocatedBytes(): number {
+    return this.pages().reduce((sum, { bytes }) => sum + bytes.length, 0)
+  }
 
   get size(): number {
     return this.#size
@@ -16,7 +33,7 @@ export class ByteStore {
     const start = Math.min(position, this.#size)
     const bytes = new Uint8Array(Math.min(position + length, this.#size) - start)
     for (const { page, offset, done, count } of partsOf(start, bytes.length)) {
-      const stored = this.#pages[page]
+      const stored = this.#page(page)
       if (stored !== undefined) bytes.set(stored.subarray(offset, offset + count), done)
     }
     return bytes
@@ -33,9 +50,12 @@ export class ByteStore {
   truncate(size: number): void {
     if (size < this.#size) {
       const kept = Math.ceil(size / PAGE_BYTES)
-      this.#pages.length = Math.min(this.#pages.length, kept)
+      for (const [number, group] of this.#groups) {
+        group.length = Math.max(0, Math.min(group.length, kept - number * PAGES_PER_GROUP))
+      }
       // If the file grows again, this part must be zero.
-      if (size % PAGE_BYTES > 0 && this.#pages.length === kept) this.#ownPage(kept - 1).fill(0, size % PAGE_BYTES)
+      if (size % PAGE_BYTES > 0 && this.#page(kept - 1) !== undefined)
+        this.#ownPage(kept - 1).fill(0, size % PAGE_BYTES)
     }
     this.#size = size
   }
@@ -48,25 +68,52 @@ export class ByteStore {
   }
 
   copyFrom(other: ByteStore): void {
-    this.#pages = [...other.#pages]
+    this.#groups = new Map([...other.#groups].map(([number, group]) => [number, group.slice()]))
     this.#size = other.#size
-    this.#isOwn = []
-    other.#isOwn = []
+    this.#own.clear()
+    other.#own.clear()
+  }
+
+  /** Returns a store with the same content, which then changes on its own. */
+  copy(): ByteStore {
+    const copy = new ByteStore()
+    copy.copyFrom(this)
+    return copy
+  }
+
+  /** Returns the pages that were written, in order. They share memory with the store: do not change them. */
+  pages(): readonly FileExtent[] {
+    return [...this.#groups]
+      .sort(([left], [right]) => left - right)
+      .flatMap(([number, group]) =>
+        group.flatMap((page, index) => {
+          const position = (number * PAGES_PER_GROUP + index) * PAGE_BYTES
+          return page === undefined ? [] : [{ position, bytes: page.subarray(0, this.#size - position) }]
+        }),
+      )
+  }
+
+  #page(page: number): Uint8Array | undefined {
+    return this.#groups.get(Math.floor(page / PAGES_PER_GROUP))?.[page % PAGES_PER_GROUP]
   }
 
   #ownPage(page: number): Uint8Array {
-    while (this.#pages.length <= page) {
-      this.#isOwn[this.#pages.length] = true
-      this.#pages.push(new Uint8Array(PAGE_BYTES))
-    }
-    let stored = this.#pages[page] as Uint8Array
-    if (this.#isOwn[page] !== true) {
-      stored = stored.slice()
-      this.#pages[page] = stored
-      this.#isOwn[page] = true
-    }
-    return stored
+    const stored = this.#page(page)
+    if (stored !== undefined && this.#own.has(page)) return stored
+    const own = stored?.slice() ?? new Uint8Array(PAGE_BYTES)
+    const number = Math.floor(page / PAGES_PER_GROUP)
+    const group = this.#groups.get(number) ?? []
+    group[page % PAGES_PER_GROUP] = own
+    this.#groups.set(number, group)
+    this.#own.add(page)
+    return own
   }
+}
+
+/** Bytes at a position of a file. */
+export interface FileExtent {
+  readonly position: number
+  readonly bytes: Uint8Array
 }
 
 /** Splits a range into parts of one page each; `done` counts the bytes before the part. */

@@ -1,5 +1,5 @@
 import { compareBytes } from '../../bytes/bytes'
-import { ByteStore } from './byte-store'
+import type { ByteStore } from './byte-store'
 import { SECTOR_BYTES } from './crash-options'
 import type { Mutation } from './disk-event'
 import type { StoredFile, UnsyncedChange } from './stored-file'
@@ -30,8 +30,8 @@ export function watchFates(tree: StoredTree, dirtyFiles: Iterable<StoredFile>): 
   const files = [...dirtyFiles].map((file) => ({
     file,
     changes: file.unsynced,
-    synced: copyOf(file.durable),
-    latest: copyOf(file.visible),
+    synced: file.durable.copy(),
+    latest: file.visible.copy(),
   }))
   const namedBefore = new Set(tree.filesBelow(tree.root))
   return () => {
@@ -85,10 +85,4 @@ function missingRanges(position: number, bytes: Uint8Array, left: ByteStore): Ar
     start = end
   }
   return ranges
-}
-
-function copyOf(store: ByteStore): ByteStore {
-  const copy = new ByteStore()
-  copy.copyFrom(store)
-  return copy
 }

@@ -1,3 +1,5 @@
+export type { FileExtent } from './byte-store'
+export { ByteStore } from './byte-store'
 export type { CrashOptions, Survival } from './crash-options'
 export type { DelayDistribution } from './delay-distribution'
 export { drawExponential } from './delay-distribution'

@@ -15,6 +15,7 @@ import { DiskMount } from './disk-mount'
 import { SimulatedClock } from './simulated-clock'
 import type { StoredFile } from './stored-file'
 import type { UnsyncedFile } from './stored-tree'
+import type { ByteStore } from './byte-store'
 
 export interface SimulatedDiskOptions {
   /** Decides crashes, failures and latencies. */
@@ -105,6 +106,12 @@ export class SimulatedDisk extends ForwardingDisk {
     return this.#device.usedBytes
   }
 
+  /** The same as {@link usedBytes}, without the holes of files. */
+  get allocatedBytes(): number {
+    const files = [...this.sparseFiles().values()]
+    return files.reduce((sum, { size, allocatedBytes }) => sum - size + allocatedBytes, this.usedBytes)
+  }
+
   /** A disk with the same data and the same unsynced changes, which then changes on its own. */
   fork(options: SimulatedDiskOptions): SimulatedDisk {
     const fork = new SimulatedDisk({ fileSystem: this.fileSystem, ...options })
@@ -183,6 +190,16 @@ export class SimulatedDisk extends ForwardingDisk {
   /** Returns the contents of all files below a directory by path, as a process sees them. This does not count as an operation. */
   visibleFiles(directory = '/'): ReadonlyMap<string, Uint8Array> {
     return this.#device.tree.files('visible', normalizePath(directory))
+  }
+
+  /** Returns the same files as {@link visibleFiles}, without filling their holes. Do not change or keep them. */
+  sparseFiles(directory = '/'): ReadonlyMap<string, ByteStore> {
+    return this.#device.tree.contents('visible', normalizePath(directory))
+  }
+
+  /** Returns a copy of a file without filling its holes. @throws SandboxError DISK_NOT_FOUND */
+  sparseFile(path: string): ByteStore {
+    return this.#fileAt(path).visible.copy()
   }
 
   /** Files that would differ after a crash. */

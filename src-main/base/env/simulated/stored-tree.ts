@@ -2,6 +2,7 @@ import { pathSegments, joinPath } from '../disk-path'
 import type { StoredNode } from './stored-directory'
 import { NameJournal, StoredDirectory } from './stored-directory'
 import { StoredFile } from './stored-file'
+import type { ByteStore } from './byte-store'
 
 /** A name in a directory, whether something has that name or not. */
 export interface TreeSlot {
@@ -68,12 +69,17 @@ export class StoredTree {
 
   /** The contents of all files below a visible directory, by paths that begin with `top`. */
   files(which: 'visible' | 'durable', top = '/'): Map<string, Uint8Array> {
-    const found = new Map<string, Uint8Array>()
+    return new Map([...this.contents(which, top)].map(([path, content]) => [path, content.read(0, content.size)]))
+  }
+
+  /** Returns the same files as {@link files}, without copying them. */
+  contents(which: 'visible' | 'durable', top = '/'): Map<string, ByteStore> {
+    const found = new Map<string, ByteStore>()
     const visit = (directory: StoredDirectory, path: string): void => {
       for (const [name, node] of which === 'visible' ? directory.entries : directory.durableEntries) {
         const nodePath = joinPath(path, name)
         if (node.kind === 'directory') visit(node, nodePath)
-        else found.set(nodePath, node[which].read(0, node[which].size))
+        else found.set(nodePath, node[which])
       }
     }
     const start = this.find(top)

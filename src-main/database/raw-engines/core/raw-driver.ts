@@ -85,7 +85,8 @@ export async function directoryBytes(disk: Disk, directory: string): Promise<num
   let bytes = 0
   for (const { name, kind } of await disk.list(directory)) {
     const path = `${directory}/${name}`
-    bytes += kind === 'directory' ? await directoryBytes(disk, path) : ((await disk.status(path))?.size ?? 0)
+    const status = await disk.status(path)
+    bytes += kind === 'directory' ? await directoryBytes(disk, path) : (status?.allocatedBytes ?? status?.size ?? 0)
   }
   return bytes
 }

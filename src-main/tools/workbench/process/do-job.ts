@@ -243,6 +243,9 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     },
     doing,
     calling,
+    heartbeat: () => {
+      reportProgress(false)
+    },
     beginAttempt,
     keepAttempt: () => {
       post({ kind: 'attempt-failed' })

@@ -97,7 +97,12 @@ export class FileReplay {
         if (end > size) await this.#truncate(path, end)
         if (!isErased || end <= position) return
         const file = await disk.open(path, { mode: 'open' })
-        await file.write(position, new Uint8Array(end - position))
+        // Holes are zero already.
+        for (const page of disk.sparseFile(path).pages()) {
+          const from = Math.max(position, page.position)
+          const to = Math.min(end, page.position + page.bytes.length)
+          if (from < to) await file.write(from, new Uint8Array(to - from))
+        }
         await file.close()
         return
       }

@@ -1,17 +1,21 @@
 import type { Disk } from '../../../base/env'
 import { joinPath } from '../../../base/env/disk-path'
-import { crc32c } from '../../../base/bytes/crc32c'
+import type { ByteStore } from '../../../base/env/simulated'
+import { exactFileKey, fileFingerprint, readSparseFile, writeSparseFile } from './sparse-file'
 
 /** The contents of files by relative path, in a fixed order. A directory has the value undefined. */
-export type FileTree = ReadonlyMap<string, Uint8Array | undefined>
+export type FileTree = ReadonlyMap<string, ByteStore | undefined>
 
 /** Reads everything below a directory. The result is empty if the directory does not exist. */
-export async function readTree(disk: Disk, directory: string): Promise<FileTree> {
-  const tree = new Map<string, Uint8Array | undefined>()
+export async function readTree(disk: Disk, directory: string, onProgress?: () => void): Promise<FileTree> {
+  const tree = new Map<string, ByteStore | undefined>()
   const visit = async (path: string): Promise<void> => {
     for (const { name, kind } of await disk.list(joinPath(directory, path))) {
       const inside = path === '' ? name : `${path}/${name}`
-      tree.set(inside, kind === 'file' ? await disk.readFile(joinPath(directory, inside)) : undefined)
+      tree.set(
+        inside,
+        kind === 'file' ? await readSparseFile(disk, joinPath(directory, inside), onProgress) : undefined,
+      )
       if (kind === 'directory') await visit(inside)
     }
   }
@@ -25,13 +29,7 @@ export async function writeTree(disk: Disk, directory: string, tree: FileTree): 
   await disk.makeDirectory(directory)
   for (const [path, bytes] of tree) {
     if (bytes === undefined) await disk.makeDirectory(joinPath(directory, path))
-    else {
-      const file = await disk.open(joinPath(directory, path), { mode: 'create' })
-      const used = withoutEmptyEnd(bytes)
-      await file.write(0, used)
-      if (used.length < bytes.length) await file.truncate(bytes.length)
-      await file.close()
-    }
+    else await writeSparseFile(disk, joinPath(directory, path), bytes)
   }
 }
 
@@ -42,27 +40,10 @@ export function differentFiles(left: FileTree, right: FileTree): readonly string
     const other = right.get(path)
     return one === undefined || other === undefined
       ? left.has(path) !== right.has(path) || one !== other
-      : Buffer.compare(one, other) !== 0
+      : exactFileKey(one) !== exactFileKey(other)
   })
 }
 
 /** The same for equal trees. */
 export const treeKey = (tree: FileTree): string =>
-  [...tree]
-    .map(([path, bytes]) => `${path} ${bytes && `${String(bytes.length)} ${String(crc32c(withoutEmptyEnd(bytes)))}`}`)
-    .join('\n')
-
-const emptyBlock = new Uint8Array(64 * 1024)
-
-/**
- * Omits the zeros at the end of a file if there are at least 64 KiB of them. Engines allocate logs in advance, such as fjall's
- * 64 MiB, and a run would spend its time on these zeros.
- */
-export function withoutEmptyEnd(bytes: Uint8Array): Uint8Array {
-  let end = bytes.length
-  while (end >= emptyBlock.length && Buffer.compare(bytes.subarray(end - emptyBlock.length, end), emptyBlock) === 0) {
-    end -= emptyBlock.length
-  }
-  if (end === bytes.length) return bytes
-  return bytes.subarray(0, bytes.subarray(0, end).findLastIndex((byte) => byte !== 0) + 1)
-}
+  [...tree].map(([path, bytes]) => `${path} ${bytes && fileFingerprint(bytes)}`).join('\n')

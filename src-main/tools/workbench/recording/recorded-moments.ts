@@ -17,8 +17,6 @@ import type { TextValue } from '../../../words/text'
 export const REPLAYED_DIRECTORY = `/${recordedFiles.engine}`
 const MARKS = `/${recordedFiles.marks}`
 
-/** Larger files are not replayed. */
-const MOST_BYTES = 256 * 1024 * 1024
 /** The limit for the total size of all kept disks. */
 const MOST_KEPT_BYTES = 512 * 1024 * 1024
 
@@ -86,10 +84,10 @@ export async function recordedMoments(
     if (!isOpen) return
     all += 1
     if (next !== undefined && !turningPoints.has(next.operation)) return
-    if (moments.length * disk.usedBytes > MOST_KEPT_BYTES) moments = moments.filter((_, index) => index % 2 === 0)
+    if (moments.length * disk.allocatedBytes > MOST_KEPT_BYTES) moments = moments.filter((_, index) => index % 2 === 0)
     moments.push({ disk: disk.fork({ random }), next, at, begun: history.length, resolved, durable })
   }
-  const disk = new SimulatedDisk({ random, fileSystem, capacityBytes: MOST_BYTES, beforeMutation: keep })
+  const disk = new SimulatedDisk({ random, fileSystem, beforeMutation: keep })
   if (recovered !== undefined) {
     await writeTree(disk, REPLAYED_DIRECTORY, recovered.tree)
     disk.crash(processEnd)

@@ -1,12 +1,12 @@
 import type { Disk } from '../../../base/env'
-import { crc32c } from '../../../base/bytes/crc32c'
 import { counted } from '../../../base/strings/counted'
 import { bytesToHex } from '../../../base/bytes/hex'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import type { FileContent } from '../run-events'
+import { fileFingerprint, readSparseFile } from '../recording/sparse-file'
 
 interface FileState extends Omit<FileContent, 'path'> {
-  readonly checksum: number
+  readonly checksum: string
 }
 
 const SHOWN_BYTES = 512
@@ -53,9 +53,9 @@ export class FileChanges {
       if (kind === 'directory') await this.#read(path, files)
       else {
         try {
-          const content = await this.#disk.readFile(`${this.#directory}${path}`)
-          const start = bytesToHex(content.subarray(0, SHOWN_BYTES))
-          files.set(path.slice(1), { bytes: content.length, checksum: crc32c(content), start })
+          const content = await readSparseFile(this.#disk, `${this.#directory}${path}`)
+          const start = bytesToHex(content.read(0, SHOWN_BYTES))
+          files.set(path.slice(1), { bytes: content.size, checksum: fileFingerprint(content), start })
         } catch (thrown) {
           // The engine may remove it meanwhile.
           if (!SandboxError.is(thrown, 'DISK_NOT_FOUND')) throw thrown

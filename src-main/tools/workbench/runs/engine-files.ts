@@ -87,7 +87,7 @@ export class MachineFiles implements EngineFiles {
     let last: string | undefined
     for (let reads = 1; ; reads += 1) {
       try {
-        const tree = await readTree(this.#context.env.disk, this.#directory)
+        const tree = await readTree(this.#context.env.disk, this.#directory, this.#context.heartbeat)
         const key = treeKey(tree)
         if (key === last || reads >= MOST_READS) return tree
         last = key

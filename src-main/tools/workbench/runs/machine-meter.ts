@@ -45,7 +45,8 @@ export class MachineMeter implements Meter {
     for (const { name, kind } of await this.#disk.list(directory).catch(() => [])) {
       if (MESSAGES.test(name)) continue
       const path = joinPath(directory, name)
-      if (kind === 'file') sizes.set(path, (await this.#disk.status(path))?.size ?? 0)
+      const status = await this.#disk.status(path)
+      if (kind === 'file') sizes.set(path, status?.allocatedBytes ?? status?.size ?? 0)
       else for (const [inside, size] of await this.#sizes(path)) sizes.set(inside, size)
     }
     return sizes

@@ -178,8 +178,8 @@ class MeteredDisk extends SimulatedDisk implements Meter {
   }
 
   usage() {
-    const files = [...this.visibleFiles().keys()].filter(isEngineFile).length
-    return Promise.resolve({ files, usedBytes: this.usedBytes, openFiles: this.openFiles })
+    const files = [...this.sparseFiles().keys()].filter(isEngineFile).length
+    return Promise.resolve({ files, usedBytes: this.allocatedBytes, openFiles: this.openFiles })
   }
 
   version(): Promise<number> {

@@ -83,6 +83,8 @@ export interface RunContext {
   keepAttempt?(): void
   /** Call it instead of `report` to report a finding after other attempts. Report such findings in the same order. */
   holdFinding?(): void
+  /** Call it during long work of the program itself, so that the engine does not seem to hang. */
+  readonly heartbeat?: (() => void) | undefined
   /** Reports the progress of a run with a known length. */
   progress(done: number, total: number): void
   report(finding: Finding): void

@@ -1,5 +1,5 @@
 import { SeededRandom } from '../../../../base/env/seeded-random'
-import type { SimulatedDisk } from '../../../../base/env/simulated'
+import type { ByteStore, SimulatedDisk } from '../../../../base/env/simulated'
 import type { RawEngine } from '../../../../database/raw-engines/raw-engine'
 import { compareBytes } from '../../../../base/bytes/bytes'
 import type { Content } from '../../operations/content'
@@ -12,7 +12,7 @@ import type { Answer, OperationList } from '../../../../database/raw-engines/ope
 import { formatAnswer, bytesLiteral, formatOperation } from '../../../../database/raw-engines/operations/operation-text'
 import { isSameAnswer } from '../../operations/same-answer'
 import { WriteHistory } from '../../operations/write-history'
-import { withoutEmptyEnd } from '../../recording/file-tree'
+import { extentsOf } from '../../recording/sparse-file'
 import type { Failure } from '../../run-events'
 import { answersOf, MachineFiles, SimulatedFiles } from '../engine-files'
 import { FlipJudge } from './flip-judge'
@@ -235,18 +235,31 @@ async function flipDuringUse(
   return undefined
 }
 
+/** A file with this many zeros was allocated in advance. Flips in them would test nothing. */
+const MIN_UNUSED_BYTES = 64 * 1024
+
+function usedRanges(content: ByteStore): ReadonlyArray<{ readonly start: number; readonly length: number }> {
+  const extents = extentsOf(content)
+  const unusedBytes = extents.reduce((rest, { bytes }) => rest - bytes.length, content.size)
+  if (unusedBytes < MIN_UNUSED_BYTES) return [{ start: 0, length: content.size }]
+  return extents.map(({ position, bytes }) => ({
+    start: position,
+    length: bytes.findLastIndex((byte) => byte !== 0) + 1,
+  }))
+}
+
 /** Chooses the places to damage, evenly distributed over the used bytes of the engine's files. */
 function placesIn(disk: SimulatedDisk, random: SeededRandom, count: number): DamagedPlace[] {
-  const files = [...disk.visibleFiles()]
+  const files = [...disk.sparseFiles()]
     .filter(([path]) => isEngineFile(path))
-    .map(([path, content]) => [path, withoutEmptyEnd(content)] as const)
+    .flatMap(([path, content]) => usedRanges(content).map((range) => [path, range] as const))
   const bytes = files.reduce((sum, [, { length }]) => sum + length, 0)
   const step = Math.max(1, bytes / count)
   const places = []
   let before = 0
   let next = random.fraction() * step
-  for (const [path, { length }] of files) {
-    for (; next < before + length; next += step) places.push({ path, position: Math.floor(next) - before })
+  for (const [path, { start, length }] of files) {
+    for (; next < before + length; next += step) places.push({ path, position: start + Math.floor(next) - before })
     before += length
   }
   return places

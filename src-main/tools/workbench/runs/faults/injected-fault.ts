@@ -114,7 +114,7 @@ export class InjectedFaultTest {
       await engine.kill()
     }
     await this.#readTrace()
-    this.files = await readTree(disk, this.#directory)
+    this.files = await readTree(disk, this.#directory, this.#context.heartbeat)
     // The test without a fault has checked the same files.
     if (fault === undefined || this.#isHit) failure ??= (await this.#checkFiles()) ?? (await this.#checkPowerLoss())
     if (failure === undefined) return undefined

@@ -137,7 +137,7 @@ class FaultSearch {
       const before = life.files
       const growthOf = (path: string) => {
         const name = nameInPlace(place, path) ?? path
-        return (test.files.get(name)?.length ?? 0) - (before.get(name)?.length ?? 0)
+        return (test.files.get(name)?.size ?? 0) - (before.get(name)?.size ?? 0)
       }
       const partial = this.#context.isExecutable ? partialWrites(faults, growthOf) : []
       for (const fault of [...faults, ...partial]) planned.push({ life, fault })

@@ -2,7 +2,7 @@ import { SeededRandom } from '../../../../base/env/seeded-random'
 import { SimulatedDisk } from '../../../../base/env/simulated'
 import type { CrashOptions, DiskEvent } from '../../../../base/env/simulated'
 import type { Content } from '../../operations/content'
-import { contentKey, readContent } from '../../operations/content'
+import { readContent } from '../../operations/content'
 import { reasonOf } from '../../operations/engine-error'
 import { answerOf, placeOn, SIMULATED_DIRECTORY } from '../../operations/engine-place'
 import { EngineSession } from '../../operations/engine-session'
@@ -28,6 +28,7 @@ import type { WorkbenchRun, RunContext } from '../run'
 import type { CaseAttempt } from '../search'
 import { searchAtomicBatches } from '../atomic-batches'
 import { text } from '../../../../words/tools/text'
+import { exactFileKey } from '../../recording/sparse-file'
 
 /** Loses the power before each change of the disk, also during the recovery. */
 export const powerLoss: WorkbenchRun = async (context) => {
@@ -150,7 +151,10 @@ class PowerLossTest {
       const lostNames = [...disk.lostNames, ...(failure.lostNames ?? [])]
       return { ...failure, at, details, lostNames, packRemains: failure.packRemains ?? remainsOfLoss }
     }
-    const key = contentKey(new Map([...disk.durableFiles()].map(([path, value]) => [path, [{ key: value, value }]])))
+    const key = [...disk.sparseFiles()]
+      .map(([path, content]) => `${path} ${exactFileKey(content)}`)
+      .sort()
+      .join('\n')
     let remains = this.#remains.get(key)
     if (remains === undefined) {
       let changes = 0

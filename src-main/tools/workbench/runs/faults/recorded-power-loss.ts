@@ -164,7 +164,10 @@ class RecordedPowerLossTest {
     directory: string,
   ): Promise<Text | undefined> {
     const replayed = await readTree(disk, REPLAYED_DIRECTORY)
-    const different = differentFiles(replayed, await readTree(this.#context.env.disk, directory))
+    const different = differentFiles(
+      replayed,
+      await readTree(this.#context.env.disk, directory, this.#context.heartbeat),
+    )
     if (different.length === 0) return undefined
     const content = await this.#open(replayed, list, directory)
     if (!('title' in content) && history.writesIn(content, history.length) !== undefined) return undefined

@@ -1,0 +1,88 @@
+// Engines allocate files in advance, such as badger's log of 2 GiB, and use only a little of them. So files are read in
+// pieces, and pages of zeros are never kept, compared or written.
+
+import { joinBytes } from '../../../base/bytes/bytes'
+import { crc32c } from '../../../base/bytes/crc32c'
+import type { Disk } from '../../../base/env'
+import { ByteStore, SimulatedDisk } from '../../../base/env/simulated'
+import type { FileExtent } from '../../../base/env/simulated'
+
+const PAGE_BYTES = 4096
+const PIECE_BYTES = 1024 * 1024
+/** A compressed file has more data than space. So reading stops early only after this many zeros. */
+const MIN_FINAL_ZEROS = 16 * PIECE_BYTES
+const zeros = new Uint8Array(PIECE_BYTES)
+
+const isZero = (bytes: Uint8Array): boolean => Buffer.compare(bytes, zeros.subarray(0, bytes.length)) === 0
+
+/**
+ * Reads a file, and needs memory only for the pages that are not zero.
+ *
+ * @param onProgress called after each MiB
+ * @throws SandboxError DISK_*
+ */
+export async function readSparseFile(disk: Disk, path: string, onProgress?: () => void): Promise<ByteStore> {
+  if (disk instanceof SimulatedDisk) return disk.sparseFile(path)
+  const { size = 0, allocatedBytes = Infinity } = (await disk.status(path)) ?? {}
+  const content = new ByteStore()
+  const file = await disk.open(path, { mode: 'open', readOnly: true })
+  try {
+    let foundBytes = 0
+    for (let position = 0; position < size; position += PIECE_BYTES) {
+      // Node cannot seek to the end of a hole. But once all of the file's space is found, the rest is one.
+      if (foundBytes >= allocatedBytes && position >= content.size + MIN_FINAL_ZEROS) break
+      const piece = await file.read(position, Math.min(PIECE_BYTES, size - position))
+      onProgress?.()
+      if (isZero(piece)) continue
+      for (let offset = 0; offset < piece.length; offset += PAGE_BYTES) {
+        const page = piece.subarray(offset, offset + PAGE_BYTES)
+        if (isZero(page)) continue
+        content.write(position + offset, page)
+        foundBytes += PAGE_BYTES
+      }
+    }
+  } finally {
+    await file.close()
+  }
+  content.truncate(size)
+  return content
+}
+
+/** Creates a file with holes where its pages are zero. It does not sync. @throws SandboxError DISK_* */
+export async function writeSparseFile(disk: Disk, path: string, content: ByteStore): Promise<void> {
+  const file = await disk.open(path, { mode: 'create' })
+  try {
+    let end = 0
+    for (const { position, bytes } of extentsOf(content)) {
+      await file.write(position, bytes)
+      end = position + bytes.length
+    }
+    if (end < content.size) await file.truncate(content.size)
+  } finally {
+    await file.close()
+  }
+}
+
+/** Returns the runs of pages that are not zero, in order. Equal files have equal extents. */
+export function extentsOf(content: ByteStore): readonly FileExtent[] {
+  const runs: Array<{ readonly position: number; readonly pages: Uint8Array[] }> = []
+  for (const { position, bytes } of content.pages()) {
+    if (isZero(bytes)) continue
+    const last = runs.at(-1)
+    if (last !== undefined && last.position + last.pages.length * PAGE_BYTES === position) last.pages.push(bytes)
+    else runs.push({ position, pages: [bytes] })
+  }
+  return runs.map(({ position, pages }) => ({ position, bytes: joinBytes(pages) }))
+}
+
+/** Returns a text that is the same for two files only if they are equal. It is as long as their data. */
+export const exactFileKey = (content: ByteStore): string =>
+  keyWith(content, (bytes) => Buffer.from(bytes).toString('latin1'))
+
+/** Returns a short text that is the same for equal files, and hardly ever for others. */
+export const fileFingerprint = (content: ByteStore): string => keyWith(content, crc32c)
+
+const keyWith = (content: ByteStore, keyOf: (bytes: Uint8Array) => string | number): string =>
+  [content.size, ...extentsOf(content).flatMap(({ position, bytes }) => [position, bytes.length, keyOf(bytes)])].join(
+    ' ',
+  )
