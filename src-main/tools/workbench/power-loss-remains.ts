@@ -10,10 +10,29 @@ import { extentsOf } from './recording/sparse-file'
 export interface UnsyncedCall {
   /** The call as text, such as `pwrite64("000003.log", length=48, offset=0)`. */
   readonly call: string
-  readonly fate: Fate
+  /** `noSync`: the call looks like a sync, but makes nothing durable. */
+  readonly fate: Fate | 'noSync'
   /** The bytes of the file that a torn write has not reached, such as `512..1024, 2048..2100`. */
   readonly missing?: string | undefined
 }
+
+/** A call of `sync_file_range`. It flushes neither metadata nor the cache of the disk; see its manual page. */
+export interface Writeback {
+  readonly path: string
+  readonly position: number
+  readonly length: number
+  /** The number of the last change of the disk before it. */
+  readonly afterChange: number
+}
+
+/** Returns the writebacks that came after a write to their file which a power loss has taken. */
+export const futileWritebacks = (
+  fates: readonly ChangeFate[],
+  writebacks: readonly Writeback[] = [],
+): readonly Writeback[] =>
+  writebacks.filter(({ path, afterChange }) =>
+    fates.some(({ cause, fate }) => fate !== 'kept' && cause.path === path && cause.number <= afterChange),
+  )
 
 interface PackedExtent {
   readonly position: number
@@ -50,10 +69,11 @@ export async function packRemains(
   tree: FileTree,
   fates: readonly ChangeFate[],
   callNames?: ReadonlyMap<number, string>,
+  writebacks?: readonly Writeback[],
 ): Promise<PowerLossRemains> {
   const prefix = `${root}/${OWN_FOLDER}`
   const nameOf = (path: string) => JSON.stringify(path.slice(prefix.length))
-  const calls = fates
+  const changes = fates
     .filter(({ cause }) => cause.path.startsWith(prefix))
     .map(({ cause, written, size, fate, missing }) => {
       const words = [nameOf(cause.path)]
@@ -63,9 +83,19 @@ export async function packRemains(
       return {
         call: `${callNames?.get(cause.number) ?? cause.operation}(${words.join(', ')})`,
         fate,
+        order: cause.number,
         missing: missing?.map((range) => range.join('..')).join(', '),
       }
     })
+  const futile = futileWritebacks(fates, writebacks).map(({ path, position, length, afterChange }) => ({
+    call: `sync_file_range(${nameOf(path)}, length=${String(length)}, offset=${String(position)})`,
+    fate: 'noSync' as const,
+    missing: undefined,
+    order: afterChange,
+  }))
+  const calls = [...changes, ...futile]
+    .sort((left, right) => left.order - right.order)
+    .map(({ call, fate, missing }) => ({ call, fate, missing }))
   const own = [...tree].filter(([path]) => path.startsWith(OWN_FOLDER))
   return {
     calls,

@@ -10,8 +10,9 @@ import { FileReplay } from './file-replay'
 import { writeTree } from './file-tree'
 import type { FileTree } from './file-tree'
 import { failureIn, recordedFiles } from './recorded-run'
-import { bytesIn, descriptorIn, straceHexOf, parseTrace } from './system-calls'
+import { bytesIn, descriptorIn, numbersIn, straceHexOf, parseTrace } from './system-calls'
 import type { TextValue } from '../../../words/text'
+import type { Writeback } from '../power-loss-remains'
 
 /** The recorded directory, on the simulated disk. */
 export const REPLAYED_DIRECTORY = `/${recordedFiles.engine}`
@@ -79,13 +80,14 @@ export async function recordedMoments(
   let durable = recovered?.durable ?? 0
   const callNames = new Map<number, string>()
   let callName = ''
+  let writebacks: readonly Writeback[] = []
   const keep = (next?: Mutation) => {
     if (next !== undefined) callNames.set(next.number, callName)
     if (!isOpen) return
     all += 1
     if (next !== undefined && !turningPoints.has(next.operation)) return
     if (moments.length * disk.allocatedBytes > MOST_KEPT_BYTES) moments = moments.filter((_, index) => index % 2 === 0)
-    moments.push({ disk: disk.fork({ random }), next, at, begun: history.length, resolved, durable })
+    moments.push({ disk: disk.fork({ random }), next, at, begun: history.length, resolved, durable, writebacks })
   }
   const disk = new SimulatedDisk({ random, fileSystem, beforeMutation: keep })
   if (recovered !== undefined) {
@@ -108,6 +110,11 @@ export async function recordedMoments(
     const isMark = call.name === 'pwrite64' && pathOnDisk(descriptorIn(call.args)?.path ?? '') === MARKS
     if (!isMark) {
       callName = call.name
+      const path = call.name.startsWith('sync_file_range') ? pathOnDisk(descriptorIn(call.args)?.path ?? '') : undefined
+      if (path !== undefined) {
+        const [position = 0, length = 0] = numbersIn(call.args)
+        writebacks = [...writebacks, { path, position, length, afterChange: disk.mutationCount }]
+      }
       await replay.repeat(call)
       continue
     }

@@ -36,6 +36,8 @@ const traced = [
   'fdatasync',
   'sync',
   'syncfs',
+  'sync_file_range',
+  'sync_file_range2',
   'rename',
   'renameat',
   'renameat2',

@@ -146,7 +146,7 @@ export const en = {
   nothingLost: 'Its files kept all that it had written, as after a kill or the mildest power loss.',
   unsyncedCalls: 'Unsynced system calls, and what happened to each:',
   missingBytes: 'without the bytes {ranges}',
-  fate: { kept: 'kept', lost: 'lost', torn: 'torn', fileLost: 'file lost' },
+  fate: { kept: 'kept', lost: 'lost', torn: 'torn', fileLost: 'file lost', noSync: 'no sync' },
   after: 'after {moment}',
   beforeOperation: 'during {moment}, before: {operation}',
   operation: 'operation {number}',
@@ -236,6 +236,8 @@ export const en = {
   needsStrace:
     'the engine does not access its files through "disk", so strace must record them. Install it, on Debian and Ubuntu with "{command}".',
   straceFails: 'strace cannot record the engine here: {reason}. A container needs the option --cap-add=SYS_PTRACE.',
+  futileWriteback:
+    'The engine called sync_file_range, which makes nothing durable: it flushes neither the metadata of the file nor the cache of the disk. Call fdatasync.',
   straceMisses: 'strace does not show all that the engine writes, such as to {files}',
   aboveBatchLimit: 'A batch of these operations is above the limit that the engine declares.',
   declareBatchLimit:

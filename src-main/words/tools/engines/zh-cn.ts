@@ -143,7 +143,7 @@ export const zhCN: Texts<typeof en> = {
   nothingLost: '它已写入文件的内容全部保留，进程被终止或最轻微的断电之后都是如此。',
   unsyncedCalls: '尚未同步的系统调用，以及各自的结果：',
   missingBytes: '缺少字节 {ranges}',
-  fate: { kept: '保留', lost: '丢失', torn: '部分保留', fileLost: '文件丢失' },
+  fate: { kept: '保留', lost: '丢失', torn: '部分保留', fileLost: '文件丢失', noSync: '并非同步' },
   after: '{moment}之后',
   beforeOperation: '{moment}期间，在此操作之前：{operation}',
   operation: '第 {number} 个操作',
@@ -222,6 +222,8 @@ export const zhCN: Texts<typeof en> = {
   onlyLinux: '该引擎不通过 disk 访问文件，而只有 Linux 能录制它的文件操作。',
   needsStrace: '该引擎不通过 disk 访问文件，因此需要 strace 录制。请安装它，在 Debian 和 Ubuntu 上执行“{command}”。',
   straceFails: 'strace 无法在此录制引擎：{reason}。容器需要选项 --cap-add=SYS_PTRACE。',
+  futileWriteback:
+    '引擎调用了 sync_file_range，但它不能保证持久化：既不刷写文件的元数据，也不刷写磁盘缓存。请调用 fdatasync。',
   straceMisses: 'strace 没有显示引擎写入的全部内容，例如对 {files} 的写入。',
   aboveBatchLimit: '这些操作中有一个批次超过了引擎声明的上限。',
   declareBatchLimit: '如果引擎限制批次大小，这就不是缺陷：请声明 maxBatchBytes 和 maxBatchOperations，或将其调低。',

@@ -15,6 +15,7 @@ defects = [
     "the rename comes before the sync",
     "recovery removes the old files first",
     "a failed sync of the log is ignored",
+    "sync_file_range replaces fsync",
 ]
 assert defect in ["", *defects], defect
 # The last batch of a normal close.
@@ -92,7 +93,11 @@ class Engine:
         self.log.write(line_of(batch))
         self.log.flush()
         self.apply(batch)
-        if sync and defect != "the log is not synced":
+        if sync and defect == "sync_file_range replaces fsync":
+            import ctypes
+
+            ctypes.CDLL(None).sync_file_range(self.log.fileno(), ctypes.c_int64(0), ctypes.c_int64(4096), 7)
+        elif sync and defect != "the log is not synced":
             try:
                 os.fsync(self.log.fileno())
             except OSError:

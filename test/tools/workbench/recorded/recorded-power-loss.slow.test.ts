@@ -9,6 +9,7 @@ import type { RunResult } from '../../../../src-main/tools/workbench/run-events'
 import { engineProcesses } from '../../../support/engine-processes'
 import { english } from '../../../../src-main/words/tools/text'
 import { needs } from '../../../support/capabilities'
+import { callLines } from '../../../../src-main/tools/workbench/power-loss-remains'
 
 /** A wrapper, such as that of pyenv, would take most of the time. */
 const python = spawnSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' }).stdout?.trim()
@@ -55,6 +56,14 @@ describe('power losses of an engine that accesses its files directly', await nee
     const lost = finding?.remains?.calls.filter(({ fate }) => fate === 'lost').map(({ call }) => call)
     expect(lost).toContainEqual(expect.stringMatching(/^write\("log[^"]*", length=\d+, offset=0\)$/))
     expect(finding?.remains?.files).toContainEqual({ path: expect.stringMatching(/^log/) as string, bytes: 0 })
+  })
+
+  it('name sync_file_range after the write that it did not make durable', async () => {
+    const [finding] = (await lose(moduleAt('log-engine.mjs', 'sync_file_range replaces fsync'))).findings
+    expect(callLines(finding?.remains?.calls ?? []).join('\n')).toMatch(
+      /write\("log-1".*\nno sync +sync_file_range\("log-1", length=4096, offset=0\)/,
+    )
+    expect(finding?.details?.map(english).join('\n')).toContain('sync_file_range, which makes nothing durable')
   })
 
   it('blame a directory that is not synced only on the strict file system, and name the missing fsync', async () => {

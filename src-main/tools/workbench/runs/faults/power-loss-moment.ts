@@ -11,6 +11,7 @@ import type { RunContext } from '../run'
 import { reasonOf } from '../../operations/engine-error'
 import { text } from '../../../../words/tools/text'
 import type { Text } from '../../../../words/text'
+import type { Writeback } from '../../power-loss-remains'
 
 const limits = { maxKeyBytes: 100, maxValueBytes: 5_000 }
 const mix = { write: 10, flush: 2, sync: 1, compact: 1, reopen: 1 }
@@ -57,6 +58,8 @@ export interface PowerLossMoment {
   readonly begun: number
   readonly resolved: number
   readonly durable: number
+  /** The calls of `sync_file_range` so far. Only a recording has them. */
+  readonly writebacks?: readonly Writeback[]
 }
 
 /** @param least number of writes that must be there */

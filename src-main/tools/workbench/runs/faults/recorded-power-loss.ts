@@ -17,7 +17,7 @@ import { readContent } from '../../operations/content'
 import { shuffled } from '../../operations/shuffled'
 import type { WriteHistory } from '../../operations/write-history'
 import type { OperationList } from '../../../../database/raw-engines/operations/operation'
-import { packRemains } from '../../power-loss-remains'
+import { futileWritebacks, packRemains } from '../../power-loss-remains'
 import { differentFiles, readTree, treeKey, writeTree } from '../../recording/file-tree'
 import type { FileTree } from '../../recording/file-tree'
 import { recordedMoments, REPLAYED_DIRECTORY } from '../../recording/recorded-moments'
@@ -196,8 +196,8 @@ class RecordedPowerLossTest {
       for (const loss of losses) {
         const failure = this.#judge(loss, content, history)
         if (failure === undefined) continue
-        const details = [...describe(loss), ...this.mappedNote()]
-        const pack = () => packRemains(REPLAYED_DIRECTORY, tree, loss.fates, callNames)
+        const details = [...describe(loss), ...writebackNote(loss), ...this.mappedNote()]
+        const pack = () => packRemains(REPLAYED_DIRECTORY, tree, loss.fates, callNames, loss.moment.writebacks)
         return {
           checks,
           failure: { ...failure, at: loss.moment.at, details, lostNames: loss.lostNames, packRemains: pack },
@@ -240,7 +240,7 @@ class RecordedPowerLossTest {
       const recorded = await this.#record(later, place, random, files)
       const engine = `${place}/${recordedFiles.engine}`
       const describe = (second: Loss) => [...describeLoss(loss), ...describeSecondLoss(second, later)]
-      const pack = () => packRemains(REPLAYED_DIRECTORY, tree, loss.fates, callNames)
+      const pack = () => packRemains(REPLAYED_DIRECTORY, tree, loss.fates, callNames, loss.moment.writebacks)
       const attempt: CaseAttempt =
         recorded.failure === undefined
           ? await this.#tryLosses(recorded, later, engine, random, FEWER_OPENINGS, describe)
@@ -341,6 +341,9 @@ interface Loss {
 }
 
 const describeLoss = ({ moment, kind }: Loss): readonly Text[] => describeMoment(moment, kind === processEnd)
+
+const writebackNote = ({ fates, moment }: Loss): readonly Text[] =>
+  futileWritebacks(fates, moment.writebacks).length > 0 ? [text('engines.futileWriteback')] : []
 
 function describeSecondLoss({ moment, kind }: Loss, later: OperationList): readonly TextValue[] {
   const described = describeMoment(moment, kind === processEnd, 'recovery')
