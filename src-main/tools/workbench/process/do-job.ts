@@ -230,7 +230,8 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     limitMs: job.timeMs,
     keepGoing: job.keepGoing && { ...job.keepGoing, addTime: (ms) => void (timeMs += ms) },
     directory,
-    record: (list, place) => recordEngine({ ...jobIn(place), recorded: formatOperations(list) }),
+    record: (list, place, changesBootId) =>
+      recordEngine({ ...jobIn(place), recorded: formatOperations(list), changesBootId }),
     trace: (place, columnFamilies, options, onPrinted) =>
       surroundings.traceEngine({ ...jobIn(place), traced: { columnFamilies } }, options, {
         onOutput: onPrinted,

@@ -25,6 +25,8 @@ export interface EngineJob {
   readonly debugging?: Debugging | undefined
   /** If set, the job only runs these operations, for a recording. They are given as text. */
   readonly recorded?: string | undefined
+  /** Whether the recorded engine sees another boot id than that of the machine. */
+  readonly changesBootId?: boolean | undefined
   /**
    * If set, the job only opens the engine in `directory` with these column families, and answers the process that has
    * started this one.

@@ -3,20 +3,27 @@ import { EVENT_HANDLE } from '../../user-code/serve-host'
 import { recordedFiles } from '../recording/recorded-run'
 import { straceOptions } from '../recording/system-calls'
 import type { EngineJob } from './engine-job'
+import { withOtherBootId } from '../recording/boot-id'
 
 /** Runs the job in another process like this one, which strace observes. */
 export async function recordEngine(job: EngineJob): Promise<void> {
   const trace = `${job.directory}/${recordedFiles.trace}`
-  const child = spawn(
+  const command = [
     'strace',
-    [...straceOptions, '-o', trace, process.execPath, ...process.execArgv, process.argv[1] ?? ''],
-    {
-      // strace does not see what libuv does with io_uring.
-      env: { ...process.env, UV_USE_IO_URING: '0' },
-      // The host gets its events, and so learns which operation does not end.
-      stdio: ['pipe', 'inherit', 'inherit', EVENT_HANDLE],
-    },
-  )
+    ...straceOptions,
+    '-o',
+    trace,
+    process.execPath,
+    ...process.execArgv,
+    process.argv[1] ?? '',
+  ] as const
+  const [program, ...args] = job.changesBootId === true ? withOtherBootId(command) : command
+  const child = spawn(program, args, {
+    // strace does not see what libuv does with io_uring.
+    env: { ...process.env, UV_USE_IO_URING: '0' },
+    // The host gets its events, and so learns which operation does not end.
+    stdio: ['pipe', 'inherit', 'inherit', EVENT_HANDLE],
+  })
   // The exit status says more.
   child.stdin?.on('error', () => undefined)
   child.stdin?.write(`${JSON.stringify(job)}\n`)

@@ -53,7 +53,7 @@ export interface RunContext {
    *
    * @param directory on the machine's disk. Empty, or with files for the engine.
    */
-  record(list: OperationList, directory: string): Promise<void>
+  record(list: OperationList, directory: string, changesBootId: boolean): Promise<void>
   /**
    * Starts another process for the engine, under strace with these options. Kill it at the end.
    *

@@ -238,6 +238,12 @@ export const en = {
   straceFails: 'strace cannot record the engine here: {reason}. A container needs the option --cap-add=SYS_PTRACE.',
   futileWriteback:
     'The engine called sync_file_range, which makes nothing durable: it flushes neither the metadata of the file nor the cache of the disk. Call fdatasync.',
+  changedBootId:
+    'The engine reads the boot id of the kernel, so it gets another one at each opening. This run therefore treats a kill like a power loss.',
+  sameBootId:
+    'the engine reads the boot id of the kernel, which a power loss must change. That needs "unshare" and permission for user namespaces: {reason}',
+  faultWithSameBootId:
+    'Not tested: a power loss after a failed sync. The engine reads the boot id of the kernel, which this run does not change.',
   straceMisses: 'strace does not show all that the engine writes, such as to {files}',
   aboveBatchLimit: 'A batch of these operations is above the limit that the engine declares.',
   declareBatchLimit:

@@ -224,6 +224,9 @@ export const zhCN: Texts<typeof en> = {
   straceFails: 'strace 无法在此录制引擎：{reason}。容器需要选项 --cap-add=SYS_PTRACE。',
   futileWriteback:
     '引擎调用了 sync_file_range，但它不能保证持久化：既不刷写文件的元数据，也不刷写磁盘缓存。请调用 fdatasync。',
+  changedBootId: '引擎会读取内核的 boot id，因此每次打开都会得到不同的值。本项测试因而把终止进程视同断电。',
+  sameBootId: '引擎会读取内核的 boot id，而断电必须改变它。这需要 "unshare" 以及使用用户命名空间的权限：{reason}',
+  faultWithSameBootId: '未测试：同步失败之后的断电。引擎会读取内核的 boot id，而本项测试不会改变它。',
   straceMisses: 'strace 没有显示引擎写入的全部内容，例如对 {files} 的写入。',
   aboveBatchLimit: '这些操作中有一个批次超过了引擎声明的上限。',
   declareBatchLimit: '如果引擎限制批次大小，这就不是缺陷：请声明 maxBatchBytes 和 maxBatchOperations，或将其调低。',

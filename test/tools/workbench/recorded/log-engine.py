@@ -16,6 +16,7 @@ defects = [
     "recovery removes the old files first",
     "a failed sync of the log is ignored",
     "sync_file_range replaces fsync",
+    "none, but it relies on the boot id",
 ]
 assert defect in ["", *defects], defect
 # The last batch of a normal close.
@@ -49,6 +50,18 @@ def batches_in(name):
             if line_of(batch) != line:
                 return
             yield batch
+
+
+def check_cache():
+    """Trusts an unsynced file until the machine restarts, as lmdb-js does."""
+    with open("/proc/sys/kernel/random/boot_id") as file:
+        cache = in_directory("cache-" + file.read().strip())
+    if os.path.exists(cache + ".ready"):
+        assert os.path.getsize(cache) > 0
+        return
+    with open(cache, "w") as file:
+        file.write("not synced")
+    open(cache + ".ready", "w").close()
 
 
 class Engine:
@@ -109,6 +122,8 @@ class Engine:
 
 
 os.makedirs(directory, exist_ok=True)
+if defect == "none, but it relies on the boot id":
+    check_cache()
 engine = Engine()
 print("null", flush=True)
 for line in sys.stdin:

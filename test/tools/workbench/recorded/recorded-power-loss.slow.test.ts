@@ -10,6 +10,7 @@ import { engineProcesses } from '../../../support/engine-processes'
 import { english } from '../../../../src-main/words/tools/text'
 import { needs } from '../../../support/capabilities'
 import { callLines } from '../../../../src-main/tools/workbench/power-loss-remains'
+import { bootIdProblem } from '../../../../src-main/tools/workbench/recording/boot-id'
 
 /** A wrapper, such as that of pyenv, would take most of the time. */
 const python = spawnSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' }).stdout?.trim()
@@ -64,6 +65,12 @@ describe('power losses of an engine that accesses its files directly', await nee
       /write\("log-1".*\nno sync +sync_file_range\("log-1", length=4096, offset=0\)/,
     )
     expect(finding?.details?.map(english).join('\n')).toContain('sync_file_range, which makes nothing durable')
+  })
+
+  it('change the boot id for an engine that reads it, or say that they cannot', async () => {
+    const { findings, notes, skipped } = await lose(moduleAt('log-engine.mjs', 'none, but it relies on the boot id'))
+    expect({ findings, skipped }).toEqual({ findings: [], skipped: await bootIdProblem() })
+    expect(english(skipped ?? notes.map(english).join(' '))).toContain('reads the boot id')
   })
 
   it('blame a directory that is not synced only on the strict file system, and name the missing fsync', async () => {

@@ -44,6 +44,8 @@ export interface EngineLife {
   readonly files: FileTree
   /** The writes that the files contain. */
   readonly history: WriteHistory
+  /** Whether the engine has read the boot id, which stays the same in this run. */
+  readonly readsBootId?: boolean
 }
 
 /** Returns the path below the engine's directory, or undefined for any other. Strace may have resolved links before it. */
@@ -252,6 +254,10 @@ export class InjectedFaultTest {
   async #checkPowerLoss(): Promise<Failure | undefined> {
     const fault = this.#fault
     if (fault === undefined || !isSyncFault(fault)) return undefined
+    if (this.#life.readsBootId === true) {
+      this.#context.note(text('engines.faultWithSameBootId'))
+      return undefined
+    }
     const nameOf = (path: string) => nameInPlace(this.#life.place, path)
     const names = fault.paths.flatMap((path) => nameOf(path) ?? [])
     const recording = {

@@ -15,6 +15,7 @@ import type { EngineLife } from './injected-fault'
 import type { RunContext, WorkbenchRun } from '../run'
 import { searchAtomicBatches } from '../atomic-batches'
 import type { CaseAttempt } from '../search'
+import { readsBootId } from '../../recording/boot-id'
 
 /** The first list gets this many faults, even if the time is up. */
 const LEAST_FAULTS = 12
@@ -134,6 +135,7 @@ class FaultSearch {
       const failure = await test.run()
       if (failure !== undefined) return failure
       const faults = faultsOfCalls(fileCallsIn(test.trace), fileCallsIn(test.traceOfOpening).length, isOfEngine)
+      life = { ...life, readsBootId: readsBootId(test.trace) }
       const before = life.files
       const growthOf = (path: string) => {
         const name = nameInPlace(place, path) ?? path

@@ -40,6 +40,7 @@ import type { CaseAttempt } from '../search'
 import { laterLines, laterWrites } from './second-power-loss'
 import { text } from '../../../../words/tools/text'
 import type { Text, TextValue } from '../../../../words/text'
+import { bootIdProblem, readsBootId } from '../../recording/boot-id'
 
 // Numbers instead of times, so that a seed shows the same defects on a busy machine.
 
@@ -91,6 +92,7 @@ class RecordedPowerLossTest {
   #mostOpenings = MOST_OPENINGS
   #tried = 0
   #possible = 0
+  #changesBootId = false
   /** Why the recording shows too little. */
   unreliable: Text | undefined
 
@@ -145,8 +147,17 @@ class RecordedPowerLossTest {
   ): Promise<RecordedMoments> {
     const { env, record, doing, fileSystem } = this.#context
     if (recovered !== undefined) await writeTree(env.disk, `${place}/${recordedFiles.engine}`, recovered.tree)
-    await record(list, place)
+    await record(list, place, this.#changesBootId)
     const trace = new TextDecoder().decode(await env.disk.readFile(`${place}/${recordedFiles.trace}`))
+    if (!this.#changesBootId && readsBootId(trace)) {
+      this.unreliable ??= await bootIdProblem()
+      if (this.unreliable === undefined) {
+        this.#changesBootId = true
+        this.#context.note(text('engines.changedBootId'))
+        await env.disk.remove(`${place}/${recordedFiles.engine}`)
+        return this.#record(list, place, random, recovered)
+      }
+    }
     const recorded = await recordedMoments(list, place, trace, { random, fileSystem }, recovered, () => {
       doing(() => text('engines.repeatRecorded'))
     })
@@ -289,7 +300,8 @@ class RecordedPowerLossTest {
   /** Number of writes that must be there. */
   #leastAfter({ moment, kind }: Loss): number {
     const { survivesProcessDeath } = this.#context.engine.supports
-    return kind === processEnd && survivesProcessDeath ? moment.resolved : moment.durable
+    // With another boot id, the engine takes the end of its process for a power loss.
+    return kind === processEnd && survivesProcessDeath && !this.#changesBootId ? moment.resolved : moment.durable
   }
 
   #judge(loss: Loss, content: Content | Failure, history: WriteHistory): Failure | undefined {
@@ -297,7 +309,8 @@ class RecordedPowerLossTest {
     const known = history.first(loss.moment.begun)
     const failure = wrongContent(known, this.#leastAfter(loss), content)
     const { syncWrites } = this.#context.engine.declared
-    if (failure === undefined || loss.kind === processEnd || syncWrites !== undefined) return failure
+    if (failure === undefined || (loss.kind === processEnd && !this.#changesBootId) || syncWrites !== undefined)
+      return failure
     const otherFailure = wrongContent(known, 0, content)
     // An engine that does not declare `syncWrites` has promised nothing, so it neither fails nor passes.
     if (otherFailure === undefined) this.#context.reportGap(text('engines.mayLoseSynced'))

@@ -1,0 +1,39 @@
+// lmdb-js and libmdbx store the kernel's boot id with their commits. While it is the same, no power was lost, so they trust
+// data that they never synced. A simulated power loss must therefore change it. Such an engine is recorded in a mount
+// namespace where the id is random, so every later opening sees another one.
+
+import { execFile } from 'node:child_process'
+import { text } from '../../../words/tools/text'
+import type { Text } from '../../../words/text'
+import { straceHexOf } from './system-calls'
+
+const BOOT_ID = '/proc/sys/kernel/random/boot_id'
+/** It has the same format, and is on procfs, too, which lmdb-js checks. */
+const RANDOM_ID = '/proc/sys/kernel/random/uuid'
+
+/** Returns whether the engine has opened the boot id. The program's own locks spell its path differently. */
+export const readsBootId = (trace: string): boolean => trace.includes(`"${straceHexOf(BOOT_ID)}"`)
+
+/** Returns a command that runs the given one with another boot id. It needs no privileges. */
+export const withOtherBootId = (command: readonly string[]): readonly [string, ...string[]] => [
+  'unshare',
+  '--map-root-user',
+  '--mount',
+  'sh',
+  '-c',
+  `mount --bind ${RANDOM_ID} ${BOOT_ID} && exec "$@"`,
+  'sh',
+  ...command,
+]
+
+/** Returns why this machine cannot change the boot id of a process, or undefined if it can. */
+export function bootIdProblem(): Promise<Text | undefined> {
+  const [program, ...args] = withOtherBootId(['true'])
+  return new Promise((resolve) => {
+    execFile(program, args, (error, _, printed) => {
+      resolve(
+        error === null ? undefined : text('engines.sameBootId', { reason: printed.split('\n')[0] || error.message }),
+      )
+    })
+  })
+}
