@@ -83,7 +83,10 @@ const NO_LIST = '# No list of operations: "engine replay" repeats the test that 
 export function findingFile(run: string, finding: Finding, comments: readonly string[]): string {
   const { settings } = finding
   const noList = `${FIRST_LINE}\n# ${foundBy(run, finding.seed, conformanceRuleOf(run, finding))}\n${NO_LIST}\n`
-  const operations = finding.operations ?? (settings === undefined ? noList : withSettingsLine(noList, settings))
+  const operations =
+    finding.operations ??
+    finding.savedOperations ??
+    (settings === undefined ? noList : withSettingsLine(noList, settings))
   const [first, ...others] = operations.split('\n')
   const strict = finding.fileSystem === 'strict' && fileSystemOf(operations) === undefined ? [STRICT_COMMENT] : []
   return [first, ...comments.map((line) => `# ${line}`), ...strict, ...others].join('\n')

@@ -40,6 +40,8 @@ export interface Finding {
   readonly settings?: ChosenSettings | undefined
   /** The operations that show it, in the format of docs/reference/engine-operations.md. */
   readonly operations?: string | undefined
+  /** All operations of a crash that has only `steps`. They are for its file, and too many to show. */
+  readonly savedOperations?: string | undefined
   /** The steps of a finding that has no `operations`, such as the calls of a rule. The last one went wrong. */
   readonly steps?: readonly FindingStep[] | undefined
   /** How many of the random operations are left, because the others do not matter. */
@@ -78,6 +80,12 @@ export interface EngineCrash {
   /** The operation during which it happened. */
   readonly doing: TextValue
 }
+
+/** The parts of a finding that a process reports in advance, because it cannot do so after a crash. */
+export type CrashContext = Pick<
+  Finding,
+  'seed' | 'operations' | 'savedOperations' | 'details' | 'lostNames' | 'remains'
+>
 
 /** Replaces the finding if an engine crashes or hangs in a situation for which it has promised nothing. */
 export interface CrashExcuse {
@@ -128,6 +136,8 @@ export type ProcessEvent =
       readonly excuse?: CrashExcuse | undefined
     }
   | { readonly kind: 'finding'; readonly finding: Finding }
+  /** It holds until the next one, or the next attempt. */
+  | { readonly kind: 'crash-context'; readonly context: CrashContext }
   | { readonly kind: 'note'; readonly note: Text }
   | { readonly kind: 'gap'; readonly gap: Text }
   | { readonly kind: 'step'; readonly step: ReplayStep }
@@ -279,6 +289,7 @@ export function findingInEnglish(finding: Finding) {
       printed,
     })),
     allOutput: undefined,
+    savedOperations: undefined,
   }
 }
 

@@ -92,8 +92,8 @@ function stepsAfterOperations(finding: ReportedFinding): Pick<ExplainedFinding, 
     if (isOneOf(powerLosses, line) || isOneOf(otherFaults, line)) steps.push({ operation: line, isFault: true })
     else if (id === 'engines.openedAgain') steps.push({ operation: text('engines.open') })
     else if (id === 'engines.thenUsed') steps.push({ operation: line })
-    // The writes between two power losses are indented.
-    else if (steps.length > 0 && typeof line === 'string' && line.startsWith('  '))
+    // The writes between two power losses are indented, but so is the stack of a crash.
+    else if (steps.length > 0 && typeof line === 'string' && /^ {2}(?:put|delete|flush|sync)\b/.test(line))
       steps.push({ operation: line.trim() })
     else notes.push(line)
   }

@@ -12,7 +12,16 @@ import { supervise } from '../../user-code/supervise'
 import type { EngineOutput } from '../common/engine-output'
 import { OutputLog } from '../common/engine-output'
 import { withoutDirectory } from '../operations/engine-error'
-import type { ChosenSettings, CrashExcuse, Finding, ProcessEvent, RunResult, TestedEngineView } from '../run-events'
+import type {
+  ChosenSettings,
+  CrashContext,
+  CrashExcuse,
+  Finding,
+  ProcessEvent,
+  RunResult,
+  TestedEngineView,
+} from '../run-events'
+import { withSettingsLine } from '../finding-file'
 
 /** An engine that does not answer for so long is stuck. Without the time in which it waited for a processor. */
 const SILENT_MS = 10_000
@@ -44,6 +53,7 @@ export interface JobAttempt extends Pick<RunResult, 'isInapplicable' | 'gaps'> {
   readonly lastOperation: TextValue
   /** The operations of its last attempt, if the job reports all of them. */
   readonly calls: readonly TextValue[]
+  readonly crashContext?: CrashContext | undefined
   /** The varied settings of its last operation. */
   readonly settings?: ChosenSettings | undefined
   /** The important lines of what it printed last. */
@@ -82,6 +92,7 @@ export async function attemptJob(
   let observed: TestedEngineView | undefined
   let last: ProcessEvent | undefined
   let lastOperation: TextValue = text('engines.itsStart')
+  let crashContext: CrashContext | undefined
   let calls: TextValue[] = []
   const status = await supervise(engine, clock, signal, async (silence) => {
     if (isUnlimited) silence.end()
@@ -95,7 +106,14 @@ export async function attemptJob(
         calls.push(event.operation)
         continue
       }
-      if (event.kind === 'attempt') calls = []
+      if (event.kind === 'crash-context') {
+        crashContext = event.context
+        continue
+      }
+      if (event.kind === 'attempt') {
+        calls = []
+        crashContext = undefined
+      }
       silence.end()
       last = event
       if (event.kind === 'refused') break
@@ -164,6 +182,7 @@ export async function attemptJob(
     end,
     lastOperation,
     calls,
+    crashContext,
     settings,
     output,
     allOutput: allOutputOf(log),
@@ -211,13 +230,19 @@ export async function resultOf(
       gaps,
       ...(shown.endedEarly === true && { endedEarly: true }),
     }
+  const { crashContext: context, settings } = shown
+  const withSettings = (operations: string | undefined) =>
+    operations && settings ? withSettingsLine(operations, settings) : operations
   const crash: Finding = {
+    ...context,
+    operations: withSettings(context?.operations),
+    savedOperations: withSettings(context?.savedOperations),
     title: endText(end, lastOperation),
-    steps: stepsToCrash(shown),
-    details: output.trim() === '' ? [] : output.trim().split('\n'),
+    steps: context?.operations === undefined ? stepsToCrash(shown) : undefined,
+    details: [...(context?.details ?? []), ...(output.trim() === '' ? [] : output.trim().split('\n'))],
     crash: { end: end.status, doing: lastOperation },
     allOutput,
-    settings: shown.settings,
+    settings,
   }
   return { findings: [...findings, crash], checks, notes, skipped }
 }

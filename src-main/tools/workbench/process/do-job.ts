@@ -244,6 +244,12 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     },
     doing,
     calling,
+    expectsCrash: job.everyOperation,
+    setCrashContext: async (describe) => {
+      const beganMs = stopwatch.monotonicMs()
+      post({ kind: 'crash-context', context: await describe() })
+      timeMs += stopwatch.monotonicMs() - beganMs
+    },
     heartbeat: () => {
       reportProgress(false)
     },

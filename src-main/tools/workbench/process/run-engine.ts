@@ -39,8 +39,9 @@ export async function observeInProcesses({ job, ...options }: ObserveEngineOptio
       return await observe(`${job.directory}/confined`, confinement.options)
     } catch (thrown) {
       if (SandboxError.is(thrown, 'CANCELLED')) throw thrown
-      // It may have native code.
-      unconfined = SandboxError.from(thrown).words
+      // Its error would read as if the engine did not load at all.
+      const isNative = /addon|native|dlopen/i.test(SandboxError.from(thrown).message)
+      unconfined = text(isNative ? 'engines.hasNativeCode' : 'engines.needsAccess')
     }
   }
   return { ...(await observe(job.directory, [])), unconfined }

@@ -15,9 +15,12 @@ const SHOWN_BYTES = 512
 export class FileChanges {
   readonly #disk: Disk
   readonly #directory: string
+  readonly #onProgress: (() => void) | undefined
   #files: ReadonlyMap<string, FileState> = new Map()
 
-  constructor(disk: Disk, directory: string) {
+  /** @param onProgress called often while a large file is read */
+  constructor(disk: Disk, directory: string, onProgress?: () => void) {
+    this.#onProgress = onProgress
     this.#disk = disk
     this.#directory = directory
   }
@@ -53,7 +56,7 @@ export class FileChanges {
       if (kind === 'directory') await this.#read(path, files)
       else {
         try {
-          const content = await readSparseFile(this.#disk, `${this.#directory}${path}`)
+          const content = await readSparseFile(this.#disk, `${this.#directory}${path}`, this.#onProgress)
           const start = bytesToHex(content.read(0, SHOWN_BYTES))
           files.set(path.slice(1), { bytes: content.size, checksum: fileFingerprint(content), start })
         } catch (thrown) {

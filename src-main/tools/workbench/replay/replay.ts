@@ -36,7 +36,7 @@ const MOST_COMPARED = 1_000
  */
 export const replay =
   ({ columnFamilies, operations, expected }: OperationList, stepping: boolean): Task =>
-  async ({ engine, isExecutable, env, directory, doing, progress, report, post, pause, isDebugged }) => {
+  async ({ engine, isExecutable, env, directory, doing, heartbeat, progress, report, post, pause, isDebugged }) => {
     // A module can be killed only on a simulated disk. Closing it instead would let it save what a kill loses.
     const disk =
       engine.usesDisk && operations.some(({ kind }) => kind === 'kill')
@@ -50,7 +50,7 @@ export const replay =
         : placeOn(disk, engine, columnFamilies),
     )
     const model = new ModelEngine()
-    const files = new FileChanges(disk ?? env.disk, place)
+    const files = new FileChanges(disk ?? env.disk, place, heartbeat)
     if (stepping) await files.next()
     const steps = [
       ...operations

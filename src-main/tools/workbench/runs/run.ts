@@ -5,7 +5,7 @@ import type { FileSystem } from '../../../base/env/common/file-systems'
 import type { EngineOutput } from '../common/engine-output'
 import type { TracedEngine } from '../recording/traced-engine'
 import type { KeepGoing } from '../process/engine-job'
-import type { CrashExcuse, Finding, RunName, TestedEngineView } from '../run-events'
+import type { CrashContext, CrashExcuse, Finding, RunName, TestedEngineView } from '../run-events'
 import { text } from '../../../words/tools/text'
 import type { Text, TextValue } from '../../../words/text'
 
@@ -85,6 +85,10 @@ export interface RunContext {
   holdFinding?(): void
   /** Call it during long work of the program itself, so that the engine does not seem to hang. */
   readonly heartbeat?: (() => void) | undefined
+  /** Says what a finding needs if the engine crashes from now on. The time for that does not count. */
+  readonly setCrashContext?: ((describe: () => CrashContext | Promise<CrashContext>) => Promise<void>) | undefined
+  /** Whether the run is repeated to explain a crash, so that a context is worth much work. */
+  readonly expectsCrash?: boolean | undefined
   /** Reports the progress of a run with a known length. */
   progress(done: number, total: number): void
   report(finding: Finding): void

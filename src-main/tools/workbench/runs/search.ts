@@ -19,6 +19,7 @@ import { foundBy } from '../finding-file'
 import type { Text } from '../../../words/text'
 import type { Failure, Finding } from '../run-events'
 import type { RunContext } from './run'
+import { crashDuring } from './crash-context'
 
 const SHRINK_MS = 10_000
 /** The time for shrinking each defect when the search continues after the first. */
@@ -43,8 +44,15 @@ export interface RandomRun {
 /** Tries the operations of each seed. Shrinks and reports the first failure. */
 export async function search(
   context: RunContext,
-  run: RandomRun,
+  randomRun: RandomRun,
 ): Promise<{ readonly checks: number } | { readonly skipped: Text }> {
+  const run: RandomRun = {
+    ...randomRun,
+    attempt: async (list, seed) => {
+      if (context.expectsCrash === true) await context.setCrashContext?.(() => crashDuring(run.name, list, seed))
+      return randomRun.attempt(list, seed)
+    },
+  }
   const { seeds, operations: given, isShortening = false, report } = context
   let checks = 0
   const refusal = given && run.refuses?.(given)

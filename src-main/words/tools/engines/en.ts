@@ -244,6 +244,9 @@ export const en = {
     'the engine reads the boot id of the kernel, which a power loss must change. That needs "unshare" and permission for user namespaces: {reason}',
   faultWithSameBootId:
     'Not tested: a power loss after a failed sync. The engine reads the boot id of the kernel, which this run does not change.',
+  crashWithoutData: 'This is not a defect, because no data was durable yet.',
+  hasNativeCode: 'it has native code',
+  needsAccess: 'it needs more than its own folder, such as other files or processes',
   straceMisses: 'strace does not show all that the engine writes, such as to {files}',
   aboveBatchLimit: 'A batch of these operations is above the limit that the engine declares.',
   declareBatchLimit:

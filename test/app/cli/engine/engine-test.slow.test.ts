@@ -84,7 +84,7 @@ describe('engine test', () => {
   it('confines the engine', async () => {
     const path = await changedExample('curious.mjs', "(await import('node:fs')).readdirSync('/etc')")
     const { stdout } = await commands.run('engine', 'test', path, ...oneSeed)
-    expect(stdout).toMatch(/Its process can access all your files: .*Access to this API has been restricted/)
+    expect(stdout).toMatch(/Its process can access all your files: it needs more than its own folder/)
   })
 
   it('confines the engine when a defect is repeated, too', async () => {

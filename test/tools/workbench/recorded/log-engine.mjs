@@ -15,6 +15,7 @@ export default {
     const answers = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
     const answer = async () => {
       const { value, done } = await answers.next()
+      if (done && settings.crashes) process.exit(7)
       if (done) throw new Error('log-engine.py has ended')
       return JSON.parse(value)
     }

@@ -73,6 +73,14 @@ describe('power losses of an engine that accesses its files directly', await nee
     expect(english(skipped ?? notes.map(english).join(' '))).toContain('reads the boot id')
   })
 
+  it('keep the operations and the files if the recovery crashes the process', async () => {
+    const settings = { python, defect: 'the rename comes before the sync', crashes: 'yes' }
+    const [finding] = (await lose({ module: join(import.meta.dirname, 'log-engine.mjs'), settings })).findings
+    expect(finding?.crash?.end).toBe('status 7')
+    expect(finding?.operations).toMatch(/# found by power-loss, seed 1\n[^]*put default 'a' '1'; sync/)
+    expect(finding?.remains?.files.map(({ path }) => path)).toContain('current')
+  })
+
   it('blame a directory that is not synced only on the strict file system, and name the missing fsync', async () => {
     const engine = moduleAt('log-engine.mjs', 'the directory is not synced')
     expect((await lose(engine)).findings).toEqual([])

@@ -3,22 +3,23 @@ import { RealClock, SeededRandom } from '../../../../src-main/base/env'
 import { SimulatedDisk } from '../../../../src-main/base/env/simulated'
 import { MachineFiles } from '../../../../src-main/tools/workbench/runs/engine-files'
 import type { RunContext } from '../../../../src-main/tools/workbench/runs/run'
+import { ForwardingDisk } from '../../../../src-main/base/env/forwarding-disk'
 
 it('copies all files as they were at one moment, although the engine merges them', async () => {
   const random = new SeededRandom(1)
   const disk = new SimulatedDisk({ random })
   await disk.makeDirectory('/engine')
   for (const name of ['1', '2']) await disk.replaceFile(`/engine/${name}`, Uint8Array.of(1))
-  const readFile = disk.readFile.bind(disk)
+  const machineDisk = new (class extends ForwardingDisk {})(() => disk)
   let reads = 0
-  disk.readFile = async (path) => {
+  machineDisk.open = async (path, options) => {
     reads += 1
     // After the list of the files, each time.
     if (reads === 1) await disk.remove('/engine/1')
     if (reads === 2) await disk.replaceFile('/engine/3', Uint8Array.of(2))
-    return readFile(path)
+    return disk.open(path, options)
   }
-  const context = { env: { clock: new RealClock(), disk }, directory: () => Promise.resolve('/engine') }
+  const context = { env: { clock: new RealClock(), disk: machineDisk }, directory: () => Promise.resolve('/engine') }
   const list = { columnFamilies: [], operations: [] }
   const files = await MachineFiles.create(context as unknown as RunContext, list, random)
   const copy = await files.copy()

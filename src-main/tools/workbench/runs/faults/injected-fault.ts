@@ -255,7 +255,7 @@ export class InjectedFaultTest {
     const fault = this.#fault
     if (fault === undefined || !isSyncFault(fault)) return undefined
     if (this.#life.readsBootId === true) {
-      this.#context.note(text('engines.faultWithSameBootId'))
+      this.#context.reportGap(text('engines.faultWithSameBootId'))
       return undefined
     }
     const nameOf = (path: string) => nameInPlace(this.#life.place, path)

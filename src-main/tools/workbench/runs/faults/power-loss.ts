@@ -29,6 +29,7 @@ import type { CaseAttempt } from '../search'
 import { searchAtomicBatches } from '../atomic-batches'
 import { text } from '../../../../words/tools/text'
 import { exactFileKey } from '../../recording/sparse-file'
+import { crashAfterPowerLoss } from '../crash-context'
 
 /** Loses the power before each change of the disk, also during the recovery. */
 export const powerLoss: WorkbenchRun = async (context) => {
@@ -70,6 +71,7 @@ function losePower(disk: SimulatedDisk, loss?: CrashOptions): Failure['packRemai
 class PowerLossTest {
   readonly #context: RunContext
   readonly #list: OperationList
+  readonly #seed: number
   readonly #random: SeededRandom
   readonly #history = new WriteHistory()
   readonly #moments: PowerLossMoment[] = []
@@ -78,6 +80,7 @@ class PowerLossTest {
   constructor(context: RunContext, list: OperationList, seed: number) {
     this.#context = context
     this.#list = list
+    this.#seed = seed
     this.#random = new SeededRandom(seed)
   }
 
@@ -95,6 +98,7 @@ class PowerLossTest {
     for (const [index, remains] of [...this.#remains.values()].entries()) {
       if (failure !== undefined) break
       checks += 1
+      await this.#prepareForCrash(remains.explain)
       failure = await this.#loseDuringRecovery(remains)
       for (const [turn, operations] of laterWrites.entries()) {
         if (this.#remains.size > FEW_REMAINS && index % laterWrites.length !== turn) continue
@@ -157,6 +161,7 @@ class PowerLossTest {
       .join('\n')
     let remains = this.#remains.get(key)
     if (remains === undefined) {
+      await this.#prepareForCrash(explain)
       let changes = 0
       const count = () => {
         changes += 1
@@ -209,6 +214,11 @@ class PowerLossTest {
     const details = [...laterLines(operations), text('engines.laterPowerLoss')]
     const simpler = { ...this.#list, operations }
     return failure && { ...failure, details, simpler, lostNames: disk.lostNames, packRemains: remainsOfLoss }
+  }
+
+  async #prepareForCrash(explain: Remains['explain']): Promise<void> {
+    const { expectsCrash = false, setCrashContext } = this.#context
+    if (expectsCrash) await setCrashContext?.(() => crashAfterPowerLoss(this.#list, this.#seed, explain({ title: '' })))
   }
 
   async #read(disk: SimulatedDisk): Promise<Content | Failure> {

@@ -41,6 +41,7 @@ import { laterLines, laterWrites } from './second-power-loss'
 import { text } from '../../../../words/tools/text'
 import type { Text, TextValue } from '../../../../words/text'
 import { bootIdProblem, readsBootId } from '../../recording/boot-id'
+import { crashAfterPowerLoss } from '../crash-context'
 
 // Numbers instead of times, so that a seed shows the same defects on a busy machine.
 
@@ -92,6 +93,8 @@ class RecordedPowerLossTest {
   #mostOpenings = MOST_OPENINGS
   #tried = 0
   #possible = 0
+  /** The list and seed of the current attempt. */
+  #current: readonly [OperationList, number] | undefined
   #changesBootId = false
   /** Why the recording shows too little. */
   unreliable: Text | undefined
@@ -115,6 +118,7 @@ class RecordedPowerLossTest {
   async attempt(list: OperationList, seed: number): Promise<CaseAttempt> {
     const { env, directory } = this.#context
     const random = new SeededRandom(seed)
+    this.#current = [list, seed]
     const place = await directory()
     try {
       const recorded = await this.#record(list, place, random)
@@ -180,9 +184,10 @@ class RecordedPowerLossTest {
       await readTree(this.#context.env.disk, directory, this.#context.heartbeat),
     )
     if (different.length === 0) return undefined
-    const content = await this.#open(replayed, list, directory)
+    const misses = text('engines.straceMisses', { files: different.slice(0, 3).join(', ') })
+    const content = await this.#open(replayed, list, directory, misses)
     if (!('title' in content) && history.writesIn(content, history.length) !== undefined) return undefined
-    return text('engines.straceMisses', { files: different.slice(0, 3).join(', ') })
+    return misses
   }
 
   /** @returns also what the engine could open */
@@ -198,10 +203,18 @@ class RecordedPowerLossTest {
     let openings = 0
     let checks = 0
     const recovered: Recovered[] = []
-    for await (const { tree, losses } of this.#remainsOf(moments, random)) {
-      if (openings === mostOpenings) break
-      openings += 1
-      const content = await this.#open(tree, list, directory)
+    const chosen: Array<Remains & { readonly withData: Loss | undefined; readonly rank: number }> = []
+    for await (const remains of this.#remainsOf(moments, random)) {
+      const withData = remains.losses.find((loss) => history.hadData(this.#leastAfter(loss)))
+      if (chosen.push({ ...remains, withData, rank: chosen.length + 1 }) === mostOpenings) break
+    }
+    // A crash on files without durable data ends the run without a finding, so they come last.
+    chosen.sort((left, right) => Number(left.withData === undefined) - Number(right.withData === undefined))
+    for (const { tree, losses, withData, rank } of chosen) {
+      openings = rank
+      if (withData !== undefined) await this.#prepareForCrash(tree, withData, describe(withData), callNames)
+      const excuse = withData === undefined ? text('engines.crashWithoutData') : undefined
+      const content = await this.#open(tree, list, directory, excuse)
       checks += losses.length
       this.#tried += losses.length
       for (const loss of losses) {
@@ -248,6 +261,7 @@ class RecordedPowerLossTest {
       // Without `syncWrites`, there can be fewer.
       const writes = known.writesIn(content, least) ?? known.writesIn(content, 0) ?? 0
       const files = { tree, history: known.first(writes), durable: Math.min(least, writes) }
+      await this.#prepareForCrash(tree, loss, [...describeLoss(loss), ...laterLines(operations)], callNames)
       const recorded = await this.#record(later, place, random, files)
       const engine = `${place}/${recordedFiles.engine}`
       const describe = (second: Loss) => [...describeLoss(loss), ...describeSecondLoss(second, later)]
@@ -297,6 +311,22 @@ class RecordedPowerLossTest {
     }
   }
 
+  /** A module that crashes ends this process, and the next recording may differ. So the host gets the files beforehand. */
+  async #prepareForCrash(
+    tree: FileTree,
+    loss: Loss,
+    details: readonly TextValue[],
+    callNames: RecordedMoments['callNames'],
+  ): Promise<void> {
+    const { isExecutable, expectsCrash = false, setCrashContext } = this.#context
+    const current = this.#current
+    if (current === undefined || (isExecutable && !expectsCrash)) return
+    const pack = () => packRemains(REPLAYED_DIRECTORY, tree, loss.fates, callNames, loss.moment.writebacks)
+    await setCrashContext?.(() =>
+      crashAfterPowerLoss(...current, { details, lostNames: loss.lostNames, packRemains: pack }),
+    )
+  }
+
   /** Number of writes that must be there. */
   #leastAfter({ moment, kind }: Loss): number {
     const { survivesProcessDeath } = this.#context.engine.supports
@@ -320,12 +350,19 @@ class RecordedPowerLossTest {
   /**
    * Opens the files and reads the engine's content. This happens in the directory of the recording, because an engine
    * may store its path.
+   *
+   * @param excuse why a crash on these files is no defect
    */
-  async #open(tree: FileTree, { columnFamilies }: OperationList, directory: string): Promise<Content | Failure> {
+  async #open(
+    tree: FileTree,
+    { columnFamilies }: OperationList,
+    directory: string,
+    excuse?: Text,
+  ): Promise<Content | Failure> {
     const { env, engine, doing } = this.#context
     await writeTree(env.disk, directory, tree)
     let operation: 'open' | 'readData' = 'open'
-    doing(() => text('engines.openAfterPowerLoss'))
+    doing(() => text('engines.openAfterPowerLoss'), excuse && { note: excuse, checks: this.#tried })
     try {
       const opened = await engine.open({ directory, columnFamilies })
       try {

@@ -1,0 +1,20 @@
+import type { OperationList } from '../../../database/raw-engines/operations/operation'
+import { formatOperations } from '../../../database/raw-engines/operations/operation-text'
+import { foundBy } from '../finding-file'
+import type { CrashContext, Failure } from '../run-events'
+
+/** Returns what a crash during these operations needs for its file. */
+export const crashDuring = (run: string, list: OperationList, seed: number): CrashContext => ({
+  seed,
+  savedOperations: formatOperations(list, [foundBy(run, seed)]),
+})
+
+/** Returns the context of a crash on the files that a power loss has left. */
+export async function crashAfterPowerLoss(
+  list: OperationList,
+  seed: number,
+  { details, lostNames, packRemains }: Omit<Failure, 'title'>,
+): Promise<CrashContext> {
+  const operations = crashDuring('power-loss', list, seed).savedOperations
+  return { seed, operations, details, lostNames, remains: await packRemains?.() }
+}
