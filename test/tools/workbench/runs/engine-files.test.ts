@@ -10,7 +10,7 @@ it('copies all files as they were at one moment, although the engine merges them
   const disk = new SimulatedDisk({ random })
   await disk.makeDirectory('/engine')
   for (const name of ['1', '2']) await disk.replaceFile(`/engine/${name}`, Uint8Array.of(1))
-  const machineDisk = new (class extends ForwardingDisk {})(() => disk)
+  const machineDisk = new ForwardingDisk(() => disk)
   let reads = 0
   machineDisk.open = async (path, options) => {
     reads += 1
