@@ -281,7 +281,16 @@ describe('workbench', () => {
   })
 
   it('does not send the files of a power loss to the page when it runs a file', async () => {
-    findings = [{ ...lostRow, remains: { calls: [], files: [{ path: 'log', bytes: 3 }], contents: [[{ position: 0, packed: 'packed bytes'] } } }]]
+    findings = [
+      {
+        ...lostRow,
+        remains: {
+          calls: [],
+          files: [{ path: 'log', bytes: 3 }],
+          contents: [[{ position: 0, packed: 'packed bytes' }]],
+        },
+      },
+    ]
     const workbench = await openWorkbench()
     workbench.openFile('lost.ops', lostRow.operations ?? '')
     await workbench.runFile('level')
