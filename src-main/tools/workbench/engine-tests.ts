@@ -3,7 +3,7 @@ import { untilAborted } from '../../base/env/until-aborted'
 import { explainsFailure } from '../user-code/common/defect-signature'
 import type { FileSystem } from '../../base/env/common/file-systems'
 import { clearestFindings, sizeOf } from './clearest-findings'
-import { keysOfGroups, repeatTask } from './finding-file'
+import { conformanceRuleOf, keysOfGroups, repeatTask } from './finding-file'
 import { signatureOfFinding } from './finding-signature'
 import { runPastCrashes } from './past-crashes'
 import type { EngineRunner, EngineWork } from './process/run-engine-work'
@@ -11,6 +11,8 @@ import type { Finding, ProcessEvent, RunName, RunResult, TestedEngineView } from
 import { runNames } from './run-events'
 import { canBeCause, explainsRule } from './same-defect'
 import { isWholeRun } from './common/run-verdict'
+import { isIntermittent, withFailureRate } from './common/failure-rate'
+import { isInconclusive, reproduce } from './reproduce'
 
 export interface TestResult<Kept extends Finding> extends RunResult {
   readonly findings: readonly Kept[]
@@ -26,7 +28,7 @@ export type TestEvent<Kept extends Finding> =
   | { readonly kind: 'begun'; readonly run: RunName | 'capabilities' }
   | { readonly kind: 'progress'; readonly run: RunName | 'capabilities'; readonly progress: Progress }
   /** The defect that this run found the last time is gone. */
-  | { readonly kind: 'fixed'; readonly finding: Kept }
+  | { readonly kind: 'fixed'; readonly finding: Kept; readonly notes: RunResult['notes'] }
   | { readonly kind: 'ended'; readonly run: RunName; readonly result: TestResult<Kept> }
   /** A finding of a run that has ended now has fewer operations. */
   | { readonly kind: 'shortened'; readonly run: RunName; readonly result: TestResult<Kept>; readonly finding: Kept }
@@ -47,6 +49,8 @@ export interface EngineTestsOptions<Kept extends Finding> {
   readonly keepsGoing?: boolean | undefined
   /** Whether findings have all output of the engine, to save it. */
   readonly keepsAllOutput?: boolean | undefined
+  /** Returns the findings of an earlier session that a run must repeat before they count as fixed. */
+  earlier?(run: RunName): readonly Kept[]
   /** Called for each defect, such as to save it, and again when its output or its files have changed. */
   keep(run: RunName, finding: Finding): Kept | Promise<Kept>
   onEvent(event: TestEvent<Kept>): void | Promise<void>
@@ -90,11 +94,13 @@ export class EngineTests<Kept extends Finding> {
       await onEvent({ kind: 'begun', run })
       // Withdrawing a promise is one way to correct a defect of the other runs.
       if (run !== 'differential') await observeOnce()
-      let result = await this.#repeat(run, signal)
-      if (result === undefined) {
+      const repeated = await this.#repeat(run, signal)
+      let result = repeated
+      if (result === undefined || result.findings.length === 0) {
         // The code may have changed what the engine can do.
         await observeOnce()
         result = await this.#test(run, signal)
+        if (repeated !== undefined) result = { ...result, gaps: [...(result.gaps ?? []), ...(repeated.gaps ?? [])] }
       }
       this.#results.set(run, result)
       await onEvent({ kind: 'ended', run, result })
@@ -128,13 +134,17 @@ export class EngineTests<Kept extends Finding> {
     const before = this.#results.get(run)
     const last = before?.findings[index]
     if (before === undefined || last?.shortened?.isUnfinished !== true || last.sameAs !== undefined) return false
+    // Each shorter list would need several attempts of some seconds.
+    if (run === 'volume' && isIntermittent(last.rate) && !isThorough) return false
     const task = { kind: 'repeat', run, rule: undefined, operations: last.operations, isShortening: true } as const
     const isShorter = (finding: Finding) => finding.shortened !== undefined && sizeOf(finding) < sizeOf(last)
     let { findings } = await this.#work(run, task, signal, last.seed)
     if (isThorough && !findings.some(isShorter) && findings[0]?.shortened?.isUnfinished === true) {
       findings = (await this.#work(run, { ...task, isThorough }, signal, last.seed)).findings
     }
-    const shorter = findings.findLast(isShorter)
+    // The search may have given up a shorter list that hardly ever fails.
+    const final = findings.findLast(({ shortened }) => shortened !== undefined)
+    const shorter = final !== undefined && isShorter(final) ? final : undefined
     const { all } = last.shortened
     const finding: Kept =
       shorter?.shortened === undefined
@@ -160,28 +170,34 @@ export class EngineTests<Kept extends Finding> {
   }
 
   /**
-   * Repeats only the operations of the run's last finding, which takes milliseconds.
+   * Repeats only the operations or the rule of the run's last finding, which is much faster than the run.
    *
-   * @returns undefined if the last defect is gone, or if there was none
+   * @returns undefined if the last defect is gone, or if there was none. A result without findings leaves that open.
    */
   async #repeat(run: RunName, signal: AbortSignal | undefined): Promise<TestResult<Kept> | undefined> {
-    const last = this.#results
-      .get(run)
-      ?.findings.find(({ operations, sameAs }) => operations !== undefined && sameAs === undefined)
+    const isRule = ({ rule, crash }: Finding) => rule !== undefined && !crash && this.#options.keepsGoing !== true
+    const last = (this.#results.get(run)?.findings ?? this.#options.earlier?.(run))?.find(
+      (each) => (each.operations !== undefined || isRule(each)) && each.sameAs === undefined,
+    )
     if (last === undefined) return undefined
-    const result = await this.#work(run, repeatTask(run, undefined, last.operations), signal, last.seed)
+    const task = repeatTask(run, conformanceRuleOf(run, last), last.operations)
+    const result = await reproduce({ run: task, seed: last.seed }, (seed) => this.#work(run, task, signal, seed))
     const [finding] = result.findings
     // An engine that crashes or hangs may never have come to the last defect.
     if (finding?.crash !== undefined && last.crash === undefined)
       return { ...result, findings: [await this.#options.keep(run, finding)] }
     if (finding !== undefined) {
       const { output, remains } = finding
-      const again = { ...last, ...finding, operations: last.operations, output, remains }
+      let again: Kept = { ...last, ...finding, operations: last.operations, rate: last.rate, output, remains }
+      // A change of the code can make a defect rarer.
+      const rate = isIntermittent(last.rate) ? undefined : finding.rate
+      if (rate !== undefined) again = withFailureRate(again, rate)
       // The saved output and files are those of the earlier code.
       const isOutdated = [last, finding].some((each) => each.output !== undefined || each.remains !== undefined)
-      return { ...result, findings: [isOutdated ? await this.#options.keep(run, again) : again] }
+      return { ...result, findings: [isOutdated || rate ? await this.#options.keep(run, again) : again] }
     }
-    if (isWholeRun(result)) await this.#options.onEvent({ kind: 'fixed', finding: last })
+    if (isInconclusive(result)) return { ...result, findings: [] }
+    if (isWholeRun(result)) await this.#options.onEvent({ kind: 'fixed', finding: last, notes: result.notes })
     return undefined
   }
 

@@ -40,10 +40,13 @@ function withoutOperation(said: TextValue): TextValue {
   return { ...said, parameters: Object.fromEntries(parameters) }
 }
 
+/** Returns whether one operation has returned wrong data or an error, without any injected fault. */
+export const isWrongAnswer = ({ title }: Pick<Failure, 'title'>): boolean =>
+  typeof title === 'object' && 'id' in title && title.id === 'engines.wrongAnswer'
+
 /** All wrong answers are alike, but errors differ by their message. */
 export function symptomOfFailure({ title, actual }: Pick<Failure, 'title' | 'actual'>): string {
-  const isAnswer = typeof title === 'object' && 'id' in title && title.id === 'engines.wrongAnswer'
-  const parts = isAnswer && typeof actual === 'object' ? [title, actual] : [title]
+  const parts = isWrongAnswer({ title }) && typeof actual === 'object' ? [title, actual] : [title]
   return parts.map((part) => withoutParticulars(english(withoutOperation(part)))).join(' ')
 }
 

@@ -9,6 +9,7 @@ import { english } from '../../words/tools/text'
 import type { Text, TextValue } from '../../words/text'
 import type { EngineOutput } from './common/engine-output'
 import { runVerdict } from './common/run-verdict'
+import type { FailureRate } from './common/failure-rate'
 
 /**
  * The runs, in the order in which they run: the first one finds most defects within a second, and explains them best.
@@ -53,6 +54,8 @@ export interface Finding {
         readonly isUnfinished: boolean
       }
     | undefined
+  /** How often it failed when it was repeated. Undefined if that was not measured. */
+  readonly rate?: FailureRate | undefined
   /** A string is an answer, as in docs/reference/engine-operations.md, or the words of another program. */
   readonly expected?: TextValue | undefined
   readonly actual?: TextValue | undefined

@@ -16,6 +16,7 @@ import { shortenedLine } from '../user-code/own-code'
 import { outputHeading, outputLines } from './printed-output'
 import { english, text } from '../../../words/app/text'
 import { runVerdict } from '../../../tools/workbench/common/run-verdict'
+import { failureRateText, isIntermittent, withoutRateLine } from '../../../tools/workbench/common/failure-rate'
 
 /** Findings are saved to this folder in the working directory. */
 export const ENGINE_FAILURES = 'engine-failures'
@@ -58,7 +59,9 @@ export async function saveFinding(
   ]
   const comments = lines.flatMap((line) => line.split('\n')).map((line) => shortenedLine(line, LONGEST_COMMENT))
   const content = findingFile(run, finding, comments)
-  const file = `${ENGINE_FAILURES}/${crc32c(Buffer.from(content)).toString(16).padStart(8, '0')}.ops`
+  // The number of attempts depends on the machine.
+  const named = isIntermittent(finding.rate) ? content : withoutRateLine(content)
+  const file = `${ENGINE_FAILURES}/${crc32c(Buffer.from(named)).toString(16).padStart(8, '0')}.ops`
   const command = repeat(file)
   const note = sharedRepeat === undefined ? '' : `# Repeat it: ${sharedRepeat}\n`
   try {
@@ -132,6 +135,7 @@ export function findingText({ file, outputFile, ...finding }: Finding & Partial<
     english(shown.title),
     ...(stepLines.length === 0 ? [] : ['', ...stepLines, '']),
     ...(expected === undefined ? [] : comparison(english(expected), english(actual ?? 'nothing'))),
+    ...(finding.rate === undefined ? [] : [english(failureRateText(finding.rate))]),
     ...(finding.settings === undefined ? [] : [`with the settings ${settingsText(finding.settings)}`]),
     ...notes.map(english),
     ...others.flatMap((output) => [outputHeading(output), ...outputLines(output.printed)]),

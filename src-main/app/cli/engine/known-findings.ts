@@ -63,6 +63,9 @@ export function comparedRunJson(run: RunName, { result, known, gone }: ComparedR
     run,
     ...resultInEnglish(result),
     findings: result.findings.map((finding) => ({ ...findingInEnglish(finding), ...signed(finding) })),
-    ...(keepsGoing && { known: known.map((finding) => ({ title: english(finding.title), ...signed(finding) })), gone }),
+    ...(keepsGoing && {
+      known: known.map((finding) => ({ title: english(finding.title), rate: finding.rate, ...signed(finding) })),
+      gone,
+    }),
   }
 }

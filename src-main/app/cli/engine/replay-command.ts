@@ -1,6 +1,7 @@
 import type { RawEngineSpec } from '../../../database/cluster/engines/user-engine'
 import { counted } from '../../../base/strings/counted'
 import { exactTextOfFile } from '../../session/common/file-kind'
+import type { EngineOutput } from '../../../tools/workbench/common/engine-output'
 import { withoutLastMessages } from '../../../tools/workbench/common/engine-output'
 import type { FindingStep } from '../../../tools/workbench/common/finding-steps'
 import { fileSystemOf, fileTask, hasOperations, readFoundBy } from '../../../tools/workbench/finding-file'
@@ -21,11 +22,12 @@ import { LiveOutput } from './printed-output'
 import { english } from '../../../words/app/text'
 import { quoted } from '../../../base/strings/shell-words'
 import { resultInEnglish } from '../../../tools/workbench/run-events'
+import { isInconclusive, reproduce } from '../../../tools/workbench/reproduce'
 
 export const replayCommand: Command = engineCommand({
   details:
     'FILE is a defect that "engine test" has saved, which is repeated as it was found, such as with a power loss. Or it is ' +
-    `a recording of "cluster --record DIR", or written by hand. ${engineWords}`,
+    `a recording of "cluster --record DIR", or written by hand. Operations that pass are repeated, because a defect can depend on timing. ${engineWords}`,
   options: [
     { name: 'engine', placeholder: 'ENGINE', help: 'the engine, which starts without data' },
     execOption,
@@ -59,6 +61,7 @@ export const replayCommand: Command = engineCommand({
     const { output } = world
     const live = new LiveOutput(output)
     let steps: Steps | undefined
+    let attemptLabel = ''
     try {
       const run: EngineTask = stepping ? { kind: 'replay', operations: text, stepping } : fileTask(text).run
       let work: EngineWork = {
@@ -75,38 +78,46 @@ export const replayCommand: Command = engineCommand({
           else if (event.kind === 'progress') {
             const length =
               event.total === undefined ? '' : `${String(event.done)} of ${counted(event.total, 'operation')}: `
-            output.progress(`${length}${english(event.doing)}`)
+            output.progress(`${attemptLabel}${length}${english(event.doing)}`)
           }
         },
       }
-      const seeds = seedsToRepeat(run, found?.seed)
       let located: LocatedFailure | undefined
-      for (const seed of waits && !stepping ? seeds : []) {
+      const locate = async (seed: number | undefined) => {
         work = { ...work, seed }
         located = await locateFailure(world, work)
-        if (isDecided(located.result)) break
+        return located.result
       }
+      let result = waits && !stepping ? await reproduce({ run, seed: work.seed }, locate) : undefined
       const stop = waits ? (located?.place ?? 'each-process') : undefined
-      let result = located?.result
       if (result === undefined || result.findings.length > 0) {
         for (const first of result?.findings.slice(0, 1) ?? []) output.note(findingText(first))
         steps = stepping || waits ? new Steps(world, engine.spec, live, stepping) : undefined
-        const replay = (seed: number | undefined) =>
-          world.runEngine({
+        let hasFailed = false
+        const replay = async (seed: number | undefined, attempt = 1) => {
+          if (attempt > 1) attemptLabel = `attempt ${String(attempt)}: `
+          // Of later attempts, only the output of the first one that fails is of interest.
+          const held: EngineOutput[] = []
+          const replayed = await world.runEngine({
             ...work,
             seed,
             debugging: steps && { isUnlimited: true, stop },
             onPause: steps?.next.bind(steps),
             onOutput: (printed) => {
-              live.add(printed)
+              if (attempt === 1) live.add(printed)
+              else if (!hasFailed) held.push(printed)
             },
             signal: steps?.signal,
           })
-        result = await replay(work.seed)
-        for (const seed of steps === undefined ? seeds.slice(1) : []) {
-          if (isDecided(result)) break
-          result = await replay(seed)
+          hasFailed ||= replayed.findings.length > 0
+          if (hasFailed && held.length > 0) {
+            live.flush()
+            output.note(`Attempt ${String(attempt)} failed. Its output:`)
+            for (const printed of held) live.add(printed)
+          }
+          return replayed
         }
+        result = await (steps ? replay(work.seed) : reproduce({ run, seed: work.seed, measures: true }, replay))
         live.flush()
         if (waits && steps?.hasWaited === false) output.note(NOT_WAITED)
         if (located !== undefined && result.findings.length === 0) {
@@ -141,6 +152,7 @@ export const replayCommand: Command = engineCommand({
             : `${findingText(finding)}${found === undefined ? '' : stillThereText(run, repeat, offersWait)}`,
         )
       }
+      if (isInconclusive(result)) return exitStatus.incomplete
       return findings.length === 0 ? exitStatus.ok : exitStatus.failed
     } catch (thrown) {
       if (steps?.signal.aborted === true) return exitStatus.ok
@@ -151,19 +163,6 @@ export const replayCommand: Command = engineCommand({
     }
   },
 })
-
-const POWER_LOSS_SEEDS = 6
-
-/**
- * A seed decides which sectors a power loss takes. After a small change of the engine or of the operations, the same seed takes
- * others, so it alone could let a defect seem fixed.
- */
-function seedsToRepeat(run: EngineTask, seed: number | undefined): ReadonlyArray<number | undefined> {
-  const isPowerLoss = run.kind === 'repeat' && run.run === 'power-loss' && run.operations !== undefined
-  return isPowerLoss && seed !== undefined ? Array.from({ length: POWER_LOSS_SEEDS }, (_, more) => seed + more) : [seed]
-}
-
-const isDecided = ({ findings, skipped }: RunResult): boolean => findings.length > 0 || skipped !== undefined
 
 const NOT_WAITED =
   'The replay did not wait: the engine failed elsewhere, or while it ran under strace. Try again, or add --step.'
@@ -176,21 +175,25 @@ function stillThereText(run: EngineTask, repeat: string, offersWait: boolean): s
 }
 
 function rightText(
-  { checks, tookMs }: Pick<RunResult, 'checks' | 'tookMs'>,
+  result: RunResult,
   text: string,
   run: EngineTask,
   { test, repeat }: { readonly test: string; readonly repeat: string },
 ): string {
   const found = readFoundBy(text)
   const isStepping = run.kind === 'replay' && run.stepping
-  if (found !== undefined && (!isStepping || found.run === 'differential')) {
-    const tried = seedsToRepeat(run, found.seed).length
-    const others = tried > 1 ? `The operations ran with ${counted(tried, 'seed')}.\n` : ''
-    return `${others}The defect no longer shows: perhaps it is fixed. Run all tests:\n${test}\n`
-  }
+  const { checks, tookMs, gaps = [] } = result
+  if (isInconclusive(result)) return `${gaps.map(english).join('\n')} Try again:\n${repeat}\n`
+  if (found !== undefined && !isStepping)
+    return `The defect no longer shows: perhaps it is fixed. Run all tests:\n${test}\n`
   const right = `All answers to ${counted(checks, 'operation')} were right, in ${(tookMs / 1000).toFixed(1)} s.\n`
-  if (found !== undefined)
-    return `${right}The defect needs more than these operations. Repeat it without --step:\n${repeat}\n`
+  if (found !== undefined) {
+    const needsFaults = fileTask(text).run.kind === 'repeat'
+    const why = needsFaults
+      ? 'The defect needs more than these operations'
+      : 'One attempt does not show that the defect is fixed'
+    return `${right}${why}. Repeat it without --step:\n${repeat}\n`
+  }
   const comparison = /^# Repeat it: (.*)$/m.exec(text)?.[1]
   return comparison === undefined ? right : `${right}To compare the two engines again:\n${comparison}\n`
 }

@@ -13,6 +13,7 @@ import { programCommand } from '../user-code/own-code'
 import type { NamedEngine } from './engine-command'
 import { engineCommand, engineWords, namedEngine, setOption } from './engine-command'
 import { findingText, saveFinding } from './findings'
+import { attemptsToReproduce, readFailureRate } from '../../../tools/workbench/common/failure-rate'
 
 export const shrinkCommand: Command = {
   ...engineCommand({
@@ -36,8 +37,9 @@ export const shrinkCommand: Command = {
       if (result?.skipped !== undefined) throw refused(`${file} cannot be repeated: ${english(result.skipped)}`)
       const other = result?.findings.find(({ shortened }) => shortened === undefined)
       if (shortest === undefined) {
+        const attempts = counted(attemptsToReproduce(readFoundBy(text) && readFailureRate(text)), 'attempt')
         if (other === undefined)
-          throw refused(`${file} shows no defect of this engine`, 'The defect may already be fixed')
+          throw refused(`${file} shows no defect of this engine in ${attempts}`, 'The defect may already be fixed')
         throw refused(`${file} cannot be shortened: ${english(other.title)}`)
       }
       if (result === undefined) output.note('Interrupted. This is the shortest list so far.')
@@ -76,10 +78,11 @@ async function shrink(world: CommandWorld, engine: NamedEngine, run: RunName, te
       observed: await world.observeEngine({ engine: engine.spec, onEvent: () => undefined }),
       onEvent: (event) => {
         if (event.kind !== 'finding' || event.finding.shortened === undefined) return
-        // After a crash, the search begins again.
-        if (event.finding.shortened.left > (shortest?.shortened?.left ?? Infinity)) return
+        // After a crash, the search begins again. But its result can be a longer list that fails more often.
+        const { left, isUnfinished } = event.finding.shortened
+        if (isUnfinished && left > (shortest?.shortened?.left ?? Infinity)) return
         shortest = event.finding
-        world.output.progress(`${counted(event.finding.shortened.left, 'operation')} left`)
+        world.output.progress(`${counted(left, 'operation')} left`)
       },
     })
     // Only the findings of the result have the engine's output.

@@ -244,7 +244,7 @@ class PrintedTests {
         output.progress(`${event.run}: ${english(event.progress.doing)}`)
         return
       case 'fixed':
-        if (!json) await output.write(`fixed      ${event.finding.file}\n`)
+        if (!json) await output.write(`fixed      ${[event.finding.file, ...event.notes.map(english)].join('  ')}\n`)
         return
       case 'shortened':
         await output.write(`${event.run} also fails with fewer operations:\n${findingText(event.finding)}\n`)

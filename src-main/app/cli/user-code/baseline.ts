@@ -23,6 +23,8 @@ export interface KnownDefect {
   readonly group: string
   readonly title: string
   readonly signature: DefectSignature
+  /** Whether its operations pass sometimes, so that a test can miss it. */
+  readonly isIntermittent: boolean
   /** The steps that break a Raft. */
   readonly runText: string | undefined
 }
@@ -91,12 +93,14 @@ function jsonValues(text: string): readonly unknown[] {
 
 function knownDefect(group: unknown, finding: Fields): KnownDefect | undefined {
   const { symptom, needs } = fieldsOf(finding['signature'])
+  const { failures, attempts } = fieldsOf(finding['rate'])
   const title = finding['title'] ?? fieldsOf(finding['violation'])['title']
   if (typeof symptom !== 'string' || typeof title !== 'string' || !Array.isArray(needs)) return undefined
   return {
     group: typeof group === 'string' ? group : '',
     title,
     signature: { symptom, needs: needs.map(String) },
+    isIntermittent: failures !== attempts,
     runText: typeof finding['run'] === 'string' ? finding['run'] : undefined,
   }
 }
@@ -106,7 +110,7 @@ export const isInBaseline = (baseline: Baseline | undefined, group: string, sign
   baseline?.defects.some((known) => known.group === group && explainsFailure(known.signature, signature)) === true
 
 /**
- * The titles of the known defects of a group whose symptom no finding has.
+ * The titles of the known defects of a group whose symptom no finding has, except those that fail only sometimes.
  *
  * @param leftOut the checks and kinds of operations that the test has not tried
  */
@@ -118,6 +122,7 @@ export const goneFromBaseline = (
 ): readonly string[] =>
   (baseline?.defects ?? [])
     .filter(({ group: its, signature }) => its === group && !found.some((each) => isRelated(each, signature)))
+    .filter(({ isIntermittent }) => !isIntermittent)
     .filter(({ signature }) => ![signature.symptom, ...signature.needs].some((each) => leftOut.includes(each)))
     .map(({ title }) => (group === '' ? title : `${group}: ${title}`))
 

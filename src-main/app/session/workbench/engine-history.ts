@@ -3,6 +3,8 @@ import type { Clock, Disk } from '../../../base/env'
 import { SerialQueue } from '../../../base/queues'
 import type { Finding, RunName } from '../../../tools/workbench/run-events'
 import { runNames } from '../../../tools/workbench/run-events'
+import { readFailureRate } from '../../../tools/workbench/common/failure-rate'
+import { readFoundBy } from '../../../tools/workbench/finding-file'
 
 /** The fields of a finding by which a reader recognises a bug. */
 export type KnownBug = Pick<Finding, 'title' | 'rule' | 'operations' | 'expected' | 'actual' | 'crash'>
@@ -53,6 +55,15 @@ export class EngineHistory {
   /** Undefined if the engine was never tested. */
   before(location: string): PastResults | undefined {
     return this.#engines.find((engine) => engine.location === location)?.before
+  }
+
+  /** Returns the bugs of the last test of a run that have a rate, so that the next test can repeat them. */
+  repeatable(location: string, run: RunName): readonly Finding[] {
+    const bugs = this.#engines.find((engine) => engine.location === location)?.latest.runs[run] ?? []
+    return bugs.flatMap((bug) => {
+      const rate = readFailureRate(bug.operations)
+      return rate === undefined ? [] : { ...bug, rate, seed: readFoundBy(bug.operations ?? '')?.seed }
+    })
   }
 
   /** @param findings of a run that has ended @throws SandboxError DISK_* */

@@ -6,6 +6,7 @@ import type { FoundBy } from '../../../tools/workbench/finding-file'
 import { fileTask, readFoundBy } from '../../../tools/workbench/finding-file'
 import type { EngineRunner } from '../../../tools/workbench/process/run-engine-work'
 import type { RunResult } from '../../../tools/workbench/run-events'
+import { reproduce } from '../../../tools/workbench/reproduce'
 
 /** Operations that run on an engine. */
 export interface EngineReplay {
@@ -81,7 +82,9 @@ export class OperationsFile {
       // The test depends on what the engine can do.
       const observed = task.run.kind === 'repeat' ? await runner.observeEngine({ engine, onEvent, signal }) : undefined
       const onPause = () => Promise.resolve()
-      const result = await runner.runEngine({ engine, ...task, observed, onEvent, onPause, signal })
+      const result = await reproduce({ ...task, measures: true }, (seed) =>
+        runner.runEngine({ engine, run: task.run, seed, observed, onEvent, onPause, signal }),
+      )
       // The page does not show the files after a power loss, which can have many megabytes.
       end = { result: { ...result, findings: result.findings.map((finding) => ({ ...finding, remains: undefined })) } }
     } catch (thrown) {

@@ -272,10 +272,12 @@ export class Workbench {
     let isComparing = false
     /** The runs that have not been tested since the last change of the code. */
     const left = new Set<RunName>(runNames)
+    const { location } = this.view.engine ?? {}
     const tests = new EngineTests<Finding>(this.#parts.runner, {
       engine,
       runs: runNames,
       fileSystem: this.#fileSystem,
+      earlier: (run) => (location === undefined ? [] : this.#parts.history.repeatable(location, run)),
       keep: (_run, finding) => this.#withSavedRemains(finding),
       onEvent: (event) => {
         if (event.kind === 'ended') left.delete(event.run)

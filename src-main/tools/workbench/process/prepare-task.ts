@@ -8,6 +8,7 @@ import type { Runs, TestedEngine } from '../runs/run'
 import { explainingStrict } from '../runs/strict-findings'
 import type { Task } from '../task'
 import type { EngineTask } from './engine-job'
+import { readFailureRate } from '../common/failure-rate'
 
 /**
  * @returns undefined if the run does not exist
@@ -34,6 +35,7 @@ export async function prepareTask(
         run({
           ...context,
           operations,
+          savedRate: readFailureRate(task.operations),
           rule,
           isShortening,
           isThorough,

@@ -8,6 +8,7 @@ import type { KeepGoing } from '../process/engine-job'
 import type { CrashContext, CrashExcuse, Finding, RunName, TestedEngineView } from '../run-events'
 import { text } from '../../../words/tools/text'
 import type { Text, TextValue } from '../../../words/text'
+import type { FailureRate } from '../common/failure-rate'
 
 /** The engine under test, in this process. */
 export interface TestedEngine extends TestedEngineView {
@@ -39,6 +40,8 @@ export interface RunContext {
   readonly keepGoing?: (KeepGoing & { addTime(ms: number): void }) | undefined
   /** These operations replace the random ones, to repeat a finding. */
   readonly operations?: OperationList | undefined
+  /** How often these operations have failed before, if that is known. */
+  readonly savedRate?: FailureRate | undefined
   /** Omits more of these operations, if possible. */
   readonly isShortening?: boolean | undefined
   /** Shortens them without a time limit, and reports each shorter list as a finding. */

@@ -13,13 +13,16 @@ import type { OperationList } from '../../../database/raw-engines/operations/ope
 import { formatOperations } from '../../../database/raw-engines/operations/operation-text'
 import type { DefectSignature } from '../../user-code/common/defect-signature'
 import { explainsFailure, MOST_DEFECTS } from '../../user-code/common/defect-signature'
-import { kindsOfOperations, symptomOfFailure, withoutOperationKind } from '../finding-signature'
+import { isWrongAnswer, kindsOfOperations, symptomOfFailure, withoutOperationKind } from '../finding-signature'
 import { runnableOperations, shrinkOperations } from '../operations/shrink-operations'
 import { foundBy } from '../finding-file'
 import type { Text } from '../../../words/text'
 import type { Failure, Finding } from '../run-events'
 import type { RunContext } from './run'
 import { crashDuring } from './crash-context'
+import { attemptsToReproduce, withFailureRate } from '../common/failure-rate'
+import type { AttemptList } from './failing-case'
+import { FailingCase } from './failing-case'
 
 const SHRINK_MS = 10_000
 /** The time for shrinking each defect when the search continues after the first. */
@@ -37,7 +40,7 @@ export interface RandomRun {
   refuses?(list: OperationList): Text | undefined
   /** The same operations fail only now and then, so the user's time is well spent on more attempts. */
   readonly isChance?: boolean
-  /** Called again with fewer operations to shrink a failure. Must give the same result for the same arguments. */
+  /** Called again to measure how often a failure repeats, and with fewer operations to shrink it. */
   attempt(list: OperationList, seed: number): Promise<CaseAttempt>
 }
 
@@ -60,14 +63,29 @@ export async function search(
   if (context.keepGoing !== undefined && given === undefined) return searchAll(context, context.keepGoing, run)
   for (const seed of seeds()) {
     const list = given ?? run.draw(new SeededRandom(seed), seed)
-    context.beginAttempt?.()
-    const { checks: tried, failure } = await run.attempt(list, seed)
-    checks += tried
+    let failure: Failure | undefined
+    // Shrinking needs a failure to begin with.
+    let left = given !== undefined && isShortening ? attemptsToReproduce(context.savedRate) : 1
+    for (; left > 0 && failure === undefined; left -= 1) {
+      context.beginAttempt?.()
+      const tried = await run.attempt(list, seed)
+      checks += tried.checks
+      failure = tried.failure
+    }
     if (failure === undefined) continue
     context.keepAttempt?.()
-    if (context.isThorough === true) await shrinkThoroughly(context, run, list, failure, seed)
-    else if (given === undefined || isShortening) report(await shrunk(context, run, list, failure, seed))
-    else report(await findingOf(given, failure, seed))
+    if (given !== undefined && !isShortening && context.isThorough !== true) {
+      report(await findingOf(given, failure, seed))
+      break
+    }
+    // With `engine shrink`, the user wants a short example of this defect, not of another one.
+    const symptom = context.isThorough === true ? symptomOfFailure(failure) : undefined
+    const failing = new FailingCase(context, attemptOf(context, run, seed, symptom), list, failure)
+    if (context.isThorough === true) await shrinkThoroughly(context, run, failing, seed)
+    else {
+      await failing.begin()
+      report(await shrunk(context, run, failing, seed))
+    }
     break
   }
   return { checks }
@@ -102,21 +120,12 @@ async function searchAll(
       if (known === undefined) {
         context.keepAttempt?.()
         const startedMs = clock.monotonicMs()
-        const same: RandomRun['attempt'] = async (candidate) => {
-          const other = await attempt(candidate, seed)
-          return { checks: 0, failure: other && symptomOfFailure(other) === symptom ? other : undefined }
-        }
+        const failing = new FailingCase(context, attemptOf(context, run, seed, symptom), list, failure)
+        await failing.begin()
         // Shortening has a time limit, but the signature must not depend on the machine.
-        let least = { list, failure }
-        for (const kind of signature.needs.toReversed()) {
-          const fewer = withoutKind(least.list, kind)
-          const still = (await same(fewer, seed)).failure
-          if (still === undefined) continue
-          context.keepAttempt?.()
-          least = { list: fewer, failure: still }
-        }
-        context.report(await shrunk(context, { ...run, attempt: same }, least.list, least.failure, seed))
-        known = { symptom, needs: kindsOfOperations(least.list) }
+        for (const kind of signature.needs.toReversed()) await failing.tryList(withoutKind(failing.list, kind))
+        known = { symptom, needs: kindsOfOperations(failing.list) }
+        context.report(await shrunk(context, run, failing, seed))
         if (found.push(known) >= MOST_DEFECTS) return { checks }
         addTime(clock.monotonicMs() - startedMs)
       }
@@ -132,96 +141,76 @@ const withoutKind = (list: OperationList, kind: string): OperationList => ({
   operations: runnableOperations(withoutOperationKind(list, kind).operations) ?? [],
 })
 
+/** @param symptom if set, other failures do not count */
+const attemptOf =
+  (context: RunContext, run: RandomRun, seed: number, symptom: string | undefined): AttemptList =>
+  async (list) => {
+    if (list.operations.length === 0 || run.refuses?.(list) !== undefined) return undefined
+    context.beginAttempt?.()
+    const { failure } = await run.attempt(list, seed)
+    return failure && (symptom === undefined || symptomOfFailure(failure) === symptom) ? failure : undefined
+  }
+
 async function shrunk(
-  { engine, env, operations: given, keepGoing, beginAttempt, keepAttempt }: RunContext,
-  { name, refuses, attempt, isChance = false }: RandomRun,
-  list: OperationList,
-  first: Failure,
+  { engine, env, operations: given, keepGoing }: RunContext,
+  { name, isChance = false }: RandomRun,
+  failing: FailingCase,
   seed: number,
 ): Promise<Finding> {
-  let failure = first
-  let start = { ...list, operations: list.operations.slice(0, (first.at ?? Infinity) + 1) }
-  if (first.simpler !== undefined) {
-    beginAttempt?.()
-    const once = (await attempt(first.simpler, seed)).failure
-    if (once !== undefined && once.simpler === undefined) {
-      keepAttempt?.()
-      failure = once
-      start = { ...first.simpler, operations: first.simpler.operations.slice(0, (once.at ?? Infinity) + 1) }
-    }
-  }
-  const all = Math.max(list.operations.length, start.operations.length)
+  const drawn = failing.list.operations.length
+  await failing.tryOnePowerLoss()
+  await failing.dropTail()
+  const longest = Math.max(drawn, failing.list.operations.length)
   const untilMs = env.clock.monotonicMs() + (keepGoing === undefined ? SHRINK_MS : BRIEF_SHRINK_MS)
   const hasTime = () => env.clock.monotonicMs() < untilMs
-  const { list: short, attempts } = await shrinkOperations(
-    start,
-    async (candidate) => {
-      if (refuses?.(candidate) !== undefined) return false
-      beginAttempt?.()
-      const smaller = (await attempt(candidate, seed)).failure
-      if (smaller === undefined || needsMoreFaults(smaller, failure)) return false
-      keepAttempt?.()
-      failure = smaller
-      return true
-    },
-    hasTime,
-  )
-  const left = short.operations.length
+  const { attempts } = await shrinkOperations(failing.list, (list) => failing.tryList(list, hasTime), hasTime)
+  const isUnfinished = !hasTime() || (isChance && given === undefined)
+  const rate = await failing.finish()
+  const left = failing.list.operations.length
+  const all = Math.max(longest, left)
   const words = `${String(left)} of ${counted(all, 'operation')} left after ${counted(attempts, 'attempt')}`
-  return {
-    ...(await findingOf(short, failure, seed, [foundBy(name, seed), `${engine.name}: ${words}`])),
-    shortened: { left, all, isUnfinished: !hasTime() || (isChance && given === undefined) },
-  }
+  const finding = await findingOf(failing.list, failing.failure, seed, [
+    foundBy(name, seed),
+    `${engine.name}: ${words}`,
+  ])
+  return { ...withFailureRate(finding, rate), shortened: { left, all, isUnfinished } }
 }
-
-/** A second power loss is harder to understand than a few more operations. */
-const needsMoreFaults = (failure: Failure, than: Failure): boolean =>
-  failure.simpler !== undefined && than.simpler === undefined
 
 /** Shrinks until nothing can be omitted. Reports each step, because the user can interrupt it. */
 async function shrinkThoroughly(
   context: RunContext,
   run: RandomRun,
-  list: OperationList,
-  first: Failure,
+  failing: FailingCase,
   seed: number,
 ): Promise<void> {
-  const all = list.operations.length
-  const symptom = symptomOfFailure(first)
-  let best = list
-  let failure = first
-  let isUnfinished = true
-  const report = async () => {
-    const left = best.operations.length
+  const all = failing.list.operations.length
+  const current = async (isUnfinished: boolean): Promise<Finding> => {
+    const left = failing.list.operations.length
     const comments = [
       foundBy(run.name, seed),
       `${context.engine.name}: ${String(left)} of ${counted(all, 'operation')} left`,
     ]
-    context.report({ ...(await findingOf(best, failure, seed, comments)), shortened: { left, all, isUnfinished } })
+    return {
+      ...(await findingOf(failing.list, failing.failure, seed, comments)),
+      shortened: { left, all, isUnfinished },
+    }
   }
   const fails = async (candidate: OperationList) => {
-    if (run.refuses?.(candidate) !== undefined) return false
-    context.beginAttempt?.()
-    const found = (await run.attempt(candidate, seed)).failure
-    // The user wants a short example of this defect, not of another one.
-    if (found === undefined || symptomOfFailure(found) !== symptom || needsMoreFaults(found, failure)) return false
-    best = candidate
-    failure = found
-    context.keepAttempt?.()
-    await report()
-    return true
+    const isTaken = await failing.tryList(candidate)
+    if (isTaken) context.report(await current(true))
+    return isTaken
   }
-  await report()
-  if (first.at !== undefined && first.at + 1 < all)
-    await fails({ ...list, operations: list.operations.slice(0, first.at + 1) })
+  context.report(await current(true))
+  await failing.begin()
+  await failing.dropTail()
+  if (failing.list.operations.length < all) context.report(await current(true))
   // Simpler operations can make others unnecessary.
-  for (let before = Infinity; best.operations.length < before;) {
-    before = best.operations.length
-    await shrinkOperations(best, fails, () => true)
+  for (let before = Infinity; failing.list.operations.length < before;) {
+    before = failing.list.operations.length
+    await shrinkOperations(failing.list, fails, () => true)
   }
-  isUnfinished = false
-  // The last report needs the engine's output of a failing attempt.
-  if (!(await fails(best))) await report()
+  const rate = await failing.finish()
+  context.report(withFailureRate(await current(false), rate))
 }
 
 async function findingOf(
@@ -235,5 +224,9 @@ async function findingOf(
   return { title, seed, expected, actual, details, lostNames, remains, operations: textOf(list, failure, comments) }
 }
 
-const textOf = (list: OperationList, { wrong }: Failure, comments?: readonly string[]): string =>
-  formatOperations({ ...list, operations: wrong?.operations ?? list.operations }, comments, wrong?.at)
+function textOf(list: OperationList, failure: Failure, comments?: readonly string[]): string {
+  const { wrong, at = Infinity } = failure
+  // Operations after a wrong answer stay if they make the failure more likely.
+  const early = isWrongAnswer(failure) && at < list.operations.length - 1 ? at : undefined
+  return formatOperations({ ...list, operations: wrong?.operations ?? list.operations }, comments, wrong?.at ?? early)
+}

@@ -46,6 +46,15 @@ export const en = {
 
   // Wrong answers and lost data.
   wrongAnswer: 'A wrong answer to: {operation}',
+  rate: {
+    intermittent: 'It does not fail every time: {failures} of {attempts} attempts failed.',
+    once: 'It failed once, but in 0 of {attempts} further attempts.',
+    steady: '{failures} of {attempts} attempts failed.',
+    passed: 'It passed 1 attempt. A defect that depends on timing may need more. | 0 of {count} attempts failed.',
+    passedNow: '0 of {count} attempts failed. When it was found, {failures} of {attempts} did.',
+    tooFew: 'The earlier defect is too rare for these attempts to show that it is fixed.',
+    seeds: 'The operations ran with {count} seeds.',
+  },
   noError: 'no error',
   nothing: 'nothing',
   keysInAll: '1 key in all | {count} keys in all',

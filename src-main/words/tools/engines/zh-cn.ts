@@ -48,6 +48,15 @@ export const zhCN: Texts<typeof en> = {
   round: '负载 {name}：第 {round} 轮，共 {all} 轮',
 
   wrongAnswer: '此操作的结果错误：{operation}',
+  rate: {
+    intermittent: '并非每次都出错：{attempts} 次尝试中有 {failures} 次出错。',
+    once: '出错过一次，但之后的 {attempts} 次尝试都没有出错。',
+    steady: '{attempts} 次尝试中有 {failures} 次出错。',
+    passed: '{count} 次尝试均未出错。',
+    passedNow: '{count} 次尝试均未出错。发现时，{attempts} 次中有 {failures} 次出错。',
+    tooFew: '之前的缺陷很少出现，这些尝试不足以说明它已修复。',
+    seeds: '这些操作用 {count} 个种子运行过。',
+  },
   noError: '没有错误',
   nothing: '无',
   keysInAll: '共 {count} 个 key',

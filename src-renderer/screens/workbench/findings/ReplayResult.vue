@@ -7,6 +7,7 @@ import { formatCount, formatDurationMs } from '../../../ui/format'
 import { useEngineName } from '../../../parts/nodes/engine-name'
 import { useEngineWords } from '../use-engine-words'
 import { runVerdict } from '../../../../src-main/tools/workbench/common/run-verdict'
+import { failureRateText } from '../../../../src-main/tools/workbench/common/failure-rate'
 
 /** How an engine has answered the operations of a file or recording. */
 const { replay, isTest = false } = defineProps<{
@@ -38,9 +39,10 @@ const details = computed(() => {
   if (result?.skipped !== undefined) return engineWords(result.skipped)
   if (finding.value === undefined)
     return [...(result?.gaps ?? []), ...(result?.notes ?? [])].map((note) => engineWords(note)).join('\n')
-  const { title, expected, actual, crash, details: lines = [], output = [] } = withOutputOnce(finding.value)
+  const { title, expected, actual, rate, crash, details: lines = [], output = [] } = withOutputOnce(finding.value)
   return [
     engineWords(title),
+    ...(rate === undefined ? [] : [engineWords(failureRateText(rate))]),
     ...(expected === undefined
       ? []
       : [t('engines.about', { what: t('workbench.expected'), detail: engineWords(expected) })]),

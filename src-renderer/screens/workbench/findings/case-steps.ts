@@ -10,6 +10,7 @@ import type { KnownBug } from '../../../../src-main/app/session/workbench/engine
 import type { FileContent, ComparedRow, Finding } from '../../../../src-main/tools/workbench/run-events'
 import type { TextPair, TextRange, OperationPart, TextBytes } from '../operation-text'
 import { operationLines, readAnswer, parseOperationLine } from '../operation-text'
+import { isIntermittent } from '../../../../src-main/tools/workbench/common/failure-rate'
 
 /** How an answer differs from the right one. */
 export interface AnswerDifference {
@@ -47,8 +48,10 @@ export function stepsOfFinding(finding: Finding, replayed: readonly ShownStep[] 
   const operations = finding.operations === undefined ? [] : caseSteps(finding, replayed)
   const isShown = replayed === undefined ? steps.length === 0 : operations.some(({ isWrong }) => isWrong)
   if (isShown) return operations
+  // The replay has passed. The wrong answer is the one that the test got.
+  const wrongAt = lines.some(isMarked) || !isIntermittent(finding.rate) ? lines.findIndex(isMarked) : lines.length - 1
   const before = operations.slice(0, lines.length).map((step, at): CaseStep => {
-    const isWrong = steps.length === 0 && isMarked(lines[at] ?? '')
+    const isWrong = steps.length === 0 && at === wrongAt
     return { ...step, isWrong, difference: undefined, answers: isWrong ? answers : undefined }
   })
   const after = steps.map((noted, at): CaseStep => ({

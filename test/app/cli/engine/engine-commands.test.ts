@@ -5,6 +5,8 @@ import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import { text } from '../../../../src-main/words/app/text'
 import type { Finding, ProcessEvent } from '../../../../src-main/tools/workbench/run-events'
 import { CommandLine } from '../support'
+import { withFailureRate } from '../../../../src-main/tools/workbench/common/failure-rate'
+import { exitStatus } from '../../../../src-main/app/cli/command'
 
 type Work = Parameters<CommandWorld['runEngine']>[0]
 
@@ -23,6 +25,7 @@ const result = (findings: readonly Finding[] = []) => ({
   skipped: undefined,
   tookMs: 100,
 })
+const sometimes = (failures: number): Finding => withFailureRate(lostWrite, { failures, attempts: 10 })
 const lastLine = (text: string) => text.trimEnd().split('\n').at(-1) ?? ''
 
 /** An engine whose runs find what `findingsOf` returns. */
@@ -269,6 +272,17 @@ describe('engine test', () => {
       return (await ended).stdout
     }
 
+    it('repeats a defect as often as its rate demands', async () => {
+      let replays = 0
+      const { commands } = commandLine(({ run }) => {
+        if (run === 'differential') return replays === 0 ? [sometimes(3)] : []
+        replays += 1
+        return replays === 15 ? [lostWrite] : []
+      })
+      const stdout = await watched(commands, 'differential', () => undefined)
+      expect(JSON.parse(lastLine(stdout))).toMatchObject({ findings: [{ rate: { failures: 3, attempts: 10 } }] })
+    })
+
     it('no longer holds the engine to a promise that it has taken back', async () => {
       const { commands } = commandLine(({ observed }) => (observed?.declared.verifiesReads === true ? [lostWrite] : []))
       commands.observed = { ...commands.observed, declared: { verifiesReads: true } }
@@ -332,7 +346,7 @@ describe('engine test', () => {
     }
     commands.changeCode()
     await expect.poll(() => outputs).toBe(10)
-    expect(names().slice(4)).toEqual(['replay', 'differential', 'power-loss', 'conformance'])
+    expect(names().slice(4)).toEqual([...Array<string>(10).fill('replay'), 'differential', 'power-loss', 'conformance'])
     commands.interrupt.abort()
     const { status, stdout } = await ended
     expect([status, stdout]).toEqual([0, expect.stringMatching(/fixed +engine-failures\/.*\npassed +differential/)])
@@ -529,6 +543,40 @@ describe('engine bench', () => {
           })
         : Promise.reject(new SandboxError('ENGINE_NOT_AVAILABLE', 'Cannot load the engine.'))
     expect((await commands.run('engine', 'bench', './mine.mjs')).status).toBe(3)
+  })
+})
+
+describe('a defect that fails only sometimes', () => {
+  it('has its rate in the terminal and in the reports', async () => {
+    const { commands } = commandLine(({ run }) => (run === 'differential' ? [sometimes(3)] : []))
+    const { stdout } = await commands.run('engine', 'test', './mine.mjs', '--junit', 'a.xml', '--summary', 'a.md')
+    const reports = ['a.xml', 'a.md'].map((name) => Buffer.from(commands.files.get(name) ?? []).toString())
+    for (const each of [stdout, ...reports]) expect(each).toContain('3 of 10 attempts failed')
+  })
+
+  it.each([
+    [10, 3, 0],
+    [3, 21, 0],
+    [0, 100, exitStatus.incomplete],
+  ])('that failed %i of 10 times is replayed %i times, and ends with status %i', async (failures, attempts, status) => {
+    const { commands, works } = commandLine(() => [])
+    commands.files.set('case.ops', Buffer.from(sometimes(failures).operations ?? ''))
+    const replayed = await commands.run('engine', 'replay', 'case.ops', '--engine', './mine.mjs')
+    expect([works.length, replayed.status]).toEqual([attempts, status])
+    expect(replayed.stdout.includes('perhaps it is fixed')).toBe(status === 0)
+  })
+
+  it.each([
+    [3, 0],
+    [10, 1],
+  ])('is gone from a baseline only if it failed every time: %i of 10', async (failures, gone) => {
+    let findings = [sometimes(failures)]
+    const { commands } = commandLine(() => findings)
+    const test = (...more: string[]) =>
+      commands.run('engine', 'test', './mine.mjs', '--only', 'volume', '--json', ...more)
+    commands.files.set('known.jsonl', Buffer.from((await test('--keep-going')).stdout))
+    findings = []
+    expect(JSON.parse(lastLine((await test('--baseline', 'known.jsonl')).stdout))).toHaveProperty('gone.length', gone)
   })
 })
 

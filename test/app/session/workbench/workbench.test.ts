@@ -11,6 +11,7 @@ import type { EngineWork } from '../../../../src-main/tools/workbench/process/ru
 import type { Finding, TestedEngineView } from '../../../../src-main/tools/workbench/run-events'
 import { runNames } from '../../../../src-main/tools/workbench/run-events'
 import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
+import { withFailureRate } from '../../../../src-main/tools/workbench/common/failure-rate'
 
 const observed: TestedEngineView = {
   name: 'mine',
@@ -140,6 +141,19 @@ describe('workbench', () => {
     await workbench.choose('level')
     expect(workbench.codeFile).toBeUndefined()
     await workbench.close()
+  })
+
+  it('repeats a bug of the last session, which a new test may miss', async () => {
+    const rate = { failures: 3, attempts: 10 }
+    await (await openHistory()).add('/home/me/mine.mjs', 'volume', [withFailureRate(lostRow, rate)])
+    endOf = ({ run }) => {
+      findings = typeof run === 'object' && works.filter((work) => work.run === run).length === 12 ? [lostRow] : []
+      return Promise.resolve()
+    }
+    const workbench = await openWorkbench()
+    await workbench.chooseOwn(mine)
+    await expect.poll(() => states(workbench)).toEqual(new Set(['ended']))
+    expect(workbench.view.runs.find(({ run }) => run === 'volume')?.result?.findings).toMatchObject([{ rate }])
   })
 
   it('tests again when the code changes, and first of all repeats the last bug', async () => {
@@ -275,7 +289,8 @@ describe('workbench', () => {
     expect(works).toEqual([])
     await workbench.runFile('level')
     await expect.poll(() => workbench.view.file?.replay?.result?.checks).toBe(1)
-    expect(works).toMatchObject([
+    expect(works.length).toBeGreaterThanOrEqual(10)
+expect(works.slice(0, 1)).toMatchObject([
       { engine: 'level', run: { kind: 'repeat', run: 'power-loss', operations: file }, seed: 9, observed },
     ])
   })

@@ -1,0 +1,65 @@
+// An engine that works in the background does not fail each time with the same operations. So a finding records how often
+// it failed, and this rate decides how many attempts must pass before the defect counts as gone.
+//
+// "3 of 10" is only a sample: the true rate may be much lower. Laplace's rule of succession allows for that. After f
+// failures in n attempts, the next attempt fails with the probability (f + 1) / (n + 2).
+
+import { text } from '../../../words/tools/text'
+import type { Text } from '../../../words/text'
+
+/** How often the same operations showed a defect. The attempt that found it is not counted. */
+export interface FailureRate {
+  readonly failures: number
+  readonly attempts: number
+}
+
+/** This many attempts measure a rate. Operations without a rate get as many. */
+export const RATE_ATTEMPTS = 10
+const MAX_ATTEMPTS = 100
+const MAX_MISS_PROBABILITY = 0.01
+
+/** Returns whether the operations are known to pass sometimes. */
+export const isIntermittent = (rate: FailureRate | undefined): boolean =>
+  rate !== undefined && rate.failures < rate.attempts
+
+/** Returns the probability that a defect which is still there passes this many attempts in a row. */
+export function missProbability({ failures, attempts }: FailureRate, passes: number): number {
+  let probability = 1
+  for (let passed = 0; passed < passes; passed += 1) probability *= 1 - (failures + 1) / (attempts + passed + 2)
+  return probability
+}
+
+/** Returns how many attempts show a defect with a probability of 99 %, from 1 to 100. */
+export function attemptsToReproduce(rate: FailureRate | undefined): number {
+  if (rate === undefined) return RATE_ATTEMPTS
+  let attempts = 1
+  while (attempts < MAX_ATTEMPTS && missProbability(rate, attempts) > MAX_MISS_PROBABILITY) attempts += 1
+  return attempts
+}
+
+/** Says how often a finding failed, in one sentence. */
+export function failureRateText(rate: FailureRate): Text {
+  if (rate.failures === 0) return text('engines.rate.once', { attempts: rate.attempts })
+  return text(isIntermittent(rate) ? 'engines.rate.intermittent' : 'engines.rate.steady', { ...rate })
+}
+
+const RATE_LINE = /^# failed in (\d{1,6}) of (\d{1,6}) attempts\r?\n/m
+
+/** Returns the rate that a file for `engine replay` records, or undefined if it has no valid one. */
+export function readFailureRate(file = ''): FailureRate | undefined {
+  const [, failures = 0, attempts = 0] = RATE_LINE.exec(file)?.map(Number) ?? []
+  return attempts > 0 && failures <= attempts ? { failures, attempts } : undefined
+}
+
+/** Removes the rate from a file for `engine replay`. */
+export const withoutRateLine = (file: string): string => file.replace(RATE_LINE, '')
+
+/** Sets the rate of a finding, also in the text of its operations. */
+export function withFailureRate<Found extends { readonly operations?: string | undefined }>(
+  finding: Found,
+  rate: FailureRate,
+): Found & { readonly rate: FailureRate } {
+  const line = `# failed in ${String(rate.failures)} of ${String(rate.attempts)} attempts`
+  const { operations } = finding
+  return { ...finding, rate, operations: operations && withoutRateLine(operations).replace('\n', `\n${line}\n`) }
+}

@@ -1,0 +1,91 @@
+import { text } from '../../words/tools/text'
+import type { Text } from '../../words/text'
+import type { FailureRate } from './common/failure-rate'
+import {
+  attemptsToReproduce,
+  isIntermittent,
+  missProbability,
+  RATE_ATTEMPTS,
+  readFailureRate,
+  withFailureRate,
+} from './common/failure-rate'
+import type { EngineTask } from './process/engine-job'
+import type { RunResult } from './run-events'
+
+/** No attempt begins after this time, if the rate is known. */
+const MAX_MS = 300_000
+/** The limit for measuring a rate, and for a file without one, which can be a recording of hours. */
+const MAX_MEASURING_MS = 60_000
+/** If a defect that is still there would pass as often with a higher probability, the attempts prove nothing. */
+const MAX_DOUBT = 0.05
+const POWER_LOSS_SEEDS = 6
+
+export interface Reproduction {
+  readonly run: EngineTask
+  readonly seed: number | undefined
+  /** Whether to continue after a failure that does not happen each time, to measure its rate. */
+  readonly measures?: boolean
+}
+
+/**
+ * Repeats a finding until it fails, or has passed as often as its saved rate demands.
+ *
+ * @param attempt runs the task once; `number` counts from 1
+ * @returns the first result that failed. Otherwise a note says how many attempts passed, or a gap that they were too few.
+ */
+export async function reproduce(
+  { run, seed, measures = false }: Reproduction,
+  attempt: (seed: number | undefined, number: number) => Promise<RunResult>,
+): Promise<RunResult> {
+  const saved = readFailureRate('operations' in run ? run.operations : undefined)
+  const rate = { failures: 0, attempts: 0 }
+  let failed: RunResult | undefined
+  let last: RunResult
+  let tookMs = 0
+  const needsMore = () => {
+    if (failed === undefined)
+      return rate.attempts < attemptsToReproduce(saved) && tookMs < (saved ? MAX_MS : MAX_MEASURING_MS)
+    return measures && [saved, rate].some(isIntermittent) && rate.attempts < RATE_ATTEMPTS && tookMs < MAX_MEASURING_MS
+  }
+  do {
+    last = await attempt(seed, rate.attempts + 1)
+    if (last.skipped !== undefined) return failed ?? last
+    tookMs += last.tookMs
+    rate.attempts += 1
+    if (last.findings.length === 0) continue
+    rate.failures += 1
+    failed ??= last
+  } while (needsMore())
+  if (failed !== undefined) {
+    if (rate.attempts === 1) return failed
+    return { ...failed, tookMs, findings: failed.findings.map((finding) => withFailureRate(finding, rate)) }
+  }
+
+  const others = otherSeeds(run, seed)
+  for (const [index, other] of others.entries()) {
+    const result = await attempt(other, rate.attempts + index + 1)
+    tookMs += result.tookMs
+    if (result.findings.length > 0) return { ...result, tookMs }
+  }
+  const notes = [...last.notes, passedText(rate.attempts, saved)]
+  if (others.length > 0) notes.push(text('engines.rate.seeds', { count: POWER_LOSS_SEEDS }))
+  const isDoubtful = saved !== undefined && isIntermittent(saved) && missProbability(saved, rate.attempts) > MAX_DOUBT
+  return { ...last, tookMs, notes, ...(isDoubtful && { gaps: [...(last.gaps ?? []), TOO_FEW_ATTEMPTS] }) }
+}
+
+const TOO_FEW_ATTEMPTS = text('engines.rate.tooFew')
+
+/** Returns whether a result of {@link reproduce} has passed too few attempts to call the defect fixed. */
+export const isInconclusive = ({ gaps = [] }: RunResult): boolean => gaps.includes(TOO_FEW_ATTEMPTS)
+
+const passedText = (count: number, saved: FailureRate | undefined): Text =>
+  saved === undefined ? text('engines.rate.passed', { count }) : text('engines.rate.passedNow', { count, ...saved })
+
+/**
+ * A seed decides which sectors a power loss takes. After a small change of the engine or of the operations, the same seed takes
+ * others, so it alone could let a defect seem fixed.
+ */
+function otherSeeds(run: EngineTask, seed: number | undefined): readonly number[] {
+  const isPowerLoss = run.kind === 'repeat' && run.run === 'power-loss' && run.operations !== undefined
+  return isPowerLoss && seed !== undefined ? Array.from({ length: POWER_LOSS_SEEDS - 1 }, (_, at) => seed + at + 1) : []
+}

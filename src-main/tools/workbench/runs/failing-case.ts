@@ -1,0 +1,120 @@
+// Shrinking assumes that a list either fails or passes. If the engine works in the background, a list only fails at some
+// rate, and one attempt misleads in both directions: it rejects a good list, or accepts one that hardly ever fails. So
+// the rate is measured first. If some attempts pass, a shorter list gets several, and must fail twice. At the end, the
+// rate of the result is measured with new attempts. If none of them fails, the original list is the better finding.
+
+import type { OperationList } from '../../../database/raw-engines/operations/operation'
+import type { FailureRate } from '../common/failure-rate'
+import { isIntermittent, RATE_ATTEMPTS } from '../common/failure-rate'
+import type { Failure } from '../run-events'
+import type { RunContext } from './run'
+
+/** A list that fails this often in a row is shrunk with single attempts. */
+const STEADY_ATTEMPTS = 5
+/** The time for measuring while each attempt fails, and after one has passed. */
+const STEADY_MS = 3_000
+const INTERMITTENT_MS = 30_000
+const MIN_ATTEMPTS = 2
+/** A rare failure gets this many attempts. */
+const MAX_ATTEMPTS = 30
+
+/** Runs a list once, and returns its failure if that counts as the same defect. */
+export type AttemptList = (list: OperationList) => Promise<Failure | undefined>
+
+/** Holds the shortest list that is known to show a defect. */
+export class FailingCase {
+  readonly #context: Pick<RunContext, 'env' | 'keepAttempt'>
+  readonly #attempt: AttemptList
+  readonly #original: OperationList
+  #originalRate: FailureRate = { failures: 0, attempts: 0 }
+  list: OperationList
+  failure: Failure
+
+  constructor(
+    context: Pick<RunContext, 'env' | 'keepAttempt'>,
+    attempt: AttemptList,
+    list: OperationList,
+    failure: Failure,
+  ) {
+    this.#context = context
+    this.#attempt = attempt
+    this.#original = list
+    this.list = list
+    this.failure = failure
+  }
+
+  /** Measures the rate of the original list. Call it before {@link tryList}. */
+  async begin(): Promise<void> {
+    this.#originalRate = await this.#measure(STEADY_ATTEMPTS)
+  }
+
+  /** Takes another list if it fails about as often as the original, and returns whether it does. */
+  async tryList(list: OperationList, hasTime = () => true): Promise<boolean> {
+    const { failures, attempts } = this.#originalRate
+    let needed = failures < attempts ? 2 : 1
+    let left = needed === 1 ? 1 : Math.min(MAX_ATTEMPTS, Math.ceil((needed * attempts) / failures))
+    do {
+      const failure = await this.#attempt(list)
+      left -= 1
+      if (failure === undefined || needsMoreFaults(failure, this.failure)) continue
+      needed -= 1
+      if (needed > 0) continue
+      this.#take(list, failure)
+      return true
+    } while (left >= needed && hasTime())
+    return false
+  }
+
+  /** Tries the operations with which a failure may not need its second power loss. */
+  async tryOnePowerLoss(): Promise<void> {
+    const { simpler } = this.failure
+    if (simpler === undefined) return
+    const failure = await this.#attempt(simpler)
+    if (failure !== undefined && failure.simpler === undefined) this.#take(simpler, failure)
+  }
+
+  /** Tries the list without the operations after the wrong one. */
+  async dropTail(): Promise<void> {
+    const operations = this.list.operations.slice(0, (this.failure.at ?? Infinity) + 1)
+    if (operations.length < this.list.operations.length) await this.tryList({ ...this.list, operations })
+  }
+
+  /** Returns the rate of the final list. It goes back to the original list if the shorter one does not fail again. */
+  async finish(): Promise<FailureRate> {
+    if (this.list === this.#original && isIntermittent(this.#originalRate)) return this.#originalRate
+    const rate = await this.#measure(RATE_ATTEMPTS)
+    if (rate.failures > 0 || this.#originalRate.failures === 0) return rate
+    // The finding needs the engine's output of a failing attempt.
+    for (let left = RATE_ATTEMPTS; left > 0; left -= 1) {
+      const failure = await this.#attempt(this.#original)
+      if (failure === undefined) continue
+      this.#take(this.#original, failure)
+      return this.#measure(RATE_ATTEMPTS)
+    }
+    return rate
+  }
+
+  #take(list: OperationList, failure: Failure): void {
+    this.#context.keepAttempt?.()
+    this.list = list
+    this.failure = failure
+  }
+
+  /** @param enough the number of attempts if all of them fail */
+  async #measure(enough: number): Promise<FailureRate> {
+    const { clock } = this.#context.env
+    const startedMs = clock.monotonicMs()
+    let failures = 0
+    for (let attempts = 1; ; attempts += 1) {
+      if ((await this.#attempt(this.list)) !== undefined) failures += 1
+      const isSteady = failures === attempts
+      const wanted = isSteady ? enough : failures < 2 ? MAX_ATTEMPTS : RATE_ATTEMPTS
+      const isLate = clock.monotonicMs() - startedMs >= (isSteady ? STEADY_MS : INTERMITTENT_MS)
+      if (attempts >= (isLate ? MIN_ATTEMPTS : wanted)) return { failures, attempts }
+    }
+  }
+}
+
+/** A second power loss is harder to understand than a few more operations. */
+const needsMoreFaults = (failure: Failure, than: Failure): boolean =>
+  failure.simpler !== undefined && than.simpler === undefined

@@ -1,0 +1,41 @@
+import { expect, it } from 'vitest'
+import { simulatedEnv } from '../../../../src-main/base/env/simulated'
+import type { OperationList } from '../../../../src-main/database/raw-engines/operations/operation'
+import { FailingCase } from '../../../../src-main/tools/workbench/runs/failing-case'
+
+const failure = { title: 'It is wrong' }
+const listOf = (length: number): OperationList => ({
+  columnFamilies: [],
+  operations: Array.from({ length }, () => ({ kind: 'flush' })),
+})
+
+/** Begins with 9 operations. @param fails gets the length of a list, and the number of its attempt from 1 */
+async function caseOf(fails: (length: number, attempt: number) => boolean) {
+  const tried: number[] = []
+  const attempt = ({ operations: { length } }: OperationList) => {
+    tried.push(length)
+    return Promise.resolve(fails(length, tried.filter((each) => each === length).length) ? failure : undefined)
+  }
+  const failing = new FailingCase(simulatedEnv({ seed: 1 }).addNode('host'), attempt, listOf(9), failure)
+  await failing.begin()
+  tried.length = 0
+  return { failing, tried }
+}
+
+it('tries each shorter list once if the defect shows every time', async () => {
+  const { failing, tried } = await caseOf((length) => length > 2)
+  expect([await failing.tryList(listOf(2)), await failing.tryList(listOf(3)), tried]).toEqual([false, true, [2, 3]])
+  expect(await failing.finish()).toEqual({ failures: 10, attempts: 10 })
+})
+
+it('takes a list that fails as often as the original, but not one that fails once by chance', async () => {
+  const { failing } = await caseOf((length, attempt) => (length > 2 ? attempt % 3 === 0 : attempt === 1))
+  expect([await failing.tryList(listOf(3)), await failing.tryList(listOf(2))]).toEqual([true, false])
+  expect(await failing.finish()).toEqual({ failures: 3, attempts: 10 })
+})
+
+it('returns to the original list if the shorter one never fails again', async () => {
+  const { failing } = await caseOf((length, attempt) => length === 9 || attempt === 1)
+  expect(await failing.tryList(listOf(2))).toBe(true)
+  expect([await failing.finish(), failing.list]).toEqual([{ failures: 10, attempts: 10 }, listOf(9)])
+})
