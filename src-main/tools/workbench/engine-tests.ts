@@ -13,6 +13,7 @@ import { canBeCause, explainsRule } from './same-defect'
 import { isWholeRun } from './common/run-verdict'
 import { isIntermittent, withFailureRate } from './common/failure-rate'
 import { isInconclusive, reproduce } from './reproduce'
+import { text } from '../../words/tools/text'
 
 export interface TestResult<Kept extends Finding> extends RunResult {
   readonly findings: readonly Kept[]
@@ -20,6 +21,9 @@ export interface TestResult<Kept extends Finding> extends RunResult {
 
 /** Runs before `volume` write hardly more. */
 const MOST_KEYS_OF_OTHERS = 100
+
+/** These runs inject no faults. A mistake that they find would fail most other runs, too. */
+const basicRuns: readonly RunName[] = ['differential', 'conformance']
 
 type Progress = Extract<ProcessEvent, { kind: 'progress' }>
 
@@ -63,6 +67,8 @@ export class EngineTests<Kept extends Finding> {
   #observed: TestedEngineView | undefined
   /** The result of the last test of each run. */
   readonly #results = new Map<RunName, TestResult<Kept>>()
+  /** The runs that wait for a basic one. They keep their last results, whose findings are not known to be fixed. */
+  readonly #waiting = new Map<RunName, TestResult<Kept>>()
 
   constructor(runner: EngineRunner, options: EngineTestsOptions<Kept>) {
     this.#runner = runner
@@ -70,19 +76,22 @@ export class EngineTests<Kept extends Finding> {
   }
 
   /**
-   * Starts with the runs that failed the last time.
+   * Starts with the runs that failed the last time. If a basic run fails, it reports only its simplest finding, and the
+   * later runs wait.
    *
    * @param chosen only these
+   * @param runsAll whether no run waits
    * @returns the results in the order of the runs
    * @throws SandboxError of an engine that does not load; CANCELLED
    */
   async run(
     signal: AbortSignal | undefined,
     chosen: ReadonlySet<RunName> = new Set(this.#options.runs),
+    runsAll = false,
   ): Promise<ReadonlyMap<RunName, TestResult<Kept>>> {
     const { onEvent } = this.#options
     const runs = this.#options.runs.filter((run) => chosen.has(run))
-    const hasFailed = (run: RunName) => (this.#results.get(run)?.findings.length ?? 0) > 0
+    const hasFailed = (run: RunName) => !this.#waiting.has(run) && (this.#results.get(run)?.findings.length ?? 0) > 0
     // The last defects are repeated first, because that takes only milliseconds.
     let isObserved = false
     const observeOnce = async () => {
@@ -91,17 +100,28 @@ export class EngineTests<Kept extends Finding> {
     }
     if (this.#observed === undefined) await observeOnce()
     for (const run of [...runs.filter(hasFailed), ...runs.filter((each) => !hasFailed(each))]) {
+      const before = basicRuns.slice(0, runNames.indexOf(run))
+      const waitsFor = runsAll ? undefined : before.find(hasFailed)
+      if (waitsFor !== undefined) {
+        const skipped = text('engines.waitsFor', { run: waitsFor })
+        const result = { findings: [], checks: 0, notes: [], skipped, waitsFor, tookMs: 0 }
+        this.#waiting.set(run, result)
+        await onEvent({ kind: 'ended', run, result })
+        continue
+      }
       await onEvent({ kind: 'begun', run })
       // Withdrawing a promise is one way to correct a defect of the other runs.
       if (run !== 'differential') await observeOnce()
-      const repeated = await this.#repeat(run, signal)
+      // Repeating one rule would hide the others that are broken.
+      const repeated = runsAll && run === 'conformance' ? undefined : await this.#repeat(run, signal)
       let result = repeated
       if (result === undefined || result.findings.length === 0) {
         // The code may have changed what the engine can do.
         await observeOnce()
-        result = await this.#test(run, signal)
+        result = await this.#test(run, signal, !runsAll && basicRuns.includes(run))
         if (repeated !== undefined) result = { ...result, gaps: [...(result.gaps ?? []), ...(repeated.gaps ?? [])] }
       }
+      this.#waiting.delete(run)
       this.#results.set(run, result)
       await onEvent({ kind: 'ended', run, result })
     }
@@ -116,7 +136,7 @@ export class EngineTests<Kept extends Finding> {
    * @throws SandboxError CANCELLED
    */
   async shorten(signal: AbortSignal | undefined, isThorough = false): Promise<ReadonlyMap<RunName, TestResult<Kept>>> {
-    for (const run of this.#options.runs) {
+    for (const run of this.#options.runs.filter((each) => !this.#waiting.has(each))) {
       for (const index of this.#results.get(run)?.findings.keys() ?? []) {
         while (await this.#shortenOnce(run, index, signal, isThorough));
       }
@@ -157,7 +177,11 @@ export class EngineTests<Kept extends Finding> {
   }
 
   #inOrder(): ReadonlyMap<RunName, TestResult<Kept>> {
-    return new Map(this.#options.runs.flatMap((run) => [[run, this.#results.get(run)] as const]).filter(isPresent))
+    return new Map(
+      this.#options.runs
+        .flatMap((run) => [[run, this.#waiting.get(run) ?? this.#results.get(run)] as const])
+        .filter(isPresent),
+    )
   }
 
   async #observe(signal: AbortSignal | undefined): Promise<void> {
@@ -175,7 +199,7 @@ export class EngineTests<Kept extends Finding> {
    * @returns undefined if the last defect is gone, or if there was none. A result without findings leaves that open.
    */
   async #repeat(run: RunName, signal: AbortSignal | undefined): Promise<TestResult<Kept> | undefined> {
-    const isRule = ({ rule, crash }: Finding) => rule !== undefined && !crash && this.#options.keepsGoing !== true
+    const isRule = ({ rule, crash }: Finding) => rule !== undefined && !crash
     const last = (this.#results.get(run)?.findings ?? this.#options.earlier?.(run))?.find(
       (each) => (each.operations !== undefined || isRule(each)) && each.sameAs === undefined,
     )
@@ -201,12 +225,13 @@ export class EngineTests<Kept extends Finding> {
     return undefined
   }
 
-  async #test(run: RunName, signal: AbortSignal | undefined): Promise<TestResult<Kept>> {
+  async #test(run: RunName, signal: AbortSignal | undefined, onlySimplest: boolean): Promise<TestResult<Kept>> {
     const { keepsGoing = false, seed } = this.#options
     const work = (keepGoing?: EngineWork['keepGoing']) => this.#work(run, run, signal, seed, keepGoing)
     const result = await (keepsGoing ? runPastCrashes(run, work) : work())
     const findings: Kept[] = []
-    for (const finding of keepsGoing ? result.findings : clearestFindings(run, result.findings)) {
+    const all = keepsGoing ? result.findings : clearestFindings(run, result.findings)
+    for (const finding of onlySimplest ? all.slice(0, 1) : all) {
       const sameAs = await this.#simplerRun(run, finding, signal)
       findings.push(await this.#options.keep(run, sameAs === undefined ? finding : { ...finding, sameAs }))
     }

@@ -5,6 +5,7 @@ import { english } from '../../words/tools/text'
 import type { TextValue } from '../../words/text'
 import { conformanceRuleOf } from './finding-file'
 import type { Failure, Finding, RunName } from './run-events'
+import { isWrongAnswer } from './common/finding-steps'
 
 /** Any of these can be left out of a list, but `put` cannot. */
 const optionalKinds = ['delete', 'get', 'scan', 'snapshot', 'flush', 'compact', 'reopen', 'kill']
@@ -39,10 +40,6 @@ function withoutOperation(said: TextValue): TextValue {
   ])
   return { ...said, parameters: Object.fromEntries(parameters) }
 }
-
-/** Returns whether one operation has returned wrong data or an error, without any injected fault. */
-export const isWrongAnswer = ({ title }: Pick<Failure, 'title'>): boolean =>
-  typeof title === 'object' && 'id' in title && title.id === 'engines.wrongAnswer'
 
 /** All wrong answers are alike, but errors differ by their message. */
 export function symptomOfFailure({ title, actual }: Pick<Failure, 'title' | 'actual'>): string {

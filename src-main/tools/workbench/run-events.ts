@@ -265,6 +265,8 @@ export interface RunResult {
   readonly isInapplicable?: boolean | undefined
   /** Sentences about what the run could not test. They make it incomplete. */
   readonly gaps?: readonly TextValue[] | undefined
+  /** Set if the run was skipped until the defect of this basic run is fixed. */
+  readonly waitsFor?: RunName | undefined
   readonly tookMs: number
   /** Whether the run should have continued after a defect or an excused crash, but could not. */
   readonly endedEarly?: boolean

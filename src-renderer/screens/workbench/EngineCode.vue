@@ -15,7 +15,7 @@ const { engine, step, source, isWrong } = defineProps<{
   /** The position of the shown step, from 0. */
   step: number
   source: SourceExcerpt | undefined
-  /** After this step, the engine differs from a correct one for the first time. */
+  /** Whether the line itself is known to be wrong. The line at which a call begins is not. */
   isWrong: boolean
 }>()
 const emit = defineEmits<{ open: [line: number] }>()

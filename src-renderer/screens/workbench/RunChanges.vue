@@ -2,11 +2,12 @@
 import { useTimestamp } from '@vueuse/core'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { PastResults } from '../../../src-main/app/session/workbench/engine-history'
+import type { KnownBug, PastResults } from '../../../src-main/app/session/workbench/engine-history'
 import type { RunView } from '../../../src-main/app/session/workbench/workbench-view'
 import { formatDay } from '../../ui/format'
 import { useCaseWords } from './findings/use-case-words'
 import { isWholeRun } from '../../../src-main/tools/workbench/common/run-verdict'
+import { isIntermittent, readFailureRate } from '../../../src-main/tools/workbench/common/failure-rate'
 
 /** Bugs that are new or fixed since the last time. */
 const { runs, before } = defineProps<{ runs: readonly RunView[]; before: PastResults }>()
@@ -16,7 +17,9 @@ const { bugWords } = useCaseWords()
 const nowMs = useTimestamp({ interval: 60_000 })
 
 const changes = computed(() => {
-  const past = runs.flatMap(({ run }) => (before.runs[run] ?? []).map((bug) => ({ run, words: bugWords(run, bug) })))
+  const past = runs.flatMap(({ run }) =>
+    (before.runs[run] ?? []).map((bug) => ({ run, bug, words: bugWords(run, bug) })),
+  )
   const current = runs.flatMap(({ run, result, isOutdated }) => (result && !isOutdated ? [{ run, ...result }] : []))
   const present = current.flatMap(({ run, findings }) =>
     findings.flatMap((bug) => (bug.sameAs === undefined ? [bugWords(run, bug)] : [])),
@@ -24,7 +27,13 @@ const changes = computed(() => {
   // A crash or an endless loop hides other bugs.
   const hasEnded = (name: string) =>
     current.some((result) => result.run === name && isWholeRun(result) && !result.findings.some(({ crash }) => crash))
-  const fixed = past.filter(({ run, words }) => hasEnded(run) && !present.includes(words)).map(({ words }) => words)
+  // Only the simplest broken rule is shown, and a bug that depends on timing looks different each time.
+  const mayBeHidden = (run: string, { rule, operations }: KnownBug) =>
+    (rule !== undefined || isIntermittent(readFailureRate(operations))) &&
+    current.some((result) => result.run === run && result.findings.length > 0)
+  const fixed = past
+    .filter(({ run, bug, words }) => hasEnded(run) && !mayBeHidden(run, bug) && !present.includes(words))
+    .map(({ words }) => words)
   return {
     new: [...new Set(present.filter((bug) => !past.some(({ words }) => words === bug)))],
     fixed: [...new Set(fixed)],

@@ -44,7 +44,7 @@ const rows = computed(() =>
   runs.map(({ run, state, progress, isOutdated, ...last }) => {
     const result = isOutdated ? undefined : last.result
     const bugs = result?.findings.length ?? 0
-    const verdict = result ? runVerdict(result) : 'waiting'
+    const verdict = result && !result.waitsFor ? runVerdict(result) : 'waiting'
     const look = state === 'running' ? 'running' : verdict === 'failed' ? 'bugs' : verdict
     const words = look === 'bugs' ? t('workbench.state.bugs', bugs) : t(`workbench.state.${look}`)
     const figure =
@@ -54,7 +54,7 @@ const rows = computed(() =>
           : t('workbench.progress', { percent: Math.round(100 * progress) })
         : look === 'passed'
           ? formatCount(result?.checks ?? 0, locale.value)
-          : look === 'waiting'
+          : look === 'waiting' && !result
             ? ''
             : words
     return { run, look, words, figure, share: progress } as const

@@ -64,6 +64,11 @@ const figures = ({ checks, tookMs }: { readonly checks: number; readonly tookMs:
       <p>{{ t(onWebsite() ? 'workbench.allPassedInTab' : 'workbench.allPassedText', { name }) }}</p>
       <p>{{ coverage }}</p>
     </template>
+    <template v-else-if="run.result?.waitsFor && run.state !== 'running'">
+      <p>{{ t(`workbench.run.${run.run}.name`) }}</p>
+      <h2 class="headline">{{ t('workbench.waits') }}</h2>
+      <p>{{ t('workbench.waitsFor', { run: t(`workbench.run.${run.result.waitsFor}.name`) }) }}</p>
+    </template>
     <template v-else>
       <p>{{ t(`workbench.run.${run.run}.name`) }}</p>
       <h2 class="headline">

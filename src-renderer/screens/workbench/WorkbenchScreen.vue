@@ -28,7 +28,7 @@ import DropdownMenu from '../../ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '../../ui/overlays/menu-item'
 import CallAside from './calls/CallAside.vue'
 import CallsView from './calls/CallsView.vue'
-import { filesOf, firstDifferentStep } from './findings/case-steps'
+import { filesOf } from './findings/case-steps'
 import ChooseEngine from './ChooseEngine.vue'
 import CrashCard from './CrashCard.vue'
 import { useEngineName } from '../../parts/nodes/engine-name'
@@ -138,6 +138,7 @@ const openCode = (line: number) =>
   runAction(t('workbench.code.open'), async () => (onWebsite() ? editor.value?.show(line) : workbench.openCode(line)))
 const chooseFileSystem = (fileSystem: FileSystem) =>
   runAction(t('workbench.fileSystem.title'), () => workbench.chooseFileSystem(fileSystem))
+const testAll = () => runAction(t('workbench.testAll'), workbench.testAll)
 const testAgain = () => runAction(t('workbench.testAgain'), workbench.testAgain)
 
 /** @param choice default: that of the last time */
@@ -333,7 +334,8 @@ provideCommands(
             <ActionButton v-if="isAllDone && !onWebsite()" primary large @click="startCluster()">
               {{ t('workbench.startCluster') }}
             </ActionButton>
-            <ActionButton v-if="run.result" large @click="testAgain">{{ t('workbench.testAgain') }}</ActionButton>
+            <ActionButton v-if="run.result?.waitsFor" large @click="testAll">{{ t('workbench.testAll') }}</ActionButton>
+            <ActionButton v-else-if="run.result" large @click="testAgain">{{ t('workbench.testAgain') }}</ActionButton>
           </RunOutcome>
           <EngineCode
             v-if="engine.location && (!onWebsite() || codeStep >= 0)"
@@ -341,7 +343,7 @@ provideCommands(
             :engine
             :step="codeStep"
             :source="steps[codeStep]?.replayed?.source"
-            :is-wrong="codeStep === firstDifferentStep(steps)"
+            :is-wrong="steps[codeStep]?.replayed?.source?.hasThrown === true"
             @open="openCode"
           />
           <FileSystemChoice

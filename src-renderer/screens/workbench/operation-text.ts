@@ -111,10 +111,9 @@ function readPart([word = '', ...words]: readonly string[]): OperationPart {
       return { kind: 'clear', family, range: rangeOf(rest) }
     case 'put-many':
     case 'delete-many': {
-      const from = Number(rest[0])
-      const to = Number(rest[2]) - 1
+      const [from = NaN, end = NaN] = (rest[0] ?? '').split('..').map(Number)
       const step = rest.includes('step') ? Number(rest[rest.indexOf('step') + 1]) : 1
-      return { kind: word, family, from, to, step }
+      return { kind: word, family, from, to: end - 1, step }
     }
     case 'get':
       return { kind: word, family, keys, at }

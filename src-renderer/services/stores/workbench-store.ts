@@ -98,6 +98,7 @@ export const useWorkbenchStore = defineStore('workbench', () => {
     runFile: (engineId: string) => client.workbench.runFile.mutate({ engineId }),
     stopFile: () => client.workbench.stopFile.mutate(),
     chooseFileSystem: (fileSystem: FileSystem) => client.workbench.chooseFileSystem.mutate({ fileSystem }),
+    testAll: () => client.workbench.testAll.mutate(),
     testAgain: () => client.workbench.testAgain.mutate(),
     compareSpeed: (choice: SpeedChoice) => client.workbench.compareSpeed.mutate(choice),
     /** @returns false if the user wants to keep what would be lost */

@@ -50,6 +50,10 @@ export const workbenchRouter = router({
   testAgain: procedure.mutation(({ ctx }) => {
     ctx.workbench.testAgain()
   }),
+  /** Also runs the tests that wait for a basic one. */
+  testAll: procedure.mutation(({ ctx }) => {
+    ctx.workbench.testAll()
+  }),
   /** Measures the engine beside others; interrupts its tests. */
   compareSpeed: procedure.input(speedChoice).mutation(({ ctx, input }) => {
     ctx.workbench.compareSpeed(input)

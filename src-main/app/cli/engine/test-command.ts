@@ -98,6 +98,7 @@ export const testCommand: Command = engineCommand({
       (fileSystem === 'strict' ? ' --file-system strict' : '')
     const tests = new PrintedTests(world, {
       keepsGoing: keepsGoing(options),
+      runsAll: keepsGoing(options) || options.text('only') !== undefined,
       baseline: await readBaseline(world, options, 'engine', engine.words + selection),
       engine,
       runs,
@@ -142,6 +143,8 @@ interface TestOptions {
   readonly fileSystem: FileSystem | undefined
   readonly json: boolean
   readonly keepsGoing: boolean
+  /** Whether the other runs take place although a basic one has failed. */
+  readonly runsAll: boolean
   readonly baseline: Baseline | undefined
 }
 
@@ -167,7 +170,9 @@ class PrintedTests {
 
   async run(signal?: AbortSignal): Promise<TestReport> {
     const { json, baseline } = this.#options
-    const first = await reportInterruption(this.#tests.run(signal), () => this.#interruptedText())
+    const first = await reportInterruption(this.#tests.run(signal, undefined, this.#options.runsAll), () =>
+      this.#interruptedText(),
+    )
     const compared = [...this.#compared]
     // With JSON, each run has one line. Shortening all of many defects would take minutes.
     const results = this.#options.keepsGoing
@@ -255,6 +260,8 @@ class PrintedTests {
         // A single seed does not show that a defect is gone.
         const compared = this.#options.seed === undefined ? all : { ...all, gone: [] }
         this.#compared.set(run, compared)
+        // The conclusion names them in one line.
+        if (!json && event.result.waitsFor !== undefined) return
         await output.write(
           json
             ? jsonLine(comparedRunJson(run, compared, this.#options.keepsGoing))
@@ -283,7 +290,7 @@ class PrintedTests {
       const isLong = (clearest.shortened?.left ?? 0) > MOST_EASY_OPERATIONS
       const canWait = typeof this.#options.engine.spec !== 'string' && !failsUnderStrace(clearest.run, this.#observed)
       const debug = canWait ? `${DEBUG_HINT}\n` : ''
-      return `${isLong ? `To shorten it further, without a time limit:\n${shrink}\n` : ''}${debug}${words}\n${clearest.repeat}\n`
+      return `${waitingText(results)}${isLong ? `To shorten it further, without a time limit:\n${shrink}\n` : ''}${debug}${words}\n${clearest.repeat}\n`
     }
     const defect = this.#options.baseline === undefined ? 'defect' : 'new defect'
     if (incompleteRuns(results).length > 0) return incompleteText(results, defect)
@@ -300,6 +307,12 @@ class PrintedTests {
       `Run a cluster on this engine:\n${next}\n`,
     ].join('\n')
   }
+}
+
+function waitingText(results: ReadonlyMap<RunName, RunResult>): string {
+  const waiting = [...results].flatMap(([run, { waitsFor }]) => (waitsFor === undefined ? [] : run))
+  if (waiting.length === 0) return ''
+  return `waiting    ${waiting.join(', ')}\nThe same mistake could fail them all, so fix it first. To run them now, add --keep-going or --only.\n\n`
 }
 
 /** If no run applies, nothing was tested, so all of them count. */
@@ -335,6 +348,7 @@ function outcomeOf(
   } = result
   if (first === undefined) {
     const reasons = (skipped === undefined ? gaps : [skipped]).map(english).join(' ')
+    if (result.waitsFor !== undefined) return { kind: 'skipped', message: reasons }
     // With the baseline, the user has accepted what its defects hide.
     if (known > 0 && reasons === '') return knownOutcome(known, endedEarly, leftOut)
     if (isIncomplete) return incompleteOutcome(reasons || notes.map(english).join(' ') || 'nothing was checked')

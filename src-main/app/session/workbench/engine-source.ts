@@ -8,6 +8,12 @@ export interface EngineCode {
   readonly text: string
 }
 
+/** The code that an operation has called. */
+export interface CalledSource extends SourceExcerpt {
+  /** Whether an error names the line. Otherwise, the call only began there. */
+  readonly hasThrown?: boolean
+}
+
 const LINES_BEFORE = 2
 
 /** The engine's methods for the first word of an operation (see docs/reference/engine-operations.md), or of a step of a rule. */
@@ -39,11 +45,11 @@ const wrongMethod = /\b(get|getMany|scan) of .+ returned\b/
  * @param answer of the operation: the text of an error names the line (`my-engine.mjs:63:21`)
  * @returns undefined if the module has no such method
  */
-export function findSource({ name, text }: EngineCode, operation: string, answer: string): SourceExcerpt | undefined {
+export function findSource({ name, text }: EngineCode, operation: string, answer: string): CalledSource | undefined {
   const lines = text.split(/\r?\n/)
   const [, place] = answer.split(`${name}:`)
   const failed = place === undefined ? NaN : Number.parseInt(place)
-  if (failed >= 1 && failed <= lines.length) return sourceExcerpt(lines, failed, LINES_BEFORE)
+  if (failed >= 1 && failed <= lines.length) return { ...sourceExcerpt(lines, failed, LINES_BEFORE), hasThrown: true }
   const named = wrongMethod.exec(answer)?.[1]
   const word = /^(?:continue: )?([a-z-]+)/.exec(operation)?.[1] ?? ''
   for (const method of named === undefined ? (methods[word] ?? []) : [named]) {

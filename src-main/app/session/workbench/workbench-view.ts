@@ -1,10 +1,10 @@
 import type { FileSystem } from '../../../base/env/common/file-systems'
 import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
-import type { SourceExcerpt } from '../../../tools/user-code/common/source-excerpt'
 import type { SpeedFigure } from '../../../tools/workbench/bench/figures'
 import type { Finding, ReplayStep, RunName, RunResult, TestedEngineView } from '../../../tools/workbench/run-events'
 
 import type { PastResults } from './engine-history'
+import type { CalledSource } from './engine-source'
 import type { OperationsFileView } from './operations-file'
 
 export interface EngineChoice {
@@ -20,7 +20,7 @@ export interface EngineChoice {
 
 export interface ShownStep extends ReplayStep {
   /** The code that it has called; undefined for executables. */
-  readonly source: SourceExcerpt | undefined
+  readonly source: CalledSource | undefined
 }
 
 export interface RunView {

@@ -57,6 +57,8 @@ export class Workbench {
   /** Stops the replays of {@link replayFile}. The key says whether a replay reports each step. */
   readonly #replays = new Map<boolean, AbortController>()
   #isClosed = false
+  /** Whether the user wants all tests of this engine, even while a basic one fails. */
+  #runsAll = false
   #fileSystem: FileSystem = 'ext4'
   #speedChoice: SpeedChoice = { dataBytes: 1e7, clients: 1 }
   #state: Pick<WorkbenchView, 'observed' | 'runs' | 'error' | 'speed'> = untested
@@ -81,6 +83,7 @@ export class Workbench {
       if (engineId === EXAMPLE) await this.#example.create()
       await this.#stop()
       this.#checkOpen()
+      this.#runsAll &&= engineId === this.#engineId
       this.#engineId = engineId
       this.#state = untested
       this.#start(engine)
@@ -108,6 +111,12 @@ export class Workbench {
   /** Interrupts the current task, and runs the tests again. */
   testAgain(): void {
     this.#work?.again('test')
+  }
+
+  /** Tests again, and no longer lets runs wait for a basic one, until another engine is chosen. */
+  testAll(): void {
+    this.#runsAll = true
+    this.testAgain()
   }
 
   /** Interrupts the tests, and runs the benchmark. @throws SandboxError INVALID_ARGUMENT if the other engine does not exist */
@@ -307,7 +316,7 @@ export class Workbench {
       try {
         // The tests wait, because each would slow the other.
         if (isComparing) await this.#bench(engine, interrupt.signal).catch(show)
-        await tests.run(interrupt.signal, left)
+        await tests.run(interrupt.signal, left, this.#runsAll)
         await tests.shorten(interrupt.signal, true)
       } catch (thrown) {
         show(thrown)

@@ -60,6 +60,10 @@ const otherFaults: ReadonlySet<TextId> = new Set<TextId>([
 
 const textIn = (said: TextValue): Text | undefined => (typeof said === 'object' && 'id' in said ? said : undefined)
 
+/** Returns whether one operation has returned wrong data or an error, without any injected fault. */
+export const isWrongAnswer = ({ title }: Pick<ReportedFinding, 'title'>): boolean =>
+  textIn(title)?.id === 'engines.wrongAnswer'
+
 function isOneOf(ids: ReadonlySet<TextId>, said: TextValue): boolean {
   const id = textIn(said)?.id
   return id !== undefined && ids.has(id)

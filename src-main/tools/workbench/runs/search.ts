@@ -13,7 +13,7 @@ import type { OperationList } from '../../../database/raw-engines/operations/ope
 import { formatOperations } from '../../../database/raw-engines/operations/operation-text'
 import type { DefectSignature } from '../../user-code/common/defect-signature'
 import { explainsFailure, MOST_DEFECTS } from '../../user-code/common/defect-signature'
-import { isWrongAnswer, kindsOfOperations, symptomOfFailure, withoutOperationKind } from '../finding-signature'
+import { kindsOfOperations, symptomOfFailure, withoutOperationKind } from '../finding-signature'
 import { runnableOperations, shrinkOperations } from '../operations/shrink-operations'
 import { foundBy } from '../finding-file'
 import type { Text } from '../../../words/text'
@@ -23,6 +23,7 @@ import { crashDuring } from './crash-context'
 import { attemptsToReproduce, withFailureRate } from '../common/failure-rate'
 import type { AttemptList } from './failing-case'
 import { FailingCase } from './failing-case'
+import { isWrongAnswer } from '../common/finding-steps'
 
 const SHRINK_MS = 10_000
 /** The time for shrinking each defect when the search continues after the first. */

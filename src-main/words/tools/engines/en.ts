@@ -46,6 +46,7 @@ export const en = {
 
   // Wrong answers and lost data.
   wrongAnswer: 'A wrong answer to: {operation}',
+  waitsFor: 'It waits until the defect that {run} has found is fixed.',
   rate: {
     intermittent: 'It does not fail every time: {failures} of {attempts} attempts failed.',
     once: 'It failed once, but in 0 of {attempts} further attempts.',

@@ -48,6 +48,7 @@ export const zhCN: Texts<typeof en> = {
   round: '负载 {name}：第 {round} 轮，共 {all} 轮',
 
   wrongAnswer: '此操作的结果错误：{operation}',
+  waitsFor: '等 {run} 发现的缺陷修复后再运行。',
   rate: {
     intermittent: '并非每次都出错：{attempts} 次尝试中有 {failures} 次出错。',
     once: '出错过一次，但之后的 {attempts} 次尝试都没有出错。',

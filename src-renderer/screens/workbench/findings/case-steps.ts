@@ -18,6 +18,10 @@ export interface AnswerDifference {
   readonly extra: readonly TextPair[]
   /** The right keys with wrong values. */
   readonly changed: readonly TextPair[]
+  /** Whether the answer of a scan contains a key more than once. */
+  readonly hasDuplicates: boolean
+  /** Whether only the beginning of long answers was compared. */
+  readonly isPartial: boolean
 }
 
 /** An operation of a defect. */
@@ -115,17 +119,29 @@ export const isIn = ({ start, end }: TextRange, key: Uint8Array): boolean =>
   (start === undefined || compareBytes(key, start.bytes) >= 0) &&
   (end === undefined || compareBytes(key, end.bytes) < 0)
 
+/** Ends an answer of which only the beginning is known. */
+const OMITTED_ROWS = / … [\d,]+ more$/
+
 function differenceOf(parts: readonly OperationPart[], expected: string, actual: string): AnswerDifference | undefined {
   const asked: readonly TextBytes[] = parts.flatMap((part) => (part.kind === 'get' ? part.keys : []))
-  const right = readAnswer(expected, asked)
-  const given = readAnswer(actual, asked)
+  const right = readAnswer(expected.replace(OMITTED_ROWS, ''), asked)
+  const given = readAnswer(actual.replace(OMITTED_ROWS, ''), asked)
   if (right === undefined || given === undefined) return undefined
   const byKey = (entries: readonly TextPair[]) => new Map(entries.map((entry) => [bytesToHex(entry.key.bytes), entry]))
   const rightKeys = byKey(right)
   const givenKeys = byKey(given)
+  const direction = parts.some((part) => part.kind === 'scan' && part.reverse) ? -1 : 1
+  const mayBeOmitted = ({ bytes }: TextBytes, answer: string, last: TextPair | undefined) =>
+    OMITTED_ROWS.test(answer) && last !== undefined && direction * compareBytes(bytes, last.key.bytes) > 0
   return {
-    missing: right.filter(({ key }) => !givenKeys.has(bytesToHex(key.bytes))),
-    extra: given.filter(({ key }) => !rightKeys.has(bytesToHex(key.bytes))),
+    missing: right.filter(
+      ({ key }) => !givenKeys.has(bytesToHex(key.bytes)) && !mayBeOmitted(key, actual, given.at(-1)),
+    ),
+    extra: given.filter(
+      ({ key }) => !rightKeys.has(bytesToHex(key.bytes)) && !mayBeOmitted(key, expected, right.at(-1)),
+    ),
+    hasDuplicates: given.length - givenKeys.size > right.length - rightKeys.size,
+    isPartial: [expected, actual].some((answer) => OMITTED_ROWS.test(answer)),
     changed: given.filter(({ key, value }) => {
       const known = rightKeys.get(bytesToHex(key.bytes))
       return known !== undefined && compareBytes(known.value.bytes, value.bytes) !== 0

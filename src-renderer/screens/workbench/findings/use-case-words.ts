@@ -7,8 +7,10 @@ import { caseSteps, isIn } from './case-steps'
 import type { TextRange, OperationPart } from '../operation-text'
 import { entryText, parseOperationLine, readAnswer } from '../operation-text'
 import { useEngineWords } from '../use-engine-words'
+import { isWrongAnswer } from '../../../../src-main/tools/workbench/common/finding-steps'
 
 const BEFORE_DIFFERENCE = 24
+const MAX_TITLE_PARTS = 2
 
 /** Operations and defects in words. */
 export function useCaseWords() {
@@ -94,17 +96,28 @@ export function useCaseWords() {
       return t(crash.end === undefined ? 'workbench.bug.silent' : 'workbench.bug.crashed', { name })
     const at = steps.findIndex(({ isWrong }) => isWrong)
     const step = steps[at]
-    if (step === undefined || step.answers !== undefined) return titleWords(finding.title)
-    if (step.difference === undefined) return t('workbench.bug.fails', { name, step: at + 1 })
-    const { missing, extra, changed } = step.difference
+    if (step === undefined) return titleWords(finding.title)
+    if (step.answers !== undefined) {
+      // The replay has passed, but the test has recorded the wrong answer.
+      return isWrongAnswer(finding) ? headline(name, finding, caseSteps(finding, undefined)) : titleWords(finding.title)
+    }
+    if (step.difference === undefined) {
+      const isError = typeof (step.replayed?.answer ?? finding.actual) === 'object'
+      if (!isError || (step.replayed === undefined && !isWrongAnswer(finding))) return titleWords(finding.title)
+      return t('workbench.bug.cannot', { name, operation: wordsOf(step.parts.slice(0, MAX_TITLE_PARTS)) })
+    }
+    const { missing, extra, changed, hasDuplicates, isPartial } = step.difference
+    if (hasDuplicates) return t('workbench.bug.twice', { name })
+    const aboutRows = (id: string, { length }: readonly unknown[]) =>
+      isPartial ? t(id, { name, count: `${String(length)}+` }, 2) : t(id, { name }, length)
     const before = steps.slice(0, at).flatMap(({ parts }) => parts)
     const [lost] = missing
     if (lost !== undefined) {
       const isEnd = before.some((part) => part.kind === 'clear' && part.range.end?.text === lost.key.text)
       if (isEnd && missing.length === 1) return t('workbench.bug.clearsEnd', { name })
-      if (before.some(({ kind }) => kind === 'kill')) return t('workbench.bug.losesAfterKill', { name }, missing.length)
+      if (before.some(({ kind }) => kind === 'kill')) return aboutRows('workbench.bug.losesAfterKill', missing)
       const isOpenedAgain = before.some(({ kind }) => kind === 'reopen')
-      return t(isOpenedAgain ? 'workbench.bug.losesAfterOpening' : 'workbench.bug.loses', { name }, missing.length)
+      return aboutRows(isOpenedAgain ? 'workbench.bug.losesAfterOpening' : 'workbench.bug.loses', missing)
     }
     const [first] = extra
     if (first !== undefined) {
@@ -116,7 +129,7 @@ export function useCaseWords() {
           (part.kind === 'clear' && isIn(part.range, first.key.bytes)) ||
           (part.kind === 'delete-many' && part.from <= Number(first.key.text) && Number(first.key.text) <= part.to),
       )
-      return t(isDeleted ? 'workbench.bug.deleted' : 'workbench.bug.extra', { name }, extra.length)
+      return aboutRows(isDeleted ? 'workbench.bug.deleted' : 'workbench.bug.extra', extra)
     }
     return t(changed.length > 0 ? 'workbench.bug.changed' : 'workbench.bug.order', { name })
   }
@@ -124,7 +137,9 @@ export function useCaseWords() {
   /** Describes a bug without the name of the engine. */
   function bugWords(run: RunName, bug: KnownBug): string {
     const isRule = run === 'conformance' && bug.crash === undefined
-    return isRule ? engineWords(bug.rule ?? bug.title) : headline('', bug, caseSteps(bug, undefined)).trim()
+    return isRule
+      ? t('workbench.bug.namedRule', { rule: engineWords(bug.rule ?? bug.title) })
+      : headline('', bug, caseSteps(bug, undefined)).trim()
   }
 
   /** Puts a step into words, including the operations inside a sentence. */

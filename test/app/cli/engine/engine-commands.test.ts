@@ -7,6 +7,7 @@ import type { Finding, ProcessEvent } from '../../../../src-main/tools/workbench
 import { CommandLine } from '../support'
 import { withFailureRate } from '../../../../src-main/tools/workbench/common/failure-rate'
 import { exitStatus } from '../../../../src-main/app/cli/command'
+import { runNames } from '../../../../src-main/tools/workbench/run-events'
 
 type Work = Parameters<CommandWorld['runEngine']>[0]
 
@@ -26,6 +27,7 @@ const result = (findings: readonly Finding[] = []) => ({
   tookMs: 100,
 })
 const sometimes = (failures: number): Finding => withFailureRate(lostWrite, { failures, attempts: 10 })
+const allRuns = ['--only', runNames.join()]
 const lastLine = (text: string) => text.trimEnd().split('\n').at(-1) ?? ''
 
 /** An engine whose runs find what `findingsOf` returns. */
@@ -158,8 +160,22 @@ describe('engine test', () => {
       { title: 'A wrong answer', expected: 'no error', actual: trace },
     ]
     const { commands } = commandLine(({ run }) => (run === 'differential' ? findings : []))
-    const { stdout } = await commands.run('engine', 'test', './mine.mjs')
+    const { stdout } = await commands.run('engine', 'test', './mine.mjs', ...allRuns)
     expect(stdout.match(/^ {2}KeyError: 7$/gm)).toHaveLength(2)
+  })
+
+  it('shows only the simplest finding of a basic run, and lets the other runs wait', async () => {
+    const error = { title: 'A rule with a long error', expected: text('engines.noError'), actual: 'It is locked' }
+    const rules = [error, { title: 'A short rule', expected: '1', actual: '0' }]
+    const { commands, works } = commandLine(({ run }) => (run === 'differential' ? [] : rules))
+    const { status, stdout } = await commands.run('engine', 'test', './mine.mjs', '--junit', 'a.xml')
+    expect([status, works.map(({ run }) => run)]).toEqual([1, ['differential', 'conformance']])
+    expect(stdout).toMatch(/A short rule[^]*^waiting +power-loss, .*resources$[^]*One defect was found/m)
+    expect(
+      Buffer.from(commands.files.get('a.xml') ?? [])
+        .toString()
+        .match(/<skipped message="It waits/g),
+    ).toHaveLength(6)
   })
 
   it('begins with the simplest example, and names runs that have found the same defect', async () => {
@@ -173,7 +189,7 @@ describe('engine test', () => {
         return [{ ...lostWrite, title: text('engines.diskErrorAndPowerLoss', { reason: 'No file' }) }]
       return typeof run === 'object' && run.kind === 'repeat' ? [lostWrite] : []
     })
-    const { stdout } = await commands.run('engine', 'test', './mine.mjs')
+    const { stdout } = await commands.run('engine', 'test', './mine.mjs', ...allRuns)
     expect(stdout).toMatch(/disk-faults .*\n +Probably the defect that power-loss has found/)
     const [, file = ''] =
       /2 defects were found\. One mistake can cause several: begin with this one:\n.* replay (\S+) /.exec(stdout) ?? []
@@ -195,7 +211,7 @@ describe('engine test', () => {
       const { commands } = commandLine(({ run }) =>
         [typeof run === 'string' ? findings[run] : repeated].filter((each) => each !== undefined),
       )
-      return (await commands.run('engine', 'test', './mine.mjs')).stdout
+      return (await commands.run('engine', 'test', './mine.mjs', ...allRuns)).stdout
     }
 
     it.each<[string, Record<string, Finding>]>([

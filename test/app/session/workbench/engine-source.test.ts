@@ -22,6 +22,11 @@ it('prefers the line that an error names', () => {
   expect(calledBy('reopen', `The file is damaged (my-engine.mjs:${String(line)}:13)`)).toContain('throw new Error')
 })
 
+it('blames only a line that an error names', () => {
+  const hasThrown = (answer: string) => findSource({ name: 'my-engine.mjs', text }, 'reopen', answer)?.hasThrown
+  expect(['', 'No file (my-engine.mjs:9:13)'].map(hasThrown)).toEqual([undefined, true])
+})
+
 it('prefers the method that gave a wrong answer, which the program calls for another operation', () => {
   const answer = "scan of my-engine returned the key 'b', which is outside of the range: it had to end before 'b'."
   expect(calledBy("delete-range default 'a'..'b'", answer)).toContain('async scan(')

@@ -156,6 +156,21 @@ describe('workbench', () => {
     expect(workbench.view.runs.find(({ run }) => run === 'volume')?.result?.findings).toMatchObject([{ rate }])
   })
 
+  it('lets the other runs wait for a basic one, until it passes or the user asks for them', async () => {
+    const workbench = await openWorkbench()
+    const waiting = () => workbench.view.runs.filter(({ result }) => result?.waitsFor === 'differential').length
+    const bugs = () => workbench.view.runs.flatMap(({ result }) => result?.findings ?? []).length
+    const state = () => ({ states: [...states(workbench)], waiting: waiting(), bugs: bugs() })
+    await workbench.chooseOwn(mine)
+    for (const found of [[lostRow], [], [lostRow]]) {
+      findings = found
+      changeCode()
+      await expect.poll(state).toEqual({ states: ['ended'], waiting: 7 * found.length, bugs: found.length })
+    }
+    workbench.testAll()
+    await expect.poll(state).toEqual({ states: ['ended'], waiting: 0, bugs: 8 })
+  })
+
   it('tests again when the code changes, and first of all repeats the last bug', async () => {
     findings = [lostRow]
     const workbench = await openWorkbench()
@@ -175,7 +190,7 @@ describe('workbench', () => {
     const outdated = () => new Set(workbench.view.runs.map(({ isOutdated }) => isOutdated))
     expect(outdated()).toEqual(new Set([false]))
     changeCode()
-    expect([states(workbench), outdated()]).toEqual([new Set(['waiting']), new Set([true])])
+    expect([states(workbench), outdated()]).toEqual([new Set(['waiting']), new Set([true, false])])
     findings = []
     await expect.poll(() => states(workbench)).toEqual(new Set(['ended']))
     expect(outdated()).toEqual(new Set([false]))
@@ -290,7 +305,7 @@ describe('workbench', () => {
     await workbench.runFile('level')
     await expect.poll(() => workbench.view.file?.replay?.result?.checks).toBe(1)
     expect(works.length).toBeGreaterThanOrEqual(10)
-expect(works.slice(0, 1)).toMatchObject([
+    expect(works.slice(0, 1)).toMatchObject([
       { engine: 'level', run: { kind: 'repeat', run: 'power-loss', operations: file }, seed: 9, observed },
     ])
   })

@@ -91,7 +91,7 @@ beforeEach(() => {
   ]
   api.answers.set('workbench.get', () => view)
   api.answers.set('workbench.replay', () => steps)
-  for (const name of ['choose', 'chooseFileSystem', 'testAgain', 'startCluster', 'compareSpeed'])
+  for (const name of ['choose', 'chooseFileSystem', 'testAll', 'testAgain', 'startCluster', 'compareSpeed'])
     api.answers.set(`workbench.${name}`, () => undefined)
 })
 
@@ -240,6 +240,37 @@ describe('workbench screen', () => {
     const screen = await open(withFindings(lostRow))
     expect(screen.get('.code .called').text()).toBe('7 open() {')
     expect(screen.get('.code article').attributes('title')).toBe('/home/me/mine.mjs:7')
+  })
+
+  it.each([false, true])('marks a line red only if it has thrown an error: %s', async (hasThrown) => {
+    steps = steps.map((step) => ({ ...step, source: step.source && { ...step.source, hasThrown } }))
+    expect((await open(withFindings(lostRow))).find('.code .wrong').exists()).toBe(hasThrown)
+  })
+
+  it.each([
+    ['cannot scan all keys', "'1'='x'", text('engineErrors.quoted', { text: 'No table' })],
+    ['returns the same key twice', "'1'='x'", "'1'='x' '1'='y'"],
+    ['returns 1+ deleted rows', "'3'='x' '4'='x' … 1,200 more", "'2'='x' '3'='x' … 1,230 more"],
+  ])('says that the engine %s, and how often, although the replay passes', async (words, expected, actual) => {
+    const lines = ['put-many default 0..2000', 'delete-many default 0..3', 'scan default']
+    steps = steps.map((step, at) => ({ ...step, operation: lines[at] ?? '', expected: undefined, rows: undefined }))
+    const title = text('engines.wrongAnswer', { operation: 'scan default' })
+    const rate = { failures: 3, attempts: 10 }
+    const screen = await open(withFindings({ title, operations: lines.join('\n'), expected, actual, rate }))
+    expect(screen.get('h2').text()).toBe(`mine.mjs ${words}`)
+    expect(screen.text()).toContain('3 of 10 attempts failed')
+  })
+
+  it('says why a test waits, and offers to run it', async () => {
+    const failed = withFindings(lostRow)
+    const waiting = { ...result([]), skipped: 'It waits', waitsFor: 'differential' } as const
+    const runs = failed.runs.map((run, at) => (at === 0 ? run : { ...run, result: waiting }))
+    const supports = {} as RawEngineSupport
+    const observed = { name: 'mine', declared: {}, observed: {}, supports, usesDisk: true, missingMethods: [] }
+    const screen = await open({ ...failed, runs, observed }, 'en', '?run=conformance')
+    expect(screen.text()).toMatch(/Basic rules\s*waiting.*Fix the bug that “Random steps” has found first/s)
+    await press(screen, 'Run all tests anyway')
+    expect(called('workbench.testAll')).toHaveLength(1)
   })
 
   it('shows what the engine printed below its step', async () => {
