@@ -43,7 +43,7 @@ export interface EngineTestsOptions<Kept extends Finding> {
   /** The seed of random operations. Default: 1, 2, … until the time is up. */
   readonly seed?: number | undefined
   /**
-   * The time limit for each run. Default: 10 s for random operations (15 s for `volume`), and no limit for the rules of
+   * The time limit for each run. Default: 10 s for random operations (20 s for `volume`), and no limit for the rules of
    * `conformance`.
    */
   readonly timeMs?: number | undefined

@@ -78,6 +78,12 @@ it('takes the first choices for seed 1, and all others with later seeds', async 
   expect(new Set(chosen)).toEqual(new Set(['64', '512', '4096']))
 })
 
+it('takes the first choices for data that comes in waves', async () => {
+  const vary = { first: [1, 2, 3, 4, 5], second: [1, 2, 3, 4, 5] }
+  const { settings, findings } = await work({ run: 'volume', seed: 2, vary })
+  expect([settings, findings]).toEqual([{ first: '1', second: '1' }, []])
+})
+
 it('chooses again for each seed of a run', async () => {
   const { findings } = await work({ vary: { defect: ['none', DEFECT] } })
   expect(findings).toMatchObject([{ settings: { defect: DEFECT } }])

@@ -17,7 +17,7 @@ export const setOption: Option = {
 export const timeOption: Option = {
   name: 'time',
   placeholder: 'SECONDS',
-  help: 'the most for each run, without waits for a processor (default: 10, for "volume" 15, for "conformance" no limit)',
+  help: 'the most for each run, without waits for a processor (default: 10, for "volume" 20, for "conformance" no limit)',
 }
 /** Returns the value of `--time` in ms. */
 export function timeLimit(options: ParsedOptions): number | undefined {

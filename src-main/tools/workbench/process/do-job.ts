@@ -26,8 +26,8 @@ import { explainRefusedBatch, loweredBatchLimit } from '../declared-limits'
 const REPORT_EVERY_MS = 100
 /** The time for random operations, if the user sets no limit. */
 const RANDOM_MS = 10_000
-/** Each list of `volume` takes seconds, and the first four all differ in kind. */
-const VOLUME_MS = 15_000
+/** Each list of `volume` takes seconds, and the first five all differ in kind. */
+const VOLUME_MS = 20_000
 /** A comparison uses two at the same time. */
 const KEPT_DIRECTORIES = 2
 
@@ -194,13 +194,16 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
   const startedMs = clock.monotonicMs()
   let timeMs = job.timeMs ?? (job.run === 'volume' ? VOLUME_MS : RANDOM_MS)
   const remainingMs = () => (job.seed === undefined ? startedMs + timeMs - clock.monotonicMs() : Infinity)
+  const chooseSettings = (seed: number) => {
+    varied.choose(seed)
+    // The host names the settings if the engine crashes.
+    if (varied.chosen !== undefined) reportProgress(true)
+  }
   const seeds = function* () {
     if (job.seed !== undefined) yield job.seed
     else {
       for (let seed = 1; remainingMs() > 0; seed += 1) {
-        varied.choose(seed)
-        // The host names the settings if the engine crashes.
-        if (varied.chosen !== undefined) reportProgress(true)
+        chooseSettings(seed)
         yield seed
       }
     }
@@ -226,6 +229,9 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     fileSystem: job.fileSystem ?? 'ext4',
     stopwatch,
     seeds,
+    chooseFirstSettings: () => {
+      chooseSettings(1)
+    },
     remainingMs,
     limitMs: job.timeMs,
     keepGoing: job.keepGoing && { ...job.keepGoing, addTime: (ms) => void (timeMs += ms) },

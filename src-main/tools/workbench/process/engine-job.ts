@@ -13,7 +13,7 @@ export interface EngineJob {
   readonly directory: string
   /** The seed of random operations. Default: 1, 2, … until the time is up. */
   readonly seed?: number | undefined
-  /** Default: 10 s for random operations (15 s for `volume`), otherwise no limit. */
+  /** Default: 10 s for random operations (20 s for `volume`), otherwise no limit. */
   readonly timeMs?: number | undefined
   /** Decides what a power loss can take. Default: `ext4`. */
   readonly fileSystem?: FileSystem | undefined

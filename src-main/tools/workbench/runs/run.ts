@@ -32,6 +32,8 @@ export interface RunContext {
   readonly stopwatch: Pick<Clock, 'monotonicMs'>
   /** Numbers to draw operations from: one given by the user, or 1, 2, … until the time is up. */
   seeds(): Iterable<number>
+  /** Takes the first choice of each varied setting, which is the smallest, until the next seed. */
+  chooseFirstSettings?(): void
   /** Returns the time that is left for random operations, or Infinity for a given seed. */
   remainingMs(): number
   /** The time limit for a run without random operations. Default: none. */

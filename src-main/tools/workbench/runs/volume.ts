@@ -4,6 +4,7 @@ import type { OperationList } from '../../../database/raw-engines/operations/ope
 import { drawEqualRecords, drawHoles, drawLongScans, drawLongValue } from '../operations/draw-large-data'
 import type { DrawnSupport } from '../operations/draw-large-data'
 import { drawMany } from '../operations/draw-many'
+import { drawWaves } from '../operations/draw-waves'
 import { unsyncedKillIn } from '../operations/synced-kills'
 import { tryOperations } from '../operations/try-operations'
 import { text } from '../../../words/tools/text'
@@ -16,6 +17,8 @@ interface Shape {
   draw(random: Random, support: DrawnSupport): OperationList
   /** Set only for random operations on many keys. */
   readonly keys?: number
+  /** Whether its data is too small to fill several levels of the usual sizes. */
+  readonly needsSmallSettings?: boolean
   /** A smaller shape, whose time predicts the time of this one. A shape without one is always tried. */
   readonly smaller?: Shape | undefined
 }
@@ -36,21 +39,34 @@ const equalRecords: Shape = { draw: drawEqualRecords }
 const scans: Shape = { draw: (random, support) => drawLongScans(random, 12 * 2 ** 20, support) }
 const longerScans: Shape = { draw: (random, support) => drawLongScans(random, 40 * 2 ** 20, support), smaller: scans }
 const holes: Shape = { draw: drawHoles, smaller: scans }
+const wavesOf = (bytes: number, smaller?: Shape): Shape => ({
+  smaller,
+  needsSmallSettings: true,
+  draw: (random, support) => drawWaves(random, bytes, support),
+})
+// A level is usually ten times as large as the one above it. One of these heights crosses such a border.
+const waves = wavesOf(300_000)
+const lowWaves = wavesOf(100_000)
+const highWaves = wavesOf(900_000, waves)
 
 /** The shapes for successive seeds. The first result is quick, and no shape takes most of the time. */
 const order = [
   few,
+  waves,
   longValue,
   equalRecords,
   scans,
   more,
   holes,
   many,
+  lowWaves,
   equalRecords,
   longerScans,
   few,
   more,
+  highWaves,
   most,
+  waves,
   few,
   more,
   few,
@@ -102,6 +118,7 @@ class GrowingSizes {
       const shape = order[Math.max(0, seed - 1) % order.length] ?? few
       if (shape.smaller !== undefined && this.#expectedMs(shape) > remainingMs()) continue
       this.shape = shape
+      if (shape.needsSmallSettings === true) this.#context.chooseFirstSettings?.()
       this.mostKeys = Math.max(this.mostKeys, shape.keys ?? 0)
       const startedMs = env.clock.monotonicMs()
       yield seed

@@ -18,6 +18,7 @@ export const plantedDefects = {
   'the length of a key has 16 bits': 'differential',
   'the length of a value has 24 bits': 'volume',
   'the filter of a large table misses keys': 'volume',
+  'a compaction skips a level when the data shrinks again': 'volume',
   'a synchronous write is not synced': 'power-loss',
   'an empty synchronous write is ignored': 'power-loss',
   'the name of the manifest is not synced': 'power-loss',

@@ -23,6 +23,9 @@ const MAX_LOG_BYTES = 1024 * 1024
 /** More tables are compacted. */
 const MAX_TABLES = 4
 
+/** With more entries, a real LSM tree would have another level. */
+const LEVEL_ENTRIES = 500
+
 /** A small LSM tree. Correct, except for the defect named by its setting `defect`. */
 export const lsmEngine: EngineModule = {
   name: 'lsm',
@@ -53,6 +56,8 @@ class LsmEngine implements StorageEngine {
   readonly #tables: Table[] = []
   #log: WriteLog | undefined
   #lastFile = 0
+  #levels = 1
+  #removedLevels = 0
   readonly #flushed: unknown[] = []
   /** Changes run one after another. */
   #lastChange: Promise<unknown> = Promise.resolve()
@@ -214,16 +219,22 @@ class LsmEngine implements StorageEngine {
 
   async #compact(): Promise<void> {
     await this.#change((log) => this.#flush(log))
-    const old = [...this.#tables]
+    const all = [...this.#tables]
+    // The deletes are dropped although an older table has their keys, as in badger 4.9.2.
+    const skipsLevel = this.#removedLevels > 1 && this.#has('a compaction skips a level when the data shrinks again')
+    const old = skipsLevel ? all.slice(0, -1) : all
     const entries = await merge(
       old.map((table) => table.range({}, false, this.#has('compaction ignores checksums'))),
       { reverse: false, limit: Infinity, keepDeleted: this.#has('compaction keeps tombstones') },
     )
+    const levels = entries.length > LEVEL_ENTRIES ? 2 : 1
+    if (levels < this.#levels) this.#removedLevels += 1
+    this.#levels = levels
     const compacted = entries.length === 0 ? [] : [await this.#createTable(entries)]
     await this.#change(async (log) => {
       const isLost = this.#has('compaction loses what is flushed meanwhile')
-      const newer = isLost ? [] : this.#tables.slice(0, this.#tables.length - old.length)
-      await this.#install([...newer, ...compacted], log)
+      const newer = isLost ? [] : this.#tables.slice(0, this.#tables.length - all.length)
+      await this.#install([...newer, ...compacted, ...all.slice(old.length)], log)
     })
     for (const table of old) {
       await table.release()

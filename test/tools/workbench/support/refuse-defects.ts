@@ -13,7 +13,8 @@ const chinese = createTranslator('zh-CN').global.t
 const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
 /** Tried first, to save time. After a change of the random operations, others may show the defect. */
 const firstSeeds: Partial<Readonly<Record<string, number>>> = {
-  'the length of a value has 24 bits': 2,
+  'the length of a value has 24 bits': 3,
+  'a compaction skips a level when the data shrinks again': 2,
   'an empty synchronous write is ignored': 7,
   'the log is removed before the manifest is durable': 6,
   'a torn log leaves half a batch': 7,

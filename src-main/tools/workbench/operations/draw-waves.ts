@@ -1,0 +1,48 @@
+// An LSM tree chooses its levels by the size of its data, and a B-tree its height. Random operations mostly let the data
+// grow, so the code for shrinking hardly runs. These lists fill a range of keys and empty it again, several times.
+//
+// Each operation changes keys all over the range, so all files overlap. Some operations go against the wave: the puts of
+// a falling wave push its deletes down to the last level, which shrinks only then. A deleted key that comes back is soon
+// overwritten, so all keys are read often.
+
+import { pushAll } from '../../../base/collections'
+import type { Random } from '../../../base/env'
+import type { EngineOperation, OperationList } from '../../../database/raw-engines/operations/operation'
+import type { DrawnSupport } from './draw-large-data'
+import { scansOfAll } from './draw-operations'
+
+const KEYS = 1_200
+const WAVES = 8
+/** They have no common divisor, so each operation meets some keys of the others. */
+const steps = [7, 11, 13] as const
+const AGAINST_WAVE = 0.15
+const CHANGES_PER_SCAN = 6
+const BATCH = 25
+
+/**
+ * Draws operations whose data grows and shrinks in waves.
+ *
+ * @param bytes the approximate size of the data at the top of a wave
+ */
+export function drawWaves(random: Random, bytes: number, { limits }: DrawnSupport): OperationList {
+  const operations: EngineOperation[] = []
+  const list = { columnFamilies: [], operations }
+  const mostBytes = Math.min(limits.maxValueBytes, Math.round((1.5 * bytes) / KEYS))
+  const change = (isPut: boolean): EngineOperation => {
+    const step = random.pick(steps)
+    const keys = { columnFamily: 'default', from: random.integer(0, step - 1), to: KEYS, step, batch: BATCH }
+    if (!isPut) return { kind: 'delete-many', ...keys }
+    return { kind: 'put-many', ...keys, leastBytes: Math.floor(mostBytes / 3), mostBytes, seed: operations.length }
+  }
+  for (let half = 0; half < 2 * WAVES; half += 1) {
+    const isRising = half % 2 === 0
+    for (let scans = random.integer(3, 6); scans > 0; scans -= 1) {
+      for (let left = CHANGES_PER_SCAN; left > 0; left -= 1)
+        operations.push(change(isRising !== random.chance(AGAINST_WAVE)))
+      // An engine with a large memtable would otherwise never write a file.
+      operations.push({ kind: 'flush' })
+      pushAll(operations, scansOfAll(list))
+    }
+  }
+  return list
+}
