@@ -5,6 +5,13 @@ import { explainRefusedBatch } from '../../../src-main/tools/workbench/declared-
 import { findingInEnglish, runNames } from '../../../src-main/tools/workbench/run-events'
 import { lsmEngine } from './planted/lsm-engine'
 import { runOn, testedModule } from './support/run-on'
+import { SeededRandom } from '../../../src-main/base/env'
+import { SimulatedClock, SimulatedDisk } from '../../../src-main/base/env/simulated'
+import { CleanupStack } from '../../../src-main/database/cluster/node/cleanup-stack'
+import type { NodeConfig } from '../../../src-main/database/cluster/node/node-config'
+import { openNodeEngine } from '../../../src-main/database/cluster/node/open-node-engine'
+import { openModuleEngine } from '../../../src-main/database/raw-engines/module/open-module-engine'
+import { RawWriteBatch } from '../../../src-main/database/raw-engines/raw-write-batch'
 
 const limits = { maxBatchBytes: 60_000, maxBatchOperations: 50 }
 
@@ -42,4 +49,27 @@ it('advises an engine that refuses a batch to declare its limits', async () => {
 
 it.each([1, NaN])('refuses %d as the limit of a batch', async (maxBatchOperations) => {
   await expect(testedModule(limitedEngine({ maxBatchOperations }))).rejects.toThrow('at least 10')
+})
+
+it('lets a node write a larger batch in parts that no read sees, and warn once', async () => {
+  const warnings: string[] = []
+  const engine = await openNodeEngine({
+    open: (_, options) => openModuleEngine(limitedEngine(limits), options),
+    env: { disk: new SimulatedDisk({ random: new SeededRandom(1) }), clock: new SimulatedClock() },
+    config: { role: 'store', engine: 'memory' } as NodeConfig,
+    directory: '/engine',
+    cleanups: new CleanupStack(),
+    listener: { onFailure: () => undefined, onWarning: ({ message }) => void warnings.push(message) },
+  })
+  const keys = Array.from({ length: 200 }, (_, key) => Uint8Array.of(key))
+  for (const value of [1, 2]) {
+    const writing = engine.write(keys.reduce((batch, key) => batch.put(key, Uint8Array.of(value)), new RawWriteBatch()))
+    for (let read = 0; read < 20; read += 1) {
+      expect(new Set((await engine.getMany(keys)).map(String)).size).toBe(1)
+    }
+    await writing
+  }
+  expect(await engine.get(Uint8Array.of(199))).toEqual(Uint8Array.of(2))
+  expect(warnings).toEqual([expect.stringContaining('writes it in parts')])
+  await engine.close()
 })

@@ -8,6 +8,7 @@ import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { english } from '../../../src-main/words/tools/text'
 import { RealClock } from '../../../src-main/base/env'
+import { fileTask, findingFile } from '../../../src-main/tools/workbench/finding-file'
 import { runEngine } from '../../../src-main/tools/workbench/process/run-engine'
 import type { EngineRunner } from '../../../src-main/tools/workbench/process/run-engine-work'
 import type { ProcessEvent } from '../../../src-main/tools/workbench/run-events'
@@ -47,6 +48,37 @@ describe('the processes of a raw engine', () => {
   })
   beforeEach(() => {
     ended = []
+  })
+
+  /** Writes a module that changes the example engine after it has opened. */
+  async function changedExample(name: string, change: string) {
+    const module = join(folder, `${name}.mjs`)
+    await writeFile(
+      module,
+      `import example from '${pathToFileURL(resolve('resources/engines/my-engine.mjs')).href}'
+      export default { name: 'changed', async open(options) { const engine = await example.open(options); ${change}; return engine } }`,
+    )
+    return { module }
+  }
+
+  it('save the operations of a crash, which repeat it', async () => {
+    const engine = await changedExample('crashing', 'engine.compact = () => process.exit(7)')
+    const { findings } = await processes.runEngine({ engine, run: 'differential', seed: 1, onEvent: () => undefined })
+    const task = fileTask(findingFile('differential', findings[0]!, []))
+    expect(task.run).toMatchObject({ kind: 'replay' })
+    const again = await processes.runEngine({ engine, ...task, onEvent: () => undefined })
+    expect(again.findings[0]?.crash).toEqual({ end: 'status 7', doing: 'compact' })
+  })
+
+  it('refuse a limit of batches that a varied setting lowers', async () => {
+    const engine = await changedExample(
+      'varied',
+      'engine.capabilities = { vary: { max: [20, 50] }, limits: { maxValueBytes: 900, maxBatchOperations: +(options.settings.max ?? 50) } }',
+    )
+    const observed = await processes.observeEngine({ engine, onEvent: () => undefined })
+    await expect(
+      processes.runEngine({ engine, observed, run: 'power-loss', seed: 1, onEvent: () => undefined }),
+    ).rejects.toThrow('Declare the lowest limit')
   })
 
   it.each([

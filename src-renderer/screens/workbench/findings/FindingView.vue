@@ -82,7 +82,10 @@ const settings = computed(() =>
     .map((setting) => setting.join('='))
     .join(' '),
 )
-const notes = computed(() => explained.value.notes.map(engineWords))
+/** The details of a crash are the engine's own lines, and the program's sentences about a power loss. */
+const isCrashOutput = (note: unknown): note is string => finding.crash !== undefined && typeof note === 'string'
+const crashOutput = computed(() => explained.value.notes.filter(isCrashOutput).join('\n'))
+const notes = computed(() => explained.value.notes.filter((note) => !isCrashOutput(note)).map(engineWords))
 
 const output = computed(() => placeOutput(operationLines(finding.operations ?? ''), finding.output))
 
@@ -119,7 +122,7 @@ const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answ
       {{ t('workbench.sameAs', { run: t(`workbench.run.${finding.sameAs}.name`) }) }}
     </p>
 
-    <CrashCard v-if="finding.crash" v-bind="finding.crash" :output="notes.join('\n')" />
+    <CrashCard v-if="finding.crash" v-bind="finding.crash" :output="crashOutput" />
 
     <CaseSteps
       v-if="steps.length > 0"
@@ -140,7 +143,7 @@ const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answ
         <p class="scroll breaks copyable" tabindex="0" :class="isLong ? 'long' : 'mono alarm'">{{ answers.actual }}</p>
       </div>
     </div>
-    <ul v-if="!finding.crash && notes.length > 0" class="notes quiet breaks copyable">
+    <ul v-if="notes.length > 0" class="notes quiet breaks copyable">
       <li v-for="(note, index) in notes" :key="index">{{ note }}</li>
     </ul>
     <section v-for="({ during, printed }, index) in output.others" :key="index" class="details canvas">
