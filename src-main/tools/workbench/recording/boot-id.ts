@@ -21,7 +21,7 @@ export const withOtherBootId = (command: readonly string[]): readonly [string, .
   '--mount',
   'sh',
   '-c',
-  `mount --bind ${RANDOM_ID} ${BOOT_ID} && exec "$@"`,
+  `mount -o bind ${RANDOM_ID} ${BOOT_ID} && exec "$@"`,
   'sh',
   ...command,
 ]
