@@ -1,6 +1,6 @@
 // A raw engine to start from. protocol.hpp describes its five functions.
 //
-//   c++ -std=c++17 -g -O1 my-engine.cpp -o my-engine
+//   c++ -std=c++17 -g -O1 -pthread my-engine.cpp -o my-engine
 //   dingo-sandbox engine test --exec ./my-engine
 //
 // All pairs are in a sorted map. Each batch is appended to a log, which the next start reads.
@@ -10,6 +10,7 @@
 #include <cerrno>
 #include <cstring>
 #include <filesystem>
+#include <shared_mutex>
 
 using std::filesystem::u8path;
 
@@ -44,11 +45,13 @@ class MyEngine : public Engine {
   }
 
   std::optional<Bytes> Get(const std::string& family, const Bytes& key) override {
+    std::shared_lock lock(mutex_);
     auto found = pairs_.find(Prefixed(family, key));
     return found == pairs_.end() ? std::nullopt : std::optional(found->second);
   }
 
   void Scan(const Range& range, const Visit& visit) override {
+    std::shared_lock lock(mutex_);
     auto [start, end] = PrefixedRange(range.family, range.start, range.end);
     for (auto first = pairs_.lower_bound(start), last = pairs_.lower_bound(end); first != last;) {
       const auto& [key, value] = range.reverse ? *--last : *first++;
@@ -57,18 +60,16 @@ class MyEngine : public Engine {
   }
 
   void Write(const std::vector<Operation>& operations, bool sync) override {
+    std::unique_lock lock(mutex_);
     Bytes batch;
     for (const Operation& each : operations) batch += Change(each.kind, Prefixed(each.family, each.key), each.value);
     if (!batch.empty()) Append(batch);
     Apply(batch);
     if (size_ > longest_) ReplaceLog();
-    else if (sync) Flush();
+    else if (sync) SyncLog();
   }
 
-  void Flush() override {
-    Must(Sync(log_), "sync the log");
-    Append("");  // An empty record marks everything before it as durable.
-  }
+  void Flush() override { Write({}, true); }
 
  private:
   // The rest is the log.
@@ -125,6 +126,11 @@ class MyEngine : public Engine {
     size_ += record.size();
   }
 
+  void SyncLog() {
+    Must(Sync(log_), "sync the log");
+    Append("");  // An empty record marks everything before it as durable.
+  }
+
   void ReadLog() {
     int file = Open(path_, O_RDONLY);
     if (file < 0) return Must(errno == ENOENT, "open the log");
@@ -158,7 +164,7 @@ class MyEngine : public Engine {
     Must(log_ >= 0, "create the log");
     size_ = 0;
     Append(batch);
-    Flush();
+    SyncLog();
     close(log_);  // Windows cannot rename an open file.
     std::error_code error;
     std::filesystem::rename(u8path(path_ + ".new"), u8path(path_), error);
@@ -168,6 +174,7 @@ class MyEngine : public Engine {
     longest_ = spare_bytes_ + 2 * size_;
   }
 
+  std::shared_mutex mutex_;  // An engine that is thread-safe needs no lock here: it would hide its races.
   std::map<Bytes, Bytes> pairs_;
   std::string directory_, path_;
   int log_ = -1;
@@ -180,6 +187,7 @@ int main() {
       {"survivesProcessDeath", "yes"},
       {"syncWrites", "yes"},
       {"locksDirectory", "yes"},
+      {"parallelCalls", "yes"},
       {"verifiesReads", "yes"},
       {"reportsDamagedLog", "yes"},
       {"vary.logBytes", "4096,16777216"},  // The tests try each of these values.

@@ -17,11 +17,13 @@ import (
 	"os"
 	"runtime"
 	"slices"
+	"sync"
 )
 
 func main() { Serve(open) }
 
 type engine struct {
+	lock   sync.RWMutex // An engine that is thread-safe needs no lock here: it would hide its races.
 	keys   []string
 	values map[string][]byte
 
@@ -43,6 +45,7 @@ func open(options Options) (Engine, Capabilities, error) {
 		"survivesProcessDeath": "yes",
 		"syncWrites":           "yes",
 		"locksDirectory":       "yes",
+		"parallelCalls":        "yes",
 		"verifiesReads":        "yes",
 		"reportsDamagedLog":    "yes",
 		"vary.logBytes":        "4096,16777216", // The tests try each of these values.
@@ -50,11 +53,15 @@ func open(options Options) (Engine, Capabilities, error) {
 }
 
 func (e *engine) Get(family string, key []byte) ([]byte, bool, error) {
+	e.lock.RLock()
+	defer e.lock.RUnlock()
 	value, found := e.values[string(Prefixed(family, key))]
 	return value, found, nil
 }
 
 func (e *engine) Scan(keys Range, visit func(key, value []byte) bool) error {
+	e.lock.RLock()
+	defer e.lock.RUnlock()
 	start, end := PrefixedRange(keys.Family, keys.Start, keys.End)
 	first, _ := slices.BinarySearch(e.keys, string(start))
 	last, _ := slices.BinarySearch(e.keys, string(end))
@@ -71,6 +78,8 @@ func (e *engine) Scan(keys Range, visit func(key, value []byte) bool) error {
 }
 
 func (e *engine) Write(operations []Operation, sync bool) error {
+	e.lock.Lock()
+	defer e.lock.Unlock()
 	var batch []byte
 	for _, operation := range operations {
 		batch = appendChange(batch, operation.Kind, Prefixed(operation.Family, operation.Key), operation.Value)
@@ -82,16 +91,12 @@ func (e *engine) Write(operations []Operation, sync bool) error {
 	if e.size > e.longest {
 		e.replaceLog()
 	} else if sync {
-		return e.Flush()
+		e.syncLog()
 	}
 	return nil
 }
 
-func (e *engine) Flush() error {
-	must(e.log.Sync())
-	e.appendRecord(nil) // An empty record marks everything before it as durable.
-	return nil
-}
+func (e *engine) Flush() error { return e.Write(nil, true) }
 
 func (e *engine) Close() error { return e.Flush() }
 
@@ -152,6 +157,11 @@ func (e *engine) appendRecord(batch []byte) {
 	e.size += written
 }
 
+func (e *engine) syncLog() {
+	must(e.log.Sync())
+	e.appendRecord(nil) // An empty record marks everything before it as durable.
+}
+
 func (e *engine) readLog() error {
 	log, err := os.ReadFile(e.directory + "/log")
 	if os.IsNotExist(err) {
@@ -190,7 +200,7 @@ func (e *engine) replaceLog() {
 	e.log = log
 	e.size = 0
 	e.appendRecord(batch)
-	must(e.Flush())
+	e.syncLog()
 	must(e.log.Close()) // Windows cannot rename an open file.
 	must(os.Rename(e.directory+"/log.new", e.directory+"/log"))
 	e.log, err = os.OpenFile(e.directory+"/log", os.O_WRONLY|os.O_APPEND, 0)

@@ -12,7 +12,7 @@ import bisect
 import marshal
 import os
 import struct
-import sys
+import threading
 import zlib
 
 
@@ -22,12 +22,14 @@ class Engine:
         "survivesProcessDeath": "yes",
         "syncWrites": "yes",
         "locksDirectory": "yes" if os.name == "posix" else "no",
+        "parallelCalls": "yes",
         "verifiesReads": "yes",
         "reportsDamagedLog": "yes",
         "vary.logBytes": "4096,16777216",  # The tests try each of these values.
     }
 
     def __init__(self, options):
+        self.lock = threading.Lock()  # An engine that is thread-safe needs no lock here: it would hide its races.
         self.keys = []
         self.values = {}
         self.log = Log(options.directory, int(options.settings.get("logBytes", 16 << 20)))
@@ -36,28 +38,32 @@ class Engine:
         self.log.replace(self.values)
 
     def get(self, family, key):
-        return self.values.get(protocol.prefixed(family, key))
+        with self.lock:
+            return self.values.get(protocol.prefixed(family, key))
 
     def scan(self, keys):
         start, end = protocol.prefixed_range(keys.family, keys.start, keys.end)
-        places = range(bisect.bisect_left(self.keys, start), bisect.bisect_left(self.keys, end))
-        for at in reversed(places) if keys.reverse else places:
-            yield protocol.unprefixed(self.keys[at]), self.values[self.keys[at]]
+        with self.lock:
+            places = range(bisect.bisect_left(self.keys, start), bisect.bisect_left(self.keys, end))
+            for at in reversed(places) if keys.reverse else places:
+                yield protocol.unprefixed(self.keys[at]), self.values[self.keys[at]]
 
     def write(self, operations, sync):
         changes = {
             protocol.prefixed(each.family, each.key): each.value if each.kind == protocol.PUT else None
             for each in operations
         }
-        try:
-            self.log.append(marshal.dumps(changes))
-            self.apply(changes)
-            if self.log.size > self.log.longest:
-                self.log.replace(self.values)
-            elif sync:
-                self.log.sync()
-        except OSError as error:
-            sys.exit(error)  # After a failed write, only the next start knows what the log contains.
+        with self.lock:
+            try:
+                self.log.append(marshal.dumps(changes))
+                self.apply(changes)
+                if self.log.size > self.log.longest:
+                    self.log.replace(self.values)
+                elif sync:
+                    self.log.sync()
+            except OSError as error:
+                print(error, flush=True)
+                os._exit(1)  # After a failed write, only the next start knows what the log contains.
 
     def flush(self):
         self.write([], sync=True)

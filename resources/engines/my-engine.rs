@@ -7,21 +7,23 @@
 //! To test another engine, make the five functions call it, delete the rest, and declare only what that engine promises.
 mod protocol;
 
-use protocol::{damaged, prefixed, unprefixed, Capabilities, Engine, Operation, Options, Range, Reader, Result, Visit};
+use protocol::{damaged, prefixed, unprefixed, Capabilities, Operation, Options, ParallelEngine, Range, Result, Visit};
 use std::collections::BTreeMap;
 use std::fs::{self, File};
 use std::io::{self, Write};
 use std::path::{Path, PathBuf};
+use std::sync::{Mutex, RwLock};
 
 fn main() {
-    protocol::serve(open)
+    protocol::serve_parallel(open)
 }
 
 type Pairs = BTreeMap<Vec<u8>, Vec<u8>>;
 
 struct MyEngine {
-    pairs: Pairs,
-    log: Log,
+    // An engine that is thread-safe needs no locks here: they would hide its races.
+    pairs: RwLock<Pairs>,
+    log: Mutex<Log>,
     directory: PathBuf,
     spare_bytes: usize,
     _lock: File,
@@ -45,16 +47,17 @@ fn open(options: Options) -> Result<(MyEngine, Capabilities)> {
         ("reportsDamagedLog", "yes"),
         ("vary.logBytes", "4096,16777216"), // The tests try each of these values.
     ];
-    Ok((MyEngine { pairs, log, directory, spare_bytes, _lock: lock }, capabilities))
+    Ok((MyEngine { pairs: pairs.into(), log: log.into(), directory, spare_bytes, _lock: lock }, capabilities))
 }
 
-impl Reader for MyEngine {
-    fn get(&mut self, family: &str, key: &[u8]) -> Result<Option<Vec<u8>>> {
-        Ok(self.pairs.get(&prefixed(family, key)).cloned())
+impl ParallelEngine for MyEngine {
+    fn get(&self, family: &str, key: &[u8]) -> Result<Option<Vec<u8>>> {
+        Ok(self.pairs.read().unwrap().get(&prefixed(family, key)).cloned())
     }
 
-    fn scan(&mut self, range: &Range, visit: Visit) -> Result<()> {
-        let mut pairs = self.pairs.range(range.prefixed());
+    fn scan(&self, range: &Range, visit: Visit) -> Result<()> {
+        let all = self.pairs.read().unwrap();
+        let mut pairs = all.range(range.prefixed());
         while let Some((key, value)) = if range.reverse { pairs.next_back() } else { pairs.next() } {
             if !visit(unprefixed(key), value) {
                 break;
@@ -62,11 +65,9 @@ impl Reader for MyEngine {
         }
         Ok(())
     }
-}
 
-// A failed write ends the process, because only the next start knows what the log contains.
-impl Engine for MyEngine {
-    fn write(&mut self, operations: Vec<Operation>, sync: bool) -> Result<()> {
+    // A failed write ends the process, because only the next start knows what the log contains.
+    fn write(&self, operations: Vec<Operation>, sync: bool) -> Result<()> {
         let mut batch = Vec::new();
         for operation in operations {
             match operation {
@@ -75,23 +76,23 @@ impl Engine for MyEngine {
                 Operation::DeleteRange(_) => unreachable!("nativeDeleteRange is not declared"),
             }
         }
+        let mut log = self.log.lock().unwrap();
         if !batch.is_empty() {
-            self.log.append(&batch).expect("cannot write the log");
-            apply(&mut self.pairs, &batch);
+            log.append(&batch).expect("cannot write the log");
+            apply(&mut self.pairs.write().unwrap(), &batch);
         }
-        if self.log.size > self.spare_bytes + 2 * self.log.first_size {
+        if log.size > self.spare_bytes + 2 * log.first_size {
             // This closes the old log, which Windows may otherwise refuse to replace.
-            self.log = Log::create(&self.directory, &self.pairs).expect("cannot create the log");
+            *log = Log::create(&self.directory, &self.pairs.read().unwrap()).expect("cannot create the log");
             Log::replace_old(&self.directory).expect("cannot replace the log");
         } else if sync {
-            self.flush()?;
+            log.sync().expect("cannot sync the log");
         }
         Ok(())
     }
 
-    fn flush(&mut self) -> Result<()> {
-        self.log.sync().expect("cannot sync the log");
-        Ok(())
+    fn flush(&self) -> Result<()> {
+        self.write(Vec::new(), true)
     }
 }
 

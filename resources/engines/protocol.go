@@ -13,6 +13,8 @@ import (
 	"io"
 	"os"
 	"strconv"
+	"sync"
+	"sync/atomic"
 )
 
 // Reader reads the current state or a snapshot.
@@ -23,7 +25,9 @@ type Reader interface {
 	Scan(keys Range, visit func(key, value []byte) bool) error
 }
 
-// Engine gets one call at a time. It may keep the slices that it gets.
+// Engine is a raw engine. It may keep the slices that it gets.
+//
+// If it declares "parallelCalls": "yes", several goroutines call it at once. Each snapshot still gets one call at a time.
 //
 // These methods are optional:
 //
@@ -120,17 +124,28 @@ func Damaged(err error) error {
 
 // Serve answers requests until standard input ends.
 func Serve(open func(Options) (Engine, Capabilities, error)) {
-	server := protocolServer{open: open, snapshots: map[int]Snapshot{}}
-	requests := bufio.NewReaderSize(os.Stdin, 1<<16)
+	server := protocolServer{open: open, requests: bufio.NewReaderSize(os.Stdin, 1<<16)}
+	server.work()
+}
+
+func (server *protocolServer) readFrame() []byte {
+	server.reading.Lock()
+	defer server.reading.Unlock()
+	var length uint32
+	if binary.Read(server.requests, binary.LittleEndian, &length) != nil {
+		os.Exit(0)
+	}
+	frame := make([]byte, length)
+	if _, err := io.ReadFull(server.requests, frame); err != nil {
+		os.Exit(0)
+	}
+	return frame
+}
+
+// work answers one request after another. For parallel calls, several goroutines run it.
+func (server *protocolServer) work() {
 	for {
-		var length uint32
-		if binary.Read(requests, binary.LittleEndian, &length) != nil {
-			os.Exit(0)
-		}
-		frame := make([]byte, length)
-		if _, err := io.ReadFull(requests, frame); err != nil {
-			os.Exit(0)
-		}
+		frame := server.readFrame()
 		status := byte(0)
 		fields, err := server.answer(frame[4], &requestFields{frame[5:]})
 		if err != nil {
@@ -140,9 +155,11 @@ func Serve(open func(Options) (Engine, Capabilities, error)) {
 			}
 		}
 		answer := append(appendNumber(nil, 5+len(fields)), frame[:4]...)
+		server.answering.Lock()
 		if _, err := protocolOutput.Write(append(append(answer, status), fields...)); err != nil {
 			os.Exit(0) // The program has ended.
 		}
+		server.answering.Unlock()
 	}
 }
 
@@ -152,13 +169,20 @@ var protocolOutput = takeStandardOutput()
 type protocolServer struct {
 	open         func(Options) (Engine, Capabilities, error)
 	engine       Engine
-	snapshots    map[int]Snapshot
-	lastSnapshot int
+	snapshots    sync.Map // From int to Snapshot.
+	lastSnapshot atomic.Uint32
+
+	requests           *bufio.Reader
+	reading, answering sync.Mutex
+	writes, overlaps   atomic.Int32 // The running writes, and the calls that began during one.
 }
 
 func (server *protocolServer) answer(method byte, request *requestFields) ([]byte, error) {
 	if method != 1 && server.engine == nil {
 		return nil, errors.New("the engine is not open")
+	}
+	if server.writes.Load() > 0 {
+		server.overlaps.Add(1)
 	}
 	switch method {
 	case 1:
@@ -167,7 +191,10 @@ func (server *protocolServer) answer(method byte, request *requestFields) ([]byt
 		return answerGet(server.reader(request.number()), request)
 	case 3:
 		sync := request.flag()
-		return nil, server.engine.Write(request.operations(), sync)
+		operations := request.operations()
+		server.writes.Add(1)
+		defer server.writes.Add(-1)
+		return nil, server.engine.Write(operations, sync)
 	case 4:
 		return answerScan(server.reader(request.number()), request)
 	case 5:
@@ -188,6 +215,13 @@ func (server *protocolServer) answer(method byte, request *requestFields) ([]byt
 			return nil, engine.Compact()
 		}
 		return nil, errors.New(`the engine declares "compact", but has no method Compact() error`)
+	case 11:
+		for threads := request.number(); threads > 1; threads-- {
+			go server.work()
+		}
+		return nil, nil
+	case 12:
+		return appendNumber(nil, int(server.overlaps.Load())), nil
 	}
 	return nil, fmt.Errorf("protocol.go does not know method %d", method)
 }
@@ -212,11 +246,13 @@ func (server *protocolServer) openEngine(request *requestFields) ([]byte, error)
 	return encodeTexts(capabilities), nil
 }
 
-func (server *protocolServer) closeEngine() error {
-	for number := range server.snapshots {
-		if err := server.release(number); err != nil {
-			return err
-		}
+func (server *protocolServer) closeEngine() (err error) {
+	server.snapshots.Range(func(number, _ any) bool {
+		err = server.release(number.(int))
+		return err == nil
+	})
+	if err != nil {
+		return err
 	}
 	engine := server.engine
 	server.engine = nil
@@ -227,7 +263,8 @@ func (server *protocolServer) reader(snapshot int) Reader {
 	if snapshot == 0 {
 		return server.engine
 	}
-	return server.snapshots[snapshot]
+	taken, _ := server.snapshots.Load(snapshot)
+	return taken.(Snapshot)
 }
 
 func (server *protocolServer) takeSnapshot() ([]byte, error) {
@@ -239,18 +276,17 @@ func (server *protocolServer) takeSnapshot() ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	server.lastSnapshot++
-	server.snapshots[server.lastSnapshot] = snapshot
-	return appendNumber(nil, server.lastSnapshot), nil
+	number := int(server.lastSnapshot.Add(1))
+	server.snapshots.Store(number, snapshot)
+	return appendNumber(nil, number), nil
 }
 
 func (server *protocolServer) release(number int) error {
-	snapshot, exists := server.snapshots[number]
+	snapshot, exists := server.snapshots.LoadAndDelete(number)
 	if !exists {
 		return nil
 	}
-	delete(server.snapshots, number)
-	return snapshot.Release()
+	return snapshot.(Snapshot).Release()
 }
 
 func answerGet(reader Reader, request *requestFields) (answer []byte, err error) {

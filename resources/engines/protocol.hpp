@@ -3,16 +3,20 @@
 // You can print as usual: standard output is redirected to standard error.
 #pragma once
 
+#include <atomic>
+#include <cerrno>
 #include <cstdint>
 #include <cstdio>
 #include <cstdlib>
 #include <functional>
 #include <map>
 #include <memory>
+#include <mutex>
 #include <optional>
 #include <stdexcept>
 #include <string>
 #include <string_view>
+#include <thread>
 #include <utility>
 #include <vector>
 
@@ -71,7 +75,8 @@ struct Reader {
   virtual void Scan(const Range& range, const Visit& visit) = 0;
 };
 
-// An engine gets one call at a time. Its constructor takes Options, and opens it.
+// The constructor of an engine takes Options, and opens it.
+// With the capability "parallelCalls", several threads call it at once. Each snapshot still gets one call at a time.
 struct Engine : Reader {
   // Applies all operations in their order, or none. With sync, this and all earlier writes survive a power loss.
   virtual void Write(const std::vector<Operation>& operations, bool sync) = 0;
@@ -130,8 +135,13 @@ inline Bytes List(const Texts& texts) {
 
 inline Bytes Read(size_t length) {
   Bytes bytes(length, '\0');
-  // Without close, the program has crashed. Running destructors would be a clean shutdown.
-  if (std::fread(bytes.data(), 1, length, stdin) != length) std::_Exit(0);
+  // A thread that waits in fread holds a lock, for which exit can wait.
+  for (size_t done = 0; done < length;) {
+    auto more = ::read(0, bytes.data() + done, unsigned(length - done));
+    if (more > 0) done += more;
+    // Without close, the program has crashed. Running destructors would be a clean shutdown.
+    else if (more == 0 || errno != EINTR) std::_Exit(0);
+  }
   return bytes;
 }
 
@@ -201,31 +211,82 @@ inline Bytes AnswerScan(Reader& reader, Fields& request) {
   return Number(count) + entries;
 }
 
+struct Running {
+  std::atomic<uint32_t>& count;
+  explicit Running(std::atomic<uint32_t>& counter) : count(counter) { count++; }
+  ~Running() { count--; }
+};
+
 struct Server {
+  std::function<std::unique_ptr<Engine>(const Options&)> open_engine;
+  Texts capabilities;
   std::unique_ptr<Engine> engine;
   std::map<uint32_t, std::unique_ptr<Reader>> snapshots;
   uint32_t last_snapshot = 0;
+  std::mutex reading, answering, snapshots_mutex;
+  std::atomic<uint32_t> writes{0}, overlaps{0};  // The running writes, and the calls that began during one.
 
-  Reader& ReaderOf(uint32_t snapshot) { return snapshot == 0 ? *engine : *snapshots.at(snapshot); }
+  // Answers one request after another. For parallel calls, several threads run it.
+  [[noreturn]] void Work() {
+    for (;;) {
+      Fields request = ReadRequest();
+      Bytes answer = Number(request.Number());
+      uint8_t method = request.Byte();
+      try {
+        answer += '\0' + Answer(method, request);
+      } catch (const Damaged& error) {
+        answer += '\2' + Field(error.what());
+      } catch (const std::exception& error) {
+        answer += '\1' + Field(error.what());
+      }
+      Bytes frame = Field(answer);
+      std::lock_guard lock(answering);
+      std::fwrite(frame.data(), 1, frame.size(), answers);
+      if (std::fflush(answers) != 0) std::_Exit(0);  // The program has ended.
+    }
+  }
+
+  Fields ReadRequest() {
+    std::lock_guard lock(reading);
+    return {Read(Fields{Read(4)}.Number())};
+  }
+
+  Reader& ReaderOf(uint32_t snapshot) {
+    std::lock_guard lock(snapshots_mutex);
+    return snapshot == 0 ? *engine : *snapshots.at(snapshot);
+  }
 
   Bytes Answer(uint8_t method, Fields& request) {
+    if (method == 1) {
+      engine = open_engine(ReadOptions(request));
+      return List(capabilities);
+    }
     if (!engine) throw std::logic_error("the engine is not open");
+    if (writes > 0) overlaps++;
     switch (method) {
       case 2:
         return AnswerGet(ReaderOf(request.Number()), request);
       case 3: {
         bool sync = request.Byte() == 1;
-        engine->Write(ReadOperations(request), sync);
+        std::vector<Operation> operations = ReadOperations(request);
+        Running running(writes);
+        engine->Write(operations, sync);
         return {};
       }
       case 4:
         return AnswerScan(ReaderOf(request.Number()), request);
-      case 5:
-        snapshots[++last_snapshot] = engine->Snapshot();
+      case 5: {
+        std::unique_ptr<Reader> snapshot = engine->Snapshot();
+        std::lock_guard lock(snapshots_mutex);
+        snapshots[++last_snapshot] = std::move(snapshot);
         return Number(last_snapshot);
-      case 6:
-        snapshots.erase(request.Number());
+      }
+      case 6: {
+        std::unique_lock lock(snapshots_mutex);
+        auto released = snapshots.extract(request.Number());
+        lock.unlock();  // Other calls continue during its destructor.
         return {};
+      }
       case 7:
         engine->Flush();
         return {};
@@ -239,6 +300,11 @@ struct Server {
       case 10:
         engine->Compact();
         return {};
+      case 11:
+        for (uint32_t threads = request.Number(); threads > 1; threads--) std::thread(&Server::Work, this).detach();
+        return {};
+      case 12:
+        return Number(overlaps);
     }
     throw std::runtime_error("protocol.hpp does not know method " + std::to_string(method));
   }
@@ -251,22 +317,9 @@ struct Server {
 template <class YourEngine>
 [[noreturn]] void Serve(const Texts& capabilities) {
   detail::Server server;
-  for (;;) {
-    detail::Fields request{detail::Read(detail::Fields{detail::Read(4)}.Number())};
-    Bytes answer = detail::Number(request.Number());
-    uint8_t method = request.Byte();
-    try {
-      if (method == 1) server.engine = std::make_unique<YourEngine>(detail::ReadOptions(request));
-      answer += '\0' + (method == 1 ? detail::List(capabilities) : server.Answer(method, request));
-    } catch (const Damaged& error) {
-      answer += '\2' + detail::Field(error.what());
-    } catch (const std::exception& error) {
-      answer += '\1' + detail::Field(error.what());
-    }
-    Bytes frame = detail::Field(answer);
-    std::fwrite(frame.data(), 1, frame.size(), detail::answers);
-    if (std::fflush(detail::answers) != 0) std::_Exit(0);  // The program has ended.
-  }
+  server.open_engine = [](Options options) { return std::make_unique<YourEngine>(std::move(options)); };
+  server.capabilities = capabilities;
+  server.Work();
 }
 
 }  // namespace protocol

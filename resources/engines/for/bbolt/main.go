@@ -16,6 +16,7 @@ var capabilities = Capabilities{
 	"survivesProcessDeath": "yes",
 	"syncWrites":           "yes",
 	"locksDirectory":       "yes",
+	"parallelCalls":        "yes",
 	"snapshots":            "yes",
 	"maxKeyBytes":          "32768",
 	"vary.pageBytes":       "1024,4096",

@@ -3,12 +3,12 @@ mod protocol;
 
 use fjall::config::BlockSizePolicy;
 use fjall::{Database, Keyspace, KeyspaceCreateOptions, KvSeparationOptions, PersistMode, Readable};
-use protocol::{Capabilities, Engine, Operation, Options, Range, Reader, Result, Visit};
+use protocol::{Capabilities, Operation, Options, ParallelEngine, Range, Reader, Result, Visit};
 use std::collections::BTreeMap;
-use std::rc::Rc;
+use std::sync::Arc;
 
 fn main() {
-    protocol::serve(open)
+    protocol::serve_parallel(open)
 }
 
 fn open(options: Options) -> Result<(Fjall, Capabilities)> {
@@ -36,11 +36,11 @@ fn open(options: Options) -> Result<(Fjall, Capabilities)> {
         ("vary.blockBytes", "1024,4096"),
         ("vary.separateValues", "false,true"),
     ];
-    Ok((Fjall { keyspaces: Rc::new(keyspaces), db }, capabilities))
+    Ok((Fjall { keyspaces: Arc::new(keyspaces), db }, capabilities))
 }
 
 struct Snapshot {
-    keyspaces: Rc<BTreeMap<String, Keyspace>>,
+    keyspaces: Arc<BTreeMap<String, Keyspace>>,
     state: fjall::Snapshot,
 }
 
@@ -62,22 +62,20 @@ impl Reader for Snapshot {
 }
 
 struct Fjall {
-    keyspaces: Rc<BTreeMap<String, Keyspace>>,
+    keyspaces: Arc<BTreeMap<String, Keyspace>>,
     db: Database,
 }
 
-impl Reader for Fjall {
-    fn get(&mut self, family: &str, key: &[u8]) -> Result<Option<Vec<u8>>> {
+impl ParallelEngine for Fjall {
+    fn get(&self, family: &str, key: &[u8]) -> Result<Option<Vec<u8>>> {
         Ok(self.keyspaces[family].get(key)?.map(|value| value.to_vec()))
     }
 
-    fn scan(&mut self, range: &Range, visit: Visit) -> Result<()> {
+    fn scan(&self, range: &Range, visit: Visit) -> Result<()> {
         self.snapshot()?.scan(range, visit)
     }
-}
 
-impl Engine for Fjall {
-    fn write(&mut self, operations: Vec<Operation>, sync: bool) -> Result<()> {
+    fn write(&self, operations: Vec<Operation>, sync: bool) -> Result<()> {
         let mut batch = self.db.batch();
         for operation in operations {
             match operation {
@@ -90,16 +88,16 @@ impl Engine for Fjall {
         if sync { self.flush() } else { Ok(()) }
     }
 
-    fn flush(&mut self) -> Result<()> {
+    fn flush(&self) -> Result<()> {
         Ok(self.db.persist(PersistMode::SyncAll)?)
     }
 
-    fn snapshot(&mut self) -> Result<Box<dyn Reader>> {
+    fn snapshot(&self) -> Result<Box<dyn Reader + Send>> {
         Ok(Box::new(Snapshot { keyspaces: self.keyspaces.clone(), state: self.db.snapshot() }))
     }
 
     // Both methods are public, but hidden in fjall's documentation.
-    fn compact(&mut self) -> Result<()> {
+    fn compact(&self) -> Result<()> {
         for keyspace in self.keyspaces.values() {
             keyspace.rotate_memtable_and_wait()?;
             keyspace.major_compact()?;

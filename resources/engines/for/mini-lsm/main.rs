@@ -9,7 +9,7 @@ use mini_lsm_starter::compact::{
 };
 use mini_lsm_starter::iterators::StorageIterator;
 use mini_lsm_starter::lsm_storage::{LsmStorageOptions, MiniLsm, WriteBatchRecord};
-use protocol::{Capabilities, Engine, Operation, Options, Range, Reader, Result, Visit, prefixed, unprefixed};
+use protocol::{Capabilities, Operation, Options, ParallelEngine, Range, Result, Visit, prefixed, unprefixed};
 use std::ops::Bound;
 use std::sync::Arc;
 
@@ -17,7 +17,7 @@ use std::sync::Arc;
 const PRESENT: u8 = 1;
 
 fn main() {
-    protocol::serve(open)
+    protocol::serve_parallel(open)
 }
 
 fn open(options: Options) -> Result<(Lsm, Capabilities)> {
@@ -71,12 +71,12 @@ fn compaction(name: &str) -> Result<CompactionOptions> {
 
 struct Lsm(Arc<MiniLsm>);
 
-impl Reader for Lsm {
-    fn get(&mut self, family: &str, key: &[u8]) -> Result<Option<Vec<u8>>> {
+impl ParallelEngine for Lsm {
+    fn get(&self, family: &str, key: &[u8]) -> Result<Option<Vec<u8>>> {
         Ok(self.0.get(&prefixed(family, key))?.map(|value| value[1..].to_vec()))
     }
 
-    fn scan(&mut self, range: &Range, visit: Visit) -> Result<()> {
+    fn scan(&self, range: &Range, visit: Visit) -> Result<()> {
         let keys = range.prefixed();
         let mut iterator = self.0.scan(Bound::Included(&keys.start), Bound::Excluded(&keys.end))?;
         // The course's iterators only move forward.
@@ -98,10 +98,8 @@ impl Reader for Lsm {
         }
         Ok(())
     }
-}
 
-impl Engine for Lsm {
-    fn write(&mut self, operations: Vec<Operation>, sync: bool) -> Result<()> {
+    fn write(&self, operations: Vec<Operation>, sync: bool) -> Result<()> {
         let records = operations.into_iter().map(|operation| match operation {
             Operation::Put { family, key, value } => {
                 WriteBatchRecord::Put(prefixed(&family, &key), [&[PRESENT], &value[..]].concat())
@@ -113,7 +111,7 @@ impl Engine for Lsm {
         if sync { self.flush() } else { Ok(()) }
     }
 
-    fn flush(&mut self) -> Result<()> {
+    fn flush(&self) -> Result<()> {
         Ok(self.0.sync()?)
     }
 

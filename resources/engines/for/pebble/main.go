@@ -16,6 +16,7 @@ var capabilities = Capabilities{
 	"syncWrites":           "yes",
 	"locksDirectory":       "yes",
 	"nativeDeleteRange":    "yes",
+	"parallelCalls":        "yes",
 	"snapshots":            "yes",
 	"compact":              "yes",
 	"verifiesReads":        "yes",

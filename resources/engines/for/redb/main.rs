@@ -1,12 +1,13 @@
 //! redb behind the engine protocol. Each column family is a table.
 mod protocol;
 
-use protocol::{Capabilities, Engine, Operation, Options, Range, Reader, Result, Visit};
+use protocol::{Capabilities, Operation, Options, ParallelEngine, Range, Reader, Result, Visit};
 use redb::{CompactionError, CompactionMode, Database, Durability, ReadTransaction};
 use redb::{ReadableDatabase, ReadableTable, TableDefinition};
+use std::sync::RwLock;
 
 fn main() {
-    protocol::serve(open)
+    protocol::serve_parallel(open)
 }
 
 fn open(options: Options) -> Result<(Redb, Capabilities)> {
@@ -30,7 +31,7 @@ fn open(options: Options) -> Result<(Redb, Capabilities)> {
         ("vary.cacheBytes", "16384,16777216"),
         ("vary.quickRepair", "false,true"),
     ];
-    Ok((Redb { db, quick_repair: options.setting("quickRepair", false)? }, capabilities))
+    Ok((Redb { db: db.into(), quick_repair: options.setting("quickRepair", false)? }, capabilities))
 }
 
 fn table(family: &str) -> TableDefinition<'_, &'static [u8], &'static [u8]> {
@@ -56,23 +57,23 @@ impl Reader for ReadTransaction {
 }
 
 struct Redb {
-    db: Database,
+    /// Only a compaction needs the database for itself.
+    db: RwLock<Database>,
     quick_repair: bool,
 }
 
-impl Reader for Redb {
-    fn get(&mut self, family: &str, key: &[u8]) -> Result<Option<Vec<u8>>> {
-        self.db.begin_read()?.get(family, key)
+impl ParallelEngine for Redb {
+    fn get(&self, family: &str, key: &[u8]) -> Result<Option<Vec<u8>>> {
+        self.db.read().unwrap().begin_read()?.get(family, key)
     }
 
-    fn scan(&mut self, range: &Range, visit: Visit) -> Result<()> {
-        self.db.begin_read()?.scan(range, visit)
+    fn scan(&self, range: &Range, visit: Visit) -> Result<()> {
+        self.db.read().unwrap().begin_read()?.scan(range, visit)
     }
-}
 
-impl Engine for Redb {
-    fn write(&mut self, operations: Vec<Operation>, sync: bool) -> Result<()> {
-        let mut transaction = self.db.begin_write()?;
+    fn write(&self, operations: Vec<Operation>, sync: bool) -> Result<()> {
+        let db = self.db.read().unwrap();
+        let mut transaction = db.begin_write()?;
         transaction.set_durability(if sync { Durability::Immediate } else { Durability::None })?;
         transaction.set_quick_repair(self.quick_repair);
         for operation in operations {
@@ -91,20 +92,20 @@ impl Engine for Redb {
         Ok(transaction.commit()?)
     }
 
-    fn flush(&mut self) -> Result<()> {
+    fn flush(&self) -> Result<()> {
         self.write(Vec::new(), true)
     }
 
     fn close(self) -> Result<()> {
-        Ok(self.db.close()?)
+        Ok(self.db.into_inner().unwrap().close()?)
     }
 
-    fn snapshot(&mut self) -> Result<Box<dyn Reader>> {
-        Ok(Box::new(self.db.begin_read()?))
+    fn snapshot(&self) -> Result<Box<dyn Reader + Send>> {
+        Ok(Box::new(self.db.read().unwrap().begin_read()?))
     }
 
-    fn compact(&mut self) -> Result<()> {
-        match self.db.compact(CompactionMode::Maximum) {
+    fn compact(&self) -> Result<()> {
+        match self.db.write().unwrap().compact(CompactionMode::Maximum) {
             // redb does not move pages while a snapshot is open.
             Ok(_) | Err(CompactionError::TransactionInProgress) => Ok(()),
             Err(error) => Err(error.into()),

@@ -20,6 +20,7 @@ class Engine:
         "syncWrites": "yes",
         "locksDirectory": "yes",
         "nativeDeleteRange": "yes",
+        "parallelCalls": "no",  # One connection has one transaction at a time.
         "compact": "yes",
         "vary.pageBytes": "512,4096",
         "vary.cachePages": "10,2000",

@@ -32,6 +32,7 @@ export function capabilitiesText(engine: TestedEngineView): string {
       flag('deletes ranges', 'nativeDeleteRange'),
       flag('verifies each read', 'verifiesReads'),
       flag('reports a damaged log', 'reportsDamagedLog'),
+      flag('takes parallel calls', 'parallelCalls'),
       row('bytes of a key', ({ limits }) => limits?.maxKeyBytes?.toLocaleString('en')),
       row('bytes of a value', ({ limits }) => limits?.maxValueBytes?.toLocaleString('en')),
       row('bytes of a batch', ({ limits }) => limits?.maxBatchBytes?.toLocaleString('en')),

@@ -42,7 +42,7 @@ const languages: Readonly<Record<string, { readonly protocol: string; commands(p
   '.cpp': {
     protocol: 'protocol.hpp',
     commands: ({ file, program }) => ({
-      build: [['c++', '-std=c++17', '-g', '-O1', file, '-o', program]],
+      build: [['c++', '-std=c++17', '-g', '-O1', '-pthread', file, '-o', program]],
       start: [program],
     }),
   },

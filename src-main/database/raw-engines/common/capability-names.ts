@@ -7,6 +7,7 @@ export const capabilityFlags = [
   'nativeDeleteRange',
   'verifiesReads',
   'reportsDamagedLog',
+  'parallelCalls',
 ] as const
 
 /** The capabilities that are numbers. A module declares them in `limits`. */

@@ -19,8 +19,9 @@ const shown = (key: Uint8Array): string => bytesLiteral(key.subarray(0, SHOWN_KE
  *
  * @param name of the engine
  * @param maxKeyBytes the longest bound that the engine gets, although the bound after its longest key needs one more byte
+ * @param onCall is called before each call of the reader
  */
-export function checkedReads(name: string, reader: EngineReads, maxKeyBytes: number): EngineReads {
+export function checkedReads(name: string, reader: EngineReads, maxKeyBytes: number, onCall: () => void): EngineReads {
   const wrongAnswer = (method: string, expected: Text, answer: unknown): SandboxError => {
     const isArray = Array.isArray(answer)
     const given = isArray
@@ -60,9 +61,13 @@ export function checkedReads(name: string, reader: EngineReads, maxKeyBytes: num
   const shortened = (bound: Uint8Array | undefined): Uint8Array | undefined =>
     bound === undefined || bound.length <= maxKeyBytes ? bound : endOfPrefix(bound.subarray(0, maxKeyBytes))
   return {
-    get: async (columnFamily, key) => valueFrom('get', await reader.get(columnFamily, key)),
+    async get(columnFamily, key) {
+      onCall()
+      return valueFrom('get', await reader.get(columnFamily, key))
+    },
     ...(reader.getMany !== undefined && {
       async getMany(columnFamily, keys) {
+        onCall()
         const values: unknown = await reader.getMany?.(columnFamily, keys)
         if (!Array.isArray(values) || values.length !== keys.length) {
           throw wrongAnswer('getMany', text('engineErrors.arrayOfValues', { count: keys.length }), values)
@@ -73,6 +78,7 @@ export function checkedReads(name: string, reader: EngineReads, maxKeyBytes: num
     async scan(asked) {
       const request = { ...asked, start: shortened(asked.start), end: shortened(asked.end) }
       if (asked.start !== undefined && request.start === undefined) return []
+      onCall()
       return pageFrom(request, await reader.scan(request))
     },
   }

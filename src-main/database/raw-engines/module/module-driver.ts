@@ -42,6 +42,12 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
   /** Keeps other calls from seeing a part of a batch. Only an engine that limits its batches has it. */
   readonly #parts: SharedExclusiveLock | undefined
   readonly #onBatchSplit: (() => void) | undefined
+  #runningWrites = 0
+  /** How many reads and writes the engine has received during one of its writes. */
+  overlaps = 0
+  readonly #noteCall = (): void => {
+    if (this.#runningWrites > 0) this.overlaps += 1
+  }
 
   constructor(
     name: string,
@@ -62,7 +68,7 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
     this.#stops = stops
     this.#onBatchSplit = onBatchSplit
     this.#parts = hasBatchLimit(supports.limits) ? new SharedExclusiveLock() : undefined
-    this.#reads = checkedReads(name, engine, supports.limits.maxKeyBytes)
+    this.#reads = checkedReads(name, engine, supports.limits.maxKeyBytes, this.#noteCall)
     this.#pastStates = new PastStates(this.#reads)
     this.columnFamilies = place.columnFamilies
     this.directory = place.directory
@@ -104,7 +110,10 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
       this.#writes.exclusive(async () => {
         if (this.#engine.snapshot === undefined) return this.#pastStates.create()
         const taken = await this.#engine.snapshot()
-        return { ...checkedReads(this.name, taken, this.#supports.limits.maxKeyBytes), close: () => taken.close() }
+        return {
+          ...checkedReads(this.name, taken, this.#supports.limits.maxKeyBytes, this.#noteCall),
+          close: () => taken.close(),
+        }
       }),
     )
     // Its reader gets the error.
@@ -172,7 +181,7 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
   async #apply(operations: readonly RawWriteOperation[], sync: boolean): Promise<void> {
     if (this.#engine.snapshot === undefined) await this.#pastStates.save(operations)
     const parts = this.#parts === undefined ? [operations] : splitBatch(operations, this.#supports.limits)
-    if (parts.length === 1) return this.#betweenBatches(() => this.#engine.write(operations, { sync }))
+    if (parts.length === 1) return this.#betweenBatches(() => this.#writeWhole(operations, sync))
     this.#onBatchSplit?.()
     await this.#parts?.exclusive(async () => {
       for (const part of parts) await this.#engine.write(part, { sync: sync && part === parts.at(-1) })
@@ -181,6 +190,16 @@ export class ModuleDriver implements RawDriver<ModuleSnapshot> {
 
   #betweenBatches<T>(call: () => Promise<T>): Promise<T> {
     return this.#parts === undefined ? call() : this.#parts.shared(call)
+  }
+
+  async #writeWhole(operations: readonly RawWriteOperation[], sync: boolean): Promise<void> {
+    this.#noteCall()
+    this.#runningWrites += 1
+    try {
+      await this.#engine.write(operations, { sync })
+    } finally {
+      this.#runningWrites -= 1
+    }
   }
 
   async *#keysIn(columnFamily: string, range: KeyBounds): AsyncGenerator<readonly Uint8Array[], void> {

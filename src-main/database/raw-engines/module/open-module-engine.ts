@@ -36,6 +36,7 @@ export class ModuleRawEngine extends ManagedRawEngine<ModuleSnapshot> {
   /** The program does their work in another way. */
   readonly missingMethods: readonly OptionalMethod[]
   readonly #engine: StorageEngine
+  readonly #driver: ModuleDriver
 
   constructor(driver: ModuleDriver, supports: RawEngineSupport, engine: StorageEngine) {
     super(driver.name, supports, driver)
@@ -47,6 +48,14 @@ export class ModuleRawEngine extends ManagedRawEngine<ModuleSnapshot> {
     ]
     this.missingMethods = optionalMethods.filter((method) => engine[method] === undefined)
     this.#engine = engine
+    this.#driver = driver
+  }
+
+  /** Returns how many calls began inside the engine while it ran a write, since it was opened. */
+  async countOverlaps(): Promise<number> {
+    if (this.#engine.killProcess === undefined) return this.#driver.overlaps
+    // Calls can wait in the pipe of an executable, so only its process knows.
+    return (await this.#engine.countOverlaps?.()) ?? 0
   }
 
   /** Kills the engine's own process. An engine without one is closed without a flush. */

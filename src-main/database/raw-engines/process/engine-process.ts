@@ -25,6 +25,8 @@ const methods = {
   close: 8,
   properties: 9,
   compact: 10,
+  threads: 11,
+  overlaps: 12,
 } as const
 
 const OK = 0

@@ -8,9 +8,14 @@ import { EngineProcess } from './engine-process'
 import type { FrameReader } from './frames'
 import { FrameWriter } from './frames'
 import { writeOperation } from './operation-fields'
+import { withParallelCalls } from './parallel-calls'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/database/text'
 
 const PROTOCOL_VERSION = 1
 const NOW = 0
+/** An engine with `parallelCalls` runs at most this many calls at once. */
+const THREADS = 8
 /** The prefix of a capability that lists the choices of a setting. */
 const VARY = 'vary.'
 
@@ -19,6 +24,7 @@ export function processEngineModule(
   command: readonly string[],
   watcher?: EngineWatcher,
   start = (name: string) => new EngineProcess(name, command, watcher),
+  threads = THREADS,
 ): RenamedEngineModule {
   const name = nameOfCommand(command)
   return {
@@ -35,8 +41,17 @@ export function processEngineModule(
         fields.number(pairs.length)
         for (const [setting, value] of pairs) fields.text(setting).text(value)
         const declared = textPairs(await engine.call('open', fields))
+        if (declared.get('parallelCalls') === 'yes') {
+          await engine.call('threads', new FrameWriter().number(threads)).catch((cause: unknown) => {
+            if (SandboxError.is(cause)) throw cause
+            const reason = SandboxError.from(cause).message
+            throw new SandboxError('ENGINE_OPEN_FAILED', text('engineErrors.noThreads', { name, reason }), { cause })
+          })
+        }
         await watcher?.stops?.afterOpen()
-        return engineOn(engine, declared)
+        const opened = engineOn(engine, declared)
+        if (opened.capabilities?.parallelCalls !== true) return opened
+        return { ...withParallelCalls(opened), countOverlaps: async () => (await engine.call('overlaps')).number() }
       } catch (thrown) {
         engine.kill()
         throw thrown

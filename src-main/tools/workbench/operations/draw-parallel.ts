@@ -57,6 +57,17 @@ function changesOf(group: number, kind: RawWriteOperation['kind'], value: Uint8A
   )
 }
 
+/** Returns gets of the first and the last key that a write changes. Other operations have none. */
+export function probesOf(operation: EngineOperation): readonly EngineOperation[] {
+  const first = operation.kind === 'write' ? operation.changes[0] : undefined
+  if (first === undefined) return []
+  const group = groupOf((first.kind === 'delete-range' ? first.range.start : first.key) ?? noBytes)
+  return [
+    { kind: 'get', at: 'now', columnFamily: columnFamilies[0], keys: [keyOf(group, 0)] },
+    { kind: 'get', at: 'now', columnFamily: columnFamilies[1], keys: [keyOf(group, KEYS - 1)] },
+  ]
+}
+
 /** Whether a write changes a whole group to the same value. Others, such as one with simpler keys, cannot be judged. */
 export function isWholeGroup(operation: EngineOperation): boolean {
   if (operation.kind !== 'write') return true

@@ -28,12 +28,14 @@ export class TracedExecutable implements TracedEngine {
     options: readonly string[],
     watcher: EngineWatcher,
   ) {
-    const module = processEngineModule(command, watcher, (name) => {
+    const start = (name: string) => {
       // With -D, the child is the engine itself, not strace.
       const traced = [...withoutSizeSignal, 'strace', '-D', ...options, '--', ...command]
       this.#process = new EngineProcess(name, traced, watcher)
       return this.#process
-    })
+    }
+    // One thread, because strace counts the calls of each thread separately.
+    const module = processEngineModule(command, watcher, start, 1)
     this.#session = new TracedSession({ open: async () => (this.#engine = await openModuleEngine(module, opening)) })
   }
 

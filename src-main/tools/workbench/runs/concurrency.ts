@@ -4,7 +4,7 @@ import { SeededRandom } from '../../../base/env/seeded-random'
 import { SimulatedClock, SimulatedDisk } from '../../../base/env/simulated'
 import type { ActiveDiskFault, CrashOptions, DiskFault } from '../../../base/env/simulated'
 import { readContent } from '../operations/content'
-import { drawParallel, isWholeGroup } from '../operations/draw-parallel'
+import { drawParallel, isWholeGroup, probesOf } from '../operations/draw-parallel'
 import { reasonOf } from '../operations/engine-error'
 import { ANSWER_MS, NoAnswerError, placeOn, waitLimit } from '../operations/engine-place'
 import type { EnginePlace } from '../operations/engine-place'
@@ -19,6 +19,7 @@ import type { WorkbenchRun, RunContext } from './run'
 import { unlessEmpty } from './faults/power-loss-moment'
 import { search } from './search'
 import { text } from '../../../words/tools/text'
+import { ModuleRawEngine } from '../../../database/raw-engines/module/open-module-engine'
 
 const OPERATIONS = 50
 const MOST_AT_ONCE = 6
@@ -43,11 +44,21 @@ const stall: DiskFault = { kind: 'delay', delayMs: 1_000 }
 /** The kind of disk operation that stalls. Each attempt draws one. */
 const stalledKinds = [undefined, 'read', 'sync', 'read'] as const
 const SYNC_STALL_PROBABILITY = 0.15
+/** The limit for pairs of gets during one write. */
+const MAX_PROBES = 8
+/** With fewer calls during a write, a search has not tested parallel calls. */
+const MIN_OVERLAPS = 10
 
 /** Runs operations at the same time; if the engine uses `disk`, on one with random delays and power losses. */
 export const concurrency: WorkbenchRun = async (context) => {
+  const { parallelCalls } = context.engine.declared
+  const isSerial = context.isExecutable && parallelCalls !== true
+  const isSearch = context.operations === undefined
+  if (isSerial && isSearch && parallelCalls === false)
+    return { skipped: text('engines.serialCalls'), isInapplicable: true }
+  let overlaps = 0
   const inAll = OPERATIONS_IN_ALL * (context.operations === undefined ? 1 : PATIENCE)
-  return search(context, {
+  const outcome = await search(context, {
     name: 'concurrency',
     isChance: true,
     draw: (random) => drawParallel(random, OPERATIONS, context.engine.supports.limits),
@@ -56,7 +67,9 @@ export const concurrency: WorkbenchRun = async (context) => {
       const list = { ...given, operations: withoutFinalReads(given.operations) }
       let checks = 0
       while (checks < inAll) {
-        const failure = await new ParallelTest(context, list, `${String(seed)} ${String(checks)}`).run()
+        const test = new ParallelTest(context, list, `${String(seed)} ${String(checks)}`)
+        const failure = await test.run()
+        overlaps += test.overlaps
         checks += list.operations.length
         if (failure === undefined) continue
         const details = [...(failure.details ?? []), text('engines.atOnce', { count: MOST_AT_ONCE })]
@@ -65,6 +78,11 @@ export const concurrency: WorkbenchRun = async (context) => {
       return { checks, failure: undefined }
     },
   })
+  if ('skipped' in outcome || !isSearch) return outcome
+  const count = overlaps.toLocaleString('en')
+  if (overlaps >= MIN_OVERLAPS) return { ...outcome, notes: [text('engines.overlaps', { count })] }
+  context.reportGap(isSerial ? text('engines.parallelUndeclared') : text('engines.fewOverlaps', { count }))
+  return outcome
 }
 
 /** The test ends with them anyway. A saved defect lists the one that got a wrong answer. */
@@ -83,6 +101,10 @@ class ParallelTest {
   /** Delays the first disk read of a running call. */
   #slowRead: ActiveDiskFault | undefined
   #events = 0
+  /** Reads beside the list, each with the index of the write during which it began. */
+  readonly #probes: Array<Call & { readonly during: number }> = []
+  /** How many calls began inside the engine while it ran a write. */
+  overlaps = 0
 
   constructor(context: RunContext, list: OperationList, seed: string) {
     this.#context = context
@@ -119,12 +141,19 @@ class ParallelTest {
   }
 
   #findRace(): Failure | undefined {
-    const race = findRace(this.#calls)
-    return race && { ...race, wrong: this.#wrongOperation(race) }
+    const race = findRace([...this.#calls, ...this.#probes])
+    if (race === undefined) return undefined
+    const details = [...(race.details ?? []), ...(this.#probes.length === 0 ? [] : [text('engines.probed')])]
+    return { ...race, details, wrong: this.#wrongOperation(race) }
   }
 
   #wrongOperation({ wrongCall }: Race): Failure['wrong'] {
     const { operations, columnFamilies } = this.#list
+    const probe = this.#probes[wrongCall - this.#calls.length]
+    if (probe !== undefined) {
+      const at = probe.during + 1
+      return { operations: operations.toSpliced(at, 0, probe.operation), at }
+    }
     const call = this.#calls[wrongCall]
     if (call === undefined || wrongCall < operations.length) return { operations, at: wrongCall }
     const isReopened = wrongCall > operations.length + columnFamilies.length
@@ -135,6 +164,7 @@ class ParallelTest {
   async #runAll(place: EnginePlace, disk: SimulatedDisk | undefined): Promise<void> {
     const { doing } = this.#context
     const session = await EngineSession.start(place)
+    const isProbing = disk === undefined && this.#random.chance(0.5)
     const running = new Set<Promise<void>>()
     const lossAt = new Set(
       Array.from({ length: POWER_LOSSES }, () => this.#random.integer(0, this.#list.operations.length)),
@@ -150,7 +180,8 @@ class ParallelTest {
       while (running.size >= this.#random.integer(this.#slowRead?.hits === 1 ? 2 : 1, MOST_AT_ONCE))
         await Promise.race(running)
       doing(() => formatOperation(operation))
-      const call = this.#stalling(operation, disk, () => this.#call(session, operation))
+      const begin = () => (isProbing ? this.#callAndProbe(session, operation, index) : this.#call(session, operation))
+      const call = this.#stalling(operation, disk, begin)
         .then(() => {
           if (disk === undefined || !lossAfter.has(index) || disk.unsyncedFiles().length === 0) return
           this.#losePower(disk, { writes: 'none', names: this.#random.pick(['none', 'all'] as const) })
@@ -160,6 +191,8 @@ class ParallelTest {
       if (disk !== undefined && lossAt.has(index)) this.#losePower(disk, {})
     }
     await Promise.all(running)
+    const { engine } = session
+    this.overlaps = engine instanceof ModuleRawEngine ? await engine.countOverlaps() : overlapsIn(this.#calls)
     const readAll = async () => {
       for (const family of ['default', ...this.#list.columnFamilies]) await this.#call(session, scanOf(family))
     }
@@ -192,10 +225,25 @@ class ParallelTest {
     this.#powerLosses.push({ disk: disk.fork({ random: this.#random, silentAfterEnd: true }), at: this.#events, loss })
   }
 
-  async #call(session: EngineSession, operation: EngineOperation): Promise<void> {
+  /**
+   * On the machine's disk, nothing can hold a write in its middle. So the test reads its first and last key in turn while
+   * it runs: after one has changed, the other must not be old.
+   */
+  async #callAndProbe(session: EngineSession, operation: EngineOperation, index: number): Promise<void> {
+    const probe = async () => {
+      for (let round = 0; round < MAX_PROBES && this.#calls[index]?.returnedAt === Infinity; round += 1) {
+        for (const get of probesOf(operation)) await this.#call(session, get, index)
+      }
+    }
+    await Promise.all([this.#call(session, operation), probe()])
+  }
+
+  /** @param during for a probe, the index of its write */
+  async #call(session: EngineSession, operation: EngineOperation, during?: number): Promise<void> {
     this.#events += 1
     const call: Call = { operation, calledAt: this.#events, returnedAt: Infinity, answer: undefined }
-    this.#calls.push(call)
+    if (during === undefined) this.#calls.push(call)
+    else this.#probes.push(Object.assign(call, { during }))
     call.answer = await session.run(operation)
     this.#events += 1
     call.returnedAt = this.#events
@@ -222,6 +270,14 @@ class ParallelTest {
     }
     return undefined
   }
+}
+
+/** Counts the calls that began during a write. A built-in engine receives each call at once. */
+function overlapsIn(calls: readonly Call[]): number {
+  const writes = calls.filter(({ operation }) => operation.kind === 'write')
+  return calls.filter(({ calledAt }) =>
+    writes.some((write) => write.calledAt < calledAt && calledAt < write.returnedAt),
+  ).length
 }
 
 /** Whether a put was acknowledged as durable before this event. */

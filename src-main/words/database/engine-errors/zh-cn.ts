@@ -73,6 +73,7 @@ export const zhCN: Texts<typeof en> = {
   wrongRange: '范围的终点（{end}）在起点（{start}）之前：请交换两端。',
   wrongLimit: '数量上限 {limit} 无效：请使用不小于 0 的整数，或省略它。',
   notBytes: '{what} 必须是字节（Uint8Array），而不是 {given}。',
+  noThreads: '{name} 声明了 parallelCalls，但无法启动线程：{reason}。请使用当前“engine new”生成的协议文件。',
   noChoices: '引擎没有在 vary 中为“{name}”声明可选值。请给出一个列表，例如 [64, 4096]。',
   foreignData: '其中有其他程序的数据。请选择一个空目录。',
   close: '关闭',

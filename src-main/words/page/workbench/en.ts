@@ -190,6 +190,7 @@ export const en = {
     survivesProcessDeath: 'Keeps data when killed',
     syncWrites: 'Can sync each write',
     verifiesReads: 'Verifies each read',
+    parallelCalls: 'Takes parallel calls',
     reportsDamagedLog: 'Reports a damaged log',
     locksDirectory: 'Locks its folder',
     nativeDeleteRange: 'Deletes ranges',

@@ -182,6 +182,7 @@ export const zhCN: Texts<typeof en> = {
     survivesProcessDeath: '被终止后保留数据',
     syncWrites: '可同步每次写入',
     verifiesReads: '校验每次读取',
+    parallelCalls: '支持并行调用',
     reportsDamagedLog: '报告日志损坏',
     locksDirectory: '锁定文件夹',
     nativeDeleteRange: '删除范围',

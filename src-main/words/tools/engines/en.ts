@@ -240,6 +240,13 @@ export const en = {
   keptNothing:
     'the engine kept no data when it was closed. If that is intended, declare "persistent" as false ("no" in an executable).',
   noDamagePromise: 'the engine does not promise to notice damaged files ("verifiesReads", "reportsDamagedLog")',
+  probed:
+    'During each write, the test also read its first and last key in turn. Once a read has seen a batch, later reads must see all of it.',
+  overlaps: '{count} calls began while the engine ran a write.',
+  fewOverlaps: 'Too few calls began while the engine ran a write: {count}. Test for longer, or on more processors.',
+  serialCalls: 'the engine declares that it takes one call at a time',
+  parallelUndeclared:
+    'No overlapping calls were counted. Declare "parallelCalls" as "yes" if threads can share the engine (in Rust, use serve_parallel), and otherwise as "no".',
   notReopened: 'It cannot read its own files when it opens again, so it is unknown what they keep: {reason}',
   noDisk: 'the engine does not access its files through "disk"',
   onlyLinux: 'the engine does not access its files through "disk", and only Linux can record what it does',

@@ -227,6 +227,13 @@ export const zhCN: Texts<typeof en> = {
   notPersistent: '该引擎声明不保留数据。',
   keptNothing: '引擎关闭后没有保留任何数据。如果这是有意的，请将 persistent 声明为 false（可执行文件中为 no）。',
   noDamagePromise: '该引擎没有承诺能发现文件损坏（verifiesReads、reportsDamagedLog）。',
+  probed:
+    '每次写入期间，测试还会交替读取它的第一个和最后一个 key。一旦某次读取看到了这个批次，之后的读取就必须看到它的全部内容。',
+  overlaps: '有 {count} 次调用是在引擎执行写入期间开始的。',
+  fewOverlaps: '在引擎执行写入期间开始的调用太少：{count} 次。请延长测试时间，或使用更多处理器。',
+  serialCalls: '该引擎声明一次只接受一个调用。',
+  parallelUndeclared:
+    '没有统计到重叠的调用。如果引擎可由多个线程共用，请将 parallelCalls 声明为 yes（Rust 中使用 serve_parallel），否则声明为 no。',
   notReopened: '重新打开后，它无法读取自己的文件，所以无法得知其中保留了哪些数据：{reason}',
   noDisk: '该引擎不通过 disk 访问文件。',
   onlyLinux: '该引擎不通过 disk 访问文件，而只有 Linux 能录制它的文件操作。',

@@ -1,0 +1,40 @@
+import { SharedExclusiveLock } from '../core/shared-exclusive-lock'
+import type { EngineSnapshot, StorageEngine } from '../module/storage-engine'
+
+/**
+ * Keeps two promises to an executable with parallel calls, so that no protocol file needs code for them:
+ *
+ * - A get of the current state has one key, because a write could come between two. Several keys are read from a
+ *   snapshot. Without snapshots there is no `getMany`, so the driver reads them while no write runs.
+ * - A snapshot gets one call at a time, because the transactions of many engines are not thread-safe.
+ */
+export function withParallelCalls({ getMany: _getMany, ...engine }: StorageEngine): StorageEngine {
+  const { snapshot } = engine
+  if (snapshot === undefined) return engine
+  return {
+    ...engine,
+    snapshot: async () => oneCallAtATime(await snapshot()),
+    async getMany(columnFamily, keys) {
+      if (keys.length <= 1) return readMany(engine, columnFamily, keys)
+      const state = await snapshot()
+      try {
+        return await readMany(state, columnFamily, keys)
+      } finally {
+        await state.close()
+      }
+    },
+  }
+}
+
+const readMany = (reader: Pick<EngineSnapshot, 'get' | 'getMany'>, columnFamily: string, keys: readonly Uint8Array[]) =>
+  reader.getMany?.(columnFamily, keys) ?? Promise.all(keys.map((key) => reader.get(columnFamily, key)))
+
+function oneCallAtATime(snapshot: EngineSnapshot): EngineSnapshot {
+  const lock = new SharedExclusiveLock()
+  return {
+    get: (columnFamily, key) => lock.exclusive(() => snapshot.get(columnFamily, key)),
+    getMany: (columnFamily, keys) => lock.exclusive(() => readMany(snapshot, columnFamily, keys)),
+    scan: (request) => lock.exclusive(() => snapshot.scan(request)),
+    close: () => lock.exclusive(async () => snapshot.close()),
+  }
+}
