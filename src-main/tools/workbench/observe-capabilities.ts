@@ -113,6 +113,8 @@ export async function* observeCapabilities(options: ObservationOptions): AsyncGe
   observed = { ...observed, limits: await observeLimits(options).catch(() => ({})) }
   yield view()
 
+  // An engine that never opens its files again refuses a second opening without any lock.
+  if (persistent === undefined) return
   doing(text('engines.openTwice'))
   observed = { ...observed, locksDirectory: await observeLock(options, spec) }
   yield view()
@@ -184,11 +186,14 @@ async function observeLock(
   const { settings = {} } = spec
   const options = { directory: place, columnFamilies: ['default'], disk, settings }
   const open = async () => keptAlive(storageEngineFrom(await module.open(options), module.name, options))
+  const startedMs = clock.monotonicMs()
   await open()
+  // A slow opening is no evidence of a lock.
+  const waitMs = LOCK_WAIT_MS + 2 * (clock.monotonicMs() - startedMs)
   const isRefused = open().then(
     () => false,
     () => true,
   )
   // An engine may wait for its lock.
-  return answerOf(clock, isRefused, LOCK_WAIT_MS).catch(() => true)
+  return answerOf(clock, isRefused, waitMs).catch(() => true)
 }

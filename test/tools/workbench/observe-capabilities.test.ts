@@ -97,7 +97,7 @@ it('does not call it a missing ability if an engine cannot open its files again'
     },
   }
   const view = await observe(opensOnce)
-  expect(view?.observed).toEqual({ limits: expect.anything(), locksDirectory: expect.any(Boolean) })
+  expect(view?.observed).toEqual({ limits: expect.anything() })
   expect(english(view?.notReopened ?? '')).toMatch(/cannot read its own files .*The header is wrong\./)
 })
 

@@ -112,10 +112,14 @@ export function descriptorIn(args: string): { readonly number: number; readonly 
   return path === undefined ? undefined : { number: Number(number), path: textOf(path) }
 }
 
-/** Returns the path of the file that a call of `mmap` lets the process write through memory, if there is one. */
+/** LMDB, MDBX and SQLite coordinate processes through these files, and rebuild them when they open. */
+const COORDINATION_FILE = /(?:\/lock\.mdb|-lock|[.-]lck|-shm)$/
+
+/** Returns the path of the data file that a call of `mmap` lets the process write through memory, if there is one. */
 export function mappedFileIn(args: string): string | undefined {
   const descriptor = /PROT_WRITE.*MAP_SHARED.*, (\d+<[^,]*), \w+$/.exec(args)?.[1]
-  return descriptor === undefined ? undefined : descriptorIn(descriptor)?.path
+  const path = descriptor === undefined ? undefined : descriptorIn(descriptor)?.path
+  return path === undefined || COORDINATION_FILE.test(path) ? undefined : path
 }
 
 /** The paths among the arguments. Some calls name a directory before each. */

@@ -9,16 +9,15 @@ import type { Meter } from './machine-meter'
 import { MEGABYTE } from './overwrite-values'
 import type { Round } from './repeated-uses'
 import type { RunContext } from './run'
+import { measuringTime } from './measuring-time'
 
 /** Only the last two thirds of the rounds are compared: an engine can first reach its usual size. */
 const ROUNDS = 90
-/** On a slow disk or a busy machine, there are fewer rounds: too few show nothing. */
+/** After this time, a slow engine gets only the rounds that a comparison needs. */
 const MOST_MS = 2_000
 const LEAST_ROUNDS = 30
 /** In these further rounds, values are longer, to reach a limit of the engine soon. */
 const MORE_ROUNDS = 100
-/** The time limit for these rounds, if each has a compaction. */
-const MORE_MS = 5_000
 const LATER_VALUE_BYTES = 20_000
 /** An engine that frees its space from time to time has done so at least this often in each third. */
 const LEAST_DROPS = 2
@@ -55,15 +54,22 @@ export async function compacts(meter: Meter, engine: RawEngine): Promise<boolean
 export async function findGrowth(
   meter: Meter,
   session: EngineSession,
-  { env: { clock }, engine, isExecutable, doing }: RunContext,
+  context: RunContext,
   use: Round,
   name: Text,
   figures: readonly Figure[] = ['openFiles', 'files', 'usedBytes'],
 ): Promise<Finding | undefined> {
+  const {
+    env: { clock },
+    engine,
+    isExecutable,
+    doing,
+  } = context
   const usages: Array<Awaited<ReturnType<Meter['usage']>>> = []
   const untilMs = engine.usesDisk ? Infinity : clock.monotonicMs() + MOST_MS
-  const hasTime = () => clock.monotonicMs() < untilMs
-  for (let round = 1; round <= ROUNDS && hasTime(); round += 1) {
+  const hasTime = engine.usesDisk ? () => true : measuringTime(context, name)
+  for (let round = 1; round <= ROUNDS; round += 1) {
+    if (round <= LEAST_ROUNDS ? !hasTime() : clock.monotonicMs() >= untilMs) break
     doing(() => text('engines.roundOf', { doing: name, round }))
     await use(session, round)
     usages.push(await meter.usage())
@@ -87,8 +93,7 @@ export async function findGrowth(
       // It may free its space later.
       if (figure !== 'usedBytes') continue
       let more = 0
-      const endMs = isCompacted ? untilMs + MORE_MS : untilMs
-      const hasMore = () => clock.monotonicMs() < endMs && more < MORE_ROUNDS
+      const hasMore = () => more < MORE_ROUNDS && hasTime()
       const useMore = () => use(session, rounds + (more += 1), LATER_VALUE_BYTES)
       if ((await mostUntilFreed(meter, MOST_UNFREED_BYTES, hasMore, useMore)) !== undefined) continue
     }

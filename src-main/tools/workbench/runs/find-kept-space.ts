@@ -7,18 +7,18 @@ import type { Meter } from './machine-meter'
 import { MEGABYTE } from './overwrite-values'
 import { putsOf, repeatedUses } from './repeated-uses'
 import type { RunContext } from './run'
+import { measuringTime } from './measuring-time'
 
 const WRITTEN_BYTES = 16 * MEGABYTE
 const MOST_KEPT_BYTES = 8 * MEGABYTE
-/** The time limit for an engine that writes to the machine's disk instead of a simulated one. */
-const MOST_MS = 10_000
 
 /** Overwrites large values, and reports an engine that does not free their space. */
 export async function findKeptSpace(
   meter: Meter,
   { engine }: EngineSession,
-  { env: { clock }, engine: { usesDisk }, isExecutable, doing }: RunContext,
+  context: RunContext,
 ): Promise<Finding | undefined> {
+  const { isExecutable, doing } = context
   const keys = 8
   const valueBytes = 32 * 1024
   let written = 0
@@ -48,8 +48,8 @@ export async function findKeptSpace(
     }
   }
   // It must free the space by itself, at the latest when most of it is wasted. Executables are watched for longer.
-  const untilMs = usesDisk ? Infinity : clock.monotonicMs() + MOST_MS
-  while (!isExecutable && clock.monotonicMs() < untilMs) {
+  const hasTime = measuringTime(context, text('engines.overwriteLarge'))
+  while (!isExecutable && (context.engine.usesDisk || hasTime())) {
     const { usedBytes } = await meter.usage()
     if (usedBytes < written / 2) break
     if (written >= MOST_UNFREED_BYTES) return kept(text('engines.keptSpace'), usedBytes)
@@ -62,12 +62,11 @@ export async function findKeptSpace(
 export async function findKeptRecords(
   meter: Meter,
   session: EngineSession,
-  { env: { clock }, engine: { usesDisk }, doing }: RunContext,
+  context: RunContext,
 ): Promise<Finding | undefined> {
   const { engine } = session
   if (await compacts(meter, engine)) return undefined
-  const untilMs = usesDisk ? Infinity : clock.monotonicMs() + MOST_MS
-  const hasTime = () => clock.monotonicMs() < untilMs
+  const hasTime = context.engine.usesDisk ? () => true : measuringTime(context, text('engines.writeEmpty'))
   const usual = await mostUntilFreed(meter, MOST_KEPT_BYTES, hasTime, async (round) => {
     await engine.write(putsOf(engine, 8, 8 * 1024, round))
     await engine.flush()
@@ -75,7 +74,7 @@ export async function findKeptRecords(
   if (usual === undefined || usual === 0) return undefined
   const writeEmpty = repeatedUses.writeEmpty()
   const limit = 4 * Math.max(usual, MEGABYTE)
-  doing(() => text('engines.writeEmpty'))
+  context.doing(() => text('engines.writeEmpty'))
   if ((await mostUntilFreed(meter, limit, hasTime, (round) => writeEmpty(session, round))) !== undefined)
     return undefined
   return {

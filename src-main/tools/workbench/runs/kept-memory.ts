@@ -2,9 +2,10 @@ import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { endOfTurn } from '../../../base/env/time/end-of-turn'
 import type { Finding } from '../run-events'
-import { DATA_BYTES, MEGABYTE, MOST_MS, overwriteValues } from './overwrite-values'
+import { DATA_BYTES, MEGABYTE, overwriteValues } from './overwrite-values'
 import type { RunContext } from './run'
 import { text } from '../../../words/tools/text'
+import { measuringTime } from './measuring-time'
 
 const STEPS = 4
 const STEP_BYTES = 12 * MEGABYTE
@@ -33,13 +34,12 @@ export async function findKeptMemory(context: RunContext): Promise<Finding | und
     }
     return least
   }
-  const untilMs = clock.monotonicMs() + MOST_MS
+  const hasTime = measuringTime(context, text('engines.measureMemory'))
   const opened = await engine.open({ directory: await directory() })
   const before = await usedBytes()
   const keptAfter = async (steps: readonly number[]) => {
     for (const step of steps) {
-      // A slow engine is not judged.
-      if (clock.monotonicMs() >= untilMs) return 0
+      if (!hasTime()) return 0
       await overwriteValues(opened, context, STEP_BYTES, step)
     }
     return (await usedBytes(before + MOST_BYTES - 1)) - before

@@ -9,8 +9,6 @@ const VALUE_BYTES = 64 * 1024
 export const MEGABYTE = 1024 * 1024
 /** The size of the data, however often it is overwritten. */
 export const DATA_BYTES = KEYS * VALUE_BYTES
-/** A slow engine is not judged by its memory. */
-export const MOST_MS = 20_000
 
 /** Adds a put to the batch. A value that is too long for the engine continues in keys that begin with this one. */
 export function putInParts(

@@ -124,6 +124,7 @@ class GrowingSizes {
       yield seed
       this.#tookMs.set(shape, env.clock.monotonicMs() - startedMs)
     }
+    if (remainingMs() <= 0 && !this.#tookMs.has(longValue)) this.#context.reportGap(text('engines.noLongValues'))
   }
 
   #expectedMs(shape: Shape): number {

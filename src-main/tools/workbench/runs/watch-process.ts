@@ -1,10 +1,11 @@
 import { startedProcesses } from '../../../base/env/real'
 import type { Finding } from '../run-events'
 import { MachineMeter } from './machine-meter'
-import { DATA_BYTES, MEGABYTE, MOST_MS, overwriteValues } from './overwrite-values'
+import { DATA_BYTES, MEGABYTE, overwriteValues } from './overwrite-values'
 import type { RunContext } from './run'
 import { text } from '../../../words/tools/text'
 import type { Text } from '../../../words/text'
+import { measuringTime } from './measuring-time'
 
 const STEP_BYTES = 32 * MEGABYTE
 /** A sound engine needs less than half of it at the end. */
@@ -19,14 +20,14 @@ const MOST_BYTES = 512 * MEGABYTE
 export async function watchProcess(context: RunContext): Promise<Finding | undefined> {
   const {
     engine,
-    env: { clock, disk },
+    env: { disk },
     directory,
   } = context
   const path = await directory()
   const meter = new MachineMeter(disk, path)
   const opened = await engine.open({ directory: path })
   const before = (await startedProcesses())?.memoryBytes ?? 0
-  const untilMs = clock.monotonicMs() + MOST_MS
+  const hasTime = measuringTime(context, text('engines.measureMemory'))
   const grew = (title: Text, bytes: number, written: number): Finding => ({
     title,
     expected: text('engines.dataAndCache', { size: inMegabytes(DATA_BYTES) }),
@@ -34,7 +35,7 @@ export async function watchProcess(context: RunContext): Promise<Finding | undef
   })
   let snapshot = opened.snapshot()
   try {
-    for (let written = 0; clock.monotonicMs() < untilMs;) {
+    for (let written = 0; hasTime();) {
       const last = snapshot
       snapshot = opened.snapshot()
       await snapshot.get(Uint8Array.of(0x61, 0))

@@ -222,6 +222,8 @@ export const en = {
   // Limits of a test, and why it was skipped.
   withKeys: 'This needs many keys: here, {count} were written or deleted.',
   upToKeys: 'Tried with up to {count} keys.',
+  notMeasuredInTime: 'This measurement had no result after {seconds} seconds: {doing}.',
+  noLongValues: 'Long values were not tested, because the time was over.',
   rulesLeft: '{count} of {all} rules were not tested, because the time was over.',
   tried: 'Tried {count} of {all} power losses.',
   ignoredCapabilities:

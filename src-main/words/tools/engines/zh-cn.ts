@@ -214,6 +214,8 @@ export const zhCN: Texts<typeof en> = {
 
   withKeys: '需要大量 key 才会出现：这里写入或删除了 {count} 个 key。',
   upToKeys: '最多用 {count} 个 key 进行了尝试。',
+  notMeasuredInTime: '这项测量在 {seconds} 秒后仍没有结果：{doing}。',
+  noLongValues: '时间已到，没有测试长 value。',
   rulesLeft: '时间已到，{all} 条规则中有 {count} 条没有测试。',
   tried: '已尝试 {all} 次可能的断电中的 {count} 次。',
   ignoredCapabilities: '引擎声明了未知的能力，测试会忽略它们：{names}。请检查拼写。',

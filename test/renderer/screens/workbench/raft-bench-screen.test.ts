@@ -138,6 +138,7 @@ describe('Raft on the workbench screen', () => {
     expect(screen.get('aside').text()).toContain('All 14 checks are on.')
     await save(changedCode([['  show() {', '  show() {\n    return { role: this.role, term: this.term }']]))
     expect(screen.get('aside').text()).toMatch(/6 of 14 checks are on. Add votedFor, log,? and commitIndex/)
+    expect(screen.get('h2').text()).toBe('Incomplete: 8 rules could not be checked')
     expect(screen.get('aside ul').text()).toContain('Two logs contradict each other')
   })
 })

@@ -19,6 +19,7 @@ class Engine:
 
     def __init__(self, options):
         self.defect = options.settings.get("defect")
+        self.capabilities = json.loads(options.settings.get("capabilities", "null")) or self.capabilities
         self.pairs = {}
         self.log = os.open(os.path.join(options.directory, "log"), os.O_RDWR | os.O_CREAT | os.O_APPEND)
         with open(self.log, "rb", closefd=False) as file:
@@ -65,7 +66,8 @@ class Engine:
         self.pairs.update(batch)
 
     def flush(self):
-        self.call(os.fsync)
+        if self.defect != "never syncs":
+            self.call(os.fsync)
 
     def close(self):
         pass

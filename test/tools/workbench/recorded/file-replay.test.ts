@@ -114,6 +114,7 @@ describe('the replay of recorded file operations', () => {
   it('names files that are written through shared memory', async () => {
     const { mapped } = await replay(`
       ${create('a')}
+      1 mmap(NULL, 4096, PROT_READ|PROT_WRITE, MAP_SHARED, 4</db/lock.mdb>, 0) = 0x7f0000002000
       1 mmap(NULL, 4096, PROT_READ, MAP_SHARED, 3</db/a>, 0) = 0x7f0000000000
       ${create('b')}
       1 mmap(NULL, 4096, PROT_READ|PROT_WRITE, MAP_SHARED, 3</db/b>, 0) = 0x7f0000001000`)

@@ -1,0 +1,68 @@
+import { join, resolve } from 'node:path'
+import { describe, expect, it } from 'vitest'
+import { loadEngineModule } from '../../../src-main/database/raw-engines/module/load-engine-module'
+import { runVerdict } from '../../../src-main/tools/workbench/common/run-verdict'
+import type { EngineWork } from '../../../src-main/tools/workbench/process/run-engine-work'
+import { resultInEnglish } from '../../../src-main/tools/workbench/run-events'
+import { needs } from '../../support/capabilities'
+import { engineProcesses } from '../../support/engine-processes'
+import { runOn, testedMemoryEngine, testedModule } from './support/run-on'
+
+async function testExecutable(run: EngineWork['run'], settings: Readonly<Record<string, string>>) {
+  const engine = {
+    command: ['python3', '-B', '-S', join(import.meta.dirname, 'recorded/careless-engine.py')],
+    settings,
+  }
+  return resultInEnglish(await (await engineProcesses()).runEngine({ engine, run, seed: 1, onEvent: () => undefined }))
+}
+const incomplete = (reason: string) => ({
+  verdict: 'incomplete',
+  gaps: expect.arrayContaining([expect.stringContaining(reason)]) as unknown,
+})
+
+describe('power-loss', await needs('strace', 'python'), () => {
+  const operations = "# dingo-sandbox operations 1\nput default 'k' '1'; sync\n"
+  const run = { kind: 'repeat', run: 'power-loss', operations, rule: undefined } as const
+
+  it('does not pass an engine that never syncs and declares nothing about it', async () => {
+    const settings = { defect: 'never syncs', capabilities: '{"persistent":"yes"}' }
+    expect(await testExecutable(run, settings)).toMatchObject(incomplete('syncWrites'))
+  })
+
+  it('does not pass an engine that writes through mmap', async () => {
+    expect(await testExecutable(run, { mapped: 'yes' })).toMatchObject(incomplete('mmap'))
+  })
+})
+
+describe('concurrency', await needs('python'), () => {
+  it('does not pass an executable whose calls only waited in its pipe', async () => {
+    expect(await testExecutable('concurrency', {})).toMatchObject(incomplete('parallelCalls'))
+  })
+
+  it('does not apply to an executable that declares that it takes one call at a time', async () => {
+    expect((await testExecutable('concurrency', { capabilities: '{"parallelCalls":"no"}' })).verdict).toBe(
+      'inapplicable',
+    )
+  })
+})
+
+it.each(['power-loss', 'disk-faults', 'corruption', 'resources'] as const)(
+  '%s is incomplete for an engine that keeps no data, unless it declares that',
+  async (run) => {
+    const engine = await testedMemoryEngine()
+    const verdictWith = async (declared: object) =>
+      runVerdict(await runOn({ ...engine, declared, supports: { ...engine.supports, persistent: false } }, run, [1]))
+    expect([await verdictWith({}), await verdictWith({ persistent: false })]).toEqual(['incomplete', 'inapplicable'])
+  },
+)
+
+it('does not pass volume if the time ends before the long values', async () => {
+  const work = { engine: 'memory', run: 'volume', timeMs: 0, onEvent: () => undefined } as const
+  expect(resultInEnglish(await (await engineProcesses()).runEngine(work))).toMatchObject(incomplete('Long values'))
+})
+
+it('does not pass resources if a measurement runs out of time', async () => {
+  const engine = await testedModule(await loadEngineModule(resolve('resources/engines/my-engine.mjs')))
+  const result = await runOn({ ...engine, usesDisk: false }, 'resources', [1], { tickMs: 60_000 })
+  expect(resultInEnglish(result)).toMatchObject(incomplete('no result after 20 seconds'))
+})
