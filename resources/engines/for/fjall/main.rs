@@ -68,7 +68,8 @@ struct Fjall {
 
 impl ParallelEngine for Fjall {
     fn get(&self, family: &str, key: &[u8]) -> Result<Option<Vec<u8>>> {
-        Ok(self.keyspaces[family].get(key)?.map(|value| value.to_vec()))
+        // Keyspace::get can see a part of a batch that another thread is committing.
+        self.snapshot()?.get(family, key)
     }
 
     fn scan(&self, range: &Range, visit: Visit) -> Result<()> {

@@ -123,7 +123,7 @@ class ParallelTest {
     if (this.#stalled === 'sync')
       disk.faults.add({ operations: ['sync'], fault: stall, probability: SYNC_STALL_PROBABILITY })
     try {
-      await drive(clock, env.clock, this.#runAll(placeOn(disk, engine, this.#list.columnFamilies), disk))
+      await drive(clock, env.clock, this.#runAll(placeOn(disk, engine, this.#list.columnFamilies), disk, clock))
     } catch (thrown) {
       disk.crash()
       return { title: text('engines.parallel', { reason: reasonOf(thrown) }) }
@@ -161,10 +161,11 @@ class ParallelTest {
     return { operations: all, at: all.length - 1 }
   }
 
-  async #runAll(place: EnginePlace, disk: SimulatedDisk | undefined): Promise<void> {
+  async #runAll(place: EnginePlace, disk: SimulatedDisk | undefined, clock?: SimulatedClock): Promise<void> {
     const { doing } = this.#context
     const session = await EngineSession.start(place)
-    const isProbing = disk === undefined && this.#random.chance(0.5)
+    // A probe would take the stall that is meant for a read of the list.
+    const isProbing = disk === undefined ? this.#random.chance(0.5) : this.#stalled === undefined
     const running = new Set<Promise<void>>()
     const lossAt = new Set(
       Array.from({ length: POWER_LOSSES }, () => this.#random.integer(0, this.#list.operations.length)),
@@ -180,7 +181,8 @@ class ParallelTest {
       while (running.size >= this.#random.integer(this.#slowRead?.hits === 1 ? 2 : 1, MOST_AT_ONCE))
         await Promise.race(running)
       doing(() => formatOperation(operation))
-      const begin = () => (isProbing ? this.#callAndProbe(session, operation, index) : this.#call(session, operation))
+      const begin = () =>
+        isProbing ? this.#callAndProbe(session, operation, index, clock) : this.#call(session, operation)
       const call = this.#stalling(operation, disk, begin)
         .then(() => {
           if (disk === undefined || !lossAfter.has(index) || disk.unsyncedFiles().length === 0) return
@@ -226,16 +228,24 @@ class ParallelTest {
   }
 
   /**
-   * On the machine's disk, nothing can hold a write in its middle. So the test reads its first and last key in turn while
-   * it runs: after one has changed, the other must not be old.
+   * Reads the first and last key of a write in turn while it runs: after one has changed, the other must not be old. Scans
+   * and snapshots cannot show that, because the driver lets them wait for running writes.
    */
-  async #callAndProbe(session: EngineSession, operation: EngineOperation, index: number): Promise<void> {
+  async #callAndProbe(
+    session: EngineSession,
+    operation: EngineOperation,
+    index: number,
+    clock?: SimulatedClock,
+  ): Promise<void> {
+    const call = this.#call(session, operation)
     const probe = async () => {
       for (let round = 0; round < MAX_PROBES && this.#calls[index]?.returnedAt === Infinity; round += 1) {
         for (const get of probesOf(operation)) await this.#call(session, get, index)
+        // Reads from memory take no simulated time.
+        if (clock !== undefined) await Promise.race([call, clock.sleep(2 ** round)])
       }
     }
-    await Promise.all([this.#call(session, operation), probe()])
+    await Promise.all([call, probe()])
   }
 
   /** @param during for a probe, the index of its write */

@@ -50,7 +50,7 @@ export const plantedExamples: readonly PlantedExample[] = [
       ['if (sync)', `if (sync && defect !== 'power-loss')`],
       ['await save(changed)', `$&.catch((error) => { if (defect !== 'disk-faults') throw error })`],
       ['if (checksum(', `if (defect !== 'corruption' && checksum(`],
-      ['state = changed', `$&; if (defect === 'resources' && sync) await disk.open(path, { access: 'read' })`],
+      ['state = changed', `$&; if (defect === 'resources' && sync) await disk.open(path, { mode: 'open' })`],
       [
         'const changed =',
         `if (defect === 'concurrency' && batch.length > 1) { for (const one of batch) await apply([one], true); return }\n$&`,

@@ -4,6 +4,7 @@ import mmap
 import os
 import sys
 from concurrent.futures import ThreadPoolExecutor
+from itertools import takewhile
 
 sys.path.insert(0, os.path.join(os.path.dirname(__file__), "../../../../resources/engines"))
 import protocol
@@ -24,6 +25,8 @@ class Engine:
         self.log = os.open(os.path.join(options.directory, "log"), os.O_RDWR | os.O_CREAT | os.O_APPEND)
         with open(self.log, "rb", closefd=False) as file:
             lines = [line for line in file if line.endswith(b"\n")]
+        if self.defect == "never syncs":
+            lines = list(takewhile(lambda line: b"\0" not in line, lines))
         for line in lines:
             self.pairs.update(json.loads(line))
         if self.defect != "keeps a partial write":

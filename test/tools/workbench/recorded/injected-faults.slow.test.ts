@@ -58,12 +58,10 @@ describe('disk faults of an engine that accesses its files directly', await need
   })
 
   it('show no defect of an engine that ends at the first error, and say that mmap is not tested', async () => {
-    const { findings, notes, gaps = [] } = await withFaults(executable({ mapped: 'yes' }))
+    const { findings, notes, gaps } = await withFaults(executable({ mapped: 'yes' }))
     expect(findings).toEqual([])
     expect(notes).toEqual([expect.stringMatching(/^Tried (\d+) of \1 system call faults/)])
-    expect(gaps.map(english)).toEqual([
-      expect.stringMatching(/^Not tested: the engine writes data\/index through mmap/),
-    ])
+    expect(gaps).toEqual([expect.stringMatching(/^Not tested: the engine writes data\/index through mmap/)])
   })
 
   it('end the test if the engine then prints to standard output', async () => {
