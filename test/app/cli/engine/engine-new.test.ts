@@ -42,7 +42,7 @@ describe('engine new', () => {
   it.each([
     ['.rs', 'protocol.rs', 'rustc --edition 2021 -g -C opt-level=1 ./mine.rs -o ./mine'],
     ['.go', 'protocol.go', 'go build -o ./mine ./mine.go ./protocol.go ./protocol_unix.go'],
-    ['.cpp', 'protocol.hpp', 'c++ -std=c++17 -g -O1 ./mine.cpp -o ./mine'],
+    ['.cpp', 'protocol.hpp', 'c++ -std=c++17 -g -O1 -pthread ./mine.cpp -o ./mine'],
   ])(
     'writes an engine and its protocol for %s, and says how to build and test them',
     async (ending, protocol, build) => {
