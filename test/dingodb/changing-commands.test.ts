@@ -22,6 +22,7 @@ const working: ReadonlyArray<readonly [command: string, output: string, input?: 
   ['region move 70002 --to 20001', 'has 4 replicas'],
   ['region move 70002 --from 20003', 'has 3 replicas'],
   ['scan --table pairs', 'a\t1\nm\t2\n'],
+  ['table fill pairs --rows 2', 'Wrote 2 rows'],
   ['table drop pairs', 'Dropped'],
   ['table create accounts --namespace x --partitions 2', 'Created'],
   ['txn --table accounts', '', 'begin\nput ada 70\nput ben 30\ncommit\n'],
@@ -64,8 +65,8 @@ describe('the commands that change a cluster, in DingoDB', () => {
       const path = listed.path.join(' ')
       if (isChanging && !tried.some((command) => command.startsWith(`${path} `))) missing.push(path)
     }
-    // It changes only a file.
-    expect(missing).toEqual(['snapshot save'])
+    // They change only a file.
+    expect(missing).toEqual(['engine calls', 'snapshot save'])
   })
 
   it('work', async () => {

@@ -172,6 +172,13 @@ export const commands: readonly ListedCommand[] = [
     load: async () => (await import('./row-files/import-command')).importCommand,
   },
   {
+    path: ['table', 'fill'],
+    task: 'rows',
+    words: 'NAME',
+    summary: 'write numbered rows, to put the cluster under load',
+    load: async () => (await import('./tables/fill-command')).fillCommand,
+  },
+  {
     path: ['region', 'list'],
     task: 'regions',
     words: '',
@@ -429,6 +436,14 @@ export const commands: readonly ListedCommand[] = [
     words: 'ENGINE',
     summary: 'measure a raw engine, or compare its speed',
     load: async () => (await import('./engine/bench-command')).benchCommand,
+  },
+  {
+    path: ['engine', 'calls'],
+    task: 'engine',
+    words: 'STORE KEY_HEX',
+    summary: "list the calls of a store's engine that touched a key",
+    page: 'docs/reference/engine-operations.md',
+    load: async () => (await import('./engine/calls-command')).callsCommand,
   },
   {
     path: ['raft', 'new'],

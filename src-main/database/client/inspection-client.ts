@@ -45,6 +45,7 @@ import type {
   GetRaftStateResponse,
   GetRegionRecordResponse,
   GetStoreContentsResponse,
+  ListCallFilesResponse,
   LocateKeyResponse,
   LockWait,
   ReadRaftLogEntryResponse,
@@ -383,6 +384,14 @@ export class NodeInspection {
 
   async tracedCalls(traceId: string, options: OperationOptions = {}): Promise<readonly EngineCall[]> {
     return (await this.#call(InspectionService.method.getTracedCalls, { traceId }, options)).calls
+  }
+
+  callFiles(options: OperationOptions = {}): Promise<ListCallFilesResponse> {
+    return this.#call(InspectionService.method.listCallFiles, {}, options)
+  }
+
+  async readCallFile(number: number, offset: number, options: OperationOptions = {}): Promise<Uint8Array> {
+    return (await this.#call(InspectionService.method.readCallFile, { number, offset }, options)).piece
   }
 
   async lockWaits(options: OperationOptions = {}): Promise<readonly LockWait[]> {

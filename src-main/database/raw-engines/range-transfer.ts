@@ -1,4 +1,5 @@
 import type { KeyBounds } from '../model/key-range'
+import type { RawWriteOperation } from './raw-write-batch'
 
 // Export and ingest copy the data of a region between nodes, also between different engines.
 //
@@ -23,7 +24,14 @@ export interface RangeSelection {
 /** Called twice: to check and to apply the stream. */
 export type RangeSource = () => AsyncIterable<Uint8Array>
 
+/** Observes a write that an ingest makes. It must call `write` once, and pass on its outcome. */
+export type IngestWriteObserver = (
+  operations: readonly RawWriteOperation[],
+  write: () => Promise<void>,
+) => Promise<void>
+
 export interface IngestOptions {
+  readonly observeWrite?: IngestWriteObserver | undefined
   /** Refuses other ranges with INVALID_ARGUMENT. */
   readonly within?: KeyBounds | undefined
 }

@@ -171,7 +171,7 @@ export interface RawEngine extends RawReader {
   /** Interrupted ingests. Their ranges have only part of the data. */
   incompleteIngests(): Promise<readonly IncompleteIngest[]>
   /** Deletes the ingest's range and record atomically. */
-  discardIncompleteIngest(ingest: IncompleteIngest): Promise<void>
+  discardIncompleteIngest(ingest: IncompleteIngest, options?: Pick<IngestOptions, 'observeWrite'>): Promise<void>
 
   /**
    * Fails if a flush or compaction in the background has stopped the engine since the last check. Otherwise only the next

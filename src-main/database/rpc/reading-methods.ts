@@ -153,7 +153,7 @@ const services: Readonly<Record<string, ReadingMethods>> = {
   'dingodb.sandbox.scheduling.SchedulingService': { reads: ['GetScheduling'] },
   'dingodb.sandbox.inspection.v2.InspectionService': {
     reads: names(`
-      GetRaftState ReadRaftLog ReadRaftLogEntry WatchReplica WatchEngineCalls
+      GetRaftState ReadRaftLog ReadRaftLogEntry WatchReplica WatchEngineCalls ListCallFiles ReadCallFile
       GetRegionRecord GetStoreContents GetEngine LocateKey GetLockWaits GetMetrics`),
   },
 }

@@ -23,9 +23,10 @@ export const probeBatch = new RawWriteBatch().put(probe, probe)
  * first opening: the runs report them.
  *
  * @param directory for an engine that does not use `disk`: `data` must exist there, and be empty
+ * @param mayWrite if false, the result has only what an opening shows
  * @throws the error of an engine that does not open
  */
-export async function observeEngine(open: OpenObserved, directory: string): Promise<TestedEngine> {
+export async function observeEngine(open: OpenObserved, directory: string, mayWrite = true): Promise<TestedEngine> {
   const disk = new SimulatedDisk({ random: new SeededRandom(1), fileSystem: 'ext4' })
   const place = { directory, disk, observed: { syncWrites: true } }
   const engine = await open(place)
@@ -34,13 +35,13 @@ export async function observeEngine(open: OpenObserved, directory: string): Prom
   const declared = isModule ? engine.declared : supports
   const missingMethods = isModule ? engine.missingMethods : []
   const ignoredCapabilities = isModule ? engine.ignoredCapabilities : []
-  await engine.write(probeBatch, { sync: supports.syncWrites }).catch(() => undefined)
+  if (mayWrite) await engine.write(probeBatch, { sync: supports.syncWrites }).catch(() => undefined)
   // A user's engine has its files in `data`; the rest belongs to this program.
   const usesDisk = () =>
     disk.sparseFiles(`${directory}/data`).size > 0 ||
     [...disk.sparseFiles().keys()].some((path) => path.endsWith('/image'))
-  if (!usesDisk() || !supports.syncWrites) {
-    await engine.close().catch(() => undefined)
+  if (!mayWrite || !usesDisk() || !supports.syncWrites) {
+    await engine.close({ flush: mayWrite }).catch(() => undefined)
     const known = declared.syncWrites ?? false
     return {
       name,

@@ -85,7 +85,7 @@ function onKey(event: KeyboardEvent, at: number): void {
 </script>
 
 <template>
-  <div class="nodes stack" :class="{ own: isOwn }">
+  <div class="nodes stack" :class="{ own: isOwn, mixed: enginesDiffer }">
     <table class="stores numbers full-width" role="grid" :aria-label="t('overview.stores.label')">
       <thead>
         <tr>
@@ -108,10 +108,12 @@ function onKey(event: KeyboardEvent, at: number): void {
           @click="toggle(row.storeId)"
           @keydown="onKey($event, at)"
         >
-          <td><EntityChip :entity="nodeEntity(row.node)" /></td>
+          <td :title="row.engine">
+            <EntityChip :entity="nodeEntity(row.node)" />
+            <span v-if="row.engine" class="kind engine small quiet">{{ row.engine }}</span>
+          </td>
           <td :title="raftTitle(row.node.raftAddress)">
             <span class="address mono">{{ row.node.serverAddress }}</span>
-            <span v-if="row.engine" class="kind engine small quiet" :title="row.engine">{{ row.engine }}</span>
             <span v-if="row.role !== 'store'" class="kind small quiet">{{
               t(`overview.stores.kind.${row.role}`)
             }}</span>
@@ -208,6 +210,10 @@ th:nth-child(1) {
   color: var(--color-text);
   font-size: inherit;
   font-weight: 620;
+}
+
+.mixed th:nth-child(1) {
+  width: 140px;
 }
 
 th:nth-child(2) {
@@ -359,13 +365,5 @@ td :deep(.menu-button) {
   .own th:nth-child(2) {
     width: 140px;
   }
-}
-
-.engine {
-  display: inline-block;
-  max-width: 14em;
-  overflow: hidden;
-  text-overflow: ellipsis;
-  vertical-align: middle;
 }
 </style>

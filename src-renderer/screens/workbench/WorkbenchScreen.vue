@@ -28,6 +28,7 @@ import DropdownMenu from '../../ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '../../ui/overlays/menu-item'
 import CallAside from './calls/CallAside.vue'
 import CallsView from './calls/CallsView.vue'
+import KeyCallsView from './calls/KeyCallsView.vue'
 import { filesOf } from './findings/case-steps'
 import ChooseEngine from './ChooseEngine.vue'
 import CrashCard from './CrashCard.vue'
@@ -77,6 +78,13 @@ const runs = computed(() => view.value?.runs ?? [])
 const hasBugs = computed(() => runs.value.some(({ result }) => (result?.findings.length ?? 0) > 0))
 const isShowingSpeed = computed(() => route.query['view'] === 'speed' && view.value?.speed !== undefined)
 const isShowingCalls = computed(() => route.query['view'] === 'calls')
+/** The key whose calls are shown; see `keyCallsLink`. */
+const storedKey = computed(() => {
+  const { node, family: columnFamily = 'default', key: keyHex } = route.query
+  const nodeId = numberInAddress(node)
+  const isNamed = nodeId !== undefined && typeof columnFamily === 'string' && typeof keyHex === 'string'
+  return isShowingCalls.value && isNamed ? { nodeId, columnFamily, keyHex } : undefined
+})
 /** A file that the user has opened. */
 const file = computed(() => (route.query['view'] === 'file' ? view.value?.file : undefined))
 const call = shallowRef<NumberedCall>()
@@ -100,7 +108,7 @@ const crash = computed(() => {
 })
 
 function show(query: Readonly<Record<string, string | undefined>>): void {
-  void router.replace({ query: { ...route.query, ...query } })
+  void router.replace({ query: { ...route.query, family: undefined, key: undefined, ...query } })
 }
 
 /** A finding opens at its wrong step, but the user steps through it from the first one. After the last step, it starts over. */
@@ -264,8 +272,9 @@ provideCommands(
         @choose="showRun"
       />
       <div class="middle shrinkable">
+        <KeyCallsView v-if="storedKey" v-bind="storedKey" @all="show({ key: undefined })" />
         <CallsView
-          v-if="isShowingCalls"
+          v-else-if="isShowingCalls"
           v-model:chosen="call"
           :node-id="numberInAddress(route.query['node'])"
           :trace-id="isShowingCalls && typeof route.query['trace'] === 'string' ? route.query['trace'] : undefined"
@@ -363,8 +372,8 @@ provideCommands(
       </div>
     </div>
 
-    <template v-if="isShowingCalls" #aside><CallAside :call /></template>
-    <template v-else-if="engine && hasFiles && !isShowingSpeed && !file" #aside>
+    <template v-if="isShowingCalls && !storedKey" #aside><CallAside :call /></template>
+    <template v-else-if="engine && hasFiles && !isShowingSpeed && !file && !storedKey" #aside>
       <div class="aside stack">
         <PowerLossRemains v-if="finding?.remains && !steps[step]?.replayed" :remains="finding.remains" />
         <FilesAside v-else-if="finding?.operations && steps[step]?.replayed" :steps :step />

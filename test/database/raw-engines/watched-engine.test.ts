@@ -18,6 +18,8 @@ async function record(hidesValues: boolean, use: (engine: WatchedEngine) => Prom
     disk,
     clock,
     path: '/calls/store-1',
+    clusterId: 1,
+    isEngineNew: true,
     text: new CallText({ clock, engine, nodeName: 'store-1', hidesValues }),
     onFailure: (thrown) => {
       throw thrown

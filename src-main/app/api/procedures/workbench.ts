@@ -1,8 +1,9 @@
 import { z } from 'zod'
 import { fileSystems } from '../../../base/env/common/file-systems'
 import { isWorkspaceName } from '../../../database/cluster/common/workspace-name'
+import { readKeyCalls } from '../../../tools/inspection/engines/key-calls'
 import { procedure, router } from '../trpc'
-import { id } from './inputs'
+import { bytesUpTo, id } from './inputs'
 import { chooseCodeFile, codeLine, exampleCode, openCodeFile } from './own-code'
 
 const engine = z.strictObject({ engineId: z.string().max(64) })
@@ -13,6 +14,12 @@ const speedChoice = z.strictObject({
   engineId: z.string().max(64).optional(),
   dataBytes: z.int().min(1e6).max(1e11),
   clients: z.int().min(1).max(1_000),
+})
+
+const storedKey = z.strictObject({
+  nodeId: id,
+  columnFamily: z.string().max(64),
+  key: bytesUpTo(64 * 1024).refine(({ length }) => length > 0),
 })
 
 const finding = z.strictObject({
@@ -83,6 +90,12 @@ export const workbenchRouter = router({
   replayRecording: procedure.mutation(({ ctx }) => {
     ctx.callRecorder.replay()
   }),
+  /** Searches the calls that a node has recorded on its disk for those that touched a key. */
+  keyCalls: procedure.input(storedKey).query(async ({ ctx, input }) => (await readKeyCalls(ctx.reader, input)).view),
+  /** Returns the text of a file for `engine replay`, with the calls that lead to the key's state. */
+  keyCallsFile: procedure
+    .input(storedKey)
+    .query(async ({ ctx, input }) => (await readKeyCalls(ctx.reader, input)).replayText()),
   /** Closes the open cluster, and creates one in which one store or all nodes run on this engine. */
   startCluster: procedure.input(clusterChoice).mutation(async ({ ctx, input }) => {
     const spec = ctx.workbench.specOf(input.engineId)

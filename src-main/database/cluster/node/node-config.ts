@@ -62,7 +62,7 @@ export interface NodeConfig {
   readonly usedIdsFile?: string
   /** Opens services to callers on other machines, who need the node's secret. Default: none. */
   readonly remoteAccess?: readonly RemotePermission[]
-  /** Writes all calls of the raw engine to files whose names begin with `path`, a Disk path. Default: none. */
+  /** Writes all calls of the raw engine to files whose names begin with `path`, a Disk path. Default: `calls/` with `checksRows`, otherwise none. */
   readonly recording?: { readonly path: string; readonly hidesValues: boolean }
   /** See {@link RunnableNode.slowDisk}. Default 0. */
   readonly diskDelayMs?: number

@@ -238,7 +238,7 @@ export class NodeRuntime implements RunnableNode {
     if (claimFolder !== undefined) await claimFolder(disk, this.#config)
     const hasLostWrites = this.#files !== undefined && (await this.#files.beforeOpen())
     const dataDirectory = joinDiskPath(directory, 'data')
-    const rawEngine = await openNodeEngine({
+    const { rawEngine, callLog } = await openNodeEngine({
       open: this.#surroundings.openRawEngine,
       env: this.#env,
       config: this.#config,
@@ -282,6 +282,7 @@ export class NodeRuntime implements RunnableNode {
     ports.server.addStream(StepServiceDescription.method.control, this.#stepService.handler)
     serveInspection(ports.server, this.#watches, {
       env: this.#env,
+      callLog,
       runningClock: this.#surroundings.env.clock,
       config: this.#config,
       rawEngine,

@@ -6,11 +6,14 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import { text } from '../../../words/database/text'
 import { shortNodeName } from '../../model/node-number'
 import type { openRawEngine } from '../engines/open-raw-engine'
+import { joinDiskPath } from '../workspace/disk-path'
 import type { CleanupStack } from './cleanup-stack'
 import type { NodeConfig } from './node-config'
 import { COLUMN_FAMILIES } from './role-node'
 import type { NodeListener } from './runnable-node'
 import { watchEngine } from './watch-engine'
+
+const MAX_DEFAULT_RECORDING_BYTES = 128 * 1024 * 1024
 
 export interface NodeEngineParts {
   readonly open: typeof openRawEngine
@@ -24,28 +27,30 @@ export interface NodeEngineParts {
   readonly listener: Pick<NodeListener, 'onFailure' | 'onWarning'>
 }
 
+/** The raw engine of a node, and the log of its calls if they are recorded. */
+export interface OpenedNodeEngine {
+  readonly rawEngine: WatchedEngine
+  readonly callLog: CallLog | undefined
+}
+
 /** @throws as openRawEngine */
-export async function openNodeEngine(parts: NodeEngineParts): Promise<WatchedEngine> {
+export async function openNodeEngine(parts: NodeEngineParts): Promise<OpenedNodeEngine> {
   const { config, directory, cleanups, listener } = parts
   const { disk, clock } = parts.env
-  const { name, recording } = config
+  const { name, clusterId } = config
+  const recording = config.recording ?? defaultRecording(config)
+  const isEngineNew = recording !== undefined && (await disk.status(directory)) === undefined
   const columnFamilies = COLUMN_FAMILIES[config.role]
-  let hasWarned = false
-  const onBatchSplit = () => {
-    if (hasWarned) return
-    hasWarned = true
-    listener.onWarning(new SandboxError('ENGINE_NOT_SUPPORTED', text('engineErrors.batchSplit', { name: engine.name })))
-  }
-  const engine: WatchedEngine = new WatchedEngine(
-    await parts.open(config.engine, { disk, directory, columnFamilies, onBatchSplit }),
-    clock,
-  )
+  const engine = new WatchedEngine(await parts.open(config.engine, { disk, directory, columnFamilies }), clock)
   if (typeof config.engine === 'object') watchEngine(clock, engine, listener.onFailure)
-  if (recording !== undefined) {
-    const log = new CallLog({
+  const callLog =
+    recording &&
+    new CallLog({
+      ...recording,
       disk,
       clock,
-      path: recording.path,
+      clusterId,
+      isEngineNew,
       text: new CallText({ clock, engine, nodeName: name, hidesValues: recording.hidesValues }),
       onFailure: (thrown) => {
         const reason = SandboxError.from(thrown).words
@@ -54,11 +59,18 @@ export async function openNodeEngine(parts: NodeEngineParts): Promise<WatchedEng
         )
       },
     })
+  if (callLog !== undefined) {
     engine.onCall((call) => {
-      log.add(call)
+      callLog.add(call)
     })
-    cleanups.push(() => log.close())
+    cleanups.push(() => callLog.close())
   }
   cleanups.push(({ isOrderly }) => engine.close({ flush: isOrderly }))
-  return engine
+  return { rawEngine: engine, callLog }
+}
+
+/** A store whose engine is being tested always records: once its rows differ, it is too late to begin. */
+function defaultRecording({ checksRows, directory, name }: NodeConfig) {
+  if (checksRows !== true) return undefined
+  return { path: joinDiskPath(directory, 'calls', name), hidesValues: false, maxBytes: MAX_DEFAULT_RECORDING_BYTES }
 }

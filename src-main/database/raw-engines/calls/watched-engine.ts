@@ -1,7 +1,9 @@
 import type { Clock } from '../../../base/env'
 import type { KeyValue } from '../../../base/bytes/bytes'
 import { Emitter } from '../../../base/emitter'
-import { defaultColumnFamily } from '../column-family'
+import { defaultColumnFamily, systemColumnFamily } from '../column-family'
+import { ModuleRawEngine } from '../module/open-module-engine'
+import type { IngestWriteObserver } from '../range-transfer'
 import type { ReadPoint, EngineOperation } from '../operations/operation'
 import type {
   CallCause,
@@ -16,6 +18,10 @@ import type {
   WriteOptions,
 } from '../raw-engine'
 import type { RawWriteBatch } from '../raw-write-batch'
+
+/** Stands for the system family, which a replay may not write to. */
+const INGEST_NOTES_FAMILY = 'ingest-notes'
+const SYNCED_EMPTY_WRITE: EngineOperation = { kind: 'write', changes: [], sync: true }
 
 /** A call that has ended. */
 export interface EngineCall extends CallCause {
@@ -147,9 +153,16 @@ export class WatchedEngine extends WatchedReader implements RawEngine {
     this.supports = engine.supports
     this.columnFamilies = engine.columnFamilies
     this.onError = engine.onError
-    this.ingestRange = (...given) => engine.ingestRange(...given)
+    const observeWrite: IngestWriteObserver = (operations, write) => {
+      if (!this.reporter.reports()) return write()
+      const changes = operations.map((change) =>
+        change.columnFamily === systemColumnFamily ? { ...change, columnFamily: INGEST_NOTES_FAMILY } : change,
+      )
+      return this.reporter.run({ kind: 'write', changes, sync: false }, write)
+    }
+    this.ingestRange = (source, options) => engine.ingestRange(source, { ...options, observeWrite })
     this.incompleteIngests = () => engine.incompleteIngests()
-    this.discardIncompleteIngest = (ingest) => engine.discardIncompleteIngest(ingest)
+    this.discardIncompleteIngest = (ingest) => engine.discardIncompleteIngest(ingest, { observeWrite })
     this.approximateSize = (...given) => engine.approximateSize(...given)
     this.checkBackgroundWork = () => engine.checkBackgroundWork()
     this.properties = () => engine.properties()
@@ -178,17 +191,25 @@ export class WatchedEngine extends WatchedReader implements RawEngine {
     return watched
   }
 
-  /** Engines of users only have one of the two. */
   sync(): Promise<void> {
-    return this.reporter.run({ kind: 'flush' }, () => this.#engine.sync())
+    return this.reporter.run(this.#reportedAs('sync'), () => this.#engine.sync())
   }
 
   flush(): Promise<void> {
-    return this.reporter.run({ kind: 'flush' }, () => this.#engine.flush())
+    return this.reporter.run(this.#reportedAs('flush'), () => this.#engine.flush())
   }
 
   compact(options?: Parameters<RawEngine['compact']>[0]): Promise<void> {
     return this.reporter.run({ kind: 'compact' }, () => this.#engine.compact(options))
+  }
+
+  /** Returns the call that a user's engine really gets, so that a replay makes the same number of writes. */
+  #reportedAs(method: 'sync' | 'flush'): EngineOperation {
+    const engine = this.#engine
+    const isWrite =
+      engine instanceof ModuleRawEngine &&
+      (engine.missingMethods.includes('flush') || (method === 'sync' && engine.supports.syncWrites))
+    return isWrite ? SYNCED_EMPTY_WRITE : { kind: 'flush' }
   }
 }
 

@@ -115,9 +115,9 @@ export class ManagedRawEngine<TSnapshot> extends ManagedReader<TSnapshot> implem
     return this.#ingester.incomplete()
   }
 
-  async discardIncompleteIngest(ingest: IncompleteIngest): Promise<void> {
+  async discardIncompleteIngest(ingest: IncompleteIngest, options?: IngestOptions): Promise<void> {
     this.assertUsable()
-    await this.#ingester.discard(ingest)
+    await this.#ingester.discard(ingest, options)
   }
 
   async checkBackgroundWork(): Promise<void> {

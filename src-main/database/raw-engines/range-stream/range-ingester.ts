@@ -47,10 +47,11 @@ export class RangeIngester {
 
   async ingest(source: RangeSource, options: IngestOptions): Promise<IngestResult> {
     const stream = await this.#check(source, options)
+    const write = this.#writer(options)
     return this.#alone(stream, async () => {
       const atomic = stream.bytes <= (this.#target.atomicBytes ?? atomicIngestBytes)
-      if (atomic) await this.#applyAtOnce(source, stream)
-      else await this.#applyInSteps(source, stream)
+      if (atomic) await this.#applyAtOnce(source, stream, write)
+      else await this.#applyInSteps(source, stream, write)
       const { range, columnFamilies, entries, bytes } = stream
       return { range, columnFamilies, entries, bytes, atomic }
     })
@@ -68,7 +69,7 @@ export class RangeIngester {
     return notes
   }
 
-  async discard({ id }: IncompleteIngest): Promise<void> {
+  async discard({ id }: IncompleteIngest, options: IngestOptions = {}): Promise<void> {
     // The caller's record may be outdated and delete a complete range.
     const note = (await this.incomplete()).find((candidate) => candidate.id === id)
     if (note === undefined) {
@@ -77,7 +78,12 @@ export class RangeIngester {
         `There is no incomplete ingest ${id}: it was repeated or discarded, or is still running.`,
       )
     }
-    await this.#alone(note, () => this.#target.write([...emptying(note), forgetting(id)]))
+    const write = this.#writer(options)
+    await this.#alone(note, () => write([...emptying(note), forgetting(id)]))
+  }
+
+  #writer({ observeWrite = (_operations, write) => write() }: IngestOptions): IngestTarget['write'] {
+    return (operations) => observeWrite(operations, () => this.#target.write(operations))
   }
 
   /** Checks the whole stream before anything changes. */
@@ -105,22 +111,22 @@ export class RangeIngester {
     throw new SandboxError('INTERNAL', 'A range stream ended without a footer.')
   }
 
-  async #applyAtOnce(source: RangeSource, stream: CheckedStream): Promise<void> {
+  async #applyAtOnce(source: RangeSource, stream: CheckedStream, write: IngestTarget['write']): Promise<void> {
     const operations = [...emptying(stream), ...(await this.#supersededBy(stream)).map(forgetting)]
     await this.#secondPass(source, stream, async (puts) => {
       for (const put of puts) operations.push(put)
     })
-    await this.#target.write(operations)
+    await write(operations)
   }
 
-  async #applyInSteps(source: RangeSource, stream: CheckedStream): Promise<void> {
+  async #applyInSteps(source: RangeSource, stream: CheckedStream, write: IngestTarget['write']): Promise<void> {
     const superseded = await this.#supersededBy(stream)
     const id = (++this.#lastNumber).toString(16).padStart(16, '0')
     this.#runningIds.add(id)
     try {
-      await this.#target.write([...superseded.map(forgetting), noting(id, stream), ...emptying(stream)])
-      await this.#secondPass(source, stream, (puts) => this.#target.write(puts))
-      await this.#target.write([forgetting(id)])
+      await write([...superseded.map(forgetting), noting(id, stream), ...emptying(stream)])
+      await this.#secondPass(source, stream, (puts) => write(puts))
+      await write([forgetting(id)])
     } finally {
       this.#runningIds.delete(id)
     }

@@ -128,7 +128,10 @@ async function run(job: EngineJob, surroundings: JobSurroundings): Promise<void>
     if (known !== undefined && stops === undefined) return known
     const place = await directory()
     await disk.makeDirectory(`${place}/data`)
-    const observed = await observeEngine(open, place)
+    // A module keeps its variables across openings, so an extra write could change a replay. Only `kill` needs what it shows.
+    const isPlainReplay =
+      typeof job.run === 'object' && job.run.kind === 'replay' && !/^\s*kill\b/m.test(job.run.operations)
+    const observed = await observeEngine(open, place, !isPlainReplay)
     return known ?? observed
   }
   let reportedMs = -Infinity

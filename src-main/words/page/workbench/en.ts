@@ -282,6 +282,23 @@ export const en = {
     safe: 'The engine starts without data. Nothing runs before you choose it.',
     more: 'and {count} more operation | and {count} more operations',
   },
+  keyCalls: {
+    searching: 'Searching the recorded calls …',
+    write: 'Write {number}',
+    kind: {
+      put: 'The store put the key',
+      delete: 'The store deleted the key',
+      'delete-range': 'The store deleted a range with the key',
+      get: 'The store read the key',
+      sync: 'The engine synced its writes',
+      flush: 'The engine flushed',
+      compact: 'The engine compacted',
+      restart: 'The store restarted',
+    },
+    save: 'Save for a replay',
+    replay:
+      'The file has the recorded writes with your rows, and reads this key. Drop it on this window, or run “dingo-sandbox engine replay {file} --engine ENGINE”.',
+  },
   calls: {
     title: 'Raw engine calls',
     about: 'Raw engine calls, {engine}',

@@ -267,6 +267,23 @@ export const zhCN: Texts<typeof en> = {
     safe: '底层引擎启动时没有数据。在你选择底层引擎之前，不会运行任何操作。',
     more: '另有 {count} 个操作',
   },
+  keyCalls: {
+    searching: '正在搜索已录制的调用…',
+    write: '第 {number} 次写入',
+    kind: {
+      put: 'Store 写入了此键',
+      delete: 'Store 删除了此键',
+      'delete-range': 'Store 删除了包含此键的范围',
+      get: 'Store 读取了此键',
+      sync: '引擎同步了写入',
+      flush: '引擎执行了 flush',
+      compact: '引擎执行了 compact',
+      restart: 'Store 重启了',
+    },
+    save: '保存以便重放',
+    replay:
+      '文件包含已录制的写入和您的行，并会读取此键。请把它拖到此窗口，或运行“dingo-sandbox engine replay {file} --engine ENGINE”。',
+  },
   calls: {
     title: '底层引擎调用',
     about: '底层引擎调用，{engine}',

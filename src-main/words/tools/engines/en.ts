@@ -4,6 +4,21 @@ export const en = {
   notOpenedHere: 'Cannot open {name}: {reason}',
   noProcess: 'No process can be started for the engine: {reason}',
   failedTo: '{name} failed to {doing}: {reason}',
+  keyCalls: {
+    found: 'These calls of {node} touched {key}',
+    none: 'No recorded call of {node} touched {key}',
+    notRecorded: '{node} has not recorded the calls of its raw engine',
+    howToRecord:
+      'Only a store on another engine than its cluster records them by itself. To record all nodes, start the cluster with “dingo-sandbox cluster --record DIR”.',
+    lacksBeginning:
+      'The oldest calls are missing, so a replay may not show the defect. “dingo-sandbox cluster --record DIR” keeps all calls of a new cluster.',
+    hasRestarts:
+      'The node has restarted, and each start counts its writes from 1. If it was killed, its last second of calls is missing.',
+    omitted: 'More calls touched the key than this list can show.',
+    isReplayCut:
+      'The recording is too long for one replay. A saved file has only the part around the last write of the key.',
+    noFamily: 'The raw engine has no column family “{name}”. Name one of {names}.',
+  },
   noSnapshot: 'There is no snapshot {number}: take it first.',
 
   // Crashes and silence.

@@ -58,7 +58,7 @@ async function run(words: string, standardInput = '') {
   }
   // It runs until it is interrupted.
   if (words.startsWith('cluster')) line.onWrite = () => Promise.resolve(line.interrupt.abort())
-  const usesRealClock = /^(cluster|coordinator|store --|lab|engine|raft|mcp|snapshot)/.test(words)
+  const usesRealClock = /^(cluster|coordinator|store --|lab|engine (?!calls)|raft|mcp|snapshot)/.test(words)
   if (!usesRealClock) line.clock = env.clock
   const running = line.run(...words.split(' '))
   const outcome = await (usesRealClock ? running : cluster.run(running))
@@ -92,6 +92,8 @@ const examples: ReadonlyArray<readonly [words: string, status?: number]> = [
   ['schedulers off'],
   ['table create pairs'],
   ['table list'],
+  ['table fill pairs --rows 2'],
+  ['engine calls S1 61', 1],
   ['table show pairs'],
   ['table import people rows.csv', 1],
   ['table export people'],

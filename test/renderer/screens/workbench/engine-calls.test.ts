@@ -8,6 +8,7 @@ import WorkbenchScreen from '../../../../src-renderer/screens/workbench/Workbenc
 import { useEngineCallsStore } from '../../../../src-renderer/services/stores/engine-calls-store'
 import type { Language } from '../../../../src-renderer/services/i18n/i18n'
 import { useSessionStore } from '../../../../src-renderer/services/stores/session-store'
+import { keyCallsLink } from '../../../../src-renderer/services/key-calls-link'
 import { someSession } from '../../support/cluster-scene'
 import { FakeApi } from '../../support/fake-api'
 
@@ -167,4 +168,45 @@ describe('engine calls', () => {
     await receive(1, put('people/ada'))
     expect(shown(screen)).toEqual(['写入 people/ada，另有 1 项'])
   })
+})
+
+describe('the calls that touched a key', () => {
+  const key = Uint8Array.of(0x72, 0xff)
+  async function follow(id: string, answer: object) {
+    const headline = { id: `engines.keyCalls.${id}`, parameters: { node: 'S3', key: 'people/ada' } }
+    const asked: unknown[] = []
+    api.answers.set('workbench.keyCalls', (input) => {
+      asked.push(input)
+      return { headline, calls: [], notes: [], ...answer }
+    })
+    const screen = await open()
+    await api.router.push(keyCallsLink(20_003, 'write', key))
+    await flushPromises()
+    expect(asked).toEqual([{ nodeId: 20_003, columnFamily: 'write', key }])
+    return screen
+  }
+
+  it('name the write, and lead back to all calls of the store', async () => {
+    const calls = [{ kind: 'put', atMs: 1, write: 1_000, operation: "put write 0x72ff 'x'", answer: '' }]
+    const screen = await follow('found', { isRecorded: true, calls })
+    expect(screen.get('.headline').text()).toBe('These calls of S3 touched people/ada')
+    expect(screen.text()).toMatch(/Write 1,000.*Save for a replay/s)
+    await press(screen, 'Show all calls')
+    expect(api.router.currentRoute.value.fullPath).toBe('/workbench?view=calls&node=20003')
+  })
+
+  it('cannot be saved if the store has not recorded them', async () => {
+    const screen = await follow('notRecorded', { isRecorded: false })
+    expect(screen.text()).toContain('S3 has not recorded')
+    expect(screen.text()).not.toContain('Save for a replay')
+  })
+})
+
+it('names the engine of the chosen store if it differs from that of the cluster', async () => {
+  const screen = await open('en', '&node=20003')
+  const session = someSession()
+  const nodes = session.nodes.map((node) => (node.nodeId === 20_003 ? { ...node, engine: 'level' } : node))
+  useSessionStore(api.pinia).receive({ ...session, nodes })
+  await flushPromises()
+  expect(screen.text()).toContain('Raw engine calls, LevelDB')
 })

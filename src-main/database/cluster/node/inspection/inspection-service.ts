@@ -1,3 +1,5 @@
+import { noBytes } from '../../../../base/bytes/bytes'
+import type { CallLog } from '../../../raw-engines/calls/call-log'
 import type { RawEngine } from '../../../raw-engines/raw-engine'
 import { decodeLock, lockKey, transactionFamilies } from '../../../engine/transactions/transaction-records'
 import type { Disk } from '../../../../base/env'
@@ -18,6 +20,8 @@ import type { InspectedStore } from './held-regions'
 import { inspectStore } from './held-regions'
 import type { TracedCalls } from './traced-calls'
 
+const CALL_FILE_PIECE_BYTES = 512 * 1024
+
 export interface InspectedNode {
   readonly disk: Disk
   readonly raftManager: RaftNodeManager
@@ -27,6 +31,8 @@ export interface InspectedNode {
   /** Differs from `rawEngine` for the rows of MemEngine. */
   readonly rawEngineOfKey: (key: Uint8Array) => RawEngine
   readonly tracedCalls: TracedCalls
+  /** Undefined if the calls of the raw engine are not recorded. */
+  readonly callLog: CallLog | undefined
   readonly metrics: NodeMetrics
   /** Undefined in a coordinator. */
   readonly garbage: Pick<GarbageCollector, 'figures'> | undefined
@@ -83,6 +89,19 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
     },
 
     getTracedCalls: ({ traceId }) => ({ calls: node.tracedCalls.of(traceId) }),
+
+    async listCallFiles() {
+      return { files: [...((await node.callLog?.files()) ?? [])], columnFamilies: [...rawEngine.columnFamilies] }
+    },
+
+    async readCallFile({ number, offset }) {
+      const piece = node.callLog?.read(
+        checkWhole(number, 'number'),
+        checkWhole(offset, 'offset'),
+        CALL_FILE_PIECE_BYTES,
+      )
+      return { piece: (await piece) ?? noBytes }
+    },
 
     async getLockWaits() {
       const waits = await Promise.all(

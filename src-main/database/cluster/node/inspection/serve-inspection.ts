@@ -1,4 +1,5 @@
 import type { Clock, Env } from '../../../../base/env'
+import type { CallLog } from '../../../raw-engines/calls/call-log'
 import type { WatchedEngine } from '../../../raw-engines/calls/watched-engine'
 import { InspectionService } from '../../../rpc/generated/sandbox/inspection_pb'
 import type { ServiceRegistry } from '../../../rpc/service-registry'
@@ -16,6 +17,7 @@ import type { WatchStreams } from './watch-streams'
 
 export interface ServedNode extends Omit<OpenNode, 'rawEngine'> {
   readonly rawEngine: WatchedEngine
+  readonly callLog: CallLog | undefined
   /** The node's own environment, whose clock stops while a debugger has paused the cluster. */
   readonly env: Env
   /** Never stops: users step through requests while the node's time is paused. */
@@ -38,6 +40,7 @@ export function serveInspection(registry: ServiceRegistry, watches: WatchStreams
       ...regions,
       disk: env.disk,
       rawEngineOfKey: (key) => role.rawEngineOfKey?.(key) ?? rawEngine,
+      callLog: node.callLog,
       tracedCalls: new TracedCalls(engine),
       metrics,
       garbage: role.garbage,

@@ -1,0 +1,66 @@
+import { hexToBytes } from '../../../base/bytes/hex'
+import { counted } from '../../../base/strings/counted'
+import { quoted } from '../../../base/strings/shell-words'
+import { defaultColumnFamily } from '../../../database/raw-engines/column-family'
+import type { KeyCall } from '../../../tools/inspection/engines/key-call-search'
+import { readKeyCalls } from '../../../tools/inspection/engines/key-calls'
+import { english } from '../../../words/app/text'
+import { parseStore } from '../cluster/store-commands'
+import type { Command } from '../command'
+import { exitStatus, printResult } from '../command'
+import { withClient } from '../connection'
+import { refused, writingOptions } from '../options'
+import { programCommand } from '../user-code/own-code'
+
+export const callsCommand: Command = {
+  details: `STORE is a name or an id, such as S3. KEY_HEX is the key as the engine stores it: "region compare --rows" prints it.
+The command lists the writes and gets of the key, and the first sync, flush, compaction and restart after each write.
+A store records its calls if it runs on another engine than its cluster, or with "cluster --record DIR". Otherwise, the exit status is 1.`,
+  options: [
+    {
+      name: 'column-family',
+      placeholder: 'NAME',
+      help: `the column family of the key (default: ${defaultColumnFamily})`,
+    },
+    {
+      name: 'save',
+      placeholder: 'FILE',
+      help: 'save the recorded writes with their data, and reads of the key, for "engine replay"',
+    },
+    ...writingOptions,
+  ],
+  async run(options, world) {
+    const [store = '', hex = ''] = options.expectWords('STORE', 'KEY_HEX')
+    const nodeId = parseStore(store)
+    const key = hexToBytes(hex)
+    if (key === undefined || key.length === 0)
+      throw refused(`"${hex}" is not a key in hex`, 'Copy it from "region compare --rows"')
+    const columnFamily = options.text('column-family') ?? defaultColumnFamily
+    return withClient(world, options, 'reads', async (_client, { reader }) => {
+      world.output.progress('Searching the recorded calls')
+      const { view, replayText } = await readKeyCalls(reader, { nodeId, columnFamily, key }, world.signal)
+      const savedAs = view.isRecorded ? options.text('save') : undefined
+      if (savedAs !== undefined) await world.writeFile(savedAs, new TextEncoder().encode(replayText()))
+      const result = { ...view, headline: english(view.headline), notes: view.notes.map(english), savedAs }
+      const next =
+        savedAs === undefined
+          ? 'To repeat them on your engine, add: --save calls.ops'
+          : `Repeat them on your engine:\n${programCommand(world, `engine replay ${quoted(savedAs)} --engine ENGINE`)}`
+      await printResult(world, options, result, () =>
+        [
+          ...(view.calls.length === 0
+            ? [`${result.headline}.`]
+            : [`${result.headline}:`, '', ...view.calls.map(callLine), '']),
+          ...result.notes,
+          ...(view.isRecorded ? [`The recording has ${counted(view.writes, 'write')}. ${next}`] : []),
+        ].join('\n'),
+      )
+      return view.isRecorded ? exitStatus.ok : exitStatus.failed
+    })
+  },
+}
+
+function callLine({ kind, atMs, write, operation, answer }: KeyCall): string {
+  const number = write === undefined ? '' : `write ${write.toLocaleString('en')}`
+  return `  ${new Date(atMs).toISOString()}  ${number.padEnd(13)}  ${operation || kind}${answer && `  -> ${answer}`}`
+}

@@ -1,0 +1,47 @@
+import { counted } from '../../../base/strings/counted'
+import { expectNoDocuments } from '../../../database/client/document-indexes'
+import { writePair } from '../../../tools/inspection/keys/write-pair'
+import type { Command } from '../command'
+import { printResult } from '../command'
+import { withClient } from '../connection'
+import { refused, writingOptions } from '../options'
+import { findOwnTable } from './find-table'
+
+const DEFAULT_ROWS = 3_000
+
+export const fillCommand: Command = {
+  details: `The table must have plain keys and values, as after "table create NAME". The keys are fill-000000001, fill-000000002 and so on;
+existing rows with these keys are replaced. Each row is a request of its own, so with one client, it is usually one write of each raw engine.`,
+  options: [
+    { name: 'rows', placeholder: 'N', help: `number of rows (default: ${String(DEFAULT_ROWS)})` },
+    { name: 'clients', placeholder: 'N', help: 'number of requests in flight (default: 1)' },
+    { name: 'schema', placeholder: 'NAME', help: 'the schema of the table (default: DINGO)' },
+    ...writingOptions,
+  ],
+  async run(options, world) {
+    const [name = ''] = options.expectWords('NAME')
+    const rows = options.wholeNumber('rows', 1, 999_999_999) ?? DEFAULT_ROWS
+    const clients = options.wholeNumber('clients', 1, 1_000) ?? 1
+    const { signal, output } = world
+    return withClient(world, options, 'writes', async (client, { tables }) => {
+      const table = await findOwnTable(tables, name, options.text('schema'), signal)
+      expectNoDocuments(table)
+      if (table.rows !== undefined || table.vectors !== undefined) {
+        throw refused(`The table ${name} has columns or vectors`, 'Create one without them: "table create NAME"')
+      }
+      const keys = client.tables.keys(table)
+      let begun = 0
+      const writeRows = async () => {
+        while (begun < rows) {
+          const number = String(++begun)
+          if (begun % 100 === 0) output.progress(`Writing row ${number} of ${String(rows)}`)
+          const key = keys.encode(Buffer.from(`fill-${number.padStart(9, '0')}`))
+          await writePair(client, key, Buffer.from(`value ${number}`), { signal })
+        }
+      }
+      // After a failure, the other clients stop, too.
+      await Promise.all(Array.from({ length: clients }, writeRows)).finally(() => (begun = rows))
+      return printResult(world, options, { table: name, rows }, () => `Wrote ${counted(rows, 'row')} to ${name}.`)
+    })
+  },
+}

@@ -1,0 +1,234 @@
+// Searches a recording for the calls that touched one key. A recording is too long to parse, but equal keys have equal
+// text, so only the parts of a line that contain this text or delete a range are parsed.
+//
+// The same pass collects a file for `engine replay`. A defect can depend on all earlier writes, and on a later compaction, so the
+// file has all calls but the reads of other keys. Without these, the replay fails at this key and not at an earlier one.
+
+import { rangeContains } from '../../../database/model/key-range'
+import { isWriteLine, parseCallFileOrigin } from '../../../database/raw-engines/calls/call-file'
+import { bytesLiteral, FIRST_LINE, parseOperations } from '../../../database/raw-engines/operations/operation-text'
+
+const MAX_LISTED_CALLS = 100
+const MAX_SHOWN_CHARACTERS = 300
+/** `engine replay` accepts 64 MiB of text, and twice as many repeated bytes. */
+const MAX_REPLAY_WEIGHT = 60 * 1024 * 1024
+
+/** A call that touched the key, or the first event of its kind after a write of the key. */
+export interface KeyCall {
+  readonly kind: 'put' | 'delete' | 'delete-range' | 'get' | 'sync' | 'flush' | 'compact' | 'restart'
+  /** The wall time at which it began. */
+  readonly atMs: number
+  /** For a write, its number since the node started, from 1. */
+  readonly write: number | undefined
+  /** The part of the call that concerns the key, as in a file of operations. A long one is cut off. */
+  readonly operation: string
+  /** The values of a get, or the error of any call; otherwise empty. */
+  readonly answer: string
+}
+
+/** The result of a search in a recording. */
+export interface FoundKeyCalls {
+  /** At most 100, oldest first. */
+  readonly calls: readonly KeyCall[]
+  /** The number of older calls that `calls` leaves out. Reads are left out first. */
+  readonly omitted: number
+  /** The number of writes that were searched. */
+  readonly writes: number
+  /** Whether the engine has had calls that the recording no longer has, or never had. */
+  readonly lacksBeginning: boolean
+  /** Whether the node has started again. If it was killed, its last second of calls is missing. */
+  readonly hasRestarts: boolean
+  /** Whether the file for a replay has only a part of the recording, around the last write of the key. */
+  readonly isReplayCut: boolean
+}
+
+interface ReplayBlock {
+  readonly text: string
+  readonly weight: number
+}
+
+/** Gets the lines of a recording in their order, and finds the calls that touched a key. */
+export class KeyCallSearch {
+  readonly #columnFamily: string
+  readonly #key: Uint8Array
+  readonly #literal: string
+  readonly #readOfKey: string
+  readonly #maxWeight: number
+  readonly #calls: KeyCall[] = []
+  /** The kinds of events that have not happened since the last write of the key. */
+  #awaited = new Set<KeyCall['kind']>()
+  #omitted = 0
+  #writes = 0
+  #writeNumber = 0
+  #writesOfKey = 0
+  #startedAtMs = 0
+  #lacksBeginning: boolean | undefined
+  #hasRestarts = false
+  #isReplayCut = false
+  #familiesLine = ''
+  /** The latest blocks that fit into a replay. */
+  readonly #window: ReplayBlock[] = []
+  #replay: readonly ReplayBlock[] = []
+
+  /** @param maxWeight limits the file for a replay: its characters, plus half of its repeated bytes */
+  constructor(columnFamily: string, key: Uint8Array, maxWeight = MAX_REPLAY_WEIGHT) {
+    this.#columnFamily = columnFamily
+    this.#key = key
+    this.#literal = bytesLiteral(key)
+    this.#readOfKey = `get ${columnFamily} ${this.#literal}\n`
+    this.#maxWeight = maxWeight
+  }
+
+  get found(): FoundKeyCalls {
+    return {
+      calls: this.#calls,
+      omitted: this.#omitted,
+      writes: this.#writes,
+      lacksBeginning: this.#lacksBeginning ?? false,
+      hasRestarts: this.#hasRestarts,
+      isReplayCut: this.#isReplayCut,
+    }
+  }
+
+  /** Searches the next whole lines. @throws SandboxError RUN_FILE_INVALID if the recording is damaged */
+  add(lines: readonly string[]): void {
+    let kept: string[] = []
+    let weight = 0
+    let writesOfKey = this.#writesOfKey
+    for (const [index, line] of lines.entries()) {
+      const text = this.#search(line)
+      kept.push(text)
+      weight += weightOf(text)
+      if (weight < this.#maxWeight / 100 && index < lines.length - 1) continue
+      this.#keep({ text: kept.join(''), weight }, writesOfKey < this.#writesOfKey)
+      kept = []
+      weight = 0
+      writesOfKey = this.#writesOfKey
+    }
+  }
+
+  /** Notes that the rest of a file was deleted before it could be read. */
+  noteGap(): void {
+    this.#lacksBeginning = true
+  }
+
+  /** Returns the file for `engine replay`. It reads the key after each of its writes, and at the end. */
+  replayText(): string {
+    return [`${FIRST_LINE}\n`, this.#familiesLine, ...this.#replay.map(({ text }) => text), this.#readOfKey].join('')
+  }
+
+  #keep(block: ReplayBlock, writesKey: boolean): void {
+    const window = this.#window
+    window.push(block)
+    let weight = window.reduce((sum, each) => sum + each.weight, 0)
+    while (weight > this.#maxWeight && window.length > 1) {
+      weight -= window.shift()?.weight ?? 0
+      this.#isReplayCut = true
+    }
+    if (writesKey || this.#writesOfKey === 0 || window[0] === this.#replay[0]) this.#replay = [...window]
+  }
+
+  /** @returns the lines that a replay gets for this one */
+  #search(line: string): string {
+    if (isWriteLine(line)) return this.#searchWrite(line)
+    const [word] = line.split(' ', 1)
+    if (word === '#') return this.#readComment(line)
+    if (word === 'get') return this.#searchGet(line)
+    if (word === 'column-families') this.#familiesLine = `${line}\n`
+    if (word === 'flush' || word === 'compact') return `${line}\n${this.#listEvent(word, line)}`
+    return word === 'snapshot' || word === 'release' ? `${line}\n` : ''
+  }
+
+  #readComment(line: string): string {
+    const origin = parseCallFileOrigin(line)
+    if (origin === undefined) return ''
+    const isFirst = this.#lacksBeginning === undefined
+    this.#lacksBeginning ??= origin.begins !== 'empty'
+    this.#startedAtMs = origin.startedAtMs
+    this.#writeNumber = origin.writesBefore
+    if (isFirst || origin.begins === 'continued') return ''
+    this.#hasRestarts = true
+    // Not `kill`: a correct engine may then lose writes, which the replay would call a defect.
+    return `reopen\n${this.#listEvent('restart', '')}`
+  }
+
+  #searchWrite(line: string): string {
+    this.#writes += 1
+    this.#writeNumber += 1
+    const mayTouch = line.includes(this.#literal) || line.includes('delete-range')
+    const before = this.#writesOfKey
+    if (!mayTouch && !this.#awaited.has('sync')) return `${line}\n`
+    const { parts, comment } = splitLine(line)
+    for (const part of parts) {
+      if (!part.includes(this.#literal) && !part.startsWith('delete-range')) continue
+      const operation = parsePart(part)
+      const change = operation?.kind === 'write' ? operation.changes[0] : undefined
+      if (change?.columnFamily !== this.#columnFamily) continue
+      if (change.kind === 'delete-range' ? !rangeContains(change.range, this.#key) : !this.#isKey(change.key)) continue
+      this.#list(change.kind, part, comment, this.#writeNumber)
+      this.#writesOfKey += 1
+      this.#awaited = new Set(['sync', 'flush', 'compact', 'restart'])
+    }
+    if (parts.at(-1) === 'sync') this.#listEvent('sync', comment, this.#writeNumber)
+    return `${line}\n${before < this.#writesOfKey ? this.#readOfKey : ''}`
+  }
+
+  #searchGet(line: string): string {
+    if (!line.includes(this.#literal)) return ''
+    const {
+      parts: [part = ''],
+      comment,
+    } = splitLine(line)
+    const get = parsePart(part)
+    if (get?.kind !== 'get' || get.columnFamily !== this.#columnFamily || !get.keys.some((key) => this.#isKey(key)))
+      return ''
+    this.#list('get', part, comment)
+    return `${line}\n`
+  }
+
+  #isKey(key: Uint8Array): boolean {
+    return Buffer.compare(key, this.#key) === 0
+  }
+
+  /** @returns a read of the key, if the event is listed */
+  #listEvent(kind: KeyCall['kind'], comment: string, write?: number): string {
+    if (!this.#awaited.delete(kind)) return ''
+    this.#list(kind, '', comment, write)
+    return this.#readOfKey
+  }
+
+  #list(kind: KeyCall['kind'], operation: string, comment: string, write?: number): void {
+    const [, afterMs = '0', answer = ''] = /# at (\d+) ms, \d+ us(?:: (.*))?/.exec(comment) ?? []
+    const atMs = this.#startedAtMs + Number(afterMs)
+    this.#calls.push({ kind, atMs, write, operation: cutOff(operation), answer: cutOff(answer) })
+    if (this.#calls.length <= MAX_LISTED_CALLS) return
+    const oldestRead = this.#calls.findIndex((call) => call.kind === 'get')
+    this.#calls.splice(Math.max(0, oldestRead), 1)
+    this.#omitted += 1
+  }
+}
+
+const parsePart = (part: string) => parseOperations(`${FIRST_LINE}\n${part}`).operations[0]
+
+const cutOff = (text: string): string =>
+  text.length > MAX_SHOWN_CHARACTERS ? `${text.slice(0, MAX_SHOWN_CHARACTERS)}…` : text
+
+/** Splits a line at each `;` and at its `#`, except inside quotation marks. */
+function splitLine(line: string): { readonly parts: readonly string[]; readonly comment: string } {
+  const parts: string[] = []
+  let start = 0
+  for (const { 0: token, index } of line.matchAll(/'[^']*'|[;#]/g)) {
+    if (token.startsWith("'")) continue
+    parts.push(line.slice(start, index).trim())
+    if (token === '#') return { parts, comment: line.slice(index) }
+    start = index + 1
+  }
+  return { parts, comment: '' }
+}
+
+function weightOf(text: string): number {
+  if (!text.includes('*')) return text.length
+  let repeated = 0
+  for (const [, times = '0'] of text.matchAll(/'[^']*'|\*(\d+)/g)) repeated += Number(times)
+  return text.length + repeated / 2
+}

@@ -1,0 +1,86 @@
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import type { CallLogFile } from '../../../database/raw-engines/calls/call-log'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
+import type { ClusterReader } from '../cluster-reader'
+import { inspectNode } from '../health/inspect-node'
+import { decodeStoredKey } from '../keys/key-view'
+import type { FoundKeyCalls } from './key-call-search'
+import { KeyCallSearch } from './key-call-search'
+
+/** A key as the raw engine of one node stores it. */
+export interface StoredKeyOnNode {
+  readonly nodeId: number
+  readonly columnFamily: string
+  readonly key: Uint8Array
+}
+
+/** The calls of a node's raw engine that touched a key. */
+export interface KeyCalls extends FoundKeyCalls {
+  /** The decoded key, such as `people/ada @ 17`. */
+  readonly keyText: string
+  readonly isRecorded: boolean
+  readonly headline: Text
+  /** Sentences about what the search could not see. */
+  readonly notes: readonly Text[]
+}
+
+/**
+ * Searches the recorded calls of a running node. The node only reads its files, so the search does not hold it up.
+ *
+ * @returns the calls, and a function that makes the file for `engine replay`
+ * @throws SandboxError CLIENT_NOT_FOUND, INVALID_ARGUMENT for an unknown column family, RUN_FILE_INVALID; the errors of the client
+ */
+export async function readKeyCalls(
+  reader: ClusterReader,
+  { nodeId, columnFamily, key }: StoredKeyOnNode,
+  signal?: AbortSignal,
+): Promise<{ readonly view: KeyCalls; readonly replayText: () => string }> {
+  const { node, maps } = await inspectNode(reader, nodeId)
+  const { files, columnFamilies } = await node.callFiles({ signal })
+  if (!columnFamilies.includes(columnFamily)) {
+    throw new SandboxError(
+      'INVALID_ARGUMENT',
+      text('engines.keyCalls.noFamily', { name: columnFamily, names: columnFamilies.join(', ') }),
+    )
+  }
+  const search = new KeyCallSearch(columnFamily, key)
+  await searchCallFiles(search, files, (number, offset) => node.readCallFile(number, offset, { signal }))
+  const { found } = search
+  const isRecorded = files.length > 0
+  const keyText = decodeStoredKey(key, maps.names).text
+  const outcome = !isRecorded ? 'notRecorded' : found.calls.length === 0 ? 'none' : 'found'
+  const headline = text(`engines.keyCalls.${outcome}`, { node: reader.nodeNames.short(nodeId), key: keyText })
+  const notes = [
+    !isRecorded && text('engines.keyCalls.howToRecord'),
+    found.lacksBeginning && text('engines.keyCalls.lacksBeginning'),
+    found.hasRestarts && text('engines.keyCalls.hasRestarts'),
+    found.omitted > 0 && text('engines.keyCalls.omitted'),
+    found.isReplayCut && text('engines.keyCalls.isReplayCut'),
+  ].filter((note) => note !== false)
+  return { view: { ...found, keyText, isRecorded, headline, notes }, replayText: () => search.replayText() }
+}
+
+/** Gives the lines of a recording to a search. It leaves out a last line that a kill has cut off. */
+export async function searchCallFiles(
+  search: KeyCallSearch,
+  files: readonly CallLogFile[],
+  read: (number: number, offset: number) => Promise<Uint8Array>,
+): Promise<void> {
+  for (const { number, size } of files) {
+    const decoder = new TextDecoder()
+    let rest = ''
+    for (let offset = 0; offset < size;) {
+      const piece = (await read(number, offset)).subarray(0, size - offset)
+      if (piece.length === 0) {
+        search.noteGap()
+        break
+      }
+      offset += piece.length
+      const lines = decoder.decode(piece, { stream: true }).split('\n')
+      lines[0] = rest + (lines[0] ?? '')
+      rest = lines.pop() ?? ''
+      search.add(lines)
+    }
+  }
+}

@@ -1,0 +1,99 @@
+<script setup lang="ts">
+import { computed, shallowRef, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { hexToBytes } from '../../../../src-main/base/bytes/hex'
+import type { KeyCalls } from '../../../../src-main/tools/inspection/engines/key-calls'
+import { useEngineName } from '../../../parts/nodes/engine-name'
+import ErrorCard from '../../../parts/notices/ErrorCard.vue'
+import { runAction } from '../../../services/commands/run-command'
+import { useApiClient } from '../../../services/connection/api-client'
+import { LatestRequest } from '../../../services/connection/latest-request'
+import { useSessionStore } from '../../../services/stores/session-store'
+import ActionButton from '../../../ui/ActionButton.vue'
+import EmptyState from '../../../ui/EmptyState.vue'
+import { formatCount, formatMoment } from '../../../ui/format'
+import LoadingNote from '../../../ui/LoadingNote.vue'
+import { saveFile } from '../../../ui/save-file'
+import { useEngineWords } from '../use-engine-words'
+
+/** The recorded calls of a node's raw engine that touched one stored key. */
+const { nodeId, columnFamily, keyHex } = defineProps<{ nodeId: number; columnFamily: string; keyHex: string }>()
+const emit = defineEmits<{ all: [] }>()
+
+const FILE_NAME = 'calls.ops'
+
+const { t, locale } = useI18n()
+const client = useApiClient()
+const session = useSessionStore()
+const engineName = useEngineName()
+const engineWords = useEngineWords()
+const request = new LatestRequest()
+const { error } = request
+const found = shallowRef<KeyCalls>()
+const isSaving = shallowRef(false)
+const input = computed(() => ({ nodeId, columnFamily, key: hexToBytes(keyHex) ?? new Uint8Array() }))
+const engine = computed(() => session.engineOf(nodeId))
+
+async function search(): Promise<void> {
+  found.value = undefined
+  request.forget()
+  if (session.isRunning)
+    await request.load(client.workbench.keyCalls.query(input.value), (next) => (found.value = next))
+}
+watch([input, () => session.generation], search, { immediate: true })
+
+async function save(): Promise<void> {
+  isSaving.value = true
+  await runAction(t('workbench.keyCalls.save'), async () => {
+    saveFile(FILE_NAME, await client.workbench.keyCallsFile.query(input.value), 'text/plain')
+  })
+  isSaving.value = false
+}
+</script>
+
+<template>
+  <EmptyState
+    v-if="!session.isRunning"
+    :title="t('workbench.calls.noCluster')"
+    :text="t('workbench.calls.noClusterText')"
+  />
+  <ErrorCard v-else-if="error" :error :retry="search" />
+  <LoadingNote v-else-if="!found" :text="t('workbench.keyCalls.searching')" />
+  <section v-else class="stack gap-2">
+    <p v-if="engine" class="quiet">{{ t('workbench.calls.about', { engine: engineName(engine) }) }}</p>
+    <h2 class="headline breaks">{{ engineWords(found.headline) }}</h2>
+    <ol v-if="found.calls.length > 0" class="canvas stack">
+      <li v-for="(call, at) in found.calls" :key="at" class="stack breaks copyable">
+        <span class="row gap-2">
+          <strong v-if="call.write && call.operation">{{
+            t('workbench.keyCalls.write', { number: formatCount(call.write, locale) })
+          }}</strong>
+          <span :class="{ quiet: !call.operation }">{{ t(`workbench.keyCalls.kind.${call.kind}`) }}</span>
+          <span class="time quiet small numbers nowrap">{{ formatMoment(call.atMs, locale) }}</span>
+        </span>
+        <span v-if="call.operation" class="mono small quiet">{{ call.operation }}</span>
+        <span v-if="call.answer" class="mono small" :class="{ alarm: call.kind !== 'get' }">{{ call.answer }}</span>
+      </li>
+    </ol>
+    <p v-for="note in found.notes" :key="note.id">{{ engineWords(note) }}</p>
+    <div class="row gap-2 wrap">
+      <ActionButton v-if="found.isRecorded" primary :disabled="isSaving" @click="save">{{
+        t('workbench.keyCalls.save')
+      }}</ActionButton>
+      <ActionButton @click="emit('all')">{{ t('workbench.calls.all') }}</ActionButton>
+    </div>
+    <p v-if="found.isRecorded" class="quiet copyable">{{ t('workbench.keyCalls.replay', { file: FILE_NAME }) }}</p>
+  </section>
+</template>
+
+<style scoped>
+ol {
+  gap: var(--space-3);
+  margin: var(--space-2) 0;
+  padding: var(--space-4);
+}
+
+.time {
+  margin-left: auto;
+}
+</style>
