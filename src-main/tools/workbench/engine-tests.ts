@@ -201,18 +201,21 @@ export class EngineTests<Kept extends Finding> {
   async #repeat(run: RunName, signal: AbortSignal | undefined): Promise<TestResult<Kept> | undefined> {
     const isRule = ({ rule, crash }: Finding) => rule !== undefined && !crash
     const last = (this.#results.get(run)?.findings ?? this.#options.earlier?.(run))?.find(
-      (each) => (each.operations !== undefined || isRule(each)) && each.sameAs === undefined,
+      (each) => ((each.operations ?? each.savedOperations) !== undefined || isRule(each)) && each.sameAs === undefined,
     )
     if (last === undefined) return undefined
-    const task = repeatTask(run, conformanceRuleOf(run, last), last.operations)
+    const task = repeatTask(run, conformanceRuleOf(run, last), last.operations ?? last.savedOperations)
     const result = await reproduce({ run: task, seed: last.seed }, (seed) => this.#work(run, task, signal, seed))
     const [finding] = result.findings
     // An engine that crashes or hangs may never have come to the last defect.
     if (finding?.crash !== undefined && last.crash === undefined)
       return { ...result, findings: [await this.#options.keep(run, finding)] }
+    // The crash has become a wrong answer, which the run can shorten.
+    if (finding !== undefined && finding.crash === undefined && last.crash !== undefined) return undefined
     if (finding !== undefined) {
       const { output, remains } = finding
-      let again: Kept = { ...last, ...finding, operations: last.operations, rate: last.rate, output, remains }
+      const { operations, savedOperations } = last
+      let again: Kept = { ...last, ...finding, operations, savedOperations, rate: last.rate, output, remains }
       // A change of the code can make a defect rarer.
       const rate = isIntermittent(last.rate) ? undefined : finding.rate
       if (rate !== undefined) again = withFailureRate(again, rate)

@@ -299,6 +299,16 @@ describe('engine test', () => {
       expect(JSON.parse(lastLine(stdout))).toMatchObject({ findings: [{ rate: { failures: 3, attempts: 10 } }] })
     })
 
+    it('repeats the operations of a crash, which the run may not cause again', async () => {
+      const crash = { title: 'It has crashed', crash: { end: 'SIGSEGV', doing: 'reopen' } }
+      const { commands, works } = commandLine(() => {
+        if (works.length === 1) return [{ ...crash, savedOperations: lostWrite.operations }]
+        return works.length === 5 ? [crash] : []
+      })
+      const stdout = await watched(commands, 'differential', () => undefined)
+      expect(JSON.parse(lastLine(stdout))).toMatchObject({ findings: [crash] })
+    })
+
     it('no longer holds the engine to a promise that it has taken back', async () => {
       const { commands } = commandLine(({ observed }) => (observed?.declared.verifiesReads === true ? [lostWrite] : []))
       commands.observed = { ...commands.observed, declared: { verifiesReads: true } }
