@@ -23,6 +23,9 @@ export const ENGINE_FAILURES = 'engine-failures'
 /** An engine without a working `get` fails in every test. */
 const MOST_SHOWN = 3
 const MOST_CALLS = 8
+/** Of a longer list that is saved in a file, only the last operations up to the wrong one are printed. */
+const MAX_OPERATIONS = 60
+const LAST_OPERATIONS = 15
 /** Limits in characters. Terminals would wrap longer texts over many lines. */
 const LONGEST_ANSWER = 120
 const LONGEST_COMMENT = 500
@@ -127,8 +130,14 @@ export function findingText({ file, outputFile, ...finding }: Finding & Partial<
     .split('\n')
     .filter((line) => line !== '' && !/^(?:#|column-families )/.test(line))
   const { beside, others } = placeOutput(operations, finding.output)
+  const isLong = file !== undefined && operations.length > MAX_OPERATIONS
+  const end = (isLong && operations.findIndex((line) => line.endsWith('# wrong answer')) + 1) || operations.length
+  const start = isLong ? Math.max(0, end - LAST_OPERATIONS) : 0
+  const omitted = (count: number) => (count === 0 ? [] : [`  … ${counted(count, 'more operation')}`])
   const stepLines = [
-    ...operations.flatMap((line, at) => [`  ${line}`, ...outputLines(beside.get(at))]),
+    ...omitted(start),
+    ...operations.slice(start, end).flatMap((line, at) => [`  ${line}`, ...outputLines(beside.get(start + at))]),
+    ...omitted(operations.length - end),
     ...steps.map((step) => `  ${findingStepLine(step)}`),
   ]
   const lines = [

@@ -246,6 +246,16 @@ describe('engine test', () => {
     })
   })
 
+  it('prints only the operations near the wrong answer of a long list', async () => {
+    const operations = `# dingo-sandbox operations 1\n${'flush\n'.repeat(114)}scan default  # wrong answer\nflush\n`
+    const { stdout } = await commandLine(() => [{ ...lostWrite, operations }]).commands.run(
+      'engine',
+      'test',
+      './mine.mjs',
+    )
+    expect(stdout).toMatch(/… 100 more operations\n(?: +flush\n){14} +scan default.*\n +… 1 more operation\n/)
+  })
+
   it('suggests "engine shrink" for a long finding', async () => {
     const long = { ...lostWrite, shortened: { left: 395, all: 800, isUnfinished: false } }
     const { commands } = commandLine(({ run }) => (run === 'differential' ? [long] : []))
