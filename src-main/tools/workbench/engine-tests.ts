@@ -14,6 +14,7 @@ import { isWholeRun } from './common/run-verdict'
 import { isIntermittent, withFailureRate } from './common/failure-rate'
 import { isInconclusive, reproduce } from './reproduce'
 import { text } from '../../words/tools/text'
+import { readOriginalList } from './original-list'
 
 export interface TestResult<Kept extends Finding> extends RunResult {
   readonly findings: readonly Kept[]
@@ -205,19 +206,24 @@ export class EngineTests<Kept extends Finding> {
     )
     if (last === undefined) return undefined
     const task = repeatTask(run, conformanceRuleOf(run, last), last.operations ?? last.savedOperations)
-    const result = await reproduce({ run: task, seed: last.seed }, (seed) => this.#work(run, task, signal, seed))
+    const result = await reproduce({ run: task, seed: last.seed }, (work) =>
+      this.#work(run, work.run, signal, work.seed),
+    )
     const [finding] = result.findings
     // An engine that crashes or hangs may never have come to the last defect.
     if (finding?.crash !== undefined && last.crash === undefined)
       return { ...result, findings: [await this.#options.keep(run, finding)] }
     // The crash has become a wrong answer, which the run can shorten.
     if (finding !== undefined && finding.crash === undefined && last.crash !== undefined) return undefined
+    // The new answer may belong to another operation, or to the original list.
+    const dependsOnTiming = isIntermittent(last.rate) || readOriginalList(last.operations) !== undefined
+    if (finding !== undefined && dependsOnTiming) return { ...result, findings: [last] }
     if (finding !== undefined) {
       const { output, remains } = finding
       const { operations, savedOperations } = last
       let again: Kept = { ...last, ...finding, operations, savedOperations, rate: last.rate, output, remains }
       // A change of the code can make a defect rarer.
-      const rate = isIntermittent(last.rate) ? undefined : finding.rate
+      const { rate } = finding
       if (rate !== undefined) again = withFailureRate(again, rate)
       // The saved output and files are those of the earlier code.
       const isOutdated = [last, finding].some((each) => each.output !== undefined || each.remains !== undefined)

@@ -8,9 +8,11 @@ import {
   RATE_ATTEMPTS,
   readFailureRate,
   withFailureRate,
+  withoutRateLine,
 } from './common/failure-rate'
 import type { EngineTask } from './process/engine-job'
 import type { RunResult } from './run-events'
+import { readOriginalList } from './original-list'
 
 /** No attempt begins after this time, if the rate is known. */
 const MAX_MS = 300_000
@@ -20,9 +22,13 @@ const MAX_MEASURING_MS = 60_000
 const MAX_DOUBT = 0.05
 const POWER_LOSS_SEEDS = 6
 
-export interface Reproduction {
+/** One attempt to repeat a finding. */
+export interface RepeatedWork {
   readonly run: EngineTask
   readonly seed: number | undefined
+}
+
+export interface Reproduction extends RepeatedWork {
   /** Whether to continue after a failure that does not happen each time, to measure its rate. */
   readonly measures?: boolean
 }
@@ -30,14 +36,15 @@ export interface Reproduction {
 /**
  * Repeats a finding until it fails, or has passed as often as its saved rate demands.
  *
- * @param attempt runs the task once; `number` counts from 1
+ * @param attempt does the work once
  * @returns the first result that failed. Otherwise a note says how many attempts passed, or a gap that they were too few.
  */
 export async function reproduce(
   { run, seed, measures = false }: Reproduction,
-  attempt: (seed: number | undefined, number: number) => Promise<RunResult>,
+  attempt: (work: RepeatedWork) => Promise<RunResult>,
 ): Promise<RunResult> {
-  const saved = readFailureRate('operations' in run ? run.operations : undefined)
+  const file = 'operations' in run ? run.operations : undefined
+  const saved = readFailureRate(file)
   const rate = { failures: 0, attempts: 0 }
   let failed: RunResult | undefined
   let last: RunResult
@@ -48,7 +55,7 @@ export async function reproduce(
     return measures && [saved, rate].some(isIntermittent) && rate.attempts < RATE_ATTEMPTS && tookMs < MAX_MEASURING_MS
   }
   do {
-    last = await attempt(seed, rate.attempts + 1)
+    last = await attempt({ run, seed })
     if (last.skipped !== undefined) return failed ?? last
     tookMs += last.tookMs
     rate.attempts += 1
@@ -62,13 +69,22 @@ export async function reproduce(
   }
 
   const others = otherSeeds(run, seed)
-  for (const [index, other] of others.entries()) {
-    const result = await attempt(other, rate.attempts + index + 1)
+  for (const other of others) {
+    const result = await attempt({ run, seed: other })
     tookMs += result.tookMs
     if (result.findings.length > 0) return { ...result, tookMs }
   }
   const notes = [...last.notes, passedText(rate.attempts, saved)]
   if (others.length > 0) notes.push(text('engines.rate.seeds', { count: POWER_LOSS_SEEDS }))
+  const original = readOriginalList(file)
+  if (original !== undefined && 'operations' in run) {
+    const longer = await reproduce({ run: { ...run, operations: withoutRateLine(original) }, seed, measures }, attempt)
+    tookMs += longer.tookMs
+    const detail = text('engines.rate.originalFails', { count: rate.attempts })
+    const findings = longer.findings.map((each) => ({ ...each, details: [...(each.details ?? []), detail] }))
+    if (findings.length > 0) return { ...longer, tookMs, findings }
+    if (longer.skipped === undefined) notes.push(text('engines.rate.originalPasses'))
+  }
   const isDoubtful = saved !== undefined && isIntermittent(saved) && missProbability(saved, rate.attempts) > MAX_DOUBT
   return { ...last, tookMs, notes, ...(isDoubtful && { gaps: [...(last.gaps ?? []), TOO_FEW_ATTEMPTS] }) }
 }

@@ -17,6 +17,7 @@ import { outputHeading, outputLines } from './printed-output'
 import { english, text } from '../../../words/app/text'
 import { runVerdict } from '../../../tools/workbench/common/run-verdict'
 import { failureRateText, isIntermittent, withoutRateLine } from '../../../tools/workbench/common/failure-rate'
+import { withoutOriginalList } from '../../../tools/workbench/original-list'
 
 /** Findings are saved to this folder in the working directory. */
 export const ENGINE_FAILURES = 'engine-failures'
@@ -90,7 +91,7 @@ export async function linkToFinding(run: string, finding: Finding): Promise<stri
   const { title, expected, actual } = findingInEnglish(finding)
   const lines = [title, ...(expected === undefined ? [] : comparison(expected, actual))]
   const comments = lines.map((line) => shortenedLine(line.replace(/\n[^]*/, ''), LONGEST_COMMENT))
-  const packed = await packLinked(findingFile(run, finding, comments))
+  const packed = await packLinked(withoutOriginalList(findingFile(run, finding, comments)))
   return packed === undefined ? undefined : linkToPage(OPERATIONS_ADDRESS + packed)
 }
 

@@ -22,6 +22,7 @@ import { LiveOutput } from './printed-output'
 import { english } from '../../../words/app/text'
 import { quoted } from '../../../base/strings/shell-words'
 import { resultInEnglish } from '../../../tools/workbench/run-events'
+import type { RepeatedWork } from '../../../tools/workbench/reproduce'
 import { isInconclusive, reproduce } from '../../../tools/workbench/reproduce'
 
 export const replayCommand: Command = engineCommand({
@@ -83,8 +84,8 @@ export const replayCommand: Command = engineCommand({
         },
       }
       let located: LocatedFailure | undefined
-      const locate = async (seed: number | undefined) => {
-        work = { ...work, seed }
+      const locate = async (repeated: RepeatedWork) => {
+        work = { ...work, ...repeated }
         located = await locateFailure(world, work)
         return located.result
       }
@@ -94,13 +95,15 @@ export const replayCommand: Command = engineCommand({
         for (const first of result?.findings.slice(0, 1) ?? []) output.note(findingText(first))
         steps = stepping || waits ? new Steps(world, engine.spec, live, stepping) : undefined
         let hasFailed = false
-        const replay = async (seed: number | undefined, attempt = 1) => {
+        let attempt = 0
+        const replay = async (repeated?: RepeatedWork) => {
+          attempt += 1
           if (attempt > 1) attemptLabel = `attempt ${String(attempt)}: `
           // Of later attempts, only the output of the first one that fails is of interest.
           const held: EngineOutput[] = []
           const replayed = await world.runEngine({
             ...work,
-            seed,
+            ...repeated,
             debugging: steps && { isUnlimited: true, stop },
             onPause: steps?.next.bind(steps),
             onOutput: (printed) => {
@@ -117,7 +120,7 @@ export const replayCommand: Command = engineCommand({
           }
           return replayed
         }
-        result = await (steps ? replay(work.seed) : reproduce({ run, seed: work.seed, measures: true }, replay))
+        result = await (steps ? replay() : reproduce({ run, seed: work.seed, measures: true }, replay))
         live.flush()
         if (waits && steps?.hasWaited === false) output.note(NOT_WAITED)
         if (located !== undefined && result.findings.length === 0) {

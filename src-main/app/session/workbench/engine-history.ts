@@ -4,7 +4,7 @@ import { SerialQueue } from '../../../base/queues'
 import type { Finding, RunName } from '../../../tools/workbench/run-events'
 import { runNames } from '../../../tools/workbench/run-events'
 import { readFailureRate } from '../../../tools/workbench/common/failure-rate'
-import { readFoundBy } from '../../../tools/workbench/finding-file'
+import { readFoundBy, readSettings } from '../../../tools/workbench/finding-file'
 
 /** The fields of a finding by which a reader recognises a bug. */
 export type KnownBug = Pick<Finding, 'title' | 'rule' | 'operations' | 'expected' | 'actual' | 'crash'>
@@ -62,7 +62,9 @@ export class EngineHistory {
     const bugs = this.#engines.find((engine) => engine.location === location)?.latest.runs[run] ?? []
     return bugs.flatMap((bug) => {
       const rate = readFailureRate(bug.operations)
-      return rate === undefined ? [] : { ...bug, rate, seed: readFoundBy(bug.operations ?? '')?.seed }
+      return rate === undefined
+        ? []
+        : { ...bug, rate, settings: readSettings(bug.operations ?? ''), seed: readFoundBy(bug.operations ?? '')?.seed }
     })
   }
 

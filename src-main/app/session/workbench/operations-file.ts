@@ -82,8 +82,8 @@ export class OperationsFile {
       // The test depends on what the engine can do.
       const observed = task.run.kind === 'repeat' ? await runner.observeEngine({ engine, onEvent, signal }) : undefined
       const onPause = () => Promise.resolve()
-      const result = await reproduce({ ...task, measures: true }, (seed) =>
-        runner.runEngine({ engine, run: task.run, seed, observed, onEvent, onPause, signal }),
+      const result = await reproduce({ ...task, measures: true }, (work) =>
+        runner.runEngine({ engine, ...work, observed, onEvent, onPause, signal }),
       )
       // The page does not show the files after a power loss, which can have many megabytes.
       end = { result: { ...result, findings: result.findings.map((finding) => ({ ...finding, remains: undefined })) } }

@@ -27,8 +27,12 @@ import type { EngineCode } from './engine-source'
 import { findSource } from './engine-source'
 import type { EngineChoice, RunView, ShownStep, SpeedChoice, WorkbenchView } from './workbench-view'
 import { isWholeRun } from '../../../tools/workbench/common/run-verdict'
+import { attemptsToReproduce, isIntermittent } from '../../../tools/workbench/common/failure-rate'
+import { isWrongAnswer } from '../../../tools/workbench/common/finding-steps'
 
 const EXAMPLE = 'example'
+/** The page waits for the steps of a finding, so no further attempt begins after this time. */
+const MAX_STEPS_MS = 30_000
 
 export interface WorkbenchParts extends ExampleCopyParts {
   readonly runner: EngineRunner
@@ -136,13 +140,25 @@ export class Workbench {
   async replay(run: string, at: number): Promise<readonly ShownStep[]> {
     const finding = this.#state.runs.find((each) => each.run === run)?.result?.findings[at]
     // The test has recorded the steps of a finding without operations. Only their code is missing.
-    const steps = (finding?.steps ?? []).map(({ operation }, index, all): ReplayStep => {
+    const noted = (finding?.steps ?? []).map(({ operation }, index, all): ReplayStep => {
       const answer = index === all.length - 1 ? (finding?.actual ?? '') : ''
       return { operation: english(operation), answer, expected: undefined, files: [], contents: [], rows: undefined }
     })
-    if (finding?.operations !== undefined) await this.replayFile(finding.operations, (step) => steps.push(step))
+    const steps = finding?.operations === undefined ? noted : await this.#stepsOf(finding, finding.operations)
     const code = await this.#readCode()
     return steps.map((step) => ({ ...step, source: code && findSource(code, step.operation, english(step.answer)) }))
+  }
+
+  /** Looks for an attempt that fails: the rows of one that passes would point to the wrong step. */
+  async #stepsOf(finding: Finding, operations: string): Promise<readonly ReplayStep[]> {
+    let left = isIntermittent(finding.rate) && isWrongAnswer(finding) ? attemptsToReproduce(finding.rate) : 1
+    for (let spentMs = 0; ;) {
+      const steps: ReplayStep[] = []
+      const { findings, tookMs } = await this.replayFile(operations, (step) => steps.push(step))
+      left -= 1
+      spentMs += tookMs
+      if (findings.length > 0 || left === 0 || spentMs > MAX_STEPS_MS) return steps
+    }
   }
 
   async #readCode(): Promise<EngineCode | undefined> {

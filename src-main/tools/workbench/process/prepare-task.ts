@@ -9,6 +9,7 @@ import { explainingStrict } from '../runs/strict-findings'
 import type { Task } from '../task'
 import type { EngineTask } from './engine-job'
 import { readFailureRate } from '../common/failure-rate'
+import { readOriginalList } from '../original-list'
 
 /**
  * @returns undefined if the run does not exist
@@ -36,6 +37,7 @@ export async function prepareTask(
           ...context,
           operations,
           savedRate: readFailureRate(task.operations),
+          originalList: readOriginalList(task.operations),
           rule,
           isShortening,
           isThorough,

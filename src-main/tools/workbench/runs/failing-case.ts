@@ -94,6 +94,11 @@ export class FailingCase {
     return rate
   }
 
+  /** Returns the original list if the shorter one, with this rate, may fail only with the present timing. */
+  fallback(rate: FailureRate): OperationList | undefined {
+    return this.list !== this.#original && [rate, this.#originalRate].some(isIntermittent) ? this.#original : undefined
+  }
+
   #take(list: OperationList, failure: Failure): void {
     this.#context.keepAttempt?.()
     this.list = list

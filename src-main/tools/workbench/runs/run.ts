@@ -44,6 +44,8 @@ export interface RunContext {
   readonly operations?: OperationList | undefined
   /** How often these operations have failed before, if that is known. */
   readonly savedRate?: FailureRate | undefined
+  /** The text of the longer list from which they were shortened, if their file keeps it. */
+  readonly originalList?: string | undefined
   /** Omits more of these operations, if possible. */
   readonly isShortening?: boolean | undefined
   /** Shortens them without a time limit, and reports each shorter list as a finding. */

@@ -20,10 +20,12 @@ import type { Text } from '../../../words/text'
 import type { Failure, Finding } from '../run-events'
 import type { RunContext } from './run'
 import { crashDuring } from './crash-context'
-import { attemptsToReproduce, withFailureRate } from '../common/failure-rate'
+import type { FailureRate } from '../common/failure-rate'
+import { attemptsToReproduce, isIntermittent, withFailureRate } from '../common/failure-rate'
 import type { AttemptList } from './failing-case'
 import { FailingCase } from './failing-case'
 import { isWrongAnswer } from '../common/finding-steps'
+import { withOriginalList } from '../original-list'
 
 const SHRINK_MS = 10_000
 /** The time for shrinking each defect when the search continues after the first. */
@@ -153,7 +155,7 @@ const attemptOf =
   }
 
 async function shrunk(
-  { engine, env, operations: given, keepGoing }: RunContext,
+  { engine, env, operations: given, originalList, keepGoing }: RunContext,
   { name, isChance = false }: RandomRun,
   failing: FailingCase,
   seed: number,
@@ -165,8 +167,9 @@ async function shrunk(
   const untilMs = env.clock.monotonicMs() + (keepGoing === undefined ? SHRINK_MS : BRIEF_SHRINK_MS)
   const hasTime = () => env.clock.monotonicMs() < untilMs
   const { attempts } = await shrinkOperations(failing.list, (list) => failing.tryList(list, hasTime), hasTime)
-  const isUnfinished = !hasTime() || (isChance && given === undefined)
+  const isLate = !hasTime()
   const rate = await failing.finish()
+  const isUnfinished = isLate || ((isChance || isIntermittent(rate)) && given === undefined)
   const left = failing.list.operations.length
   const all = Math.max(longest, left)
   const words = `${String(left)} of ${counted(all, 'operation')} left after ${counted(attempts, 'attempt')}`
@@ -174,7 +177,7 @@ async function shrunk(
     foundBy(name, seed),
     `${engine.name}: ${words}`,
   ])
-  return { ...withFailureRate(finding, rate), shortened: { left, all, isUnfinished } }
+  return { ...measured(finding, failing, rate, originalList), shortened: { left, all, isUnfinished } }
 }
 
 /** Shrinks until nothing can be omitted. Reports each step, because the user can interrupt it. */
@@ -211,7 +214,18 @@ async function shrinkThoroughly(
     await shrinkOperations(failing.list, fails, () => true)
   }
   const rate = await failing.finish()
-  context.report(withFailureRate(await current(false), rate))
+  context.report(measured(await current(false), failing, rate, context.originalList))
+}
+
+/** Adds what a replay needs to repeat a finding often enough. @param earlier the list before an earlier shrinking */
+function measured(finding: Finding, failing: FailingCase, rate: FailureRate, earlier: string | undefined): Finding {
+  const fallback = failing.fallback(rate)
+  const original = earlier ?? (fallback && formatOperations(fallback))
+  const { operations = '' } = finding
+  return withFailureRate(
+    { ...finding, operations: original ? withOriginalList(operations, original) : operations },
+    rate,
+  )
 }
 
 async function findingOf(

@@ -77,7 +77,7 @@ export const en = {
   allPassedInTab: 'No bug was found in {name}. Change its code, and see how the tests find the mistake.',
   inapplicable: 'This test does not apply to {name}',
   waits: 'This test has not run yet',
-  waitsFor: 'Fix the bug that “{run}” has found first. The same mistake could fail this test, too.',
+  waitsFor: 'First fix the bug that “{run}” has found. The same mistake could fail this test, too.',
   testAll: 'Run all tests anyway',
   running: 'Testing {name} …',
   notLoaded: '{name} cannot be tested',

@@ -68,6 +68,9 @@ export const en = {
     steady: '{failures} of {attempts} attempts failed.',
     passed: 'It passed 1 attempt. A defect that depends on timing may need more. | 0 of {count} attempts failed.',
     passedNow: '0 of {count} attempts failed. When it was found, {failures} of {attempts} did.',
+    originalFails:
+      'The short list passed {count} attempts. This failure is from the original list at the end of the file.',
+    originalPasses: 'The original, longer list passed, too.',
     tooFew: 'The earlier defect is too rare for these attempts to show that it is fixed.',
     seeds: 'The operations ran with {count} seeds.',
   },

@@ -68,6 +68,8 @@ export const zhCN: Texts<typeof en> = {
     steady: '{attempts} 次尝试中有 {failures} 次出错。',
     passed: '{count} 次尝试均未出错。',
     passedNow: '{count} 次尝试均未出错。发现时，{attempts} 次中有 {failures} 次出错。',
+    originalFails: '缩短后的操作通过了 {count} 次尝试。此错误来自文件末尾的原始操作。',
+    originalPasses: '缩短前的原始操作也通过了。',
     tooFew: '之前的缺陷很少出现，这些尝试不足以说明它已修复。',
     seeds: '这些操作用 {count} 个种子运行过。',
   },

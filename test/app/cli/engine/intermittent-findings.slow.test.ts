@@ -39,10 +39,10 @@ beforeAll(async () => {
 })
 afterAll(() => rm(folder, { recursive: true }))
 
-async function run(command: string, file: string, engine = 'moody.mjs') {
+async function run(command: string, file: string) {
   await writeFile(join(folder, 'counter'), '')
   commands.files.set('case.ops', Buffer.from(file))
-  return commands.run('engine', command, 'case.ops', '--engine', join(folder, engine))
+  return commands.run('engine', command, 'case.ops', '--engine', join(folder, 'moody.mjs'))
 }
 
 it('says how often a file without a rate fails, although its first attempt passes', async () => {
@@ -50,13 +50,14 @@ it('says how often a file without a rate fails, although its first attempt passe
   expect([status, stdout]).toEqual([1, expect.stringContaining('3 of 10 attempts failed')])
 })
 
-it('shrinks a defect that fails only sometimes, and saves the rate for its replay', async () => {
+it('shrinks a defect that fails only sometimes, and saves its rate and its original list', async () => {
   const { status, stdout: saved } = await run('shrink', operations)
   expect(status).toBe(0)
   expect(saved.match(/^[a-z]+/gm)).toEqual(['put', 'delete', 'scan'])
   expect(saved).toMatch(/^# failed in [34] of 10 attempts$/m)
-  expect(await run('replay', saved, 'example.mjs')).toMatchObject({
-    status: 0,
-    stdout: expect.stringMatching(/^0 of (?:1[1-9]|2\d) attempts failed\. When it was found, [34] of 10 did/),
+  // With other timing, the short list may always pass. The file still has the original one.
+  expect(await run('replay', saved.replace(/^delete .*\n/m, ''))).toMatchObject({
+    status: 1,
+    stdout: expect.stringMatching(/3 of 10 attempts failed[^]*The short list passed (?:1[1-9]|2\d) attempts/),
   })
 })

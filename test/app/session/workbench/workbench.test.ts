@@ -12,6 +12,7 @@ import type { Finding, TestedEngineView } from '../../../../src-main/tools/workb
 import { runNames } from '../../../../src-main/tools/workbench/run-events'
 import { SandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import { withFailureRate } from '../../../../src-main/tools/workbench/common/failure-rate'
+import { text } from '../../../../src-main/words/app/text'
 
 const observed: TestedEngineView = {
   name: 'mine',
@@ -169,6 +170,21 @@ describe('workbench', () => {
     }
     workbench.testAll()
     await expect.poll(state).toEqual({ states: ['ended'], waiting: 0, bugs: 8 })
+  })
+
+  it('replays the steps of a bug that fails only sometimes until it fails', async () => {
+    const title = text('engines.wrongAnswer', { operation: 'scan default' })
+    findings = [withFailureRate({ ...lostRow, title }, { failures: 3, attempts: 10 })]
+    const workbench = await openWorkbench()
+    await workbench.chooseOwn(mine)
+    await expect.poll(() => states(workbench)).toEqual(new Set(['ended']))
+    works = []
+    endOf = () => {
+      findings = works.length === 4 ? [lostRow] : []
+      return Promise.resolve()
+    }
+    await workbench.replay('differential', 0)
+    expect(works).toHaveLength(4)
   })
 
   it('tests again when the code changes, and first of all repeats the last bug', async () => {

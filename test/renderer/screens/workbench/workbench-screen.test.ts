@@ -268,7 +268,7 @@ describe('workbench screen', () => {
     const supports = {} as RawEngineSupport
     const observed = { name: 'mine', declared: {}, observed: {}, supports, usesDisk: true, missingMethods: [] }
     const screen = await open({ ...failed, runs, observed }, 'en', '?run=conformance')
-    expect(screen.text()).toMatch(/Basic rules\s*waiting.*Fix the bug that “Random steps” has found first/s)
+    expect(screen.text()).toMatch(/Basic rules\s*waiting.*First fix the bug that “Random steps” has found/s)
     await press(screen, 'Run all tests anyway')
     expect(called('workbench.testAll')).toHaveLength(1)
   })
