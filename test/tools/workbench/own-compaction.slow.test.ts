@@ -28,6 +28,7 @@ const logWithout = (garbageIn: (bytes: number) => number, mostGarbage = 256 * 10
       capabilities: { syncWrites: false },
       get: (family, key) => Promise.resolve(treeOf(family).get(key)?.slice()),
       async write(batch) {
+        const start = end
         for (const change of batch) {
           if (change.kind === 'delete-range') throw new Error('Ranges are resolved.')
           const tree = treeOf(change.columnFamily)
@@ -37,8 +38,8 @@ const logWithout = (garbageIn: (bytes: number) => number, mostGarbage = 256 * 10
           else tree.delete(change.key)
           end += RECORD_BYTES + value.length
         }
-        // Nothing reads the files, so they need only their size.
-        await file.truncate(end)
+        // Nothing reads the files, but a hole would use no space.
+        await file.write(start, new Uint8Array(end - start).fill(1))
         if (garbage < mostGarbage) return
         const old = file
         file = await create()
