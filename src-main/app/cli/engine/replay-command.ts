@@ -155,7 +155,7 @@ export const replayCommand: Command = engineCommand({
             : `${findingText(finding)}${found === undefined ? '' : stillThereText(run, repeat, offersWait)}`,
         )
       }
-      if (isInconclusive(result)) return exitStatus.incomplete
+      if (findings.length === 0 && result.gaps?.length) return exitStatus.incomplete
       return findings.length === 0 ? exitStatus.ok : exitStatus.failed
     } catch (thrown) {
       if (steps?.signal.aborted === true) return exitStatus.ok
@@ -187,6 +187,8 @@ function rightText(
   const isStepping = run.kind === 'replay' && run.stepping
   const { checks, tookMs, gaps = [] } = result
   if (isInconclusive(result)) return `${gaps.map(english).join('\n')} Try again:\n${repeat}\n`
+  if (gaps.length > 0)
+    return `The defect did not show, but the replay is incomplete.\n${gaps.map(english).join('\n')}\n`
   if (found !== undefined && !isStepping)
     return `The defect no longer shows: perhaps it is fixed. Run all tests:\n${test}\n`
   const right = `All answers to ${counted(checks, 'operation')} were right, in ${(tookMs / 1000).toFixed(1)} s.\n`

@@ -61,6 +61,13 @@ it('fails a run that has both a defect and a gap', async () => {
   expect((await withResult({ findings: [{ title: 'Lost' }], gaps: ['It uses mmap.'] }).test()).status).toBe(1)
 })
 
+it('does not call a defect fixed after a replay with a gap', async () => {
+  const { commands } = withResult({ gaps: ['It uses mmap.'] })
+  commands.files.set('a.ops', Buffer.from('# dingo-sandbox operations 1\n# found by power-loss, seed 1\nflush\n'))
+  const { status, stdout } = await commands.run('engine', 'replay', 'a.ops', '--engine', './mine.mjs')
+  expect([status, stdout]).toEqual([6, expect.stringContaining('the replay is incomplete.\nIt uses mmap.')])
+})
+
 it('refuses to exclude all runs', async () => {
   expect((await withResult({}).test('--only', 'volume', '--skip', 'volume')).status).toBe(2)
 })
