@@ -53,6 +53,14 @@ export default {
       files: ['test/**', './*.{js,ts,cjs,mjs}'],
       rules: { 'no-console': 'off', '@typescript-eslint/no-non-null-assertion': 'off' },
     },
+    // Templates stay short, and their types must not add code to the JavaScript that is derived from them.
+    {
+      files: ['resources/**'],
+      rules: {
+        '@typescript-eslint/consistent-type-definitions': 'off',
+        '@typescript-eslint/no-non-null-assertion': 'off',
+      },
+    },
     { files: ['src-main/app/{cli,server,launcher}/**', 'installer/**'], rules: { 'no-console': 'off' } },
   ],
 }

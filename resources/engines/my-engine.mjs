@@ -1,13 +1,20 @@
 // A raw engine to start from: all pairs sorted in memory, saved as one file. Change it, then test it:
 //   dingo-sandbox engine test ./my-engine.mjs
 
+/** Orders keys byte by byte, a prefix first. */
+function compare(left, right) {
+  const shared = Math.min(left.length, right.length)
+  for (let at = 0; at < shared; at++) if (left[at] !== right[at]) return left[at] - right[at]
+  return left.length - right.length
+}
+
 /** The position of the first pair whose key is not smaller. */
 function position(pairs, key) {
   let low = 0
   let high = pairs.length
   while (low < high) {
     const middle = (low + high) >> 1
-    if (Buffer.compare(pairs[middle].key, key) < 0) low = middle + 1
+    if (compare(pairs[middle].key, key) < 0) low = middle + 1
     else high = middle
   }
   return low
@@ -15,19 +22,34 @@ function position(pairs, key) {
 
 const copy = (bytes) => new Uint8Array(bytes)
 
+function concat(parts) {
+  const whole = new Uint8Array(parts.reduce((length, part) => length + part.length, 0))
+  let at = 0
+  for (const part of parts) {
+    whole.set(part, at)
+    at += part.length
+  }
+  return whole
+}
+
 /** One pair after another: its column family, its key and its value, each after its length. */
 function serialize(state) {
   const parts = []
   const add = (bytes) => parts.push(new Uint8Array(Uint32Array.of(bytes.length).buffer), bytes)
-  for (const [name, pairs] of state) for (const { key, value } of pairs) [Buffer.from(name), key, value].forEach(add)
-  return Buffer.concat(parts)
+  for (const [name, pairs] of state) {
+    const family = new TextEncoder().encode(name)
+    for (const { key, value } of pairs) [family, key, value].forEach(add)
+  }
+  return concat(parts)
 }
 
 function deserialize(bytes) {
+  const lengths = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
+  const names = new TextDecoder()
   const state = new Map()
   for (let at = 0; at < bytes.length;) {
-    const next = () => bytes.subarray(at + 4, (at += 4 + bytes.readUInt32LE(at)))
-    const name = next().toString()
+    const next = () => bytes.subarray(at + 4, (at += 4 + lengths.getUint32(at, true)))
+    const name = names.decode(next())
     const key = next()
     const value = next()
     if (!state.has(name)) state.set(name, [])
@@ -41,7 +63,7 @@ function checksum(bytes) {
   let hash = 0x811c9dc5
   let at = 0
   while (at < bytes.length) hash = Math.imul(hash ^ bytes[at++], 0x01000193)
-  return Buffer.of(hash, hash >> 8, hash >> 16, hash >> 24)
+  return Uint8Array.of(hash, hash >> 8, hash >> 16, hash >> 24)
 }
 
 /** @param state returns a map from column families to their sorted pairs */
@@ -49,7 +71,7 @@ const readsOf = (state) => ({
   async get(columnFamily, key) {
     const pairs = state().get(columnFamily)
     const found = pairs[position(pairs, key)]
-    return found !== undefined && Buffer.compare(found.key, key) === 0 ? copy(found.value) : undefined
+    return found !== undefined && compare(found.key, key) === 0 ? copy(found.value) : undefined
   },
   async scan({ columnFamily, start, end, reverse, keysOnly, limit }) {
     const pairs = state().get(columnFamily)
@@ -69,9 +91,9 @@ export default {
     const path = `${directory}/pairs`
     let state = new Map()
     if ((await disk.status(path)) !== undefined) {
-      const file = Buffer.from(await disk.readFile(path))
+      const file = await disk.readFile(path)
       const saved = file.subarray(4)
-      if (checksum(saved).compare(file.subarray(0, 4)) !== 0) throw new Error(`The file ${path} is damaged.`)
+      if (compare(checksum(saved), file.subarray(0, 4)) !== 0) throw new Error(`The file ${path} is damaged.`)
       state = deserialize(saved)
     }
     for (const name of columnFamilies) if (!state.has(name)) state.set(name, [])
@@ -79,17 +101,18 @@ export default {
     // Replaces the file at once and durably: a crash leaves the old or the new one.
     const save = (changed) => {
       const pairs = serialize(changed)
-      return disk.replaceFile(path, Buffer.concat([checksum(pairs), pairs]))
+      return disk.replaceFile(path, concat([checksum(pairs), pairs]))
     }
 
     const apply = async (batch, sync) => {
       const changed = new Map(state)
       for (const { columnFamily } of batch) changed.set(columnFamily, [...state.get(columnFamily)])
-      for (const { kind, columnFamily, key, value } of batch) {
+      for (const operation of batch) {
+        const { kind, columnFamily, key } = operation
         const pairs = changed.get(columnFamily)
         const at = position(pairs, key)
-        const exists = at < pairs.length && Buffer.compare(pairs[at].key, key) === 0
-        pairs.splice(at, exists ? 1 : 0, ...(kind === 'put' ? [{ key: copy(key), value: copy(value) }] : []))
+        const exists = at < pairs.length && compare(pairs[at].key, key) === 0
+        pairs.splice(at, exists ? 1 : 0, ...(kind === 'put' ? [{ key: copy(key), value: copy(operation.value) }] : []))
       }
       if (sync) await save(changed)
       state = changed

@@ -10,6 +10,7 @@ import {
   raftFileEndings,
   textOfFile,
 } from '../../src-main/app/session/common/file-kind'
+import { isTypeScript } from '../../src-main/base/strings/is-typescript'
 import { quoted } from '../../src-main/base/strings/shell-words'
 import type { OpenedItem } from '../../src-main/app/session/file-opener'
 import { useApiClient } from '../services/connection/api-client'
@@ -106,7 +107,7 @@ async function openCode({ name, size }: File, code: string): Promise<void> {
   const kind = size > DECIDING_BYTES ? undefined : codeKind(code)
   if (kind === undefined) {
     showUnknown(name)
-  } else if (onWebsite() && isJavaScriptModule(code)) {
+  } else if (onWebsite() && isJavaScriptModule(code) && !isTypeScript(name)) {
     openedCode.value = { kind, code }
     await router.push(kind === 'raft' ? '/workbench/raft' : '/workbench')
   } else {

@@ -107,7 +107,7 @@ describe('the program of an installer', () => {
 
   it('tests a Raft in a process of its own', async (context) => {
     const { raftBench } = apiOfPage(await thePage(context))
-    const raftId = 'example-mjs'
+    const raftId = 'example-ts'
     await raftBench.choose.mutate({ raftId })
     const jobId = await raftBench.startJob.mutate({
       raftId,

@@ -11,12 +11,10 @@ const files = new Map(
   ).map(([path, content]) => [path.replace('../../../resources', ''), content]),
 )
 
-const EXAMPLE_ENGINE = '/engines/my-engine.mjs'
-
 async function read(path: string): Promise<string> {
   // Only the Workbench needs them.
   if (path === '/raft/my-raft.mjs') return (await import('../../../resources/raft/my-raft.mjs?raw')).default
-  if (path === EXAMPLE_ENGINE) return (await import('../../../resources/engines/my-engine.mjs?raw')).default
+  if (path === '/engines/my-engine.mjs') return (await import('../../../resources/engines/my-engine.mjs?raw')).default
   const content = files.get(path)
   if (content === undefined) throw diskError('DISK_NOT_FOUND', 'read', path)
   return content
@@ -33,6 +31,6 @@ export const builtInResources: ProgramResources = {
   },
   lessonsDirectory: '/lessons',
   runsDirectory: '/lab',
-  exampleEngine: EXAMPLE_ENGINE,
+  enginesDirectory: '/engines',
   raftsDirectory: '/raft',
 }

@@ -45,8 +45,8 @@ export interface ProgramResources {
   readonly lessonsDirectory: string
   /** The folder with the example runs of the Lab. */
   readonly runsDirectory: string
-  /** The example engine, `my-engine.mjs`. */
-  readonly exampleEngine: string
+  /** The folder with the example engines, such as `my-engine.ts`. */
+  readonly enginesDirectory: string
   /** The folder with the example Rafts, such as `my-raft.mjs`. */
   readonly raftsDirectory: string
 }

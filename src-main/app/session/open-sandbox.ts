@@ -45,6 +45,7 @@ import { SessionStepping } from './session-stepping'
 import { CallRecorder } from './workbench/call-recorder'
 import { EngineCalls } from './workbench/engine-calls'
 import { EngineHistory } from './workbench/engine-history'
+import { exampleEngineCopy } from './workbench/example-copy'
 import { OwnEngines } from './workbench/own-engines'
 import { RaftBench } from './workbench/raft-bench'
 import { judgeChallenges } from './lab/judge-challenges'
@@ -175,9 +176,9 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
       disk: env.disk,
       path: joinDiskPath(userData, 'engine-results.json'),
     }),
-    readExample: () => resources.disk.readFile(resources.exampleEngine),
+    readExample: (name) => resources.disk.readFile(joinDiskPath(resources.enginesDirectory, name)),
     remainsPath: joinDiskPath(userData, 'last-power-loss'),
-    exampleCopy: joinDiskPath(userData, 'engines', 'my-engine.mjs'),
+    exampleCopy: await exampleEngineCopy(env.disk, joinDiskPath(userData, 'engines'), machine.host === 'browser'),
     watchCode: machine.watchCode,
   })
   const raftBench = new RaftBench({

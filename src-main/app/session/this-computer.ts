@@ -45,7 +45,7 @@ export function thisComputer({ host, env, built }: ThisComputerOptions): Machine
       disk: env.disk,
       lessonsDirectory: resource('lessons'),
       runsDirectory: resource('lab'),
-      exampleEngine: resource('engines', 'my-engine.mjs'),
+      enginesDirectory: resource('engines'),
       raftsDirectory: resource('raft'),
     },
   }

@@ -1,3 +1,4 @@
+/** The options of {@link Disk.open}. */
 export interface OpenOptions {
   /** `open` needs an existing file, `create` a missing one. */
   readonly mode: 'open' | 'create' | 'open-or-create'
@@ -5,11 +6,13 @@ export interface OpenOptions {
   readonly readOnly?: boolean
 }
 
+/** A name in a directory. */
 export interface DirectoryEntry {
   readonly name: string
   readonly kind: 'file' | 'directory'
 }
 
+/** The kind and size of an existing path. */
 export interface FileStatus {
   readonly kind: 'file' | 'directory'
   /** The size in bytes; 0 for a directory. */
@@ -18,6 +21,7 @@ export interface FileStatus {
   readonly allocatedBytes?: number
 }
 
+/** The size of a file system. */
 export interface DiskCapacity {
   readonly totalBytes: number
   /** The free space, without the part that is reserved for the superuser. */
@@ -57,6 +61,7 @@ export interface DiskFile {
 /** The name of the lock file in a locked directory. */
 export const LOCK_FILE_NAME = '.sandbox-lock'
 
+/** The lock of a directory, from {@link Disk.lock}. */
 export interface DiskLock {
   release(): Promise<void>
 }
@@ -92,7 +97,7 @@ export interface Disk {
    */
   list(path: string): Promise<readonly DirectoryEntry[]>
   /**
-   * Creates a directory and its missing parents. See also makeDurableDirectory.
+   * Creates a directory and its missing parents. Their names are not durable yet.
    *
    * @throws SandboxError DISK_ALREADY_EXISTS if a file is in the way
    */

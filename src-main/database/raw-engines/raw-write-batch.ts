@@ -2,6 +2,7 @@ import type { KeyBounds } from '../model/key-range'
 import { defaultColumnFamily } from './column-family'
 import { checkKey, checkRange, checkValue } from './limits'
 
+/** Sets the value of a key. */
 export interface PutOperation {
   readonly kind: 'put'
   readonly columnFamily: string
@@ -16,12 +17,14 @@ export interface DeleteOperation {
   readonly key: Uint8Array
 }
 
+/** Deletes the keys in `[start, end)`. A user's engine gets it only if it declares `nativeDeleteRange`. */
 export interface DeleteRangeOperation {
   readonly kind: 'delete-range'
   readonly columnFamily: string
   readonly range: KeyBounds
 }
 
+/** One change in a batch. */
 export type RawWriteOperation = PutOperation | DeleteOperation | DeleteRangeOperation
 
 /**

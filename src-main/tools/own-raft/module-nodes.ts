@@ -4,9 +4,11 @@ import { english, text } from '../../words/tools/text'
 import type { TextValue } from '../../words/text'
 import type { NodeAnswer, NodeFailure, NodeInput, NodeOutput, RaftNodes } from './node-interface'
 import { readOutput, readShown } from './node-interface'
+import type { RaftContext, RaftImplementation } from './raft-module'
 
-type UserNode = Readonly<Record<string, ((...values: readonly unknown[]) => unknown) | undefined>>
-type UserClass = new (node: object) => UserNode
+/** The user's class may lack any method. */
+type UserNode = Partial<RaftImplementation>
+type UserClass = new (node: RaftContext) => UserNode
 
 /** A frame of a stack begins with its method: `at Raft.save (` in Chromium, `save@` in Firefox. */
 const SAVING_METHOD = /^(?:\s*at (?:\S+\.)?)?[#_]?(?:save|persist)\w*(?: \(|@)/
@@ -25,7 +27,7 @@ interface Call {
 }
 
 /**
- * The nodes of a JavaScript module: objects of its default class. Until {@link close}, the user's methods get a seeded
+ * The nodes of a module: objects of its default class. Until {@link close}, the user's methods get a seeded
  * `Math.random`, and errors from clocks and timers; all other code of the thread gets the real ones.
  */
 export class ModuleNodes implements RaftNodes {
@@ -64,7 +66,7 @@ export class ModuleNodes implements RaftNodes {
         result.catch(() => undefined)
         return { failure: text('ownRaft.failed.async', { method: input.type }) }
       }
-      const shown = readShown(node.instance?.['show']?.())
+      const shown = readShown(node.instance?.show?.())
       return call.failure ?? ('failure' in shown ? shown : { outputs: call.outputs, show: shown.show })
     } catch (thrown) {
       const places = this.#placesIn(thrown instanceof Error ? thrown.stack : undefined)
@@ -83,15 +85,15 @@ export class ModuleNodes implements RaftNodes {
   #perform(node: StartedNode, input: NodeInput): unknown {
     if (input.type === 'start') {
       const { peers, savedJson, seed } = input
-      const saved: unknown = JSON.parse(savedJson)
+      const saved = JSON.parse(savedJson) as RaftContext['saved']
       node.instance = new this.#Class({ name: input.node, peers: [...peers], saved, seed, ...this.#outputsOf(node) })
       return undefined
     }
     const { instance } = node
-    const method = instance?.[input.type]
-    if (typeof method !== 'function') return this.#fail(text('ownRaft.failed.noMethod', { method: input.type }))
-    if (input.type === 'message') return method.call(instance, input.from, JSON.parse(input.json))
-    return method.call(instance, input.type === 'timer' ? input.name : { ...input.command })
+    if (typeof instance?.[input.type] !== 'function')
+      return this.#fail(text('ownRaft.failed.noMethod', { method: input.type }))
+    if (input.type === 'message') return instance.message?.(input.from, JSON.parse(input.json))
+    return input.type === 'timer' ? instance.timer?.(input.name) : instance.request?.({ ...input.command })
   }
 
   #outputsOf(node: StartedNode) {

@@ -38,6 +38,7 @@ export type NodeOutput = {
   | { readonly type: 'refuse'; readonly id: number; readonly leader: string | null }
 )
 
+/** An entry of a node's log. */
 export interface ShownEntry {
   readonly term: number
   readonly command?: unknown

@@ -53,7 +53,7 @@ export default {
       </div>
       <p v-else>
         {{ t('workbench.choose.inBrowser') }}<br />
-        <AdviceText text="dingo-sandbox --test-engine ./my-engine.mjs" />
+        <AdviceText text="dingo-sandbox --test-engine ./my-engine.ts" />
       </p>
       <p class="small">{{ t('workbench.choose.rights') }}</p>
       <details class="small">

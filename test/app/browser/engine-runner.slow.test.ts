@@ -37,8 +37,8 @@ describe('the engines of a browser tab', () => {
 
   it('have no observed limit if they damage long values instead of refusing them', async () => {
     const code = example.replace(
-      'value: copy(value) }] : [])',
-      'value: copy(value).subarray(0, value.length % 2 ** 24) }] : [])',
+      'value: copy(operation.value) }] : [])',
+      'value: copy(operation.value).subarray(0, operation.value.length % 2 ** 24) }] : [])',
     )
     const { observed, supports } = await runnerOf(code).observeEngine({ engine, onEvent: () => undefined })
     expect([observed.limits, supports.limits.maxValueBytes]).toEqual([{ maxKeyBytes: 65_536 }, 67_108_864])

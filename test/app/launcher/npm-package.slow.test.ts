@@ -99,8 +99,8 @@ describe('the npm package', () => {
   })
 
   it('writes a Raft and tests it', async () => {
-    expect(await npx('raft', 'new', 'my-raft.mjs')).toMatchObject({ status: 0 })
-    expect((await npx('raft', 'test', 'my-raft.mjs', '--runs', '2')).stdout).toMatch(/^passed/)
+    expect(await npx('raft', 'new')).toMatchObject({ status: 0 })
+    expect((await npx('raft', 'test', 'my-raft.ts', '--runs', '2')).stdout).toMatch(/^passed/)
   })
 
   it('imports nothing but its own files and its dependencies', () => {

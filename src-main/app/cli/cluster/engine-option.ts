@@ -26,7 +26,7 @@ export function engineOptionFrom(options: ParsedOptions): string {
   const command = options.text(execOption.name)
   const engine = command === undefined ? options.text('engine') : `${EXECUTABLE}${command}`
   if (engine !== undefined) return engine
-  throw refused('--engine is missing', 'Name the engine: --engine ./my-engine.mjs, or --exec ./my-engine')
+  throw refused('--engine is missing', 'Name the engine: --engine ./my-engine.ts, or --exec ./my-engine')
 }
 
 /**
@@ -39,7 +39,7 @@ export function rawEngineFrom(text: string, settings: readonly string[]): RawEng
   if (builtIn !== undefined) return builtIn
   // A misspelt name must not become a path.
   if (!text.startsWith(EXECUTABLE) && !/[/\\.]/.test(text)) {
-    throw refused(`There is no engine "${text}"`, `Use ${rawEngineNames.join(', ')}, or a path such as ./my-engine.mjs`)
+    throw refused(`There is no engine "${text}"`, `Use ${rawEngineNames.join(', ')}, or a path such as ./my-engine.ts`)
   }
   return { ...userEngineFrom(text), settings: settingsFrom(settings) }
 }
@@ -69,7 +69,7 @@ export async function storeEngineFrom(text: string, settings: readonly string[])
 /** Refuses `--set` if none of the engines is the user's own. @throws SandboxError INVALID_ARGUMENT */
 export function refuseUnusedSettings(options: ParsedOptions, engines: ReadonlyArray<RawEngineSpec | undefined>): void {
   if (options.flag('set') && !engines.some((engine) => typeof engine === 'object')) {
-    throw refused('--set needs an engine of your own', 'Omit it, or name an engine such as ./my-engine.mjs')
+    throw refused('--set needs an engine of your own', 'Omit it, or name an engine such as ./my-engine.ts')
   }
 }
 

@@ -25,7 +25,7 @@ export function timeLimit(options: ParsedOptions): number | undefined {
   return seconds && 1000 * seconds
 }
 
-export const engineWords = `ENGINE is the path of your module, such as ./my-engine.mjs, or one of: ${rawEngineNames.join(', ')}.`
+export const engineWords = `ENGINE is the path of your module, such as ./my-engine.ts, or one of: ${rawEngineNames.join(', ')}.`
 
 /** Adds the exit status of commands that run an engine. */
 export const engineCommand = (command: Command): Command => ownCodeCommand('engine', command)

@@ -1,10 +1,11 @@
 import type { Command } from '../command'
 import { exitStatus } from '../command'
+import { newFileFrom } from '../user-code/own-code'
 import { adapterNames, writeAdapter } from './write-adapter'
 import { exampleEndings, writeExample } from './write-example'
 
 export const newCommand: Command = {
-  details: `FILE ends with ${exampleEndings.join(', ')}. For all but .mjs, a protocol file is written beside it. An existing file is never changed.`,
+  details: `FILE ends with ${exampleEndings.join(', ')} (default: my-engine.ts). For all but .mjs, a file with the types or the protocol is written beside it. An existing file is never changed.`,
   options: [
     {
       name: 'for',
@@ -15,8 +16,10 @@ export const newCommand: Command = {
   ],
   async run(options, world) {
     const adapter = options.text('for')
-    const [path] = adapter !== undefined && options.words.length === 0 ? [] : options.expectWords('FILE')
-    const lines = await (adapter === undefined ? writeExample(world, path ?? '') : writeAdapter(world, adapter, path))
+    const [path] = options.words.length === 0 ? [] : options.expectWords('FILE')
+    const lines = await (adapter === undefined
+      ? writeExample(world, newFileFrom(options, 'my-engine.ts'))
+      : writeAdapter(world, adapter, path))
     await world.output.write(`${lines.join('\n')}\n`)
     return exitStatus.ok
   },

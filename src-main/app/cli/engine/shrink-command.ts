@@ -20,7 +20,7 @@ export const shrinkCommand: Command = {
     details:
       'FILE is a defect that "engine test" has saved, or other operations that the engine answers wrongly. There is no time ' +
       'limit. Interrupt it to get the shortest list so far. The result is saved in engine-failures/, and also printed: ' +
-      `"dingo-sandbox engine shrink long.ops --engine ./my-engine.mjs > short.ops". ${engineWords}`,
+      `"dingo-sandbox engine shrink long.ops --engine ./my-engine.ts > short.ops". ${engineWords}`,
     options: [{ name: 'engine', placeholder: 'ENGINE', help: 'the engine that has the defect' }, execOption, setOption],
     async run(options, world) {
       const [file = ''] = options.expectWords('FILE')

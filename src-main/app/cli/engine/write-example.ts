@@ -1,9 +1,10 @@
 import { basename, dirname, extname, join } from 'node:path'
+import { isTypeScript } from '../../../base/strings/is-typescript'
 import { executableName, isWindows, pythonCommand } from '../../../base/strings/platform'
 import { execLine, quoted, quotedLine } from '../../../base/strings/shell-words'
 import type { CommandWorld } from '../command'
 import { refused } from '../options'
-import { createExample, programCommand } from '../user-code/own-code'
+import { createExample, createTypedExample, programCommand } from '../user-code/own-code'
 
 /** The words of the commands for an engine that is an executable. */
 export interface Commands {
@@ -53,7 +54,7 @@ export const protocolFiles = (protocol: string): readonly string[] =>
   protocol === 'protocol.go' ? [protocol, 'protocol_unix.go', 'protocol_windows.go'] : [protocol]
 
 /** The file extensions for which there is an example engine. */
-export const exampleEndings = ['.mjs', ...Object.keys(languages)]
+export const exampleEndings = ['.ts', '.mts', '.mjs', ...Object.keys(languages)]
 
 /**
  * Writes an engine to start from, and its protocol file if it needs one.
@@ -64,6 +65,8 @@ export const exampleEndings = ['.mjs', ...Object.keys(languages)]
 export async function writeExample(world: CommandWorld, file: string): Promise<readonly string[]> {
   const ending = extname(file)
   if (!exampleEndings.includes(ending)) throw refused(`"${file}" must end with ${exampleEndings.join(', ')}`)
+  if (isTypeScript(file))
+    return createTypedExample(world, 'engine', file, await world.readExampleEngine('my-engine.ts'))
   const example = await world.readExampleEngine(`my-engine${ending}`)
   const language = languages[ending]
   if (language === undefined) {

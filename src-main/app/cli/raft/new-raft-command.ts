@@ -1,25 +1,26 @@
 import { extname } from 'node:path'
+import { isTypeScript } from '../../../base/strings/is-typescript'
 import { executableName } from '../../../base/strings/platform'
 import { execLine, quoted } from '../../../base/strings/shell-words'
 import { raftCompilers } from '../../../tools/own-raft/process/raft-languages'
 import type { Command } from '../command'
 import { exitStatus } from '../command'
 import { refused } from '../options'
-import { createExample, programCommand } from '../user-code/own-code'
+import { createExample, createTypedExample, newFileFrom, programCommand } from '../user-code/own-code'
 import { addEtcdAdapter, addMitAdapter } from './raft-adapters'
 import { firstCourseFile } from './raft-course'
 
-const endings = ['.mjs', '.py', '.go', '.rs']
+const endings = ['.ts', '.mts', '.mjs', '.py', '.go', '.rs']
 const adapters = [
   { name: 'mit', help: 'instead of FILE, an adapter beside your solution of MIT 6.5840 (6.824)', add: addMitAdapter },
   { name: 'etcd', help: "instead of FILE, an adapter for etcd's Raft library", add: addEtcdAdapter },
 ]
 
 export const newRaftCommand: Command = {
-  details: `FILE ends with ${endings.join(', ')}. An existing file is never changed.`,
+  details: `FILE ends with ${endings.join(', ')} (default: my-raft.ts). For TypeScript, a file with the types is written beside it. An existing file is never changed.`,
   options: [
     { name: 'course', help: 'write the file of the course "Build your own Raft" instead; it ends with .mjs' },
-    { name: 'snapshots', help: 'write a Raft that also has snapshots; it ends with .mjs' },
+    { name: 'snapshots', help: 'write a Raft that also has snapshots; it ends with .ts or .mjs' },
     ...adapters.map(({ name, help }) => ({ name, placeholder: 'DIR', help })),
   ],
   async run(options, world) {
@@ -35,7 +36,7 @@ export const newRaftCommand: Command = {
       await world.output.write(`${(await adapter.add(world, options.text(adapter.name) ?? '')).join('\n')}\n`)
       return exitStatus.ok
     }
-    const [file = ''] = options.expectWords('FILE')
+    const file = newFileFrom(options, options.flag('course') ? 'my-raft.mjs' : 'my-raft.ts')
     const ending = extname(file)
     if (options.flag('course')) {
       if (ending !== '.mjs') throw refused(`"${file}" must end with .mjs, because the course is in JavaScript`)
@@ -46,10 +47,15 @@ export const newRaftCommand: Command = {
     }
     if (!endings.includes(ending)) throw refused(`"${file}" must end with ${endings.join(', ')}`)
     const hasSnapshots = options.flag('snapshots')
+    const template = hasSnapshots ? 'my-raft-snapshots' : 'my-raft'
+    if (isTypeScript(file)) {
+      const lines = await createTypedExample(world, 'raft', file, await world.readExampleRaft(`${template}.ts`))
+      await world.output.write(`${lines.join('\n')}\n`)
+      return exitStatus.ok
+    }
     if (hasSnapshots && ending !== '.mjs')
-      throw refused(`"${file}" must end with .mjs, because the template with snapshots is only in JavaScript`)
-    const template = hasSnapshots ? 'my-raft-snapshots.mjs' : `my-raft${ending}`
-    const raftFile = await createExample(world, file, await world.readExampleRaft(template))
+      throw refused(`"${file}" must end with .ts or .mjs, because no other template has snapshots`)
+    const raftFile = await createExample(world, file, await world.readExampleRaft(template + ending))
     const executable = executableName(raftFile.slice(0, -ending.length))
     const build = raftCompilers[ending]?.(raftFile, executable).map(quoted).join(' ')
     const byHand = programCommand(world, `raft test --exec ${quoted(execLine([executable]))}`)

@@ -23,7 +23,7 @@ export const replayRaftCommand: Command = ownCodeCommand('Raft', {
     'FILE is a run that "raft test" has saved, or one written by hand. Steps that are not possible ' +
     'with this code are skipped.',
   options: [
-    { name: 'raft', placeholder: 'FILE', help: 'your Raft, such as ./my-raft.mjs' },
+    { name: 'raft', placeholder: 'FILE', help: 'your Raft, such as ./my-raft.ts' },
     raftExecOption,
     { name: 'step', help: 'go forth and back, and see the outputs of each step and the state of all nodes' },
     ignoreCheckOption,
@@ -34,7 +34,7 @@ export const replayRaftCommand: Command = ownCodeCommand('Raft', {
     const code = options.text('raft')
     const command = options.text(raftExecOption.name)
     if (code === undefined && command === undefined)
-      throw refused('--raft is missing', 'Name your Raft: --raft ./my-raft.mjs')
+      throw refused('--raft is missing', 'Name your Raft: --raft ./my-raft.ts')
     if (code !== undefined && command !== undefined) throw refused('--raft and --exec both name a Raft', 'Omit one')
     if (options.flag('step') && options.flag('json')) throw refused('--step prints only text', 'Omit --step or --json')
     const raft = namedRaft(code ?? '', command)

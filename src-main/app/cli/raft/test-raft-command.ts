@@ -17,7 +17,7 @@ const MOST_SECONDS = 1_000_000
 
 export const testRaftCommand: Command = ownCodeCommand('Raft', {
   details:
-    'FILE is a JavaScript module, or one file of Python, Go or Rust, which is built first. It runs in a process of its own, ' +
+    'FILE is a TypeScript or JavaScript module, or one file of Python, Go or Rust, which is built first. It runs in a process of its own, ' +
     'with your permissions. A failing run is saved in raft-failures/, and the next test begins with the saved runs. For a file of ' +
     'the course ("raft new --course my.mjs"), it tests the step that the first line names; --watch is the only option then.',
   options: [

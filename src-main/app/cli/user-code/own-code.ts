@@ -1,9 +1,13 @@
+import { basename, dirname, extname, join } from 'node:path'
 import { counted } from '../../../base/strings/counted'
+import { quoted } from '../../../base/strings/shell-words'
 import { LinkedAbortController } from '../../../base/linked-abort-controller'
 import { SandboxError } from '../../../base/errors/sandbox-error'
+import { editorTypeFiles } from '../../../tools/user-code/common/editor-types'
 import { atEachChange } from '../../../tools/workbench/engine-tests'
 import type { Command, CommandWorld, Output } from '../command'
 import { errorLine, exitStatus } from '../command'
+import type { ParsedOptions } from '../options'
 import { refused } from '../options'
 import { isOutputClosed } from '../output/guarded-output'
 
@@ -67,6 +71,42 @@ export async function createExample(world: CommandWorld, file: string, bytes: Ui
     throw refused(`${file} exists already`, 'Choose another name')
   }
   return /[/\\]/.test(file) ? file : `./${file}`
+}
+
+/**
+ * Writes an example in TypeScript, and the types of its contract beside it. Several examples can share them.
+ *
+ * @returns lines that say what to do next
+ * @throws SandboxError INVALID_ARGUMENT before anything is written, if the file exists, or other types do
+ */
+export async function createTypedExample(
+  world: CommandWorld,
+  subject: keyof typeof editorTypeFiles,
+  file: string,
+  bytes: Uint8Array,
+): Promise<readonly string[]> {
+  if (/\.d\.m?ts$/i.test(file))
+    throw refused(`${basename(file)} is a name for types, not for code`, 'Choose another name')
+  const name = editorTypeFiles[subject]
+  const path = join(dirname(file), name)
+  const types = await (subject === 'engine' ? world.readExampleEngine(name) : world.readExampleRaft(name))
+  const hasTypes = (await world.listFolder(dirname(file))).includes(name)
+  if (hasTypes && Buffer.compare(await world.readFile(path), types) !== 0)
+    throw refused(`${path} exists already, with other content`, 'Remove it to get the types of this version')
+  const created = await createExample(world, file, bytes)
+  if (!hasTypes) await createExample(world, path, types)
+  return [
+    `${file} is a complete ${subject === 'engine' ? 'raw engine' : 'Raft'}. Your editor finds its types in ${name}.`,
+    'Change it, and test it whenever you save it:',
+    programCommand(world, `${subject} test ${quoted(created)} --watch`),
+  ]
+}
+
+/** Returns the file of `engine new` or `raft new`. A missing name or ending is that of `defaultFile`. */
+export function newFileFrom(options: ParsedOptions, defaultFile: string): string {
+  const [file = defaultFile] = options.words.length === 0 ? [] : options.expectWords('FILE')
+  if (/(?:^|[/\\])\.{0,2}$/.test(file)) return join(file, defaultFile)
+  return extname(file) === '' ? file + extname(defaultFile) : file
 }
 
 /**

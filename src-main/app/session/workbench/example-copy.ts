@@ -1,4 +1,7 @@
+import { basename } from 'node:path'
+import { isTypeScript } from '../../../base/strings/is-typescript'
 import { joinDiskPath } from '../../../database/cluster/workspace/disk-path'
+import { compareBytes } from '../../../base/bytes/bytes'
 import type { Disk } from '../../../base/env'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 
@@ -6,8 +9,8 @@ export interface ExampleCopyParts {
   readonly disk: Disk
   /** The code runs in a browser tab, where it can harm nothing. Only there may a page change it. */
   readonly isInTab: boolean
-  /** The code that users can start from. */
-  readonly readExample: () => Promise<Uint8Array>
+  /** Reads the code that users can start from, or its types. @param name such as `my-engine.ts` */
+  readonly readExample: (name: string) => Promise<Uint8Array>
   /** Disk path of the user's copy. */
   readonly exampleCopy: string
 }
@@ -15,15 +18,24 @@ export interface ExampleCopyParts {
 /** The user's copy of an example engine or Raft. Its methods throw SandboxError DISK_*. */
 export class ExampleCopy {
   readonly #parts: ExampleCopyParts
+  readonly #typesFile: string
 
-  constructor(parts: ExampleCopyParts) {
+  /** @param typesFile the name of the file that an example in TypeScript imports */
+  constructor(parts: ExampleCopyParts, typesFile: string) {
+    this.#typesFile = typesFile
     this.#parts = parts
   }
 
-  /** Keeps what the user has changed. */
+  /** Keeps what the user has changed in the code. The types are always those of this version. */
   async create(): Promise<void> {
     const { disk, readExample, exampleCopy } = this.#parts
-    if ((await disk.status(exampleCopy)) === undefined) await this.#write(await readExample())
+    if ((await disk.status(exampleCopy)) === undefined) await this.#write(await readExample(basename(exampleCopy)))
+    if (!isTypeScript(exampleCopy)) return
+    const path = joinDiskPath(exampleCopy, '..', this.#typesFile)
+    const types = await readExample(this.#typesFile)
+    // Each write starts the tests again.
+    const isCurrent = (await disk.status(path)) !== undefined && compareBytes(await disk.readFile(path), types) === 0
+    if (!isCurrent) await disk.replaceFile(path, types)
   }
 
   async read(): Promise<string> {
@@ -33,9 +45,9 @@ export class ExampleCopy {
 
   /** @param code default: that of the program @throws SandboxError INVALID_ARGUMENT outside of a browser tab */
   async change(code: string | undefined): Promise<void> {
-    const { isInTab, readExample } = this.#parts
+    const { isInTab, readExample, exampleCopy } = this.#parts
     if (!isInTab) throw new SandboxError('INVALID_ARGUMENT', 'A page must not change code that runs on this machine.')
-    await this.#write(code === undefined ? await readExample() : new TextEncoder().encode(code))
+    await this.#write(code === undefined ? await readExample(basename(exampleCopy)) : new TextEncoder().encode(code))
   }
 
   async #write(bytes: Uint8Array): Promise<void> {
@@ -43,4 +55,15 @@ export class ExampleCopy {
     await disk.makeDirectory(joinDiskPath(exampleCopy, '..'))
     await disk.replaceFile(exampleCopy, bytes)
   }
+}
+
+/**
+ * Returns the disk path of the user's copy of the example engine. It is in JavaScript in a browser tab, and if an earlier
+ * version has made such a copy, which may contain the user's work.
+ */
+export async function exampleEngineCopy(disk: Disk, directory: string, isInTab: boolean): Promise<string> {
+  const inJavaScript = joinDiskPath(directory, 'my-engine.mjs')
+  // A folder that cannot be read must not keep the program from starting.
+  const exists = (await disk.status(inJavaScript).catch(() => undefined)) !== undefined
+  return isInTab || exists ? inJavaScript : joinDiskPath(directory, 'my-engine.ts')
 }

@@ -5,6 +5,7 @@ import { codeFilesOf, rawEngineTitle } from '../../../database/cluster/engines/u
 import type { Clock, Disk } from '../../../base/env'
 import type { RaftRunners } from '../../../tools/own-raft/process/source-raft'
 import type { RaftJob } from '../../../tools/own-raft/raft-job'
+import { editorTypeFiles } from '../../../tools/user-code/common/editor-types'
 import { Emitter } from '../../../base/emitter'
 import { SerialQueue } from '../../../base/queues'
 import { SandboxError } from '../../../base/errors/sandbox-error'
@@ -53,8 +54,8 @@ interface KnownRaft {
   readonly example?: ExampleCopy
 }
 
-/** The languages of the examples, by the ending of their files. A browser tab has only the first. */
-const exampleLanguages = Object.entries({ mjs: 'JavaScript', go: 'Go', py: 'Python', rs: 'Rust' })
+/** The languages of the examples, by the ending of their files. A browser tab has only JavaScript. */
+const exampleLanguages = Object.entries({ ts: 'TypeScript', mjs: 'JavaScript', go: 'Go', py: 'Python', rs: 'Rust' })
 const MOST_CODE_BYTES = 1_000_000
 
 /** The Rafts that may run, of which pages choose one by its id. It watches the code; pages decide which jobs test it. */
@@ -156,7 +157,8 @@ export class RaftBench {
       const choice = { raftId: ownId(place), title: rawEngineTitle(code), language: undefined, location }
       return { code, choice: { ...choice, hasCode: sourceOf(code) !== undefined } }
     })
-    const examples = exampleLanguages.slice(0, isInTab ? 1 : undefined).map(([ending, language]): KnownRaft => {
+    const languages = exampleLanguages.filter(([ending]) => !isInTab || ending === 'mjs')
+    const examples = languages.map(([ending, language]): KnownRaft => {
       const title = `my-raft.${ending}`
       // Each has a folder of its own, because the watcher reports all code in it.
       const exampleCopy = joinDiskPath(copiesDirectory, ending, title)
@@ -169,7 +171,7 @@ export class RaftBench {
           location: isInTab ? title : exampleCopy,
           hasCode: true,
         },
-        example: new ExampleCopy({ disk, isInTab, exampleCopy, readExample: () => readExample(title) }),
+        example: new ExampleCopy({ disk, isInTab, exampleCopy, readExample }, editorTypeFiles.raft),
       }
     })
     return [...files, ...examples]

@@ -18,6 +18,7 @@ import type { EngineRunner } from '../../../tools/workbench/process/run-engine-w
 import type { Finding, ReplayStep, RunName, RunResult } from '../../../tools/workbench/run-events'
 import { neededByCluster, runNames } from '../../../tools/workbench/run-events'
 import type { EngineHistory } from './engine-history'
+import { editorTypeFiles } from '../../../tools/user-code/common/editor-types'
 import type { ExampleCopyParts } from './example-copy'
 import { ExampleCopy } from './example-copy'
 import { measureSpeed } from './measure-speed'
@@ -69,7 +70,7 @@ export class Workbench {
 
   constructor(parts: WorkbenchParts) {
     this.#parts = parts
-    this.#example = new ExampleCopy(parts)
+    this.#example = new ExampleCopy(parts, editorTypeFiles.engine)
   }
 
   get view(): WorkbenchView {

@@ -10,6 +10,7 @@ export interface EngineModule {
   open(options: OpenEngineOptions): unknown
 }
 
+/** The argument of {@link EngineModule.open}. */
 export interface OpenEngineOptions {
   /** Exists, and belongs to this engine alone. The same at each opening. */
   readonly directory: string
@@ -73,6 +74,7 @@ export interface EngineSnapshot extends Pick<StorageEngine, 'get' | 'getMany' | 
   close(): Promise<void> | void
 }
 
+/** The argument of {@link StorageEngine.scan}: a range of keys `[start, end)` in one column family. */
 export interface ScanRequest {
   readonly columnFamily: string
   /** Included; undefined: from the first key. */

@@ -14,7 +14,7 @@ export const en = {
     },
     wrong: 'Two nodes lead the same term',
     examples: 'Start from a correct Raft, change it, and see which rule breaks.',
-    fits: 'A JavaScript class, or a program in any language that reads and writes JSON, one line at a time.',
+    fits: 'A TypeScript or JavaScript class, or a program in any language that reads and writes JSON, one line at a time.',
     inTab: 'You write it here, in JavaScript. It runs in this tab, without network and without access to your data.',
   },
   course: 'New to Raft? Build your own in eight steps',

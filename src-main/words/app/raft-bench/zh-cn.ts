@@ -12,7 +12,7 @@ export const zhCN: Texts<typeof en> = {
     step: { 1: 'S2 投票给 S1，S1 成为 leader', 2: 'S2 断电，忘记了自己的投票', 3: 'S2 在同一任期又投票给 S3' },
     wrong: '同一任期出现两个 leader',
     examples: '从一个正确的 Raft 开始修改，看看会违反哪条规则。',
-    fits: '可以是一个 JavaScript 类，或用任何语言编写、逐行读写 JSON 的程序。',
+    fits: '可以是一个 TypeScript 或 JavaScript 类，或用任何语言编写、逐行读写 JSON 的程序。',
     inTab: '代码就在这里用 JavaScript 编写，并在此标签页中运行，不能访问网络和你的数据。',
   },
   course: '刚接触 Raft？分八步自己写一个',

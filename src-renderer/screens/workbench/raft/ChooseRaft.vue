@@ -52,7 +52,7 @@ const { t } = useI18n()
       <p>{{ t('raftBench.choose.fits') }}</p>
       <p v-if="inBrowser()">
         {{ t('workbench.choose.inBrowser') }}<br />
-        <AdviceText text="dingo-sandbox --test-raft ./my-raft.mjs" />
+        <AdviceText text="dingo-sandbox --test-raft ./my-raft.ts" />
       </p>
       <div v-else>
         <ActionButton large @click="emit('chooseFile')">{{ t('workbench.chooseFile') }}</ActionButton>

@@ -30,6 +30,25 @@ function commandLine(existing: Readonly<Record<string, string>> = {}) {
 }
 
 describe('engine new', () => {
+  it.each([
+    [[], 'my-engine.ts'],
+    [['.'], 'my-engine.ts'],
+    [['mine'], 'mine.ts'],
+    [['mine.ts'], 'mine.ts'],
+    [['mine.mts'], 'mine.mts'],
+  ])('writes TypeScript and its types for the arguments %j', async (args, file) => {
+    const { engineNew, files } = commandLine()
+    expect((await engineNew(...args)).next).toEqual([`dingo-sandbox engine test ./${file} --watch`])
+    expect(files()).toEqual({ [file]: resource('my-engine.ts'), 'engine-types.d.ts': resource('engine-types.d.ts') })
+  })
+
+  it('lets two engines share their types, but not take the name of that file', async () => {
+    const { engineNew, files } = commandLine()
+    expect((await engineNew('a/engine-types.d.ts')).status).toBe(2)
+    expect([(await engineNew('a/first')).status, (await engineNew('a/second')).status]).toEqual([0, 0])
+    expect(Object.keys(files()).sort()).toEqual(['a/engine-types.d.ts', 'a/first.ts', 'a/second.ts'])
+  })
+
   it('writes the example, and ends with the command that tests it', async () => {
     const { engineNew, files } = commandLine()
     expect(await engineNew('mine.mjs')).toMatchObject({
@@ -75,6 +94,8 @@ describe('engine new', () => {
 
   it.each([
     ['mine.mjs', 'mine.mjs'],
+    ['a/mine.ts', 'a/mine.ts'],
+    ['a/mine.ts', 'a/engine-types.d.ts'],
     ['a/mine.go', 'a/mine.go'],
     ['a/mine.go', 'a/protocol.go'],
   ])('writes nothing for %s if %s exists', async (file, existing) => {

@@ -63,11 +63,11 @@ describe('raft new', () => {
     expect(read('mine.go')).toBe('a Raft in .go')
   })
 
-  it('writes the template with snapshots, which exists only in JavaScript', async () => {
+  it('writes the template with snapshots, which exists only in TypeScript and JavaScript', async () => {
     const { raft, read } = commandLine('')
     await raft('new', '--snapshots', 'mine.mjs')
     expect(read('mine.mjs')).toBe('a Raft in -snapshots.mjs')
-    expect((await raft('new', '--snapshots', 'mine.go')).stderr).toContain('only in JavaScript')
+    expect((await raft('new', '--snapshots', 'mine.go')).stderr).toContain('must end with .ts or .mjs')
     expect((await raft('new', '--snapshots', '--course', 'other.mjs')).stderr).toContain('exclude each other')
   })
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { projectDirectory } from '../../../support/capabilities'
-import { runProgram } from '../program'
+import { runProgram, startProgram } from '../program'
 
 // Only the built program shows how Node loads a user's code: in a test's own process, vitest would compile it.
 
@@ -102,6 +102,56 @@ describe('an engine in TypeScript', () => {
       'open.ts': `${start}export function open(): never { throw new Error('no luck') }`,
     })
     expect(await replay()).toEqual(ends(3, 'no luck (open.ts:5:39)'))
+  })
+
+  it.each([
+    ['directly, if the file only has types', "import 'node:os'\ntype A = {\n  a: 1\n}\n", false],
+    ['through a source map, if the file is compiled', ENUM, true],
+  ])("stops a debugger on the author's line %s", async (_, start, isMapped) => {
+    const { replay } = await project({
+      'work.ts': `${start}export function work(line: number = 5) {\n  line = 6\n  line = 7\n  return line\n}`,
+      'main.ts': `import { Session } from 'node:inspector'
+        import { SourceMap } from 'node:module'
+        import { work } from './work'
+        const session = new Session()
+        let script, seen
+        session.connect()
+        session.on('Debugger.scriptParsed', ({ params }) => params.url.endsWith('/work.ts') && (script = params))
+        session.on('Debugger.paused', ({ params: { callFrames: [{ callFrameId }] } }) =>
+          session.post('Debugger.evaluateOnCallFrame', { callFrameId, expression: 'line' }, (_, { result }) => (seen = result.value)))
+        session.post('Debugger.enable')
+        const map = script.sourceMapURL && new SourceMap(JSON.parse(atob(script.sourceMapURL.split(',')[1])))
+        const lineNumber = map ? [...Array(50).keys()].find((at) => map.findEntry(at, 99).originalLine === 6) : 6
+        session.post('Debugger.setBreakpointByUrl', { url: script.url, lineNumber })
+        work()
+        throw new Error('stopped after line ' + seen + ', mapped: ' + Boolean(map))`,
+    })
+    expect(await replay()).toEqual(ends(3, `stopped after line 6, mapped: ${String(isMapped)}`))
+  })
+
+  it.each(['process', 'worker'])('runs a cluster with each node in a %s', async (container) => {
+    const { folder } = await project(usualCode)
+    const options = `--ephemeral --base-port 0 --coordinators 1 --stores 1 --isolation ${container}`.split(' ')
+    const cluster = await startProgram(['cluster', ...options, '--engine', join(folder, 'main.ts')])
+    await cluster.stop()
+    expect(cluster.line).toMatch(/127\.0\.0\.1:\d+/)
+  })
+})
+
+describe('a Raft in TypeScript', () => {
+  it.each(['raft new', 'raft new --snapshots'])('passes as "%s" writes it', async (command) => {
+    const { folder, run } = await project({})
+    expect(await run(command)).toEqual(ends(0, 'raft test ./my-raft.ts --watch'))
+    expect(await readFile(join(folder, 'raft-types.d.ts'), 'utf8')).toContain('interface RaftContext')
+    expect(await run('raft test ./my-raft.ts --runs 2')).toEqual(ends(0, 'passed'))
+  })
+
+  it("has the author's lines in a finding, also if it is compiled", async () => {
+    const template = await readFile('resources/raft/my-raft.ts', 'utf8')
+    const code = ENUM + template.replace("this.role = 'leader'", "throw new Error('no luck')")
+    const line = code.split('\n').findIndex((each) => each.includes('no luck')) + 1
+    const { run } = await project({ 'main.ts': code })
+    expect(await run('raft test ./main.ts')).toEqual(ends(1, `main.ts:${String(line)}`))
   })
 })
 

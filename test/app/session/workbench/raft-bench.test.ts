@@ -83,6 +83,10 @@ describe('Raft on the workbench', () => {
     expect(await bench.readCode('example-go')).toEqual({ name: 'my-raft.go', text: 'the code of my-raft.go' })
   })
 
+  it('offers TypeScript as its first example', async () => {
+    expect((await openBench()).view.rafts[0]?.title).toBe('my-raft.ts')
+  })
+
   it('runs neither a path nor a file that the user does not trust', async () => {
     const bench = await openBench({ isTrusted: false })
     await bench.chooseOwn(mine)

@@ -141,7 +141,7 @@ function machineOf(cluster: SimulatedCluster, watch: ProgramWatch): Machine {
       disk: lessonFiles,
       lessonsDirectory: '/lessons',
       runsDirectory: '/lab',
-      exampleEngine: '',
+      enginesDirectory: '',
       raftsDirectory: '',
     },
   }

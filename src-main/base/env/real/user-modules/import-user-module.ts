@@ -5,7 +5,7 @@ import { fileURLToPath, pathToFileURL } from 'node:url'
 import { runInNewContext } from 'node:vm'
 import type { MessagePort } from 'node:worker_threads'
 import { MessageChannel, receiveMessageOnPort } from 'node:worker_threads'
-import { isTypeScript } from './is-typescript'
+import { isTypeScript } from '../../../strings/is-typescript'
 import type { PostedSourceMap } from './typescript-hooks'
 
 // Node's own loader imports a user's code, so that packages, `import.meta` and debuggers work as usual. Hooks add
