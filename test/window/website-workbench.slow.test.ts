@@ -99,6 +99,11 @@ describe('the Workbench of the website', () => {
     expect([results?.length, results?.filter((each) => !each.endsWith('refused')), requests]).toEqual([11, [], []])
   })
 
+  it('names the line of a syntax error in an engine', async () => {
+    await write('export default {}\n\nlet a = = 1\n')
+    await page.getByText(/SyntaxError.*\(my-engine\.mjs:3\)/).waitFor({ timeout: 60_000 })
+  })
+
   it('ends an engine that never answers, and continues with corrected code', async () => {
     await write('for (;;);')
     await page.getByRole('heading', { name: 'did not answer for 10 seconds' }).waitFor({ timeout: 60_000 })
@@ -126,6 +131,11 @@ describe('the Workbench of the website', () => {
     await page.getByRole('textbox', { name: 'Code of my-raft.mjs' }).getByText('// My Raft').waitFor()
     await drop('a.run', twoLeadersRun)
     await page.getByText('waits too long, and asks for votes').first().waitFor()
+  })
+
+  it('says that it cannot run a dropped file in TypeScript', async () => {
+    await page.evaluate(dropFile, { name: 'mine.ts', base64: await readFile('resources/raft/my-raft.ts', 'base64') })
+    await page.getByText('The website runs only JavaScript.').waitFor()
   })
 
   it('runs no code in the frame of the engines if a link opens it', async () => {

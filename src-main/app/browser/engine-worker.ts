@@ -1,4 +1,5 @@
 import './node/globals'
+import { isSyntaxProbe } from './import-error-line'
 import type { MessageFromEngine } from './messages'
 import { serveEngine } from './serve-engine'
 
@@ -14,7 +15,9 @@ self.onmessage = ({ data: port }: MessageEvent<MessagePort>) => {
     print(stack)
     post({ kind: 'ended', status: name })
   }
-  self.addEventListener('error', ({ error, message }) => end(error ?? message))
+  self.addEventListener('error', (event) => {
+    if (!isSyntaxProbe(event)) end(event.error ?? event.message)
+  })
   self.addEventListener('unhandledrejection', ({ reason }) => end(reason))
   void serveEngine(port, (code) => URL.createObjectURL(new Blob([code], { type: 'text/javascript' })))
 }

@@ -7,13 +7,12 @@ import { serveRaftJob } from '../../tools/own-raft/serve-raft-job'
 import { superviseRaftJob } from '../../tools/own-raft/supervise-raft-job'
 import { SandboxError } from '../../base/errors/sandbox-error'
 import { text } from '../../words/app/text'
+import { lineOfImportError } from './import-error-line'
 import type { RaftWorkerRole, TypedRaft, TypedRaftEvent, TypedRaftJob } from './raft-messages'
 import { startFrameWorker } from './start-frame-worker'
 
 // Runs in the frame that src-renderer/public/engine-frame.html describes. The first message is its port. One such worker
 // supervises: it runs no code of the user, and starts another one for each job.
-
-declare function importScripts(address: string): void
 
 /** Learners wait for it whenever they have half written a loop. */
 const SILENT_MS = 2_000
@@ -75,28 +74,10 @@ async function load({ code, fileName }: TypedRaft, printed: PrintedText): Promis
   try {
     module = (await import(/* @vite-ignore */ addressOf(`${code}\n//# sourceURL=file:///${name}`))) as typeof module
   } catch (thrown) {
-    // Firefox has `lineNumber`, Safari `line`.
-    const error = Object(thrown) as Partial<Error & Record<'line' | 'lineNumber', number>>
-    const known = error.line ?? error.lineNumber ?? Number.parseInt(error.stack?.split(`${name}:`)[1] ?? '')
-    const found = known > 0 || !(thrown instanceof SyntaxError) ? known : await lineOfSyntaxError(code)
-    const line = Math.min(found, code.split('\n').length)
+    const line = await lineOfImportError(thrown, code, [name])
     const reason = line > 0 ? `${String(thrown)} (${fileName}:${String(line)})` : String(thrown)
     const details = line > 0 ? { line, reason: String(thrown) } : {}
     throw new SandboxError('INVALID_ARGUMENT', text('ownRaft.notLoaded', { file: fileName, reason }), { details })
   }
   return new ModuleNodes(module, fileName)
-}
-
-/** Chromium reports it only for a script, not for a module, and only if nothing catches the error. @returns 0 if unknown */
-function lineOfSyntaxError(code: string): Promise<number> {
-  const body = code.replace(/^export default\b/m, 'void').replace(/^export\b/gm, '')
-  return new Promise((resolve) => {
-    self.addEventListener('error', (event) => {
-      event.preventDefault()
-      resolve(event.filename === address && event.error !== 0 ? event.lineno : 0)
-    })
-    // Without a syntax error, it ends in line 1 with the error 0.
-    const address = addressOf(`"use strict";throw 0;${body}`)
-    setTimeout(() => importScripts(address))
-  })
 }

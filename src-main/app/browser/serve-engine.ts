@@ -12,6 +12,7 @@ import type { JobSurroundings } from '../../tools/workbench/process/do-job'
 import { resourcesRun } from '../../tools/workbench/runs/resources'
 import type { Runs } from '../../tools/workbench/runs/run'
 import { simulatedRuns } from '../../tools/workbench/runs/simulated-runs'
+import { lineOfImportError } from './import-error-line'
 import { memoryOfTab } from './memory-of-tab'
 import type { EngineWorkMessage, MessageFromEngine } from './messages'
 
@@ -42,7 +43,10 @@ export async function serveEngine(port: MessagePort, addressOf: (code: string) =
       const address = addressOf(`${code}\n//# sourceURL=file://${engine.module}`)
       const name = rawEngineTitle(engine)
       const load = () => import(/* @vite-ignore */ address) as Promise<object>
-      return (module ??= importEngineModule(name, address, load, (thrown) => placeIn(name, address, thrown)))
+      return (module ??= importEngineModule(name, address, load, async (thrown) => {
+        const line = await lineOfImportError(thrown, code, [address, name])
+        return line > 0 ? `${name}:${String(line)}` : undefined
+      }))
     }
     const mount = disk.mount()
     const surroundings: JobSurroundings = {
@@ -69,13 +73,4 @@ export async function serveEngine(port: MessagePort, addressOf: (code: string) =
   if (job.run === 'observe' && code !== undefined) await actAsProcess('write-and-die')
   await actAsProcess(job.run)
   post({ kind: 'ended', status: 'status 0' })
-}
-
-/** Returns a place such as `my-engine.mjs:63`. Browsers based on Chromium do not know the line of a syntax error. */
-function placeIn(name: string, address: string, thrown: unknown): string | undefined {
-  // Firefox has `lineNumber`, Safari `line`.
-  const error = Object(thrown) as Partial<Error & Record<'line' | 'lineNumber', number>>
-  const after = (file: string) => error.stack?.split(`${file}:`)[1]
-  const line = error.line ?? error.lineNumber ?? Number.parseInt(after(address) ?? after(name) ?? '')
-  return line > 0 ? `${name}:${String(line)}` : undefined
 }

@@ -67,7 +67,7 @@ describe('the engines of a browser tab', () => {
   it('name the line of an error in their code, and no folder that the user does not have', async () => {
     const load = (code: string) => runnerOf(code).runEngine(run)
     await expect(load('oops(')).rejects.toThrow('Cannot load the engine my-engine.mjs: “SyntaxError: ')
-    const likeFirefox = "throw Object.assign(new SyntaxError('missing )'), { lineNumber: 2 })"
+    const likeFirefox = "\nthrow Object.assign(new SyntaxError('missing )'), { lineNumber: 2 })"
     await expect(load(likeFirefox)).rejects.toThrow('“SyntaxError: missing ) (my-engine.mjs:2)”')
   })
 

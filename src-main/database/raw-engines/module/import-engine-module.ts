@@ -16,18 +16,18 @@ export async function importEngineModule(
   path: string,
   address: string,
   load: () => Promise<{ readonly default?: unknown }>,
-  placeOf: (thrown: unknown) => string | undefined,
+  placeOf: (thrown: unknown) => Promise<string | undefined> | string | undefined,
 ): Promise<EngineModule> {
   const refuse = (reason: Text, cause?: unknown) =>
     new SandboxError('ENGINE_NOT_AVAILABLE', text('engineErrors.notLoaded', { path, reason }), {
       details: { path },
       cause,
     })
-  const exported = await load().catch((cause: unknown) => {
+  const exported = await load().catch(async (cause: unknown) => {
     // The message of Node names the file that imports it, which belongs to this program.
     const isMissing = [path, address].some((name) => String(cause).includes(`Cannot find module '${name}'`))
     if (isMissing) throw refuse(text('engineErrors.noFile'), cause)
-    const place = placeOf(cause)
+    const place = await placeOf(cause)
     const message = place === undefined ? String(cause) : `${String(cause)} (${place})`
     throw refuse(text('engineErrors.quoted', { text: message }), cause)
   })

@@ -1,0 +1,37 @@
+declare const importScripts: ((address: string) => void) | undefined
+
+let probeAddress: string | undefined
+
+/** Returns whether {@link lineOfImportError} has caused this uncaught error, and not the user's code. */
+export const isSyntaxProbe = ({ filename }: ErrorEvent): boolean => filename === probeAddress
+
+/**
+ * Finds the line, from 1, at which a worker has failed to import a user's code. Returns 0 if it is unknown.
+ *
+ * @param names by which a stack may name the module
+ */
+export async function lineOfImportError(thrown: unknown, code: string, names: readonly string[]): Promise<number> {
+  // Firefox has `lineNumber`, Safari `line`.
+  const error = Object(thrown) as Partial<Error & Record<'line' | 'lineNumber', number>>
+  const afterName = names.map((name) => error.stack?.split(`${name}:`)[1]).find((rest) => rest !== undefined)
+  const known = (error.line ?? error.lineNumber ?? Number.parseInt(afterName ?? '')) || 0
+  const found = known > 0 || !(thrown instanceof SyntaxError) ? known : await lineOfSyntaxError(code, thrown)
+  return Math.min(found, code.split('\n').length)
+}
+
+/** Chromium reports it only for a script, not for a module, and only if nothing catches the error. */
+async function lineOfSyntaxError(code: string, { message }: SyntaxError): Promise<number> {
+  if (typeof importScripts === 'undefined') return 0
+  const body = code.replace(/^export default\b/m, 'void').replace(/^export\b/gm, '')
+  // Without a syntax error, it ends in line 1 with the error 0.
+  const address = URL.createObjectURL(new Blob([`"use strict";throw 0;${body}`], { type: 'text/javascript' }))
+  probeAddress = address
+  return new Promise((resolve) => {
+    self.addEventListener('error', (event) => {
+      event.preventDefault()
+      const isValidInModules = /\b(?:await|import)\b/.test(event.message) && !/reserved word|await|import/.test(message)
+      resolve(isSyntaxProbe(event) && event.error !== 0 && !isValidInModules ? event.lineno : 0)
+    })
+    setTimeout(() => importScripts(address))
+  })
+}
