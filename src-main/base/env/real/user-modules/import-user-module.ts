@@ -65,9 +65,11 @@ function decoratedStack(error: Error): string {
 async function registerTypeScript(): Promise<void> {
   const { port1, port2 } = new MessageChannel()
   postedMaps = port1
-  // Node has it since 22.15, and deprecates `register` in 26.
+  // Node 26 deprecates `register`. But with `registerHooks`, early releases of 22 and 24 give CommonJS packages an incomplete
+  // `require`. Electron has a later release.
+  const isRecent = Number.parseInt(process.versions.node) >= 26 || process.versions['electron'] !== undefined
   const { registerHooks } = Module as { readonly registerHooks?: (hooks: object) => void }
-  if (registerHooks === undefined) {
+  if (!isRecent || registerHooks === undefined) {
     Module.register(pathToFileURL(join(__dirname, 'typescript-hooks.cjs')), { data: port2, transferList: [port2] })
   } else {
     const { initialize, resolve, load } = await import('./typescript-hooks')
