@@ -2,6 +2,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { app, shell } from 'electron'
+import { isTypeScript } from '../../base/strings/is-typescript'
 
 /** The address at which Visual Studio Code opens a line of a file. @param path absolute @param line from 1 */
 export function codeAddress(path: string, line: number): string {
@@ -19,6 +20,7 @@ export function checkoutAround(built: string): string | undefined {
 export async function openCode(path: string, line: number): Promise<void> {
   const address = codeAddress(path, line)
   if (app.getApplicationNameForProtocol(address) !== '') await shell.openExternal(address)
-  // Windows would run it.
-  else if (process.platform === 'win32' || (await shell.openPath(path)) !== '') shell.showItemInFolder(path)
+  // Windows would run a script, and other systems take `.ts` and `.mts` for videos.
+  else if (process.platform === 'win32' || isTypeScript(path) || (await shell.openPath(path)) !== '')
+    shell.showItemInFolder(path)
 }

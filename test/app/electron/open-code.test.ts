@@ -36,3 +36,10 @@ it('never opens a script on Windows, which would run it', async () => {
   expect(openPath).not.toHaveBeenCalled()
   expect(showItemInFolder).toHaveBeenCalledOnce()
 })
+
+it('shows TypeScript in its folder, because the system may take it for a video', async () => {
+  pretendPlatform('darwin')
+  await openCode('/home/me/mine.ts', 1)
+  expect(openPath).not.toHaveBeenCalled()
+  expect(showItemInFolder).toHaveBeenCalledOnce()
+})
