@@ -47,6 +47,8 @@ export interface StorageEngine {
   properties?(): Promise<Readonly<Record<string, string>>> | Readonly<Record<string, string>>
   /** Kills the engine's own process, if it has one, so that tests reach its recovery. Only `close` is called afterwards. */
   killProcess?(): Promise<void>
+  /** The program sets this for an executable with parallel calls. It returns how many calls began during a write. */
+  countOverlaps?(): Promise<number>
   readonly capabilities?: Partial<EngineCapabilities>
   /** The program sets this for an executable: the names that it has declared, but that the protocol does not have. */
   readonly ignoredCapabilities?: readonly string[]
@@ -109,6 +111,8 @@ export interface EngineCapabilities {
   readonly verifiesReads: boolean
   /** A damaged log causes an error, instead of being dropped from there on. Only its last write may count as interrupted. */
   readonly reportsDamagedLog: boolean
+  /** Whether several threads of an executable may call the engine at once. A module always gets overlapping calls. */
+  readonly parallelCalls: boolean
   readonly limits: Partial<RawEngineLimits>
   /**
    * Settings that `engine test` varies, each with its choices, such as `{ blockBytes: [64, 4096] }`. `open` gets one choice of
