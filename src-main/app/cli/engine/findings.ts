@@ -16,7 +16,7 @@ import { shortenedLine } from '../user-code/own-code'
 import { outputHeading, outputLines } from './printed-output'
 import { english, text } from '../../../words/app/text'
 import { runVerdict } from '../../../tools/workbench/common/run-verdict'
-import { failureRateText, isIntermittent, withoutRateLine } from '../../../tools/workbench/common/failure-rate'
+import { failureRateTexts, isIntermittent, withoutRateLine } from '../../../tools/workbench/common/failure-rate'
 import { withoutOriginalList } from '../../../tools/workbench/original-list'
 
 /** Findings are saved to this folder in the working directory. */
@@ -145,7 +145,7 @@ export function findingText({ file, outputFile, ...finding }: Finding & Partial<
     english(shown.title),
     ...(stepLines.length === 0 ? [] : ['', ...stepLines, '']),
     ...(expected === undefined ? [] : comparison(english(expected), english(actual ?? 'nothing'))),
-    ...(finding.rate === undefined ? [] : [english(failureRateText(finding.rate))]),
+    ...failureRateTexts(finding.rate).map(english),
     ...(finding.settings === undefined ? [] : [`with the settings ${settingsText(finding.settings)}`]),
     ...notes.map(english),
     ...others.flatMap((output) => [outputHeading(output), ...outputLines(output.printed)]),

@@ -37,10 +37,15 @@ export function attemptsToReproduce(rate: FailureRate | undefined): number {
   return attempts
 }
 
-/** Says how often a finding failed, in one sentence. */
-export function failureRateText(rate: FailureRate): Text {
-  if (rate.failures === 0) return text('engines.rate.once', { attempts: rate.attempts })
-  return text(isIntermittent(rate) ? 'engines.rate.intermittent' : 'engines.rate.steady', { ...rate })
+/** Says how often a finding failed, in one sentence. Returns none if it failed every time. */
+export function failureRateTexts(rate: FailureRate | undefined): readonly Text[] {
+  if (rate === undefined || !isIntermittent(rate)) return []
+  const { failures, attempts } = rate
+  return [
+    failures === 0
+      ? text('engines.rate.once', { attempts })
+      : text('engines.rate.intermittent', { failures, attempts }),
+  ]
 }
 
 const RATE_LINE = /^# failed in (\d{1,6}) of (\d{1,6}) attempts\r?\n/m

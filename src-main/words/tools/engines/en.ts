@@ -65,7 +65,6 @@ export const en = {
   rate: {
     intermittent: 'It does not fail every time: {failures} of {attempts} attempts failed.',
     once: 'It failed once, but in 0 of {attempts} further attempts.',
-    steady: '{failures} of {attempts} attempts failed.',
     passed: 'It passed 1 attempt. A defect that depends on timing may need more. | 0 of {count} attempts failed.',
     passedNow: '0 of {count} attempts failed. When it was found, {failures} of {attempts} did.',
     originalFails:

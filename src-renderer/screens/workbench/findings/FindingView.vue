@@ -21,7 +21,7 @@ import CrashCard from '../CrashCard.vue'
 import { operationLines } from '../operation-text'
 import { useCaseWords } from './use-case-words'
 import { useEngineWords } from '../use-engine-words'
-import { failureRateText, isIntermittent } from '../../../../src-main/tools/workbench/common/failure-rate'
+import { failureRateTexts } from '../../../../src-main/tools/workbench/common/failure-rate'
 
 const { name, engineWord, run, finding, isOutdated, at, count, steps, step } = defineProps<{
   /** The name of the engine. */
@@ -116,7 +116,7 @@ const isLong = computed(() => Math.max(answers.value?.expected.length ?? 0, answ
     <h2 class="headline breaks">{{ title }}</h2>
     <p v-if="isRule" class="quiet rule">{{ t('workbench.ruleText', { rule }) }}</p>
     <p v-if="enough" class="quiet">{{ enough }}</p>
-    <p v-if="finding.rate && isIntermittent(finding.rate)">{{ engineWords(failureRateText(finding.rate)) }}</p>
+    <p v-for="rate in failureRateTexts(finding.rate)" :key="rate.id">{{ engineWords(rate) }}</p>
     <p v-if="settings" class="quiet breaks copyable">{{ t('workbench.withSettings', { settings }) }}</p>
     <p v-if="finding.sameAs" class="quiet">
       {{ t('workbench.sameAs', { run: t(`workbench.run.${finding.sameAs}.name`) }) }}

@@ -7,7 +7,7 @@ import { formatCount, formatDurationMs } from '../../../ui/format'
 import { useEngineName } from '../../../parts/nodes/engine-name'
 import { useEngineWords } from '../use-engine-words'
 import { runVerdict } from '../../../../src-main/tools/workbench/common/run-verdict'
-import { failureRateText } from '../../../../src-main/tools/workbench/common/failure-rate'
+import { failureRateTexts } from '../../../../src-main/tools/workbench/common/failure-rate'
 
 /** How an engine has answered the operations of a file or recording. */
 const { replay, isTest = false } = defineProps<{
@@ -42,7 +42,7 @@ const details = computed(() => {
   const { title, expected, actual, rate, crash, details: lines = [], output = [] } = withOutputOnce(finding.value)
   return [
     engineWords(title),
-    ...(rate === undefined ? [] : [engineWords(failureRateText(rate))]),
+    ...failureRateTexts(rate).map(engineWords),
     ...(expected === undefined
       ? []
       : [t('engines.about', { what: t('workbench.expected'), detail: engineWords(expected) })]),
