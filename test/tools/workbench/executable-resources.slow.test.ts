@@ -19,6 +19,13 @@ it('finds the leaks of an engine that is an executable', needsLinux('/proc'), as
   ])
 })
 
+it('does not call large buffers a leak, and does not pass them either', needsLinux('/proc'), async () => {
+  const engine = await testedModule(processEngineModule([process.execPath, code, 'buffers']))
+  const { findings, gaps = [] } = await runOn({ ...engine, usesDisk: false }, 'resources', [1], { isExecutable: true })
+  expect(findings.map(({ title }) => english(title)).join()).not.toContain('memory')
+  expect(gaps.map(english).join()).toContain('cannot tell a leak from large buffers')
+})
+
 it('measures the processes that this one has started', needsUnix('ps'), async () => {
   const child = spawn(process.execPath, ['-e', 'globalThis.kept = Buffer.alloc(1e8, 1); setInterval(() => {}, 1e6)'])
   try {

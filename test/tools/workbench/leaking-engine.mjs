@@ -1,4 +1,5 @@
 // An executable that keeps every request in memory, and opens a file for each get. It has no data.
+// With the argument `buffers`, its memory grows faster, but only up to a limit.
 import { openSync } from 'node:fs'
 
 const OPEN = 1
@@ -13,7 +14,8 @@ let missing = 4
 function answer(frame) {
   const method = frame.readUInt8(4)
   if (method === GET) openSync(process.argv[1])
-  if (method === WRITE) kept.push(frame)
+  if (method === WRITE && process.argv[2] !== 'buffers') kept.push(frame)
+  else if (frame.length > 4e6 && kept.length < 8) kept.push(Buffer.alloc(72 * 2 ** 20, 1))
   // No capabilities, no value and no entries.
   const fields = Buffer.alloc(method === OPEN || method === SCAN ? 4 : method === GET ? 1 : 0)
   const header = Buffer.alloc(9)

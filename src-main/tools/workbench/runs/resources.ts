@@ -16,7 +16,7 @@ import { continueAfterErrors, putsOf, repeatedUses } from './repeated-uses'
 import type { RepeatedUse, Round } from './repeated-uses'
 import { skipUnlessPersistent } from './run'
 import type { WorkbenchRun, RunContext } from './run'
-import { text } from '../../../words/tools/text'
+import { english, text } from '../../../words/tools/text'
 import type { Text, TextValue } from '../../../words/text'
 
 // Limits are far above what a correct engine needs, because engines differ. Most are numbers of disk operations, which do
@@ -82,7 +82,9 @@ export const resourcesRun =
     doing(() => measuring)
     try {
       const finding = await machine.findMemoryLeak(context)
-      if (finding !== undefined) report(afterRounds(finding, [text('engines.overwriteLarge'), 'flush'], measuring))
+      const isOfFiles = english(finding?.title ?? '') === english(text('engines.keptSpace'))
+      const last = isOfFiles ? text('engines.step.measure') : measuring
+      if (finding !== undefined) report(afterRounds(finding, [text('engines.overwriteLarge'), 'flush'], last))
     } catch (thrown) {
       report(errorDuring([text('engines.overwriteLarge'), measuring], measuring, thrown))
     }

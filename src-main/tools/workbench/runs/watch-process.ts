@@ -12,6 +12,8 @@ const STEP_BYTES = 32 * MEGABYTE
 const ENOUGH_BYTES = 256 * MEGABYTE
 /** Far above the caches and logs of large engines, and the garbage of languages that collect it. */
 const MOST_BYTES = 512 * MEGABYTE
+/** An engine that keeps each written byte needs less memory for it than this. */
+const BUFFER_RATIO = 1.5
 
 /**
  * Overwrites 4 MiB of data, and watches the memory and the files of an engine that is an executable. There is always a
@@ -44,6 +46,13 @@ export async function watchProcess(context: RunContext): Promise<Finding | undef
       written += STEP_BYTES
       const memoryBytes = ((await startedProcesses())?.memoryBytes ?? 0) - before
       const { usedBytes } = await meter.usage()
+      // Much more than was written suggests buffers that are still filling. Those of badger level off at 2 GiB.
+      if (memoryBytes > MOST_BYTES && memoryBytes > BUFFER_RATIO * written) {
+        context.reportGap(
+          text('engines.largeBuffers', { size: inMegabytes(memoryBytes), written: inMegabytes(written) }),
+        )
+        return undefined
+      }
       if (memoryBytes > MOST_BYTES) {
         return grew(text('engines.growingMemory'), memoryBytes, written)
       }
