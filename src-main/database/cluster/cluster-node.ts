@@ -7,7 +7,7 @@ import { text } from '../../words/database/text'
 import { shortNodeName } from '../model/node-number'
 import type { Clock } from '../../base/env'
 import type { AgentCommand, AgentReport } from '../tracing/agent-messages'
-import { rawEngineTitle } from './engines/user-engine'
+import { shortEngineTitle } from './engines/user-engine'
 import type { StopOptions } from './node/runnable-node'
 import { needsRestart } from './node/runnable-node'
 import type { LeaderChange } from './node/leader-changes'
@@ -87,7 +87,7 @@ export class ClusterNode {
       name: config.name,
       state: this.#state,
       isolation,
-      ...(config.checksRows === true && { engine: rawEngineTitle(config.engine) }),
+      ...(config.checksRows === true && { engine: shortEngineTitle(config.engine) }),
       serverAddress: formatHostPort(config.server),
       raftAddress: formatHostPort(config.raft),
       directory: config.directory,

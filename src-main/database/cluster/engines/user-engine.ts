@@ -1,4 +1,5 @@
 import { basename, resolve } from 'node:path'
+import { nameOfCommand } from '../../../base/strings/command-name'
 import { isWindows, pythonCommand } from '../../../base/strings/platform'
 import { execLine } from '../../../base/strings/shell-words'
 import { wordsOfLine } from '../../../base/strings/words-of-line'
@@ -52,6 +53,10 @@ export function rawEngineTitle(engine: RawEngineSpec): string {
   if (typeof engine === 'string') return engine
   return 'command' in engine ? execLine(engine.command) : basename(engine.module)
 }
+
+/** Works like {@link rawEngineTitle}, but leaves out the arguments of a command, which can be passwords. */
+export const shortEngineTitle = (engine: RawEngineSpec): string =>
+  typeof engine === 'object' && 'command' in engine ? nameOfCommand(engine.command) : rawEngineTitle(engine)
 
 /** The settings may change between starts. Links are not followed, because a path may come from an untrusted workspace. */
 export const isSameRawEngine = (left: RawEngineSpec, right: RawEngineSpec): boolean => codeOf(left) === codeOf(right)

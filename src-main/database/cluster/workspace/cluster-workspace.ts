@@ -1,6 +1,5 @@
 import { counted } from '../../../base/strings/counted'
 import { pushAll } from '../../../base/collections'
-import { nameOfCommand } from '../../../base/strings/command-name'
 import { isLoopback } from '../../../base/strings/host-port'
 import { nodeNameOf } from '../../model/node-number'
 import { SerialQueue } from '../../../base/queues'
@@ -23,7 +22,7 @@ import type { PortChange } from '../cluster-ports'
 import type { ClusterRecord } from '../cluster-record'
 import { assignStoreEngines, storeEngineChoice } from '../engines/store-engines'
 import type { RawEngineSpec } from '../engines/user-engine'
-import { isSameRawEngine, rawEngineTitle } from '../engines/user-engine'
+import { isSameRawEngine, shortEngineTitle } from '../engines/user-engine'
 import {
   CLUSTER_RECORD_NAME,
   nextStoreId,
@@ -266,8 +265,8 @@ function checkSameCluster(
     )
   }
   if (engine !== undefined && !isSameRawEngine(engine, stored.engine)) {
-    const own = engineName(stored.engine)
-    const given = engineName(engine)
+    const own = shortEngineTitle(stored.engine)
+    const given = shortEngineTitle(engine)
     mismatches.push(
       own === given ? `its engine ${own} has another path or other arguments` : `its engine is ${own}, not ${given}`,
     )
@@ -275,9 +274,9 @@ function checkSameCluster(
   const used = [stored.engine, ...stored.storeEngines.map((store) => store.engine)]
   for (const named of storeEngines) {
     if (used.some((own) => isSameRawEngine(own, named))) continue
-    const name = engineName(named)
+    const name = shortEngineTitle(named)
     mismatches.push(
-      used.map(engineName).includes(name)
+      used.map(shortEngineTitle).includes(name)
         ? `its engine ${name} has another path or other arguments`
         : `none of its stores runs on ${name}`,
     )
@@ -289,10 +288,6 @@ function checkSameCluster(
     details: { directory, mismatches },
   })
 }
-
-/** Leaves out the arguments of a command, which can be passwords. */
-const engineName = (engine: RawEngineSpec): string =>
-  typeof engine === 'object' && 'command' in engine ? nameOfCommand(engine.command) : rawEngineTitle(engine)
 
 /** Finds the engine of a store among those that this start names. */
 const namedStoreEngine = (own: RawEngineSpec, { storeEngines = [] }: ClusterOptions): RawEngineSpec | undefined =>
