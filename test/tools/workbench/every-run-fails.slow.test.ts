@@ -35,7 +35,7 @@ for (const example of plantedExamples) {
     }, TIMEOUT_MS)
     afterAll(() => rm(folder, { recursive: true, force: true }))
 
-    /** Stops at the first failure, because shrinking 40 of them would take minutes. */
+    /** Stops at the first failure, because shrinking all of them would take minutes. */
     async function verdictWithDefect(run: RunName) {
       const failed = new AbortController()
       try {

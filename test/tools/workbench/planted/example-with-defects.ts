@@ -38,30 +38,29 @@ const compiledBy = (command: string) => async (cwd: string) => {
 }
 
 export const plantedExamples: readonly PlantedExample[] = [
-  {
-    language: 'JavaScript and TypeScript',
-    file: 'my-engine.mjs',
-    changes: [
-      ['const copy =', 'let defect\n$&'],
-      ['disk }) {', 'disk, settings }) { defect = settings.defect'],
-      ['pairs.splice(', `if (defect === 'differential' && kind !== 'put') continue\n$&`],
-      ['pairs.splice(', `if (defect === 'volume' && pairs.length > 2000) continue\n$&`],
-      ['return found !==', `if (defect === 'conformance' && found?.value.length === 0) return undefined\n$&`],
-      ['if (sync)', `if (sync && defect !== 'power-loss')`],
-      ['await save(changed)', `$&.catch((error) => { if (defect !== 'disk-faults') throw error })`],
-      ['if (checksum(', `if (defect !== 'corruption' && checksum(`],
-      ['state = changed', `$&; if (defect === 'resources' && sync) await disk.open(path, { mode: 'open' })`],
-      [
-        'const changed =',
-        `if (defect === 'concurrency' && batch.length > 1) { for (const one of batch) await apply([one], true); return }\n$&`,
+  ...Object.entries({ TypeScript: 'my-engine.ts', JavaScript: 'my-engine.mjs' }).map(
+    ([language, file]): PlantedExample => ({
+      language,
+      file,
+      changes: [
+        ['const copy =', 'let defect\n$&'],
+        ['disk })', 'disk, settings })'],
+        ['const path =', 'defect = settings.defect\n$&'],
+        ['pairs.splice(', `if (defect === 'differential' && kind !== 'put') continue\n$&`],
+        ['pairs.splice(', `if (defect === 'volume' && pairs.length > 2000) continue\n$&`],
+        ['return found !==', `if (defect === 'conformance' && found?.value.length === 0) return undefined\n$&`],
+        ['if (sync)', `if (sync && defect !== 'power-loss')`],
+        ['await save(changed)', `$&.catch((error) => { if (defect !== 'disk-faults') throw error })`],
+        ['compare(checksum(', `defect !== 'corruption' && $&`],
+        ['state = changed', `$&; if (defect === 'resources' && sync) await disk.open(path, { mode: 'open' })`],
+        [
+          'const changed =',
+          `if (defect === 'concurrency' && batch.length > 1) { for (const one of batch) await apply([one], true); return }\n$&`,
+        ],
       ],
-    ],
-    async build(cwd) {
-      const module = join(cwd, 'engine.ts')
-      await writeFile(module, `import engine from './my-engine.mjs'\nexport default engine as object\n`)
-      return { module }
-    },
-  },
+      build: (cwd) => Promise.resolve({ module: join(cwd, file) }),
+    }),
+  ),
   {
     language: 'Go',
     file: 'my-engine.go',
