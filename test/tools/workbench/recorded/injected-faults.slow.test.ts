@@ -6,7 +6,6 @@ import type { EngineRunner } from '../../../../src-main/tools/workbench/process/
 import { resultInEnglish } from '../../../../src-main/tools/workbench/run-events'
 import { engineProcesses } from '../../../support/engine-processes'
 import { needs } from '../../../support/capabilities'
-import { english } from '../../../../src-main/words/tools/text'
 
 /** A wrapper, such as that of pyenv, would take most of the time. */
 const python = spawnSync('python3', ['-c', 'import sys; print(sys.executable)'], { encoding: 'utf8' }).stdout?.trim()
