@@ -12,6 +12,8 @@ files:
   - out/{main,preload,renderer}/**
   - resources/{engines,lab,lessons,raft}/**
   - resources/icon.png
+  # electron-builder leaves out types, unless they are a set of their own.
+  - { from: resources, to: resources, filter: '{engines,raft}/*.d.ts' }
   - '!**/*.map'
   - '!node_modules/{classic-level,rocksdb-native}/{deps,prebuilds}/**'
   - node_modules/{classic-level,rocksdb-native}/prebuilds/${platform}-*${arch}*/*.node
