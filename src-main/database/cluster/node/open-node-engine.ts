@@ -41,7 +41,16 @@ export async function openNodeEngine(parts: NodeEngineParts): Promise<OpenedNode
   const recording = config.recording ?? defaultRecording(config)
   const isEngineNew = recording !== undefined && (await disk.status(directory)) === undefined
   const columnFamilies = COLUMN_FAMILIES[config.role]
-  const engine = new WatchedEngine(await parts.open(config.engine, { disk, directory, columnFamilies }), clock)
+  let hasWarned = false
+  const onBatchSplit = () => {
+    if (hasWarned) return
+    hasWarned = true
+    listener.onWarning(new SandboxError('ENGINE_NOT_SUPPORTED', text('engineErrors.batchSplit', { name: engine.name })))
+  }
+  const engine: WatchedEngine = new WatchedEngine(
+    await parts.open(config.engine, { disk, directory, columnFamilies, onBatchSplit }),
+    clock,
+  )
   if (typeof config.engine === 'object') watchEngine(clock, engine, listener.onFailure)
   const callLog =
     recording &&
