@@ -48,7 +48,10 @@ const table = {
   },
   tools: {
     examples: { mayImport: ['rpc', 'client'] },
-    inspection: { mayImport: ['rpc', 'vector-index', 'client', 'examples'], mayImportTypes: ['raft/core'] },
+    inspection: {
+      mayImport: ['rpc', 'raw-engines/operations', 'vector-index', 'client', 'examples'],
+      mayImportTypes: ['raft/core'],
+    },
     simulation: {
       mayImport: ['rpc', 'tracing', 'raft', 'raw-engines', 'engine', 'store', 'coordinator', 'client', 'cluster'],
     },

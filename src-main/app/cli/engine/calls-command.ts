@@ -1,7 +1,6 @@
 import { hexToBytes } from '../../../base/bytes/hex'
 import { counted } from '../../../base/strings/counted'
 import { quoted } from '../../../base/strings/shell-words'
-import { defaultColumnFamily } from '../../../database/raw-engines/column-family'
 import type { KeyCall } from '../../../tools/inspection/engines/key-call-search'
 import { readKeyCalls } from '../../../tools/inspection/engines/key-calls'
 import { english } from '../../../words/app/text'
@@ -20,7 +19,7 @@ A store records its calls if it runs on another engine than its cluster, or with
     {
       name: 'column-family',
       placeholder: 'NAME',
-      help: `the column family of the key (default: ${defaultColumnFamily})`,
+      help: 'the column family of the key (default: default)',
     },
     {
       name: 'save',
@@ -35,7 +34,7 @@ A store records its calls if it runs on another engine than its cluster, or with
     const key = hexToBytes(hex)
     if (key === undefined || key.length === 0)
       throw refused(`"${hex}" is not a key in hex`, 'Copy it from "region compare --rows"')
-    const columnFamily = options.text('column-family') ?? defaultColumnFamily
+    const columnFamily = options.text('column-family') ?? 'default'
     return withClient(world, options, 'reads', async (_client, { reader }) => {
       world.output.progress('Searching the recorded calls')
       const { view, replayText } = await readKeyCalls(reader, { nodeId, columnFamily, key }, world.signal)

@@ -3,7 +3,7 @@ import { makeDurableDirectory, parentPath } from '../../../base/env'
 import { SerialQueue } from '../../../base/queues'
 import { noBytes } from '../../../base/bytes/bytes'
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import { formatCallFileOrigin, isWriteLine, parseCallFileOrigin } from './call-file'
+import { formatCallFileOrigin, isWriteLine, parseCallFileOrigin } from '../operations/call-file'
 import type { CallText } from './call-text'
 import type { EngineCall } from './watched-engine'
 

@@ -5,7 +5,7 @@
 // file has all calls but the reads of other keys. Without these, the replay fails at this key and not at an earlier one.
 
 import { rangeContains } from '../../../database/model/key-range'
-import { isWriteLine, parseCallFileOrigin } from '../../../database/raw-engines/calls/call-file'
+import { isWriteLine, parseCallFileOrigin } from '../../../database/raw-engines/operations/call-file'
 import { bytesLiteral, FIRST_LINE, parseOperations } from '../../../database/raw-engines/operations/operation-text'
 
 const MAX_LISTED_CALLS = 100

@@ -1,5 +1,4 @@
 import { SandboxError } from '../../../base/errors/sandbox-error'
-import type { CallLogFile } from '../../../database/raw-engines/calls/call-log'
 import type { Text } from '../../../words/text'
 import { text } from '../../../words/tools/text'
 import type { ClusterReader } from '../cluster-reader'
@@ -64,7 +63,7 @@ export async function readKeyCalls(
 /** Gives the lines of a recording to a search. It leaves out a last line that a kill has cut off. */
 export async function searchCallFiles(
   search: KeyCallSearch,
-  files: readonly CallLogFile[],
+  files: ReadonlyArray<{ readonly number: number; readonly size: number }>,
   read: (number: number, offset: number) => Promise<Uint8Array>,
 ): Promise<void> {
   for (const { number, size } of files) {
