@@ -39,6 +39,20 @@ export interface SavedFinding extends Finding {
   readonly repeat: string
 }
 
+/** Returns the text of a finding's file, which begins with its explanation. */
+export function explainedFindingFile(run: string, finding: Finding): string {
+  const { title, expected, actual, details = [] } = findingInEnglish(finding)
+  const steps = (finding.steps ?? []).map((step) => `  ${findingStepLine(step)}`)
+  const lines = [
+    title,
+    ...(expected === undefined ? [] : comparison(expected, actual)),
+    ...(steps.length === 0 ? [] : ['after these steps:', ...steps]),
+    ...details,
+  ]
+  const comments = lines.flatMap((line) => line.split('\n')).map((line) => shortenedLine(line, LONGEST_COMMENT))
+  return findingFile(run, finding, comments)
+}
+
 /**
  * Saves a finding as a file that `engine replay` accepts. The same finding always gets the same name.
  *
@@ -53,16 +67,7 @@ export async function saveFinding(
   repeat: (file: string) => string,
   sharedRepeat?: string,
 ): Promise<SavedFinding> {
-  const { title, expected, actual, details = [] } = findingInEnglish(finding)
-  const steps = (finding.steps ?? []).map((step) => `  ${findingStepLine(step)}`)
-  const lines = [
-    title,
-    ...(expected === undefined ? [] : comparison(expected, actual)),
-    ...(steps.length === 0 ? [] : ['after these steps:', ...steps]),
-    ...details,
-  ]
-  const comments = lines.flatMap((line) => line.split('\n')).map((line) => shortenedLine(line, LONGEST_COMMENT))
-  const content = findingFile(run, finding, comments)
+  const content = explainedFindingFile(run, finding)
   // The number of attempts depends on the machine.
   const named = isIntermittent(finding.rate) ? content : withoutRateLine(content)
   const file = `${ENGINE_FAILURES}/${crc32c(Buffer.from(named)).toString(16).padStart(8, '0')}.ops`

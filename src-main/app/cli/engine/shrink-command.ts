@@ -12,7 +12,7 @@ import { refused } from '../options'
 import { programCommand } from '../user-code/own-code'
 import type { NamedEngine } from './engine-command'
 import { engineCommand, engineWords, namedEngine, setOption } from './engine-command'
-import { findingText, saveFinding } from './findings'
+import { explainedFindingFile, findingText, saveFinding } from './findings'
 import { attemptsToReproduce, readFailureRate } from '../../../tools/workbench/common/failure-rate'
 
 export const shrinkCommand: Command = {
@@ -47,7 +47,8 @@ export const shrinkCommand: Command = {
       const saved = await saveFinding(world, run, shortest, (path) =>
         programCommand(world, `engine replay ${path} --engine ${engine.words}`),
       )
-      await output.write(await world.readFile(saved.file))
+      // After an interrupt, no file can be read.
+      await output.write(explainedFindingFile(run, shortest))
       output.note(`${counted(all, 'operation')} became ${String(shortest.shortened?.left)}.`)
       output.note(`${findingText(saved)}\nRepeat it:\n${saved.repeat}`)
       return result === undefined ? exitStatus.interrupted : exitStatus.ok

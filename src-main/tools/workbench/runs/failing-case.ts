@@ -95,7 +95,7 @@ export class FailingCase {
   }
 
   /** Returns the original list if the shorter one, with this rate, may fail only with the present timing. */
-  fallback(rate: FailureRate): OperationList | undefined {
+  fallback(rate: FailureRate | undefined): OperationList | undefined {
     return this.list !== this.#original && [rate, this.#originalRate].some(isIntermittent) ? this.#original : undefined
   }
 

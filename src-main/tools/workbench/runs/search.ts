@@ -188,44 +188,46 @@ async function shrinkThoroughly(
   seed: number,
 ): Promise<void> {
   const all = failing.list.operations.length
-  const current = async (isUnfinished: boolean): Promise<Finding> => {
+  /** Only the final list has a rate. */
+  const report = async (rate?: FailureRate) => {
     const left = failing.list.operations.length
     const comments = [
       foundBy(run.name, seed),
       `${context.engine.name}: ${String(left)} of ${counted(all, 'operation')} left`,
     ]
-    return {
-      ...(await findingOf(failing.list, failing.failure, seed, comments)),
-      shortened: { left, all, isUnfinished },
-    }
+    const finding = await findingOf(failing.list, failing.failure, seed, comments)
+    const shortened = { left, all, isUnfinished: rate === undefined }
+    context.report({ ...measured(finding, failing, rate, context.originalList), shortened })
   }
   const fails = async (candidate: OperationList) => {
     const isTaken = await failing.tryList(candidate)
-    if (isTaken) context.report(await current(true))
+    if (isTaken) await report()
     return isTaken
   }
-  context.report(await current(true))
+  await report()
   await failing.begin()
   await failing.dropTail()
-  if (failing.list.operations.length < all) context.report(await current(true))
+  if (failing.list.operations.length < all) await report()
   // Simpler operations can make others unnecessary.
   for (let before = Infinity; failing.list.operations.length < before;) {
     before = failing.list.operations.length
     await shrinkOperations(failing.list, fails, () => true)
   }
-  const rate = await failing.finish()
-  context.report(measured(await current(false), failing, rate, context.originalList))
+  await report(await failing.finish())
 }
 
 /** Adds what a replay needs to repeat a finding often enough. @param earlier the list before an earlier shrinking */
-function measured(finding: Finding, failing: FailingCase, rate: FailureRate, earlier: string | undefined): Finding {
+function measured(
+  finding: Finding,
+  failing: FailingCase,
+  rate: FailureRate | undefined,
+  earlier: string | undefined,
+): Finding {
   const fallback = failing.fallback(rate)
   const original = earlier ?? (fallback && formatOperations(fallback))
   const { operations = '' } = finding
-  return withFailureRate(
-    { ...finding, operations: original ? withOriginalList(operations, original) : operations },
-    rate,
-  )
+  const whole = { ...finding, operations: original ? withOriginalList(operations, original) : operations }
+  return rate === undefined ? whole : withFailureRate(whole, rate)
 }
 
 async function findingOf(
