@@ -14,6 +14,8 @@ const ENOUGH_BYTES = 256 * MEGABYTE
 const MOST_BYTES = 512 * MEGABYTE
 /** An engine that keeps each written byte needs less memory for it than this. */
 const BUFFER_RATIO = 1.5
+/** After half of the writes, a leak has less than this share of its final size. */
+const MAX_HALFWAY_SHARE = 0.7
 
 /**
  * Overwrites 4 MiB of data, and watches the memory and the files of an engine that is an executable. There is always a
@@ -35,6 +37,7 @@ export async function watchProcess(context: RunContext): Promise<Finding | undef
     expected: text('engines.dataAndCache', { size: inMegabytes(DATA_BYTES) }),
     actual: text('engines.afterWriting', { size: inMegabytes(bytes), written: inMegabytes(written) }),
   })
+  const memories: number[] = []
   let snapshot = opened.snapshot()
   try {
     for (let written = 0; hasTime();) {
@@ -46,8 +49,10 @@ export async function watchProcess(context: RunContext): Promise<Finding | undef
       written += STEP_BYTES
       const memoryBytes = ((await startedProcesses())?.memoryBytes ?? 0) - before
       const { usedBytes } = await meter.usage()
-      // Much more than was written suggests buffers that are still filling. Those of badger level off at 2 GiB.
-      if (memoryBytes > MOST_BYTES && memoryBytes > BUFFER_RATIO * written) {
+      memories.push(memoryBytes)
+      // A leak grows in step with the writes. Buffers fill faster, and then level off: those of badger at 2 GiB.
+      const hasSlowed = memories.slice(0, memories.length >> 1).some((bytes) => bytes > MAX_HALFWAY_SHARE * memoryBytes)
+      if (memoryBytes > MOST_BYTES && (hasSlowed || memoryBytes > BUFFER_RATIO * written)) {
         context.reportGap(
           text('engines.largeBuffers', { size: inMegabytes(memoryBytes), written: inMegabytes(written) }),
         )

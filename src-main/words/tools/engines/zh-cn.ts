@@ -196,7 +196,7 @@ export const zhCN: Texts<typeof en> = {
   before: '约 {count}，与第 {rounds} 轮之后相同',
   now: '第 {rounds} 轮之后为 {count}',
   largeBuffers:
-    '仅写入 {written} MiB 后，引擎就占用了 {size} MiB 内存，本项测试无法区分泄漏和较大的缓冲区。请调小它的 memtable 和缓存。',
+    '写入 {written} MiB 后，引擎占用了 {size} MiB 内存，本项测试无法区分泄漏和较大的缓冲区。请调小它的 memtable 和缓存。',
   growingMemory: '反复覆盖相同的 key，但引擎占用的内存不断增加',
   dataAndCache: '约 {size} MiB（数据的大小），另加缓存',
   afterWriting: '写入 {written} MiB 之后为 {size} MiB',
