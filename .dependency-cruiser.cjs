@@ -49,7 +49,7 @@ const table = {
   tools: {
     examples: { mayImport: ['rpc', 'client'] },
     inspection: {
-      mayImport: ['rpc', 'raw-engines/operations', 'vector-index', 'client', 'examples'],
+      mayImport: ['rpc', 'raw-engines/operations', 'engine/(mvcc|transactions)', 'vector-index', 'client', 'examples'],
       mayImportTypes: ['raft/core'],
     },
     simulation: {

@@ -35,6 +35,8 @@ export const coveragePoints = [
   'a failed write stops all replicas of a store',
   'a replica is removed once the disk has space again',
   // engine
+  'replicas compare their rows',
+  'a replica misses a consistency check',
   'a crash has interrupted the restore of a snapshot',
   'a replica refuses a snapshot from before a split or merge',
   'a replica gets a merge with a snapshot',

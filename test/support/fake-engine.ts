@@ -150,6 +150,10 @@ export class FakeEngine implements Engine {
     return this.#enter('changeRegion', regionId)
   }
 
+  beginConsistencyCheck(): Promise<number> {
+    return Promise.reject(new Error('The fake engine has no log.'))
+  }
+
   changePeers(regionId: number): Promise<void> {
     return this.#enter('changePeers', regionId)
   }

@@ -60,6 +60,7 @@ export const errorCodes = {
   NODE_FOLDER_MISMATCH: 'the folder of a node belongs to another node or cluster',
   METADATA_OUTDATED: 'the coordinators have started with an older copy of their metadata',
   REPLICA_LOST: 'a replica is lost, and too few others remain to restore it',
+  REPLICAS_DIFFER: 'the replicas of a region have different rows',
   STORE_RECORD_DAMAGED: 'a record of the store is damaged',
 
   NODE_NOT_FOUND: 'the cluster has no such node',

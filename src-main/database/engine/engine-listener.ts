@@ -18,6 +18,8 @@ export interface EngineListener {
    * @param trace undefined unless the change is traced
    */
   readonly regionsChanged?: (event: RegionEvent, trace?: Tracer) => void
+  /** The replica has applied the entry of a consistency check. It applies no later entry until this call returns. */
+  readonly checkReached?: (regionId: number, logIndex: number) => void
   /** The replica accepts no requests until the region is added again. */
   readonly failed?: (regionId: number, error: Error) => void
 }

@@ -145,6 +145,15 @@ export interface Engine {
    */
   changePeers(regionId: number, peers: Members, options: PeerChangeOptions): Promise<void>
 
+  /**
+   * Appends an entry at which each replica calls its listener's `checkReached`. Resolves with the entry's index when this replica
+   * has done so.
+   *
+   * @throws SandboxError DINGODB_ERROR: ERAFT_NOTLEADER, ERAFT_NOT_FOUND, ERAFT_COMMITLOG, EREGION_VERSION, EREGION_MERGEING;
+   * ENOT_SUPPORT without Raft
+   */
+  beginConsistencyCheck(context: EngineContext): Promise<number>
+
   /** Removes old versions; undefined unless this store leads the region, or will do so because its replica is closed. */
   collector(regionId: number): Collector | undefined
 

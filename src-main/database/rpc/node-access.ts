@@ -6,6 +6,7 @@ import { SchedulingService, SplitKeyService } from './generated/sandbox/scheduli
 import { StepService } from './generated/sandbox/step_pb'
 import { callRefused } from './errors/grpc-status'
 import { methodsByService } from './reading-methods'
+import { ConsistencyService } from './generated/sandbox/consistency_pb'
 
 export const SECRET_HEADER = 'x-dingo-sandbox-secret'
 
@@ -36,6 +37,7 @@ export interface Caller {
 const openServices: ReadonlySet<string> = new Set([
   'dingodb.sandbox.peer.PeerService',
   SplitKeyService.typeName,
+  ConsistencyService.typeName,
   SchedulingService.typeName,
 ])
 

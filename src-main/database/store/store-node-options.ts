@@ -37,6 +37,8 @@ export interface StoreSettings {
   readonly heartbeatIntervalMs?: number
   /** Default: a minute. */
   readonly gcIntervalMs?: number
+  /** How often the store has the rows of its changed regions compared. Default 0, which is never. */
+  readonly consistencyCheckMs?: number
   /** Further replicas that have nothing to do stay closed, see `Engine.leaveClosed`. Default: all are opened. */
   readonly openAtStart?: number
 }
@@ -48,7 +50,7 @@ export interface StoreNodeOptions extends StoreIdentity {
   /** Called once. The node closes the engines. */
   readonly createEngines: (dependencies: EngineDependencies) => readonly Engine[]
   readonly coordinators: CoordinatorCalls
-  /** The channels to other stores, which are needed to restore lost replicas. Default: they are not restored. */
+  /** The channels to other stores, which are needed to restore lost replicas and to compare rows. Default: neither works. */
   readonly stores?: RpcChannels | undefined
   readonly settings?: StoreSettings | undefined
   /** Default: none. */
@@ -80,6 +82,7 @@ export interface StoreContext extends Pick<
   | 'storeId'
   | 'rawEngine'
   | 'coordinators'
+  | 'stores'
   | 'settings'
   | 'lostWrites'
   | 'onReplicaLost'

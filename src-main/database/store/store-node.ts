@@ -38,6 +38,8 @@ import { registerStoreServices, ServiceGuard } from './store-services'
 import { SlicedIndex } from './vector-indexes/sliced-index'
 import type { OpenIndex } from './vector-indexes/running-index'
 import { VectorIndexes } from './vector-indexes/vector-indexes'
+import { ConsistencyChecker } from './consistency/consistency-checker'
+import { RegularChecks } from './consistency/regular-checks'
 
 /** Reads of a removed replica have usually ended after this time. */
 const RECLAIM_AGAIN_MS = 5_000
@@ -49,6 +51,7 @@ export class StoreNode {
   readonly controller: RegionController
   readonly metrics = new StoreMetrics()
   readonly garbage: GarbageCollector
+  readonly consistency: ConsistencyChecker
   readonly lockWaits: LockWaits
   readonly vectorIndexes: VectorIndexes
   readonly options: StoreNodeOptions
@@ -65,6 +68,7 @@ export class StoreNode {
   readonly #report: StoreReporter
   readonly #heartbeat: StoreHeartbeat
   readonly #forgotten: ForgottenRegions
+  readonly #regularChecks: RegularChecks
   readonly #lost: LostReplicas | undefined
   readonly #asking = new AbortController()
   /** When the last regular report of all regions began, in wall time. */
@@ -88,6 +92,7 @@ export class StoreNode {
     this.#timestamps = new CoordinatorTimestampProvider(coordinators, clock)
     const onChanged: EngineListener['regionsChanged'] = (event, trace) => {
       this.#finisher.changed(event, this.controller.tracerOf(trace))
+      this.#replicaChanged(event.regionId)
     }
     const openIndex: OpenIndex = options.openIndex ?? ((definition, seed) => new SlicedIndex(definition, seed, clock))
     const { probe = noProbe, indexSeeds = [] } = options
@@ -96,7 +101,15 @@ export class StoreNode {
       { env, rawEngineOf, openIndex, indexSeeds, probe, report, onWarning },
       (id) => this.meta.find(id),
     )
-    const listener = this.vectorIndexes.listenBefore(reportRegionEvents(this.meta, { report, onChanged, onFailed }))
+    const listener = this.vectorIndexes.listenBefore({
+      ...reportRegionEvents(this.meta, { report, onChanged, onFailed }),
+      written: (regionId) => {
+        this.#regularChecks.noteChange(regionId)
+      },
+      checkReached: (regionId, logIndex) => {
+        this.consistency.takeSnapshot(regionId, logIndex)
+      },
+    })
     const records = this.meta.regions
     this.storage = new Storage(options.createEngines({ rawEngine, timestamps: this.#timestamps, records, listener }))
     const wake = (region: Replica, isPreferred = true) =>
@@ -112,6 +125,8 @@ export class StoreNode {
     this.#elections = new FirstElection(context)
     this.#figures = new RegionFiguresCollector(context)
     this.garbage = new GarbageCollector(context)
+    this.consistency = new ConsistencyChecker(context)
+    this.#regularChecks = new RegularChecks(context, this.consistency.differences)
     this.#report = new StoreReporter(context, this.#figures, this.vectorIndexes)
     this.#forgotten = new ForgottenRegions(context)
     this.#heartbeat = new StoreHeartbeat({
@@ -128,6 +143,7 @@ export class StoreNode {
     const forget = (regionId: number): void => {
       this.#requests.forget(regionId)
       this.#revival.forget(regionId)
+      this.#replicaChanged(regionId)
       this.#reclaimAtMs = clock.monotonicMs() + RECLAIM_AGAIN_MS
     }
     const isLost = async (regionId: number, incarnation: number) =>
@@ -185,6 +201,7 @@ export class StoreNode {
       controller,
       metrics,
       garbage,
+      consistency: this.consistency,
       rawEngine,
       probe,
       wake: this.#context.wake,
@@ -235,6 +252,7 @@ export class StoreNode {
   async #start(): Promise<void> {
     const { controller, meta } = this
     await meta.load()
+    await this.consistency.differences.load()
     await controller.load()
     this.#checkNotStopped()
     await this.#finisher.resume().catch(async (thrown: unknown) => {
@@ -258,7 +276,16 @@ export class StoreNode {
     })
     this.#figures.start()
     this.garbage.start(this.options.settings?.gcIntervalMs)
+    this.#regularChecks.start(this.options.settings?.consistencyCheckMs)
     this.#reclaimUnusedSpace()
+  }
+
+  /** Called when a replica has other keys or peers, or was removed. */
+  #replicaChanged(regionId: number): void {
+    this.#regularChecks.noteChange(regionId)
+    this.consistency.differences.prune().catch(() => {
+      // The engine has reported the error to its node, or is closed.
+    })
   }
 
   /** A compaction keeps the data that open iterators and snapshots still see. */
@@ -282,7 +309,7 @@ export class StoreNode {
   async #stop(): Promise<void> {
     this.#guard.set('stopped')
     const parts = [this.#heartbeat, this.#figures, this.garbage, this.#lost, this.controller, this.vectorIndexes]
-    for (const part of [...parts, this.#elections, this.#revival]) part?.stop()
+    for (const part of [...parts, this.#elections, this.#revival, this.#regularChecks, this.consistency]) part?.stop()
     this.#timestamps.close()
     try {
       // Close both, even if one fails.

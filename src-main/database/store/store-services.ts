@@ -22,6 +22,8 @@ import type { StoreServiceContext } from './service/region-handler'
 import { createSplitKeyService } from './service/split-key-service'
 import { createStoreService } from './service/store-service'
 import { text } from '../../words/database/text'
+import { ConsistencyService } from '../rpc/generated/sandbox/consistency_pb'
+import type { ConsistencyChecker } from './consistency/consistency-checker'
 
 export interface StorePorts {
   readonly server: ServiceRegistry
@@ -33,7 +35,11 @@ export function registerStoreServices(
   ports: StorePorts,
   guard: ServiceGuard,
   context: StoreServiceContext &
-    InspectionContext & { readonly controller: RegionController; readonly server: StoreServerMeta },
+    InspectionContext & {
+      readonly controller: RegionController
+      readonly server: StoreServerMeta
+      readonly consistency: ConsistencyChecker
+    },
 ): void {
   const nodeService = guard.guard<typeof NodeService>(createNodeService(context))
   ports.server
@@ -49,6 +55,7 @@ export function registerStoreServices(
     .add(NodeService, nodeService)
     .add(DebugService, guard.guard<typeof DebugService>(createDebugService(context)))
     .add(SplitKeyService, guard.guard<typeof SplitKeyService>(createSplitKeyService(context)))
+    .add(ConsistencyService, guard.guard<typeof ConsistencyService>(context.consistency.service))
     .add(PushService, guard.guard<typeof PushService>(createPushService(context.controller, context.server)))
   ports.raft.add(NodeService, nodeService)
 }

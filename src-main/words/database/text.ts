@@ -16,6 +16,7 @@ import { en as engineErrors } from './engine-errors/en'
 import { en as syntaxErrors } from './syntax-errors/en'
 import { en as indexSummary } from './index-summary/en'
 import { en as requestTimes } from './request-times/en'
+import { en as rowComparison } from './row-comparison/en'
 
 export { english, readSentences } from '../text'
 
@@ -37,6 +38,7 @@ export const databaseTexts = {
   syntaxErrors,
   indexSummary,
   requestTimes,
+  rowComparison,
 }
 
 /** Names a text. The compiler checks the id and the names of the parameters. */

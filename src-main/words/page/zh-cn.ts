@@ -64,6 +64,7 @@ import { zhCN as inputErrors } from '../base/input-errors/zh-cn'
 import { zhCN as engineErrors } from '../database/engine-errors/zh-cn'
 import { zhCN as syntaxErrors } from '../database/syntax-errors/zh-cn'
 import { zhCN as indexSummary } from '../database/index-summary/zh-cn'
+import { zhCN as rowComparison } from '../database/row-comparison/zh-cn'
 
 /** Engines and Raft terms keep the names that engineers use. */
 export const zhCN: Messages = {
@@ -182,6 +183,7 @@ export const zhCN: Messages = {
   raftLab,
   requestBars,
   requestTimes,
+  rowComparison,
   labRequests,
   vectorLessons,
   heatAdvice,

@@ -30,6 +30,7 @@ export type ConditionKind =
   | 'forced-read-only'
   | 'timestamps-stalled'
   | 'job-stuck'
+  | 'rows-differ'
   | 'gc-stopped'
   | 'safe-point-stuck'
   | 'switched-off'
@@ -339,6 +340,7 @@ const seriousness: readonly string[] = [
     'node-damaged',
     'node-failed',
     'node-lost-writes',
+    'rows-differ',
     'node-refuses-version',
   ] satisfies ConditionKind[]),
   ...Object.keys(en).flatMap((kind) => {

@@ -98,6 +98,12 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
     const isWatched = seen !== undefined && !session.isSaved && session.remote !== undefined
     const since = isWatched ? [text('conditions.seenSince', { time: formatTime(seen.seenSinceMs, locale.value) })] : []
     const words = { title: textWords(t, title), effect: textWords(t, [...since, effect]), advice: textWords(t, advice) }
+    if (condition.kind === 'rows-differ') {
+      return {
+        ...words,
+        link: { label: t('regions.rowCheck.show'), address: `/regions/${condition.differences[0].regionId}` },
+      }
+    }
     if (condition.kind !== 'switched-off') return words
     return { ...words, lines: { effect: linesOf([effect, ...since]), advice: linesOf(advice) } }
   }

@@ -113,6 +113,7 @@ const places: Readonly<Record<KnownCode | Exclude<ErrorCode, UnwordedCode | Othe
   NODE_DATA_LOST: 'cluster',
   NODE_FOLDER_MISMATCH: 'cluster',
   METADATA_OUTDATED: 'cluster',
+  REPLICAS_DIFFER: 'cluster',
   REPLICA_LOST: 'cluster',
   STORE_RECORD_DAMAGED: 'cluster',
   TRACE_STAGE_NOT_FOUND: 'host',

@@ -49,7 +49,7 @@ describe.each(['0.8.0', '1.0.0', '4.0.0'] as const)('the command line with Dingo
     const { cluster, run } = await setUp({ release })
     expect(await run('doctor')).toEqual({
       status: 0,
-      stdout: `No problems found in ${String(cluster.regions.size)} regions on 3 stores.\n`,
+      stdout: `No problems found in ${String(cluster.regions.size)} regions on 3 stores. This command does not compare the rows of replicas.\n`,
       stderr: '',
     })
   })

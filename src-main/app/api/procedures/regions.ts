@@ -1,6 +1,7 @@
 import { z } from 'zod'
 import { procedure, router } from '../trpc'
 import { id, typedBytes } from './inputs'
+import { compareReplicaRows } from '../../../tools/inspection/comparison/compare-replica-rows'
 
 /** This limit of the input is more replicas than any region has. */
 const MOST_REPLICAS = 100
@@ -40,6 +41,10 @@ export const regionsRouter = router({
   transfer: procedure
     .input(z.strictObject({ regionId: id, storeId: id, force: z.boolean() }))
     .mutation(({ ctx, input }) => ctx.regionChanges.transfer(input.regionId, input.storeId, input.force)),
+  /** Compares the rows of the region's replicas. It is a mutation, because it adds an entry to the Raft log. */
+  compareRows: procedure
+    .input(z.strictObject({ regionId: id }))
+    .mutation(({ ctx, input }) => compareReplicaRows(ctx.reader, input)),
   /** Returns what `cancel` would leave behind. */
   planCancel: procedure
     .input(z.strictObject({ jobId: id }))

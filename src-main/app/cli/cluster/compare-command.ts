@@ -8,7 +8,6 @@ import {
   withNamedStores,
 } from '../../../tools/inspection/comparison/common/region-differences'
 import { english, text } from '../../../words/app/text'
-import type { NodeNames } from '../../../database/model/node-names'
 import type { ClusterReader } from '../../../tools/inspection/cluster-reader'
 import type { ClusterComparison } from '../../../tools/inspection/comparison/compare-cluster'
 import { compareCluster } from '../../../tools/inspection/comparison/compare-cluster'
@@ -20,6 +19,7 @@ import { noteLeftOut } from '../regions/read-regions'
 import { readRegionId } from '../regions/region-commands'
 import { textTable } from '../output/shapes'
 import { parseStore } from './store-commands'
+import { runRowComparison } from './compare-rows-command'
 
 const NOTICE_AFTER_MS = 1_000
 
@@ -27,8 +27,11 @@ export const compareCommand: Command = {
   details: `Lists missing and unexpected replicas, differences in epoch, range, state and leader, keys of tables without a region,
 and vector indexes that are not ready or lack vectors.
 Without ID, differences are checked again after ten seconds, because stores report changes late. "doctor" explains what to
-do about them. The exit status is 5 if there are differences, or if a store does not answer.`,
+do about them. The exit status is 5 if there are differences, or if a store does not answer.
+With --rows, it compares the stored rows of all replicas instead, and names the first key that differs in each region. Writes continue
+meanwhile. The exit status is then 0 only if all replicas were compared, and are equal. DingoDB cannot compare rows.`,
   options: [
+    { name: 'rows', help: 'compare the rows of the replicas; adds one entry to the Raft log of each region' },
     {
       name: 'problem',
       placeholder: 'KIND',
@@ -49,6 +52,8 @@ do about them. The exit status is 5 if there are differences, or if a store does
       text: options.text('table') ?? '',
       storeId: store === undefined ? undefined : parseStore(store),
     }
+    if (options.flag('rows'))
+      return runRowComparison(world, options, { regionId, storeId: filter.storeId, table: filter.text })
     options.refuseTogether('csv', ['json'])
     return withClient(world, options, 'reads', async (_client, { reader }) => {
       const comparison = await compareRegions(world, reader, regionId)
@@ -64,9 +69,7 @@ do about them. The exit status is 5 if there are differences, or if a store does
         await world.output.write(new TextEncoder().encode(differencesAsCsv(differences)))
       } else {
         const json = { ...comparison, unread, differences }
-        await printResult(world, options, json, () =>
-          differencesText(differences, unread.length === 0, reader.nodeNames),
-        )
+        await printResult(world, options, json, () => differencesText(differences, unread.length === 0, reader))
       }
       return differences.length + unread.length === 0 ? exitStatus.ok : exitStatus.findings
     })
@@ -96,11 +99,16 @@ export async function compareRegions(
   }
 }
 
-function differencesText(differences: readonly RegionDifference[], isComplete: boolean, nodes: NodeNames): string {
+function differencesText(
+  differences: readonly RegionDifference[],
+  isComplete: boolean,
+  { nodeNames: nodes, hasOwnNodes, isSaved }: ClusterReader,
+): string {
   if (differences.length === 0) {
-    return isComplete
-      ? 'The coordinators and the stores agree.'
-      : 'No differences were found on the stores that answer.'
+    const found = isComplete
+      ? 'The coordinators and the stores agree on the metadata.'
+      : 'No differences were found in the metadata of the stores that answer.'
+    return `${found} Rows were not compared${hasOwnNodes && !isSaved ? '; for that, add --rows' : ''}.`
   }
   const idText = (id: number | undefined) => (id === undefined ? '' : String(id))
   const rows = differences

@@ -17,7 +17,8 @@ deadlocks, and transactions that have locked rows for more than ten minutes, in 
 Asks the leaders of vector regions whether their indexes are ready, and have all stored vectors. For that, each store counts
 the keys of at most 200 regions, and stops after two million vectors.
 Differences are checked again after ten seconds, because stores report changes late. The exit status is 5 if there are
-problems. "region compare" lists them one by one.`,
+problems. "region compare" lists them one by one.
+It does not compare the rows of replicas, but reports the differences that "region compare --rows" or a regular check has found.`,
   options: clusterOptions,
   async run(options, world) {
     options.expectWords()
@@ -39,7 +40,8 @@ problems. "region compare" lists them one by one.`,
 }
 
 function findingsText(findings: readonly DoctorFinding[], extent: string, options: ParsedOptions): string {
-  if (findings.length === 0) return `No problems found in ${extent}.`
+  if (findings.length === 0)
+    return `No problems found in ${extent}. This command does not compare the rows of replicas.`
   const summary = `${counted(findings.length, 'problem')} found in ${extent}.`
   return [...findings.map(doctorFindingText), ...howToReach(findings, options), summary].join('\n\n')
 }

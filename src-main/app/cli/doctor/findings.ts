@@ -13,6 +13,7 @@ import type { RegionDifference } from '../../../tools/inspection/comparison/comm
 import { storeSays } from '../../../tools/inspection/comparison/common/region-differences'
 import type { FoundProblem } from '../../../tools/inspection/health/common/verdict'
 import { stuckJobReasons } from '../../../database/client/common/stuck-job'
+import { differingRowLines } from '../regions/differing-row-text'
 
 /** A problem of the cluster, and what to do about it. */
 export interface DoctorFinding {
@@ -68,16 +69,13 @@ export const listOf = (items: readonly string[]): string => new Intl.ListFormat(
 export function conditionFinding(condition: ClusterCondition, nowMs: number): DoctorFinding {
   const time = (atMs: number) => `${wallTimeText(atMs).replace(/\.\d+$/, '')} (UTC)`
   const { title, effect, advice } = conditionWords(condition, { time, list: listOf })
-  const isJob = condition.kind === 'job-stuck'
-  // The assistant gets details only with --rows, so a job's error belongs there.
-  const details = isJob ? stuckJobReasons(condition) : [text('conditions.seenAt', { time: time(nowMs) })]
   return {
     severity: conditionSeverity[condition.kind],
     problem: condition.kind,
     message: `${english(title)}. ${english(effect)}`,
-    details: details.map((detail) => english(detail)),
+    details: detailsOf(condition, time(nowMs)),
     advice: english(advice),
-    regionIds: isJob ? [condition.regionId] : [],
+    regionIds: regionIdsOf(condition),
     storeIds: storeIdsOf(condition),
   }
 }
@@ -93,7 +91,21 @@ export function outageFinding(thrown: unknown, nowMs: number): DoctorFinding {
   return conditionFinding(outage, nowMs)
 }
 
+/** The assistant gets details only with --rows, so all that can quote keys belongs here. */
+function detailsOf(condition: ClusterCondition, time: string): readonly string[] {
+  if (condition.kind === 'job-stuck') return stuckJobReasons(condition).map((reason) => english(reason))
+  if (condition.kind === 'rows-differ') return differingRowLines(condition.differences[0])
+  return [english(text('conditions.seenAt', { time }))]
+}
+
+function regionIdsOf(condition: ClusterCondition): readonly number[] {
+  if (condition.kind === 'rows-differ') return condition.differences.map(({ regionId }) => regionId)
+  return condition.kind === 'job-stuck' ? [condition.regionId] : []
+}
+
 function storeIdsOf(condition: ClusterCondition): readonly number[] {
+  if (condition.kind === 'rows-differ')
+    return condition.differences[0].replicas.flatMap(({ storeId, isSuspect }) => (isSuspect ? storeId : []))
   if (condition.kind === 'job-stuck') return condition.failure ? [condition.failure.storeId] : condition.missingStoreIds
   if ('nodes' in condition) return condition.nodes.flatMap(({ storeId }) => storeId ?? [])
   return condition.kind === 'read-only' ? condition.shortages.map(({ storeId }) => storeId) : []
@@ -102,8 +114,11 @@ function storeIdsOf(condition: ClusterCondition): readonly number[] {
 const MOST_DETAILS = 5
 
 /** A finding as several lines of text. */
-export function doctorFindingText({ severity, message, details, advice }: DoctorFinding): string {
-  const shown = details.slice(0, MOST_DETAILS).map((detail) => `  ${printableLine(detail)}`)
+export function doctorFindingText({ severity, problem, message, details, advice }: DoctorFinding): string {
+  // The details of a difference are one explanation, not a list of cases.
+  const shown = details
+    .slice(0, problem === 'rows-differ' ? undefined : MOST_DETAILS)
+    .map((detail) => `  ${printableLine(detail)}`)
   const rest = details.length - shown.length
   const more = rest > 0 ? [`  and ${rest.toLocaleString('en')} more`] : []
   const first = `${severity === 'error' ? 'Error' : 'Warning'}: ${printableLine(message)}`

@@ -38,7 +38,8 @@ export function findingOf(problem: FoundProblem, examined: Examined): DoctorFind
   // Its details contain the user's keys.
   if (problem.about === 'cluster') return found
   const { inText } = examined.nodes
-  return { ...found, message: inText(found.message), details: found.details.map(inText), advice: inText(found.advice) }
+  const details = problem.kind === 'rows-differ' ? found.details : found.details.map(inText)
+  return { ...found, message: inText(found.message), details, advice: inText(found.advice) }
 }
 
 function findingWithIds(problem: FoundProblem, examined: Examined): DoctorFinding {

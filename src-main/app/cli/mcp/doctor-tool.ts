@@ -64,7 +64,7 @@ export const doctorTool = ({ options, showsRows }: AssistantSettings) =>
         const hidesKey = !showsRows && findings.some(({ advice }) => advice.includes('--hex '))
         return {
           lines: [
-            `${count} found in ${counted(regionCount, 'region')} on ${nodeCountText(overview.stores)}.`,
+            `${count} found in ${counted(regionCount, 'region')} on ${nodeCountText(overview.stores)}.${findings.length === 0 ? ' This tool does not compare the rows of replicas.' : ''}`,
             ...findings.flatMap((found) => findingLines(found, showsRows, reader.nodeNames)),
           ],
           next: [

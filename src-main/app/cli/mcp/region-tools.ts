@@ -238,7 +238,10 @@ export const compareReplicasTool = ({ options, showsRows }: AssistantSettings) =
             fields && `${String(fields.confVersion)}-${String(fields.version)}`,
           ]),
         )
-        const verdict = problems.length === 0 ? 'its replicas agree with each other and with the coordinators.' : ''
+        const verdict =
+          problems.length === 0
+            ? 'its replicas and the coordinators agree on the metadata. Rows were not compared.'
+            : ''
         const maps = await reader.maps()
         const range = maps.regions.find(({ entry }) => entry.id === row.regionId)?.entry.range
         const keys = showsRows ? [`Keys: ${keysText(range, maps.names)}`] : []

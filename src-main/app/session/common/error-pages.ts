@@ -12,6 +12,7 @@ const errorPages: Readonly<Partial<Record<ErrorCode, DocumentPath>>> = {
   NODE_DATA_LOST: 'docs/reference/cluster-host.md#the-workspace-folder',
   NODE_FOLDER_MISMATCH: 'docs/reference/cluster-host.md#backups',
   METADATA_OUTDATED: 'docs/reference/cluster-host.md#backups',
+  REPLICAS_DIFFER: 'docs/reference/consistency-check.md',
   REPLICA_LOST: 'docs/reference/raft-node.md#a-member-that-lost-its-disk',
   WORKSPACE_MISMATCH: 'docs/reference/cluster-host.md#the-workspace-folder',
   WORKSPACE_GONE: 'docs/reference/session.md#problems-with-the-folder-of-a-cluster',

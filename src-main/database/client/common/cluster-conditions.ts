@@ -7,6 +7,8 @@ import type { Sentences, Text } from '../../../words/text'
 import { text } from '../../../words/database/text'
 import type { StuckJobCondition } from './stuck-job'
 import { stuckJobWords } from './stuck-job'
+import type { RowsDifferCondition } from './differing-rows'
+import { rowsDifferWords } from './differing-rows'
 
 /** A store that makes the cluster read-only. */
 export interface Shortage {
@@ -49,6 +51,7 @@ export type ClusterCondition =
   | NodeFaultCondition
   | CoordinatorOutage
   | StuckJobCondition
+  | RowsDifferCondition
   /** `reason` is that of the coordinators. */
   | { readonly kind: 'read-only'; readonly shortages: readonly Shortage[]; readonly reason: string }
   | { readonly kind: 'forced-read-only'; readonly reason: string }
@@ -67,6 +70,7 @@ export const conditionSeverity: Readonly<Record<ClusterCondition['kind'], 'error
   'node-errors': 'warning',
   'node-restored': 'warning',
   'node-lost-writes': 'error',
+  'rows-differ': 'error',
   'node-recovered': 'warning',
   'node-unchecked': 'warning',
   'read-only': 'error',
@@ -109,6 +113,8 @@ export function conditionWords(condition: ClusterCondition, formats: ConditionFo
       return faultWords(condition, list)
     case 'coordinator-outage':
       return outageWords(condition)
+    case 'rows-differ':
+      return rowsDifferWords(condition)
     case 'job-stuck':
       return stuckJobWords(condition, text('conditions.job.cancel', { job: String(condition.jobId) }))
     case 'read-only':

@@ -1,6 +1,6 @@
 import { wireRangeOf, keyRangeOf } from '../../rpc/messages/region'
 import { compareBytes, noBytes } from '../../../base/bytes/bytes'
-import { isEmptyRange } from '../../model/key-range'
+import { isEmptyRange, rangeContains } from '../../model/key-range'
 import type { KeyRange } from '../../model/key-range'
 import { bytesToHex } from '../../../base/bytes/hex'
 import { SandboxError } from '../../../base/errors/sandbox-error'
@@ -38,6 +38,8 @@ import type { RegionRoute } from './region-route'
 import { listedRouteOf } from './region-route'
 import { storageEngineOf } from '../table-description'
 import { ALL_TENANTS } from '../../model/region'
+import type { CheckResult } from '../../rpc/generated/sandbox/consistency_pb'
+import { ConsistencyService } from '../../rpc/generated/sandbox/consistency_pb'
 
 /**
  * A region to create. Both keys of its range start with the same namespace byte (`r`, `t`, `w` or `x`) and have at
@@ -58,6 +60,7 @@ export interface CreateRegionOptions extends OperationOptions {
 }
 
 const CREATE_TIMEOUT_MS = 30_000
+const CHECK_TIMEOUT_MS = 60_000
 /** DingoDB's default number of replicas. */
 const USUAL_REPLICAS = 3
 
@@ -291,6 +294,28 @@ export class RegionClient {
       this.#core.deadline(options),
     )
     return response.key.length === 0 ? undefined : response.key
+  }
+
+  /**
+   * Compares the rows of the replicas of the region that has the key. DingoDB has no such call.
+   *
+   * @param options `timeoutMs` defaults to 60,000
+   * @throws SandboxError CLIENT_READ_ONLY, because the check adds an entry to the Raft log; CLIENT_TIMED_OUT, CLIENT_NO_REGION,
+   * RPC_FAILED
+   */
+  async checkConsistency(key: Uint8Array, options: OperationOptions = {}): Promise<CheckResult> {
+    const { response } = await this.#core.caller.call(
+      {
+        method: ConsistencyService.method.checkConsistency,
+        key,
+        effect: 'read',
+        request: (_context, route) => ({ regionId: BigInt(route.id), key }),
+      },
+      this.#core.deadline(options, CHECK_TIMEOUT_MS),
+    )
+    const { result } = response
+    if (result !== undefined && rangeContains(keyRangeOf(result.range), key)) return result
+    throw new SandboxError('RPC_FAILED', text('rowComparison.noResult'))
   }
 
   /** Undefined if the newest change of the region is not a split at this key. */

@@ -26,6 +26,8 @@ export interface NodeSettings {
   readonly stopGraceMs: number
   /** Replicas that a store opens at its start. Others stay closed until they are needed, unless they have work to do. */
   readonly openAtStart: number
+  /** How often every store has the rows of its changed regions compared. With 0, only stores with an engine of their own do. */
+  readonly consistencyCheckMs: number
 }
 
 /**
@@ -43,6 +45,7 @@ export const DEFAULT_NODE_SETTINGS: NodeSettings = {
   maxMessageBytes: 64 * 1024 * 1024,
   stopGraceMs: 2_000,
   openAtStart: 256,
+  consistencyCheckMs: 0,
 }
 
 const ONE_HOUR_MS = 60 * 60 * 1000
@@ -67,6 +70,7 @@ export function readNodeSettings(data: PlainData): NodeSettings {
   const schedulers = data.field('schedulers')
   const maxMessageBytes = data.field('maxMessageBytes')
   const openAtStart = data.field('openAtStart')
+  const consistencyCheckMs = data.field('consistencyCheckMs')
   return {
     raft: {
       tickMs: raftTime('tickMs'),
@@ -86,5 +90,8 @@ export function readNodeSettings(data: PlainData): NodeSettings {
       : defaults.maxMessageBytes,
     stopGraceMs: time('stopGraceMs'),
     openAtStart: openAtStart.exists ? openAtStart.wholeNumber(0, Number.MAX_SAFE_INTEGER) : defaults.openAtStart,
+    consistencyCheckMs: consistencyCheckMs.exists
+      ? consistencyCheckMs.wholeNumber(0, ONE_HOUR_MS)
+      : defaults.consistencyCheckMs,
   }
 }

@@ -66,6 +66,9 @@ export interface RoleNodeParts {
   readonly openUsedIds?: ((config: NodeConfig, onWarning: NodeListener['onWarning']) => UsedIdsFile) | undefined
 }
 
+/** How often a store with an engine of its own has its changed regions checked, unless the settings say otherwise. */
+const OWN_ENGINE_CHECK_MS = 5_000
+
 const NO_REGIONS: ReadonlySet<number> = new Set()
 
 /** @param role undefined while the node starts */
@@ -107,6 +110,7 @@ function createStore(parts: RoleNodeParts): RoleNode {
     settings: {
       heartbeatIntervalMs: settings.storeHeartbeatMs,
       gcIntervalMs: gcIntervalMs(settings),
+      consistencyCheckMs: settings.consistencyCheckMs || (config.checksRows === true ? OWN_ENGINE_CHECK_MS : 0),
       openAtStart: settings.openAtStart,
     },
     hostMetrics: () => hostMetrics(env, config.directory),

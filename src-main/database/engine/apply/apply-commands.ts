@@ -44,7 +44,7 @@ export type ApplyResult =
   | { readonly kind: 'answered'; readonly answer: TransactionAnswer; readonly moments?: Readonly<ApplyMoments> }
   /** Refused on every replica, without a change. */
   | { readonly kind: 'refused'; readonly error: SandboxError }
-  /** A leader's first entry, or a membership change. */
+  /** A leader's first entry, a membership change, or a consistency check. */
   | { readonly kind: 'nothing' }
 
 export interface AppliedCommands {

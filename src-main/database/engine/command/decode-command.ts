@@ -18,6 +18,7 @@ import { epochOf } from '../../rpc/messages/region'
 import { decodeRegionChange, regionChangeTypes } from './region-change-codec'
 import type { LoggedTransaction } from './transaction-command'
 import { decodeTransaction } from './transaction-command'
+import { CONSISTENCY_CHECK_FIELD } from './check-command'
 
 const kinds = {
   [CmdType.PUT]: 'put',
@@ -69,6 +70,8 @@ export interface RaftCommand {
   readonly change?: RegionChange
   /** A command with a transaction has no requests. */
   readonly transaction?: LoggedTransaction
+  /** A command that begins a consistency check has no requests. */
+  readonly isConsistencyCheck?: true
 }
 
 /**
@@ -126,7 +129,8 @@ function readCommand(reader: BinaryReader): RaftCommand | OtherCommand {
       const request = readRequest(reader)
       if (typeof request === 'string') return request
       requests.push(request)
-    } else reader.skip(wireType, field)
+    } else if (field === CONSISTENCY_CHECK_FIELD) return { regionId, epoch, requests: [], isConsistencyCheck: true }
+    else reader.skip(wireType, field)
   }
   return { regionId, epoch, requests }
 }

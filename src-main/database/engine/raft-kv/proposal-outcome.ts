@@ -51,7 +51,8 @@ export function toTransactionAnswer(
   return result.answer
 }
 
-function appliedOf(
+/** Returns the outcome of a proposal that took effect. @throws SandboxError DINGODB_ERROR if it was refused, or its outcome is unknown */
+export function appliedOf(
   regionId: number,
   outcome: ProposalResult<ApplyResult>,
   failure: SandboxError | undefined,

@@ -27,9 +27,10 @@ import type { TransactionReader } from '../transactions/transaction-reader'
 import type { RequestOf, TransactionAnswers, TransactionKind } from '../transactions/transaction-request'
 import { ClosedReplicas } from './closed-replicas'
 import { handOver } from './hand-over'
-import { refusalError } from './proposal-outcome'
+import { appliedOf, refusalError } from './proposal-outcome'
 import { RegionReplica } from './region-replica'
 import type { RaftKvEngineOptions } from './region-replica'
+import { encodeConsistencyCheck } from '../command/check-command'
 
 /** How long to wait for the first leader of replicas that were closed. */
 const ELECTION_WAIT_MS = 1_000
@@ -207,6 +208,12 @@ export class RaftKvEngine implements Engine {
 
   async changePeers(regionId: number, peers: Members, options: PeerChangeOptions): Promise<void> {
     await this.#requireReplica(regionId).changePeers(peers, options)
+  }
+
+  async beginConsistencyCheck({ regionId, epoch }: EngineContext): Promise<number> {
+    const replica = this.#requireReplica(regionId)
+    const outcome = await replica.node.propose(encodeConsistencyCheck(regionId, epoch))
+    return appliedOf(regionId, outcome, replica.failure).index
   }
 
   async transferLeader(regionId: number, targetStoreId: number, trace?: RequestTrace): Promise<void> {

@@ -10,7 +10,7 @@ import type { Membership } from '../../raft/core/model/membership'
 import type { Entry, EntryId } from '../../raft/core/model/entry'
 import type { ApplyRequest } from '../../raft/core/model/storage'
 import type { AppliedState, StateMachine, StateMachineSnapshot } from '../../raft/node/state-machine'
-import { applyCommands } from '../apply/apply-commands'
+import { applyCommands, regionRefusalOf } from '../apply/apply-commands'
 import type { ApplyMoments, ApplyResult } from '../apply/apply-commands'
 import { decideChange, decidePeerChange } from '../apply/decide-change'
 import type { DecidedChange } from '../apply/decide-change'
@@ -45,12 +45,14 @@ import { jobOfPeerChange, peersAfterChange, peersOf, samePeers } from './peers'
 import { damagedSnapshotStream, encodeSnapshot, exportedRange, readPreamble } from './snapshot-stream'
 import { markCovered } from '../../../base/coverage-points'
 
+type ApplyListener = Pick<EngineListener, 'regionsChanged' | 'writing' | 'written' | 'checkReached'>
+
 export interface StateMachineOptions {
   /** The store changes it in place, so it is read whenever entries are applied. */
   readonly region: Replica
   readonly store: MvccStore
   readonly records: ReplicaRecords
-  readonly listener?: Pick<EngineListener, 'regionsChanged' | 'writing' | 'written'> | undefined
+  readonly listener?: ApplyListener | undefined
   readonly probe?: TraceProbe | undefined
   /** Measures {@link ApplyMoments}. */
   readonly clock?: Pick<Clock, 'monotonicMs'> | undefined
@@ -64,7 +66,7 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
   readonly #region: Replica
   readonly #store: MvccStore
   readonly #records: ReplicaRecords
-  readonly #listener: Pick<EngineListener, 'regionsChanged' | 'writing' | 'written'>
+  readonly #listener: ApplyListener
   readonly #probe: TraceProbe
   readonly #clock: Pick<Clock, 'monotonicMs'> | undefined
   readonly #recordKey: Uint8Array
@@ -135,12 +137,13 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     const commands = entries.map(({ type, data }) =>
       type === 'command' && data.length > 0 ? decodeCommand(data) : undefined,
     )
-    const first = commands.findIndex((command) => command?.change !== undefined)
+    const first = commands.findIndex((command) => command?.change !== undefined || command?.isConsistencyCheck)
     if (first < 0) return this.#applyCommands(entries, commands, membership, changeContext)
     // A change of regions is applied alone: earlier commands see the old epoch, later ones the new one.
+    // So is a consistency check, whose snapshot must have all earlier commands, and no later one.
     const end = Math.max(first, 1)
     const results = await (first === 0
-      ? this.#applyChange(entries[0] as Entry, commands[0] as RaftCommand, membership)
+      ? this.#applyAlone(entries[0] as Entry, commands[0] as RaftCommand, membership)
       : this.#applyCommands(entries.slice(0, end), commands.slice(0, end), membership))
     if (end === entries.length) return results
     return [...results, ...(await this.apply({ entries: entries.slice(end), membership }))]
@@ -190,6 +193,22 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     )
     await this.#writeChanges([change], batch, record, [entry])
     this.#listener.regionsChanged?.({ kind: 'changed', regionId: change.id }, trace)
+  }
+
+  #applyAlone(entry: Entry, command: RaftCommand, membership: Membership): Promise<readonly ApplyResult[]> {
+    if (command.isConsistencyCheck) return this.#applyCheck(entry, command, membership)
+    return this.#applyChange(entry, command, membership)
+  }
+
+  async #applyCheck(entry: Entry, { epoch }: RaftCommand, membership: Membership): Promise<readonly ApplyResult[]> {
+    const { index, term } = entry
+    const applied = { last: { index, term }, membership }
+    await this.#write([entry], new RawWriteBatch(), { ...this.#record, applied }, undefined)
+    // After a freeze, another region may already write to these keys, on some stores earlier than on others.
+    const error = regionRefusalOf(epoch, this.#region)
+    if (error !== undefined) return [{ kind: 'refused', error }]
+    this.#listener.checkReached?.(this.#region.id, index)
+    return [{ kind: 'nothing' }]
   }
 
   async #applyChange(entry: Entry, command: RaftCommand, membership: Membership): Promise<readonly ApplyResult[]> {

@@ -184,6 +184,10 @@ abstract class SingleReplicaEngine implements Engine {
     return Promise.reject(notReplicated(regionId))
   }
 
+  beginConsistencyCheck({ regionId }: EngineContext): Promise<number> {
+    return Promise.reject(notReplicated(regionId))
+  }
+
   changePeers(regionId: number): Promise<void> {
     return Promise.reject(notReplicated(regionId))
   }

@@ -4,6 +4,7 @@ import { nodeFaultKinds } from '../../model/node-fault'
 import { ClusterRole } from '../generated/dingodb/common_pb'
 import type { GetNodeInfoResponse } from '../generated/dingodb/node_pb'
 import { enumName } from './enums'
+import type { RowDifference } from '../generated/sandbox/consistency_pb'
 
 /** Who a node says that it is. Nodes of different roles can have the same id. */
 export interface NodeIdentity {
@@ -11,10 +12,14 @@ export interface NodeIdentity {
   readonly role: DingoName<keyof typeof ClusterRole>
   /** Missing if it reports none. Nodes of DingoDB never do. */
   readonly faults?: readonly NodeFault[]
+  /** The differences that consistency checks have found in the regions of a store. Missing if it reports none. */
+  readonly rowDifferences?: readonly RowDifference[]
 }
 
 /** Reasons are cut to this number of characters. Another machine chooses the text. */
 const LONGEST_REASON = 1_000
+/** A store reports at most this many differences, because Overview asks for them every few seconds. */
+const MAX_DIFFERENCES = 20
 
 /** Undefined if the answer describes no node. */
 export function nodeIdentityOf(answer: Pick<GetNodeInfoResponse, 'nodeInfo' | 'sandbox'>): NodeIdentity | undefined {
@@ -27,11 +32,13 @@ export function nodeIdentityOf(answer: Pick<GetNodeInfoResponse, 'nodeInfo' | 's
     kind: nodeFaultKinds.find((known) => known === kind) ?? 'node-errors',
     reason: errmsg.slice(0, LONGEST_REASON),
   }))
-  return { ...identity, faults }
+  const rowDifferences = sandbox.rowDifferences.slice(0, MAX_DIFFERENCES)
+  return { ...identity, faults, ...(rowDifferences.length > 0 && { rowDifferences }) }
 }
 
 /** Returns the part of GetNodeInfoResponse with the faults. A healthy node answers exactly as DingoDB does. */
-export function nodeFaultsMessage(faults: readonly NodeFault[] = []) {
-  if (faults.length === 0) return {}
-  return { sandbox: { faults: faults.map(({ kind, reason }) => ({ kind, errmsg: reason })) } }
+export function nodeFaultsMessage(faults: readonly NodeFault[] = [], differences: readonly RowDifference[] = []) {
+  if (faults.length === 0 && differences.length === 0) return {}
+  const rowDifferences = differences.slice(0, MAX_DIFFERENCES)
+  return { sandbox: { faults: faults.map(({ kind, reason }) => ({ kind, errmsg: reason })), rowDifferences } }
 }

@@ -13,6 +13,7 @@ import type { Replica } from '../../model/replica'
 import { replicaMessage } from '../meta/replica-record'
 import type { StoreServiceContext } from '../service/region-handler'
 import { text } from '../../../words/database/text'
+import type { KnownDifferences } from '../consistency/known-differences'
 
 /** See node.proto. Does not support failpoints and vector indexes. */
 export function createNodeService({
@@ -22,15 +23,17 @@ export function createNodeService({
   controller,
   wake,
   faults,
+  consistency,
 }: Pick<StoreServiceContext, 'regions' | 'storage' | 'server' | 'wake' | 'faults'> & {
   readonly controller: Pick<RegionController, 'isCreating'>
+  readonly consistency: { readonly differences: Pick<KnownDifferences, 'list'> }
 }): ServiceHandlers<typeof NodeService> {
   let logLevel = LogLevel.INFO
   let logDetail: MessageInitShape<typeof LogDetailSchema> = {}
 
   return {
     getNodeInfo: async () => ({
-      ...nodeFaultsMessage(await faults?.()),
+      ...nodeFaultsMessage(await faults?.(), consistency.differences.list()),
       nodeInfo: {
         id: BigInt(server.storeId),
         role: ClusterRole.STORE,

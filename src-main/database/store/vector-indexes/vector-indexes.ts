@@ -62,7 +62,10 @@ export class VectorIndexes {
         next.leaderStopped?.(regionId)
       },
       writing: (regionId) => this.find(regionId)?.writes.begin(),
-      written: (regionId, operations) => this.find(regionId)?.written(operations),
+      written: (regionId, operations) => {
+        this.find(regionId)?.written(operations)
+        next.written?.(regionId, operations)
+      },
       regionsChanged: (event, trace) => {
         this.find(event.regionId)?.followRange()
         next.regionsChanged?.(event, trace)

@@ -13,7 +13,7 @@ import type { ClusterMaps } from '../cluster-reader'
 import type { LastAnswer, Remembered, SeenCondition } from '../cluster-memory'
 import type { FaultsOfNode } from './node-faults'
 import { faultConditions } from './node-faults'
-import type { ClusterCondition, NodeFaultCondition } from '../../../database/client/common/cluster-conditions'
+import type { ClusterCondition } from '../../../database/client/common/cluster-conditions'
 import type { Silence } from './node-silence'
 import { areAllDown, failingFollowers, silenceOf, timeoutForAllMs } from './node-silence'
 import type { Plain } from '../../../database/rpc/messages/plain'
@@ -26,6 +26,8 @@ import type { RegionTile } from '../regions/region-row'
 import { regionTile } from '../regions/region-row'
 import { addressOfPeer } from '../regions/replica-raft'
 import { isSameStore } from './store-identity'
+import type { RowDifference } from '../../../database/rpc/generated/sandbox/consistency_pb'
+import { rowsDifferConditions } from '../comparison/differing-row'
 
 /** The nodes and regions of a cluster at one moment. */
 export interface ClusterOverview {
@@ -135,8 +137,8 @@ interface NodeChecks {
   readonly silences: ReadonlyMap<number, Silence | undefined>
   /** The ids of the stores at whose address another node answers. */
   readonly otherNodes?: ReadonlySet<number>
-  /** The faults that they report about themselves. */
-  readonly faults: readonly NodeFaultCondition[]
+  /** The faults that they report about themselves, and the differences between their replicas. */
+  readonly faults: readonly ClusterCondition[]
 }
 
 interface CheckedCoordinator {
@@ -171,6 +173,7 @@ export async function checkNodes(
   const silences = new Map<number, Silence | undefined>()
   const otherNodes = new Set<number>()
   const reports: FaultsOfNode[] = []
+  const differences: Array<readonly RowDifference[]> = []
   // Failures are results here.
   await Promise.allSettled([
     ...maps.coordinators.nodes.map(async ({ id, address }) => {
@@ -198,12 +201,14 @@ export async function checkNodes(
           stores.add(id)
           if (isRemote && !isSameStore(store, identity)) otherNodes.add(id)
           reports.push({ storeId: id, address, faults: identity?.faults })
+          differences.push(identity?.rowDifferences ?? [])
         },
         (thrown: unknown) => silences.set(id, silenceOf(thrown)),
       )
     }),
   ])
-  return { coordinators, stores, silences, otherNodes, faults: faultConditions(reports) }
+  const faults = [...faultConditions(reports), ...rowsDifferConditions(differences.flat(), maps.names)]
+  return { coordinators, stores, silences, otherNodes, faults }
 }
 
 export interface OverviewSources {

@@ -9,6 +9,7 @@ const effects = [
   'freeze',
   'unfreeze',
   'merge',
+  'consistency-check',
   'delete-versions',
   'delete-range',
   'deleteRange',

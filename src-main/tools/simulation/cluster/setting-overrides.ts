@@ -51,6 +51,7 @@ const nodeRules: Readonly<Record<NodeSettingName, OverrideRule>> = {
   maxMessageBytes: wholeNumber(1024, 1024 * MEBIBYTE, 2 * MEBIBYTE, 8 * MEBIBYTE),
   stopGraceMs: wholeNumber(1, MOST_MS, 1, 5_000),
   openAtStart: wholeNumber(0, 1_000_000, 2, 256),
+  consistencyCheckMs: wholeNumber(0, MOST_MS, 1_000, 5_000),
 }
 
 const drawnScheduling: Readonly<Record<string, readonly string[]>> = {

@@ -26,7 +26,18 @@ export const en = {
       '{store} has {count} entry that never got a majority | {store} has {count} entries that never got a majority',
     silent: '{stores} does not answer | {stores} do not answer',
     behind: '{store} is {count} entry behind | {store} is {count} entries behind',
-    upToDate: 'All replicas are up to date',
+    upToDate: 'The logs of all replicas are up to date',
+  },
+  rowCheck: {
+    label: 'Rows of the replicas',
+    compare: 'Compare rows',
+    running: 'Comparing the rows…',
+    onRequest: 'Replicas with the same metadata can still have different rows.',
+    readOnly: 'Rows are not compared while the cluster is read-only.',
+    unsupported: 'The rows of the replicas are not compared, because DingoDB has no such check.',
+    differ: 'The replicas have different rows',
+    show: 'Show the difference',
+    calls: 'Show the calls of {store}',
   },
   logs: {
     label: 'Raft log of each store',
@@ -134,8 +145,8 @@ export const en = {
     allProblems: 'All problems',
     noMatch: 'No difference matches the filter.',
     none: {
-      title: 'The coordinators and the stores agree',
-      text: 'All replicas are where they should be, with the same epoch, range and leader. Every key of a table belongs to one region.',
+      title: 'The coordinators and the stores agree on the metadata',
+      text: 'All replicas are where they should be, with the same epoch, range and leader. Every key of a table belongs to one region. Rows were not compared.',
     },
     noneKnown: {
       title: 'No differences in what could be compared',

@@ -26,7 +26,18 @@ export const zhCN: Texts<typeof en> = {
     replaced: '{store} 有 {count} 个条目从未得到多数派确认',
     silent: '{stores} 没有应答',
     behind: '{store} 落后 {count} 个条目',
-    upToDate: '所有副本都是最新的',
+    upToDate: '所有副本的日志都是最新的',
+  },
+  rowCheck: {
+    label: '各副本的行',
+    compare: '对比各行',
+    running: '正在对比各行…',
+    onRequest: '元数据相同的副本，其中的行仍可能不一致。',
+    readOnly: '集群只读时不对比各行。',
+    unsupported: 'DingoDB 没有这项检查，因此不对比各副本的行。',
+    differ: '各副本的行不一致',
+    show: '查看差异',
+    calls: '查看 {store} 的调用',
   },
   logs: {
     label: '各 Store 的 Raft 日志',
@@ -132,8 +143,8 @@ export const zhCN: Texts<typeof en> = {
     allProblems: '全部问题',
     noMatch: '没有符合筛选条件的差异。',
     none: {
-      title: 'Coordinator 与 Store 一致',
-      text: '所有副本都在应在的 Store 上，epoch、范围和 leader 也都相同。表的每个 key 都恰好属于一个 Region。',
+      title: 'Coordinator 与 Store 的元数据一致',
+      text: '所有副本都在应在的 Store 上，epoch、范围和 leader 也都相同。表的每个 key 都恰好属于一个 Region。没有对比各行。',
     },
     noneKnown: { title: '已对比的部分没有差异', text: '其余部分未知。' },
     column: {

@@ -380,6 +380,11 @@ export const en = {
       what: 'A node has lost its data',
       next: 'If two other nodes have the same data, wait until it is copied from them. Otherwise, stop the cluster and restore the folder from a backup.',
     },
+    REPLICAS_DIFFER: {
+      what: 'The replicas of a region have different rows',
+      why: 'They have applied the same log, so a raw engine has probably lost or changed a write.',
+      next: 'Open Overview to see the first key that differs.',
+    },
     REPLICA_LOST: {
       what: 'A replica is permanently lost',
       next: advice.restoreStore,

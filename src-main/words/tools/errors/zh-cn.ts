@@ -227,6 +227,11 @@ export const zhCN: Texts<typeof en> = {
       what: '节点的数据已丢失',
       next: '如果另有两个节点保存着相同的数据，请等待它复制完成；否则，请停止集群并从备份恢复该文件夹。',
     },
+    REPLICAS_DIFFER: {
+      what: '一个 Region 的各副本的行不一致',
+      why: '它们应用了相同的日志，因此很可能是某个底层引擎丢失或改变了写入。',
+      next: '请打开“概览”，查看第一个不一致的 key。',
+    },
     REPLICA_LOST: {
       what: '副本已永久丢失',
       next: advice.restoreStore,

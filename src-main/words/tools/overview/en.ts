@@ -184,6 +184,7 @@ export const en = {
       'coordinator-silent': 'Coordinator {subject} does not answer',
       'store-stopped': 'Store {subject} stopped answering',
       'store-unreachable': 'Store {subject} cannot be reached from here',
+      'rows-differ': 'Replicas have different rows',
       'job-stuck': 'A job is stuck',
       'gc-stopped': 'Garbage collection is switched off',
       'switched-off': 'Splitting, merging or balancing is switched off',

@@ -182,6 +182,7 @@ export const zhCN: Texts<typeof en> = {
       'coordinator-silent': 'Coordinator {subject} 没有应答',
       'store-stopped': 'Store {subject} 停止了应答',
       'store-unreachable': '从这里无法访问 Store {subject}',
+      'rows-differ': '各副本的行不一致',
       'job-stuck': '有任务卡住',
       'gc-stopped': '垃圾回收已关闭',
       'switched-off': '分裂、合并或均衡已关闭',

@@ -17,7 +17,8 @@ export const en = {
   engine: '{engine} on {rawEngine}',
   noLeader: 'none',
   headline: {
-    agree: 'The coordinators and the store agree | The coordinators and all {count} stores agree',
+    agree:
+      'The coordinators and the store agree on the metadata | The coordinators and all {count} stores agree on the metadata',
     missing: '{stores} has no replica | {stores} have no replica',
     silent: '{stores} does not answer | {stores} do not answer',
     noLeader: 'This region has no leader',
@@ -35,10 +36,10 @@ export const en = {
     coordinatorsLeader: 'The coordinators do not know the new leader yet',
   },
   reason: {
-    agree: 'They report the same keys, peers and epoch.',
+    agree: 'They report the same key range, peers and epoch. This says nothing about their rows.',
     missing: 'The coordinators list {store} as a peer, but it has not created its replica yet, or has lost it.',
     silent: 'The replica on {store} cannot be compared until it answers.',
-    othersAgree: 'The others agree.',
+    othersAgree: 'The others have the same metadata.',
     noLeader: 'Reads and writes of its keys fail until {majority} of its {voters} voters can reach each other.',
     noStore: 'Reads and writes of its keys fail until its store runs.',
     notApplied: 'Each store makes the change when it applies its entry in the log.',

@@ -19,7 +19,7 @@ export const zhCN: Texts<typeof en> = {
   engine: '{engine}，基于 {rawEngine}',
   noLeader: '无',
   headline: {
-    agree: 'Coordinator 与 {count} 个 Store 一致',
+    agree: 'Coordinator 与 {count} 个 Store 的元数据一致',
     missing: '{stores} 没有副本',
     silent: '{stores} 没有响应',
     noLeader: '此 Region 没有 leader',
@@ -36,10 +36,10 @@ export const zhCN: Texts<typeof en> = {
     coordinatorsLeader: 'Coordinator 还不知道新的 leader',
   },
   reason: {
-    agree: '它们报告的键、成员和 epoch 都相同。',
+    agree: '它们报告的键范围、成员和 epoch 都相同。这并不说明它们的行也相同。',
     missing: 'Coordinator 把 {store} 列为成员，但它尚未创建副本，或者副本已丢失。',
     silent: '在 {store} 响应之前，无法比较它的副本。',
-    othersAgree: '其余节点一致。',
+    othersAgree: '其余节点的元数据一致。',
     noLeader: '在 {voters} 个投票成员中有 {majority} 个能互相连通之前，这些键的读写都会失败。',
     noStore: '在它的 Store 运行之前，这些键的读写都会失败。',
     notApplied: '每个 Store 在应用日志中的对应条目时才完成变更。',

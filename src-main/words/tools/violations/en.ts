@@ -124,6 +124,8 @@ export const en = {
   callFailed: '{method} failed on {address}: {reason}',
   otherMetadata:
     'Nodes {peer} and {node} have applied the same entries of the metadata, but only one has {difference}.',
+  rowsDiffer:
+    'A consistency check has found that the replicas of region {region} differ at entry {index}, first at the key {key}.',
   otherData: 'Nodes {peer} and {node} have applied the same entries of region {region}, but only one has {difference}.',
   leftover: 'Store {node} still has {what}, which does not belong to any of its regions.',
   garbage:

@@ -100,6 +100,7 @@ export const zhCN: Texts<typeof en> = {
   noReason: '没有说明原因',
   callFailed: '{method} 在 {address} 上失败：{reason}',
   otherMetadata: '节点 {peer} 和 {node} 应用了相同的元数据条目，但只有一个有 {difference}。',
+  rowsDiffer: '一致性检查发现 Region {region} 的各副本在条目 {index} 处不一致，第一个不一致的 key 是 {key}。',
   otherData: '节点 {peer} 和 {node} 应用了 Region {region} 的相同条目，但只有一个有 {difference}。',
   leftover: 'Store {node} 上仍有不属于它的任何 Region 的数据：{what}。',
   garbage: 'Store {node} 在 Region {region} 中仍有 {key} 的旧版本，虽然它已删除所有可删除的版本。',

@@ -17,6 +17,7 @@ import ReplicaPlaces from '../change/ReplicaPlaces.vue'
 import FieldTable from '../FieldTable.vue'
 import SilentReplicas from '../SilentReplicas.vue'
 import { rawFieldRows } from './raw-field-rows'
+import RowCheck from './RowCheck.vue'
 import StateRows from './StateRows.vue'
 import { useRegionMetadata } from './use-region-metadata'
 import { useViewSwitch } from './use-view-switch'
@@ -50,6 +51,15 @@ const hasAdvice = computed(
 const canWatch = computed(
   () => !metadata.value.agrees && detail.row.hasRaft && session.remote === undefined && !session.neverChanges,
 )
+const knownDifference = computed(() =>
+  overview.overview?.conditions
+    .flatMap((condition) => (condition.kind === 'rows-differ' ? condition.differences : []))
+    .find(({ regionId }) => regionId === detail.row.regionId),
+)
+const headline = computed(() => {
+  const { agrees, headline: ofMetadata } = metadata.value
+  return agrees && knownDifference.value !== undefined ? t('regions.rowCheck.differ') : textWords(t, ofMetadata)
+})
 const canMove = computed(() => {
   if (!detail.row.hasRaft || session.view?.capabilities.write !== true) return false
   return overview.storesLike(detail.replicas.map(({ storeId }) => storeId)).length > detail.replicas.length
@@ -59,7 +69,7 @@ const canMove = computed(() => {
 <template>
   <div class="metadata stack gap-4">
     <header class="stack gap-1">
-      <h2 class="headline">{{ textWords(t, metadata.headline) }}</h2>
+      <h2 class="headline">{{ headline }}</h2>
       <p v-if="!metadata.agrees" class="reason">
         {{ textWords(t, metadata.reason) }}
         <RouterLink v-if="canWatch" class="link nowrap" :to="`/live?region=${detail.row.regionId}`">{{
@@ -74,6 +84,12 @@ const canMove = computed(() => {
         <SilentReplicas :replicas="silent" />
       </div>
     </details>
+    <RowCheck
+      v-if="detail.replicas.length > 1"
+      :key="detail.row.regionId"
+      :region-id="detail.row.regionId"
+      :known="knownDifference"
+    />
     <StateRows :detail :metadata />
     <div>
       <FieldTable

@@ -92,7 +92,9 @@ describe('a cluster of DingoDB with index nodes', () => {
     ['a failure on a former leader', { failedOn: [20_005] }],
   ])('has no problem with %s', async (_, given) => {
     const { run } = await clusterWith(given)
-    expect(await run('doctor')).toMatch(/^No problems found in \d+ regions on 3 stores and 3 index nodes.\n$/)
+    expect(await run('doctor')).toMatch(
+      /^No problems found in \d+ regions on 3 stores and 3 index nodes. This command does not compare the rows of replicas.\n$/,
+    )
   })
 
   it('has vanished vectors if a count exceeds its index, and doctor names the command that brings them back', async () => {

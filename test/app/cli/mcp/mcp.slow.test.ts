@@ -72,7 +72,7 @@ describe('mcp', () => {
     for (const answer of await answers('--rows')) expect(answer).toMatch(hasMarker)
     const hidden = (await answers('--coordinators', 'far:22001')).join('\n')
     expect(hidden).toMatch(/to this cluster, add: --coordinators far:22001\nKEY is hidden/)
-    expect(hidden).toMatch(/old-locks[^]*by transaction \d+[^]*replicas agree[^]*prewrite/)
+    expect(hidden).toMatch(/old-locks[^]*by transaction \d+[^]*agree on the metadata[^]*prewrite/)
     expect(hidden).not.toMatch(hasMarker)
   })
 

@@ -48,7 +48,7 @@ describe('with three stores', () => {
 
   it('shows both states and the epoch of a region, and the saved record only with --record', async () => {
     const { stdout } = await run('show', String(regionId))
-    expect(stdout).toContain('The coordinators and all 3 stores agree.')
+    expect(stdout).toContain('The coordinators and all 3 stores agree on the metadata.')
     expect(stdout).toMatch(
       /^ +COORDINATORS +S1 +S2 +S3\nState( +NORMAL){4}\nTerm +-( +\d+){3}\nLog index: saved · applied +-/m,
     )

@@ -30,7 +30,14 @@ describe('inspection of a store', () => {
     other.state = 'STANDBY'
     store.registry.add(
       NodeService,
-      createNodeService({ regions, storage, server, controller: { isCreating: (id) => id === 8 }, wake }),
+      createNodeService({
+        regions,
+        storage,
+        server,
+        controller: { isCreating: (id) => id === 8 },
+        wake,
+        consistency: { differences: { list: () => [] } },
+      }),
     )
     const report = {
       regionMetrics: (id: number) => create(RegionMetricsSchema, { id: BigInt(id), rowCount: 99n }),

@@ -144,7 +144,7 @@ describe('comparison of the coordinators with the stores', () => {
   it('says that everything agrees', async () => {
     answer = () => comparisonOf([])
     expect((await open()).text()).toContain('The coordinators and the stores agree')
-    expect((await open('zh-CN')).text()).toContain('Coordinator 与 Store 一致')
+    expect((await open('zh-CN')).text()).toContain('Coordinator 与 Store 的元数据一致')
   })
 
   it('keeps the last result when the next comparison fails', async () => {

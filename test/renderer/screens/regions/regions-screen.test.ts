@@ -13,6 +13,8 @@ import { FakeApi } from '../../support/fake-api'
 import { detailWithLogs, pageOf } from './some-logs'
 import type { SketchedLog } from './some-logs'
 import { somePage } from './some-regions'
+import type { DifferingRow } from '../../../../src-main/database/client/common/differing-rows'
+import { text } from '../../../../src-main/words/page/text'
 
 interface HappyWindow {
   readonly happyDOM: { setViewport(size: { width: number }): void }
@@ -94,7 +96,7 @@ describe('regions screen', () => {
 
   it('says that all replicas are up to date, and lists regions by their keys', async () => {
     const screen = await open()
-    expect(headline(screen)).toBe('All replicas are up to date')
+    expect(headline(screen)).toBe('The logs of all replicas are up to date')
     expect(screen.findAll('nav a').map((link) => link.text())).toEqual(['All regions2', 'before gS1', 'from gS2'])
   })
 
@@ -190,7 +192,7 @@ describe('regions screen', () => {
     const screen = await open('/regions/80001')
     expect(screen.findAll('.title-row label').map((tab) => tab.text())).toEqual(['Metadata', 'Log', 'History'])
     expect(screen.get('.title-row').text()).not.toContain('More')
-    expect(headline(screen)).toBe('The coordinators and all 3 stores agree')
+    expect(headline(screen)).toBe('The coordinators and all 3 stores agree on the metadata')
     await screen.get('input[value=log]').setValue()
     await flushPromises()
     expect(screen.findAll('nav a').map((link) => link.attributes('href'))).toEqual([
@@ -221,7 +223,61 @@ describe('regions screen', () => {
 
   it('shows the regions screen in Chinese', async () => {
     const screen = await open('/regions/80001?view=log', 'zh-CN')
-    expect(headline(screen)).toBe('所有副本都是最新的')
+    expect(headline(screen)).toBe('所有副本的日志都是最新的')
     expect(screen.text()).not.toMatch(/committed|behind|Entry|Show/)
+  })
+})
+
+describe('comparing the rows of a region', () => {
+  const difference: DifferingRow = {
+    regionId: 80_001,
+    logIndex: 9,
+    foundAtMs: 1_000,
+    columnFamily: 'default',
+    storedKeyHex: '72ff',
+    key: 'people/ada',
+    timestamp: '7',
+    replicas: [20_001, 20_002, 20_003].map((storeId) => ({
+      storeId,
+      engine: 'rocksdb',
+      isSuspect: storeId === 20_003,
+      version:
+        storeId === 20_003
+          ? text('rowComparison.version.missing')
+          : text('rowComparison.version.present', { value: 'hello' }),
+    })),
+  }
+  const section = (screen: Screen) => screen.get('section[aria-label="Rows of the replicas"]')
+
+  it('names the replicas that were equal and the one that was left out, until the stores report a difference', async () => {
+    const notCompared = [text('rowComparison.skipped.noAnswer', { store: 'S3' })]
+    const result = { regionId: 80_001, outcome: 'incomplete', logIndex: 5, comparedStoreIds: [20_001, 20_002] }
+    api.answers.set('regions.compareRows', () => [{ ...result, versionCount: 4, notCompared }])
+    api.answers.set('inspection.overview', () => someOverview(tiles))
+    const screen = await open('/regions/80001')
+    expect(section(screen).text()).not.toContain('had the same rows')
+    await section(screen).get('button').trigger('click')
+    await flushPromises()
+    expect(section(screen).text()).toMatch(/S3 was not compared.* S1 and S2 had the same rows at log entry 5/)
+
+    const conditions = [{ kind: 'rows-differ', differences: [difference], seenSinceMs: 0 }] as const
+    useOverviewStore(api.pinia).receive({ ...someOverview(tiles), conditions })
+    await flushPromises()
+    expect(headline(screen)).toBe('The replicas have different rows')
+    expect(section(screen).text()).toMatch(/people\/ada.*S1 rocksdb\s*has hello.*S3 rocksdb\s*lacks this version/s)
+    expect(section(screen).text()).not.toContain('had the same rows')
+    expect(
+      section(screen)
+        .findAll('a')
+        .map((link) => link.attributes('href')),
+    ).toEqual([expect.stringMatching(/workbench.*20003.*72ff/)])
+  })
+
+  it('says that the rows of a DingoDB are not compared, and offers no button', async () => {
+    const screen = await open('/regions/80001')
+    useOverviewStore(api.pinia).receive({ ...someOverview(tiles), hasOwnNodes: false })
+    await flushPromises()
+    expect(section(screen).text()).toContain('DingoDB has no such check')
+    expect(section(screen).find('button').exists()).toBe(false)
   })
 })

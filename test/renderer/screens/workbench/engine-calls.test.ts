@@ -180,7 +180,7 @@ describe('the calls that touched a key', () => {
       return { headline, calls: [], notes: [], ...answer }
     })
     const screen = await open()
-    await api.router.push(keyCallsLink(20_003, 'write', key))
+    await api.router.push(keyCallsLink(20_003, 'write', Buffer.from(key).toString('hex')))
     await flushPromises()
     expect(asked).toEqual([{ nodeId: 20_003, columnFamily: 'write', key }])
     return screen

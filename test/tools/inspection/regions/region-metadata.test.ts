@@ -58,7 +58,7 @@ describe('the metadata of a region', () => {
   it('gives a value once if all nodes have it, and lets a follower be a few entries behind', () => {
     const { agrees, headline, fields: rows } = metadataOf({ third: { raft: { ...raft, appliedIndex: 7 } } })
     expect(agrees).toBe(true)
-    expect(english(headline)).toBe('The coordinators and all 3 stores agree')
+    expect(english(headline)).toBe('The coordinators and all 3 stores agree on the metadata')
     expect(rows.flatMap(({ shared }) => (shared === undefined ? [] : english(shared)))).toEqual([
       'k to m',
       '2',

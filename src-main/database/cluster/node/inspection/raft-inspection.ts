@@ -195,7 +195,8 @@ type Effect = Pick<EntryMessage, 'key' | 'value' | 'isDeletion' | 'effect' | 've
 
 function effectOf(data: Uint8Array): Effect {
   try {
-    const { requests, change, transaction } = decodeCommand(data)
+    const { requests, change, transaction, isConsistencyCheck } = decodeCommand(data)
+    if (isConsistencyCheck) return { effect: 'consistency-check' }
     if (change !== undefined) return { effect: change.kind }
     if (transaction !== undefined) {
       const { request } = transaction

@@ -11,6 +11,7 @@ export const failureKinds = [
   'read-only',
   'forced-read-only',
   'timestamps-stalled',
+  'rows-differ',
   'no-leader',
   'store-down',
   'coordinator-silent',

@@ -29,6 +29,7 @@ import { PromiseWatch } from '../promises/promise-watch'
 import type { RunObserver } from '../run-observer'
 import { english } from '../../../../words/tools/text'
 import type { TextValue } from '../../../../words/text'
+import { watchConsistencyChecks } from './consistency-checks'
 
 /** A violation that was found in a simulated cluster. */
 export interface ClusterViolation extends Violation {
@@ -158,6 +159,9 @@ export class ClusterWatch {
         if (this.nodes.has(nodeId)) this.onNodeEnded?.(nodeId)
         this.nodes.set(nodeId, node)
         promises.opened(node)
+        watchConsistencyChecks(node.role, (said, regionId) => {
+          this.report('same-state', said, nodeId, regionId)
+        })
         delayReads(node.rawEngine, control)
         this.#bug?.plant?.(node)
         this.#observer?.opened(nodeId, node)

@@ -1,0 +1,90 @@
+import { groupBy } from '../../../base/collections'
+import { counted } from '../../../base/strings/counted'
+import { printableLine } from '../../../base/strings/visible-text'
+import type {
+  RegionRowComparison,
+  RowComparisonOptions,
+} from '../../../tools/inspection/comparison/compare-replica-rows'
+import { compareReplicaRows } from '../../../tools/inspection/comparison/compare-replica-rows'
+import { english } from '../../../words/app/text'
+import type { CommandWorld } from '../command'
+import { exitStatus, printResult } from '../command'
+import { withClient } from '../connection'
+import type { ParsedOptions } from '../options'
+import { givenTimeoutMs } from '../options'
+import { differingRowLines } from '../regions/differing-row-text'
+
+const MAX_NAMED_REGIONS = 5
+
+/** Runs `region compare --rows`, and returns its exit status. */
+export function runRowComparison(
+  world: CommandWorld,
+  options: ParsedOptions,
+  selection: RowComparisonOptions,
+): Promise<number> {
+  // Saved connections are read-only, and a check adds an entry to the Raft log.
+  options.refuseTogether('rows', ['problem', 'csv', 'connection', 'saved'])
+  return withClient(world, options, 'writes', async (_client, { reader }) => {
+    const regions = await compareReplicaRows(reader, {
+      ...selection,
+      signal: world.signal,
+      timeoutMs: givenTimeoutMs(options),
+      onProgress: (done, total) => {
+        world.output.progress(`Comparing rows: ${String(done)} of ${counted(total, 'region')}`)
+      },
+    })
+    await printResult(world, options, { regions: regions.map(jsonOf) }, () => comparisonText(regions))
+    const outcomes = new Set(regions.map(({ outcome }) => outcome))
+    const areEqual = outcomes.has('equal') && !outcomes.has('different') && !outcomes.has('incomplete')
+    return areEqual ? exitStatus.ok : exitStatus.findings
+  })
+}
+
+const jsonOf = ({ notCompared, difference, ...region }: RegionRowComparison) => ({
+  ...region,
+  notCompared: notCompared.map((reason) => english(reason)),
+  difference: difference && {
+    ...difference,
+    replicas: difference.replicas.map((replica) => ({ ...replica, version: english(replica.version) })),
+  },
+})
+
+function comparisonText(regions: readonly RegionRowComparison[]): string {
+  const differences = regions.flatMap(({ regionId, tableName, difference }) => {
+    if (difference === undefined) return []
+    const region = `Region ${String(regionId)}${tableName === undefined ? '' : ` (${tableName})`}`
+    const title = `${region}: the replicas have different rows at log entry ${String(difference.logIndex)}.`
+    return [title, ...differingRowLines(difference).map((line) => `  ${line}`), '']
+  })
+  const reasons = regions.flatMap(({ regionId, notCompared }) => notCompared.map((reason) => ({ regionId, reason })))
+  const notCompared = Array.from(
+    groupBy(reasons, ({ reason }) => english(reason)),
+    ([reason, same]) => {
+      const ids = same
+        .slice(0, MAX_NAMED_REGIONS)
+        .map(({ regionId }) => regionId)
+        .join(', ')
+      const more = same.length > MAX_NAMED_REGIONS ? ` and ${String(same.length - MAX_NAMED_REGIONS)} more` : ''
+      return `${same.length === 1 ? 'Region' : 'Regions'} ${ids}${more}: ${reason}`
+    },
+  )
+  return [...differences, ...notCompared, summaryOf(regions)].map((line) => printableLine(line)).join('\n')
+}
+
+function summaryOf(regions: readonly RegionRowComparison[]): string {
+  const byOutcome = groupBy(regions, ({ outcome }) => outcome)
+  const sentence = (outcome: RegionRowComparison['outcome'], words: (regions: string) => string) => {
+    const count = byOutcome.get(outcome)?.length ?? 0
+    return count === 0 ? [] : [words(counted(count, 'region'))]
+  }
+  const versions = (byOutcome.get('equal') ?? []).reduce((sum, { versionCount }) => sum + versionCount, 0)
+  const sentences = [
+    ...sentence('different', (some) => `The rows differ in ${some}.`),
+    ...sentence('incomplete', (some) => `The comparison is incomplete in ${some}.`),
+    ...sentence(
+      'equal',
+      (some) => `All replicas have the same rows in ${some} (${counted(versions, 'stored version')}).`,
+    ),
+  ]
+  return sentences.join(' ') || 'No rows were compared: no selected region has more than one replica.'
+}

@@ -1,0 +1,21 @@
+import { quoted } from '../../../base/strings/shell-words'
+import type { DifferingRow } from '../../../database/client/common/differing-rows'
+import { differingKeyWords } from '../../../database/client/common/differing-rows'
+import { ownNodeNames } from '../../../database/model/node-names'
+import { english } from '../../../words/app/text'
+
+/** Names the key of a difference, each replica's version, and the command that shows the calls of a suspect engine. */
+export function differingRowLines(row: DifferingRow): readonly string[] {
+  const { replicas, storedKeyHex, columnFamily } = row
+  const family = columnFamily === 'default' ? '' : ` --column-family ${quoted(columnFamily)}`
+  const calls = replicas
+    .filter(({ isSuspect }) => isSuspect)
+    .map(({ storeId }) => `dingo-sandbox engine calls ${ownNodeNames.short(storeId)} ${storedKeyHex}${family}`)
+  return [
+    english(differingKeyWords(row)),
+    ...replicas.map(
+      ({ storeId, engine, version }) => `${ownNodeNames.short(storeId)} (${engine}) ${english(version)}.`,
+    ),
+    ...calls.map((command) => `To see the calls that touched the key: ${command}`),
+  ]
+}

@@ -1,0 +1,60 @@
+import { text } from '../../../words/database/text'
+import type { Text } from '../../../words/text'
+
+/** The first key at which the replicas of a region differ, as screens and commands show it. */
+export interface DifferingRow {
+  readonly regionId: number
+  /** The log entry at which the replicas were compared. */
+  readonly logIndex: number
+  /** The wall time of the check, in ms. */
+  readonly foundAtMs: number
+  readonly columnFamily: string
+  /** The key as the raw engines store it, in hex. A saved cluster has no keys, so it is empty there. */
+  readonly storedKeyHex: string
+  /** The key as users know it, such as `people/ada`. */
+  readonly key: string
+  /** The timestamp of the version that differs, in decimal. */
+  readonly timestamp: string
+  /** The replicas that were compared. A saved cluster has none. */
+  readonly replicas: readonly DifferingReplica[]
+}
+
+/** Says what one replica has stored at a key that differs. */
+export interface DifferingReplica {
+  readonly storeId: number
+  /** The name of the store's raw engine. */
+  readonly engine: string
+  /** Continues a sentence that begins with the store, such as "lacks this version". It can quote a value. */
+  readonly version: Text
+  /** False only if more than half of the compared replicas have this version. */
+  readonly isSuspect: boolean
+}
+
+/** The differences that consistency checks have found. There is at least one, and at most one for each region. */
+export interface RowsDifferCondition {
+  readonly kind: 'rows-differ'
+  readonly differences: readonly [DifferingRow, ...DifferingRow[]]
+}
+
+/** Describes the condition without quoting keys or values, and says what to do about its first region. */
+export function rowsDifferWords({ differences: [first, ...others] }: Pick<RowsDifferCondition, 'differences'>) {
+  const [suspect, ...more] = first.replicas.filter(({ isSuspect }) => isSuspect)
+  const repair =
+    suspect === undefined || more.length > 0
+      ? text('rowComparison.noMajority')
+      : text('rowComparison.repair', { store: String(suspect.storeId) })
+  return {
+    title: text('rowComparison.title', { region: String(first.regionId) }),
+    effect: [
+      text('rowComparison.effect'),
+      ...(others.length > 0 ? [text('rowComparison.others', { count: others.length })] : []),
+    ],
+    advice: [repair, text('rowComparison.lasts')],
+  }
+}
+
+/** Returns the sentence that names the key of a difference. */
+export const differingKeyWords = ({ storedKeyHex, key, timestamp, columnFamily }: DifferingRow): Text =>
+  storedKeyHex === ''
+    ? text('rowComparison.keyNotSaved')
+    : text('rowComparison.firstKey', { key, timestamp, family: columnFamily })

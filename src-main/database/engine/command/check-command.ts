@@ -1,0 +1,14 @@
+import { toBinary } from '@bufbuild/protobuf'
+import { BinaryWriter, WireType } from '@bufbuild/protobuf/wire'
+import type { Epoch } from '../../model/epoch'
+import { RaftCmdRequestSchema } from '../../rpc/generated/dingodb/raft_pb'
+import { messageOf } from '../../rpc/messages/plain'
+
+/** The field that marks a RaftCmdRequest as a consistency check. Earlier versions skip it, and apply an empty command. */
+export const CONSISTENCY_CHECK_FIELD = 9000
+
+/** Encodes the log entry at which all replicas take a snapshot for a consistency check. It has no effect at another epoch. */
+export function encodeConsistencyCheck(regionId: number, epoch: Epoch): Uint8Array {
+  const command = toBinary(RaftCmdRequestSchema, messageOf(RaftCmdRequestSchema, { header: { regionId, epoch } }))
+  return new BinaryWriter().raw(command).tag(CONSISTENCY_CHECK_FIELD, WireType.Varint).bool(true).finish()
+}

@@ -1,0 +1,59 @@
+import { compareBytes, largerKey } from '../../../base/bytes/bytes'
+import type { Clock, Timer } from '../../../base/env'
+import { dataFamilies } from '../../engine/data-families'
+import { encodeRange } from '../../engine/mvcc/version-codec'
+import type { KeyRange } from '../../model/key-range'
+import type { Peer } from '../../model/peer'
+import type { Replica } from '../../model/replica'
+import type { RawEngine, RawSnapshot } from '../../raw-engines/raw-engine'
+import type { SnapshotPage } from './snapshot-page'
+import { readSnapshotPage } from './snapshot-page'
+
+/** A snapshot closes after this time without a read, because the leader may have died during the check. */
+const MAX_IDLE_MS = 30_000
+
+/** A replica as it was at the log entry of a consistency check. Later writes, splits and merges do not change it. */
+export class CheckSnapshot {
+  readonly logIndex: number
+  readonly range: KeyRange
+  readonly peers: readonly Peer[]
+  readonly columnFamilies: readonly string[]
+  readonly #snapshot: RawSnapshot
+  readonly #setIdleTimer: () => Timer
+  #idleTimer: Timer
+  /** The leader asks again for a page that differs. It must get the same one, even if the engine's snapshots are faulty. */
+  #last: { readonly columnFamily: string; readonly start: Uint8Array; readonly page: SnapshotPage } | undefined
+
+  /** Takes the snapshot at once. The owner closes it, at the latest when `onIdle` is called. */
+  constructor(rawEngine: RawEngine, region: Replica, logIndex: number, clock: Clock, onIdle: () => void) {
+    this.logIndex = logIndex
+    this.range = region.range
+    this.peers = region.peers
+    this.columnFamilies = dataFamilies(rawEngine, region)
+    this.#snapshot = rawEngine.snapshot()
+    this.#setIdleTimer = () => clock.setTimer(MAX_IDLE_MS, onIdle)
+    this.#idleTimer = this.#setIdleTimer()
+  }
+
+  /** Reads the page that begins at a stored key, or the first page if the key is empty. @throws SandboxError ENGINE_* */
+  async readPage(columnFamily: string, start: Uint8Array): Promise<SnapshotPage> {
+    this.#idleTimer.cancel()
+    this.#idleTimer = this.#setIdleTimer()
+    if (this.#last?.columnFamily === columnFamily && compareBytes(this.#last.start, start) === 0) return this.#last.page
+    const whole = encodeRange(this.range)
+    const page = await readSnapshotPage(this.#snapshot, columnFamily, {
+      ...whole,
+      start: largerKey(whole.start, start),
+    })
+    this.#last = { columnFamily, start, page }
+    return page
+  }
+
+  /** Releases the engine's snapshot in the background. */
+  close(): void {
+    this.#idleTimer.cancel()
+    this.#snapshot.close().catch(() => {
+      // The engine has reported the error to its node.
+    })
+  }
+}

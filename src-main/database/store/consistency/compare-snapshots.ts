@@ -1,0 +1,103 @@
+import { compareBytes, noBytes, smallerKey } from '../../../base/bytes/bytes'
+import { maxOf } from '../../../base/collections'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { isSameKey } from '../../engine/mvcc/version-codec'
+import { errnoOf } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type {
+  ComputeChecksumRequest,
+  ComputeChecksumResponse,
+  ReplicaVersion,
+  SkippedReplica,
+  VersionDigest,
+} from '../../rpc/generated/sandbox/consistency_pb'
+import { SkipReason } from '../../rpc/generated/sandbox/consistency_pb'
+import type { Plain } from '../../rpc/messages/plain'
+
+type PageRequest = Pick<ComputeChecksumRequest, 'columnFamily' | 'startKey' | 'withVersions'>
+type Page = ComputeChecksumResponse & { readonly storeId: number }
+
+interface DifferingKey {
+  readonly columnFamily: string
+  readonly key: Uint8Array
+  readonly replicas: ReadonlyArray<Plain<ReplicaVersion>>
+}
+
+/**
+ * Compares the snapshots of a region's replicas page by page, and returns the smallest key that differs in any column family.
+ * A replica that fails is left out from then on, and is listed in `skipped`.
+ *
+ * @param readPage asks the replica on a store for one page
+ */
+export async function compareSnapshots(
+  storeIds: readonly number[],
+  columnFamilies: readonly string[],
+  readPage: (storeId: number, request: PageRequest) => Promise<ComputeChecksumResponse>,
+) {
+  const compared = new Set(storeIds)
+  const skipped: Array<Plain<SkippedReplica>> = []
+  const readPages = async (request: PageRequest): Promise<Page[]> => {
+    const pages = [...compared].map(async (storeId) => {
+      try {
+        return [{ ...(await readPage(storeId, request)), storeId }]
+      } catch (thrown) {
+        const error = SandboxError.from(thrown)
+        compared.delete(storeId)
+        skipped.push({ storeId, reason: skipReasonOf(error), errmsg: error.message })
+        return []
+      }
+    })
+    return (await Promise.all(pages)).flat()
+  }
+
+  let versionCount = 0
+  let difference: DifferingKey | undefined
+  const isEarlier = (key: Uint8Array) => difference === undefined || compareBytes(key, difference.key) < 0
+  for (const columnFamily of columnFamilies) {
+    let startKey: Uint8Array = noBytes
+    while (compared.size > 1 && isEarlier(startKey)) {
+      let pages = await readPages({ columnFamily, startKey, withVersions: false })
+      if (!areEqual(pages.map(({ checksum }) => checksum))) {
+        pages = await readPages({ columnFamily, startKey, withVersions: true })
+        // There is none if the replica that differed has failed meanwhile.
+        const found = firstDifference(columnFamily, pages)
+        if (found !== undefined && isEarlier(found.key)) difference = found
+        if (found !== undefined) break
+      }
+      versionCount += pages[0]?.versionCount ?? 0
+      startKey = pages[0]?.nextKey ?? noBytes
+      if (startKey.length === 0) break
+    }
+  }
+  return { comparedStoreIds: [...compared], skipped, versionCount, difference }
+}
+
+/** Returns whether all replicas have the same key and value. Undefined stands for a replica without the version. */
+export const areSameVersions = (versions: ReadonlyArray<Plain<VersionDigest> | undefined>): boolean =>
+  areEqual(versions.map((version) => version?.key ?? noBytes)) &&
+  areEqual(versions.map((version) => version?.checksum ?? noBytes))
+
+const areEqual = ([first = noBytes, ...others]: readonly Uint8Array[]): boolean =>
+  others.every((other) => compareBytes(first, other) === 0)
+
+/** The pages are sorted, so the smallest key at the first position that differs is the first key that differs. */
+function firstDifference(columnFamily: string, pages: readonly Page[]): DifferingKey | undefined {
+  const length = maxOf(pages.map(({ versions }) => versions.length))
+  for (let position = 0; position < length; position += 1) {
+    const versions = pages.map((page) => page.versions[position])
+    if (areSameVersions(versions)) continue
+    const key = versions.flatMap((version) => (version ? [version.key] : [])).reduce(smallerKey)
+    const replicas = pages.map(({ storeId, engine }, place) => {
+      const version = versions[place]
+      return { storeId, engine, ...(version && isSameKey(version.key, key) && { version }) }
+    })
+    return { columnFamily, key, replicas }
+  }
+  return undefined
+}
+
+function skipReasonOf(error: SandboxError): SkipReason {
+  if (errnoOf(error) === Errno.ERAFT_NOT_CONSISTENT_READ) return SkipReason.NO_SNAPSHOT
+  const isSilent = error.code === 'RPC_UNAVAILABLE' || error.code === 'RPC_DEADLINE_EXCEEDED'
+  return isSilent ? SkipReason.NO_ANSWER : SkipReason.FAILED
+}

@@ -1,0 +1,179 @@
+// Raft gives all replicas the same commands, but cannot know whether their raw engines have stored them. A consistency check
+// finds out, as those of TiKV and CockroachDB do:
+//
+// 1. The leader appends an entry that changes nothing.
+// 2. When a replica applies that entry, it takes a snapshot of its raw engine, and continues with the next entry.
+// 3. The leader asks all replicas for the checksums of their snapshots, one page at a time. If those of a page differ, it asks
+//    for the page's versions, and finds the first key that differs.
+// 4. The leader sends the result to the replicas. They save it, and close their snapshots.
+//
+// The snapshots must be equal byte for byte, because only log entries change the stored rows: garbage collection and splits are
+// entries, too, and an expired value stays until it is collected. A replica without a snapshot at that entry is not compared.
+import { Emitter } from '../../../base/emitter'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { KeyedQueue } from '../../../base/queues'
+import { text } from '../../../words/database/text'
+import { rangeContains } from '../../model/key-range'
+import type { Peer } from '../../model/peer'
+import type { ServiceHandlers } from '../../rpc/call'
+import { dingoError } from '../../rpc/errors/dingo-error'
+import { Errno } from '../../rpc/generated/dingodb/error_pb'
+import type { CheckResult, ComputeChecksumRequest } from '../../rpc/generated/sandbox/consistency_pb'
+import { CheckResultSchema, ConsistencyService } from '../../rpc/generated/sandbox/consistency_pb'
+import { messageOf } from '../../rpc/messages/plain'
+import { wireRangeOf } from '../../rpc/messages/region'
+import { requireRegionById } from '../inspection/node-service'
+import { storageContext } from '../storage'
+import type { StoreContext } from '../store-node-options'
+import { callPeer } from './call-peer'
+import { CheckSnapshot } from './check-snapshot'
+import { compareSnapshots } from './compare-snapshots'
+import { KnownDifferences } from './known-differences'
+import { digestOfVersion } from './snapshot-page'
+import { givenUp } from '../../engine/engine-errors'
+
+/** How long a replica that is behind may take to reach the entry of a check. */
+const CATCH_UP_MS = 8_000
+const MAX_POLL_MS = 200
+const CALL_TIMEOUT_MS = CATCH_UP_MS + 4_000
+
+const { computeChecksum, finishCheck } = ConsistencyService.method
+
+/** Runs the consistency checks of the regions that a store leads, and takes part in those of the others. */
+export class ConsistencyChecker {
+  readonly differences: KnownDifferences
+  readonly #results = new Emitter<CheckResult>()
+  /** Calls back with the result of each check that this store has led. */
+  readonly onResult = this.#results.event
+  readonly #context: StoreContext
+  /** A leader runs one check of a region at a time, so each region needs only its newest snapshot. */
+  readonly #snapshots = new Map<number, CheckSnapshot>()
+  readonly #checks = new KeyedQueue<bigint>()
+  readonly #stopping = new AbortController()
+
+  /** The handlers of the store's ConsistencyService. */
+  readonly service: ServiceHandlers<typeof ConsistencyService> = {
+    checkConsistency: async ({ regionId, key }, { signal }) => ({
+      result: await this.#checks.run(regionId, () => this.#check(regionId, key, signal)),
+    }),
+    computeChecksum: (request) => this.#computeChecksum(request),
+    finishCheck: async ({ result }) => {
+      if (result !== undefined) await this.#finish(result)
+      return {}
+    },
+  }
+
+  constructor(context: StoreContext) {
+    this.#context = context
+    this.differences = new KnownDifferences(context.meta)
+  }
+
+  /** Takes the snapshot for a check. Call it from `EngineListener.checkReached`. */
+  takeSnapshot(regionId: number, logIndex: number): void {
+    const { env, meta, rawEngine } = this.#context
+    const region = meta.find(regionId)
+    if (region === undefined || this.#stopping.signal.aborted) return
+    const release = () => {
+      this.#release(regionId)
+    }
+    release()
+    this.#snapshots.set(regionId, new CheckSnapshot(rawEngine, region, logIndex, env.clock, release))
+  }
+
+  /** Closes all snapshots, and takes no more. */
+  stop(): void {
+    this.#stopping.abort()
+    for (const regionId of this.#snapshots.keys()) this.#release(regionId)
+  }
+
+  async #check(regionId: bigint, key: Uint8Array, signal: AbortSignal): Promise<CheckResult> {
+    const context = this.#context
+    const { logIndex, range, peers, columnFamilies } = await this.#begin(regionId, key, signal)
+    const peerOf = (storeId: number) => peers.find((peer) => peer.storeId === storeId) as Peer
+    const check = { regionId, logIndex }
+    const { difference, ...outcome } = await compareSnapshots(
+      peers.map(({ storeId }) => storeId).sort((left, right) => left - right),
+      columnFamilies,
+      (storeId, page) =>
+        callPeer(
+          context,
+          peerOf(storeId),
+          computeChecksum,
+          { ...check, ...page },
+          { timeoutMs: CALL_TIMEOUT_MS, signal },
+        ),
+    )
+    const result = messageOf(CheckResultSchema, {
+      ...check,
+      ...outcome,
+      range: wireRangeOf(range),
+      difference: difference && { ...check, ...difference, foundAtMs: context.env.clock.wallTimeMs() },
+    })
+    this.#results.fire(result)
+    // If a replica misses the result, the others still report it, and its snapshot closes by itself.
+    const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#stopping.signal }
+    await Promise.allSettled(
+      outcome.comparedStoreIds.map((storeId) => callPeer(context, peerOf(storeId), finishCheck, { result }, options)),
+    )
+    return result
+  }
+
+  /** Appends the entry of a check, and returns this replica's snapshot at that entry. */
+  async #begin(regionId: bigint, key: Uint8Array, signal: AbortSignal): Promise<CheckSnapshot> {
+    const { meta, storage, wake } = this.#context
+    const region = requireRegionById(meta, regionId)
+    await wake(region)
+    if (signal.aborted) throw givenUp(region.id)
+    if (!rangeContains(region.range, key)) {
+      const moved = text('rowComparison.keyMoved', { region: String(regionId) })
+      throw dingoError(Errno.EREGION_NOT_FOUND, moved, { advice: text('advice.lookUp') })
+    }
+    const logIndex = await storage.engineOf(region).beginConsistencyCheck(storageContext(region))
+    return this.#snapshotAt(region.id, logIndex)
+  }
+
+  async #computeChecksum({ regionId, logIndex, columnFamily, startKey, withVersions }: ComputeChecksumRequest) {
+    const { rawEngine, onWarning } = this.#context
+    const snapshot = await this.#snapshotAt(Number(regionId), Number(logIndex))
+    try {
+      const { versions, ...page } = await snapshot.readPage(columnFamily, startKey)
+      const digests = withVersions ? versions.map(digestOfVersion) : []
+      return { ...page, engine: rawEngine.name, versionCount: versions.length, versions: digests }
+    } catch (thrown) {
+      // No user sees the answer of a regular check, so the store reports that its engine cannot be read.
+      if (SandboxError.is(thrown, 'ENGINE_IO')) onWarning(thrown)
+      throw thrown
+    }
+  }
+
+  /** Waits for a replica that is behind. @throws SandboxError DINGODB_ERROR ERAFT_NOT_CONSISTENT_READ, CANCELLED */
+  async #snapshotAt(regionId: number, logIndex: number): Promise<CheckSnapshot> {
+    const { env, meta, storage } = this.#context
+    const endsAtMs = env.clock.monotonicMs() + CATCH_UP_MS
+    for (let pauseMs = 2; ; pauseMs = Math.min(2 * pauseMs, MAX_POLL_MS)) {
+      const snapshot = this.#snapshots.get(regionId)
+      if (snapshot?.logIndex === logIndex) return snapshot
+      const region = meta.find(regionId)
+      const appliedIndex = (region && storage.statusOf(region)?.appliedIndex) ?? 0
+      if (appliedIndex >= logIndex || env.clock.monotonicMs() >= endsAtMs) {
+        const missing = text('rowComparison.noSnapshot', { region: String(regionId), index: logIndex })
+        throw dingoError(Errno.ERAFT_NOT_CONSISTENT_READ, missing, { advice: text('advice.soon') })
+      }
+      await env.clock.sleep(pauseMs, this.#stopping.signal)
+    }
+  }
+
+  async #finish(result: CheckResult): Promise<void> {
+    const regionId = Number(result.regionId)
+    const snapshot = this.#snapshots.get(regionId)
+    // A late result must not replace that of a newer check.
+    if (snapshot?.logIndex !== Number(result.logIndex)) return
+    this.#release(regionId)
+    await this.differences.record(snapshot.range, result)
+  }
+
+  #release(regionId: number): void {
+    this.#snapshots.get(regionId)?.close()
+    this.#snapshots.delete(regionId)
+  }
+}

@@ -1,0 +1,81 @@
+import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
+import { SerialQueue } from '../../../base/queues'
+import { encodeRange } from '../../engine/mvcc/version-codec'
+import type { KeyRange } from '../../model/key-range'
+import { rangeContains } from '../../model/key-range'
+import { peerOn } from '../../model/region'
+import { removableStates } from '../../model/replica'
+import type { CheckResult, RowDifference } from '../../rpc/generated/sandbox/consistency_pb'
+import { RowDifferencesSchema } from '../../rpc/generated/sandbox/consistency_pb'
+import { decodeRecord } from '../meta/meta-storage'
+import type { StoreMetaManager } from '../meta/store-meta-manager'
+import { areSameVersions } from './compare-snapshots'
+
+const RECORD_KEY = new TextEncoder().encode('META_DIFFERENCES')
+
+/**
+ * The differences that checks have found in the regions of a store. Every compared store saves them, so they outlast restarts,
+ * new leaders and a faulty engine. A difference belongs to its key, and follows it through splits and merges.
+ */
+export class KnownDifferences {
+  readonly #meta: StoreMetaManager
+  readonly #writes = new SerialQueue()
+  #saved: readonly RowDifference[] = []
+
+  constructor(meta: StoreMetaManager) {
+    this.#meta = meta
+  }
+
+  /** Reads the store's record. @throws SandboxError STORE_RECORD_DAMAGED, ENGINE_* */
+  async load(): Promise<void> {
+    const value = await this.#meta.storage.read(RECORD_KEY)
+    if (value === undefined) return
+    this.#saved = decodeRecord({ key: RECORD_KEY, value }, (bytes) =>
+      fromBinary(RowDifferencesSchema, bytes),
+    ).differences
+  }
+
+  /** Returns the differences between replicas that still exist, each with the region that has its key now. */
+  list(): readonly RowDifference[] {
+    if (this.#saved.length === 0) return []
+    const regions = this.#meta.list().filter(({ state }) => state === 'NEW' || !removableStates.has(state))
+    const ranges = regions.map(({ range }) => encodeRange(range))
+    return this.#saved.flatMap((difference) => {
+      const region = regions[ranges.findIndex((range) => rangeContains(range, difference.key))]
+      if (region === undefined) return []
+      const replicas = difference.replicas.filter(({ storeId }) => peerOn(region, Number(storeId)))
+      if (areSameVersions(replicas.map(({ version }) => version))) return []
+      return [{ ...difference, regionId: BigInt(region.id), replicas }]
+    })
+  }
+
+  /**
+   * Saves the result of a check. An earlier difference in its range ends only if all its replicas were compared again.
+   *
+   * @throws SandboxError ENGINE_*
+   */
+  async record(range: KeyRange, { difference, comparedStoreIds }: CheckResult): Promise<void> {
+    const checked = encodeRange(range)
+    const isReplaced = ({ key, replicas }: RowDifference) =>
+      rangeContains(checked, key) &&
+      (difference !== undefined || replicas.every(({ storeId }) => comparedStoreIds.includes(storeId)))
+    const kept = this.list().filter((known) => !isReplaced(known))
+    if (difference !== undefined) await this.#save([...kept, difference])
+    else if (kept.length < this.#saved.length) await this.#save(kept)
+  }
+
+  /** Forgets the differences of removed replicas, because their stores may get new ones. @throws SandboxError ENGINE_* */
+  async prune(): Promise<void> {
+    if (this.#saved.length > 0) await this.#save(this.list())
+  }
+
+  #save(differences: readonly RowDifference[]): Promise<void> {
+    this.#saved = differences
+    const { storage } = this.#meta
+    const value = toBinary(RowDifferencesSchema, create(RowDifferencesSchema, { differences: [...differences] }))
+    return this.#writes.run(async () => {
+      await storage.write([{ key: RECORD_KEY, ...(differences.length > 0 && { value }) }])
+      await storage.makeDurable()
+    })
+  }
+}

@@ -1,0 +1,90 @@
+import type { Timer } from '../../../base/env'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { text } from '../../../words/database/text'
+import { peerOn } from '../../model/region'
+import type { Replica } from '../../model/replica'
+import { ConsistencyService } from '../../rpc/generated/sandbox/consistency_pb'
+import type { StoreContext } from '../store-node-options'
+import { callPeer } from './call-peer'
+import type { KnownDifferences } from './known-differences'
+import type { Peer } from '../../model/peer'
+
+const CHECK_TIMEOUT_MS = 120_000
+/** The pause after a check is this multiple of its duration, so that requests have priority. */
+const PAUSE_FACTOR = 9
+const MAX_PAUSE_MS = 30_000
+
+/**
+ * Asks the leaders to check the regions that have changed on this store, one at a time. It leaves out regions with a known
+ * difference, so that the reported key stays the same while the user looks for its cause.
+ */
+export class RegularChecks {
+  readonly #context: StoreContext
+  readonly #differences: KnownDifferences
+  readonly #stopping = new AbortController()
+  /** The regions without a change since their last check. It begins empty, because an engine can lose rows in a restart. */
+  readonly #unchanged = new Set<number>()
+  #timer: Timer | undefined
+  #isRunning = false
+
+  constructor(context: StoreContext, differences: KnownDifferences) {
+    this.#context = context
+    this.#differences = differences
+  }
+
+  /** Starts a round every `intervalMs`, unless the last one is still running. With 0, there are no rounds. */
+  start(intervalMs = 0): void {
+    if (intervalMs === 0) return
+    this.#timer = this.#context.env.clock.setRepeatingTimer(intervalMs, () => {
+      if (this.#isRunning) return
+      this.#isRunning = true
+      void this.#checkAll().finally(() => (this.#isRunning = false))
+    })
+  }
+
+  /** Includes a region in the next round. */
+  noteChange(regionId: number): void {
+    this.#unchanged.delete(regionId)
+  }
+
+  /** Cancels the running check, and starts no more. */
+  stop(): void {
+    this.#timer?.cancel()
+    this.#stopping.abort()
+  }
+
+  /** Never rejects. */
+  async #checkAll(): Promise<void> {
+    const { env, meta } = this.#context
+    const { signal } = this.#stopping
+    const differing = new Set(this.#differences.list().map(({ regionId }) => Number(regionId)))
+    for (const region of meta.list()) {
+      const leader = peerOn(region, region.leaderStoreId)
+      if (leader === undefined || region.peers.length < 2 || signal.aborted) continue
+      if (this.#unchanged.has(region.id) || differing.has(region.id)) continue
+      // This comes first, so that a write during the check causes another one.
+      this.#unchanged.add(region.id)
+      const startedMs = env.clock.monotonicMs()
+      try {
+        await this.#check(region, leader)
+        await env.clock.sleep(Math.min(MAX_PAUSE_MS, PAUSE_FACTOR * (env.clock.monotonicMs() - startedMs)), signal)
+      } catch {
+        // The region has changed or has lost its leader, or the store is stopping. The next round tries again.
+        this.noteChange(region.id)
+      }
+    }
+  }
+
+  async #check({ id: regionId, range }: Replica, leader: Peer): Promise<void> {
+    const { storeId, onWarning } = this.#context
+    const { checkConsistency } = ConsistencyService.method
+    const options = { timeoutMs: CHECK_TIMEOUT_MS, signal: this.#stopping.signal }
+    const { result } = await callPeer(this.#context, leader, checkConsistency, { regionId, key: range.start }, options)
+    const { comparedStoreIds = [], difference } = result ?? {}
+    if (comparedStoreIds.length < 2 || !comparedStoreIds.includes(BigInt(storeId))) this.noteChange(regionId)
+    if (difference !== undefined) {
+      const found = text('rowComparison.warning', { region: String(regionId) })
+      onWarning(new SandboxError('REPLICAS_DIFFER', found, { details: { regionId } }))
+    }
+  }
+}

@@ -1,0 +1,141 @@
+import { compareBytes } from '../../../base/bytes/bytes'
+import { SandboxError } from '../../../base/errors/sandbox-error'
+import { Slots } from '../../../base/queues'
+import type { OperationOptions } from '../../../database/client/cluster-client'
+import type { DifferingRow } from '../../../database/client/common/differing-rows'
+import type { CheckResult, SkippedReplica } from '../../../database/rpc/generated/sandbox/consistency_pb'
+import { SkipReason } from '../../../database/rpc/generated/sandbox/consistency_pb'
+import { keyRangeOf } from '../../../database/rpc/messages/region'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
+import type { ClusterReader } from '../cluster-reader'
+import type { TableNames } from '../keys/key-view'
+import type { RegionFacts } from '../regions/region-facts'
+import { factsOfMaps } from '../regions/region-facts'
+import { differingRowOf } from './differing-row'
+
+const MAX_PARALLEL_CHECKS = 4
+/** These errors would be the same for every region. */
+const fatalCodes: ReadonlySet<string> = new Set([
+  'CANCELLED',
+  'CLIENT_CLOSED',
+  'CLIENT_READ_ONLY',
+  'RPC_FAILED',
+  'INTERNAL',
+])
+
+/** The result of comparing the rows of one region's replicas. */
+export interface RegionRowComparison {
+  readonly regionId: number
+  readonly tableName: string | undefined
+  /** It is `equal` only if all replicas were compared, and `single` if the region has only one. */
+  readonly outcome: 'equal' | 'different' | 'incomplete' | 'single'
+  /** The log entry at which the replicas were compared; undefined if the check did not run. */
+  readonly logIndex?: number
+  readonly comparedStoreIds: readonly number[]
+  /** The number of stored versions that were found equal. */
+  readonly versionCount: number
+  /** One sentence for each reason why replicas were not compared. */
+  readonly notCompared: readonly Text[]
+  readonly difference?: DifferingRow
+}
+
+/** Selects the regions to compare; the default is all. `timeoutMs` applies to each region. */
+export interface RowComparisonOptions extends Pick<OperationOptions, 'signal' | 'timeoutMs'> {
+  readonly regionId?: number | undefined
+  /** Selects the regions with a replica on this store. */
+  readonly storeId?: number | undefined
+  /** Selects the tables with this text in their name, in any case. */
+  readonly table?: string | undefined
+  readonly onProgress?: (done: number, total: number) => void
+}
+
+/**
+ * Runs a consistency check of each selected region. A region that splits meanwhile gets one result for each part.
+ *
+ * @throws SandboxError RPC_FAILED for DingoDB, which has no such check; CLIENT_NOT_FOUND, CLIENT_READ_ONLY, CANCELLED, and the
+ * errors of {@link ClusterReader.maps}
+ */
+export async function compareReplicaRows(
+  reader: ClusterReader,
+  options: RowComparisonOptions = {},
+): Promise<readonly RegionRowComparison[]> {
+  const { regionId, storeId, table = '', onProgress, ...limits } = options
+  if (!reader.hasOwnNodes) throw new SandboxError('RPC_FAILED', text('rowComparison.onlyOwnNodes'))
+  if (regionId !== undefined) await reader.client().regions.get(regionId, limits)
+  reader.forget()
+  const { facts, maps } = await factsOfMaps(await reader.withCurrentLeaders(await reader.maps()), reader.clock)
+  const selected = facts.filter(
+    ({ entry, storeIds, tableName = '' }) =>
+      (regionId === undefined || entry.id === regionId) &&
+      (storeId === undefined || storeIds.includes(storeId)) &&
+      tableName.toLowerCase().includes(table.toLowerCase()),
+  )
+  const slots = new Slots(MAX_PARALLEL_CHECKS)
+  let done = 0
+  const compare = async (region: RegionFacts) => {
+    const parts = await slots.run(() => compareRegion(reader, region, maps.names, limits))
+    onProgress?.(++done, selected.length)
+    return parts
+  }
+  return (await Promise.all(selected.map(compare))).flat()
+}
+
+async function compareRegion(
+  reader: ClusterReader,
+  region: RegionFacts,
+  names: TableNames,
+  limits: OperationOptions,
+): Promise<readonly RegionRowComparison[]> {
+  const { entry, tableName, storeIds, concerns } = region
+  const unchecked = (outcome: 'incomplete' | 'single', reason: Text): RegionRowComparison => ({
+    regionId: entry.id,
+    tableName,
+    outcome,
+    comparedStoreIds: [],
+    versionCount: 0,
+    notCompared: [reason],
+  })
+  if (storeIds.length < 2) return [unchecked('single', text('rowComparison.single'))]
+  if (concerns.includes('no-leader')) return [unchecked('incomplete', text('rowComparison.noLeader'))]
+  const parts: RegionRowComparison[] = []
+  try {
+    for (let key = entry.range.start; compareBytes(key, entry.range.end) < 0;) {
+      const result = await reader.client().regions.checkConsistency(key, limits)
+      parts.push({ ...comparisonOf(result, reader, names), tableName })
+      key = keyRangeOf(result.range).end
+    }
+  } catch (thrown) {
+    const { code, words } = SandboxError.from(thrown)
+    if (fatalCodes.has(code)) throw thrown
+    parts.push(unchecked('incomplete', text('rowComparison.failed', { reason: words })))
+  }
+  return parts
+}
+
+function comparisonOf(
+  result: CheckResult,
+  { nodeNames }: ClusterReader,
+  names: TableNames,
+): Omit<RegionRowComparison, 'tableName'> {
+  const { difference, skipped, comparedStoreIds } = result
+  const notCompared = skipped.map((each) => skippedWords(each, nodeNames.short(Number(each.storeId))))
+  const checked = {
+    regionId: Number(result.regionId),
+    logIndex: Number(result.logIndex),
+    comparedStoreIds: comparedStoreIds.map(Number),
+    versionCount: Number(result.versionCount),
+    notCompared,
+  }
+  if (difference !== undefined)
+    return { ...checked, outcome: 'different', difference: differingRowOf(difference, names) }
+  if (skipped.length > 0) return { ...checked, outcome: 'incomplete' }
+  if (comparedStoreIds.length > 1) return { ...checked, outcome: 'equal' }
+  return { ...checked, outcome: 'single', notCompared: [text('rowComparison.single')] }
+}
+
+function skippedWords({ reason, errmsg }: SkippedReplica, store: string): Text {
+  if (reason === SkipReason.NO_ANSWER) return text('rowComparison.skipped.noAnswer', { store })
+  if (reason === SkipReason.NO_SNAPSHOT) return text('rowComparison.skipped.noSnapshot', { store })
+  return text('rowComparison.skipped.failed', { store, reason: errmsg })
+}

@@ -1,0 +1,111 @@
+import { compareBytes } from '../../../base/bytes/bytes'
+import { bytesToHex } from '../../../base/bytes/hex'
+import { beginningOf, textOfBytes } from '../../../base/strings/visible-text'
+import type { DifferingRow, RowsDifferCondition } from '../../../database/client/common/differing-rows'
+import { decodeValue, decodeVersionKey, TIMESTAMP_BYTES } from '../../../database/engine/mvcc/version-codec'
+import { decodeLock, decodeWrite, transactionFamilies } from '../../../database/engine/transactions/transaction-records'
+import { partitionIdOf, USER_KEY_AT } from '../../../database/model/keys/store-key'
+import { cellText } from '../../../database/model/rows/cells'
+import { decodeRow } from '../../../database/model/rows/decode-row'
+import { Op } from '../../../database/rpc/generated/dingodb/store_pb'
+import type { RowDifference, VersionDigest } from '../../../database/rpc/generated/sandbox/consistency_pb'
+import { enumName } from '../../../database/rpc/messages/enums'
+import type { Text } from '../../../words/text'
+import { text } from '../../../words/tools/text'
+import type { TableNames } from '../keys/key-view'
+import { decodeStoredKey, timestampOf } from '../keys/key-view'
+import { mayHavePasswords } from '../keys/passwords'
+
+const MAX_SHOWN_BYTES = 120
+const SHOWN_CHECKSUM_BYTES = 4
+/** Another machine chooses the names and the number of replicas, so both are limited. */
+const MAX_NAME_LENGTH = 100
+const MAX_REPLICAS = 20
+/** A later time is not a valid date. */
+const MAX_TIME_MS = 8.64e15
+
+/** Joins the reports of all stores into one condition with the newest difference of each region, or into none. */
+export function rowsDifferConditions(reported: readonly RowDifference[], names: TableNames): RowsDifferCondition[] {
+  const sorted = reported.toSorted((left, right) =>
+    Number(left.regionId - right.regionId || left.foundAtMs - right.foundAtMs),
+  )
+  const newest = new Map(sorted.map((each) => [each.regionId, each]))
+  const [first, ...others] = Array.from(newest.values(), (each) => differingRowOf(each, names))
+  return first === undefined ? [] : [{ kind: 'rows-differ', differences: [first, ...others] }]
+}
+
+/** Decodes the key and the values of a difference. It never throws, although a faulty engine can return any bytes. */
+export function differingRowOf(difference: RowDifference, names: TableNames): DifferingRow {
+  const { key, columnFamily } = difference
+  const replicas = key.length === 0 ? [] : difference.replicas.slice(0, MAX_REPLICAS)
+  // The checksum of each replica's value at this very key, or nothing.
+  const checksums = replicas.map(({ version }) =>
+    version && compareBytes(version.key, key) === 0 ? bytesToHex(version.checksum) : '',
+  )
+  const haveOtherValues = new Set(checksums.filter((checksum) => checksum !== '')).size > 1
+  const versionWords = (version: VersionDigest | undefined, checksum = ''): Text => {
+    if (version === undefined) return text('rowComparison.version.missing')
+    const value = valueWords(columnFamily, version, names)
+    if (checksum === '') return text('rowComparison.version.older', { value, timestamp: timestampText(version.key) })
+    // Two values can differ in a part that is not shown.
+    if (!haveOtherValues) return text('rowComparison.version.present', { value })
+    return text('rowComparison.version.withChecksum', { value, checksum: checksum.slice(0, 2 * SHOWN_CHECKSUM_BYTES) })
+  }
+  return {
+    regionId: Number(difference.regionId),
+    logIndex: Number(difference.logIndex),
+    foundAtMs: Math.min(Math.abs(Number(difference.foundAtMs)), MAX_TIME_MS),
+    columnFamily: columnFamily.slice(0, MAX_NAME_LENGTH),
+    storedKeyHex: bytesToHex(key),
+    key: decodeStoredKey(key, names).text.replace(/ @ \d+$/, ''),
+    timestamp: timestampText(key),
+    replicas: replicas.map(({ storeId, engine, version }, place) => ({
+      storeId: Number(storeId),
+      engine: engine.slice(0, MAX_NAME_LENGTH),
+      version: versionWords(version, checksums[place]),
+      isSuspect: 2 * checksums.filter((checksum) => checksum === checksums[place]).length <= replicas.length,
+    })),
+  }
+}
+
+const timestampText = (stored: Uint8Array): string =>
+  stored.length < TIMESTAMP_BYTES ? '0' : String(timestampOf(stored))
+
+function valueWords(columnFamily: string, { key, value, valueBytes: count }: VersionDigest, names: TableNames): Text {
+  if (value.length < count) return text('rowComparison.value.bytes', { count })
+  const rowWords = (row: Uint8Array) => quoteRow(decodeVersionKey(key), row, names)
+  try {
+    switch (columnFamily) {
+      case transactionFamilies.data:
+        return rowWords(value)
+      case transactionFamilies.lock:
+        return text('rowComparison.value.lock', { transaction: String(decodeLock(value).lockTs) })
+      case transactionFamilies.write: {
+        const { op, startTs, shortValue } = decodeWrite(value)
+        if (shortValue.length > 0) return rowWords(shortValue)
+        return text('rowComparison.value.record', { kind: enumName(Op, op), transaction: String(startTs) })
+      }
+      default: {
+        const { kind, value: row } = decodeValue(value)
+        if (kind === 'delete') return text('rowComparison.value.deletion')
+        return kind === 'put' ? rowWords(row) : text('rowComparison.value.expiring', { value: rowWords(row) })
+      }
+    }
+  } catch {
+    // That the bytes cannot be decoded is the finding.
+    return text('rowComparison.value.damaged', { count })
+  }
+}
+
+/** Quotes the beginning of a value, or of its columns. Vectors and rows with passwords only get their length. */
+function quoteRow(key: Uint8Array, value: Uint8Array, names: TableNames): Text {
+  const partitionId = partitionIdOf(key) ?? 0
+  const table = names.tableOfPartition(partitionId)
+  if (mayHavePasswords(key, table) || names.vectorTableOfPartition?.(partitionId) !== undefined) {
+    return text('rowComparison.value.bytes', { count: value.length })
+  }
+  const cells = table?.rows && decodeRow(table.rows, key.subarray(USER_KEY_AT), value)?.cells
+  const bytes = cells === undefined ? value : new TextEncoder().encode(cells.map((cell) => cellText(cell)).join(', '))
+  const shown = textOfBytes(beginningOf(bytes, MAX_SHOWN_BYTES)) + (bytes.length > MAX_SHOWN_BYTES ? '…' : '')
+  return text('rowComparison.value.quoted', { value: shown })
+}

@@ -1,0 +1,20 @@
+import { bytesToHex } from '../../../../base/bytes/hex'
+import { markCovered } from '../../../../base/coverage-points'
+import type { RoleNode } from '../../../../database/cluster/node/role-node'
+import { SkipReason } from '../../../../database/rpc/generated/sandbox/consistency_pb'
+import { StoreNode } from '../../../../database/store/store-node'
+import type { Text } from '../../../../words/text'
+import { text } from '../../../../words/tools/text'
+
+/** Reports each difference that a store's consistency checks find. Simulated engines are sound, so it is a defect or a false alarm. */
+export function watchConsistencyChecks(role: RoleNode, report: (said: Text, regionId: number) => void): void {
+  if (!(role instanceof StoreNode)) return
+  role.consistency.onResult(({ regionId, logIndex, difference, skipped, versionCount }) => {
+    if (versionCount > 0n) markCovered('replicas compare their rows')
+    if (skipped.some(({ reason }) => reason === SkipReason.NO_SNAPSHOT))
+      markCovered('a replica misses a consistency check')
+    if (difference === undefined) return
+    const found = { region: Number(regionId), index: Number(logIndex), key: bytesToHex(difference.key) }
+    report(text('violations.rowsDiffer', found), found.region)
+  })
+}

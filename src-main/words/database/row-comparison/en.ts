@@ -1,0 +1,49 @@
+/** The consistency check, which compares the rows of a region's replicas. */
+export const en = {
+  outOfOrder:
+    'The raw engine has returned the keys of the column family {family} out of order. Test it with “engine test”.',
+  noAddress: 'The address of store {store} is not known yet.',
+  keyMoved: 'Region {region} no longer has this key.',
+  noSnapshot: 'This replica of region {region} has no snapshot at log entry {index}.',
+  noResult:
+    'The store has answered a consistency check without a result for the key. Run the same version of this program on all nodes.',
+  onlyOwnNodes:
+    'No rows were compared: DingoDB has no consistency check. Only clusters of this program can compare the rows of their replicas.',
+  warning:
+    'The replicas of region {region} have different rows. To see the first key that differs, run “dingo-sandbox doctor”.',
+  title: 'The replicas of region {region} have different rows',
+  effect:
+    'They have applied the same log, so a raw engine has probably lost or changed a write. What a read returns depends on which store leads.',
+  others: 'At least {count} more region differs, too. | At least {count} more regions differ, too.',
+  repair: 'To repair the region, remove its replica from store {store}, and add a new one.',
+  noMajority: 'Find out which replica is right, and replace the others.',
+  lasts: 'This error stays until then, or until you compare the rows again and they are equal.',
+  firstKey: 'The first key that differs is {key}, at timestamp {timestamp} in the column family {family}.',
+  keyNotSaved: 'The key that differs was not saved.',
+  foundAt: 'The replicas were compared at log entry {index}, on {time}.',
+  version: {
+    missing: 'lacks this version',
+    older: 'lacks this version; at the earlier timestamp {timestamp}, it has {value}',
+    present: 'has {value}',
+    withChecksum: 'has {value} (checksum {checksum})',
+  },
+  value: {
+    quoted: '“{value}”',
+    expiring: '{value}, which expires',
+    deletion: 'a deletion',
+    lock: 'a lock of transaction {transaction}',
+    record: 'a {kind} record of transaction {transaction}',
+    bytes: 'a value of {count} byte | a value of {count} bytes',
+    damaged: 'a damaged value of {count} byte | a damaged value of {count} bytes',
+  },
+  equal:
+    '{stores} had the same rows at log entry {index} ({count} stored version). | {stores} had the same rows at log entry {index} ({count} stored versions).',
+  single: 'The region has only one replica, so there is nothing to compare.',
+  noLeader: 'The rows were not compared, because the region has no leader.',
+  failed: 'The rows were not compared: {reason}',
+  skipped: {
+    noAnswer: '{store} was not compared, because it does not answer.',
+    noSnapshot: '{store} was not compared, because it is catching up. Try again later.',
+    failed: '{store} was not compared: {reason}',
+  },
+} as const

@@ -1,0 +1,79 @@
+<script setup lang="ts">
+import { useAsyncState } from '@vueuse/core'
+import { computed, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { DifferingRow } from '../../../../src-main/database/client/common/differing-rows'
+import type { RegionRowComparison } from '../../../../src-main/tools/inspection/comparison/compare-replica-rows'
+import { text } from '../../../../src-main/words/page/text'
+import ErrorCard from '../../../parts/notices/ErrorCard.vue'
+import { toApiError, useApiClient } from '../../../services/connection/api-client'
+import { useOverviewStore } from '../../../services/stores/overview-store'
+import { useSessionStore } from '../../../services/stores/session-store'
+import { textWords } from '../../../services/words/text-words'
+import ActionButton from '../../../ui/ActionButton.vue'
+import { formatList } from '../../../ui/format'
+import RowDifference from './RowDifference.vue'
+
+/** Compares the rows of a region's replicas on request. `known` is the difference that the stores report. */
+const { regionId, known } = defineProps<{ regionId: number; known: DifferingRow | undefined }>()
+
+const { t, locale } = useI18n()
+const client = useApiClient()
+const session = useSessionStore()
+const overview = useOverviewStore()
+
+const check = useAsyncState(
+  async () => {
+    const results = await client.regions.compareRows.mutate({ regionId })
+    await overview.load()
+    return results
+  },
+  [],
+  // The card below shows the error.
+  { immediate: false, onError: () => undefined },
+)
+const { state: results, isLoading, error } = check
+// The result is out of date once the stores report something else.
+watch(
+  () => known?.foundAtMs,
+  () => {
+    if (!isLoading.value) results.value = []
+  },
+  { flush: 'sync' },
+)
+
+/** Stores report only their first differences, so this one may not be among them. */
+const difference = computed(() => results.value.find((each) => each.difference)?.difference ?? known)
+const obstacle = computed(() => {
+  if (overview.overview?.hasOwnNodes === false) return t('regions.rowCheck.unsupported')
+  return session.view?.capabilities.write === true ? undefined : t('regions.rowCheck.readOnly')
+})
+
+function sentencesOf({ outcome, comparedStoreIds, logIndex = 0, versionCount, notCompared }: RegionRowComparison) {
+  if (outcome === 'different' || comparedStoreIds.length < 2) return notCompared
+  const stores = formatList(
+    comparedStoreIds.map((storeId) => overview.names.short(storeId)),
+    locale.value,
+  )
+  return [...notCompared, text('rowComparison.equal', { stores, index: logIndex, count: versionCount })]
+}
+
+const status = computed(() => {
+  if (isLoading.value) return t('regions.rowCheck.running')
+  if (results.value.length > 0) return textWords(t, results.value.flatMap(sentencesOf))
+  return difference.value === undefined ? (obstacle.value ?? t('regions.rowCheck.onRequest')) : ''
+})
+</script>
+
+<template>
+  <section class="stack gap-2" :aria-label="t('regions.rowCheck.label')">
+    <RowDifference v-if="difference" :row="difference" />
+    <div class="row gap-3">
+      <ActionButton v-if="!obstacle" class="nowrap" :disabled="isLoading" @click="check.execute()">{{
+        t('regions.rowCheck.compare')
+      }}</ActionButton>
+      <p :class="{ quiet: results.length === 0 }" aria-live="polite">{{ status }}</p>
+    </div>
+    <ErrorCard v-if="error" :error="toApiError(error)" />
+  </section>
+</template>

@@ -1,0 +1,86 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { RouterLink } from 'vue-router'
+import type { DifferingRow } from '../../../../src-main/database/client/common/differing-rows'
+import { differingKeyWords, rowsDifferWords } from '../../../../src-main/database/client/common/differing-rows'
+import { text } from '../../../../src-main/words/page/text'
+import { useOverviewStore } from '../../../services/stores/overview-store'
+import { useSessionStore } from '../../../services/stores/session-store'
+import { textWords } from '../../../services/words/text-words'
+import { formatDateTime } from '../../../ui/format'
+import { keyCallsLink } from '../../../services/key-calls-link'
+
+/** Shows the first key at which a region's replicas differ, and what each of them has stored there. */
+const { row } = defineProps<{ row: DifferingRow }>()
+
+const { t, locale } = useI18n()
+const overview = useOverviewStore()
+const session = useSessionStore()
+
+const note = computed(() => {
+  const found = text('rowComparison.foundAt', {
+    index: row.logIndex,
+    time: formatDateTime(row.foundAtMs, locale.value),
+  })
+  return overview.names.inText(textWords(t, [found, ...rowsDifferWords({ differences: [row] }).advice]))
+})
+const callsOf = (storeId: number) => keyCallsLink(storeId, row.columnFamily, row.storedKeyHex)
+</script>
+
+<template>
+  <div class="difference stack gap-2">
+    <p class="heavy">{{ textWords(t, differingKeyWords(row)) }}</p>
+    <table v-if="row.replicas.length > 0" :aria-label="t('regions.rowCheck.label')">
+      <tbody>
+        <tr v-for="{ storeId, engine, version, isSuspect } in row.replicas" :key="storeId">
+          <th class="nowrap" scope="row">
+            {{ overview.names.short(storeId) }} <span class="quiet">{{ engine }}</span>
+          </th>
+          <td :class="{ suspect: isSuspect }">
+            {{ textWords(t, version) }}
+            <RouterLink v-if="isSuspect && session.remote === undefined" class="link nowrap" :to="callsOf(storeId)">{{
+              t('regions.rowCheck.calls', { store: overview.names.short(storeId) })
+            }}</RouterLink>
+          </td>
+        </tr>
+      </tbody>
+    </table>
+    <p class="small quiet">{{ note }}</p>
+  </div>
+</template>
+
+<style scoped>
+.difference {
+  padding: var(--space-3) var(--space-4);
+  border: 1px solid var(--color-alarm-line);
+  border-radius: var(--radius-panel);
+  overflow-wrap: anywhere;
+}
+
+th {
+  width: 0;
+  padding-right: var(--space-4);
+  font-weight: 550;
+  text-align: start;
+  vertical-align: baseline;
+}
+
+th span {
+  font-weight: normal;
+}
+
+td {
+  vertical-align: baseline;
+}
+
+.suspect {
+  color: var(--color-alarm);
+}
+
+.link {
+  margin-left: var(--space-2);
+  color: var(--color-accent);
+  font-weight: 550;
+}
+</style>
