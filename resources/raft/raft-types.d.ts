@@ -29,9 +29,9 @@ export interface RaftContext<Message = unknown, Saved = Record<string, unknown>>
   send(to: string, message: Message): void
   /** Atomically replaces these fields on the disk, as JSON. Later calls take effect after it. */
   save(values: Partial<Saved>): void
-  /** Starts a timer, or replaces that of the same name. It expires once, between `minMs` and `maxMs` (default: `minMs`). */
+  /** Starts a timer, or replaces the one with the same name. It expires once, between `minMs` and `maxMs` (default: `minMs`). */
   setTimer(name: string, minMs: number, maxMs?: number): void
-  /** Stops a timer, if it runs. */
+  /** Stops a timer if it is running. */
   stopTimer(name: string): void
   /** Reports that a request has taken effect. For a `get`, `value` is the key's value, or `''` if it has none. */
   reply(id: number, value?: string): void

@@ -54,7 +54,7 @@ export interface DiskFile {
   sync(): Promise<void>
   /** Length in bytes, including unsynced writes. */
   size(): Promise<number>
-  /** Does not sync. */
+  /** Closes the file without syncing it. */
   close(): Promise<void>
 }
 
@@ -91,7 +91,7 @@ export interface Disk {
   /** @throws SandboxError DISK_ALREADY_EXISTS if the directory is not empty, DISK_NOT_FOUND (also for a file) */
   removeEmptyDirectory(path: string): Promise<void>
   /**
-   * The entries in byte order of their names.
+   * Returns the entries in byte order of their names.
    *
    * @throws SandboxError DISK_NOT_FOUND
    */
@@ -106,9 +106,9 @@ export interface Disk {
   isTrusted(directory: string): Promise<boolean>
   /** Denies other accounts access to a directory of this account. Does not change shared ones, such as /tmp. */
   makePrivate(directory: string): Promise<void>
-  /** Undefined if the path does not exist. */
+  /** Returns undefined if the path does not exist. */
   status(path: string): Promise<FileStatus | undefined>
-  /** Undefined if there is no known limit. @throws SandboxError DISK_NOT_FOUND */
+  /** Returns undefined if there is no known limit. @throws SandboxError DISK_NOT_FOUND */
   capacity(path: string): Promise<DiskCapacity | undefined>
   /** Makes the names in a directory durable, not its files. */
   syncDirectory(path: string): Promise<void>

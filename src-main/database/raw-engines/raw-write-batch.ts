@@ -10,7 +10,7 @@ export interface PutOperation {
   readonly value: Uint8Array
 }
 
-/** Does nothing if the key does not exist. */
+/** Deletes a key, if it exists. */
 export interface DeleteOperation {
   readonly kind: 'delete'
   readonly columnFamily: string

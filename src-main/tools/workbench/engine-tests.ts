@@ -81,7 +81,7 @@ export class EngineTests<Kept extends Finding> {
    * later runs wait.
    *
    * @param chosen only these
-   * @param runsAll whether no run waits
+   * @param runsAll whether to start the later runs even then
    * @returns the results in the order of the runs
    * @throws SandboxError of an engine that does not load; CANCELLED
    */

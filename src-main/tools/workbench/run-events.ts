@@ -139,7 +139,7 @@ export type ProcessEvent =
       readonly excuse?: CrashExcuse | undefined
     }
   | { readonly kind: 'finding'; readonly finding: Finding }
-  /** It holds until the next one, or the next attempt. */
+  /** The context applies until the next context or attempt. */
   | { readonly kind: 'crash-context'; readonly context: CrashContext }
   | { readonly kind: 'note'; readonly note: Text }
   | { readonly kind: 'gap'; readonly gap: Text }

@@ -19,7 +19,7 @@ your permissions, in the working directory of the cluster. If it does not open, 
     {
       name: 'engine',
       placeholder: 'ENGINE',
-      help: 'run the store on this raw engine, and compare its rows with the other replicas (default: that of the cluster)',
+      help: 'run the store on this raw engine, and compare its rows with the other replicas (default: the engine of the cluster)',
     },
     { name: 'set', placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting for your own raw engine' },
     ...writingOptions,

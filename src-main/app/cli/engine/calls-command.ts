@@ -14,7 +14,7 @@ import { programCommand } from '../user-code/own-code'
 export const callsCommand: Command = {
   details: `STORE is a name or an id, such as S3. KEY_HEX is the key as the engine stores it: "region compare --rows" prints it.
 The command lists the writes and gets of the key, and the first sync, flush, compaction and restart after each write.
-A store records its calls if it runs on another engine than its cluster, or with "cluster --record DIR". Otherwise, the exit status is 1.`,
+A store records its calls if its engine differs from that of the cluster, or with "cluster --record DIR". Otherwise, the exit status is 1.`,
   options: [
     {
       name: 'column-family',

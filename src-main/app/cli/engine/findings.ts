@@ -24,7 +24,7 @@ export const ENGINE_FAILURES = 'engine-failures'
 /** An engine without a working `get` fails in every test. */
 const MOST_SHOWN = 3
 const MOST_CALLS = 8
-/** Of a longer list that is saved in a file, only the last operations up to the wrong one are printed. */
+/** If a longer list is saved in a file, only the last operations up to the wrong one are printed. */
 const MAX_OPERATIONS = 60
 const LAST_OPERATIONS = 15
 /** Limits in characters. Terminals would wrap longer texts over many lines. */

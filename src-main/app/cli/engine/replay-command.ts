@@ -99,7 +99,7 @@ export const replayCommand: Command = engineCommand({
         const replay = async (repeated?: RepeatedWork) => {
           attempt += 1
           if (attempt > 1) attemptLabel = `attempt ${String(attempt)}: `
-          // Of later attempts, only the output of the first one that fails is of interest.
+          // Among the later attempts, only the output of the first failure matters.
           const held: EngineOutput[] = []
           const replayed = await world.runEngine({
             ...work,

@@ -143,7 +143,7 @@ interface TestOptions {
   readonly fileSystem: FileSystem | undefined
   readonly json: boolean
   readonly keepsGoing: boolean
-  /** Whether the other runs take place although a basic one has failed. */
+  /** Whether to start the other runs even if a basic one has failed. */
   readonly runsAll: boolean
   readonly baseline: Baseline | undefined
 }

@@ -6,7 +6,7 @@ import type { PlainData } from '../plain-data'
 import type { RawEngineSpec } from './user-engine'
 import { isSameRawEngine, readRawEngineSpec } from './user-engine'
 
-/** A store that runs on another raw engine than its cluster. */
+/** A store whose raw engine differs from the cluster's. */
 export interface StoreEngineChoice {
   readonly storeId: number
   readonly engine: RawEngineSpec

@@ -12,9 +12,9 @@ export interface EngineModule {
 
 /** The argument of {@link EngineModule.open}. */
 export interface OpenEngineOptions {
-  /** Exists, and belongs to this engine alone. The same at each opening. */
+  /** The directory exists, belongs to this engine alone, and is the same at each opening. */
   readonly directory: string
-  /** Create those that are missing. Includes all that were ever created in this directory. */
+  /** The column families, including all that were ever created in this directory. Create those that are missing. */
   readonly columnFamilies: readonly string[]
   /** An engine that accesses its files only through it can be tested with power losses and disk errors on every system. */
   readonly disk: Disk
@@ -31,19 +31,19 @@ export interface OpenEngineOptions {
  * - Several calls can run at the same time. `close` is the last call, after all others have ended.
  */
 export interface StorageEngine {
-  /** Undefined if the key does not exist. A value can be empty. */
+  /** Returns the value, which can be empty, or undefined if the key does not exist. */
   get(columnFamily: string, key: Uint8Array): Promise<Uint8Array | undefined>
   /**
-   * Applies the operations in their order: all or none, also for reads beside it and after a crash. With `sync`, resolves
+   * Applies the operations in their order: all or none, even for concurrent reads and after a crash. With `sync`, resolves
    * when this and all earlier writes survive a power loss. The batch can be empty.
    */
   write(batch: readonly RawWriteOperation[], options: { readonly sync: boolean }): Promise<void>
-  /** The next entries of a range, at least one if there is any. */
+  /** Returns the next entries of a range: at least one, unless the range is empty. */
   scan(request: ScanRequest): Promise<readonly KeyValue[]>
   /** Closes the engine without deleting its data. */
   close(): Promise<void>
 
-  // The rest can be missing: the program does it with the methods above, which takes longer.
+  // The rest is optional: the program falls back on the methods above, which takes longer.
 
   /** Returns the values in the order of the keys, all from the same state. */
   getMany?(columnFamily: string, keys: readonly Uint8Array[]): Promise<ReadonlyArray<Uint8Array | undefined>>
@@ -52,13 +52,13 @@ export interface StorageEngine {
    * open.
    */
   snapshot?(): Promise<EngineSnapshot> | EngineSnapshot
-  /** Resolves when all earlier writes survive a power loss. Without it: an empty batch with `sync`. */
+  /** Resolves when all earlier writes survive a power loss. The fallback is an empty batch with `sync`. */
   flush?(): Promise<void>
   /** Rewrites a range to free the space of deleted data. */
   compact?(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<void>
   /** Estimates the size of a range of keys, in bytes. */
   approximateSize?(columnFamily: string, start: Uint8Array | undefined, end: Uint8Array | undefined): Promise<number>
-  /** Figures for display. */
+  /** Returns stats for display. */
   properties?(): Promise<Readonly<Record<string, string>>> | Readonly<Record<string, string>>
   /** Kills the engine's own process, if it has one, so that tests reach its recovery. Only `close` is called afterwards. */
   killProcess?(): Promise<void>
@@ -77,19 +77,19 @@ export interface EngineSnapshot extends Pick<StorageEngine, 'get' | 'getMany' | 
 /** The argument of {@link StorageEngine.scan}: a range of keys `[start, end)` in one column family. */
 export interface ScanRequest {
   readonly columnFamily: string
-  /** Included; undefined: from the first key. */
+  /** The inclusive lower bound. If it is undefined, the range begins at the first key. */
   readonly start: Uint8Array | undefined
-  /** Excluded; undefined: to the last key. */
+  /** The exclusive upper bound. If it is undefined, the range ends after the last key. */
   readonly end: Uint8Array | undefined
   /** Whether to scan from the last key to the first. */
   readonly reverse: boolean
-  /** Return empty values. */
+  /** Whether to return empty values. */
   readonly keysOnly: boolean
   /** The most entries to return, at least 1. Fewer entries can be returned, such as those of one block. */
   readonly limit: number
 }
 
-/** Declared by an engine. `engine test` checks them, and observes the missing ones. */
+/** The capabilities that an engine declares. `engine test` checks them, and observes the missing ones. */
 export interface EngineCapabilities {
   /** Data survives `close`. */
   readonly persistent: boolean
@@ -97,7 +97,7 @@ export interface EngineCapabilities {
   readonly survivesProcessDeath: boolean
   /** Whether the engine obeys `sync`. */
   readonly syncWrites: boolean
-  /** Refuses to open a directory twice. */
+  /** The engine refuses to open a directory twice. */
   readonly locksDirectory: boolean
   /** `write` accepts the operation `delete-range`. Otherwise each key is deleted. */
   readonly nativeDeleteRange: boolean

@@ -1,4 +1,4 @@
-/** Where a file of recorded calls belongs in the life of its node. A comment in the file's head has it. */
+/** The position of a file in its node's recording. It is stored in a comment at the top of the file. */
 export interface CallFileOrigin {
   readonly clusterId: number
   /** The wall time at which the node started. The times of the calls count from it. */

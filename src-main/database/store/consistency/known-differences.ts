@@ -14,7 +14,7 @@ import { areSameVersions } from './compare-snapshots'
 const RECORD_KEY = new TextEncoder().encode('META_DIFFERENCES')
 
 /**
- * The differences that checks have found in the regions of a store. Every compared store saves them, so they outlast restarts,
+ * The differences that checks have found in the regions of a store. Every compared store saves them, so they survive restarts,
  * new leaders and a faulty engine. A difference belongs to its key, and follows it through splits and merges.
  */
 export class KnownDifferences {

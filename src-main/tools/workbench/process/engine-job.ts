@@ -25,7 +25,7 @@ export interface EngineJob {
   readonly debugging?: Debugging | undefined
   /** If set, the job only runs these operations, for a recording. They are given as text. */
   readonly recorded?: string | undefined
-  /** Whether the recorded engine sees another boot id than that of the machine. */
+  /** Whether the recorded engine sees a boot id that differs from the machine's. */
   readonly changesBootId?: boolean | undefined
   /**
    * If set, the job only opens the engine in `directory` with these column families, and answers the process that has

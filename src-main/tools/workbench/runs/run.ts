@@ -92,7 +92,7 @@ export interface RunContext {
   holdFinding?(): void
   /** Call it during long work of the program itself, so that the engine does not seem to hang. */
   readonly heartbeat?: (() => void) | undefined
-  /** Says what a finding needs if the engine crashes from now on. The time for that does not count. */
+  /** Reports what a finding needs if the engine crashes later. The time that this takes does not count. */
   readonly setCrashContext?: ((describe: () => CrashContext | Promise<CrashContext>) => Promise<void>) | undefined
   /** Whether the run is repeated to explain a crash, so that a context is worth much work. */
   readonly expectsCrash?: boolean | undefined

@@ -58,7 +58,7 @@ export const en = {
   tooManyEngines:
     'The cluster has too few stores for {count} raw engines. Name fewer engines, or add stores with --stores.',
   secretsShared:
-    'A cluster with --remote-access does not accept your own engine while it runs. Start it without that option, and add the store then.',
+    'A cluster with --remote-access does not accept your own engine while it runs. Restart it without that option, then add the store.',
   runsCode: 'The workspace {directory} uses the raw engine {engine}, whose code would run with your permissions.',
   wrongSize: 'A cluster has 1 to {coordinators} coordinators and 1 to {stores} stores.',
   wrongDelay: 'A delay of {time} ms is not possible.',

@@ -80,7 +80,7 @@ export const en = {
   wrongLimit: 'Invalid limit {limit}: use a whole number from 0, or omit it.',
   notBytes: 'The {what} must be bytes (a Uint8Array), not {given}.',
   noThreads:
-    '{name} declares "parallelCalls", but cannot start its threads: {reason}. Use the protocol file that "engine new" writes now.',
+    '{name} declares "parallelCalls", but cannot start its threads: {reason}. Use the current protocol file from "engine new".',
   noChoices: 'The engine declares no choices for "{name}" in "vary". Give it a list, such as [64, 4096].',
   foreignData: 'it contains data of another program. Choose an empty directory.',
   close: 'close',

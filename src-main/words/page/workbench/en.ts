@@ -9,9 +9,9 @@ export const en = {
   startCluster: 'Start a cluster with it',
   cluster: {
     choose: 'Choose which nodes use the engine',
-    oneStore: 'Start with it on one store',
-    oneStoreNote: 'The cluster compares its rows with those of the others.',
-    allNodes: 'Start with it on all nodes',
+    oneStore: 'Use it on one store',
+    oneStoreNote: 'The cluster compares that store’s rows with the other replicas.',
+    allNodes: 'Use it on all nodes',
     allNodesNote: 'The coordinators use it, too.',
   },
   chooseFile: 'Choose a file',

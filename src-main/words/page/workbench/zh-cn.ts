@@ -12,9 +12,9 @@ export const zhCN: Texts<typeof en> = {
   startCluster: '用它启动集群',
   cluster: {
     choose: '选择哪些节点使用此引擎',
-    oneStore: '在一个 Store 上用它启动',
-    oneStoreNote: '集群会把它的行与其他 Store 比较。',
-    allNodes: '在所有节点上用它启动',
+    oneStore: '在一个 Store 上使用它',
+    oneStoreNote: '集群会把该 Store 的行与其他副本对比。',
+    allNodes: '在所有节点上使用它',
     allNodesNote: 'Coordinator 也使用它。',
   },
   chooseFile: '选择文件',

@@ -9,7 +9,7 @@ export const en = {
     none: 'No recorded call of {node} touched {key}',
     notRecorded: '{node} has not recorded the calls of its raw engine',
     howToRecord:
-      'Only a store on another engine than its cluster records them by itself. To record all nodes, start the cluster with “dingo-sandbox cluster --record DIR”.',
+      'A store records them automatically only if its engine differs from the cluster’s. To record all nodes, start the cluster with “dingo-sandbox cluster --record DIR”.',
     lacksBeginning:
       'The oldest calls are missing, so a replay may not show the defect. “dingo-sandbox cluster --record DIR” keeps all calls of a new cluster.',
     hasRestarts:
@@ -64,7 +64,7 @@ export const en = {
   waitsFor: 'It waits until the defect that {run} has found is fixed.',
   rate: {
     intermittent: 'It does not fail every time: {failures} of {attempts} attempts failed.',
-    once: 'It failed once, but in 0 of {attempts} further attempts.',
+    once: 'It failed once, but then passed {attempts} further attempts.',
     passed: 'It passed 1 attempt. A defect that depends on timing may need more. | 0 of {count} attempts failed.',
     passedNow: '0 of {count} attempts failed. When it was found, {failures} of {attempts} did.',
     originalFails:
@@ -254,7 +254,7 @@ export const en = {
   excusedCrash: 'Note: the test ended early, so it did not try the remaining damage. {crash}. {excuse}',
   nothingDurable: 'Note: this is not a defect, because no data was durable yet. {what}',
   mayLoseSynced:
-    'A power loss can take flushed data and writes with "sync". Declare "syncWrites" to have that judged as a defect.',
+    'A power loss can take flushed data and writes with "sync". Declare "syncWrites" to make that count as a defect.',
   mapped:
     'Not fully tested: the engine changes {files} through shared memory (mmap), which the recording does not show.',
   notPersistent: 'the engine declares that it keeps no data',
@@ -288,7 +288,7 @@ export const en = {
   straceMisses: 'strace does not show all that the engine writes, such as to {files}',
   aboveBatchLimit: 'A batch of these operations is above the limit that the engine declares.',
   declareBatchLimit:
-    'If the engine limits its batches, this is no defect: declare maxBatchBytes and maxBatchOperations, or lower them.',
+    'If the engine limits its batches, this is not a defect: declare maxBatchBytes and maxBatchOperations, or lower them.',
   variedBatchLimit:
     'With some varied settings, the engine declares only {limit} for {name}. Declare the lowest limit for all settings.',
   needsSyncs: 'after each write, this test needs "; sync"',

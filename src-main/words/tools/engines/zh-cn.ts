@@ -65,7 +65,7 @@ export const zhCN: Texts<typeof en> = {
   rate: {
     intermittent: '并非每次都出错：{attempts} 次尝试中有 {failures} 次出错。',
     once: '出错过一次，但之后的 {attempts} 次尝试都没有出错。',
-    passed: '{count} 次尝试均未出错。',
+    passed: '{count} 次尝试未出错。与时序有关的缺陷可能需要更多次尝试。',
     passedNow: '{count} 次尝试均未出错。发现时，{attempts} 次中有 {failures} 次出错。',
     originalFails: '缩短后的操作通过了 {count} 次尝试。此错误来自文件末尾的原始操作。',
     originalPasses: '缩短前的原始操作也通过了。',

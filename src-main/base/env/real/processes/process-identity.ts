@@ -58,7 +58,7 @@ export async function isAliveForCertain(other: ProcessIdentity, own: ProcessIden
 }
 
 async function readBootId(): Promise<string> {
-  // By the `./`, the Workbench distinguishes this read from that of an engine in the same process.
+  // The `./` lets the Workbench distinguish this read from an engine's read in the same process.
   if (process.platform !== 'darwin') return readFile('/proc/sys/kernel/random/./boot_id', 'utf8')
   return (await promisify(execFile)('/usr/sbin/sysctl', ['-n', 'kern.bootsessionuuid'])).stdout
 }
