@@ -30,8 +30,8 @@ export function confiningOptions(module: string, program: string, directory?: st
   const folder = dirname(module)
   const written = directory === undefined ? [] : [directory]
   const readable = [
-    `${dirname(program)}/*`,
-    `${folder}/*`,
+    join(dirname(program), '*'),
+    join(folder, '*'),
     ...written.map((path) => `${dirname(path)}*`),
     ...systemFiles,
     ...[...foldersAbove(folder), ...foldersAbove(dirname(program))].flatMap((above) => [
@@ -39,12 +39,15 @@ export function confiningOptions(module: string, program: string, directory?: st
       join(above, 'node_modules', '*'),
     ]),
   ]
+  // Node 20.19.0 and 22.12 ignore `folder/*` if a path inside that folder is allowed, too.
+  const isCovered = (path: string) =>
+    readable.some((other) => other !== path && other.endsWith('*') && path.startsWith(other.slice(0, -1)))
   return [
     confine,
     '--allow-worker',
     ...written.map((path) => `--allow-fs-write=${path}*`),
     ...['SecurityWarning', 'ExperimentalWarning'].map((warning) => `--disable-warning=${warning}`),
-    ...new Set(readable.map((path) => `--allow-fs-read=${path}`)),
+    ...new Set(readable.filter((path) => !isCovered(path)).map((path) => `--allow-fs-read=${path}`)),
   ]
 }
 
