@@ -50,19 +50,14 @@ export async function watchProcess(context: RunContext): Promise<Finding | undef
       const memoryBytes = ((await startedProcesses())?.memoryBytes ?? 0) - before
       const { usedBytes } = await meter.usage()
       memories.push(memoryBytes)
-      // A leak grows in step with the writes. Buffers fill faster, and then level off: those of badger at 2 GiB.
-      const hasSlowed = memories.slice(0, memories.length >> 1).some((bytes) => bytes > MAX_HALFWAY_SHARE * memoryBytes)
-      if (memoryBytes > MOST_BYTES && (hasSlowed || memoryBytes > BUFFER_RATIO * written)) {
+      const memory = judgeMemory(memories)
+      if (memory === 'leak') return grew(text('engines.growingMemory'), memoryBytes, written)
+      if (usedBytes > MOST_BYTES) return grew(text('engines.keptSpace'), usedBytes, written)
+      if (memory === 'unclear') {
         context.reportGap(
           text('engines.largeBuffers', { size: inMegabytes(memoryBytes), written: inMegabytes(written) }),
         )
         return undefined
-      }
-      if (memoryBytes > MOST_BYTES) {
-        return grew(text('engines.growingMemory'), memoryBytes, written)
-      }
-      if (usedBytes > MOST_BYTES) {
-        return grew(text('engines.keptSpace'), usedBytes, written)
       }
       if (written >= ENOUGH_BYTES && Math.max(memoryBytes, usedBytes) < written / 2) break
     }
@@ -70,6 +65,19 @@ export async function watchProcess(context: RunContext): Promise<Finding | undef
     await opened.close()
   }
   return undefined
+}
+
+/**
+ * Judges the memory of an engine. A leak grows in step with the writes. Buffers fill faster, and then level off: those of
+ * badger at 2 GiB.
+ *
+ * @param memories the bytes of new memory after each 32 MiB of writes
+ */
+export function judgeMemory(memories: readonly number[]): 'small' | 'leak' | 'unclear' {
+  const last = memories.at(-1) ?? 0
+  if (last <= MOST_BYTES) return 'small'
+  const hasSlowed = memories.slice(0, memories.length >> 1).some((bytes) => bytes > MAX_HALFWAY_SHARE * last)
+  return hasSlowed || last > BUFFER_RATIO * memories.length * STEP_BYTES ? 'unclear' : 'leak'
 }
 
 const inMegabytes = (bytes: number): string => String(Math.round(bytes / MEGABYTE))
