@@ -1,5 +1,5 @@
-import { text } from '../../words/tools/text'
-import type { Text } from '../../words/text'
+import { english, text } from '../../words/tools/text'
+import type { Text, TextValue } from '../../words/text'
 import type { FailureRate } from './common/failure-rate'
 import {
   attemptsToReproduce,
@@ -36,13 +36,22 @@ export interface Reproduction extends RepeatedWork {
 /**
  * Repeats a finding until it fails, or has passed as often as its saved rate demands.
  *
- * @param attempt does the work once
+ * @param work does the work once
  * @returns the first result that failed. Otherwise a note says how many attempts passed, or a gap that they were too few.
+ * It then has the gaps of all attempts.
  */
 export async function reproduce(
   { run, seed, measures = false }: Reproduction,
-  attempt: (work: RepeatedWork) => Promise<RunResult>,
+  work: (repeated: RepeatedWork) => Promise<RunResult>,
 ): Promise<RunResult> {
+  const gaps = new Map<string, TextValue>()
+  const attempt: typeof work = async (repeated) => {
+    const result = await work(repeated)
+    // The last note says why an attempt has ended early.
+    const ending = result.endedEarly === true ? result.notes.slice(-1) : []
+    for (const gap of [...(result.gaps ?? []), ...ending]) gaps.set(english(gap), gap)
+    return result
+  }
   const file = 'operations' in run ? run.operations : undefined
   const saved = readFailureRate(file)
   const rate = { failures: 0, attempts: 0 }
@@ -74,7 +83,7 @@ export async function reproduce(
     tookMs += result.tookMs
     if (result.findings.length > 0) return { ...result, tookMs }
   }
-  const notes = [...last.notes, passedText(rate.attempts, saved)]
+  const notes = [...last.notes.filter((note) => !gaps.has(english(note))), passedText(rate.attempts, saved)]
   if (others.length > 0) notes.push(text('engines.rate.seeds', { count: POWER_LOSS_SEEDS }))
   const original = readOriginalList(file)
   if (original !== undefined && 'operations' in run) {
@@ -86,7 +95,7 @@ export async function reproduce(
     if (longer.skipped === undefined) notes.push(text('engines.rate.originalPasses'))
   }
   const isDoubtful = saved !== undefined && isIntermittent(saved) && missProbability(saved, rate.attempts) > MAX_DOUBT
-  return { ...last, tookMs, notes, ...(isDoubtful && { gaps: [...(last.gaps ?? []), TOO_FEW_ATTEMPTS] }) }
+  return { ...last, tookMs, notes, gaps: [...gaps.values(), ...(isDoubtful ? [TOO_FEW_ATTEMPTS] : [])] }
 }
 
 const TOO_FEW_ATTEMPTS = text('engines.rate.tooFew')

@@ -130,8 +130,8 @@ export const replayCommand: Command = engineCommand({
           return exitStatus.failed
         }
       }
-      const { findings, checks, skipped } = result
-      if (run.kind === 'repeat' && (skipped !== undefined || (checks === 0 && findings.length === 0))) {
+      const { findings, checks, skipped, gaps = [] } = result
+      if (run.kind === 'repeat' && (skipped !== undefined || checks + findings.length + gaps.length === 0)) {
         throw refused(
           `${file} cannot be repeated: ${english(skipped ?? 'this version of the program has no such test')}`,
         )
@@ -155,7 +155,7 @@ export const replayCommand: Command = engineCommand({
             : `${findingText(finding)}${found === undefined ? '' : stillThereText(run, repeat, offersWait)}`,
         )
       }
-      if (findings.length === 0 && result.gaps?.length) return exitStatus.incomplete
+      if (findings.length === 0 && gaps.length > 0) return exitStatus.incomplete
       return findings.length === 0 ? exitStatus.ok : exitStatus.failed
     } catch (thrown) {
       if (steps?.signal.aborted === true) return exitStatus.ok

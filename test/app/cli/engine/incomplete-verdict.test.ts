@@ -68,6 +68,22 @@ it('does not call a defect fixed after a replay with a gap', async () => {
   expect([status, stdout]).toEqual([6, expect.stringContaining('the replay is incomplete.\nIt uses mmap.')])
 })
 
+describe.each<[string, Partial<RunResult>]>([
+  ['had a gap', { gaps: ['It lost data.'] }],
+  ['ended early', { endedEarly: true, notes: ['It lost data.'] }],
+  ['ended before its first check', { endedEarly: true, checks: 0, notes: ['It lost data.'] }],
+])('a replay in which one attempt %s', (_, result) => {
+  // Ten attempts have the seed of the file, and five have others.
+  it.each([1, 10, 12])('does not call the defect fixed, if it was attempt %i', async (number) => {
+    const commands = new CommandLine()
+    let attempts = 0
+    commands.runEngine = () => Promise.resolve({ ...passed, ...((attempts += 1) === number && result) })
+    commands.files.set('a.ops', Buffer.from('# dingo-sandbox operations 1\n# found by power-loss, seed 1\nflush\n'))
+    const { status, stdout } = await commands.run('engine', 'replay', 'a.ops', '--engine', './mine.mjs')
+    expect([status, stdout]).toEqual([6, expect.stringContaining('the replay is incomplete.\nIt lost data.')])
+  })
+})
+
 it('refuses to exclude all runs', async () => {
   expect((await withResult({}).test('--only', 'volume', '--skip', 'volume')).status).toBe(2)
 })
