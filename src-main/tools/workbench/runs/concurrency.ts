@@ -183,12 +183,17 @@ class ParallelTest {
       doing(() => formatOperation(operation))
       const begin = () =>
         isProbing ? this.#callAndProbe(session, operation, index, clock) : this.#call(session, operation)
+      let isAnswered = false
       const call = this.#stalling(operation, disk, begin)
         .then(() => {
+          isAnswered = true
           if (disk === undefined || !lossAfter.has(index) || disk.unsyncedFiles().length === 0) return
           this.#losePower(disk, { writes: 'none', names: this.#random.pick(['none', 'all'] as const) })
         })
-        .finally(() => running.delete(call))
+        .finally(() => {
+          // A failed call stays, because a race that another call has just won ignores its error.
+          if (isAnswered) running.delete(call)
+        })
       running.add(call)
       if (disk !== undefined && lossAt.has(index)) this.#losePower(disk, {})
     }
