@@ -44,9 +44,11 @@ const ONLY_OURS = 'works only with clusters that this program runs'
 const impossible: ReadonlyArray<readonly [command: string, said: string]> = [
   ['drain 20001', 'DingoDB cannot drain a store, so nothing was changed'],
   ['drain 20001 --undo', 'DingoDB cannot drain a store, so there is nothing to undo.'],
+  ['region compare --rows', 'No rows were compared: DingoDB has no consistency check'],
   ['schedulers off', ONLY_OURS],
   ['schedulers --set FLAGS_raft_sync=false', ONLY_OURS],
   ['store add', ONLY_OURS],
+  ['store add --engine level', ONLY_OURS],
   ['store remove 20004 --force', ONLY_OURS],
   ['trace put a 1', ONLY_OURS],
   ['trace get a', ONLY_OURS],

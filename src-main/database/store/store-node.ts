@@ -283,9 +283,14 @@ export class StoreNode {
   /** Called when a replica has other keys or peers, or was removed. */
   #replicaChanged(regionId: number): void {
     this.#regularChecks.noteChange(regionId)
-    this.consistency.differences.prune().catch(() => {
-      // The engine has reported the error to its node, or is closed.
-    })
+    this.consistency.differences.prune().then(
+      (regionIds) => {
+        for (const id of regionIds) this.#regularChecks.recheck(id)
+      },
+      () => {
+        // The engine has reported the error to its node, or is closed.
+      },
+    )
   }
 
   /** A compaction keeps the data that open iterators and snapshots still see. */

@@ -13,6 +13,8 @@ import { areSameVersions } from './compare-snapshots'
 
 const RECORD_KEY = new TextEncoder().encode('META_DIFFERENCES')
 
+const stillDiffers = ({ replicas }: RowDifference): boolean => !areSameVersions(replicas.map(({ version }) => version))
+
 /**
  * The differences that checks have found in the regions of a store. Every compared store saves them, so they survive restarts,
  * new leaders and a faulty engine. A difference belongs to its key, and follows it through splits and merges.
@@ -37,6 +39,11 @@ export class KnownDifferences {
 
   /** Returns the differences between replicas that still exist, each with the region that has its key now. */
   list(): readonly RowDifference[] {
+    return this.#located().filter(stillDiffers)
+  }
+
+  /** Returns the saved differences whose keys this store still has, without the replicas that were removed. */
+  #located(): readonly RowDifference[] {
     if (this.#saved.length === 0) return []
     const regions = this.#meta.list().filter(({ state }) => state === 'NEW' || !removableStates.has(state))
     const ranges = regions.map(({ range }) => encodeRange(range))
@@ -44,7 +51,6 @@ export class KnownDifferences {
       const region = regions[ranges.findIndex((range) => rangeContains(range, difference.key))]
       if (region === undefined) return []
       const replicas = difference.replicas.filter(({ storeId }) => peerOn(region, Number(storeId)))
-      if (areSameVersions(replicas.map(({ version }) => version))) return []
       return [{ ...difference, regionId: BigInt(region.id), replicas }]
     })
   }
@@ -64,9 +70,16 @@ export class KnownDifferences {
     else if (kept.length < this.#saved.length) await this.#save(kept)
   }
 
-  /** Forgets the differences of removed replicas, because their stores may get new ones. @throws SandboxError ENGINE_* */
-  async prune(): Promise<void> {
-    if (this.#saved.length > 0) await this.#save(this.list())
+  /**
+   * Forgets the differences of removed replicas, because their stores may get new ones.
+   *
+   * @returns the ids of this store's regions that had such a difference
+   * @throws SandboxError ENGINE_*
+   */
+  async prune(): Promise<readonly number[]> {
+    const located = this.#located()
+    if (this.#saved.length > 0) await this.#save(located.filter(stillDiffers))
+    return located.filter((known) => !stillDiffers(known)).map(({ regionId }) => Number(regionId))
   }
 
   #save(differences: readonly RowDifference[]): Promise<void> {

@@ -13,6 +13,7 @@ const CHECK_TIMEOUT_MS = 120_000
 /** The pause after a check is this multiple of its duration, so that requests have priority. */
 const PAUSE_FACTOR = 9
 const MAX_PAUSE_MS = 30_000
+const RECHECK_INTERVAL_MS = 5_000
 
 /**
  * Asks the leaders to check the regions that have changed on this store, one at a time. It leaves out regions with a known
@@ -24,6 +25,9 @@ export class RegularChecks {
   readonly #stopping = new AbortController()
   /** The regions without a change since their last check. It begins empty, because an engine can lose rows in a restart. */
   readonly #unchanged = new Set<number>()
+  /** The regions that get a check of all their replicas, even if the store has no regular checks. */
+  readonly #rechecks = new Set<number>()
+  #isRegular = false
   #timer: Timer | undefined
   #isRunning = false
 
@@ -34,8 +38,19 @@ export class RegularChecks {
 
   /** Starts a round every `intervalMs`, unless the last one is still running. With 0, there are no rounds. */
   start(intervalMs = 0): void {
-    if (intervalMs === 0) return
-    this.#timer = this.#context.env.clock.setRepeatingTimer(intervalMs, () => {
+    this.#isRegular = intervalMs > 0
+    if (this.#isRegular) this.#startRounds(intervalMs)
+  }
+
+  /** Checks a region whose differing replica was removed. As a leader, that replica may have copied its rows to a new one. */
+  recheck(regionId: number): void {
+    this.#rechecks.add(regionId)
+    this.#startRounds(RECHECK_INTERVAL_MS)
+  }
+
+  #startRounds(intervalMs: number): void {
+    if (this.#stopping.signal.aborted) return
+    this.#timer ??= this.#context.env.clock.setRepeatingTimer(intervalMs, () => {
       if (this.#isRunning) return
       this.#isRunning = true
       void this.#checkAll().finally(() => (this.#isRunning = false))
@@ -61,7 +76,8 @@ export class RegularChecks {
     for (const region of meta.list()) {
       const leader = peerOn(region, region.leaderStoreId)
       if (leader === undefined || region.peers.length < 2 || signal.aborted) continue
-      if (this.#unchanged.has(region.id) || differing.has(region.id)) continue
+      const isDue = this.#rechecks.has(region.id) || (this.#isRegular && !this.#unchanged.has(region.id))
+      if (!isDue || differing.has(region.id)) continue
       // This comes first, so that a write during the check causes another one.
       this.#unchanged.add(region.id)
       const startedMs = env.clock.monotonicMs()
@@ -80,7 +96,8 @@ export class RegularChecks {
     const { checkConsistency } = ConsistencyService.method
     const options = { timeoutMs: CHECK_TIMEOUT_MS, signal: this.#stopping.signal }
     const { result } = await callPeer(this.#context, leader, checkConsistency, { regionId, key: range.start }, options)
-    const { comparedStoreIds = [], difference } = result ?? {}
+    const { comparedStoreIds = [], skipped, difference } = result ?? {}
+    if (skipped?.length === 0) this.#rechecks.delete(regionId)
     if (comparedStoreIds.length < 2 || !comparedStoreIds.includes(BigInt(storeId))) this.noteChange(regionId)
     if (difference !== undefined) {
       const found = text('rowComparison.warning', { region: String(regionId) })

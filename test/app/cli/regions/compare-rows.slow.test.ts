@@ -1,9 +1,12 @@
 import { setImmediate } from 'node:timers/promises'
 import { describe, expect, it } from 'vitest'
+import type { DoctorFinding } from '../../../../src-main/app/cli/doctor/findings'
+import { findingLines } from '../../../../src-main/app/cli/mcp/doctor-tool'
 import { simulatedEnv } from '../../../../src-main/base/env/simulated'
 import { ClusterClient } from '../../../../src-main/database/client/cluster-client'
 import type { NodeSettings } from '../../../../src-main/database/cluster/node/node-settings'
 import type { OpenNode } from '../../../../src-main/database/cluster/node/node-surroundings'
+import { encodeVersionKey } from '../../../../src-main/database/engine/mvcc/version-codec'
 import type { RawWriteOperation } from '../../../../src-main/database/raw-engines/raw-write-batch'
 import { RawWriteBatch } from '../../../../src-main/database/raw-engines/raw-write-batch'
 import { SimulatedCluster } from '../../../../src-main/tools/simulation/cluster/simulated-cluster'
@@ -155,6 +158,32 @@ describe('region compare --rows', () => {
     )
   })
 
+  it('finds a value under a wrong timestamp', async () => {
+    await start()
+    const shift: Defect = (operation) =>
+      operation.kind === 'put' ? { ...operation, key: operation.key.with(-1, operation.key.at(-1)! ^ 1) } : operation
+    await withDefect(shift, () => cluster.put('bob', 'new'))
+    expect((await compare()).stdout).toContain('The rows differ in 1 region')
+  })
+
+  it('names the first key of all column families', async () => {
+    await start()
+    await withDefect(lose, () => cluster.put('bob', 'new'))
+    const stray = new RawWriteBatch().put(encodeVersionKey(keyOf('zoe'), 1n), Uint8Array.of(1), 'write')
+    await cluster.run(engineOf(S3).write(stray))
+    expect((await compare()).stdout).toMatch(/first key that differs is \S*ob,/)
+  })
+
+  it('does not use the snapshot of an earlier check on a replica that lags', async () => {
+    await start()
+    let reads = 0
+    beforePages(S3, () => (++reads === 1 ? Promise.reject(new Error('bad block')) : Promise.resolve()))
+    expect((await compare()).stdout).toContain('bad block')
+    await cluster.run(cluster.host.faults.slowDisk(S3, 400))
+    await cluster.put('bob', 'new')
+    expect((await compare()).status).toBe(0)
+  })
+
   it('lets writes and a split continue while a replica reads its snapshot', async () => {
     await start()
     let changes: Promise<unknown> | undefined
@@ -229,8 +258,42 @@ describe('a known difference', () => {
     await startWithDifference()
     expect((await run('region', 'move', String(regionId), '--from', 'S3')).status).toBe(0)
     expect((await run('region', 'move', String(regionId), '--to', 'S3')).status).toBe(0)
+    // One more check confirms it, and no other follows.
+    await pass(15_000)
+    await cluster.put('zoe', 'new')
+    const index = appliedIndex()
+    await pass(15_000)
+    expect(appliedIndex()).toBe(index)
     expect(await isReported()).toBe(false)
     expect((await compare()).status).toBe(0)
+  })
+
+  it('is found again if the replica has passed its rows on before it was removed', async () => {
+    await startWithDifference()
+    // The log of a new region lacks the earlier writes, so its new replicas copy the leader's rows.
+    const childId = await cluster.run(cluster.client.regions.split(keyOf('m'), { wait: true }))
+    await cluster.run(cluster.host.addStore())
+    await cluster.run(cluster.client.regions.transferLeadership(childId, S3))
+    expect((await run('region', 'move', String(childId), '--from', 'S3', '--to', 'S4')).status).toBe(0)
+    await pass(15_000)
+    expect((await run('doctor')).stdout).toMatch(/S4 .* lacks this version/)
+  })
+
+  it('outlasts the check of another region, and a merge', async () => {
+    await startWithDifference()
+    const childId = await cluster.run(cluster.client.regions.split(keyOf('m'), { wait: true }))
+    expect((await compare(String(regionId))).status).toBe(0)
+    await cluster.run(cluster.client.regions.merge(childId, regionId, { wait: true }))
+    expect((await run('doctor')).stdout).toContain(`The replicas of region ${String(regionId)} have different rows.`)
+  })
+
+  it('has a key and values for an assistant only with --rows', async () => {
+    await startWithDifference()
+    const { findings } = JSON.parse((await run('doctor', '--json')).stdout) as { findings: DoctorFinding[] }
+    const told = (showsRows: boolean) => findings.flatMap((found) => findingLines(found, showsRows)).join('\n')
+    expect(told(true)).toContain('secret')
+    expect(told(false)).toContain('have different rows')
+    expect(told(false)).not.toMatch(/secret|ob\b|6f62/)
   })
 
   it('ends when a later check finds equal rows', async () => {
@@ -261,6 +324,17 @@ describe('regular checks', () => {
     expect(appliedIndex()).toBe(index)
     await withDefect(lose, () => cluster.put('bob', 'new'))
     await pass(2_000)
+    expect(await isReported()).toBe(true)
+  })
+
+  it('try again if the replica could not be compared', async () => {
+    await start({ consistencyCheckMs: 1_000 })
+    let canRead = false
+    beforePages(S3, () => (canRead ? Promise.resolve() : Promise.reject(new Error('bad block'))))
+    await withDefect(lose, () => cluster.put('bob', 'new'))
+    await pass(5_000)
+    canRead = true
+    await pass(5_000)
     expect(await isReported()).toBe(true)
   })
 

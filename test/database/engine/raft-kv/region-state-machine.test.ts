@@ -3,6 +3,7 @@ import { rm } from 'node:fs/promises'
 import { describe, expect, it } from 'vitest'
 import { RealDisk } from '../../../../src-main/base/env/real'
 import { simulatedEnv } from '../../../../src-main/base/env/simulated'
+import { encodeConsistencyCheck } from '../../../../src-main/database/engine/command/check-command'
 import { encodeCommand } from '../../../../src-main/database/engine/command/encode-command'
 import type { Replica } from '../../../../src-main/database/model/replica'
 import { MvccReader } from '../../../../src-main/database/engine/mvcc/mvcc-reader'
@@ -91,6 +92,27 @@ describe('RegionStateMachine', () => {
       await rawEngine.close()
       await rm(directory, { recursive: true })
     }
+  })
+
+  it('reaches a consistency check between the writes around it, and only at its epoch', async () => {
+    const region = regionOf()
+    const events: string[] = []
+    const machine = await RegionStateMachine.open({
+      region,
+      store: new MvccStore(await RawMemEngine.open({ columnFamilies })),
+      records: new TestRecords(region),
+      listener: {
+        written: () => void events.push('write'),
+        checkReached: (_regionId, index) => void events.push(`check ${String(index)}`),
+      },
+    })
+    const check = (index: number, version: number): Entry => {
+      return { index, term: 1, type: 'command', data: encodeConsistencyCheck(1, { ...epoch, version }) }
+    }
+    const entries = [putEntry(2, 'b', '1'), check(3, 1), putEntry(4, 'b', '2'), check(5, 2)]
+    const results = await machine.apply({ entries, membership })
+    expect(results.map(({ kind }) => kind)).toEqual(['applied', 'nothing', 'applied', 'refused'])
+    expect(events).toEqual(['write', 'check 3', 'write'])
   })
 
   it('does not persist the state of an in-memory engine', async () => {
