@@ -73,3 +73,30 @@ it('lets a node write a larger batch in parts that no read sees, and warn once',
   expect(warnings).toEqual([expect.stringContaining('writes it in parts')])
   await engine.close()
 })
+
+it('syncs the last part of a batch, and holds back a get until then', async () => {
+  const syncs: boolean[] = []
+  let reading: Promise<Uint8Array | undefined> | undefined
+  const watched: EngineModule = {
+    name: 'watched',
+    async open(options) {
+      const inner = (await limitedEngine(limits).open(options)) as StorageEngine
+      const write = inner.write.bind(inner)
+      inner.write = async (batch, how) => {
+        await write(batch, how)
+        if (batch.length < limits.maxBatchOperations) return
+        syncs.push(how.sync)
+        reading ??= engine.get(Uint8Array.of(149))
+      }
+      return inner
+    },
+  }
+  const disk = new SimulatedDisk({ random: new SeededRandom(1) })
+  const engine = await openModuleEngine(watched, { disk, directory: '/engine' })
+  const batch = new RawWriteBatch()
+  for (let key = 0; key < 150; key += 1) batch.put(Uint8Array.of(key), Uint8Array.of(1))
+  await engine.write(batch, { sync: true })
+  expect.soft(syncs).toEqual([false, false, true])
+  expect(await reading).toEqual(Uint8Array.of(1))
+  await engine.close()
+})
