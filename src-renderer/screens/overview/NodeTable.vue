@@ -27,7 +27,6 @@ const session = useSessionStore()
 const engineName = useEngineName()
 const { itemsOf } = useNodeMenu()
 const isOwn = computed(() => session.remote === undefined)
-const enginesDiffer = computed(() => session.view?.nodes.some(({ engine }) => engine !== undefined))
 const count = (value: number) => formatCount(value, locale.value)
 
 function rowOf(node: StoreOfPicture) {
@@ -42,7 +41,7 @@ function rowOf(node: StoreOfPicture) {
     storeId: node.nodeId,
     role: roleOfStore(node.view ?? {}),
     isNormal,
-    engine: enginesDiffer.value ? engineName(session.engineOf(node.nodeId) ?? '') : undefined,
+    engine: session.hasMixedEngines ? engineName(session.engineOf(node.nodeId) ?? '') : undefined,
     leads: t('overview.stores.leadsOf', { leaders: count(leaders), all: count(regionCount) }),
     leadsPart: (100 * leaders) / Math.max(1, regionCount),
     used: used === undefined ? undefined : Math.round(100 * used),
@@ -85,7 +84,7 @@ function onKey(event: KeyboardEvent, at: number): void {
 </script>
 
 <template>
-  <div class="nodes stack" :class="{ own: isOwn, mixed: enginesDiffer }">
+  <div class="nodes stack" :class="{ own: isOwn, mixed: session.hasMixedEngines }">
     <table class="stores numbers full-width" role="grid" :aria-label="t('overview.stores.label')">
       <thead>
         <tr>

@@ -38,6 +38,7 @@ import type { Attention } from './use-attention'
 import { useHealthHeadline } from './use-headline'
 import { useReport } from './use-report'
 import { roleOfStore } from '../../../src-main/database/model/store'
+import WriteLoadMenu from '../../parts/requests/WriteLoadMenu.vue'
 
 /** Shows at a glance whether a cluster is healthy, which nodes and regions it has, and how a client connects. */
 const MOST_TABLES = 5
@@ -177,6 +178,10 @@ function refresh(): void {
           t('live.tool.repairAll')
         }}</ActionButton>
       </header>
+      <div v-if="session.hasMixedEngines" class="mixed-engines row gap-3 spread">
+        <p class="quiet">{{ t('overview.mixedEngines') }}</p>
+        <WriteLoadMenu class="nowrap" />
+      </div>
       <NodeFailures class="failures-of-nodes" />
       <LastHour v-if="lastHour.hour" :hour="lastHour.hour" />
       <p v-if="past" class="past row gap-2" @keydown.esc="returnToNow">
@@ -254,6 +259,10 @@ function refresh(): void {
 </template>
 
 <style scoped>
+.mixed-engines {
+  margin-bottom: var(--space-3);
+}
+
 .age,
 header p,
 .nothing {

@@ -8,6 +8,7 @@ import { groupBy } from '../../../src-main/base/collections'
 import { useRegionKeysText } from '../../parts/regions/region-keys-text'
 import StoreBadge from '../../parts/nodes/StoreBadge.vue'
 import type { ClusterPicture, PictureRegion } from '../../parts/nodes/cluster-picture'
+import { useOverviewStore } from '../../services/stores/overview-store'
 
 /** The regions of a small cluster by table, each with its keys and its replicas. */
 const { picture, storeId } = defineProps<{
@@ -23,6 +24,7 @@ const { t } = useI18n()
 const { width } = useElementSize(useTemplateRef<HTMLElement>('host'))
 const columns = computed(() => Math.max(1, Math.floor(width.value / CARD_PX)))
 const keysText = useRegionKeysText()
+const overview = useOverviewStore()
 
 function cardOf({ tile, roles }: PictureRegion) {
   const replicas = picture.stores.flatMap(({ nodeId, mark, isStale }) => {
@@ -31,11 +33,13 @@ function cardOf({ tile, roles }: PictureRegion) {
     const title = t('overview.replicaOn', { store: mark, role: t(`cluster.role.${role}`) })
     return { nodeId, role, isStale, title }
   })
+  const problems = tile.concerns.map((concern) => t(`problem.${concern}.label`))
+  if (overview.differingRowIn(tile.regionId) !== undefined) problems.unshift(t('overview.rowsDiffer'))
   return {
     regionId: tile.regionId,
     keys: tile.keys === undefined ? tile.name : keysText(tile.keys, 'sentence'),
     isSentence: tile.keys !== undefined,
-    problems: tile.concerns.map((concern) => t(`problem.${concern}.label`)).join(', '),
+    problems: problems.join(', '),
     leader: picture.stores.find(({ nodeId, isStale }) => nodeId === tile.leaderStoreId && !isStale)?.mark,
     isElsewhere: storeId !== undefined && !roles.has(storeId),
     replicas,

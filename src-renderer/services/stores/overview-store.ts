@@ -38,8 +38,15 @@ export const useOverviewStore = defineStore('overview', () => {
 
   const load = () => latestRequest.load(client.inspection.overview.query(), receive)
 
+  /** Returns the difference that the stores report between the rows of a region's replicas, if there is one. */
+  const differingRowIn = (regionId: number) =>
+    overview.value?.conditions
+      .flatMap((condition) => (condition.kind === 'rows-differ' ? condition.differences : []))
+      .find((row) => row.regionId === regionId)
+
   return {
     overview,
+    differingRowIn,
     error: latestRequest.error,
     epochsDifferSinceMs,
     storesById,

@@ -31,6 +31,8 @@ export const useSessionStore = defineStore('session', () => {
   /** Changes with each cluster start, which makes older data invalid. */
   const generation = ref(0)
 
+  /** Whether some store runs on another raw engine than the cluster. */
+  const hasMixedEngines = computed(() => view.value?.nodes.some(({ engine }) => engine !== undefined) === true)
   /** Returns the title of a node's raw engine; undefined in a remote cluster. */
   const engineOf = (nodeId: number | undefined): string | undefined =>
     view.value?.nodes.find((node) => node.nodeId === nodeId)?.engine ?? view.value?.engine
@@ -53,6 +55,7 @@ export const useSessionStore = defineStore('session', () => {
     labEvent,
     engines,
     engineOf,
+    hasMixedEngines,
     generation,
     receive,
     load,

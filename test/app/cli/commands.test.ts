@@ -653,7 +653,7 @@ describe('command status', () => {
       20003  NORMAL  store-2:1              1        0
 
       Regions: 1 NORMAL; 0 without a leader, 0 degraded
-      Only "doctor" compares the replicas, counts the vectors in indexes, and looks for old locks.
+      Only "doctor" compares the metadata of replicas, counts the vectors in indexes, and looks for old locks.
       "
     `)
   })

@@ -33,7 +33,7 @@ export function runRowComparison(
         world.output.progress(`Comparing rows: ${String(done)} of ${counted(total, 'region')}`)
       },
     })
-    await printResult(world, options, { regions: regions.map(jsonOf) }, () => comparisonText(regions))
+    await printResult(world, options, { regions: regions.map(jsonOf) }, () => comparisonText(regions, world.program))
     const outcomes = new Set(regions.map(({ outcome }) => outcome))
     const areEqual = outcomes.has('equal') && !outcomes.has('different') && !outcomes.has('incomplete')
     return areEqual ? exitStatus.ok : exitStatus.findings
@@ -49,12 +49,12 @@ const jsonOf = ({ notCompared, difference, ...region }: RegionRowComparison) => 
   },
 })
 
-function comparisonText(regions: readonly RegionRowComparison[]): string {
+function comparisonText(regions: readonly RegionRowComparison[], program: string): string {
   const differences = regions.flatMap(({ regionId, tableName, difference }) => {
     if (difference === undefined) return []
     const region = `Region ${String(regionId)}${tableName === undefined ? '' : ` (${tableName})`}`
     const title = `${region}: the replicas have different rows at log entry ${String(difference.logIndex)}.`
-    return [title, ...differingRowLines(difference).map((line) => `  ${line}`), '']
+    return [title, ...differingRowLines(difference, program).map((line) => `  ${line}`), '']
   })
   const reasons = regions.flatMap(({ regionId, notCompared }) => notCompared.map((reason) => ({ regionId, reason })))
   const notCompared = Array.from(

@@ -39,7 +39,7 @@ your permissions, in the working directory of the cluster. If it does not open, 
           ? `${place}.`
           : `${place}, on ${engineText}.
 It has no replicas yet. New tables use it, and the schedulers move replicas there if other stores have at least two more.
-To give it one now, choose a region from "region list": dingo-sandbox region move REGION --to ${store}`,
+To give it one now, choose a region from "region list": ${world.program} region move REGION --to ${store}`,
       )
     })
   },

@@ -13,7 +13,7 @@ import { findingOf } from './problem-findings'
 
 /** Says what {@link glanceAtCluster} does not check, so that a result without problems is not mistaken for a healthy cluster. */
 export const NOT_COMPARED =
-  'Only "doctor" compares the replicas, counts the vectors in indexes, and looks for old locks.'
+  'Only "doctor" compares the metadata of replicas, counts the vectors in indexes, and looks for old locks.'
 
 /** Reads what Overview reads every few seconds, without comparing replicas. @throws the errors of the client */
 export async function glanceAtCluster({ signal }: CommandWorld, reader: ClusterReader) {

@@ -197,7 +197,7 @@ const regionTitle = ({ row }: RegionDetail): string =>
 export const compareReplicasTool = ({ options, showsRows }: AssistantSettings) =>
   assistantTool({
     name: 'compare_replicas',
-    title: 'Compare the replicas of a region',
+    title: "Compare the metadata of a region's replicas",
     description:
       'Asks each store of a region for its replica: Raft role, term, log positions, state, epoch, range and peers. Says where ' +
       'they differ from each other or from the coordinators. It does not compare stored rows, but checks that a vector index has all vectors.',

@@ -5,12 +5,12 @@ import { ownNodeNames } from '../../../database/model/node-names'
 import { english } from '../../../words/app/text'
 
 /** Names the key of a difference, each replica's version, and the command that shows the calls of a suspect engine. */
-export function differingRowLines(row: DifferingRow): readonly string[] {
+export function differingRowLines(row: DifferingRow, program = 'dingo-sandbox'): readonly string[] {
   const { replicas, storedKeyHex, columnFamily } = row
   const family = columnFamily === 'default' ? '' : ` --column-family ${quoted(columnFamily)}`
   const calls = replicas
     .filter(({ isSuspect }) => isSuspect)
-    .map(({ storeId }) => `dingo-sandbox engine calls ${ownNodeNames.short(storeId)} ${storedKeyHex}${family}`)
+    .map(({ storeId }) => `${program} engine calls ${ownNodeNames.short(storeId)} ${storedKeyHex}${family}`)
   return [
     english(differingKeyWords(row)),
     ...replicas.map(

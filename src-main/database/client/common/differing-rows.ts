@@ -1,5 +1,6 @@
 import { text } from '../../../words/database/text'
 import type { Text } from '../../../words/text'
+import { ownNodeNames } from '../../model/node-names'
 
 /** The first key at which the replicas of a region differ, as screens and commands show it. */
 export interface DifferingRow {
@@ -42,7 +43,7 @@ export function rowsDifferWords({ differences: [first, ...others] }: Pick<RowsDi
   const repair =
     suspect === undefined || more.length > 0
       ? text('rowComparison.noMajority')
-      : text('rowComparison.repair', { store: String(suspect.storeId) })
+      : text('rowComparison.repair', { region: String(first.regionId), store: ownNodeNames.short(suspect.storeId) })
   return {
     title: text('rowComparison.title', { region: String(first.regionId) }),
     effect: [

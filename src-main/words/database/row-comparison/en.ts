@@ -15,7 +15,8 @@ export const en = {
   effect:
     'They have applied the same log, so a raw engine has probably lost or changed a write. What a read returns depends on which store leads.',
   others: 'At least {count} more region differs, too. | At least {count} more regions differ, too.',
-  repair: 'To repair the region, remove its replica from store {store}, and add a new one.',
+  repair:
+    'To repair the region, remove the replica with "dingo-sandbox region move {region} --from {store}", and add a new one with --to instead of --from.',
   noMajority: 'Find out which replica is right, and replace the others.',
   lasts: 'This error stays until then, or until you compare the rows again and they are equal.',
   firstKey: 'The first key that differs is {key}, at timestamp {timestamp} in the column family {family}.',
@@ -29,7 +30,7 @@ export const en = {
   },
   value: {
     quoted: '“{value}”',
-    expiring: '{value}, which expires',
+    expiring: '{value} with a time to live',
     deletion: 'a deletion',
     lock: 'a lock of transaction {transaction}',
     record: 'a {kind} record of transaction {transaction}',

@@ -1,7 +1,7 @@
 /** The metadata of a region, on its tab and in `region show`. */
 export const en = {
   field: {
-    keys: 'Keys',
+    keys: 'Key range',
     version: 'Version of the range',
     confVersion: 'Version of the peers',
     peers: 'Peers',

@@ -3,7 +3,7 @@ import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
   field: {
-    keys: '键',
+    keys: '键范围',
     version: '范围的版本',
     confVersion: '成员的版本',
     peers: '成员',

@@ -51,11 +51,7 @@ const hasAdvice = computed(
 const canWatch = computed(
   () => !metadata.value.agrees && detail.row.hasRaft && session.remote === undefined && !session.neverChanges,
 )
-const knownDifference = computed(() =>
-  overview.overview?.conditions
-    .flatMap((condition) => (condition.kind === 'rows-differ' ? condition.differences : []))
-    .find(({ regionId }) => regionId === detail.row.regionId),
-)
+const knownDifference = computed(() => overview.differingRowIn(detail.row.regionId))
 const headline = computed(() => {
   const { agrees, headline: ofMetadata } = metadata.value
   return agrees && knownDifference.value !== undefined ? t('regions.rowCheck.differ') : textWords(t, ofMetadata)

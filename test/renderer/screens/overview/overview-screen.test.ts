@@ -248,7 +248,7 @@ describe('screen Overview', () => {
     expect(item.text()).toContain('dingodb_cli RemovePeerRegion --region_id 82 --store_id 20001')
     expect(item.text()).toContain('dingodb_cli AddPeerRegion --region_id 82 --store_id 20001')
     expect(item.get('a').attributes('href')).toBe('/regions?view=compare&problem=missing-replica')
-    expect(page.get('.compared').text()).toContain('All replicas were compared')
+    expect(page.get('.compared').text()).toContain('The metadata of all replicas was compared')
   })
 
   it('says that it has not looked for vectors that an index lacks', async () => {
