@@ -26,6 +26,14 @@ it('does not call large buffers a leak, and does not pass them either', needsLin
   expect(gaps.map(english).join()).toContain('cannot tell a leak from large buffers')
 })
 
+it('ends a finding about growing files with measuring them', needsLinux('/proc'), async () => {
+  const engine = await testedModule(processEngineModule([process.execPath, code, 'files']))
+  const { findings } = await runOn({ ...engine, usesDisk: false }, 'resources', [1], { isExecutable: true })
+  const { actual = '', steps = [] } = findings.at(-1) ?? {}
+  expect(english(actual)).toMatch(/^5\d\d MiB after/)
+  expect(english(steps.at(-1)?.operation ?? '')).toBe('measure its files')
+})
+
 it('measures the processes that this one has started', needsUnix('ps'), async () => {
   const child = spawn(process.execPath, ['-e', 'globalThis.kept = Buffer.alloc(1e8, 1); setInterval(() => {}, 1e6)'])
   try {

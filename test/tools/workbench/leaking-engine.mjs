@@ -1,6 +1,7 @@
 // An executable that keeps every request in memory, and opens a file for each get. It has no data.
-// With the argument `buffers`, its memory grows faster, but only up to a limit.
-import { openSync } from 'node:fs'
+// With the argument `buffers`, its memory grows faster, but only up to a limit. With `files`, it appends large requests to the
+// file `log` instead.
+import { appendFileSync, openSync } from 'node:fs'
 
 const OPEN = 1
 const GET = 2
@@ -10,11 +11,15 @@ const kept = []
 let rest = Buffer.alloc(0)
 const chunks = []
 let missing = 4
+let directory
 
 function answer(frame) {
   const method = frame.readUInt8(4)
   if (method === GET) openSync(process.argv[1])
-  if (method === WRITE && process.argv[2] !== 'buffers') kept.push(frame)
+  if (method === OPEN) directory = frame.toString('utf8', 13, 13 + frame.readUInt32LE(9))
+  if (process.argv[2] === 'files') {
+    if (frame.length > 4e6) appendFileSync(`${directory}/log`, frame)
+  } else if (method === WRITE && process.argv[2] !== 'buffers') kept.push(frame)
   else if (frame.length > 4e6 && kept.length < 8) kept.push(Buffer.alloc(72 * 2 ** 20, 1))
   // No capabilities, no value and no entries.
   const fields = Buffer.alloc(method === OPEN || method === SCAN ? 4 : method === GET ? 1 : 0)
