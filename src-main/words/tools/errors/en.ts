@@ -382,7 +382,6 @@ export const en = {
     },
     REPLICAS_DIFFER: {
       what: 'The replicas of a region have different rows',
-      why: 'They have applied the same log, so a raw engine has probably lost or changed a write.',
       next: 'Open Overview to see the first key that differs.',
     },
     REPLICA_LOST: {

@@ -229,7 +229,6 @@ export const zhCN: Texts<typeof en> = {
     },
     REPLICAS_DIFFER: {
       what: '一个 Region 的各副本的行不一致',
-      why: '它们应用了相同的日志，因此很可能是某个底层引擎丢失或改变了写入。',
       next: '请打开“概览”，查看第一个不一致的 key。',
     },
     REPLICA_LOST: {
