@@ -92,16 +92,17 @@ describe('the Workbench of the website', () => {
 
   it('lets an engine reach neither the network nor the data of the website', async () => {
     await write(hostileEngine(`http://127.0.0.1:${String((server.address() as AddressInfo).port)}/`))
-    await page.getByText(/storage: (?:allowed|refused)/).waitFor({ timeout: 60_000 })
+    const headline = page.getByRole('heading', { name: /storage: (?:allowed|refused)/ })
+    await headline.waitFor({ timeout: 60_000 })
     // The line that reports them.
-    await page.getByText('(my-engine.mjs:').waitFor()
-    const results = (await text()).match(/\w+: (?:allowed|refused)/g)
+    await page.getByText('(my-engine.mjs:').first().waitFor()
+    const results = (await headline.innerText()).match(/\w+: (?:allowed|refused)/g)
     expect([results?.length, results?.filter((each) => !each.endsWith('refused')), requests]).toEqual([11, [], []])
   })
 
   it('names the line of a syntax error in an engine', async () => {
     await write('export default {}\n\nlet a = = 1\n')
-    await page.getByText(/SyntaxError.*\(my-engine\.mjs:3\)/).waitFor({ timeout: 60_000 })
+    await page.getByRole('heading', { name: /SyntaxError.*\(my-engine\.mjs:3\)/ }).waitFor({ timeout: 60_000 })
   })
 
   it('ends an engine that never answers, and continues with corrected code', async () => {
