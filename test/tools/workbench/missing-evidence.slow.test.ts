@@ -39,6 +39,13 @@ describe('concurrency', await needs('python'), () => {
     expect(await testExecutable('concurrency', {})).toMatchObject(incomplete('parallelCalls'))
   })
 
+  it('does not pass a replay on such an executable either', async () => {
+    // A short list would be repeated in hundreds of processes.
+    const operations = `# dingo-sandbox operations 1\n${'scan default\n'.repeat(499)}flush\n`
+    const run = { kind: 'repeat', run: 'concurrency', operations, rule: undefined } as const
+    expect(await testExecutable(run, {})).toMatchObject(incomplete('parallelCalls'))
+  })
+
   it('does not apply to an executable that declares that it takes one call at a time', async () => {
     expect((await testExecutable('concurrency', { capabilities: '{"parallelCalls":"no"}' })).verdict).toBe(
       'inapplicable',

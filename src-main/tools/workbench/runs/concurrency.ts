@@ -78,7 +78,8 @@ export const concurrency: WorkbenchRun = async (context) => {
       return { checks, failure: undefined }
     },
   })
-  if ('skipped' in outcome || !isSearch) return outcome
+  // A shortened list may need no overlap, but a replay must at least allow them.
+  if ('skipped' in outcome || (!isSearch && (!isSerial || parallelCalls === false))) return outcome
   const count = overlaps.toLocaleString('en')
   if (overlaps >= MIN_OVERLAPS) return { ...outcome, notes: [text('engines.overlaps', { count })] }
   context.reportGap(isSerial ? text('engines.parallelUndeclared') : text('engines.fewOverlaps', { count }))
