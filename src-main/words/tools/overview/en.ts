@@ -78,7 +78,7 @@ export const en = {
   },
   rowsDiffer: 'Rows differ',
   mixedEngines:
-    'The stores run on different raw engines, so they regularly compare the rows that have changed. Start a load to test the engines.',
+    'The stores run on different raw engines, so they regularly compare the rows that have changed. A write load gives them rows to compare.',
   lockedSince: 'Locked since {time}.',
   openJob: 'Open the job',
   locks: 'Show locks of transactions',

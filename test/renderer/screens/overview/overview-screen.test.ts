@@ -103,6 +103,20 @@ async function open(
 }
 
 describe('screen Overview', () => {
+  it('marks a region whose rows differ, links to it, and offers a load to a cluster with several engines', async () => {
+    const own = someSession()
+    const nodes = own.nodes.map((node) => (node.nodeId === 20_003 ? { ...node, engine: 'level' } : node))
+    const { api, page } = await open(healthy, undefined, () => agreed, { ...own, nodes })
+    const key = { columnFamily: 'default', storedKeyHex: '72', key: 'ada', timestamp: '7' }
+    const row = { ...key, regionId: 82, logIndex: 9, foundAtMs: 0, replicas: [] }
+    const conditions = [{ kind: 'rows-differ', differences: [row], seenSinceMs: 0 }] as const
+    useOverviewStore(api.pinia).receive({ ...someOverview([someTile(81), someTile(82)]), conditions })
+    await flushPromises()
+    expect(page.get('[data-problem="error rows-differ"] > a').attributes('href')).toContain('/regions/82')
+    expect(page.findAll('.regions .problems').map((label) => label.text())).toEqual(['', 'Rows differ'])
+    expect(page.get('.mixed-engines').text()).toContain('Write load')
+  })
+
   it('says in one sentence that a cluster is healthy', async () => {
     const { page } = await open(healthy)
     expect(page.get('h2').text()).toBe('All 3 regions have a leader and three replicas.')
