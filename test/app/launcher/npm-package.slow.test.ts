@@ -86,7 +86,8 @@ function importsOf(path: string): string[] {
 describe('the npm package', () => {
   it('contains the built program, but no sources', () => {
     const paths = packed.files.map(({ path }) => path)
-    expect(paths.filter((path) => /\.(?:map|ts|vue)$|^test\//.test(path))).toEqual([])
+    const withoutTemplates = paths.filter((path) => !/^resources\/(?:engines|raft)\//.test(path))
+    expect(withoutTemplates.filter((path) => /\.(?:map|ts|vue)$|^test\//.test(path))).toEqual([])
     expect(paths).toEqual(expect.arrayContaining(['LICENSE', 'NOTICE', 'proto/dingodb/store.proto']))
   })
 
