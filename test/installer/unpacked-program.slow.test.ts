@@ -66,6 +66,9 @@ async function start(executable: string): Promise<Page> {
   }
   if (address === undefined) throw new Error(`The program has ended: ${said.join('\n')}`)
   child.stderr.resume()
+  // The debugger listens before the window has a page, and Playwright may hang if it attaches that early.
+  const targets = `http://${new URL(address).host}/json/list`
+  await expect.poll(async () => (await fetch(targets)).text(), { timeout: 60_000 }).toMatch(/"url": "[^"]*#\//)
   const browser = await chromium.connectOverCDP(address, { noDefaults: true })
   const [window] = browser.contexts()
   const page = window?.pages()[0] ?? (await window?.waitForEvent('page'))
