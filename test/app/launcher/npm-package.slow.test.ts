@@ -86,8 +86,14 @@ function importsOf(path: string): string[] {
 describe('the npm package', () => {
   it('contains the built program, but no sources', () => {
     const paths = packed.files.map(({ path }) => path)
-    const withoutTemplates = paths.filter((path) => !/^resources\/(?:engines|raft)\//.test(path))
-    expect(withoutTemplates.filter((path) => /\.(?:map|ts|vue)$|^test\//.test(path))).toEqual([])
+    // These are the templates for users.
+    expect(paths.filter((path) => /\.(?:map|ts|vue)$|^test\//.test(path)).toSorted()).toEqual([
+      'resources/engines/engine-types.d.ts',
+      'resources/engines/my-engine.ts',
+      'resources/raft/my-raft-snapshots.ts',
+      'resources/raft/my-raft.ts',
+      'resources/raft/raft-types.d.ts',
+    ])
     expect(paths).toEqual(expect.arrayContaining(['LICENSE', 'NOTICE', 'proto/dingodb/store.proto']))
   })
 
