@@ -19,7 +19,7 @@ import type {
 } from '../raw-engine'
 import type { RawWriteBatch } from '../raw-write-batch'
 
-/** Stands for the system family, which a replay may not write to. */
+/** This name replaces that of the system family, which a replay may not write to. */
 const INGEST_NOTES_FAMILY = 'ingest-notes'
 const SYNCED_EMPTY_WRITE: EngineOperation = { kind: 'write', changes: [], sync: true }
 

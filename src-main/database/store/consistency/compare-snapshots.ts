@@ -72,7 +72,7 @@ export async function compareSnapshots(
   return { comparedStoreIds: [...compared], skipped, versionCount, difference }
 }
 
-/** Returns whether all replicas have the same key and value. Undefined stands for a replica without the version. */
+/** Returns whether all replicas have the same key and value. Undefined means that a replica lacks the version. */
 export const areSameVersions = (versions: ReadonlyArray<Plain<VersionDigest> | undefined>): boolean =>
   areEqual(versions.map((version) => version?.key ?? noBytes)) &&
   areEqual(versions.map((version) => version?.checksum ?? noBytes))

@@ -12,7 +12,7 @@ interface RunEvidence {
 /** A run is `incomplete` if it could not test its subject, and `inapplicable` if the engine has no such subject. */
 export type RunVerdict = 'failed' | 'incomplete' | 'inapplicable' | 'passed'
 
-/** Returns whether a run has left a part of its subject untested, whatever it found in the rest. */
+/** Returns whether a run has left a part of its subject untested, even if it found defects in the rest. */
 export function isIncompleteRun(result: RunEvidence): boolean {
   const { findings, checks, skipped, isInapplicable, gaps = [], endedEarly, leftOut = [] } = result
   if (skipped !== undefined) return isInapplicable !== true

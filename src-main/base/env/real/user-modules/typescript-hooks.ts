@@ -32,7 +32,7 @@ export const resolve: ResolveHook = (specifier, context, next) => {
   return { url: new URL(found, parentURL).href, format: 'json', importAttributes: { type: 'json' }, shortCircuit: true }
 }
 
-/** Loads TypeScript as an ES module, whatever the nearest `package.json` says. */
+/** Loads TypeScript as an ES module, regardless of the nearest `package.json`. */
 export const load: LoadHook = (url, context, next) => {
   if (!url.startsWith('file:') || !isTypeScript(url)) return next(url, context)
   // Unlike `readFileSync`, the decoder drops a byte order mark.
