@@ -78,7 +78,7 @@ export const zhCN: Texts<typeof en> = {
     start: '对比它们的元数据',
   },
   rowsDiffer: '行不一致',
-  mixedEngines: '各 Store 使用不同的底层引擎，因此会定期对比有变化的行。写入负载可以产生供对比的行。',
+  mixedEngines: '各 Store 使用不同的底层引擎，因此会定期对比有变化的行。写入压力可以产生供对比的行。',
   lockedSince: '自 {time} 起被锁定。',
   openJob: '打开任务',
   locks: '查看事务的锁',
