@@ -21,7 +21,7 @@ export async function filmLive(page: Page): Promise<void> {
     await live.headlineSays(/looks up who leads/)
     await live.stepUntil(/^Written in/, () => film.take(STEP_MS))
     await film.take(END_MS)
-    await live.press(/^Kill S\d, the leader$/)
+    await live.killLeader()
     let now = 'Written in'
     while (!/^S\d leads term \d+/.test(now)) {
       await live.headline.filter({ hasNotText: now }).waitFor()

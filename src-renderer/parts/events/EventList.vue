@@ -23,8 +23,6 @@ const props = defineProps<{
   sinceMs?: number | undefined
   /** Leaves out events after this wall time in ms. */
   untilMs?: number | undefined
-  /** Shows only this many events, each on one line, and without links. */
-  latest?: number | undefined
   /** Draws a timeline with icons, for a list that has a screen to itself. */
   roomy?: boolean
 }>()
@@ -40,7 +38,7 @@ const pages = ref(1)
 const past = computed(() =>
   events.value.filter(({ atMs = 0 }) => atMs >= (props.sinceMs ?? 0) && atMs <= (props.untilMs ?? Infinity)),
 )
-const shown = computed(() => past.value.slice(0, props.latest ?? pages.value * PAGE))
+const shown = computed(() => past.value.slice(0, pages.value * PAGE))
 const olderCount = computed(() => Math.min(PAGE, past.value.length - shown.value.length))
 
 const timeOf = (atMs: number | undefined) =>
@@ -69,11 +67,11 @@ const rows = computed(() =>
 </script>
 
 <template>
-  <div class="event-list" :class="{ brief: latest !== undefined, roomy }">
-    <p v-if="error && latest === undefined" class="quiet" role="status">
+  <div class="event-list" :class="{ roomy }">
+    <p v-if="error" class="quiet" role="status">
       {{ t('history.list.unread', { why: errorWords(t, error).what }) }}
     </p>
-    <p v-else-if="rows.length === 0 && latest === undefined" class="quiet">
+    <p v-else-if="rows.length === 0" class="quiet">
       {{ t(sinceMs === undefined ? 'history.list.none' : 'history.list.noneThen') }}
     </p>
     <ol :aria-label="t('history.list.title')">
@@ -85,14 +83,14 @@ const rows = computed(() =>
         >
         <i aria-hidden="true"><component :is="eventIcon(event)" v-if="roomy" :size="15" /></i>
         <div class="what">
-          <span class="sentence" :class="{ 'one-line': latest !== undefined }" :title="latest ? sentence : undefined">
+          <span class="sentence">
             {{ sentence }}
             <small v-if="change && change.state !== 'done'" class="quiet">
               · {{ t(`history.list.${change.state}`) }}
               <template v-if="change.error">· {{ textWords(t, change.error) }}</template>
             </small>
           </span>
-          <span v-if="latest === undefined" class="links row">
+          <span class="links row">
             <slot :event>
               <EntityChip
                 v-if="change?.jobId"
@@ -105,7 +103,7 @@ const rows = computed(() =>
         </div>
       </li>
     </ol>
-    <ActionButton v-if="olderCount > 0 && latest === undefined" quiet @click="pages += 1">{{
+    <ActionButton v-if="olderCount > 0" quiet @click="pages += 1">{{
       t('history.list.more', { count: olderCount }, olderCount)
     }}</ActionButton>
   </div>
@@ -161,21 +159,8 @@ i {
   background: var(--color-done-by-person);
 }
 
-.brief .user {
-  color: var(--color-done-by-person);
-}
-
 .alarm i {
   background: var(--color-alarm);
-}
-
-.brief li {
-  padding: 2px 0;
-  border: 0;
-}
-
-.brief li + li:not(.user) {
-  color: var(--color-text-muted);
 }
 
 .roomy li {
@@ -226,15 +211,15 @@ i {
 
 /* The sentence gets the whole width, below its time. */
 @container (max-width: 440px) {
-  .event-list:not(.brief, .roomy) li {
+  .event-list:not(.roomy) li {
     align-items: center;
   }
 
-  .event-list:not(.brief) i {
+  .event-list i {
     margin-top: 0;
   }
 
-  .event-list:not(.brief) .sentence {
+  .event-list .sentence {
     grid-area: 2 / 1 / auto / -1;
   }
 

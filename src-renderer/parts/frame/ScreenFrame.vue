@@ -81,6 +81,7 @@ async function toggleDrawer(): Promise<void> {
         <FailureBoundary><slot name="aside" /></FailureBoundary>
       </aside>
     </div>
+    <FailureBoundary><slot name="below" /></FailureBoundary>
   </section>
 </template>
 

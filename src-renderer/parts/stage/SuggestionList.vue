@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { ChevronRight, Eye, Pencil, Power, Rows3, TextCursorInput, Timer, Unplug, X, ZapOff } from '@lucide/vue'
+import { ChevronRight, Eye, Power, Rows3, Timer, Unplug, X, ZapOff } from '@lucide/vue'
 import type { Component } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { MenuItem } from '../../ui/overlays/menu-item'
@@ -11,12 +11,9 @@ const icons: Readonly<Partial<Record<string, Component>>> = {
   isolate: Unplug,
   kill: Power,
   lose: X,
-  write: Pencil,
-  own: TextCursorInput,
   read: Eye,
   time: Timer,
   data: Rows3,
-  history: Rows3,
 }
 
 const { t } = useI18n()
@@ -31,8 +28,8 @@ function choose(item: MenuItem, { detail: clicks }: MouseEvent): void {
 </script>
 
 <template>
-  <h2>{{ t('live.tryIt') }}</h2>
-  <ul class="stack">
+  <h2 v-if="suggestions.length > 0">{{ t('live.tryIt') }}</h2>
+  <ul v-if="suggestions.length > 0" class="stack">
     <li v-for="item in suggestions" :key="item.id">
       <button class="row" type="button" @click="choose(item, $event)">
         <component :is="icons[item.id] ?? ChevronRight" class="icon rigid" :size="15" aria-hidden="true" />{{

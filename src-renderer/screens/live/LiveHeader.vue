@@ -107,7 +107,7 @@ const lastVote = computed(() => {
         {{ t('tracing.resume') }}<kbd>{{ resumeKey }}</kbd>
       </ActionButton>
       <ActionButton v-else-if="!lesson.onLive && isOver" class="last" large primary @click="beginRequest">{{
-        t('live.newRequest')
+        t('tracing.own.title')
       }}</ActionButton>
       <ActionButton v-else-if="!lesson.onLive" class="last" large :disabled="!canStep" @click="emit('finish')">{{
         t('live.finish')
@@ -132,7 +132,7 @@ const lastVote = computed(() => {
 
 /* Keeps "Next step" in place when the request ends. */
 .last {
-  min-width: 116px;
+  min-width: min(146px, 30vw);
 }
 
 header .say .breakpoint {

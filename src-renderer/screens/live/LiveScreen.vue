@@ -16,7 +16,6 @@ import { useLiveStore } from '../../services/live/live-store'
 import { isAfterRequest } from '../../services/live/moment'
 import { NARROW } from '../../parts/frame/narrow'
 import { hasEnded } from '../../services/live/request-moment'
-import EventList from '../../parts/events/EventList.vue'
 import ScreenFrame from '../../parts/frame/ScreenFrame.vue'
 import { useTracingStore } from '../../services/stores/tracing-store'
 import ActionButton from '../../ui/ActionButton.vue'
@@ -28,11 +27,12 @@ import SegmentedControl from '../../ui/fields/SegmentedControl.vue'
 import TraceError from '../../parts/debugger/TraceError.vue'
 import { provideBreakpointCommand } from '../../parts/debugger/use-breakpoint'
 import { endSelectionAtNextStep, useSelectedStage } from '../../parts/debugger/use-selected-stage'
+import CodePanel from './code/CodePanel.vue'
 import IdleAside from './IdleAside.vue'
 import { recordStoreContents, useInsideStore } from './inside/inside-store'
-import KeptLeaders from './KeptLeaders.vue'
 import LessonAside from '../../parts/lessons/LessonAside.vue'
 import LessonRanges from './LessonRanges.vue'
+import type { ExplanationTab } from './live-view'
 import { liveViews, useLiveView } from './live-view'
 import LiveHeader from './LiveHeader.vue'
 import LiveStage from '../../parts/stage/LiveStage.vue'
@@ -115,7 +115,11 @@ const job = useTableJob(region)
 /** The first table has no region while it is planned, and the last one has none when it is deleted. */
 const isEmpty = computed(() => region.isEmpty.value && job.view.value === undefined)
 const regionName = computed(() => job.regionName.value ?? region.name.value)
-const faults = computed(() => job.suggestions.value ?? view.suggestions.value)
+/** Only Cluster has the tools that kill a store or cut it off. */
+const faults = computed(
+  () =>
+    job.suggestions.value ?? view.suggestions.value.filter(({ id }) => id === 'lose' || shownAs.value !== 'cluster'),
+)
 
 /** Regions are watched only while this screen is in front. */
 const isInFront = ref(true)
@@ -196,6 +200,11 @@ const explainsRequest = computed(() => {
   if (shownAs.value === 'stages' || selected.value !== undefined) return true
   return !headline.isElection.value && (job.view.value !== undefined || !isAfterRequest(live.shown))
 })
+/** It is kept here, because the right column changes its content between requests. */
+const tab = ref<ExplanationTab>('why')
+const showsCode = computed(
+  () => tab.value === 'code' && stage.value !== undefined && explainsRequest.value && !lessonShown.value,
+)
 /** The explanation in the side panel while no request is shown. */
 const idleWords = computed(() => {
   if (shownAs.value === 'inside') return { title: t('live.idle.title'), text: t('live.idle.inside') }
@@ -208,32 +217,16 @@ const idleWords = computed(() => {
 const rows = useRowActions(region, () => shown.value)
 const timed = useTimedRequests(rows, shown, hasVectors)
 const afterwards = computed<readonly MenuItem[]>(() => {
-  const { operation, regionId } = shown.value?.summary ?? {}
+  const { operation } = shown.value?.summary ?? {}
   const item = (id: string, label: string, run: () => unknown): MenuItem => ({ id, label, run: () => void run() })
-  if (hasVectors.value && !isChange(operation)) return requests.value
-  if (isChange(operation)) {
-    const history = () => router.push(`/regions/${String(region.regionId.value)}?view=history`)
-    return regionId === undefined ? requests.value : [...requests.value, item('history', t('live.seeHistory'), history)]
-  }
+  if (isChange(operation)) return []
+  if (hasVectors.value) return [item('search', t('indexState.search'), openSearch)]
   const canRead = !isRead(operation) && !operation?.startsWith('Txn')
   return [
-    ...requests.value,
     item('data', t('live.openInData'), rows.openShown),
     ...(canRead ? [item('read', t('live.readIt'), rows.readShown)] : []),
   ]
 })
-
-const requests = computed<readonly MenuItem[]>(() => {
-  const other = hasVectors.value
-    ? { id: 'search', label: t('indexState.search'), run: openSearch }
-    : { id: 'own', label: t('tracing.own.suggest'), run: () => void rows.enterOwn() }
-  return [{ id: 'write', label: t('learn.write'), run: write }, other]
-})
-
-/** The header has "New request", and the tools of the picture can split the network. */
-const afterResult = computed(() =>
-  [...afterwards.value, ...faults.value].filter(({ id }) => id !== 'own' && id !== 'isolate'),
-)
 
 const regions = computed(() =>
   region.choices.value.map(({ regionId, name }) => ({
@@ -259,6 +252,7 @@ provideCommands([
   <ScreenFrame
     v-model:drawer="isDrawerOpen"
     class="live-frame"
+    :class="{ 'with-code': showsCode }"
     :title="t('screen.live')"
     :aside-label="t('live.explanation')"
     flush
@@ -268,7 +262,6 @@ provideCommands([
       <span v-else class="region quiet one-line">{{ regionName }}</span>
     </template>
     <template #commands>
-      <KeptLeaders v-if="!lessonShown" class="slow" />
       <span v-if="!live.isNow && live.isFollowing" class="slow">{{ t('live.slowMotion') }}</span>
       <SegmentedControl v-model="shownAs" class="views" :label="t('ui.showAs')" :options="views" />
     </template>
@@ -342,13 +335,6 @@ provideCommands([
       </LiveStage>
       <MomentBar :text="headline.text.value" />
       <p v-if="why" class="why">{{ why }}</p>
-      <EventList
-        v-else
-        class="events rigid"
-        :region-id="region.regionId.value"
-        :until-ms="live.isNow ? undefined : live.shown?.atMs"
-        :latest="3"
-      />
     </div>
     <OwnRequestDialog :tile="region.tile.value" :is-empty="region.isEmpty.value" @sent="rows.show" />
     <template v-if="!isEmpty" #aside>
@@ -357,9 +343,10 @@ provideCommands([
       <StagesAside v-else :has-links="shownAs === 'stages'">
         <RequestAside
           v-if="shown && explainsRequest"
+          v-model:tab="tab"
           :request="shown"
           :why-ids="job.whyIds.value"
-          :suggestions="hasResult ? afterResult : faults"
+          :suggestions="hasResult ? [...afterwards, ...faults] : faults"
         >
           <LiveTimes
             v-if="hasResult && shown.summary.times"
@@ -368,20 +355,27 @@ provideCommands([
             :again="timed.again.value"
           />
         </RequestAside>
-        <IdleAside v-else v-bind="idleWords" :suggestions="[...timed.suggestions.value, ...requests, ...faults]">
+        <IdleAside v-else v-bind="idleWords" :suggestions="[...timed.suggestions.value, ...faults]">
           <VoteTable v-if="vote.title.value" :title="vote.title.value" :ballots="vote.ballots.value" />
         </IdleAside>
       </StagesAside>
+    </template>
+    <template #below>
+      <CodePanel v-if="showsCode && stage" :stage @close="tab = 'why'" />
     </template>
   </ScreenFrame>
 </template>
 
 <style scoped>
+.with-code {
+  --code-height: clamp(130px, 25vh, 320px);
+}
+
 .live {
   display: flex;
   flex-direction: column;
   container-type: inline-size;
-  min-height: max(100%, 690px);
+  min-height: max(100%, 602px);
   padding: 0 26px 14px 24px;
 }
 
@@ -397,12 +391,9 @@ provideCommands([
   background: var(--color-hover);
 }
 
-/* As high as the latest events. */
-.why,
-.events {
-  height: 88px;
-  padding-top: 12px;
-  overflow: hidden;
+.why {
+  min-height: 48px;
+  padding-top: 8px;
 }
 
 @media (max-width: 599px), (max-height: 479px) {

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed, nextTick, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { RouterLink } from 'vue-router'
 import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
 import { isRead } from '../../../src-main/database/tracing/common/request-steps'
 import { rowOfKeyText } from '../../../src-main/database/model/keys/store-key'
@@ -11,13 +12,12 @@ import type { Moment } from '../../services/live/moment'
 import { formatAge } from '../../ui/format'
 import { useLiveWords } from '../../parts/stage/live-words'
 import { isDeletion } from '../../parts/stage/read-answer'
+import { votePhaseOf } from '../../parts/stage/vote-phases'
 import { transactionOf } from './use-transaction'
 
-/** One mark for each moment, grouped by what happened. A click shows a moment again. */
+/** The latest events of the region, each with one mark for each of its moments. A click shows a moment again. */
 defineProps<{ text: string }>()
 
-/** With fewer groups than this, the bar has room for an explanation. */
-const FEW_GROUPS = 5
 /** Room beside the shown mark, in px. */
 const EDGE = 12
 
@@ -31,7 +31,7 @@ const { t, locale } = useI18n()
 const live = useLiveStore()
 const nowMs = useHostNowMs()
 const historyText = useHistoryWords()
-const { changeText, eventText, listOf } = useLiveWords()
+const { changeText, eventText, listOf, nameOf } = useLiveWords()
 const bar = useTemplateRef<HTMLElement>('bar')
 
 /** All other events of a replica belong to a vote. */
@@ -47,11 +47,17 @@ const groups = computed<readonly Group[]>(() => {
     if (news === undefined) continue
     const last = found.at(-1)
     if (news.kind === 'raft') {
-      // What follows from a fault belongs to it.
-      if (last !== undefined && /^(fault|vote)/.test(last.id)) last.moments.push(moment)
-      else if (isCatchingUp(news.replica))
-        found.push({ id: `log-${String(moment.id)}`, label: eventText(news.replica) ?? '', moments: [moment] })
-      else found.push({ id: `vote-${String(moment.id)}`, label: t('live.vote'), moments: [moment] })
+      const { replica } = news
+      const result =
+        replica.event?.kind === 'elected' &&
+        t('history.leader-elected.one', { node: nameOf(replica.storeId), term: replica.term })
+      if (last?.id.startsWith('vote') === true)
+        found.splice(-1, 1, { ...last, label: result || last.label, moments: [...last.moments, moment] })
+      // What else follows from a fault belongs to it.
+      else if (last?.id.startsWith('fault') === true && votePhaseOf(replica) === undefined) last.moments.push(moment)
+      else if (isCatchingUp(replica))
+        found.push({ id: `log-${String(moment.id)}`, label: eventText(replica) ?? '', moments: [moment] })
+      else found.push({ id: `vote-${String(moment.id)}`, label: result || t('live.vote'), moments: [moment] })
     } else if (news.kind === 'index') {
       if (last?.id.startsWith('index') === true) last.moments.push(moment)
       else found.push({ id: `index-${String(moment.id)}`, label: t('indexState.event.group'), moments: [moment] })
@@ -97,50 +103,63 @@ watch(
   () => [live.shown?.id, marks.value.length],
   async () => {
     await nextTick()
-    const { offsetLeft = 0 } = bar.value?.querySelector<HTMLElement>('.now') ?? {}
+    const { offsetLeft = 0, parentElement: group } = bar.value?.querySelector<HTMLElement>('.now') ?? {}
+    const end = (group?.offsetLeft ?? 0) + (group?.offsetWidth ?? 0)
     const { scrollLeft = 0, clientWidth = 0 } = bar.value ?? {}
     // Not into view, which would scroll the screen, too.
-    bar.value?.scrollTo({ left: Math.min(offsetLeft - EDGE, Math.max(scrollLeft, offsetLeft + EDGE - clientWidth)) })
+    bar.value?.scrollTo({ left: Math.min(offsetLeft - EDGE, Math.max(scrollLeft, end + EDGE - clientWidth)) })
   },
 )
 </script>
 
 <template>
-  <div
-    v-if="marks.length > 0"
-    ref="bar"
-    class="bar"
-    role="slider"
-    tabindex="0"
-    :aria-label="t('live.moments')"
-    aria-valuemin="1"
-    :aria-valuemax="marks.length"
-    :aria-valuenow="at + 1"
-    :aria-valuetext="text"
-    @keydown="onKey"
-    @pointerdown="showUnder"
-    @pointermove="showUnder"
-  >
-    <div v-for="group in groups" :key="group.id">
-      <i
-        v-for="{ id, news } in group.moments"
-        :key="id"
-        :data-moment="id"
-        :class="{ now: id === marks[at]?.id, passed: id <= (live.shown?.id ?? 0), fault: news?.kind === 'fault' }"
-      />
-      <small><b>{{ group.label }}</b> {{ ageOf(group) }}</small>
+  <div class="moments flex rigid">
+    <div
+      v-if="marks.length > 0"
+      ref="bar"
+      class="bar"
+      :title="t('live.clickMark')"
+      role="slider"
+      tabindex="0"
+      :aria-label="t('live.moments')"
+      aria-valuemin="1"
+      :aria-valuemax="marks.length"
+      :aria-valuenow="at + 1"
+      :aria-valuetext="text"
+      @keydown="onKey"
+      @pointerdown="showUnder"
+      @pointermove="showUnder"
+    >
+      <div v-for="group in groups" :key="group.id" :class="{ own: /^(request|fault)/.test(group.id) }">
+        <i
+          v-for="{ id, news } in group.moments"
+          :key="id"
+          :data-moment="id"
+          :class="{ now: id === marks[at]?.id, passed: id <= (live.shown?.id ?? 0), fault: news?.kind === 'fault' }"
+        />
+        <small><b>{{ group.label }}</b> {{ ageOf(group) }}</small>
+      </div>
     </div>
-    <span v-if="groups.length < FEW_GROUPS" class="note small quiet">{{ t('live.clickMark') }}</span>
+    <RouterLink
+      v-if="live.regionId && !live.shown?.lesson"
+      class="history small medium nowrap at-end"
+      :to="`/regions/${live.regionId}?view=history`"
+      >{{ t('live.seeHistory') }}</RouterLink
+    >
   </div>
 </template>
 
 <style scoped>
+.moments {
+  gap: 22px;
+  height: 56px;
+}
+
 .bar {
   position: relative;
   display: flex;
-  flex: none;
+  flex: 1;
   gap: 22px;
-  height: 56px;
   padding: 14px 2px 0;
   overflow: auto hidden;
   scrollbar-width: none;
@@ -190,19 +209,18 @@ small {
   font-size: max(11.5px, var(--text-least));
 }
 
-.note {
-  margin-left: auto;
-  white-space: nowrap;
-}
-
-@container (max-width: 640px) {
-  .note {
-    display: none;
-  }
+.history {
+  align-self: end;
+  color: var(--color-accent);
+  line-height: 24px;
 }
 
 b {
-  color: var(--color-done-by-person);
+  color: var(--color-text);
   font-weight: 600;
+}
+
+.own b {
+  color: var(--color-done-by-person);
 }
 </style>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, ref } from 'vue'
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import type { RequestMoment } from '../../services/live/request-moment'
@@ -9,7 +9,8 @@ import { useSelectedStage } from '../../parts/debugger/use-selected-stage'
 import StageData from '../../parts/debugger/variables/StageData.vue'
 import StageFacts from '../../parts/debugger/variables/StageFacts.vue'
 import CodeTab from './CodeTab.vue'
-import { useLiveView } from './live-view'
+import type { ExplanationTab } from './live-view'
+import { explanationTabs, useLiveView } from './live-view'
 import { useLiveWords } from '../../parts/stage/live-words'
 import { useStageSentence } from './stage-sentence'
 import { whyTextId } from '../../parts/stage/step-text-ids'
@@ -26,14 +27,14 @@ const {
   /** The ids of an explanation to show instead of the step's. */
   whyIds?: { readonly title: string; readonly text: string } | undefined
 }>()
+const tab = defineModel<ExplanationTab>('tab', { required: true })
 
 const { t } = useI18n()
 const { nameOf } = useLiveWords()
 const { stageHeadline } = useStageSentence()
 const { view } = useLiveView()
 const { stage, selected } = useSelectedStage()
-const tab = ref<'why' | 'data' | 'code'>('why')
-const tabs = computed(() => (['why', 'data', 'code'] as const).map((id) => ({ id, label: t(`live.tab.${id}`) })))
+const tabs = computed(() => explanationTabs.map((id) => ({ id, label: t(`live.tab.${id}`) })))
 const why = computed(() => whyIds ?? { title: whyTextId(request, 'title'), text: whyTextId(request, 'text') })
 /** The nodes whose raw engines took part in the request. */
 const engineNodes = computed(() => [
@@ -48,13 +49,15 @@ const engineNodes = computed(() => [
     <TabStrip v-model="tab" :tabs="tabs" :label="t('live.explanation')" />
     <template v-if="tab === 'why'">
       <StageFacts v-if="selected" :stage="selected" :request :title="stageHeadline(selected, request.stages)" />
+      <StageFacts v-else-if="stage && request.step" :stage :request :title="t(why.title)" :is-brief="view !== 'stages'">
+        <p>{{ t(why.text) }}</p>
+      </StageFacts>
       <template v-else>
         <h2>{{ t(why.title) }}</h2>
         <p>{{ t(why.text) }}</p>
         <slot />
       </template>
-      <SuggestionList v-if="!selected && suggestions.length > 0" :suggestions="suggestions" />
-      <StageFacts v-if="!selected && stage && request.step" :stage :request :title="t('tracing.fact.title')" />
+      <SuggestionList v-if="!selected" :suggestions="suggestions" />
     </template>
     <template v-else-if="tab === 'data'">
       <StageData :stage :stages="request.stages" />

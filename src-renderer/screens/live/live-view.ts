@@ -6,6 +6,10 @@ import { useQueryChange } from '../../services/change-query'
 export const liveViews = ['cluster', 'inside', 'stages'] as const
 export type LiveViewName = (typeof liveViews)[number]
 
+/** The tabs of the right column, in their order. */
+export const explanationTabs = ['why', 'data', 'code'] as const
+export type ExplanationTab = (typeof explanationTabs)[number]
+
 /** Returns the view of Live and the store that the user has chosen. Both are in the address, and both can be set. */
 export function useLiveView() {
   const route = useRoute()

@@ -21,7 +21,7 @@ const whyOfTableSteps = `
 export const onlyExplain = idsOf({
   'live.view': 'cluster inside stages',
   live: `
-    explanation you stage noTableText back readIt openInData next finish newRequest toNow moments clickMark vote
+    explanation you stage noTableText back readIt openInData next finish toNow moments clickMark vote
     aboutPart watchVote write read delete seeHistory tryIt splitHint slowMotion tools noData leftOut`,
   'live.votePhase': 'silence ask vote lead',
   'live.phase': `

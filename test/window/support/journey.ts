@@ -105,11 +105,11 @@ export function takeFirstSteps({ thePage, theLiveScreen }: Journey): void {
 
   it('kills the leader, and lists that and the election', async (context) => {
     const live = await theLiveScreen(context)
-    const killed = /S\d/.exec(await live.press(/^Kill S\d, the leader$/))?.[0] ?? ''
+    const killed = await live.killLeader()
     await live.page.getByRole('article').filter({ hasText: 'Killed' }).getByText(killed, { exact: true }).waitFor()
     await live.events.getByText(`You killed ${killed}`).waitFor()
     await live.events
-      .locator('li:first-child')
+      .locator('div:last-child')
       .getByText(/S\d was elected leader of term \d+/)
       .waitFor()
     await live.headlineSays(/^S\d leads/)

@@ -13,7 +13,7 @@ export class LiveScreen {
     this.page = page
     const screen = page.getByRole('region', { name: 'Live', exact: true })
     this.headline = screen.locator('h2').first()
-    this.events = screen.getByRole('list', { name: 'Events' })
+    this.events = screen.getByRole('slider', { name: 'Moments' })
     this.aside = screen.getByRole('complementary', { name: 'Explanation' })
   }
 
@@ -47,6 +47,15 @@ export class LiveScreen {
     const text = await button.innerText()
     await button.click()
     return text
+  }
+
+  /** Kills the leader with the tools of the picture. @returns its name */
+  async killLeader(): Promise<string> {
+    await this.page.getByRole('button', { name: 'Kill a store' }).click()
+    const item = this.page.getByRole('menuitem', { name: /^Kill S\d, the leader$/ })
+    const [name = ''] = /S\d/.exec(await item.innerText()) ?? []
+    await item.click()
+    return name
   }
 
   async answer(text: string): Promise<void> {

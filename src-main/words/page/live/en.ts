@@ -15,7 +15,6 @@ export const en = {
   tableGone: 'The table of this row no longer exists.',
   next: 'Next step',
   finish: 'Finish',
-  newRequest: 'New request',
   toNow: 'Return to now',
   ago: '{time} ago',
   lookingBack: 'You are looking back. The cluster itself has not changed.',

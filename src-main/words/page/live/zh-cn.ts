@@ -17,7 +17,6 @@ export const zhCN: Texts<typeof en> = {
   tableGone: '这行数据所在的表已不存在。',
   next: '下一步',
   finish: '运行到结束',
-  newRequest: '新请求',
   toNow: '回到现在',
   ago: '{time} 前',
   lookingBack: '你正在回看。集群本身没有改变。',

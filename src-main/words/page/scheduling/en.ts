@@ -17,9 +17,4 @@ export const scheduling = {
   empty: '{store} is empty. You can remove it now.',
   keep: 'Keep {store}',
   remove: 'Remove {store}',
-  /** A note that Live shows. */
-  kept: {
-    title: 'Leader balancing waits while you watch',
-    text: 'Some stores lead more regions than others. Raft does not return leadership to an earlier leader. The coordinators will move leaders when you leave Live.',
-  },
 }

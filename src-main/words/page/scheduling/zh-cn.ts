@@ -20,8 +20,4 @@ export const scheduling: Texts<typeof en> = {
   empty: '{store} 已腾空，现在可以移除。',
   keep: '保留 {store}',
   remove: '移除 {store}',
-  kept: {
-    title: '查看期间暂停均衡 leader',
-    text: '各 Store 上的 leader 数量不均。Raft 不会把 leader 身份还给之前的 leader。你离开“实况”之后，Coordinator 才会转移 leader。',
-  },
 }

@@ -1,7 +1,7 @@
 /** The tab Code on Live. */
 export const en = {
   sentence: '{headline}.',
-  driver: 'The raw engine then writes the batch here.',
+  driver: 'The raw engine then writes the batch in {name}.',
   openInEditor: 'Open in editor',
   wholeFunction: 'Show the whole function',
   copyPath: 'Copy path',

@@ -3,7 +3,7 @@ import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
   sentence: '{headline}。',
-  driver: '随后，底层引擎在这里写入这批数据。',
+  driver: '随后，底层引擎在 {name} 中写入这批数据。',
   openInEditor: '在编辑器中打开',
   wholeFunction: '显示整个函数',
   copyPath: '复制路径',

@@ -73,7 +73,6 @@ export const en = {
     after: 'After ({count})',
   },
   fact: {
-    title: 'This stage',
     from: 'from',
     to: 'to',
     region: 'Region',
@@ -144,7 +143,6 @@ export const en = {
   },
   own: {
     title: 'Your own request',
-    suggest: 'Enter your own request',
     inLesson: 'End the lesson first.',
     request: 'Request',
     kind: {

@@ -72,7 +72,6 @@ export const zhCN: Texts<typeof en> = {
     after: '之后（{count}）',
   },
   fact: {
-    title: '这个阶段',
     from: '来自',
     to: '发往',
     region: 'Region',
@@ -142,7 +141,6 @@ export const zhCN: Texts<typeof en> = {
   },
   own: {
     title: '自己的请求',
-    suggest: '输入自己的请求',
     inLesson: '请先结束课程。',
     request: '请求',
     kind: { write: '写入', read: '读取', delete: '删除', transfer: '转账', create: '建表', drop: '删表' },

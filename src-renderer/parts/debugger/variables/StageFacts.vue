@@ -17,8 +17,14 @@ import { formatStageMs, stageSpans } from '../stage-times'
 import TraceError from '../TraceError.vue'
 import { useBreakpointAt } from '../use-breakpoint'
 
-/** Says why a stage happens, where and when, and offers a breakpoint at it. */
-const { stage, request } = defineProps<{ stage: StageEvent; request: RequestMoment; title: string }>()
+/** Says why a stage happens, where and when, and offers a breakpoint at it. The slot is for the general reason. */
+const { stage, request } = defineProps<{
+  stage: StageEvent
+  request: RequestMoment
+  title: string
+  /** Leaves out where and when, which the picture shows. */
+  isBrief?: boolean
+}>()
 
 const { t, locale } = useI18n()
 const overview = useOverviewStore()
@@ -46,9 +52,12 @@ const entry = computed(() => {
 <template>
   <section class="stage-facts stack">
     <h2>{{ title }}</h2>
-    <p class="copyable breaks">{{ textWords(t, nameNodes(stage.cause, label)) }}</p>
+    <slot />
+    <p class="copyable breaks" :class="{ quiet: $slots['default'] }">
+      {{ textWords(t, nameNodes(stage.cause, label)) }}
+    </p>
     <TraceError v-if="stage.error" :error="stage.error" />
-    <dl>
+    <dl v-if="!isBrief">
       <dt>{{ t('live.fact.stage') }}</dt>
       <dd class="mono breaks">{{ stage.stage }}</dd>
       <dt>{{ t('live.fact.node') }}</dt>

@@ -1,17 +1,13 @@
 <script setup lang="ts">
-import { computed } from 'vue'
+import { computed, useTemplateRef, watch } from 'vue'
 import { minOf } from '../../../../src-main/base/collections'
 import type { StageCode } from '../../../../src-main/app/browser/common/stage-code'
 
-/** The lines of a function with their numbers. A long line wraps below its own beginning, but in an excerpt only the marked one does. */
-const { code, most = Infinity } = defineProps<{
-  code: StageCode
-  /** Shows only this many lines, around the marked one. */
-  most?: number
-}>()
+/** The lines of a function with their numbers. A long line wraps below its own beginning. */
+const { code } = defineProps<{ code: StageCode }>()
 
 const shown = computed(() => {
-  const all = code.lines.map((tokens, at) => {
+  const lines = code.lines.map((tokens, at) => {
     const indent = tokens
       .map(([text]) => text)
       .join('')
@@ -22,15 +18,31 @@ const shown = computed(() => {
       .map(([text, kind], place) => ({ text: place === 0 ? text.trimStart() : text, kind }))
     return { number: code.first + at, indent, parts }
   })
-  const start = Math.max(0, Math.min(code.line - code.first - Math.floor(most / 2), all.length - most))
-  const lines = all.slice(start, start + most)
   const least = minOf(lines.flatMap(({ indent }) => (indent < 0 ? [] : indent)))
   return lines.map((line) => ({ ...line, indent: Math.max(0, line.indent - least) }))
 })
+
+const frame = useTemplateRef<HTMLElement>('frame')
+watch(
+  [frame, () => code],
+  ([element]) => {
+    const { offsetTop = 0, offsetHeight = 0 } = element?.querySelector<HTMLElement>('[aria-current]') ?? {}
+    // Not into view, which would scroll the screen, too.
+    if (element) element.scrollTop = offsetTop - (element.clientHeight - offsetHeight) / 2
+  },
+  { flush: 'post' },
+)
 </script>
 
 <template>
-  <div class="code-lines mono copyable" :class="{ excerpt: most < Infinity }" translate="no">
+  <div
+    ref="frame"
+    class="code-lines mono copyable relative"
+    role="group"
+    :aria-label="code.name"
+    tabindex="0"
+    translate="no"
+  >
     <div
       v-for="{ number, indent, parts } in shown"
       :key="number"
@@ -47,11 +59,12 @@ const shown = computed(() => {
 
 <style scoped>
 .code-lines {
-  overflow: hidden;
+  max-height: 64vh;
+  overflow: hidden auto;
   padding: 8px 0;
   border-radius: var(--radius);
   background: var(--color-canvas);
-  font-size: max(11px, var(--text-least));
+  font-size: clamp(11px, 1.4vw, 12px);
   line-height: 17px;
 }
 
@@ -78,12 +91,6 @@ code {
   overflow-wrap: anywhere;
   text-indent: -2ch;
   white-space: pre-wrap;
-}
-
-.excerpt .line:not([aria-current]) code {
-  overflow: hidden;
-  mask-image: linear-gradient(to left, transparent, currentcolor 24px);
-  white-space: pre;
 }
 
 .number,

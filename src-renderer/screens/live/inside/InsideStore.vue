@@ -257,7 +257,7 @@ watch(
   --box-padding: 7px;
 
   flex: 1 0 auto;
-  max-height: max(300px, 100vh - 186px);
+  max-height: max(300px, 100vh - 186px - var(--code-height, 0px));
 }
 
 .parts {
@@ -511,7 +511,7 @@ watch(
 
 @container (max-width: 699px) {
   .inside {
-    max-height: max(300px, 100vh - 240px);
+    max-height: max(300px, 100vh - 240px - var(--code-height, 0px));
   }
 
   .parts {

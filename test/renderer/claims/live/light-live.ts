@@ -3,7 +3,6 @@ import { h, ref } from 'vue'
 import LessonRanges from '../../../../src-renderer/screens/live/LessonRanges.vue'
 import MomentBar from '../../../../src-renderer/screens/live/MomentBar.vue'
 import StoreCard from '../../../../src-renderer/parts/stage/StoreCard.vue'
-import EventList from '../../../../src-renderer/parts/events/EventList.vue'
 import AddStoreButton from '../../../../src-renderer/parts/nodes/AddStoreButton.vue'
 import ScreenFrame from '../../../../src-renderer/parts/frame/ScreenFrame.vue'
 import ContextMenu from '../../../../src-renderer/ui/overlays/ContextMenu.vue'
@@ -37,7 +36,7 @@ export class LightLive {
   constructor(render: () => VNodeChild) {
     this.light = new LightApp(render, {
       // They use no texts of Live, or repeat its headlines.
-      leftOut: [EventList, LessonRanges, AddStoreButton],
+      leftOut: [LessonRanges, AddStoreButton],
       stubs: [
         [ContextMenu, openMenu],
         [DropdownMenu, openMenu],

@@ -55,5 +55,5 @@ it('times a write on Live: not one that was stepped through, and with the store 
   expect(said()).toMatch(new RegExp(`Commit took 2\\d\\d of .*${nameOf(user, nearer)} completed that majority`))
   expect(said()).not.toContain('was enough')
   // The suggestions are in the right column, which small windows hide.
-  expect(page.click('live.newRequest')).toBe(true)
+  expect(page.click('tracing.own.title')).toBe(true)
 })

@@ -20,11 +20,11 @@ export function readMomentBar(bar: Element | null, sentences: Sentences): readon
     const lastId = ids.at(-1) ?? 0
     if (label === undefined || age === undefined) return []
     const english = sentences.english(group.querySelector('b')?.textContent ?? '')
-    const id = label.id.replace(/^live\./, 'momentBar.')
+    const id = label.id.replace(/^(live|history)\./, 'momentBar.')
     const row = english.slice(label.english.length).trim()
-    const sentence = id in barClaims ? { id, parameters: { row }, english, parts: [] } : label
+    const sentence = id in barClaims ? { id, parameters: { ...label.parameters, row }, english, parts: [] } : label
     // A fault or a vote begins its group. A request is named best at its end.
-    const isCause = label.id === 'live.vote' || label.id.startsWith('history.')
+    const isCause = label.id === 'live.vote' || /^history\.(?!leader)/.test(label.id)
     return [
       { sentence, momentId: isCause ? firstId : lastId },
       { sentence: age, momentId: lastId },
@@ -44,6 +44,8 @@ function calls(truth: LiveTruth, row: unknown, method: RegExp): boolean {
 export const barClaims = ofLive({
   'momentBar.vote': (_said, truth) =>
     truth.will((then) => then.replicas.some(({ role }) => /candidate/.test(role)), 1_000),
+  'momentBar.leader-elected.one': ({ node, term }, truth) =>
+    truth.ever(node, (then) => then.role === 'leader' && then.term === Number(term)),
   'momentBar.read': ({ row }, truth) => calls(truth, row, /Get$/),
   'momentBar.write': ({ row }, truth) => calls(truth, row, /Put|CompareAndSet|Prewrite/),
   'momentBar.delete': ({ row }, truth) => calls(truth, row, /Delete|Prewrite/),

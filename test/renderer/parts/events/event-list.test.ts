@@ -75,7 +75,6 @@ it.each([
   [{ tableId: 2 }, ['S2 was elected leader of region 80002 in term 3']],
   [{ nodeId: 20_001 }, ['You killed S1']],
   [{ untilMs: 1000 }, ['You killed S1']],
-  [{ latest: 1 }, ['S2 was elected leader of 2 regions']],
 ])('selects the events for %o', async (props, expected) => {
   expect(sentences(await open([killed, { regions: regions(80_001, 80_002) }], props))).toEqual(expected)
 })

@@ -96,7 +96,6 @@ it('shows the first sentence of the explanation in a narrow window, in which the
   useLiveStore().receiveRequest(request as unknown as RequestMoment, false)
   await flushPromises()
   expect(screen.get('.why').text()).toMatch(/^[^.]+\.$/)
-  expect(screen.find('[aria-label="Events"]').exists()).toBe(false)
 })
 
 function showRequest(summary: object, step?: string, stages: readonly object[] = []): Promise<unknown> {
@@ -277,13 +276,45 @@ it('writes a row to the table of the shown region, and stays in Stages', async (
   expect(written?.input).toMatchObject({ key: { tableId: 60_001, text: 'ada' } })
 })
 
-it('says that balancing waits, as long as leaders are spread unevenly', async () => {
-  const { api, screen } = await mountScreen()
-  api.answers.set('scheduling.get', () => ({ isResting: false, latest: [{ reason: 'watched' }] }))
-  useOverviewStore().receive(someOverview([someTile(80_001), someTile(80_002)]))
+async function mountWithAside() {
+  const mounted = await mountScreen()
+  mounted.screen.findComponent(ScreenFrame).vm.$emit('update:drawer', true)
   await flushPromises()
-  expect(screen.text()).toContain('Leader balancing waits while you watch')
-  useOverviewStore().receive(someOverview([someTile(80_001)]))
+  return mounted
+}
+
+it('suggests only what no button on the screen offers', async () => {
+  const { api, screen } = await mountWithAside()
+  const suggested = () => screen.findAll('aside li').map((each) => each.text())
+  expect(screen.text()).not.toContain('Try it now')
+  await showRequest({ state: 'held' }, 'commit')
+  expect(suggested()).toEqual([])
+  await api.router.push('/live?view=stages')
+  await showRequest({ state: 'held' }, 'commit')
+  expect(suggested()).toEqual(['Cut S1 off from the others'])
+})
+
+it('gives the button for a request the same name before and after one', async () => {
+  const { screen } = await mountScreen()
+  expect(screen.get('.buttons').text()).toContain('Your own request')
+  await showRequest({ state: 'done', durationMs: 4 })
+  expect(screen.get('.buttons').text()).toContain('Your own request')
+})
+
+it('keeps the selected tab through a fault and the next request', async () => {
+  const { screen } = await mountWithAside()
+  await showRequest({ state: 'done', durationMs: 4 })
+  await screen.get('[role=tab]:last-child').trigger('click')
+  useLiveStore().receiveHistory({
+    id: 2,
+    atMs: 1,
+    by: 'user',
+    kind: 'node-killed',
+    nodeId: 20_001,
+    links: [],
+    regions: [],
+  })
   await flushPromises()
-  expect(screen.text()).not.toContain('balancing waits')
+  await showRequest({ traceId: 'b2', state: 'held' }, 'commit')
+  expect(screen.get('[role=tab][aria-selected=true]').text()).toBe('Code')
 })

@@ -1,0 +1,121 @@
+<script setup lang="ts">
+import { X } from '@lucide/vue'
+import { computed, ref } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { StageCode } from '../../../../src-main/app/browser/common/stage-code'
+import { withoutFolders } from '../../../../src-main/base/strings/command-name'
+import type { StageEvent } from '../../../../src-main/database/tracing/stage-event'
+import { inBrowser } from '../../../services/commands/platform'
+import { runAction } from '../../../services/commands/run-command'
+import { useApiClient } from '../../../services/connection/api-client'
+import CopyButton from '../../../ui/CopyButton.vue'
+import IconButton from '../../../ui/IconButton.vue'
+import LoadingNote from '../../../ui/LoadingNote.vue'
+import ModalDialog from '../../../ui/overlays/ModalDialog.vue'
+import CodeLines from './CodeLines.vue'
+import { useStageCode } from './use-stage-code'
+
+/** The source of a stage. It has the whole width of the screen, because the right column would cut most lines. */
+const { stage } = defineProps<{ stage: StageEvent }>()
+defineEmits<{ close: [] }>()
+
+const { t } = useI18n()
+const client = useApiClient()
+const { code, driver, hasFailed } = useStageCode(() => stage)
+const chosenName = ref<string>()
+const all = computed(() => [code.value, driver.value].filter((each) => each !== undefined))
+const shown = computed(() => all.value.find(({ name }) => name === chosenName.value) ?? all.value[0])
+const isWhole = ref(false)
+const placeOf = ({ file, line }: StageCode) => `${file}:${line}`
+
+/** Whether the program runs from a checkout, in its own window. */
+const hasEditor = ref(false)
+if (!inBrowser()) {
+  client.system.hasSources.query().then(
+    (hasSources) => (hasEditor.value = hasSources),
+    () => {
+      // The page reports a lost connection elsewhere. The code is shown without the button.
+    },
+  )
+}
+
+const openInEditor = ({ file, line }: StageCode) =>
+  runAction(t('stageCode.openInEditor'), () => client.system.openSource.mutate({ file, line }))
+</script>
+
+<template>
+  <section class="code-panel column rigid" :aria-label="t('live.tab.code')">
+    <header class="row rigid small">
+      <button
+        v-for="each in all"
+        :key="each.name"
+        type="button"
+        class="mono one-line"
+        :title="placeOf(each)"
+        :aria-pressed="each === shown"
+        @click="chosenName = each.name"
+      >
+        {{ withoutFolders(placeOf(each)) }}
+      </button>
+      <span class="grow" />
+      <template v-if="shown">
+        <button v-if="hasEditor" type="button" class="link one-line" @click="openInEditor(shown)">
+          {{ t('stageCode.openInEditor') }}
+        </button>
+        <button type="button" class="link one-line" @click="isWhole = true">{{ t('stageCode.wholeFunction') }}</button>
+      </template>
+      <IconButton :icon="X" :label="t('action.close')" @click="$emit('close')" />
+    </header>
+    <template v-if="shown">
+      <CodeLines class="grow" :code="shown" />
+      <ModalDialog v-model:open="isWhole" :title="shown.name" wide reading>
+        <CodeLines :code="shown" />
+        <template #footer>
+          <span class="place mono quiet breaks copyable grow">{{ placeOf(shown) }}</span>
+          <CopyButton :text="placeOf(shown)" :label="t('stageCode.copyPath')" :done-label="t('action.copied')" />
+        </template>
+      </ModalDialog>
+    </template>
+    <p v-else-if="hasFailed" role="alert">{{ t('stageCode.notLoaded') }}</p>
+    <LoadingNote v-else :text="t('shell.askingSession')" />
+  </section>
+</template>
+
+<style scoped>
+.code-panel {
+  height: var(--code-height);
+  padding: 0 24px 12px;
+  border-top: 1px solid var(--color-line);
+}
+
+header {
+  gap: 16px;
+  height: 36px;
+}
+
+[aria-pressed='true'] {
+  color: var(--color-text);
+  font-weight: 600;
+}
+
+.link,
+[aria-pressed='false'] {
+  color: var(--color-accent);
+  font-weight: 550;
+}
+
+.place {
+  align-self: center;
+}
+
+/* The smallest window needs its whole width for 90 characters. */
+@media (max-width: 899px) {
+  .code-panel {
+    padding: 0;
+  }
+
+  header {
+    padding: 0 12px;
+  }
+}
+</style>

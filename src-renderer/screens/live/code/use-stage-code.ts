@@ -1,0 +1,38 @@
+import { computed, ref, shallowRef } from 'vue'
+import type { StageCodes } from '../../../../src-main/app/browser/common/stage-code'
+import { keepingOf } from '../../../../src-main/database/tracing/common/request-engine'
+import type { StageEvent } from '../../../../src-main/database/tracing/stage-event'
+import { useLiveStore } from '../../../services/live/live-store'
+import { useOverviewStore } from '../../../services/stores/overview-store'
+import { useSessionStore } from '../../../services/stores/session-store'
+import { codeOfDriver, codeOfStage } from './code-of-stage'
+import { dingoDbSourceOf } from './dingodb-source'
+
+/** Loads the source that does the work of a stage of the shown request. `driver` is the raw engine's part of it. */
+export function useStageCode(stage: () => StageEvent) {
+  const live = useLiveStore()
+  const overview = useOverviewStore()
+  const session = useSessionStore()
+  const codes = shallowRef<StageCodes>()
+  const hasFailed = ref(false)
+  import('virtual:stage-code').then(
+    (loaded) => (codes.value = loaded.default),
+    () => (hasFailed.value = true),
+  )
+
+  const stages = computed(() => live.shown?.request?.stages ?? [])
+  // The stages of a transaction do not name an engine without Raft.
+  const keeping = computed(() => {
+    const region = overview.overview?.tiles.find(({ regionId }) => regionId === stage().regionId)
+    return keepingOf(stages.value, region)
+  })
+  return {
+    hasFailed,
+    stages,
+    code: computed(() => codes.value && codeOfStage(codes.value, stage(), stages.value)),
+    driver: computed(
+      () => codes.value && codeOfDriver(codes.value, stage(), keeping.value, session.engineOf(stage().nodeId)),
+    ),
+    original: computed(() => dingoDbSourceOf(stage(), keeping.value)),
+  }
+}
