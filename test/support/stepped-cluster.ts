@@ -28,7 +28,7 @@ export class SteppedCluster extends TestCluster {
       nodes: this.host,
       coordinators: this.host.addresses().coordinators,
       createChannels: () => simulated.createChannels(),
-      describeKey: (key) => Promise.resolve(new TextDecoder().decode(key)),
+      describeKey: (key) => new TextDecoder().decode(key),
     })
     this.stopWatching = this.controller.watch()
   }

@@ -3,40 +3,47 @@ import { ZodError } from 'zod'
 import type { ErrorCode } from '../../base/errors/error-codes'
 import type { ErrorDetails, SerializedSandboxError } from '../../base/errors/sandbox-error'
 import { SandboxError } from '../../base/errors/sandbox-error'
-import { withTableNames } from '../../database/model/keys/store-key'
 import { transformer } from './common/transformer'
-import type { Sentences, TextValue } from '../../words/text'
+import type { Sentences, Text, TextValue } from '../../words/text'
+import type { TableNames } from '../../tools/inspection/keys/key-view'
+import { NO_TABLES, withKeyNames } from '../../tools/inspection/keys/key-view'
 
 /**
  * The error that a page receives, without its stack. Unexpected errors get a general message, because theirs may
  * contain paths, addresses or code.
  *
- * @param tableOf names the table of a partition, so that keys read `people/ada`
+ * @param tables name the keys, so that they read `people/ada`
  */
 export function errorForPage(
   error: TRPCError,
   procedure: string | undefined,
-  tableOf: TableOf = () => undefined,
+  tables = NO_TABLES,
 ): SerializedSandboxError {
-  const serialized = toSandboxError(error, procedure).serialize()
+  return errorWithKeyNames(toSandboxError(error, procedure).serialize(), tables)
+}
+
+/** Names the keys in an error, as {@link withKeyNames} does. */
+export function errorWithKeyNames(serialized: SerializedSandboxError, tables: TableNames): SerializedSandboxError {
   const { message, text } = serialized
   return {
     ...serialized,
-    message: withTableNames(message, tableOf),
-    ...(text && { text: namedSentences(text, tableOf) }),
+    message: withKeyNames(message, tables),
+    ...(text && { text: namedSentences(text, tables) }),
   }
 }
 
-type TableOf = (partitionId: number) => string | undefined
+/** Names the keys in the parameters of a text. */
+export function textWithKeyNames({ id, parameters }: Text, tables: TableNames): Text {
+  const named = Object.entries(parameters).map(([name, value]) => [name, namedValue(value, tables)] as const)
+  return { id, parameters: Object.fromEntries(named) }
+}
 
-function namedSentences(said: Sentences, tableOf: TableOf): Sentences {
-  const named = (value: TextValue): TextValue => {
-    if (typeof value === 'number') return value
-    return typeof value === 'string' ? withTableNames(value, tableOf) : namedSentences(value, tableOf)
-  }
-  if (!('id' in said)) return said.map(named)
-  const parameters = Object.entries(said.parameters).map(([name, value]) => [name, named(value)] as const)
-  return { id: said.id, parameters: Object.fromEntries(parameters) }
+const namedSentences = (said: Sentences, tables: TableNames): Sentences =>
+  'id' in said ? textWithKeyNames(said, tables) : said.map((each) => namedValue(each, tables))
+
+function namedValue(value: TextValue, tables: TableNames): TextValue {
+  if (typeof value === 'number') return value
+  return typeof value === 'string' ? withKeyNames(value, tables) : namedSentences(value, tables)
 }
 
 /** tRPC's JSON-RPC code for UNAUTHORIZED. */

@@ -1,24 +1,44 @@
-import type { TraceView } from '../../database/tracing/tracing-views'
+import type { TraceView, TracingState } from '../../database/tracing/tracing-views'
 import { plainMessage } from '../../tools/inspection/plain-message'
 import type { StageDatum, StageEvent } from '../../database/tracing/stage-event'
+import type { TableNames } from '../../tools/inspection/keys/key-view'
+import { NO_TABLES } from '../../tools/inspection/keys/key-view'
+import { errorWithKeyNames, textWithKeyNames } from './error-shape'
 
 /** Longer data is cut; `tracing.stage` returns more. */
 export const SHOWN_DATUM_BYTES = 4096
 
-/** Cuts data to {@link SHOWN_DATUM_BYTES}, and adds protocol messages as JSON. */
-export function stageForPage(event: StageEvent): StageEvent {
-  const { before, after } = wholeStageForPage(event)
-  return { ...event, before: before.map(cut), after: after.map(cut) }
+/** Cuts data to {@link SHOWN_DATUM_BYTES}, adds protocol messages as JSON, and names the keys in sentences. */
+export function stageForPage(event: StageEvent, tables: TableNames): StageEvent {
+  const whole = wholeStageForPage(event, tables)
+  return { ...whole, before: whole.before.map(cut), after: whole.after.map(cut) }
 }
 
 /** Converts a stage like {@link stageForPage}, but does not shorten its data. */
-export function wholeStageForPage(event: StageEvent): StageEvent {
-  return { ...event, before: event.before.map(readable), after: event.after.map(readable) }
+export function wholeStageForPage(event: StageEvent, tables: TableNames): StageEvent {
+  return {
+    ...withNamedError(event, tables),
+    cause: textWithKeyNames(event.cause, tables),
+    before: event.before.map(readable),
+    after: event.after.map(readable),
+  }
 }
 
-export function traceForPage(trace: TraceView): TraceView {
-  return { ...trace, stages: trace.stages.map(stageForPage) }
+export function traceForPage(trace: TraceView, tables = NO_TABLES): TraceView {
+  return {
+    ...trace,
+    summary: withNamedError(trace.summary, tables),
+    stages: trace.stages.map((stage) => stageForPage(stage, tables)),
+  }
 }
+
+/** Names the keys in the errors of all traces. */
+export function tracingStateForPage(state: TracingState, tables: TableNames): TracingState {
+  return { ...state, traces: state.traces.map((summary) => withNamedError(summary, tables)) }
+}
+
+const withNamedError = <Failed extends Pick<StageEvent, 'error'>>(failed: Failed, tables: TableNames): Failed =>
+  failed.error === undefined ? failed : { ...failed, error: errorWithKeyNames(failed.error, tables) }
 
 const cut = (datum: StageDatum): StageDatum =>
   datum.bytes.length <= SHOWN_DATUM_BYTES ? datum : { ...datum, bytes: datum.bytes.slice(0, SHOWN_DATUM_BYTES) }

@@ -28,7 +28,7 @@ const trpc = initTRPC.context<ApiContext>().create({
   transformer,
   isDev: false,
   errorFormatter: ({ shape, error, path, ctx }) => {
-    const forPage = errorForPage(error, path, ctx?.reader.lastTableName)
+    const forPage = errorForPage(error, path, ctx?.reader.lastNames)
     return { code: shape.code, message: forPage.message, data: { httpStatus: shape.data.httpStatus, error: forPage } }
   },
   sse: {

@@ -8,12 +8,15 @@ import { WatchReplicaRequestSchema } from '../../database/rpc/generated/sandbox/
 import { FollowedStreams } from './followed-streams'
 import { NodeWatch } from './node-watch'
 import type { Session } from './session'
+import type { TableNames } from '../../tools/inspection/keys/key-view'
 
 const ANSWER_TIMEOUT_MS = 1_000
 
 export interface LiveRegionsParts {
   readonly clock: Clock
   readonly session: Pick<Session, 'view' | 'onChange'>
+  /** The tables that name the rows in the logs. */
+  readonly tables: TableNames
   /** Opens a stream to InspectionService.WatchReplica of the node with this address. */
   readonly openStream: (address: string) => Promise<ByteStream>
 }
@@ -34,7 +37,7 @@ export class LiveRegions {
       ...parts,
       concerns: (_regionId, { role }) => role === 'store',
       open: (regionId, { nodeId, serverAddress }, ended) =>
-        new ReplicaStream(regionId, nodeId, parts.openStream(serverAddress), {
+        new ReplicaStream(regionId, nodeId, parts.tables, parts.openStream(serverAddress), {
           moment: (moment) => {
             this.#moments.fire(moment)
           },
@@ -72,13 +75,19 @@ class ReplicaStream {
   latest: ReplicaMoment | undefined
   readonly #watch: NodeWatch
 
-  constructor(regionId: number, storeId: number, opening: Promise<ByteStream>, listener: ReplicaStreamListener) {
+  constructor(
+    regionId: number,
+    storeId: number,
+    tables: TableNames,
+    opening: Promise<ByteStream>,
+    listener: ReplicaStreamListener,
+  ) {
     let answer: () => void = () => undefined
     this.answered = new Promise((resolve) => (answer = resolve))
     const request = toBinary(WatchReplicaRequestSchema, create(WatchReplicaRequestSchema, { regionId }))
     this.#watch = new NodeWatch(opening, request, {
       frame: (bytes) => {
-        const moments = readMoments(bytes, regionId, storeId)
+        const moments = readMoments(bytes, regionId, storeId, tables)
         this.latest = moments.at(-1)
         for (const moment of moments) listener.moment(moment)
         answer()

@@ -234,7 +234,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
         nodes: host,
         coordinators: host.addresses().coordinators,
         createChannels,
-        describeKey: async (key) => keyViewOf(key, await reader.catalogue()).text,
+        describeKey: (key) => keyViewOf(key, reader.lastNames).text,
       }),
   })
   const writeLoad = new WriteLoad({
@@ -332,6 +332,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     liveRegions: new LiveRegions({
       clock,
       session,
+      tables: reader.lastNames,
       openStream: openWatch(InspectionService.method.watchReplica),
     }),
     keepLeaders: () =>

@@ -74,7 +74,10 @@ export class RegionChanges {
     const client = this.#reader.client()
     const [{ jobs, decisions }, names] = await Promise.all([this.#readOwn(client), this.#reader.catalogue()])
     const byJob = new Map(decisions.map((decision) => [decision.id, decisionView(decision, names)]))
-    const made = regionId === undefined ? changesOfJobs(jobs, names) : await readRegionHistory(this.#reader, regionId)
+    const made =
+      regionId === undefined
+        ? changesOfJobs(jobs, this.#reader.lastNames)
+        : await readRegionHistory(this.#reader, regionId)
     const transfers = (this.#transfers.get(client) ?? []).filter(isOfRegion(regionId))
     return [
       ...made.map((change) => ({ ...change, decision: byJob.get(change.jobId) })),

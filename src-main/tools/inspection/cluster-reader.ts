@@ -5,7 +5,6 @@ import type { MappedRegion } from '../../database/model/mapped-region'
 import type { RegionEntry } from '../../database/model/region'
 import type { Store } from '../../database/model/store'
 import { NodeNames } from '../../database/model/node-names'
-import { tableLabel } from './common/table-label'
 import type { Clock } from '../../base/env'
 import type { ClusterClient } from '../../database/client/cluster-client'
 import type { DefinedTable } from '../../database/client/table-client'
@@ -30,6 +29,7 @@ import { readRegionMap } from './regions/region-map'
 import { storeIdLookup } from './regions/replica-raft'
 import type { CoordinatorList } from './health/coordinator-list'
 import { coordinatorListOf } from './health/coordinator-list'
+import type { TableNames } from './keys/key-view'
 
 /** The maps are also kept five times as long as reading them took, to limit the load of large clusters. */
 const MAPS_TTL_MS = 900
@@ -121,6 +121,8 @@ export class ClusterReader {
   readonly clock: Clock
   readonly #remote: () => RemoteFacts | undefined
   #catalogue: Cached<Promise<Catalogue>> | undefined
+  #lastCatalogue: Catalogue | undefined
+  readonly #namedPartitions = new Map<number, CatalogueTable>()
   #sqlTables: Cached<SqlTables> | undefined
   #sqlTimeZone: Cached<string | undefined> | undefined
   /** Tables of regions that the catalogue lacks, with the time at which they were first missed. They are new or dropped. */
@@ -162,10 +164,19 @@ export class ClusterReader {
     return new NodeNames(this.hasOwnNodes, this.#lastMaps?.value.stores)
   }
 
-  /** Returns the name of a partition's table according to the last maps, without asking the cluster. */
-  readonly lastTableName = (partitionId: number): string | undefined => {
-    const table = this.#lastMaps?.value.names.tableOfPartition(partitionId)
-    return table && tableLabel(table)
+  /**
+   * The tables of the last catalogue, for naming keys without asking the cluster. A table that has named a key stays
+   * known after it is dropped, because logs and events still have its keys.
+   */
+  readonly lastNames: TableNames = {
+    tableOfPartition: (partitionId) => this.#lastTableOf(partitionId),
+    vectorTableOfPartition: (partitionId) => this.#lastTableOf(partitionId)?.vectors,
+  }
+
+  #lastTableOf(partitionId: number): CatalogueTable | undefined {
+    const table = this.#lastCatalogue?.tableOfPartition(partitionId)
+    if (table !== undefined) this.#namedPartitions.set(partitionId, table)
+    return this.#namedPartitions.get(partitionId)
   }
 
   /** Whether the connection to a remote cluster is lost. Cached maps can still be returned. */
@@ -189,10 +200,15 @@ export class ClusterReader {
     if (this.#isFresh(this.#catalogue, client, atMostMs)) return this.#catalogue.value
     const cached = { client, atMs: this.clock.monotonicMs(), value: this.#readCatalogue(client) }
     this.#catalogue = cached
-    cached.value.catch(() => {
-      // The next call tries again.
-      if (this.#catalogue === cached) this.#catalogue = undefined
-    })
+    cached.value.then(
+      (value) => {
+        if (this.#catalogue?.client === client) this.#lastCatalogue = value
+      },
+      () => {
+        // The next call tries again.
+        if (this.#catalogue === cached) this.#catalogue = undefined
+      },
+    )
     return cached.value
   }
 
@@ -214,6 +230,8 @@ export class ClusterReader {
   /** Call it when the cluster closes: the data can be large. */
   forget(): void {
     this.forgetTables()
+    this.#lastCatalogue = undefined
+    this.#namedPartitions.clear()
     this.#sqlTables = undefined
     this.#sqlTimeZone = undefined
     this.#unlisted = new Map()

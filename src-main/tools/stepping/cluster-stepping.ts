@@ -2,7 +2,6 @@ import { create } from '@bufbuild/protobuf'
 import type { VectorRow } from '../../database/model/vector-row'
 import type { RequestTimes } from '../../database/tracing/common/request-times'
 import type { OperationName } from '../../database/tracing/common/stages'
-import { textOfBytes } from '../../base/strings/visible-text'
 import type { ClusterClientOptions, VectorTable } from '../../database/client/cluster-client'
 import { withScreenReads } from '../../database/rpc/screen-reads'
 import { ClusterClient } from '../../database/client/cluster-client'
@@ -50,7 +49,7 @@ export interface ClusterSteppingOptions {
   /** Called for each client, which closes them. */
   readonly createChannels: () => RpcChannels
   /** Returns a key as users read it, with the name of its table. */
-  readonly describeKey: (key: Uint8Array) => Promise<string>
+  readonly describeKey: (key: Uint8Array) => string
 }
 
 /** No deadline of its clients passes while the user reads. */
@@ -187,16 +186,11 @@ export class ClusterStepping {
 
   async #send(composed: ComposedOperation, trace: RequestTrace, onRouted: OnRouted): Promise<void> {
     let regionId: number | undefined
-    let key = textOfBytes(composed.firstKey)
     const ended: { times?: RequestTimes } = {}
     const reportRoute = () => {
-      onRouted({ regionId, key, ...ended })
+      onRouted({ regionId, key: this.#describeKey(composed.firstKey), ...ended })
     }
     reportRoute()
-    void this.#nameOf(composed.firstKey).then((name) => {
-      key = name ?? key
-      reportRoute()
-    })
     const onRoute = (route: RegionRoute) => {
       regionId = route.id
       this.#places.learn(route)
@@ -206,15 +200,6 @@ export class ClusterStepping {
     await runComposed(this.client, composed, trace, onRoute, stopwatch)
     ended.times = stopwatch.times
     reportRoute()
-  }
-
-  async #nameOf(key: Uint8Array): Promise<string | undefined> {
-    try {
-      return await this.#describeKey(key)
-    } catch {
-      // The key is shown without its table.
-      return undefined
-    }
   }
 }
 

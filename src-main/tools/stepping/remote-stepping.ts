@@ -89,7 +89,7 @@ export interface RemoteSteppingOptions {
   readonly coordinators: readonly string[]
   readonly nodes: readonly RemoteNodeAddress[]
   readonly addressMap?: AddressMap
-  readonly describeKey: (key: Uint8Array) => Promise<string>
+  readonly describeKey: (key: Uint8Array) => string
 }
 
 export interface RemoteStepping {

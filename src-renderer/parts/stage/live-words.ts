@@ -5,7 +5,6 @@ import type { RequestStep } from '../../../src-main/database/tracing/common/requ
 import type { OperationName } from '../../../src-main/database/tracing/common/stages'
 import { rowOfKeyText } from '../../../src-main/database/model/keys/store-key'
 import type { NodeNames } from '../../../src-main/database/model/node-names'
-import { userKeyOf } from '../../../src-main/tools/stepping/common/transaction-rows'
 import { nodeLabel } from '../../services/words/node-label'
 import { useOverviewStore } from '../../services/stores/overview-store'
 import type { RequestMoment } from '../../services/live/request-moment'
@@ -25,9 +24,9 @@ const isOfRow = (operation: OperationName): operation is RowOperation =>
   operation.startsWith('Kv') || operation === 'Transaction' || operation === 'TxnGet'
 
 const MOST_CHARACTERS = 24
-/** The beginning of a long value. */
+/** Returns the beginning of a long key or value, without splitting a surrogate pair. */
 export const shortenedValue = (value: string) =>
-  value.length > MOST_CHARACTERS ? `${value.slice(0, MOST_CHARACTERS)}…` : value
+  value.length > MOST_CHARACTERS ? `${value.slice(0, MOST_CHARACTERS).replace(/\p{Cs}$/u, '')}…` : value
 
 /** Sentences about what a region's replicas do. @param names of a cluster other than the open one */
 export function useLiveWords(names?: NodeNames) {
@@ -117,7 +116,7 @@ export function useLiveWords(names?: NodeNames) {
     const { operation, key } = summary
     const change = changeText(operation)
     if (change !== '') return change
-    const row = userKeyOf(rowOfKeyText(key))
+    const row = shortenedValue(rowOfKeyText(key))
     if (isRead(operation)) return `${t('live.read')} ${row}`
     if (isDeletion({ summary, stages })) return `${t('live.delete')} ${row}`
     const written = writtenValueOf(stages)

@@ -62,25 +62,18 @@ export function isDeletion({ summary: { operation }, stages }: Pick<RequestMomen
 const MOST_CHARACTERS = 48
 
 /** A leader describes a new entry only once it is on its disk. Until then, the request says what it writes. */
-export function withOwnEntry(replica: ReplicaMoment, { summary, stages, entry }: RequestMoment): ReplicaMoment {
+export function withOwnEntry(
+  replica: ReplicaMoment,
+  { summary, stages, entry }: RequestMoment,
+  textOf: (key: string | undefined, value: string) => string,
+): ReplicaMoment {
   const last = replica.entries.at(-1)?.index ?? 0
-  const value = summary.operation === 'Transaction' ? undefined : writtenValueOf(stages)
-  if (value === undefined || entry === undefined || entry.index <= last || entry.index > replica.lastIndex)
+  const written = summary.operation === 'Transaction' ? undefined : writtenValueOf(stages)
+  if (written === undefined || entry === undefined || entry.index <= last || entry.index > replica.lastIndex)
     return replica
   const { index, term } = entry
+  const value = textOf(tracedKeyOf(stages), written)
   const shown = value.length > MOST_CHARACTERS ? `${value.slice(0, MOST_CHARACTERS)}…` : value
   const own = { index, term, kind: 'put', key: rowOfKeyText(summary.key), value: shown } as const
   return { ...replica, entries: [...replica.entries, own] }
-}
-
-/** Logs have a row with columns as bytes. The request that writes it knows its text. */
-export function withOwnRow(
-  replica: ReplicaMoment,
-  { index, term }: { readonly index: number; readonly term: number },
-  row: { readonly key: string; readonly value: string },
-): ReplicaMoment {
-  const entries = replica.entries.map((each) =>
-    each.index === index && each.term === term && each.value !== undefined ? { ...each, ...row } : each,
-  )
-  return { ...replica, entries }
 }

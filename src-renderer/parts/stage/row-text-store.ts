@@ -1,36 +1,57 @@
 import { defineStore } from 'pinia'
 import { shallowReactive, watch } from 'vue'
+import { noBytes } from '../../../src-main/base/bytes/bytes'
 import { hexToBytes } from '../../../src-main/base/bytes/hex'
+import type { RowText } from '../../../src-main/tools/inspection/keys/key-view'
+import { userKeyOf } from '../../../src-main/tools/stepping/common/transaction-rows'
 import { useApiClient } from '../../services/connection/api-client'
 import { useSessionStore } from '../../services/stores/session-store'
 
-const MOST_TEXTS = 100
+const MAX_TEXTS = 1000
+/** No label has room for more of a value. */
+const MAX_VALUE_BYTES = 1024
+const LOADING: RowText = { key: '…', value: '…' }
 
-/** The values in traced requests, as users know them. Traces have binary ones in hex, such as rows with columns. */
+const isHex = (traced: string) => traced.startsWith('\\x')
+const bytesOf = (traced: string) => hexToBytes(traced.replace(/…$/, '')) ?? noBytes
+
+/**
+ * Names the keys and values in traced requests. Traces have binary ones in hex, such as rows with columns, and only
+ * the program knows the columns. A name is `…` until the program has answered.
+ */
 export const useRowTextStore = defineStore('row-text', () => {
   const { keyspace } = useApiClient()
   const session = useSessionStore()
-  const texts = shallowReactive(new Map<string, string>())
+  const texts = shallowReactive(new Map<string, RowText>())
   const asked = new Set<string>()
 
-  const bytesOf = (traced: string | undefined) => (traced?.startsWith('\\x') === true ? hexToBytes(traced) : undefined)
-
-  async function load(id: string, key: Uint8Array, value: Uint8Array): Promise<void> {
-    if (asked.size >= MOST_TEXTS) clear()
+  async function load(id: string, key: string, value: string): Promise<void> {
+    if (asked.size >= MAX_TEXTS) clear()
     asked.add(id)
-    // Without an answer, the bytes are shown.
-    const text = await keyspace.rowText.query({ key, value }).catch(() => undefined)
-    if (text !== undefined && asked.has(id)) texts.set(id, text)
+    const text = await keyspace.rowText
+      .query({ key: bytesOf(key), value: bytesOf(value), isCut: `${key}${value}`.endsWith('…') })
+      // Without an answer, the bytes are shown.
+      .catch(() => ({ key: userKeyOf(key), value }))
+    if (asked.has(id)) texts.set(id, text)
   }
 
-  /** Returns a row's columns as soon as they are known, such as `Ada, 36`, and otherwise `value`. */
+  function rowOf(key: string, value: string): RowText {
+    const id = `${key} ${value}`
+    if (!asked.has(id)) void load(id, key, value)
+    return texts.get(id) ?? LOADING
+  }
+
+  /** Names a whole key of a trace without its table, such as `ada` or `"berlin", 7`. */
+  function keyOf(key: string): string {
+    const plain = userKeyOf(key)
+    return isHex(plain) ? rowOf(key, '').key : plain
+  }
+
+  /** Names the value of a key, such as `blue` or `Ada, 36`. */
   function textOf(key: string | undefined, value: string): string {
-    const keyBytes = bytesOf(key)
-    const valueBytes = bytesOf(value)
-    if (keyBytes === undefined || valueBytes === undefined) return value
-    const id = `${key ?? ''} ${value}`
-    if (!asked.has(id)) void load(id, keyBytes, valueBytes)
-    return texts.get(id) ?? value
+    if (key === undefined || !isHex(key) || !isHex(value)) return value
+    const end = 2 + 2 * MAX_VALUE_BYTES
+    return rowOf(key, value.length > end ? `${value.slice(0, end)}…` : value).value
   }
 
   function clear(): void {
@@ -39,5 +60,5 @@ export const useRowTextStore = defineStore('row-text', () => {
   }
 
   watch(() => session.generation, clear, { flush: 'sync' })
-  return { textOf }
+  return { keyOf, textOf }
 })

@@ -14,6 +14,7 @@ import { useLiveWords } from '../../parts/stage/live-words'
 import { isDeletion } from '../../parts/stage/read-answer'
 import { votePhaseOf } from '../../parts/stage/vote-phases'
 import { transactionOf } from './use-transaction'
+import { useRowTextStore } from '../../parts/stage/row-text-store'
 
 /** The latest events of the region, each with one mark for each of its moments. A click shows a moment again. */
 defineProps<{ text: string }>()
@@ -29,6 +30,7 @@ interface Group {
 
 const { t, locale } = useI18n()
 const live = useLiveStore()
+const rowText = useRowTextStore()
 const nowMs = useHostNowMs()
 const historyText = useHistoryWords()
 const { changeText, eventText, listOf, nameOf } = useLiveWords()
@@ -40,8 +42,6 @@ const isCatchingUp = ({ event }: ReplicaMoment) =>
 
 const groups = computed<readonly Group[]>(() => {
   const found: Group[] = []
-  // At first, a request has its key in hex. The name of the row comes later.
-  const keys = new Map(live.moments.map(({ request }) => [request?.summary.traceId, request?.summary.key]))
   for (const moment of live.moments) {
     const { news, request } = moment
     if (news === undefined) continue
@@ -67,9 +67,9 @@ const groups = computed<readonly Group[]>(() => {
       const { traceId = '', operation } = request?.summary ?? {}
       const id = `request-${traceId}`
       const verb = t(isRead(operation) ? 'live.read' : request && isDeletion(request) ? 'live.delete' : 'live.write')
-      const { rows = [] } = (request && transactionOf(request)) ?? {}
+      const { rows = [] } = (request && transactionOf(request, rowText)) ?? {}
       const ofRows = rows.length > 0 && t('live.transaction.change', { rows: listOf(rows.map((row) => row.key)) })
-      const label = changeText(operation) || ofRows || `${verb} ${rowOfKeyText(keys.get(traceId) ?? '')}`
+      const label = changeText(operation) || ofRows || `${verb} ${rowOfKeyText(request?.summary.key ?? '')}`
       // Its rows are known when it has asked for them.
       if (last?.id === id) found.splice(-1, 1, { id, label, moments: [...last.moments, moment] })
       else found.push({ id, label, moments: [moment] })

@@ -12,9 +12,10 @@ import type { RequestMoment } from '../../services/live/request-moment'
 import { clientStateOf } from '../../services/live/request-moment'
 import { useSessionStore } from '../../services/stores/session-store'
 import { shortenedValue, useLiveWords } from '../../parts/stage/live-words'
-import { valueIn } from '../../parts/stage/read-answer'
+import { tracedKeyOf, valueIn } from '../../parts/stage/read-answer'
 import type { StageCall, StageRequest } from '../../parts/stage/stage-view'
 import { isRunningIn } from '../../parts/stage/use-stage'
+import { useRowTextStore } from '../../parts/stage/row-text-store'
 
 type Call = RequestCall<StageEvent>
 
@@ -22,6 +23,7 @@ type Call = RequestCall<StageEvent>
 export function useClientView() {
   const { t } = useI18n()
   const live = useLiveStore()
+  const { textOf } = useRowTextStore()
   const session = useSessionStore()
   const { nameOf, requestText } = useLiveWords()
 
@@ -51,10 +53,12 @@ export function useClientView() {
   const rowText = (key: string, value: string | undefined) =>
     value === undefined ? t('live.client.noRow') : t('logEntry.row', { key, value: shortenedValue(value) })
 
-  function answerText({ summary }: RequestMoment, { response }: Call): string {
+  function answerText({ summary, stages }: RequestMoment, { response }: Call): string {
     const value = isRead(summary.operation) ? valueIn(response?.after[0])?.value : undefined
     // A missing row and an empty one have the same answer.
-    return value === undefined || value === '' ? t('live.client.answer') : rowText(rowOfKeyText(summary.key), value)
+    return value === undefined || value === ''
+      ? t('live.client.answer')
+      : rowText(rowOfKeyText(summary.key), textOf(tracedKeyOf(stages), value))
   }
 
   function answerOf(request: RequestMoment, call: Call): StageCall['answer'] {

@@ -1,7 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
-import { rowOfKeyText } from '../../../src-main/database/model/keys/store-key'
 import { stageId } from '../../../src-main/database/tracing/common/trace-order'
 import { useApiClient } from '../../services/connection/api-client'
 import { runAction } from '../../services/commands/run-command'
@@ -17,7 +16,7 @@ import type { MenuItem } from '../../ui/overlays/menu-item'
 import { useRemoveStore } from '../../parts/nodes/use-remove-store'
 import { linkDelays } from '../../parts/stage/link-delays'
 import { useLiveWords } from '../../parts/stage/live-words'
-import { tracedKeyOf, withOwnEntry, withOwnRow, writtenValueOf } from '../../parts/stage/read-answer'
+import { withOwnEntry } from '../../parts/stage/read-answer'
 import type { StageHeartbeat, StageMessageView, StageStore } from '../../parts/stage/stage-view'
 import type { StoreLine } from '../../parts/stage/StoreCard.vue'
 import { useClientView } from './use-client-view'
@@ -208,25 +207,12 @@ export function useStageView(region: LiveRegion, actions: Pick<LiveRequest, 'act
     )?.request
   }
 
-  /**
-   * Shows the written entry's value by its columns. This is only for a put, because a transaction has several entries,
-   * with other rows.
-   */
-  function withColumns(replica: ReplicaMoment): ReplicaMoment {
-    if (request.value?.summary.operation !== 'KvPut') return replica
-    const { summary, stages, entry } = request.value
-    const written = writtenValueOf(stages)
-    const value = written && rowText.textOf(tracedKeyOf(stages), written)
-    if (entry === undefined || value === undefined || value === written) return replica
-    return withOwnRow(replica, entry, { key: rowOfKeyText(summary.key), value })
-  }
-
   const replicas = computed<ReadonlyMap<number, ReplicaMoment>>(() => {
     const known = live.shown?.replicas ?? nothingKnown.replicas
     return new Map(
       [...known].map(([storeId, replica]) => {
         const proposed = requestAt(replica)
-        return [storeId, withColumns(proposed === undefined ? replica : withOwnEntry(replica, proposed))]
+        return [storeId, proposed === undefined ? replica : withOwnEntry(replica, proposed, rowText.textOf)]
       }),
     )
   })

@@ -1,7 +1,11 @@
 import type { ComputedRef } from 'vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { TransactionRow, TransactionRows } from '../../../src-main/tools/stepping/common/transaction-rows'
+import type {
+  TracedRowNames,
+  TransactionRow,
+  TransactionRows,
+} from '../../../src-main/tools/stepping/common/transaction-rows'
 import { transactionRows } from '../../../src-main/tools/stepping/common/transaction-rows'
 import { timestampWallMs } from '../../../src-main/database/model/keys/timestamp'
 import { useLessonStore } from '../../services/stores/lesson-store'
@@ -15,15 +19,16 @@ import { useLiveWords } from '../../parts/stage/live-words'
 import { committedIn, isSameValue } from './committed-values'
 import type { LiveRegion } from './use-live-region'
 import { leaderIn } from '../../parts/stage/use-stage'
+import { useRowTextStore } from '../../parts/stage/row-text-store'
 
 const isNumber = (value: string | undefined) => /^-?\d{1,15}$/.test(value ?? '')
 /** Shown for a row that is missing, or not known. */
 const NONE = '–'
 
 /** Undefined for other requests. The transaction of a single row is a write like others. */
-export function transactionOf({ summary, stages }: RequestMoment): TransactionRows | undefined {
+export function transactionOf({ summary, stages }: RequestMoment, names?: TracedRowNames): TransactionRows | undefined {
   if (summary.operation !== 'Transaction') return undefined
-  const transaction = transactionRows(stages)
+  const transaction = transactionRows(stages, names)
   const hasRead = stages.some(({ stage }) => stage === 'client.txnGet')
   return transaction.rows.length > 1 || hasRead ? transaction : undefined
 }
@@ -79,9 +84,10 @@ export function useTransaction(region: Pick<LiveRegion, 'storeIds'>): ComputedRe
   const lesson = useLessonStore()
   const overview = useOverviewStore()
   const { nameOf, listOf } = useLiveWords()
+  const rowText = useRowTextStore()
   const { keysOf } = useRegionNames()
 
-  const found = computed(() => live.shown?.request && transactionOf(live.shown.request))
+  const found = computed(() => live.shown?.request && transactionOf(live.shown.request, rowText))
   const leader = computed(() => live.shown && leaderIn({ ...live.shown, storeIds: region.storeIds.value }))
   /** Other clients remove the locks that a stopped program has left. Only the log shows that. */
   const rows = computed((): readonly TransactionRow[] => {

@@ -69,8 +69,11 @@ export function parseBytesLiteral(token: string): TextBytes {
   const count = Number(times)
   const bytes = new Uint8Array(once.length * Math.min(count, MOST_REPEATED))
   for (let at = 0; at < bytes.length; at += once.length) bytes.set(once, at)
-  const characters = [...once].map((byte) =>
-    byte > 0x20 && byte < 0x7f ? String.fromCharCode(byte) : `\\x${byte.toString(16).padStart(2, '0')}`,
+  const characters = [...once].map((byte, at) =>
+    // A space at either end could not be seen.
+    (byte > 0x20 && byte < 0x7f) || (byte === 0x20 && at > 0 && at < once.length - 1)
+      ? String.fromCharCode(byte)
+      : `\\x${byte.toString(16).padStart(2, '0')}`,
   )
   const text =
     characters.length <= MOST_CHARACTERS ? characters.join('') : `${characters.slice(0, MOST_CHARACTERS).join('')}…`

@@ -45,7 +45,7 @@ const lines = computed(() =>
 </script>
 
 <template>
-  <figure class="hex-view">
+  <figure class="hex-view" data-bytes>
     <p v-if="bytes.length === 0" class="none quiet">{{ t('ui.noBytes') }}</p>
     <div
       v-else

@@ -30,7 +30,7 @@ const lines = computed(() => (root.value ? visibleLines([root.value], new Set(ex
 </script>
 
 <template>
-  <div class="relative">
+  <div class="relative" data-bytes>
     <CopyButton
       class="copy"
       :text="json"

@@ -44,7 +44,7 @@ beforeEach(async () => {
   const world = await openTestSandbox()
   const controller = {
     ...Object.fromEntries(names.map((name) => [name, heard(name)])),
-    trace: () => ({ stages: [stage] }),
+    trace: () => ({ summary: {}, stages: [stage] }),
     stage: () => stage,
   }
   const stepping = absentPart<SessionStepping>({

@@ -5,6 +5,7 @@ import { grpcTransport } from '../../../src-main/database/rpc/grpc/grpc-transpor
 import { LiveRegions } from '../../../src-main/app/session/live-regions'
 import type { SessionView } from '../../../src-main/app/session/session-view'
 import { RealCluster, until } from '../../database/cluster/real-cluster'
+import { NO_TABLES } from '../../../src-main/tools/inspection/keys/key-view'
 
 const cluster = new RealCluster({ isolation: 'inline', engine: 'memory', topology: { coordinators: 1, stores: 3 } })
 afterAll(() => cluster.remove())
@@ -15,6 +16,7 @@ it('watches replicas over gRPC', async () => {
   const { env, host } = cluster
   const view = () => ({ phase: 'running', nodes: host.nodes() }) as unknown as SessionView
   const live = new LiveRegions({
+    tables: NO_TABLES,
     clock: env.clock,
     session: {
       get view() {

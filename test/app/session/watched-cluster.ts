@@ -7,6 +7,7 @@ import { LiveRegions } from '../../../src-main/app/session/live-regions'
 import type { SessionView } from '../../../src-main/app/session/session-view'
 import { SimulatedCluster } from '../../../src-main/tools/simulation/cluster/simulated-cluster'
 import { TestCluster } from '../../support/test-cluster'
+import { NO_TABLES } from '../../../src-main/tools/inspection/keys/key-view'
 
 /** A simulated cluster with a region, whose replicas are watched. */
 export class WatchedCluster extends TestCluster {
@@ -31,6 +32,7 @@ export class WatchedCluster extends TestCluster {
     this.history = new ClusterHistory(env.clock, session)
     const transport = network.transport('host')
     this.live = new LiveRegions({
+      tables: NO_TABLES,
       clock: env.clock,
       session,
       openStream: (address) =>

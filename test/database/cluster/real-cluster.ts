@@ -86,7 +86,7 @@ export class RealCluster {
       nodes: host,
       coordinators: host.addresses().coordinators,
       createChannels: () => new GrpcChannels({ env }),
-      describeKey: (key) => Promise.resolve(new TextDecoder().decode(key)),
+      describeKey: (key) => new TextDecoder().decode(key),
     })
     stepping.controller.watch()
     return stepping

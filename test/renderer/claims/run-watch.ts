@@ -19,14 +19,19 @@ import type { Replay } from '../../../src-main/tools/simulation/cluster/replay'
 import type { RunObserver } from '../../../src-main/tools/simulation/cluster/run-observer'
 import type { History, RaftMessage, TrueAction, TrueReplica, TrueRun } from './true-run'
 import { valueAt } from './true-run'
+import type { TableNames } from '../../../src-main/tools/inspection/keys/key-view'
+import { NO_TABLES } from '../../../src-main/tools/inspection/keys/key-view'
 
-const shortOf = (entry: Entry): ShortEntry => shortEntry(create(LogEntrySchema, describeEntry(entry, 0)))
+const shortOf = (entry: Entry, tables: TableNames): ShortEntry =>
+  shortEntry(create(LogEntrySchema, describeEntry(entry, 0)), tables)
 
 /**
  * Finds out what really happens in a run. Unlike the Lab's recorder, it waits for no reports of changes: it looks at all nodes after
  * every event.
  */
 export class RunWatch implements RunObserver {
+  /** The tables that name the rows. */
+  tables = NO_TABLES
   readonly #run: TrueRun = { nodes: new Map(), replicas: new Map(), links: [], appends: [], messages: [], actions: [] }
   readonly #actions = new Map<Action, TrueAction>()
   readonly #managers = new Map<number, RaftNodeManager>()
@@ -77,19 +82,24 @@ export class RunWatch implements RunObserver {
   }
 
   appended(storeId: number, regionId: number, { entries = [] }: LogUpdate): void {
-    this.#run.appends.push({ at: this.#event, storeId, regionId, entries: entries.map(shortOf) })
+    this.#run.appends.push({
+      at: this.#event,
+      storeId,
+      regionId,
+      entries: entries.map((entry) => shortOf(entry, this.tables)),
+    })
   }
 
   sent(from: number, to: number, message: PeerMessage): void {
     if (message.kind !== 'raft') return
     const { regionId } = message
-    const raft = factsOf(message.message)
+    const raft = factsOf(message.message, this.tables)
     this.#run.messages.push({ regionId, from, to, raft, sentAt: this.#event, arrivedAt: Infinity })
   }
 
   received(from: number, to: number, message: PeerMessage): void {
     if (message.kind !== 'raft') return
-    const { type, term, index, isRefusal, entries } = factsOf(message.message)
+    const { type, term, index, isRefusal, entries } = factsOf(message.message, this.tables)
     const sent = this.#run.messages.findLast(
       ({ raft, ...each }) =>
         each.arrivedAt === Infinity &&
@@ -161,12 +171,12 @@ export class RunWatch implements RunObserver {
   }
 }
 
-function factsOf(message: Message): RaftMessage {
+function factsOf(message: Message, tables: TableNames): RaftMessage {
   const { type, term } = message
   const plain = { type, term, senderTerm: term, index: 0, lastLogTerm: 0, isRefusal: false, entries: [] }
   switch (message.type) {
     case 'AppendEntries':
-      return { ...plain, index: message.prevLogIndex, entries: message.entries.map(shortOf) }
+      return { ...plain, index: message.prevLogIndex, entries: message.entries.map((entry) => shortOf(entry, tables)) }
     case 'AppendEntriesReply':
       return {
         ...plain,

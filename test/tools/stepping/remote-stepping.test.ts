@@ -16,7 +16,7 @@ beforeEach(async () => {
   cluster = await SteppedCluster.withRegion()
 })
 
-const describeKey = (key: Uint8Array) => Promise.resolve(new TextDecoder().decode(key))
+const describeKey = (key: Uint8Array) => new TextDecoder().decode(key)
 const transport = () => cluster.simulated.network.transport('another program')
 
 function openRemote(): Promise<RemoteStepping> {

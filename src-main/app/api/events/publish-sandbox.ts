@@ -1,5 +1,5 @@
 import type { Sandbox } from '../../session/open-sandbox'
-import { stageForPage } from '../stage-shape'
+import { stageForPage, tracingStateForPage } from '../stage-shape'
 import type { EventHub } from './event-hub'
 import type { Topic } from './topics'
 
@@ -9,7 +9,7 @@ import type { Topic } from './topics'
  * @returns stops publishing
  */
 export function publishSandbox(sandbox: Sandbox, hub: EventHub): () => void {
-  const { preferences, session, stepping, lessons } = sandbox
+  const { preferences, session, stepping, lessons, reader } = sandbox
   const whileFollowed: ReadonlyArray<readonly [Topic, WhileFollowed]> = [
     [
       'overview',
@@ -32,9 +32,12 @@ export function publishSandbox(sandbox: Sandbox, hub: EventHub): () => void {
     sandbox.liveRegions.onMoment((data) => hub.publish({ topic: 'live', data })),
     sandbox.history.onEvent((data) => hub.publish({ topic: 'history', data })),
     sandbox.tables.onJob((data) => hub.publish({ topic: 'tableJob', data })),
-    stepping.onState((data) => hub.publish({ topic: 'tracing', data })),
+    stepping.onState((state) => hub.publish({ topic: 'tracing', data: tracingStateForPage(state, reader.lastNames) })),
     stepping.onStages((news) => {
-      hub.publish({ topic: 'traceStages', data: { ...news, stages: news.stages.map(stageForPage) } })
+      hub.publish({
+        topic: 'traceStages',
+        data: { ...news, stages: news.stages.map((stage) => stageForPage(stage, reader.lastNames)) },
+      })
     }),
     lessons.onProgress((data) => hub.publish({ topic: 'lesson', data })),
     sandbox.workbench.onChange((data) => hub.publish({ topic: 'workbench', data })),

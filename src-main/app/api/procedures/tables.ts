@@ -6,6 +6,7 @@ import { engineOfWord, MAX_PARTITIONS, storageEngineWords } from '../../../datab
 import { procedure, router } from '../trpc'
 import { bytesUpTo, changedValues, id, keyBytes, keyInput, rowValues, typedBytes } from './inputs'
 import { extraColumns } from '../../../tools/inspection/row-files/common/extra-columns'
+import { rowTextOf } from '../../../tools/inspection/keys/key-view'
 
 /** Longer than any valid name: users may paste anything. */
 const text = z.string().max(8192)
@@ -89,10 +90,10 @@ export const keyspaceRouter = router({
       }),
     )
     .query(({ ctx, input }) => ctx.keyspace.encodeRow(input.tableId, input.cells, input.replaced)),
-  /** The columns of a pair that are not in its key, as text. */
+  /** Names a traced row. It does not ask the cluster, which may be paused. */
   rowText: procedure
-    .input(z.strictObject({ key: keyBytes, value }))
-    .query(({ ctx, input }) => ctx.keyspace.rowText(input)),
+    .input(z.strictObject({ key: keyBytes, value, isCut: z.boolean() }))
+    .query(({ ctx, input }) => rowTextOf(input, ctx.reader.lastNames, input.isCut)),
   /** The next part of a file with all rows of a table. */
   exportRows: procedure
     .input(

@@ -5,7 +5,7 @@ import { conditionProblem } from '../../../database/tracing/condition'
 import type { Breakpoint, KeyScope } from '../../../database/tracing/breakpoint'
 import { stepKinds, stopModes } from '../../../database/tracing/breakpoint'
 import { operationNames, stageNames } from '../../../database/tracing/common/stages'
-import { traceForPage, wholeStageForPage } from '../stage-shape'
+import { traceForPage, tracingStateForPage, wholeStageForPage } from '../stage-shape'
 import { procedure, router } from '../trpc'
 import { id, keyBytes, traceId } from './inputs'
 
@@ -65,16 +65,20 @@ const rule = z.strictObject({
 
 /** The topics `tracing` and `traceStages` report changes. */
 export const tracingRouter = router({
-  state: procedure.query(({ ctx }) => ctx.stepping.running().controller.state),
+  state: procedure.query(({ ctx }) =>
+    tracingStateForPage(ctx.stepping.running().controller.state, ctx.reader.lastNames),
+  ),
   /** Data is cut to 4 KiB; `stage` returns more. */
   trace: procedure
     .input(z.strictObject({ traceId }))
-    .query(({ ctx, input }) => traceForPage(ctx.stepping.running().controller.trace(input.traceId))),
+    .query(({ ctx, input }) =>
+      traceForPage(ctx.stepping.running().controller.trace(input.traceId), ctx.reader.lastNames),
+    ),
   /** One stage with its data whole, as far as it is kept (64 KiB each). */
   stage: procedure
     .input(z.strictObject({ traceId, stageId }))
     .query(({ ctx, input }) =>
-      wholeStageForPage(ctx.stepping.running().controller.stage(input.traceId, input.stageId)),
+      wholeStageForPage(ctx.stepping.running().controller.stage(input.traceId, input.stageId), ctx.reader.lastNames),
     ),
   /** Starts a traced request. Its progress arrives as events. */
   run: procedure

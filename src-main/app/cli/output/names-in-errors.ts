@@ -3,9 +3,9 @@ import { isSandboxVersion } from '../../../database/client/inspection-client'
 import { mentionsNodes, ownNodeNames } from '../../../database/model/node-names'
 import { SandboxError } from '../../../base/errors/sandbox-error'
 import { LinkedAbortController } from '../../../base/linked-abort-controller'
-import { mentionsStoreKeys, withTableNames } from '../../../database/model/keys/store-key'
-import { tableLabel } from '../../../tools/inspection/common/table-label'
+import { mentionsStoreKeys } from '../../../database/model/keys/store-key'
 import type { TableReader } from '../tables/find-table'
+import { withKeyNames } from '../../../tools/inspection/keys/key-view'
 
 /** How long to wait for the names. The command has already failed, perhaps because the coordinators do not answer. */
 const PATIENCE_MS = 1_000
@@ -36,12 +36,7 @@ export async function withReadableNames(
     if (names) message = names.inText(message)
   }
   const catalogue = tables !== undefined && mentionsStoreKeys(message) && (await soon(tables.catalogue()))
-  if (catalogue) {
-    message = withTableNames(message, (partitionId) => {
-      const table = catalogue.tableOfPartition(partitionId)
-      return table && tableLabel(table)
-    })
-  }
+  if (catalogue) message = withKeyNames(message, catalogue)
   ended.abort()
   if (message === error.message) return error
   return new SandboxError(code, error.text ?? message, { details, cause: error.cause, advice: error.advice, message })

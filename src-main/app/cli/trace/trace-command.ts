@@ -180,7 +180,7 @@ function trace(
     const withSecrets = await Promise.all(
       nodes.map(async (node) => ({ ...node, secret: await secrets?.find(node.serverAddress) })),
     )
-    const describeKey = () => Promise.resolve(subject)
+    const describeKey = () => subject
     const opening = world.openStepping({ coordinators, nodes: withSecrets, addressMap, describeKey })
     const remote = await unlessInterrupted(opening, world.signal)
     const { controller } = remote.stepping

@@ -1,5 +1,4 @@
 import { compareBytes } from '../../../base/bytes/bytes'
-import { bytesToHex } from '../../../base/bytes/hex'
 import { isIndexSplitKey } from '../../model/keys/vector-key'
 import { usesRaft } from '../../model/region'
 import { text } from '../../../words/database/text'
@@ -11,6 +10,7 @@ import { planJob } from './jobs'
 import { requireBoundary } from './key-ranges'
 import { requireHealthy, requireNoChange } from './region-checks'
 import { nextRegionId, requireRegion, requireRoomForRegions, requireWritable } from './regions'
+import { storeKeyText } from '../../model/keys/store-key'
 
 /**
  * Plans to split a region at a key. The new region, the child, takes the keys below it. The region map changes when a store reports the
@@ -30,7 +30,7 @@ export function planSplit(draft: MetaDraft, context: ControlContext, regionId: n
   const isInside = compareBytes(range.start, key) < 0 && compareBytes(key, range.end) < 0
   if (!isInside) {
     const errno = key.length === 0 ? Errno.EILLEGAL_PARAMTETERS : Errno.EKEY_INVALID
-    throw dingoError(errno, text('regionErrors.splitKey', { region: regionId, key: bytesToHex(key) }))
+    throw dingoError(errno, text('regionErrors.splitKey', { region: regionId, key: storeKeyText(key) }))
   }
   requireBoundary(key)
   // DingoDB's coordinators accept such a key, and then repeat the job for ever.

@@ -11,9 +11,9 @@ import type { MergeChange, RegionChange, RegionEvent, SplitChange } from '../reg
 import type { ReplicaRecords, ReplicaChange } from '../replica-records'
 import { regionRefusalOf, wrongEpoch } from './apply-commands'
 import type { Replica, VersionBounds } from '../../model/replica'
-import { shortHex } from '../../../base/bytes/hex'
 import { text } from '../../../words/database/text'
 import { markCovered } from '../../../base/coverage-points'
+import { storeKeyText } from '../../model/keys/store-key'
 
 export interface DecidedChange {
   readonly changes: readonly ReplicaChange[]
@@ -90,7 +90,7 @@ function decideSplit(
 ): DecidedChange | SandboxError {
   const { id: regionId, range } = region
   if (compareBytes(range.start, key) >= 0 || compareBytes(key, range.end) >= 0) {
-    const refused = text('regionErrors.splitKey', { region: regionId, key: shortHex(key) })
+    const refused = text('regionErrors.splitKey', { region: regionId, key: storeKeyText(key) })
     return dingoError(Errno.EKEY_INVALID, refused, { details: { regionId } })
   }
   const childRange = { start: range.start, end: key }

@@ -39,15 +39,8 @@ export function storeKeyText(key: Uint8Array): string {
 /** The row in the text of a key, which can have slashes of its own: `a/b` in `people/a/b` and in `r/60002/a/b`. */
 export const rowOfKeyText = (text: string): string => text.replace(/^(?:[rwtx]\/\d+|[^/]+)\//, '')
 
-/** The beginning of a key as {@link storeKeyText} writes it. */
-const KEY_PREFIX = /(?<![\w/.-])[rwtx]\/(\d+)\//g
+/** Matches a key of {@link storeKeyText}: its partition id, the digits of a binary user key, and the mark of a cut one. */
+export const KEY_IN_MESSAGE = /(?<![\w/.-])[rwtx]\/(\d+)\/(?:\\x((?:[0-9a-f]{2})+)(…)?)?/g
 
 /** Returns whether a message has a key such as `r/1002/ada`. */
-export const mentionsStoreKeys = (words: string): boolean => words.search(KEY_PREFIX) >= 0
-
-/** Replaces `r/1002/ada` in a message by `people/ada`. The client and the stores do not know the names of tables. */
-export const withTableNames = (words: string, tableOf: (partitionId: number) => string | undefined): string =>
-  words.replace(KEY_PREFIX, (prefix, partitionId: string) => {
-    const table = tableOf(Number(partitionId))
-    return table === undefined ? prefix : `${table}/`
-  })
+export const mentionsStoreKeys = (words: string): boolean => words.search(KEY_IN_MESSAGE) >= 0

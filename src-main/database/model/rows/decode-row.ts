@@ -3,7 +3,7 @@ import { ByteReader } from './byte-reader'
 import type { Cell, ScalarValue } from './cells'
 import { decimalOfBytes } from './decimals'
 import type { CodecVersion, ColumnType, RowColumn, RowFormat } from './row-columns'
-import { hasLengthInKey, KEY_END_BYTES, widthOf } from './row-columns'
+import { hasLengthInKey, KEY_END_BYTES, newTableCodec, widthOf } from './row-columns'
 import { shownValue, storedValue } from './stored-value'
 
 export interface DecodedRow {
@@ -36,17 +36,23 @@ export function codecVersionOf(key: Uint8Array): CodecVersion | undefined {
  * A column that cannot be read does not prevent reading the others, as far as their positions are known.
  *
  * @param key without namespace and partition id
+ * @param isCut whether the value may have lost its end, so that the columns there are unreadable
  * @returns undefined if the key does not end like the key of a row
  */
-export function decodeRow(format: RowFormat, key: Uint8Array, value: Uint8Array): DecodedRow | undefined {
+export function decodeRow(
+  format: RowFormat,
+  key: Uint8Array,
+  value: Uint8Array,
+  isCut = false,
+): DecodedRow | undefined {
   const codecVersion = codecVersionOf(key)
   if (codecVersion === undefined) return undefined
   const cells = new Array<Cell>(format.columns.length).fill(null)
   const unread: UnreadBytes[] = []
   decodeKey(format, codecVersion, key, cells, unread)
   const schemaVersion = value.length < 4 ? undefined : new ByteReader(value).uint32()
-  if (codecVersion === 1) decodeInOrder(format, value, cells, unread)
-  else decodeByOffsets(format, value, cells, unread)
+  if (codecVersion === 1) decodeInOrder(format, value, cells, unread, isCut)
+  else decodeByOffsets(format, value, cells, unread, isCut)
   return { codecVersion, schemaVersion, cells, unread }
 }
 
@@ -113,26 +119,44 @@ export function decodeRowKey(format: RowFormat, key: Uint8Array): readonly Cell[
  */
 export function decodeKeyPrefix(format: RowFormat, prefix: Uint8Array): readonly Cell[] | undefined {
   for (const codecVersion of [2, 1] as const) {
-    const reader = new ByteReader(prefix)
-    const cells: Cell[] = []
-    for (const index of format.keyColumns) {
-      const type = format.types[index]
-      if (type === undefined || reader.at === prefix.length) break
-      const cell = withoutRangeError(() => readKeyCell(format, reader, codecVersion, index, type))
-      if (cell === undefined) break
-      cells.push(cell)
-    }
-    if (cells.length > 0 && reader.at === prefix.length) return cells
+    const { cells, end } = firstKeyCells(format, prefix, codecVersion)
+    if (cells.length > 0 && end === prefix.length) return cells
   }
   return undefined
 }
 
+/** Returns the values of the first key columns of a key that has lost its end. The last one can be the beginning of a text. */
+export function decodeCutKey(format: RowFormat, key: Uint8Array): readonly Cell[] {
+  const { cells, end } = firstKeyCells(format, key, newTableCodec(format))
+  const index = format.keyColumns[cells.length] ?? -1
+  if (format.types[index]?.kind !== 'text') return cells
+  const groups = key.subarray(format.columns[index]?.nullable === true ? end + 1 : end)
+  // Each ninth byte is a marker, and zeros fill the last group. As a stream, the decoder omits a cut character.
+  const bytes = groups.filter((byte, at) => at % 9 !== 8 && byte !== 0)
+  return [...cells, new TextDecoder().decode(bytes, { stream: true })]
+}
+
+function firstKeyCells(format: RowFormat, key: Uint8Array, codecVersion: CodecVersion) {
+  const reader = new ByteReader(key)
+  const cells: Cell[] = []
+  let end = 0
+  for (const index of format.keyColumns) {
+    const type = format.types[index]
+    if (type === undefined || end === key.length) break
+    const cell = withoutRangeError(() => readKeyCell(format, reader, codecVersion, index, type))
+    if (cell === undefined) break
+    cells.push(cell)
+    end = reader.at
+  }
+  return { cells, end }
+}
+
 /** Codec 1. A value that ends early is older than the remaining columns. */
-function decodeInOrder(format: RowFormat, value: Uint8Array, cells: Cell[], unread: UnreadBytes[]) {
+function decodeInOrder(format: RowFormat, value: Uint8Array, cells: Cell[], unread: UnreadBytes[], isCut: boolean) {
   const reader = new ByteReader(value, Math.min(4, value.length))
   const isWhole = readInOrder(format, format.valueColumns, reader, cells, (index, type) => {
     const column = format.columns[index] as RowColumn
-    if (reader.at === value.length) return defaultOf(format, column, type)
+    if (reader.at === value.length && !isCut) return defaultOf(format, column, type)
     if (!column.nullable || reader.uint8() !== 0) return readValue(format, reader, index, type)
     reader.take(type.isList ? 0 : (widthOf[type.kind] ?? 0))
     return null
@@ -176,11 +200,11 @@ function readInOrder(
 }
 
 /** Codec 2 has a list of columns with their offsets. */
-function decodeByOffsets(format: RowFormat, value: Uint8Array, cells: Cell[], unread: UnreadBytes[]) {
+function decodeByOffsets(format: RowFormat, value: Uint8Array, cells: Cell[], unread: UnreadBytes[], isCut: boolean) {
   const { columns, types, valueColumns } = format
   let listed: readonly ListedColumn[]
   try {
-    listed = readColumnList(value)
+    listed = readColumnList(value, isCut)
   } catch (thrown) {
     if (!(thrown instanceof RangeError)) throw thrown
     for (const index of valueColumns) cells[index] = damaged(value, 0, 0)
@@ -200,7 +224,7 @@ function decodeByOffsets(format: RowFormat, value: Uint8Array, cells: Cell[], un
     } else if (type === undefined) {
       cells[index] = { problem: 'unknown-type', bytes: value.subarray(start, end) }
     } else {
-      const reader = new ByteReader(value, start, end)
+      const reader = new ByteReader(value, start, Math.min(end, value.length))
       cells[index] = withoutRangeError(() => readValue(format, reader, index, type)) ?? damaged(value, start, end)
       if (reader.at < end) unread.push({ of: 'value', start: reader.at, end })
     }
@@ -217,7 +241,7 @@ interface ListedColumn {
 
 const NULL_OFFSET = 0xffffffff
 
-function readColumnList(value: Uint8Array): readonly ListedColumn[] {
+function readColumnList(value: Uint8Array, isCut: boolean): readonly ListedColumn[] {
   if (value.length === 4) return []
   const reader = new ByteReader(value, 4)
   const count = reader.uint16() + reader.uint16()
@@ -225,7 +249,7 @@ function readColumnList(value: Uint8Array): readonly ListedColumn[] {
   const dataAt = indexesAt + 6 * count
   const listed: ListedColumn[] = []
   // The data have the order of the list, so that each column ends where the next one begins.
-  let end = value.length
+  let end = isCut ? Infinity : value.length
   for (let place = count - 1; place >= 0; place -= 1) {
     reader.at = indexesAt + 2 * place
     const index = reader.uint16()

@@ -58,9 +58,9 @@ export const engineCallView = (call: EngineCall, names: TableNames): EngineCallV
 })
 
 function keyView({ kind, columnFamily, key, end, valueBytes }: EngineCallKey, names: TableNames): EngineCallKeyView {
-  // Only `default` has MVCC encoding.
+  // The keys of `meta` have no MVCC encoding.
   const text = (bytes: Uint8Array | undefined) =>
-    bytes && (columnFamily === 'default' ? textWithoutVersion(bytes, names) : keyViewOf(bytes, names).text)
+    bytes && (columnFamily === 'meta' ? keyViewOf(bytes, names).text : textWithoutVersion(bytes, names))
   return {
     kind: kind as EngineCallKeyView['kind'],
     columnFamily,

@@ -222,10 +222,7 @@ function placeView(place: Place, names: TableNames): KeyPlace {
   const { columnFamily, storedKey, value, valueBytes, timestamp, isDeletion } = place
   return {
     columnFamily,
-    storedKey:
-      columnFamily === 'default' || timestamp !== undefined
-        ? decodeStoredKey(storedKey, names)
-        : keyViewOf(storedKey, names),
+    storedKey: columnFamily !== 'meta' ? decodeStoredKey(storedKey, names) : keyViewOf(storedKey, names),
     value,
     valueBytes: value === undefined ? undefined : valueBytes,
     versionAtMs: timestamp === undefined ? undefined : timestampWallMs(timestamp),

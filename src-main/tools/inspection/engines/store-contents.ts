@@ -92,7 +92,7 @@ function regionInStore(held: HeldRegion, names: Catalogue): readonly RegionInSto
     recordEpoch: held.recordEpoch,
     isLeader: held.isLeader,
     hasRaftNode: held.hasRaftNode,
-    entries: held.entries.map(shortEntry),
+    entries: held.entries.map((entry) => shortEntry(entry, names)),
   }
   return [view]
 }

@@ -1,11 +1,13 @@
-import type { Cell } from '../../../database/model/rows/cells'
-import { cellText } from '../../../database/model/rows/cells'
-import { decodeKeyPrefix, decodeRowKey } from '../../../database/model/rows/decode-row'
 import type { RowFormat } from '../../../database/model/rows/row-columns'
-import { PARTITION_AT, partitionIdOf, USER_KEY_AT } from '../../../database/model/keys/store-key'
+import { KEY_IN_MESSAGE, PARTITION_AT, partitionIdOf, USER_KEY_AT } from '../../../database/model/keys/store-key'
 import { tableLabel } from '../common/table-label'
 import { VECTOR_KEY_BYTES, vectorIdOf } from '../../../database/model/keys/vector-key'
 import { textOfBytes } from '../../../base/strings/visible-text'
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { noBytes } from '../../../base/bytes/bytes'
+import { hexToBytes } from '../../../base/bytes/hex'
+import { mayHavePasswords } from './passwords'
+import { rowValueName, userKeyName } from './row-names'
 
 export type KeyPartKind = 'namespace' | 'partition' | 'region' | 'user' | 'timestamp' | 'padding' | 'unknown'
 
@@ -76,7 +78,7 @@ export function keyViewOf(bytes: Uint8Array, tables: TableNames): KeyView {
   const namespace = String.fromCharCode(bytes[0] ?? 0)
   const table = tables.tableOfPartition(partitionId)
   const vectors = bytes.length >= VECTOR_KEY_BYTES ? tables.vectorTableOfPartition?.(partitionId) : undefined
-  const userText = vectors ? vectorKeyText(bytes) : userTextOf(bytes.subarray(USER_KEY_AT), table)
+  const userText = vectors ? vectorKeyText(bytes) : userKeyName(bytes.subarray(USER_KEY_AT), table?.rows)
   const parts = [
     part('namespace', 0, PARTITION_AT, namespace),
     part('partition', PARTITION_AT, USER_KEY_AT, String(partitionId)),
@@ -94,44 +96,58 @@ export function keyViewOf(bytes: Uint8Array, tables: TableNames): KeyView {
 const vectorKeyText = (key: Uint8Array): string =>
   `${String(vectorIdOf(key))} ${textOfBytes(key.subarray(VECTOR_KEY_BYTES))}`.trimEnd()
 
-function userTextOf(userKey: Uint8Array, table: NamedTable | undefined): string {
-  const text = textOfCells(table?.rows && decodeRowKey(table.rows, userKey))
-  if (text !== undefined) return text
-  // Other keys of the SQL layer are boundaries. Tables of the coordinators can also have key-value pairs.
-  return table?.source === 'sql' ? boundaryText(userKey, table.rows) : textOfBytes(userKey)
-}
-
-/** Formats a boundary between partitions, which has no namespace and no partition id. */
-export const boundaryText = (boundary: Uint8Array, rows: RowFormat | undefined): string =>
-  textOfCells(rows && decodeKeyPrefix(rows, boundary)) ?? textOfBytes(boundary)
-
-/** Formats the cells of a key, such as `7` or `"berlin", 7`. */
-function textOfCells(cells: readonly Cell[] | undefined): string | undefined {
-  if (cells === undefined || cells.length === 0) return undefined
-  const texts = cells.map((cell) => textOfBytes(new TextEncoder().encode(cellText(cell))))
-  if (texts.length === 1 && texts[0] !== '') return texts[0]
-  return texts.map((text, index) => (typeof cells[index] === 'string' ? `"${text}"` : text)).join(', ')
-}
-
 /** A raw engine pads keys, and adds a timestamp to versions. Shows others as {@link keyViewOf}. */
 export function decodeStoredKey(bytes: Uint8Array, tables: TableNames): KeyView {
-  const hasTimestamp = bytes.length % ENCODED_GROUP_BYTES === TIMESTAMP_BYTES
-  const encodedLength = bytes.length - (hasTimestamp ? TIMESTAMP_BYTES : 0)
+  const encodedLength = encodedLengthOf(bytes)
   const plain = plainKeyOf(bytes, encodedLength)
   if (plain === undefined) return keyViewOf(bytes, tables)
   const decoded = keyViewOf(plain, tables)
   const parts = encodedParts(decoded.parts, plain.length, encodedLength)
-  if (!hasTimestamp) return { ...decoded, bytes, parts }
+  if (encodedLength === bytes.length) return { ...decoded, bytes, parts }
   const timestamp = String(timestampOf(bytes))
   parts.push(part('timestamp', encodedLength, bytes.length, timestamp))
   return { ...decoded, bytes, parts, text: `${decoded.text} @ ${timestamp}` }
 }
 
 /** Returns only the user's part, such as `ada`, of a key in plain or stored form. */
-export function userKeyText(bytes: Uint8Array): string {
-  const { parts, text } = decodeStoredKey(bytes, NO_TABLES)
+export function userKeyText(bytes: Uint8Array, tables = NO_TABLES): string {
+  const { parts, text } = decodeStoredKey(bytes, tables)
   return parts.find(({ kind }) => kind === 'user' || kind === 'unknown')?.text ?? text
 }
+
+/** A row as users read it, without its table. */
+export interface RowText {
+  readonly key: string
+  readonly value: string
+}
+
+/**
+ * Names a row whose key is in plain or stored form.
+ *
+ * @param isCut whether the value may have lost its end, or the key if there is no value
+ */
+export function rowTextOf({ key, value }: KeyValue, tables: TableNames, isCut: boolean): RowText {
+  const plain = plainKeyOf(key, encodedLengthOf(key)) ?? key
+  const table = tables.tableOfPartition(partitionIdOf(plain) ?? 0)
+  const userKey = plain.subarray(USER_KEY_AT)
+  return {
+    key: isCut && value.length === 0 ? userKeyName(userKey, table?.rows, true) : userKeyText(key, tables),
+    value: mayHavePasswords(plain, table) ? '…' : rowValueName({ key: userKey, value }, table?.rows, isCut),
+  }
+}
+
+/** Replaces `r/1002/ada` in a message by `people/ada`, and hex by columns. The client and the stores do not know tables. */
+export const withKeyNames = (words: string, tables: TableNames): string =>
+  words.replace(KEY_IN_MESSAGE, (whole, partitionId: string, hex: string | undefined, cut: string | undefined) => {
+    const table = tables.tableOfPartition(Number(partitionId))
+    if (table === undefined) return whole
+    const name = userKeyName(hexToBytes(hex ?? '') ?? noBytes, table.rows, cut !== undefined)
+    return `${tableLabel(table)}/${name}${name.endsWith('…') ? '' : (cut ?? '')}`
+  })
+
+/** Returns the length of a stored key without its timestamp. */
+const encodedLengthOf = ({ length }: Uint8Array): number =>
+  length % ENCODED_GROUP_BYTES === TIMESTAMP_BYTES ? length - TIMESTAMP_BYTES : length
 
 /** Reads the timestamp, which is stored inverted in the last eight bytes. */
 export function timestampOf(stored: Uint8Array): bigint {

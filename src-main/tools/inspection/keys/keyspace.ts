@@ -6,7 +6,6 @@ import { SandboxError } from '../../../base/errors/sandbox-error'
 import { parseVectorId } from '../row-files/common/vector-words'
 import type { RowFileFormat } from '../row-files/common/file-table'
 import type { Cell, RowValue } from '../../../database/model/rows/cells'
-import { cellText } from '../../../database/model/rows/cells'
 import { changeRow } from '../../../database/model/rows/change-row'
 import { encodeRow } from '../../../database/model/rows/encode-row'
 import { equalRowKeys, possibleKeyStarts } from '../../../database/model/rows/possible-keys'
@@ -186,16 +185,6 @@ export class ClusterKeyspaceViews {
     const codecVersion = codecForNewRows(definition)
     const { value } = encodeRow(rowsOf(table), all, { codecVersion, schemaVersion })
     return { key: await this.#view(await keyOfRow(table, all, codecVersion, this.#reader)), value }
-  }
-
-  /** The columns that are not in the key, such as `Ada, 36`; all if there are no others. Undefined for a pair without columns. */
-  async rowText({ key, value }: KeyValue): Promise<string | undefined> {
-    const names = await this.#reader.catalogue()
-    const { tableId } = keyViewOf(key, names)
-    const table = tableId === undefined ? undefined : names.table(tableId)
-    const cells = rowView(table, key, value)?.cells
-    const others = cells?.filter((_, index) => table?.rows?.keyColumns.includes(index) === false)
-    return (others?.length === 0 ? cells : others)?.map(cellText).join(', ')
   }
 
   /** @param from `next` of the part before; undefined for the beginning of the file */

@@ -6,6 +6,7 @@ import type { IndexSummary } from '../../../database/model/index-summary'
 import type { IndexEvent } from '../../../database/model/index-state'
 import type { ShortEntry } from './log-entry'
 import { shortEntry } from './log-entry'
+import type { TableNames } from '../keys/key-view'
 
 /** An event in the Raft group of a region. The node ids in it are store ids. */
 export type ReplicaEvent = RaftEvent
@@ -52,13 +53,23 @@ export interface ReplicaMoment {
 }
 
 /** @param bytes a WatchReplicaResponse */
-export function readMoments(bytes: Uint8Array, regionId: number, storeId: number): readonly ReplicaMoment[] {
+export function readMoments(
+  bytes: Uint8Array,
+  regionId: number,
+  storeId: number,
+  tables: TableNames,
+): readonly ReplicaMoment[] {
   return decodeMessage(WatchReplicaResponseSchema, bytes).moments.flatMap((moment) =>
-    momentView(moment, regionId, storeId),
+    momentView(moment, regionId, storeId, tables),
   )
 }
 
-function momentView(message: MomentMessage, regionId: number, storeId: number): readonly ReplicaMoment[] {
+function momentView(
+  message: MomentMessage,
+  regionId: number,
+  storeId: number,
+  tables: TableNames,
+): readonly ReplicaMoment[] {
   const { atMs, event, indexEvent, silentMs, state, entries } = message
   if (state === undefined) return []
   const moment = {
@@ -83,7 +94,7 @@ function momentView(message: MomentMessage, regionId: number, storeId: number): 
     isQuiescent: state.isQuiescent,
     ...(state.index !== undefined && { index: JSON.parse(state.index) as IndexSummary }),
     ...(indexEvent !== undefined && { indexEvent: JSON.parse(indexEvent) as IndexEvent }),
-    entries: entries.map(shortEntry),
+    entries: entries.map((entry) => shortEntry(entry, tables)),
   }
   return [moment]
 }

@@ -1,7 +1,9 @@
 import type { LogEntry } from '../../../database/rpc/generated/sandbox/inspection_pb'
 import { EntryKind } from '../../../database/rpc/generated/sandbox/inspection_pb'
-import { beginningOf, textOfBytes } from '../../../base/strings/visible-text'
-import { userKeyText } from '../keys/key-view'
+import { NO_TABLES, rowTextOf, userKeyText } from '../keys/key-view'
+import type { TableNames } from '../keys/key-view'
+import { noBytes } from '../../../base/bytes/bytes'
+import { MAX_LOGGED_VALUE_BYTES } from '../../../database/model/key-range'
 
 /** The names of commands that change no row at once, and of requests of transactions. */
 const effects = [
@@ -37,21 +39,22 @@ export interface ShortEntry {
   readonly kind: ShortEntryKind
   /** The entry's first key, such as `ada`. */
   readonly key: string | undefined
-  /** The value written to `key`, at most {@link MOST_VALUE_BYTES}; undefined if it writes nothing. Binary values are hex. */
+  /** The value written to `key`, at most {@link MAX_TEXT_BYTES}; undefined if it writes nothing. */
   readonly value: string | undefined
   /** Set only for `vector-add` and `vector-delete`. */
   readonly vectorCount?: number
 }
 
-/** Values are cut to this many bytes. That is fewer than the protocol's limit, so that a cut value has its mark. */
-const MOST_VALUE_BYTES = 48
+/** The text of a value is cut to this many bytes. */
+const MAX_TEXT_BYTES = 48
 
-export const shortEntry = (entry: LogEntry): ShortEntry => ({
+/** Describes an entry. Without `tables`, a row with columns is hex. */
+export const shortEntry = (entry: LogEntry, tables = NO_TABLES): ShortEntry => ({
   index: entry.index,
   term: entry.term,
   kind: kindOf(entry),
-  key: entry.key && userKeyText(entry.key),
-  value: entry.value && valueText(entry.value),
+  key: entry.key && userKeyText(entry.key, tables),
+  value: entry.value && valueText(entry.key ?? noBytes, entry.value, tables),
   ...(entry.vectorCount !== undefined && { vectorCount: entry.vectorCount }),
 })
 
@@ -62,7 +65,8 @@ function kindOf({ kind, key, isDeletion, effect }: LogEntry): ShortEntryKind {
   return isDeletion ? 'delete' : 'put'
 }
 
-function valueText(value: Uint8Array): string {
-  const text = textOfBytes(beginningOf(value, MOST_VALUE_BYTES))
-  return value.length > MOST_VALUE_BYTES ? `${text}…` : text
+function valueText(key: Uint8Array, value: Uint8Array, tables: TableNames): string {
+  const text = rowTextOf({ key, value }, tables, value.length >= MAX_LOGGED_VALUE_BYTES).value
+  const { read } = new TextEncoder().encodeInto(text, new Uint8Array(MAX_TEXT_BYTES))
+  return read < text.length ? `${text.slice(0, read)}…` : text
 }

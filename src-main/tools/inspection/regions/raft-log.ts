@@ -97,7 +97,7 @@ export async function readLogEntry(
 function entryView(entry: LogEntry, names: TableNames): RaftLogEntryView {
   const isStored = entry.segment !== undefined
   return {
-    ...shortEntry(entry),
+    ...shortEntry(entry, names),
     commands: isWholeCommand(entry) ? decodeCommands(entry.data, names).commands : [],
     dataBytes: entry.dataBytes,
     segment: entry.segment,

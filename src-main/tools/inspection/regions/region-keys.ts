@@ -7,7 +7,8 @@ import type { TableRegionKeys } from '../../../database/tracing/common/table-sta
 import { tableLabel } from '../common/table-label'
 import { layoutOf } from '../../../database/client/table-description'
 import type { Catalogue, CatalogueTable } from '../tables/catalogue'
-import { boundaryText, keyViewOf } from '../keys/key-view'
+import { keyViewOf } from '../keys/key-view'
+import { userKeyName } from '../keys/row-names'
 
 /**
  * The keys of a table that belong to one region: a range, whose open ends are empty, or a part of all hashes. Undefined if the
@@ -31,8 +32,8 @@ export function regionKeys(
   if (keys === undefined) keysOfTables.set(table, (keys = partitionKeys(table)))
   const partition = keys.get(partitionId)
   // A split region begins or ends within its partition.
-  const from = boundaryText(range.start.subarray(USER_KEY_AT), table.rows)
-  const to = boundaryText(range.end.subarray(USER_KEY_AT), table.rows)
+  const from = userKeyName(range.start.subarray(USER_KEY_AT), table.rows)
+  const to = userKeyName(range.end.subarray(USER_KEY_AT), table.rows)
   if (from === '' && to === '') return partition
   if (partition === undefined) return { from, to }
   if ('hashPart' in partition) return { from, to, within: partition }
@@ -103,7 +104,7 @@ function partitionKeys({ definition, rows, partitions }: CatalogueTable): Readon
       case 'single':
         return { from: '', to: '' }
       case 'range': {
-        const boundary = (at: number) => boundaryText(layout.boundaries[at] ?? noBytes, rows)
+        const boundary = (at: number) => userKeyName(layout.boundaries[at] ?? noBytes, rows)
         return { from: boundary(index - 1), to: boundary(index) }
       }
       case 'hash':

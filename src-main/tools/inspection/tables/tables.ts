@@ -44,7 +44,7 @@ import { partitionRange } from '../../../database/client/table-description'
 import type { Catalogue, CatalogueTable } from './catalogue'
 import { hasKeysWithoutRegion } from './catalogue'
 import type { TableNames, TableSource } from '../keys/key-view'
-import { boundaryText, keyViewOf, NO_TABLES } from '../keys/key-view'
+import { keyViewOf, NO_TABLES } from '../keys/key-view'
 import { messageJson } from '../plain-message'
 import { readStores, runningStoreIds } from '../health/read-stores'
 import type { ClusterReader } from '../cluster-reader'
@@ -60,6 +60,7 @@ import type {
   TablePreview,
   TableSizeView,
 } from './table-answers'
+import { userKeyName } from '../keys/row-names'
 
 /** The creation or deletion of a table. It continues even if no page is open. */
 export interface TableJob {
@@ -208,7 +209,7 @@ export async function readTableDetail(
 function userRangeOf({ layout }: TableKeys, index: number, rows: RowFormat | undefined): PartitionView['userRange'] {
   if (layout.strategy !== 'range') return undefined
   const { boundaries } = layout
-  const boundary = (at: number) => boundaryText(boundaries[at] ?? noBytes, rows)
+  const boundary = (at: number) => userKeyName(boundaries[at] ?? noBytes, rows)
   return { from: boundary(index - 1), to: boundary(index) }
 }
 
@@ -394,7 +395,7 @@ function plannedRegions(description: TableDescription): PlannedRegionView[] {
   const ids = placeholderIds(description)
   const rows = describedRows(description)
   const boundaries =
-    typeof partitions === 'object' ? partitions.boundaries.map((boundary) => boundaryText(boundary, rows)) : []
+    typeof partitions === 'object' ? partitions.boundaries.map((boundary) => userKeyName(boundary, rows)) : []
   return ids.map((partitionId, index) => {
     const range = partitionRange(namespace, partitionId)
     return {

@@ -75,12 +75,20 @@ const statesAfter: Readonly<Partial<Record<string, TransactionRowState>>> = {
   TxnBatchRollback: 'undone',
 }
 
+/** Names the keys and values of a trace, which has binary ones in hex. */
+export interface TracedRowNames {
+  keyOf(key: string): string
+  textOf(key: string, value: string): string
+}
+
+const WITHOUT_COLUMNS: TracedRowNames = { keyOf: userKeyOf, textOf: (_key, value) => value }
+
 /**
  * The rows of a transaction, as far as its requests have come.
  *
  * @param stages of its trace so far, in order
  */
-export function transactionRows(stages: readonly TransactionStage[]): TransactionRows {
+export function transactionRows(stages: readonly TransactionStage[], names = WITHOUT_COLUMNS): TransactionRows {
   let rows = new Map<string, MutableRow>()
   let startTs: string | undefined
   let primary: string | undefined
@@ -94,7 +102,7 @@ export function transactionRows(stages: readonly TransactionStage[]): Transactio
     let row = rows.get(key)
     if (row === undefined) {
       const unknown = { regionId: undefined, leaderId: undefined, before: undefined, after: undefined }
-      row = { key: userKeyOf(key), ...unknown, state: 'open' }
+      row = { key: names.keyOf(key), ...unknown, state: 'open' }
       rows.set(key, row)
     }
     return row
@@ -108,13 +116,15 @@ export function transactionRows(stages: readonly TransactionStage[]): Transactio
     if (request.key !== undefined) rowOf(request.key)
     for (const mutation of request.mutations ?? []) {
       if (typeof mutation === 'string') continue
-      rowOf(mutation.key).after = mutation.op === 'Delete' ? undefined : (mutation.value ?? '')
+      rowOf(mutation.key).after =
+        mutation.op === 'Delete' ? undefined : names.textOf(mutation.key, mutation.value ?? '')
     }
   }
 
   function end(operation: string, request: TransactionMessage, answer: TransactionMessage): void {
     if ([answer.error, answer.txn_result, answer.keys_already_exist].some((each) => each !== undefined)) return
-    if (operation === 'TxnGet' && request.key !== undefined) rowOf(request.key).before = answer.value
+    if (operation === 'TxnGet' && request.key !== undefined)
+      rowOf(request.key).before = answer.value && names.textOf(request.key, answer.value)
     const state = answer.one_pc_commit_ts === undefined ? statesAfter[operation] : 'committed'
     if (state === undefined) return
     for (const key of keysOf(request)) {
@@ -149,7 +159,7 @@ export function transactionRows(stages: readonly TransactionStage[]): Transactio
   for (const [call, { operation, isApplied }] of changing) if (isApplied) end(operation, asked.get(call) ?? {}, {})
   return {
     rows: [...rows].map(([key, row]) => ({ ...row, refused: refusals.get(key), savedOn: savedOn(stages, row) })),
-    primaryKey: primary && userKeyOf(primary),
+    primaryKey: primary && names.keyOf(primary),
     commitTs: commitTs === undefined ? undefined : BigInt(commitTs),
   }
 }

@@ -6,6 +6,8 @@ import { jsonTree } from '../../../ui/values/json-tree'
 import StageDatumView from './StageDatumView.vue'
 import { tracedKey } from './traced-key'
 import { useStageDetail } from './use-stage-detail'
+import { tracedKeyOf, writtenValueOf } from '../../stage/read-answer'
+import { useRowTextStore } from '../../stage/row-text-store'
 
 /** The data of a stage before and after its work, as fields or bytes. */
 const { stage, stages } = defineProps<{
@@ -18,6 +20,15 @@ const { t } = useI18n()
 const detail = useStageDetail(() => stage)
 /** The request's key, which is highlighted in the data. */
 const key = computed(() => tracedKey(stages))
+const rowText = useRowTextStore()
+/** The request's first row as users read it, because the data has it as bytes. */
+const row = computed(() => {
+  const traced = tracedKeyOf(stages)
+  if (traced === undefined) return undefined
+  const name = rowText.keyOf(traced)
+  const value = writtenValueOf(stages)
+  return value === undefined ? name : t('logEntry.row', { key: name, value: rowText.textOf(traced, value) })
+})
 const treesBefore = computed(() =>
   (detail.value?.before ?? []).flatMap(({ json }) => {
     const tree = json === undefined ? undefined : jsonTree(json)
@@ -34,6 +45,7 @@ const sections = computed(() =>
 <template>
   <section class="variables stack gap-3" :aria-label="t('tracing.variables.label')">
     <p v-if="sections.length === 0">{{ t('live.noData') }}</p>
+    <p v-else-if="row" class="one-line heavy copyable" :title="row">{{ row }}</p>
     <div v-for="{ id, data } in sections" :key="id" class="shrinkable">
       <h3 class="small quiet">{{ t(`tracing.variables.${id}`, { count: data.length }) }}</h3>
       <StageDatumView

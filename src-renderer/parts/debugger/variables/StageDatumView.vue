@@ -37,7 +37,7 @@ const text = computed(() => (shown.value === 'tree' ? (datum.json ?? '') : bytes
 </script>
 
 <template>
-  <article class="datum">
+  <article class="datum" data-bytes>
     <header class="row wrap">
       <strong>{{ datum.name }}</strong>
       <code v-if="type !== datum.name" class="small quiet" :title="datum.type">{{ type }}</code>

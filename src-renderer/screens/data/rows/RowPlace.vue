@@ -81,7 +81,7 @@ const placeTitle = computed(() => {
           <strong>{{ t('data.place.bytes') }}</strong>
           <CopyButton :text="hex" :label="t('action.copy')" :done-label="t('action.copied')" />
         </div>
-        <div class="bytes mono row wrap" :title="hex">
+        <div class="bytes mono row wrap" :title="hex" data-bytes>
           <span
             v-for="part in row.key.parts"
             :key="part.start"

@@ -3,7 +3,6 @@ import { Check } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { rowOfKeyText } from '../../../../src-main/database/model/keys/store-key'
-import { userKeyOf } from '../../../../src-main/tools/stepping/common/transaction-rows'
 import { textOfBytes } from '../../../../src-main/base/strings/visible-text'
 import type { StageEvent } from '../../../../src-main/database/tracing/stage-event'
 import { useRowTextStore } from '../../../parts/stage/row-text-store'
@@ -39,14 +38,14 @@ function withTable(row: string): string {
   return table === undefined ? shortenedValue(row) : `${table}/${shortenedValue(row)}`
 }
 
-function operationLine({ family, kind, key, value = '', tracedKey }: BatchOperation) {
+function operationLine({ family, kind, key, value = '' }: BatchOperation) {
   // Without Raft, this record counts batches instead of log entries.
   const meaning = kind === 'appliedIndex' && view.engine.value !== 'raft' ? 'saved' : kind
   const text = t(`inside.operation.${meaning}`, {
     store: view.name.value,
     region: view.regionId.value,
-    key: family === 'meta' ? key : withTable(key),
-    value: shortenedValue(rowText.textOf(tracedKey, value)),
+    key: family === 'meta' ? key : withTable(rowText.keyOf(key)),
+    value: shortenedValue(rowText.textOf(key, value)),
   })
   const { now } = view.visit.value
   const isWaiting = now?.stage === 'rawEngine.columnFamily' && now.cause.parameters['family'] !== family
@@ -70,7 +69,7 @@ function reading({ after: [found], cause }: StageEvent) {
     }))
     return { title: t('inside.snapshot'), lines }
   }
-  const key = withTable(userKeyOf(rowOfKeyText(summary?.key ?? '')))
+  const key = withTable(rowOfKeyText(summary?.key ?? ''))
   const value = found?.type === 'bytes' ? rowText.textOf(tracedKeyOf(stages), textOfBytes(found.bytes)) : undefined
   const outcome = !isDone.value || found === undefined ? 'seeks' : value === undefined ? 'missing' : 'found'
   const text = t(`inside.read.${outcome}`, {

@@ -1,6 +1,5 @@
 import { hexToBytes } from '../../../../src-main/base/bytes/hex'
 import { decodeGroups, encodedLengthAt } from '../../../../src-main/database/model/keys/memcomparable'
-import { USER_KEY_AT } from '../../../../src-main/database/model/keys/store-key'
 import { textOfBytes } from '../../../../src-main/base/strings/visible-text'
 import type { StageEvent } from '../../../../src-main/database/tracing/stage-event'
 import { decodeWireFormat } from '../../../parts/tables/protobuf-wire'
@@ -18,12 +17,10 @@ export interface BatchOperation {
     | 'saved'
     | 'removed'
     | 'rangeRemoved'
-  /** The row without its table, or the name of a record such as `META_RAFT_80001`. */
+  /** The whole key of a row as traces show it, or the name of a record such as `META_RAFT_80001`. */
   readonly key: string
   /** The new value of a row, or the applied index. */
   readonly value?: string | undefined
-  /** The whole key of a row, as traces show it. */
-  readonly tracedKey?: string | undefined
 }
 
 /** An operation of a RawWriteBatch in a trace, with bytes in hex. */
@@ -63,8 +60,11 @@ function describeOperation({ kind, columnFamily: family, ...hex }: TracedOperati
     const index = decodeWireFormat(value).fields.find(({ number }) => number === APPLIED_INDEX_FIELD)
     return { family, kind: 'appliedIndex', key, value: index?.readings[0] ?? '0' }
   }
-  const plain = decodeGroups(stored.subarray(0, encodedLengthAt(stored, 0))) ?? stored
-  const key = textOfBytes(plain.subarray(USER_KEY_AT))
+  // Each ninth byte of a stored key is a marker.
+  const key =
+    hex.key?.includes('…') === true
+      ? `${textOfBytes(stored.filter((_byte, at) => at % 9 !== 8))}…`
+      : textOfBytes(decodeGroups(stored.subarray(0, encodedLengthAt(stored, 0))) ?? stored)
   if (family === 'lock') return { family, kind: kind === 'put' ? 'lock' : 'unlock', key }
   if (kind === 'delete') return { family, kind: 'removed', key }
   if (family !== 'default') return { family, kind: family === 'write' ? 'outcome' : 'saved', key }
@@ -72,5 +72,5 @@ function describeOperation({ kind, columnFamily: family, ...hex }: TracedOperati
   const flag = value.at(-1)
   if (flag === TOMBSTONE_FLAG) return { family, kind: 'tombstone', key }
   const row = value.subarray(0, flag === WITH_EXPIRY ? -1 - EXPIRY_BYTES : -1)
-  return { family, kind: 'version', key, value: textOfBytes(row), tracedKey: textOfBytes(plain) }
+  return { family, kind: 'version', key, value: textOfBytes(row) }
 }

@@ -1,7 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { rowOfKeyText } from '../../../../src-main/database/model/keys/store-key'
-import { userKeyOf } from '../../../../src-main/tools/stepping/common/transaction-rows'
 import type { Messages } from '../../../../src-main/words/page/messages'
 import type { TextId } from '../../../../src-main/words/text'
 import type { StageName } from '../../../../src-main/database/tracing/common/stages'
@@ -70,7 +69,7 @@ export function usePartLines(view: InsideView) {
     if (epoch === undefined) return undefined
     const { operation, key = '' } = view.request.value?.summary ?? {}
     const hasOneRow = operation !== 'Transaction' && checks.some(({ name }) => name === 'checkKeyInRange')
-    const row = shortenedValue(userKeyOf(rowOfKeyText(key)))
+    const row = shortenedValue(rowOfKeyText(key))
     const text = t(hasOneRow ? 'inside.did.checkedRow' : 'inside.did.checked', { store: view.name.value, epoch, row })
     return { kind: 'done', text }
   }

@@ -61,7 +61,7 @@ function placeWords({ columnFamily, valueBytes }: EngineCallKeyView): string {
       <p class="mono breaks copyable" :class="{ alarm: call.hasFailed }">{{ call.answer }}</p>
     </template>
     <h3>{{ t('workbench.calls.asText') }}</h3>
-    <pre class="full-width" tabindex="0">{{ call.line }}</pre>
+    <pre class="full-width" data-bytes tabindex="0">{{ call.line }}</pre>
     <CopyButton :text="call.line" :label="t('action.copy')" :done-label="t('action.copied')" />
   </section>
 </template>

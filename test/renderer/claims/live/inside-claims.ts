@@ -3,6 +3,7 @@ import type { Said } from '../claim'
 import { idOf } from '../truth'
 import type { LiveClaim } from './live-truth'
 import { LiveTruth, MS, ofLive } from './live-truth'
+import { isShortFor } from '../shortened'
 
 /** The view asks the stores once a second what they hold. */
 const REFRESH_MS = 1_200
@@ -31,8 +32,12 @@ const passed = (stage: string): LiveClaim =>
 
 const recordOf = ({ store, region }: Said, truth: LiveTruth) => truth.regions(store)[Number(region)]
 const callTo = ({ store }: Said, truth: LiveTruth) => truth.calls.findLast(({ storeId }) => storeId === idOf(store))
-const rowIn = ({ key }: Said) => String(key).split('/').at(-1) ?? ''
-const isNamed = (said: Said, truth: LiveTruth) => truth.calls.some(({ rows }) => rowIn(said) in rows)
+/** The row of the request whose name is shown with its table, and perhaps shortened. */
+function rowIn({ key }: Said, truth: LiveTruth): string {
+  const shown = String(key).replace(/^[^/]*\//, '')
+  return truth.calls.flatMap(({ rows }) => Object.keys(rows)).find((row) => isShortFor(shown, row)) ?? shown
+}
+const isNamed = (said: Said, truth: LiveTruth) => truth.calls.some(({ rows }) => rowIn(said, truth) in rows)
 
 /** @param said `of` lists the engines */
 function countOn({ store, of }: Said, truth: LiveTruth): number {
@@ -97,7 +102,8 @@ export const insideClaims = ofLive({
 
   'inside.did.checked': hasCurrentEpoch,
   'inside.did.checkedRow': (said, truth, sentence) =>
-    hasCurrentEpoch(said, truth, sentence) && String(said['row']) in (callTo(said, truth)?.rows ?? {}),
+    hasCurrentEpoch(said, truth, sentence) &&
+    Object.keys(callTo(said, truth)?.rows ?? {}).some((row) => isShortFor(said['row'], row)),
   'inside.did.choseEngine': decided((said, truth) =>
     (['raft', 'rocks', 'memory'] as const).some(
       (part) => partNames[part] === said['engine'] && storeEngineOfPart[part] === recordOf(said, truth)?.engine,
@@ -124,10 +130,12 @@ export const insideClaims = ofLive({
 
   // Each batch has the record of its region, too.
   'inside.batch': ({ count }) => Number(count) >= 1,
-  'inside.operation.version': writes((said, then) => then.row(rowIn(said), said['store']).value === said['value']),
-  'inside.operation.tombstone': writes((said, then) => then.row(rowIn(said), said['store']).value === undefined),
-  'inside.operation.lock': writes((said, then) => then.row(rowIn(said), said['store']).lock !== undefined),
-  'inside.operation.unlock': writes((said, then) => then.row(rowIn(said), said['store']).lock === undefined),
+  'inside.operation.version': writes((said, then) =>
+    isShortFor(said['value'], then.row(rowIn(said, then), said['store']).value),
+  ),
+  'inside.operation.tombstone': writes((said, then) => then.row(rowIn(said, then), said['store']).value === undefined),
+  'inside.operation.lock': writes((said, then) => then.row(rowIn(said, then), said['store']).lock !== undefined),
+  'inside.operation.unlock': writes((said, then) => then.row(rowIn(said, then), said['store']).lock === undefined),
   'inside.operation.outcome': (said, truth) => isNamed(said, truth) && truth.request?.operation === 'Transaction',
   'inside.operation.appliedIndex': inRegion(
     ({ store, region, key, value }, truth) =>
@@ -138,6 +146,8 @@ export const insideClaims = ofLive({
   'inside.operation.removed': (said, truth) => String(said['key']).startsWith('META_') || isNamed(said, truth),
   'inside.operation.rangeRemoved': (_said, truth) => truth.request?.operation === 'KvDeleteRange',
   'inside.read.seeks': isNamed,
-  'inside.read.found': decided((said, truth) => truth.row(rowIn(said), said['store']).value === said['value']),
-  'inside.read.missing': decided((said, truth) => truth.row(rowIn(said), said['store']).value === undefined),
+  'inside.read.found': decided((said, truth) =>
+    isShortFor(said['value'], truth.row(rowIn(said, truth), said['store']).value),
+  ),
+  'inside.read.missing': decided((said, truth) => truth.row(rowIn(said, truth), said['store']).value === undefined),
 })

@@ -5,6 +5,7 @@ import type { History, TrueMessage, TrueReplica } from '../true-run'
 import { valueAt } from '../true-run'
 import { idOf, Truth } from '../truth'
 import type { TrueCall, TrueProgram, TrueRegion, TrueRequest, TrueRow } from './true-program'
+import { isShortFor } from '../shortened'
 
 export type LiveClaim = (said: Said, truth: LiveTruth, sentence: Sentence) => boolean
 
@@ -123,7 +124,7 @@ export class LiveTruth extends Truth {
   indexOf(store: unknown, row: string, value?: string): number {
     for (let index = this.replica(store)?.last ?? 0; index > 0; index--) {
       const entry = this.entry(store, index)
-      if (entry?.key === row && (value === undefined || entry.value === value)) return index
+      if (entry?.key === row && (value === undefined || isShortFor(entry.value, value))) return index
     }
     return 0
   }

@@ -6,7 +6,7 @@ import {
 } from '../../../../src-main/database/engine/mvcc/version-codec'
 import { decodeLock, decodeWrite } from '../../../../src-main/database/engine/transactions/transaction-records'
 import type { Simulation } from '../../../../src-main/base/env/simulated'
-import { userKeyText } from '../../../../src-main/tools/inspection/keys/key-view'
+import { rowTextOf, userKeyText } from '../../../../src-main/tools/inspection/keys/key-view'
 import { messagesOf } from '../../../../src-main/database/raft/node/heartbeat-batches'
 import type { RawWriteOperation } from '../../../../src-main/database/raw-engines/raw-write-batch'
 import { Errno } from '../../../../src-main/database/rpc/generated/dingodb/error_pb'
@@ -27,6 +27,8 @@ import type { TracingState } from '../../../../src-main/database/tracing/tracing
 import { RunWatch } from '../run-watch'
 import type { History } from '../true-run'
 import type { TrueCall, TrueProgram, TrueRegion, TrueRow } from './true-program'
+import type { TableNames } from '../../../../src-main/tools/inspection/keys/key-view'
+import { firstIf } from '../../../../src-main/base/collections'
 
 interface Pair {
   readonly key: Uint8Array
@@ -48,7 +50,8 @@ interface StoreMessage {
 /** A store changes its regions right after it has written them. */
 const AFTER_WRITE_US = 100
 
-const textOf = (bytes: Uint8Array) => new TextDecoder().decode(bytes)
+const textOf = (key: Uint8Array, value: Uint8Array, tables: TableNames) =>
+  value.length === 0 ? '' : rowTextOf({ key, value }, tables, false).value
 
 /** Finds out what really happens behind Live: in Raft, in the raw engines, and between clients and stores. */
 export class ProgramWatch {
@@ -114,6 +117,10 @@ export class ProgramWatch {
     })
   }
 
+  nameRowsBy(tables: TableNames): void {
+    this.#raft.tables = tables
+  }
+
   ended(nodeId: number): void {
     this.#nodes.nodeEnded(nodeId)
   }
@@ -136,12 +143,16 @@ export class ProgramWatch {
         storeId: store?.nodeId ?? 0,
         client,
         version: Number((request as StoreMessage).context?.regionEpoch?.version ?? 0),
-        rows: rowsOf(request as StoreMessage),
+        rows: rowsOf(request as StoreMessage, this.#raft.tables),
       }
       this.truth.calls.push(call)
       try {
         const response = await channel.unary(method, request, options)
-        call.end = { at: this.#now, isAnswered: true, ...answerOf(response as StoreMessage) }
+        call.end = {
+          at: this.#now,
+          isAnswered: true,
+          ...answerOf(request as StoreMessage, response as StoreMessage, this.#raft.tables),
+        }
         return response
       } finally {
         call.end ??= { at: this.#now, isAnswered: false }
@@ -232,11 +243,14 @@ export class ProgramWatch {
         await write(batch, options)
         if (!isCurrent()) return
         this.#writtenAt = this.#now
-        for (const operation of batch.operations) applyTo(rows, operation)
-        if (rawEngine === store.options.rawEngine) this.#note(historyIn(this.truth.rows, storeId), namedRows(rows))
+        const { tables } = this.#raft
+        const ordered = batch.operations.toSorted(firstIf(({ columnFamily }) => columnFamily === 'data'))
+        for (const operation of ordered) applyTo(rows, operation, tables)
+        if (rawEngine === store.options.rawEngine)
+          this.#note(historyIn(this.truth.rows, storeId), namedRows(rows, tables))
         for (const region of store.regions.list()) {
           if (usesRaft(region) || store.storage.rawEngineOf(region) !== rawEngine) continue
-          this.#note(historyIn(this.truth.rowsWithoutRaft, region.id), namedRows(rows, region.range))
+          this.#note(historyIn(this.truth.rowsWithoutRaft, region.id), namedRows(rows, tables, region.range))
         }
       }
     }
@@ -248,49 +262,55 @@ export class ProgramWatch {
 }
 
 /** @param range undefined for all rows */
-function namedRows(rows: ReadonlyMap<string, TrueRow>, range?: KeyRange): Record<string, TrueRow> {
+function namedRows(rows: ReadonlyMap<string, TrueRow>, tables: TableNames, range?: KeyRange): Record<string, TrueRow> {
   const named: Record<string, TrueRow> = {}
   for (const [hex, row] of rows) {
     const key = Buffer.from(hex, 'hex')
-    if (range === undefined || rangeContains(range, key)) named[userKeyText(key)] = row
+    if (range === undefined || rangeContains(range, key)) named[userKeyText(key, tables)] = row
   }
   return named
 }
 
 /** @param rows by their keys in hex */
-function applyTo(rows: Map<string, TrueRow>, operation: RawWriteOperation): void {
+function applyTo(rows: Map<string, TrueRow>, operation: RawWriteOperation, tables: TableNames): void {
   if (operation.columnFamily === 'meta' || !('key' in operation)) return
   const key = bytesToHex(decodeVersionKey(operation.key))
   const change = (fields: TrueRow) => rows.set(key, { ...rows.get(key), ...fields })
+  const named = (value: Uint8Array) => textOf(operation.key, value, tables)
+  const shortOrLong = (value: Uint8Array) => named(value) || (rows.get(key)?.longValue ?? '')
   if (operation.kind === 'delete') {
     if (operation.columnFamily === 'lock') change({ lock: undefined })
+  } else if (operation.columnFamily === 'data') {
+    change({ longValue: named(operation.value) })
   } else if (operation.columnFamily === 'lock') {
     const { primaryLock, shortValue } = decodeLock(operation.value)
-    change({ lock: { primary: userKeyText(primaryLock), value: textOf(shortValue) } })
+    change({ lock: { primary: userKeyText(primaryLock, tables), value: shortOrLong(shortValue) } })
   } else if (operation.columnFamily === 'write') {
     const { op, shortValue } = decodeWrite(operation.value)
     const committedAtMs = timestampWallMs(versionTimestamp(operation.key))
     if (op === Op.Put || op === Op.Delete)
-      change({ value: op === Op.Put ? textOf(shortValue) : undefined, committedAtMs })
+      change({ value: op === Op.Put ? shortOrLong(shortValue) : undefined, committedAtMs, longValue: undefined })
   } else {
     const { kind, value } = decodeValue(operation.value)
-    change({ value: kind === 'delete' ? undefined : textOf(value) })
+    change({ value: kind === 'delete' ? undefined : named(value) })
   }
 }
 
-function rowsOf({ key, keys = [], kv, mutations = [] }: StoreMessage): TrueCall['rows'] {
+function rowsOf({ key, keys = [], kv, mutations = [] }: StoreMessage, tables: TableNames): TrueCall['rows'] {
   const pairs: readonly Pair[] = [
     ...[...(key ? [key] : []), ...keys].map((each) => ({ key: each })),
     ...[kv ?? []].flat(),
     ...mutations,
   ]
-  return Object.fromEntries(pairs.map((pair) => [userKeyText(pair.key), pair.value && textOf(pair.value)]))
+  return Object.fromEntries(
+    pairs.map((pair) => [userKeyText(pair.key, tables), pair.value && textOf(pair.key, pair.value, tables)]),
+  )
 }
 
-function answerOf({ error, txnResult, value }: StoreMessage) {
+function answerOf({ key }: StoreMessage, { error, txnResult, value }: StoreMessage, tables: TableNames) {
   if (error !== undefined && error.errcode !== Errno.OK) return { refusal: Errno[error.errcode] }
   if ([txnResult ?? []].flat().length > 0) return { refusal: 'conflict' }
-  return value === undefined ? {} : { value: textOf(value) }
+  return key === undefined || value === undefined ? {} : { value: textOf(key, value, tables) }
 }
 
 function historyIn<Value>(histories: Map<number, History<Value>>, id: number): History<Value> {

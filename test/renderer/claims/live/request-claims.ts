@@ -2,6 +2,7 @@ import type { Said } from '../claim'
 import { idOf } from '../truth'
 import type { LiveClaim, LiveTruth } from './live-truth'
 import { areSame, isAbout, ofLive, storesIn } from './live-truth'
+import { isShortFor } from '../shortened'
 
 // A step is shown while time is paused before it. So it claims that the cluster is ready for just this.
 
@@ -150,7 +151,7 @@ export const requestClaims = ofLive({
   'live.aboutStep': ({ request, number, count }, truth) => {
     const [row, value] = Object.entries((lastCall(truth) ?? truth.nextCall)?.rows ?? {})[0] ?? []
     const names = [`Read ${row}`, `Delete ${row}`, `Write ${row}`, `Write ${row} = ${value ?? ''}`]
-    const isNamed = row === undefined || names.includes(String(request))
+    const isNamed = row === undefined || names.some((name) => isShortFor(request, name))
     const ofWrite = truth.voters.length === 1 ? 7 : 3 * truth.voters.length + 4
     const steps = !hasRaft(truth) ? 4 : String(request).startsWith('Read') ? 5 : ofWrite
     return isNamed && count === steps && Number(number) <= steps
@@ -172,7 +173,7 @@ export const requestClaims = ofLive({
   'live.deleted': (said, truth) => took(said, truth) && rowsOf(truth).every((row) => truth.read(row) === undefined),
   'live.changeDone': took,
   'live.readAnswered': took,
-  'live.readDone': (said, truth) => took(said, truth) && lastCall(truth)?.end?.value === said['value'],
+  'live.readDone': (said, truth) => took(said, truth) && isShortFor(said['value'], lastCall(truth)?.end?.value),
   'live.readNothing': (said, truth) => took(said, truth) && rowsOf(truth).every((row) => !truth.read(row)),
   'live.readUnknown': (_said, truth) =>
     truth.isOver && !truth.isDone && truth.calls.every(({ end }) => end?.value === undefined),

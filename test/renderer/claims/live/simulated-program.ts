@@ -57,6 +57,7 @@ export class SimulatedProgram {
       onEnd: (nodeId) => watch.ended(nodeId),
     })
     const sandbox = await cluster.run(openSandbox(machineOf(cluster, watch), { userDataDirectory: '/home' }))
+    watch.nameRowsBy(sandbox.reader.lastNames)
     const hub = new EventHub(sandbox.env)
     publishSandbox(sandbox, hub)
     const where = { kind: 'directory', directory: '/cluster' } as const
@@ -114,7 +115,10 @@ export class SimulatedProgram {
         }
       }
     } catch (thrown) {
-      this.#answers.push({ id, error: errorForPage(getTRPCErrorFromUnknown(thrown), path) })
+      this.#answers.push({
+        id,
+        error: errorForPage(getTRPCErrorFromUnknown(thrown), path, this.#context.reader.lastNames),
+      })
     }
   }
 }

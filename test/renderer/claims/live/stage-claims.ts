@@ -4,6 +4,7 @@ import { diskDelay } from './fault-claims'
 import { lessons } from './lesson-files'
 import type { LiveClaim, LiveTruth } from './live-truth'
 import { areSame, isAbout, LAG_MS, MS, ofLive, storesIn } from './live-truth'
+import { areSameText } from '../shortened'
 
 const where = (truth: LiveTruth, test: (storeId: number) => boolean) => truth.stores.filter(test)
 const isAlone = (truth: LiveTruth, store: unknown) => areSame(truth.stores, [idOf(store)])
@@ -78,7 +79,7 @@ export const stageClaims = ofLive({
     const stores = isComing ? truth.stores : [card]
     return stores
       .map((id) => truth.entry(id, Number(index)))
-      .some((entry) => entry?.term === term && row === `${entry?.key ?? ''} = ${entry?.value ?? ''}`)
+      .some((entry) => entry?.term === term && areSameText(row, `${entry?.key ?? ''} = ${entry?.value ?? ''}`))
   },
   // A store that has restarted does not know that yet.
   'live.entryState.committed': ({ card, index }, truth) =>
@@ -96,7 +97,7 @@ export const stageClaims = ofLive({
 
   'live.message.row': (said, truth) => {
     const { key = '', value } = truth.entry(said['sender'], Number(said['index'])) ?? {}
-    return carries(said, truth) && said['row'] === (value === undefined ? key : `${key} = ${value}`)
+    return carries(said, truth) && areSameText(said['row'], value === undefined ? key : `${key} = ${value}`)
   },
   'lab.on.lead': (said, truth) => waits(said, truth) && truth.will((then) => then.leads(said['receiver'])),
   'lab.on.snapshot': (said, truth) =>

@@ -3,6 +3,8 @@ import type { History, TrueRun } from '../true-run'
 
 /** In the raw engine of a store. */
 export interface TrueRow {
+  /** A new value that is too long for its lock. */
+  readonly longValue?: string | undefined
   /** The newest committed one. */
   readonly value?: string | undefined
   /** Wall time of its commit, if a transaction wrote it. */

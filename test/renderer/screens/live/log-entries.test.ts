@@ -4,7 +4,7 @@ import type { ReplicaMoment } from '../../../../src-main/tools/inspection/region
 import type { ShortEntry } from '../../../../src-main/tools/inspection/regions/log-entry'
 import LogEntries from '../../../../src-renderer/parts/stage/LogEntries.vue'
 import { logColumns } from '../../../../src-renderer/parts/stage/log-columns'
-import { withOwnEntry, withOwnRow } from '../../../../src-renderer/parts/stage/read-answer'
+import { withOwnEntry } from '../../../../src-renderer/parts/stage/read-answer'
 import type { RequestMoment } from '../../../../src-renderer/services/live/request-moment'
 import { FakeApi } from '../../support/fake-api'
 
@@ -89,17 +89,9 @@ describe('the log of a store', () => {
     const request = { summary: { operation: 'KvPut', key: 'people/ada' }, stages, entry } as unknown as RequestMoment
     const leader = replicaOf(log, { lastIndex: 8 })
     const own = '8 | ada = green | saving own | Entry 8: ada = green, not on disk yet'
-    expect(tilesOf([withOwnEntry(leader, request)], { ownIndex: 8 }).at(-1)).toBe(own)
+    expect(tilesOf([withOwnEntry(leader, request, (_key, value) => value)], { ownIndex: 8 }).at(-1)).toBe(own)
     const before = replicaOf(log)
-    expect(withOwnEntry(before, request)).toBe(before)
-  })
-
-  it('shows the columns of the row that the user writes, not its bytes', () => {
-    const written = { index: 8, term: 2, kind: 'put', key: '\\x01', value: '\\x02' } as const
-    const replica = replicaOf([...log, written])
-    const row = { key: '7', value: 'Ada, 36' }
-    expect(tilesOf([withOwnRow(replica, written, row)]).at(-1)).toContain('7 = Ada, 36')
-    expect(withOwnRow(replica, { index: 8, term: 1 }, row)).toEqual(replica)
+    expect(withOwnEntry(before, request, (_key, value) => value)).toBe(before)
   })
 
   it('leaves room for entries that this store lacks, and shows the one that it is saving', () => {

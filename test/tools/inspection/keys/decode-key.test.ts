@@ -108,7 +108,11 @@ describe('decodeStoredKey', () => {
 describe('userKeyText', () => {
   it('shows only what the user has written, in plain and in stored keys', () => {
     const key = keyOf('r', 60002, utf8.encode('ada'))
-    expect([key, encodeKey(key), encodeVersionKey(key, 4711n)].map(userKeyText)).toEqual(['ada', 'ada', 'ada'])
+    expect([key, encodeKey(key), encodeVersionKey(key, 4711n)].map((each) => userKeyText(each))).toEqual([
+      'ada',
+      'ada',
+      'ada',
+    ])
     expect(userKeyText(utf8.encode('plain'))).toBe('plain')
   })
 })

@@ -22,6 +22,7 @@ import type {
   ReadRaftLogResponseSchema,
 } from '../../../rpc/generated/sandbox/inspection_pb'
 import { EntryKind } from '../../../rpc/generated/sandbox/inspection_pb'
+import { MAX_LOGGED_VALUE_BYTES } from '../../../model/key-range'
 
 /** Limits of one page. */
 const MAX_ENTRIES = 500
@@ -30,8 +31,6 @@ const MAX_PAGE_BYTES = 4 * 1024 * 1024
 const MAX_SHOWN_BYTES = 64 * 1024
 const MAX_ENTRY_BYTES = 16 * 1024 * 1024
 const MAX_RECORD_BYTES = 64 * 1024
-/** Values are cut to this length, which is enough to recognise an entry. */
-const MAX_VALUE_BYTES = 64
 
 type RaftState = MessageInitShape<typeof GetRaftStateResponseSchema>
 export type EntryMessage = MessageInitShape<typeof LogEntrySchema>
@@ -218,7 +217,7 @@ function effectOf(data: Uint8Array): Effect {
 function firstPairOf({ kind, entries: [entry], keys: [key] }: CommandRequest): Effect {
   if (entry === undefined) return key === undefined ? { effect: kind } : { key, isDeletion: true }
   const value = kind === 'put' ? decodeValue(entry.value).value : entry.value
-  return { key: entry.key, value: value.subarray(0, MAX_VALUE_BYTES) }
+  return { key: entry.key, value: value.subarray(0, MAX_LOGGED_VALUE_BYTES) }
 }
 
 function firstRowOf({ case: kind, value: request }: TransactionRequest): Effect {
@@ -226,5 +225,5 @@ function firstRowOf({ case: kind, value: request }: TransactionRequest): Effect 
   const [mutation] = request.mutations
   if (mutation === undefined) return {}
   const { op, key, value } = mutation
-  return { key, ...(op === Op.Delete ? { isDeletion: true } : { value: value.subarray(0, MAX_VALUE_BYTES) }) }
+  return { key, ...(op === Op.Delete ? { isDeletion: true } : { value: value.subarray(0, MAX_LOGGED_VALUE_BYTES) }) }
 }

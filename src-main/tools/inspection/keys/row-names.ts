@@ -1,0 +1,83 @@
+// The names of keys and rows, for all screens. Stores know only bytes, and the columns of a table say what they mean.
+//
+// A key of a table with columns is the key of a row, or a boundary with only the first key columns. Both can begin a
+// region, so both are always tried. Logs, traces and samples have only the beginning of long bytes, whose name then
+// ends with `…`.
+
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { decodeText, textOfBytes, visibleText } from '../../../base/strings/visible-text'
+import { LONGEST_SAMPLED_KEY } from '../../../database/model/heat-map'
+import { USER_KEY_AT } from '../../../database/model/keys/store-key'
+import type { Cell } from '../../../database/model/rows/cells'
+import { cellText, isUnreadable } from '../../../database/model/rows/cells'
+import { decodeCutKey, decodeKeyPrefix, decodeRow, decodeRowKey } from '../../../database/model/rows/decode-row'
+import type { RowFormat } from '../../../database/model/rows/row-columns'
+
+/** In a row's value, a text follows its length, which has this many bytes. */
+const LENGTH_BYTES = 4
+
+/**
+ * Names a key or a boundary, such as `ada`, `7` or `"berlin", 7`. Only bytes that are neither text nor columns are hex.
+ *
+ * @param userKey without namespace and partition id
+ * @param rows undefined for a key-value table
+ * @param isCut whether the key may have lost its end; by default, whether it is as long as a cut sample
+ */
+export function userKeyName(
+  userKey: Uint8Array,
+  rows: RowFormat | undefined,
+  isCut = userKey.length === LONGEST_SAMPLED_KEY - USER_KEY_AT,
+): string {
+  // A table with columns can also have key-value pairs.
+  const text = decodeText(userKey)
+  if (text !== undefined) return visibleText(text)
+  const ofRow = rows && decodeRowKey(rows, userKey)
+  // The boundaries at the numbers 1 and 2 end like the key of a row.
+  const cells = ofRow?.some(isUnreadable) === false ? ofRow : ((rows && decodeKeyPrefix(rows, userKey)) ?? ofRow)
+  if (cells !== undefined && cells.length > 0) return keyCellsText(cells)
+  if (!isCut) return textOfBytes(userKey)
+  const first = rows === undefined ? [] : decodeCutKey(rows, userKey)
+  const beginning = first.length > 0 ? keyCellsText(first) : cutText(userKey)
+  return beginning === undefined ? textOfBytes(userKey) : `${beginning}…`
+}
+
+function keyCellsText(cells: readonly Cell[]): string {
+  const texts = cells.map((cell) => visibleText(cellText(cell)))
+  if (texts.length === 1 && texts[0] !== '') return texts.join('')
+  return texts.map((text, index) => (typeof cells[index] === 'string' ? `"${text}"` : text)).join(', ')
+}
+
+/**
+ * Names the value of a row by the columns that are not in its key, such as `Ada, 36`, or by all if it has no others.
+ * The value of a pair without columns is its text.
+ *
+ * @param pair whose key has no namespace and no partition id
+ * @param isCut whether the value may have lost its end
+ */
+export function rowValueName({ key, value }: KeyValue, rows: RowFormat | undefined, isCut: boolean): string {
+  const row = rows && decodeText(value) === undefined ? decodeRow(rows, key, value, isCut) : undefined
+  if (rows === undefined || row === undefined) {
+    return isCut ? `${cutText(value) ?? textOfBytes(value)}…` : textOfBytes(value)
+  }
+  const texts: string[] = []
+  for (const index of rows.valueColumns.length > 0 ? rows.valueColumns : rows.keyColumns) {
+    const cell = row.cells[index] ?? null
+    if (isCut && isUnreadable(cell)) {
+      const nullMarker = row.codecVersion === 1 && rows.columns[index]?.nullable === true ? 1 : 0
+      const isText = rows.types[index]?.kind === 'text'
+      const beginning = isText ? cutText(cell.bytes.subarray(nullMarker + LENGTH_BYTES)) : undefined
+      return [...texts, `${beginning ?? ''}…`].join(', ')
+    }
+    texts.push(visibleText(cellText(cell)))
+  }
+  return texts.join(', ')
+}
+
+/** Reads a text whose last character may lack up to three bytes. */
+function cutText(bytes: Uint8Array): string | undefined {
+  for (let end = bytes.length; end > Math.max(0, bytes.length - 4); end -= 1) {
+    const text = decodeText(bytes.subarray(0, end))
+    if (text !== undefined) return visibleText(text)
+  }
+  return undefined
+}
