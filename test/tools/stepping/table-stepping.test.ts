@@ -154,15 +154,16 @@ describe('creating a table step by step', () => {
     expect(look().stages.map(({ stage }) => stage)).not.toContain('coordinator.applyReport')
   })
 
-  it('ends without a store that is killed, which takes its steps when it returns', async () => {
+  it('ends without a store that is killed, whose steps are recorded without a pause when it returns', async () => {
     await create()
     await stepTo('send-create')
     await kill(S3)
     expect((await stepTo()).filter((name) => name.startsWith('send') || name.endsWith('S3'))).toEqual(['send-create'])
     expect(look().state).toBe('done')
     await start(S3)
-    await cluster.nextPause(traceId)
-    expect(await stepTo()).toEqual(on('S3', createReplicaSteps))
+    await cluster.until(() => look().name !== undefined || progressOn(S3)?.at(-1) === 'done')
+    expect(progressOn(S3)).toEqual(allDone)
+    expect(cluster.controller.state.isFrozen).toBe(false)
   })
 
   it('shows how a store continues by itself after it was killed between saving and starting', async () => {

@@ -96,8 +96,16 @@ export const nodesRouter = router({
     .input(node.extend({ delayMs: z.int().min(0).max(MAX_DISK_DELAY_MS) }))
     .mutation(({ ctx, input }) => host(ctx).faults.slowDisk(input.nodeId, input.delayMs)),
   reconnectAll: procedure.mutation(({ ctx }) => host(ctx).faults.reconnectAll()),
-  /** Repairs links, disks and nodes. `needsRepair` in the session says whether there is anything to do. */
-  repairAll: procedure.mutation(({ ctx }) => host(ctx).repairAll()),
+  /**
+   * Repairs links, disks and nodes. It also finishes stepped requests, because no leader is elected while time is
+   * paused; only a lesson keeps its pause. `needsRepair` in the session says whether there is anything to do.
+   */
+  repairAll: procedure.mutation(async ({ ctx }) => {
+    const { state } = ctx.lessons.progress ?? {}
+    const isInLesson = state === 'waiting' || state === 'working'
+    const finishing = isInLesson ? undefined : ctx.stepping.running().controller.continueAll()
+    await Promise.all([finishing, host(ctx).repairAll()])
+  }),
 })
 
 /** The topic `session` has the state of the load. */

@@ -46,7 +46,9 @@ export async function advanceRequest(
     const due = isShown(start) ? now.paused.slice(0, 1) : now.paused.filter((paused) => !isShown(paused))
     for (const { pauseId } of due) {
       released.add(pauseId)
-      await control.release(pauseId, { kind: 'deliver' })
+      // The user may have killed its node or finished the request meanwhile.
+      const isPaused = control.state.pauses.some((pause) => pause.pauseId === pauseId)
+      if (isPaused) await control.release(pauseId, { kind: 'deliver' })
     }
     await settled(control, clock, quietMs, () => isSameStop(next()))
   }

@@ -10,6 +10,7 @@ import type { AgentCommand, AgentConnection, AgentReport, StepTarget } from '../
 import { remainingStops } from '../agent-messages'
 import { advanceRequest } from './advance-request'
 import { advanceTableJob } from './advance-table-job'
+import { ExpiringStops } from './expiring-stops'
 import { RestartedNodes } from './restarted-nodes'
 import { tableJobKindOf } from '../common/table-steps'
 import { AttachedDebuggers } from './attached-debuggers'
@@ -60,6 +61,7 @@ export class TraceController implements TracingControl {
   readonly #debuggers: AttachedDebuggers
   readonly #nodes: ControlledNodes
   readonly #restarted: RestartedNodes
+  readonly #expiring: ExpiringStops
   readonly #client: TraceAgent
   readonly #publisher: TracePublisher
   readonly onState: TracingControl['onState']
@@ -90,6 +92,10 @@ export class TraceController implements TracingControl {
     this.onStages = this.#publisher.onStages
     this.#debuggers = new AttachedDebuggers(clock, (hasAny) => void (hasAny ? this.#configure() : this.continueAll()))
     this.#nodes = new ControlledNodes(clock)
+    this.#expiring = new ExpiringStops(clock, (traceId) => {
+      this.#stops = this.#stops.filter((stop) => stop.traceId !== traceId)
+      void this.#configure()
+    })
     this.#client = new TraceAgent({
       nodeId: CLIENT,
       nodeName: 'client',
@@ -124,6 +130,7 @@ export class TraceController implements TracingControl {
   }
 
   attach(link: AgentConnection): void {
+    this.#expiring.expireAll()
     this.#restarted.started(link.nodeId)
     this.#nodes.attach(link, this.#configuration())
     this.#publisher.changed()
@@ -152,6 +159,7 @@ export class TraceController implements TracingControl {
         this.#nodes.addHold(nodeId, { ...report.held, event })
         // The first node that reaches a stop uses it up for all.
         this.#stops = remainingStops(this.#stops, event.traceId)
+        this.#watchIdleStops()
         if (this.#mode === 'all-stop') this.#nodes.setFrozen(true)
         // A user is waiting.
         this.#publisher.publish()
@@ -159,6 +167,7 @@ export class TraceController implements TracingControl {
       }
       case 'released':
         this.#nodes.removeHold(nodeId, report.pauseId)
+        this.#watchIdleStops()
         this.#resumeClocksIfNothingIsPaused()
         break
       case 'hits':
@@ -180,6 +189,8 @@ export class TraceController implements TracingControl {
   }
 
   async advance(traceId: string, keptIds: readonly string[], regionId?: number, inside?: InsideStops): Promise<void> {
+    // A late click must not make a finished request pause again.
+    if (this.trace(traceId).summary.state !== 'held') return
     // A breakpoint or another kind of step has paused it otherwise.
     if (!this.#stops.some((stop) => stop.traceId === traceId && stop.at === 'each')) {
       const others = this.#stops.filter((stop) => stop.traceId !== traceId)
@@ -244,7 +255,7 @@ export class TraceController implements TracingControl {
       this.#client.flush()
       trace.endedAtMs = this.#client.wallTimeMs
       trace.error = error === undefined ? undefined : SandboxError.from(error).serialize()
-      // The stops stay, because the followers may still be at work.
+      // The stops stay for a moment, because the followers may still be at work.
       this.#announceAnswers()
       this.#publisher.changed()
     }
@@ -326,6 +337,7 @@ export class TraceController implements TracingControl {
   async continueAll(): Promise<void> {
     this.#stopsAll = false
     this.#stops = []
+    this.#watchIdleStops()
     await this.#configure()
     await this.#nodes.broadcast({ kind: 'release-all' })
     // Resumed operations may already be at the next breakpoint.
@@ -383,6 +395,12 @@ export class TraceController implements TracingControl {
     const answered = [...this.#steppedIds].filter((traceId) => !this.#isRunning(traceId))
     for (const traceId of answered) this.#steppedIds.delete(traceId)
     if (answered.length > 0 && !this.#isClosed) void this.#configure()
+    this.#watchIdleStops()
+  }
+
+  #watchIdleStops(): void {
+    const idle = this.#stops.filter(({ traceId }) => !this.#isRunning(traceId) && !this.#isPaused(traceId))
+    this.#expiring.update(idle.flatMap(({ traceId }) => this.#store.find(traceId) ?? []))
   }
 
   #resumeClocksIfNothingIsPaused(): void {

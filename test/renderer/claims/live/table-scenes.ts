@@ -24,6 +24,10 @@ async function finishUntilItWaits({ page }: User): Promise<void> {
   await page.wait(LOOK_MS)
 }
 
+async function expectNoPause({ page }: User): Promise<void> {
+  expect(await page.run(page.client.tracing.state.query())).toMatchObject({ isFrozen: false, pauses: [] })
+}
+
 /** Scenes in which the user steps through the creation and deletion of a table. */
 export const tableScenes = {
   async 'the steps of a table whose third store is killed, and returns'(user: User) {
@@ -36,7 +40,24 @@ export const tableScenes = {
     await user.node('kill', third)
     await user.stepTo()
     await user.node('start', third)
-    await page.until(() => page.live.shown?.request?.step !== undefined)
+    await page.wait(5_000)
+    await expectNoPause(user)
+  },
+
+  async 'a repair while a table is deleted'(user: User) {
+    await user.createTable()
+    await drop(user)
+    await user.stepTo('send-drop')
+    for (const storeId of user.storeIds.slice(1)) await user.node('kill', storeId)
+    await user.stepTo('count-deletion')
+    await user.repair()
+    await expectNoPause(user)
+    await user.page.until(() => user.page.live.shown?.request?.summary.state === 'done')
+  },
+
+  async 'the steps of a deletion on all stores'(user: User) {
+    await user.createTable()
+    await drop(user)
     await user.stepTo()
   },
 

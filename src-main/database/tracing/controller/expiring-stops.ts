@@ -1,0 +1,56 @@
+import type { Clock, Timer } from '../../../base/env'
+import { REQUEST_PAUSES_WITHIN_MS } from './advance-request'
+import type { Trace } from './trace-store'
+
+/** This is enough for an election, even if its first round has no winner. */
+const NEW_LEADER_WITHIN_MS = 10_000
+
+/**
+ * Ends the stepping of requests that are over. Followers take their last steps after the answer, so a request keeps
+ * its stops for a moment. A store that returns later must not stop the clocks of the whole cluster.
+ */
+export class ExpiringStops {
+  readonly #clock: Clock
+  readonly #expire: (traceId: string) => void
+  readonly #timers = new Map<string, Timer>()
+
+  /** @param expire removes the stops of a request */
+  constructor(clock: Clock, expire: (traceId: string) => void) {
+    this.#clock = clock
+    this.#expire = expire
+  }
+
+  /** @param idle the requests that have stops, have ended, and are paused nowhere */
+  update(idle: readonly Trace[]): void {
+    for (const traceId of this.#timers.keys()) {
+      if (!idle.some((trace) => trace.traceId === traceId)) this.#cancel(traceId)
+    }
+    for (const trace of idle) {
+      if (this.#timers.has(trace.traceId)) continue
+      const delayMs = awaitsNewLeader(trace) ? NEW_LEADER_WITHIN_MS : REQUEST_PAUSES_WITHIN_MS
+      const timer = this.#clock.setTimer(delayMs, () => this.#end(trace.traceId))
+      this.#timers.set(trace.traceId, timer)
+    }
+  }
+
+  /** Ends the stepping of all idle requests at once. */
+  expireAll(): void {
+    for (const traceId of this.#timers.keys()) this.#end(traceId)
+  }
+
+  #end(traceId: string): void {
+    this.#cancel(traceId)
+    this.#expire(traceId)
+  }
+
+  #cancel(traceId: string): void {
+    this.#timers.get(traceId)?.cancel()
+    this.#timers.delete(traceId)
+  }
+}
+
+/** Whether the client has given up on an entry that a follower has, and that the next leader may still commit. */
+function awaitsNewLeader({ error, stages }: Trace): boolean {
+  const names = new Set([...stages.values()].map(({ stage }) => stage))
+  return error?.code === 'CLIENT_OUTCOME_UNKNOWN' && names.has('raft.ack') && !names.has('stateMachine.onApply')
+}
