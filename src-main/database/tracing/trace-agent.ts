@@ -181,6 +181,10 @@ export class TraceAgent implements TraceProbe {
     return this.#enter({ operation: entry, regionId, entry: { regionId, term, index } }, stage, describe)
   }
 
+  appended(regionId: number, index: number, term: number): void {
+    this.#tracedEntries.forgetReplaced(regionId, index, term)
+  }
+
   applied(regionId: number, index: number): void {
     this.#tracedEntries.forgetUpTo(regionId, index)
   }

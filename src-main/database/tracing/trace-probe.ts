@@ -69,6 +69,8 @@ export interface TraceProbe {
   /** Traces entries that another node traces. */
   follow(entries: readonly TracedEntry[]): void
   enterEntry(entry: TracedEntry, stage: StageName, describe: () => StageDescription): OpenStage
+  /** Stops tracing an entry of an earlier term at this index, which the new one replaces. */
+  appended(regionId: number, index: number, term: number): void
   /** Stops tracing entries up to `index`. */
   applied(regionId: number, index: number): void
   /** Drops paused operations of a removed replica. */
@@ -88,6 +90,7 @@ export const noProbe: TraceProbe = {
   entries: () => [],
   follow: () => undefined,
   enterEntry: () => passedStage,
+  appended: () => undefined,
   applied: () => undefined,
   endRegion: () => undefined,
   wantsMessage: () => false,

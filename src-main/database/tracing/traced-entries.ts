@@ -51,6 +51,12 @@ export class TracedEntries {
     for (const known of entries.keys()) if (known <= index) this.#delete(regionId, entries, known)
   }
 
+  /** Forgets the entry at `index` if it is from before `term`. */
+  forgetReplaced(regionId: number, index: number, term: number): void {
+    const entries = this.#byRegion.get(regionId)
+    if (entries !== undefined && (entries.get(index)?.term ?? term) < term) this.#delete(regionId, entries, index)
+  }
+
   clear(): void {
     this.#byRegion.clear()
     this.#count = 0

@@ -1,4 +1,4 @@
-import { isRead } from '../../../src-main/database/tracing/common/request-steps'
+import { hasLostLeader, isRead } from '../../../src-main/database/tracing/common/request-steps'
 import type { RequestStepKind } from '../../../src-main/database/tracing/common/request-steps'
 import { variants } from '../../../src-main/words/page/live/variants-en'
 import type { Messages } from '../../../src-main/words/page/messages'
@@ -14,6 +14,8 @@ function variantsOf(request: RequestMoment): readonly Variant[] {
   const { summary, step, keeping } = request
   const isReading = isRead(summary.operation) || step?.phase === 'read-rows'
   const found: Variant[] = []
+  if (request.stage?.cause.id === 'causes.raft.commitEarlier') found.push('earlierTerm')
+  if (hasLostLeader(request.stages)) found.push('lostLeader')
   if (isReading) found.push('reading')
   if (keeping === 'memory') found.push('memory')
   if (keeping === 'memory' || keeping === 'rocks') found.push('noRaft')

@@ -68,8 +68,8 @@ export function useClientView() {
     if (response !== undefined && request.pausedIds.includes(stageId(response))) return { share: 0.5, text, isRefusal }
     const isLast = call === calls.value.at(-1)
     const state = clientStateOf(request)
-    // The label of an earlier refusal would lie on the arrow of the answer. A lesson talks about both.
-    if (!isLast && state === 'done' && live.shown?.lesson === undefined) return undefined
+    // An earlier refusal only explains why the client asks again. A lesson talks about both answers.
+    if (!isLast && request.step?.kind !== 'find-leader' && live.shown?.lesson === undefined) return undefined
     if (isLast && state === 'answering') return { share: 0.5, text, isRefusal }
     const hasArrived = isRefusal ? !isLast || state === 'failed' || state === 'failing' : isLast && state === 'done'
     // Later steps need the room for their own messages.

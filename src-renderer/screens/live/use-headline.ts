@@ -2,7 +2,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isChange } from '../../../src-main/database/tracing/common/change-steps'
 import { countStep } from '../../../src-main/database/tracing/common/request-phases'
-import { isRead } from '../../../src-main/database/tracing/common/request-steps'
+import { hasLostLeader, isRead } from '../../../src-main/database/tracing/common/request-steps'
 import { errorWords } from '../../services/words/error-words'
 import { useHistoryWords } from '../../services/words/history-words'
 import { useMsSince } from '../../services/host-age'
@@ -188,7 +188,7 @@ export function useLiveHeadline(region: LiveRegion) {
       const { summary, keeping = 'replicated', inside } = request
       const name = requestText(request)
       const counted = countStep(request.step, summary.operation, keeping, region.storeIds.value.length)
-      if (counted === undefined) return name
+      if (counted === undefined || hasLostLeader(request.stages)) return name
       const aboutStep = t('live.aboutStep', { request: name, ...counted })
       return inside === undefined || inside.part === 1
         ? aboutStep

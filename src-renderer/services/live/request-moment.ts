@@ -146,11 +146,13 @@ export function clientStateOf({ summary: { state, error, durationMs }, step }: R
 
 /** Phases overlap, so the bar stays at the latest one, until the client tries again. */
 function phaseOf(
-  { number }: RequestStep,
+  { kind, number }: RequestStep,
   phase: ShownPhase,
   phases: readonly ShownPhase[],
   before: ShownPhase | undefined,
 ): ShownPhase {
   if (before === undefined || number <= LAST_STEP_OF_CHECK) return phase
+  // The phases between would get a tick, although they have not happened.
+  if (kind === 'no-answer' || kind === 'fail') return before
   return phases.indexOf(before) > phases.indexOf(phase) ? before : phase
 }

@@ -67,9 +67,8 @@ it('stops at every stage on the shown store, and at the steps of the other nodes
   const cluster = await SteppedCluster.withRegion()
   const { client, leader, followers } = await stopsInside(cluster, cluster.leaderId)
   expect(client).toEqual(['client.kvPut', 'client.result'])
-  // After the commit, the leader sends the entry again to the follower that has not answered yet.
   expect(leader.join(' ')).toBe(
-    'service.validate storage.kvPut engine.asyncWrite raftManager.route raftNode.propose raft.send raft.send log.append log.sync raftNode.commit raft.send stateMachine.onApply rawEngine.write closure.run storage.writeCallback service.respond',
+    'service.validate storage.kvPut engine.asyncWrite raftManager.route raftNode.propose raft.send raft.send log.append log.sync raftNode.commit stateMachine.onApply rawEngine.write closure.run storage.writeCallback service.respond',
   )
   expect(followers.join(' ')).toBe('raft.receive raft.ack raft.receive stateMachine.onApply stateMachine.onApply')
 })
@@ -78,7 +77,7 @@ it('stops at every stage on all stores while the view follows the request', asyn
   const { followers } = await stopsInside(await SteppedCluster.withRegion(), undefined)
   const saving = ['raft.receive', 'log.append', 'log.sync', 'raft.ack']
   const applying = ['stateMachine.onApply', 'rawEngine.write']
-  expect(followers).toEqual([...saving, 'raft.receive', ...saving, ...applying, ...applying])
+  expect(followers).toEqual([...saving, ...saving, ...applying, ...applying])
 })
 
 const base64 = (bytes: Uint8Array) => Buffer.from(bytes).toString('base64')

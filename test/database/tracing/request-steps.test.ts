@@ -17,14 +17,14 @@ it('lets one follower confirm before the other one begins', () => {
 
 it('does the rest after the answer once a majority has confirmed', () => {
   const paused = [{ stage: 'raft.receive', nodeId: 2 }]
-  const stages = [{ stage: 'raft.ack', nodeId: 3 }, ...paused]
+  const stages = [{ stage: 'raft.ack', nodeId: 3 }, { stage: 'raftNode.commit', nodeId: 1 }, ...paused]
   expect(nextStep(paused, stages, replicas)?.step).toMatchObject({ kind: 'others-finish', number: 11 })
 })
 
 it('groups the messages to all followers into one step', () => {
   const paused = [
-    { stage: 'raft.send', nodeId: 1 },
-    { stage: 'raft.send', nodeId: 1 },
+    { stage: 'raft.send', nodeId: 1, peerId: 2 },
+    { stage: 'raft.send', nodeId: 1, peerId: 3 },
   ]
   expect(nextStep(paused, paused, replicas)?.paused).toHaveLength(2)
 })

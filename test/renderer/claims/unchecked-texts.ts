@@ -41,8 +41,10 @@ export const onlyExplain = idsOf({
     follower-confirms.text commit-all.text prove-leadership.text read.text answer-request.text followers-apply.text
     followers-lock.text plan-change.text send-command.text check-command.text replicate-change.text leave-joint.text
     save-change.text hand-over.text freeze.text members.text lead.text create-replica.text report-change.text
-    update-map.text ${whyOfTableSteps}`,
+    send-again.title send-again.text update-map.text ${whyOfTableSteps}`,
   'live.variant': `
+    earlierTerm.why.commit.title lostLeader.why.follower-confirms.title lostLeader.why.follower-confirms.text
+    lostLeader.why.others-finish.title lostLeader.why.others-finish.text lostLeader.why.followers-apply.title
     reading.why.answer.title reading.why.no-answer.title readingFromLeader.why.find-leader.title
     deleting.why.find-leader.title deleting.why.leader-applies.title deleting.why.leader-locks.title
     deleting.why.answer.title oneLog.why.append-entry.title oneLog.why.leader-saves.title oneLog.why.commit.title

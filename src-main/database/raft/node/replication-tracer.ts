@@ -11,6 +11,7 @@ import type { NodeId } from '../core/model/node-id'
 import type { EntryPlace, LogReader } from '../log/raft-log-store'
 import { nodeOfMember } from '../../model/member-id'
 import type { TracedEntryMark, RaftPeerMessage } from '../transport/peer-message'
+import { OrderedLinks } from './ordered-links'
 import type { Clock } from '../../../base/env'
 import { text } from '../../../words/database/text'
 
@@ -45,6 +46,9 @@ export class ReplicationTracer {
   /** The acknowledgements of entries up to this index have a stage already. */
   #acknowledgedIndex = 0
   #messages = 0
+  readonly #links = new OrderedLinks()
+  /** The commits that are paused, oldest first, by the commit index before them. */
+  readonly #pausedCommits = new Map<number, Promise<void>>()
   /** The operation that changes the members. */
   membershipTrace: RequestTrace | undefined
 
@@ -67,11 +71,12 @@ export class ReplicationTracer {
   }
 
   /** Breakpoints can delay, drop or repeat a message: Raft tolerates that. So `deliver` may run later, never or twice. */
-  receive(from: NodeId, { message, followed, messageId }: RaftPeerMessage, deliver: () => void): void {
-    if (followed === undefined) {
-      this.#pass(this.#enterMessage('raft.receive', message, from), deliver)
-      return
-    }
+  receive(from: NodeId, incoming: RaftPeerMessage, deliver: () => void): void {
+    this.#links.enqueue(incoming.message, () => this.#pass(this.#enterReceive(from, incoming), deliver))
+  }
+
+  #enterReceive(from: NodeId, { message, followed, messageId }: RaftPeerMessage): OpenStage | undefined {
+    if (followed === undefined) return this.#enterMessage('raft.receive', message, from)
     const entries = followed.map((mark) => this.#toEntry(mark))
     this.#probe.follow(entries)
     // A truncated log acknowledges the same indexes again.
@@ -80,32 +85,52 @@ export class ReplicationTracer {
       ...describeMessage(message, from, receiveCause(message, from)),
       ...(messageId !== undefined && { messageId }),
     })
-    this.#pass(this.#enter(entries, 'raft.receive', describe), deliver)
+    return this.#enter(entries, 'raft.receive', describe)
   }
 
   /** Works like {@link receive}, for outgoing messages. `send` gets the message with marks for its traced entries. */
   send(outgoing: RaftPeerMessage, send: (message: RaftPeerMessage) => void): void {
+    const sendNow = (marked: RaftPeerMessage) => send(this.#withoutPausedCommit(marked, send))
+    this.#links.enqueue(outgoing.message, () => this.#passOutgoing(outgoing, sendNow))
+  }
+
+  /** Followers learn of a paused commit only when it resumes. Otherwise they would apply the entry before that step. */
+  #withoutPausedCommit(outgoing: RaftPeerMessage, send: (message: RaftPeerMessage) => void): RaftPeerMessage {
+    const { message } = outgoing
+    const [oldest] = this.#pausedCommits
+    if (oldest === undefined || !('leaderCommit' in message)) return outgoing
+    const [leaderCommit, resumed] = oldest
+    if (message.leaderCommit <= leaderCommit) return outgoing
+    if (message.type === 'AppendEntries') {
+      const { index, term } = message.entries.at(-1) ?? { index: message.prevLogIndex, term: message.prevLogTerm }
+      const notice = { ...message, prevLogIndex: index, prevLogTerm: term, entries: [] }
+      void resumed.then(() => this.send({ kind: 'raft', regionId: this.#regionId, message: notice }, send))
+    }
+    return { ...outgoing, message: { ...message, leaderCommit } }
+  }
+
+  #passOutgoing(outgoing: RaftPeerMessage, send: (message: RaftPeerMessage) => void): Promise<void> | undefined {
     const { message } = outgoing
     const to = nodeOfMember(message.to)
     const traced = this.#tracedIn(message)
     if (traced.length === 0) {
-      this.#pass(this.#enterAck(message, to) ?? this.#enterMessage('raft.send', message, to), () => send(outgoing))
-      return
+      const stage = this.#enterAck(message, to) ?? this.#enterMessage('raft.send', message, to)
+      return this.#pass(stage, () => send(outgoing))
     }
     this.#messages += 1
     const messageId = `${String(this.#nodeId)}-${String(this.#regionId)}-${String(this.#messages)}`
     const describe = () => ({ ...describeMessage(message, to, sendCause(message, to)), messageId })
     const marked = { ...outgoing, followed: traced.map(toMark), messageId }
-    this.#pass(this.#enter(traced, 'raft.send', describe), () => send(marked))
+    return this.#pass(this.#enter(traced, 'raft.send', describe), () => send(marked))
   }
 
-  #pass(stage: OpenStage | undefined, deliver: () => void): void {
+  #pass(stage: OpenStage | undefined, deliver: () => void): Promise<void> | undefined {
     if (stage?.held === undefined) {
       deliver()
       stage?.leave()
-      return
+      return undefined
     }
-    void stage.held.then((action) => {
+    return stage.held.then((action) => {
       if (action.kind === 'delay') this.#clock.setTimer(action.delayMs, deliver)
       else if (action.kind !== 'drop') deliver()
       if (action.kind === 'duplicate') deliver()
@@ -162,8 +187,10 @@ export class ReplicationTracer {
     return { enter: (stage, describe) => this.#enter(traced, stage, describe) }
   }
 
-  /** The core adds the entry that leaves a joint configuration by itself. It belongs to the change of members. */
+  /** Notes new entries of the log, which may replace traced ones. */
   appending(entries: readonly Entry[]): void {
+    if (this.isOn) for (const { index, term } of entries) this.#probe.appended(this.#regionId, index, term)
+    // The core adds the entry that leaves a joint configuration by itself. It belongs to the change of members.
     const trace = this.membershipTrace
     if (trace === undefined) return
     for (const { type, term, index, data } of entries) {
@@ -180,14 +207,24 @@ export class ReplicationTracer {
   }
 
   /** Traces the commit of the entries from `first` to `last`. @returns a promise if a breakpoint pauses it */
-  committing(first: number, last: number, term: number): Promise<void> | undefined {
-    const committing = this.#entriesWithin(first, last)?.enter('raftNode.commit', ({ index }) => ({
+  committing(first: number, last: number, ownTerm: number): Promise<void> | undefined {
+    const committing = this.#entriesWithin(first, last)?.enter('raftNode.commit', ({ index, term }) => ({
       before: [],
-      cause: text('causes.raft.commit', { index, term }),
+      cause:
+        term === ownTerm
+          ? text('causes.raft.commit', { index, term })
+          : text('causes.raft.commitEarlier', { index, term, ownIndex: last, ownTerm }),
     }))
-    if (committing?.held !== undefined) return committing.held.then(() => committing.leave())
-    committing?.leave()
-    return undefined
+    if (committing?.held === undefined) {
+      committing?.leave()
+      return undefined
+    }
+    const resumed = committing.held.then(() => {
+      this.#pausedCommits.delete(first - 1)
+      committing.leave()
+    })
+    this.#pausedCommits.set(first - 1, resumed)
+    return resumed
   }
 
   /** Empty if the record is not durable. */
@@ -199,6 +236,7 @@ export class ReplicationTracer {
   }
 
   end(): void {
+    this.#links.clear()
     this.#probe.endRegion(this.#regionId)
   }
 

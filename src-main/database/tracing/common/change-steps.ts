@@ -114,6 +114,7 @@ export interface StepStage {
   /** A name of database/tracing/common/stages.ts. */
   readonly stage: string
   readonly nodeId: number
+  readonly peerId?: number | undefined
   readonly regionId?: number | undefined
   readonly operation?: string | undefined
   readonly entry?: { readonly index: number } | undefined

@@ -35,6 +35,8 @@ const steps = {
   check: { phase: 'check', rank: 2 },
   'append-entry': { phase: 'log', rank: 3 },
   'send-entry': { phase: 'replicate', rank: 4 },
+  // Only a fault leads to this step, so it has no number of its own.
+  'send-again': { phase: 'replicate', rank: 4.5 },
   'leader-saves': { phase: 'log', rank: 5 },
   'follower-saves': { phase: 'replicate', rank: 6 },
   'follower-confirms': { phase: 'replicate', rank: 7 },
@@ -66,7 +68,7 @@ export interface RequestStep {
   readonly number: number
   /** Where it happens; 0 for the client. */
   readonly nodeId: number
-  /** For a table that is created or deleted: the store whose report the coordinator applies. */
+  /** The store that is sent an entry again, or whose report about a table the coordinator applies. */
   readonly peerId?: number | undefined
   /** For a table that is created or deleted: which of its seven steps a store takes, from 1. */
   readonly storeStep?: number | undefined
@@ -115,26 +117,29 @@ const onFollower: Readonly<Record<string, keyof typeof steps>> = {
 
 /** The progress of an entry before a stage. */
 interface Progress {
-  /** Number of followers that have confirmed it. */
-  readonly confirmed: number
-  readonly isCommitted: boolean
+  /** The store that has last sent or committed it. After an election, the client has asked another one. */
+  readonly leaderId: number | undefined
+  /** Whether a leader has heard from a majority. A confirmation that was only sent may never arrive. */
+  readonly hasMajority: boolean
+  /** Whether it was sent to the stage's peer before, or another leader has sent it. */
+  readonly wasSent: boolean
   /** Number of other followers that have applied it. */
   readonly applied: number
 }
 
-export function stepOfStage(
-  { stage, nodeId, cause }: StepStage,
-  replicas: StepReplicas,
-  { confirmed, isCommitted, applied }: Progress,
+/** @param askedId the store that the client has asked */
+function stepOfStage(
+  { stage, nodeId, peerId, cause }: StepStage,
+  askedId: number | undefined,
+  { leaderId = askedId, hasMajority, wasSent, applied }: Progress,
 ): RequestStep {
-  const isFollower = replicas.leaderId !== undefined && nodeId !== replicas.leaderId && nodeId !== 0
-  const hasMajority = (confirmed + 1) * 2 > replicas.followerIds.length + 1
+  const isFollower = leaderId !== undefined && nodeId !== leaderId && nodeId !== 0
   const kind = kindOf(stage, isFollower, cause?.id)
-  const late = hasMajority && (kind === 'follower-saves' || kind === 'follower-confirms')
-  // Then the followers learn from the leader that the entry is committed.
-  const isNotice = isCommitted && kind === 'send-entry'
-  const chosen: keyof typeof steps = late ? 'others-finish' : isNotice ? 'commit' : kind
+  const isLate = hasMajority && saving.has(kind)
+  const isRepeated = kind === 'send-entry' && (wasSent || hasMajority)
+  const chosen: keyof typeof steps = isLate ? 'others-finish' : isRepeated ? 'send-again' : kind
   const { phase, rank } = steps[chosen]
+  if (chosen === 'send-again') return { kind: chosen, phase, number: rank, nodeId, peerId }
   // Any node can prepare it. The client gets it.
   const number = chosen === 'followers-apply' ? rank + applied : rank
   return { kind: chosen, phase, number, nodeId: phase === 'answer' && rank === 10 ? 0 : nodeId }
@@ -180,8 +185,7 @@ function stepInTransaction(
   // Each region has its own leader.
   const asked = stages.findLast((each) => each.stage === 'service.validate' && each.regionId === regionId)
   const leaderId = asked?.nodeId ?? replicas.leaderId
-  const followerIds = [replicas.leaderId ?? 0, ...replicas.followerIds].filter((id) => id !== 0 && id !== leaderId)
-  const step = stepOfStage(event, { leaderId, followerIds }, progress)
+  const step = stepOfStage(event, leaderId, progress)
   if (stage === 'client.result') return step
   const isReading = operation === 'TxnGet' || stage === 'client.txnGet'
   const isCommit = operation === 'TxnCommit' || stage === 'client.commitPrimary'
@@ -224,10 +228,10 @@ export function nextStep<Paused extends StepStage>(
         stage,
         step: { kind: 'refuse', phase: 'check', number: steps.refuse.rank, nodeId: event.nodeId } as const,
       }
-    const progress = progressOf(event, stages, paused, replicas)
+    const progress = progressOf(event, stages, paused)
     const step = isTransaction
       ? stepInTransaction(event, stages, replicas, { ...progress, isAnswered })
-      : stepOfStage(event, replicas, progress)
+      : stepOfStage(event, replicas.leaderId, progress)
     return { stage, step }
   })
   // One follower after the other: first the one that is furthest.
@@ -259,22 +263,24 @@ const isSameStage = (one: StepStage, other: StepStage): boolean =>
  * Returns the progress of the log entry to which a stage belongs. Transactions, and clients that try again, have
  * several entries.
  */
-function progressOf(
-  { regionId, entry, nodeId: ownId }: StepStage,
-  stages: readonly StepStage[],
-  paused: readonly StepStage[],
-  { leaderId }: StepReplicas,
-): Progress {
-  const isOfEntry = (each: StepStage) => each.regionId === regionId && each.entry?.index === entry?.index
-  const isPaused = (stage: StepStage) => paused.some((each) => isSameStage(each, stage))
-  const passed = stages.filter((stage) => isOfEntry(stage) && !isPaused(stage))
-  const confirming = passed.filter(({ stage, nodeId }) => stage === 'raft.ack' && nodeId !== leaderId)
-  const applying = passed.filter(
-    ({ stage, nodeId }) => applyingStages.has(stage) && nodeId !== leaderId && nodeId !== ownId,
+function progressOf(event: StepStage, stages: readonly StepStage[], paused: readonly StepStage[]): Progress {
+  const ofEntry = stages.filter(
+    ({ regionId, entry }) => regionId === event.regionId && entry?.index === event.entry?.index,
   )
+  const leaderId = ofEntry.findLast(({ stage }) => stage === 'raft.send' || stage === 'raftNode.commit')?.nodeId
+  const passed = ofEntry.filter((stage) => !paused.some((each) => isSameStage(each, stage)))
+  const applying = passed.filter(
+    ({ stage, nodeId }) => applyingStages.has(stage) && nodeId !== leaderId && nodeId !== event.nodeId,
+  )
+  const sent = ofEntry.filter((each) => each.stage === 'raft.send' && each !== event)
   return {
+    leaderId,
+    hasMajority: ofEntry.some(({ stage, nodeId }) => stage === 'raftNode.commit' && nodeId === leaderId),
+    wasSent: sent.some(({ nodeId, peerId }) => nodeId !== event.nodeId || peerId === event.peerId),
     applied: new Set(applying.map(({ nodeId }) => nodeId)).size,
-    confirmed: new Set(confirming.map(({ nodeId }) => nodeId)).size,
-    isCommitted: passed.some(({ stage }) => stage === 'raftNode.commit'),
   }
 }
+
+/** Whether the client got no answer, or a later leader has committed the entry. Such steps have no fixed order. */
+export const hasLostLeader = (stages: readonly StepStage[]): boolean =>
+  stages.some(({ cause }) => cause?.id === 'causes.client.unknown' || cause?.id === 'causes.raft.commitEarlier')

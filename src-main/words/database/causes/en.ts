@@ -107,6 +107,8 @@ export const en = {
     ack: 'The log is durable up to index {index}, and the follower confirms this to the leader, {to}.',
     commit:
       'A majority has index {index} on disk, and the entry is of the leader’s own term {term}. It can no longer be lost (Raft paper, section 5.4.2).',
+    commitEarlier:
+      'Entry {index} is from the earlier term {term}, so its copies do not count. A majority has entry {ownIndex} of the leader’s own term {ownTerm}, which commits all entries before it (Raft paper, section 5.4.2).',
     message: 'A message of type {type} between this node and {peer}. It belongs to no request.',
   },
   index: {

@@ -87,6 +87,8 @@ export const zhCN: Texts<typeof en> = {
     ack: '日志到 index {index} 为止已持久化，follower 向 leader（{to}）确认。',
     commit:
       '多数派已把 index {index} 写入磁盘，而且该条目属于 leader 自己的 term {term}。它不会再丢失（Raft 论文 5.4.2 节）。',
+    commitEarlier:
+      '条目 {index} 来自更早的 term {term}，不能按副本数提交。多数派已保存 leader 自己的 term {ownTerm} 的条目 {ownIndex}，它之前的所有条目随之提交（Raft 论文 5.4.2 节）。',
     message: '本节点与 {peer} 之间的一条 {type} 消息，不属于任何请求。',
   },
   index: { build: 'Leader 根据 Region 的数据构建向量索引。{total} 个向量中已加入 {done} 个，现在加入下一批。' },

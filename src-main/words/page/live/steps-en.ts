@@ -35,6 +35,7 @@ export const steps = {
     check: '{node} checks the request',
     'append-entry': '{node} adds the write to its log',
     'send-entry': '{node} sends the entry to {followers}',
+    'send-again': '{node} sends the entry to {store}, which has not confirmed it',
     'leader-saves': '{node} saves the entry to its own disk',
     'follower-saves': '{node} adds the entry to its log',
     'follower-confirms': '{node} confirms that it has saved the entry',
@@ -114,13 +115,17 @@ export const steps = {
       title: 'Why before its own disk?',
       text: 'The leader sends the entry first and saves it afterwards. So all disks work at the same time.',
     },
+    'send-again': {
+      title: 'What if a store misses an entry?',
+      text: 'The leader notices the gap in that store’s log, and sends everything from there on.',
+    },
     'leader-saves': {
       title: 'When is the entry safe?',
       text: 'Not yet. One disk can fail, so the leader waits until a majority of the stores has saved the entry.',
     },
     'follower-saves': {
       title: 'Why a majority?',
-      text: 'The entry is safe as soon as more than half of the stores have it on disk. A new leader needs the votes of more than half, so at least one of its voters has the entry.',
+      text: 'A leader commits its entry when more than half of the stores have it on disk. A new leader needs the votes of more than half, so at least one of its voters has the entry.',
     },
     'follower-confirms': {
       title: 'What does the leader learn?',

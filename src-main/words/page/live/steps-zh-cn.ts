@@ -36,6 +36,7 @@ export const steps: Texts<typeof en> = {
     check: '{node} 检查请求',
     'append-entry': '{node} 把这次写入加入日志',
     'send-entry': '{node} 把日志条目发给 {followers}',
+    'send-again': '{node} 把条目发给尚未确认的 {store}',
     'leader-saves': '{node} 把条目保存到自己的磁盘',
     'follower-saves': '{node} 把条目加入日志',
     'follower-confirms': '{node} 确认已保存该条目',
@@ -112,13 +113,17 @@ export const steps: Texts<typeof en> = {
       title: '为什么先发送，再写自己的磁盘？',
       text: 'leader 先发出条目，再自己保存，这样所有磁盘可以同时工作。',
     },
+    'send-again': {
+      title: 'Store 漏掉了条目怎么办？',
+      text: 'leader 会发现它日志中的缺口，并从那里开始补发。',
+    },
     'leader-saves': {
       title: '什么时候条目才算安全？',
       text: '现在还不算。一块磁盘可能损坏，所以 leader 要等到多数 Store 都保存了该条目。',
     },
     'follower-saves': {
       title: '为什么需要多数派？',
-      text: '超过半数的 Store 把条目写入磁盘后，条目就安全了。新的 leader 需要超过半数的选票，所以投票给它的 Store 中至少有一个有该条目。',
+      text: '超过半数的 Store 把条目写入磁盘后，leader 才提交自己的条目。新的 leader 需要超过半数的选票，所以投票给它的 Store 中至少有一个有该条目。',
     },
     'follower-confirms': {
       title: 'leader 由此知道什么？',

@@ -1,5 +1,31 @@
 /** Texts that replace those of steps-en.ts in some requests, or on some engines. */
 export const variants = {
+  earlierTerm: {
+    step: { commit: '{node} commits an entry of its own term, and yours with it' },
+    why: {
+      commit: {
+        title: 'Why was a majority not enough?',
+        text: 'An entry of an earlier term can still be replaced, even if a majority has it. So a new leader first adds an empty entry of its own term. When a majority has that one, both are committed.',
+      },
+    },
+  },
+  lostLeader: {
+    step: {},
+    why: {
+      'follower-confirms': {
+        title: 'Is the entry committed now?',
+        text: 'Only a leader can decide that. If the leader is lost, the entry stays in this log and waits for the next one.',
+      },
+      'others-finish': {
+        title: 'Why does it still save the entry?',
+        text: 'The stores do not know that your program has stopped waiting.',
+      },
+      'followers-apply': {
+        title: 'Did it happen after all?',
+        text: 'Yes. The entry is committed, so every store applies it, whether or not your program got an answer.',
+      },
+    },
+  },
   reading: {
     step: {},
     why: {

@@ -2,6 +2,32 @@ import type { Texts } from '../../text'
 import type { variants as en } from './variants-en'
 
 export const variants: Texts<typeof en> = {
+  earlierTerm: {
+    step: { commit: '{node} 提交自己 term 的条目，你的条目随之提交' },
+    why: {
+      commit: {
+        title: '为什么多数派还不够？',
+        text: '更早 term 的条目即使已在多数 Store 上，仍可能被覆盖。所以新 leader 先追加一条自己 term 的空条目；多数 Store 保存它之后，两条一起提交。',
+      },
+    },
+  },
+  lostLeader: {
+    step: {},
+    why: {
+      'follower-confirms': {
+        title: '条目现在提交了吗？',
+        text: '这只能由 leader 决定。如果 leader 不在了，条目会留在日志里，等待下一任 leader。',
+      },
+      'others-finish': {
+        title: '为什么还要保存这个条目？',
+        text: '各个 Store 并不知道你的程序已经不再等待。',
+      },
+      'followers-apply': {
+        title: '最终还是生效了吗？',
+        text: '是的。条目已提交，所以每个 Store 都会应用它，无论你的程序是否收到应答。',
+      },
+    },
+  },
   reading: {
     step: {},
     why: {

@@ -91,6 +91,17 @@ const getsAnswer: LiveClaim = (_said, truth) => lastCall(truth) !== undefined &&
 const primaryIsCommitted = (truth: LiveTruth) =>
   rowsOf(truth).some((row) => truth.row(row).committedAtMs !== truth.atRequest.row(row).committedAtMs)
 
+/** Whether a log of any region has had this entry. */
+const wasAppended = (truth: LiveTruth, index: unknown, term: unknown) =>
+  truth.everywhere.some(({ run }) =>
+    run.appends.some(({ entries }) =>
+      entries.some((each) => each.index === Number(index) && each.term === Number(term)),
+    ),
+  )
+
+const commitsInLaterTerm = (truth: LiveTruth) =>
+  isSafe(truth) && (truth.leader?.term ?? 0) > (truth.atRequest.leader?.term ?? 0)
+
 /** The steps of reads and writes, their explanations and their results. */
 export const requestClaims = ofLive({
   'live.step.find-leader': (_said, truth) => !truth.isOver && truth.calls.every(({ end }) => end !== undefined),
@@ -102,6 +113,13 @@ export const requestClaims = ofLive({
   'live.step.check': ({ node }, truth) => waitsFor(truth, node),
   'live.step.append-entry': ({ node }, truth) => waitsFor(truth, node) && truth.leads(node) && !isRead(truth),
   'live.step.send-entry': sends,
+  'live.step.send-again': ({ node, store }, truth) => truth.leads(node) && idOf(store) !== idOf(node),
+  'live.variant.earlierTerm.step.commit': ({ node }, truth) => truth.leads(node) && commitsInLaterTerm(truth),
+  'live.variant.earlierTerm.why.commit.text': (_said, truth) => commitsInLaterTerm(truth),
+  'live.variant.lostLeader.why.followers-apply.text': (_said, truth) => isSafe(truth),
+  'causes.raft.commit': ({ index, term }, truth) => wasAppended(truth, index, term),
+  'causes.raft.commitEarlier': ({ index, term, ownIndex, ownTerm }, truth) =>
+    wasAppended(truth, index, term) && wasAppended(truth, ownIndex, ownTerm) && Number(term) < Number(ownTerm),
   'live.sendsInTurn': sends,
   'live.step.leader-saves': ({ node }, truth) => truth.leads(node) && !truth.hasSaved(node),
   'live.step.follower-saves': ({ node }, truth) => follows(truth, node) && !truth.hasSaved(node),

@@ -1,3 +1,4 @@
+import { expect } from 'vitest'
 import type { LessonProgress } from '../../../../src-main/tools/lessons/lesson'
 import type { Lesson } from '../../../../src-main/tools/lessons/lesson-file'
 import { deleteRequest, toBase64 } from '../../../../src-main/tools/stepping/common/composed-request'
@@ -80,6 +81,21 @@ const scenesOfUser = {
     await user.page.wait(NEWS_MS)
     await user.node('start', leader)
     await user.get('ada')
+    await user.stepTo()
+  },
+
+  async 'a write that the next leader commits'(user: User) {
+    const { page } = user
+    await user.createTable()
+    await user.put('ada', 'blue')
+    await user.stepTo('follower-saves')
+    await user.node('kill', user.leader)
+    await user.stepTo()
+    await page.until(() => page.live.isNow && page.live.shown?.request?.step?.kind === 'commit')
+    await page.wait(LOOK_MS)
+    expect(page.headline).toMatch(/commits an entry of its own term, and yours with it/)
+    expect(page.texts('header').join()).not.toContain('of 13')
+    expect(page.live.shown?.request?.phase).toBe('commit')
     await user.stepTo()
   },
 

@@ -1,0 +1,130 @@
+import { beforeEach, describe, expect, it } from 'vitest'
+import { nextStep } from '../../../src-main/database/tracing/common/request-steps'
+import { keyOf, putJson } from '../../support/raft-region'
+import { SteppedCluster } from '../../support/stepped-cluster'
+
+let cluster: SteppedCluster
+let traceId: string
+
+beforeEach(async () => {
+  cluster = await SteppedCluster.withRegion()
+})
+
+const pass = (ms: number) => cluster.run(cluster.env.clock.sleep(ms))
+const advance = () => cluster.run(cluster.controller.advance(traceId, []))
+const pauses = () => cluster.controller.state.pauses
+const stagesNamed = (name: string) => cluster.controller.trace(traceId).stages.filter(({ stage }) => stage === name)
+
+function shownStep() {
+  const { stages, replicas } = cluster.controller.trace(traceId)
+  return nextStep(pauses(), stages, replicas)?.step
+}
+
+async function beginPut(): Promise<void> {
+  const request = { operation: 'KvPut', json: putJson('ada', '1815') } as const
+  traceId = (await cluster.run(cluster.stepping.run(request, { step: 'each' }))).traceId
+  await cluster.nextPause(traceId)
+}
+
+/** Takes steps until this one comes next, or nothing is paused. @returns the steps that were taken */
+async function stepTo(wanted?: string): Promise<string[]> {
+  const taken: string[] = []
+  for (let step = shownStep(); step !== undefined && step.kind !== wanted; step = shownStep()) {
+    taken.push(step.kind)
+    await advance()
+  }
+  return taken
+}
+
+describe('a stepped put', () => {
+  it.each(['reads', 'writes'])('stays at each step while another client %s, and sends its entry once', async (does) => {
+    // The region falls asleep, so a read needs a round of heartbeats.
+    await pass(20_000)
+    await beginPut()
+    await stepTo('send-entry')
+    const numbers: number[] = []
+    for (let step = shownStep(); step !== undefined; step = shownStep()) {
+      const before = pauses()
+      const { kv } = cluster.client
+      void (does === 'reads' ? kv.get(keyOf('ben')) : kv.put(keyOf('ben'), keyOf('red'))).catch(() => undefined)
+      await pass(500)
+      expect(pauses()).toEqual(before)
+      numbers.push(step.number)
+      await advance()
+    }
+    expect(numbers).toEqual([4, 5, 6, 7, 8, 9, 10, 11, 12, 13])
+    expect(stagesNamed('raft.send')).toHaveLength(2)
+  })
+
+  it('is applied by no follower before the step that commits it', async () => {
+    await beginPut()
+    await stepTo('commit')
+    await pass(500)
+    expect(stagesNamed('stateMachine.onApply')).toEqual([])
+  })
+
+  it('waits for the other follower if a confirmation is lost', async () => {
+    await beginPut()
+    await stepTo('follower-confirms')
+    const ack = pauses().find(({ stage }) => stage === 'raft.ack')
+    await cluster.run(cluster.controller.release(ack?.pauseId ?? '', { kind: 'drop' }))
+    await pass(500)
+    expect(await stepTo('commit')).toEqual(['follower-saves', 'follower-confirms'])
+  })
+
+  it('is committed by a new leader through an entry of its own term (section 5.4.2)', async () => {
+    await beginPut()
+    await stepTo('follower-saves')
+    await cluster.run(cluster.host.killNode(cluster.leaderId))
+    const saving = ['follower-saves', 'follower-confirms']
+    expect(await stepTo()).toEqual([...saving, ...saving, 'no-answer'])
+    await cluster.nextPause(traceId)
+    await pass(500)
+    expect(await stepTo()).toEqual(['commit', 'leader-applies', 'followers-apply'])
+    const [commit] = stagesNamed('raftNode.commit')
+    const { index = 0, term = 0 } = commit?.entry ?? {}
+    expect(commit?.cause).toEqual({
+      id: 'causes.raft.commitEarlier',
+      parameters: { index, term, ownIndex: index + 1, ownTerm: term + 1 },
+    })
+  })
+
+  it('does not take the entry that replaces a lost one for its own', async () => {
+    await beginPut()
+    await stepTo('follower-saves')
+    await cluster.run(cluster.host.killNode(cluster.leaderId))
+    for (const { pauseId } of pauses().filter(({ isMessage }) => isMessage)) {
+      await cluster.run(cluster.controller.release(pauseId, { kind: 'drop' }))
+    }
+    await cluster.run(cluster.controller.continueAll())
+    await pass(15_000)
+    expect([...stagesNamed('raftNode.commit'), ...stagesNamed('rawEngine.write')]).toEqual([])
+  })
+})
+
+describe('a put whose steps are over', () => {
+  it('pauses nothing when a store returns, even after one more click on "Next step"', async () => {
+    const [storeId = 0] = cluster.followers
+    await cluster.run(cluster.host.pauseNode(storeId))
+    await beginPut()
+    await stepTo()
+    await pass(2_000)
+    await advance()
+    await cluster.run(cluster.host.resumeNode(storeId))
+    await pass(5_000)
+    expect(cluster.controller.state).toMatchObject({ pauses: [], isFrozen: false })
+  })
+
+  it('does not wait for a new leader for ever', async () => {
+    const [one = 0, other = 0] = cluster.followers
+    await beginPut()
+    await stepTo('follower-saves')
+    await cluster.run(cluster.host.faults.disconnectLink(one, other, 'both'))
+    await cluster.run(cluster.host.killNode(cluster.leaderId))
+    await stepTo()
+    await pass(20_000)
+    await cluster.run(cluster.host.faults.reconnectAll())
+    await cluster.traceWith(traceId, 'raftNode.commit', 1)
+    expect(pauses()).toEqual([])
+  })
+})
