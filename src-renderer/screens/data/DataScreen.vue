@@ -280,6 +280,8 @@ provideDataCommands({
           :about="hasVectors ? ofVectors.about.value : about"
           :is-estimate="counted?.isExact === false"
           :views
+          :deletable="canChangeTable ? node : undefined"
+          @deleted="openTable(undefined)"
         />
         <p v-if="whyReadOnly" class="note">{{ whyReadOnly }}</p>
         <p v-if="regions.detail.value?.lacksRegions" class="alarm" role="alert">{{ t('data.lacksRegions') }}</p>
@@ -294,12 +296,7 @@ provideDataCommands({
           @open="isDrawerOpen = true"
         />
         <template v-else-if="view === 'structure'">
-          <StructureView
-            v-if="regions.detail.value"
-            :detail="regions.detail.value"
-            :can-write="canChangeTable"
-            @deleted="openTable(undefined)"
-          />
+          <StructureView v-if="regions.detail.value" :detail="regions.detail.value" />
           <LoadingNote v-else-if="!error" :text="t('data.loading')" />
         </template>
         <!-- The regions of an index belong to its table. -->

@@ -1,22 +1,18 @@
 <script setup lang="ts">
-import { computed, ref } from 'vue'
+import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import type { TableDetail } from '../../../src-main/tools/inspection/tables/table-answers'
-import ActionButton from '../../ui/ActionButton.vue'
 import { formatCount } from '../../ui/format'
 import JsonView from '../../ui/values/JsonView.vue'
 import ColumnTable from './ColumnTable.vue'
-import DeleteTableDialog from '../../parts/tables/DeleteTableDialog.vue'
 import PartitionGrid from './PartitionGrid.vue'
 
 /** The slot describes a vector table, which has no columns. */
-const { detail, canWrite } = defineProps<{ detail: TableDetail; canWrite: boolean }>()
-const emit = defineEmits<{ deleted: [] }>()
+const { detail } = defineProps<{ detail: TableDetail }>()
 
 const { t, locale } = useI18n()
 const hasKeys = computed(() => detail.table.rowFormat !== 'vectors' && detail.table.rowFormat !== 'documents')
-const isDeleting = ref(false)
 const engine = computed(() => {
   const { engine: name } = detail.table
   return t(`newTable.engine.${name === 'rocks' || name === 'memory' ? name : 'raft'}`)
@@ -59,10 +55,6 @@ const facts = computed(() => {
       <h3>{{ t('data.structure.definition') }}</h3>
       <JsonView :json="detail.json" :label="t('data.structure.definition')" />
     </section>
-    <ActionButton v-if="canWrite" class="delete" danger @click="isDeleting = true">{{
-      t('data.deleteTable.open')
-    }}</ActionButton>
-    <DeleteTableDialog v-model:open="isDeleting" :table="detail.table" @deleted="emit('deleted')" />
   </div>
 </template>
 
@@ -97,9 +89,5 @@ h3 {
 
 .indexes a {
   color: var(--color-accent);
-}
-
-.delete {
-  justify-self: start;
 }
 </style>

@@ -1,5 +1,10 @@
 <script setup lang="ts">
+import { Trash2 } from '@lucide/vue'
+import { ref } from 'vue'
 import { useI18n } from 'vue-i18n'
+import type { TableNode } from '../../../src-main/tools/inspection/tables/table-answers'
+import DeleteTableDialog from '../../parts/tables/DeleteTableDialog.vue'
+import ActionButton from '../../ui/ActionButton.vue'
 import SegmentedControl from '../../ui/fields/SegmentedControl.vue'
 import type { DataView } from './data-address'
 
@@ -10,10 +15,14 @@ defineProps<{
   /** Whether the number of rows in `about` is not exact. */
   isEstimate: boolean
   views: ReadonlyArray<{ readonly value: DataView; readonly label: string }>
+  /** The table, if the user may delete it. */
+  deletable: TableNode | undefined
 }>()
+defineEmits<{ deleted: [] }>()
 const view = defineModel<DataView>({ required: true })
 
 const { t } = useI18n()
+const isDeleting = ref(false)
 </script>
 
 <template>
@@ -22,6 +31,12 @@ const { t } = useI18n()
     <div class="row wrap">
       <h2 class="headline one-line">{{ name }}</h2>
       <SegmentedControl v-if="views.length > 1" v-model="view" :label="t('data.view.label')" :options="views" />
+      <template v-if="deletable">
+        <ActionButton class="at-end" quiet @click="isDeleting = true"
+          ><Trash2 :size="15" aria-hidden="true" />{{ t('data.deleteTable.open') }}</ActionButton
+        >
+        <DeleteTableDialog v-model:open="isDeleting" :table="deletable" @deleted="$emit('deleted')" />
+      </template>
     </div>
     <p class="quiet" :title="isEstimate ? t('data.aboutHint') : undefined" aria-live="polite">{{ about }}</p>
   </header>

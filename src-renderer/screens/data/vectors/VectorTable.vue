@@ -26,7 +26,7 @@ const { t } = useI18n()
 const client = useApiClient()
 const session = useSessionStore()
 const store = useVectorRowsStore()
-const { view, openTable } = useDataAddress()
+const { view } = useDataAddress()
 const { selectedId } = useVectorAddress()
 const shown = useTemplateRef<{ read(): Promise<void>; readonly lacksScalars: boolean }>('shown')
 const lacksScalars = computed(() => shown.value?.lacksScalars === true)
@@ -62,12 +62,7 @@ defineExpose({ read })
     </p>
     <p v-if="isColourTable(table) && view !== 'structure'" class="about quiet">{{ t('vectorData.coloursAbout') }}</p>
     <template v-if="view === 'structure'">
-      <StructureView
-        v-if="regions.detail.value"
-        :detail="regions.detail.value"
-        :can-write
-        @deleted="openTable(undefined)"
-      >
+      <StructureView v-if="regions.detail.value" :detail="regions.detail.value">
         <VectorDefinition :table :regions />
       </StructureView>
       <LoadingNote v-else :text="t('data.loading')" />

@@ -306,7 +306,7 @@ describe('deleting a table', () => {
 
   it('shows what will be deleted, asks for the name of a table with rows, and opens another table', async () => {
     api.answers.set('tables.dropPreview', preview(5))
-    await open('/data/1?view=structure')
+    await open('/data/1')
     await press('Delete table …')
     expect(document.body.textContent).toContain('2.00 KiB')
     expect(deleteButton()?.disabled).toBe(true)
