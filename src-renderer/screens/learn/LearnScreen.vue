@@ -138,14 +138,23 @@ const write = () => run(async () => router.push({ name: 'live', query: { trace: 
             @click="write"
             >{{ t('learn.write') }}</ActionButton
           >
-          <template v-if="!nextLesson">
-            <ActionButton v-if="offersKill" large :disabled="phase !== 'running' || isBusy" @click="run(kill)">{{
-              t('learn.killLeader')
-            }}</ActionButton>
-            <ActionButton v-else quiet large :disabled="phase !== 'running'" @click="router.push('/live')">{{
-              t('learn.lookAround')
-            }}</ActionButton>
-          </template>
+          <ActionButton
+            v-if="offersKill"
+            large
+            :quiet="nextLesson !== undefined"
+            :disabled="phase !== 'running' || isBusy || session.view?.needsRepair"
+            :title="session.view?.needsRepair ? t('learn.repairFirst') : undefined"
+            @click="run(kill)"
+            >{{ t('learn.killLeader') }}</ActionButton
+          >
+          <ActionButton
+            v-else-if="!nextLesson"
+            quiet
+            large
+            :disabled="phase !== 'running'"
+            @click="router.push('/live')"
+            >{{ t('learn.lookAround') }}</ActionButton
+          >
         </div>
       </template>
       <div v-else class="loading">
@@ -233,6 +242,16 @@ p {
   height: 236px;
 }
 
+@media (max-width: 1299px) {
+  .low {
+    display: block;
+  }
+
+  .low p {
+    margin: 6px 0 16px;
+  }
+}
+
 @media (max-width: 1099px) {
   .picture {
     display: none;
@@ -245,12 +264,7 @@ p {
 
 @media (max-width: 599px) {
   .hero {
-    display: block;
     padding: 24px 20px;
-  }
-
-  .low p {
-    margin: 6px 0 16px;
   }
 }
 

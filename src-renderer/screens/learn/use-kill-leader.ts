@@ -21,10 +21,7 @@ export function useKillLeader() {
   const exampleTable = useExampleTable()
 
   /** It is offered only if the other stores can elect a new leader. */
-  const isOffered = computed(() => {
-    const { topology, needsRepair = false } = session.view ?? {}
-    return (topology?.stores ?? 3) >= 3 && !needsRepair
-  })
+  const isOffered = computed(() => (session.view?.topology?.stores ?? 3) >= 3)
   const hasLeft = () => router.currentRoute.value.name !== 'live'
   /** Live must have drawn the leader, or its story would begin in the middle. */
   const showsLeader = () =>

@@ -7,6 +7,7 @@ export const en = {
   threeCopies: 'Three stores keep three copies of every row. Write one and watch it travel.',
   oneCopy: 'One store keeps your rows. Write one and watch it travel.',
   write: 'Write a row, step by step',
+  repairFirst: 'First click “Repair everything” on Live.',
   killLeader: 'Kill the leader',
   next: 'Next lesson: {lesson}',
   resume: 'Continue the lesson: {lesson}',

@@ -10,6 +10,7 @@ export const zhCN: Texts<typeof en> = {
   threeCopies: '每行数据都有三份副本，分别存放在三个 Store 上。写入一行，看看它怎么走。',
   oneCopy: '一个 Store 保存你的数据。写入一行，看看它怎么走。',
   write: '单步写入一行',
+  repairFirst: '请先在“实况”中点击“全部恢复”。',
   killLeader: '终止 leader',
   next: '下一课：{lesson}',
   resume: '继续本课：{lesson}',

@@ -74,6 +74,7 @@ describe('first screen', () => {
     usePreferencesStore(api.pinia).receive({ theme: 'system', language: 'system', finishedLessons: ['one-write'] })
     await flushPromises()
     expect(page.get('.hero button').text()).toBe('Next lesson: Choose a leader')
+    expect(page.get('.hero button:last-child').text()).toBe('Kill the leader')
   })
 
   it('offers the lesson of a link, and starts it only when the user wants', async () => {
@@ -227,7 +228,7 @@ describe('"Kill the leader" on the first screen', () => {
     expect(run).not.toHaveBeenCalled()
   })
 
-  it('is offered only if the other stores can elect a new leader', async () => {
+  it('can be clicked only if the other stores can elect a new leader', async () => {
     api.answers.set('lessons.list', () => [lesson])
     const page = mount(LearnScreen, { global: { plugins: [api.plugin()] } })
     const offered = async (change: object) => {
@@ -236,7 +237,8 @@ describe('"Kill the leader" on the first screen', () => {
       return page.get('.hero button:last-child').text()
     }
     expect(await offered({})).toBe('Kill the leader')
-    expect(await offered({ needsRepair: true })).toBe('Look around')
+    expect(await offered({ needsRepair: true })).toBe('Kill the leader')
+    expect(page.get('.hero button:last-child').attributes('disabled')).toBeDefined()
     expect(await offered({ topology: { coordinators: 1, stores: 1 } })).toBe('Look around')
   })
 })
