@@ -6,6 +6,8 @@ import type { CoordinatorView, ClusterOverview, StoreView } from '../../../src-m
 import type { RegionTile } from '../../../src-main/tools/inspection/regions/region-row'
 import type { ClusterNodeInfo, ClusterNodeState } from '../../../src-main/database/cluster/cluster-events'
 import type { SessionView } from '../../../src-main/app/session/session-view'
+import { groupBy } from '../../../src-main/base/collections'
+import { tilesByKey } from '../regions/use-region-names'
 
 /** `silent`: not run by this program, and does not answer. */
 export type NodeCondition = ClusterNodeState | 'silent'
@@ -77,7 +79,9 @@ export function clusterPicture(
     stores: idsOf(session.nodes, 'store', storeViews).map(([nodeId, info], index) =>
       storeOf(nodeId, info, storeViews.get(nodeId), info ? storeNumber(nodeId) : index + 1, overview?.takenAtMs),
     ),
-    regions: (overview?.tiles ?? []).map((tile) => ({ tile, roles: rolesOf(tile) })),
+    regions: [...groupBy(overview?.tiles ?? [], ({ tableId }) => tableId).values()]
+      .flatMap(tilesByKey)
+      .map((tile) => ({ tile, roles: rolesOf(tile) })),
   }
 }
 

@@ -25,7 +25,7 @@ export function useRegionNames() {
       .map(([tableId, regions]: readonly [number | undefined, readonly RegionTile[]]) => ({
         tableId,
         name: tableId === undefined ? t('regions.withoutTable') : (regions[0]?.tableName ?? String(tableId)),
-        regions: byKey(regions),
+        regions: tilesByKey(regions),
       }))
       .sort((one, other) => (one.name < other.name ? -1 : 1))
       .sort(firstIf(({ tableId }) => tableId !== undefined)),
@@ -53,11 +53,14 @@ export function useRegionNames() {
   return { tables, keysOf, titleOf, headingOf }
 }
 
-/**
- * Sorts regions in the order of ids, except that parts of a split region follow each other: the first part has a
- * greater id.
- */
-function byKey(regions: readonly RegionTile[]): readonly RegionTile[] {
+/** Sorts the regions of one table by their part of the hashes, and then by key. */
+export function tilesByKey(regions: readonly RegionTile[]): readonly RegionTile[] {
+  const parts = groupBy(regions, ({ keys }) => (keys && ('from' in keys ? keys.within : keys))?.hashPart ?? 0)
+  return [...parts].sort(([one], [other]) => one - other).flatMap(([, ofPart]) => chained(ofPart))
+}
+
+/** The texts of keys do not sort like their bytes, so each region is put after the one that ends where it begins. */
+function chained(regions: readonly RegionTile[]): readonly RegionTile[] {
   const startOf = ({ keys }: RegionTile) => (keys && 'from' in keys ? keys.from : '')
   const endOf = ({ keys }: RegionTile) => (keys && 'to' in keys ? keys.to : '')
   const starting = new Map(regions.map((region) => [startOf(region), region]))

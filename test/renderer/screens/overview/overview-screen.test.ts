@@ -117,6 +117,29 @@ describe('screen Overview', () => {
     expect(page.get('.mixed-engines').text()).toContain('Write load')
   })
 
+  const hashPart = (part: number) => ({ hashPart: part, hashParts: 2 })
+  it.each([
+    [
+      'numbers',
+      [
+        { from: '10', to: '' },
+        { from: '', to: '9' },
+        { from: '9', to: '10' },
+      ],
+      [2, 3, 1],
+    ],
+    [
+      'hashes',
+      [{ from: 'g', to: '', within: hashPart(0) }, hashPart(1), { from: '', to: 'g', within: hashPart(0) }],
+      [3, 1, 2],
+    ],
+  ])('sorts the regions of a table by key after a split of %s', async (_name, ranges, ids) => {
+    const { api, page } = await open(healthy, undefined, () => agreed, someSession())
+    useOverviewStore(api.pinia).receive(someOverview(ranges.map((keys, at) => someTile(at + 1, { keys }))))
+    await flushPromises()
+    expect(page.findAll('.regions li .numbers').map((label) => label.text())).toEqual(ids.map((id) => `Region ${id}`))
+  })
+
   it('says in one sentence that a cluster is healthy', async () => {
     const { page } = await open(healthy)
     expect(page.get('h2').text()).toBe('All 3 regions have a leader and three replicas.')
