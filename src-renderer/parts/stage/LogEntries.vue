@@ -45,7 +45,7 @@ const snapshot = computed(() => {
 })
 
 const tiles = computed(() =>
-  columns.slice(snapshot.value?.count ?? 0).map(({ index, entry: known, isThin, hasNumber }) => {
+  columns.slice(snapshot.value?.count ?? 0).map(({ index, entry: known, isThin, hasLabel, hasNumber }) => {
     const number = hasNumber ? index : ''
     const found = replica.entries.find((entry) => entry.index === index)
     const isOwn = index === ownIndex && (found === undefined || found.term === (ownTerm ?? found.term))
@@ -65,7 +65,7 @@ const tiles = computed(() =>
       state,
       isOdd: entry.term % 2 === 1,
       isDeleted: hasRow(entry) && entry.value === undefined,
-      text: isThin ? '' : hasRow(entry) ? (entry.key ?? '') : word(entry),
+      text: !hasLabel ? '' : hasRow(entry) ? (entry.key ?? '') : word(entry),
       value: isThin ? undefined : entry.value,
       title: [sentence(entry), t(`live.entryState.${state}`)].join(', '),
     } as const
@@ -73,8 +73,8 @@ const tiles = computed(() =>
 )
 const widths = computed(() => columns.flatMap(widthsOf).join(' '))
 
-function widthsOf({ isThin, leftOut }: LogColumn): readonly string[] {
-  const width = isThin ? '12px' : 'minmax(0, 1fr)'
+function widthsOf({ isThin, width: px, leftOut }: LogColumn): readonly string[] {
+  const width = isThin ? `${px}px` : 'minmax(0, 1fr)'
   return leftOut > 0 ? [width, '12px'] : [width]
 }
 
@@ -181,6 +181,13 @@ i {
   padding: 0;
   border-radius: 4px;
   background: color-mix(in srgb, var(--color-line-strong) 26%, transparent);
+}
+
+.thin span {
+  font-size: max(10.5px, var(--text-least));
+  font-weight: 450;
+  line-height: 13px;
+  white-space: normal;
 }
 
 .snapshot {

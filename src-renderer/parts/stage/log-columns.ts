@@ -8,8 +8,12 @@ export interface LogColumn {
   readonly index: number
   /** The entry of a log that has it, if possible one that changes a row. */
   readonly entry: ShortEntry
-  /** Without a row, it needs no room for words. */
+  /** Without a row, it is grey, and does not grow. */
   readonly isThin: boolean
+  /** Its least width, in px. */
+  readonly width: number
+  /** False for a thin column without room for its word. */
+  readonly hasLabel: boolean
   /** False if its index would overlap that of a newer column. */
   readonly hasNumber: boolean
   /** The number of entries between this column and the next one, which have no column. */
@@ -19,6 +23,10 @@ export interface LogColumn {
 /** The space between two columns, in px. */
 const GAP = 4
 const THIN = 12
+const LABEL = { short: 42, long: 56 }
+const SHORT_KINDS: ReadonlyArray<ShortEntry['kind']> = ['term-start', 'commit', 'split', 'merge']
+/** Labels may displace older rows, but not the newest ones. */
+const MIN_ROWS = 2
 const LEAST_FOR_ROW = 78
 const LEAST_FOR_VECTORS = 104
 const DIGIT = 6.5
@@ -33,8 +41,19 @@ const MOST_THIN = 5
 const isUnreported = ({ firstIndex, entries }: ReplicaMoment, index: number): boolean =>
   index >= firstIndex && index < (entries[0]?.index ?? 0)
 
-/** @param room in a card, in px */
+/** Returns the newest columns that fit, with as many labels on thin ones as possible. @param room in a card, in px */
 export function logColumns(replicas: readonly ReplicaMoment[], room: number): readonly LogColumn[] {
+  const bare = fittingColumns(replicas, room, 0)
+  const oldestNeeded = bare.filter(({ isThin }) => !isThin).slice(-MIN_ROWS)[0] ?? bare[0]
+  for (let labels = bare.filter(({ isThin }) => isThin).length; labels > 0; labels -= 1) {
+    const columns = fittingColumns(replicas, room, labels)
+    if (columns.some(({ index }) => index === oldestNeeded?.index)) return columns
+  }
+  return bare
+}
+
+/** @param labels the number of thin columns that get a label, from the newest one */
+function fittingColumns(replicas: readonly ReplicaMoment[], room: number, labels: number): readonly LogColumn[] {
   const columns: LogColumn[] = []
   let left = room + GAP
   let thinInRow = 0
@@ -52,7 +71,15 @@ export function logColumns(replicas: readonly ReplicaMoment[], room: number): re
     const isThin = !hasData(entry)
     thinInRow = isThin ? thinInRow + 1 : 0
     if (thinInRow > MOST_THIN) continue
-    const width = isThin ? THIN : entry.vectorCount === undefined ? LEAST_FOR_ROW : Math.min(LEAST_FOR_VECTORS, room)
+    const hasLabel = !isThin || columns.filter((column) => column.isThin).length < labels
+    const thinWidth = hasLabel
+      ? LABEL[entries.every(({ kind }) => SHORT_KINDS.includes(kind)) ? 'short' : 'long']
+      : THIN
+    const width = isThin
+      ? thinWidth
+      : entry.vectorCount === undefined
+        ? LEAST_FOR_ROW
+        : Math.min(LEAST_FOR_VECTORS, room)
     const leftOut = (columns[0]?.index ?? index + 1) - index - 1
     if (leftOut > 0) left -= THIN + GAP
     left -= width + GAP
@@ -60,7 +87,7 @@ export function logColumns(replicas: readonly ReplicaMoment[], room: number): re
     const middle = left + width / 2
     const hasNumber = numberAt - middle >= String(newest).length * DIGIT + BETWEEN_NUMBERS
     if (hasNumber) numberAt = middle
-    columns.unshift({ index, entry, isThin, hasNumber, leftOut })
+    columns.unshift({ index, entry, isThin, width, hasLabel, hasNumber, leftOut })
   }
   return columns
 }

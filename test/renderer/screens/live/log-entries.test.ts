@@ -46,10 +46,10 @@ function tilesOf(replicas: readonly ReplicaMoment[], own: { ownIndex?: number; i
 const log = [row(4, 'alan', 'green'), internal(5, 'term-start'), row(6, 'donald', 'red'), row(7, 'ada', 'blue')]
 
 describe('the log of a store', () => {
-  it('says what each entry writes, and leaves entries without a row thin', () => {
+  it('says what each entry writes, and labels those without a row', () => {
     expect(tilesOf([replicaOf(log, { committedIndex: 6 })], { ownIndex: 7 })).toEqual([
       '4 | alan = green | committed | Entry 4: alan = green, committed',
-      '5 |  | committed thin | Entry 5: term 2 begins, committed',
+      '5 | new term | committed thin | Entry 5: term 2 begins, committed',
       '6 | donald = red | committed | Entry 6: donald = red, committed',
       '7 | ada = blue | saved own | Entry 7: ada = blue, on disk, not committed',
     ])
@@ -101,11 +101,11 @@ describe('the log of a store', () => {
     expect(saving).toBe('7 | ada = blue | saving own | Entry 7: ada = blue, not on disk yet')
   })
 
-  it('shows the locked row of a transaction, but not its commit', () => {
+  it('shows the locked row of a transaction, and only a word for its commit', () => {
     const entries = [row(1, 'anna', '70', 'prewrite'), internal(2, 'commit', 'anna'), row(3, 'ben', undefined)]
     expect(tilesOf([replicaOf(entries)])).toEqual([
       '1 | anna = 70 | committed | Entry 1: anna = 70, locked until its transaction ends, committed',
-      '2 |  | committed thin | Entry 2: anna is committed, committed',
+      '2 | commit | committed thin | Entry 2: anna is committed, committed',
       '3 | ben | committed deleted | Entry 3: ben is deleted, committed',
     ])
   })
@@ -123,10 +123,12 @@ describe('the log of a store', () => {
   it('leaves out numbers that would overlap', () => {
     const numbersFrom = (first: number) => {
       const thin = [1, 2, 3, 4].map((at) => internal(first + at, 'term-start'))
-      return tilesOf([replicaOf([row(first, 'ada', 'blue'), ...thin])]).map((tile) => tile.split(' | ')[0])
+      return tilesOf([replicaOf([row(first - 1, 'ben', 'red'), row(first, 'ada', 'blue'), ...thin])]).map(
+        (tile) => tile.split(' | ')[0],
+      )
     }
-    expect(numbersFrom(10)).toEqual(['10', '11', '12', '13', '14'])
-    expect(numbersFrom(1000)).toEqual(['1000', '', '1002', '', '1004'])
+    expect(numbersFrom(10)).toEqual(['9', '10', '11', '12', '13', '14'])
+    expect(numbersFrom(1000)).toEqual(['999', '1000', '', '1002', '1003', '1004'])
   })
 
   it('names both entries where logs disagree', () => {
