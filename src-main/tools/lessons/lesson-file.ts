@@ -117,7 +117,7 @@ export interface Lesson extends LessonSummary {
 
 type TextName = 'title' | 'about' | 'say' | 'action' | 'ask' | 'right' | 'wrong' | 'because'
 const textLine = /^(title|about|say|action|ask|right|wrong|because) (en|zh): (.+)$/
-const numberLine = /^(number|minutes|stores) ([1-9]\d?)$/
+const numberLine = /^(number|minutes|stores|verdict after) ([1-9]\d?)$/
 const labLine = /^lab ([a-z0-9-]+)$/
 
 /** @throws SandboxError LESSON_SYNTAX with the line in its details */
@@ -170,7 +170,12 @@ export function parseLesson(lessonId: string, source: string): Lesson {
     picture,
     title: textOf('title'),
     about: textOf('about'),
-    question: { text: textOf('ask'), answers: checkedAnswers(), because: textOf('because') },
+    question: {
+      text: textOf('ask'),
+      answers: checkedAnswers(),
+      because: textOf('because'),
+      verdictAfter: numbers.get('verdict after') ?? 1,
+    },
     parts: { see: partOf('see'), guess: partOf('guess'), do: partOf('do'), keep: partOf('keep') },
   }
 

@@ -272,10 +272,11 @@ function checkWanted({ stopping }: ActiveLesson): void {
 const noLesson = (lessonId: string) =>
   new SandboxError('LESSON_NOT_FOUND', text('labErrors.noLesson', { lesson: lessonId }), { details: { lessonId } })
 
-const filled = ({ text, answers, because }: LessonQuestion, place: LessonPlace): LessonQuestion => ({
+const filled = ({ text, answers, because, verdictAfter }: LessonQuestion, place: LessonPlace): LessonQuestion => ({
   text: place.fill(text),
   answers: answers.map((answer) => ({ ...answer, text: place.fill(answer.text) })),
   because: place.fill(because),
+  verdictAfter,
 })
 
 const firstProgressOf = ({ lessonId, number, title, about, lab, picture }: Lesson): LessonProgress => ({

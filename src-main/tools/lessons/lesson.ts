@@ -86,6 +86,8 @@ export interface LessonQuestion {
   /** Exactly one answer is right. */
   readonly answers: ReadonlyArray<{ readonly text: LessonText; readonly isRight: boolean }>
   readonly because: LessonText
+  /** The number of actions in `do` after which the cluster has shown the answer, from 1. */
+  readonly verdictAfter: number
 }
 
 export interface LessonProgress {

@@ -91,28 +91,29 @@ onDeactivated(() => {
         {{ t(`live.lesson.${part}`) }}
       </li>
     </ol>
-    <p v-if="guess" class="because" role="status">
-      <strong>{{ t(guess.isRight ? 'live.lesson.right' : 'live.lesson.seeForYourself') }}</strong>
-      {{ textOf(guess.because) }}
-    </p>
     <p aria-live="polite">
       {{ progress.error ? errorWords(t, progress.error, ownNodeNames).why : textOf(progress.say) }}
+    </p>
+    <p v-if="guess" class="guess" role="status">
+      <strong>{{ guess.text }}</strong>
+      {{ guess.because }}
     </p>
     <template v-if="progress.question && !guess">
       <h3>{{ textOf(progress.question.text) }}</h3>
       <div class="answers stack" role="group" :aria-label="textOf(progress.question.text)">
+        <!-- The second click of a double click was meant for "Continue", which was in this place. -->
         <button
-          v-for="{ text, isRight } in progress.question.answers"
-          :key="text.en"
+          v-for="choice in progress.question.answers"
+          :key="choice.text.en"
           type="button"
           :disabled="!isReady"
-          @click="answer(isRight, progress.question.because)"
+          @click="$event.detail < 2 && answer(progress.question, choice)"
         >
-          {{ textOf(text) }}
+          {{ textOf(choice.text) }}
         </button>
       </div>
     </template>
-    <footer class="stack gap-1">
+    <footer v-else class="stack gap-1">
       <!-- Some lessons cannot succeed, for example with another raw engine. -->
       <ActionButton v-if="progress.state === 'failed' && toNext" quiet :disabled="isAsking" @click="ask(toNext.run)">{{
         toNext.text
@@ -194,7 +195,7 @@ li {
   background: var(--color-hover);
 }
 
-.because {
+.guess {
   padding: 10px 12px;
   border-radius: 9px;
   background: var(--color-canvas);
@@ -207,8 +208,6 @@ strong {
 footer {
   position: sticky;
   bottom: 0;
-  margin-top: auto;
-  padding-top: var(--space-2);
   background: var(--color-surface);
 }
 
@@ -225,10 +224,6 @@ footer :deep(button) {
   li {
     padding: 0;
     font-size: 0;
-  }
-
-  .answers ~ footer:has(> :only-child:disabled) {
-    display: none;
   }
 }
 </style>

@@ -1,27 +1,40 @@
-import { computed, ref, shallowRef, watch } from 'vue'
-import type { LessonProgress, LessonText } from '../../../src-main/tools/lessons/lesson'
+import { computed, ref, shallowRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { LessonProgress, LessonQuestion } from '../../../src-main/tools/lessons/lesson'
 import { useApiClient } from '../../services/connection/api-client'
 import { runAction } from '../../services/commands/run-command'
 import { useLessonText } from '../../services/lessons'
+import { useLessonStore } from '../../services/stores/lesson-store'
 
 /** Takes a lesson from step to step, and keeps the user's guess. */
 export function useLessonSteps(progress: () => LessonProgress, canContinue: () => boolean) {
   const { lessons } = useApiClient()
   const textOf = useLessonText()
-  /** The user's guess, which is explained until the cluster has shown the answer. */
-  const guess = shallowRef<{ readonly isRight: boolean; readonly because: LessonText }>()
+  const { t } = useI18n()
+  const store = useLessonStore()
   const isAsking = ref(false)
   /** The program has not reported yet what follows. */
   const passed = shallowRef<LessonProgress>()
   const isReady = computed(
     () => canContinue() && progress().state === 'waiting' && !isAsking.value && passed.value !== progress(),
   )
-  watch([() => progress().part, () => progress().say.en], ([part], [before]) => {
-    if (part === before || part !== 'do') guess.value = undefined
+  /** The user's guess. It gets its verdict and `because` when the cluster has shown the answer, and then disappears. */
+  const guess = computed(() => {
+    if (store.guess === undefined) return undefined
+    const { step: askedStep, question, answer: chosen } = store.guess
+    const { step, state } = progress()
+    const verdictStep = askedStep + 1 + question.verdictAfter
+    if (step < askedStep || step > verdictStep || state === 'failed') return undefined
+    const named = { guess: textOf(chosen.text) }
+    if (step < verdictStep || state === 'working') return { text: t('live.lesson.yourGuess', named) }
+    return {
+      text: t(chosen.isRight ? 'live.lesson.right' : 'live.lesson.wrong', named),
+      because: textOf(question.because),
+    }
   })
 
-  function answer(isRight: boolean, because: LessonText): void {
-    guess.value = { isRight, because }
+  function answer(question: LessonQuestion, chosen: LessonQuestion['answers'][number]): void {
+    store.guess = { step: progress().step, question, answer: chosen }
     void ask(proceed)
   }
 

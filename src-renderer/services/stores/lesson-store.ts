@@ -1,13 +1,21 @@
 import { defineStore } from 'pinia'
 import { computed, shallowRef } from 'vue'
-import type { LessonProgress, LessonSummary } from '../../../src-main/tools/lessons/lesson'
+import type { LessonProgress, LessonQuestion, LessonSummary } from '../../../src-main/tools/lessons/lesson'
 import { useApiClient } from '../connection/api-client'
 import { LatestRequest } from '../connection/latest-request'
+
+/** The answer that the user has chosen in a step of the lesson. */
+interface LessonGuess {
+  readonly step: number
+  readonly question: LessonQuestion
+  readonly answer: LessonQuestion['answers'][number]
+}
 
 export const useLessonStore = defineStore('lesson', () => {
   const client = useApiClient()
   const progress = shallowRef<LessonProgress>()
   const lessons = shallowRef<readonly LessonSummary[]>([])
+  const guess = shallowRef<LessonGuess>()
   const latestRequest = new LatestRequest()
   /** Each lesson belongs to one of four screens. */
   const onStorage = computed(() => (progress.value?.picture === 'storage' ? progress.value : undefined))
@@ -19,6 +27,8 @@ export const useLessonStore = defineStore('lesson', () => {
 
   function receive(next: LessonProgress | undefined): void {
     latestRequest.forget()
+    const hasRestarted = next?.lessonId !== progress.value?.lessonId || (next?.step ?? 0) < (progress.value?.step ?? 0)
+    if (hasRestarted) guess.value = undefined
     progress.value = next
   }
 
@@ -30,5 +40,5 @@ export const useLessonStore = defineStore('lesson', () => {
     lessons.value = await client.lessons.list.query()
   }
 
-  return { progress, onLive, onStorage, onSearch, inLab, isGuessing, lessons, receive, load, loadList }
+  return { progress, guess, onLive, onStorage, onSearch, inLab, isGuessing, lessons, receive, load, loadList }
 })

@@ -38,10 +38,10 @@ const isOver = computed(() => progress.state === 'done' || progress.state === 'f
 const captions = computed(() => {
   // The error replaces the text, so there are no sentences to click through.
   if (progress.state === 'failed') return ['']
-  const verdict = t(guess.value?.isRight === true ? 'live.lesson.right' : 'live.lesson.seeForYourself')
+  const { text: verdict, because } = guess.value ?? {}
   return [
-    ...(guess.value ? captionsOf(t('sentences', { first: verdict, second: textOf(guess.value.because) })) : []),
     ...captionsOf(textOf(progress.say)),
+    ...(because ? captionsOf(t('sentences', { first: verdict, second: because })) : []),
     ...(question.value ? [textOf(question.value.text)] : []),
   ]
 })
@@ -119,13 +119,13 @@ watch(
         />
         <template v-if="answers">
           <ActionButton
-            v-for="{ text: choice, isRight } in answers.answers"
-            :key="choice.en"
+            v-for="choice in answers.answers"
+            :key="choice.text.en"
             class="answer"
             :aria-disabled="!isReady"
-            @click="isReady && answer(isRight, answers.because)"
+            @click="isReady && answer(answers, choice)"
           >
-            {{ textOf(choice) }}
+            {{ textOf(choice.text) }}
           </ActionButton>
         </template>
       </span>

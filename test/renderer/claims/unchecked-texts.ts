@@ -64,7 +64,7 @@ export const onlyExplain = idsOf({
   'live.transaction': 'others',
   'live.action': 'kill restart start pause resume isolate makeLeader',
   'live.tool': 'kill split drawLine slowDisk writeLoad repairAll',
-  'live.lesson': 'see guess do keep continue end close again nextLesson',
+  'live.lesson': 'yourGuess see guess do keep continue end close again nextLesson',
   jobPicture: 'label regions noStores showSteps showLog mapState reportedBy storeState recordEpoch',
   'jobPicture.step': `
     check-create save-record create-peer init-peer add-peer set-normal report-created check-drop set-deleting
@@ -73,7 +73,7 @@ export const onlyExplain = idsOf({
     waiting-create.title waiting-drop.title late-create.title late-drop.title done-create.title done-drop.title`,
   'jobPicture.check': 'is-new range-is-valid store-is-peer',
   'jobPicture.request': 'other-create other-drop',
-  inside: 'label stores follow you writeThere creating noLog families newest snapshot holds',
+  inside: 'label stores follow otherRegion you writeThere creating noLog families newest snapshot holds',
   'inside.name': 'client coordinators stateMachine',
   'inside.plain': 'service storage raft raftNodes raw controller meta',
   'inside.short': 'service storage raft raftNodes stateMachine rocks memory ownRaw controller serverMeta regionMeta',

@@ -16,6 +16,7 @@ const question = {
   text: same('S2 and S3 are left. Is that enough?'),
   answers: [{ text: same('Yes'), isRight: true }],
   because: same('Two of three are a majority.'),
+  verdictAfter: 1,
 }
 
 async function open(address: string, fields: Partial<LessonProgress>) {
@@ -109,7 +110,7 @@ describe('an embedded lesson', () => {
     expect([lesson.text(), document.activeElement?.textContent.trim()]).toEqual([question.text.en, 'Yes'])
     await lesson.click('Yes')
     await lesson.report({ step: 3, part: 'do' })
-    expect(lesson.text()).toContain(question.because.en)
+    expect(lesson.text()).not.toContain(question.because.en)
     expect(document.activeElement?.textContent.trim()).toBe('Continue')
   })
 

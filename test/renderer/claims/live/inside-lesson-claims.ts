@@ -12,7 +12,7 @@ const isCommitted = (truth: LiveTruth) =>
 /** For the lesson "Inside a store". */
 export const insideLessonClaims: LessonClaims<LiveTruth> = {
   'You write the row ada.': ({ leader }, truth) => truth.leads(leader),
-  'Your write of ada has reached': ({ leader }, truth) => truth.isPausedAt('service.validate', leader),
+  'A region is a range': ({ leader }, truth) => truth.leads(leader) && truth.isPausedAt('service.validate', leader),
   'Storage chooses the engine.': isPausedAt('storage.kvPut'),
   'RaftKvEngine has one Raft group': ({ other, third }, truth) =>
     truth.isPausedAt('raftNode.propose', truth.leader?.storeId) &&

@@ -127,5 +127,5 @@ export const stageClaims = ofLive({
 
   'live.lesson.number': ({ number, count, lesson }) => number === lesson && count === lessons.length,
   'live.lesson.right': ({ isRight }) => isRight === true,
-  'live.lesson.seeForYourself': ({ isRight }) => isRight === false,
+  'live.lesson.wrong': ({ isRight }) => isRight === false,
 })

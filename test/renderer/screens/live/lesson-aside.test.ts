@@ -14,6 +14,7 @@ const question = {
     { text: same('Two'), isRight: true },
   ],
   because: same('Two are a majority.'),
+  verdictAfter: 2,
 }
 
 async function open(first: Partial<LessonProgress>) {
@@ -53,18 +54,21 @@ async function open(first: Partial<LessonProgress>) {
   }
 }
 
-it('continues after a wrong guess, and explains it until the cluster has shown the answer', async () => {
-  const { page, calls, press, change } = await open({ part: 'guess', question })
-  expect(page.text()).not.toContain('majority')
-  await press('One')
+it.each([
+  ['One', 'Your guess “One” was wrong.'],
+  ['Two', 'Your guess “Two” was right.'],
+])('judges the guess %s only when the experiment has shown the answer', async (guess, verdict) => {
+  const { page, calls, press, change } = await open({ part: 'guess', step: 2, question })
+  await press(guess)
   expect(calls()).toEqual(['lessons.next'])
-  await change({ part: 'do', say: same('Try it.'), question: undefined, action: same('Lose it') })
-  expect(page.text()).toContain('Not quite. Watch what the cluster does. Two are a majority.')
-  expect(page.text()).toContain('Try it.')
-  await change({ state: 'working' })
-  expect(page.text()).toContain('majority')
-  await change({ say: same('You have your answer.') })
-  expect(page.text()).not.toContain('majority')
+  for (const progress of [{ step: 3 }, { step: 4 }, { step: 5, state: 'working' }] as const) {
+    await change({ part: 'do', question: undefined, ...progress })
+    expect(page.get('.guess').text()).toBe(`Your guess: ${guess}`)
+  }
+  await change({ state: 'waiting' })
+  expect(page.get('.guess').text()).toBe(`${verdict} Two are a majority.`)
+  await change({ step: 6 })
+  expect(page.find('.guess').exists()).toBe(false)
 })
 
 it('offers a step only once, also before the program reports what follows', async () => {
