@@ -361,8 +361,11 @@ export class NodeInspection {
     return this.#call(InspectionService.method.getRegionRecord, { regionId }, options)
   }
 
-  storeContents(regionId: number, options: OperationOptions = {}): Promise<GetStoreContentsResponse> {
-    return this.#call(InspectionService.method.getStoreContents, { regionId }, options)
+  storeContents(
+    regionId: number,
+    { countRows = false, ...options }: OperationOptions & { readonly countRows?: boolean | undefined } = {},
+  ): Promise<GetStoreContentsResponse> {
+    return this.#call(InspectionService.method.getStoreContents, { regionId, countRows }, options)
   }
 
   engine(options: OperationOptions = {}): Promise<GetEngineResponse> {

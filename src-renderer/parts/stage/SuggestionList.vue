@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { ChevronRight, Eye, Power, Rows3, Timer, Unplug, X, ZapOff } from '@lucide/vue'
+import { ChevronRight, Eye, Power, Rows3, TextCursorInput, Timer, Unplug, X, ZapOff } from '@lucide/vue'
 import type { Component } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { MenuItem } from '../../ui/overlays/menu-item'
@@ -11,6 +11,7 @@ const icons: Readonly<Partial<Record<string, Component>>> = {
   isolate: Unplug,
   kill: Power,
   lose: X,
+  own: TextCursorInput,
   read: Eye,
   time: Timer,
   data: Rows3,

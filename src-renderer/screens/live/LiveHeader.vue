@@ -8,6 +8,7 @@ import { onMac } from '../../services/commands/platform'
 import { useHostNowMs } from '../../services/host-age'
 import { useLessonStore } from '../../services/stores/lesson-store'
 import { useLiveStore } from '../../services/live/live-store'
+import type { Moment } from '../../services/live/moment'
 import { nodeLabel } from '../../services/words/node-label'
 import { useOwnRequestAddress } from '../../parts/requests/own-request'
 import { useOverviewStore } from '../../services/stores/overview-store'
@@ -17,7 +18,6 @@ import { afterPaint } from '../../ui/after-paint'
 import { formatAge } from '../../ui/format'
 import StepButtons from '../../parts/steps/StepButtons.vue'
 import StepHeader from '../../parts/steps/StepHeader.vue'
-import { votePhaseOf } from '../../parts/stage/vote-phases'
 
 /** The title of the shown moment, and the buttons that lead to the next one. */
 const { canStep, hasVectors } = defineProps<{
@@ -27,6 +27,8 @@ const { canStep, hasVectors } = defineProps<{
   readonly canStep: boolean
   /** The shown request has ended, so the user can begin another. */
   readonly isOver?: boolean
+  /** The first moment of a vote that has just happened. */
+  readonly lastVote: Moment | undefined
   readonly hasVectors?: boolean
 }>()
 const emit = defineEmits<{ step: []; finish: []; write: []; own: []; search: [] }>()
@@ -71,13 +73,6 @@ function beginRequest({ detail: clicks }: MouseEvent): void {
   if (hasVectors) emit('write')
   else emit('own')
 }
-
-/** The first moment of the latest vote. */
-const lastVote = computed(() => {
-  const events = live.moments.filter(({ news }) => news !== undefined && news.kind !== 'index')
-  const before = events.findLastIndex(({ news }) => news?.kind !== 'raft' || votePhaseOf(news.replica) === undefined)
-  return events[before + 1]
-})
 </script>
 
 <template>

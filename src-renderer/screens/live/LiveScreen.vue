@@ -45,6 +45,7 @@ import RequestPhases from '../../parts/stage/RequestPhases.vue'
 import StagesAside from './stages/StagesAside.vue'
 import StagesView from './stages/StagesView.vue'
 import TableJobPicture from './table-job/TableJobPicture.vue'
+import { useOpenedStep } from './table-job/use-opened-step'
 import { useTableJob } from './table-job/use-table-job'
 import { whyTextId } from '../../parts/stage/step-text-ids'
 import TransactionPicture from './TransactionPicture.vue'
@@ -112,6 +113,7 @@ const view = useStageView(region, request, vote)
 const transaction = useTransaction(region)
 const headline = useLiveHeadline(region)
 const job = useTableJob(region)
+const openedStep = useOpenedStep()
 /** The first table has no region while it is planned, and the last one has none when it is deleted. */
 const isEmpty = computed(() => region.isEmpty.value && job.view.value === undefined)
 const regionName = computed(() => job.regionName.value ?? region.name.value)
@@ -228,6 +230,19 @@ const afterwards = computed<readonly MenuItem[]>(() => {
   ]
 })
 
+/** The first moment of the latest vote, unless something else has happened since. */
+const lastVote = computed(() => {
+  const events = live.moments.filter(({ news }) => news !== undefined && news.kind !== 'index')
+  const before = events.findLastIndex(({ news }) => news?.kind !== 'raft' || votePhaseOf(news.replica) === undefined)
+  return events[before + 1]
+})
+/** After a vote, the header offers its replay in the place of this request. */
+const displaced = computed<readonly MenuItem[]>(() => {
+  if (lastVote.value === undefined || hasSteps.value) return []
+  if (hasVectors.value) return [{ id: 'search', label: t('indexState.search'), run: openSearch }]
+  return [{ id: 'own', label: t('tracing.own.title'), run: () => void rows.enterOwn() }]
+})
+
 const regions = computed(() =>
   region.choices.value.map(({ regionId, name }) => ({
     id: String(regionId),
@@ -277,6 +292,7 @@ provideCommands([
         :headline="headline.text.value"
         :has-steps="hasSteps"
         :can-step="canStep"
+        :last-vote
         :is-over="hasEnded(shown) && !canStep"
         :has-vectors="hasVectors"
         @step="step"
@@ -298,6 +314,7 @@ provideCommands([
         :usual-stores="job.hasUsualCards.value ? view.stores.value : []"
         :is-over="hasEnded(shown)"
         @choose="job.follow"
+        @open="(storeId, kind) => (openedStep.open(storeId, kind), (isDrawerOpen = true))"
       />
       <LiveStage
         v-else
@@ -333,7 +350,7 @@ provideCommands([
         />
         <p v-else class="looking-back">{{ t('live.lookingBack') }}</p>
       </LiveStage>
-      <MomentBar :text="headline.text.value" />
+      <MomentBar v-show="!showsCode" :text="headline.text.value" />
       <p v-if="why" class="why">{{ why }}</p>
     </div>
     <OwnRequestDialog :tile="region.tile.value" :is-empty="region.isEmpty.value" @sent="rows.show" />
@@ -341,8 +358,13 @@ provideCommands([
       <PartAside v-if="inside.selected" :part="inside.selected" />
       <LessonAside v-else-if="lessonShown" :progress="lessonShown" :can-continue="live.isNow" />
       <StagesAside v-else :has-links="shownAs === 'stages'">
+        <IdleAside
+          v-if="openedStep.explanation.value && shownAs === 'cluster'"
+          v-bind="openedStep.explanation.value"
+          :suggestions="faults"
+        />
         <RequestAside
-          v-if="shown && explainsRequest"
+          v-else-if="shown && explainsRequest"
           v-model:tab="tab"
           :request="shown"
           :why-ids="job.whyIds.value"
@@ -355,7 +377,7 @@ provideCommands([
             :again="timed.again.value"
           />
         </RequestAside>
-        <IdleAside v-else v-bind="idleWords" :suggestions="[...timed.suggestions.value, ...faults]">
+        <IdleAside v-else v-bind="idleWords" :suggestions="[...timed.suggestions.value, ...displaced, ...faults]">
           <VoteTable v-if="vote.title.value" :title="vote.title.value" :ballots="vote.ballots.value" />
         </IdleAside>
       </StagesAside>

@@ -105,7 +105,14 @@ export const inspectionRouter = router({
   engine: procedure.input(z.strictObject(node)).query(({ ctx, input }) => readEngine(ctx.reader, input.nodeId)),
   /** Returns the current contents of a store's parts, with one region and its neighbours. */
   storeContents: procedure
-    .input(z.strictObject({ storeId: id, regionId: id.optional(), traceId: traceId.optional() }))
+    .input(
+      z.strictObject({
+        storeId: id,
+        regionId: id.optional(),
+        traceId: traceId.optional(),
+        countRows: z.boolean().optional(),
+      }),
+    )
     .query(({ ctx, input }) => readStoreContents(ctx.reader, input)),
   /** The engine calls of a traced request on one node. */
   tracedCalls: procedure

@@ -1,4 +1,4 @@
-import type { HeldRegion } from '../../../database/rpc/generated/sandbox/inspection_pb'
+import type { CountedRows, HeldRegion } from '../../../database/rpc/generated/sandbox/inspection_pb'
 import { regionOf } from '../../../database/rpc/messages/region'
 import type { Region } from '../../../database/model/region'
 import type { ReplicaStateName } from '../../../database/model/replica'
@@ -30,6 +30,8 @@ export interface StoreContents {
   readonly reportAgeMs: number | undefined
   /** Engines without regions are missing. */
   readonly regionCounts: Readonly<Partial<Record<Region['storeEngine'], number>>>
+  /** The rows of each engine. It is empty unless the caller has asked for it. */
+  readonly rowCounts: Readonly<Partial<Record<Region['storeEngine'], Pick<CountedRows, 'rows' | 'isComplete'>>>>
   /** At most three regions of each engine, in the order of their keys. */
   readonly regions: readonly RegionInStore[]
   /** The calls of the raw engine that the traced request has needed so far. */
@@ -59,12 +61,17 @@ export interface RegionInStore {
  */
 export async function readStoreContents(
   reader: ClusterReader,
-  asked: { readonly storeId: number; readonly regionId?: number | undefined; readonly traceId?: string | undefined },
+  asked: {
+    readonly storeId: number
+    readonly regionId?: number | undefined
+    readonly traceId?: string | undefined
+    readonly countRows?: boolean | undefined
+  },
 ): Promise<StoreContents> {
   const { node, maps } = await inspectNode(reader, asked.storeId)
   const options = { timeoutMs: TIMEOUT_MS }
   const [contents, calls] = await Promise.all([
-    node.storeContents(asked.regionId ?? 0, options),
+    node.storeContents(asked.regionId ?? 0, { ...options, countRows: asked.countRows }),
     asked.traceId === undefined ? [] : node.tracedCalls(asked.traceId, options),
   ])
   return {
@@ -74,6 +81,7 @@ export async function readStoreContents(
     reportIntervalMs: contents.reportIntervalMs,
     reportAgeMs: contents.reportAgeMs,
     regionCounts: contents.regionCounts,
+    rowCounts: { ...contents.rowCounts },
     regions: contents.regions.flatMap((held) => regionInStore(held, maps.names)),
     calls: calls.map((call) => engineCallView(call, maps.names)),
   }

@@ -1,4 +1,5 @@
 <script setup lang="ts">
+import { useElementSize } from '@vueuse/core'
 import { computed, useTemplateRef, watch } from 'vue'
 import { minOf } from '../../../../src-main/base/collections'
 import type { StageCode } from '../../../../src-main/app/browser/common/stage-code'
@@ -24,7 +25,7 @@ const shown = computed(() => {
 
 const frame = useTemplateRef<HTMLElement>('frame')
 watch(
-  [frame, () => code],
+  [frame, () => code, useElementSize(frame).height],
   ([element]) => {
     const { offsetTop = 0, offsetHeight = 0 } = element?.querySelector<HTMLElement>('[aria-current]') ?? {}
     // Not into view, which would scroll the screen, too.
@@ -72,7 +73,7 @@ watch(
   display: grid;
   grid-template-columns: 3ch minmax(0, 1fr);
   gap: 8px;
-  padding: 1px 8px 1px 5px;
+  padding: 1px 0 1px 2px;
   border-left: 3px solid transparent;
 }
 

@@ -2,8 +2,11 @@
 import { useElementSize } from '@vueuse/core'
 import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { isRead } from '../../../../src-main/database/tracing/common/request-steps'
 import { useHeartbeatAge } from '../../../services/heartbeat-age'
 import { useLiveStore } from '../../../services/live/live-store'
+import { useLessonStore } from '../../../services/stores/lesson-store'
+import { formatCount } from '../../../ui/format'
 import StoreMark from '../../../ui/StoreMark.vue'
 import { useClientView } from '../use-client-view'
 import { useInsideStore } from './inside-store'
@@ -12,17 +15,18 @@ import PathArrows from './PathArrows.vue'
 import RawEngineWork from './RawEngineWork.vue'
 import RegionLogs from './RegionLogs.vue'
 import RegionRanges from './RegionRanges.vue'
-import { pathOfVisit } from './request-path'
+import { gapAbove, pathOfVisit } from './request-path'
 import SavedRecords from './SavedRecords.vue'
 import type { EnginePart, StorePart } from './store-parts'
-import { engineParts, rawEngineClass } from './store-parts'
+import { engineParts, rawEngineClass, storeEngineOfPart } from './store-parts'
 import { useInsideView } from './use-inside-view'
 import { usePartLines } from './use-part-lines'
 import { useWriteThere } from './use-write-there'
 
 /** The parts of one store at the shown moment, with the path of the request through them. */
-const { t } = useI18n()
+const { t, locale } = useI18n()
 const live = useLiveStore()
+const lesson = useLessonStore()
 const inside = useInsideStore()
 const view = useInsideView()
 const { stores, storeId, chosenId, name, contents, engine, step, partOfStep } = view
@@ -32,12 +36,17 @@ const heartbeatAge = useHeartbeatAge()
 const writeThere = useWriteThere(view)
 
 const path = computed(() => pathOfVisit(view.visit.value))
+/** The first lesson leaves out the metadata, and shows each box when its write reaches it. */
+const isIntroduction = computed(() => (live.shown?.lesson ?? lesson.onLive)?.lessonId === 'inside-a-store')
+const isAhead = (part: StorePart) =>
+  isIntroduction.value && !isRead(view.request.value?.summary.operation) && !path.value[gapAbove(part)].isDown
 const WITH_PLAIN_NAME: readonly StorePart[] = ['service', 'storage', 'raft', 'raftNodes', 'raw', 'controller', 'meta']
 const box = (part: StorePart) => ({
   part,
   title: view.titleOf(part),
   plainName: WITH_PLAIN_NAME.includes(part) ? t(`inside.plain.${part}`) : undefined,
   line: lines.value.get(part),
+  isAhead: isAhead(part),
 })
 const isUnused = (part: EnginePart) => view.countOf(part) === 0
 /** A lesson chooses its own requests. */
@@ -46,6 +55,14 @@ const canWrite = computed(() => live.isNow && live.shown?.lesson === undefined)
 function engineNote(part: EnginePart): string | undefined {
   const count = view.countOf(part)
   return count ? t('inside.regions', { store: name.value, of: part, count }, count) : t(`inside.short.${part}`)
+}
+
+function rowsOf(part: EnginePart): string | undefined {
+  const counted = contents.value?.rowCounts[storeEngineOfPart[part]]
+  if (counted === undefined) return undefined
+  const { rows, isComplete } = counted
+  const said = { store: name.value, of: part, count: formatCount(rows, locale.value) }
+  return t(isComplete ? 'inside.rows' : 'inside.rowsAtLeast', said, rows)
 }
 
 const rawNote = computed(() => {
@@ -116,7 +133,10 @@ watch(
 
 <template>
   <div ref="picture" class="inside column canvas scroll" role="group" :aria-label="t('inside.label', { store: name })">
-    <div class="parts stack" :class="[`on-${engine}`, { down: trouble, folded: isFolded }]">
+    <div
+      class="parts stack"
+      :class="[`on-${engine}`, { down: trouble, folded: isFolded, introduction: isIntroduction }]"
+    >
       <div class="stores row wrap" role="group" :aria-label="t('inside.stores')">
         <button
           v-for="store in stores"
@@ -160,6 +180,7 @@ watch(
             v-bind="box(part)"
             :class="{ grow: part === engine }"
             :note="engineNote(part)"
+            :rows="rowsOf(part)"
             :is-dashed="isUnused(part)"
             :is-stacked="part !== engine"
           >
@@ -215,37 +236,39 @@ watch(
         <RegionRanges :view="view" :engines="['raft', 'rocks']" />
       </PartBox>
 
-      <PartBox class="coordinators" v-bind="box('coordinators')" :note="reportNote" is-dashed is-stacked />
-      <div class="commands column">
-        <PathArrows :crossing="{ isDown: isCommanded, isUp: false }" />
-        <PartBox v-bind="box('controller')" :note="t('inside.short.controller')" is-stacked />
-        <PathArrows class="long" :crossing="{ isDown: isCommanded, isUp: false }" />
-      </div>
-      <i class="reports" :class="{ taken: isReporting }" aria-hidden="true" />
-      <i class="saves" :class="{ taken: partOfStep === 'regionMeta' && !isReporting }" aria-hidden="true" />
-      <PartBox class="meta" v-bind="box('meta')">
-        <PartBox :class="{ grow: isFolded }" v-bind="box('serverMeta')" is-inner is-stacked>
-          <p v-if="contents && !isFolded">
-            {{
-              t('inside.server', {
-                store: name,
-                id: String(storeId),
-                state: contents.state?.replace('STORE_', '') ?? 'NEW',
-              })
-            }}
-          </p>
-          <p v-if="!isFolded">{{ t('inside.short.serverMeta') }}</p>
+      <template v-if="!isIntroduction">
+        <PartBox class="coordinators" v-bind="box('coordinators')" :note="reportNote" is-dashed is-stacked />
+        <div class="commands column">
+          <PathArrows :crossing="{ isDown: isCommanded, isUp: false }" />
+          <PartBox v-bind="box('controller')" :note="t('inside.short.controller')" is-stacked />
+          <PathArrows class="long" :crossing="{ isDown: isCommanded, isUp: false }" />
+        </div>
+        <i class="reports" :class="{ taken: isReporting }" aria-hidden="true" />
+        <i class="saves" :class="{ taken: partOfStep === 'regionMeta' && !isReporting }" aria-hidden="true" />
+        <PartBox class="meta" v-bind="box('meta')">
+          <PartBox :class="{ grow: isFolded }" v-bind="box('serverMeta')" is-inner is-stacked>
+            <p v-if="contents && !isFolded">
+              {{
+                t('inside.server', {
+                  store: name,
+                  id: String(storeId),
+                  state: contents.state?.replace('STORE_', '') ?? 'NEW',
+                })
+              }}
+            </p>
+            <p v-if="!isFolded">{{ t('inside.short.serverMeta') }}</p>
+          </PartBox>
+          <PartBox
+            class="grow"
+            v-bind="box('regionMeta')"
+            :note="isFolded ? undefined : t('inside.short.regionMeta')"
+            is-inner
+            is-stacked
+          >
+            <SavedRecords v-if="!isFolded" :view="view" />
+          </PartBox>
         </PartBox>
-        <PartBox
-          class="grow"
-          v-bind="box('regionMeta')"
-          :note="isFolded ? undefined : t('inside.short.regionMeta')"
-          is-inner
-          is-stacked
-        >
-          <SavedRecords v-if="!isFolded" :view="view" />
-        </PartBox>
-      </PartBox>
+      </template>
     </div>
   </div>
 </template>
@@ -481,6 +504,13 @@ watch(
   filter: grayscale(1);
 }
 
+@media (min-height: 880px) {
+  .inside {
+    --gap: 24px;
+    --box-padding: 9px;
+  }
+}
+
 @media (max-height: 799px) {
   .inside {
     --gap: 11px;
@@ -500,6 +530,10 @@ watch(
 }
 
 @container (min-width: 700px) {
+  .parts.introduction {
+    grid-template-columns: minmax(0, 1fr) 0 0;
+  }
+
   .folded > :is(.commands, .reports) {
     grid-row-end: engines;
   }

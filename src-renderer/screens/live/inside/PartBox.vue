@@ -9,6 +9,7 @@ const {
   plainName = undefined,
   line = undefined,
   note = undefined,
+  rows = undefined,
 } = defineProps<{
   part: StorePart
   title: string
@@ -17,6 +18,10 @@ const {
   /** If set, this line replaces the note. */
   line?: PartLine | undefined
   note?: string | undefined
+  /** The number of rows in an engine, in words. */
+  rows?: string | undefined
+  /** Whether the box is still empty. It keeps its room, so that nothing moves when the request reaches it. */
+  isAhead?: boolean
   /** Whether the box is inside another one. */
   isInner?: boolean
   /** Whether the part is outside the store, or has no regions. */
@@ -31,7 +36,14 @@ const inside = useInsideStore()
 <template>
   <section
     class="box column"
-    :class="{ now: line?.kind === 'now', inner: isInner, dashed: isDashed, selected: inside.selected === part }"
+    :class="{
+      now: line?.kind === 'now',
+      inner: isInner,
+      dashed: isDashed || isAhead,
+      ahead: isAhead,
+      selected: inside.selected === part,
+    }"
+    :inert="isAhead || undefined"
     :data-part="part"
     :aria-label="title"
     :aria-current="line?.kind === 'now' ? 'step' : undefined"
@@ -41,6 +53,7 @@ const inside = useInsideStore()
       <span class="names flex wrap">
         <b v-if="plainName" class="heavy">{{ plainName }}</b>
         <button type="button" class="heavy" :aria-pressed="inside.selected === part">{{ title }}</button>
+        <span v-if="rows" class="rows medium numbers">{{ rows }}</span>
       </span>
       <p v-if="line" class="line flex" :class="line.kind">
         <Check v-if="line.kind === 'done'" class="rigid" :size="12" :stroke-width="2.6" aria-hidden="true" />
@@ -78,6 +91,17 @@ const inside = useInsideStore()
   outline-offset: -1px;
   background: none;
   box-shadow: none;
+}
+
+.ahead > :deep(*) {
+  visibility: hidden;
+}
+
+.rows {
+  padding: 0 7px;
+  border-radius: 9px;
+  background: var(--color-term-1);
+  color: var(--color-text);
 }
 
 .box:hover:not(.now, .selected, :has(.box:hover)) {

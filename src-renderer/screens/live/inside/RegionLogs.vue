@@ -95,6 +95,9 @@ const more = computed(() => (view.countOf('raft') ?? 0) - regions.value.length)
           {{ chip.text }}
         </li>
       </ol>
+      <span v-if="hasEntries && id !== view.regionId.value" class="about at-end nowrap rigid">{{
+        t('inside.otherRegion')
+      }}</span>
       <span v-if="senderId !== undefined && id === own?.regionId" class="arriving row gap-1 rigid heavy">
         <ArrowLeft :size="16" aria-hidden="true" />
         <span v-if="ownRow" class="one-line">{{ ownRow }}</span>
@@ -145,6 +148,10 @@ const more = computed(() => (view.countOf('raft') ?? 0) - regions.value.length)
 
 .other .entries li {
   background: var(--color-hover);
+}
+
+.about {
+  padding-left: 6px;
 }
 
 .arriving {

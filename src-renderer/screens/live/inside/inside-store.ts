@@ -26,6 +26,8 @@ export const useInsideStore = defineStore('inside', () => {
   const live = useLiveStore()
   const session = useSessionStore()
   const selected = ref<StorePart>()
+  /** Counting reads rows, so the other views do without it. */
+  const countsRows = ref(false)
   /** The recorded contents of each store, oldest first. */
   const recorded = shallowRef<ReadonlyMap<number, readonly Recorded[]>>(new Map())
   /** The stores that have answered since the view was opened. Earlier answers can be minutes old. */
@@ -37,7 +39,12 @@ export const useInsideStore = defineStore('inside', () => {
     const request = isAfterRequest(moment) ? undefined : moment.request
     const regionId = storeVisitOf(request, storeId).regionId ?? live.regionId
     try {
-      return await inspection.storeContents.query({ storeId, regionId, traceId: request?.summary.traceId })
+      return await inspection.storeContents.query({
+        storeId,
+        regionId,
+        traceId: request?.summary.traceId,
+        countRows: countsRows.value,
+      })
     } catch {
       // The picture says that the store does not answer, and the next refresh asks again.
       return undefined
@@ -75,7 +82,7 @@ export const useInsideStore = defineStore('inside', () => {
     () => session.generation,
     () => (recorded.value = new Map()),
   )
-  return { selected, record, shownOn, awaitAnswers: () => fresh.clear() }
+  return { selected, countsRows, record, shownOn, awaitAnswers: () => fresh.clear() }
 })
 
 /**
@@ -89,6 +96,7 @@ export function recordStoreContents(isStepping: () => boolean, isShown: () => bo
   const inside = useInsideStore()
 
   function recordAll(): void {
+    inside.countsRows = isShown()
     for (const { nodeId, role, state } of session.view?.nodes ?? []) {
       if (role === 'store' && state === 'running') void inside.record(nodeId, isStepping)
     }

@@ -1,4 +1,5 @@
 import type { StageEvent } from '../../../../src-main/database/tracing/stage-event'
+import type { StorePart } from './store-parts'
 import type { StoreVisit } from './store-visit'
 
 /** Whether the request has gone down through a gap between two boxes, and whether its answer has come up. */
@@ -9,6 +10,10 @@ export interface PathCrossing {
 
 /** The gaps, each named after the box below it. */
 export type PathGap = 'service' | 'storage' | 'engine' | 'stateMachine' | 'raw'
+
+/** Returns the gap through which a request for rows reaches a box. */
+export const gapAbove = (part: StorePart): PathGap =>
+  part === 'service' || part === 'storage' || part === 'stateMachine' || part === 'raw' ? part : 'engine'
 
 /** Says for each gap how far the request and its answer have come. */
 export function pathOfVisit({ reached, passed, now }: StoreVisit): Readonly<Record<PathGap, PathCrossing>> {

@@ -1,14 +1,15 @@
 <script setup lang="ts">
 import { Check, Circle, CircleDot, Hourglass, Minus, X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import type { JobLine } from './job-view'
+import type { JobStep } from './job-view'
 
 /** Numbered steps with their progress. The slot is shown below the first one. */
 defineProps<{
-  lines: readonly JobLine[]
+  lines: readonly JobStep[]
   /** Whether open steps show their number instead of a circle. */
   hasNumbers: boolean
 }>()
+defineEmits<{ open: [kind: JobStep['kind']] }>()
 
 const { t } = useI18n()
 const icons = { done: Check, skipped: Minus, failed: X, waiting: Hourglass, now: CircleDot, ahead: Circle }
@@ -16,8 +17,14 @@ const icons = { done: Check, skipped: Minus, failed: X, waiting: Hourglass, now:
 
 <template>
   <ol class="stack">
-    <li v-for="({ text, progress }, place) in lines" :key="place" :aria-current="progress === 'now' && 'step'">
-      <p class="job-line row" :class="progress" :title="t(`jobPicture.progress.${progress}`, { step: text })">
+    <li v-for="({ kind, text, progress }, place) in lines" :key="place" :aria-current="progress === 'now' && 'step'">
+      <button
+        type="button"
+        class="job-line row"
+        :class="progress"
+        :title="t(`jobPicture.progress.${progress}`, { step: text })"
+        @click="$emit('open', kind)"
+      >
         <component
           :is="icons[progress]"
           v-if="!hasNumbers || (progress !== 'now' && progress !== 'ahead')"
@@ -28,7 +35,7 @@ const icons = { done: Check, skipped: Minus, failed: X, waiting: Hourglass, now:
         />
         <small v-else class="mark rigid numbers">{{ place + 1 }}</small>
         <span class="one-line">{{ text }}</span>
-      </p>
+      </button>
       <slot v-if="place === 0" />
     </li>
   </ol>
@@ -41,11 +48,16 @@ ol {
 
 .job-line {
   gap: 6px;
+  width: 100%;
   height: var(--line-height);
   padding: 0 6px;
   border-radius: 7px;
   color: var(--color-text-muted);
   font-size: 12.5px;
+}
+
+.job-line:is(:hover, :focus):not(.now) {
+  background: var(--color-hover);
 }
 
 .mark {

@@ -3,7 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import DropdownMenu from '../../../ui/overlays/DropdownMenu.vue'
 import { storeHue } from '../../../ui/store-hue'
-import type { JobStoreView } from './job-view'
+import type { JobStep, JobStoreView } from './job-view'
 import JobFacts from './JobFacts.vue'
 import JobLines from './JobLines.vue'
 
@@ -15,6 +15,7 @@ const { store } = defineProps<{
   /** Whether it is a column of a table, whose first column names the steps and the facts. */
   isColumn: boolean
 }>()
+defineEmits<{ open: [kind: JobStep['kind']] }>()
 
 const { t } = useI18n()
 const hue = computed(() => storeHue(store.ordinal))
@@ -33,7 +34,7 @@ const hue = computed(() => storeHue(store.ordinal))
       <strong v-if="store.fault" class="fault">{{ store.fault }}</strong>
       <slot v-else />
     </header>
-    <JobLines class="steps" :lines="store.steps" :has-numbers="!isColumn">
+    <JobLines class="steps" :lines="store.steps" :has-numbers="!isColumn" @open="$emit('open', $event)">
       <ul v-if="store.checks.length > 0" class="checks small">
         <li v-for="{ text, progress } in store.checks" :key="text" :class="progress">{{ text }}</li>
       </ul>

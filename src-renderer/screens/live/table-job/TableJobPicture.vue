@@ -7,7 +7,7 @@ import { logColumns } from '../../../parts/stage/log-columns'
 import type { StageStore } from '../../../parts/stage/stage-view'
 import StoreCard from '../../../parts/stage/StoreCard.vue'
 import YouCard from '../../../parts/stage/YouCard.vue'
-import type { JobPictureView } from './job-view'
+import type { JobPictureView, JobStep } from './job-view'
 import JobArrows from './JobArrows.vue'
 import JobCoordinatorCard from './JobCoordinatorCard.vue'
 import JobFacts from './JobFacts.vue'
@@ -22,7 +22,7 @@ const { view, usualStores, isOver } = defineProps<{
   /** Whether the job has ended. One that had ended before it was opened begins with its steps. */
   isOver: boolean
 }>()
-defineEmits<{ choose: [regionId: number] }>()
+defineEmits<{ choose: [regionId: number]; open: [storeId: number, kind: JobStep['kind']] }>()
 
 /** The widths of cards and their gap, in px. */
 const CARD = { narrow: 164, wide: 220, most: 300, gap: 12, leastLarge: 240 }
@@ -146,6 +146,7 @@ const logs = computed(() => {
               :store="store"
               :is-column="isTable"
               :is-folded="activeId !== undefined && activeId !== store.storeId"
+              @open="$emit('open', store.storeId, $event)"
             >
               <button v-if="usual" class="switch small" type="button" @click="showsSteps = false">
                 {{ t('jobPicture.showLog') }}

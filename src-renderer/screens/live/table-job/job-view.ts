@@ -1,4 +1,5 @@
 import type { StepProgress } from '../../../../src-main/database/tracing/common/table-job'
+import type { ReplicaStepKind } from '../../../../src-main/database/tracing/common/table-steps'
 import type { MenuItem } from '../../../ui/overlays/menu-item'
 
 /** One of the seven steps of a store, or one of the checks of its first step. */
@@ -6,6 +7,11 @@ export interface JobLine {
   readonly text: string
   /** `waiting`: the store does not know yet whether it will lead, and must report. */
   readonly progress: StepProgress | 'waiting'
+}
+
+/** One of the seven steps of a store. */
+export interface JobStep extends JobLine {
+  readonly kind: ReplicaStepKind
 }
 
 /** A value that a node keeps. */
@@ -29,7 +35,7 @@ export interface JobStoreView {
   readonly isDown: boolean
   /** Why it does not run; undefined if it does. */
   readonly fault: string | undefined
-  readonly steps: readonly JobLine[]
+  readonly steps: readonly JobStep[]
   /** Empty unless the store is at its first step. */
   readonly checks: readonly JobLine[]
   readonly facts: readonly JobFact[]

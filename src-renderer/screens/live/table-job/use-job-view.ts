@@ -95,6 +95,7 @@ export function useJobView() {
       isDown: state !== 'running' && state !== 'paused',
       fault: state === 'running' ? undefined : t(`live.state.${state}`),
       steps: steps.map((step) => ({
+        kind: step.kind,
         text: t(`jobPicture.step.${step.kind === 'report-created' && !hasRaft(region) ? 'report-ready' : step.kind}`),
         progress: progressOf(step, storeId, region),
       })),

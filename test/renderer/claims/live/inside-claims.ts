@@ -1,5 +1,7 @@
+import type { EnginePart } from '../../../../src-renderer/screens/live/inside/store-parts'
 import { partNames, storeEngineOfPart } from '../../../../src-renderer/screens/live/inside/store-parts'
 import type { Said } from '../claim'
+import { valueAt } from '../true-run'
 import { idOf } from '../truth'
 import type { LiveClaim } from './live-truth'
 import { LiveTruth, MS, ofLive } from './live-truth'
@@ -49,6 +51,21 @@ function countOn({ store, of }: Said, truth: LiveTruth): number {
 const isCount = (said: Said, truth: LiveTruth, count: number) =>
   count === countOn(said, truth) || (truth.request?.operation === 'DropTable' && count === countOn(said, truth) + 1)
 
+/** The truth knows rows by their names, so it counts a name once, even if several tables with Raft have it. */
+function hasRows({ store, of, count }: Said, truth: LiveTruth): boolean {
+  const { rows, rowsWithoutRaft } = truth.program
+  const countIn = (history: ReturnType<typeof rows.get>) =>
+    Object.values(valueAt(history, truth.event) ?? {}).filter(({ value }) => value !== undefined).length
+  const regionsOn = (part: EnginePart) =>
+    Object.entries(truth.regions(store)).filter(([, { engine }]) => engine === storeEngineOfPart[part])
+  const rowsOn = (part: EnginePart) =>
+    regionsOn(part).reduce((sum, [id]) => sum + countIn(rowsWithoutRaft.get(Number(id))), 0)
+  const said = Number(String(count).replaceAll(',', ''))
+  if (of === 'rocks' || of === 'memory') return said === rowsOn(of)
+  const names = countIn(rows.get(idOf(store)))
+  return said >= names - rowsOn('rocks') && said <= names * regionsOn('raft').length
+}
+
 /** A batch is shown before and after it is written. */
 const writes = (test: (said: Said, then: LiveTruth) => boolean): LiveClaim =>
   inRegion((said, truth) => isNamed(said, truth) && truth.atRequest.will((then) => test(said, then)))
@@ -83,6 +100,8 @@ const hasRecord: LiveClaim = (said, truth) => {
 export const insideClaims = ofLive({
   'inside.notRunning': ({ store }, truth) => !truth.isRunning(store),
   'inside.silent': atLastRefresh(({ store }, truth) => !truth.isRunning(store)),
+  'inside.rows': atLastRefresh(hasRows),
+  'inside.rowsAtLeast': atLastRefresh((said, truth) => countOn(said, truth) > 0),
   'inside.regions': atLastRefresh((said, truth) => isCount(said, truth, Number(said['count']))),
   // A record that the step is about to save takes the place of another one.
   'inside.more': atLastRefresh((said, truth) =>

@@ -235,10 +235,70 @@ describe('the view inside a store', () => {
       ])
     }))
 
+  it.each([
+    ['raft', '2 rows'],
+    ['rocks', '2 rows'],
+    ['memory', '0 rows'],
+  ] as const)('counts the rows of the engine %s, which has %s after a restart', (engine, left) =>
+    play(async (user) => {
+      const { page } = user
+      const counted = () => page.texts(`[data-part=${engine}] .rows`)
+      await user.createTable({ replicas: 1, engine })
+      for (const value of ['blue', 'red']) await user.put('ada', value, false)
+      await user.put('ben', 'green')
+      await user.walk(() => user.marked === 'RawMemEngine')
+      expect(counted()).toEqual(['1 row'])
+      const storeId = page.live.shown?.request?.stage?.nodeId ?? 0
+      await user.walk()
+      expect(counted()).toEqual(['2 rows'])
+      await user.node('stop', storeId)
+      await user.node('start', storeId)
+      await page.wait(2_000)
+      expect(counted()).toEqual([left])
+    }),
+  )
+
+  it('shows each box in the first lesson when the write reaches it', () =>
+    play(async (user) => {
+      const { page } = user
+      page.context = { lesson: 1 }
+      const boxesAt = async (step: number) => {
+        await page.until(() => page.lesson?.step === step && page.lesson.state === 'waiting')
+        await page.wait(LOOK_MS)
+        return page.texts('.box:not(.ahead) > header button')
+      }
+      await user.open()
+      await page.run(page.client.lessons.start.mutate({ lessonId: 'inside-a-store' }))
+      expect(await boxesAt(1)).toEqual(['StoreService'])
+      await page.run(page.client.lessons.next.mutate())
+      expect(await boxesAt(2)).toEqual(['StoreService', 'Storage'])
+      await page.run(page.client.lessons.next.mutate())
+      expect((await boxesAt(3)).slice(2)).toEqual(['RaftKvEngine', 'RaftNodeManager', 'RocksEngine', 'MemEngine'])
+    }))
+
+  it('opens each of the seven steps of a store: an earlier one as it was, and a later one in words', () =>
+    play(async (inside) => {
+      const { page } = inside
+      const stepKind = () => page.live.shown?.request?.step?.kind
+      await new User(page, 3).show(page.client.tables.createInSteps.mutate({ name: 'books', replicas: 1 }))
+      await inside.walk(() => stepKind() === 'init-peer')
+      const now = page.texts('.aside h2')
+      await inside.clickOn('.steps li:nth-child(6) button')
+      expect(page.texts('.aside h2')[0]).not.toBe(now[0])
+      expect(stepKind()).toBe('init-peer')
+      await inside.clickOn('.steps li:nth-child(2) button')
+      expect(stepKind()).toBe('save-record')
+      await inside.clickOn('.steps li:nth-child(4) button')
+      expect([page.live.isNow, page.texts('.aside h2')]).toEqual([true, now])
+      await inside.walk()
+    }))
+
   it('has shown each text that has a claim', () => {
     const notShown = [
       // The simulation has one raw engine and one mode of reading.
       ...['rawNote.library', 'rawNote.own', 'calls', 'did.readsUnproved'],
+      // The tables are small.
+      'rowsAtLeast',
       // They last only for a moment, or need requests that Live does not offer.
       ...['silent', 'noReport', 'did.appended', 'operation.removed', 'operation.rangeRemoved'],
     ].map((name) => `inside.${name}`)

@@ -64,7 +64,7 @@ describe('the picture of a table that is created or deleted', () => {
     const finished = storeIds.map((id) => replica('create', id, 8))
     const lastSteps = (more: Partial<TableJobRegion>) =>
       draw('create', region(finished, more))
-        .findAll('article ol > li:last-child p')
+        .findAll('article ol > li:last-child button')
         .map((line) => line.attributes('title')?.split(':')[0])
     expect(lastSteps({})).toEqual(storeIds.map(() => 'Waiting for the vote'))
     expect(lastSteps({ leaderStoreId: 20_002 })).toEqual(['Not needed here', 'Done', 'Not needed here'])

@@ -1,12 +1,16 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import type { RawEngine } from '../../../raw-engines/raw-engine'
 import type { ManagedNode, RaftNodeManager } from '../../../raft/node/raft-node-manager'
-import type { GetStoreContentsResponseSchema } from '../../../rpc/generated/sandbox/inspection_pb'
+import type {
+  GetStoreContentsRequest,
+  GetStoreContentsResponseSchema,
+} from '../../../rpc/generated/sandbox/inspection_pb'
 import { definitionMessage } from '../../../rpc/messages/region'
 import { compareBytes } from '../../../../base/bytes/bytes'
 import { groupBy } from '../../../../base/collections'
 import { nearbyRegions } from '../../common/nearby-regions'
 import type { StoreNode } from '../../../store/store-node'
+import { countEngineRows } from './engine-rows'
 import type { EntryMessage } from './raft-inspection'
 import { describeEntry, readExisting } from './raft-inspection'
 
@@ -14,13 +18,13 @@ import { describeEntry, readExisting } from './raft-inspection'
 const LAST_ENTRIES = 6
 
 /** The parts of a store that {@link inspectStore} reads. */
-export type InspectedStore = Pick<StoreNode, 'meta' | 'storage' | 'reports'>
+export type InspectedStore = Pick<StoreNode, 'meta' | 'storage' | 'reports' | 'options'>
 
 /** Serves InspectionService.GetStoreContents. It wakes no replica. */
 export async function inspectStore(
-  { meta, storage, reports }: InspectedStore,
+  { meta, storage, reports, options }: InspectedStore,
   { raftManager, rawEngine }: { readonly raftManager: RaftNodeManager; readonly rawEngine: RawEngine },
-  regionId: number,
+  { regionId, countRows }: GetStoreContentsRequest,
 ): Promise<MessageInitShape<typeof GetStoreContentsResponseSchema>> {
   const { storeId, serverLocation } = meta.server.identity
   const all = meta.regions.all().toSorted((one, other) => compareBytes(one.range.start, other.range.start))
@@ -40,6 +44,13 @@ export async function inspectStore(
         entries: raftNode === undefined ? [] : await lastEntries(raftNode).catch(() => []),
       }
     })
+  const rowCounts = (countRows ? byEngine : []).map(([engine, replicas]) =>
+    countEngineRows(storage, replicas, options.env.clock.wallTimeMs()).then(
+      (counted) => [[engine, counted] as const],
+      // A store whose raw engine fails still shows its other parts.
+      () => [],
+    ),
+  )
   return {
     rawEngine: rawEngine.name,
     address: `${serverLocation.host}:${String(serverLocation.port)}`,
@@ -48,6 +59,7 @@ export async function inspectStore(
     reportAgeMs: reports.ageMs,
     regionCounts: Object.fromEntries(byEngine.map(([engine, { length }]) => [engine, length])),
     regions: await Promise.all(regions),
+    rowCounts: Object.fromEntries((await Promise.all(rowCounts)).flat()),
   }
 }
 

@@ -60,8 +60,8 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
       throw dingoError(Errno.EREGION_NOT_FOUND, message)
     },
 
-    getStoreContents({ regionId }) {
-      if (node.store !== undefined) return inspectStore(node.store, node, regionId)
+    getStoreContents(request) {
+      if (node.store !== undefined) return inspectStore(node.store, node, request)
       throw dingoError(Errno.ENOT_SUPPORT, 'This node is a coordinator, which has no regions. Ask a store.')
     },
 

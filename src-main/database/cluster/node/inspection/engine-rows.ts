@@ -1,0 +1,46 @@
+import { measureRange } from '../../../engine/mvcc/measure-range'
+import { isPlaceholder } from '../../../model/key-range'
+import type { Replica } from '../../../model/replica'
+import type { Storage } from '../../../store/storage'
+
+const MAX_READ_BYTES = 1024 * 1024
+const MAX_REGIONS = 64
+/** Rows can expire without a write. */
+const MAX_AGE_MS = 10_000
+
+/** A number of rows. If counting has stopped at a limit, it is not complete, and there may be more. */
+export interface EngineRows {
+  readonly rows: number
+  readonly isComplete: boolean
+}
+
+/** Pages ask once a second, and most regions have not changed since. */
+const cache = new WeakMap<Replica, EngineRows & { readonly version: string }>()
+
+/**
+ * Counts the rows that the replicas of one engine have applied. It reads about 1 MiB of at most 64 regions, and wakes none.
+ *
+ * @throws SandboxError of the raw engine
+ */
+export async function countEngineRows(
+  storage: Storage,
+  replicas: readonly Replica[],
+  nowMs: number,
+): Promise<EngineRows> {
+  const withKeys = replicas.filter(({ range }) => !isPlaceholder(range))
+  const maxBytes = MAX_READ_BYTES / Math.min(withKeys.length, MAX_REGIONS)
+  const total = { rows: 0, isComplete: withKeys.length <= MAX_REGIONS }
+  for (const replica of withKeys.slice(0, MAX_REGIONS)) {
+    const { appliedIndex } = storage.statusOf(replica) ?? {}
+    const version = [appliedIndex, replica.epoch.version, replica.state, Math.floor(nowMs / MAX_AGE_MS)].join()
+    let counted = cache.get(replica)
+    if (counted?.version !== version) {
+      const { keyCount, endKey } = await measureRange(storage.rawEngineOf(replica), replica.range, { maxBytes, nowMs })
+      counted = { version, rows: keyCount, isComplete: endKey === undefined }
+      cache.set(replica, counted)
+    }
+    total.rows += counted.rows
+    total.isComplete &&= counted.isComplete
+  }
+  return total
+}

@@ -1,0 +1,47 @@
+import { computed, ref, watch } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { ReplicaStepKind } from '../../../../src-main/database/tracing/common/table-steps'
+import { replicaStepOf } from '../../../../src-main/database/tracing/common/table-steps'
+import { stageId } from '../../../../src-main/database/tracing/common/trace-order'
+import { useSelectedStage } from '../../../parts/debugger/use-selected-stage'
+import { useLiveStore } from '../../../services/live/live-store'
+
+/**
+ * Opens one of a store's seven steps: its moment if the user has seen it, or else its recorded stage. A step that has not
+ * happened gets only its `explanation`, until the next moment. The job never moves.
+ */
+export function useOpenedStep() {
+  const { t } = useI18n()
+  const live = useLiveStore()
+  const { select } = useSelectedStage()
+  const explained = ref<ReplicaStepKind>()
+  watch(
+    () => live.shown?.id,
+    () => (explained.value = undefined),
+  )
+
+  function open(storeId: number, kind: ReplicaStepKind): void {
+    const { summary, stages = [] } = live.shown?.request ?? {}
+    const moment = live.moments.findLast(
+      ({ news, request }) =>
+        news?.kind === 'step' &&
+        request?.step?.kind === kind &&
+        request.step.nodeId === storeId &&
+        request.summary.traceId === summary?.traceId,
+    )
+    const own = stages.filter(({ nodeId, regionId }) => nodeId === storeId && regionId === live.regionId)
+    const stage = moment ? undefined : own.findLast((each) => replicaStepOf(each, own) === kind)
+    explained.value = (moment ?? stage) ? undefined : kind
+    void select(stage && stageId(stage))
+    if (moment) live.show(moment.id)
+  }
+
+  const explanation = computed(
+    () =>
+      explained.value && {
+        title: t(`jobPicture.step.${explained.value}`),
+        text: t(`live.why.${explained.value}.text`),
+      },
+  )
+  return { open, explanation }
+}
