@@ -122,6 +122,7 @@ onDeactivated(() => {
         >{{ onward.text }}<ChevronRight :size="14" aria-hidden="true"
       /></ActionButton>
     </footer>
+    <slot />
   </div>
 </template>
 

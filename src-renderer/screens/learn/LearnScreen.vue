@@ -142,7 +142,7 @@ const write = () => run(async () => router.push({ name: 'live', query: { trace: 
             v-if="offersKill"
             large
             :quiet="nextLesson !== undefined"
-            :disabled="phase !== 'running' || isBusy || session.view?.needsRepair"
+            :disabled="phase !== 'running' || isBusy || session.view?.needsRepair === true"
             :title="session.view?.needsRepair ? t('learn.repairFirst') : undefined"
             @click="run(kill)"
             >{{ t('learn.killLeader') }}</ActionButton

@@ -356,7 +356,9 @@ provideCommands([
     <OwnRequestDialog :tile="region.tile.value" :is-empty="region.isEmpty.value" @sent="rows.show" />
     <template v-if="!isEmpty" #aside>
       <PartAside v-if="inside.selected" :part="inside.selected" />
-      <LessonAside v-else-if="lessonShown" :progress="lessonShown" :can-continue="live.isNow" />
+      <LessonAside v-else-if="lessonShown" :progress="lessonShown" :can-continue="live.isNow">
+        <IdleAside v-if="openedStep.explanation.value" v-bind="openedStep.explanation.value" :suggestions="[]" />
+      </LessonAside>
       <StagesAside v-else :has-links="shownAs === 'stages'">
         <IdleAside
           v-if="openedStep.explanation.value && shownAs === 'cluster'"

@@ -1,6 +1,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isChange } from '../../../src-main/database/tracing/common/change-steps'
+import { stopCountOf, stopNumberOf } from '../../../src-main/database/tracing/common/inside-stops'
 import { countStep } from '../../../src-main/database/tracing/common/request-phases'
 import { hasLostLeader, isRead } from '../../../src-main/database/tracing/common/request-steps'
 import { errorWords } from '../../services/words/error-words'
@@ -175,6 +176,27 @@ export function useLiveHeadline(region: LiveRegion) {
     return region.hasRaft.value && text.value !== '' && leaderIdIn(live.shown) === undefined
   })
 
+  /** Counts the presses of "Next step". Lessons skip steps, and so does the view inside one chosen store. */
+  function aboutStep(moment: Moment, request: RequestMoment): string {
+    const { summary, keeping = 'replicated', inside, step, stages, pausedIds } = request
+    const name = requestText(request)
+    const replicas = region.storeIds.value.length
+    if (step === undefined || moment.lesson !== undefined || inside?.isFollowing === false) return name
+    if (inside === undefined) {
+      const counted = countStep(step, summary.operation, keeping, replicas)
+      return counted === undefined || hasLostLeader(stages) ? name : t('live.aboutStep', { request: name, ...counted })
+    }
+    const number = stopNumberOf(stages, pausedIds)
+    const count = stopCountOf(summary.operation, keeping, replicas) ?? 0
+    const hasFault =
+      runningIn(moment).length < replicas ||
+      moment.cutLinks.length > 0 ||
+      stages.some(({ error, fate }) => error ?? fate)
+    return hasFault || number > count
+      ? t('live.aboutOpenStep', { request: name, number })
+      : t('live.aboutStep', { request: name, number, count })
+  }
+
   /** The time without a leader. It ends with the shown moment, or counts until something happens. */
   const countedMs = useMsSince(() => (live.isNow ? live.shown?.leaderlessSinceMs : undefined))
   const about = computed(() => {
@@ -184,16 +206,7 @@ export function useLiveHeadline(region: LiveRegion) {
     const change = changeText(request?.summary.operation)
     const isStep = request?.step !== undefined && !isElection.value
     if (isStep && isChange(request.summary.operation)) return change
-    if (isStep) {
-      const { summary, keeping = 'replicated', inside } = request
-      const name = requestText(request)
-      const counted = countStep(request.step, summary.operation, keeping, region.storeIds.value.length)
-      if (counted === undefined || hasLostLeader(request.stages)) return name
-      const aboutStep = t('live.aboutStep', { request: name, ...counted })
-      return inside === undefined || inside.part === 1
-        ? aboutStep
-        : t('live.aboutPart', { step: aboutStep, part: inside.part })
-    }
+    if (isStep && live.shown) return aboutStep(live.shown, request)
     if (news?.kind === 'result' && change !== '') return change
     // While a leader hands over, its last moment can be newer.
     const sinceMs = live.isNow ? countedMs.value : (atMs ?? 0) - (leaderlessSinceMs ?? 0)

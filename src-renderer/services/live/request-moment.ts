@@ -32,6 +32,8 @@ export interface InsideStop {
   readonly part: number
   /** Whether the stop is one stage on the shown store. Otherwise, it is the step of another node. */
   readonly isOneStage: boolean
+  /** Whether the view follows the request, and so stops on every store. */
+  readonly isFollowing: boolean
 }
 
 /** How far a request is. */
@@ -102,7 +104,12 @@ export function requestMoment(
       : summary.error && before?.phase,
     keeping,
     inside: stops &&
-      at && { stageId: at.stageId, part: partOf(next.step, at, before), isOneStage: isOnShownStore(at, stops) },
+      at && {
+        stageId: at.stageId,
+        part: partOf(next.step, at, before),
+        isOneStage: isOnShownStore(at, stops),
+        isFollowing: stops.storeId === undefined,
+      },
     stage: next === undefined ? stages.at(-1) : stageById.get(at?.stageId ?? ''),
     pausedIds: paused.map((each) => each.stageId),
     entry: entries.findLast(({ regionId }) => regionId === (summary.regionId ?? regionId)),

@@ -1,4 +1,6 @@
 import type { StepStage } from './change-steps'
+import type { RowKeeping } from './request-engine'
+import { parentOfPart, stageId } from './trace-order'
 
 /** The view "Inside a store", in which a request stops at every stage on the shown store. */
 export interface InsideStops {
@@ -10,4 +12,20 @@ export interface InsideStops {
 export function isOnShownStore({ stage, nodeId }: StepStage, inside: InsideStops | undefined): boolean {
   if (inside === undefined || nodeId === 0 || stage.startsWith('coordinator.')) return false
   return inside.storeId === undefined || inside.storeId === nodeId
+}
+
+const STOPS = { read: 7, writeWithoutRaft: 9, writeWithRaft: 15, eachFollower: 7 }
+
+/** Returns the number of the present stop, from 1, while the view follows the request from store to store. */
+export const stopNumberOf = (
+  stages: ReadonlyArray<StepStage & { readonly sequence: number }>,
+  pausedIds: readonly string[],
+): number => stages.filter((each) => !(each.stage in parentOfPart) && !pausedIds.includes(stageId(each))).length + 1
+
+/** Returns the number of all stops of a get, put or delete without faults, and undefined for other operations. */
+export function stopCountOf(operation: string | undefined, keeping: RowKeeping, replicas: number): number | undefined {
+  if (operation === 'KvGet') return STOPS.read
+  if (operation !== 'KvPut' && operation !== 'KvBatchDelete') return undefined
+  if (keeping === 'rocks' || keeping === 'memory') return STOPS.writeWithoutRaft
+  return STOPS.writeWithRaft + (replicas - 1) * STOPS.eachFollower
 }

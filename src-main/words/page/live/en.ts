@@ -28,7 +28,7 @@ export const en = {
   delete: 'Delete',
   deleted: 'Deleted in {time}.',
   aboutStep: '{request} · step {number} of {count}',
-  aboutPart: '{step}, part {part}',
+  aboutOpenStep: '{request} · step {number}',
   aboutLeaderless: '{region} · no leader for {time}',
   noLeader: 'No store leads this region',
   allUpToDate: '{leader} leads. All stores are up to date.',

@@ -30,7 +30,7 @@ export const zhCN: Texts<typeof en> = {
   delete: '删除',
   deleted: '删除完成，用时 {time}。',
   aboutStep: '{request} · 第 {number} 步，共 {count} 步',
-  aboutPart: '{step}，第 {part} 部分',
+  aboutOpenStep: '{request} · 第 {number} 步',
   aboutLeaderless: '{region} · 已有 {time} 没有 leader',
   noLeader: '此 Region 没有 leader',
   allUpToDate: '{leader} 是 leader，所有 Store 都已同步。',

@@ -11,7 +11,7 @@ export interface JobLine {
 
 /** One of the seven steps of a store. */
 export interface JobStep extends JobLine {
-  readonly kind: ReplicaStepKind
+  readonly kind: ReplicaStepKind | 'report-ready'
 }
 
 /** A value that a node keeps. */

@@ -94,11 +94,10 @@ export function useJobView() {
       ordinal: ordinalOf(storeId, place),
       isDown: state !== 'running' && state !== 'paused',
       fault: state === 'running' ? undefined : t(`live.state.${state}`),
-      steps: steps.map((step) => ({
-        kind: step.kind,
-        text: t(`jobPicture.step.${step.kind === 'report-created' && !hasRaft(region) ? 'report-ready' : step.kind}`),
-        progress: progressOf(step, storeId, region),
-      })),
+      steps: steps.map((step) => {
+        const kind = step.kind === 'report-created' && !hasRaft(region) ? 'report-ready' : step.kind
+        return { kind, text: t(`jobPicture.step.${kind}`), progress: progressOf(step, storeId, region) }
+      }),
       checks: isChecking ? checks.map(({ kind, progress }) => ({ text: t(`jobPicture.check.${kind}`), progress })) : [],
       facts: factsOf(job, replica),
       record: recordOf(replica, region.regionId),

@@ -1,10 +1,10 @@
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { ReplicaStepKind } from '../../../../src-main/database/tracing/common/table-steps'
 import { replicaStepOf } from '../../../../src-main/database/tracing/common/table-steps'
 import { stageId } from '../../../../src-main/database/tracing/common/trace-order'
 import { useSelectedStage } from '../../../parts/debugger/use-selected-stage'
 import { useLiveStore } from '../../../services/live/live-store'
+import type { JobStep } from './job-view'
 
 /**
  * Opens one of a store's seven steps: its moment if the user has seen it, or else its recorded stage. A step that has not
@@ -14,13 +14,15 @@ export function useOpenedStep() {
   const { t } = useI18n()
   const live = useLiveStore()
   const { select } = useSelectedStage()
-  const explained = ref<ReplicaStepKind>()
+  const explained = ref<JobStep['kind']>()
   watch(
     () => live.shown?.id,
     () => (explained.value = undefined),
   )
 
-  function open(storeId: number, kind: ReplicaStepKind): void {
+  function open(storeId: number, kind: JobStep['kind']): void {
+    // A lesson keeps its own moment and text.
+    if (live.shown?.lesson !== undefined) return void (explained.value = kind)
     const { summary, stages = [] } = live.shown?.request ?? {}
     const moment = live.moments.findLast(
       ({ news, request }) =>
@@ -30,7 +32,9 @@ export function useOpenedStep() {
         request.summary.traceId === summary?.traceId,
     )
     const own = stages.filter(({ nodeId, regionId }) => nodeId === storeId && regionId === live.regionId)
-    const stage = moment ? undefined : own.findLast((each) => replicaStepOf(each, own) === kind)
+    const stage = moment
+      ? undefined
+      : own.findLast((each) => replicaStepOf(each, own) === (kind === 'report-ready' ? 'report-created' : kind))
     explained.value = (moment ?? stage) ? undefined : kind
     void select(stage && stageId(stage))
     if (moment) live.show(moment.id)
@@ -40,7 +44,10 @@ export function useOpenedStep() {
     () =>
       explained.value && {
         title: t(`jobPicture.step.${explained.value}`),
-        text: t(`live.why.${explained.value}.text`),
+        text: t('sentences', {
+          first: t(`live.why.${explained.value}.title`),
+          second: t(`live.why.${explained.value}.text`),
+        }),
       },
   )
   return { open, explanation }

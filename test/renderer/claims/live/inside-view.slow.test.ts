@@ -258,6 +258,30 @@ describe('the view inside a store', () => {
     }),
   )
 
+  it.each([
+    ['raft', 3],
+    ['raft', 1],
+    ['rocks', 1],
+    ['memory', 1],
+  ] as const)('announces as many steps as the user presses, on the engine %s with %i replicas', (engine, replicas) =>
+    play(async (user) => {
+      await user.createTable({ replicas, engine })
+      for (const send of [
+        () => user.put('ada', 'blue'),
+        () => user.get('ada'),
+        async () => user.send(deleteRequest(await user.key('ada'))),
+      ]) {
+        await send()
+        const announced: unknown[] = []
+        await user.walk(() => {
+          announced.push(user.page.texts('.say p')[0]?.split(' · ')[1])
+          return false
+        })
+        expect(announced).toEqual(announced.map((_text, at) => `step ${at + 1} of ${announced.length}`))
+      }
+    }),
+  )
+
   it('shows each box in the first lesson when the write reaches it', () =>
     play(async (user) => {
       const { page } = user
@@ -280,7 +304,8 @@ describe('the view inside a store', () => {
     play(async (inside) => {
       const { page } = inside
       const stepKind = () => page.live.shown?.request?.step?.kind
-      await new User(page, 3).show(page.client.tables.createInSteps.mutate({ name: 'books', replicas: 1 }))
+      const { traceId } = await page.run(page.client.tables.createInSteps.mutate({ name: 'books', replicas: 1 }))
+      await inside.do(page.router.replace({ name: 'live', query: { trace: traceId } }))
       await inside.walk(() => stepKind() === 'init-peer')
       const now = page.texts('.aside h2')
       await inside.clickOn('.steps li:nth-child(6) button')
