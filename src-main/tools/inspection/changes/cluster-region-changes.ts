@@ -126,10 +126,15 @@ export class ClusterRegionChanges {
     const waiting = { traceId, wait: true }
     switch (change.kind) {
       case 'split':
-        await requestSplit(this.#reader, await this.#splitKey(regionId, change.key), {
-          ...waiting,
-          force: change.force,
-        })
+        await requestSplit(
+          this.#reader,
+          await this.#splitKey(regionId, change.key),
+          {
+            ...waiting,
+            force: change.force,
+          },
+          client,
+        )
         break
       case 'merge':
         await client.regions.merge(regionId, change.targetId, waiting)

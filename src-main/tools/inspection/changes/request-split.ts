@@ -11,6 +11,7 @@ import { expectKnownOwner } from './region-owner'
 /**
  * Splits the region that has the key, and returns the id of the new region.
  *
+ * @param client sends the request; that of a stepped split has a clock that stops during a pause
  * @throws SandboxError INVALID_ARGUMENT at the first key of a range partition, where the coordinators would accept the split and
  * leave a region that can never have a row; otherwise as {@link expectKnownOwner} and the client. `force` allows no
  * invalid key.
@@ -19,9 +20,10 @@ export async function requestSplit(
   reader: ClusterReader,
   key: Uint8Array,
   { force, ...options }: ChangeRegionOptions & OwnerCheckOptions = {},
+  client = reader.client(),
 ): Promise<number> {
   const { signal } = options
-  const { regions } = reader.client()
+  const { regions } = client
   const names = await reader.catalogue()
   const regionId = await regions.regionToSplit(key, { signal })
   if (beginsPartition(key, names)) {
