@@ -38,6 +38,7 @@ import SavedClusters from './saved-clusters/SavedClusters.vue'
 import { screenOf } from './screens'
 import SearchDialog from './search/SearchDialog.vue'
 import SideBar from './side-bar/SideBar.vue'
+import PauseBar from './stepping/PauseBar.vue'
 import StepAnnouncer from './stepping/StepAnnouncer.vue'
 
 const { t } = useI18n()
@@ -79,6 +80,8 @@ watch(
 
 <template>
   <div class="app stack full-height">
+    <!-- It comes first, so that the pause bar and the screens can replace its commands. -->
+    <StepAnnouncer />
     <SideBar />
     <div class="panel column relative clipped shrinkable">
       <HostLostBanner />
@@ -88,10 +91,10 @@ watch(
         <ScreenView />
         <FailureBoundary v-if="isInspecting"><InspectorPane /></FailureBoundary>
       </main>
+      <FailureBoundary><PauseBar /></FailureBoundary>
       <LabBar v-if="session.remote?.lab && screenOf(route.path)?.needsCluster" />
       <FailureBoundary v-if="layout.isPanelOpen"><BottomPanel /></FailureBoundary>
     </div>
-    <StepAnnouncer />
     <NoticeCard />
     <EntityHoverCard />
     <SearchDialog v-model:open="isSearchOpen" />

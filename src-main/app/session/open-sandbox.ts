@@ -201,10 +201,11 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     keptRun: joinDiskPath(userData, 'last-run.lab'),
   })
   await lab.restore()
-  const reader = new ClusterReader(
+  const reader: ClusterReader = new ClusterReader(
     () => session.running().client,
     clock,
     () => session.view.remote,
+    () => stepping.steppedRegionIds(),
   )
   const overviews = new OverviewReader(reader)
   const { lastHour } = overviews

@@ -4,6 +4,7 @@ import { SandboxError } from '../../base/errors/sandbox-error'
 import { text } from '../../words/app/text'
 import type { TracingState, StageNews } from '../../database/tracing/tracing-views'
 import type { ClusterStepping } from '../../tools/stepping/cluster-stepping'
+import { steppedRegionIds } from '../../tools/stepping/stepped-regions'
 
 export interface SessionSteppingParts {
   readonly session: Pick<Session, 'view' | 'onChange' | 'hosted'>
@@ -70,6 +71,11 @@ export class SessionStepping {
     throw new SandboxError('CLUSTER_NOT_RUNNING', text('sessionErrors.justStarted'), {
       advice: text('advice.soon'),
     })
+  }
+
+  /** Returns the regions that a user changes step by step. It is undefined without a traced cluster. */
+  steppedRegionIds(): ReadonlySet<number> | undefined {
+    return this.#current && steppedRegionIds(this.#current.stepping.controller)
   }
 
   /** Follows the session's cluster. */

@@ -86,6 +86,8 @@ export interface ClusterMaps {
   readonly names: Catalogue
   /** The number of regions after the first 200,000, which are not read. Default 0. */
   readonly regionsLeftOut?: number
+  /** The regions that a user creates, deletes or changes step by step. */
+  readonly steppedRegionIds?: ReadonlySet<number> | undefined
 }
 
 /** The last reports of the stores, by id. With `tooLarge`, the others were not read. */
@@ -120,6 +122,7 @@ export class ClusterReader {
   readonly client: () => ClusterClient
   readonly clock: Clock
   readonly #remote: () => RemoteFacts | undefined
+  readonly #steppedRegionIds: () => ClusterMaps['steppedRegionIds']
   #catalogue: Cached<Promise<Catalogue>> | undefined
   #lastCatalogue: Catalogue | undefined
   readonly #namedPartitions = new Map<number, CatalogueTable>()
@@ -142,7 +145,13 @@ export class ClusterReader {
   /** When the stores last gave these answers, in ms of the monotonic clock. */
   readonly #confirmedAtMs = new WeakMap<LeaderAnswers, number>()
 
-  constructor(client: () => ClusterClient, clock: Clock, remote: () => RemoteFacts | undefined = () => undefined) {
+  constructor(
+    client: () => ClusterClient,
+    clock: Clock,
+    remote: () => RemoteFacts | undefined = () => undefined,
+    steppedRegionIds: () => ClusterMaps['steppedRegionIds'] = () => undefined,
+  ) {
+    this.#steppedRegionIds = steppedRegionIds
     this.client = client
     this.clock = clock
     this.#remote = remote
@@ -370,6 +379,7 @@ export class ClusterReader {
       askedIndexes,
       names: current,
       regionsLeftOut,
+      steppedRegionIds: this.#steppedRegionIds(),
     }
   }
 

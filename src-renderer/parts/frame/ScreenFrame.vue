@@ -1,16 +1,12 @@
 <script setup lang="ts">
 import { useMediaQuery } from '@vueuse/core'
-import { PanelRight, Pause } from '@lucide/vue'
-import { computed } from 'vue'
-import { useI18n } from 'vue-i18n'
-import { RouterLink } from 'vue-router'
+import { PanelRight } from '@lucide/vue'
 import { onEscape } from '../../ui/overlays/escape'
 import IconButton from '../../ui/IconButton.vue'
 import FailureBoundary from './FailureBoundary.vue'
 import { mayDiscardVisible } from '../../ui/fields/unsaved-input'
 import RemoteMark from './RemoteMark.vue'
 import { NARROW } from './narrow'
-import { useTracingStore } from '../../services/stores/tracing-store'
 
 /** The frame of every screen: title row, content, and a right column, which users open in small windows. */
 const {
@@ -30,10 +26,7 @@ const {
 /** Whether the right column of a small window is open. */
 const isDrawerOpen = defineModel<boolean>('drawer', { default: false })
 
-const { t } = useI18n()
-const tracing = useTracingStore()
 const isNarrow = useMediaQuery(NARROW)
-const isFrozen = computed(() => tracing.state?.isFrozen === true)
 const closeDrawer = onEscape(
   () => isDrawerOpen.value,
   () => void toggleDrawer(),
@@ -54,9 +47,6 @@ async function toggleDrawer(): Promise<void> {
         <slot name="about" />
       </FailureBoundary>
       <span class="space" />
-      <RouterLink v-if="isFrozen" class="pill inline-row small nowrap medium" to="/live">
-        <Pause :size="12" :stroke-width="3" aria-hidden="true" /><span>{{ t('frame.paused') }}</span>
-      </RouterLink>
       <FailureBoundary><slot name="commands" /></FailureBoundary>
       <IconButton
         v-if="$slots['aside'] && isNarrow"
@@ -105,15 +95,6 @@ h1 {
   flex: 1;
 }
 
-.pill {
-  gap: 6px;
-  height: 24px;
-  padding: 0 9px;
-  border-radius: 12px;
-  background: var(--color-done-by-person-surface);
-  color: var(--color-done-by-person);
-}
-
 .body {
   flex: 1;
   min-height: 0;
@@ -158,14 +139,6 @@ aside {
 
   .inspecting .content:last-child {
     margin-right: var(--inspector);
-  }
-}
-
-/* Only the sign, which keeps its name for screen readers. */
-@media (max-width: 799px) {
-  .pill span {
-    position: absolute;
-    clip-path: inset(50%);
   }
 }
 

@@ -6,6 +6,7 @@ import { leaderlessAdvice } from '../../../src-main/words/tools/problems'
 import { formatCount, formatList } from '../../ui/format'
 import { useOverviewStore } from '../../services/stores/overview-store'
 import { useSessionStore } from '../../services/stores/session-store'
+import { useTracingStore } from '../../services/stores/tracing-store'
 
 export interface ClusterProblem {
   readonly id: string
@@ -35,12 +36,14 @@ export interface ProblemPlace {
 export function useProblemWords() {
   const { t, locale } = useI18n()
   const session = useSessionStore()
+  const tracing = useTracingStore()
   const overview = useOverviewStore()
 
   function adviceFor(kind: ProblemKind, place: ProblemPlace): string {
     const { regionId, voters } = place.voters === undefined ? (overview.overview?.leaderless ?? place) : place
     if (kind === 'no-leader' && regionId !== undefined && voters !== undefined) {
       const { advice, stores, storeText, parameters } = leaderlessAdvice(regionId, voters)
+      if (advice === 'connect' && tracing.state?.isFrozen === true) return t('frame.noElection')
       const named = stores.map(({ storeId, raftAddress }) =>
         t(`problem.leaderless.${storeText}`, { store: storeId, address: raftAddress }),
       )

@@ -13,6 +13,7 @@ export function regionProblems(
   differences: readonly RegionDifference[],
 ): ReadonlyMap<RegionProblem, ReadonlySet<number>> {
   const found = new Map<RegionProblem, Set<number>>(row.concerns.map((concern) => [concern, new Set()]))
+  if (row.isStepped === true) return found
   const add = (kind: RegionProblem, storeId: number | undefined) => {
     const storeIds = found.get(kind) ?? new Set()
     found.set(kind, storeId === undefined ? storeIds : storeIds.add(storeId))

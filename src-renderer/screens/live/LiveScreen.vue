@@ -40,6 +40,7 @@ import LiveTimes from './LiveTimes.vue'
 import LiveTools from './LiveTools.vue'
 import MomentBar from './MomentBar.vue'
 import OwnRequestDialog from './own-request/OwnRequestDialog.vue'
+import PausedTime from './PausedTime.vue'
 import RequestAside from './RequestAside.vue'
 import RequestPhases from '../../parts/stage/RequestPhases.vue'
 import StagesAside from './stages/StagesAside.vue'
@@ -277,6 +278,7 @@ provideCommands([
       <span v-else class="region quiet one-line">{{ regionName }}</span>
     </template>
     <template #commands>
+      <PausedTime />
       <span v-if="!live.isNow && live.isFollowing" class="slow">{{ t('live.slowMotion') }}</span>
       <SegmentedControl v-model="shownAs" class="views" :label="t('ui.showAs')" :options="views" />
     </template>

@@ -91,6 +91,10 @@ export function useLiveHeadline(region: LiveRegion) {
     const time = formatDurationMs(summary.durationMs ?? 0, locale.value)
     const isReading = isRead(summary.operation)
     if (summary.state === 'unknown') {
+      // A transaction has several entries, and a lesson lets the user find out.
+      const maySay = summary.operation !== 'Transaction' && moment.lesson === undefined
+      if (maySay && stages.some(({ cause }) => cause.id === 'causes.raft.commitEarlier'))
+        return t('live.committedLater')
       return t(isReading ? 'live.readUnknown' : isDeletion(request) ? 'live.deleteUnknown' : 'live.writeUnknown')
     }
     if (summary.error?.code === 'CLIENT_CLOSED') return t('live.programStopped')

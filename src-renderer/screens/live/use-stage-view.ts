@@ -21,14 +21,14 @@ import type { StageHeartbeat, StageMessageView, StageStore } from '../../parts/s
 import type { StoreLine } from '../../parts/stage/StoreCard.vue'
 import { useClientView } from './use-client-view'
 import { isRunningIn, leaderIn, useStage } from '../../parts/stage/use-stage'
-import type { LiveRequest } from './use-live-request'
+import type { RequestControls } from '../../services/live/request-controls'
 import type { LiveRegion } from './use-live-region'
 import type { LiveVote } from './use-vote'
 
 const nothingKnown = { replicas: new Map(), nodes: new Map(), cutLinks: [], delayedLinks: [], slowDisks: [] }
 
 /** The stage at the shown moment. Only the newest one can be changed. */
-export function useStageView(region: LiveRegion, actions: Pick<LiveRequest, 'act' | 'keep'>, vote: LiveVote) {
+export function useStageView(region: LiveRegion, actions: Pick<RequestControls, 'act' | 'keep'>, vote: LiveVote) {
   const { t, locale } = useI18n()
   const { nodes: api } = useApiClient()
   const live = useLiveStore()

@@ -39,6 +39,7 @@ function cardOf({ tile, roles }: PictureRegion) {
     regionId: tile.regionId,
     keys: tile.keys === undefined ? tile.name : keysText(tile.keys, 'sentence'),
     isSentence: tile.keys !== undefined,
+    isChanging: tile.isStepped === true && problems.length === 0,
     problems: problems.join(', '),
     leader: picture.stores.find(({ nodeId, isStale }) => nodeId === tile.leaderStoreId && !isStale)?.mark,
     isElsewhere: storeId !== undefined && !roles.has(storeId),
@@ -78,7 +79,8 @@ const tables = computed(() =>
             }}</span>
             <span class="row spread gap-2 small">
               <span class="quiet numbers nowrap">{{ t('overview.region', { region: String(card.regionId) }) }}</span>
-              <span class="problems medium one-line" :title="card.problems">{{ card.problems }}</span>
+              <span v-if="card.isChanging" class="changing medium">{{ t('overview.changing') }}</span>
+              <span v-else class="problems medium one-line" :title="card.problems">{{ card.problems }}</span>
             </span>
             <span class="replicas row wrap">
               <span
@@ -171,6 +173,10 @@ a:hover {
 .elsewhere a {
   background: none;
   box-shadow: none;
+}
+
+.changing {
+  color: var(--color-done-by-person);
 }
 
 .problems {

@@ -22,6 +22,8 @@ export function useHealthHeadline(
 
   function healthy({ regionCount, replicas, degraded }: RemoteOverview): string {
     if (regionCount === 0) return t('overview.noRegions')
+    const stepped = overview.overview?.tiles.filter(({ isStepped }) => isStepped).length ?? 0
+    if (stepped > 0) return t('overview.stepped', { count: stepped }, stepped)
     const count = formatCount(regionCount, locale.value)
     if (degraded.count > 0 || replicas === undefined) return t('overview.allLed', { count }, regionCount)
     const replicasText = t(

@@ -8,7 +8,6 @@ interface Registered {
   readonly isOfScreen: boolean
 }
 
-/** The last command with an id is used. */
 const registry = shallowReactive(new Map<string, readonly Registered[]>())
 
 export function allCommands(): readonly PageCommand[] {
@@ -17,13 +16,21 @@ export function allCommands(): readonly PageCommand[] {
 
 /** Undefined if not available now. */
 export function findCommand(id: string): PageCommand | undefined {
-  const last = registry.get(id)?.at(-1)
-  return last?.isOffered() === true ? last.command : undefined
+  return chosen(id)?.command
+}
+
+/** Of several commands with one id, one that can run comes first, then one of the screen, then the newest. */
+function chosen(id: string): Registered | undefined {
+  const offered = (registry.get(id) ?? []).filter(({ isOffered }) => isOffered())
+  if (offered.length < 2) return offered[0]
+  const usable = offered.filter(({ command }) => command.unavailable?.() === undefined)
+  const candidates = usable.length > 0 ? usable : offered
+  return candidates.findLast(({ isOfScreen }) => isOfScreen) ?? candidates.at(-1)
 }
 
 /** See {@link PageCommand.isOnScreen}. */
 export const isOnScreen = (command: PageCommand): boolean =>
-  command.isOnScreen?.() ?? registry.get(command.id)?.at(-1)?.isOfScreen === true
+  command.isOnScreen?.() ?? chosen(command.id)?.isOfScreen === true
 
 /**
  * Registers commands while the calling component exists and its screen is visible. They replace commands with the same id:

@@ -19,7 +19,8 @@ export const useTracingStore = defineStore('tracing', () => {
   const stateRequest = new LatestRequest()
   /** Events that arrive while a trace loads. */
   const opening = new Map<string, StageNews[]>()
-  const openIds = new Set<string>()
+  /** How many parts of the page have opened each trace. */
+  const openIds = new Map<string, number>()
   /** Identifies the cluster, to ignore outdated answers. */
   let generation = 0
 
@@ -38,9 +39,9 @@ export const useTracingStore = defineStore('tracing', () => {
 
   const load = () => stateRequest.load(client.tracing.state.query(), receive)
 
-  /** Keeps the trace up to date until it is closed. @throws API errors */
+  /** Keeps the trace up to date until each caller has closed it. @throws API errors */
   async function openTrace(traceId: string): Promise<void> {
-    openIds.add(traceId)
+    openIds.set(traceId, (openIds.get(traceId) ?? 0) + 1)
     const generationBefore = generation
     const news: StageNews[] = []
     opening.set(traceId, news)
@@ -54,6 +55,9 @@ export const useTracingStore = defineStore('tracing', () => {
   }
 
   function closeTrace(traceId: string): void {
+    const users = (openIds.get(traceId) ?? 0) - 1
+    openIds.set(traceId, users)
+    if (users > 0) return
     openIds.delete(traceId)
     const left = new Map(traces.value)
     left.delete(traceId)

@@ -74,10 +74,8 @@ export function provideSteppingCommands(): void {
   }
 
   async function run(): Promise<void> {
-    // A breakpoint can pause several stores or requests at once.
-    const isAtBreakpoint = tracing.pauses.some(({ breakpointId }) => breakpointId !== undefined)
-    if (pause.value !== undefined && !isAtBreakpoint) await step('continue')
-    else if (tracing.pauses.length > 0) await actions.continueAll()
+    // Even one request can be paused on several stores at once.
+    if (tracing.pauses.length > 0) await actions.continueAll()
     else if (own.unavailable() === undefined) await own.open()
   }
 

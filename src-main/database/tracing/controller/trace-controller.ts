@@ -137,6 +137,7 @@ export class TraceController implements TracingControl {
   }
 
   detach(nodeId: number): void {
+    this.#noteResumed(nodeId)
     this.#nodes.detach(nodeId)
     for (const trace of this.#store.traces) {
       if (trace.endWatch !== undefined && askedLeader(trace) === nodeId) this.#orphans.add(trace)
@@ -166,6 +167,7 @@ export class TraceController implements TracingControl {
         return
       }
       case 'released':
+        this.#noteResumed(nodeId)
         this.#nodes.removeHold(nodeId, report.pauseId)
         this.#watchIdleStops()
         this.#resumeClocksIfNothingIsPaused()
@@ -186,6 +188,14 @@ export class TraceController implements TracingControl {
     const trace = this.#store.get(traceId)
     const stages = inOrder(trace.stages.values())
     return { ...this.#newsOf(trace), stages, criticalPath: criticalPath(stages) }
+  }
+
+  /** Returns the traces that are paused, or were within the last `ms` milliseconds. */
+  tracesPausedWithin(ms: number): readonly TraceView[] {
+    const sinceMs = this.#options.clock.monotonicMs() - ms
+    return this.#store.traces
+      .filter(({ traceId, resumedAtMs = -Infinity }) => resumedAtMs >= sinceMs || this.#isPaused(traceId))
+      .map(({ traceId }) => this.trace(traceId))
   }
 
   async advance(traceId: string, keptIds: readonly string[], regionId?: number, inside?: InsideStops): Promise<void> {
@@ -396,6 +406,13 @@ export class TraceController implements TracingControl {
     for (const traceId of answered) this.#steppedIds.delete(traceId)
     if (answered.length > 0 && !this.#isClosed) void this.#configure()
     this.#watchIdleStops()
+  }
+
+  #noteResumed(nodeId: number): void {
+    for (const { event } of this.#nodes.pauses()) {
+      const trace = event.nodeId === nodeId ? this.#store.find(event.traceId ?? '') : undefined
+      if (trace !== undefined) trace.resumedAtMs = this.#options.clock.monotonicMs()
+    }
   }
 
   #watchIdleStops(): void {

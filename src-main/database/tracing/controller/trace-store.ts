@@ -36,6 +36,8 @@ export interface Trace {
   /** The stages by id, in order of arrival. */
   readonly stages: Map<string, StageEvent>
   bytes: number
+  /** When one of its stages was last resumed, by the controller's monotonic clock. */
+  resumedAtMs?: number
   times?: RequestTimes | undefined
   /** Undefined for requests composed here: their client reports the end. */
   readonly endWatch: TraceEndWatch | undefined

@@ -40,6 +40,8 @@ export interface RegionFacts extends MappedRegion, PeerStores {
   readonly index?: IndexSummary | undefined
   /** Empty if the region is healthy, or younger than 10 seconds. */
   readonly concerns: readonly RegionConcern[]
+  /** Set while a user changes the region step by step. */
+  readonly isStepped?: boolean
 }
 
 interface PeerStores {
@@ -119,8 +121,9 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, normalStores: Readonly
   // A report that says "not ready" may be out of date.
   const isIndexKnown = index?.state === 'failed' || maps.askedIndexes?.has(entry.id) === true
   const indexProblem = index && isIndexKnown ? indexProblemOf(index) : undefined
-  const concerns: RegionConcern[] = []
-  if (maps.takenAtMs - entry.createdAtMs >= SETTLED_AFTER_MS) {
+  const isStepped = maps.steppedRegionIds?.has(entry.id) === true
+  const concerns = isStepped ? concernsDuringSteps(region, normalStores) : []
+  if (!isStepped && maps.takenAtMs - entry.createdAtMs >= SETTLED_AFTER_MS) {
     if (indexProblem !== undefined) concerns.push(indexProblem)
     if (leaderStoreId === undefined) concerns.push('no-leader')
     else if (maps.leaders?.degraded.has(entry.id) === true || isDegraded(storeIds, normalStores, figures?.raft)) {
@@ -140,7 +143,21 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, normalStores: Readonly
     figures,
     index,
     concerns: concerns.length === 0 ? NO_CONCERNS : concerns,
+    ...(isStepped && { isStepped }),
   }
+}
+
+/** Halfway through a change, epochs differ, and replicas or a leader are missing. Only stores that are down count. */
+function concernsDuringSteps({ entry, status }: MappedRegion, running: ReadonlySet<number>): RegionConcern[] {
+  const down = entry.peers.filter(({ storeId }) => !running.has(storeId))
+  if (down.length === 0) return []
+  const isLeaderDown = down.some(({ storeId }) => storeId === status.lastLeaderId)
+  return [isLeaderDown || !canElect(entry, running) ? 'no-leader' : 'degraded']
+}
+
+function canElect({ peers }: Region, running: ReadonlySet<number>): boolean {
+  const voters = peers.filter(({ role }) => role === 'voter')
+  return 2 * voters.filter(({ storeId }) => running.has(storeId)).length > voters.length
 }
 
 function indexOf(region: MappedRegion, hasLeader: boolean, { reports, askedIndexes }: ClusterMaps): IndexSummary {
@@ -163,9 +180,7 @@ export function runningLeader(
 ): number | undefined {
   if (answers?.leaderless.has(entry.id) === true) return undefined
   const leaderId = answers?.elected.get(entry.id) ?? status.lastLeaderId
-  const voters = entry.peers.filter(({ role }) => role === 'voter')
-  const canElect = 2 * voters.filter(({ storeId }) => running.has(storeId)).length > voters.length
-  return canElect && running.has(leaderId ?? 0) ? leaderId : undefined
+  return canElect(entry, running) && running.has(leaderId ?? 0) ? leaderId : undefined
 }
 
 const NO_CONCERNS: readonly RegionConcern[] = []

@@ -27,6 +27,8 @@ export interface RegionRow extends MeasuredSize {
   readonly type: string
   /** Empty if the region is healthy, or younger than 10 seconds. */
   readonly concerns: readonly RegionConcern[]
+  /** Set while a user changes the region step by step. Its replicas then differ, which is no problem. */
+  readonly isStepped?: boolean
 
   /** The region has the keys in `[startKey, endKey)`. */
   readonly startKey: RangeEnd
@@ -87,6 +89,7 @@ export type RegionTile = Pick<
   | 'name'
   | 'state'
   | 'concerns'
+  | 'isStepped'
   | 'keys'
   | 'tableId'
   | 'tableName'
@@ -140,6 +143,7 @@ export function regionTile(facts: RegionFacts, names: Catalogue): RegionTile {
     hasRaft: usesRaft(entry),
     term: facts.figures?.raft?.term,
     ...(entry.storeEngine === 'STORE_ENG_MEMORY' && { isInMemory: true }),
+    ...(facts.isStepped === true && { isStepped: true }),
     ...(index && { index }),
   }
 }

@@ -70,6 +70,7 @@ export const en = {
   readAnswered: 'Read in {time}.',
   readNothing: 'Read in {time}. There is no such row, or it is empty.',
   readUnknown: 'The read got no answer.',
+  committedLater: 'You got no answer, but the next leader has committed your entry.',
   writeUnknown: 'The write was not confirmed. It may still have happened.',
   deleteUnknown: 'The delete was not confirmed. It may still have happened.',
   requestFailed: 'The request failed: {why}',

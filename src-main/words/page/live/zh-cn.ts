@@ -71,6 +71,7 @@ export const zhCN: Texts<typeof en> = {
   readAnswered: '读取完成，用时 {time}。',
   readNothing: '读取完成，用时 {time}。没有这行数据，或者它的值为空。',
   readUnknown: '读取没有收到应答。',
+  committedLater: '你没有收到应答，但下一任 leader 已提交了你的条目。',
   writeUnknown: '写入没有得到确认，但可能已经生效。',
   deleteUnknown: '删除未得到确认，但它仍可能已经生效。',
   requestFailed: '请求失败：{why}',

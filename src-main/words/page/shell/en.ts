@@ -18,6 +18,11 @@ export const en = {
   },
   frame: {
     paused: 'Time is paused on all nodes',
+    pausedRequest: 'Paused request',
+    waiting: 'The request waits for the cluster',
+    toLive: 'Show on Live',
+    toLesson: 'Back to the lesson',
+    noElection: 'The stores cannot elect a leader while time is paused. Finish the paused request.',
   },
   /** A cluster that this program does not run. */
   remote: {

@@ -19,6 +19,11 @@ export const zhCN: Texts<typeof en> = {
   },
   frame: {
     paused: '所有节点的时间已暂停',
+    pausedRequest: '已暂停的请求',
+    waiting: '请求正在等待集群',
+    toLive: '在“实况”中查看',
+    toLesson: '回到课程',
+    noElection: '时间暂停期间无法选出 leader。请让已暂停的请求运行到结束。',
   },
   remote: {
     readOnly: '只读',

@@ -57,6 +57,8 @@ export const en = {
   refresh: 'Refresh',
   loading: 'Reading the list of regions …',
 
+  stepped: 'Your request is changing one region | Your request is changing {count} regions',
+  changing: 'changing',
   healthy: 'The only region has a leader and {replicas} | All {count} regions have a leader and {replicas}',
   allLed: 'The only region has a leader | All {count} regions have a leader',
   noRegions: 'This cluster has no regions yet',

@@ -58,6 +58,8 @@ export const zhCN: Texts<typeof en> = {
   refresh: '刷新',
   loading: '正在读取 Region 列表……',
 
+  stepped: '你的请求正在变更 {count} 个 Region',
+  changing: '变更中',
   healthy: '全部 {count} 个 Region 都有 leader 和 {replicas}',
   allLed: '全部 {count} 个 Region 都有 leader',
   noRegions: '此集群还没有 Region',

@@ -89,6 +89,7 @@ const canMove = computed(() => {
     <StateRows :detail :metadata />
     <div>
       <FieldTable
+        :class="{ stepped: detail.row.isStepped && !hasAdvice }"
         :label="t('regions.fields.label')"
         :rows="isRaw ? rawFieldRows(detail, overview.storesById) : rows"
         :replicas="detail.replicas"
@@ -120,6 +121,12 @@ const canMove = computed(() => {
 <style scoped>
 .metadata {
   grid-template-columns: minmax(0, 1fr);
+}
+
+/* The replicas differ only because the user has paused their change. */
+.stepped {
+  --color-alarm: var(--color-done-by-person);
+  --color-alarm-surface: var(--color-done-by-person-surface);
 }
 
 .advice {

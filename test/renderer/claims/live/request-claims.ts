@@ -196,6 +196,8 @@ export const requestClaims = ofLive({
   'live.readNothing': (said, truth) => took(said, truth) && rowsOf(truth).every((row) => !truth.read(row)),
   'live.readUnknown': (_said, truth) =>
     truth.isOver && !truth.isDone && truth.calls.every(({ end }) => end?.value === undefined),
+  'live.committedLater': (_said, truth) =>
+    failsWith(truth, 'CLIENT_OUTCOME_UNKNOWN') && truth.hasMajority((id) => holders(truth).includes(id)),
   'live.writeUnknown': (_said, truth) => failsWith(truth, 'CLIENT_OUTCOME_UNKNOWN'),
   'live.deleteUnknown': (_said, truth) => failsWith(truth, 'CLIENT_OUTCOME_UNKNOWN'),
   'live.requestFailed': (_said, truth) => isFailure(truth.request?.error),

@@ -97,6 +97,7 @@ const scenesOfUser = {
     expect(page.texts('header').join()).not.toContain('of 13')
     expect(page.live.shown?.request?.phase).toBe('commit')
     await user.stepTo()
+    expect(page.headline).toMatch(/the next leader has committed your entry/)
   },
 
   async 'a leader that is cut off, and votes with a longer but older log'(user: User) {

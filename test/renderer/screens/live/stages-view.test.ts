@@ -151,9 +151,10 @@ describe('Stages', () => {
     isShown.value = false
     await door.router.push('/metrics')
     useTracingStore().receive(heldAt('raftNode.commit'))
-    await expect.poll(() => useLiveStore().shown?.request?.stage?.stage).toBe('raftNode.commit')
     await flushPromises()
     expect(door.router.currentRoute.value.fullPath).toBe('/metrics')
+    isShown.value = true
+    await expect.poll(() => useLiveStore().shown?.request?.stage?.stage).toBe('raftNode.commit')
   })
 
   it('indents each stage below its cause, and folds what the answer did not wait for', async () => {

@@ -1,0 +1,127 @@
+import { defineStore } from 'pinia'
+import type { ComputedRef, Ref } from 'vue'
+import { computed, onScopeDispose, ref, shallowRef, watch } from 'vue'
+import type { MessageAction } from '../../../src-main/database/tracing/breakpoint'
+import type { InsideStops } from '../../../src-main/database/tracing/common/inside-stops'
+import type { SerializedSandboxError } from '../../../src-main/base/errors/sandbox-error'
+import type { PausedOperation } from '../../../src-main/database/tracing/tracing-views'
+import { toApiError, useApiClient } from '../connection/api-client'
+import { useTracingStore } from '../stores/tracing-store'
+
+/** The user's choices on Live that decide the next step, on other screens, too. */
+export const useStepChoicesStore = defineStore('step-choices', () => ({
+  /** Messages that the user keeps waiting. */
+  keptIds: shallowRef<readonly string[]>([]),
+  followed: shallowRef<{ readonly traceId: string | undefined; readonly regionId: number | undefined }>(),
+}))
+
+/** The controls of a stepped request. Their promises never reject; a failure appears in `error`. */
+export interface RequestControls {
+  readonly paused: ComputedRef<readonly PausedOperation[]>
+  /** While a table is created or deleted, the steps are those of this region. */
+  readonly followedRegionId: ComputedRef<number | undefined>
+  readonly error: Ref<SerializedSandboxError | undefined>
+  /** Whether a call of these controls is in flight. */
+  readonly isStepping: Ref<boolean>
+  /** Whether there is a next step. */
+  readonly isPaused: ComputedRef<boolean>
+  /** Runs the request to its next step. */
+  readonly advance: () => Promise<void>
+  /** Resumes everything that is paused. */
+  readonly finish: () => Promise<void>
+  /** Resumes a paused message with the user's choice. */
+  readonly act: (pauseId: string, action: MessageAction) => Promise<void>
+  /** Keeps a message paused during the next steps, as long as something else is paused. */
+  readonly keep: (pauseId: string) => void
+}
+
+/**
+ * Keeps the trace of a request open, and takes the request from step to step.
+ *
+ * @param inside returns undefined unless the view "Inside a store" is shown
+ */
+export function useRequestControls(
+  traceId: () => string | undefined,
+  inside: () => InsideStops | undefined = () => undefined,
+): RequestControls {
+  const { tracing: api } = useApiClient()
+  const tracing = useTracingStore()
+  const choices = useStepChoicesStore()
+  const error = shallowRef<SerializedSandboxError>()
+  const isStepping = ref(false)
+  const paused = computed(() =>
+    tracing.pauses.filter((held) => held.traceId !== undefined && held.traceId === traceId()),
+  )
+  const followedRegionId = computed(() =>
+    choices.followed?.traceId === traceId() ? choices.followed?.regionId : undefined,
+  )
+
+  watch(
+    traceId,
+    (id, before) => {
+      if (before !== undefined) tracing.closeTrace(before)
+      error.value = undefined
+      if (id === undefined) return
+      tracing.openTrace(id).catch((thrown: unknown) => {
+        const reason = toApiError(thrown)
+        // The address may be of an earlier cluster.
+        if (id === traceId() && reason.code !== 'TRACE_NOT_FOUND') error.value = reason
+      })
+    },
+    { immediate: true },
+  )
+  onScopeDispose(() => {
+    const id = traceId()
+    if (id !== undefined) tracing.closeTrace(id)
+  })
+
+  let queue = Promise.resolve()
+  let underWay = 0
+  /** One after the other, so that no click is lost during a step. */
+  function ask(work: () => Promise<unknown>): Promise<void> {
+    underWay += 1
+    isStepping.value = true
+    queue = queue.then(async () => {
+      try {
+        await work()
+        error.value = undefined
+      } catch (thrown) {
+        error.value = toApiError(thrown)
+      }
+      underWay -= 1
+      isStepping.value = underWay > 0
+    })
+    return queue
+  }
+
+  /** Keys that are pressed during a step count, too. */
+  let isAskedAgain = false
+  async function advance(): Promise<void> {
+    if (isStepping.value) {
+      isAskedAgain = true
+      return
+    }
+    isAskedAgain = false
+    await ask(async () => {
+      const id = traceId()
+      // If nothing else is paused, the next step delivers the messages that were kept.
+      const isOtherPaused = paused.value.some(({ pauseId }) => !choices.keptIds.includes(pauseId))
+      const kept = isOtherPaused ? [...choices.keptIds] : []
+      if (id !== undefined)
+        await api.advance.mutate({ traceId: id, keptIds: kept, regionId: followedRegionId.value, inside: inside() })
+    })
+    if (isAskedAgain) await advance()
+  }
+
+  return {
+    error,
+    paused,
+    followedRegionId,
+    isStepping,
+    isPaused: computed(() => paused.value.length > 0 || isStepping.value),
+    advance,
+    finish: () => ask(() => api.continueAll.mutate()),
+    act: (pauseId: string, action: MessageAction) => ask(() => api.release.mutate({ pauseId, action })),
+    keep: (pauseId: string) => void (choices.keptIds = [...choices.keptIds, pauseId]),
+  }
+}

@@ -1,0 +1,122 @@
+<script setup lang="ts">
+import { Pause } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { RouterLink, useRoute } from 'vue-router'
+import { countStep } from '../../../src-main/database/tracing/common/request-phases'
+import { hasLostLeader } from '../../../src-main/database/tracing/common/request-steps'
+import { useLiveWords } from '../../parts/stage/live-words'
+import { useTableJobWords } from '../../screens/live/use-table-job-words'
+import type { PageCommand } from '../../services/commands/command'
+import { nextStepCommand } from '../../services/commands/command'
+import { findCommand, provideCommands } from '../../services/commands/command-registry'
+import { useLessonStore } from '../../services/stores/lesson-store'
+import { useSessionStore } from '../../services/stores/session-store'
+import { useTracingStore } from '../../services/stores/tracing-store'
+import { errorWords } from '../../services/words/error-words'
+import ActionButton from '../../ui/ActionButton.vue'
+import { usePausedRequest } from './use-paused-request'
+
+/** Says on every screen what is paused, and lets the user continue it. Live does so itself for its own request. */
+const { t } = useI18n()
+const route = useRoute()
+const tracing = useTracingStore()
+const session = useSessionStore()
+const lesson = useLessonStore()
+const { nameOf, requestText, stepText } = useLiveWords()
+const { aboutText } = useTableJobWords()
+
+const isWanted = computed(() => {
+  if (session.remote !== undefined) return false
+  if (route.name !== 'live') return true
+  const isOfLive = tracing.pauses.some(({ traceId }) => traceId === route.query['trace'])
+  return tracing.pauses.length > 0 && !isOfLive && lesson.onLive === undefined
+})
+const request = usePausedRequest(() => isWanted.value)
+const { traceId, moment, error } = request
+const isShown = computed(() => isWanted.value && (traceId.value !== undefined || tracing.pauses.length > 0))
+/** A lesson continues only with its own button. */
+const hasSteps = computed(() => isShown.value && traceId.value !== undefined && lesson.onLive === undefined)
+
+const about = computed(() => {
+  if (moment.value === undefined) return undefined
+  const { step, summary, stages, keeping = 'replicated' } = moment.value
+  const name = aboutText(moment.value) ?? requestText(moment.value)
+  const counted = step && countStep(step, summary.operation, keeping, request.region.value?.storeIds.length ?? 0)
+  return counted && !hasLostLeader(stages) ? t('live.aboutStep', { request: name, ...counted }) : name
+})
+
+const sentence = computed(() => {
+  if (error.value !== undefined) return errorWords(t, error.value).what
+  const { step, stage } = moment.value ?? {}
+  if (step?.kind === 'send-entry') {
+    return t('live.step.send-entry', { node: nameOf(step.nodeId), followers: nameOf(stage?.peerId ?? 0) })
+  }
+  if (step !== undefined) return stepText(step, moment.value)
+  const [pause] = tracing.pauses
+  if (pause === undefined) return t('frame.waiting')
+  return traceId.value === undefined ? t('tracing.standsAt', { node: nameOf(pause.nodeId), stage: pause.stage }) : ''
+})
+
+const isFrozen = computed(() => tracing.state?.isFrozen === true || request.isStepping.value)
+const onLive = computed(() => ({
+  name: 'live',
+  query: hasSteps.value ? { trace: traceId.value, region: request.followedRegionId.value } : {},
+}))
+
+const next: PageCommand = { ...nextStepCommand, title: () => t('live.next'), run: request.advance }
+provideCommands([next], () => hasSteps.value)
+/** A screen with steps of its own keeps the key. */
+const hasKey = computed(() => findCommand(next.id) === next)
+</script>
+
+<template>
+  <section v-if="isShown" class="pause-bar row wrap rigid" :aria-label="t('frame.pausedRequest')">
+    <Pause class="rigid" :size="18" :stroke-width="2.5" aria-hidden="true" />
+    <div class="words">
+      <p class="small one-line">{{ [about, isFrozen && t('frame.paused')].filter(Boolean).join(' · ') }}</p>
+      <p class="step bold one-line" :title="sentence">{{ sentence }}</p>
+    </div>
+    <div class="row gap-2">
+      <RouterLink v-if="traceId || lesson.onLive" class="medium nowrap" :to="onLive">{{
+        t(lesson.onLive ? 'frame.toLesson' : 'frame.toLive')
+      }}</RouterLink>
+      <ActionButton v-if="hasSteps" primary :disabled="!request.isPaused.value" @click="request.advance">
+        {{ t('live.next') }}<kbd v-if="hasKey">F10</kbd>
+      </ActionButton>
+      <ActionButton v-if="!lesson.onLive" class="finish" @click="request.finish">{{ t('live.finish') }}</ActionButton>
+    </div>
+  </section>
+</template>
+
+<style scoped>
+.pause-bar {
+  gap: var(--space-2) var(--space-3);
+  min-height: 56px;
+  padding: var(--space-2) var(--space-4) var(--space-2) var(--space-6);
+  background: var(--color-done-by-person-surface);
+  color: var(--color-done-by-person);
+}
+
+.words {
+  flex: 1 1 220px;
+  min-width: 0;
+}
+
+.step {
+  color: var(--color-text);
+}
+
+a {
+  margin-right: var(--space-2);
+  color: inherit;
+}
+
+a:hover {
+  text-decoration: underline;
+}
+
+.pause-bar .finish:not(:hover) {
+  background: var(--color-surface);
+}
+</style>

@@ -1,0 +1,56 @@
+import { computed, ref, shallowRef, watch } from 'vue'
+import type { RequestMoment } from '../../services/live/request-moment'
+import { requestMoment } from '../../services/live/request-moment'
+import { useRequestControls, useStepChoicesStore } from '../../services/live/request-controls'
+import { useOverviewStore } from '../../services/stores/overview-store'
+import { useTracingStore } from '../../services/stores/tracing-store'
+
+/**
+ * Follows the paused request outside Live.
+ *
+ * @param isWanted false while Live shows the pause itself
+ */
+export function usePausedRequest(isWanted: () => boolean) {
+  const tracing = useTracingStore()
+  const overview = useOverviewStore()
+  const choices = useStepChoicesStore()
+  const traceId = ref<string>()
+  const controls = useRequestControls(() => traceId.value)
+  const summary = computed(() => tracing.state?.traces.find((each) => each.traceId === traceId.value))
+
+  watch(
+    [() => tracing.state, controls.isPaused, isWanted],
+    () => {
+      const other = tracing.pauses.findLast((each) => each.traceId !== undefined)?.traceId
+      // Between two steps, such as during an election, nothing is paused.
+      const isKept = controls.isPaused.value || (other === undefined && summary.value?.state === 'running')
+      if (!isWanted()) traceId.value = undefined
+      else if (!isKept) traceId.value = other
+    },
+    { immediate: true },
+  )
+
+  const trace = computed(() => tracing.traces.get(traceId.value ?? ''))
+  const region = computed(() => overview.overview?.tiles.find(({ regionId }) => regionId === summary.value?.regionId))
+  const moment = shallowRef<RequestMoment>()
+  watch(
+    [trace, controls.paused, controls.isStepping, region],
+    ([known, paused, isStepping]) => {
+      if (isStepping) return
+      const followed = known && {
+        ...known,
+        summary: summary.value ?? known.summary,
+        replicas: { ...known.replicas, followedRegionId: controls.followedRegionId.value },
+      }
+      moment.value = followed && requestMoment(followed, paused, choices.keptIds, undefined, { region: region.value })
+    },
+    { immediate: true },
+  )
+
+  async function finish(): Promise<void> {
+    await controls.finish()
+    if (!controls.isPaused.value) traceId.value = undefined
+  }
+
+  return { ...controls, finish, traceId, moment, region }
+}

@@ -1,0 +1,125 @@
+import { beforeEach, expect, it } from 'vitest'
+import type { TracingState } from '../../../src-main/database/tracing/tracing-views'
+import type { ClusterOverview } from '../../../src-main/tools/inspection/health/overview'
+import { getRequest, putRequest } from '../../../src-main/tools/stepping/common/composed-request'
+import type { PageCall } from '../../renderer/claims/live/simulated-program'
+import { SimulatedProgram } from '../../renderer/claims/live/simulated-program'
+
+/** This is longer than a new region may take to settle. A few such steps outlast a lock and a client's deadline. */
+const READING_MS = 20_000
+const storeIds = [20001, 20002, 20003, 20004]
+
+let program: SimulatedProgram
+let lastId = 0
+let tableId: number
+
+async function call<Result>(type: PageCall['type'], path: string, input?: unknown): Promise<Result> {
+  const id = ++lastId
+  for (let calls = [{ id, type, path, input }]; ; calls = []) {
+    const answer = (await program.pass(calls, 1_000)).answers.find((each) => each.id === id)
+    if (answer?.error !== undefined) throw new Error(`${path}: ${answer.error.message}`)
+    if (answer !== undefined) return answer.data as Result
+  }
+}
+
+async function pass(ms: number): Promise<void> {
+  let { event } = await program.pass([], 1)
+  for (const end = event + ms * 1000; event < end;) ({ event } = await program.pass([], Math.min(ms, 1_000)))
+}
+
+const mutate = (path: string, input?: unknown) => call<{ traceId: string }>('mutation', path, input)
+const tracing = () => call<TracingState>('query', 'tracing.state')
+const overview = () => call<ClusterOverview>('query', 'inspection.overview')
+const rowKey = (text: string) => ({ kind: 'table', tableId, text })
+const keyOf = async (row: string) =>
+  (await call<{ bytes: Uint8Array }>('query', 'keyspace.resolve', { key: rowKey(row) })).bytes
+const value = new TextEncoder().encode('100')
+const firstTile = async () => (await overview()).tiles[0]!
+
+async function problems() {
+  const { tiles, conditions, holes, error } = await overview()
+  return [...tiles.flatMap(({ concerns }) => concerns), ...conditions, holes, error].filter(Boolean)
+}
+
+const operations = {
+  put: async () => mutate('tracing.run', { ...putRequest({ key: await keyOf('ada'), value }), step: 'each' }),
+  get: async () => mutate('tracing.run', { ...getRequest(await keyOf('ada')), step: 'each' }),
+  transfer: async () => mutate('tracing.transfer', { amount: 5, from: await keyOf('ada'), to: await keyOf('zoe') }),
+  create: () => mutate('tables.createInSteps', { name: 'books', partitions: 2 }),
+  drop: () => mutate('tables.dropInSteps', { tableId }),
+  split: async () => mutate('regions.step', { kind: 'split', regionId: (await firstTile()).regionId, key: 'm' }),
+  async merge() {
+    await mutate('regions.split', { regionId: (await firstTile()).regionId, key: 'm' })
+    await pass(11_000)
+    const [regionId, targetId] = (await overview()).tiles.map((tile) => tile.regionId)
+    return mutate('regions.step', { kind: 'merge', regionId, targetId })
+  },
+  async move() {
+    const { regionId, leaderStoreId } = await firstTile()
+    return mutate('regions.step', { kind: 'stores', regionId, storeIds: storeIds.filter((id) => id !== leaderStoreId) })
+  },
+}
+const names = Object.keys(operations) as Array<keyof typeof operations>
+
+async function begin(name: keyof typeof operations): Promise<string> {
+  await mutate('tables.create', { name: 'notes', ...(name === 'transfer' && { namespace: 'x' }) })
+  await pass(11_000)
+  tableId = (await firstTile()).tableId ?? 0
+  for (const row of ['ada', 'zoe']) await mutate('keyspace.put', { key: rowKey(row), value })
+  const { traceId } = await operations[name]()
+  await pass(500)
+  return traceId
+}
+
+beforeEach(async () => {
+  program = await SimulatedProgram.open(storeIds.length)
+  await program.pass([{ id: ++lastId, type: 'subscription', path: 'events.follow', input: { topics: ['tracing'] } }], 1)
+})
+
+it.each(names)('a stepped %s causes no problem, and looking at its rows changes nothing', async (name) => {
+  const traceId = await begin(name)
+  const summary = async () => (await tracing()).traces.find((each) => each.traceId === traceId)
+  expect((await summary())?.state).toBe('held')
+  const rangeStart = await keyOf('a')
+  const page = { from: rangeStart, rangeStart, rangeEnd: await keyOf('zz'), limit: 10 }
+  while (['held', 'running'].includes((await summary())?.state ?? '')) {
+    const { pauses } = await tracing()
+    if (pauses.length > 0) {
+      const reads = [
+        { id: ++lastId, type: 'query', path: 'keyspace.page', input: page },
+        { id: ++lastId, type: 'query', path: 'keyspace.value', input: { key: rowKey('ada') } },
+      ] as const
+      await program.pass(reads, 1)
+      await pass(READING_MS)
+      expect.soft((await tracing()).pauses).toEqual(pauses)
+    }
+    expect.soft(await problems(), `at ${pauses[0]?.stage ?? 'no stage'}`).toEqual([])
+    await mutate('tracing.advance', { traceId, keptIds: [] })
+    await pass(200)
+  }
+  expect((await summary())?.state).toBe('done')
+  expect(program.truth.calls.filter(({ method }) => /Rollback|Resolve/.test(method))).toEqual([])
+  expect(await problems()).toEqual([])
+})
+
+it.each(names)('"Repair everything" during a stepped %s leads to a cluster that works', async (name) => {
+  const traceId = await begin(name)
+  for (let step = 0; step < 4; step++) await mutate('tracing.advance', { traceId, keptIds: [] })
+  await mutate('nodes.kill', { nodeId: storeIds[0] })
+  await mutate('nodes.pause', { nodeId: storeIds[1] })
+  await mutate('nodes.repairAll')
+  await pass(20_000)
+  expect(await tracing()).toMatchObject({ isFrozen: false, pauses: [] })
+  expect(await problems()).toEqual([])
+})
+
+it('still reports a replica that is down while its region is split', async () => {
+  await begin('get')
+  await mutate('tracing.continueAll')
+  await mutate('nodes.kill', { nodeId: (await firstTile()).storeIds[0] })
+  await pass(35_000)
+  await operations.split()
+  await pass(2_000)
+  expect((await tracing()).isFrozen).toBe(true)
+  expect(await problems()).toEqual(['degraded'])
+})
