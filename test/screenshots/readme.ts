@@ -9,8 +9,8 @@ const VOTE_MS = 800
 const END_MS = 1500
 
 /**
- * Renews resources/screenshots/live.gif: a row is written step by step, its leader is killed, and the others choose a
- * new one. The page must show the screen Learn in English.
+ * Renews resources/screenshots/live.gif: a row is written step by step, first inside its leader. Then the leader is
+ * killed, and the others choose a new one. The page must show the screen Learn in English.
  */
 export async function filmLive(page: Page): Promise<void> {
   const single = temporaryDirectory()
@@ -19,6 +19,11 @@ export async function filmLive(page: Page): Promise<void> {
   try {
     await page.getByRole('button', { name: 'Write a row, step by step' }).click()
     await live.headlineSays(/looks up who leads/)
+    await page.getByRole('radiogroup').getByText('Inside a store').click()
+    await page.getByText('RawRocksEngine').waitFor()
+    await live.stepUntil(/proposes a new log entry/, () => film.take(STEP_MS))
+    await film.take(END_MS)
+    await page.getByRole('radiogroup').getByText('Cluster').click()
     await live.stepUntil(/^Written in/, () => film.take(STEP_MS))
     await film.take(END_MS)
     await live.killLeader()

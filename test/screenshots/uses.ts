@@ -78,11 +78,19 @@ async function save(page: Page, name: string, imageMagick: string): Promise<void
 
 async function showLesson(page: Page, shoot: () => Promise<void>): Promise<void> {
   await peopleTable(apiOfPage(page))
-  const card = page.getByRole('listitem').filter({ hasText: 'One write, three copies' }).last()
+  const card = page.getByRole('listitem').filter({ hasText: 'Inside a store' }).last()
   await card.getByRole('button').click()
-  await page.getByText('Time is paused before').waitFor()
-  await page.getByRole('button', { name: 'Continue' }).click()
-  await page.getByRole('button', { name: 'After two' }).waitFor()
+  const steps = [
+    'Continue to Storage',
+    'Continue to the engine',
+    'Replicate the entry',
+    'Continue',
+    'Only in its log',
+    'Apply the entry',
+  ]
+  for (const name of steps) await page.getByRole('button', { name, exact: true }).click()
+  await page.getByText('lesson/ada: new version = hello').waitFor()
+  await page.getByRole('button', { name: 'Write the batch', disabled: false }).waitFor()
   await page.getByText('lesson, all keys').first().waitFor()
   await shoot()
 }
