@@ -97,7 +97,9 @@ function beginRequest({ detail: clicks }: MouseEvent): void {
         @back="live.move(-1)"
         @next="emit('step')"
       />
-      <ActionButton v-if="!live.isNow" large @click="live.show(undefined)">{{ t('live.toNow') }}</ActionButton>
+      <ActionButton v-if="!live.isNow" class="last" large @click="live.show(undefined)">{{
+        t('live.toNow')
+      }}</ActionButton>
       <ActionButton v-else-if="breakpoint" large primary @click="emit('finish')">
         {{ t('tracing.resume') }}<kbd>{{ resumeKey }}</kbd>
       </ActionButton>

@@ -48,7 +48,10 @@ const groups = computed<readonly Group[]>(() => {
     const last = found.at(-1)
     if (news.kind === 'raft') {
       const { replica } = news
+      // The slow motion has not shown the winner yet.
+      const isAhead = live.isFollowing && moment.id > (live.shown?.id ?? 0)
       const result =
+        !isAhead &&
         replica.event?.kind === 'elected' &&
         t('history.leader-elected.one', { node: nameOf(replica.storeId), term: replica.term })
       if (last?.id.startsWith('vote') === true)

@@ -22,7 +22,7 @@ const { stage, request } = defineProps<{
   stage: StageEvent
   request: RequestMoment
   title: string
-  /** Leaves out where and when, which the picture shows. */
+  /** Leaves out where and when, which the picture shows, except for the link to the log entry. */
   isBrief?: boolean
 }>()
 
@@ -89,6 +89,7 @@ const entry = computed(() => {
         <dd class="by-person">{{ t(`tracing.fate.${stage.fate}`) }}</dd>
       </template>
     </dl>
+    <EntityChip v-else-if="entry" :entity="entry.entity" :label="entry.label" />
     <ActionButton :aria-pressed="breakpoint !== undefined" @click="runCommand('tracing.breakpoint')">{{
       t(breakpoint ? 'tracing.variables.removeBreakpoint' : 'tracing.variables.setBreakpoint')
     }}</ActionButton>
