@@ -45,6 +45,7 @@ import type {
   GetRaftStateResponse,
   GetRegionRecordResponse,
   GetStoreContentsResponse,
+  HeldRange,
   ListCallFilesResponse,
   LocateKeyResponse,
   LockWait,
@@ -366,6 +367,16 @@ export class NodeInspection {
     { countRows = false, ...options }: OperationOptions & { readonly countRows?: boolean | undefined } = {},
   ): Promise<GetStoreContentsResponse> {
     return this.#call(InspectionService.method.getStoreContents, { regionId, countRows }, options)
+  }
+
+  /** Reads the store's replicas that have keys in these ranges or one of these ids. */
+  async heldRanges(
+    ranges: readonly KeyRange[],
+    regionIds: readonly number[],
+    options: OperationOptions = {},
+  ): Promise<HeldRange[]> {
+    const request = { ranges: ranges.map(wireRangeOf), regionIds }
+    return (await this.#call(InspectionService.method.getHeldRanges, request, options)).replicas
   }
 
   engine(options: OperationOptions = {}): Promise<GetEngineResponse> {

@@ -14,6 +14,7 @@ import { en as newCluster } from './new-cluster/en'
 import { en as savedCluster } from './saved-cluster/en'
 import { en as vectorData } from './vector-data/en'
 import { en as heatAdvice } from './heat-advice/en'
+import { en as changePicture } from './change-picture/en'
 import { en as jobPicture } from './job-picture/en'
 import { glossary } from './glossary/en'
 import { en as timeBar } from './time-bar/en'
@@ -107,5 +108,6 @@ export const en = {
   workbench,
   vectorLessons,
   heatAdvice,
+  changePicture,
   jobPicture,
 }

@@ -52,6 +52,7 @@ import { zhCN as engines } from '../tools/engines/zh-cn'
 import { zhCN as error } from '../tools/errors/zh-cn'
 import type { Messages } from './messages'
 import { zhCN as heatAdvice } from './heat-advice/zh-cn'
+import { zhCN as changePicture } from './change-picture/zh-cn'
 import { zhCN as jobPicture } from './job-picture/zh-cn'
 import { glossary } from './glossary/zh-cn'
 import { zhCN as regionMetadata } from '../tools/region-metadata/zh-cn'
@@ -187,6 +188,7 @@ export const zhCN: Messages = {
   labRequests,
   vectorLessons,
   heatAdvice,
+  changePicture,
   jobPicture,
   story,
   raftCourse,

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { useMediaQuery } from '@vueuse/core'
+import { createReusableTemplate, useMediaQuery } from '@vueuse/core'
 import { computed, defineAsyncComponent, onActivated, onDeactivated, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useStepKeys } from '../../parts/steps/step-keys'
@@ -28,6 +28,8 @@ import TraceError from '../../parts/debugger/TraceError.vue'
 import { provideBreakpointCommand } from '../../parts/debugger/use-breakpoint'
 import { endSelectionAtNextStep, useSelectedStage } from '../../parts/debugger/use-selected-stage'
 import CodePanel from './code/CodePanel.vue'
+import ChangePicture from './change/ChangePicture.vue'
+import { useKnownRanges } from './change/use-known-ranges'
 import IdleAside from './IdleAside.vue'
 import { recordStoreContents, useInsideStore } from './inside/inside-store'
 import LessonAside from '../../parts/lessons/LessonAside.vue'
@@ -64,6 +66,8 @@ import VoteTable from './VoteTable.vue'
 
 const InsideStore = defineAsyncComponent(() => import('./inside/InsideStore.vue'))
 const PartAside = defineAsyncComponent(() => import('./inside/PartAside.vue'))
+
+const [DefineTools, Tools] = createReusableTemplate()
 
 const { t } = useI18n()
 const route = useRoute()
@@ -135,6 +139,15 @@ onDeactivated(() => {
   isInFront.value = false
   live.watchRegion(undefined)
 })
+
+const knownRanges = useKnownRanges(
+  () => request.isStepping.value,
+  () => isInFront.value,
+)
+const showsLogs = ref(false)
+watch(traceId, () => (showsLogs.value = false))
+/** A line that splits the network is drawn between the cards with the logs. */
+const ranges = computed(() => (showsLogs.value || isSplitting.value ? undefined : knownRanges.value))
 
 const inside = useInsideStore()
 recordStoreContents(
@@ -213,6 +226,7 @@ const idleWords = computed(() => {
   if (shownAs.value === 'inside') return { title: t('live.idle.title'), text: t('live.idle.inside') }
   if (shownAs.value === 'stages') return { title: t('live.idle.title'), text: t('tracing.stages.about') }
   if (headline.isElection.value) return vote.why.value
+  if (ranges.value) return { title: t('live.idle.title'), text: t('changePicture.about') }
   if (hasVectors.value) return { title: t('indexState.why.title'), text: t('indexState.why.text') }
   return { title: t('live.idle.title'), text: t(region.hasRaft.value ? 'live.idle.text' : 'live.idle.withoutRaft') }
 })
@@ -286,7 +300,7 @@ provideCommands([
       <ActionButton primary @click="rows.write">{{ t('learn.write') }}</ActionButton>
     </EmptyState>
     <div v-else class="live" :class="{ 'in-lesson': lesson.onLive && live.isNow }" @keydown.esc="returnToNow">
-      <p v-if="region.goneId.value && !job.view.value" class="gone quiet" role="status">
+      <p v-if="region.goneId.value && !job.view.value && !ranges" class="gone quiet" role="status">
         {{ t('live.regionGone', { region: String(region.goneId.value), shown: region.name.value }) }}
       </p>
       <LiveHeader
@@ -303,9 +317,25 @@ provideCommands([
         @own="rows.enterOwn"
         @search="openSearch"
       />
+      <DefineTools>
+        <LiveTools
+          v-if="live.isNow || live.isFollowing"
+          v-model:splitting="isSplitting"
+          :stores="view.toolStores.value"
+          :table-id="region.tableId.value"
+          :has-vectors="hasVectors"
+          @isolate="view.split([$event])"
+        />
+        <p v-else class="looking-back">{{ t('live.lookingBack') }}</p>
+      </DefineTools>
       <RequestPhases v-if="phases" class="phases" v-bind="phases" />
       <TraceError v-if="request.error.value" :error="request.error.value" />
-      <LessonRanges v-if="lesson.onLive?.picture === 'ranges'" :table-id="region.tableId.value" />
+      <LessonRanges v-if="lesson.onLive?.picture === 'ranges' && !ranges" :table-id="region.tableId.value" />
+      <div v-if="knownRanges && shownAs === 'cluster'" class="other-picture">
+        <button class="small medium" type="button" @click="showsLogs = !showsLogs">
+          {{ t(showsLogs ? 'changePicture.showRanges' : 'changePicture.showLogs') }}
+        </button>
+      </div>
       <StagesView v-if="shownAs === 'stages'" @select="isDrawerOpen = true" />
       <InsideStore v-else-if="shownAs === 'inside'" :class="{ past: !live.isNow && !live.isFollowing }" />
       <TableJobPicture
@@ -318,6 +348,9 @@ provideCommands([
         @choose="job.follow"
         @open="(storeId, kind) => (openedStep.open(storeId, kind), (isDrawerOpen = true))"
       />
+      <ChangePicture v-else-if="ranges" :class="{ past: !live.isNow && !live.isFollowing }" :ranges>
+        <Tools />
+      </ChangePicture>
       <LiveStage
         v-else
         :class="{ past: !live.isNow && !live.isFollowing }"
@@ -342,15 +375,7 @@ provideCommands([
             :state="view.request.value?.state ?? ''"
           />
         </template>
-        <LiveTools
-          v-if="live.isNow || live.isFollowing"
-          v-model:splitting="isSplitting"
-          :stores="view.toolStores.value"
-          :table-id="region.tableId.value"
-          :has-vectors="hasVectors"
-          @isolate="view.split([$event])"
-        />
-        <p v-else class="looking-back">{{ t('live.lookingBack') }}</p>
+        <Tools />
       </LiveStage>
       <MomentBar v-show="!showsCode" :text="headline.text.value" />
       <p v-if="why" class="why">{{ why }}</p>
@@ -408,6 +433,20 @@ provideCommands([
 .why,
 .looking-back {
   color: var(--color-text-muted);
+}
+
+/* In the corner of the picture below it. */
+.other-picture {
+  z-index: 1;
+  align-self: end;
+  height: 0;
+}
+
+.other-picture button {
+  height: 24px;
+  margin: 10px 22px 0 0;
+  padding: 0 6px;
+  color: var(--color-accent);
 }
 
 .gone {

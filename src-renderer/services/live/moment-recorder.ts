@@ -124,7 +124,9 @@ export class MomentRecorder {
     const { request } = this.#present
     // A table job has its first steps before its regions are known, and continues when the user follows another one.
     const isOfJob = (moment: Moment) => moment.request?.summary.traceId === request?.summary.traceId
-    const kept = this.#showsTableJob() ? this.timeline.moments.value.filter(isOfJob) : []
+    // A merge ends in another region than it began in.
+    const spansRegions = this.#showsTableJob() || request?.summary.operation === 'MergeRegion'
+    const kept = spansRegions ? this.timeline.moments.value.filter(isOfJob) : []
     this.timeline.moments.value = kept.map((moment) => ({ ...moment, replicas: new Map() }))
     if (kept.length === 0 && request?.step !== undefined) this.#push({ kind: 'step' })
     else if (kept.length === 0 && hasEnded(request)) this.#push({ kind: 'result' })

@@ -14,11 +14,12 @@ const ids = [
   ...idsIn(en.live, 'live'),
   ...idsIn(en.lab, 'lab'),
   ...idsIn(en.jobPicture, 'jobPicture'),
+  ...idsIn(en.changePicture, 'changePicture'),
   ...idsIn(en.inside, 'inside'),
 ]
 const listed = [
   ...Object.keys({ ...claims, ...liveClaims, ...insideClaims }).filter((id) =>
-    /^(live|lab|jobPicture|inside)\./.test(id),
+    /^(live|lab|jobPicture|changePicture|inside)\./.test(id),
   ),
   ...onlyExplain,
 ]

@@ -65,6 +65,7 @@ export const onlyExplain = idsOf({
   'live.action': 'kill restart start pause resume isolate makeLeader',
   'live.tool': 'kill split drawLine slowDisk writeLoad repairAll',
   'live.lesson': 'yourGuess see guess do keep continue end close again nextLesson',
+  changePicture: 'label about showLogs showRanges coordinators map region unknown lastSeen',
   jobPicture: 'label regions noStores showSteps showLog mapState reportedBy storeState recordEpoch',
   'jobPicture.step': `
     check-create save-record create-peer init-peer add-peer set-normal report-created check-drop set-deleting

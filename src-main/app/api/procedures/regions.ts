@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { procedure, router } from '../trpc'
-import { id, typedBytes } from './inputs'
+import { id, traceId, typedBytes } from './inputs'
 import { compareReplicaRows } from '../../../tools/inspection/comparison/compare-replica-rows'
 
 /** This limit of the input is more replicas than any region has. */
@@ -34,8 +34,15 @@ export const regionsRouter = router({
   step: procedure.input(change).mutation(async ({ ctx, input }) => {
     const { controller, client } = ctx.stepping.running()
     const operation = await ctx.regionChanges.prepare(input)
-    const work = ({ traceId }: { readonly traceId: string }) => ctx.regionChanges.complete(input, { client, traceId })
+    const work = (trace: { readonly traceId: string }) =>
+      ctx.regionChanges.complete(input, { client, traceId: trace.traceId })
     return controller.runWork(operation, input.regionId, work, { step: 'each' })
+  }),
+  /** Returns what each node knows now about the keys of a traced change, and the stages that were still paused then. */
+  knownRanges: procedure.input(z.strictObject({ traceId })).query(async ({ ctx, input }) => {
+    const { controller } = ctx.stepping.running()
+    const ranges = await ctx.regionChanges.knownRanges.read(controller.trace(input.traceId), ctx.session.view.nodes)
+    return { ranges, atMs: ctx.reader.nowMs, pausedIds: controller.state.pauses.map(({ stageId }) => stageId) }
   }),
   /** Resolves when the store leads. Without `force`, DingoDB refuses it for a region in use. */
   transfer: procedure

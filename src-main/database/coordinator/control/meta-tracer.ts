@@ -8,6 +8,9 @@ import type { RegionInMap } from '../../tracing/common/table-stages'
 import { commandsOf } from '../../model/job'
 import type { OperationName, StageName } from '../../tracing/common/stages'
 import type { CallContext } from '../../rpc/call'
+import type { Region } from '../../model/region'
+import { changesRanges } from '../../tracing/common/change-steps'
+import { RegionDefinitionSchema } from '../../rpc/generated/dingodb/common_pb'
 import { IdEpochType } from '../../rpc/generated/dingodb/coordinator_pb'
 import { definitionMessage } from '../../rpc/messages/region'
 import { MetaDraft } from '../meta/meta-state'
@@ -33,6 +36,8 @@ export interface MetaCall<Method extends DescMethodUnary> {
   readonly operation: OperationName
   /** Set if the call changes a region that exists. */
   readonly regionId?: number
+  /** The region that takes over its keys in a merge. */
+  readonly targetId?: number
   readonly method: Method
   readonly request: MessageShape<Method['input']>
   readonly call: CallContext
@@ -93,19 +98,23 @@ export class MetaTracer {
    */
   async #preview<Method extends DescMethodUnary>(
     trace: RequestTrace,
-    { operation, method, request }: MetaCall<Method>,
+    { operation, method, request, regionId = 0, targetId = 0 }: MetaCall<Method>,
     plan: ControlFunction<unknown>,
   ): Promise<readonly RegionInMap[]> {
     const draft = new MetaDraft(this.#control.state)
     const lastJobId = lastIdOf(draft, IdEpochType.ID_NEXT_JOB)
     const regionIds = () => regionIdsOf(operation, jobsAfter(draft, lastJobId))
     const presentMap = () => regionsInMap(new MetaDraft(this.#control.state), regionIds())
+    const changing = changesRanges(operation) ? [regionId, targetId].flatMap((id) => draft.get(regions, id) ?? []) : []
     try {
       await stage(
         trace,
         validations[operation] ?? 'coordinator.validateTable',
         () => ({
-          before: [bytesDatum('request', method.input.typeName, toBinary(method.input, request))],
+          before: [
+            bytesDatum('request', method.input.typeName, toBinary(method.input, request)),
+            ...changing.map(definitionDatum),
+          ],
           cause: text('causes.coordinator.validate', { method: method.name }),
         }),
         () => plan(draft),
@@ -135,6 +144,11 @@ export class MetaTracer {
     )
     return map
   }
+}
+
+function definitionDatum(region: Region) {
+  const bytes = toBinary(RegionDefinitionSchema, definitionMessage(region))
+  return bytesDatum(`region ${String(region.id)}`, RegionDefinitionSchema.typeName, bytes)
 }
 
 const jobsAfter = (draft: MetaDraft, lastJobId: number): Job[] => draft.list(jobs).filter(({ id }) => id > lastJobId)

@@ -183,7 +183,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
         'merge_request',
       )
       const { mergeRegion: method } = CoordinatorService.method
-      await tracer.run({ operation: 'MergeRegion', regionId: sourceId, method, request, call }, (draft) =>
+      await tracer.run({ operation: 'MergeRegion', regionId: sourceId, targetId, method, request, call }, (draft) =>
         planMerge(draft, context, sourceId, targetId),
       )
       return {}

@@ -40,7 +40,6 @@ const common: ReadonlySet<ChangeStepKind> = new Set<ChangeStepKind>([
   'save-change',
   'freeze',
   'unfreeze',
-  'merge',
   'members',
   'lead',
   'report-change',
@@ -108,6 +107,10 @@ const isTakeOver = ({ stage, cause }: StepStage): boolean =>
 /** Whether an operation changes tables or regions, not rows. */
 export const isChange = (operation: string | undefined): boolean =>
   operation !== undefined && !/^(Kv|Vector|T(xn|ransaction$))/.test(operation)
+
+/** Whether an operation splits, merges or moves a region. */
+export const changesRanges = (operation: string | undefined): boolean =>
+  /^(SplitRegion|MergeRegion|(Add|Remove|Migrate)Peer)$/.test(operation ?? '')
 
 /** The part of a traced stage that decides its step. */
 export interface StepStage {

@@ -10,6 +10,7 @@ import type { ClusterClient } from '../../../database/client/cluster-client'
 import type { CancelPlan } from './cancel-job'
 import { cancelJob, planCancel } from './cancel-job'
 import { changeReplicas } from './change-replicas'
+import { KnownRangesReader } from './known-ranges-reader'
 import type { ClusterReader } from '../cluster-reader'
 import type { TypedBytes } from '../keys/keyspace'
 import { keyPrefixes, readTyped } from '../keys/keyspace'
@@ -46,12 +47,14 @@ const COPY_TIMEOUT_MS = 86_400_000
  * as {@link expectKnownOwner}.
  */
 export class ClusterRegionChanges {
+  readonly knownRanges: KnownRangesReader
   readonly #reader: ClusterReader
   /** The changes of replicas in each cluster, by the id of each of their jobs. */
   readonly #replicaChanges = new WeakMap<ClusterClient, Map<number, ReplicaChange>>()
 
   constructor(reader: ClusterReader) {
     this.#reader = reader
+    this.knownRanges = new KnownRangesReader(reader)
   }
 
   /**

@@ -66,7 +66,7 @@ export const steps = {
     split: '{node} splits the region in its own records',
     freeze: 'Every replica stops accepting requests',
     unfreeze: 'Every replica accepts requests again',
-    merge: 'Every replica takes over the keys of the other region',
+    merge: '{node} merges the regions in its own records',
     members: 'Every replica records the new members of the region',
     lead: 'Every replica applies the first entry of the new term',
     'create-replica': '{node} starts its replica',
@@ -105,7 +105,7 @@ export const steps = {
     },
     check: {
       title: 'Which checks are made?',
-      text: 'Does this store lead the region, does the key belong to it, and does your program know the current version of the region? If not, the request is refused and sent again to the right store.',
+      text: 'Does this store lead the region, does the key belong to it, and does your program know the current epoch of the region? If not, the request is refused and sent again to the right store.',
     },
     'append-entry': {
       title: 'Why a log?',
@@ -157,7 +157,7 @@ export const steps = {
     },
     refuse: {
       title: 'Why is it refused?',
-      text: 'The store does not lead this region, or your program knows an old version of the region. Your program learns that from the answer and asks again.',
+      text: 'The store does not lead this region, or your program knows an old epoch of the region. Your program learns that from the answer and asks again.',
     },
     'no-answer': {
       title: 'Did it happen?',
@@ -253,7 +253,7 @@ export const steps = {
     },
     members: {
       title: 'Who has a vote now?',
-      text: 'From this entry on, the new members decide. The region’s conf_version grows, so that stores recognise outdated requests.',
+      text: 'From this entry on, the new members decide. The first number of the region’s epoch grows, so that stores recognise outdated requests.',
     },
     lead: {
       title: 'Why an entry without data?',
@@ -273,7 +273,7 @@ export const steps = {
     },
     'report-change': {
       title: 'Who needs to know?',
-      text: 'Clients ask the coordinators where a key is. Until the coordinators know, stores refuse outdated requests and answer with the new version.',
+      text: 'Clients ask the coordinators where a key is. Until the coordinators know, stores refuse outdated requests and answer with the new epoch.',
     },
     'decide-merge': {
       title: 'Can it still be cancelled?',

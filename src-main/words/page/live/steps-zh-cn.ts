@@ -67,7 +67,7 @@ export const steps: Texts<typeof en> = {
     split: '{node} 在自己的记录中分裂 Region',
     freeze: '每个副本都停止接受请求',
     unfreeze: '每个副本都重新接受请求',
-    merge: '每个副本都接管另一个 Region 的 key',
+    merge: '{node} 在自己的记录中合并 Region',
     members: '每个副本都记录 Region 的新成员',
     lead: '每个副本都应用新 term 的第一个条目',
     'create-replica': '{node} 启动自己的副本',
@@ -103,7 +103,7 @@ export const steps: Texts<typeof en> = {
     },
     check: {
       title: '检查什么？',
-      text: '此 Store 是不是该 Region 的 leader？key 是否属于该 Region？你的程序知道的 Region 版本是否最新？如果不是，请求会被拒绝，再发往正确的 Store。',
+      text: '此 Store 是不是该 Region 的 leader？key 是否属于该 Region？你的程序知道的 Region epoch 是否最新？如果不是，请求会被拒绝，再发往正确的 Store。',
     },
     'append-entry': {
       title: '为什么要有日志？',
@@ -155,7 +155,7 @@ export const steps: Texts<typeof en> = {
     },
     refuse: {
       title: '为什么被拒绝？',
-      text: '这个 Store 不是该 Region 的 leader，或者你的程序知道的 Region 版本已过期。你的程序从应答中得知原因，然后重新请求。',
+      text: '这个 Store 不是该 Region 的 leader，或者你的程序知道的 Region epoch 已过期。你的程序从应答中得知原因，然后重新请求。',
     },
     'no-answer': {
       title: '请求生效了吗？',
@@ -239,7 +239,7 @@ export const steps: Texts<typeof en> = {
     },
     members: {
       title: '现在谁有投票权？',
-      text: '从这个条目开始，由新成员决定。Region 的 conf_version 随之增大，Store 据此识别过时的请求。',
+      text: '从这个条目开始，由新成员决定。Region epoch 的第一个数随之增大，Store 据此识别过时的请求。',
     },
     lead: {
       title: '为什么需要一个没有数据的条目？',
@@ -259,7 +259,7 @@ export const steps: Texts<typeof en> = {
     },
     'report-change': {
       title: '谁需要知道？',
-      text: '客户端向 Coordinator 查询 key 的位置。在 Coordinator 知道之前，Store 会拒绝过时的请求，并附上新的版本。',
+      text: '客户端向 Coordinator 查询 key 的位置。在 Coordinator 知道之前，Store 会拒绝过时的请求，并附上新的 epoch。',
     },
     'decide-merge': {
       title: '还能取消吗？',

@@ -65,9 +65,13 @@ const hasEffect = (truth: LiveTruth) =>
 
 const nextLeader = (truth: LiveTruth, store: unknown) => truth.will((then) => then.leads(store))
 const isFrozen: RecordTest = (after) => after?.state === 'MERGING'
+/** A store that restarts writes its rows again, because its engine is in memory. */
 const rowsStay: LiveClaim = (_said, truth) =>
-  [...truth.program.rows.values()].every((history) =>
-    history.every(({ at }) => at < truth.atRequest.event || history.length === 1),
+  [...truth.program.rows].every(([id, history]) =>
+    history.every(
+      ({ at }) =>
+        at < truth.atRequest.event || history.length === 1 || truth.at(at).node(id)?.life !== truth.node(id)?.life,
+    ),
   )
 
 const operations = `
@@ -111,7 +115,7 @@ export const changeClaims = ofLive({
     truth.stores.some((id) =>
       willRecord(truth, id, (after, before) => isFrozen(before, after) && after?.state === 'NORMAL'),
     ),
-  'live.step.merge': allRecord(getsOtherKeys),
+  'live.step.merge': ({ node }, truth) => willRecord(truth, node, getsOtherKeys),
   'live.step.members': (_said, truth) =>
     truth.replicas.some(
       ({ storeId, applied }) =>

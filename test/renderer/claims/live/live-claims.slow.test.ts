@@ -35,6 +35,8 @@ const notShown = [
   'live.ballot.already-voted',
   // Live shows a deleted table for longer than the claims allow, until its next overview.
   'live.tableGone',
+  // A table that is deleted while its change is shown.
+  'changePicture.noRegion',
   // The only store fails or refuses during a step, or a read or a delete gets no answer.
   ...['oneLog.why.no-answer', 'noRaft.why.no-answer', 'noRaft.why.refuse', 'reading.why.no-answer'].map(
     (name) => `live.variant.${name}.text`,

@@ -4,6 +4,7 @@ import { ClaimCheck } from '../claim'
 import { headlineClaims } from '../headline-claims'
 import { messageClaims } from '../message-claims'
 import { changeClaims } from './change-claims'
+import { changePictureClaims } from './change-picture-claims'
 import { clientClaims } from './client-claims'
 import { faultClaims } from './fault-claims'
 import { jobPictureClaims } from './job-picture-claims'
@@ -27,6 +28,7 @@ export const liveClaims: Claims = {
   ...variantClaims,
   ...transactionClaims,
   ...changeClaims,
+  ...changePictureClaims,
   ...tableStepClaims,
   ...jobPictureClaims,
   ...clientClaims,

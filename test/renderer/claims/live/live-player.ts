@@ -56,6 +56,11 @@ export class LivePlayer {
     return this.#report(texts)
   }
 
+  /** The truth of the last scene. */
+  truth() {
+    return this.#program.call('truth')
+  }
+
   close(): Promise<void> {
     return this.#program.close()
   }

@@ -269,7 +269,7 @@ export class LiveTruth extends Truth {
     ]
     const events = [
       ...byStore.flatMap((histories) => [...histories.values()].flatMap(timesOf)),
-      ...[program.links, program.request, program.pauses, program.isFrozen].flatMap(timesOf),
+      ...[program.links, program.map, program.request, program.pauses, program.isFrozen].flatMap(timesOf),
       ...program.messages.flatMap(({ sentAt, arrivedAt }) => [sentAt, Number.isFinite(arrivedAt) ? arrivedAt : sentAt]),
       ...program.calls.flatMap(({ at, end }) => [at, end?.at ?? at]),
       ...program.commands.map(({ at }) => at),

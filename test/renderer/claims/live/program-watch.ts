@@ -16,7 +16,9 @@ import { wrapChannels } from '../../../../src-main/database/rpc/rpc-channel'
 import { bytesToHex } from '../../../../src-main/base/bytes/hex'
 import type { KeyRange } from '../../../../src-main/database/model/key-range'
 import { rangeContains } from '../../../../src-main/database/model/key-range'
-import { usesRaft } from '../../../../src-main/database/model/region'
+import { regions as regionTable } from '../../../../src-main/database/coordinator/meta/meta-table'
+import { epochText } from '../../../../src-main/database/model/epoch'
+import { storeIdsOf, usesRaft } from '../../../../src-main/database/model/region'
 import { timestampWallMs } from '../../../../src-main/database/model/keys/timestamp'
 import { ClusterWatch } from '../../../../src-main/tools/simulation/cluster/checks/cluster-watch'
 import type { SimulatedCluster } from '../../../../src-main/tools/simulation/cluster/simulated-cluster'
@@ -52,6 +54,7 @@ const AFTER_WRITE_US = 100
 
 const textOf = (key: Uint8Array, value: Uint8Array, tables: TableNames) =>
   value.length === 0 ? '' : rowTextOf({ key, value }, tables, false).value
+const rangeInHex = ({ start, end }: KeyRange) => `${bytesToHex(start)}-${bytesToHex(end)}`
 
 /** Finds out what really happens behind Live: in Raft, in the raw engines, and between clients and stores. */
 export class ProgramWatch {
@@ -77,7 +80,7 @@ export class ProgramWatch {
         return clock.nowUs
       },
     })
-    const histories = { request: [], pauses: [], isFrozen: [] }
+    const histories = { map: [], request: [], pauses: [], isFrozen: [] }
     this.truth = {
       ...run,
       ...histories,
@@ -183,12 +186,26 @@ export class ProgramWatch {
   /** Notes the state of all stores. */
   look(): void {
     this.#raft.settled()
+    const map = this.#nodes.metadata?.state.list(regionTable).map((entry) => {
+      const { id, state, epoch, range } = entry
+      return [id, { state, epoch: epochText(epoch), range: rangeInHex(range), storeIds: storeIdsOf(entry) }] as const
+    })
+    if (map !== undefined) this.#note(this.truth.map, Object.fromEntries(map))
     for (const [nodeId, { role }] of this.#nodes.nodes) {
       if (!(role instanceof StoreNode)) continue
       const regions = role.regions.list().map((region): [number, TrueRegion] => {
         const { id, state, epoch, range, recordEpoch, storeEngine } = region
-        const keys = `${bytesToHex(range.start)}-${bytesToHex(range.end)}`
-        return [id, { state, engine: storeEngine, version: epoch.version, recordEpoch, range: keys }]
+        return [
+          id,
+          {
+            state,
+            engine: storeEngine,
+            version: epoch.version,
+            epoch: epochText(epoch),
+            recordEpoch,
+            range: rangeInHex(range),
+          },
+        ]
       })
       this.#note(historyIn(this.truth.regions, nodeId), Object.fromEntries(regions))
       const [index] = regions.flatMap(([id]) => role.vectorIndexes.find(id)?.state ?? [])

@@ -27,6 +27,8 @@ export interface LivePlace extends Place {
   readonly shownAt?: number
   /** The region in the picture of a table that is created or deleted, or on one of its marks. */
   readonly jobRegion?: number
+  /** Whether the picture of a change marks a node's bar as an earlier answer. */
+  readonly isOutdated?: boolean
   /** Of a text on the bar of moments. */
   readonly momentId?: number
 }
@@ -39,7 +41,8 @@ export interface ShownSentence {
 /** Only these can give their texts a place. Envelopes have a class instead. */
 const PLACE_TAGS = new Set(['ARTICLE', 'P', 'LI', 'TABLE', 'TH', 'TR'])
 
-const isNamed = (element: Element) => element.hasAttribute('data-region') || element.hasAttribute('data-store')
+const isNamed = (element: Element) =>
+  ['data-region', 'data-store', 'data-outdated'].some((name) => element.hasAttribute(name))
 const textIn = (element: Element, selector: string) => element.querySelector(selector)?.textContent.trim()
 const storesIn = (element: Element, selector: string) =>
   [...element.querySelectorAll(selector)].map((each) => idOf(each.textContent.trim()))
@@ -56,6 +59,7 @@ export function readScreen(
 
   function placeOf(element: Element): LivePlace {
     const { tagName, classList, parentElement: parent } = element
+    if (element.hasAttribute('data-outdated')) return { isOutdated: true }
     if (element.hasAttribute('data-region')) return { jobRegion: Number(element.getAttribute('data-region')) }
     if (element.hasAttribute('data-store')) return { card: idOf(element.getAttribute('data-store')) }
     const card = tagName === 'ARTICLE' ? /S\d+/.exec(textIn(element, 'header .badge, header .ring') ?? '') : null

@@ -213,6 +213,8 @@ const scenesOfUser = {
     const { tiles } = await page.run(page.client.inspection.overview.query())
     const targetId = tiles.find((tile) => tile.regionId !== regionId)?.regionId ?? 0
     await user.change({ kind: 'merge', regionId, targetId })
+    await user.cutOff(user.followers[0] ?? 0)
+    page.click('changePicture.showLogs')
     await page.wait(2_000)
   },
 

@@ -45,9 +45,15 @@ export interface TrueRegion {
   /** Such as `STORE_ENG_MEMORY`. */
   readonly engine: string
   readonly version: number
+  /** As `conf_version-version`. */
+  readonly epoch: string
   readonly recordEpoch: number
   /** In hex. */
   readonly range: string
+}
+
+interface TrueMapEntry extends Pick<TrueRegion, 'state' | 'epoch' | 'range'> {
+  readonly storeIds: readonly number[]
 }
 
 export interface TruePause {
@@ -65,6 +71,8 @@ export interface TrueProgram extends TrueRun {
   readonly rowsWithoutRaft: Map<number, History<Readonly<Record<string, TrueRow>>>>
   /** By store, and then by region. */
   readonly regions: Map<number, History<Readonly<Record<number, TrueRegion>>>>
+  /** The coordinators' map, by region. */
+  readonly map: History<Readonly<Record<number, TrueMapEntry>>>
   /** By store: its vector index, if it has one. */
   readonly indexes: Map<number, History<Pick<RegionIndexState, 'isReady' | 'build'> | undefined>>
   readonly calls: TrueCall[]

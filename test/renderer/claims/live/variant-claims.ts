@@ -23,7 +23,8 @@ const hasRegion: LiveClaim = ({ store }, truth) => !hasRaft(truth) && truth.stor
 /** The texts that depend on the request or on the engine of its region. */
 export const variantClaims = ofLive({
   'live.phase.find-leader': usesRaft,
-  'live.phase.log': usesRaft,
+  // At the end of a merge, its region is gone.
+  'live.phase.log': (said, truth, sentence) => [truth, truth.atRequest].some((then) => usesRaft(said, then, sentence)),
   'live.phase.commit': usesRaft,
   'live.phase.prove': usesRaft,
   'live.phase.find-store': hasNoRaft,

@@ -2,7 +2,7 @@ import { noBytes } from '../../../../base/bytes/bytes'
 import type { CallLog } from '../../../raw-engines/calls/call-log'
 import type { RawEngine } from '../../../raw-engines/raw-engine'
 import { decodeLock, lockKey, transactionFamilies } from '../../../engine/transactions/transaction-records'
-import type { Disk } from '../../../../base/env'
+import type { Clock, Disk } from '../../../../base/env'
 import type { RaftNodeManager } from '../../../raft/node/raft-node-manager'
 import type { ServiceHandlers } from '../../../rpc/call'
 import { dingoError } from '../../../rpc/errors/dingo-error'
@@ -16,6 +16,7 @@ import { inspectEngine } from './engine-inspection'
 import { locateKey } from './key-location'
 import type { NodeMetrics } from './node-metrics'
 import { RaftInspection } from './raft-inspection'
+import { inspectRanges } from './held-ranges'
 import type { InspectedStore } from './held-regions'
 import { inspectStore } from './held-regions'
 import type { TracedCalls } from './traced-calls'
@@ -24,6 +25,7 @@ const CALL_FILE_PIECE_BYTES = 512 * 1024
 
 export interface InspectedNode {
   readonly disk: Disk
+  readonly clock: Pick<Clock, 'wallTimeMs'>
   readonly raftManager: RaftNodeManager
   /** Regions of engines without Raft. */
   readonly regionsWithoutRaft: () => ReadonlySet<number>
@@ -60,10 +62,9 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
       throw dingoError(Errno.EREGION_NOT_FOUND, message)
     },
 
-    getStoreContents(request) {
-      if (node.store !== undefined) return inspectStore(node.store, node, request)
-      throw dingoError(Errno.ENOT_SUPPORT, 'This node is a coordinator, which has no regions. Ask a store.')
-    },
+    getStoreContents: (request) => inspectStore(requireStore(node), node, request),
+
+    getHeldRanges: (request) => inspectRanges(requireStore(node), node.raftManager, request, node.clock.wallTimeMs()),
 
     getEngine: () => inspectEngine(rawEngine, node.garbage?.figures),
 
@@ -112,6 +113,11 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
 
     getMetrics: ({ takesKeyLoads }) => metrics.read(takesKeyLoads),
   }
+}
+
+function requireStore({ store }: InspectedNode): InspectedStore {
+  if (store !== undefined) return store
+  throw dingoError(Errno.ENOT_SUPPORT, 'This node is a coordinator, which has no regions. Ask a store.')
 }
 
 /** Undefined if the lock is gone: the client will notice it when it asks again. */

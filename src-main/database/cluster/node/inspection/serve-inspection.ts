@@ -39,6 +39,7 @@ export function serveInspection(registry: ServiceRegistry, watches: WatchStreams
     inspectionHandlers({
       ...regions,
       disk: env.disk,
+      clock: env.clock,
       rawEngineOfKey: (key) => role.rawEngineOfKey?.(key) ?? rawEngine,
       callLog: node.callLog,
       tracedCalls: new TracedCalls(engine),

@@ -1,0 +1,96 @@
+import { LRUCache } from 'lru-cache'
+import { noBytes } from '../../../base/bytes/bytes'
+import { formatLocation } from '../../../database/client/regions/region-route'
+import { RegionState } from '../../../database/rpc/generated/dingodb/common_pb'
+import { regionOf } from '../../../database/rpc/messages/region'
+import type { TraceView } from '../../../database/tracing/tracing-views'
+import type { ClusterReader } from '../cluster-reader'
+import type { Catalogue } from '../tables/catalogue'
+import type { KnownRanges, RangesAnswer } from './known-ranges'
+import { alignRanges } from './known-ranges'
+import type { TracedChange } from './traced-change'
+import { tracedChangeOf } from './traced-change'
+
+const OPTIONS = { timeoutMs: 1_000 }
+const MAX_TRACES = 16
+
+interface AskedNode {
+  readonly nodeId: number
+  readonly serverAddress: string
+  readonly state: string
+}
+
+interface Remembered {
+  /** The table may be deleted later, and the coordinators may fail. */
+  readonly names: Catalogue
+  /** The last answers by store id, and under undefined that of the coordinators. */
+  readonly answers: Map<number | undefined, RangesAnswer>
+}
+
+/**
+ * Asks each node what it knows about the keys of a traced split, merge or move. The stages of the trace cannot say that: a
+ * store that restarts applies the change without them.
+ */
+export class KnownRangesReader {
+  readonly #reader: ClusterReader
+  readonly #byTrace = new LRUCache<string, Remembered>({ max: MAX_TRACES })
+
+  constructor(reader: ClusterReader) {
+    this.#reader = reader
+  }
+
+  /**
+   * Returns undefined until the change has reached the coordinators. A node that does not answer keeps its last answer.
+   *
+   * @throws the errors of the client, if the tables cannot be read at the first call for a trace
+   */
+  async read({ summary, stages }: TraceView, nodes: readonly AskedNode[]): Promise<KnownRanges | undefined> {
+    const change = tracedChangeOf(stages)
+    if (change === undefined) return undefined
+    const remembered: Remembered = this.#byTrace.get(summary.traceId) ?? {
+      names: await this.#reader.catalogue(),
+      answers: new Map(),
+    }
+    this.#byTrace.set(summary.traceId, remembered)
+    const asked = [undefined, ...change.storeIds].map(async (storeId) => {
+      const store = nodes.find(({ nodeId, state }) => nodeId === storeId && state === 'running')
+      const asking = storeId === undefined ? this.#askCoordinators(change, nodes) : store && this.#ask(store, change)
+      const answer = await asking?.catch(() => undefined)
+      if (answer !== undefined) remembered.answers.set(storeId, answer)
+      return { storeId, isCurrent: answer !== undefined, answer: remembered.answers.get(storeId) }
+    })
+    return alignRanges(change, await Promise.all(asked), remembered.names)
+  }
+
+  async #askCoordinators({ regions }: TracedChange, nodes: readonly AskedNode[]): Promise<RangesAnswer> {
+    const whole = { start: regions[0].range.start, end: (regions.at(-1) ?? regions[0]).range.end }
+    const found = await this.#reader.client().inspection.scanRegions(whole, OPTIONS)
+    return {
+      keys: [],
+      regions: found.map(({ regionId, range, regionEpoch: epoch, status, voters, learners }) => {
+        const addresses = [...voters, ...learners].map((location) => formatLocation(location))
+        return {
+          id: Number(regionId),
+          range: { start: range?.startKey ?? noBytes, end: range?.endKey ?? noBytes },
+          epoch: { confVersion: Number(epoch?.confVersion), version: Number(epoch?.version) },
+          state: RegionState[status?.state ?? RegionState.REGION_NEW].replace('REGION_', ''),
+          storeIds: nodes.filter(({ serverAddress }) => addresses.includes(serverAddress)).map(({ nodeId }) => nodeId),
+        }
+      }),
+    }
+  }
+
+  async #ask({ serverAddress }: AskedNode, { regions, parts }: TracedChange): Promise<RangesAnswer> {
+    const regionIds = regions.map(({ id }) => id)
+    const replicas = await this.#reader.client().inspection.node(serverAddress).heldRanges(parts, regionIds, OPTIONS)
+    return {
+      keys: replicas.flatMap(({ keys }) => keys),
+      regions: replicas.flatMap(({ definition, state, isLeader, isJoining, lacksVote, savedIndex: index, ...log }) => {
+        if (definition === undefined) return []
+        const { id, range, epoch } = regionOf(definition)
+        const pending = index > log.appliedIndex ? { index, isCommitted: index <= log.committedIndex } : undefined
+        return { id, range, epoch, state, isLeader, isJoining, lacksVote, pending }
+      }),
+    }
+  }
+}

@@ -1,0 +1,103 @@
+// Puts what each node knows about some keys on one axis. The axis is cut wherever any node has the end of a region, and
+// where the change will cut it. So each region covers whole columns, and a key is in the same column on all nodes.
+
+import { compareBytes } from '../../../base/bytes/bytes'
+import type { Epoch } from '../../../database/model/epoch'
+import { epochText, isSameEpoch } from '../../../database/model/epoch'
+import type { KeyRange } from '../../../database/model/key-range'
+import { isEmptyRange, rangeContains } from '../../../database/model/key-range'
+import { partitionIdOf } from '../../../database/model/keys/store-key'
+import { userKeyText } from '../keys/key-view'
+import type { RegionKeys } from '../regions/region-keys'
+import { regionKeys } from '../regions/region-keys'
+import { ownTableIdOf } from '../regions/region-map'
+import type { Catalogue } from '../tables/catalogue'
+import type { TracedChange } from './traced-change'
+
+/** The facts about a region that need no axis. */
+interface RegionOnNode {
+  readonly id: number
+  /** The replica's state on a store, or the region's in the map, such as `NORMAL`. */
+  readonly state: string
+  readonly isLeader?: boolean
+  /** Whether the replica waits for its first snapshot. */
+  readonly isJoining?: boolean
+  readonly lacksVote?: boolean
+  /** The last entry that the replica has saved, but not applied. */
+  readonly pending?: { readonly index: number; readonly isCommitted: boolean } | undefined
+  /** The stores that the map lists. */
+  readonly storeIds?: readonly number[]
+}
+
+/** The answer of a node about the keys of a change. */
+export interface RangesAnswer {
+  readonly regions: ReadonlyArray<RegionOnNode & { readonly range: KeyRange; readonly epoch: Epoch }>
+  readonly keys: readonly Uint8Array[]
+}
+
+/** A region as one node knows it. */
+export interface KnownRegion extends RegionOnNode {
+  /** The epoch as `conf_version-version`. */
+  readonly epoch: string
+  /** Whether the region is new, or has another epoch than before the change. */
+  readonly isChanged: boolean
+  /** Its columns `[from, to)`, counted from 0. Undefined for a replica without keys, which joins or was merged. */
+  readonly span: readonly [from: number, to: number] | undefined
+}
+
+/** The regions that one store or the coordinators know. */
+export interface NodeRanges {
+  /** Undefined for the coordinators. */
+  readonly storeId: number | undefined
+  /** False if the node has not answered. The regions are then those of its last answer. */
+  readonly isCurrent: boolean
+  /** The regions in the order of their keys; undefined if the node has never answered. */
+  readonly regions: readonly KnownRegion[] | undefined
+  /** The first few keys that the store has in each column. */
+  readonly keys: ReadonlyArray<readonly string[]>
+}
+
+/** The keys of a split, merge or move, as each node knows them at one moment. */
+export interface KnownRanges {
+  readonly columns: readonly RegionKeys[]
+  /** The column that begins where the change cuts or joins the keys; undefined for a move. */
+  readonly cutAt: number | undefined
+  /** The coordinators come first. */
+  readonly nodes: readonly NodeRanges[]
+}
+
+/** Aligns the answers of the nodes, and names their keys. */
+export function alignRanges(
+  { regions: before, parts }: TracedChange,
+  nodes: ReadonlyArray<Pick<NodeRanges, 'storeId' | 'isCurrent'> & { readonly answer: RangesAnswer | undefined }>,
+  names: Catalogue,
+): KnownRanges {
+  const known = nodes.flatMap(({ answer }) => answer?.regions.map(({ range }) => range) ?? [])
+  const ends = [...parts, ...known].flatMap((range) => (isEmptyRange(range) ? [] : [range.start, range.end]))
+  const columns = ends
+    .sort(compareBytes)
+    .map((start, at) => ({ start, end: ends[at + 1] ?? start }))
+    .filter((column) => !isEmptyRange(column))
+  const columnAt = (key: Uint8Array) => columns.filter(({ start }) => compareBytes(start, key) < 0).length
+  const [first] = before
+  const table = names.table(first.vectorIndex ? ownTableIdOf(first) : first.tableId)
+  const nameOf = (key: Uint8Array) => userKeyText(key, names)
+  return {
+    columns: columns.map((range) =>
+      regionKeys({ ...first, partitionId: partitionIdOf(range.start) ?? first.partitionId, range }, table),
+    ),
+    cutAt: parts[1] && columnAt(parts[1].start),
+    nodes: nodes.map(({ answer, ...node }) => ({
+      ...node,
+      regions: answer?.regions
+        .toSorted((one, other) => compareBytes(one.range.start, other.range.start))
+        .map(({ range, epoch, ...region }) => ({
+          ...region,
+          epoch: epochText(epoch),
+          isChanged: !before.some((each) => each.id === region.id && isSameEpoch(each.epoch, epoch)),
+          span: isEmptyRange(range) ? undefined : [columnAt(range.start), columnAt(range.end)],
+        })),
+      keys: columns.map((column) => answer?.keys.filter((key) => rangeContains(column, key)).map(nameOf) ?? []),
+    })),
+  }
+}

@@ -1,0 +1,50 @@
+import type { DescMessage } from '@bufbuild/protobuf'
+import { compareBytes } from '../../../base/bytes/bytes'
+import type { KeyRange } from '../../../database/model/key-range'
+import { isEmptyRange } from '../../../database/model/key-range'
+import type { Region } from '../../../database/model/region'
+import { storeIdsOf } from '../../../database/model/region'
+import { RegionDefinitionSchema } from '../../../database/rpc/generated/dingodb/common_pb'
+import {
+  ChangePeerRegionRequestSchema,
+  SplitRegionRequestSchema,
+} from '../../../database/rpc/generated/dingodb/coordinator_pb'
+import { decodeMessage } from '../../../database/rpc/messages/decode-message'
+import { regionOf } from '../../../database/rpc/messages/region'
+import type { StageEvent } from '../../../database/tracing/stage-event'
+
+/** The regions, keys and stores that a split, merge or move concerns. */
+export interface TracedChange {
+  /** The regions before the change, in the order of their keys. */
+  readonly regions: readonly [Region, ...Region[]]
+  /** Both halves of a split or merge, or the range of the region that moves. */
+  readonly parts: readonly KeyRange[]
+  /** The stores that have a replica before or after the change, in ascending order. */
+  readonly storeIds: readonly number[]
+}
+
+/** Reads a change from its trace. Returns undefined until the request has reached the coordinators. */
+export function tracedChangeOf(stages: readonly StageEvent[]): TracedChange | undefined {
+  const data = stages.findLast(({ stage }) => stage.startsWith('coordinator.validate'))?.before ?? []
+  const messagesOf = <Schema extends DescMessage>(schema: Schema) =>
+    data
+      .filter(({ type, bytes, length }) => type === schema.typeName && bytes.length === length)
+      .map(({ bytes }) => decodeMessage(schema, bytes))
+  const regions = messagesOf(RegionDefinitionSchema)
+    .map((definition) => regionOf(definition))
+    .sort((one, other) => compareBytes(one.range.start, other.range.start))
+  const [first, ...others] = regions
+  if (first === undefined) return undefined
+  const key = messagesOf(SplitRegionRequestSchema)[0]?.splitRequest?.splitWatershedKey
+  const halves = key && [
+    { start: first.range.start, end: key },
+    { start: key, end: first.range.end },
+  ]
+  const wanted = messagesOf(ChangePeerRegionRequestSchema)[0]?.changePeerRequest?.regionDefinition?.peers ?? []
+  const storeIds = new Set([...regions.flatMap(storeIdsOf), ...wanted.map(({ storeId }) => Number(storeId))])
+  return {
+    regions: [first, ...others],
+    parts: halves === undefined || halves.some(isEmptyRange) ? regions.map(({ range }) => range) : halves,
+    storeIds: [...storeIds].sort((one, other) => one - other),
+  }
+}

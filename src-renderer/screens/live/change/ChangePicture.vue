@@ -1,0 +1,171 @@
+<script setup lang="ts">
+import { Merge, Scissors } from '@lucide/vue'
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { KnownRanges } from '../../../../src-main/tools/inspection/changes/known-ranges'
+import { useRegionKeysText } from '../../../parts/regions/region-keys-text'
+import { useLiveStore } from '../../../services/live/live-store'
+import { changeActivityOf } from './change-activity'
+import NodeRow from './NodeRow.vue'
+
+/** A split, merge or move: one bar of the key range for the coordinators, and one for each store. The slot is below them. */
+const { ranges } = defineProps<{ ranges: KnownRanges }>()
+
+const { t } = useI18n()
+const live = useLiveStore()
+const keysText = useRegionKeysText()
+const request = computed(() => live.shown?.request)
+const isSplit = computed(() => request.value?.summary.operation === 'SplitRegion')
+const labels = computed(() => ranges.columns.map((keys) => (keys === undefined ? '' : keysText(keys, 'sentence'))))
+const storeIds = computed(() => ranges.nodes.map(({ storeId }) => storeId))
+const activity = computed(() => changeActivityOf(request.value, storeIds.value))
+const isAtCut = computed(() => ['split', 'merge', 'update-map'].includes(request.value?.step?.kind ?? ''))
+</script>
+
+<template>
+  <div
+    class="change-picture canvas column"
+    :style="{ '--columns': ranges.columns.length, '--rows': ranges.nodes.length }"
+    role="group"
+    :aria-label="t('changePicture.label')"
+  >
+    <p class="caption small quiet one-line">{{ t('changePicture.label') }}</p>
+    <div class="rows">
+      <ol class="axis small">
+        <li v-for="(label, at) in labels" :key="at">
+          <component :is="isSplit ? Scissors : Merge" v-if="at === ranges.cutAt" :size="16" aria-hidden="true" />
+          <p class="one-line" :title="label">{{ label }}</p>
+        </li>
+      </ol>
+      <NodeRow
+        v-for="(node, row) in ranges.nodes"
+        :key="node.storeId ?? 0"
+        :style="{ gridArea: `${row + 2} / 2` }"
+        :node
+        :is-active="activity.rows.has(row)"
+        :cut-at="isAtCut && activity.rows.has(row) ? ranges.cutAt : undefined"
+      />
+      <div
+        v-for="({ from, to }, at) in activity.arrows"
+        :key="`arrow-${at}`"
+        class="arrow"
+        :class="{ up: to < from }"
+        :style="{
+          gridRow: `${Math.min(from, to) + 2} / ${Math.max(from, to) + 3}`,
+          '--spanned': Math.abs(to - from) + 1,
+        }"
+      >
+        <i />
+      </div>
+    </div>
+    <div class="below flex"><slot /></div>
+  </div>
+</template>
+
+<style scoped>
+.change-picture {
+  flex: 1 0 auto;
+  container: change / inline-size;
+}
+
+.caption {
+  padding: 12px 130px 0 28px;
+}
+
+.rows {
+  --names: 132px;
+  --cut: 10px;
+
+  display: grid;
+  flex: 1;
+  grid-template: 28px repeat(var(--rows), minmax(58px, 1fr)) / 28px minmax(0, 1fr);
+  width: 100%;
+  max-width: 1100px;
+  max-height: calc(28px + var(--rows) * 96px);
+  margin: auto;
+  padding-right: 28px;
+}
+
+.axis {
+  display: grid;
+  grid-area: 1 / 2;
+  grid-template-columns: repeat(var(--columns), minmax(0, 1fr));
+  gap: var(--cut);
+  padding: 0 6px 2px var(--names);
+}
+
+.axis li {
+  position: relative;
+  padding: 0 14px;
+  font-weight: 550;
+  text-align: center;
+}
+
+.axis li::after {
+  position: absolute;
+  inset: auto 0 0;
+  height: 4px;
+  border: 1px solid color-mix(in srgb, var(--color-line-strong) 55%, transparent);
+  border-bottom: 0;
+  content: '';
+}
+
+.axis svg {
+  position: absolute;
+  top: 2px;
+  left: calc(-8px - var(--cut) / 2);
+  color: var(--color-done-by-person);
+  rotate: 180deg;
+}
+
+.axis .lucide-scissors {
+  rotate: 90deg;
+}
+
+.arrow {
+  position: relative;
+  grid-column: 1;
+  color: var(--color-done-by-person);
+}
+
+.up {
+  scale: 1 -1;
+}
+
+/* From the middle of the first row to the middle of the last. */
+.arrow i {
+  position: absolute;
+  inset: calc(50% / var(--spanned) - 1px) 4px calc(50% / var(--spanned) - 1px) 25%;
+  border: 2px solid;
+  border-right: 0;
+  border-radius: 10px 0 0 10px;
+}
+
+.arrow i::after {
+  position: absolute;
+  right: -2px;
+  bottom: -6px;
+  width: 9px;
+  height: 10px;
+  background: currentcolor;
+  clip-path: polygon(0 0, 100% 50%, 0 100%);
+  content: '';
+}
+
+.below {
+  justify-content: center;
+  min-height: 56px;
+  padding: 6px 14px 12px;
+  container-type: inline-size;
+}
+
+@container change (max-width: 520px) {
+  .rows {
+    --names: 6px;
+
+    grid-template: 28px repeat(var(--rows), 1fr) / 18px minmax(0, 1fr);
+    max-height: none;
+    padding-right: 8px;
+  }
+}
+</style>

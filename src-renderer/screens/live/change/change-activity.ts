@@ -1,0 +1,34 @@
+import { changeStepOf } from '../../../../src-main/database/tracing/common/change-steps'
+import { stageId } from '../../../../src-main/database/tracing/common/trace-order'
+import type { RequestMoment } from '../../../services/live/request-moment'
+
+/** The rows of the picture that take the shown step, and the messages between them. Row 0 has the coordinators. */
+export interface ChangeActivity {
+  readonly rows: ReadonlySet<number>
+  readonly arrows: ReadonlyArray<{ readonly from: number; readonly to: number }>
+}
+
+/** Finds the activity of the shown step. @param storeIds the store of each row */
+export function changeActivityOf(
+  request: RequestMoment | undefined,
+  storeIds: ReadonlyArray<number | undefined>,
+): ChangeActivity {
+  const { stages = [], pausedIds = [], step } = request ?? {}
+  const rowOf = (storeId: number | undefined) => storeIds.indexOf(storeId ?? 0)
+  const acting = stages
+    .filter((event) => {
+      const own = pausedIds.includes(stageId(event)) ? changeStepOf(event, stages) : undefined
+      return own !== undefined && own.kind === step?.kind && own.nodeId === step.nodeId
+    })
+    .map(({ stage, nodeId, peerId }) => ({
+      stage,
+      row: stage.startsWith('coordinator.') ? 0 : rowOf(nodeId),
+      peer: rowOf(peerId),
+    }))
+  const arrows = acting.flatMap(({ stage, row, peer }) => {
+    if (stage === 'region.reportChange') return { from: row, to: 0 }
+    if (stage === 'raft.receive') return { from: peer, to: row }
+    return ['coordinator.pushRegionCmd', 'raft.send', 'raft.ack'].includes(stage) ? { from: row, to: peer } : []
+  })
+  return { rows: new Set(acting.map(({ row }) => row)), arrows: arrows.filter(({ from, to }) => from >= 0 && to >= 0) }
+}

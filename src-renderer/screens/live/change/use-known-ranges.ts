@@ -1,0 +1,94 @@
+import { useIntervalFn } from '@vueuse/core'
+import { computed, shallowRef, watch } from 'vue'
+import { changesRanges } from '../../../../src-main/database/tracing/common/change-steps'
+import type { KnownRanges, NodeRanges } from '../../../../src-main/tools/inspection/changes/known-ranges'
+import { useApiClient } from '../../../services/connection/api-client'
+import { useLiveStore } from '../../../services/live/live-store'
+import type { Moment } from '../../../services/live/moment'
+
+/** A store that catches up changes its records without a new moment. */
+const REFRESH_MS = 250
+/** The last readings of a moment can turn out to belong to the next one. */
+const MAX_READINGS_OF_MOMENT = 3
+
+interface Reading {
+  readonly momentId: number
+  readonly traceId: string
+  /** Wall time at which all nodes had answered. */
+  readonly atMs: number
+  readonly ranges: KnownRanges
+}
+
+const changeIdOf = (moment: Moment | undefined) =>
+  changesRanges(moment?.request?.summary.operation) ? moment?.request?.summary.traceId : undefined
+
+/**
+ * Returns what each node knew at the shown moment of a split, merge or move; undefined for other requests. It asks the nodes
+ * at each new moment and keeps their answers, so that "Back" works.
+ *
+ * @param isStepping whether the request is between two moments, so that an answer would belong to neither
+ */
+export function useKnownRanges(isStepping: () => boolean, isInFront: () => boolean) {
+  const { regions: api } = useApiClient()
+  const live = useLiveStore()
+  /** The readings of the moments, oldest first. */
+  const readings = shallowRef<readonly Reading[]>([])
+  const newest = computed(() => live.moments.at(-1))
+  const isWanted = computed(() => isInFront() && !isStepping() && changeIdOf(newest.value) !== undefined)
+  let isReading = false
+
+  async function read(): Promise<void> {
+    const moment = newest.value
+    const traceId = changeIdOf(moment)
+    if (isReading || !isWanted.value || moment === undefined || traceId === undefined) return
+    isReading = true
+    const answer = await api.knownRanges.query({ traceId }).catch(() => undefined)
+    isReading = false
+    if (moment.id !== newest.value?.id) return read()
+    // The page may not know yet that the request has left its step.
+    const hasLeftStep = answer && moment.request?.pausedIds.some((id) => !answer.pausedIds.includes(id))
+    const last = readings.value.findLast((each) => each.traceId === traceId)?.ranges
+    const ranges = answer?.ranges ?? (last && confirmedBy(undefined, last))
+    if (ranges === undefined || isStepping() || hasLeftStep === true) return
+    const firstId = live.moments[0]?.id ?? 0
+    const all = [...readings.value, { momentId: moment.id, traceId, atMs: answer?.atMs ?? moment.atMs, ranges }]
+    readings.value = all.filter(
+      ({ momentId }, at) => momentId >= firstId && all[at + MAX_READINGS_OF_MOMENT]?.momentId !== momentId,
+    )
+  }
+
+  watch([() => newest.value?.id, () => newest.value?.request?.stages.length, isWanted], read, { immediate: true })
+  const refreshing = useIntervalFn(() => void read(), REFRESH_MS, { immediate: false })
+  watch(isWanted, (is) => (is ? refreshing.resume() : refreshing.pause()), { immediate: true })
+
+  return computed(() => {
+    const shownId = live.shown?.id ?? 0
+    const ofChange = readings.value.filter(({ traceId }) => traceId === changeIdOf(live.shown))
+    // The page learns of votes and faults a little later, but with their exact times.
+    const end = live.moments.find(({ id, news }) => id > shownId && (news?.kind === 'raft' || news?.kind === 'fault'))
+    const at = ofChange.findLastIndex(({ momentId, atMs }) => momentId <= shownId && atMs < (end?.atMs ?? Infinity))
+    const last = ofChange[at]
+    const next = ofChange[at + 1]
+    if (last === undefined || last.momentId === shownId || next === undefined) return last?.ranges
+    // This moment passed too quickly for a reading, as those of a vote do.
+    return confirmedBy(next.ranges, last.ranges)
+  })
+}
+
+/** Keeps only what a node has said later, too. If its regions have changed by then, they are marked as outdated. */
+function confirmedBy(later: KnownRanges | undefined, ranges: KnownRanges): KnownRanges {
+  const nodes = ranges.nodes.map((node, at) => {
+    const next = later?.nodes[at]
+    if (isSame(node, next)) return node
+    const records = withoutRaft(node)
+    return isSame(records, next && withoutRaft(next)) ? records : { ...node, isCurrent: false }
+  })
+  return { ...ranges, nodes }
+}
+
+const isSame = (one: NodeRanges, other: NodeRanges | undefined) => JSON.stringify(one) === JSON.stringify(other)
+
+const withoutRaft = (node: NodeRanges): NodeRanges => ({
+  ...node,
+  regions: node.regions?.map((region) => ({ ...region, isLeader: false, pending: undefined })),
+})

@@ -1,0 +1,42 @@
+import { valueAt } from '../true-run'
+import type { LiveClaim } from './live-truth'
+import { areSame, LiveTruth, MS, ofLive, storesIn } from './live-truth'
+
+/** The picture asks the nodes at this interval. */
+const REFRESH_MS = 250
+
+/** The regions that a store knows, or without one those of the coordinators' map. */
+export const regionsKnownTo = (truth: LiveTruth, store: unknown) =>
+  store === undefined ? (valueAt(truth.program.map, truth.event) ?? {}) : truth.regions(store)
+
+/** Checks a text in the region of its bar. A bar that is marked as outdated must have been true at some time. */
+const inBar =
+  (claim: LiveClaim): LiveClaim =>
+  (said, { program, regionId, event }, sentence) => {
+    const there = new LiveTruth(program, Number(said['jobRegion'] ?? regionId), event)
+    const since = said['isOutdated'] ? 0 : event - REFRESH_MS * MS
+    return there.between(since, event, (then) => claim(said, then, sentence))
+  }
+
+const changedRegion = (truth: LiveTruth) => Number(truth.command('regions.step')?.input['regionId'] ?? truth.regionId)
+const lacksRegion = inBar(({ card }, truth) =>
+  [truth.regionId, changedRegion(truth)].some((id) => regionsKnownTo(truth, card)[id] === undefined),
+)
+
+/** The picture of a split, merge or move. change-picture.slow.test.ts checks the ends of its bars. */
+export const changePictureClaims = ofLive({
+  'changePicture.epoch': inBar(
+    ({ card, epoch }, truth) => regionsKnownTo(truth, card)[truth.regionId]?.epoch === epoch,
+  ),
+  'changePicture.onStores': inBar(({ stores }, { program, event, regionId }) =>
+    areSame(storesIn(stores), valueAt(program.map, event)?.[regionId]?.storeIds ?? []),
+  ),
+  'changePicture.leader': inBar(({ card }, truth) => truth.replica(card)?.role === 'leader'),
+  'changePicture.saved': inBar(({ card, index }, truth) => truth.hasSaved(card, Number(index))),
+  'changePicture.committed': inBar(({ card, index }, truth) => (truth.replica(card)?.committed ?? 0) >= Number(index)),
+  'changePicture.noVote': inBar(({ card }, truth) => truth.replica(card)?.voters.includes(Number(card)) === false),
+  'changePicture.joining': inBar(({ card }, truth) => (truth.replica(card)?.applied ?? 0) === 0),
+  'changePicture.noReplica': lacksRegion,
+  'changePicture.noRegion': lacksRegion,
+  'changePicture.linkCut': ({ card }, truth) => [...truth.program.nodes.keys()].some((id) => truth.isCut(card, id)),
+})
