@@ -10,11 +10,10 @@ import { compareBytes } from '../../../base/bytes/bytes'
 import type { KeyRange } from '../../../database/model/key-range'
 import type { Region } from '../../../database/model/region'
 import type { Peer } from '../../../database/model/peer'
-import { RegionState, StoreRegionState } from '../../../database/rpc/generated/dingodb/common_pb'
+import { StoreRegionState } from '../../../database/rpc/generated/dingodb/common_pb'
 import { DebugType } from '../../../database/rpc/generated/dingodb/debug_pb'
 import type { Region as ReplicaRecord } from '../../../database/rpc/generated/dingodb/store_internal_pb'
 import { RegionSchema } from '../../../database/rpc/generated/dingodb/store_internal_pb'
-import { regionStateMoves } from '../../../database/rpc/region-moves'
 import { replicaStateMoves } from '../../../database/model/replica'
 import type { ClusterClient } from '../../../database/client/cluster-client'
 import { formatLocation } from '../../../database/client/regions/region-route'
@@ -53,8 +52,6 @@ export interface RegionDetail {
   readonly differing: ReadonlyArray<keyof ReplicaFields>
   /** The events that all replicas have recorded, oldest first. */
   readonly changes: ReplicaChangeEvent[]
-  /** The states that a region can have in the coordinators. */
-  readonly regionStates: StateMachineView
   /** The states that a replica can have in a store. */
   readonly peerStates: StateMachineView
 }
@@ -86,7 +83,7 @@ export interface ReplicaView {
 }
 
 /** The states and the allowed transitions of a state diagram, by DingoDB's names. */
-export interface StateMachineView {
+interface StateMachineView {
   readonly states: string[]
   readonly moves: Array<{ readonly from: string; readonly to: string }>
 }
@@ -142,7 +139,6 @@ export async function readRegionDetail(reader: ClusterReader, regionId: number):
     changes: replicas
       .flatMap(({ changes }) => changes)
       .sort((left, right) => (left.atMs ?? 0) - (right.atMs ?? 0) || left.storeId - right.storeId),
-    regionStates,
     peerStates,
   }
 }
@@ -252,13 +248,6 @@ function differingFields(
     return new Set(compared.map((fields) => fields[field])).size > 1
   })
 }
-
-const stateMachine = (names: object, moves: ReadonlyArray<readonly [number, readonly number[]]>): StateMachineView => ({
-  states: moves.map(([state]) => enumName(names, state)),
-  moves: moves.flatMap(([from, next]) => next.map((to) => ({ from: enumName(names, from), to: enumName(names, to) }))),
-})
-
-const regionStates = stateMachine(RegionState, [...regionStateMoves])
 
 const peerStates: StateMachineView = {
   states: Object.keys(replicaStateMoves),

@@ -262,15 +262,14 @@ export const en = {
     showRows: 'Show its rows',
     copy: 'Copy as JSON',
   },
+  storeSilent: '{store} is offline or does not answer',
+  storesDown: '{stores} down',
   states: {
     label: 'States',
     ofCoordinators: 'State in the coordinators',
     ofStores: 'State on each store',
     unknown: 'State unknown',
     next: 'can become {states}',
-    last: 'final state',
-    showAll: 'All states and transitions',
-    showCurrent: 'Only the current states',
   },
   record: {
     label: 'Saved record',

@@ -256,15 +256,14 @@ export const zhCN: Texts<typeof en> = {
     showRows: '查看其中的行',
     copy: '复制为 JSON',
   },
+  storeSilent: '{store} 已离线或没有应答',
+  storesDown: '{stores} 不可用',
   states: {
     label: '状态',
     ofCoordinators: 'Coordinator 中的状态',
     ofStores: 'Store 的状态',
     unknown: '状态未知',
     next: '可变为 {states}',
-    last: '没有后续状态',
-    showAll: '全部状态与转移',
-    showCurrent: '只显示当前状态',
   },
   record: {
     label: '保存的记录',

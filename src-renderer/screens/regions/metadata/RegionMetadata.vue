@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { RouterLink } from 'vue-router'
+import { RouterLink, useRoute, useRouter } from 'vue-router'
 import type { RegionDetail } from '../../../../src-main/tools/inspection/regions/region-detail'
 import { isMissing } from '../../../../src-main/tools/inspection/regions/common/region-metadata'
 import { useComparisonStore } from '../../../parts/problems/comparison-store'
@@ -18,9 +18,8 @@ import FieldTable from '../FieldTable.vue'
 import SilentReplicas from '../SilentReplicas.vue'
 import { rawFieldRows } from './raw-field-rows'
 import RowCheck from './RowCheck.vue'
-import StateRows from './StateRows.vue'
+import ReplicaStates from './ReplicaStates.vue'
 import { useRegionMetadata } from './use-region-metadata'
-import { useViewSwitch } from './use-view-switch'
 
 /** The tab Metadata: whether the nodes agree about a region, its state on each of them, and its fields. */
 const { detail } = defineProps<{ detail: RegionDetail }>()
@@ -31,7 +30,13 @@ const overview = useOverviewStore()
 const comparison = useComparisonStore()
 const reported = useReportedFigures()
 const { metadata, rows } = useRegionMetadata(() => detail)
-const isRaw = useViewSwitch('fields')
+const route = useRoute()
+const router = useRouter()
+/** The address has this, so that links keep it. */
+const isRaw = computed({
+  get: () => route.query['view'] === 'fields',
+  set: (isOn) => void router.replace({ query: { ...route.query, view: isOn ? 'fields' : undefined } }),
+})
 
 const size = computed(() => {
   const { row } = detail
@@ -86,7 +91,7 @@ const canMove = computed(() => {
       :region-id="detail.row.regionId"
       :known="knownDifference"
     />
-    <StateRows :detail :metadata />
+    <ReplicaStates :detail :metadata />
     <div>
       <FieldTable
         :class="{ stepped: detail.row.isStepped && !hasAdvice }"

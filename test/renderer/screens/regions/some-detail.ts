@@ -45,7 +45,6 @@ export function someDetail(
     })),
     differing: [],
     changes: [],
-    regionStates: { states: ['REGION_NEW', 'REGION_NORMAL'], moves: [{ from: 'REGION_NEW', to: 'REGION_NORMAL' }] },
     peerStates: { states: ['NEW', 'NORMAL'], moves: [{ from: 'NEW', to: 'NORMAL' }] },
     ...other,
   }

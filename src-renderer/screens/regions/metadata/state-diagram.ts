@@ -1,0 +1,55 @@
+/** A cell of the diagram's grid, counted from 1. States are in odd rows and columns, and arrows between them. */
+type Cell = readonly [row: number, column: number]
+
+/** The life of most replicas is in the middle row. */
+const cells = new Map<string, Cell>([
+  ['NEW', [3, 1]],
+  ['NORMAL', [3, 3]],
+  ['DELETING', [3, 5]],
+  ['DELETED', [3, 7]],
+  ['MERGING', [5, 3]],
+  ['TOMBSTONE', [5, 5]],
+  ['STANDBY', [1, 1]],
+  ['SPLITTING', [1, 3]],
+  ['ORPHAN', [1, 5]],
+])
+
+/** The usual ways into and out of each state. Stores allow a few more. */
+const moves: ReadonlyArray<readonly [from: string, to: string, isTwoWay?: true]> = [
+  ['NEW', 'NORMAL'],
+  ['NORMAL', 'DELETING'],
+  ['DELETING', 'DELETED'],
+  ['NORMAL', 'MERGING', true],
+  ['MERGING', 'TOMBSTONE'],
+  ['NEW', 'STANDBY'],
+  ['STANDBY', 'NORMAL'],
+  ['NORMAL', 'SPLITTING', true],
+  ['NORMAL', 'ORPHAN'],
+]
+
+/**
+ * Places the states that a replica can reach, and the arrows between them, as CSS grid areas.
+ *
+ * @param seen the states that the replicas have or had. Those that only DingoDB uses are drawn only if they are among them.
+ */
+export function stateDiagram(seen: readonly string[], canMerge: boolean) {
+  const names = new Set([
+    'NEW',
+    'NORMAL',
+    'DELETING',
+    'DELETED',
+    ...(canMerge ? ['MERGING', 'TOMBSTONE'] : []),
+    ...seen,
+  ])
+  const unknown = [...names].filter((name) => !cells.has(name))
+  const cellOf = (name: string): Cell => cells.get(name) ?? [5 + unknown.indexOf(name), 7]
+  const arrows = moves
+    .filter(([from, to]) => names.has(from) && names.has(to))
+    .map(([from, to, isTwoWay = false]) => {
+      const [fromRow, fromColumn] = cellOf(from)
+      const [toRow, toColumn] = cellOf(to)
+      const gridArea = [(fromRow + toRow) / 2, (fromColumn + toColumn) / 2].join(' / ')
+      return { gridArea, radians: Math.atan2(toRow - fromRow, toColumn - fromColumn), isTwoWay }
+    })
+  return { states: [...names].map((name) => ({ name, gridArea: cellOf(name).join(' / ') })), arrows }
+}
