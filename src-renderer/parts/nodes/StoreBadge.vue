@@ -1,12 +1,42 @@
 <script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
 import StoreMark from '../../ui/StoreMark.vue'
 import { useOverviewStore } from '../../services/stores/overview-store'
 
-/** A store by name, in its colour. */
-defineProps<{ storeId: number }>()
+/** A store by name. It is struck through while it is down. */
+const { storeId, isPast = false } = defineProps<{
+  storeId: number
+  /** Whether it is about an earlier moment, for which the store's present state does not count. */
+  isPast?: boolean
+}>()
+
+const { t } = useI18n()
 const overview = useOverviewStore()
+const label = computed(() => overview.storeName(storeId))
+/** Operators of DingoDB would read green or orange as a state. */
+const ordinal = computed(() =>
+  overview.overview?.hasOwnNodes === false ? 0 : (overview.storesById.get(storeId)?.ordinal ?? 0),
+)
+const isDown = computed(() => !isPast && overview.downStoreIds.has(storeId))
 </script>
 
 <template>
-  <StoreMark :ordinal="overview.storesById.get(storeId)?.ordinal ?? 0" :label="overview.storeName(storeId)" />
+  <StoreMark
+    :class="{ down: isDown }"
+    :ordinal
+    :label
+    :title="isDown ? t('regions.storeSilent', { store: label }) : undefined"
+  />
 </template>
+
+<style scoped>
+.store-mark.down {
+  outline: 1.5px dashed var(--color-alarm);
+  outline-offset: -1.5px;
+  background: none;
+  box-shadow: none;
+  color: var(--color-alarm);
+  text-decoration: line-through;
+}
+</style>

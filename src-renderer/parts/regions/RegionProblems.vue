@@ -17,7 +17,7 @@ const { t } = useI18n()
 const comparison = useComparisonStore()
 const overview = useOverviewStore()
 const wordsOf = useProblemWords()
-const problems = computed(() => regionProblems(detail, comparison.comparison?.differences ?? []))
+const problems = computed(() => regionProblems(detail, comparison.comparison?.differences ?? [], overview.downStoreIds))
 const voters = computed(() =>
   detail.replicas.flatMap(({ storeId, role }) => {
     const { raftAddress, answers } = overview.storesById.get(storeId) ?? { raftAddress: '', answers: false }

@@ -7,10 +7,21 @@ import { useComparisonStore } from '../problems/comparison-store'
 const differ = (left: ReplicaFields, right: ReplicaFields, ...names: ReadonlyArray<keyof ReplicaFields>): boolean =>
   names.some((name) => left[name] !== right[name])
 
+/** Returns the stores that cause a region's problem "replica down": they are down, or the leader cannot reach them. */
+export function downReplicasOf(
+  { concerns, storeIds, raft }: RegionDetail['row'],
+  isDown: (storeId: number) => boolean,
+): readonly number[] {
+  const isUnreached = (id: number) =>
+    raft?.followers.some(({ storeId, isStable, isReached }) => storeId === id && !isStable && !isReached) === true
+  return concerns.includes('degraded') ? storeIds.filter((id) => isDown(id) || isUnreached(id)) : []
+}
+
 /** Problems of a region, with the stores that have them. @param differences that the last comparison has found */
 export function regionProblems(
   { row, coordinator, replicas }: Pick<RegionDetail, 'row' | 'coordinator' | 'replicas'>,
   differences: readonly RegionDifference[],
+  downStoreIds: ReadonlySet<number> = new Set(),
 ): ReadonlyMap<RegionProblem, ReadonlySet<number>> {
   const found = new Map<RegionProblem, Set<number>>(row.concerns.map((concern) => [concern, new Set()]))
   if (row.isStepped === true) return found
@@ -18,6 +29,10 @@ export function regionProblems(
     const storeIds = found.get(kind) ?? new Set()
     found.set(kind, storeId === undefined ? storeIds : storeIds.add(storeId))
   }
+  const silent = replicas.filter((each) => each.fields === undefined && !isMissing(each)).map(({ storeId }) => storeId)
+  // If no store answers, only the way to them may be blocked.
+  const isDown = (id: number) => downStoreIds.has(id) || (silent.length < replicas.length && silent.includes(id))
+  for (const storeId of downReplicasOf(row, isDown)) add('degraded', storeId)
   for (const replica of replicas) {
     const { storeId, fields } = replica
     if (isMissing(replica)) add('missing-replica', storeId)

@@ -54,6 +54,7 @@ const sentence = computed(() => textWords(t, timeSentence(times, overview.storeN
                   v-for="storeId in new Set(times.commitWaits.map((wait) => wait.storeId))"
                   :key="storeId"
                   :store-id
+                  is-past
                 />
               </template>
             </span>

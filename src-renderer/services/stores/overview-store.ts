@@ -14,6 +14,13 @@ export const useOverviewStore = defineStore('overview', () => {
   const storesById = computed(
     () => new Map<number, StoreView>(overview.value?.stores.map((store) => [store.storeId, store])),
   )
+  /** The stores that are offline or do not answer. If none of a remote cluster answers, only the way to them may be blocked. */
+  const downStoreIds = computed(() => {
+    const { stores = [], hasOwnNodes } = overview.value ?? {}
+    const canReach = hasOwnNodes === true || stores.some(({ answers }) => answers)
+    const down = stores.filter(({ state, answers }) => state === 'STORE_OFFLINE' || (canReach && !answers))
+    return new Set(down.map(({ storeId }) => storeId))
+  })
   const names = computed(() => nodeNamesOf(overview.value))
   /** `S1`, or the id in a cluster of DingoDB. */
   const storeName = (storeId: number): string => storesById.value.get(storeId)?.name ?? names.value.short(storeId)
@@ -50,6 +57,7 @@ export const useOverviewStore = defineStore('overview', () => {
     error: latestRequest.error,
     epochsDifferSinceMs,
     storesById,
+    downStoreIds,
     names,
     storeName,
     storesLike,

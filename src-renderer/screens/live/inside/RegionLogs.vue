@@ -101,7 +101,7 @@ const more = computed(() => (view.countOf('raft') ?? 0) - regions.value.length)
       <span v-if="senderId !== undefined && id === own?.regionId" class="arriving row gap-1 rigid heavy">
         <ArrowLeft :size="16" aria-hidden="true" />
         <span v-if="ownRow" class="one-line">{{ ownRow }}</span>
-        <StoreBadge :store-id="senderId" />
+        <StoreBadge :store-id="senderId" is-past />
       </span>
     </li>
     <li v-if="more > 0">{{ t('inside.more', { store: view.name.value, of: 'raft', count: more }) }}</li>

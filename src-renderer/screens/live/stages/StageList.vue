@@ -113,7 +113,7 @@ watch([shownId, list], () => list.value?.querySelector('[aria-selected=true]')?.
       @click="choose(row)"
       @keydown="onKey($event, row)"
     >
-      <StoreBadge v-if="overview.storesById.has(row.event.nodeId)" class="node" :store-id="row.event.nodeId" />
+      <StoreBadge v-if="overview.storesById.has(row.event.nodeId)" class="node" :store-id="row.event.nodeId" is-past />
       <b v-else class="node small nowrap" :class="{ you: row.event.nodeId === 0 }">{{ nameOf(row.event.nodeId) }}</b>
       <span class="says" :style="{ '--depth': row.depth }">
         <span v-if="row.isOpen !== undefined" class="fold" @click.stop="setOpen(row.id, !row.isOpen)">

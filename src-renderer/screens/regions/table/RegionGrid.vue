@@ -3,7 +3,9 @@ import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { RegionRow } from '../../../../src-main/tools/inspection/regions/region-row'
 import IndexState from '../../../parts/regions/IndexState.vue'
-import { useRowProblems } from '../../../parts/regions/region-problems'
+import { downReplicasOf, useRowProblems } from '../../../parts/regions/region-problems'
+import type { RegionProblem } from '../../../../src-main/words/tools/problems'
+import { useOverviewStore } from '../../../services/stores/overview-store'
 import { useRegionRowsStore } from '../region-rows-store'
 import StoreBadge from '../../../parts/nodes/StoreBadge.vue'
 import DataGrid from '../../../ui/grid/DataGrid.vue'
@@ -24,6 +26,7 @@ const emit = defineEmits<{
 
 const { t, locale } = useI18n()
 const rows = useRegionRowsStore()
+const overview = useOverviewStore()
 const problemsOf = useRowProblems()
 const grid = useTemplateRef('grid')
 const columns = useRegionColumns(() => choices.columns)
@@ -53,6 +56,12 @@ const headingOf = (line: RegionLine) =>
   line.kind === 'region'
     ? undefined
     : t('regions.groupHeading', { label: line.group.label, count: formatCount(line.group.count, locale.value) })
+
+function problemText(problem: RegionProblem, row: RegionRow): string {
+  const down = problem === 'degraded' ? downReplicasOf(row, (id) => overview.downStoreIds.has(id)) : []
+  if (down.length === 0) return t(`problem.${problem}.label`)
+  return t('regions.storesDown', { stores: down.map(overview.storeName).join(', ') })
+}
 
 function show({ from, to }: GridRange): void {
   const range = lines.value.rowsBetween(from, to)
@@ -85,13 +94,16 @@ defineExpose({ scrollToTop: () => grid.value?.scrollTo(0) })
   >
     <template #cell-concerns="{ row: line }">
       <template v-if="line.kind === 'region'">
+        <span v-if="overview.differingRowIn(line.row.regionId)" class="concern small alarm">{{
+          t('overview.rowsDiffer')
+        }}</span>
         <span
           v-for="concern in problemsOf(line.row)"
           :key="concern"
           class="concern small"
           :class="{ alarm: concern === 'no-leader' }"
           :title="t(`problem.${concern}.effect`)"
-          >{{ t(`problem.${concern}.label`) }}</span
+          >{{ problemText(concern, line.row) }}</span
         >
       </template>
     </template>
@@ -106,12 +118,7 @@ defineExpose({ scrollToTop: () => grid.value?.scrollTo(0) })
     </template>
     <template #cell-replica="{ row: line }">
       <span v-if="line.kind === 'region'" class="replicas">
-        <StoreBadge
-          v-for="storeId in sortedStoreIds(line.row.storeIds)"
-          :key="storeId"
-          :store-id
-          :title="String(storeId)"
-        />
+        <StoreBadge v-for="storeId in sortedStoreIds(line.row.storeIds)" :key="storeId" :store-id />
       </span>
     </template>
   </DataGrid>

@@ -5,6 +5,8 @@ import type { Language } from '../../../../src-renderer/services/i18n/i18n'
 import { useSessionStore } from '../../../../src-renderer/services/stores/session-store'
 import RegionTable from '../../../../src-renderer/screens/regions/table/RegionTable.vue'
 import { closedSession, apiError, FakeApi } from '../../support/fake-api'
+import { useOverviewStore } from '../../../../src-renderer/services/stores/overview-store'
+import { someOverview } from '../../support/cluster-scene'
 import { somePage, someRegion } from './some-regions'
 
 let door: FakeApi
@@ -53,6 +55,20 @@ describe('table of regions', () => {
     const titles = screen.findAll('[role=columnheader]').map((title) => title.text().replace(/[↑↓]$/, ''))
     expect(titles).toEqual(['Region', 'Name', 'Problems', 'Leader', 'Replicas', 'Epoch', 'State', 'Size'])
   })
+
+  it.each([{ answers: false }, { state: 'STORE_OFFLINE' }])(
+    'marks and names a store that is down: %o',
+    async (down) => {
+      page = { ...page, rows: [someRegion(80001, { concerns: ['degraded'], storeIds: [20001, 20002, 20003] })] }
+      const screen = await open()
+      const overview = someOverview([])
+      const stores = overview.stores.map((store) => (store.storeId === 20003 ? { ...store, ...down } : store))
+      useOverviewStore().receive({ ...overview, stores })
+      await flushPromises()
+      expect(screen.findAll('.replicas .down').map((badge) => badge.text())).toEqual(['S3'])
+      expect(screen.get('[role=gridcell] .concern').text()).toBe('S3 down')
+    },
+  )
 
   it('names all columns like DingoDB', async () => {
     const screen = await open('/regions?columns=all')

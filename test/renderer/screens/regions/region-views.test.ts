@@ -187,22 +187,26 @@ describe('the tabs of a region', () => {
     expect(screen.text()).toContain('80002')
   })
 
-  it('shows the states of the coordinators and the stores, and those that can follow', async () => {
-    const screen = await open('/regions/80001?view=states')
-    const states = screen.findAll('section[aria-label=States] li').map((state) => state.text())
-    expect(states).toEqual([
-      expect.stringMatching(/^NEW.*can become NORMAL/),
-      expect.stringMatching(/^NORMAL/),
-      expect.stringMatching(/^NEW.*can become NORMAL/),
-      expect.stringMatching(/^NORMAL.*20001.*20002/),
+  it('marks the state of each store in a diagram', async () => {
+    const states = (await open()).get('section[aria-label=States]')
+    expect(states.findAll('li[aria-current]').map((each) => each.text())).toEqual([
+      expect.stringMatching(/^NORMAL.*20001.*20002$/),
     ])
-    expect(screen.get('section[aria-label=States] footer').text()).toMatch(/^State unknown.*20003/)
+    expect(states.get('li').attributes('title')).toBe('can become NORMAL')
+    expect(states.get('footer').text()).toMatch(/^State unknown.*20003/)
   })
 
-  it('shows only the states that nodes are in', async () => {
-    detail = someDetail({}, [someFields(), someFields({ state: 'TOMBSTONE' })])
-    const states = (await open()).findAll('ul[aria-label="State on each store"] .state').map((each) => each.text())
-    expect(states).toEqual(['NORMAL', 'TOMBSTONE'])
+  it('draws a rare state only if a replica has it', async () => {
+    const drawn = async () => (await open()).findAll('section[aria-label=States] li .state').map((each) => each.text())
+    const usual = ['NEW', 'NORMAL', 'DELETING', 'DELETED', 'MERGING', 'TOMBSTONE']
+    expect(await drawn()).toEqual(usual)
+    detail = someDetail({}, [someFields({ state: 'SPLITTING' }), someFields({ state: 'OF_A_LATER_RELEASE' })])
+    expect(await drawn()).toEqual([...usual, 'SPLITTING', 'OF_A_LATER_RELEASE'])
+  })
+
+  it('names the store of a replica that is down', async () => {
+    detail = { ...detail, row: { ...detail.row, concerns: ['degraded'] } }
+    expect((await open()).get('.problems li').text()).toMatch(/^replica down\s*20003/)
   })
 
   it('shows where each replica is in its log', async () => {
