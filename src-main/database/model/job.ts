@@ -16,10 +16,10 @@ export interface Job {
   readonly steps: ReadonlyArray<readonly JobOperation[]>
   /** The position of the first step that is not done; the number of steps after the last. */
   readonly nextStep: number
-  /** Wall time in whole seconds, like the next two; 0 if it is unknown. */
+  /** Wall time in whole seconds, like the next one; 0 if it is unknown. */
   readonly createdAtMs: number
   readonly updatedAtMs: number
-  /** Undefined while the job is open. */
+  /** Wall time in ms; undefined while the job is open. */
   readonly finishedAtMs: number | undefined
 }
 

@@ -130,8 +130,8 @@ function withoutFirstElections(history: readonly HistoryEvent[], changesOf: Chan
   })
 }
 
-const isSoonAfter = (event: HistoryEvent, { atMs = 0 }: RegionHistoryEvent) =>
-  event.atMs >= atMs && event.atMs - atMs < CAUSED_WITHIN_MS
+const isSoonAfter = (event: HistoryEvent, { atMs = 0, startedAtMs = atMs }: RegionHistoryEvent) =>
+  event.atMs >= startedAtMs && event.atMs - atMs < CAUSED_WITHIN_MS
 
 const explainingKinds: Partial<Record<LoggedEvent['what']['kind'], ReadonlyArray<RegionHistoryEvent['kind']>>> = {
   regionLeader: ['leader'],

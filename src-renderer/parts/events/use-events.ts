@@ -84,7 +84,8 @@ export function useEvents(filter: () => EventFilter = () => ({})) {
     )
     const storeIds = new Set(tiles.value.flatMap((tile) => tile.storeIds))
     const isWanted = (id: number) => regionIds.has(id)
-    const sinceMs = changes.value.find((change) => newRegionOf(change) === (regionId.value ?? 0))?.atMs ?? 0
+    const creation = changes.value.find((change) => newRegionOf(change) === (regionId.value ?? 0))
+    const sinceMs = creation?.startedAtMs ?? creation?.atMs ?? 0
     return events.flatMap((event) => {
       // The program has selected these, together with those of the region's ancestors.
       if (event.source === 'change' && regionId.value !== undefined) return event

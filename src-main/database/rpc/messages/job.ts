@@ -66,7 +66,8 @@ export function jobMessage(job: Job): JobMessage {
     nextStep: BigInt(job.nextStep),
     createTime: timeText(job.createdAtMs),
     updateTime: timeText(job.updatedAtMs),
-    finishTime: job.finishedAtMs === undefined ? '' : timeText(job.finishedAtMs),
+    // With milliseconds, because users see it between other events.
+    finishTime: job.finishedAtMs === undefined ? '' : wallTimeText(job.finishedAtMs),
   })
 }
 

@@ -61,7 +61,12 @@ export function placeOwnChanges(
 function changeOfJob(job: Job): UnplacedChange | undefined {
   const commands = commandsOf(job)
   for (const command of commands) {
-    const made = { atMs: command.createdAtMs, regionId: command.regionId, toStoreId: undefined, decision: undefined }
+    const made = {
+      atMs: Math.max(job.finishedAtMs ?? 0, command.createdAtMs),
+      regionId: command.regionId,
+      toStoreId: undefined,
+      decision: undefined,
+    }
     if (command.type === 'CMD_SPLIT') return { ...made, kind: 'split', key: bytesToHex(command.key) }
     if (command.type === 'CMD_TRANSFER_LEADER') return { ...made, kind: 'transfer', toStoreId: command.peer.storeId }
     if (command.type === 'CMD_CREATE' && commands.some(({ type }) => type === 'CMD_DELETE')) {

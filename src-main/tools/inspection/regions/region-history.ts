@@ -28,8 +28,10 @@ export interface RegionHistoryEvent extends Change {
   readonly jobId: number
   /** The region of the job's first command. */
   readonly regionId: number
-  /** Wall time at which the job was created. */
+  /** Wall time at which the job ended or, while it runs, was created. */
   readonly atMs: number | undefined
+  /** Wall time at which the job was created; undefined without a job. */
+  readonly startedAtMs?: number | undefined
   /** A cancelled job counts as failed. */
   readonly state: 'running' | 'done' | 'failed'
   /** Why the last failed attempt failed. */
@@ -72,8 +74,12 @@ export function changesOfJobs(jobs: readonly Job[], names: TableNames): RegionHi
       const [first] = commandsOf(job)
       if (change === undefined || first === undefined) return []
       const state = job.finishedAtMs === undefined ? 'running' : job.status === 'DONE' ? 'done' : 'failed'
-      const atMs = job.createdAtMs || undefined
-      return [{ ...change, jobId: job.id, regionId: first.regionId, atMs, state, error: lastFailureOf(job) }]
+      const startedAtMs = job.createdAtMs || undefined
+      // A job can wait for hours for a store that is down.
+      const atMs = (job.finishedAtMs ?? 0) || startedAtMs
+      return [
+        { ...change, jobId: job.id, regionId: first.regionId, atMs, startedAtMs, state, error: lastFailureOf(job) },
+      ]
     })
 }
 

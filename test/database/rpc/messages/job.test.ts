@@ -117,7 +117,7 @@ describe('the converters of jobs', () => {
       nextStep: 2n,
       createTime: '2026-01-31 13:05:09',
       updateTime: '2026-01-31 13:05:10',
-      finishTime: '2026-01-31 13:05:11',
+      finishTime: '2026-01-31 13:05:11.000',
       tasks: [
         { storeOperations: [{ storeId: 4n, regionCmds: [deletion], retryCount: 1, errors: [error], isSuccess: true }] },
         {

@@ -55,6 +55,12 @@ it('names the store in each job that deletes a region', async () => {
   expect(sentences(await open([]))).toEqual(['Region 80001 was deleted from S2', 'Region 80001 was deleted from S1'])
 })
 
+it('counts an election as a part of the handover that ends after it', async () => {
+  const sides = { before: { regionIds: [], storeIds: [20_001] }, after: { regionIds: [], storeIds: [20_002] } }
+  changes = [someChange({ kind: 'leader', startedAtMs: 500, atMs: 1500, ...sides })]
+  expect(sentences(await open([{ regions: regions(80_001) }]))).toHaveLength(1)
+})
+
 it('shows only the last step of an election', async () => {
   const lost = { kind: 'leader-lost', nodeId: 20_001, regions: regions(80_001, 80_002) } as const
   const list = await open([lost, { kind: 'election-started', regions: regions(80_001) }, { regions: regions(80_001) }])
