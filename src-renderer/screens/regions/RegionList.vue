@@ -65,7 +65,8 @@ watch(
         :tabindex="region.regionId === selectedId ? 0 : -1"
       >
         <span class="keys clipped">{{ keysOf(region) }}</span>
-        <small v-if="noteOf(region)" class="quiet" :class="noteOf(region)">{{
+        <small v-if="overview.differingRowIn(region.regionId)" class="alarm">{{ t('overview.rowsDiffer') }}</small>
+        <small v-else-if="noteOf(region)" class="quiet" :class="noteOf(region)">{{
           t(`problem.${noteOf(region)!}.label`)
         }}</small>
         <StoreBadge v-if="leaderOf(region)" :store-id="leaderOf(region) ?? 0" />

@@ -2,9 +2,14 @@ import type { ClusterMaps, ClusterReader } from '../../../tools/inspection/clust
 import type { RegionFacts } from '../../../tools/inspection/regions/region-facts'
 import { factsOfMaps } from '../../../tools/inspection/regions/region-facts'
 import { lacksKeys } from '../../../tools/inspection/regions/region-map'
+import { formatLocation } from '../../../database/client/regions/region-route'
+import type { DifferingRow } from '../../../database/client/common/differing-rows'
+import { rowsDifferConditions } from '../../../tools/inspection/comparison/differing-row'
 import { problemWords } from '../../../words/tools/problems'
 import { counted } from '../../../base/strings/counted'
 import type { Output } from '../command'
+
+const STORE_TIMEOUT_MS = 800
 
 /** Says that a result is incomplete, unless `count` is 0. */
 export function noteLeftOut(output: Pick<Output, 'note'>, count = 0): void {
@@ -23,4 +28,18 @@ export async function readRegions(
   const { facts } = await factsOfMaps(maps, reader.clock)
   const regions = facts.filter(({ entry }) => !lacksKeys(entry))
   return { maps, regions }
+}
+
+/** Returns the differences between replicas that the answering stores have found, by region id. DingoDB has no such check. */
+export async function readDifferingRows(
+  reader: ClusterReader,
+  { stores, names }: ClusterMaps,
+): Promise<ReadonlyMap<number, DifferingRow>> {
+  if (!reader.hasOwnNodes) return new Map()
+  const asked = stores.map(async ({ serverLocation }) => {
+    const node = reader.client().inspection.node(formatLocation(serverLocation))
+    return (await node.nodeInfo({ timeoutMs: STORE_TIMEOUT_MS }).catch(() => undefined))?.rowDifferences ?? []
+  })
+  const [condition] = rowsDifferConditions((await Promise.all(asked)).flat(), names)
+  return new Map(condition?.differences.map((row) => [row.regionId, row]))
 }

@@ -38,9 +38,15 @@ import { fullName } from '../tables/find-table'
 import { deletionDetails, dropAndReport, noDeletionWaitOption } from '../tables/deletion-wait'
 import type { Option, ParsedOptions } from '../options'
 import { givenTimeoutMs, clusterOptions, refused, writingOptions } from '../options'
-import { readRegions } from './read-regions'
+import { differingRowLines } from './differing-row-text'
+import { readDifferingRows, readRegions } from './read-regions'
 import { recordsText, replicasJson, replicasText } from './replica-text'
 import { addressJson, rangeTexts, regionJson, stateName, textTable } from '../output/shapes'
+
+const problemsOf = (
+  { entry, concerns }: Pick<RegionFacts, 'entry' | 'concerns'>,
+  differing: ReadonlyMap<number, unknown>,
+) => (differing.has(entry.id) ? ['rows-differ', ...concerns] : concerns)
 
 const listCommand: Command = {
   options: clusterOptions,
@@ -48,6 +54,7 @@ const listCommand: Command = {
     options.expectWords()
     return withClient(world, options, 'reads', async (_client, { reader }) => {
       const { regions, maps } = await readRegions(reader, world.output)
+      const differing = await readDifferingRows(reader, maps)
       const headings = ['ID', 'NAME', 'STATE', 'PROBLEMS', 'EPOCH', 'LEADER', 'STORES', 'START', 'END']
       if (regions.some(({ index }) => index !== undefined)) headings.push('INDEX')
       const { short } = reader.nodeNames
@@ -55,7 +62,7 @@ const listCommand: Command = {
         String(entry.id),
         entry.name,
         stateName(entry.state),
-        concerns.join(' '),
+        problemsOf({ entry, concerns }, differing).join(' '),
         epochText(entry.epoch),
         leaderStoreId === undefined ? 'none' : short(leaderStoreId),
         storeIds
@@ -65,14 +72,16 @@ const listCommand: Command = {
         ...endsOf(entry, maps.names),
         index === undefined ? '' : english(indexSummaryText(index)),
       ]
-      const json = { regions: regions.map(regionJson) }
+      const json = {
+        regions: regions.map((facts) => ({ ...regionJson(facts), problems: problemsOf(facts, differing) })),
+      }
       return printResult(world, options, json, () => textTable(headings, regions.map(rowOf)))
     })
   },
 }
 
 const showCommand: Command = {
-  details: `It asks the coordinators and each store of the region, and prints their states, the two versions of the epoch, and where
+  details: `It asks the coordinators and each store of the region, and prints their states, the two numbers of the epoch, and where
 they differ. A value that all of them share is printed once. "region compare" checks all regions.`,
   options: [
     { name: 'record', help: 'also print the record META_REGION_ID that each store has saved' },
@@ -93,18 +102,25 @@ they differ. A value that all of them share is printed once. "region compare" ch
       }
       const found = regions.find(({ entry }) => entry.id === regionId)
       if (found === undefined) throw regionNotFound(regionId)
-      const [{ index, isUncounted }, detail] = await Promise.all([
+      const [{ index, isUncounted }, detail, differing] = await Promise.all([
         examineIndex(client, found, maps, world.signal),
         unlessInterrupted(readRegionDetail(reader, regionId), world.signal),
+        readDifferingRows(reader, maps),
       ])
       if (isUncounted) world.output.note(english(text('indexState.uncounted', { count: 1 })))
       const facts = withIndex(found, index)
       const nodes = new NodeNames(reader.hasOwnNodes, maps.stores)
       const withRecords = options.flag('record')
-      const json = { ...regionJson(facts), ...replicasJson(detail, nodes, withRecords) }
+      const row = differing.get(regionId)
+      const json = {
+        ...regionJson(facts),
+        problems: problemsOf(facts, differing),
+        ...replicasJson(detail, nodes, withRecords),
+      }
       return printResult(world, options, json, () =>
         [
           regionText(facts, maps.names),
+          ...(row ? [['Problem: the replicas have different rows', ...differingRowLines(row)].join('\n')] : []),
           replicasText(detail, nodes),
           peersText(facts, nodes),
           ...(withRecords ? [recordsText(detail, nodes)] : []),

@@ -127,6 +127,8 @@ describe('region compare --rows', () => {
       /first key that differs is \S*ob, .*\n {2}S1 .* has “new”.\n {2}S2 .* has “new”.\n {2}S3 .* lacks this version.* “old”/,
     )
     expect(stdout.match(/engine calls S\d/g)).toEqual(['engine calls S3'])
+    expect((await run('region', 'list')).stdout).toContain('rows-differ')
+    expect((await run('region', 'show', String(regionId))).stdout).toMatch(/different rows\n.*first key that differs/s)
   })
 
   it('finds a changed byte in a long value on a later page', async () => {

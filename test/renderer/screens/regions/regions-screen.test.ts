@@ -264,6 +264,7 @@ describe('comparing the rows of a region', () => {
     useOverviewStore(api.pinia).receive({ ...someOverview(tiles), conditions })
     await flushPromises()
     expect(headline(screen)).toBe('The replicas have different rows')
+    expect(screen.get('nav [aria-current]').text()).toContain('Rows differ')
     expect(section(screen).text()).toMatch(/people\/ada.*S1 rocksdb\s*has hello.*S3 rocksdb\s*lacks this version/s)
     expect(section(screen).text()).not.toContain('had the same rows')
     expect(
