@@ -356,9 +356,17 @@ td :deep(.menu-button) {
     width: 84px;
   }
 
-  /* Local addresses are short, so the menus of the stores stay in view on a laptop. */
-  .own table {
+  /* All columns stay in view on a laptop. */
+  table {
     min-width: 690px;
+  }
+
+  .nodes:not(.own) th:nth-child(2) {
+    width: clamp(160px, 100cqw - 548px, 232px);
+  }
+
+  .nodes:not(.own) .leads {
+    min-width: 0;
   }
 
   .own th:nth-child(2) {
