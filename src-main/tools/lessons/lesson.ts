@@ -1,3 +1,4 @@
+import type { Epoch } from '../../database/model/epoch'
 import type { LabPosition } from '../lab/lab-view'
 import type { LessonChapter } from './common/lesson-chapters'
 import type { SerializedSandboxError } from '../../base/errors/sandbox-error'
@@ -43,10 +44,10 @@ export interface LessonWatch {
 export interface LessonScene {
   /** The stores that the lesson names, if one of them has no replica. */
   readonly storeIds?: readonly number[]
-  /** The region's version as the user's client knows it. Undefined after the client's first traced request. */
-  readonly knownVersion?: number | undefined
-  /** The region's version after a split. */
-  readonly version?: number
+  /** The region's epoch as the user's client knows it. Undefined after the client's first traced request. */
+  readonly knownEpoch?: Epoch | undefined
+  /** The region's epoch after a split. */
+  readonly epoch?: Epoch
   /** The user's last request, if it asked one store for its copy. `value` is undefined without such a row. */
   readonly read?: { readonly storeId: number; readonly row: string; readonly value: string | undefined } | undefined
   /** The user's last search for a colour. `found` names the nearest; it is undefined if the index was not ready. */

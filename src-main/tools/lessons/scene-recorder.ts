@@ -26,19 +26,19 @@ export class SceneRecorder {
     this.scene = {
       ...(stores > MOST_REPLICAS && { storeIds: this.#cluster.storeIds }),
       ...(second && { transfer: transferOf(second.values) }),
-      knownVersion: requestCalls(stages).at(-1)?.version,
+      knownEpoch: requestCalls(stages).at(-1)?.epoch,
     }
   }
 
   /** From now on, a trace describes the user's client. */
   followTrace(): void {
-    this.scene = { ...this.scene, knownVersion: undefined, read: undefined }
+    this.scene = { ...this.scene, knownEpoch: undefined, read: undefined }
   }
 
   async split(row: string): Promise<void> {
     await this.#cluster.split(row)
     const { entry } = await this.#client.regions.get(this.#cluster.regionId ?? 0)
-    this.scene = { ...this.scene, version: entry.epoch.version }
+    this.scene = { ...this.scene, epoch: entry.epoch }
   }
 
   /** @returns the value that this store has applied */

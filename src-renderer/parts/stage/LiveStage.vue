@@ -94,7 +94,7 @@ const placeOf = (storeId: number) => places.value.find((place) => place.storeId 
 /** The cards including their badges, which is where arrows begin and end. */
 const outline = computed(() =>
   withBadges(layout.value, {
-    top: stores.some(({ card }) => (card.version ?? card.diskFault ?? card.diskDelayMs) !== undefined),
+    top: stores.some(({ card }) => (card.epoch ?? card.diskFault ?? card.diskDelayMs) !== undefined),
     bottom: stores.some(({ card }) => card.index !== undefined),
   }),
 )

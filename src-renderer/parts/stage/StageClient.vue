@@ -52,7 +52,7 @@ const middle = computed(() => layout.you.x + layout.you.width / 2)
     :swatch="request.swatch"
     :state="request.state"
     :is-wrong="request.isWrong ?? false"
-    :version="request.version"
+    :epoch="request.epoch"
   />
   <template v-for="{ storeId, answer, back } in calls" :key="storeId">
     <StageMessage

@@ -29,7 +29,7 @@ const {
   state,
   reason = undefined,
   diskDelayMs = undefined,
-  version = undefined,
+  epoch = undefined,
   diskFault = undefined,
   line,
   index = undefined,
@@ -54,8 +54,8 @@ const {
   reason?: string | undefined
   /** Undefined unless its disk was slowed down. */
   diskDelayMs?: number | undefined
-  /** The region's version. Set only where it matters. */
-  version?: number | undefined
+  /** The region's epoch. Set only where it matters. */
+  epoch?: string | undefined
   /** Undefined unless its disk is broken. */
   diskFault?: 'hang' | 'fail' | undefined
   line: StoreLine
@@ -151,7 +151,7 @@ const ring = computed(() => {
     <span v-if="index" class="index one-line" :class="index.isHeld ? 'held' : 'quiet'" :title="index.text">{{
       index.text
     }}</span>
-    <span v-if="version !== undefined" class="version nowrap">{{ t('live.client.version', { version }) }}</span>
+    <span v-if="epoch !== undefined" class="epoch nowrap">{{ t('live.client.epoch', { epoch }) }}</span>
     <span v-if="diskFault" class="slow-disk person inline-row gap-1 nowrap">
       <HardDrive :size="13" aria-hidden="true" />{{ t(`live.brokenDisk.${diskFault}`) }}
     </span>
@@ -257,7 +257,7 @@ header :deep(.menu-button) {
 /* On the edge, because small cards have no room left. */
 .slow-disk,
 .index,
-.version {
+.epoch {
   position: absolute;
   top: -10px;
   right: 12px;
@@ -270,7 +270,7 @@ header :deep(.menu-button) {
   font-weight: 620;
 }
 
-.version {
+.epoch {
   right: auto;
   left: 56px;
   box-shadow: 0 0 0 1.5px var(--hue);

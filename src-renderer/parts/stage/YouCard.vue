@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 /** The user's request and its state. */
 const {
   name = undefined,
-  version = undefined,
+  epoch = undefined,
   swatch = undefined,
 } = defineProps<{
   text: string
@@ -16,8 +16,8 @@ const {
   swatch?: string | undefined
   /** Shown instead of "You". */
   name?: string | undefined
-  /** The region's version as the client knows it. */
-  version?: number | undefined
+  /** The region's epoch as the client knows it. */
+  epoch?: string | undefined
 }>()
 
 const { t } = useI18n()
@@ -27,7 +27,7 @@ const { t } = useI18n()
   <section :class="{ wrong: isWrong }">
     <strong class="row nowrap">
       <User :size="15" aria-hidden="true" />{{ name ?? t('live.you') }}
-      <b v-if="version !== undefined" class="version at-end small">{{ t('live.client.version', { version }) }}</b>
+      <b v-if="epoch !== undefined" class="epoch at-end small">{{ t('live.client.epoch', { epoch }) }}</b>
     </strong>
     <span class="one-line bold" :title="text"><i v-if="swatch" :style="{ background: swatch }" />{{ text }}</span>
     <small class="small quiet clipped" :title="state">{{ state }}</small>
@@ -47,7 +47,7 @@ strong {
   font-size: 13.5px;
 }
 
-.version {
+.epoch {
   padding: 0 7px;
   border-radius: 10px;
   background: var(--color-surface);

@@ -45,8 +45,8 @@ export interface StageRequest {
   readonly calls: readonly StageCall[]
   /** Set only while the client looks up the leader. */
   readonly coordinator?: 'asked' | 'notAsked' | undefined
-  /** The region's version as the client knows it. Set only where it matters. */
-  readonly version?: number | undefined
+  /** The region's epoch as the client knows it. Set only where it matters. */
+  readonly epoch?: string | undefined
 }
 
 /** The heartbeats from a leader to a follower. */

@@ -1,5 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { epochText } from '../../../src-main/database/model/epoch'
 import type { RequestCall } from '../../../src-main/database/tracing/common/request-calls'
 import { requestCalls } from '../../../src-main/database/tracing/common/request-calls'
 import { isRead } from '../../../src-main/database/tracing/common/request-steps'
@@ -36,18 +37,20 @@ export function useClientView() {
     storeId ?? session.view?.nodes.find(({ serverAddress }) => serverAddress === address)?.nodeId
   const scene = computed(() => live.shown?.lesson?.scene)
 
-  /** The region's versions on the client and the store, only if they have differed. */
-  const versions = computed(() => {
+  /** The region's epochs on the client and the store, only if they have differed. */
+  const epochs = computed(() => {
     const last = calls.value.at(-1)
     if (last !== undefined) {
-      const differ = calls.value.some(({ version, storeVersion = version }) => version !== storeVersion)
-      const checked = calls.value.findLast(({ storeVersion }) => storeVersion !== undefined)
-      return differ ? { client: last.version, store: checked?.storeVersion, storeId: checked?.storeId } : undefined
+      const differ = calls.value.some(({ epoch, storeEpoch = epoch }) => epoch.version !== storeEpoch.version)
+      const checked = calls.value.findLast(({ storeEpoch }) => storeEpoch !== undefined)
+      return differ
+        ? { client: epochText(last.epoch), store: checked && epochText(checked.storeEpoch), storeId: checked?.storeId }
+        : undefined
     }
-    const client = scene.value?.knownVersion
-    const store = scene.value?.version
-    if (client === undefined || store === undefined || client === store) return undefined
-    return { client, store, storeId: undefined }
+    const client = scene.value?.knownEpoch
+    const store = scene.value?.epoch
+    if (client === undefined || store === undefined || client.version === store.version) return undefined
+    return { client: epochText(client), store: epochText(store), storeId: undefined }
   })
 
   const rowText = (key: string, value: string | undefined) =>
@@ -136,11 +139,11 @@ export function useClientView() {
     }
     if (read === undefined) {
       return (
-        versions.value && {
+        epochs.value && {
           text: t('live.client.oldMap'),
           state: t('live.client.idle'),
           calls: [],
-          version: versions.value.client,
+          epoch: epochs.value.client,
         }
       )
     }
@@ -160,12 +163,11 @@ export function useClientView() {
         text: requestText(request),
         state: t(`live.requestState.${clientStateOf(request)}`),
         calls: callsOf(request),
-        version: versions.value?.client,
+        epoch: epochs.value?.client,
         ...lookUpOf(request),
       }
     }),
-    /** The version of the region that a store's card shows. */
-    versionOn: (storeId: number) =>
-      (versions.value?.storeId ?? storeId) === storeId ? versions.value?.store : undefined,
+    /** The epoch of the region that a store's card shows. */
+    epochOn: (storeId: number) => ((epochs.value?.storeId ?? storeId) === storeId ? epochs.value?.store : undefined),
   }
 }

@@ -51,7 +51,7 @@ export function replicasText(detail: RegionDetail, names: NodeNames): string {
     ...errors,
     ...sharedLines(metadata),
     '',
-    'The epoch is the version of the peers (conf_version), then that of the range (version).',
+    'The epoch counts changes of the peers (conf_version), then of the range (version).',
   ].join('\n')
 }
 

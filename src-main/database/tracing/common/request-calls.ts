@@ -1,3 +1,4 @@
+import type { Epoch } from '../../model/epoch'
 import { isClientCall } from './stages'
 
 /** The parts of a traced stage that describe a call. */
@@ -17,12 +18,12 @@ export interface RequestCall<Stage extends CallStage> {
   /** Whether it has asked a coordinator for this attempt. */
   readonly isLookedUp: boolean
   readonly isRepeated: boolean
-  /** The region's version as the client knew it. Splits and merges raise it. */
-  readonly version: number
+  /** The region's epoch as the client knew it. */
+  readonly epoch: Epoch
   /** The store that has received the call; undefined until then. */
   readonly storeId: number | undefined
-  /** The region's version on that store; undefined until the store has compared it. */
-  readonly storeVersion: number | undefined
+  /** The region's epoch on that store; undefined until the store has compared it. */
+  readonly storeEpoch: Epoch | undefined
   /** The stage in which the store answers. */
   readonly response: Stage | undefined
 }
@@ -31,7 +32,8 @@ interface Route {
   readonly asked: string
   readonly leader?: string
   readonly foundBy: 'cache' | 'coordinators'
-  /** A string in older traces. */
+  /** Both are strings in older traces. */
+  readonly confVersion: number | string
   readonly version: number | string
 }
 
@@ -53,9 +55,9 @@ export function requestCalls<Stage extends CallStage>(stages: readonly Stage[]):
       knowsLeader: route.leader !== undefined,
       isLookedUp: route.foundBy === 'coordinators',
       isRepeated: start.cause.id === 'causes.client.routed.again',
-      version: Number(route.version),
+      epoch: { confVersion: Number(route.confVersion), version: Number(route.version) },
       storeId: check?.nodeId,
-      storeVersion: check && comparedVersion(check),
+      storeEpoch: check && comparedEpoch(check),
       response: own.find(({ stage, nodeId }) => stage === 'service.respond' && nodeId === check?.nodeId),
     }
   })
@@ -67,8 +69,9 @@ function datumOf({ after }: CallStage, wanted: string): unknown {
 }
 
 /** The check reports `request 1-1, region 1-2`. */
-function comparedVersion(stage: CallStage): number | undefined {
+function comparedEpoch(stage: CallStage): Epoch | undefined {
   const checks = (datumOf(stage, 'checks') ?? []) as ReadonlyArray<{ name: string; compared: string }>
-  const [, version] = /region \d+-(\d+)$/.exec(checks.find(({ name }) => name === 'checkEpoch')?.compared ?? '') ?? []
-  return version === undefined ? undefined : Number(version)
+  const [, confVersion, version] =
+    /region (\d+)-(\d+)$/.exec(checks.find(({ name }) => name === 'checkEpoch')?.compared ?? '') ?? []
+  return version === undefined ? undefined : { confVersion: Number(confVersion), version: Number(version) }
 }

@@ -87,8 +87,8 @@ export const glossary: Texts<typeof en> = {
   replica: { name: '副本（replica）', text: 'Region 在某个 Store 上的一份拷贝。' },
   learner: { name: '学习者（learner）', text: '接收条目但没有投票权的副本。' },
   epoch: {
-    name: '版本（epoch、conf_version、version）',
-    text: 'Region 的版本。分裂、合并和迁移都会使它增大，Store 据此发现路由已过期的客户端。',
+    name: 'Epoch（conf_version、version）',
+    text: 'Region 的两个数，例如 1-2。迁移使第一个增大，分裂和合并使第二个增大，Store 据此发现路由已过期的客户端。',
   },
   split: { name: '分裂（split）', text: '把一个 Region 的 key 分给两个 Region。' },
   merge: { name: '合并（merge）', text: '把 key 相邻的两个 Region 合成一个。' },

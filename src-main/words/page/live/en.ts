@@ -242,7 +242,7 @@ export const en = {
     remembersStore: 'remembers that {store} has the region',
     tries: 'knows no leader, and tries {store}',
     again: 'tries again with {store}',
-    version: 'version {version}',
+    epoch: 'epoch {epoch}',
     oldMap: 'Outdated map',
     idle: 'has not heard of the split',
     unproved: 'asked {store} without proof',

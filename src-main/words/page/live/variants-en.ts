@@ -125,7 +125,7 @@ export const variants = {
       },
       check: {
         title: 'Which checks are made?',
-        text: 'Does this store have the region, does the key belong to it, and does your program know the current version of the region? If not, the request is refused.',
+        text: 'Does this store have the region, does the key belong to it, and does your program know the current epoch of the region? If not, the request is refused.',
       },
       'leader-applies': {
         title: 'Why is there no log?',

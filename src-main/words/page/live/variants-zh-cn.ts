@@ -110,7 +110,7 @@ export const variants: Texts<typeof en> = {
       },
       check: {
         title: '检查什么？',
-        text: '此 Store 上有没有该 Region？key 是否属于该 Region？你的程序知道的 Region 版本是否最新？如果不是，请求会被拒绝。',
+        text: '此 Store 上有没有该 Region？key 是否属于该 Region？你的程序知道的 Region epoch 是否最新？如果不是，请求会被拒绝。',
       },
       'leader-applies': {
         title: '为什么没有日志？',

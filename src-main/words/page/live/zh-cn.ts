@@ -241,7 +241,7 @@ export const zhCN: Texts<typeof en> = {
     remembersStore: '记得此 Region 在 {store} 上',
     tries: '不知道谁是 leader，先问 {store}',
     again: '向 {store} 重试',
-    version: '版本 {version}',
+    epoch: 'epoch {epoch}',
     oldMap: '路由已过时',
     idle: '还不知道已经分裂',
     unproved: '问了 {store}，不要求证明',

@@ -44,7 +44,7 @@ export const en = {
     },
     regionVersion: {
       what: 'The region has changed since it was looked up',
-      why: 'Each split or merge increases its version, and stores refuse requests with an old one.',
+      why: 'Each split or merge increases its epoch, and stores refuse requests with an old one.',
       next: 'This is not a fault. Look the region up again and repeat the request, as clients do automatically.',
     },
     regionNotFound: {

@@ -44,7 +44,7 @@ export const zhCN: Texts<typeof en> = {
     },
     regionVersion: {
       what: 'Region 在查询之后发生了变化',
-      why: '每次分裂或合并都会增加 Region 的 version，Store 会拒绝带有旧 version 的请求。',
+      why: '每次分裂或合并都会增加 Region 的 epoch，Store 会拒绝带有旧 epoch 的请求。',
       next: '这不是故障。请重新查询 Region 并重复请求；客户端会自动这样做。',
     },
     regionNotFound: {

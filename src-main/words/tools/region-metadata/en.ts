@@ -2,8 +2,8 @@
 export const en = {
   field: {
     keys: 'Key range',
-    version: 'Version of the range',
-    confVersion: 'Version of the peers',
+    version: 'Epoch: range',
+    confVersion: 'Epoch: peers',
     peers: 'Peers',
     leader: 'Leader',
     engine: 'Engine',

@@ -4,8 +4,8 @@ import type { en } from './en'
 export const zhCN: Texts<typeof en> = {
   field: {
     keys: '键范围',
-    version: '范围的版本',
-    confVersion: '成员的版本',
+    version: 'Epoch：范围',
+    confVersion: 'Epoch：成员',
     peers: '成员',
     leader: 'Leader',
     engine: '引擎',

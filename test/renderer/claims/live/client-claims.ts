@@ -38,10 +38,10 @@ export const clientClaims = ofLive({
   'live.client.remembers': (said, truth, sentence) => !hasAsked(truth) && callsNext(said, truth, sentence),
   'live.client.tries': callsNext,
   'live.client.again': (said, truth, sentence) => truth.calls.length > 0 && callsNext(said, truth, sentence),
-  'live.client.version': ({ card, version }, truth) =>
+  'live.client.epoch': ({ card, epoch }, truth) =>
     card === undefined
-      ? [truth.calls.at(-1)?.version, nextVersion(truth)].includes(Number(version))
-      : versionOn(truth, card) === version,
+      ? [truth.calls.at(-1)?.version, nextVersion(truth)].includes(Number(String(epoch).split('-')[1]))
+      : truth.regions(card)[truth.regionId]?.epoch === epoch,
   'live.client.oldMap': hasOldMap,
   'live.client.idle': hasOldMap,
   'live.client.unproved': ({ store }, truth) => truth.isRunning(store) && truth.isOver,

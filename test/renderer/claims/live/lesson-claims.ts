@@ -217,7 +217,7 @@ export const lessonClaims: Readonly<Record<string, LessonClaims<LiveTruth>>> = {
     'A leader answers only': EXPLAINS,
   },
   'stale-epochs': {
-    'Your client sends the version': (_named, truth) =>
+    'Your client sends the epoch': (_named, truth) =>
       truth.once((then) => then.leader !== undefined && versionOf(then) < versionOf(truth)) &&
       wasRefusedForVersion(truth),
     'The row has the value "before"': (_named, truth) => truth.read('ada') === 'before' && wasRefusedForVersion(truth),

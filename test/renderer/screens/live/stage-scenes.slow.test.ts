@@ -118,11 +118,11 @@ it('draws the refusal of the former leader, and then its stale answer', async ()
 })
 
 it('draws the versions of client and store, until both are the same', async () => {
-  const seen = await play('stale-epochs', ({ textsOf }) => [...new Set(textsOf('.version')), ...textsOf('.reply')])
-  expect(seen[0]).toEqual(['version 1', 'version 2'])
+  const seen = await play('stale-epochs', ({ textsOf }) => [...new Set(textsOf('.epoch')), ...textsOf('.reply')])
+  expect(seen[0]).toEqual(['epoch 1-1', 'epoch 1-2'])
   expect(seen.slice(-2)).toEqual([
-    ['version 1', 'version 2', 'Refused'],
-    ['version 2', 'Answer'],
+    ['epoch 1-1', 'epoch 1-2', 'Refused'],
+    ['epoch 1-2', 'Answer'],
   ])
 })
 

@@ -61,8 +61,8 @@ describe('the metadata of a region', () => {
     expect(english(headline)).toBe('The coordinators and all 3 stores agree on the metadata')
     expect(rows.flatMap(({ shared }) => (shared === undefined ? [] : english(shared)))).toEqual([
       'k to m',
-      '2',
       '1',
+      '2',
       'S1 S2 S3',
       'RaftKvEngine',
       'S1',

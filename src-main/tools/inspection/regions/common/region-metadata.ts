@@ -247,8 +247,8 @@ function rowsOf(comparison: Comparison): readonly MetadataRow[] {
   const term = leader?.raft?.term
   const usual = [
     definitionRow('keys', (fields, keys) => names.keys(keys, fields)),
-    definitionRow('version', ({ version }) => String(version)),
     definitionRow('confVersion', ({ confVersion }) => String(confVersion)),
+    definitionRow('version', ({ version }) => String(version)),
     definitionRow('peers', (fields) => peersText(fields, names)),
     definitionRow('engine', (fields) => engineText(fields, names)),
   ]
