@@ -11,7 +11,7 @@ import StageLinkMenu from './StageLinkMenu.vue'
 import StageMessage from './StageMessage.vue'
 import StoreCard from './StoreCard.vue'
 import { logColumns } from './log-columns'
-import { placeMessages, wrapsMessages } from './message-places'
+import { placeMessages, takenByCard, wrapsMessages } from './message-places'
 import {
   layOutCompactStage,
   layOutFittedStage,
@@ -63,6 +63,8 @@ const emit = defineEmits<{ split: [storeIds: readonly number[]] }>()
 
 /** The height of a large card, in px. */
 const LARGE_CARD = 150
+/** The user's card grows by this many px when its state needs a second line. */
+const STATE_LINE = 18
 
 const { t } = useI18n()
 const room = useTemplateRef<HTMLElement>('room')
@@ -113,18 +115,29 @@ const shownLinks = computed(() =>
     return from === undefined || to === undefined ? [] : [{ ...link, ...shapeOf.value(from, to) }]
   }),
 )
+/** Undefined until the size is known, and for straight links, which are too short to keep messages off the cards. */
+const messageRoom = computed(() => {
+  if (width.value === 0 || hasStraightLinks) return undefined
+  const { you, places: cards } = outline.value
+  const client = request === undefined ? [] : [{ ...you, y: 0, height: you.y + you.height + STATE_LINE }]
+  return { ...outline.value, taken: [...cards, ...client].map(takenByCard) }
+})
+const answerRoom = computed(() => {
+  const all = messageRoom.value
+  return all && { ...all, taken: [...all.taken, ...shownMessages.value.map(({ box }) => box)] }
+})
 const shownMessages = computed(() => {
   const linked = messages.flatMap((message) => {
     const from = outlineOf(message.from)
     const to = outlineOf(message.to)
     return from === undefined || to === undefined ? [] : [{ ...message, link: shapeOf.value(from, to, message.lane) }]
   })
-  return placeMessages(linked, width.value).map(({ message, text, share, at }) => ({
+  return placeMessages(linked, width.value, messageRoom.value).map(({ message, text, share, box }) => ({
     ...message,
     text,
     share,
-    at,
-    hint: message.hint ?? (text === message.text ? undefined : message.text),
+    box,
+    hint: message.hint ?? message.text,
     path: message.link.path,
     colour: colourOf(message.from),
   }))
@@ -244,7 +257,7 @@ function endLine(): void {
             :is-quiescent="isQuiescent"
             :is-small="stores.length > 3"
           />
-          <StageClient v-if="request" :request="request" :layout="outline" />
+          <StageClient v-if="request" :request="request" :layout="outline" :stage-width="width" :room="answerRoom" />
           <StoreCard
             v-for="store in stores"
             :key="store.storeId"
@@ -262,7 +275,7 @@ function endLine(): void {
             v-for="message in shownMessages"
             :key="message.id"
             :text="message.text"
-            :at="message.at"
+            :box="message.box"
             :colour="message.colour"
             :mark="message.mark"
             :is-kept="message.isKept"

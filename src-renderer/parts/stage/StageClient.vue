@@ -7,9 +7,18 @@ import YouCard from './YouCard.vue'
 import type { StageLayout } from './stage-layout'
 import { pathFromYou, pathToYou } from './stage-layout'
 import type { StageRequest } from './stage-view'
+import type { MessageRoom } from './message-places'
+import { placeMessages } from './message-places'
 
 /** The user's card on the stage, with its calls to stores, their answers, and the coordinator. */
-const { request, layout } = defineProps<{ request: StageRequest; layout: StageLayout }>()
+const { request, layout, stageWidth, room } = defineProps<{
+  request: StageRequest
+  layout: StageLayout
+  /** The visible width in px. */
+  stageWidth: number
+  /** The room that the cards and the messages of stores have left for answers. */
+  room: MessageRoom | undefined
+}>()
 
 /** Lower edge of the coordinator, in px. */
 const COORDINATOR_BOTTOM = 28
@@ -18,9 +27,15 @@ const { t } = useI18n()
 const calls = computed(() =>
   request.calls.flatMap(({ storeId, answer }) => {
     const place = layout.places.find((each) => each.storeId === storeId)
-    return place ? [{ storeId, answer, path: pathFromYou(layout.you, place), back: pathToYou(layout, place) }] : []
+    return place ? [{ storeId, answer, path: pathFromYou(layout, place), back: pathToYou(layout, place) }] : []
   }),
 )
+const replies = computed(() => {
+  const wanted = calls.value.flatMap(({ storeId, answer, back: link }) =>
+    answer?.text ? [{ storeId, isRefusal: answer.isRefusal, text: answer.text, link, share: link.labelShare }] : [],
+  )
+  return placeMessages(wanted, stageWidth, room)
+})
 const column = computed(() => ({ left: `${layout.you.x}px`, width: `${layout.you.width}px` }))
 const middle = computed(() => layout.you.x + layout.you.width / 2)
 </script>
@@ -54,18 +69,18 @@ const middle = computed(() => layout.you.x + layout.you.width / 2)
     :is-wrong="request.isWrong ?? false"
     :epoch="request.epoch"
   />
-  <template v-for="{ storeId, answer, back } in calls" :key="storeId">
-    <StageMessage
-      v-if="answer?.text"
-      class="reply"
-      :text="answer.text"
-      :at="back.label"
-      colour="var(--color-done-by-person)"
-      :mark="answer.isRefusal ? 'no' : 'yes'"
-      :is-kept="false"
-      :actions="[]"
-    />
-  </template>
+  <StageMessage
+    v-for="{ message, text, box } in replies"
+    :key="message.storeId"
+    class="reply"
+    :text
+    :box
+    :hint="message.text"
+    colour="var(--color-done-by-person)"
+    :mark="message.isRefusal ? 'no' : 'yes'"
+    :is-kept="false"
+    :actions="[]"
+  />
 </template>
 
 <style scoped>

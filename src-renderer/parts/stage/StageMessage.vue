@@ -3,13 +3,14 @@ import { Check, Mail, X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
 import DropdownMenu from '../../ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '../../ui/overlays/menu-item'
-import type { Point } from './stage-layout'
 import type { StageMessageView } from './stage-view'
+import type { LabelBox } from '../../ui/label-box'
 
 /** A message on its link, waiting for the next step. */
 defineProps<{
   text: string
-  at: Point
+  /** The label's centre, and the width at which its text is cut. */
+  box: LabelBox
   colour: string
   mark: StageMessageView['mark']
   isKept: boolean
@@ -26,13 +27,25 @@ const { t } = useI18n()
     class="message"
     :class="{ kept: isKept, sign: text === '' }"
     :title="hint"
-    :style="{ '--hue': colour, transform: `translate(${at.x}px, ${at.y}px) translate(-50%, -50%)` }"
+    :style="{
+      '--hue': colour,
+      '--width': `${box.width}px`,
+      transform: `translate(${box.x}px, ${box.y}px) translate(-50%, -50%)`,
+    }"
   >
     <span v-if="actions.length === 0" class="menu-button inline-row nowrap"
-      ><component :is="icons[mark]" :size="14" aria-hidden="true" />{{ text }}</span
+      ><component :is="icons[mark]" class="rigid" :size="14" aria-hidden="true" /><span
+        v-if="text"
+        class="text one-line"
+        >{{ text }}</span
+      ></span
     >
     <DropdownMenu v-else :label="t('live.message.actions', { message: text || hint })" :items="actions">
-      <component :is="icons[mark]" :size="14" aria-hidden="true" />{{ text }}
+      <component :is="icons[mark]" class="rigid" :size="14" aria-hidden="true" /><span
+        v-if="text"
+        class="text one-line"
+        >{{ text }}</span
+      >
     </DropdownMenu>
   </span>
 </template>
@@ -47,6 +60,7 @@ const { t } = useI18n()
 
 .message :is(.menu-button, :deep(.menu-button)) {
   gap: 6px;
+  max-width: var(--width);
   height: 28px;
   padding: 0 10px 0 8px;
   border-radius: 14px;
@@ -62,11 +76,17 @@ const { t } = useI18n()
 /* Two of them fit side by side. */
 :where(.wraps-messages) .message :is(.menu-button, :deep(.menu-button)) {
   width: max-content;
-  max-width: 122px;
   height: auto;
   min-height: 28px;
   line-height: 14px;
+}
+
+.wraps-messages .text {
+  display: -webkit-box;
   white-space: normal;
+  overflow-wrap: anywhere;
+  -webkit-box-orient: vertical;
+  -webkit-line-clamp: 3;
 }
 
 .message :deep(.menu-button:is(:hover, [data-state='open'])) {

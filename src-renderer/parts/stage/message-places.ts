@@ -1,6 +1,11 @@
+// Places the labels of messages so that each is inside the picture, and covers neither a card nor another label.
+//
+// A label first moves along its link, then slightly aside, and then gets narrower, until only its icon is left. An icon
+// whose link has no room at all takes the nearest free place.
+
 import { labelBoxOf, labelsOverlap } from '../../ui/label-box'
 import type { LabelBox } from '../../ui/label-box'
-import type { LinkShape, Point } from './stage-layout'
+import type { Box, LinkShape, Point, StageSize } from './stage-layout'
 
 /** A message, and how far it has come on its link. */
 interface WantedMessage {
@@ -9,39 +14,89 @@ interface WantedMessage {
   readonly link: LinkShape
 }
 
+/** The picture in which messages are placed. */
+export interface MessageRoom extends StageSize {
+  /** The boxes that no message may cover. */
+  readonly taken: readonly LabelBox[]
+}
+
 /** The sizes of `StageMessage` in px. Outlines may touch. */
-const LABEL = { besideText: 34, height: 27, wrappedWidth: 122 }
+const LABEL = { besideText: 38, height: 27, widths: [240, 180, 122], wrappedWidth: 122 }
 const ICON = { width: 24, height: 24 }
-/** The shares to which a message may move. At the ends of its link, it would cover a card. */
+/** The shares to which a message may move. */
 const SHARES = Array.from({ length: 17 }, (_none, step) => 0.1 + step / 20)
+/** The moves off a link, as parts of the label's size. The link still passes through the label. */
+const NUDGES = [0, -0.4, 0.4].flatMap((y) => [0, -0.2, 0.2, -0.4, 0.4].map((x) => ({ x, y })))
+/** The moves of an icon that has no room on its link, as multiples of its size, nearest first. */
+const ESCAPES = Array.from({ length: 41 * 41 }, (_none, at) => ({
+  x: (at % 41) / 2 - 10,
+  y: Math.floor(at / 41) / 2 - 10,
+})).sort((one, other) => Math.hypot(one.x, one.y) - Math.hypot(other.x, other.y))
+/** The least distance from a label to a card or to the edge, in px. */
+const CLEARANCE = 2
 
 /** Whether long texts of messages wrap on a stage of this width in px. At first, the width is 0, which means unknown. */
 export const wrapsMessages = (stageWidth: number): boolean => stageWidth > 0 && stageWidth <= 440
 
-function boxOf(text: string, at: Point, stageWidth: number): LabelBox {
-  if (text === '') return { ...at, ...ICON }
-  const most = wrapsMessages(stageWidth) ? LABEL.wrappedWidth : Infinity
-  return { ...at, width: Math.min(most, labelBoxOf(text, at).width + LABEL.besideText), height: LABEL.height }
-}
+/** Returns the box around a card that labels must stay out of. */
+export const takenByCard = ({ x, y, width, height }: Box): LabelBox => ({
+  x: x + width / 2,
+  y: y + height / 2,
+  width: width + 2 * CLEARANCE,
+  height: height + 2 * CLEARANCE,
+})
+
+const isInside = ({ x, y, width, height }: LabelBox, room: StageSize) =>
+  Math.min(x, room.width - x) >= width / 2 + CLEARANCE && Math.min(y, room.height - y) >= height / 2 + CLEARANCE
 
 /**
- * Moves each message along its link to the nearest place where it covers no other one. If its text fits nowhere,
- * only its icon is shown.
+ * Gives each message a box, at whose width its text is cut. The text is empty if only the icon fits.
+ *
+ * @param stageWidth the visible width in px
+ * @param room undefined if messages only avoid each other
  */
-export function placeMessages<Message extends WantedMessage>(messages: readonly Message[], stageWidth: number) {
-  const placeOf = (message: Message, text: string, share: number) => {
-    const at = message.link.at(share)
-    return { message, text, share, at, box: boxOf(text, at, stageWidth) }
+export function placeMessages<Message extends WantedMessage>(
+  messages: readonly Message[],
+  stageWidth: number,
+  room?: MessageRoom,
+) {
+  const placeOf = (message: Message, text: string, size: StageSize, share: number, move: Point) => {
+    const { x, y } = message.link.at(share)
+    const at = { x: x + move.x * size.width, y: y + move.y * size.height }
+    return { message, text, share, at, box: { ...at, ...size } }
   }
-  const placed: Array<ReturnType<typeof placeOf>> = []
-  const freePlace = (message: Message, text: string) =>
-    [message.share, ...SHARES]
-      .sort((one, other) => Math.abs(one - message.share) - Math.abs(other - message.share))
-      .map((share) => placeOf(message, text, share))
-      .find(({ box }) => placed.every((other) => other.message === message || !labelsOverlap(box, other.box)))
+  type Place = ReturnType<typeof placeOf>
+  const placed: Place[] = []
+  const unmoved = { x: 0, y: 0 }
+  const isFree = ({ message, box }: Place) =>
+    placed.every((other) => other.message === message || !labelsOverlap(box, other.box)) &&
+    (room === undefined || (isInside(box, room) && room.taken.every((other) => !labelsOverlap(box, other))))
+
+  function freePlace(message: Message, text: string, size: StageSize, moves: readonly Point[]): Place | undefined {
+    const distance = (share: number) => Math.abs(share - message.share)
+    const shares = [message.share, ...SHARES].sort((one, other) => distance(one) - distance(other))
+    for (const move of room === undefined ? [unmoved] : moves) {
+      const place = shares.map((share) => placeOf(message, text, size, share, move)).find(isFree)
+      if (place !== undefined) return place
+    }
+    return undefined
+  }
+
+  function placeWithText(message: Message): Place | undefined {
+    const { text } = message
+    if (text === '') return undefined
+    const whole = labelBoxOf(text, unmoved).width + LABEL.besideText
+    for (const width of wrapsMessages(stageWidth) ? [LABEL.wrappedWidth] : LABEL.widths) {
+      const place = freePlace(message, text, { width: Math.min(width, whole), height: LABEL.height }, NUDGES)
+      if (place !== undefined) return place
+    }
+    return undefined
+  }
 
   // The icons come first, so that the texts of some messages leave room for all others.
-  for (const message of messages) placed.push(freePlace(message, '') ?? placeOf(message, '', message.share))
-  for (const [rank, icon] of placed.entries()) placed[rank] = freePlace(icon.message, icon.message.text) ?? icon
+  for (const message of messages) {
+    placed.push(freePlace(message, '', ICON, ESCAPES) ?? placeOf(message, '', ICON, message.share, unmoved))
+  }
+  for (const [rank, icon] of placed.entries()) placed[rank] = placeWithText(icon.message) ?? icon
   return placed
 }

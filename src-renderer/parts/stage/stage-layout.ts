@@ -6,7 +6,8 @@
 //
 // A link is a cubic Bézier curve. Its shape depends on how the two cards are placed: down to another row, straight
 // across, or in a bow above or below cards that are too close for a message. A message is drawn at a share of the
-// curve, which is limited so that it keeps some distance from the cards.
+// curve, which is limited so that it keeps some distance from the cards. Four or five stores form a ring, whose links
+// all cross its free middle, so that none runs behind a card.
 
 export interface Point {
   readonly x: number
@@ -25,6 +26,8 @@ export interface Box extends Point {
   readonly hasRoomAbove?: boolean
   /** The card's row is full, so all links leave on this side. */
   readonly linkSide?: 'top' | 'bottom'
+  /** In a ring: the side of the card that faces the middle, and the x of that middle. */
+  readonly ring?: { readonly side: 'left' | 'right' | 'bottom'; readonly middleX: number }
 }
 
 export interface StoreBox extends Box {
@@ -52,10 +55,12 @@ const CARD = { small: 236, smallHeight: 124, most: 320, height: 150 }
 const WIDE = { card: 232, margin: 16, gap: 16, wantedGap: 40, top: 24, bottom: 14, height: 424 }
 /** The least sizes on a phone. Messages between cards that are side by side pass below them. */
 const TIGHT = { card: 128, margin: 8, gap: 20, wantedGap: 20, top: 12, bottom: 46, height: 360 }
+/** The sizes of a ring. Its user's card is wider, so that it needs fewer lines. */
+const RING = { ...WIDE, card: 200, wantedGap: 136, top: 14, bottom: 4, you: { y: 40, width: 200 } }
 /** Narrower cards are small ones. */
 const LEAST_LARGE = 280
 const MOST_MARGIN = 32
-const MOST_GAP = 128
+const MOST_GAP = 190
 /** The gap between cards that are one above the other. */
 const GAP_Y = 14
 const MESSAGE_WIDTH = 170
@@ -80,16 +85,19 @@ const clamp = (value: number, least: number, most: number) => Math.min(Math.max(
 export function layOutStage(storeIds: readonly number[], available: StageSize): StageLayout {
   const widthOf = (columns: number, { card, gap, margin } = WIDE) => columns * card + (columns - 1) * gap + 2 * margin
   // At first, the width is unknown.
-  const least = available.width > 0 && available.width < widthOf(2) ? TIGHT : WIDE
+  const isTight = available.width > 0 && available.width < widthOf(2)
+  const isRing = !isTight && (storeIds.length === 4 || storeIds.length === 5)
+  const least = isTight ? TIGHT : isRing ? RING : WIDE
   const columns = storeIds.length > 5 && available.width >= widthOf(3) ? 3 : 2
   const rows = 1 + Math.ceil((storeIds.length - 1) / columns)
-  const leastHeight = rows > 2 ? rows * (CARD.smallHeight + GAP_Y) + WIDE.top : least.height
+  const margins = isRing ? RING.top + RING.bottom : WIDE.top + WIDE.bottom
+  const leastHeight = rows > 2 ? rows * (CARD.smallHeight + GAP_Y) + margins - GAP_Y : least.height
   const scale = clamp(
     Math.min(available.width / MOST.width, available.height / Math.max(MOST.height, leastHeight)),
     1,
     MOST_SCALE,
   )
-  const width = clamp(available.width / scale, widthOf(2, least), MOST.width)
+  const width = clamp(available.width / scale, widthOf(2, isTight ? TIGHT : WIDE), MOST.width)
   const height = clamp(available.height / scale, leastHeight, Math.max(MOST.height, leastHeight))
 
   const gaps = (columns - 1) * least.wantedGap
@@ -108,15 +116,28 @@ export function layOutStage(storeIds: readonly number[], available: StageSize): 
     const gap = rows === 3 && columns === 2 && row === 2 ? Math.min(widest, MOST_GAP) : widest
     return (width - columns * cardWidth - (columns - 1) * gap) / 2 + column * (cardWidth + gap)
   }
-  const you = { ...YOU, ...(least === TIGHT && { x: least.margin, width: cardWidth }) }
+  const you = {
+    ...YOU,
+    y: Math.max(ABOVE_YOU, least.top + (card.height - YOU.height) / 2),
+    ...(isTight && { x: least.margin, width: cardWidth }),
+    ...(isRing && { ...RING.you, x: xOf(0, 1) }),
+  }
+  const facing = (side: 'left' | 'right' | 'bottom') => isRing && { ring: { side, middleX: width / 2 } }
   const places = storeIds.map((storeId, at) => {
-    const besideYou = you.x + you.width + least.gap
-    if (at === 0) return { storeId, ...card, x: Math.max((width - cardWidth) / 2, besideYou), y: least.top }
+    const besideYou = you.x + you.width + (isRing ? WIDE.wantedGap : least.gap)
+    if (at === 0)
+      return { storeId, ...card, x: Math.max((width - cardWidth) / 2, besideYou), y: least.top, ...facing('bottom') }
     const row = Math.ceil(at / columns)
-    return { storeId, ...card, x: xOf((at - 1) % columns, row), y: least.top + rowHeight * row, hasRoomAbove }
+    return {
+      storeId,
+      ...card,
+      x: xOf((at - 1) % columns, row),
+      y: least.top + rowHeight * row,
+      hasRoomAbove,
+      ...facing(at % 2 === 1 ? 'right' : 'left'),
+    }
   })
-  const y = Math.max(ABOVE_YOU, least.top + (card.height - you.height) / 2)
-  return { width, height, leastHeight, scale, places, you: { ...you, y } }
+  return { width, height, leastHeight, scale, places, you }
 }
 
 /** The minimum sizes of a stage that shrinks instead of scrolling. Rows are `rowHeight` apart. */
@@ -203,6 +224,7 @@ export interface LinkShape {
 
 /** @param lane moves parallel links apart: -1, 0 or 1 */
 export function linkBetween(from: Box, to: Box, lane = 0): LinkShape {
+  if (from.ring !== undefined) return shapeOf(throughRing(from, to, lane), 0)
   const isAbove = Math.abs(from.y - to.y) > from.height
   if (isAbove && from.hasCorners === true) return shapeOf(corner(from, to, lane), 0.3)
   if (isAbove && from.hasFlatLinks === true && lane !== 0) return shapeOf(vertical(from, to, lane), 0.5)
@@ -277,6 +299,42 @@ function vertical(from: Box, to: Box, lane: number): Curve {
   return isDown ? curve : [curve[1], curve[0], curve[3], curve[2]]
 }
 
+/** Returns where a link to another card leaves a card of a ring, and the point towards which it heads. */
+function ringPort(card: Box, other: Box, lane: number): readonly [port: Point, turn: Point] {
+  const { side, middleX = 0 } = card.ring ?? {}
+  const rowsApart = (other.y - card.y) / card.height
+  if (side === 'bottom') {
+    const aside = (other.ring?.side === 'right' ? -1 : 1) * (rowsApart > 2 ? 10 : 30)
+    const port = { x: Math.max(middleX, card.x + 40) + aside + lane * 5, y: card.y + card.height }
+    return [port, { x: port.x, y: (port.y + other.y + 40) / 2 }]
+  }
+  const isSameSide = other.ring?.side === side
+  const aside = Math.sign(rowsApart) * (isSameSide ? 46 : other.ring?.side === 'bottom' ? 30 : 15)
+  const port = { x: side === 'right' ? card.x + card.width : card.x, y: card.y + card.height / 2 + aside + lane * 5 }
+  return [port, { x: middleX + (side === 'right' ? -1 : 1) * (isSameSide ? 24 : 16), y: port.y }]
+}
+
+function throughRing(from: Box, to: Box, lane: number): Curve {
+  const [start, firstTurn] = ringPort(from, to, lane)
+  const [end, secondTurn] = ringPort(to, from, lane)
+  return [start, end, firstTurn, secondTurn]
+}
+
+/**
+ * Returns the way from the user's card to a card of a ring that is neither beside nor right below it. It passes between
+ * the first two rows, and ends with `curve`.
+ */
+function intoRing({ you, places: [top, below] }: StageLayout, card: Box) {
+  if (card.ring === undefined || top === undefined || below === undefined) return undefined
+  if (card.y === top.y || (card.x === below.x && card.y === below.y)) return undefined
+  const y = (top.y + top.height + below.y) / 2
+  const x = you.x + you.width - 40
+  const { side, middleX } = card.ring
+  const end = { x: side === 'right' ? card.x + card.width : card.x, y: card.y + card.height - 30 }
+  const curve: Curve = [{ x: below.x + below.width, y }, end, { x: middleX, y }, { x: middleX, y: end.y }]
+  return { start: `${x} ${you.y + you.height}`, bend: `${x} ${y}`, level: `${x + 16} ${y}`, curve }
+}
+
 function corner(from: Box, to: Box, lane: number): Curve {
   const [upper, lower] = from.y < to.y ? [from, to] : [to, from]
   const isLeft = lower.x < upper.x
@@ -312,7 +370,11 @@ function around(from: Box, to: Box, lane: number): Curve {
 }
 
 /** Returns the SVG path from the user's card to a store. */
-export function pathFromYou(you: Box, { x, y, width, height, linkSide }: Box): string {
+export function pathFromYou(layout: StageLayout, card: Box): string {
+  const way = intoRing(layout, card)
+  if (way !== undefined) return `M${way.start}Q${way.bend} ${way.level}L${shapeOf(way.curve, 0).path.slice(1)}`
+  const { you } = layout
+  const { x, y, width, height, linkSide } = card
   const right = you.x + you.width
   // Another card is in between.
   if (linkSide === 'bottom' && x > right + width) {
@@ -335,15 +397,21 @@ const LEAST_FOR_BOW = 490
  * Returns the path from a store back to the user's card. Several answers must not cover each other, so each stays near
  * its store.
  */
-export function pathToYou(
-  { you, height: stageHeight }: StageLayout,
-  { x, y, width, height }: Box,
-): { readonly path: string; readonly label: Point } {
-  const bottom = you.y + you.height
-  const between = (start: Point, end: Point, turn: number, share: number) => {
-    const { path, at } = shapeOf([start, end, { x: start.x, y: turn }, { x: end.x, y: turn }], 0)
-    return { path, label: at(share) }
+export function pathToYou(layout: StageLayout, card: Box): LinkShape & { readonly labelShare: number } {
+  const way = intoRing(layout, card)
+  if (way !== undefined) {
+    const [start, end, firstTurn, secondTurn] = way.curve
+    const { path, at } = shapeOf([end, start, secondTurn, firstTurn], 0)
+    return { path: `${path}L${way.level}Q${way.bend} ${way.start}`, at, labelShare: 0.5 }
   }
+  const { you, height: stageHeight } = layout
+  const { x, y, width, height, ring } = card
+  if (ring?.side === 'bottom') return { ...shapeOf(horizontal(card, { ...you, y }, 0), 0), labelShare: 0.5 }
+  const bottom = you.y + you.height
+  const between = (start: Point, end: Point, turn: number, labelShare: number) => ({
+    ...shapeOf([start, end, { x: start.x, y: turn }, { x: end.x, y: turn }], 0),
+    labelShare,
+  })
   if (y < you.y) {
     const isLarge = width >= LEAST_LARGE && stageHeight >= LEAST_FOR_BOW
     const turn = Math.max(y + height, bottom) + (isLarge ? 60 : 34)

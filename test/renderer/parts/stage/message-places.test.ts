@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest'
-import { placeMessages } from '../../../../src-renderer/parts/stage/message-places'
+import { placeMessages, takenByCard } from '../../../../src-renderer/parts/stage/message-places'
 import type { LinkShape } from '../../../../src-renderer/parts/stage/stage-layout'
+import { layOutStage, linkBetween, pathToYou } from '../../../../src-renderer/parts/stage/stage-layout'
+import { labelsOverlap } from '../../../../src-renderer/ui/label-box'
 
 const WIDE = 700
 const ASK = 'Vote for me in term 2?'
@@ -43,5 +45,40 @@ describe('messages on the stage', () => {
       ['', 10],
       ['Yes', 10],
     ])
+  })
+})
+
+describe.each([1, 2, 3, 4, 5])('a stage with %i stores', (count) => {
+  const storeIds = Array.from({ length: count }, (_none, at) => at + 1)
+  const layouts = [534, 600, 834, 1100].flatMap((width) =>
+    [200, 420, 600].map((height) => layOutStage(storeIds, { width, height })),
+  )
+
+  it.each(['I have 3', `3: 订单 = ${'{"user":"ada"}'.repeat(9)}`])('keeps "%s" inside, and off all cards', (text) => {
+    for (const layout of layouts) {
+      const taken = [layout.you, ...layout.places].map(takenByCard)
+      for (const leader of layout.places) {
+        const links = layout.places.map((to) => (to === leader ? pathToYou(layout, to) : linkBetween(leader, to)))
+        const messages = links.map((link) => ({ text, link, share: 0.8 }))
+        const boxes = placeMessages(messages, layout.width, { ...layout, taken }).map(({ box }) => box)
+        for (const box of boxes) {
+          expect([...taken, ...boxes].filter((other) => labelsOverlap(box, other))).toEqual([box])
+          expect(Math.min(box.x, layout.width - box.x)).toBeGreaterThan(box.width / 2)
+          expect(Math.min(box.y, layout.height - box.y)).toBeGreaterThan(box.height / 2)
+        }
+      }
+    }
+  })
+
+  it('has no link behind a card', () => {
+    for (const { places } of layouts) {
+      const links = places.flatMap((from) => places.filter((to) => to !== from).map((to) => linkBetween(from, to)))
+      const behind = links
+        .flatMap(({ at }) => [0.1, 0.3, 0.5, 0.7, 0.9].map(at))
+        .filter(({ x, y }) =>
+          places.some((card) => x > card.x && x < card.x + card.width && y > card.y && y < card.y + card.height),
+        )
+      expect(behind).toEqual([])
+    }
   })
 })
