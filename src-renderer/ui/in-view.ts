@@ -1,6 +1,6 @@
 import { useDocumentVisibility } from '@vueuse/core'
 import { computed, getCurrentInstance, onActivated, onDeactivated, ref, watch } from 'vue'
-import type { ComponentInternalInstance, ComputedRef } from 'vue'
+import type { ComponentInternalInstance, ComputedRef, WatchHandle } from 'vue'
 
 const isInHiddenTab = (component: ComponentInternalInstance | null): boolean =>
   component !== null && (component.isDeactivated || isInHiddenTab(component.parent))
@@ -23,6 +23,14 @@ export function onShownAgain(read: () => unknown): void {
   watch(useInView(), (isInView) => {
     if (isInView) void read()
   })
+}
+
+/**
+ * Pauses a watcher while the component is out of view. If its sources have changed meanwhile, it runs once when the user
+ * returns. Every watcher of a screen that calls the program needs this, because hidden screens stay in memory.
+ */
+export function onlyInView(watcher: WatchHandle): void {
+  watch(useInView(), (isInView) => (isInView ? watcher.resume() : watcher.pause()), { immediate: true, flush: 'sync' })
 }
 
 /** Keeps the last value while the component is out of view: then, the address is that of another screen. */

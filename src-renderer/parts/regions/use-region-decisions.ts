@@ -2,6 +2,7 @@ import { shallowRef, watch } from 'vue'
 import type { DecisionView } from '../../../src-main/database/model/decision-view'
 import { useApiClient } from '../../services/connection/api-client'
 import { useSessionStore } from '../../services/stores/session-store'
+import { onlyInView } from '../../ui/in-view'
 
 /**
  * Why the schedulers have split, merged or moved a region, oldest first.
@@ -13,17 +14,19 @@ export function useRegionDecisions(regionId: () => number | undefined, state: ()
   const session = useSessionStore()
   const decisions = shallowRef<readonly DecisionView[]>([])
 
-  watch(
-    [regionId, state],
-    async ([asked], [before]) => {
-      if (asked !== before) decisions.value = []
-      // A closing cluster changes the states of its regions, but no longer answers.
-      if (asked === undefined || session.view?.phase === 'closing') return
-      // Only clusters of this program have schedulers.
-      const answer = await client.scheduling.decisions.query({ regionId: asked }).catch(() => [])
-      if (asked === regionId()) decisions.value = answer
-    },
-    { immediate: true },
+  onlyInView(
+    watch(
+      [regionId, state],
+      async ([asked], [before]) => {
+        if (asked !== before) decisions.value = []
+        // A closing cluster changes the states of its regions, but no longer answers.
+        if (asked === undefined || session.view?.phase === 'closing') return
+        // Only clusters of this program have schedulers.
+        const answer = await client.scheduling.decisions.query({ regionId: asked }).catch(() => [])
+        if (asked === regionId()) decisions.value = answer
+      },
+      { immediate: true },
+    ),
   )
   return decisions
 }

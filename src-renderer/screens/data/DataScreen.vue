@@ -20,7 +20,7 @@ import ConfirmDialog from '../../ui/overlays/ConfirmDialog.vue'
 import EmptyState from '../../ui/EmptyState.vue'
 import ErrorCard from '../../parts/notices/ErrorCard.vue'
 import IconButton from '../../ui/IconButton.vue'
-import { onShownAgain, useInView } from '../../ui/in-view'
+import { onlyInView, onShownAgain, useInView } from '../../ui/in-view'
 import LoadingNote from '../../ui/LoadingNote.vue'
 import { mayDiscardVisible } from '../../ui/fields/unsaved-input'
 import { useDataAddress } from './data-address'
@@ -133,9 +133,11 @@ function load(): void {
 watch([() => session.generation, tableId], load, { immediate: true })
 // Leaders, sizes and tables may have changed.
 watchDebounced([() => overview.overview, isInView], () => isInView.value && load(), { debounce: 400, maxWait: 2000 })
-watch(
-  () => jobs.jobs.filter(({ state }) => state === 'running').length,
-  (now, before) => now < before && load(),
+onlyInView(
+  watch(
+    () => jobs.jobs.filter(({ state }) => state === 'running').length,
+    (now, before) => now < before && load(),
+  ),
 )
 
 function followKey(): void {

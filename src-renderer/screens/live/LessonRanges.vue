@@ -5,6 +5,7 @@ import { useKeyLineStore } from '../../parts/tables/key-line-store'
 import { useOverviewStore } from '../../services/stores/overview-store'
 import RangeBar from '../../parts/tables/RangeBar.vue'
 import { useRegions } from '../../parts/tables/use-regions'
+import { onlyInView } from '../../ui/in-view'
 
 /** The regions of a table, for lessons about splits. */
 const { tableId } = defineProps<{ tableId: number | undefined }>()
@@ -14,7 +15,9 @@ const line = useKeyLineStore()
 const overview = useOverviewStore()
 const regions = useRegions(() => tableId)
 
-watch([() => tableId, () => overview.overview], () => void line.open(tableId, undefined), { immediate: true })
+onlyInView(
+  watch([() => tableId, () => overview.overview], () => void line.open(tableId, undefined), { immediate: true }),
+)
 </script>
 
 <template>

@@ -6,6 +6,7 @@ import type { RegionDetail } from '../../../src-main/tools/inspection/regions/re
 import { toApiError, useApiClient } from '../../services/connection/api-client'
 import { onceOld } from '../../services/host-age'
 import { useOverviewStore } from '../../services/stores/overview-store'
+import { onlyInView } from '../../ui/in-view'
 
 /** The overview does not report every change, such as log positions. */
 const OLD_MS = 3_000
@@ -60,17 +61,19 @@ export function useRegionDetail(regionId: () => number | undefined) {
     if (isShown && !isGone.value && (hasChanged || detail.value === undefined)) void load()
   }
 
-  watch(
-    regionId,
-    () => {
-      request = undefined
-      tileBefore = undefined
-      detail.value = undefined
-      error.value = undefined
-      isGone.value = false
-      void load()
-    },
-    { immediate: true },
+  onlyInView(
+    watch(
+      regionId,
+      () => {
+        request = undefined
+        tileBefore = undefined
+        detail.value = undefined
+        error.value = undefined
+        isGone.value = false
+        void load()
+      },
+      { immediate: true },
+    ),
   )
   watch(
     () => overview.overview,

@@ -19,7 +19,7 @@ import ActionButton from '../../ui/ActionButton.vue'
 import EmptyState from '../../ui/EmptyState.vue'
 import ErrorCard from '../../parts/notices/ErrorCard.vue'
 import { onEscape } from '../../ui/overlays/escape'
-import { useLastInView } from '../../ui/in-view'
+import { onlyInView, useLastInView } from '../../ui/in-view'
 import LoadingNote from '../../ui/LoadingNote.vue'
 import LessonAside from '../../parts/lessons/LessonAside.vue'
 import { useEngineNodes } from '../../parts/nodes/engine-nodes'
@@ -97,20 +97,22 @@ const location = computed(() => (isDown.value ? undefined : search.lookup.value?
 const place = computed(() => location.value?.places.find(({ columnFamily }) => columnFamily === family.value?.name))
 const storedKey = computed(() => place.value?.storedKey.bytes ?? location.value?.key.bytes)
 const steps = shallowRef<readonly SearchStep[]>([])
-watch(
-  [location, family],
-  ([found], [foundBefore]) => {
-    const files = new Set(family.value?.files.map((each) => each.name))
-    const isSameState = (place.value?.path ?? []).every((step) => step.file === undefined || files.has(step.file))
-    // A read of MemEngine passes none of the places in the picture.
-    if (found?.isInMemEngine === true) steps.value = []
-    else if (isSameState) {
-      steps.value = family.value && storedKey.value ? searchPath(family.value, storedKey.value, place.value) : []
-    }
-    // The store has flushed or compacted by itself. After a change of the files, the search repeats anyway.
-    else if (found !== foundBefore) refresh()
-  },
-  { immediate: true },
+onlyInView(
+  watch(
+    [location, family],
+    ([found], [foundBefore]) => {
+      const files = new Set(family.value?.files.map((each) => each.name))
+      const isSameState = (place.value?.path ?? []).every((step) => step.file === undefined || files.has(step.file))
+      // A read of MemEngine passes none of the places in the picture.
+      if (found?.isInMemEngine === true) steps.value = []
+      else if (isSameState) {
+        steps.value = family.value && storedKey.value ? searchPath(family.value, storedKey.value, place.value) : []
+      }
+      // The store has flushed or compacted by itself. After a change of the files, the search repeats anyway.
+      else if (found !== foundBefore) refresh()
+    },
+    { immediate: true },
+  ),
 )
 const others = computed(() => {
   const storeIds = location.value?.storeIds ?? []
@@ -158,7 +160,7 @@ async function compact(): Promise<void> {
   await runAction(t('storage.compact'), () => engines.compact(id, columnFamily))
 }
 
-watch([nodeId, isDown], refresh, { immediate: true })
+onlyInView(watch([nodeId, isDown], refresh, { immediate: true }))
 openForLesson(isDrawerOpen, () => lesson.onStorage)
 // The lesson chooses the store and the row. It may have flushed.
 watch(
@@ -171,13 +173,15 @@ watch(
   },
   { immediate: true },
 )
-watch(
-  () => overview.overview?.tableCount,
-  () => {
-    void tables.load()
-    void keyLine.open(undefined, undefined)
-  },
-  { immediate: true },
+onlyInView(
+  watch(
+    () => overview.overview?.tableCount,
+    () => {
+      void tables.load()
+      void keyLine.open(undefined, undefined)
+    },
+    { immediate: true },
+  ),
 )
 onceOld(() => view.value?.takenAtMs ?? 0, REFRESH_MS, refresh)
 

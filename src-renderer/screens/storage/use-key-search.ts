@@ -4,7 +4,7 @@ import { bytesToHex, hexToBytes } from '../../../src-main/base/bytes/hex'
 import type { KeyInput } from '../../../src-main/tools/inspection/keys/keyspace'
 import { useEngineStore } from './engine-store'
 import { useTablesStore } from '../../services/stores/tables-store'
-import { useInView } from '../../ui/in-view'
+import { onlyInView, useInView } from '../../ui/in-view'
 import { typedKey } from './typed-key'
 
 /**
@@ -54,22 +54,24 @@ export function useKeySearch(
     },
     { immediate: true },
   )
-  watch(
-    [key, nodeId, engineState],
-    async ([asked, id, state]) => {
-      if (asked === undefined) {
-        engines.forgetLookup()
-        writeAddress(undefined)
-        return
-      }
-      if (id === undefined || state === undefined) return
-      await engines.locate(id, asked)
-      const found = lookup.value?.location?.key
-      if (key.value !== asked || found === undefined) return
-      if (keyOfAddress.value !== undefined) text.value = found.text
-      writeAddress(bytesToHex(found.bytes))
-    },
-    { immediate: true },
+  onlyInView(
+    watch(
+      [key, nodeId, engineState],
+      async ([asked, id, state]) => {
+        if (asked === undefined) {
+          engines.forgetLookup()
+          writeAddress(undefined)
+          return
+        }
+        if (id === undefined || state === undefined) return
+        await engines.locate(id, asked)
+        const found = lookup.value?.location?.key
+        if (key.value !== asked || found === undefined) return
+        if (keyOfAddress.value !== undefined) text.value = found.text
+        writeAddress(bytesToHex(found.bytes))
+      },
+      { immediate: true },
+    ),
   )
   return { text, type, lookup, isIncomplete: computed(() => text.value !== '' && key.value === undefined) }
 }

@@ -56,6 +56,7 @@ const { found: keys, isSearching, hasFailed } = useFoundKeys(() => query.value)
 const link = usePastedLink(() => query.value)
 
 watch(open, (isOpen) => {
+  if (!isOpen) query.value = ''
   if (isOpen && session.isRunning) void tables.load()
   // Without them, the search still works.
   if (isOpen && lessonStore.lessons.length === 0) lessonStore.loadList().catch(() => undefined)

@@ -16,6 +16,7 @@ import { keyBytes, keyView } from '../support/key-views'
 import { remoteSession } from '../support/remote-session'
 
 let api: FakeApi
+let close: () => Promise<void>
 
 beforeEach(async () => {
   document.body.innerHTML = ''
@@ -32,6 +33,7 @@ beforeEach(async () => {
   api.answers.set('lessons.start', () => undefined)
   const page = mount(SearchDialog, { props: { open: false }, global: { plugins: [api.plugin()] } })
   useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running' })
+  close = () => page.setProps({ open: false })
   await page.setProps({ open: true })
   await flushPromises()
 })
@@ -44,6 +46,15 @@ async function search(text: string): Promise<HTMLElement[]> {
   await flushPromises()
   return [...document.querySelectorAll<HTMLElement>('[role=option]')]
 }
+
+it('stops searching for keys when it is closed', async () => {
+  await search('anna')
+  await close()
+  api.calls.length = 0
+  await useTablesStore(api.pinia).load()
+  await flushPromises()
+  expect(api.calls.map(({ procedure }) => procedure)).toEqual(['tables.tree'])
+})
 
 it('starts a lesson', async () => {
   const [lesson] = await search('bring back')

@@ -4,6 +4,7 @@ import { stageId } from '../../../../src-main/database/tracing/common/trace-orde
 import type { StageDatum, StageEvent } from '../../../../src-main/database/tracing/stage-event'
 import { useApiClient } from '../../../services/connection/api-client'
 import { LatestRequest } from '../../../services/connection/latest-request'
+import { onlyInView } from '../../../ui/in-view'
 
 const isWhole = ({ bytes, length }: StageDatum) => bytes.length >= length
 
@@ -13,16 +14,18 @@ export function useStageDetail(known: () => StageEvent | undefined): ComputedRef
   const latestRequest = new LatestRequest()
   const whole = shallowRef<{ readonly of: StageEvent; readonly event: StageEvent }>()
 
-  watch(
-    known,
-    (event) => {
-      latestRequest.forget()
-      if (event?.traceId === undefined || [...event.before, ...event.after].every(isWhole)) return
-      // After an error, the shortened data stays. The shell reports a lost server.
-      const request = tracing.stage.query({ traceId: event.traceId, stageId: stageId(event) })
-      void latestRequest.load(request, (answer) => (whole.value = { of: event, event: answer }))
-    },
-    { immediate: true },
+  onlyInView(
+    watch(
+      known,
+      (event) => {
+        latestRequest.forget()
+        if (event?.traceId === undefined || [...event.before, ...event.after].every(isWhole)) return
+        // After an error, the shortened data stays. The shell reports a lost server.
+        const request = tracing.stage.query({ traceId: event.traceId, stageId: stageId(event) })
+        void latestRequest.load(request, (answer) => (whole.value = { of: event, event: answer }))
+      },
+      { immediate: true },
+    ),
   )
 
   return computed(() => {

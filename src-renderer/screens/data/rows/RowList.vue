@@ -22,6 +22,7 @@ import RowCells from './RowCells.vue'
 import { useRegionWords } from '../use-region-words'
 import type { Regions } from '../../../parts/tables/use-regions'
 import { previewOfPair } from '../values/value-preview'
+import { onlyInView } from '../../../ui/in-view'
 
 /** Rows grouped by region. Arrow keys select, with Shift several rows; Enter opens. Scrolling reads more rows. */
 const {
@@ -102,12 +103,14 @@ const unreadInView = computed(() => {
   }
   return undefined
 })
-watch(
-  [unreadInView, () => rows.isLoading],
-  ([place, isLoading]) => {
-    if (place !== undefined && !isLoading) void rows.readMore(place)
-  },
-  { immediate: true },
+onlyInView(
+  watch(
+    [unreadInView, () => rows.isLoading],
+    ([place, isLoading]) => {
+      if (place !== undefined && !isLoading) void rows.readMore(place)
+    },
+    { immediate: true },
+  ),
 )
 
 /** Lets every region scroll to the top, so that unread ones above it stay out of view. */

@@ -12,6 +12,7 @@ import CopyButton from '../../../ui/CopyButton.vue'
 import { partFill } from '../../../ui/values/key-parts'
 import StoreBadge from '../../../parts/nodes/StoreBadge.vue'
 import type { Regions } from '../../../parts/tables/use-regions'
+import { onlyInView } from '../../../ui/in-view'
 
 /** Where the row is stored: the bytes of its key, its region, the stores, and memory or a file. */
 const { row, regions, regionId } = defineProps<{
@@ -36,12 +37,14 @@ const hex = computed(() => bytesToHex(row.key.bytes))
 
 /** Sorted by id, so that the stores keep their places when the leader changes. */
 const storeIds = computed(() => [...(segment.value?.storeIds ?? [])].sort((one, other) => one - other))
-watch(
-  [() => row, () => storeIds.value.join(' ')],
-  () => {
-    if (row.value !== undefined && canLocate.value) void store.locate(row.key.bytes, storeIds.value)
-  },
-  { immediate: true },
+onlyInView(
+  watch(
+    [() => row, () => storeIds.value.join(' ')],
+    () => {
+      if (row.value !== undefined && canLocate.value) void store.locate(row.key.bytes, storeIds.value)
+    },
+    { immediate: true },
+  ),
 )
 
 function hexOf({ kind, start, end }: KeyPart): string {

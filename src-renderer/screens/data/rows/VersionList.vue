@@ -15,6 +15,7 @@ import ActionButton from '../../../ui/ActionButton.vue'
 import ErrorCard from '../../../parts/notices/ErrorCard.vue'
 import { formatDateTime } from '../../../ui/format'
 import { previewOf, previewOfCell } from '../values/value-preview'
+import { onlyInView } from '../../../ui/in-view'
 
 /** The lock and all versions of a key. From other clusters only on request, because DingoDB's stores write them to their log files. */
 const { keyView, table = undefined } = defineProps<{
@@ -39,10 +40,12 @@ function read(): Promise<void> {
 }
 
 // Another object after each change of the row.
-watch(
-  () => keyView,
-  () => isOwn.value && void read(),
-  { immediate: true },
+onlyInView(
+  watch(
+    () => keyView,
+    () => isOwn.value && void read(),
+    { immediate: true },
+  ),
 )
 
 /** Formats a version's value without the key, which all versions share. */

@@ -11,6 +11,7 @@ import { useKeyLineStore } from '../../../parts/tables/key-line-store'
 import { LatestRequest } from '../../../services/connection/latest-request'
 import { useRowsStore } from '../../../parts/tables/rows-store'
 import { lowestStart, rangesInRegions } from '../../../parts/tables/key-ranges'
+import { onlyInView } from '../../../ui/in-view'
 
 /** The filter of the list of rows. The rows themselves are in the rows store. */
 export interface ListedRows {
@@ -84,11 +85,13 @@ export function useRowList(table: () => number | 'all' | undefined, segments: ()
     listedPrefix.value = ''
     error.value = undefined
   })
-  watch([table, borders], read, { immediate: true })
+  onlyInView(watch([table, borders], read, { immediate: true }))
   // Rows may have changed meanwhile. A store that has just stopped answering would delay the others.
-  watch(
-    () => segments().filter(({ regionId }) => !rows.canRead(regionId)).length,
-    (now, before) => (now < before || rows.isLoading) && read(),
+  onlyInView(
+    watch(
+      () => segments().filter(({ regionId }) => !rows.canRead(regionId)).length,
+      (now, before) => (now < before || rows.isLoading) && read(),
+    ),
   )
   watchDebounced(prefix, (typed) => typed !== listedPrefix.value && read(), { debounce: 120 })
 

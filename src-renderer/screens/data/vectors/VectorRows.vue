@@ -25,6 +25,7 @@ import { useVectorWords } from './use-vector-words'
 import { typedVectorId, useVectorAddress } from './vector-address'
 import type { ShownVectors } from './vector-text'
 import { firstNumbersText, otherScalars, scalarText, vectorNameOf } from './vector-text'
+import { onlyInView } from '../../../ui/in-view'
 
 /** The rows by id. The next page is read when the end comes near. */
 const { table, regions } = defineProps<{ table: ShownVectors; regions: Regions; canWrite: boolean }>()
@@ -77,9 +78,11 @@ const read = () => store.list(table.tableId, from.value)
 void read()
 watchDebounced(from, read, { debounce: 120 })
 // A new leader may answer what the old one did not.
-watch(
-  () => regions.segments.value.map(({ leaderStoreId }) => leaderStoreId).join(),
-  () => store.listError && read(),
+onlyInView(
+  watch(
+    () => regions.segments.value.map(({ leaderStoreId }) => leaderStoreId).join(),
+    () => store.listError && read(),
+  ),
 )
 watch(selectedId, (id) => ((store.form = undefined), store.select(table.tableId, id)))
 void store.select(table.tableId, selectedId.value)

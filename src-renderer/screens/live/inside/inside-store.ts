@@ -9,6 +9,7 @@ import { isAfterRequest } from '../../../services/live/moment'
 import { useSessionStore } from '../../../services/stores/session-store'
 import type { StorePart } from './store-parts'
 import { storeVisitOf } from './store-visit'
+import { onlyInView } from '../../../ui/in-view'
 
 /** Writes and reports change a store without a new moment. */
 const REFRESH_MS = 1_000
@@ -102,7 +103,7 @@ export function recordStoreContents(isStepping: () => boolean, isShown: () => bo
     }
   }
 
-  watch([() => live.moments.at(-1)?.id, isStepping, isShown], recordAll, { immediate: true })
+  onlyInView(watch([() => live.moments.at(-1)?.id, isStepping, isShown], recordAll, { immediate: true }))
   const refreshing = useIntervalFn(recordAll, REFRESH_MS, { immediate: false })
   watch(isShown, (is) => (is ? refreshing.resume() : refreshing.pause()), { immediate: true })
   watch(isShown, inside.awaitAnswers)

@@ -44,6 +44,8 @@ export function useRegionTable(tile: () => RegionTile | undefined, isOpen: () =>
   async function load(): Promise<void> {
     const region = tile()
     request.forget()
+    // Otherwise the closed form would get its table back later, and read rows from it.
+    if (loaded.value?.tableId !== region?.tableId) loaded.value = undefined
     if (region !== undefined && isOpen()) await request.load(read(region), (table) => (loaded.value = table))
   }
   watch([() => tile()?.regionId, isOpen], load, { immediate: true })

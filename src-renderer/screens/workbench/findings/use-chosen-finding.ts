@@ -3,6 +3,7 @@ import { useRoute } from 'vue-router'
 import { useWorkbenchStore } from '../../../services/stores/workbench-store'
 import { numberInAddress } from '../../../services/address-number'
 import { firstDifferentStep, stepsOfFinding } from './case-steps'
+import { onlyInView } from '../../../ui/in-view'
 
 /** The run, the finding and the step that the URL names. Replays the operations of the finding, to show each step. */
 export function useChosenFinding() {
@@ -36,19 +37,21 @@ export function useChosenFinding() {
   })
 
   // Not when only the progress of a run changes. The duration differs after each test, which may be of other code.
-  watch(
-    [
-      () => workbench.view?.engine?.engineId,
-      () => run.value?.run,
-      at,
-      () => finding.value?.operations ?? finding.value?.steps?.length,
-      () => run.value?.result?.tookMs,
-    ],
-    ([, name, index, content]) => {
-      if (name === undefined || content === undefined) workbench.forgetSteps()
-      else void workbench.replay(name, index)
-    },
-    { immediate: true },
+  onlyInView(
+    watch(
+      [
+        () => workbench.view?.engine?.engineId,
+        () => run.value?.run,
+        at,
+        () => finding.value?.operations ?? finding.value?.steps?.length,
+        () => run.value?.result?.tookMs,
+      ],
+      ([, name, index, content]) => {
+        if (name === undefined || content === undefined) workbench.forgetSteps()
+        else void workbench.replay(name, index)
+      },
+      { immediate: true },
+    ),
   )
 
   return { run, findings, at, finding, steps, step }
