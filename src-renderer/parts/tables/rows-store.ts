@@ -54,6 +54,10 @@ export const useRowsStore = defineStore('rows', () => {
   const regions = shallowRef<readonly RegionRows[]>([])
   /** The tables with columns from which rows were read, by id. */
   const tables = shallowRef<ReadonlyMap<number, RowTable>>(new Map())
+  /** Grows when the list is read again or a row changes, but not when the user scrolls. */
+  const revision = ref(0)
+  /** The exact numbers of rows by region id, for regions whose rows are not all listed. */
+  const counts = shallowRef<ReadonlyMap<number, number>>()
   const isLoading = ref(false)
   const latestRequest = new LatestRequest()
   /** Writes while a page is read. */
@@ -70,14 +74,15 @@ export const useRowsStore = defineStore('rows', () => {
    *
    * @param wanted in key order, not overlapping
    */
-  function open(wanted: readonly RegionRange[]): Promise<void> {
+  async function open(wanted: readonly RegionRange[]): Promise<void> {
     const listed = regions.value.reduce((sum, { rows }) => sum + rows.length, 0)
     const unread = () =>
       wanted.map((region): RegionRows => {
         const old = canRead(region.regionId) ? undefined : regions.value.find((each) => isSameRange(each, region))
         return old ?? { ...region, rows: [], next: region.range.start ?? noBytes, error: undefined }
       })
-    return read(unread, 0, Math.max(ROWS_A_PAGE, listed))
+    await read(unread, 0, Math.max(ROWS_A_PAGE, listed))
+    revision.value += 1
   }
 
   /** Reads the next page. @param place the index of the region where it begins */
@@ -184,6 +189,7 @@ export const useRowsStore = defineStore('rows', () => {
     changed: (rows: readonly PairView[], index: number, isThere: boolean) => readonly PairView[],
   ): void {
     changes += 1
+    revision.value += 1
     const place = placeOf(key)
     if (place === undefined) return
     regions.value = regions.value.map((region) =>
@@ -222,7 +228,21 @@ export const useRowsStore = defineStore('rows', () => {
     },
     { flush: 'sync' },
   )
-  return { regions, tables, isLoading, open, readMore, canRead, find, addTables, receive, remove, clear }
+  return {
+    revision,
+    counts,
+    regions,
+    tables,
+    isLoading,
+    open,
+    readMore,
+    canRead,
+    find,
+    addTables,
+    receive,
+    remove,
+    clear,
+  }
 })
 
 /** @throws SandboxError CLIENT_TOO_LARGE if no more rows may be added */

@@ -51,10 +51,10 @@ export function useRegionWords(regions: () => Regions) {
     const role = roleOfStore(overview.storesById.get(segmentOf(region)?.storeIds[0] ?? 0) ?? {})
     if (role === 'index') return t('data.vectorsNotListed')
     if (role === 'document') return t('data.documentsNotListed')
-    const isRead = region.next === undefined
-    const count = isRead ? region.rows.length : segmentOf(region)?.keyCount
+    const exact = region.next === undefined ? region.rows.length : rows.counts?.get(region.regionId)
+    const count = exact ?? segmentOf(region)?.keyCount
     if (count === undefined) return ''
-    return t(isRead ? 'data.rows' : 'data.aboutRows', { count: formatCount(count, locale.value) }, count)
+    return t(exact === undefined ? 'data.aboutRows' : 'data.rows', { count: formatCount(count, locale.value) }, count)
   }
 
   return { leaderOf, headingText, restText, whyNotRead, countText }

@@ -7,6 +7,7 @@ import { procedure, router } from '../trpc'
 import { bytesUpTo, changedValues, id, keyBytes, keyInput, rowValues, typedBytes } from './inputs'
 import { extraColumns } from '../../../tools/inspection/row-files/common/extra-columns'
 import { rowTextOf } from '../../../tools/inspection/keys/key-view'
+import { countRegionRows } from '../../../tools/inspection/keys/count-rows'
 
 /** Longer than any valid name: users may paste anything. */
 const text = z.string().max(8192)
@@ -63,6 +64,10 @@ export const keyspaceRouter = router({
   line: procedure
     .input(z.strictObject({ tableId: id.optional(), regionId: id.optional(), from: keyBytes.optional() }))
     .query(({ ctx, input }) => ctx.keyspace.line(input)),
+  /** The exact numbers of rows in some regions of a local cluster. */
+  countRows: procedure
+    .input(z.strictObject({ replicas: z.array(z.strictObject({ regionId: id, storeId: id })).max(500) }))
+    .query(({ ctx, input }) => countRegionRows(ctx.reader, input.replicas)),
   resolve: procedure
     .input(z.strictObject({ key: keyInput }))
     .query(({ ctx, input }) => ctx.keyspace.resolve(input.key)),

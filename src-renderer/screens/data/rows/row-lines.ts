@@ -37,14 +37,16 @@ export interface RowCount {
 export function countRows(
   regions: readonly RegionRows[],
   estimateOf: (regionId: number) => number | undefined,
+  exactCounts?: ReadonlyMap<number, number>,
 ): RowCount | undefined {
   let count = 0
   let isExact = true
   for (const { regionId, rows, next } of regions) {
-    const estimate = next === undefined ? rows.length : estimateOf(regionId)
+    const exact = next === undefined ? rows.length : exactCounts?.get(regionId)
+    const estimate = exact ?? estimateOf(regionId)
     if (estimate === undefined) return undefined
     count += Math.max(estimate, rows.length)
-    isExact &&= next === undefined
+    isExact &&= exact !== undefined
   }
   return { count, isExact }
 }

@@ -1,4 +1,4 @@
-import { computed } from 'vue'
+import { computed, watch } from 'vue'
 import type { Ref } from 'vue'
 import type { RowTable } from '../../../../src-main/tools/inspection/keys/row-view'
 import { useI18n } from 'vue-i18n'
@@ -8,6 +8,13 @@ import { formatCount } from '../../../ui/format'
 import { countRows } from './row-lines'
 import type { useRegions } from '../../../parts/tables/use-regions'
 import type { useRowList } from './use-row-list'
+import { useApiClient } from '../../../services/connection/api-client'
+import { LatestRequest } from '../../../services/connection/latest-request'
+import { useSessionStore } from '../../../services/stores/session-store'
+import { onlyInView } from '../../../ui/in-view'
+
+/** Larger tables keep their estimate, because counting reads all their keys. */
+const MAX_COUNTED_BYTES = 32 * 1024 * 1024
 
 /** How many rows are listed, in numbers and in words. @param table only if it has columns */
 export function useRowSummary(
@@ -19,12 +26,30 @@ export function useRowSummary(
   const line = useKeyLineStore()
   const rows = useRowsStore()
   const isFiltered = computed(() => list.listedPrefix.value !== '')
+  const client = useApiClient()
+  const session = useSessionStore()
+  const counting = new LatestRequest()
+
+  async function countUnlisted(): Promise<void> {
+    const unlisted = rows.regions.flatMap(({ regionId, next }) => (next && line.segmentsById.get(regionId)) ?? [])
+    const bytes = unlisted.reduce((sum, { sizeBytes = 0 }) => sum + sizeBytes, 0)
+    const replicas = unlisted.flatMap(({ regionId, leaderStoreId: storeId }) => (storeId ? { regionId, storeId } : []))
+    if (isFiltered.value || session.remote !== undefined || replicas.length === 0 || bytes > MAX_COUNTED_BYTES) {
+      counting.forget()
+      rows.counts = undefined
+      return
+    }
+    // Without an answer, the estimates are shown.
+    const request = client.keyspace.countRows.query({ replicas }).catch(() => undefined)
+    await counting.load(request, (counts) => (rows.counts = counts))
+  }
+  const reported = () => regions.segments.value.map(({ keyCount }) => keyCount).join()
+  onlyInView(watch([() => rows.revision, isFiltered, reported], countUnlisted))
+
+  const estimateOf = (regionId: number) =>
+    isFiltered.value || counting.isLoading.value ? undefined : line.segmentsById.get(regionId)?.keyCount || undefined
   const counted = computed(() =>
-    rows.regions.length === 0
-      ? undefined
-      : countRows(rows.regions, (id) =>
-          isFiltered.value ? undefined : line.segmentsById.get(id)?.keyCount || undefined,
-        ),
+    rows.regions.length === 0 ? undefined : countRows(rows.regions, estimateOf, rows.counts),
   )
   /** Whether only some of the regions are listed, as in a large cluster. */
   const isPart = computed(() => !isFiltered.value && regions.regionCount.value !== regions.segments.value.length)

@@ -12,6 +12,7 @@ import { FakeKeyspace } from '../../support/fake-keyspace'
 import { keyBytes, pair, segment } from '../../support/key-views'
 import { timesOfParts } from '../../support/some-times'
 import { detail, table } from './some-tables'
+import { useKeyLineStore } from '../../../../src-renderer/parts/tables/key-line-store'
 
 const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }
 const place = ref<'data' | 'other screen' | 'other page of data'>('data')
@@ -70,7 +71,28 @@ describe('Data, with a table on MemEngine', () => {
   })
 })
 
+it('counts the rows of a long table instead of trusting the last report of its store', async () => {
+  keyspace.segments = [{ ...segment(100), keyCount: 4 }]
+  for (let at = 0; at < 600; at++) keyspace.add(pair(100, `key${String(at)}`, 'one'))
+  api.answers.set('keyspace.countRows', () => new Map([[100, 600]]))
+  await open('/data/1')
+  await expect.poll(() => screen.text()).toContain('600 rows')
+  expect(screen.text()).not.toContain('about ')
+})
+
 describe('Data, when the user returns to it', () => {
+  it('has made no calls while it was hidden, although the regions have changed', async () => {
+    keyspace.add(pair(100, 'ada', 'one'))
+    await open(`/data/1?key=${bytesToHex(keyBytes(100, 'ada'))}`)
+    place.value = 'other screen'
+    await flushPromises()
+    api.calls.length = 0
+    keyspace.segments = [{ ...segment(100), storeIds: [20002] }, segment(101)]
+    await useKeyLineStore(api.pinia).load()
+    await flushPromises()
+    expect(api.calls.map(({ procedure }) => procedure)).toEqual(['keyspace.line'])
+  })
+
   it('shows a row that was written meanwhile', async () => {
     await open('/data/1')
     expect(screen.text()).toContain('No rows yet')

@@ -3,6 +3,7 @@ import { ClusterReader } from '../../../../src-main/tools/inspection/cluster-rea
 import type { KeyInput } from '../../../../src-main/tools/inspection/keys/keyspace'
 import { ClusterKeyspaceViews } from '../../../../src-main/tools/inspection/keys/keyspace'
 import { TestCluster } from '../../../support/test-cluster'
+import { countRegionRows } from '../../../../src-main/tools/inspection/keys/count-rows'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
 
@@ -39,6 +40,17 @@ it('adds, changes, deletes and restores rows in transactions', async () => {
   expect((await cluster.run(keyspace.restore(row, timestamp))).result).toBe('restored')
   expect(await value()).toBe('4')
   expect((await cluster.run(keyspace.restore(row, timestamp))).result).toBe('rewritten')
+})
+
+it('counts a new row before its store has reported it, and leaves out a store that is not there', async () => {
+  await cluster.run(keyspace.put(row, bytes('4'), undefined))
+  const { regionId = 0, leaderStoreId = 0 } = (await cluster.run(keyspace.line())).segments.at(-1) ?? {}
+  const reader = new ClusterReader(() => cluster.client, cluster.env.clock)
+  const replicas = [
+    { regionId, storeId: leaderStoreId },
+    { regionId: 9, storeId: 9 },
+  ]
+  expect([...(await cluster.run(countRegionRows(reader, replicas)))]).toEqual([[regionId, 1]])
 })
 
 it('restores a long value, and refuses one that expires', async () => {
