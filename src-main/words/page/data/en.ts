@@ -281,6 +281,7 @@ export const en = {
     format: { text: 'Text', hex: 'Hex', file: 'File' },
     readingFile: 'Reading the file …',
     tooLarge: 'The value has {size}, too much to edit here. Choose a file to replace it.',
+    newLine: 'Shift+Enter begins a new line.',
     noLongerJson: 'The old value is valid JSON, this one is not.',
     options: 'Options',
     conflict: {

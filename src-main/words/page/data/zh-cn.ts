@@ -274,6 +274,7 @@ export const zhCN: Texts<typeof en> = {
     format: { text: '文本', hex: '十六进制', file: '文件' },
     readingFile: '正在读取文件……',
     tooLarge: '值有 {size}，太大，无法在此编辑。请选择一个文件来替换它。',
+    newLine: '按 Shift+Enter 换行。',
     noLongerJson: '原来的值是有效的 JSON，现在的不是。',
     options: '选项',
     conflict: {

@@ -34,6 +34,7 @@ import ValueField from '../values/ValueField.vue'
 import { conflictOf } from './write-conflict'
 import type { WriteConflict } from './write-conflict'
 import WriteConflictNote from './WriteConflictNote.vue'
+import { submitOnEnter } from '../../../ui/fields/submit-on-enter'
 
 /** Adds a row, or changes the value of one. Needs a key by row: its content belongs to that row. */
 const {
@@ -115,7 +116,8 @@ const valueHint = computed(() => {
     return t('data.form.tooLarge', { size: formatBytes(row?.valueBytes ?? 0, locale.value) })
   const isJson = (bytes: Uint8Array | undefined) => bytes !== undefined && parseJson(decodeValueText(bytes, true) ?? '')
   const breaksJson = !isTooLarge && isJson(filled.filled) && !isJson(parsedValue.value.bytes)
-  return breaksJson ? t('data.form.noLongerJson') : undefined
+  if (breaksJson) return t('data.form.noLongerJson')
+  return value.value.format === 'text' ? t('data.form.newLine') : undefined
 })
 const timeHint = computed(() =>
   typeof expiresAtMs.value === 'number'
@@ -264,6 +266,7 @@ const watchWrite = () =>
     class="stack gap-3"
     @submit.prevent="save"
     @keydown.esc.stop="cancel"
+    @keydown.enter.exact="submitOnEnter"
     @keydown.ctrl.enter="save"
     @keydown.meta.enter="save"
   >

@@ -22,6 +22,7 @@ import NumbersField from './NumbersField.vue'
 import { useVectorWords } from './use-vector-words'
 import type { ShownVectors } from './vector-text'
 import { numbersText, otherScalars, vectorNameOf } from './vector-text'
+import { submitOnEnter } from '../../../ui/fields/submit-on-enter'
 
 /** Adds a row, or changes `row` as it was when the form opened. */
 const { table, row } = defineProps<{ table: ShownVectors; row: VectorRow | undefined }>()
@@ -98,7 +99,12 @@ const watchWrite = () =>
 </script>
 
 <template>
-  <form class="stack gap-3" @submit.prevent="save" @keydown.esc.stop="unsaved.leave(() => emit('cancel'))">
+  <form
+    class="stack gap-3"
+    @keydown.enter.exact="submitOnEnter"
+    @submit.prevent="save"
+    @keydown.esc.stop="unsaved.leave(() => emit('cancel'))"
+  >
     <h2 class="headline one-line">{{ t(isNew ? 'data.addRow' : 'data.edit') }}</h2>
     <TextField
       v-model="form.id"

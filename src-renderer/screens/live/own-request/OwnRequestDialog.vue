@@ -25,6 +25,7 @@ import { useRegionTable } from './use-region-table'
 import { useRowForm } from './use-row-form'
 import { useTableForms } from './use-table-forms'
 import { transferObstacle, useTransferForm } from './use-transfer-form'
+import { submitOnEnter } from '../../../ui/fields/submit-on-enter'
 
 /** Write, read, delete or transfer with the user's own values, in the table of the shown region. Or create or delete a table. */
 const { tile, isEmpty } = defineProps<{
@@ -157,13 +158,6 @@ async function submit(): Promise<void> {
   }
   isBusy.value = false
 }
-
-/** Enter sends the request, as in the other fields. Shift+Enter begins a new line. */
-function onEnter(event: KeyboardEvent): void {
-  if (!(event.target instanceof HTMLTextAreaElement) || event.isComposing) return
-  event.preventDefault()
-  void submit()
-}
 </script>
 
 <template>
@@ -174,7 +168,7 @@ function onEnter(event: KeyboardEvent): void {
       class="stack gap-3"
       @input="edits += 1"
       @submit.prevent="submit"
-      @keydown.enter.exact="onEnter"
+      @keydown.enter.exact="submitOnEnter"
     >
       <SegmentedControl v-model="kind" class="kinds" :label="t('tracing.own.request')" :options="kinds" />
       <template v-if="obstacle">

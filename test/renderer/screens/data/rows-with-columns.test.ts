@@ -135,6 +135,19 @@ describe('changing rows with columns', () => {
     expect(aside().find('form').exists()).toBe(false)
   })
 
+  it('saves a row with Enter in a text, but not with Shift+Enter or while an input method composes', async () => {
+    await open('/data/1')
+    await run('data.add')
+    await input('id')?.setValue('9')
+    await input('item')?.setValue('a chair')
+    for (const how of [{ shiftKey: true }, { isComposing: true }, {}]) {
+      expect(rows()).toEqual([])
+      await input('item')?.trigger('keydown', { key: 'Enter', ...how })
+      await flushPromises()
+    }
+    expect(rows()[0]).toContain('a chair')
+  })
+
   it('explains a wrong value at its field', async () => {
     await open('/data/1')
     await run('data.add')
