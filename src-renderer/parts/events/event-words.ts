@@ -12,6 +12,7 @@ import { textWords } from '../../services/words/text-words'
 import type { ListedEvent } from './list-events'
 import { COORDINATORS } from './list-events'
 import type { SeenEvent } from './seen-events'
+import { useLastHourStore } from '../../services/stores/last-hour-store'
 
 const electionSteps: Partial<Record<HistoryEvent['kind'], 'elected' | 'candidate' | 'lost'>> = {
   'leader-elected': 'elected',
@@ -22,6 +23,7 @@ const electionSteps: Partial<Record<HistoryEvent['kind'], 'elected' | 'candidate
 /** Returns a function that puts an event into one sentence, without a full stop. */
 export function useEventWords() {
   const { t, locale } = useI18n()
+  const lastHour = useLastHourStore()
   const overview = useOverviewStore()
   const historyWords = useHistoryWords()
   const nameOf = (nodeId: number) => nodeLabel(nodeId, overview.overview) ?? ''
@@ -84,7 +86,7 @@ export function useEventWords() {
   /** @param shownRegionId the region that the screen is about, which elections then do not name */
   return (event: ListedEvent, shownRegionId?: number): string => {
     if (event.source === 'history') return historyText(event.history, shownRegionId)
-    if (event.source === 'hour') return textWords(t, eventLabel(event.hour))
+    if (event.source === 'hour') return textWords(t, eventLabel(event.hour, lastHour.hour?.untilMs ?? 0))
     if (event.source === 'seen') return seenText(event.seen)
     const what = changeText(event.change)
     return event.tone === 'user' && event.change.state === 'done' ? t('history.change.asked', { what }) : what

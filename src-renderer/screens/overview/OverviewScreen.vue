@@ -98,7 +98,9 @@ const headline = useHealthHeadline(
   () => problems.value,
 )
 const heartbeatAge = useHeartbeatAge()
-const nowMs = useHostNowMs()
+const answeredAtMs = useHostNowMs()
+/** The last hour continues while the cluster does not answer. */
+const nowMs = computed(() => Math.max(answeredAtMs.value, lastHour.hour?.untilMs ?? 0))
 /** Replicas that were not compared must not look healthy. */
 const compared = computed(() => {
   const last = comparison.comparison

@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import type { HourEvent } from '../../../src-main/tools/inspection/last-hour/common/last-hour'
 import { isChangeFinding } from '../../../src-main/tools/inspection/last-hour/common/last-hour'
 import { useLastHourStore } from '../../services/stores/last-hour-store'
-import { eventLabel } from '../../services/words/last-hour-words'
+import { eventLabel, isStillSeen } from '../../services/words/last-hour-words'
 import { useSessionStore } from '../../services/stores/session-store'
 import { textWords } from '../../services/words/text-words'
 import { useOverviewStore } from '../../services/stores/overview-store'
@@ -26,14 +26,16 @@ export function useHourRows(): ComputedRef<readonly HourRow[]> {
   const overview = useOverviewStore()
   const lastHour = useLastHourStore()
   const session = useSessionStore()
+  const nowMs = () => lastHour.hour?.untilMs ?? 0
   const time = (atMs: number) => formatTime(atMs, locale.value)
 
   function when(event: HourEvent): string {
-    const { afterMs, fromMs, lastMs, toMs, isLasting } = event
+    const { afterMs, fromMs, lastMs, toMs } = event
     const isVague = afterMs === undefined || fromMs - afterMs > VAGUE_MS
     const from = isVague ? t('overview.hour.already', { time: time(fromMs) }) : time(fromMs)
     if (isChangeFinding(event)) return lastMs === fromMs ? from : `${from} – ${time(lastMs)}`
-    if (isLasting) return `${from} – ${t(session.isSaved ? 'overview.hour.saved' : 'overview.hour.now')}`
+    if (isStillSeen(event, nowMs()))
+      return `${from} – ${t(session.isSaved ? 'overview.hour.saved' : 'overview.hour.now')}`
     return `${from} – ${toMs === undefined ? t('overview.hour.still', { time: time(lastMs) }) : time(toMs)}`
   }
 
@@ -41,7 +43,7 @@ export function useHourRows(): ComputedRef<readonly HourRow[]> {
     (lastHour.hour?.events ?? []).map((event) => ({
       event,
       when: when(event),
-      label: overview.names.inText(textWords(t, eventLabel(event))),
+      label: overview.names.inText(textWords(t, eventLabel(event, nowMs()))),
     })),
   )
 }

@@ -9,20 +9,26 @@ const STEPS = [5, 10, 30, 60, 300, 600, 3_600]
 /** If the shortest and the longest possible duration differ by more, and by more than half, both are named. */
 const WIDEST_GUESS_MS = 30_000
 
-/** Describes an event with its duration, as exactly as it is known. */
-export function eventLabel(event: HourEvent): Text {
+/** Whether a failure was still there a moment before `nowMs`. Without a connection, only the connection itself is checked. */
+export const isStillSeen = ({ isLasting, lastMs }: HourEvent, nowMs: number): boolean =>
+  isLasting && nowMs - lastMs <= WIDEST_GUESS_MS
+
+/** Describes an event with its duration, as exactly as it is known. @param nowMs the end of the recorded hour */
+export function eventLabel(event: HourEvent, nowMs: number): Text {
   const words = eventText(event)
-  const took = isChangeFinding(event) ? undefined : durationText(event)
+  const took = isChangeFinding(event) ? undefined : durationText(event, isStillSeen(event, nowMs))
   if (took === undefined) return words
   return event.times > 1
     ? text('overview.hour.repeated', { words, count: event.times, took })
     : text('overview.hour.for', { words, took })
 }
 
-function durationText({ afterMs, fromMs, lastMs, toMs, isLasting }: HourEvent): Text | undefined {
+function durationText({ afterMs, fromMs, lastMs, toMs, times }: HourEvent, isLasting: boolean): Text | undefined {
   const leastMs = lastMs - fromMs
   if (afterMs === undefined || toMs === undefined) {
     if (leastMs < 5_000) return undefined
+    // The time for which it was watched says nothing about its age.
+    if (isLasting && afterMs === undefined && times === 1) return text('overview.hour.beforeWatching')
     const time = rounded(leastMs, 0, Math.floor)
     return isLasting ? text('overview.hour.soFar', { time }) : text('overview.hour.atLeast', { time })
   }

@@ -5,7 +5,7 @@ import { english } from '../../../src-main/words/page/text'
 import { eventLabel } from '../../../src-renderer/services/words/last-hour-words'
 import { someHourEvent } from '../support/hour-event'
 
-const label = (given: Partial<HourEvent>) => english(eventLabel(someHourEvent(given)))
+const label = (given: Partial<HourEvent>) => english(eventLabel(someHourEvent(given), 45_000))
 
 it.each<[Partial<HourEvent>, string]>([
   [{ lastMs: 41_300, toMs: 52_100 }, 'about 40 s'],
@@ -15,9 +15,15 @@ it.each<[Partial<HourEvent>, string]>([
   [{ afterMs: undefined }, 'at least 30 s'],
   [{ toMs: undefined }, 'at least 30 s'],
   [{ toMs: undefined, isLasting: true }, '30 s so far'],
+  [{ afterMs: undefined, toMs: undefined, isLasting: true }, 'since before watching began'],
   [{ times: 3 }, '3 times within about 40 s'],
 ])('says how long %o took as exactly as it is known: %s', (given, took) => {
   expect(label(given)).toBe(`Store 20001 does not answer, ${took}`)
+})
+
+it('does not say "so far" of a failure that could not be checked for a while', () => {
+  const event = someHourEvent({ toMs: undefined, isLasting: true })
+  expect(english(eventLabel(event, 600_000))).toBe('Store 20001 does not answer, at least 30 s')
 })
 
 it('has words for every kind of event', () => {

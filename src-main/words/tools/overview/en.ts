@@ -158,6 +158,7 @@ export const en = {
     about: 'about {time}',
     atLeast: 'at least {time}',
     atMost: 'at most {time}',
+    beforeWatching: 'since before watching began',
     soFar: '{time} so far',
     between: '{least} to {most}',
     seconds: '{count} s',

@@ -158,6 +158,7 @@ export const zhCN: Texts<typeof en> = {
     about: '约 {time}',
     atLeast: '至少 {time}',
     atMost: '不超过 {time}',
+    beforeWatching: '开始观察前就已如此',
     soFar: '已有 {time}',
     between: '在 {least}到 {most}之间',
     seconds: '{count} 秒',
