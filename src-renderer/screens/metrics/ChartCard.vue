@@ -10,7 +10,12 @@ import { useMetricsWindow } from './metrics-window'
 import TimeChart from './TimeChart.vue'
 
 /** One of the four charts of the whole cluster. */
-const { figure } = defineProps<{ figure: Figure; hasLabels: boolean }>()
+const { figure, average = undefined } = defineProps<{
+  figure: Figure
+  hasLabels: boolean
+  /** The rate that the screen states elsewhere. It replaces the latest one, so that one rate has one figure. */
+  average?: string | undefined
+}>()
 
 const { t, locale } = useI18n()
 const { samples, at, cursorAtMs } = useMetricsWindow()
@@ -45,7 +50,8 @@ const value = computed(() => {
         />
       </template>
       <strong class="at-end">
-        {{ value }}<small class="small quiet">{{ t(`metrics.unit.${figure.unit}`) }}</small>
+        {{ average ?? value
+        }}<small class="small quiet">{{ t(average ? 'metrics.onAverage' : `metrics.unit.${figure.unit}`) }}</small>
       </strong>
     </header>
     <div class="room"><TimeChart :figure :has-labels /></div>

@@ -112,7 +112,13 @@ const about = computed(() => {
     <p class="shortfall small">{{ shortfall ?? (cost?.leaderless ? t('metrics.onlyAnswers') : '') }}</p>
     <div class="charts stack gap-4 relative">
       <TimeCursor />
-      <ChartCard v-for="(figure, place) in figures" :key="figure.id" :figure :has-labels="place === 0" />
+      <ChartCard
+        v-for="(figure, place) in figures"
+        :key="figure.id"
+        :figure
+        :has-labels="place === 0"
+        :average="figure.id === 'writes' && cursorAtMs === undefined ? phases.at(-1)?.writes : undefined"
+      />
     </div>
   </div>
 </template>

@@ -43,7 +43,7 @@ export function useShortfall(): ComputedRef<string | undefined> {
       figuresOf(samples.value, { fromMs: sinceMs, toMs }).writesPerSecond ?? Infinity
     const recent = rateSince(toMs - RECENT_MS)
     if (recent < ENOUGH_PER_SECOND) {
-      const parameters = { writes: Math.round(recent), wanted: STEADY_PER_SECOND, cause: cause(load.tableId) }
+      const parameters = { wanted: STEADY_PER_SECOND, cause: cause(load.tableId) }
       return t('metrics.fewer.now', parameters)
     }
     // After a disturbance, the screen shows its phases instead of the average.

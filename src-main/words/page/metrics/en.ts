@@ -65,8 +65,9 @@ export const en = {
     append: 'Each new key comes after the last one',
   },
   /** Why the steady load makes fewer writes. */
+  onAverage: 'per second on average',
   fewer: {
-    now: 'Only {writes} of {wanted} writes per second get through: each writer waits for its answer before it writes again. {cause}',
+    now: 'Fewer than {wanted} writes per second get through: each writer waits for its answer before it writes again. {cause}',
     before: 'The average includes a period with fewer writes. Now there are {writes} per second.',
     paused: 'Time is paused.',
     leaderless: 'A region has no leader.',

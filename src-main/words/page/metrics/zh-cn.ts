@@ -60,8 +60,9 @@ export const zhCN: Texts<typeof en> = {
     'hot-key': '大部分请求集中在一个 key',
     append: '每个新 key 都排在最后',
   },
+  onAverage: '每秒（平均）',
   fewer: {
-    now: '目标是每秒 {wanted} 次写入，实际只完成 {writes} 次：每个写入方都要等到应答才会再次写入。{cause}',
+    now: '每秒完成的写入不到 {wanted} 次：每个写入方都要等到应答才会再次写入。{cause}',
     before: '平均值包含了写入较少的一段时间。现在是每秒 {writes} 次。',
     paused: '时间已暂停。',
     leaderless: '有 Region 没有 leader。',

@@ -68,7 +68,7 @@ describe('metrics screen', () => {
     expect(screen.get('[role=status]').text()).toContain('Waiting for the first sample')
     useMetricsStore().receive(sampleAt(0, 50))
     await flushPromises()
-    expect(writes(screen)).toBe('50per second')
+    expect(writes(screen)).toBe('50per second on average')
   })
 
   it('offers to write if there is nothing to measure', async () => {
@@ -99,9 +99,10 @@ describe('metrics screen', () => {
     const writeLoad = { tableId: 7, tableName: 'people', rate: 'steady' as const, startedAtMs: 0, writes: 0, errors: 0 }
     useSessionStore().receive({ ...running, writeLoad, slowDisks: [{ nodeId: 20001, delayMs: 500 }] })
     await flushPromises()
-    expect(screen.get('.shortfall').text()).toMatch(/^Only 25 of 100 writes per second .* The disk of S1 is slow\.$/)
+    expect(screen.get('.shortfall').text()).toMatch(/^Fewer than 100 writes per second .* The disk of S1 is slow\.$/)
     for (const place of [10, 11]) useMetricsStore().receive(sampleAt(place, 100))
     await flushPromises()
+    expect(parseInt(writes(screen))).toBe(parseInt(screen.get('h2').text()))
     expect(screen.get('.shortfall').text()).toContain('Now there are 100 per second.')
     useSessionStore().receive({ ...running, writeLoad: { ...writeLoad, rate: 'maximum' } })
     await flushPromises()
