@@ -33,6 +33,7 @@ import RunCommand from '../../parts/notices/RunCommand.vue'
 import RunMenu from './RunMenu.vue'
 import RunPanel from './RunPanel.vue'
 import RunTabs from './tabs/RunTabs.vue'
+import SearchState from './SearchState.vue'
 import StopTab from './tabs/StopTab.vue'
 import StoryTab from './tabs/StoryTab.vue'
 import TimeBar from './TimeBar.vue'
@@ -163,6 +164,10 @@ function onKeyDown(key: KeyboardEvent): void {
   else onKey(key)
 }
 
+/** A search takes the place of the earlier run until the user opens its finding, or ends it. */
+const search = computed(() =>
+  lab.view?.isRunBeforeSearch === true && lab.view.search?.opened === undefined ? lab.view.search : undefined,
+)
 const error = computed(() => lab.error ?? lab.view?.error)
 /** Repeats a failed search, which leaves the run open. After any other failure, it begins again. */
 const retry = () =>
@@ -173,12 +178,16 @@ const retry = () =>
   <ScreenFrame v-model:drawer="isDrawerOpen" :title="t('screen.lab')" :aside-label="t('lab.tools')" :aside-width flush>
     <template #cluster><span /></template>
     <template #about>
-      <RunMenu :label="title" :items="runs" />
-      <span v-if="planted && !lesson.inLab" class="planted inline-row gap-1 small medium nowrap" :title="planted">
+      <RunMenu :label="search ? t('lab.search') : title" :items="runs" />
+      <span
+        v-if="planted && !search && !lesson.inLab"
+        class="planted inline-row gap-1 small medium nowrap"
+        :title="planted"
+      >
         <Bug :size="13" aria-hidden="true" />{{ t('lab.plantedMark') }}
       </span>
     </template>
-    <template #commands>
+    <template v-if="!search" #commands>
       <RunMenu v-if="!lab.view?.search" :label="t('lab.search')" :items="searches">
         <Search :size="14" aria-hidden="true" />{{ t('lab.search') }}
       </RunMenu>
@@ -204,14 +213,21 @@ const retry = () =>
       />
     </template>
     <ErrorCard v-if="error" class="error" :error="error" :retry="retry" />
-    <LabNotes v-if="!branch || !timeline" class="loading" />
+    <section v-if="search" class="loading stack gap-3">
+      <h2 class="headline">
+        {{ search.bug ? t('lab.searchWithBug', { bug: t(`lab.bug.${search.bug}`) }) : t('lab.searchAsIs') }}
+      </h2>
+      <p class="quiet">{{ t('lab.searchText') }}</p>
+      <SearchState :search />
+    </section>
+    <LabNotes v-else-if="!branch || !timeline" class="loading" />
     <LoadingNote
-      v-if="!error && (!branch || !timeline) && lab.view?.run?.pausedAfter === undefined"
+      v-if="!error && !search && (!branch || !timeline) && lab.view?.run?.pausedAfter === undefined"
       class="loading"
       :text="t('lab.simulating', { events: branch?.lastEvent ?? 0 })"
     />
     <RunPanel
-      v-if="branch && timeline"
+      v-if="branch && timeline && !search"
       :headline="lab.compared ? difference : headline"
       :subline
       :is-changing="isSimulating"
@@ -289,7 +305,7 @@ const retry = () =>
     <template v-if="lesson.inLab" #aside>
       <LessonAside :progress="lesson.inLab" />
     </template>
-    <template v-else-if="branch && timeline" #aside>
+    <template v-else-if="branch && timeline && !search" #aside>
       <RunTabs v-model="tab" :tabs>
         <template #above><ChallengeCard /></template>
         <StoryTab v-if="tab === 'story'" :branch="branch" :event="event" @seek="seek" @replay="playback.replay" />

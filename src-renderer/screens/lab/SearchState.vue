@@ -8,7 +8,7 @@ import ActionButton from '../../ui/ActionButton.vue'
 import { formatCount } from '../../ui/format'
 import LabNote from './LabNote.vue'
 
-/** A search in the background, above the open run. */
+/** The progress of a search, and its finding. */
 const { search } = defineProps<{ search: LabSearch }>()
 
 const { t, locale } = useI18n()
@@ -29,8 +29,8 @@ const text = computed(() => {
   return t(isDone ? 'lab.shortened' : 'lab.shortening', { what, count: actions }, actions)
 })
 const openLabel = computed(() => {
-  const { broken, actions, opened, isDone } = search
-  if (broken === undefined || opened === 'shortest' || (actions === undefined && !isDone)) return undefined
+  const { broken, opened, isDone } = search
+  if (broken === undefined || opened === 'shortest') return undefined
   if (opened === 'earlier') return t('lab.openSimpler')
   return t(isDone ? 'lab.openFinding' : 'lab.openShortest')
 })

@@ -32,6 +32,8 @@ export interface LabView {
   readonly search: LabSearch | undefined
   /** Why the last run or search has ended unexpectedly. */
   readonly error: SerializedSandboxError | undefined
+  /** Whether the open run is older than the search, so that it must not look like its finding. */
+  readonly isRunBeforeSearch?: boolean
 }
 
 /** Where a link leads. */

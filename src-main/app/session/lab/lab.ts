@@ -186,7 +186,7 @@ export class Lab {
    */
   async search(bug: PlantedBugName | undefined, focus?: 'vectors'): Promise<void> {
     if (this.#isClosed) throw labClosed()
-    this.#view = { ...this.#view, error: undefined }
+    this.#view = { ...this.#view, error: undefined, isRunBeforeSearch: true }
     await this.#current.start({ bug, focus, firstSeed: this.#parts.random.integer(1, MOST_SEEDS) })
   }
 

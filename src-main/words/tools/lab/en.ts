@@ -87,6 +87,8 @@ export const en = {
   search: 'Search for bugs',
   searchAsIs: 'Test without a planted bug',
   searchPlanted: 'Plant a bug: {bug}',
+  searchWithBug: 'Test with a planted bug: {bug}',
+  searchText: 'The Lab simulates clusters with random faults until one breaks a rule. Then it shortens that run.',
   plantedMark: 'Planted bug',
   planted: 'This run has a planted bug: {bug}.',
   bug: {

@@ -86,6 +86,8 @@ export const zhCN: Texts<typeof en> = {
   search: '查找缺陷',
   searchAsIs: '不植入缺陷，直接测试',
   searchPlanted: '植入缺陷：{bug}',
+  searchWithBug: '植入缺陷后测试：{bug}',
+  searchText: '用随机故障反复模拟集群，直到某次运行违反规则，然后缩短这次运行。',
   plantedMark: '已植入缺陷',
   planted: '这次运行植入了缺陷：{bug}。',
   bug: {

@@ -728,6 +728,18 @@ describe('lab screen', () => {
     expect(called('lab.openFinding')).toHaveLength(1)
   })
 
+  it('hides the earlier run during a search, and offers a finding before it is shortened', async () => {
+    const found = { runs: 1, events: 9, broken: 'leader-completeness', actions: undefined, isDone: false } as const
+    view = { ...view, isRunBeforeSearch: true, search: { ...found, bug: 'double-writes' } }
+    const screen = await open()
+    expect(screen.find('.stage').exists()).toBe(false)
+    expect(screen.text()).toContain('stores apply each write twice')
+    expect(screen.findAll('[role=status] button').map((button) => button.text())).toEqual(['Open it now', 'Stop'])
+    useLabStore(api.pinia).receive({ ...view, search: undefined })
+    await flushPromises()
+    expect(screen.find('.stage').exists()).toBe(true)
+  })
+
   it('shows the progress of a search above the open run', async () => {
     const search = { bug: undefined, runs: 12, events: 120_000, broken: undefined, actions: undefined, isDone: false }
     view = { ...view, search }
