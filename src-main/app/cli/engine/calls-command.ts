@@ -40,7 +40,8 @@ A store records its calls if its engine differs from that of the cluster, or wit
       const { view, replayText } = await readKeyCalls(reader, { nodeId, columnFamily, key }, world.signal)
       const savedAs = view.isRecorded ? options.text('save') : undefined
       if (savedAs !== undefined) await world.writeFile(savedAs, new TextEncoder().encode(replayText()))
-      const result = { ...view, headline: english(view.headline), notes: view.notes.map(english), savedAs }
+      const values = view.values.map((value) => value && english(value))
+      const result = { ...view, values, headline: english(view.headline), notes: view.notes.map(english), savedAs }
       const next =
         savedAs === undefined
           ? 'To repeat them on your engine, add: --save calls.ops'

@@ -45,7 +45,7 @@ export function differingRowOf(difference: RowDifference, names: TableNames): Di
   const haveOtherValues = new Set(checksums.filter((checksum) => checksum !== '')).size > 1
   const versionWords = (version: VersionDigest | undefined, checksum = ''): Text => {
     if (version === undefined) return text('rowComparison.version.missing')
-    const value = valueWords(columnFamily, version, names)
+    const value = storedValueWords(columnFamily, version, names)
     if (checksum === '') return text('rowComparison.version.older', { value, timestamp: timestampText(version.key) })
     // Two values can differ in a part that is not shown.
     if (!haveOtherValues) return text('rowComparison.version.present', { value })
@@ -71,7 +71,12 @@ export function differingRowOf(difference: RowDifference, names: TableNames): Di
 const timestampText = (stored: Uint8Array): string =>
   stored.length < TIMESTAMP_BYTES ? '0' : String(timestampOf(stored))
 
-function valueWords(columnFamily: string, { key, value, valueBytes: count }: VersionDigest, names: TableNames): Text {
+/** Describes a value as a raw engine stores it: a row, a lock, or the record of a transaction. */
+export function storedValueWords(
+  columnFamily: string,
+  { key, value, valueBytes: count }: Pick<VersionDigest, 'key' | 'value' | 'valueBytes'>,
+  names: TableNames,
+): Text {
   if (value.length < count) return text('rowComparison.value.bytes', { count })
   const rowWords = (row: Uint8Array) => quoteRow(decodeVersionKey(key), row, names)
   try {

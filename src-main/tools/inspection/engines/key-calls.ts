@@ -6,6 +6,8 @@ import { inspectNode } from '../health/inspect-node'
 import { decodeStoredKey } from '../keys/key-view'
 import type { FoundKeyCalls } from './key-call-search'
 import { KeyCallSearch } from './key-call-search'
+import { hexToBytes } from '../../../base/bytes/hex'
+import { storedValueWords } from '../comparison/differing-row'
 
 /** A key as the raw engine of one node stores it. */
 export interface StoredKeyOnNode {
@@ -16,6 +18,8 @@ export interface StoredKeyOnNode {
 
 /** The calls of a node's raw engine that touched a key. */
 export interface KeyCalls extends FoundKeyCalls {
+  /** For each call, the value that it wrote or read, in words; undefined if its line has no whole value in hex. */
+  readonly values: ReadonlyArray<Text | undefined>
   /** The decoded key, such as `people/ada @ 17`. */
   readonly keyText: string
   readonly isRecorded: boolean
@@ -57,7 +61,12 @@ export async function readKeyCalls(
     found.omitted > 0 && text('engines.keyCalls.omitted'),
     found.isReplayCut && text('engines.keyCalls.isReplayCut'),
   ].filter((note) => note !== false)
-  return { view: { ...found, keyText, isRecorded, headline, notes }, replayText: () => search.replayText() }
+  const values = found.calls.map(({ kind, operation, answer }) => {
+    const hex = (kind === 'put' ? / 0x([0-9a-f]+)$/.exec(operation) : /^0x([0-9a-f]+)$/.exec(answer))?.[1]
+    const value = hex === undefined || columnFamily === 'meta' ? undefined : hexToBytes(hex)
+    return value && storedValueWords(columnFamily, { key, value, valueBytes: value.length }, maps.names)
+  })
+  return { view: { ...found, values, keyText, isRecorded, headline, notes }, replayText: () => search.replayText() }
 }
 
 /** Gives the lines of a recording to a search. It leaves out a last line that a kill has cut off. */

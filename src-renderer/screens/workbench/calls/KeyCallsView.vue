@@ -71,8 +71,11 @@ async function save(): Promise<void> {
           <span :class="{ quiet: !call.operation }">{{ t(`workbench.keyCalls.kind.${call.kind}`) }}</span>
           <span class="time quiet small numbers nowrap">{{ formatMoment(call.atMs, locale) }}</span>
         </span>
-        <span v-if="call.operation" class="mono small quiet">{{ call.operation }}</span>
-        <span v-if="call.answer" class="mono small" :class="{ alarm: call.kind !== 'get' }">{{ call.answer }}</span>
+        <span v-if="found.values[at]">{{ found.keyText }}: {{ engineWords(found.values[at]) }}</span>
+        <span v-if="call.operation" data-bytes class="mono small quiet">{{ call.operation }}</span>
+        <span v-if="call.answer" data-bytes class="mono small" :class="{ alarm: call.kind !== 'get' }">{{
+          call.answer
+        }}</span>
       </li>
     </ol>
     <p v-for="note in found.notes" :key="note.id">{{ engineWords(note) }}</p>

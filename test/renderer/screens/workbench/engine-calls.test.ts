@@ -177,7 +177,7 @@ describe('the calls that touched a key', () => {
     const asked: unknown[] = []
     api.answers.set('workbench.keyCalls', (input) => {
       asked.push(input)
-      return { headline, calls: [], notes: [], ...answer }
+      return { headline, calls: [], values: [], notes: [], ...answer }
     })
     const screen = await open()
     await api.router.push(keyCallsLink(20_003, 'write', Buffer.from(key).toString('hex')))
