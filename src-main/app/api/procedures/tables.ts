@@ -66,7 +66,11 @@ export const keyspaceRouter = router({
     .query(({ ctx, input }) => ctx.keyspace.line(input)),
   /** The exact numbers of rows in some regions of a local cluster. */
   countRows: procedure
-    .input(z.strictObject({ replicas: z.array(z.strictObject({ regionId: id, storeId: id })).max(500) }))
+    .input(
+      z.strictObject({
+        replicas: z.array(z.strictObject({ regionId: id, storeId: id, start: keyBytes, end: keyBytes })).max(500),
+      }),
+    )
     .query(({ ctx, input }) => countRegionRows(ctx.reader, input.replicas)),
   resolve: procedure
     .input(z.strictObject({ key: keyInput }))

@@ -1,6 +1,9 @@
 import { DebugType } from '../../../database/rpc/generated/dingodb/debug_pb'
 import type { ClusterReader } from '../cluster-reader'
 import { inspectNode } from '../health/inspect-node'
+import type { KeyRange } from '../../../database/model/key-range'
+import { keyRangeOf } from '../../../database/rpc/messages/region'
+import { compareBytes } from '../../../base/bytes/bytes'
 
 const TIMEOUT_MS = 3_000
 
@@ -8,20 +11,22 @@ const TIMEOUT_MS = 3_000
  * Lets stores count the rows of regions now. Their reports are estimates, and can be a minute old. Counting reads
  * every key, so a remote cluster is never asked.
  *
- * @returns the numbers by region id, without the regions whose store has not answered
+ * @returns the numbers by region id, without the regions whose store has not answered, or has another range by now
  */
 export async function countRegionRows(
   reader: ClusterReader,
-  replicas: ReadonlyArray<{ readonly regionId: number; readonly storeId: number }>,
+  replicas: ReadonlyArray<{ readonly regionId: number; readonly storeId: number } & KeyRange>,
 ): Promise<Map<number, number>> {
   const counts = new Map<number, number>()
   if (reader.isRemote) return counts
   await Promise.allSettled(
-    replicas.map(async ({ regionId, storeId }) => {
+    replicas.map(async ({ regionId, storeId, start, end }) => {
       const { node } = await inspectNode(reader, storeId)
       const answer = await node.debug(DebugType.STORE_REGION_ACTUAL_METRICS, [regionId], { timeoutMs: TIMEOUT_MS })
       const [counted] = answer.regionActualMetrics?.regionMetricses ?? []
-      if (counted !== undefined) counts.set(regionId, Number(counted.rowCount))
+      const range = keyRangeOf(counted?.regionDefinition?.range)
+      const isSame = compareBytes(range.start, start) === 0 && compareBytes(range.end, end) === 0
+      if (counted !== undefined && isSame) counts.set(regionId, Number(counted.rowCount))
     }),
   )
   return counts

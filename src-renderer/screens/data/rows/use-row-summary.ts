@@ -33,7 +33,9 @@ export function useRowSummary(
   async function countUnlisted(): Promise<void> {
     const unlisted = rows.regions.flatMap(({ regionId, next }) => (next && line.segmentsById.get(regionId)) ?? [])
     const bytes = unlisted.reduce((sum, { sizeBytes = 0 }) => sum + sizeBytes, 0)
-    const replicas = unlisted.flatMap(({ regionId, leaderStoreId: storeId }) => (storeId ? { regionId, storeId } : []))
+    const replicas = unlisted.flatMap(({ regionId, leaderStoreId: storeId, startKey, endKey }) =>
+      storeId ? { regionId, storeId, start: startKey.bytes, end: endKey.bytes } : [],
+    )
     if (isFiltered.value || session.remote !== undefined || replicas.length === 0 || bytes > MAX_COUNTED_BYTES) {
       counting.forget()
       rows.counts = undefined
@@ -43,11 +45,13 @@ export function useRowSummary(
     const request = client.keyspace.countRows.query({ replicas }).catch(() => undefined)
     await counting.load(request, (counts) => (rows.counts = counts))
   }
-  const reported = () => regions.segments.value.map(({ keyCount }) => keyCount).join()
+  const reported = () => regions.segments.value.map(({ keyCount, leaderStoreId }) => [keyCount, leaderStoreId]).join()
   onlyInView(watch([() => rows.revision, isFiltered, reported], countUnlisted))
 
   const estimateOf = (regionId: number) =>
-    isFiltered.value || counting.isLoading.value ? undefined : line.segmentsById.get(regionId)?.keyCount || undefined
+    isFiltered.value || counting.isLoading.value || rows.counts !== undefined
+      ? undefined
+      : line.segmentsById.get(regionId)?.keyCount || undefined
   const counted = computed(() =>
     rows.regions.length === 0 ? undefined : countRows(rows.regions, estimateOf, rows.counts),
   )

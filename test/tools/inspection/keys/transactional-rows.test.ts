@@ -42,15 +42,19 @@ it('adds, changes, deletes and restores rows in transactions', async () => {
   expect((await cluster.run(keyspace.restore(row, timestamp))).result).toBe('rewritten')
 })
 
-it('counts a new row before its store has reported it, and leaves out a store that is not there', async () => {
+it('counts a new row before its store has reported it, but not in a region whose range has changed', async () => {
   await cluster.run(keyspace.put(row, bytes('4'), undefined))
-  const { regionId = 0, leaderStoreId = 0 } = (await cluster.run(keyspace.line())).segments.at(-1) ?? {}
+  const {
+    regionId,
+    leaderStoreId: storeId = 0,
+    startKey,
+    endKey,
+  } = (await cluster.run(keyspace.line())).segments.at(-1)!
   const reader = new ClusterReader(() => cluster.client, cluster.env.clock)
-  const replicas = [
-    { regionId, storeId: leaderStoreId },
-    { regionId: 9, storeId: 9 },
-  ]
-  expect([...(await cluster.run(countRegionRows(reader, replicas)))]).toEqual([[regionId, 1]])
+  const count = (start: Uint8Array) =>
+    cluster.run(countRegionRows(reader, [{ regionId, storeId, start, end: endKey.bytes }]))
+  expect([...(await count(startKey.bytes))]).toEqual([[regionId, 1]])
+  expect([...(await count(bytes('a')))]).toEqual([])
 })
 
 it('restores a long value, and refuses one that expires', async () => {
