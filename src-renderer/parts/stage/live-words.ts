@@ -8,7 +8,7 @@ import type { NodeNames } from '../../../src-main/database/model/node-names'
 import { nodeLabel } from '../../services/words/node-label'
 import { useOverviewStore } from '../../services/stores/overview-store'
 import type { RequestMoment } from '../../services/live/request-moment'
-import { useRowTextStore } from './row-text-store'
+import { useTracedRows } from './use-traced-rows'
 import { formatList, formatSeconds } from '../../ui/format'
 import { useDecisionWords } from '../regions/use-decision-words'
 import { isDeletion, tracedKeyOf, writtenValueOf } from './read-answer'
@@ -32,7 +32,7 @@ export const shortenedValue = (value: string) =>
 export function useLiveWords(names?: NodeNames) {
   const { t, locale } = useI18n()
   const overview = useOverviewStore()
-  const rowText = useRowTextStore()
+  const rowText = useTracedRows()
   const { reasonOf } = useDecisionWords()
   function nameOf(nodeId: number): string {
     if (names !== undefined && nodeId !== 0) return names.short(nodeId)

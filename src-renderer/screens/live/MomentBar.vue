@@ -14,7 +14,7 @@ import { useLiveWords } from '../../parts/stage/live-words'
 import { isDeletion } from '../../parts/stage/read-answer'
 import { votePhaseOf } from '../../parts/stage/vote-phases'
 import { transactionOf } from './use-transaction'
-import { useRowTextStore } from '../../parts/stage/row-text-store'
+import { useTracedRows } from '../../parts/stage/use-traced-rows'
 
 /** The latest events of the region, each with one mark for each of its moments. A click shows a moment again. */
 defineProps<{ text: string }>()
@@ -30,7 +30,7 @@ interface Group {
 
 const { t, locale } = useI18n()
 const live = useLiveStore()
-const rowText = useRowTextStore()
+const rowText = useTracedRows()
 const nowMs = useHostNowMs()
 const historyText = useHistoryWords()
 const { changeText, eventText, listOf, nameOf } = useLiveWords()

@@ -16,7 +16,7 @@ import { shortenedValue, useLiveWords } from '../../parts/stage/live-words'
 import { tracedKeyOf, valueIn } from '../../parts/stage/read-answer'
 import type { StageCall, StageRequest } from '../../parts/stage/stage-view'
 import { isRunningIn } from '../../parts/stage/use-stage'
-import { useRowTextStore } from '../../parts/stage/row-text-store'
+import { useTracedRows } from '../../parts/stage/use-traced-rows'
 
 type Call = RequestCall<StageEvent>
 
@@ -24,7 +24,7 @@ type Call = RequestCall<StageEvent>
 export function useClientView() {
   const { t } = useI18n()
   const live = useLiveStore()
-  const { textOf } = useRowTextStore()
+  const { textOf } = useTracedRows()
   const session = useSessionStore()
   const { nameOf, requestText } = useLiveWords()
 

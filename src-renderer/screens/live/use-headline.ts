@@ -11,7 +11,7 @@ import { useIndexWords } from '../../services/words/index-words'
 import { useLiveStore } from '../../services/live/live-store'
 import type { Moment } from '../../services/live/moment'
 import type { RequestMoment } from '../../services/live/request-moment'
-import { useRowTextStore } from '../../parts/stage/row-text-store'
+import { useTracedRows } from '../../parts/stage/use-traced-rows'
 import { useSessionStore } from '../../services/stores/session-store'
 import { useTracingStore } from '../../services/stores/tracing-store'
 import { formatBytes, formatDurationMs, formatSeconds } from '../../ui/format'
@@ -38,7 +38,7 @@ export function useLiveHeadline(region: LiveRegion) {
   const live = useLiveStore()
   const session = useSessionStore()
   const { runningMs } = useTracingStore()
-  const rowText = useRowTextStore()
+  const rowText = useTracedRows()
   const historyText = useHistoryWords()
   const indexWords = useIndexWords()
   const { nameOf, listOf, eventText, stepText, changeText, requestText } = useLiveWords()

@@ -10,7 +10,7 @@ import { useLiveStore } from '../../services/live/live-store'
 import { useNodeControlStore } from '../../services/stores/node-control-store'
 import { useOverviewStore } from '../../services/stores/overview-store'
 import type { RequestMoment } from '../../services/live/request-moment'
-import { useRowTextStore } from '../../parts/stage/row-text-store'
+import { useTracedRows } from '../../parts/stage/use-traced-rows'
 import { formatCount } from '../../ui/format'
 import type { MenuItem } from '../../ui/overlays/menu-item'
 import { useRemoveStore } from '../../parts/nodes/use-remove-store'
@@ -34,7 +34,7 @@ export function useStageView(region: LiveRegion, actions: Pick<RequestControls, 
   const live = useLiveStore()
   const nowMs = useHostNowMs()
   const overview = useOverviewStore()
-  const rowText = useRowTextStore()
+  const rowText = useTracedRows()
   const control = useNodeControlStore()
   const indexWords = useIndexWords()
   const { nameOf } = useLiveWords()

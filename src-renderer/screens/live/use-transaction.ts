@@ -19,7 +19,7 @@ import { useLiveWords } from '../../parts/stage/live-words'
 import { committedIn, isSameValue } from './committed-values'
 import type { LiveRegion } from './use-live-region'
 import { leaderIn } from '../../parts/stage/use-stage'
-import { useRowTextStore } from '../../parts/stage/row-text-store'
+import { useTracedRows } from '../../parts/stage/use-traced-rows'
 
 const isNumber = (value: string | undefined) => /^-?\d{1,15}$/.test(value ?? '')
 /** Shown for a row that is missing, or not known. */
@@ -84,7 +84,7 @@ export function useTransaction(region: Pick<LiveRegion, 'storeIds'>): ComputedRe
   const lesson = useLessonStore()
   const overview = useOverviewStore()
   const { nameOf, listOf } = useLiveWords()
-  const rowText = useRowTextStore()
+  const rowText = useTracedRows()
   const { keysOf } = useRegionNames()
 
   const found = computed(() => live.shown?.request && transactionOf(live.shown.request, rowText))

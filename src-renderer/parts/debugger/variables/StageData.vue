@@ -7,7 +7,7 @@ import StageDatumView from './StageDatumView.vue'
 import { tracedKey } from './traced-key'
 import { useStageDetail } from './use-stage-detail'
 import { tracedKeyOf, writtenValueOf } from '../../stage/read-answer'
-import { useRowTextStore } from '../../stage/row-text-store'
+import { useTracedRows } from '../../stage/use-traced-rows'
 
 /** The data of a stage before and after its work, as fields or bytes. */
 const { stage, stages } = defineProps<{
@@ -20,7 +20,7 @@ const { t } = useI18n()
 const detail = useStageDetail(() => stage)
 /** The request's key, which is highlighted in the data. */
 const key = computed(() => tracedKey(stages))
-const rowText = useRowTextStore()
+const rowText = useTracedRows()
 /** The request's first row as users read it, because the data has it as bytes. */
 const row = computed(() => {
   const traced = tracedKeyOf(stages)

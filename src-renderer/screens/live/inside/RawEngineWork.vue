@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import { rowOfKeyText } from '../../../../src-main/database/model/keys/store-key'
 import { textOfBytes } from '../../../../src-main/base/strings/visible-text'
 import type { StageEvent } from '../../../../src-main/database/tracing/stage-event'
-import { useRowTextStore } from '../../../parts/stage/row-text-store'
+import { useTracedRows } from '../../../parts/stage/use-traced-rows'
 import { shortenedValue } from '../../../parts/stage/live-words'
 import { tracedKeyOf } from '../../../parts/stage/read-answer'
 import type { BatchOperation } from './raw-batch'
@@ -22,7 +22,7 @@ const { view, isShared } = defineProps<{
 }>()
 
 const { t } = useI18n()
-const rowText = useRowTextStore()
+const rowText = useTracedRows()
 const MOST_LINES = 3
 
 const stage = computed(() => {

@@ -7,7 +7,7 @@ import type { RegionInStore } from '../../../../src-main/tools/inspection/engine
 import { nearbyRegions } from '../../../../src-main/database/cluster/common/nearby-regions'
 import { rowOfKeyText } from '../../../../src-main/database/model/keys/store-key'
 import { hasData, hasRow, useEntryWords } from '../../../services/words/entry-words'
-import { useRowTextStore } from '../../../parts/stage/row-text-store'
+import { useTracedRows } from '../../../parts/stage/use-traced-rows'
 import StoreBadge from '../../../parts/nodes/StoreBadge.vue'
 import { shortenedValue } from '../../../parts/stage/live-words'
 import { tracedKeyOf, writtenValueOf } from '../../../parts/stage/read-answer'
@@ -18,7 +18,7 @@ const { view, hasEntries } = defineProps<{ view: InsideView; hasEntries: boolean
 
 const { t } = useI18n()
 const { label } = useEntryWords()
-const rowText = useRowTextStore()
+const rowText = useTracedRows()
 const MOST_ENTRIES = 3
 
 /** The entry of the request, from the step that appends it to this store's log. */

@@ -1,11 +1,12 @@
 import { defineStore } from 'pinia'
-import { shallowReactive, watch } from 'vue'
+import { inject, shallowReactive, watch } from 'vue'
 import { noBytes } from '../../../src-main/base/bytes/bytes'
 import { hexToBytes } from '../../../src-main/base/bytes/hex'
 import type { RowText } from '../../../src-main/tools/inspection/keys/key-view'
 import { userKeyOf } from '../../../src-main/tools/stepping/common/transaction-rows'
 import { useApiClient } from '../../services/connection/api-client'
 import { useSessionStore } from '../../services/stores/session-store'
+import { screenInViewKey } from '../../services/screen-in-view'
 
 const MAX_TEXTS = 1000
 /** No label has room for more of a value. */
@@ -15,11 +16,7 @@ const LOADING: RowText = { key: '…', value: '…' }
 const isHex = (traced: string) => traced.startsWith('\\x')
 const bytesOf = (traced: string) => hexToBytes(traced.replace(/…$/, '')) ?? noBytes
 
-/**
- * Names the keys and values in traced requests. Traces have binary ones in hex, such as rows with columns, and only
- * the program knows the columns. A name is `…` until the program has answered.
- */
-export const useRowTextStore = defineStore('row-text', () => {
+const useRowTextStore = defineStore('row-text', () => {
   const { keyspace } = useApiClient()
   const session = useSessionStore()
   const texts = shallowReactive(new Map<string, RowText>())
@@ -35,11 +32,29 @@ export const useRowTextStore = defineStore('row-text', () => {
     if (asked.has(id)) texts.set(id, text)
   }
 
-  function rowOf(key: string, value: string): RowText {
+  function rowOf(key: string, value: string, mayAsk: boolean): RowText {
     const id = `${key} ${value}`
-    if (!asked.has(id)) void load(id, key, value)
+    if (mayAsk && !asked.has(id)) void load(id, key, value)
     return texts.get(id) ?? LOADING
   }
+
+  function clear(): void {
+    asked.clear()
+    texts.clear()
+  }
+
+  watch(() => session.generation, clear, { flush: 'sync' })
+  return { rowOf }
+})
+
+/**
+ * Names the keys and values in traced requests. Traces have binary ones in hex, such as rows with columns, and only
+ * the program knows the columns. A name is `…` until the program has answered.
+ */
+export function useTracedRows() {
+  const store = useRowTextStore()
+  const isInView = inject(screenInViewKey, undefined)
+  const rowOf = (key: string, value: string) => store.rowOf(key, value, isInView?.value !== false)
 
   /** Names a whole key of a trace without its table, such as `ada` or `"berlin", 7`. */
   function keyOf(key: string): string {
@@ -54,11 +69,5 @@ export const useRowTextStore = defineStore('row-text', () => {
     return rowOf(key, value.length > end ? `${value.slice(0, end)}…` : value).value
   }
 
-  function clear(): void {
-    asked.clear()
-    texts.clear()
-  }
-
-  watch(() => session.generation, clear, { flush: 'sync' })
   return { keyOf, textOf }
-})
+}
