@@ -362,6 +362,11 @@ export class NodeInspection {
     return this.#call(InspectionService.method.getRegionRecord, { regionId }, options)
   }
 
+  /** Counts the rows of a replica. The result is undefined if it has another range, or more than 32 MiB. */
+  async countRows(regionId: number, range: KeyRange, options: OperationOptions = {}): Promise<number | undefined> {
+    return (await this.#call(InspectionService.method.countRows, { regionId, ...range }, options)).rows
+  }
+
   storeContents(
     regionId: number,
     { countRows = false, ...options }: OperationOptions & { readonly countRows?: boolean | undefined } = {},

@@ -154,7 +154,7 @@ const services: Readonly<Record<string, ReadingMethods>> = {
   'dingodb.sandbox.inspection.v2.InspectionService': {
     reads: names(`
       GetRaftState ReadRaftLog ReadRaftLogEntry WatchReplica WatchEngineCalls ListCallFiles ReadCallFile
-      GetRegionRecord GetStoreContents GetHeldRanges GetEngine LocateKey GetLockWaits GetMetrics`),
+      GetRegionRecord GetStoreContents GetHeldRanges CountRows GetEngine LocateKey GetLockWaits GetMetrics`),
   },
 }
 

@@ -56,7 +56,7 @@ export const useRowsStore = defineStore('rows', () => {
   const tables = shallowRef<ReadonlyMap<number, RowTable>>(new Map())
   /** Grows when the list is read again or a row changes, but not when the user scrolls. */
   const revision = ref(0)
-  /** The exact numbers of rows by region id, for regions whose rows are not all listed. */
+  /** The exact numbers of rows by region id, for regions whose rows are not all listed. Estimates are shown only without this map. */
   const counts = shallowRef<ReadonlyMap<number, number>>()
   const isLoading = ref(false)
   const latestRequest = new LatestRequest()
@@ -217,6 +217,7 @@ export const useRowsStore = defineStore('rows', () => {
     latestRequest.forget()
     timed.clear()
     regions.value = []
+    counts.value = undefined
     isLoading.value = false
   }
 

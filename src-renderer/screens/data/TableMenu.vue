@@ -13,6 +13,7 @@ import { formatCount } from '../../ui/format'
 import { moveFocusInList } from '../../ui/move-focus'
 import type { TableChoice } from './data-address'
 import type { RowCount } from './rows/row-lines'
+import { useRowsStore } from '../../parts/tables/rows-store'
 
 /** All tables with their numbers of rows, running jobs, and the keys of the whole store. */
 const { selected, counted } = defineProps<{
@@ -26,6 +27,7 @@ const MOST_FINISHED_JOBS = 2
 const { t, locale } = useI18n()
 const tables = useTablesStore()
 const line = useKeyLineStore()
+const rows = useRowsStore()
 const draft = useTableDraftStore()
 const jobs = useTableJobsStore()
 const countOf = useJobCount()
@@ -38,7 +40,8 @@ const items = computed(() =>
   tables.tables.map(({ tableId, name, schema }, place) => {
     const known = tableId === selected ? counted : undefined
     // Stores report new rows late, so 0 may be wrong.
-    const count = known?.count ?? (line.line?.keyCounts.get(tableId) || undefined)
+    const estimate = line.line?.keyCounts.get(tableId) || undefined
+    const count = known?.count ?? (tableId === selected && rows.counts ? undefined : estimate)
     const number = count === undefined ? '' : formatCount(count, locale.value)
     return {
       tableId,

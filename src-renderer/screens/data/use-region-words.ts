@@ -52,7 +52,7 @@ export function useRegionWords(regions: () => Regions) {
     if (role === 'index') return t('data.vectorsNotListed')
     if (role === 'document') return t('data.documentsNotListed')
     const exact = region.next === undefined ? region.rows.length : rows.counts?.get(region.regionId)
-    const count = exact ?? segmentOf(region)?.keyCount
+    const count = exact ?? (rows.counts ? undefined : segmentOf(region)?.keyCount)
     if (count === undefined) return ''
     return t(exact === undefined ? 'data.aboutRows' : 'data.rows', { count: formatCount(count, locale.value) }, count)
   }

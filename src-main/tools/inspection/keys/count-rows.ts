@@ -1,9 +1,6 @@
-import { DebugType } from '../../../database/rpc/generated/dingodb/debug_pb'
 import type { ClusterReader } from '../cluster-reader'
 import { inspectNode } from '../health/inspect-node'
 import type { KeyRange } from '../../../database/model/key-range'
-import { keyRangeOf } from '../../../database/rpc/messages/region'
-import { compareBytes } from '../../../base/bytes/bytes'
 
 const TIMEOUT_MS = 3_000
 
@@ -22,11 +19,8 @@ export async function countRegionRows(
   await Promise.allSettled(
     replicas.map(async ({ regionId, storeId, start, end }) => {
       const { node } = await inspectNode(reader, storeId)
-      const answer = await node.debug(DebugType.STORE_REGION_ACTUAL_METRICS, [regionId], { timeoutMs: TIMEOUT_MS })
-      const [counted] = answer.regionActualMetrics?.regionMetricses ?? []
-      const range = keyRangeOf(counted?.regionDefinition?.range)
-      const isSame = compareBytes(range.start, start) === 0 && compareBytes(range.end, end) === 0
-      if (counted !== undefined && isSame) counts.set(regionId, Number(counted.rowCount))
+      const rows = await node.countRows(regionId, { start, end }, { timeoutMs: TIMEOUT_MS })
+      if (rows !== undefined) counts.set(regionId, rows)
     }),
   )
   return counts

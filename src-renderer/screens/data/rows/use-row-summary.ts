@@ -41,6 +41,7 @@ export function useRowSummary(
       rows.counts = undefined
       return
     }
+    rows.counts ??= new Map()
     // Without an answer, the estimates are shown.
     const request = client.keyspace.countRows.query({ replicas }).catch(() => undefined)
     await counting.load(request, (counts) => (rows.counts = counts))
@@ -49,9 +50,7 @@ export function useRowSummary(
   onlyInView(watch([() => rows.revision, isFiltered, reported], countUnlisted))
 
   const estimateOf = (regionId: number) =>
-    isFiltered.value || counting.isLoading.value || rows.counts !== undefined
-      ? undefined
-      : line.segmentsById.get(regionId)?.keyCount || undefined
+    isFiltered.value || rows.counts !== undefined ? undefined : line.segmentsById.get(regionId)?.keyCount || undefined
   const counted = computed(() =>
     rows.regions.length === 0 ? undefined : countRows(rows.regions, estimateOf, rows.counts),
   )

@@ -2,6 +2,7 @@ import type { MessageInitShape } from '@bufbuild/protobuf'
 import type { RawEngine } from '../../../raw-engines/raw-engine'
 import type { ManagedNode, RaftNodeManager } from '../../../raft/node/raft-node-manager'
 import type {
+  CountRowsRequest,
   GetStoreContentsRequest,
   GetStoreContentsResponseSchema,
 } from '../../../rpc/generated/sandbox/inspection_pb'
@@ -13,12 +14,28 @@ import type { StoreNode } from '../../../store/store-node'
 import { countEngineRows } from './engine-rows'
 import type { EntryMessage } from './raft-inspection'
 import { describeEntry, readExisting } from './raft-inspection'
+import { measureRange } from '../../../engine/mvcc/measure-range'
 
 /** This is enough entries that some still contain rows after a few elections. */
 const LAST_ENTRIES = 6
+const MAX_COUNTED_BYTES = 32 * 1024 * 1024
 
 /** The parts of a store that {@link inspectStore} reads. */
 export type InspectedStore = Pick<StoreNode, 'meta' | 'storage' | 'reports' | 'options'>
+
+/** Serves InspectionService.CountRows. */
+export async function countReplicaRows(
+  { meta, storage, options }: InspectedStore,
+  { regionId, start, end }: CountRowsRequest,
+): Promise<number | undefined> {
+  const replica = meta.find(regionId)
+  if (replica === undefined) return undefined
+  const { range } = replica
+  if (compareBytes(range.start, start) !== 0 || compareBytes(range.end, end) !== 0) return undefined
+  const limits = { maxBytes: MAX_COUNTED_BYTES, nowMs: options.env.clock.wallTimeMs() }
+  const { keyCount, endKey } = await measureRange(storage.rawEngineOf(replica), range, limits)
+  return endKey === undefined ? keyCount : undefined
+}
 
 /** Serves InspectionService.GetStoreContents. It wakes no replica. */
 export async function inspectStore(

@@ -18,7 +18,7 @@ import type { NodeMetrics } from './node-metrics'
 import { RaftInspection } from './raft-inspection'
 import { inspectRanges } from './held-ranges'
 import type { InspectedStore } from './held-regions'
-import { inspectStore } from './held-regions'
+import { countReplicaRows, inspectStore } from './held-regions'
 import type { TracedCalls } from './traced-calls'
 
 const CALL_FILE_PIECE_BYTES = 512 * 1024
@@ -65,6 +65,8 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
     getStoreContents: (request) => inspectStore(requireStore(node), node, request),
 
     getHeldRanges: (request) => inspectRanges(requireStore(node), node.raftManager, request, node.clock.wallTimeMs()),
+
+    countRows: async (request) => ({ rows: node.store && (await countReplicaRows(node.store, request)) }),
 
     getEngine: () => inspectEngine(rawEngine, node.garbage?.figures),
 
