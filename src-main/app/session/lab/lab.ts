@@ -187,6 +187,10 @@ export class Lab {
   async search(bug: PlantedBugName | undefined, focus?: 'vectors'): Promise<void> {
     if (this.#isClosed) throw labClosed()
     this.#view = { ...this.#view, error: undefined, isRunBeforeSearch: true }
+    // A run that is still opening is older than the search, too.
+    void this.#openings.run(async () => {
+      if (this.#view.isRunBeforeSearch !== true) this.#publish({ ...this.#view, isRunBeforeSearch: true })
+    })
     await this.#current.start({ bug, focus, firstSeed: this.#parts.random.integer(1, MOST_SEEDS) })
   }
 
