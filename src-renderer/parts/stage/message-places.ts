@@ -21,7 +21,7 @@ export interface MessageRoom extends StageSize {
 }
 
 /** The sizes of `StageMessage` in px. Outlines may touch. */
-const LABEL = { besideText: 38, height: 27, widths: [240, 180, 122], wrappedWidth: 122 }
+const LABEL = { besideText: 38, height: 27, widths: [240, 184, 122], wrappedWidth: 122 }
 const ICON = { width: 24, height: 24 }
 /** The shares to which a message may move. */
 const SHARES = Array.from({ length: 17 }, (_none, step) => 0.1 + step / 20)
@@ -86,7 +86,9 @@ export function placeMessages<Message extends WantedMessage>(
     const { text } = message
     if (text === '') return undefined
     const whole = labelBoxOf(text, unmoved).width + LABEL.besideText
-    for (const width of wrapsMessages(stageWidth) ? [LABEL.wrappedWidth] : LABEL.widths) {
+    // Many wide labels would hide their links.
+    const widths = LABEL.widths.slice(messages.length > 2 ? 1 : 0)
+    for (const width of wrapsMessages(stageWidth) ? [LABEL.wrappedWidth] : widths) {
       const place = freePlace(message, text, { width: Math.min(width, whole), height: LABEL.height }, NUDGES)
       if (place !== undefined) return place
     }

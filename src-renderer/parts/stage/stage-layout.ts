@@ -330,7 +330,10 @@ function intoRing({ you, places: [top, below] }: StageLayout, card: Box) {
   const y = (top.y + top.height + below.y) / 2
   const x = you.x + you.width - 40
   const { side, middleX } = card.ring
-  const end = { x: side === 'right' ? card.x + card.width : card.x, y: card.y + card.height - 30 }
+  const end = {
+    x: side === 'right' ? card.x + card.width : card.x,
+    y: card.y + (card.y === below.y ? 16 : card.height - 30),
+  }
   const curve: Curve = [{ x: below.x + below.width, y }, end, { x: middleX, y }, { x: middleX, y: end.y }]
   return { start: `${x} ${you.y + you.height}`, bend: `${x} ${y}`, level: `${x + 16} ${y}`, curve }
 }
