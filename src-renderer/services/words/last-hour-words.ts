@@ -28,7 +28,7 @@ function durationText({ afterMs, fromMs, lastMs, toMs, times }: HourEvent, isLas
   if (afterMs === undefined || toMs === undefined) {
     if (leastMs < 5_000) return undefined
     // The time for which it was watched says nothing about its age.
-    if (isLasting && afterMs === undefined && times === 1) return text('overview.hour.beforeWatching')
+    if (isLasting && afterMs === undefined && times === 1) return text('overview.hour.beforeWatching', {})
     const time = rounded(leastMs, 0, Math.floor)
     return isLasting ? text('overview.hour.soFar', { time }) : text('overview.hour.atLeast', { time })
   }

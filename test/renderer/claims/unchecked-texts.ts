@@ -90,7 +90,8 @@ export const onlyExplain = idsOf({
     leave look backToLab search searchAsIs stopSearch risk timeBar before next play pause changeHint cutPower
     delayMessage slowDisk repairDisk details goToCause causeText leaveOut breakText stores repairLinks requests
     key value anyAction statement doIt lastTime nextTime compare endCompare removeBranch branchesText
-    nextDifference whereDifferent finish shorten finding plantedMark intro replay unfold fold time timeHint`,
+    nextDifference whereDifferent finish shorten finding plantedMark intro replay unfold fold time timeHint
+    searchWithBug searchText`,
   'lab.challenges': 'lose-a-write.title save-a-write.title',
   'lab.bug': 'early-answers early-results long-leases lost-vectors double-writes',
   'lab.tab': 'story rules break stop branches',

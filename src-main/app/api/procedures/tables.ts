@@ -6,8 +6,8 @@ import { engineOfWord, MAX_PARTITIONS, storageEngineWords } from '../../../datab
 import { procedure, router } from '../trpc'
 import { bytesUpTo, changedValues, id, keyBytes, keyInput, rowValues, typedBytes } from './inputs'
 import { extraColumns } from '../../../tools/inspection/row-files/common/extra-columns'
-import { rowTextOf } from '../../../tools/inspection/keys/key-view'
 import { countRegionRows } from '../../../tools/inspection/keys/count-rows'
+import { rowTextOf } from '../../../tools/inspection/keys/row-text'
 
 /** Longer than any valid name: users may paste anything. */
 const text = z.string().max(8192)

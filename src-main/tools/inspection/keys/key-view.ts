@@ -3,11 +3,9 @@ import { KEY_IN_MESSAGE, PARTITION_AT, partitionIdOf, USER_KEY_AT } from '../../
 import { tableLabel } from '../common/table-label'
 import { VECTOR_KEY_BYTES, vectorIdOf } from '../../../database/model/keys/vector-key'
 import { textOfBytes } from '../../../base/strings/visible-text'
-import type { KeyValue } from '../../../base/bytes/bytes'
 import { noBytes } from '../../../base/bytes/bytes'
 import { hexToBytes } from '../../../base/bytes/hex'
-import { mayHavePasswords } from './passwords'
-import { rowValueName, userKeyName } from './row-names'
+import { userKeyName } from './row-names'
 
 export type KeyPartKind = 'namespace' | 'partition' | 'region' | 'user' | 'timestamp' | 'padding' | 'unknown'
 
@@ -115,26 +113,8 @@ export function userKeyText(bytes: Uint8Array, tables = NO_TABLES): string {
   return parts.find(({ kind }) => kind === 'user' || kind === 'unknown')?.text ?? text
 }
 
-/** A row as users read it, without its table. */
-export interface RowText {
-  readonly key: string
-  readonly value: string
-}
-
-/**
- * Names a row whose key is in plain or stored form.
- *
- * @param isCut whether the value may have lost its end, or the key if there is no value
- */
-export function rowTextOf({ key, value }: KeyValue, tables: TableNames, isCut: boolean): RowText {
-  const plain = plainKeyOf(key, encodedLengthOf(key)) ?? key
-  const table = tables.tableOfPartition(partitionIdOf(plain) ?? 0)
-  const userKey = plain.subarray(USER_KEY_AT)
-  return {
-    key: isCut && value.length === 0 ? userKeyName(userKey, table?.rows, true) : userKeyText(key, tables),
-    value: mayHavePasswords(plain, table) ? '…' : rowValueName({ key: userKey, value }, table?.rows, isCut),
-  }
-}
+/** Returns the plain form of a key that is in plain or stored form. */
+export const plainFormOf = (key: Uint8Array): Uint8Array => plainKeyOf(key, encodedLengthOf(key)) ?? key
 
 /** Replaces `r/1002/ada` in a message by `people/ada`, and hex by columns. The client and the stores do not know tables. */
 export const withKeyNames = (words: string, tables: TableNames): string =>

@@ -1,9 +1,10 @@
 import type { LogEntry } from '../../../database/rpc/generated/sandbox/inspection_pb'
 import { EntryKind } from '../../../database/rpc/generated/sandbox/inspection_pb'
-import { NO_TABLES, rowTextOf, userKeyText } from '../keys/key-view'
+import { NO_TABLES, userKeyText } from '../keys/key-view'
 import type { TableNames } from '../keys/key-view'
 import { noBytes } from '../../../base/bytes/bytes'
 import { MAX_LOGGED_VALUE_BYTES } from '../../../database/model/key-range'
+import { rowTextOf } from '../keys/row-text'
 
 /** The names of commands that change no row at once, and of requests of transactions. */
 const effects = [

@@ -6,7 +6,7 @@ import {
 } from '../../../../src-main/database/engine/mvcc/version-codec'
 import { decodeLock, decodeWrite } from '../../../../src-main/database/engine/transactions/transaction-records'
 import type { Simulation } from '../../../../src-main/base/env/simulated'
-import { rowTextOf, userKeyText } from '../../../../src-main/tools/inspection/keys/key-view'
+import { userKeyText } from '../../../../src-main/tools/inspection/keys/key-view'
 import { messagesOf } from '../../../../src-main/database/raft/node/heartbeat-batches'
 import type { RawWriteOperation } from '../../../../src-main/database/raw-engines/raw-write-batch'
 import { Errno } from '../../../../src-main/database/rpc/generated/dingodb/error_pb'
@@ -31,6 +31,7 @@ import type { History } from '../true-run'
 import type { TrueCall, TrueProgram, TrueRegion, TrueRow } from './true-program'
 import type { TableNames } from '../../../../src-main/tools/inspection/keys/key-view'
 import { firstIf } from '../../../../src-main/base/collections'
+import { rowTextOf } from '../../../../src-main/tools/inspection/keys/row-text'
 
 interface Pair {
   readonly key: Uint8Array

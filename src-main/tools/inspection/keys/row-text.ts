@@ -1,0 +1,27 @@
+import type { KeyValue } from '../../../base/bytes/bytes'
+import { partitionIdOf, USER_KEY_AT } from '../../../database/model/keys/store-key'
+import type { TableNames } from './key-view'
+import { plainFormOf, userKeyText } from './key-view'
+import { mayHavePasswords } from './passwords'
+import { rowValueName, userKeyName } from './row-names'
+
+/** A row as users read it, without its table. */
+export interface RowText {
+  readonly key: string
+  readonly value: string
+}
+
+/**
+ * Names a row whose key is in plain or stored form.
+ *
+ * @param isCut whether the value may have lost its end, or the key if there is no value
+ */
+export function rowTextOf({ key, value }: KeyValue, tables: TableNames, isCut: boolean): RowText {
+  const plain = plainFormOf(key)
+  const table = tables.tableOfPartition(partitionIdOf(plain) ?? 0)
+  const userKey = plain.subarray(USER_KEY_AT)
+  return {
+    key: isCut && value.length === 0 ? userKeyName(userKey, table?.rows, true) : userKeyText(key, tables),
+    value: mayHavePasswords(plain, table) ? '…' : rowValueName({ key: userKey, value }, table?.rows, isCut),
+  }
+}
