@@ -10,7 +10,6 @@ import { apiClientKey } from '../../../../src-renderer/services/connection/api-c
 import { useConnectionStore } from '../../../../src-renderer/services/connection/connection-store'
 import { useLessonStore } from '../../../../src-renderer/services/stores/lesson-store'
 import { useLiveStore } from '../../../../src-renderer/services/live/live-store'
-import type { News } from '../../../../src-renderer/services/live/moment'
 import { notice } from '../../../../src-renderer/services/notice'
 import { createTranslator } from '../../../support/translator'
 import { apiError, FakeApi } from '../../support/fake-api'
@@ -19,7 +18,7 @@ import { LightLive } from './light-live'
 import { readMomentBar } from './moment-bar'
 import type { ProgramProcess } from './program-process'
 import type { LivePlace, ShownSentence } from './read-screen'
-import { readScreen } from './read-screen'
+import { isReported, readScreen, shownSpan } from './read-screen'
 import type { PageCall, ProgramAnswer } from './simulated-program'
 import { createTestPinia, disposeTestPinia } from '../../support/test-pinia'
 
@@ -30,14 +29,14 @@ export interface Screen {
   /** Wall times in ms between which the shown moment was; undefined if it is the present. */
   readonly past: readonly [number, number] | undefined
   readonly regionId: number
+  /** The shown request, if it may not be the last one. */
+  readonly traceId?: string | undefined
   readonly sentences: readonly ShownSentence[]
 }
 
 /** The page's timers fire at most so late, in ms: right after news, and otherwise. */
 const TICK_MS = { busy: 60, quiet: 200 }
 const WAIT_MS = 60_000
-
-const isReported = (news: News | undefined) => news?.kind === 'raft' || news?.kind === 'fault'
 
 /** Live with all its stores, connected to a simulated program. It notes everything that it shows. */
 export class LivePage {
@@ -195,17 +194,15 @@ export class LivePage {
     await flushPromises()
     const last = this.screens.at(-1)
     if (last !== undefined) last.until = this.#event
-    const { shown, moments, isNow, regionId = 0 } = this.live
+    const { moments, regionId = 0 } = this.live
     for (const { id } of moments) if (!this.#learnedAt.has(id)) this.#learnedAt.set(id, this.#event)
     if (!this.#screen.takeChange()) return
-    // The page knows the time of other moments only roughly.
-    const next = moments.find(({ id, news }) => id > (shown?.id ?? 0) && isReported(news))
     const { messages = [], ownIndex } = (this.#screen.propsOf(LiveStage) ?? {}) as StageProps
     this.screens.push({
       since: this.#event,
       until: this.#event,
       regionId,
-      past: isNow || shown === undefined ? undefined : [shown.atMs, next?.atMs ?? Infinity],
+      past: shownSpan(this.live),
       sentences: readScreen(this.#screen.light.root, this.#sentences, messages, { ...this.context, ownIndex }),
     })
   }

@@ -86,6 +86,7 @@ export class ProgramWatch {
       ...run,
       ...histories,
       epochMs: clock.epochMs,
+      requests: new Map(),
       rows: new Map(),
       rowsWithoutRaft: new Map(),
       regions: new Map(),
@@ -208,7 +209,9 @@ export class ProgramWatch {
           },
         ]
       })
-      this.#note(historyIn(this.truth.regions, nodeId), Object.fromEntries(regions))
+      const history = historyIn(this.truth.regions, nodeId)
+      // A record can pass several states within one event. Each gets a microsecond, so that claims see it.
+      this.#note(history, Object.fromEntries(regions), Math.max(this.#now, (history.at(-1)?.at ?? 0) + 1))
       const [index] = regions.flatMap(([id]) => role.vectorIndexes.find(id)?.state ?? [])
       this.#note(historyIn(this.truth.indexes, nodeId), index && { isReady: index.isReady, build: index.build })
     }
@@ -233,23 +236,24 @@ export class ProgramWatch {
 
   #debuggerChanged({ pauses, isFrozen, traces }: TracingState, lastId: string | undefined): void {
     const { truth } = this
-    const last = traces.find((each) => each.traceId === lastId)
     this.#note(truth.isFrozen, isFrozen)
     this.#note(
       truth.pauses,
       pauses.map(({ stage, nodeId }) => ({ stage, nodeId })),
     )
-    if (last === undefined) return
-    const { traceId, operation, durationMs, error, stageCount } = last
-    this.#note(truth.request, { traceId, operation, durationMs, stageCount, error: error?.code })
+    for (const { traceId, operation, durationMs, error, stageCount } of traces) {
+      const request = { traceId, operation, durationMs, stageCount, error: error?.code }
+      if (traceId === lastId) this.#note(truth.request, request)
+      if (traceId === lastId || truth.requests.has(traceId)) this.#note(historyIn(truth.requests, traceId), request)
+    }
   }
 
   get #now(): number {
     return this.#simulation.clock.nowUs
   }
 
-  #note<Value>(history: History<Value>, value: Value): void {
-    if (JSON.stringify(value) !== JSON.stringify(history.at(-1)?.value)) history.push({ at: this.#now, value })
+  #note<Value>(history: History<Value>, value: Value, at = this.#now): void {
+    if (JSON.stringify(value) !== JSON.stringify(history.at(-1)?.value)) history.push({ at, value })
   }
 
   /** The engines are in memory, so each run of a store begins without rows. */
@@ -258,6 +262,7 @@ export class ProgramWatch {
       const rows = new Map<string, TrueRow>()
       const write = rawEngine.write.bind(rawEngine)
       rawEngine.write = async (batch, options) => {
+        if (batch.operations.every(({ columnFamily }) => columnFamily === 'meta')) this.look()
         await write(batch, options)
         if (!isCurrent()) return
         this.#writtenAt = this.#now
@@ -331,7 +336,7 @@ function answerOf({ key }: StoreMessage, { error, txnResult, value }: StoreMessa
   return key === undefined || value === undefined ? {} : { value: textOf(key, value, tables) }
 }
 
-function historyIn<Value>(histories: Map<number, History<Value>>, id: number): History<Value> {
+function historyIn<Id, Value>(histories: Map<Id, History<Value>>, id: Id): History<Value> {
   const history = histories.get(id) ?? []
   histories.set(id, history)
   return history

@@ -1,6 +1,8 @@
 import type { StageMessageView } from '../../../../src-renderer/parts/stage/stage-view'
 import type { Place, Sentence, Sentences } from '../sentences'
 import { idOf } from '../truth'
+import type { useLiveStore } from '../../../../src-renderer/services/live/live-store'
+import type { News } from '../../../../src-renderer/services/live/moment'
 
 /** The state shown in the picture next to a text. */
 export interface LivePlace extends Place {
@@ -47,10 +49,24 @@ const textIn = (element: Element, selector: string) => element.querySelector(sel
 const storesIn = (element: Element, selector: string) =>
   [...element.querySelectorAll(selector)].map((each) => idOf(each.textContent.trim()))
 
+/** Whether the stores or the user did something at a moment. The page knows the time of other moments only roughly. */
+export const isReported = (news: News | undefined): boolean => news?.kind === 'raft' || news?.kind === 'fault'
+
+/** Returns the wall times in ms between which the shown moment was, or undefined if it is the present. */
+export function shownSpan({
+  shown,
+  moments,
+  isNow,
+}: ReturnType<typeof useLiveStore>): readonly [number, number] | undefined {
+  if (isNow || shown === undefined) return undefined
+  const next = moments.find(({ id, news }) => id > shown.id && isReported(news))
+  return [shown.atMs, next?.atMs ?? Number.MAX_SAFE_INTEGER]
+}
+
 /** All texts on Live, each with its place. */
 export function readScreen(
   root: Element,
-  sentences: Sentences,
+  sentences: Pick<Sentences, 'in'>,
   messages: readonly StageMessageView[],
   everywhere: LivePlace,
 ): readonly ShownSentence[] {
@@ -102,12 +118,14 @@ export function readScreen(
   function read(element: Element, outer: LivePlace): void {
     // Lines and arrows have no texts.
     if (element.tagName.toLowerCase() === 'svg') return
+    // Marks and events are about other times than the shown one.
+    if (element.matches('.bar, .events')) return
     const hasPlace = PLACE_TAGS.has(element.tagName) || element.className.includes('message') || isNamed(element)
     const place = hasPlace ? { ...outer, ...placeOf(element) } : outer
     let text = element.getAttribute('aria-label') ?? element.getAttribute('title') ?? ''
     for (const child of element.childNodes) {
       if (child instanceof Element) read(child, place)
-      else if (child.nodeType === Node.TEXT_NODE) text += child.textContent ?? ''
+      else if (child.nodeType === Node.TEXT_NODE) text += `\n${child.textContent ?? ''}`
     }
     if (text !== '') for (const sentence of sentences.in(text)) shown.push({ sentence, place })
   }

@@ -7,6 +7,7 @@ import type { ApiContext } from '../../../../src-main/app/api/trpc'
 import type { Simulation } from '../../../../src-main/base/env/simulated'
 import { simulatedEnv } from '../../../../src-main/base/env/simulated'
 import type { Machine } from '../../../../src-main/app/session/machine'
+import type { Sandbox } from '../../../../src-main/app/session/open-sandbox'
 import { openSandbox } from '../../../../src-main/app/session/open-sandbox'
 import type { SerializedSandboxError } from '../../../../src-main/base/errors/sandbox-error'
 import { SimulatedCluster } from '../../../../src-main/tools/simulation/cluster/simulated-cluster'
@@ -49,22 +50,16 @@ export class SimulatedProgram {
 
   /** With a running cluster that has no table. */
   static async open(stores: number): Promise<SimulatedProgram> {
-    const simulation = simulatedEnv({ seed: 1 })
-    const watch = new ProgramWatch(simulation, () => cluster)
-    const cluster: SimulatedCluster = await SimulatedCluster.open(simulation, {
-      topology: { coordinators: 1, stores },
-      hooks: (nodeId, isCurrent) => watch.hooks(nodeId, isCurrent),
-      onEnd: (nodeId) => watch.ended(nodeId),
+    const {
+      simulation,
+      watch,
+      sandbox,
+      served: hub,
+    } = await openSimulatedSandbox(stores, 1, (opened) => {
+      const events = new EventHub(opened.env)
+      publishSandbox(opened, events)
+      return events
     })
-    const sandbox = await cluster.run(openSandbox(machineOf(cluster, watch), { userDataDirectory: '/home' }))
-    watch.nameRowsBy(sandbox.reader.lastNames)
-    const hub = new EventHub(sandbox.env)
-    publishSandbox(sandbox, hub)
-    const where = { kind: 'directory', directory: '/cluster' } as const
-    await cluster.run(sandbox.session.open({ where, topology: undefined, engine: 'memory' }))
-    await simulation.clock.runUntil(() => sandbox.session.view.phase === 'running')
-    sandbox.session.onChange(() => watch.look())
-    watch.followRequests(sandbox.stepping.running().controller)
     const dialogs = { chooseDirectory: undefined, chooseEngine: undefined, openCode: undefined }
     return new SimulatedProgram(simulation, watch, { ...sandbox, ...dialogs, hub })
   }
@@ -121,6 +116,30 @@ export class SimulatedProgram {
       })
     }
   }
+}
+
+/**
+ * Opens the program on a running simulated cluster that has no table, and watches what really happens in it.
+ *
+ * @param serve is called before the cluster opens, so that it misses no event
+ */
+export async function openSimulatedSandbox<Served>(stores: number, seed: number, serve: (sandbox: Sandbox) => Served) {
+  const simulation = simulatedEnv({ seed })
+  const watch = new ProgramWatch(simulation, () => cluster)
+  const cluster: SimulatedCluster = await SimulatedCluster.open(simulation, {
+    topology: { coordinators: 1, stores },
+    hooks: (nodeId, isCurrent) => watch.hooks(nodeId, isCurrent),
+    onEnd: (nodeId) => watch.ended(nodeId),
+  })
+  const sandbox = await cluster.run(openSandbox(machineOf(cluster, watch), { userDataDirectory: '/home' }))
+  watch.nameRowsBy(sandbox.reader.lastNames)
+  const served = serve(sandbox)
+  const where = { kind: 'directory', directory: '/cluster' } as const
+  await cluster.run(sandbox.session.open({ where, topology: undefined, engine: 'memory' }))
+  await simulation.clock.runUntil(() => sandbox.session.view.phase === 'running')
+  sandbox.session.onChange(() => watch.look())
+  watch.followRequests(sandbox.stepping.running().controller)
+  return { simulation, watch, sandbox, served }
 }
 
 function machineOf(cluster: SimulatedCluster, watch: ProgramWatch): Machine {

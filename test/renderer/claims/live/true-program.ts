@@ -80,6 +80,8 @@ export interface TrueProgram extends TrueRun {
   readonly lookUps: Array<{ readonly at: number; readonly client: number }>
   readonly heartbeats: Array<{ readonly at: number; readonly regionId: number }>
   readonly request: History<TrueRequest | undefined>
+  /** Each of the user's requests by its trace id, also after the next one has begun. */
+  readonly requests: Map<string, History<TrueRequest | undefined>>
   readonly pauses: History<readonly TruePause[]>
   /** Whether the clocks of the nodes are stopped. */
   readonly isFrozen: History<boolean>

@@ -1,0 +1,27 @@
+import type { Finding } from './finding'
+
+/** The window needs these on every screen: for the sidebar, for names, and for a pause. */
+const OF_WINDOW =
+  /^(?:events|session|system|connections|tracing)\.|^(?:inspection\.(?:overview|history)|tables\.(?:tree|jobs)|lessons\.progress|regions\.change)$/
+
+/** The queries that each part may make while it is open. */
+const queriesOf: Readonly<Record<string, RegExp>> = {
+  learn: /^lessons\./,
+  live: /^(?:inspection\.(?:watchRegion|regionHistory|storeContents)|keyspace\.(?:line|rowText|resolve)|tables\.detail|scheduling\.)/,
+  overview: /^(?:inspection\.(?:lastHour|metrics)|scheduling\.)/,
+  data: /^(?:keyspace\.(?!find)|tables\.)/,
+  regions: /^(?:inspection\.(?:region|raftLog)|scheduling\.|regions\.)/,
+  storage: /^(?:inspection\.engine|keyspace\.line|tables\.detail)/,
+  metrics: /^(?:inspection\.(?:metrics|heat)|scheduling\.)/,
+  search: /^(?:keyspace\.(?:find|value)|lessons\.list)/,
+  dialog: /^(?:keyspace\.(?:resolve|encodeRow)|tables\.)/,
+}
+
+/** Returns a finding if none of the open parts needs a query. */
+export function queryOfClosedPart(path: string, openParts: readonly string[]): Finding | undefined {
+  if (OF_WINDOW.test(path) || openParts.some((part) => queriesOf[part]?.test(path))) return undefined
+  return {
+    rule: `A closed part calls ${path}`,
+    detail: `Open: ${openParts.join(', ')}. If one of these needs it, add it to closed-parts.ts.`,
+  }
+}

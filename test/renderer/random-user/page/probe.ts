@@ -1,0 +1,127 @@
+// The eyes and hands of the random user. This script runs in the built page, before the page's own.
+import type { ComponentInternalInstance } from 'vue'
+import type { StageMessageView } from '../../../../src-renderer/parts/stage/stage-view'
+import type { useLiveStore } from '../../../../src-renderer/services/live/live-store'
+import { readScreen, shownSpan } from '../../claims/live/read-screen'
+import { keysInHex, misplacedLabels, visibleTexts } from './label-checks'
+import { beginLockstep, realFrame, takeTurn, whileLoading } from './lockstep'
+import type { Translate } from './used-texts'
+import { UsedTexts } from './used-texts'
+
+/** Controls are chosen by the id of their text, so that both languages work, or by a selector, or both. */
+export interface Target {
+  /** A regular expression for the whole id. */
+  readonly text?: string
+  readonly selector?: string
+  /** Chooses one of several, modulo their number. Default 0. */
+  readonly choice?: number
+}
+
+const CONTROLS = 'button, a[href], label, summary, [role=menuitem], [role=option], [role=tab]'
+
+let texts: UsedTexts | undefined
+let root: ComponentInternalInstance | undefined
+let stage: ComponentInternalInstance | undefined
+
+/** Vue calls this before it sets up a component. The built page has no other way to its translator and its stores. */
+function noteComponent(instance: ComponentInternalInstance | null): void {
+  if (instance?.type.__name === 'LiveStage') stage = instance
+  if (instance === null || root !== undefined) return
+  root = instance
+  const provides = instance.appContext.provides as Record<symbol, { global?: { t: Translate } } | undefined>
+  const [translator] = Object.getOwnPropertySymbols(provides).flatMap((key) => {
+    const provided = provides[key]
+    return provided && Object.hasOwn(provided, 'global') ? (provided.global ?? []) : []
+  })
+  texts = translator && new UsedTexts(translator)
+}
+
+function usedTexts(): UsedTexts {
+  if (texts === undefined) throw new Error('The probe has not found the translator. Vue or vue-i18n may have changed.')
+  return texts
+}
+
+const labelOf = (element: Element) => element.ariaLabel ?? visibleTexts(element)[0]?.text ?? ''
+
+/** Only the controls of an open menu or dialog can be used. */
+function find({ text, selector = CONTROLS, choice = 0 }: Target): HTMLElement | undefined {
+  const front = [...document.querySelectorAll('[role=dialog], [role=alertdialog], [role=menu]')].at(-1) ?? document.body
+  const hasText = (label: string) =>
+    text === undefined ||
+    usedTexts()
+      .idsIn(label)
+      .some((id) => new RegExp(`^${text}$`).test(id))
+  const found = [...front.querySelectorAll<HTMLElement>(selector)].filter(
+    (each) => each.checkVisibility() && !each.matches(':disabled, [aria-disabled=true]') && hasText(labelOf(each)),
+  )
+  return found[choice % found.length]
+}
+
+function readLive() {
+  const frame = document.querySelector('.live-frame')
+  if (frame === null) return undefined
+  const pinia = root?.appContext.config.globalProperties.$pinia as unknown as { _s: Map<string, unknown> }
+  const live = pinia._s.get('live') as ReturnType<typeof useLiveStore>
+  const props = stage?.isUnmounted === false ? stage.props : {}
+  const { messages = [], ownIndex } = props as { messages?: StageMessageView[]; ownIndex?: number }
+  return {
+    regionId: live.regionId ?? 0,
+    past: shownSpan(live),
+    traceId: live.shown?.request?.summary.traceId,
+    step: live.isNow ? live.shown?.request?.step?.kind : undefined,
+    sentences: readScreen(frame, usedTexts(), messages, { ownIndex }),
+  }
+}
+
+const probe = {
+  takeTurn,
+  /** The server makes the page call this instead of `import()`. */
+  load: (path: string) => whileLoading(import(/* @vite-ignore */ `${location.origin}/assets/${path}`)),
+  has: (target: Target) => find(target) !== undefined,
+  translate: (id: string) => usedTexts().translate(id),
+  address: () => location.hash.slice(1),
+  goTo: (address: string) => void (location.hash = address),
+
+  /** Returns the label of the control, or undefined if there is none. */
+  click(target: Target): string | undefined {
+    const control = find(target)
+    const label = control && labelOf(control)
+    control?.focus()
+    control?.click()
+    return label && (usedTexts().in(label)[0]?.english ?? label)
+  },
+
+  /** Returns whether there is such a field. */
+  fill(target: Target, value: string): boolean {
+    const field = find(target) as HTMLInputElement | undefined
+    if (field === undefined) return false
+    field.focus()
+    field.value = value
+    for (const type of ['input', 'change']) field.dispatchEvent(new Event(type, { bubbles: true }))
+    return true
+  },
+
+  async look() {
+    await realFrame()
+    const words = visibleTexts(document.body).map(({ text }) => text)
+    return {
+      address: location.hash.slice(1),
+      live: readLive(),
+      textIds: words.flatMap((text) => usedTexts().idsIn(text)),
+      fields: [...document.querySelectorAll('textarea')].map(({ value }) => value),
+      findings: [...misplacedLabels(), ...keysInHex()],
+    }
+  },
+}
+
+export type Probe = typeof probe
+
+beginLockstep()
+Object.assign(window, { probe, __VUE_INSTANCE_SETTERS__: [noteComponent] })
+
+// Animations run in real time, and painting would take most of the run's time. A screenshot undoes the second rule.
+const styles = new CSSStyleSheet()
+styles.replaceSync(
+  '*, ::before, ::after { animation: none !important; transition: none !important } html:not(.painted) { opacity: 0 }',
+)
+document.adoptedStyleSheets = [styles]

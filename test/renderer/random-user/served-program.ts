@@ -1,0 +1,101 @@
+import { inspect } from 'node:util'
+import { createApi } from '../../../src-main/app/api/api'
+import { transformer } from '../../../src-main/app/api/common/transformer'
+import { EventHub } from '../../../src-main/app/api/events/event-hub'
+import { apiRouter } from '../../../src-main/app/api/router'
+import { openSimulatedSandbox } from '../claims/live/simulated-program'
+import type { Finding } from './finding'
+import type { PageRequest, ResponsePart } from './page/lockstep'
+import { queryOfClosedPart } from './closed-parts'
+
+/** How long an answer travels to the page, in ms. What happens meanwhile arrives together with it. */
+const TRAVEL_MS = 10
+
+export type ServedProgram = Awaited<ReturnType<typeof openServedProgram>>
+
+/** Returns the procedures that a request calls. */
+const proceduresOf = ({ url }: PageRequest): readonly string[] =>
+  url === undefined ? [] : new URL(url).pathname.replace('/api/', '').split(',')
+
+function isMutation(path: string): boolean {
+  const procedures = apiRouter._def.procedures as unknown as Record<string, { _def: { type: string } } | undefined>
+  return procedures[path]?._def.type === 'mutation'
+}
+
+/** Opens the program on a simulated cluster, behind the same HTTP handler as in the window. */
+export async function openServedProgram(stores: number, seed: number, report: (finding: Finding) => void) {
+  const { simulation, watch, sandbox, served } = await openSimulatedSandbox(stores, seed, (opened) =>
+    createApi({
+      sandbox: opened,
+      assets: () => Promise.resolve(undefined),
+      report: (error, where) => report({ rule: `The program failed in ${where}`, detail: inspect(error) }),
+    }),
+  )
+  const { clock } = simulation
+  const parts: ResponsePart[] = []
+  const open = new Map<number, AbortController>()
+
+  function noteCalls(request: PageRequest): void {
+    const inputs = JSON.parse(request.init?.body ?? '{}') as Record<number, string | undefined>
+    for (const [at, path] of proceduresOf(request).entries()) {
+      const input = inputs[at] === undefined ? undefined : transformer.deserialize(inputs[at])
+      if (isMutation(path)) watch.truth.commands.push({ at: clock.nowUs, path, input })
+      else {
+        const finding = queryOfClosedPart(path, request.openParts ?? [])
+        if (finding) report(finding)
+      }
+    }
+  }
+
+  async function answer(request: PageRequest): Promise<void> {
+    const { id, url, init } = request
+    if (url === undefined) return open.get(id)?.abort()
+    noteCalls(request)
+    const ending = new AbortController()
+    open.set(id, ending)
+    const send = (part: ResponsePart) => ending.signal.aborted || parts.push(part)
+    const { status, headers, body } = await served.handle(new Request(url, { ...init, signal: ending.signal }))
+    send({ id, head: { status, headers: { 'content-type': headers.get('content-type') ?? '' } } })
+    const decoder = new TextDecoder()
+    for await (const bytes of body as unknown as AsyncIterable<Uint8Array>) {
+      const text = decoder.decode(bytes, { stream: true })
+      if (status >= 400) report({ rule: `The status is ${status}`, detail: `${url}: ${text}` })
+      // Pings come in real time.
+      if (!text.startsWith('event: ping')) send({ id, text })
+    }
+    send({ id })
+  }
+
+  const runUntil = (isDone: () => boolean, timeMs: number) =>
+    clock.runUntil(() => (watch.settled(), isDone()), { timeMs })
+
+  const dialogs = { chooseDirectory: undefined, chooseEngine: undefined, openCode: undefined }
+  return {
+    clock,
+    sandbox,
+    truth: watch.truth,
+    /** Lets time pass without the page, until the work is done. @throws Error after a minute, or the errors of the work */
+    finish: async <Result>(work: Promise<Result>): Promise<Result> => {
+      let isDone = false
+      const done = () => (isDone = true)
+      work.then(done, done)
+      if (await runUntil(() => isDone, 60_000)) return work
+      throw new Error('The program did not answer within a minute of simulated time.')
+    },
+    /** Calls procedures without the page, to prepare and to check. */
+    api: apiRouter.createCaller({ ...sandbox, ...dialogs, hub: new EventHub(sandbox.env) }),
+
+    /** Begins the requests, and lets time pass until there is something for the page, or for `maxMs`. */
+    async takeTurn(requests: readonly PageRequest[], maxMs: number): Promise<readonly ResponsePart[]> {
+      for (const request of requests) void answer(request)
+      if (await runUntil(() => parts.length > 0, maxMs)) await runUntil(() => false, TRAVEL_MS)
+      return parts.splice(0)
+    },
+
+    /** Ends all requests, as when the page closes. */
+    disconnect(): void {
+      for (const ending of open.values()) ending.abort()
+      parts.length = 0
+    },
+  }
+}
