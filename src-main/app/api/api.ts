@@ -4,7 +4,7 @@ import { LinkedAbortController } from '../../base/linked-abort-controller'
 import { CODE_FRAME } from '../browser/common/website'
 import type { Sandbox } from '../session/open-sandbox'
 import type { Assets } from './assets'
-import { isDefect } from './error-shape'
+import { isDefect, isRefusal } from './error-shape'
 import { EventHub } from './events/event-hub'
 import { publishSandbox } from './events/publish-sandbox'
 import { withPreferences } from './assets'
@@ -80,6 +80,8 @@ export function createApi(options: ApiOptions): Api {
         openCode: options.openCode,
         checkout: options.checkout,
       }),
+      // Browsers log every failed status as an error, but a refusal is an ordinary answer, which the page shows.
+      responseMeta: ({ errors }) => (errors.every(isRefusal) ? { status: 200 } : {}),
       onError: ({ error, path }) => {
         if (isDefect(error)) report(error.cause ?? error, `procedure ${path ?? '?'}`)
       },

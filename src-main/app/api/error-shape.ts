@@ -60,6 +60,11 @@ export function isDefect(error: TRPCError): boolean {
   return toSandboxError(error, undefined).code === 'INTERNAL'
 }
 
+/** Whether a procedure has understood its input, and has failed for a reason that it names. */
+export function isRefusal(error: TRPCError): boolean {
+  return error.code === 'INTERNAL_SERVER_ERROR' && !isDefect(error)
+}
+
 function toSandboxError(error: TRPCError, procedure: string | undefined): SandboxError {
   const where = procedure ?? 'an unnamed procedure'
   const { cause } = error

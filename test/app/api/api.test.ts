@@ -175,6 +175,18 @@ describe('errors', () => {
     expect(reports).toHaveLength(1)
   })
 
+  it.each([
+    [
+      '200 for a refusal, which a browser would otherwise log as an error',
+      new SandboxError('CLIENT_NOT_FOUND', 'No table.'),
+      200,
+    ],
+    ['500 for a defect', new Error('Oops'), 500],
+  ])('answers with the status %s', async (_what, error, status) => {
+    await open(failingWith(error))
+    expect(await call('system.info')).toMatchObject({ status, error: expect.anything() as unknown })
+  })
+
   it('answers with an error when a file of the page cannot be read', async () => {
     const assets = () => Promise.reject(new Error('/home/me/secret.ts'))
     api = createApi({ sandbox: world.sandbox, assets, report: (error) => reports.push(error) })
