@@ -2,15 +2,17 @@
 import type { UserRun } from './user-run'
 import { fieldsOfRow, keyFieldCount, ROW_NUMBERS } from './user-table'
 
+/** A look must change nothing in the cluster. After a fault, the window may report problems. */
+export type ActionKind = 'request' | 'step' | 'end' | 'fault' | 'look'
+
 interface Action {
-  /** A look must change nothing in the cluster. After a fault, the window may report problems. */
-  readonly kind: 'look' | 'change' | 'fault'
+  readonly kind: ActionKind
   /** How often it is drawn, relative to the others. */
   readonly weight: number
   readonly perform: (run: UserRun, choice: number) => Promise<unknown>
 }
 
-const action = (kind: Action['kind'], weight: number, perform: Action['perform']): Action => ({ kind, weight, perform })
+const action = (kind: ActionKind, weight: number, perform: Action['perform']): Action => ({ kind, weight, perform })
 const pick = <Item>(items: readonly Item[], choice: number) => items[choice % items.length] as Item
 
 const TEXT_FIELDS = ':is(input[type=text], textarea)'
@@ -77,21 +79,33 @@ async function command(run: UserRun, typed: string, text: string): Promise<void>
   await run.window.click({ selector: '[role=option]', text }, { selector: '[role=option]', text })
 }
 
+/** Clicks Next step. It waits a few seconds for a request that is held up, as by an election. */
+async function step(run: UserRun, count: number): Promise<void> {
+  const next = { text: 'live.next' }
+  for (let left = count; left > 0; left--) {
+    for (let seconds = 0; seconds < 6 && run.hasOpenRequest && !(await run.window.probe('has', next)); seconds++) {
+      await run.window.wait(1_000)
+    }
+    if (!(await run.window.click(next))) return
+    await run.look()
+  }
+}
+
 const storeName = ({ setup }: UserRun, choice: number) => `S${(choice % setup.stores) + 1}`
 
 export const actions = {
-  write: action('change', 5, request('write')),
-  read: action('change', 2, request('read')),
-  delete: action('change', 1, request('delete')),
-  split: action('change', 3, change('split')),
-  merge: action('change', 2, change('merge.*')),
-  move: action('change', 2, change('(move|lead)')),
-  create: action('change', 1, async (run, choice) => {
+  write: action('request', 7, request('write')),
+  read: action('request', 2, request('read')),
+  delete: action('request', 1, request('delete')),
+  split: action('request', 3, change('split')),
+  merge: action('request', 2, change('merge.*')),
+  move: action('request', 2, change('(move|lead)')),
+  create: action('request', 1, async (run, choice) => {
     await openRequestForm(run, 'create')
     await run.window.fill({ selector: TEXT_FIELDS }, `table_${choice}`)
     await run.window.click(SUBMIT)
   }),
-  drop: action('change', 1, async (run, choice) => {
+  drop: action('request', 2, async (run, choice) => {
     await openRequestForm(run, 'drop')
     if (!(await run.window.click(SUBMIT))) return
     const [name = ''] =
@@ -99,8 +113,9 @@ export const actions = {
     await run.window.fill({ selector: `.drop ${TEXT_FIELDS}` }, name)
     await run.window.click({ text: choice % 4 === 0 ? 'data.deleteTable.do' : 'data.deleteTable.inSteps' })
   }),
-  addRow: action('change', 1, async (run, choice) => {
-    await run.window.goTo(`/data/${run.tableId}?add`)
+  addRow: action('request', 2, async (run, choice) => {
+    await run.window.goTo(`/data/${run.tableId}`)
+    if (!(await run.window.click({ text: 'data.addRow' }))) return
     await fillRow(run, choice)
     if (await run.window.probe('has', { selector: `form ${TEXT_FIELDS}:focus` })) await run.window.press('Enter')
     await run.look()
@@ -108,15 +123,20 @@ export const actions = {
   }),
 
   step: action(
-    'change',
-    22,
+    'step',
+    8,
     onLive(async (run, choice) => {
-      for (let left = choice % 7; (await run.window.click({ text: 'live.next' })) && left > 0; left--) await run.look()
+      await step(run, (choice % 7) + 2)
     }),
   ),
-  stepKey: action('change', 3, ({ window }) => window.press('F10')),
-  finish: action('change', 3, (run) => run.finish()),
-  repair: action('change', 4, async (run) => {
+  stepKey: action('step', 1, ({ window }) => window.press('F10')),
+  stepToEnd: action(
+    'end',
+    6,
+    onLive((run) => step(run, 40)),
+  ),
+  finish: action('end', 3, (run) => run.finish()),
+  repair: action('end', 1, async (run) => {
     await command(run, await run.window.probe('translate', 'live.tool.repairAll'), 'live.tool.repairAll')
     await run.closeDialogs()
     await run.expectWorkingCluster()
@@ -127,7 +147,7 @@ export const actions = {
   ),
   killLeader: action(
     'fault',
-    3,
+    7,
     onLive(({ window }) => window.click({ text: 'live.tool.kill' }, { text: 'live.tool.killLeader' })),
   ),
   start: action('fault', 2, (run, choice) => command(run, storeName(run, choice), 'inspector.nodeAction.(re)?start')),
@@ -156,7 +176,7 @@ export const actions = {
   tab: action('look', 2, ({ window }, choice) => window.click({ selector: '[role=tab]', choice })),
   screen: action('look', 6, (run, choice) => openScreen(run, pick(screens, choice))),
   live: action('look', 2, (run) => openScreen(run, 'live')),
-  table: action('look', 3, ({ window, tableId }) => window.goTo(`/data/${tableId}`)),
+  table: action('look', 5, ({ window, tableId }) => window.goTo(`/data/${tableId}`)),
   region: action('look', 2, (run, choice) => openRegion(run, choice, pick(['', '?view=log', '?view=history'], choice))),
   panel: action('look', 1, async (run) => {
     await run.window.click({ selector: '.side-bar .state' })

@@ -8,7 +8,7 @@ const OF_WINDOW =
 const queriesOf: Readonly<Record<string, RegExp>> = {
   learn: /^lessons\./,
   live: /^(?:inspection\.(?:watchRegion|regionHistory|storeContents)|keyspace\.(?:line|rowText|resolve)|tables\.detail|scheduling\.)/,
-  overview: /^(?:inspection\.(?:lastHour|metrics)|scheduling\.)/,
+  overview: /^(?:inspection\.(?:remoteOverview|lastHour|metrics)|scheduling\.)/,
   data: /^(?:keyspace\.(?!find)|tables\.)/,
   regions: /^(?:inspection\.(?:region|raftLog)|scheduling\.|regions\.)/,
   storage: /^(?:inspection\.engine|keyspace\.line|tables\.detail)/,

@@ -6,7 +6,7 @@
 //   --actions LIST   does these actions instead of the drawn ones, as a finding prints them
 //   --rule TEXT      reports only the findings whose rule contains this text
 //   --no-shrink      prints findings at once, without fewer clicks and a picture
-//   --verbose        prints all clicks
+//   --verbose        prints all clicks, and saves a picture of each screen that it checks
 import { parseArgs } from 'node:util'
 import { Shrinker } from '../../../src-main/tools/simulation/common/shrinker'
 import type { PageHost } from './page-host'
@@ -15,6 +15,8 @@ import type { RunPlan } from './run-plan'
 import { drawPlan, formatActions, parseActions } from './run-plan'
 import type { RunFinding } from './user-run'
 import { UserRun } from './user-run'
+
+const PICTURES = 'test-results/random-user'
 
 /** A plan that ends with the action after which the finding was seen. */
 interface Failure {
@@ -82,7 +84,9 @@ export async function main(args: readonly string[]): Promise<number> {
   try {
     for (const seed of seeds) {
       const plan = { ...drawPlan(seed), ...given }
-      const { findings, clicks, claims } = await UserRun.play(host, plan)
+      const { findings, clicks, claims } = await UserRun.play(host, plan, (count) =>
+        values.verbose ? `${PICTURES}/${seed}-click-${count}.png` : undefined,
+      )
       clickCount += clicks.length
       for (const id of claims) checked.add(id)
       console.log(`Seed ${seed}: ${clicks.length} clicks, ${findings.length} findings`)
@@ -93,8 +97,8 @@ export async function main(args: readonly string[]): Promise<number> {
         if (values['no-shrink']) print(failureOf(plan, finding))
         else if (earlier.length === 0) {
           const failure = 'actions' in given ? { plan, finding } : await shrink(host, plan, finding)
-          const path = `test-results/random-user/${seed}-${finding.rule.replaceAll(/\W+/g, '-').slice(0, 80)}.png`
-          await UserRun.play(host, failure.plan, { clickCount: failure.finding.clicks.length, path })
+          const path = `${PICTURES}/${seed}-${finding.rule.replaceAll(/\W+/g, '-').slice(0, 80)}.png`
+          await UserRun.play(host, failure.plan, (count) => (count <= failure.finding.clicks.length ? path : undefined))
           print(failure)
           console.log(`Picture: ${path}`)
         }

@@ -1,5 +1,5 @@
 import { SeededRandom } from '../../../src-main/base/env/seeded-random'
-import type { ActionName } from './actions'
+import type { ActionKind, ActionName } from './actions'
 import { actions } from './actions'
 import type { RowKind } from './user-table'
 import { rowKinds } from './user-table'
@@ -10,6 +10,8 @@ export interface Setup {
   readonly replicas: number
   readonly engine: 'raft' | 'rocks' | 'memory'
   readonly rows: RowKind
+  /** How long the table has been idle, in ms. After a while its region sleeps, and a read needs a round of heartbeats. */
+  readonly idleMs: number
   readonly language: 'en' | 'zh-CN'
   readonly size: { readonly width: number; readonly height: number }
 }
@@ -27,21 +29,10 @@ export interface RunPlan {
   readonly actions: readonly PlannedAction[]
 }
 
-const ACTION_COUNT = 30
+const MAX_ACTIONS = 24
 const sizes = [
   { width: 1440, height: 900 },
   { width: 1180, height: 780 },
-]
-const beginnings: readonly ActionName[] = [
-  'write',
-  'write',
-  'write',
-  'read',
-  'split',
-  'split',
-  'move',
-  'create',
-  'drop',
 ]
 
 /** Draws the plan of a seed. A third of the plans have no faults, because only there is every alarm a false one. */
@@ -56,16 +47,31 @@ export function drawPlan(seed: number): RunPlan {
     rows: random.pick(rowKinds),
     language: random.pick(['en', 'zh-CN'] as const),
     size: random.pick(sizes),
+    idleMs: random.pick([2_000, 20_000, 20_000]),
   }
   const hasFaults = random.chance(2 / 3)
-  const weighted = Object.entries(actions).flatMap(([name, { weight, kind }]) =>
-    Array<ActionName>(kind === 'fault' && !hasFaults ? 0 : weight).fill(name as ActionName),
-  )
-  const drawn = Array.from({ length: ACTION_COUNT }, (_none, at) => ({
-    name: random.pick(at === 1 ? beginnings : weighted),
-    choice: random.integer(0, 839),
-  }))
-  return { seed, setup, actions: [...drawn, { name: 'repair', choice: 0 }] }
+  const drawn: PlannedAction[] = []
+  const add = (...kinds: readonly ActionKind[]) => {
+    const weighted = Object.entries(actions).flatMap(([name, { weight, kind }]) =>
+      Array<ActionName>(kinds.includes(kind) && (hasFaults || kind !== 'fault') ? weight : 0).fill(name as ActionName),
+    )
+    if (weighted.length > 0) drawn.push({ name: random.pick(weighted), choice: random.integer(0, 839) })
+  }
+  // With evenly drawn actions, few requests would get past their first steps.
+  while (drawn.length < MAX_ACTIONS) {
+    if (random.chance(0.2)) add('fault')
+    add('request')
+    for (let rounds = random.integer(1, 2); rounds > 0; rounds--) {
+      add('step')
+      add(hasFaults && random.chance(0.5) ? 'fault' : 'look')
+      if (random.chance(0.3)) add('look', 'step', 'end', 'request')
+    }
+    if (random.chance(0.8)) add('end')
+    if (hasFaults && random.chance(0.6)) drawn.push({ name: 'repair', choice: 0 })
+    // Little is left to do without the table.
+    if (drawn.some(({ name }) => name === 'drop') && random.chance(0.7)) break
+  }
+  return { seed, setup, actions: [...drawn.slice(0, MAX_ACTIONS), { name: 'repair', choice: 0 }] }
 }
 
 /** Writes actions as the option `--actions` takes them, such as `write:3,step:5`. */

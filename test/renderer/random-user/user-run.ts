@@ -18,6 +18,9 @@ const RECOVERY_MS = 90_000
 /** These texts need a fault as their reason. */
 const ALARMS = /^sideBar\.problems$|^stageSentence\.instead\.(send|receive)Again$/
 
+/** Returns where to save a screenshot after this number of clicks, or undefined for none. */
+type Picture = (clickCount: number) => string | undefined
+
 /** A finding with the first moment at which it was seen. */
 export interface RunFinding extends Finding {
   readonly actionCount: number
@@ -67,13 +70,19 @@ export class UserRun {
     return [...new Set(replicas.flatMap(([id, { state }]) => (state === 'NORMAL' ? Number(id) : [])))]
   }
 
+  /** Whether the last request may still have steps. */
+  get hasOpenRequest(): boolean {
+    return this.#tracing.traces.slice(0, 1).some(({ state }) => ['running', 'held', 'unknown'].includes(state))
+  }
+
   /** Waits a moment, and checks what the screen shows. */
   async look(): Promise<void> {
     const { window } = this
     const pauses = this.#pauses
     await window.wait(LOOK_MS)
     const { address, live, textIds, fields, findings } = await window.probe('look')
-    if (window.clicks.length === this.#picture?.clickCount) await window.screenshot(this.#picture.path)
+    const path = this.#picture?.(window.clicks.length)
+    if (path !== undefined) await window.screenshot(path)
     for (const finding of findings) this.#report(finding)
     const alarm = textIds.find((id) => ALARMS.test(id))
     if (alarm && !this.#hadFault) this.#report({ rule: `An alarm has no fault: ${alarm}`, detail: address })
@@ -148,7 +157,7 @@ export class UserRun {
     this.#program = program
     await program.finish(program.api.preferences.change({ language: setup.language }))
     this.tableId = await program.finish(createUserTable(program, setup))
-    await program.finish(program.clock.sleep(2_000))
+    await program.finish(program.clock.sleep(setup.idleMs))
     this.window = await SimulatedWindow.open(host, program, setup, report)
   }
 
@@ -206,10 +215,4 @@ export class UserRun {
   ): void {
     if (!this.#findings.has(finding.rule)) this.#findings.set(finding.rule, { ...finding, actionCount, clicks })
   }
-}
-
-/** Asks for a screenshot after a number of clicks. */
-interface Picture {
-  readonly clickCount: number
-  readonly path: string
 }

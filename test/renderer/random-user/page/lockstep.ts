@@ -72,7 +72,7 @@ function fetchInTurns(address: string | URL, { method = 'GET', headers, body, si
   const init = { method, headers: Object.fromEntries(new Headers(headers)), ...(typeof body === 'string' && { body }) }
   requests.push({ id, url: new URL(address, location.href).href, init, openParts: openParts() })
   return new Promise<Response>((resolve, reject) => {
-    const stream: ReadableStream<Uint8Array> = new ReadableStream({
+    const stream = new ReadableStream<Uint8Array>({
       start(controller) {
         receivers.set(id, ({ head, text }) => {
           if (head !== undefined) resolve(new Response(stream, head))
