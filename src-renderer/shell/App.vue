@@ -129,6 +129,11 @@ watch(
   padding-right: calc(var(--space-4) + var(--window-buttons));
 }
 
+/* A notice must not cover the buttons of the pause bar. */
+.panel:has(> .pause-bar) ~ .notice {
+  bottom: 76px;
+}
+
 /* The sidebar of a remote cluster is dark. */
 .remote + .panel {
   margin-left: var(--space-2);
