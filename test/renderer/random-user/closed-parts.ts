@@ -7,12 +7,12 @@ const OF_WINDOW =
 /** The queries that each part may make while it is open. */
 const queriesOf: Readonly<Record<string, RegExp>> = {
   learn: /^lessons\./,
-  live: /^(?:inspection\.(?:watchRegion|regionHistory|storeContents)|keyspace\.(?:line|rowText|resolve)|tables\.detail|scheduling\.)/,
+  live: /^(?:inspection\.(?:watchRegion|regionHistory|storeContents)|keyspace\.(?:line|rowText|resolve)|regions\.knownRanges|tables\.detail|scheduling\.)/,
   overview: /^(?:inspection\.(?:remoteOverview|lastHour|metrics)|scheduling\.)/,
-  data: /^(?:keyspace\.(?!find)|tables\.)/,
+  data: /^(?:keyspace\.(?!find)|inspection\.locate|tables\.)/,
   regions: /^(?:inspection\.(?:region|raftLog)|scheduling\.|regions\.)/,
   storage: /^(?:inspection\.engine|keyspace\.line|tables\.detail)/,
-  metrics: /^(?:inspection\.(?:metrics|heat)|scheduling\.)/,
+  metrics: /^(?:inspection\.(?:metrics|heat|regionHistory)|scheduling\.)/,
   search: /^(?:keyspace\.(?:find|value)|lessons\.list)/,
   dialog: /^(?:keyspace\.(?:resolve|encodeRow)|tables\.)/,
 }

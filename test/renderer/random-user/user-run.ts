@@ -100,10 +100,10 @@ export class UserRun {
     this.#screens.push({ ...live, since: now, until: now, ...this.#position })
   }
 
-  /** Presses F5, which must end the pause. */
+  /** Presses F5, which must end the pause. In a browser, the key is Alt+F5. */
   async finish(): Promise<void> {
     if (this.#pauses === '') return
-    await this.window.press('F5')
+    await this.window.press('Alt+F5')
     await this.window.wait(1_000)
     if (this.#pauses !== '') this.#report({ rule: 'F5 does not finish', detail: this.#pauses })
   }
