@@ -70,6 +70,22 @@ describe('real rows on Live', () => {
     }),
   )
 
+  it('are named in the errors of a write whose leader is killed', () =>
+    play(async (user) => {
+      await user.createTable(table)
+      const { page, tableId } = user
+      const { key, value } = await page.run(page.client.keyspace.encodeRow.query({ tableId, cells }))
+      await user.send(putRequest({ key: key.bytes, value }))
+      await user.stepTo('follower-saves')
+      await user.node('kill', user.leader)
+      await user.stepTo()
+      const traceId = page.live.moments.at(-1)?.request?.summary.traceId ?? ''
+      const { summary, stages } = await page.run(page.client.tracing.trace.query({ traceId }))
+      const said = JSON.stringify([summary.error, stages.map(({ cause, error }) => [cause, error])])
+      expect(said).toContain('北京')
+      expect(said).not.toContain('\\x')
+    }))
+
   it('keep all bytes of a binary key in their name', async () => {
     let seen = ''
     await play(async (user) => {
