@@ -21,7 +21,7 @@ export interface MessageRoom extends StageSize {
 }
 
 /** The sizes of `StageMessage` in px. Outlines may touch. */
-const LABEL = { besideText: 38, height: 27, widths: [240, 184, 122], wrappedWidth: 122 }
+const LABEL = { besideText: 42, height: 27, widths: [240, 184, 122], wrappedWidth: 122 }
 const ICON = { width: 24, height: 24 }
 /** The shares to which a message may move. */
 const SHARES = Array.from({ length: 17 }, (_none, step) => 0.1 + step / 20)
