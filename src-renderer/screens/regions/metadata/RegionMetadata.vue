@@ -20,6 +20,7 @@ import { rawFieldRows } from './raw-field-rows'
 import RowCheck from './RowCheck.vue'
 import ReplicaStates from './ReplicaStates.vue'
 import { useRegionMetadata } from './use-region-metadata'
+import { useCountedRows } from './use-counted-rows'
 
 /** The tab Metadata: whether the nodes agree about a region, its state on each of them, and its fields. */
 const { detail } = defineProps<{ detail: RegionDetail }>()
@@ -38,11 +39,15 @@ const isRaw = computed({
   set: (isOn) => void router.replace({ query: { ...route.query, view: isOn ? 'fields' : undefined } }),
 })
 
+const countedRows = useCountedRows(() => detail)
 const size = computed(() => {
   const { row } = detail
   const bytes = reported.bytes(row.sizeBytes)
   if (row.index !== undefined) return t('regions.fields.size', { bytes })
-  return t('regions.fields.rowsAndSize', { rows: reported.keys(row), bytes })
+  return t('regions.fields.rowsAndSize', {
+    rows: reported.keys({ ...row, keyCount: countedRows() ?? row.keyCount }),
+    bytes,
+  })
 })
 /** Stores measure only from time to time. */
 const isSizeOld = computed(() => {

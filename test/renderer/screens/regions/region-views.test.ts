@@ -96,6 +96,12 @@ describe('the tabs of a region', () => {
     expect(await cellsOfEngine()).toEqual([expect.stringMatching(/^RaftKvEngine\s*same on all$/)])
   })
 
+  it('counts the rows of a small region instead of showing its last report', async () => {
+    detail = someDetail({ row: { ...someDetail().row, keyCount: 6, sizeBytes: 0 } })
+    door.answers.set('keyspace.countRows', () => new Map([[80001, 11_006]]))
+    expect((await open()).get('.metadata footer .numbers').text()).toContain('Rows: 11,006')
+  })
+
   it.each([
     [2, 'Rows: 0 · Size: 0 B (old count)'],
     [7, 'Rows: 0 · Size: 0 B'],

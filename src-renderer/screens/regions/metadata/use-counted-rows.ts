@@ -1,0 +1,35 @@
+import { shallowRef, watch } from 'vue'
+import type { RegionDetail } from '../../../../src-main/tools/inspection/regions/region-detail'
+import { useApiClient } from '../../../services/connection/api-client'
+import { LatestRequest } from '../../../services/connection/latest-request'
+import { useSessionStore } from '../../../services/stores/session-store'
+import { onlyInView } from '../../../ui/in-view'
+
+/** Larger regions keep their estimate, because they would be read again and again. */
+const MAX_COUNTED_BYTES = 8 * 1024 * 1024
+const COUNT_EVERY_MS = 3_000
+
+/** Returns the exact number of rows in a small region of a local cluster, and otherwise undefined. */
+export function useCountedRows(detail: () => RegionDetail) {
+  const { keyspace } = useApiClient()
+  const session = useSessionStore()
+  const request = new LatestRequest()
+  const counts = shallowRef<ReadonlyMap<number, number>>()
+
+  function count(): Promise<ReadonlyMap<number, number> | undefined> {
+    const { row, startKey, endKey } = detail()
+    const { regionId, leaderStoreId: storeId, sizeBytes = 0 } = row
+    const isCountable = session.remote === undefined && row.index === undefined && sizeBytes <= MAX_COUNTED_BYTES
+    if (!isCountable || !storeId) return Promise.resolve(undefined)
+    const replicas = [{ regionId, storeId, start: startKey.bytes, end: endKey.bytes }]
+    // Without an answer, the store's last report is shown.
+    return keyspace.countRows.query({ replicas }).catch(() => undefined)
+  }
+
+  function version(): string {
+    const { row, startKey, endKey, takenAtMs } = detail()
+    return [row.regionId, startKey.text, endKey.text, Math.floor(takenAtMs / COUNT_EVERY_MS)].join()
+  }
+  onlyInView(watch(version, () => request.load(count(), (answer) => (counts.value = answer)), { immediate: true }))
+  return () => counts.value?.get(detail().row.regionId)
+}
