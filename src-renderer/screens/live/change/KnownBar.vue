@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { Crown } from '@lucide/vue'
-import { computed } from 'vue'
+import { useElementSize } from '@vueuse/core'
+import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { KnownRegion, NodeRanges } from '../../../../src-main/tools/inspection/changes/known-ranges'
 import { useLiveWords } from '../../../parts/stage/live-words'
@@ -15,8 +16,8 @@ const { node, isStale } = defineProps<{
 }>()
 
 const MAX_KEYS = 3
-/** Keys that are shortened too much all look the same. */
-const MAX_CHARACTERS = 64
+/** Estimated widths in px. A Chinese character counts twice. */
+const WIDTH = { character: 7, aroundKey: 18, aroundColumn: 40 }
 
 const { t } = useI18n()
 const { nameOf, listOf } = useLiveWords()
@@ -36,17 +37,25 @@ const regions = computed(() =>
       return { ...region, note: noteOf(region), place: { '--from': from + 1, '--to': to + 1 } }
     }),
 )
+const { width } = useElementSize(useTemplateRef<HTMLElement>('bar'))
+
+/** Shortened keys would all look the same, so a narrow bar has fewer of them. At first, its width is unknown. */
+function fitInColumn(keys: readonly string[]): boolean {
+  const characters = keys.join('').replaceAll(/\p{Script=Han}/gu, '..').length
+  const needed = characters * WIDTH.character + keys.length * WIDTH.aroundKey + WIDTH.aroundColumn
+  return width.value === 0 || needed <= width.value / node.keys.length
+}
+
 const columns = computed(() =>
   node.keys.map((all) => {
-    const fits = (count: number) => all.slice(0, count).join('').length * node.keys.length <= MAX_CHARACTERS
-    const keys = all.slice(0, MAX_KEYS).filter((_key, at) => at === 0 || fits(at + 1))
+    const keys = all.slice(0, MAX_KEYS).filter((_key, at) => at === 0 || fitInColumn(all.slice(0, at + 1)))
     return { keys, hasMore: keys.length < all.length }
   }),
 )
 </script>
 
 <template>
-  <div class="known small" :class="{ quiet: isStale }" :data-outdated="isStale || undefined">
+  <div ref="bar" class="known small" :class="{ quiet: isStale }" :data-outdated="isStale || undefined">
     <p v-if="node.regions === undefined" class="absent quiet">{{ t('changePicture.unknown') }}</p>
     <p v-else-if="regions.length === 0" class="absent quiet">
       {{ t(node.storeId === undefined ? 'changePicture.noRegion' : 'changePicture.noReplica') }}
@@ -80,7 +89,7 @@ const columns = computed(() =>
     </div>
     <template v-for="({ keys, hasMore }, at) in columns" :key="`keys-${at}`">
       <ul v-if="keys.length > 0" class="keys flex gap-1" :style="{ gridColumn: at + 1 }">
-        <li v-for="key in keys" :key class="key one-line numbers" :title="key">{{ key }}</li>
+        <li v-for="key in keys" :key class="key one-line" :title="key">{{ key }}</li>
         <li v-if="hasMore" class="quiet">…</li>
       </ul>
     </template>
