@@ -4,7 +4,7 @@ import { useI18n } from 'vue-i18n'
 import StoreMark from '../../ui/StoreMark.vue'
 import { useOverviewStore } from '../../services/stores/overview-store'
 
-/** A store by name. It is struck through while it is down. */
+/** A store by name. It is red and dashed while it is down. */
 const { storeId, isPast = false } = defineProps<{
   storeId: number
   /** Whether it is about an earlier moment, for which the store's present state does not count. */
@@ -37,6 +37,5 @@ const isDown = computed(() => !isPast && overview.downStoreIds.has(storeId))
   background: none;
   box-shadow: none;
   color: var(--color-alarm);
-  text-decoration: line-through;
 }
 </style>
