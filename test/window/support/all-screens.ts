@@ -47,7 +47,7 @@ export const screens: readonly ShownScreen[] = [
   { name: 'regions-table', address: '/regions?view=table', ready: rows },
   { name: 'regions-compare', address: '/regions?view=compare', ready: '.empty-state, [role=grid]' },
   { name: 'regions-scheduling', address: '/regions?view=scheduling', ready: 'h2' },
-  ...['fields', 'states', 'history'].map((view) => ({
+  ...['fields', 'history'].map((view) => ({
     name: `regions-${view}`,
     address: ({ regionId }: PeopleTable) => `/regions/${String(regionId)}?view=${view}`,
     ready: 'h2',

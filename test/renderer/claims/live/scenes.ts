@@ -220,13 +220,13 @@ const scenesOfUser = {
 
   async 'a replica that moves'(user: User) {
     await user.createTable({ replicas: user.storeIds.length - 1 })
+    await user.put('ada', 'blue', false)
     const holders = [...(user.page.live.shown?.replicas.keys() ?? [])]
     const leaving = holders.find((id) => id !== user.leader)
-    await user.change({
-      kind: 'stores',
-      regionId: user.regionId,
-      storeIds: user.storeIds.filter((id) => id !== leaving),
-    })
+    const storeIds = user.storeIds.filter((id) => id !== leaving)
+    await user.show(user.page.client.regions.step.mutate({ kind: 'stores', regionId: user.regionId, storeIds }))
+    await user.page.until(() => user.page.click('changePicture.showLogs'))
+    await user.stepTo()
   },
 
   async 'a write inside a store'(user: User) {
