@@ -361,6 +361,11 @@ td :deep(.menu-button) {
     min-width: 690px;
   }
 
+  th {
+    line-height: 16px;
+    white-space: normal;
+  }
+
   .nodes:not(.own) th:nth-child(2) {
     width: clamp(160px, 100cqw - 548px, 232px);
   }

@@ -103,6 +103,7 @@ td {
 
 .node {
   gap: 2px 6px;
+  overflow-wrap: normal;
 }
 
 .same {
