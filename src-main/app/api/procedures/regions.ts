@@ -41,7 +41,8 @@ export const regionsRouter = router({
   /** Returns what each node knows now about the keys of a traced change, and the stages that were still paused then. */
   knownRanges: procedure.input(z.strictObject({ traceId })).query(async ({ ctx, input }) => {
     const { controller } = ctx.stepping.running()
-    const ranges = await ctx.regionChanges.knownRanges.read(controller.trace(input.traceId), ctx.session.view.nodes)
+    const { stages } = controller.trace(input.traceId)
+    const ranges = await ctx.regionChanges.knownRanges.read(input.traceId, stages, ctx.session.view.nodes)
     return { ranges, atMs: ctx.reader.nowMs, pausedIds: controller.state.pauses.map(({ stageId }) => stageId) }
   }),
   /** Resolves when the store leads. Without `force`, DingoDB refuses it for a region in use. */

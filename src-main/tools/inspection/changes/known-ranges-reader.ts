@@ -3,12 +3,11 @@ import { noBytes } from '../../../base/bytes/bytes'
 import { formatLocation } from '../../../database/client/regions/region-route'
 import { RegionState } from '../../../database/rpc/generated/dingodb/common_pb'
 import { regionOf } from '../../../database/rpc/messages/region'
-import type { TraceView } from '../../../database/tracing/tracing-views'
 import type { ClusterReader } from '../cluster-reader'
 import type { Catalogue } from '../tables/catalogue'
 import type { KnownRanges, RangesAnswer } from './known-ranges'
 import { alignRanges } from './known-ranges'
-import type { TracedChange } from './traced-change'
+import type { ChangeStage, TracedChange } from './traced-change'
 import { tracedChangeOf } from './traced-change'
 
 const OPTIONS = { timeoutMs: 1_000 }
@@ -44,14 +43,18 @@ export class KnownRangesReader {
    *
    * @throws the errors of the client, if the tables cannot be read at the first call for a trace
    */
-  async read({ summary, stages }: TraceView, nodes: readonly AskedNode[]): Promise<KnownRanges | undefined> {
+  async read(
+    traceId: string,
+    stages: readonly ChangeStage[],
+    nodes: readonly AskedNode[],
+  ): Promise<KnownRanges | undefined> {
     const change = tracedChangeOf(stages)
     if (change === undefined) return undefined
-    const remembered: Remembered = this.#byTrace.get(summary.traceId) ?? {
+    const remembered: Remembered = this.#byTrace.get(traceId) ?? {
       names: await this.#reader.catalogue(),
       answers: new Map(),
     }
-    this.#byTrace.set(summary.traceId, remembered)
+    this.#byTrace.set(traceId, remembered)
     const asked = [undefined, ...change.storeIds].map(async (storeId) => {
       const store = nodes.find(({ nodeId, state }) => nodeId === storeId && state === 'running')
       const asking = storeId === undefined ? this.#askCoordinators(change, nodes) : store && this.#ask(store, change)

@@ -11,7 +11,12 @@ import {
 } from '../../../database/rpc/generated/dingodb/coordinator_pb'
 import { decodeMessage } from '../../../database/rpc/messages/decode-message'
 import { regionOf } from '../../../database/rpc/messages/region'
-import type { StageEvent } from '../../../database/tracing/stage-event'
+
+/** The parts of a traced stage that describe a change. */
+export interface ChangeStage {
+  readonly stage: string
+  readonly before: ReadonlyArray<{ readonly type: string; readonly bytes: Uint8Array; readonly length: number }>
+}
 
 /** The regions, keys and stores that a split, merge or move concerns. */
 export interface TracedChange {
@@ -24,7 +29,7 @@ export interface TracedChange {
 }
 
 /** Reads a change from its trace. Returns undefined until the request has reached the coordinators. */
-export function tracedChangeOf(stages: readonly StageEvent[]): TracedChange | undefined {
+export function tracedChangeOf(stages: readonly ChangeStage[]): TracedChange | undefined {
   const data = stages.findLast(({ stage }) => stage.startsWith('coordinator.validate'))?.before ?? []
   const messagesOf = <Schema extends DescMessage>(schema: Schema) =>
     data
