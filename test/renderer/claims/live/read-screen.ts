@@ -110,7 +110,8 @@ export function readScreen(
   }
 
   function candidateIn(table: Element): LivePlace {
-    const isOwn = (line: Element) => sentences.in(line.textContent).some(({ id }) => id === 'live.ballot.own')
+    const isOwn = (line: Element) =>
+      sentences.in(textIn(line, 'td:last-child') ?? '').some(({ id }) => id === 'live.ballot.own')
     const line = [...table.querySelectorAll('tr')].find(isOwn)
     return line === undefined ? {} : { candidate: idOf(textIn(line, 'th')) }
   }
