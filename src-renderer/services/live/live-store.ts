@@ -44,7 +44,7 @@ export const useLiveStore = defineStore('live', () => {
     (view) => {
       const { nodes = [], cutLinks = [], delayedLinks = [], slowDisks = [] } = view ?? {}
       const states = new Map(nodes.map(({ nodeId, state }) => [nodeId, state]))
-      recorder.receiveNodes({ nodes: states, cutLinks, delayedLinks, slowDisks })
+      recorder.receiveNodes({ nodes: states, cutLinks, delayedLinks, slowDisks }, regionId.value !== undefined)
     },
     { immediate: true, flush: 'sync' },
   )

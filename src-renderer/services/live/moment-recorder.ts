@@ -60,9 +60,16 @@ export class MomentRecorder {
     this.#gather()
   }
 
-  receiveNodes(cluster: Pick<Situation, 'nodes' | 'cutLinks' | 'delayedLinks' | 'slowDisks'>): void {
-    // A store that starts again has lost its role, and soon reports the new one.
-    const replicas = [...this.#present.replicas].filter(([storeId]) => cluster.nodes.get(storeId) !== 'starting')
+  /** @param isWatching whether the replicas have been reporting their changes */
+  receiveNodes(
+    cluster: Pick<Situation, 'nodes' | 'cutLinks' | 'delayedLinks' | 'slowDisks'>,
+    isWatching: boolean,
+  ): void {
+    const replicas = [...this.#present.replicas].filter(([storeId]) => {
+      const state = cluster.nodes.get(storeId)
+      // A store that starts again has lost its role. One that stops unwatched cannot say how its log has grown.
+      return state !== 'starting' && (isWatching || state === this.#present.nodes.get(storeId))
+    })
     this.#change({ ...cluster, replicas: new Map(replicas) })
     this.#gather()
   }
@@ -187,9 +194,11 @@ export class MomentRecorder {
   }
 
   /** @returns how long the region had no leader, if it has one now */
-  #countLeaderless({ atMs, silentMs, role, event }: ReplicaMoment): number | undefined {
+  #countLeaderless({ atMs, silentMs, role, event, leaderId }: ReplicaMoment): number | undefined {
     const sinceMs = this.#present.leaderlessSinceMs
-    if (event?.kind === 'election-timeout') this.#change({ leaderlessSinceMs: sinceMs ?? atMs - silentMs })
+    // Only a store's first timeout tells when it last heard from the leader.
+    if (event?.kind === 'election-timeout' && leaderId !== 0)
+      this.#change({ leaderlessSinceMs: sinceMs ?? atMs - silentMs })
     if (role !== 'leader' || sinceMs === undefined || atMs < sinceMs) return undefined
     this.#change({ leaderlessSinceMs: undefined })
     return this.#clock.runningMs(sinceMs, atMs)

@@ -24,6 +24,21 @@ const role = (wanted: Role, isLearner = false) =>
       truth.node(card)?.state === 'running' && state.role === wanted && state.isLearner === isLearner,
   )
 
+/** The only voter wins within the event in which it becomes a candidate, so the truth has it only as the leader. */
+const candidate =
+  (wanted: Role): Claim =>
+  (said, truth, sentence) => {
+    const history = truth.run.replicas.get(truth.regionId)?.get(idOf(said['card'])) ?? []
+    const winsAlone = history.some(
+      ({ at, value }, place) =>
+        at === truth.event &&
+        value.role === 'leader' &&
+        value.voters.length === 1 &&
+        value.term !== history[place - 1]?.value.term,
+    )
+    return winsAlone || role(wanted)(said, truth, sentence)
+  }
+
 const state =
   (wanted: string): Claim =>
   ({ card }, truth) =>
@@ -50,8 +65,8 @@ const tile =
 /** The texts on the card of a store: its role, its line, and the tiles of its log. */
 export const cardClaims: Claims = {
   'live.role.leader': role('leader'),
-  'live.role.candidate': role('candidate'),
-  'live.role.pre-candidate': role('pre-candidate'),
+  'live.role.candidate': candidate('candidate'),
+  'live.role.pre-candidate': candidate('pre-candidate'),
   'live.role.follower': role('follower'),
   'live.role.learner': role('follower', true),
   'live.state.starting': state('starting'),

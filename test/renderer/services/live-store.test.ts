@@ -60,6 +60,30 @@ const kinds = () => live.moments.map(({ news }) => (news?.kind === 'raft' ? news
 const isShown = (kind: string) => live.shown?.news?.kind === 'raft' && live.shown.news.replica.event?.kind === kind
 
 describe('the moments of a region', () => {
+  it('does not count the time without a leader from a timeout that was not the first', () => {
+    live.receive(replica(20_002, 60_000, { kind: 'election-timeout' }, { leaderId: 0, silentMs: 1_500 }))
+    vi.advanceTimersByTime(100)
+    expect([kinds(), live.shown?.leaderlessSinceMs]).toEqual([['election-timeout'], undefined])
+  })
+
+  it('forgets the log of a store that is killed while Live is not watching, because it may have grown', () => {
+    const kill = (...killed: number[]) => {
+      const nodes = [20_001, 20_002, 20_003].map((nodeId) => ({
+        nodeId,
+        state: killed.includes(nodeId) ? 'killed' : 'running',
+      }))
+      useSessionStore().receive({ ...closedSession, nodes } as unknown as typeof closedSession)
+      vi.advanceTimersByTime(100)
+    }
+    kill()
+    for (const storeId of [20_001, 20_002, 20_003]) live.receive(replica(storeId, 10))
+    kill(20_001)
+    live.watchRegion(undefined)
+    kill(20_001, 20_002)
+    live.watchRegion(REGION)
+    expect([...(live.shown?.replicas.keys() ?? [])]).toEqual([20_001, 20_003])
+  })
+
   it('orders the events of several stores, causes first', () => {
     live.receive(replica(20_002, 10.4, { kind: 'vote-granted', candidate: 20_003 }))
     live.receive(replica(20_003, 10.2, { kind: 'votes-requested', term: 3, isPreVote: false }))

@@ -4,7 +4,6 @@ import type { LiveClaim, LiveTruth } from './live-truth'
 import { isAbout, ofLive } from './live-truth'
 
 const REQUESTS = ['RequestVote', 'PreVote']
-const ANSWERS = ['RequestVoteReply', 'PreVoteReply']
 /** A store sends a vote, or a request for one, once it is on disk. */
 const SAVING_MS = 20
 /** Silence begins with the last heartbeat, which is not in the truth. */
@@ -24,7 +23,7 @@ function ballotOf(said: Said, truth: LiveTruth) {
       sentAt >= request.arrivedAt &&
       // A store that may have a leader does not answer at all.
       truth.at(sentAt).runningMsSince(request.arrivedAt) < 1_000 &&
-      ANSWERS.includes(raft.type),
+      raft.type === `${request.raft.type}Reply`,
   )
   const before = truth.at(request.arrivedAt - 1)
   const state = before.replica(voter)
