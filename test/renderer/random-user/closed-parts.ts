@@ -10,7 +10,7 @@ const queriesOf: Readonly<Record<string, RegExp>> = {
   live: /^(?:inspection\.(?:watchRegion|regionHistory|storeContents)|keyspace\.(?:line|rowText|resolve)|regions\.knownRanges|tables\.detail|scheduling\.)/,
   overview: /^(?:inspection\.(?:remoteOverview|lastHour|metrics)|scheduling\.)/,
   data: /^(?:keyspace\.(?!find)|inspection\.locate|tables\.)/,
-  regions: /^(?:inspection\.(?:region|raftLog)|scheduling\.|regions\.)/,
+  regions: /^(?:inspection\.(?:region|raftLog)|keyspace\.countRows|scheduling\.|regions\.)/,
   storage: /^(?:inspection\.engine|keyspace\.line|tables\.detail)/,
   metrics: /^(?:inspection\.(?:metrics|heat|regionHistory)|scheduling\.)/,
   search: /^(?:keyspace\.(?:find|value)|lessons\.list)/,
