@@ -1,4 +1,4 @@
-import { hasLostLeader, isRead } from '../../../src-main/database/tracing/common/request-steps'
+import { hasLostLeader, isRead, isUnconfirmed } from '../../../src-main/database/tracing/common/request-steps'
 import type { RequestStepKind } from '../../../src-main/database/tracing/common/request-steps'
 import { variants } from '../../../src-main/words/page/live/variants-en'
 import type { Messages } from '../../../src-main/words/page/messages'
@@ -16,6 +16,7 @@ function variantsOf(request: RequestMoment): readonly Variant[] {
   const found: Variant[] = []
   if (request.stage?.cause.id === 'causes.raft.commitEarlier') found.push('earlierTerm')
   if (hasLostLeader(request.stages)) found.push('lostLeader')
+  if (isUnconfirmed(request.stages)) found.push('unconfirmed')
   if (isReading) found.push('reading')
   if (keeping === 'memory') found.push('memory')
   if (keeping === 'memory' || keeping === 'rocks') found.push('noRaft')

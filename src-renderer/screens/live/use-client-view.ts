@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import { epochText } from '../../../src-main/database/model/epoch'
 import type { RequestCall } from '../../../src-main/database/tracing/common/request-calls'
 import { requestCalls } from '../../../src-main/database/tracing/common/request-calls'
-import { isRead } from '../../../src-main/database/tracing/common/request-steps'
+import { isRead, isUnconfirmed } from '../../../src-main/database/tracing/common/request-steps'
 import { stageId } from '../../../src-main/database/tracing/common/trace-order'
 import { rowOfKeyText } from '../../../src-main/database/model/keys/store-key'
 import type { StageEvent } from '../../../src-main/database/tracing/stage-event'
@@ -67,9 +67,10 @@ export function useClientView() {
   function answerOf(request: RequestMoment, call: Call): StageCall['answer'] {
     const { response } = call
     const isRefusal = response?.cause.id === 'causes.service.respondError'
-    const text = isRefusal ? t('live.client.refused') : answerText(request, call)
-    if (response !== undefined && request.pausedIds.includes(stageId(response))) return { share: 0.5, text, isRefusal }
     const isLast = call === calls.value.at(-1)
+    const error = isLast && isUnconfirmed(request.stages) ? 'live.client.unconfirmed' : 'live.client.refused'
+    const text = isRefusal ? t(error) : answerText(request, call)
+    if (response !== undefined && request.pausedIds.includes(stageId(response))) return { share: 0.5, text, isRefusal }
     const state = clientStateOf(request)
     // An earlier refusal only explains why the client asks again. A lesson talks about both answers.
     if (!isLast && request.step?.kind !== 'find-leader' && live.shown?.lesson === undefined) return undefined

@@ -108,7 +108,8 @@ export function useLiveHeadline(region: LiveRegion) {
     // One that was cut off gets the row later.
     const running = runningIn(moment)
     const holders = running.filter((id) => (moment.replicas.get(id)?.savedIndex ?? 0) >= (entry?.index ?? 0))
-    if (holders.length === 0) return t('live.written', { time })
+    // MemEngine may have lost the row since, in a restart that the page has not seen.
+    if (holders.length === 0 || request.keeping === 'memory') return t('live.written', { time })
     return t('live.writeDone', { time, stores: listOf(holders.map(nameOf)) })
   }
 

@@ -29,6 +29,12 @@ it('groups the messages to all followers into one step', () => {
   expect(nextStep(paused, paused, replicas)?.paused).toHaveLength(2)
 })
 
+it('does not say that a leader sends before it saves, if a follower comes back later', () => {
+  const paused = [{ stage: 'raft.send', nodeId: 1, peerId: 2 }]
+  const stages = [{ stage: 'log.sync', nodeId: 1 }, ...paused]
+  expect(nextStep(paused, stages, replicas)?.step).toMatchObject({ kind: 'send-again', peerId: 2 })
+})
+
 it('does not take a refusal or a timeout for an answer', () => {
   const reason = 'The node is down.'
   const paused = (stage: string, nodeId: number, cause: Text) => {

@@ -121,8 +121,8 @@ interface Progress {
   readonly leaderId: number | undefined
   /** Whether a leader has heard from a majority. A confirmation that was only sent may never arrive. */
   readonly hasMajority: boolean
-  /** Whether it was sent to the stage's peer before, or another leader has sent it. */
-  readonly wasSent: boolean
+  /** Whether it was sent to the stage's peer before, another leader has sent it, or this one has saved it first. */
+  readonly isOverdue: boolean
   /** Number of other followers that have applied it. */
   readonly applied: number
 }
@@ -131,12 +131,12 @@ interface Progress {
 function stepOfStage(
   { stage, nodeId, peerId, cause }: StepStage,
   askedId: number | undefined,
-  { leaderId = askedId, hasMajority, wasSent, applied }: Progress,
+  { leaderId = askedId, hasMajority, isOverdue, applied }: Progress,
 ): RequestStep {
   const isFollower = leaderId !== undefined && nodeId !== leaderId && nodeId !== 0
   const kind = kindOf(stage, isFollower, cause?.id)
   const isLate = hasMajority && saving.has(kind)
-  const isRepeated = kind === 'send-entry' && (wasSent || hasMajority)
+  const isRepeated = kind === 'send-entry' && (isOverdue || hasMajority)
   const chosen: keyof typeof steps = isLate ? 'others-finish' : isRepeated ? 'send-again' : kind
   const { phase, rank } = steps[chosen]
   if (chosen === 'send-again') return { kind: chosen, phase, number: rank, nodeId, peerId }
@@ -256,6 +256,13 @@ function isRefusal({ stage, nodeId }: StepStage, stages: readonly StepStage[]): 
   return last?.stage === 'service.validate'
 }
 
+/** Whether the last store that was asked has added the write to its log, but not applied it. Its error is then no refusal. */
+export function isUnconfirmed(stages: readonly StepStage[]): boolean {
+  const [check, ...later] = stages.slice(stages.findLastIndex(({ stage }) => stage === 'service.validate'))
+  const own = later.filter(({ nodeId }) => nodeId === check?.nodeId)
+  return own.some(({ stage }) => stage.startsWith('log.')) && !own.some(({ stage }) => stage === 'closure.run')
+}
+
 const isSameStage = (one: StepStage, other: StepStage): boolean =>
   one.stage === other.stage && one.nodeId === other.nodeId && one.regionId === other.regionId
 
@@ -273,10 +280,12 @@ function progressOf(event: StepStage, stages: readonly StepStage[], paused: read
     ({ stage, nodeId }) => applyingStages.has(stage) && nodeId !== leaderId && nodeId !== event.nodeId,
   )
   const sent = ofEntry.filter((each) => each.stage === 'raft.send' && each !== event)
+  const syncAt = ofEntry.findIndex(({ stage, nodeId }) => stage === 'log.sync' && nodeId === event.nodeId)
+  const wasSaved = syncAt >= 0 && syncAt < ofEntry.indexOf(event)
   return {
     leaderId,
     hasMajority: ofEntry.some(({ stage, nodeId }) => stage === 'raftNode.commit' && nodeId === leaderId),
-    wasSent: sent.some(({ nodeId, peerId }) => nodeId !== event.nodeId || peerId === event.peerId),
+    isOverdue: wasSaved || sent.some(({ nodeId, peerId }) => nodeId !== event.nodeId || peerId === event.peerId),
     applied: new Set(applying.map(({ nodeId }) => nodeId)).size,
   }
 }

@@ -248,6 +248,7 @@ export const en = {
     unproved: 'asked {store} without proof',
     answer: 'Answer',
     refused: 'Refused',
+    unconfirmed: 'Not confirmed',
     noRow: 'No row',
   },
   program: {

@@ -157,11 +157,11 @@ export const steps = {
     },
     refuse: {
       title: 'Why is it refused?',
-      text: 'The store does not lead this region, or your program knows an old epoch of the region. Your program learns that from the answer and asks again.',
+      text: 'The store does not lead this region or cannot serve it now, or your program knows an old epoch of the region. Your program learns that from the answer and asks again.',
     },
     'no-answer': {
       title: 'Did it happen?',
-      text: 'Your program cannot know: the store may have stopped before or after it had the majority. Read the row to find out.',
+      text: 'Your program cannot know: the entry may be committed, now or later, or it may be lost. Read the row to find out.',
     },
     fail: {
       title: 'What went wrong?',

@@ -155,11 +155,11 @@ export const steps: Texts<typeof en> = {
     },
     refuse: {
       title: '为什么被拒绝？',
-      text: '这个 Store 不是该 Region 的 leader，或者你的程序知道的 Region epoch 已过期。你的程序从应答中得知原因，然后重新请求。',
+      text: '这个 Store 不是该 Region 的 leader 或暂时无法处理请求，或者你的程序知道的 Region epoch 已过期。你的程序从应答中得知原因，然后重新请求。',
     },
     'no-answer': {
       title: '请求生效了吗？',
-      text: '你的程序无法知道：Store 停止时，多数 Store 可能已经保存了条目，也可能还没有。读取这行数据就能知道。',
+      text: '你的程序无法知道：条目可能已经提交，可能稍后提交，也可能丢失。读取这行数据就能知道。',
     },
     fail: {
       title: '出了什么问题？',

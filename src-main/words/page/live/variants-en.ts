@@ -26,6 +26,15 @@ export const variants = {
       },
     },
   },
+  unconfirmed: {
+    step: { refuse: '{node} cannot confirm the request' },
+    why: {
+      refuse: {
+        title: 'Is the entry lost?',
+        text: 'The store has added the entry to its log, but has not seen it committed. A later leader can commit the entry, or replace it.',
+      },
+    },
+  },
   reading: {
     step: {},
     why: {

@@ -28,6 +28,15 @@ export const variants: Texts<typeof en> = {
       },
     },
   },
+  unconfirmed: {
+    step: { refuse: '{node} 无法确认这个请求' },
+    why: {
+      refuse: {
+        title: '条目丢失了吗？',
+        text: '这个 Store 已把条目加入日志，但没有看到它被提交。之后的 leader 可能提交这个条目，也可能替换它。',
+      },
+    },
+  },
   reading: {
     step: {},
     why: {

@@ -247,6 +247,7 @@ export const zhCN: Texts<typeof en> = {
     unproved: '问了 {store}，不要求证明',
     answer: '应答',
     refused: '拒绝',
+    unconfirmed: '未确认',
     noRow: '没有这一行',
   },
   program: {

@@ -158,6 +158,13 @@ it('calls no store up to date whose card says that it is behind', async () => {
   expect(headline.text.value).toBe('S1 leads. All stores are running.')
 })
 
+it('does not promise that a row in memory is still there', async () => {
+  region.hasRaft.value = false
+  ended({ state: 'done' }, { keeping: 'memory' })
+  await settle()
+  expect(headline.text.value).toBe('Written in 41.0 ms.')
+})
+
 it('names only the stores that have a written row', async () => {
   answer(20_001)
   report(20_003, undefined, { savedIndex: 6 })
