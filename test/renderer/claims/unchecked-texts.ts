@@ -43,6 +43,7 @@ export const onlyExplain = idsOf({
     save-change.text hand-over.text freeze.text members.text lead.text create-replica.text report-change.text
     send-again.title send-again.text update-map.text ${whyOfTableSteps}`,
   'live.variant': `
+    unconfirmed.why.refuse.title
     earlierTerm.why.commit.title lostLeader.why.follower-confirms.title lostLeader.why.follower-confirms.text
     lostLeader.why.others-finish.title lostLeader.why.others-finish.text lostLeader.why.followers-apply.title
     reading.why.answer.title reading.why.no-answer.title readingFromLeader.why.find-leader.title

@@ -15,7 +15,8 @@ function hasAsked(truth: LiveTruth): boolean {
 }
 
 const versionOn = (truth: LiveTruth, store: unknown) => truth.regions(store)[truth.regionId]?.version
-const nextVersion = (truth: LiveTruth) => truth.program.calls.find(({ at }) => at > truth.event)?.version
+const nextVersion = (truth: LiveTruth) =>
+  (truth.nextCall ?? truth.program.calls.find(({ at }) => at > truth.event))?.version
 const hasOldMap: LiveClaim = (_said, truth) =>
   (nextVersion(truth) ?? 0) < (versionOn(truth, truth.leader?.storeId) ?? 0)
 const hasNone: LiveClaim = ({ card }, truth) => truth.replica(card) === undefined
@@ -47,8 +48,6 @@ export const clientClaims = ofLive({
   'live.client.unproved': ({ store }, truth) => truth.isRunning(store) && truth.isOver,
   'live.client.answer': (_said, truth) =>
     truth.calls.length > 0 && callsOf(truth)[truth.calls.length - 1]?.end?.refusal === undefined,
-  'live.client.refused': (_said, truth) =>
-    callsOf(truth).some(({ at, end }) => at <= truth.event && end?.refusal !== undefined),
   'live.client.noRow': (_said, truth) => truth.stores.some((id) => truth.replica(id)?.applied !== truth.newest),
 
   'live.program.waits': (_said, truth) => truth.rowNames.every((row) => truth.read(row) === truth.atRequest.read(row)),

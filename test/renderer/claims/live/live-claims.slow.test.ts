@@ -54,9 +54,7 @@ const notShown = [
   // A cancelled merge, the lock of another transaction, and a scheduler that moves a leader.
   ...['live.step.unfreeze', 'live.why.unfreeze.text', 'live.step.meet-lock', 'live.event.electedByScheduler'],
   // Used when the page or the client lacks something that it usually knows.
-  ...['written', 'readAnswered', 'readUnknown', 'line.empty', 'client.tries', 'client.noRow'].map(
-    (name) => `live.${name}`,
-  ),
+  ...['readAnswered', 'readUnknown', 'line.empty', 'client.tries', 'client.noRow'].map((name) => `live.${name}`),
 ]
 
 describe('Live and the lessons say only what is true', () => {

@@ -1,3 +1,4 @@
+import { REQUEST_PAUSES_WITHIN_MS } from '../../../../src-main/database/tracing/controller/advance-request'
 import { cardClaims } from '../card-claims'
 import type { Claims } from '../claim'
 import { ClaimCheck } from '../claim'
@@ -57,14 +58,14 @@ export class LiveCheck {
       return sentences.map(({ sentence, place }) => sentence.english + moment + JSON.stringify(place))
     })
     const sets = keys.map((each) => new Set(each))
-    for (const [number, { since, until, past, regionId, sentences }] of checked.entries()) {
+    for (const [number, { since, until, past, regionId, sentences, isStepping }] of checked.entries()) {
       const eventOf = (wallMs: number) => (wallMs - program.epochMs) * MS
       for (const [at, { sentence, place }] of sentences.entries()) {
         const isIn = (other: number) => sets[other]?.has(keys[number]?.[at] ?? '') === true
         const ends = [...(isIn(number - 1) ? [] : [since]), ...(isIn(number + 1) ? [] : [until])]
         const spans = past
           ? [[eventOf(past[0] - REPORT_MS), Math.min(since, eventOf(past[1] + 1))]]
-          : ends.map((end) => [end - LAG_MS * MS, end])
+          : ends.map((end) => [(isStepping ? stepStart(program, end) : end) - LAG_MS * MS, end])
         for (const [from = 0, to = 0] of spans) {
           this.#from.event = from
           const where = past ? { ...place, shownAt: since } : place
@@ -73,6 +74,12 @@ export class LiveCheck {
       }
     }
   }
+}
+
+/** A step keeps its picture while it is taken, until the request pauses again or has had the time to do so. */
+function stepStart({ commands }: TrueProgram, event: number): number {
+  const clickedAt = commands.findLast(({ at, path }) => at <= event && path === 'tracing.advance')?.at ?? event
+  return Math.max(clickedAt, event - (REQUEST_PAUSES_WITHIN_MS + LAG_MS) * MS)
 }
 
 function inSpan(claims: Claims, from: { readonly event: number }): Claims {

@@ -31,6 +31,8 @@ export interface Screen {
   readonly regionId: number
   /** The shown request, if it may not be the last one. */
   readonly traceId?: string | undefined
+  /** Whether the shown step is being taken, so that Next step is disabled. */
+  readonly isStepping?: boolean
   readonly sentences: readonly ShownSentence[]
 }
 

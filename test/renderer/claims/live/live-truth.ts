@@ -63,7 +63,7 @@ export class LiveTruth extends Truth {
     const appended = this.run.appends
       .filter(({ regionId, storeId }) => regionId === this.regionId && storeId === idOf(store))
       .flatMap(({ entries }) => entries)
-      .find((each) => each.index === index)
+      .find((each) => each.index === index && each.term <= term)
     // The store may be killed before it appends the write.
     const call = this.program.calls.findLast(({ at, storeId }) => at <= this.event && storeId === idOf(store))
     const [key, value] = Object.entries(call?.rows ?? {})[0] ?? []
@@ -79,6 +79,11 @@ export class LiveTruth extends Truth {
 
   leads(store: unknown): boolean {
     return this.leader?.storeId === idOf(store)
+  }
+
+  /** Also if the others have elected another leader, and the store has not heard of it. */
+  actsAsLeader(store: unknown): boolean {
+    return this.isRunning(store) && this.isOpen(store) && this.replica(store)?.role === 'leader'
   }
 
   isCut(one: unknown, other: unknown): boolean {
@@ -188,6 +193,27 @@ export class LiveTruth extends Truth {
     return this.program.calls
       .filter(({ at, traceId }) => at <= this.event && traceId === this.request?.traceId)
       .map(({ end, ...call }) => (end !== undefined && end.at <= this.event ? { ...call, end } : call))
+  }
+
+  /** The entry of its last call, if that is a plain write or delete that any log ever gets. Others can follow it. */
+  get ownEntry(): ShortEntry | undefined {
+    const call = this.calls.at(-1)
+    const before = call && this.at(call.at).replica(call.storeId)
+    if (before === undefined || call === undefined || !/^Kv.*(?:Put|Delete)$/.test(call.method)) return undefined
+    const endedAt = this.program.calls.find(({ at }) => at === call.at)?.end?.at ?? Infinity
+    const { term: lastTerm, last } = this.at(endedAt).replica(call.storeId) ?? before
+    return this.run.appends
+      .flatMap(({ at, regionId, entries }) => (at >= call.at && regionId === this.regionId ? entries : []))
+      .filter(({ index, term }) => index > before.last && index <= last && term <= lastTerm)
+      .find(({ key = '', value }) => key in call.rows && isShortFor(value, call.rows[key]))
+  }
+
+  /** Whether the store has the request's entry on disk; if that is unknown, the newest entry. */
+  hasSavedOwn(store: unknown): boolean {
+    const own = this.ownEntry
+    if (own === undefined) return this.hasSaved(store)
+    // An entry that came in a snapshot was never appended.
+    return this.hasSaved(store, own.index) && (this.entry(store, own.index) ?? own).term === own.term
   }
 
   /** The next call that the request will make. */

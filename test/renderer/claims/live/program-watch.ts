@@ -25,7 +25,6 @@ import type { SimulatedCluster } from '../../../../src-main/tools/simulation/clu
 import { RunTrace } from '../../../../src-main/tools/simulation/run-trace'
 import { StoreNode } from '../../../../src-main/database/store/store-node'
 import type { TraceController } from '../../../../src-main/database/tracing/controller/trace-controller'
-import type { TracingState } from '../../../../src-main/database/tracing/tracing-views'
 import { RunWatch } from '../run-watch'
 import type { History } from '../true-run'
 import type { TrueCall, TrueProgram, TrueRegion, TrueRow } from './true-program'
@@ -87,6 +86,7 @@ export class ProgramWatch {
       ...histories,
       epochMs: clock.epochMs,
       requests: new Map(),
+      stages: new Map(),
       rows: new Map(),
       rowsWithoutRaft: new Map(),
       regions: new Map(),
@@ -220,7 +220,7 @@ export class ProgramWatch {
   /** Breakpoints also trace the requests of other clients, which are left out. */
   followRequests(controller: TraceController): void {
     let traceId: string | undefined
-    const note = () => this.#debuggerChanged(controller.state, traceId)
+    const note = () => this.#debuggerChanged(controller, traceId)
     const noteLast = async <Started extends { readonly traceId: string }>(starting: Promise<Started>) => {
       const started = await starting
       traceId = started.traceId
@@ -234,7 +234,8 @@ export class ProgramWatch {
     controller.onState(note)
   }
 
-  #debuggerChanged({ pauses, isFrozen, traces }: TracingState, lastId: string | undefined): void {
+  #debuggerChanged(controller: TraceController, lastId: string | undefined): void {
+    const { pauses, isFrozen, traces } = controller.state
     const { truth } = this
     this.#note(truth.isFrozen, isFrozen)
     this.#note(
@@ -244,7 +245,11 @@ export class ProgramWatch {
     for (const { traceId, operation, durationMs, error, stageCount } of traces) {
       const request = { traceId, operation, durationMs, stageCount, error: error?.code }
       if (traceId === lastId) this.#note(truth.request, request)
-      if (traceId === lastId || truth.requests.has(traceId)) this.#note(historyIn(truth.requests, traceId), request)
+      else if (!truth.requests.has(traceId)) continue
+      this.#note(historyIn(truth.requests, traceId), request)
+      if (truth.stages.get(traceId)?.length === stageCount) continue
+      const stages = controller.trace(traceId).stages.map(({ stage, nodeId }) => ({ stage, nodeId }))
+      truth.stages.set(traceId, stages)
     }
   }
 

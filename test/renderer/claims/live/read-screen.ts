@@ -31,6 +31,8 @@ export interface LivePlace extends Place {
   readonly jobRegion?: number
   /** Whether the picture of a change marks a node's bar as an earlier answer. */
   readonly isOutdated?: boolean
+  /** Whether the text describes the code of a stage, which the request may have left. */
+  readonly isAboutCode?: boolean
   /** Of a text on the bar of moments. */
   readonly momentId?: number
 }
@@ -84,6 +86,7 @@ export function readScreen(
       const { from = 0, to = 0 } = envelopes.shift() ?? {}
       return { sender: from, receiver: to }
     }
+    if (element.matches('.code-tab > p')) return { isAboutCode: true }
     if (tagName === 'P' && element.querySelector('.chip') !== null) {
       return { ticked: storesIn(element, '.chip.yes'), crossed: storesIn(element, '.chip.no') }
     }

@@ -1,7 +1,9 @@
+import { reactionTo } from '../../../../src-main/database/client/calls/retry-policy'
+import { Errno } from '../../../../src-main/database/rpc/generated/dingodb/error_pb'
 import type { Said } from '../claim'
 import { idOf } from '../truth'
 import type { LiveClaim, LiveTruth } from './live-truth'
-import { areSame, isAbout, ofLive, storesIn } from './live-truth'
+import { areSame, isAbout, LAG_MS, MS, ofLive, storesIn } from './live-truth'
 import { isShortFor } from '../shortened'
 
 // A step is shown while time is paused before it. So it claims that the cluster is ready for just this.
@@ -10,8 +12,9 @@ const lastCall = (truth: LiveTruth) => truth.calls.at(-1)
 const waitsFor = (truth: LiveTruth, node: unknown) =>
   lastCall(truth)?.end === undefined && lastCall(truth)?.storeId === idOf(node)
 const isRead = (truth: LiveTruth) => /Get$/.test(lastCall(truth)?.method ?? '')
-const isSafe = (truth: LiveTruth) => truth.hasMajority((id) => truth.hasSaved(id))
-const follows = (truth: LiveTruth, node: unknown) => truth.replica(node)?.role === 'follower'
+const isSafe = (truth: LiveTruth) => truth.hasMajority((id) => truth.hasSavedOwn(id))
+/** A store that is down or asks for votes follows as soon as the leader reaches it. */
+const follows = (truth: LiveTruth, node: unknown) => truth.replica(node) !== undefined && !truth.leads(node)
 const hasRaft = (truth: LiveTruth) => truth.replicas.length > 0
 const rowsOf = (truth: LiveTruth) => [...new Set(truth.calls.flatMap(({ rows }) => Object.keys(rows)))]
 
@@ -21,12 +24,23 @@ const asks =
   (_said, truth) =>
     truth.nextCall === undefined ? truth.isFrozen && truth.calls.length > 0 : methods.includes(truth.nextCall.method)
 
+/** Whether the user ends the store while it is still paused at one of these stages. */
+function diesAt(truth: LiveTruth, node: unknown, ...stages: readonly string[]): boolean {
+  const isThere = (then: LiveTruth) => stages.some((stage) => then.isPausedAt(stage, node))
+  const isLeft = ({ at }: { readonly at: number }) => at > truth.event && !isThere(truth.at(at + LAG_MS * MS))
+  const leftAt = truth.program.pauses.find(isLeft)?.at
+  return isThere(truth) && leftAt !== undefined && truth.at(leftAt).will((then) => !then.isRunning(node), LAG_MS)
+}
+const diesApplying = (truth: LiveTruth, node: unknown) =>
+  diesAt(truth, node, 'stateMachine.onApply', 'rawEngine.write', 'rawEngine.columnFamily')
+
 /** The store is about to apply the newest entry, and its engine will then have this. */
 const applies =
   (change: 'value' | 'lock', leads: boolean): LiveClaim =>
   ({ node }, truth) => {
     const { committed = 0, applied = 0 } = truth.replica(node) ?? {}
-    if (hasRaft(truth) && (truth.leads(node) !== leads || committed <= applied || !isSafe(truth))) return false
+    if (hasRaft(truth) && (truth.actsAsLeader(node) !== leads || committed <= applied || !isSafe(truth))) return false
+    if (diesApplying(truth, node)) return true
     const differs = (then: LiveTruth, row: string) => then.row(row, node)[change] !== truth.row(row, node)[change]
     return truth.will((then) =>
       rowsOf(truth).some((row) => then.row(row, node)[change] !== undefined && differs(then, row)),
@@ -38,18 +52,19 @@ const locks =
   (leads: boolean): LiveClaim =>
   (said, truth, sentence) =>
     applies('lock', leads)(said, truth, sentence) ||
-    (truth.leads(said['node']) === leads && callsOf(truth).some(({ method }) => method === 'TxnBatchRollback'))
+    (truth.actsAsLeader(said['node']) === leads && callsOf(truth).some(({ method }) => method === 'TxnBatchRollback'))
 
 const deletes =
   (leads: boolean): LiveClaim =>
   ({ node }, truth) =>
-    (!hasRaft(truth) || truth.leads(node) === leads) &&
-    rowsOf(truth).some((row) => truth.will((then) => then.row(row, node).value === undefined))
+    (!hasRaft(truth) || truth.actsAsLeader(node) === leads) &&
+    (diesApplying(truth, node) ||
+      rowsOf(truth).some((row) => truth.will((then) => then.row(row, node).value === undefined)))
 
 /** Whether all these stores are to get the newest entry from the leader. */
 const sends = ({ node, followers, later }: Said, truth: LiveTruth) =>
-  truth.leads(node) &&
-  storesIn([followers, later]).every((id) => id !== idOf(node) && follows(truth, id) && !truth.hasSaved(id))
+  truth.actsAsLeader(node) &&
+  storesIn([followers, later]).every((id) => id !== idOf(node) && follows(truth, id) && !truth.hasSavedOwn(id))
 
 const took = ({ time }: Said, truth: LiveTruth) => {
   const { traceId } = truth.request ?? {}
@@ -61,13 +76,22 @@ const took = ({ time }: Said, truth: LiveTruth) => {
   return truth.isDone && isAbout(time, trueMs, (answeredAt === undefined ? 60 : 10) + trueMs / 20 + 25 * steps)
 }
 
+/** When the request's last call has ended; other requests may change its rows afterwards. */
+const atAnswer = (truth: LiveTruth) => truth.at(lastCall(truth)?.end?.at ?? truth.event)
+
 /** The stores that have what the request has written. */
 function holders(truth: LiveTruth): readonly number[] {
+  if (truth.ownEntry !== undefined)
+    return truth.replicas.map(({ storeId }) => storeId).filter((id) => truth.hasSavedOwn(id))
   const [row = '', value] =
     Object.entries(
       (truth.calls.findLast(({ rows }) => Object.values(rows).some(Boolean)) ?? lastCall(truth))?.rows ?? {},
     )[0] ?? []
-  return hasRaft(truth) ? truth.holders(row, value) : truth.stores.filter((id) => truth.row(row, id).value === value)
+  if (hasRaft(truth)) return truth.holders(row, value)
+  const isLost = (id: number) =>
+    truth.regions(id)[truth.regionId]?.engine === 'STORE_ENG_MEMORY' &&
+    truth.node(id)?.life !== atAnswer(truth).node(id)?.life
+  return truth.stores.filter((id) => atAnswer(truth).row(row, id).value === value && !isLost(id))
 }
 
 const failsWith = (truth: LiveTruth, code: string) => truth.request?.error === code
@@ -85,6 +109,31 @@ const isFailure = (error: string | undefined) => error !== undefined && !isUnkno
 /** The state of the store's last call, from a pause at which its answer is ready. */
 const answerOf = (truth: LiveTruth) => truth.program.calls.find(({ at }) => at === lastCall(truth)?.at)?.end
 
+/** What the client does about the error with which the store answers. */
+function reactionOf(truth: LiveTruth) {
+  const refusal = answerOf(truth)?.refusal
+  return refusal === undefined ? undefined : reactionTo(Errno[refusal as keyof typeof Errno])
+}
+const losesAnswer = (truth: LiveTruth) =>
+  diesAt(truth, lastCall(truth)?.storeId, 'storage.writeCallback', 'service.respond')
+
+/** The store has proposed the entry, and answers with an error. */
+const cannotConfirm: LiveClaim = (_said, truth) =>
+  truth.ownEntry !== undefined && (reactionOf(truth) !== undefined || losesAnswer(truth))
+
+/** Other requests may change the same rows, but they write other values. */
+function changesNothing(truth: LiveTruth): boolean {
+  if (!truth.request?.operation?.startsWith('Kv'))
+    return !truth.will((then) => rowsOf(truth).some((row) => then.read(row) !== truth.atRequest.read(row)))
+  return truth.calls.every(({ rows, end }) =>
+    Object.entries(rows).every(([row, value]) =>
+      value === undefined
+        ? (end?.isAnswered === false || end?.refusal !== undefined) && truth.ownEntry === undefined
+        : !truth.will((then) => then.read(row) === value),
+    ),
+  )
+}
+
 /** Unless a fault loses the answer. */
 const getsAnswer: LiveClaim = (_said, truth) => lastCall(truth) !== undefined && answerOf(truth)?.refusal === undefined
 
@@ -100,7 +149,7 @@ const wasAppended = (truth: LiveTruth, index: unknown, term: unknown) =>
   )
 
 const commitsInLaterTerm = (truth: LiveTruth) =>
-  isSafe(truth) && (truth.leader?.term ?? 0) > (truth.atRequest.leader?.term ?? 0)
+  isSafe(truth) && (truth.leader?.term ?? 0) > ((truth.ownEntry ?? truth.atRequest.leader)?.term ?? 0)
 
 /** The steps of reads and writes, their explanations and their results. */
 export const requestClaims = ofLive({
@@ -111,21 +160,21 @@ export const requestClaims = ofLive({
   'live.step.ask-rollback': asks('TxnBatchRollback', 'TxnPessimisticRollback'),
   'live.step.meet-lock': asks('TxnCheckTxnStatus', 'TxnResolveLock', 'TxnCheckSecondaryLocks'),
   'live.step.check': ({ node }, truth) => waitsFor(truth, node),
-  'live.step.append-entry': ({ node }, truth) => waitsFor(truth, node) && truth.leads(node) && !isRead(truth),
+  'live.step.append-entry': ({ node }, truth) => waitsFor(truth, node) && truth.actsAsLeader(node) && !isRead(truth),
   'live.step.send-entry': sends,
-  'live.step.send-again': ({ node, store }, truth) => truth.leads(node) && idOf(store) !== idOf(node),
-  'live.variant.earlierTerm.step.commit': ({ node }, truth) => truth.leads(node) && commitsInLaterTerm(truth),
+  'live.step.send-again': ({ node, store }, truth) => truth.actsAsLeader(node) && idOf(store) !== idOf(node),
+  'live.variant.earlierTerm.step.commit': ({ node }, truth) => truth.actsAsLeader(node) && commitsInLaterTerm(truth),
   'live.variant.earlierTerm.why.commit.text': (_said, truth) => commitsInLaterTerm(truth),
   'live.variant.lostLeader.why.followers-apply.text': (_said, truth) => isSafe(truth),
   'causes.raft.commit': ({ index, term }, truth) => wasAppended(truth, index, term),
   'causes.raft.commitEarlier': ({ index, term, ownIndex, ownTerm }, truth) =>
     wasAppended(truth, index, term) && wasAppended(truth, ownIndex, ownTerm) && Number(term) < Number(ownTerm),
   'live.sendsInTurn': sends,
-  'live.step.leader-saves': ({ node }, truth) => truth.leads(node) && !truth.hasSaved(node),
-  'live.step.follower-saves': ({ node }, truth) => follows(truth, node) && !truth.hasSaved(node),
-  'live.step.follower-confirms': ({ node }, truth) => follows(truth, node) && truth.hasSaved(node),
+  'live.step.leader-saves': ({ node }, truth) => truth.actsAsLeader(node) && !truth.hasSavedOwn(node),
+  'live.step.follower-saves': ({ node }, truth) => follows(truth, node) && !truth.hasSavedOwn(node),
+  'live.step.follower-confirms': ({ node }, truth) => follows(truth, node) && truth.hasSavedOwn(node),
   'live.step.commit': ({ node }, truth) =>
-    truth.everywhere.some((each) => each.leads(node) && each.hasMajority((id) => each.hasSaved(id))),
+    truth.everywhere.some((each) => each.actsAsLeader(node) && each.hasMajority((id) => each.hasSavedOwn(id))),
   'live.step.commit-all': (_said, truth) => isSafe(truth) && lastCall(truth)?.method === 'TxnCommit',
   'live.step.leader-applies': applies('value', true),
   'live.step.leader-locks': locks(true),
@@ -136,16 +185,25 @@ export const requestClaims = ofLive({
   'live.variant.deleting.step.leader-locks': locks(true),
   'live.variant.deleting.step.followers-lock': locks(false),
   'live.step.others-finish': ({ node }, truth) =>
-    follows(truth, node) && truth.hasMajority((id) => id !== idOf(node) && truth.hasSaved(id)),
+    follows(truth, node) && truth.hasMajority((id) => id !== idOf(node) && truth.hasSavedOwn(id)),
   'live.step.prove-leadership': ({ node }, truth) => waitsFor(truth, node) && isRead(truth),
   'live.step.read': ({ node }, truth) => waitsFor(truth, node) && isRead(truth),
-  'live.step.refuse': ({ node }, truth) => waitsFor(truth, node) && answerOf(truth)?.refusal !== undefined,
+  'live.step.refuse': ({ node }, truth) =>
+    waitsFor(truth, node) && ((reactionOf(truth) ?? 'unknown') !== 'unknown' || losesAnswer(truth)),
+  'live.variant.unconfirmed.step.refuse': (said, truth, sentence) =>
+    waitsFor(truth, said['node']) && cannotConfirm(said, truth, sentence),
+  'live.variant.unconfirmed.why.refuse.text': cannotConfirm,
+  'live.client.unconfirmed': cannotConfirm,
+  'live.client.refused': (_said, truth) =>
+    losesAnswer(truth) ||
+    callsOf(truth).some(({ at, end }) => at <= truth.event && ![undefined, 'ERAFT_COMMITLOG'].includes(end?.refusal)),
   'live.step.answer-request': (_said, truth) => answerOf(truth)?.isAnswered === true && !answerOf(truth)?.refusal,
   'live.step.answer': getsAnswer,
   'live.step.no-answer': ends(isUnknown),
   'live.step.fail': ends(isFailure),
 
-  'live.why.send-entry.text': (_said, truth) => !truth.hasSaved(truth.leader?.storeId),
+  'live.why.send-entry.text': (_said, truth) =>
+    !truth.hasSavedOwn(truth.ownEntry ? lastCall(truth)?.storeId : truth.leader?.storeId),
   'live.why.leader-saves.text': (_said, truth) => !isSafe(truth),
   'live.why.commit.text': (_said, truth) => truth.everywhere.some(isSafe),
   'live.why.leader-locks.text': (_said, truth) =>
@@ -159,10 +217,9 @@ export const requestClaims = ofLive({
   'live.why.ask-unlock.text': (_said, truth) => primaryIsCommitted(truth),
   'live.why.ask-rollback.text': (_said, truth) => !primaryIsCommitted(truth),
   'live.why.refuse.text': (_said, truth) =>
-    /NOTLEADER|REGION_VERSION|OUT_OF_RANGE/.test(answerOf(truth)?.refusal ?? ''),
-  'live.why.no-answer.text': (_said, truth) => !isRead(truth) && answerOf(truth)?.refusal === undefined,
-  'live.why.fail.text': (_said, truth) =>
-    isRead(truth) || !truth.will((then) => rowsOf(truth).some((row) => then.read(row) !== truth.atRequest.read(row))),
+    ![undefined, 'unknown', 'fail'].includes(reactionOf(truth)) || losesAnswer(truth),
+  'live.why.no-answer.text': (_said, truth) => !isRead(truth) && (reactionOf(truth) ?? 'unknown') === 'unknown',
+  'live.why.fail.text': (_said, truth) => isRead(truth) || changesNothing(truth),
   'live.why.running.text': (_said, truth) => !truth.isOver,
   'live.why.done.text': (_said, truth) => truth.isOver,
 
@@ -177,7 +234,11 @@ export const requestClaims = ofLive({
   },
   'live.allStages': ({ count }, truth) => count === truth.request?.stageCount,
   'live.fact.entryText': ({ index, term }, truth) =>
-    truth.run.appends.some(({ entries }) => entries.some((each) => each.index === index && each.term === term)),
+    wasAppended(truth, index, term) ||
+    // The leader may be killed before any log has the entry.
+    truth.replicas.some(({ storeId }) =>
+      truth.ever(storeId, (then) => then.role === 'leader' && then.term === term && then.last === index),
+    ),
   'live.savedOn': ({ ticked, ownIndex }, truth) =>
     (ticked as number[]).every((id) => truth.hasSaved(id, Number(ownIndex))),
   'live.needs': ({ count, all }, { voters }) => all === voters.length && count === Math.floor(voters.length / 2) + 1,
@@ -189,11 +250,12 @@ export const requestClaims = ofLive({
       storesIn(said['stores']),
       holders(truth).filter((id) => truth.isRunning(id)),
     ),
-  'live.deleted': (said, truth) => took(said, truth) && rowsOf(truth).every((row) => truth.read(row) === undefined),
+  'live.deleted': (said, truth) =>
+    took(said, truth) && rowsOf(truth).every((row) => atAnswer(truth).read(row) === undefined),
   'live.changeDone': took,
   'live.readAnswered': took,
   'live.readDone': (said, truth) => took(said, truth) && isShortFor(said['value'], lastCall(truth)?.end?.value),
-  'live.readNothing': (said, truth) => took(said, truth) && rowsOf(truth).every((row) => !truth.read(row)),
+  'live.readNothing': (said, truth) => took(said, truth) && rowsOf(truth).every((row) => !atAnswer(truth).read(row)),
   'live.readUnknown': (_said, truth) =>
     truth.isOver && !truth.isDone && truth.calls.every(({ end }) => end?.value === undefined),
   'live.committedLater': (_said, truth) =>

@@ -134,6 +134,16 @@ const scenesOfUser = {
     await user.repair()
   },
 
+  async 'a write whose leader has lost its followers'(user: User) {
+    await user.createTable()
+    await user.put('ada', 'blue')
+    for (const storeId of user.followers) await user.node('kill', storeId)
+    await user.stepTo('refuse')
+    await user.page.wait(NEWS_MS)
+    expect(user.page.headline).toMatch(/cannot confirm the request/)
+    await user.stepTo()
+  },
+
   async 'a leader that hands over'(user: User) {
     await user.createTable()
     await user.put('ada', 'blue', false)

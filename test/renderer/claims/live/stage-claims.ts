@@ -17,8 +17,14 @@ const isAsked: LiveClaim = ({ card }, truth) => truth.isRunning(card)
 /** The message waits at its sender or its receiver, which does not have the entry on disk. */
 const waits = ({ sender, receiver }: Said, truth: LiveTruth) =>
   truth.isPausedAt('raft.send', sender) || truth.isPausedAt('raft.receive', receiver)
-const carries = (said: Said, truth: LiveTruth) =>
-  waits(said, truth) && truth.entry(said['sender'], Number(said['index'])) !== undefined
+/** A sender that has restarted may have lost the entry. */
+const entryOn = ({ sender, receiver, index }: Said, truth: LiveTruth) =>
+  truth.entry(sender, Number(index)) ??
+  truth
+    .sent(sender, receiver)
+    .flatMap(({ raft }) => raft.entries)
+    .findLast((each) => each.index === Number(index))
+const carries = (said: Said, truth: LiveTruth) => waits(said, truth) && entryOn(said, truth) !== undefined
 
 const hasLoad = (truth: LiveTruth) => truth.command('writeLoad.start', 'writeLoad.stop')?.path === 'writeLoad.start'
 
@@ -96,7 +102,7 @@ export const stageClaims = ofLive({
   'live.slowDisk': ({ card, delay }, truth) => diskDelay(truth, card) === Number(delay),
 
   'live.message.row': (said, truth) => {
-    const { key = '', value } = truth.entry(said['sender'], Number(said['index'])) ?? {}
+    const { key = '', value } = entryOn(said, truth) ?? {}
     return carries(said, truth) && areSameText(said['row'], value === undefined ? key : `${key} = ${value}`)
   },
   'lab.on.lead': (said, truth) => waits(said, truth) && truth.will((then) => then.leads(said['receiver'])),

@@ -82,6 +82,8 @@ export interface TrueProgram extends TrueRun {
   readonly request: History<TrueRequest | undefined>
   /** Each of the user's requests by its trace id, also after the next one has begun. */
   readonly requests: Map<string, History<TrueRequest | undefined>>
+  /** The stages that each of these requests ever reaches. */
+  readonly stages: Map<string, readonly TruePause[]>
   readonly pauses: History<readonly TruePause[]>
   /** Whether the clocks of the nodes are stopped. */
   readonly isFrozen: History<boolean>

@@ -1,3 +1,4 @@
+import { numberedNodeId } from '../../../../src-main/database/model/node-number'
 import { idOf } from '../truth'
 import type { LiveClaim, LiveTruth } from './live-truth'
 import { ofLive } from './live-truth'
@@ -8,17 +9,25 @@ const callOf = (truth: LiveTruth) => truth.calls.at(-1) ?? truth.nextCall
 const hasRaft = (truth: LiveTruth) => truth.replicas.length > 0
 
 /** Before the first call of a request, or in one. */
-const reads: LiveClaim = (_said, truth) => [callOf(truth), truth.nextCall].some((call) => call?.method.endsWith('Get'))
+const reads: LiveClaim = (_said, truth) =>
+  truth.request?.operation === 'KvGet' || [callOf(truth), truth.nextCall].some((call) => call?.method.endsWith('Get'))
 const deletes: LiveClaim = (_said, truth) =>
+  truth.request?.operation !== 'KvPut' &&
   callsOf(truth).every(({ method, rows }) => !method.endsWith('Get') && !Object.values(rows).some(Boolean))
 const hasOneLog: LiveClaim = (_said, truth) => hasRaft(truth) && truth.voters.length === 1
 const hasNoRaft: LiveClaim = (_said, truth) => !hasRaft(truth) && truth.stores.length === 1
 const isInMemory: LiveClaim = (_said, truth) =>
-  truth.command('tables.create')?.input['engine'] === 'memory' && !hasRaft(truth)
+  truth.regions(truth.stores[0])[truth.regionId]?.engine === 'STORE_ENG_MEMORY' && !hasRaft(truth)
 const usesRaft: LiveClaim = (_said, truth) => hasRaft(truth)
 const onlyLogHasSaved: LiveClaim = (said, truth, sentence) =>
-  hasOneLog(said, truth, sentence) && truth.hasSaved(truth.leader?.storeId)
+  hasOneLog(said, truth, sentence) && truth.hasSavedOwn(truth.leader?.storeId)
 const hasRegion: LiveClaim = ({ store }, truth) => !hasRaft(truth) && truth.stores[0] === idOf(store)
+
+/** The client, whose name has no number, is node 0. */
+function nodeIdOf(name: unknown): number {
+  const [, letter, number] = /^([CS])(\d+)$/.exec(String(name)) ?? []
+  return letter === undefined ? 0 : numberedNodeId(letter === 'S' ? 'store' : 'coordinator', Number(number))
+}
 
 /** The texts that depend on the request or on the engine of its region. */
 export const variantClaims = ofLive({
@@ -41,13 +50,13 @@ export const variantClaims = ofLive({
     hasRaft(truth) && reads(said, truth, sentence),
 
   'live.variant.deleting.step.append-entry': (said, truth, sentence) =>
-    deletes(said, truth, sentence) && truth.leads(said['node']),
+    deletes(said, truth, sentence) && truth.actsAsLeader(said['node']),
   'live.variant.deleting.why.find-leader.text': deletes,
   'live.variant.deleting.why.leader-applies.text': deletes,
   'live.variant.deleting.why.leader-locks.text': (_said, truth) =>
     truth.rowNames.every((row) => truth.read(row) === truth.atRequest.read(row)),
   'live.variant.deleting.why.answer.text': (said, truth, sentence) =>
-    deletes(said, truth, sentence) && truth.hasMajority((id) => truth.hasSaved(id)),
+    deletes(said, truth, sentence) && truth.hasMajority((id) => truth.hasSavedOwn(id)),
 
   'live.variant.oneLog.step.commit': onlyLogHasSaved,
   'live.variant.oneLog.step.commit-all': onlyLogHasSaved,
@@ -77,8 +86,11 @@ export const variantClaims = ofLive({
   'live.variant.memory.why.answer.text': isInMemory,
 
   // The headline of a stage names a store that is paused at just this stage.
-  'stageSentence.headline': ({ node }, truth, { parts }) =>
-    parts.every(
-      ({ id }) => !id.startsWith('stageSentence.of.') || truth.isPausedAt(id.slice('stageSentence.of.'.length), node),
-    ),
+  'stageSentence.headline': ({ node, isAboutCode }, truth, { parts }) =>
+    parts.every(({ id }) => {
+      const [, stage] = id.split('stageSentence.of.')
+      if (stage === undefined || truth.isPausedAt(stage, nodeIdOf(node))) return true
+      const reached = truth.program.stages.get(truth.request?.traceId ?? '') ?? []
+      return isAboutCode === true && reached.some((each) => each.stage === stage && each.nodeId === nodeIdOf(node))
+    }),
 })
