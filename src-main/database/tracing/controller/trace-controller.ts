@@ -138,6 +138,7 @@ export class TraceController implements TracingControl {
 
   detach(nodeId: number): void {
     this.#noteResumed(nodeId)
+    for (const event of this.#store.unreportedPauses(nodeId)) this.#addStage(event)
     this.#nodes.detach(nodeId)
     for (const trace of this.#store.traces) {
       if (trace.endWatch !== undefined && askedLeader(trace) === nodeId) this.#orphans.add(trace)
@@ -167,7 +168,7 @@ export class TraceController implements TracingControl {
         return
       }
       case 'released':
-        this.#noteResumed(nodeId)
+        this.#noteResumed(nodeId, report.pauseId)
         this.#nodes.removeHold(nodeId, report.pauseId)
         this.#watchIdleStops()
         this.#resumeClocksIfNothingIsPaused()
@@ -408,9 +409,12 @@ export class TraceController implements TracingControl {
     this.#watchIdleStops()
   }
 
-  #noteResumed(nodeId: number): void {
-    for (const { event } of this.#nodes.pauses()) {
-      const trace = event.nodeId === nodeId ? this.#store.find(event.traceId ?? '') : undefined
+  /** @param endedId undefined if all pauses of the node have ended */
+  #noteResumed(nodeId: number, endedId?: string): void {
+    for (const { event, pauseId } of this.#nodes.pauses()) {
+      if (event.nodeId !== nodeId || pauseId !== (endedId ?? pauseId)) continue
+      this.#store.notePause(event, this.#client.wallTimeMs, { stopsAll: this.#nodes.isFrozen })
+      const trace = this.#store.find(event.traceId ?? '')
       if (trace !== undefined) trace.resumedAtMs = this.#options.clock.monotonicMs()
     }
   }

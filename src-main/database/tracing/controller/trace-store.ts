@@ -1,6 +1,7 @@
 import { LRUCache } from 'lru-cache'
 import type { RequestTimes } from '../common/request-times'
 import { stageId } from '../common/trace-order'
+import type { WallSpan } from '../common/trace-pauses'
 import { activeMsBetween, idleSpansOf } from '../common/trace-pauses'
 import type { SerializedSandboxError } from '../../../base/errors/sandbox-error'
 import { SandboxError } from '../../../base/errors/sandbox-error'
@@ -35,6 +36,8 @@ export interface Trace {
   error: SerializedSandboxError | undefined
   /** The stages by id, in order of arrival. */
   readonly stages: Map<string, StageEvent>
+  /** The ended pauses that have held up a composed request, by stage id. Some may belong to other requests. */
+  readonly pauses: Map<string, WallSpan>
   bytes: number
   /** When one of its stages was last resumed, by the controller's monotonic clock. */
   resumedAtMs?: number
@@ -89,6 +92,7 @@ export class TraceStore {
       endedAtMs: undefined,
       error: undefined,
       stages: new Map(),
+      pauses: new Map(),
       bytes: 0,
       endWatch: isComposed ? undefined : new TraceEndWatch(),
     }
@@ -127,6 +131,25 @@ export class TraceStore {
     this.#bytes += grown
     this.#evict()
     return trace
+  }
+
+  /** Notes that the pause at a stage has ended at the wall time `toMs`. @param stopsAll whether it has stopped all clocks */
+  notePause(event: StageEvent, toMs: number, { stopsAll }: { readonly stopsAll: boolean }): void {
+    for (const { traceId, endWatch, endedAtMs, pauses } of this.#traces.values()) {
+      const isHeldUp = endedAtMs === undefined && (stopsAll || traceId === event.traceId)
+      if (isHeldUp && endWatch === undefined) pauses.set(stageId(event), { fromMs: event.startedAtMs, toMs })
+    }
+  }
+
+  /** Returns the stages that a node has not reported since their pause, each with the length of that pause. */
+  unreportedPauses(nodeId: number): readonly StageEvent[] {
+    return this.traces.flatMap(({ pauses, stages }) =>
+      [...pauses].flatMap(([id, { fromMs, toMs }]) => {
+        const event = stages.get(id)
+        const isUnreported = event?.nodeId === nodeId && event.heldMs === 0 && toMs > fromMs
+        return isUnreported ? { ...event, endedAtMs: toMs, heldMs: toMs - fromMs } : []
+      }),
+    )
   }
 
   clear(): void {
@@ -181,11 +204,12 @@ export function summaryOf(trace: Trace, isHeld: boolean): TraceSummary {
 }
 
 /** The total time of a request, which all screens and commands show. */
-function durationOf({ startedAtMs, endedAtMs, stages, times }: Trace): number | undefined {
+function durationOf({ startedAtMs, endedAtMs, stages, pauses, times }: Trace): number | undefined {
   if (endedAtMs === undefined) return undefined
   // The parts of the client's own figure add up to it, and the trace is a little longer.
   if (times?.wasPaused === false) return times.totalMs
-  return activeMsBetween(startedAtMs, endedAtMs, idleSpansOf([...stages.values()]))
+  const ofOthers = [...pauses].flatMap(([id, span]) => (stages.has(id) ? [] : span))
+  return activeMsBetween(startedAtMs, endedAtMs, idleSpansOf([...stages.values()], ofOthers))
 }
 
 function stateOf({ code }: SerializedSandboxError): 'failed' | 'unknown' {
