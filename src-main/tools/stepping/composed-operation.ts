@@ -32,6 +32,7 @@ export async function runComposed(
   const answered = new Promise<void>((resolve) => (tellAnswer = resolve))
   const observer: CallObserver = {
     traceId: trace.traceId,
+    seeksLeader: onRouted,
     routed: async (routed) => {
       // Otherwise users would see it before their answer, which does not wait for it.
       if (routed.stage === 'client.commitSecondaries') await answered

@@ -120,6 +120,7 @@ export class RegionCaller {
       if (route.type !== 'STORE_REGION') await attempt.guard(() => this.#checkService(call, route, deadline))
       const address = route.leader
       if (address === undefined) {
+        observer?.seeksLeader?.(route)
         await this.#findLeader(route, attempt)
         continue
       }
