@@ -2,7 +2,6 @@
 import { computed, nextTick, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
-import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
 import { isRead } from '../../../src-main/database/tracing/common/request-steps'
 import { rowOfKeyText } from '../../../src-main/database/model/keys/store-key'
 import { useHistoryWords } from '../../services/words/history-words'
@@ -36,10 +35,6 @@ const historyText = useHistoryWords()
 const { changeText, eventText, listOf, nameOf } = useLiveWords()
 const bar = useTemplateRef<HTMLElement>('bar')
 
-/** All other events of a replica belong to a vote. */
-const isCatchingUp = ({ event }: ReplicaMoment) =>
-  event?.kind === 'snapshot-installed' || event?.kind === 'entries-replaced'
-
 const groups = computed<readonly Group[]>(() => {
   const found: Group[] = []
   for (const moment of live.moments) {
@@ -58,7 +53,7 @@ const groups = computed<readonly Group[]>(() => {
         found.splice(-1, 1, { ...last, label: result || last.label, moments: [...last.moments, moment] })
       // What else follows from a fault belongs to it.
       else if (last?.id.startsWith('fault') === true && votePhaseOf(replica) === undefined) last.moments.push(moment)
-      else if (isCatchingUp(replica))
+      else if (votePhaseOf(replica) === undefined)
         found.push({ id: `log-${String(moment.id)}`, label: eventText(replica) ?? '', moments: [moment] })
       else found.push({ id: `vote-${String(moment.id)}`, label: result || t('live.vote'), moments: [moment] })
     } else if (news.kind === 'index') {

@@ -3,6 +3,7 @@ import { shallowRef } from 'vue'
 import type { ReplicaMoment } from '../../../src-main/tools/inspection/regions/live-region'
 import type { LessonProgress } from '../../../src-main/tools/lessons/lesson'
 import type { HistoryEvent } from '../../../src-main/app/session/cluster-history'
+import { isChange } from '../../../src-main/database/tracing/common/change-steps'
 import { tableJobKindOf } from '../../../src-main/database/tracing/common/table-steps'
 import type { ShownHeartbeat, Moment, News, Situation } from './moment'
 import { inRaftOrder, isLedByOther, isNews, isOnlyHeartbeat } from './moment'
@@ -99,8 +100,8 @@ export class MomentRecorder {
 
   /** @param isMoving whether it is between two steps, so that the picture waits for the next one */
   receiveRequest(request: RequestMoment | undefined, isMoving: boolean): void {
-    this.#isRequestMoving = isMoving
     this.#settle()
+    this.#isRequestMoving = isMoving
     const before = this.#present.request
     const isSame = before?.summary.traceId === request?.summary.traceId
     const isSameStep = isSame && JSON.stringify(before?.step) === JSON.stringify(request?.step)
@@ -212,6 +213,11 @@ export class MomentRecorder {
   }
 
   #push(news: News | undefined, atMs = this.#clock.nowMs()): void {
-    this.timeline.push(this.#present, news, atMs)
+    const { request } = this.#present
+    // A vote is a part of some steps of a change. A read or write has left its step by then.
+    const hasLeftStep = this.#isRequestMoving && news?.kind === 'raft' && !isChange(request?.summary.operation)
+    const shown =
+      hasLeftStep && request ? { ...request, step: undefined, inside: undefined, messages: [], pausedIds: [] } : request
+    this.timeline.push({ ...this.#present, request: shown }, news, atMs)
   }
 }

@@ -158,6 +158,14 @@ it('calls no store up to date whose card says that it is behind', async () => {
   expect(headline.text.value).toBe('S1 leads. All stores are running.')
 })
 
+it('shows no step and no envelope in a vote that happens after the step was taken', async () => {
+  ended({ operation: 'KvPut', state: 'held' }, { step: { kind: 'follower-confirms' }, messages: [{}] })
+  live.receiveRequest(live.shown?.request, true)
+  report(20_002, { kind: 'elected' }, { role: 'leader' })
+  await settle()
+  expect(live.shown).toMatchObject({ news: { kind: 'raft' }, request: { step: undefined, messages: [] } })
+})
+
 it('does not promise that a row in memory is still there', async () => {
   region.hasRaft.value = false
   ended({ state: 'done' }, { keeping: 'memory' })
