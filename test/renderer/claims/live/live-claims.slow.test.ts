@@ -42,6 +42,8 @@ const notShown = [
     (name) => `live.variant.${name}.text`,
   ),
   'live.deleteUnknown',
+  // A pause at the very stage in which a former leader answers.
+  'live.client.unconfirmed',
   // Rarer requests to a region with one replica.
   ...[
     'oneLog.step.commit-all',

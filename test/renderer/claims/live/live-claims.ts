@@ -79,7 +79,7 @@ export class LiveCheck {
 /** A step keeps its picture while it is taken, until the request pauses again or has had the time to do so. */
 function stepStart({ commands }: TrueProgram, event: number): number {
   const clickedAt = commands.findLast(({ at, path }) => at <= event && path === 'tracing.advance')?.at ?? event
-  return Math.max(clickedAt, event - (REQUEST_PAUSES_WITHIN_MS + LAG_MS) * MS)
+  return event - clickedAt <= (REQUEST_PAUSES_WITHIN_MS + LAG_MS) * MS ? clickedAt : event
 }
 
 function inSpan(claims: Claims, from: { readonly event: number }): Claims {

@@ -145,13 +145,17 @@ export class LivePage {
 
   /** @param label its text, or the id of that @returns whether there is such a button that can be clicked */
   click(label: string): boolean {
+    const button = this.#enabledButton(label)
+    button?.click()
+    return button !== undefined
+  }
+
+  #enabledButton(label: string): HTMLButtonElement | undefined {
     const buttons = this.#screen.light.root.querySelectorAll('button')
     const button = [...buttons].find(
       ({ textContent: text }) => (this.#sentences.in(text)[0]?.id ?? text.trim()) === label,
     )
-    if (button === undefined || button.matches('[disabled], [aria-disabled=true]')) return false
-    button.click()
-    return true
+    return button?.matches('[disabled], [aria-disabled=true]') === true ? undefined : button
   }
 
   /** Shows each moment again at which the stores or the user did something, from a moment on. */
@@ -205,6 +209,7 @@ export class LivePage {
       until: this.#event,
       regionId,
       past: shownSpan(this.live),
+      isStepping: this.live.shown?.request?.summary.state === 'held' && this.#enabledButton('live.next') === undefined,
       sentences: readScreen(this.#screen.light.root, this.#sentences, messages, { ...this.context, ownIndex }),
     })
   }

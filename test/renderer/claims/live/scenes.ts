@@ -144,6 +144,15 @@ const scenesOfUser = {
     await user.stepTo()
   },
 
+  async 'a read whose store is killed during a long pause'(user: User) {
+    await user.createTable()
+    await user.get('ada')
+    await user.stepTo('read')
+    await user.page.wait(3_000)
+    await user.node('kill', user.leader)
+    await user.stepTo()
+  },
+
   async 'a leader that hands over'(user: User) {
     await user.createTable()
     await user.put('ada', 'blue', false)
@@ -255,6 +264,18 @@ const scenesOfUser = {
   async 'a region in memory'(user: User) {
     await user.createTable({ replicas: 1, engine: 'memory' })
     await user.stepThroughRow()
+  },
+
+  async 'reads from a region whose only store is down'(user: User) {
+    await user.createTable({ replicas: 1, engine: 'memory' })
+    const { tiles } = await user.page.run(user.page.client.inspection.overview.query())
+    await user.node('kill', tiles[0]?.storeIds[0])
+    // The second read makes no call, because the client has forgotten the store.
+    for (const row of ['ada', 'ben']) {
+      await user.get(row)
+      await user.stepTo()
+    }
+    expect(user.page.live.shown?.request?.keeping).toBe('memory')
   },
 
   async 'a transaction without Raft'(user: User) {

@@ -69,7 +69,7 @@ function readLive() {
     past: shownSpan(live),
     traceId: live.shown?.request?.summary.traceId,
     step: live.isNow ? live.shown?.request?.step?.kind : undefined,
-    isStepping: live.shown?.request?.step !== undefined && find({ text: 'live.next' }) === undefined,
+    isStepping: live.shown?.request?.summary.state === 'held' && find({ text: 'live.next' }) === undefined,
     sentences: readScreen(frame, usedTexts(), messages, { ownIndex }),
   }
 }
