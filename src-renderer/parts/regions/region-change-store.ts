@@ -7,6 +7,7 @@ import { toApiError, useApiClient } from '../../services/connection/api-client'
 import { notice } from '../../services/notice'
 import { useOverviewStore } from '../../services/stores/overview-store'
 import { useSessionStore } from '../../services/stores/session-store'
+import { useTracingStore } from '../../services/stores/tracing-store'
 
 const POLL_EVERY_MS = 300
 
@@ -21,6 +22,7 @@ export const useRegionChangeStore = defineStore('regionChange', () => {
   const client = useApiClient()
   const overview = useOverviewStore()
   const session = useSessionStore()
+  const tracing = useTracingStore()
   const router = useRouter()
   const change = shallowRef<RegionJob>()
   let isAsking = false
@@ -50,6 +52,8 @@ export const useRegionChangeStore = defineStore('regionChange', () => {
   /** Makes the change on Live, where it pauses at each step. */
   function step(failure: string, wanted: SteppedChange): Promise<void> {
     return attempt(failure, async (forced) => {
+      // While another request is paused, no time passes, so the change would never end.
+      if (tracing.pauses.length > 0) await client.tracing.continueAll.mutate()
       const { traceId } = await client.regions.step.mutate({ ...wanted, ...forced })
       await router.push({ name: 'live', query: { trace: traceId } })
     })

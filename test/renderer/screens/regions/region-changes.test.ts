@@ -11,6 +11,9 @@ import SplitDialog from '../../../../src-renderer/parts/regions/SplitDialog.vue'
 import { vectorKey } from '../../../../src-main/database/model/keys/vector-key'
 import RegionsScreen from '../../../../src-renderer/screens/regions/RegionsScreen.vue'
 import { someOverview, someSession, someTile } from '../../support/cluster-scene'
+import { someTracing } from '../../support/some-trace'
+import type { PausedOperation } from '../../../../src-main/database/tracing/tracing-views'
+import { useTracingStore } from '../../../../src-renderer/services/stores/tracing-store'
 import { FakeApi } from '../../support/fake-api'
 import { someDetail, someFields } from './some-detail'
 import { text } from '../../../../src-main/words/page/text'
@@ -218,6 +221,18 @@ it('makes a change step by step on Live', async () => {
   await click('[role=dialog] button', /^Step by step$/)
   expect(lastCall('regions')?.input).toEqual({ kind: 'split', regionId: 80_001 })
   expect(api.router.currentRoute.value.fullPath).toBe('/live?trace=a1')
+})
+
+it('resumes a paused request before a change in steps, which would wait for it', async () => {
+  await open()
+  const pause = { pauseId: 'p', stageId: '0.1', stage: 'client.kvPut', nodeId: 0 } as PausedOperation
+  useTracingStore().receive(someTracing({ pauses: [pause] }))
+  api.answers.set('tracing.continueAll', () => undefined)
+  api.answers.set('regions.step', () => ({ traceId: 'a1' }))
+  await choose(/^Split/)
+  await click('[role=dialog] button', /^Step by step$/)
+  const names = api.calls.map(({ procedure }) => procedure).filter((name) => /continueAll|step$/.test(name))
+  expect(names).toEqual(['tracing.continueAll', 'regions.step'])
 })
 
 function writableRemote() {
