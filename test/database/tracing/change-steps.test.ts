@@ -40,6 +40,26 @@ async function stepsOf(
   }
 }
 
+it('takes one step for each attempt to send a command that no store accepts', async () => {
+  const own = await SteppedCluster.withRegion()
+  const split = async ({ traceId }: { traceId: string }) => {
+    await own.stepping.client.regions.split(keyOf('m'), { traceId, wait: true })
+  }
+  const { traceId } = await own.run(own.controller.runWork('SplitRegion', own.regionId, split, { step: 'each' }))
+  const advance = () => own.run(own.controller.advance(traceId, []))
+  const attempts = () =>
+    own.controller.trace(traceId).stages.filter(({ stage }) => stage === 'coordinator.pushRegionCmd').length
+  await own.nextPause()
+  for (const storeId of own.followers) await own.run(own.host.killNode(storeId))
+  while (attempts() < 4) {
+    await own.nextPause()
+    const before = attempts()
+    await advance()
+    // Each new attempt is still paused.
+    expect(attempts() - before).toBeLessThanOrEqual(own.controller.state.pauses.length)
+  }
+})
+
 describe('steps through changes of a region', () => {
   it('a split is understood in a few steps', async () => {
     const steps = await stepsOf('SplitRegion', (options) => client.regions.split(keyOf('m'), options))

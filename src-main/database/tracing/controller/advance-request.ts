@@ -33,6 +33,8 @@ export async function advanceRequest(
   const isSameStop = (now: ReturnType<typeof next>) => {
     const at = now?.paused[0]
     if (now === undefined || at === undefined) return false
+    // The coordinators repeat a command for as long as no store accepts it, so the step would never end.
+    if (at.stage === 'coordinator.pushRegionCmd' && released.size > 0) return false
     // The request does not stop at the parts of a stage.
     if (isShown(start)) return at === start || (at.nodeId === start.nodeId && at.stage in parentOfPart)
     return !isShown(at) && now.step.kind === first.step.kind && now.step.nodeId === first.step.nodeId
