@@ -4,6 +4,7 @@ import { useRoute } from 'vue-router'
 import type { RegionTile } from '../../../src-main/tools/inspection/regions/region-row'
 import { useLessonStore } from '../../services/stores/lesson-store'
 import { useOverviewStore } from '../../services/stores/overview-store'
+import { useTableJobsStore } from '../../services/stores/table-jobs-store'
 import { idInAddress } from '../../services/address-number'
 import { useRegionNames } from '../../parts/regions/use-region-names'
 
@@ -44,8 +45,15 @@ export function useLiveRegion(
   const route = useRoute()
   const overview = useOverviewStore()
   const lesson = useLessonStore()
+  const jobs = useTableJobsStore()
 
-  const tiles = computed(() => overview.overview?.tiles ?? [])
+  // The overview lists the regions of a deleted table until most of their stores have reported, and a second longer.
+  const tiles = computed(() =>
+    (overview.overview?.tiles ?? []).filter(
+      ({ state, tableId }) =>
+        mayBeAbsent() || (state !== 'REGION_DELETING' && !jobs.drops.some((job) => job.tableId === tableId)),
+    ),
+  )
   const tileOf = (id: number | undefined) => tiles.value.find((each) => each.regionId === id)
   // Other screens have this parameter, too.
   const asked = computed(() => (route.name === 'live' ? idInAddress(route.query['region']) : undefined))
@@ -93,7 +101,7 @@ export function useLiveRegion(
   )
   const goneId = computed(() => {
     // The overview of a large cluster has only the first regions.
-    const hasAll = overview.overview?.regionCount === tiles.value.length
+    const hasAll = overview.overview !== undefined && overview.overview.regionCount === overview.overview.tiles.length
     return isMissing.value && hasAll && wanted.value !== ofLesson.value ? wanted.value : undefined
   })
   const tile = computed(() => tileOf(regionId.value))

@@ -3,6 +3,7 @@ import { watch } from 'vue'
 import { useRoute, useRouter } from 'vue-router'
 import { isChange } from '../../../src-main/database/tracing/common/change-steps'
 import { useLessonStore } from '../../services/stores/lesson-store'
+import { useTableJobsStore } from '../../services/stores/table-jobs-store'
 import { useTracingStore } from '../../services/stores/tracing-store'
 import type { LiveRegion } from './use-live-region'
 
@@ -21,6 +22,7 @@ export function useShownRequest(
   const router = useRouter()
   const lesson = useLessonStore()
   const tracing = useTracingStore()
+  const jobs = useTableJobsStore()
 
   /** The request that the user has left for another region. */
   let leftTraceId: string | undefined
@@ -47,6 +49,18 @@ export function useShownRequest(
     if (isChange(summary.operation) || summary.state === 'held' || summary.state === 'running') return
     void router.replace({ query: { ...route.query, trace: undefined } })
   })
+
+  // The picture of a finished creation would go on showing the replicas of a table that the user has deleted since.
+  watch(
+    () => {
+      const { operation, state, key, startedAtMs = 0 } = summaryOf(traceId.value) ?? {}
+      if (operation !== 'CreateTable' || state !== 'done' || !isInFront.value || route.name !== 'live') return false
+      return jobs.drops.some((job) => job.table === key && job.startedAtMs > startedAtMs)
+    },
+    (isDeleted) => {
+      if (isDeleted) void router.replace({ query: { ...route.query, trace: undefined } })
+    },
+  )
 
   // A breakpoint shows its request, unless the user is stepping through another one.
   // It can be hit while another screen is in front. It does so once, because the user may then look at other requests.

@@ -11,6 +11,11 @@ export const useTableJobsStore = defineStore('tableJobs', () => {
   /** The jobs, newest first. */
   const jobs = computed(() => [...byId.value.values()].sort((one, other) => other.startedAtMs - one.startedAtMs))
 
+  /** The deletions that the coordinators have saved, so that their tables are gone. */
+  const drops = computed(() =>
+    jobs.value.filter(({ kind, state, deletion }) => kind === 'drop' && (state === 'done' || deletion !== undefined)),
+  )
+
   /** The deletion that the user waits for in a dialog. */
   const awaitedDropId = shallowRef<string>()
 
@@ -37,5 +42,5 @@ export const useTableJobsStore = defineStore('tableJobs', () => {
     byId.value = new Map()
   }
 
-  return { jobs, byId, awaitedDropId, receive, load, clear }
+  return { jobs, drops, byId, awaitedDropId, receive, load, clear }
 })

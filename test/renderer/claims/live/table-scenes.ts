@@ -12,6 +12,13 @@ async function drop(user: User): Promise<void> {
   await show(user, tables.dropInSteps.mutate({ tableId: created?.tableId ?? 0 }))
 }
 
+async function dropAtOnce(user: User): Promise<void> {
+  const { page } = user
+  const [created] = await page.run(page.client.tables.jobs.query())
+  await user.do(page.client.tables.drop.mutate({ tableId: created?.tableId ?? 0 }))
+  expect(page.texts('.headline')).toEqual([])
+}
+
 /** @throws if Live does not offer it */
 async function choose({ page }: User, suggestion: string): Promise<void> {
   if (!page.click(`jobPicture.suggest.${suggestion}`)) throw new Error(`Live does not offer ${suggestion}.`)
@@ -53,6 +60,19 @@ export const tableScenes = {
     await user.repair()
     await expectNoPause(user)
     await user.page.until(() => user.page.live.shown?.request?.summary.state === 'done')
+  },
+
+  async 'a table that is deleted at once, while its creation is shown'(user: User) {
+    await show(user, user.page.client.tables.createInSteps.mutate({ name: 'books' }))
+    await user.do(user.page.client.tracing.continueAll.mutate(), 3_000)
+    await dropAtOnce(user)
+  },
+
+  async 'a table that is deleted at once, while most of its stores are down'(user: User) {
+    await user.createTable()
+    await user.put('ada', 'blue', false)
+    for (const storeId of user.followers) await user.node('kill', storeId)
+    await dropAtOnce(user)
   },
 
   async 'the steps of a deletion on all stores'(user: User) {
