@@ -36,7 +36,7 @@ export const onlyExplain = idsOf({
     save-change.title catch-up.title send-snapshot.title
     hand-over.title take-over.title split.title freeze.title unfreeze.title
     merge.title members.title lead.title create-replica.title campaign.title remove-replica.title
-    report-change.title decide-merge.title update-map.title finish-change.title running.title
+    report-change.title decide-merge.title update-map.title finish-change.title give-up-change.title running.title
     ask-lock.text ask-commit.text meet-lock.text check.text append-entry.text follower-saves.text
     follower-confirms.text commit-all.text prove-leadership.text read.text answer-request.text followers-apply.text
     followers-lock.text plan-change.text send-command.text check-command.text replicate-change.text leave-joint.text

@@ -101,7 +101,9 @@ export class TracedJobs {
       if (job === undefined || tableOperations.has(trace.operation)) continue
       const ending = trace.enter('coordinator.finishJob', () => ({
         before: [bytesDatum('job', JobSchema.typeName, toBinary(JobSchema, jobMessage(job)))],
-        cause: text('causes.coordinator.finishJob', { status: job.status }),
+        cause: text(job.status === 'DONE' ? 'causes.coordinator.finishJob' : 'causes.coordinator.giveUpJob', {
+          status: job.status,
+        }),
       }))
       const hasEnded = text('regionErrors.jobEnded', { job: String(jobId), status: job.status })
       const error = job.status === 'DONE' ? undefined : new SandboxError('DINGODB_ERROR', hasEnded)

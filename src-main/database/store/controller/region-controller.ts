@@ -349,7 +349,10 @@ export class RegionController {
           bytesDatum('command', RegionCmdSchema.typeName, toBinary(RegionCmdSchema, regionCommandMessage(command))),
           ...this.#recordData(command),
         ],
-        cause: text('causes.region.step', { command: command.type, regionId: command.regionId }),
+        cause:
+          command.type === 'CMD_MERGE' && command.phase === 'ROLLBACK'
+            ? text('causes.region.cancelMerge', { regionId: command.regionId })
+            : text('causes.region.step', { command: command.type, regionId: command.regionId }),
       }))
       const held = pending.tracedStage?.held
       if (held !== undefined) await Promise.race([held, this.#stopping])

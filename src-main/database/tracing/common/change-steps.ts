@@ -30,6 +30,7 @@ const steps = {
   'decide-merge': { phase: 'report', rank: 13 },
   'update-map': { phase: 'report', rank: 13 },
   'finish-change': { phase: 'report', rank: 14 },
+  'give-up-change': { phase: 'report', rank: 14 },
 } as const satisfies Readonly<Record<string, { readonly phase: ChangePhase; readonly rank: number }>>
 
 export type ChangeStepKind = keyof typeof steps
@@ -130,6 +131,15 @@ export function changeStepOf(event: StepStage, passed: readonly StepStage[]) {
   return { kind, phase: steps[kind].phase, number: steps[kind].rank, nodeId: common.has(kind) ? 0 : event.nodeId }
 }
 
+/** A merge has an entry in the log of each region, first of the source. If it is cancelled, the source gets a second one. */
+function mergeEffectOf({ regionId, entry }: StepStage, passed: readonly StepStage[]): ChangeStepKind {
+  const isCommand = ({ stage }: StepStage) => stage === 'region.validateMerge'
+  if (passed.find(isCommand)?.regionId !== regionId) return 'merge'
+  const proposedAt = passed.findIndex((each) => each.regionId === regionId && each.entry?.index === entry?.index)
+  const command = (entry === undefined ? passed : passed.slice(0, proposedAt)).findLast(isCommand)
+  return command?.cause?.id === 'causes.region.cancelMerge' ? 'unfreeze' : 'freeze'
+}
+
 function kindOf(event: StepStage, passed: readonly StepStage[]): ChangeStepKind {
   const { nodeId, regionId } = event
   const stage = event.stage as StageName
@@ -140,22 +150,20 @@ function kindOf(event: StepStage, passed: readonly StepStage[]): ChangeStepKind 
   if (cause === 'causes.raft.sendSnapshot') return 'send-snapshot'
   if (cause === 'causes.raft.receiveSnapshot') return 'catch-up'
   if (cause === 'causes.raft.askToLead') return 'hand-over'
+  if (cause === 'causes.coordinator.giveUpJob') return 'give-up-change'
   if (isTakeOver(event)) return 'take-over'
   if (known !== undefined) return known
   if (stage.startsWith('coordinator.')) return 'plan-change'
   if (stage.startsWith('region.validate')) return 'check-command'
-  if (applyingStages.has(stage)) {
-    // A merge has an entry in the log of each region, first of the source.
-    const source = passed.find((each) => each.stage === 'region.validateMerge')
-    return effects[operation] ?? (source?.regionId === regionId ? 'freeze' : 'merge')
-  }
+  if (applyingStages.has(stage)) return effects[operation] ?? mergeEffectOf(event, passed)
   // The leader sends the commit index to the followers.
   const last = passed.findLast((each) => each.nodeId === nodeId && !isLogStage(each.stage))
   if (stage === 'raft.send' && last?.stage === 'raftNode.commit') return 'commit'
-  // The log of a follower, which has received the entry. It can lead the other region of a merge.
-  const hasReceived = passed.some(
+  // The log of a follower, which has received the entry. It can lead the other region of a merge, or be elected later.
+  const origin = passed.findLast(
     (each) =>
-      each.stage === 'raft.receive' && each.nodeId === nodeId && each.regionId === regionId && !isTakeOver(each),
+      each.nodeId === nodeId && each.regionId === regionId && /^(raft.receive|raftNode.propose)$/.test(each.stage),
   )
+  const hasReceived = origin?.stage === 'raft.receive' && !isTakeOver(origin)
   return hasReceived ? 'save-change' : 'replicate-change'
 }

@@ -29,6 +29,7 @@ export const en = {
       '{storeId} has reported that its replica of region {regionId} is deleted. More than half of the stores must do so.',
     decideMerge:
       'Every replica of the source has reported that it accepts no more requests. The coordinators save the decision to merge. From now on, it cannot be cancelled.',
+    giveUpJob: 'The job ends before its change is complete: {status}.',
     finishJob: 'The stores have reported the result of the last command, so the job ends: {status}.',
   },
   service: {
@@ -42,6 +43,7 @@ export const en = {
     writeCallback: 'The engine reports that the write is applied on this node, or why it failed.',
   },
   region: {
+    cancelMerge: 'The coordinators have cancelled the merge, so region {regionId} must accept requests again.',
     step: 'The coordinators sent {command} for region {regionId}. Each step begins when the previous one is durable.',
     change: {
       split:

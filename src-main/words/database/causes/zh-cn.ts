@@ -25,6 +25,7 @@ export const zhCN: Texts<typeof en> = {
     leaderReported: '{storeId} 已上报它是 Region {regionId} 的 leader。从现在起，客户端可以使用这个 Region。',
     deletionReported: '{storeId} 已上报它的 Region {regionId} 副本已删除。需要超过半数的 Store 上报。',
     decideMerge: '源 Region 的所有副本都已报告不再接受请求。Coordinator 保存合并的决定，此后不能再取消。',
+    giveUpJob: '更改尚未完成，任务就已结束：{status}。',
     finishJob: 'Store 已报告最后一条命令的结果，任务结束：{status}。',
   },
   service: {
@@ -38,6 +39,7 @@ export const zhCN: Texts<typeof en> = {
     writeCallback: '引擎报告写入在本节点已应用，或失败的原因。',
   },
   region: {
+    cancelMerge: 'Coordinator 已取消合并，因此 Region {regionId} 要重新接受请求。',
     step: 'Coordinator 对 Region {regionId} 发出了 {command}。上一步持久化之后，才开始下一步。',
     change: {
       split: '新的 Region {childId} 得到分裂点之前的 key。所有副本应用同一条日志，因此分裂的位置相同。',

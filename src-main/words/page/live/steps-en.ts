@@ -61,14 +61,14 @@ export const steps = {
     'save-change': 'The other replicas save the change and confirm it',
     'catch-up': 'The new replica gets the data',
     'send-snapshot': '{node} sends a snapshot',
-    'hand-over': '{node} hands over its leadership',
+    'hand-over': '{node} tries to hand over its leadership',
     'take-over': '{node} asks the others for their votes',
     split: '{node} splits the region in its own records',
-    freeze: 'Every replica stops accepting requests',
-    unfreeze: 'Every replica accepts requests again',
+    freeze: 'The replicas stop accepting requests',
+    unfreeze: 'The replicas accept requests again',
     merge: '{node} merges the regions in its own records',
-    members: 'Every replica records the new members of the region',
-    lead: 'Every replica applies the first entry of the new term',
+    members: 'The replicas record the new members of the region',
+    lead: 'The replicas apply the first entry of the new term',
     'create-replica': '{node} starts its replica',
     campaign: '{node} asks for votes in the new region',
     'remove-replica': '{node} removes its replica',
@@ -76,6 +76,7 @@ export const steps = {
     'decide-merge': 'All replicas have stopped: the coordinators decide to merge',
     'update-map': 'The coordinators update the region map',
     'finish-change': 'The change is done',
+    'give-up-change': 'The coordinators give up the change',
   },
   why: {
     ...tableSteps.why,
@@ -282,6 +283,10 @@ export const steps = {
     'update-map': {
       title: 'Can a key be in no region?',
       text: 'No. All regions of a change are updated in one step, so the map has neither gaps nor overlaps.',
+    },
+    'give-up-change': {
+      title: 'What went wrong?',
+      text: 'The job was cancelled, or a store did not do its part. You can try again when the stores of the region run and reach each other.',
     },
     'finish-change': {
       title: 'How do the coordinators know?',

@@ -1,12 +1,16 @@
 import { META_REGION_ID } from '../../../../src-main/database/coordinator/meta/meta-table'
 import type { ShortEntryKind } from '../../../../src-main/tools/inspection/regions/log-entry'
 import type { TrueReplica } from '../true-run'
+import { valueAt } from '../true-run'
 import { idOf } from '../truth'
+import { duringRequest, holdersOf, isDisturbed, storesOf } from './job-truth'
 import type { LiveClaim, LiveTruth } from './live-truth'
 import { ofLive } from './live-truth'
 import type { TrueRegion } from './true-program'
 
 // A step is shown while time is paused before it, or in the middle of it. These claims look at what follows.
+
+const APPLYING = /^(?:stateMachine|rawEngine|region)\./
 
 type RecordTest = (after: TrueRegion | undefined, before: TrueRegion | undefined) => boolean
 
@@ -47,32 +51,67 @@ const appended = (
 const ofCoordinators = ({ regionId }: { regionId: number }) => regionId === META_REGION_ID
 const coordinatorsWillSave: LiveClaim = (_said, truth) => appended(truth, 'after', ofCoordinators).length > 0
 
-/** A leader that is about to append such an entry, or to save or send it. */
+/** The nodes that are paused at such a stage. */
+const pausedAt = ({ program, event }: LiveTruth, stages: RegExp) =>
+  (valueAt(program.pauses, event) ?? []).flatMap(({ stage, nodeId }) => (stages.test(stage) ? nodeId : []))
+
+/** A fault can prevent the effect of a step. Its node must then still be at one of these stages. */
+const orPrevented =
+  (stages: RegExp, claim: LiveClaim): LiveClaim =>
+  (said, truth, sentence) => {
+    const isActing = (id: number) =>
+      !sentence.english.startsWith(`${String(said['node'])} `) || id === idOf(said['node'])
+    return claim(said, truth, sentence) || (pausedAt(truth, stages).some(isActing) && isDisturbed(truth))
+  }
+
+/** Whether the store's log has such an entry after this index. */
+function hasEntryAfter(truth: LiveTruth, store: unknown, after: number, kinds: readonly ShortEntryKind[]): boolean {
+  for (let index = truth.replica(store)?.last ?? 0; index > after; index--) {
+    if (kinds.includes(truth.entry(store, index)?.kind ?? 'put')) return true
+  }
+  return false
+}
+
+/** A leader that is about to append such an entry, or to save or send it. A late follower gets it after its commit. */
 const replicates =
   (...kinds: readonly ShortEntryKind[]): LiveClaim =>
   ({ node }, truth) =>
-    replicaOf(
-      truth,
-      node,
-      ({ role, committed }, there) =>
-        role === 'leader' && there.will((then) => kinds.includes(then.entry(node, committed + 1)?.kind ?? 'put')),
+    replicaOf(truth, node, ({ role, committed }, there) => {
+      const after = Math.min(committed, ...there.replicas.map(({ durable }) => durable))
+      return role === 'leader' && there.will((then) => hasEntryAfter(then, node, after, kinds))
+    })
+
+/** A store is paused while it applies entries, and such an entry is among those that it has not applied. */
+const applies =
+  (kind: ShortEntryKind): LiveClaim =>
+  (_said, truth) =>
+    pausedAt(truth, APPLYING).some((id) =>
+      replicaOf(truth, id, ({ applied }, there) => hasEntryAfter(there, id, applied, [kind])),
     )
 
 /** Whether the stores have changed a region or its members or leader since the request began. */
 const hasEffect = (truth: LiveTruth) =>
-  [...truth.program.regions.keys()].some((id) => changesRecord(truth.atRequest, truth, id, differs)) ||
-  String([truth.leader?.storeId, truth.voters]) !== String([truth.atRequest.leader?.storeId, truth.atRequest.voters])
+  storesOf(truth).some((id) => changesRecord(truth.atRequest, truth, id, differs)) ||
+  String([truth.leader?.term, truth.voters]) !== String([truth.atRequest.leader?.term, truth.atRequest.voters])
 
 const nextLeader = (truth: LiveTruth, store: unknown) => truth.will((then) => then.leads(store))
 const isFrozen: RecordTest = (after) => after?.state === 'MERGING'
-/** A store that restarts writes its rows again, because its engine is in memory. */
-const rowsStay: LiveClaim = (_said, truth) =>
-  [...truth.program.rows].every(([id, history]) =>
-    history.every(
-      ({ at }) =>
-        at < truth.atRequest.event || history.length === 1 || truth.at(at).node(id)?.life !== truth.node(id)?.life,
-    ),
-  )
+
+/** No store changes rows at its next such change of a record, unless it applies writes with it or has restarted. */
+const rowsStay =
+  (test: RecordTest): LiveClaim =>
+  (_said, truth) =>
+    storesOf(truth).every((id) => {
+      const { regions, rows } = truth.program
+      const next = regions.get(id)?.find(({ at }) => at > truth.event && changesRecord(truth, truth.at(at), id, test))
+      if (next === undefined || truth.at(next.at).node(id)?.life !== truth.node(id)?.life) return true
+      const hasWrites = replicaOf(truth, id, ({ applied }, there) =>
+        hasEntryAfter(there.at(next.at), id, applied, ['put', 'delete']),
+      )
+      return hasWrites || valueAt(rows.get(id), next.at) === valueAt(rows.get(id), truth.event)
+    })
+const thaws: RecordTest = (after, before) => isFrozen(before, after) && after?.state === 'NORMAL'
+const fails: LiveClaim = (_said, truth) => truth.will((then) => then.request?.error !== undefined)
 
 const operations = `
   TxnPrewrite TxnCommit TxnBatchRollback TxnPessimisticLock TxnPessimisticRollback TxnCheckTxnStatus TxnResolveLock
@@ -86,12 +125,15 @@ const isOperation: LiveClaim = (_said, truth, { id }) => id === `live.operation.
 /** The steps of splits, merges, moves and handovers. */
 export const changeClaims = ofLive({
   ...Object.fromEntries(operationIds.map((id) => [id, isOperation])),
-  'live.step.plan-change': (_said, truth) => !truth.isOver && !hasEffect(truth),
+  'live.step.plan-change': orPrevented(/^coordinator\./, (_said, truth) => !truth.isOver && !hasEffect(truth)),
   'live.step.send-command': (_said, truth) => !truth.isOver && appended(truth, 'before', ofCoordinators).length > 0,
   'live.step.check-command': ({ node }, truth) => truth.isRunning(node) && Object.keys(truth.regions(node)).length > 0,
-  'live.step.replicate-change': replicates('split', 'freeze', 'unfreeze', 'merge', 'membership', 'term-start'),
-  'live.step.leave-joint': replicates('membership'),
-  'live.step.save-change': (_said, truth) =>
+  'live.step.replicate-change': orPrevented(
+    /^(?:raftNode.propose|raft.send|log\.)/,
+    replicates('split', 'freeze', 'unfreeze', 'merge', 'membership', 'term-start'),
+  ),
+  'live.step.leave-joint': orPrevented(/^raft.leaveJoint$/, replicates('membership')),
+  'live.step.save-change': orPrevented(/^(?:raft.receive|raft.ack|log\.)/, (_said, truth) =>
     truth.everywhere.some(
       (there) =>
         there.leader !== undefined &&
@@ -99,59 +141,62 @@ export const changeClaims = ofLive({
           ({ storeId, committed }) => committed < there.newest || there.isPausedAt('raft.ack', storeId),
         ),
     ),
-  'live.step.catch-up': (_said, truth) =>
+  ),
+  'live.step.catch-up': orPrevented(/^(?:raft.catchUp|raft.receive|snapshot\.)/, (_said, truth) =>
     truth.will((then) =>
       then.replicas.some(({ storeId, last }) => !truth.atRequest.replica(storeId) && last >= truth.newest),
     ),
-  'live.step.send-snapshot': ({ node }, truth) =>
-    truth.isPausedAt('raft.send', node) &&
-    truth.will((then) => then.sent(node).some(({ raft }) => raft.type === 'InstallSnapshot')),
-  'live.step.hand-over': ({ node }, truth) =>
-    truth.leads(node) && truth.will((then) => then.leader !== undefined && !then.leads(node)),
-  'live.step.take-over': ({ node }, truth) => !truth.leads(node) && nextLeader(truth, node),
+  ),
+  'live.step.send-snapshot': orPrevented(
+    /^raft.send$/,
+    ({ node }, truth) =>
+      truth.isPausedAt('raft.send', node) &&
+      truth.will((then) => then.sent(node).some(({ raft }) => raft.type === 'InstallSnapshot')),
+  ),
+  'live.step.hand-over': orPrevented(
+    /^raft.(?:handOver|send)$/,
+    ({ node }, truth) => truth.leads(node) && truth.will((then) => then.leader !== undefined && !then.leads(node)),
+  ),
+  'live.step.take-over': orPrevented(
+    /^raft.receive$/,
+    ({ node }, truth) => !truth.leads(node) && nextLeader(truth, node),
+  ),
   'live.step.split': ({ node }, truth) => willRecord(truth, node, getsOtherKeys),
-  'live.step.freeze': allRecord(isFrozen),
-  'live.step.unfreeze': (_said, truth) =>
-    truth.stores.some((id) =>
-      willRecord(truth, id, (after, before) => isFrozen(before, after) && after?.state === 'NORMAL'),
-    ),
+  'live.step.freeze': (...given) => applies('freeze')(...given) && orPrevented(APPLYING, allRecord(isFrozen))(...given),
+  'live.step.unfreeze': applies('unfreeze'),
   'live.step.merge': ({ node }, truth) => willRecord(truth, node, getsOtherKeys),
-  'live.step.members': (_said, truth) =>
-    truth.replicas.some(
-      ({ storeId, applied }) =>
-        truth.leader !== undefined && truth.will((then) => then.entry(storeId, applied + 1)?.kind === 'membership'),
-    ),
-  'live.step.lead': (_said, truth) =>
-    truth.replicas.some(({ storeId, applied }) => truth.entry(storeId, applied + 1)?.kind === 'term-start'),
+  'live.step.members': applies('membership'),
+  'live.step.lead': applies('term-start'),
   'live.step.create-replica': ({ node }, truth) =>
     truth.will((then) => replicaOf(then, node, (_replica, there) => there.atRequest.replica(node) === undefined)),
-  'live.step.campaign': ({ node }, truth) =>
+  'live.step.campaign': orPrevented(/^raft.campaign$/, ({ node }, truth) =>
     truth.everywhere.some(
       (there) => there.atRequest.replicas.length === 0 && !there.leads(node) && nextLeader(there, node),
     ),
+  ),
   'live.step.remove-replica': ({ node }, truth) =>
     truth.will((then) =>
       changesRecord(truth.atRequest, then, node, (after, before) => after === undefined && before !== undefined),
     ),
   'live.step.report-change': (_said, truth) => hasEffect(truth),
   'live.step.decide-merge': (_said, truth) =>
-    truth.stores.every((id) => changesRecord(truth.atRequest, truth, id, isFrozen)),
+    holdersOf(truth).every((id) => changesRecord(truth.atRequest, truth, id, isFrozen)),
   'live.step.update-map': (said, truth, sentence) => hasEffect(truth) && coordinatorsWillSave(said, truth, sentence),
   'live.step.finish-change': (_said, truth) => hasEffect(truth) && truth.will((then) => then.isDone),
+  'live.step.give-up-change': fails,
 
+  'live.why.give-up-change.text': fails,
   'live.why.catch-up.text': (_said, truth) => truth.voters.every((id) => truth.atRequest.voters.includes(id)),
   'live.why.send-snapshot.text': (_said, truth) => (truth.leader?.first ?? 0) > 1,
   'live.why.take-over.text': (_said, truth) =>
-    truth.replicas.some(
-      ({ storeId, last }) => !truth.leads(storeId) && nextLeader(truth, storeId) && last === truth.newest,
-    ),
-  'live.why.split.text': rowsStay,
-  'live.why.merge.text': rowsStay,
-  'live.why.unfreeze.text': rowsStay,
+    pausedAt(truth, /^raft.receive$/).some((id) => !truth.leads(id) && truth.replica(id)?.last === truth.newest),
+  'live.why.split.text': rowsStay(getsOtherKeys),
+  'live.why.merge.text': rowsStay(getsOtherKeys),
+  'live.why.unfreeze.text': rowsStay(thaws),
   'live.why.campaign.text': (_said, truth) =>
-    truth.everywhere.some((there) => there.atRequest.replicas.length === 0 && nextLeader(there, truth.leader?.storeId)),
+    pausedAt(truth, /^raft.campaign$/).some((id) => duringRequest(truth, (then) => then.leads(id))),
   'live.why.remove-replica.text': (_said, truth) =>
     truth.everywhere.some((there) => there.hasMajority((id) => there.hasSaved(id, there.atRequest.newest))),
-  'live.why.decide-merge.text': (_said, truth) => truth.will((then) => then.isDone),
+  'live.why.decide-merge.text': (_said, truth) => truth.stores.some((id) => willRecord(truth, id, getsOtherKeys)),
   'live.why.finish-change.text': (_said, truth) => hasEffect(truth),
 })

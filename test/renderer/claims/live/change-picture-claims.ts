@@ -1,3 +1,4 @@
+import { REQUEST_PAUSES_WITHIN_MS } from '../../../../src-main/database/tracing/controller/advance-request'
 import { valueAt } from '../true-run'
 import type { LiveClaim } from './live-truth'
 import { areSame, LiveTruth, MS, ofLive, storesIn } from './live-truth'
@@ -9,12 +10,18 @@ const REFRESH_MS = 250
 export const regionsKnownTo = (truth: LiveTruth, store: unknown) =>
   store === undefined ? (valueAt(truth.program.map, truth.event) ?? {}) : truth.regions(store)
 
+/** The picture does not ask while a step waits for the request to pause again. */
+function lastChanceToAsk({ program, event, isFrozen }: LiveTruth): number {
+  const clickedAt = program.commands.findLast(({ at, path }) => at <= event && path === 'tracing.advance')?.at ?? 0
+  return !isFrozen && event - clickedAt <= (REQUEST_PAUSES_WITHIN_MS + REFRESH_MS) * MS ? clickedAt : event
+}
+
 /** Checks a text in the region of its bar. A bar that is marked as outdated must have been true at some time. */
 const inBar =
   (claim: LiveClaim): LiveClaim =>
   (said, { program, regionId, event }, sentence) => {
     const there = new LiveTruth(program, Number(said['jobRegion'] ?? regionId), event)
-    const since = said['isOutdated'] ? 0 : event - REFRESH_MS * MS
+    const since = said['isOutdated'] ? 0 : lastChanceToAsk(there) - REFRESH_MS * MS
     return there.between(since, event, (then) => claim(said, then, sentence))
   }
 

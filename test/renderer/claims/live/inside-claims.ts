@@ -5,7 +5,8 @@ import { valueAt } from '../true-run'
 import { idOf } from '../truth'
 import type { LiveClaim } from './live-truth'
 import { LiveTruth, MS, ofLive } from './live-truth'
-import { isShortFor } from '../shortened'
+import { duringRequest, hasRestarted } from './job-truth'
+import { areSameText, isShortFor } from '../shortened'
 
 /** The view asks the stores once a second what they hold. */
 const REFRESH_MS = 1_200
@@ -25,12 +26,11 @@ const atLastRefresh =
 
 /** A box keeps its decision for the rest of the request. */
 const decided = (claim: LiveClaim): LiveClaim =>
-  inRegion((said, truth, sentence) =>
-    truth.between(truth.atRequest.event, truth.event, (then) => claim(said, then, sentence)),
-  )
+  inRegion((said, truth, sentence) => duringRequest(truth, (then) => claim(said, then, sentence)))
 
-const passed = (stage: string): LiveClaim =>
-  decided(({ store }, truth) => truth.isPausedAt(stage, store) || truth.isOver)
+/** The store has reached the next stage, or its record shows the effect of that stage. */
+const passed = (stage: string, hasEffect: (state: string | undefined) => boolean): LiveClaim =>
+  decided((said, truth) => truth.isPausedAt(stage, said['store']) || hasEffect(recordOf(said, truth)?.state))
 
 const recordOf = ({ store, region }: Said, truth: LiveTruth) => truth.regions(store)[Number(region)]
 const callTo = ({ store }: Said, truth: LiveTruth) => truth.calls.findLast(({ storeId }) => storeId === idOf(store))
@@ -70,10 +70,53 @@ function hasRows({ store, of, count }: Said, truth: LiveTruth): boolean {
 const writes = (test: (said: Said, then: LiveTruth) => boolean): LiveClaim =>
   inRegion((said, truth) => isNamed(said, truth) && truth.atRequest.will((then) => test(said, then)))
 
+/**
+ * A store that catches up applies the entries of several requests in one batch, in which a later one can replace the row.
+ * A store without Raft that is killed never writes its batch.
+ */
+const writesRow = (kind: 'put' | 'delete'): LiveClaim =>
+  inRegion((said, truth) => {
+    const { store, value } = said
+    const row = rowIn(said, truth)
+    const isValue = (text: string | undefined) =>
+      kind === 'delete' ? text === undefined : text !== undefined && areSameText(value, text)
+    const isLogged = truth.run.appends
+      .filter(
+        ({ at, storeId, regionId }) => at <= truth.event && storeId === idOf(store) && regionId === truth.regionId,
+      )
+      .some(({ entries }) =>
+        entries.some((each) => each.kind === kind && areSameText(row, each.key ?? '') && isValue(each.value)),
+      )
+    const isWritten = (then: LiveTruth) =>
+      isValue(then.isRunning(store) ? then.row(row, store).value : callTo(said, truth)?.rows[row])
+    return isLogged || (isNamed(said, truth) && truth.atRequest.will(isWritten))
+  })
+
+/** The batch of a split also has the first record of the new region. A killed store applies the entry later, among others. */
+const savesAppliedIndex = inRegion(({ store, key, value }, truth) => {
+  const regionId = Number(String(key).replace('META_RAFT_', ''))
+  if (regionId !== truth.regionId) {
+    const hasIt = (then: LiveTruth) => regionId in then.regions(store)
+    return value === '0' && !hasIt(truth.atRequest) && truth.will(hasIt)
+  }
+  const index = Number(value)
+  const isNew = index > (truth.atRequest.replica(store)?.applied ?? 0) || hasRestarted(truth, store)
+  const isSaved = (then: LiveTruth) => then.replica(store)?.applied === index
+  // A change of the region ends its batch, but Raft counts the entries after it as applied at the same time.
+  const endsEarly = ['split', 'freeze', 'unfreeze', 'merge', 'membership'].includes(
+    truth.entry(store, index)?.kind ?? '',
+  )
+  const isCommitted = duringRequest(truth, (then) => (then.replica(store)?.committed ?? 0) >= index)
+  return truth.atRequest.will(
+    (then) => isSaved(then) || (isNew && isCommitted && (endsEarly || !then.isRunning(store))),
+  )
+})
+
 const hasCurrentEpoch: LiveClaim = (said, truth) => {
   const version = Number(String(said['epoch']).split('-')[1])
-  const regions = Object.values(truth.regions(said['store']))
-  return callTo(said, truth)?.version === version && regions.some((region) => region.version === version)
+  const hasIt = (then: LiveTruth) =>
+    Object.values(then.regions(said['store'])).some((region) => region.version === version)
+  return callTo(said, truth)?.version === version && duringRequest(truth, hasIt)
 }
 
 /** `NEW → NORMAL` is true if the record has the first value now, and then gets the second. */
@@ -132,35 +175,27 @@ export const insideClaims = ofLive({
   'inside.did.provedLead': decided(({ store }, truth) => truth.leads(store)),
   'inside.did.readsUnproved': () => false,
   'inside.did.readsAlone': decided((_said, truth) => truth.stores.length === 1),
-  'inside.did.appended': inRegion(({ store, index }, truth) => (truth.replica(store)?.last ?? 0) >= Number(index)),
-  'inside.did.synced': inRegion(({ store, index }, truth) => truth.hasSaved(store, Number(index))),
+  'inside.did.appended': decided(({ store, index }, truth) => (truth.replica(store)?.last ?? 0) >= Number(index)),
+  'inside.did.synced': decided(({ store, index }, truth) => truth.hasSaved(store, Number(index))),
   'inside.did.confirmed': inRegion(({ store, peer, index }, truth) =>
     truth.sent(store, peer).some(({ raft }) => raft.type === 'AppendEntriesReply' && raft.index >= Number(index)),
   ),
-  'inside.did.committed': inRegion(({ index }, truth) => truth.hasMajority((id) => truth.hasSaved(id, Number(index)))),
-  'inside.did.tookEntry': inRegion(
-    ({ store, index }, truth) => (truth.replica(store)?.committed ?? 0) >= Number(index),
-  ),
-  'inside.did.checkedCreate': passed('region.saveMeta'),
-  'inside.did.checkedDestroy': passed('region.updateMeta'),
+  'inside.did.committed': decided(({ index }, truth) => truth.hasMajority((id) => truth.hasSaved(id, Number(index)))),
+  'inside.did.tookEntry': decided(({ store, index }, truth) => (truth.replica(store)?.committed ?? 0) >= Number(index)),
+  'inside.did.checkedCreate': passed('region.saveMeta', (state) => state !== undefined),
+  'inside.did.checkedDestroy': passed('region.updateMeta', (state) => state === undefined || state === 'DELETING'),
   'inside.did.endedRequests': (said, truth) => (recordOf(said, truth)?.state ?? 'DELETING') === 'DELETING',
   'inside.did.added': decided(({ store }, truth) => truth.replica(store) !== undefined),
   'inside.did.closedPeer': inRegion(({ store }, truth) => truth.isDeleted(store)),
 
   // Each batch has the record of its region, too.
   'inside.batch': ({ count }) => Number(count) >= 1,
-  'inside.operation.version': writes((said, then) =>
-    isShortFor(said['value'], then.row(rowIn(said, then), said['store']).value),
-  ),
-  'inside.operation.tombstone': writes((said, then) => then.row(rowIn(said, then), said['store']).value === undefined),
+  'inside.operation.version': writesRow('put'),
+  'inside.operation.tombstone': writesRow('delete'),
   'inside.operation.lock': writes((said, then) => then.row(rowIn(said, then), said['store']).lock !== undefined),
   'inside.operation.unlock': writes((said, then) => then.row(rowIn(said, then), said['store']).lock === undefined),
   'inside.operation.outcome': (said, truth) => isNamed(said, truth) && truth.request?.operation === 'Transaction',
-  'inside.operation.appliedIndex': inRegion(
-    ({ store, region, key, value }, truth) =>
-      key === `META_RAFT_${String(region)}` &&
-      truth.atRequest.will((then) => then.replica(store)?.applied === Number(value)),
-  ),
+  'inside.operation.appliedIndex': savesAppliedIndex,
   'inside.operation.saved': (said, truth) => String(said['key']).startsWith('META_') || isNamed(said, truth),
   'inside.operation.removed': (said, truth) => String(said['key']).startsWith('META_') || isNamed(said, truth),
   'inside.operation.rangeRemoved': (_said, truth) => truth.request?.operation === 'KvDeleteRange',

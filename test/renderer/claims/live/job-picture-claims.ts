@@ -1,6 +1,7 @@
 import type { Said } from '../claim'
 import type { Sentence } from '../sentences'
 import { idOf } from '../truth'
+import { goneOn, hasRestarted, holdersOf, isGoneOnMost, mapOf, recordOn, storesOf } from './job-truth'
 import type { LiveClaim } from './live-truth'
 import { LiveTruth, ofLive } from './live-truth'
 
@@ -26,12 +27,8 @@ const stageOfStep: Readonly<Record<string, string>> = {
 }
 
 const stepIn = ({ parts }: Sentence) => parts[0]?.id.replace('jobPicture.step.', '') ?? ''
-const recordOn = (truth: LiveTruth, store: unknown) => truth.regions(store)[truth.regionId]
 const hadRecord = (truth: LiveTruth, store: unknown) => truth.once((then) => recordOn(then, store) !== undefined)
 const isGone = (truth: LiveTruth, store: unknown) => hadRecord(truth, store) && recordOn(truth, store) === undefined
-const storesOf = (truth: LiveTruth) => [...truth.program.regions.keys()]
-const holdersOf = (truth: LiveTruth) => storesOf(truth).filter((id) => hadRecord(truth, id))
-const goneOn = (truth: LiveTruth) => holdersOf(truth).filter((id) => isGone(truth, id))
 const hasRaft = (truth: LiveTruth) => truth.program.replicas.has(truth.regionId)
 const isCreating = (truth: LiveTruth) => truth.request?.operation === 'CreateTable'
 
@@ -45,7 +42,7 @@ function hasEffect(step: string, truth: LiveTruth, store: unknown): boolean | un
   const state = recordOn(truth, store)?.state
   if (step === 'save-record') return state !== undefined
   if (step === 'set-normal') return state === 'NORMAL'
-  if (step === 'set-deleting') return state !== 'NORMAL'
+  if (step === 'set-deleting') return state === 'DELETING' || state === 'DELETED' || isGone(truth, store)
   return step === 'set-deleted' ? isGone(truth, store) : undefined
 }
 
@@ -66,8 +63,22 @@ function isStoreState({ card, state }: Said, truth: LiveTruth): boolean {
 /** The coordinators' state follows from what the stores have done. */
 function isMapState({ state }: Said, truth: LiveTruth): boolean {
   if (state === 'NORMAL') return hadLeader(truth)
-  if (state === 'DELETED') return goneOn(truth).length * 2 > holdersOf(truth).length
+  if (state === 'DELETED') return isGoneOnMost(truth)
   return !truth.isDone && isCreating(truth) === (state === 'NEW')
+}
+
+/** The random user also finds this bare word on the bars of a change, and in the records inside a store. */
+function isState(said: Said, truth: LiveTruth): boolean {
+  const { card, jobRegion, state } = said
+  if (card !== undefined) return isStoreState(said, truth)
+  if (jobRegion === undefined) {
+    return storesOf(truth).some(
+      (id) =>
+        isStoreState({ card: id, state }, truth) ||
+        Object.values(truth.regions(id)).some((each) => each.state === state),
+    )
+  }
+  return mapOf(truth)[truth.regionId]?.state === `REGION_${String(state)}` || isMapState(said, truth)
 }
 
 const isDone: LiveClaim = ({ card }, truth, sentence) => {
@@ -80,12 +91,12 @@ const isDone: LiveClaim = ({ card }, truth, sentence) => {
 
 /** After a restart, a store repeats steps whose effect it has. */
 const isAhead: LiveClaim = ({ card }, truth, sentence) =>
-  hasEffect(stepIn(sentence), truth, card) !== true || truth.node(card)?.life !== truth.atRequest.node(card)?.life
+  hasEffect(stepIn(sentence), truth, card) !== true || hasRestarted(truth, card)
 
 const isSkipped: LiveClaim = ({ card }, truth, sentence) => {
   const step = stepIn(sentence)
   if (step === 'report-created') return storesOf(truth).some((id) => id !== card && hasLed(truth, id))
-  return step.endsWith('-peer') && !hasRaft(truth) ? true : truth.node(card)?.life !== truth.atRequest.node(card)?.life
+  return step.endsWith('-peer') && !hasRaft(truth) ? true : hasRestarted(truth, card)
 }
 
 const isKey = ({ key }: Said, truth: LiveTruth) => key === `META_REGION_${String(truth.regionId)}`
@@ -110,7 +121,7 @@ const claims: Readonly<Record<string, LiveClaim>> = {
   mark: ({ finished }, truth) =>
     Number(finished) <=
     (isCreating(truth) ? truth.stores.filter((id) => hasEffect('set-normal', truth, id)) : goneOn(truth)).length,
-  state: (said, truth) => (said['card'] === undefined ? isMapState(said, truth) : isStoreState(said, truth)),
+  state: isState,
   onlyPlanned: (_said, truth) => truth.stores.length === 0,
   noLeader: (_said, truth) => hasRaft(truth) && !truth.isDone,
   noReport: (_said, truth) => !hasRaft(truth) && !truth.isDone,
@@ -144,10 +155,10 @@ const claims: Readonly<Record<string, LiveClaim>> = {
   'why.waiting-create.text': (_said, truth) => isCreating(truth) && !truth.isOver,
   'why.waiting-drop.text': (_said, truth) => !isCreating(truth) && !truth.isOver,
   'why.late-create.text': (_said, truth) => hadLeader(truth),
-  'why.late-drop.text': (_said, truth) => goneOn(truth).length * 2 > holdersOf(truth).length,
+  'why.late-drop.text': (_said, truth) => isGoneOnMost(truth),
   'why.done-create.text': (_said, truth) =>
     hadLeader(truth) && truth.stores.every((id) => hasEffect('set-normal', truth, id)),
-  'why.done-drop.text': (_said, truth) => truth.stores.length === 0,
+  'why.done-drop.text': (_said, truth) => goneOn(truth).length === holdersOf(truth).length,
 
   'suggest.kill.create': canKill,
   'suggest.kill.drop': canKill,

@@ -53,8 +53,8 @@ const notShown = [
   ].map((name) => `live.variant.${name}`),
   // A store that crashes, or does not stop in time.
   ...['live.state.failed', 'history.node-failed.cluster', 'history.node-killed.cluster'],
-  // A cancelled merge, the lock of another transaction, and a scheduler that moves a leader.
-  ...['live.step.unfreeze', 'live.why.unfreeze.text', 'live.step.meet-lock', 'live.event.electedByScheduler'],
+  // The lock of another transaction, and a scheduler that moves a leader.
+  ...['live.step.meet-lock', 'live.event.electedByScheduler'],
   // Used when the page or the client lacks something that it usually knows.
   ...['readAnswered', 'readUnknown', 'line.empty', 'client.tries', 'client.noRow'].map((name) => `live.${name}`),
 ]

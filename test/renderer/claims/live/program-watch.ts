@@ -8,7 +8,8 @@ import { decodeLock, decodeWrite } from '../../../../src-main/database/engine/tr
 import type { Simulation } from '../../../../src-main/base/env/simulated'
 import { userKeyText } from '../../../../src-main/tools/inspection/keys/key-view'
 import { messagesOf } from '../../../../src-main/database/raft/node/heartbeat-batches'
-import type { RawWriteOperation } from '../../../../src-main/database/raw-engines/raw-write-batch'
+import type { RawEngine } from '../../../../src-main/database/raw-engines/raw-engine'
+import type { PutOperation, RawWriteOperation } from '../../../../src-main/database/raw-engines/raw-write-batch'
 import { Errno } from '../../../../src-main/database/rpc/generated/dingodb/error_pb'
 import { Op, StoreService } from '../../../../src-main/database/rpc/generated/dingodb/store_pb'
 import type { RpcChannels } from '../../../../src-main/database/rpc/rpc-channel'
@@ -261,19 +262,15 @@ export class ProgramWatch {
     if (JSON.stringify(value) !== JSON.stringify(history.at(-1)?.value)) history.push({ at, value })
   }
 
-  /** The engines are in memory, so each run of a store begins without rows. */
+  /** It follows the writes of each engine, and reads all rows again after a start, a snapshot or a removal. */
   #watchRows(storeId: number, store: StoreNode, isCurrent: () => boolean): void {
     for (const rawEngine of store.storage.rawEngines()) {
       const rows = new Map<string, TrueRow>()
-      const write = rawEngine.write.bind(rawEngine)
-      rawEngine.write = async (batch, options) => {
-        if (batch.operations.every(({ columnFamily }) => columnFamily === 'meta')) this.look()
-        await write(batch, options)
+      const apply = (operations: readonly RawWriteOperation[]) => {
         if (!isCurrent()) return
         this.#writtenAt = this.#now
         const { tables } = this.#raft
-        const ordered = batch.operations.toSorted(firstIf(({ columnFamily }) => columnFamily === 'data'))
-        for (const operation of ordered) applyTo(rows, operation, tables)
+        for (const operation of operations) applyTo(rows, operation, tables)
         if (rawEngine === store.options.rawEngine)
           this.#note(historyIn(this.truth.rows, storeId), namedRows(rows, tables))
         for (const region of store.regions.list()) {
@@ -281,12 +278,46 @@ export class ProgramWatch {
           this.#note(historyIn(this.truth.rowsWithoutRaft, region.id), namedRows(rows, tables, region.range))
         }
       }
+      const readAgain = async () => {
+        try {
+          const stored = await storedVersions(rawEngine)
+          rows.clear()
+          apply(stored)
+        } catch (thrown) {
+          if (isCurrent()) throw thrown
+        }
+      }
+      let reading = readAgain()
+      const write = rawEngine.write.bind(rawEngine)
+      rawEngine.write = async (batch, options) => {
+        if (batch.operations.every(({ columnFamily }) => columnFamily === 'meta')) this.look()
+        await write(batch, options)
+        await reading
+        if (batch.operations.some(removesVersions)) await (reading = readAgain())
+        else apply(batch.operations.toSorted(firstIf(({ columnFamily }) => columnFamily === 'data')))
+      }
+      const ingestRange = rawEngine.ingestRange.bind(rawEngine)
+      rawEngine.ingestRange = (...given) => ingestRange(...given).finally(() => (reading = readAgain()))
     }
     // The rows of MemEngine are gone before the first write.
     for (const [regionId, { engine }] of Object.entries(this.truth.regions.get(storeId)?.at(-1)?.value ?? {})) {
       if (engine === 'STORE_ENG_MEMORY') this.#note(historyIn(this.truth.rowsWithoutRaft, Number(regionId)), {})
     }
   }
+}
+
+const removesVersions = ({ kind, columnFamily }: RawWriteOperation) =>
+  kind !== 'put' && (columnFamily === 'default' || columnFamily === 'write')
+
+/** Returns the writes that lead to an engine's rows: the oldest version first, and the locks last. */
+async function storedVersions(rawEngine: RawEngine): Promise<readonly RawWriteOperation[]> {
+  const stored: PutOperation[] = []
+  for (const columnFamily of rawEngine.columnFamilies.filter((name) => /^(?:default|data|write|lock)$/.test(name))) {
+    for await (const pair of rawEngine.iterate({ columnFamily })) stored.push({ kind: 'put', columnFamily, ...pair })
+  }
+  return stored
+    .sort((one, other) => Number(versionTimestamp(one.key) - versionTimestamp(other.key)))
+    .sort(firstIf(({ columnFamily }) => columnFamily !== 'lock'))
 }
 
 /** @param range undefined for all rows */

@@ -216,6 +216,22 @@ const scenesOfUser = {
     await user.change({ kind: 'stores', regionId, storeIds: [...storeIds] })
   },
 
+  async 'a merge that is cancelled, because its leader is killed'(user: User) {
+    const { page } = user
+    await user.createTable()
+    const { regionId, leader } = user
+    await user.show(page.client.regions.step.mutate({ kind: 'split', regionId, key: 'm' }))
+    await user.do(page.client.tracing.continueAll.mutate(), 3_000)
+    await user.show(page.client.regions.step.mutate({ kind: 'merge', regionId, targetId: regionId + 1 }))
+    await user.stepTo('report-change')
+    await user.node('kill', leader)
+    await user.stepTo()
+    const steps = page.live.moments.flatMap(({ news, request }) => (news?.kind === 'step' ? request?.step?.kind : []))
+    expect(steps.slice(steps.lastIndexOf('check-command') + 1).join(' ')).toBe(
+      'replicate-change save-change commit unfreeze report-change update-map give-up-change',
+    )
+  },
+
   async 'a table that is created and deleted'(user: User) {
     await user.createTable()
     for (const operation of ['CreateTable', 'DropTable'] as const) {

@@ -2,6 +2,7 @@ import type { Said } from '../claim'
 import { idOf } from '../truth'
 import { diskDelay } from './fault-claims'
 import { lessons } from './lesson-files'
+import { mapOf } from './job-truth'
 import type { LiveClaim, LiveTruth } from './live-truth'
 import { areSame, isAbout, LAG_MS, MS, ofLive, storesIn } from './live-truth'
 import { areSameText } from '../shortened'
@@ -39,7 +40,7 @@ export const stageClaims = ofLive({
     !truth.everywhere.some(({ canWrite }) => canWrite) || !hasRegions(truth.at(truth.event - 1_000 * MS)),
   'live.tableGone': (_said, truth) => truth.everywhere.some((there) => there.stores.length === 0),
   'live.regionGone': ({ region }, truth) =>
-    truth.stores.length > 0 && truth.stores.every((id) => truth.regions(id)[Number(region)]?.state !== 'NORMAL'),
+    truth.stores.length > 0 && mapOf(truth)[Number(region)]?.state !== 'REGION_NORMAL',
   // The page learns the time only every few seconds.
   'live.ago': ({ time, shownAt }, truth) => {
     // Minutes are rounded down.

@@ -1,24 +1,35 @@
 import { META_REGION_ID } from '../../../../src-main/database/coordinator/meta/meta-table'
 import { numberedNodeId } from '../../../../src-main/database/model/node-number'
+import { idOf } from '../truth'
+import { goneOn, hasRestarted, isGoneOnMost, mapOf, recordOn, storesOf } from './job-truth'
 import type { LiveClaim, LiveTruth } from './live-truth'
 import { ofLive } from './live-truth'
 
 // A step is shown while time is paused before it. These claims look at what is there, and at what follows.
 
-const recordOn = (truth: LiveTruth, store: unknown) => truth.regions(store)[truth.regionId]
 const stateOn = (truth: LiveTruth, store: unknown) => recordOn(truth, store)?.state
-const storesOf = (truth: LiveTruth) => [...truth.program.regions.keys()]
-const holdersOf = (truth: LiveTruth) => storesOf(truth).filter((id) => recordOn(truth.atRequest, id) !== undefined)
-const isGone = (truth: LiveTruth, store: unknown) =>
-  recordOn(truth.atRequest, store) !== undefined && recordOn(truth, store) === undefined
-const isGoneOnMost = (truth: LiveTruth) =>
-  holdersOf(truth).filter((id) => isGone(truth, id)).length * 2 > holdersOf(truth).length
+const isGone = (truth: LiveTruth, store: unknown) => goneOn(truth).includes(idOf(store))
 const hasRaft = (truth: LiveTruth) => truth.program.replicas.has(truth.regionId)
 const isCreating = (truth: LiveTruth) => truth.request?.operation === 'CreateTable'
 const isDropping = (truth: LiveTruth) => truth.request?.operation === 'DropTable'
 const regionIds = (truth: LiveTruth) => new Set(storesOf(truth).flatMap((id) => Object.keys(truth.regions(id))))
+/** No store has a region that is not in the map yet, or deletes one that it should have. Earlier jobs may still run. */
 const storesAreUntouched = (truth: LiveTruth) =>
-  storesOf(truth).every((id) => JSON.stringify(truth.regions(id)) === JSON.stringify(truth.atRequest.regions(id)))
+  storesOf(truth).every((store) => {
+    const before = truth.atRequest.regions(store)
+    const now = truth.regions(store)
+    return Object.keys({ ...before, ...now })
+      .map(Number)
+      .every((id) => {
+        const entry = mapOf(truth)[id]
+        if (before[id] === undefined) return entry !== undefined || now[id]?.state !== 'NEW'
+        const isWanted = entry?.state === 'REGION_NORMAL' && entry.storeIds.includes(store)
+        return !isWanted || (now[id]?.state ?? 'DELETING') !== 'DELETING'
+      })
+  })
+/** The number of regions that stores have at one moment, and not at another. */
+const countOnlyIn = (one: LiveTruth, other: LiveTruth) =>
+  [...regionIds(one)].filter((id) => !regionIds(other).has(id)).length
 const coordinatorsWillSave = (truth: LiveTruth) =>
   truth.run.appends.some(({ at, regionId }) => at > truth.event && regionId === META_REGION_ID)
 const isReady = (truth: LiveTruth) =>
@@ -37,9 +48,10 @@ const at =
   (stage: string, test: (truth: LiveTruth, node: unknown) => boolean): LiveClaim =>
   ({ node }, truth) =>
     truth.isPausedAt(stage, nodeIdOf(node)) && test(truth, node)
-/** The store gets this state, unless it is killed first. */
+/** The store gets this state, unless it is killed first. After a restart, it repeats steps whose effect it has. */
 const gets = (state: string | undefined) => (truth: LiveTruth, node: unknown) =>
-  stateOn(truth, node) !== state && truth.will((then) => stateOn(then, node) === state || !then.isRunning(node))
+  (stateOn(truth, node) !== state || hasRestarted(truth, node)) &&
+  truth.will((then) => stateOn(then, node) === state || !then.isRunning(node))
 const has = (state: string) => (truth: LiveTruth, node: unknown) => stateOn(truth, node) === state
 /** The coordinator is about to apply a report, and a test about the store that has sent it passes. */
 const learns =
@@ -67,7 +79,10 @@ const claims: Readonly<Record<string, LiveClaim>> = {
   'step.send-create': at('coordinator.pushRegionCmd', isCreating),
   'step.send-drop': at('coordinator.pushRegionCmd', isDropping),
 
-  'step.check-create': at('region.validateCreate', (truth, node) => stateOn(truth, node) !== 'NORMAL'),
+  'step.check-create': at(
+    'region.validateCreate',
+    (truth, node) => stateOn(truth, node) !== 'NORMAL' || hasRestarted(truth, node),
+  ),
   'step.save-record': at('region.saveMeta', gets('NEW')),
   'step.create-peer': at('raft.createPeer', has('NEW')),
   'step.init-peer': at('raft.initPeer', has('NEW')),
@@ -75,10 +90,13 @@ const claims: Readonly<Record<string, LiveClaim>> = {
   'step.set-normal': at('region.updateState', gets('NORMAL')),
   'step.report-created': at('region.reportLeader', (truth, node) => has('NORMAL')(truth, node) && hasRaft(truth)),
   'step.report-ready': at('region.reportLeader', (truth, node) => has('NORMAL')(truth, node) && !hasRaft(truth)),
-  'step.learn-leader': learns((truth, store) => truth.leads(store)),
+  'step.learn-leader': learns((truth, store) => truth.once((then) => then.leads(store))),
   'step.learn-ready': learns((truth, store) => has('NORMAL')(truth, store) && !hasRaft(truth)),
 
-  'step.check-drop': at('region.validateDestroy', has('NORMAL')),
+  'step.check-drop': at(
+    'region.validateDestroy',
+    (truth, node) => has('NORMAL')(truth, node) || hasRestarted(truth, node),
+  ),
   'step.set-deleting': at('region.updateMeta', gets('DELETING')),
   'step.prepare-drop': at('region.prepareDestroy', has('DELETING')),
   'step.remove-peer': at('raftManager.remove', has('DELETING')),
@@ -93,9 +111,9 @@ const claims: Readonly<Record<string, LiveClaim>> = {
   'step.count-late': learns((truth, store) => isGone(truth, store) && isGoneOnMost(truth)),
 
   'step.create-others': (_said, truth) =>
-    isCreating(truth) && truth.will((then) => regionIds(then).size > regionIds(truth.atRequest).size + 1),
+    isCreating(truth) && truth.will((then) => countOnlyIn(then, truth.atRequest) > 1),
   'step.delete-others': (_said, truth) =>
-    isDropping(truth) && truth.will((then) => regionIds(then).size < regionIds(truth.atRequest).size - 1),
+    isDropping(truth) && truth.will((then) => countOnlyIn(truth.atRequest, then) > 1),
   'step.table-created': at('client.result', (truth) => isReady(truth) && truth.will((then) => then.isDone)),
   'step.table-deleted': at('client.result', (truth) => isGoneOnMost(truth) && truth.will((then) => then.isDone)),
   'step.table-failed': at('client.result', (truth) => truth.will((then) => then.request?.error !== undefined)),
@@ -107,7 +125,7 @@ const claims: Readonly<Record<string, LiveClaim>> = {
       then.stores.some((id) => stateOn(then, id) === 'NEW' && recordOn(then, id)?.recordEpoch === 0),
     ),
   'why.report-ready.text': (_said, truth) => !hasRaft(truth) && truth.stores.length === 1,
-  'why.learn-leader.text': (_said, truth) => truth.canWrite,
+  'why.learn-leader.text': (_said, truth) => truth.once((then) => then.canWrite),
   'why.learn-ready.text': (_said, truth) => isReady(truth),
   'why.count-majority.text': (_said, truth) => isGoneOnMost(truth),
   'why.count-late.text': (_said, truth) => isGoneOnMost(truth),
