@@ -1,6 +1,6 @@
 <script setup lang="ts">
 import { Trash2 } from '@lucide/vue'
-import { ref } from 'vue'
+import { ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { TableNode } from '../../../src-main/tools/inspection/tables/table-answers'
 import DeleteTableDialog from '../../parts/tables/DeleteTableDialog.vue'
@@ -9,7 +9,7 @@ import SegmentedControl from '../../ui/fields/SegmentedControl.vue'
 import type { DataView } from './data-address'
 
 /** The name and size of the open table, and the choice of its views. */
-defineProps<{
+const { deletable } = defineProps<{
   name: string
   about: string
   /** Whether the number of rows in `about` is not exact. */
@@ -23,6 +23,11 @@ const view = defineModel<DataView>({ required: true })
 
 const { t } = useI18n()
 const isDeleting = ref(false)
+// What the user has confirmed for one table must not delete another.
+watch(
+  () => deletable?.tableId,
+  () => (isDeleting.value = false),
+)
 </script>
 
 <template>

@@ -80,6 +80,21 @@ it('counts the rows of a long table instead of trusting the last report of its s
   expect(screen.text()).not.toContain('about ')
 })
 
+it('does not offer to delete another table when the user goes back with the dialog open', async () => {
+  api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'DINGO', tables: [table(1), table(2)] }])
+  api.answers.set('tables.dropPreview', () => ({ regionIds: [100], keyCount: 0, sizeBytes: 0 }))
+  await open('/data/1')
+  await screen
+    .findAll('button')
+    .find((button) => button.text() === 'Delete table …')
+    ?.trigger('click')
+  await flushPromises()
+  expect(document.body.textContent).toContain('DINGO.t1')
+  await api.router.push('/data/2')
+  await flushPromises()
+  expect(document.body.textContent).not.toContain('DINGO.t2')
+})
+
 describe('Data, when the user returns to it', () => {
   it('has made no calls while it was hidden, although the regions have changed', async () => {
     keyspace.add(pair(100, 'ada', 'one'))
