@@ -24,7 +24,6 @@ export function regionProblems(
   downStoreIds: ReadonlySet<number> = new Set(),
 ): ReadonlyMap<RegionProblem, ReadonlySet<number>> {
   const found = new Map<RegionProblem, Set<number>>(row.concerns.map((concern) => [concern, new Set()]))
-  if (row.isStepped === true) return found
   const add = (kind: RegionProblem, storeId: number | undefined) => {
     const storeIds = found.get(kind) ?? new Set()
     found.set(kind, storeId === undefined ? storeIds : storeIds.add(storeId))
@@ -33,6 +32,7 @@ export function regionProblems(
   // If no store answers, only the way to them may be blocked.
   const isDown = (id: number) => downStoreIds.has(id) || (silent.length < replicas.length && silent.includes(id))
   for (const storeId of downReplicasOf(row, isDown)) add('degraded', storeId)
+  if (row.isStepped === true) return found
   for (const replica of replicas) {
     const { storeId, fields } = replica
     if (isMissing(replica)) add('missing-replica', storeId)

@@ -30,6 +30,12 @@ describe('problems of a region', () => {
     ])
   })
 
+  it('name a store that is down while the region is changed step by step', () => {
+    const detail = someDetail({}, [someFields({ version: 2 }), someFields(), undefined])
+    const row = { ...detail.row, isStepped: true, concerns: ['degraded' as const], storeIds: [20_001, 20_002, 20_003] }
+    expect([...regionProblems({ ...detail, row }, [])]).toEqual([['degraded', new Set([20_003])]])
+  })
+
   it('do not include a store that does not answer', () => {
     expect(regionProblems(someDetail({}, [someFields(), undefined]), []).size).toBe(0)
   })
