@@ -121,7 +121,11 @@ export const withKeyNames = (words: string, tables: TableNames): string =>
   words.replace(KEY_IN_MESSAGE, (whole, partitionId: string, hex: string | undefined, cut: string | undefined) => {
     const table = tables.tableOfPartition(Number(partitionId))
     if (table === undefined) return whole
-    const name = userKeyName(hexToBytes(hex ?? '') ?? noBytes, table.rows, cut !== undefined)
+    const userKey = hexToBytes(hex ?? '') ?? noBytes
+    const key = Uint8Array.from([...new Uint8Array(USER_KEY_AT), ...userKey])
+    const isVector =
+      key.length >= VECTOR_KEY_BYTES && tables.vectorTableOfPartition?.(Number(partitionId)) !== undefined
+    const name = isVector ? vectorKeyText(key) : userKeyName(userKey, table.rows, cut !== undefined)
     return `${tableLabel(table)}/${name}${name.endsWith('…') ? '' : (cut ?? '')}`
   })
 

@@ -49,3 +49,10 @@ it('names a sampled key that was cut inside a Chinese character', () => {
   const key = new TextEncoder().encode(`a${'京'.repeat(40)}`)
   expect(userKeyName(key.subarray(0, 87), undefined)).toBe(`a${'京'.repeat(28)}…`)
 })
+
+it('names the key of a vector in an error message by its id', () => {
+  const table = { tableId: 1, name: 'colours' }
+  const tables = { tableOfPartition: () => table, vectorTableOfPartition: () => table }
+  const key = Uint8Array.of(0x72, 0, 0, 0, 0, 0, 0, 0, 9, 0x80, 0, 0, 0, 0, 0, 0, 7)
+  expect(withKeyNames(`${storeKeyText(key)} is outside.`, tables)).toBe('colours/7 is outside.')
+})
