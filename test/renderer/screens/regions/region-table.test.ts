@@ -1,6 +1,7 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, describe, expect, it } from 'vitest'
 import type { RegionRowsPage, RegionRowsQuery } from '../../../../src-main/tools/inspection/regions/region-rows'
+import type { DifferingRow } from '../../../../src-main/database/client/common/differing-rows'
 import type { Language } from '../../../../src-renderer/services/i18n/i18n'
 import { useSessionStore } from '../../../../src-renderer/services/stores/session-store'
 import RegionTable from '../../../../src-renderer/screens/regions/table/RegionTable.vue'
@@ -69,6 +70,19 @@ describe('table of regions', () => {
       expect(screen.get('[role=gridcell] .concern').text()).toBe('S3 down')
     },
   )
+
+  it('marks the region whose replicas have different rows', async () => {
+    page = { ...page, rows: [someRegion(80001), someRegion(80002)] }
+    const screen = await open()
+    const differences = [{ regionId: 80002 } as DifferingRow]
+    useOverviewStore().receive({
+      ...someOverview([]),
+      conditions: [{ kind: 'rows-differ', differences, seenSinceMs: 0 }],
+    })
+    await flushPromises()
+    const marked = screen.findAll('[role=row]').filter((row) => row.text().includes('Rows differ'))
+    expect(marked.map((row) => row.text())).toEqual([expect.stringContaining('80002')])
+  })
 
   it('names all columns like DingoDB', async () => {
     const screen = await open('/regions?columns=all')
