@@ -98,11 +98,12 @@ export const nodesRouter = router({
   reconnectAll: procedure.mutation(({ ctx }) => host(ctx).faults.reconnectAll()),
   /**
    * Repairs links, disks and nodes. It also finishes stepped requests, because no leader is elected while time is
-   * paused; only a lesson keeps its pause. `needsRepair` in the session says whether there is anything to do.
+   * paused; only a lesson on Live keeps its pause. `needsRepair` in the session says whether there is anything to do.
    */
   repairAll: procedure.mutation(async ({ ctx }) => {
-    const { state } = ctx.lessons.progress ?? {}
-    const isInLesson = state === 'waiting' || state === 'working'
+    const { state, picture, lab } = ctx.lessons.progress ?? {}
+    const isOnLive = lab === undefined && picture !== 'storage' && picture !== 'search'
+    const isInLesson = isOnLive && (state === 'waiting' || state === 'working')
     const finishing = isInLesson ? undefined : ctx.stepping.running().controller.continueAll()
     await Promise.all([finishing, host(ctx).repairAll()])
   }),
