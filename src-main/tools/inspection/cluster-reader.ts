@@ -122,7 +122,8 @@ export class ClusterReader {
   readonly client: () => ClusterClient
   readonly clock: Clock
   readonly #remote: () => RemoteFacts | undefined
-  readonly #steppedRegionIds: () => ClusterMaps['steppedRegionIds']
+  /** Returns the regions that a user changes step by step now. */
+  readonly steppedRegionIds: () => ClusterMaps['steppedRegionIds']
   #catalogue: Cached<Promise<Catalogue>> | undefined
   #lastCatalogue: Catalogue | undefined
   readonly #namedPartitions = new Map<number, CatalogueTable>()
@@ -151,7 +152,7 @@ export class ClusterReader {
     remote: () => RemoteFacts | undefined = () => undefined,
     steppedRegionIds: () => ClusterMaps['steppedRegionIds'] = () => undefined,
   ) {
-    this.#steppedRegionIds = steppedRegionIds
+    this.steppedRegionIds = steppedRegionIds
     this.client = client
     this.clock = clock
     this.#remote = remote
@@ -238,9 +239,14 @@ export class ClusterReader {
 
   /** Call it when the cluster closes: the data can be large. */
   forget(): void {
-    this.forgetTables()
+    this.forgetAnswers()
     this.#lastCatalogue = undefined
     this.#namedPartitions.clear()
+  }
+
+  /** Makes the next calls read everything again. It keeps {@link lastNames}. */
+  forgetAnswers(): void {
+    this.forgetTables()
     this.#sqlTables = undefined
     this.#sqlTimeZone = undefined
     this.#unlisted = new Map()
@@ -379,7 +385,7 @@ export class ClusterReader {
       askedIndexes,
       names: current,
       regionsLeftOut,
-      steppedRegionIds: this.#steppedRegionIds(),
+      steppedRegionIds: this.steppedRegionIds(),
     }
   }
 

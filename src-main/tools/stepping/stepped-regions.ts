@@ -1,3 +1,6 @@
+import { RegionCmdSchema } from '../../database/rpc/generated/dingodb/coordinator_pb'
+import { decodeMessage } from '../../database/rpc/messages/decode-message'
+import type { StageEvent } from '../../database/tracing/stage-event'
 import { isChange } from '../../database/tracing/common/change-steps'
 import { tableJobOf } from '../../database/tracing/common/table-job'
 import type { TraceController } from '../../database/tracing/controller/trace-controller'
@@ -11,7 +14,17 @@ export function steppedRegionIds(controller: Pick<TraceController, 'tracesPaused
   const parts = changes.flatMap(({ summary, stages }) => [
     summary,
     ...stages,
+    ...(summary.operation === 'SplitRegion' ? stages.flatMap(childrenIn) : []),
     ...(tableJobOf(stages, [])?.regions ?? []),
   ])
   return new Set(parts.flatMap(({ regionId }) => regionId ?? []))
+}
+
+/** The stages of a split belong to the old region. Its command names the new one. */
+function childrenIn({ before }: StageEvent): ReadonlyArray<{ readonly regionId: number }> {
+  return before.flatMap(({ type, bytes, length }) => {
+    if (type !== RegionCmdSchema.typeName || bytes.length < length) return []
+    const { Request: request } = decodeMessage(RegionCmdSchema, bytes)
+    return request.case === 'splitRequest' ? { regionId: Number(request.value.splitToRegionId) } : []
+  })
 }

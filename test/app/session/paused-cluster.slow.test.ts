@@ -1,5 +1,6 @@
 import { beforeEach, expect, it } from 'vitest'
 import type { TracingState } from '../../../src-main/database/tracing/tracing-views'
+import type { ComparisonView } from '../../../src-main/tools/inspection/comparison/comparison-view'
 import type { ClusterOverview } from '../../../src-main/tools/inspection/health/overview'
 import { getRequest, putRequest } from '../../../src-main/tools/stepping/common/composed-request'
 import type { PageCall } from '../../renderer/claims/live/simulated-program'
@@ -122,4 +123,54 @@ it('still reports a replica that is down while its region is split', async () =>
   await pass(2_000)
   expect((await tracing()).isFrozen).toBe(true)
   expect(await problems()).toEqual(['degraded'])
+})
+
+it.each(['create', 'drop', 'split', 'merge', 'move'] as const)(
+  'Compare finds no problem in a stepped %s',
+  async (name) => {
+    const traceId = await begin(name)
+    while ((await tracing()).traces.find((each) => each.traceId === traceId)?.state !== 'done') {
+      const [pause] = (await tracing()).pauses
+      if (pause !== undefined) {
+        const { differences } = await call<ComparisonView>('query', 'inspection.compare', { onlyMap: false })
+        expect
+          .soft(
+            differences.map(({ kind, regionId }) => [kind, regionId].join(' ')),
+            `at ${pause.stage}`,
+          )
+          .toEqual([])
+      }
+      await mutate('tracing.advance', { traceId, keptIds: [] })
+      await pass(200)
+    }
+  },
+)
+
+it('"Repair everything" finishes a request while a lesson waits on another screen than Live', async () => {
+  await mutate('lessons.start', { lessonId: 'inside-the-engine' })
+  await pass(11_000)
+  await begin('put')
+  expect((await tracing()).isFrozen).toBe(true)
+  await mutate('nodes.kill', { nodeId: storeIds[0] })
+  await mutate('nodes.repairAll')
+  await pass(2_000)
+  expect((await tracing()).isFrozen).toBe(false)
+})
+
+it('still names the keys of a deleted table after rows were compared', async () => {
+  const columns = [{ name: 'id', sqlType: 'BIGINT' }]
+  await mutate('tables.create', { name: 'orders', columns, keyColumns: ['id'] })
+  await pass(11_000)
+  tableId = (await firstTile()).tableId ?? 0
+  const { key } = await call<{ key: { bytes: Uint8Array } }>('query', 'keyspace.encodeRow', {
+    tableId,
+    cells: ['6025'],
+  })
+  const named = () => call('query', 'keyspace.rowText', { key: key.bytes, value, isCut: false })
+  expect(await named()).toMatchObject({ key: '6025' })
+  await mutate('tables.drop', { tableId })
+  await mutate('tables.create', { name: 'notes' })
+  await pass(11_000)
+  await mutate('regions.compareRows', { regionId: (await firstTile()).regionId })
+  expect(await named()).toMatchObject({ key: '6025' })
 })

@@ -63,7 +63,7 @@ export async function compareReplicaRows(
   const { regionId, storeId, table = '', onProgress, ...limits } = options
   if (!reader.hasOwnNodes) throw new SandboxError('RPC_FAILED', text('rowComparison.onlyOwnNodes'))
   if (regionId !== undefined) await reader.client().regions.get(regionId, limits)
-  reader.forget()
+  reader.forgetAnswers()
   const { facts, maps } = await factsOfMaps(await reader.withCurrentLeaders(await reader.maps()), reader.clock)
   const selected = facts.filter(
     ({ entry, storeIds, tableName = '' }) =>

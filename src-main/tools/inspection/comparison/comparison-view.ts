@@ -30,6 +30,8 @@ export interface ComparisonView extends ClusterComparison, LockProblems {
   readonly groups: readonly DifferenceGroup[]
   /** The number of all differences, including those that `differences` leaves out. */
   readonly differenceCount: number
+  /** Set if differences are left out, because a user changes their regions step by step. */
+  readonly omitsStepped?: boolean
 }
 
 /** More would take long to send to a page. */
@@ -46,13 +48,21 @@ export async function readComparison(
   options: Pick<ComparisonOptions, 'regionId' | 'onlyMap' | 'withCounts'>,
 ): Promise<ComparisonView> {
   const isPartial = options.onlyMap === true || options.regionId !== undefined
+  const steppedBefore = reader.steppedRegionIds() ?? []
   const [compared, locks, versions] = await Promise.all([
     compareCluster(reader, options),
     isPartial ? { oldLocks: [] } : readLockProblems(reader),
     isPartial ? undefined : readAllVersions(reader),
   ])
-  const view = comparisonViewOf(compared, locks)
-  return { ...view, versions, differences: view.differences.slice(0, MOST_DIFFERENCES) }
+  const stepped = new Set([...steppedBefore, ...(reader.steppedRegionIds() ?? [])])
+  const differences = compared.differences.filter(({ regionId }) => regionId === undefined || !stepped.has(regionId))
+  const view = comparisonViewOf({ ...compared, differences }, locks)
+  return {
+    ...view,
+    ...(differences.length < compared.differences.length && { omitsStepped: true }),
+    versions,
+    differences: view.differences.slice(0, MOST_DIFFERENCES),
+  }
 }
 
 async function readAllVersions(reader: ClusterReader): Promise<readonly NodeVersion[]> {

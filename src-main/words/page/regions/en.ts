@@ -148,6 +148,7 @@ export const en = {
       title: 'The coordinators and the stores agree on the metadata',
       text: 'All replicas are where they should be, with the same epoch, range and leader. Every key of a table belongs to one region. Rows were not compared.',
     },
+    omitsStepped: 'Regions that you were changing step by step are left out.',
     noneKnown: {
       title: 'No differences in what could be compared',
       text: 'The rest is not known.',

@@ -146,6 +146,7 @@ export const zhCN: Texts<typeof en> = {
       title: 'Coordinator 与 Store 的元数据一致',
       text: '所有副本都在应在的 Store 上，epoch、范围和 leader 也都相同。表的每个 key 都恰好属于一个 Region。没有对比各行。',
     },
+    omitsStepped: '你当时正在逐步变更的 Region 没有参与对比。',
     noneKnown: { title: '已对比的部分没有差异', text: '其余部分未知。' },
     column: {
       problem: '问题',

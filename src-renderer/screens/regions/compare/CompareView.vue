@@ -65,6 +65,7 @@ const isComplete = computed(
     comparison.value?.unread.length === 0 &&
     comparison.value.hasAllTables &&
     !comparison.value.regionsLeftOut &&
+    !comparison.value.omitsStepped &&
     !comparison.value.uncountedIndexes,
 )
 const updated = useUpdatedAgo(() => comparison.value?.takenAtMs)
@@ -218,6 +219,7 @@ provideCommands(
     <template v-if="comparison">
       <SilentReplicas :replicas="comparison.unread" />
       <p v-if="comparison.regionsLeftOut">{{ t('problem.regions-left-out.effect') }}</p>
+      <p v-if="comparison.omitsStepped">{{ t('regions.compare.omitsStepped') }}</p>
       <p v-if="comparison.uncountedIndexes">
         {{ t('indexState.uncounted', { count: comparison.uncountedIndexes }) }}
       </p>

@@ -134,6 +134,11 @@ describe('comparison of the coordinators with the stores', () => {
     expect((await open()).text()).toContain('The vectors of 2 regions were not counted')
   })
 
+  it('does not claim that regions agree which the user changes step by step', async () => {
+    answer = () => ({ ...comparisonOf([]), omitsStepped: true })
+    expect((await open()).text()).toMatch(/step by step are left out.*The rest is not known/)
+  })
+
   it('compares again when the user returns to it', async () => {
     const earlier = await open()
     earlier.unmount()
