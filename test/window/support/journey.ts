@@ -99,12 +99,14 @@ export function takeFirstSteps({ thePage, theLiveScreen }: Journey): void {
     const variables = page.getByRole('region', { name: 'Data of the stage' })
     await variables.getByText('contains the key').first().waitFor()
     await page.getByRole('tab', { name: 'Code' }).click()
-    const columns = await page.locator('.code-panel [aria-current] code').evaluate((line) => {
-      const pen = new OffscreenCanvas(1, 1).getContext('2d')!
+    await page.locator('.code-panel [aria-current] code').waitFor()
+    const columns = await page.evaluate<number>(`{
+      const line = document.querySelector('.code-panel [aria-current] code')
+      const pen = new OffscreenCanvas(1, 1).getContext('2d')
       const { fontSize, fontFamily } = getComputedStyle(line)
-      pen.font = `${fontSize} ${fontFamily}`
-      return line.getBoundingClientRect().width / pen.measureText('0').width
-    })
+      pen.font = fontSize + ' ' + fontFamily
+      line.getBoundingClientRect().width / pen.measureText('0').width
+    }`)
     expect(columns).toBeGreaterThanOrEqual(90)
     await page.getByRole('tab', { name: 'Why' }).click()
     await page.getByRole('treeitem', { selected: true }).click()
