@@ -10,6 +10,7 @@ import type { ClusterClient } from '../../database/client/cluster-client'
 import type { DefinedTable } from '../../database/client/table-client'
 import type { IndexSummaries } from './vectors/ask-indexes'
 import { haveSameIndexProblems, refreshIndexes } from './vectors/ask-indexes'
+import { withCurrentFollowers } from './regions/ask-followers'
 import type { LeaderAnswers } from './regions/ask-leaders'
 import { askLeaders, haveSameProblems, withElected } from './regions/ask-leaders'
 import type { Catalogue, CatalogueTable, TableList } from './tables/catalogue'
@@ -364,7 +365,10 @@ export class ClusterReader {
       this.isRemote || mapped.some(lacksLeader) ? await this.askLeaders(client, stores, mapped) : undefined
     const regions = leaders === undefined ? mapped : withElected(mapped, leaders)
     const known = this.#reports?.client === client ? this.#reports.value : new Map<number, StoreReport>()
-    const reports = this.#isLarge(regions) ? known : await this.#readReports(client, stores, regions)
+    const reported = this.#isLarge(regions) ? known : await this.#readReports(client, stores, regions)
+    const reports = this.isRemote
+      ? reported
+      : await withCurrentFollowers(client, stores, reported, { timeoutMs: LEADERS_TIMEOUT_MS })
     const askedIndexes = await refreshIndexes(client, { stores, regions, reports }, this.isRemote)
     const before = this.#sqlVectors?.regions.length ?? 0
     this.#sqlVectors = { client, regions: regions.map(({ entry }) => entry).filter(isOfSqlVectors) }

@@ -1,0 +1,44 @@
+import type { ClusterClient, OperationOptions } from '../../../database/client/cluster-client'
+import type { Store } from '../../../database/model/store'
+import { runningStoreIds } from '../health/read-stores'
+import { contactStore } from '../health/store-identity'
+import type { RegionReport, StoreReport } from '../metrics/report-reducer'
+import { replicaRaftOf, storeIdLookup } from './replica-raft'
+
+/** A store's other regions wait for its next report. */
+const MAX_ASKED_REGIONS = 200
+
+/**
+ * Asks leaders again if they have reported that they cannot reach a store that runs. After a repair, such a report is out of
+ * date for seconds, and for as long as time is paused. Never rejects: a leader that does not answer keeps its report.
+ */
+export async function withCurrentFollowers(
+  client: Pick<ClusterClient, 'inspection'>,
+  stores: readonly Store[],
+  reports: ReadonlyMap<number, StoreReport>,
+  options: OperationOptions,
+): Promise<ReadonlyMap<number, StoreReport>> {
+  const running = runningStoreIds(stores)
+  const storeIdOf = storeIdLookup(stores)
+  const isInDoubt = ({ ofLeader }: RegionReport) =>
+    ofLeader?.raft?.followers.some(({ storeId = 0, isReached }) => !isReached && running.has(storeId)) === true
+  const updated = new Map<number, StoreReport>()
+
+  async function ask(store: Store): Promise<void> {
+    const report = reports.get(store.id)
+    const regionIds = [...(report?.regions ?? [])].filter(([, region]) => isInDoubt(region)).map(([id]) => id)
+    if (report === undefined || regionIds.length === 0) return
+    const node = await contactStore(client, store, options)
+    const regions = new Map(report.regions)
+    for (const { regionId, raftStatus } of await node.raftStatus(regionIds.slice(0, MAX_ASKED_REGIONS), options)) {
+      const region = regions.get(Number(regionId))
+      const raft = raftStatus && replicaRaftOf(raftStatus, storeIdOf)
+      if (region?.ofLeader === undefined || raft?.state !== 'STATE_LEADER') continue
+      regions.set(Number(regionId), { ...region, ofLeader: { ...region.ofLeader, raft } })
+    }
+    updated.set(store.id, { ...report, regions })
+  }
+
+  await Promise.allSettled(stores.filter(({ id }) => running.has(id)).map(ask))
+  return updated.size === 0 ? reports : new Map([...reports, ...updated])
+}
