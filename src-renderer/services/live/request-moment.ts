@@ -151,14 +151,17 @@ export function clientStateOf({ summary: { state, error, durationMs }, step }: R
   return kind === 'answer' || kind === 'no-answer' || kind === 'fail' ? arrivals[kind] : state
 }
 
-/** Phases overlap, so the bar stays at the latest one, until the client tries again. */
+/** A move replicates a snapshot and several entries, one after the other. These steps begin such a round. */
+const roundStarts = new Set<RequestStep['kind']>(['replicate-change', 'leave-joint', 'catch-up', 'send-snapshot'])
+
+/** Phases overlap, so the bar stays at the latest one, until the client tries again or another round begins. */
 function phaseOf(
   { kind, number }: RequestStep,
   phase: ShownPhase,
   phases: readonly ShownPhase[],
   before: ShownPhase | undefined,
 ): ShownPhase {
-  if (before === undefined || number <= LAST_STEP_OF_CHECK) return phase
+  if (before === undefined || number <= LAST_STEP_OF_CHECK || roundStarts.has(kind)) return phase
   // The phases between would get a tick, although they have not happened.
   if (kind === 'no-answer' || kind === 'fail') return before
   return phases.indexOf(before) > phases.indexOf(phase) ? before : phase

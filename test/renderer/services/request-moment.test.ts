@@ -22,6 +22,7 @@ const paused = (name: string, nodeId: number, sequence: number) =>
     pauseId: `p${String(nodeId)}`,
     stage: name,
     nodeId,
+    regionId: 1,
     stageId: `${String(nodeId)}.${String(sequence)}`,
   }) as unknown as PausedOperation
 
@@ -40,6 +41,23 @@ describe('the progress of a request', () => {
     expect(again.phase).toBe('find-leader')
     const checked = requestMoment(trace(), [paused('service.validate', 1, 5)], [], refused)
     expect(checked.phase).toBe('check')
+  })
+
+  it.each([
+    ['raft.send', 'causes.raft.sendSnapshot'],
+    ['raft.catchUp', ''],
+    ['raft.leaveJoint', ''],
+    ['raftNode.propose', ''],
+  ])('returns to replication when a move continues with %s after a report', (name, id) => {
+    const operation = 'MigratePeer'
+    const move = trace(
+      stage('region.reportChange', 1, 1, { operation }),
+      stage(name, 1, 2, { operation, cause: { id } }),
+    )
+    const view = { ...move, summary: { ...move.summary, operation } } as TraceView
+    const reporting = requestMoment(view, [paused('region.reportChange', 1, 1)], [], undefined)
+    expect(reporting.phase).toBe('report')
+    expect(requestMoment(view, [paused(name, 1, 2)], [], reporting).phase).toBe('replicate')
   })
 
   it('has the paused messages on their links, and takes the kept ones last', () => {

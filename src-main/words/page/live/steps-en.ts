@@ -254,7 +254,7 @@ export const steps = {
     },
     members: {
       title: 'Who has a vote now?',
-      text: 'From this entry on, the new members decide. The first number of the region’s epoch grows, so that stores recognise outdated requests.',
+      text: 'A new replica joins without a vote, and gets one with a later entry. Each such entry raises the first number of the region’s epoch, so that stores recognise outdated requests.',
     },
     lead: {
       title: 'Why an entry without data?',

@@ -240,7 +240,7 @@ export const steps: Texts<typeof en> = {
     },
     members: {
       title: '现在谁有投票权？',
-      text: '从这个条目开始，由新成员决定。Region epoch 的第一个数随之增大，Store 据此识别过时的请求。',
+      text: '新副本加入时没有投票权，要由之后的条目授予。每个这样的条目都会增大 Region epoch 的第一个数，Store 据此识别过时的请求。',
     },
     lead: {
       title: '为什么需要一个没有数据的条目？',
