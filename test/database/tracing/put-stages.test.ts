@@ -157,7 +157,7 @@ describe('stages of operations in a cluster of three stores', () => {
     const checks = JSON.parse(validate.after[0]!.json!) as RequestCheckResult[]
     expect(checks.find(({ result }) => result === 'refused')?.name).toBe('checkKeyInRange')
     expect(checks.at(-1)).toMatchObject({ name: 'checkWritable', result: 'not reached' })
-    expect(validate.error?.message).toContain('is not in region')
+    expect(validate.error?.message).toMatch(/\bx is not in region/)
     expect(stagesOf(trace, cluster.leaderId)).toEqual(['service.validate', 'service.respond'])
     expect(stageOf(trace, 'service.respond', cluster.leaderId).error).toEqual(validate.error)
     expect(trace.summary).toMatchObject({ state: 'failed', error: validate.error })

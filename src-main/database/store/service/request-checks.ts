@@ -1,6 +1,7 @@
 import { epochText } from '../../model/epoch'
 import { rangeContains, prefixRange, isEmptyRange } from '../../model/key-range'
 import type { KeyRange } from '../../model/key-range'
+import { storeKeyText } from '../../model/keys/store-key'
 import { DEFAULT_MAX_MESSAGE_BYTES } from '../../rpc/errors/call-errors'
 import { dingoError } from '../../rpc/errors/dingo-error'
 import type { RegionEpoch as WireEpoch, RangeWithOptions } from '../../rpc/generated/dingodb/common_pb'
@@ -241,7 +242,7 @@ export function checkKeyInRange(region: Replica, key: Uint8Array): void {
   if (rangeContains(region.range, key)) return
   throw dingoError(
     Errno.EKEY_OUT_OF_RANGE,
-    text('storeErrors.otherRange', { keys: describeBytes(key), region: region.id, range: describeRange(region.range) }),
+    text('storeErrors.otherRange', { keys: storeKeyText(key), region: region.id, range: keysText(region.range) }),
     { advice: text('advice.lookUp'), details: { regionId: region.id } },
   )
 }
@@ -310,9 +311,9 @@ export function checkRangeInRegion(region: Replica, range: KeyRange): void {
   throw dingoError(
     Errno.EKEY_OUT_OF_RANGE,
     text('storeErrors.otherRange', {
-      keys: describeRange(range),
+      keys: keysText(range),
       region: region.id,
-      range: describeRange(region.range),
+      range: keysText(region.range),
     }),
     { advice: text('advice.lookUp'), details: { regionId: region.id } },
   )
@@ -353,6 +354,9 @@ export function expiresAtMs(clock: Clock, ttlMs: bigint): number | undefined {
   const message = `The ttl of ${String(ttlMs)} ms is too large. Use 0 for entries that never expire.`
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
 }
+
+/** Screens replace keys of this form with the names of their tables and rows. */
+const keysText = ({ start, end }: KeyRange): string => `[${storeKeyText(start)}, ${storeKeyText(end)})`
 
 const SHOWN_BYTES = 64
 
