@@ -225,7 +225,7 @@ provideCommands(
           <LoadingNote v-else-if="!detail" :text="t('regions.loadingRegion')" />
           <template v-if="detail">
             <p class="quiet">{{ headingOf(detail.row) }}</p>
-            <RegionMetadata v-if="tab === 'metadata'" :detail />
+            <RegionMetadata v-if="tab === 'metadata'" :detail :is-gone />
             <template v-else-if="tab === 'history'">
               <h2 class="headline history">{{ t('regions.historyOfOne') }}</h2>
               <EventList :key="detail.row.regionId" :region-id="detail.row.regionId" roomy />

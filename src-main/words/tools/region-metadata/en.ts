@@ -40,7 +40,7 @@ export const en = {
     missing: 'The coordinators list {store} as a peer, but it has not created its replica yet, or has lost it.',
     silent: 'The replica on {store} cannot be compared until it answers.',
     othersAgree: 'The others have the same metadata.',
-    noLeader: 'Reads and writes of its keys fail until {majority} of its {voters} voters can reach each other.',
+    noLeader: 'Reads and writes of its keys fail until {majority} of its {voters} voters elect a leader.',
     noStore: 'Reads and writes of its keys fail until its store runs.',
     notApplied: 'Each store makes the change when it applies its entry in the log.',
     positions: '{store} has applied entries up to {applied}, and the leader up to {leaderApplied}.',

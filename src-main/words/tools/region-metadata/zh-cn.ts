@@ -40,7 +40,7 @@ export const zhCN: Texts<typeof en> = {
     missing: 'Coordinator 把 {store} 列为成员，但它尚未创建副本，或者副本已丢失。',
     silent: '在 {store} 响应之前，无法比较它的副本。',
     othersAgree: '其余节点的元数据一致。',
-    noLeader: '在 {voters} 个投票成员中有 {majority} 个能互相连通之前，这些键的读写都会失败。',
+    noLeader: '在 {voters} 个投票成员中有 {majority} 个共同选出 leader 之前，这些键的读写都会失败。',
     noStore: '在它的 Store 运行之前，这些键的读写都会失败。',
     notApplied: '每个 Store 在应用日志中的对应条目时才完成变更。',
     positions: '{store} 已应用到条目 {applied}，leader 已应用到 {leaderApplied}。',

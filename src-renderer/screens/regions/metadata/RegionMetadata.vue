@@ -23,7 +23,11 @@ import { useRegionMetadata } from './use-region-metadata'
 import { useCountedRows } from './use-counted-rows'
 
 /** The tab Metadata: whether the nodes agree about a region, its state on each of them, and its fields. */
-const { detail } = defineProps<{ detail: RegionDetail }>()
+const { detail, isGone = false } = defineProps<{
+  detail: RegionDetail
+  /** Whether the region no longer exists, so that `detail` is its last known state. */
+  isGone?: boolean
+}>()
 
 const { t } = useI18n()
 const session = useSessionStore()
@@ -44,10 +48,9 @@ const size = computed(() => {
   const { row } = detail
   const bytes = reported.bytes(row.sizeBytes)
   if (row.index !== undefined) return t('regions.fields.size', { bytes })
-  return t('regions.fields.rowsAndSize', {
-    rows: reported.keys({ ...row, keyCount: countedRows() ?? row.keyCount }),
-    bytes,
-  })
+  const count = reported.keys({ ...row, keyCount: countedRows() ?? row.keyCount })
+  const isEstimate = countedRows() === undefined && row.keyCount !== undefined
+  return t('regions.fields.rowsAndSize', { rows: isEstimate ? t('data.about', { count }) : count, bytes })
 })
 /** Stores measure only from time to time. */
 const isSizeOld = computed(() => {
@@ -63,11 +66,12 @@ const canWatch = computed(
 )
 const knownDifference = computed(() => overview.differingRowIn(detail.row.regionId))
 const headline = computed(() => {
+  if (isGone) return t('regions.unknown.title', { region: detail.row.regionId })
   const { agrees, headline: ofMetadata } = metadata.value
   return agrees && knownDifference.value !== undefined ? t('regions.rowCheck.differ') : textWords(t, ofMetadata)
 })
 const canMove = computed(() => {
-  if (!detail.row.hasRaft || session.view?.capabilities.write !== true) return false
+  if (isGone || !detail.row.hasRaft || session.view?.capabilities.write !== true) return false
   return overview.storesLike(detail.replicas.map(({ storeId }) => storeId)).length > detail.replicas.length
 })
 </script>
@@ -76,14 +80,14 @@ const canMove = computed(() => {
   <div class="metadata stack gap-4">
     <header class="stack gap-1">
       <h2 class="headline">{{ headline }}</h2>
-      <p v-if="!metadata.agrees" class="reason">
+      <p v-if="!metadata.agrees && !isGone" class="reason">
         {{ textWords(t, metadata.reason) }}
         <RouterLink v-if="canWatch" class="link nowrap" :to="`/live?region=${detail.row.regionId}`">{{
           t('regions.entry.watch')
         }}</RouterLink>
       </p>
     </header>
-    <details v-if="hasAdvice" class="advice" open>
+    <details v-if="hasAdvice && !isGone" class="advice" open>
       <summary class="heavy">{{ t('regions.advice') }}</summary>
       <div class="stack gap-2">
         <RegionProblems class="problems" :detail />
@@ -91,7 +95,7 @@ const canMove = computed(() => {
       </div>
     </details>
     <RowCheck
-      v-if="detail.replicas.length > 1"
+      v-if="detail.replicas.length > 1 && !isGone"
       :key="detail.row.regionId"
       :region-id="detail.row.regionId"
       :known="knownDifference"
@@ -110,7 +114,7 @@ const canMove = computed(() => {
         <button class="link" type="button" @click="isRaw = !isRaw">
           {{ t(isRaw ? 'regions.fields.showMain' : 'regions.fields.showAll') }}
         </button>
-        <RouterLink class="link" :to="`/data?region=${detail.row.regionId}`">{{
+        <RouterLink v-if="!isGone" class="link" :to="`/data?region=${detail.row.regionId}`">{{
           t('regions.fields.showRows')
         }}</RouterLink>
         <CopyButton

@@ -103,8 +103,8 @@ describe('the tabs of a region', () => {
   })
 
   it.each([
-    [2, 'Rows: 0 · Size: 0 B (old count)'],
-    [7, 'Rows: 0 · Size: 0 B'],
+    [2, 'Rows: about 0 · Size: 0 B (old count)'],
+    [7, 'Rows: about 0 · Size: 0 B'],
   ])('says whether a count at entry %d of 7 is old', async (metricsIndex, expected) => {
     const { row, replicas } = someDetail()
     const raft = {
@@ -277,6 +277,8 @@ describe('the tabs of a region', () => {
     useOverviewStore().receive(overviewAt(9000))
     await flushPromises()
     expect(screen.get('[role=status]').text()).toContain('This region was deleted')
+    expect(screen.get('.metadata header').text()).toBe('There is no region 80001')
+    expect(screen.text()).not.toMatch(/Compare rows|What to do|Show its rows/)
     expect(screen.find('td.differs').exists()).toBe(true)
     useOverviewStore().receive(overviewAt(20_000))
     await flushPromises()

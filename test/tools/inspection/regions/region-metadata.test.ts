@@ -118,6 +118,10 @@ describe('the metadata of a region', () => {
     expect(rows.flatMap(({ stores }) => stores).some((cell) => cell?.differs)).toBe(false)
   })
 
+  it('does not blame the network alone for a missing leader', () => {
+    expect(english(metadataOf({ row: { leaderStoreId: undefined } }).reason)).toContain('until 2 of its 3 voters elect')
+  })
+
   it.each<[string, Changes]>([
     ['S3 does not answer', { third: noAnswer({}) }],
     ['S3 has no replica', { third: noAnswer({ name: 'EREGION_NOT_FOUND' }) }],
