@@ -29,6 +29,7 @@ const en = {
   },
   withIndex: 'entry {index}',
   row: '{key} = {value}',
+  rows: '{count} rows',
   about: {
     put: 'Entry {index}: {row}',
     delete: 'Entry {index}: {key} is deleted',
@@ -88,6 +89,7 @@ const zhCN: typeof en = {
   },
   withIndex: '条目 {index}',
   row: '{key} = {value}',
+  rows: '{count} 行',
   about: {
     put: '条目 {index}：{row}',
     delete: '条目 {index}：删除 {key}',

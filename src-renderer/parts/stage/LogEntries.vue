@@ -29,7 +29,7 @@ const {
 }>()
 
 const { t } = useI18n()
-const { word, sentence } = useEntryWords()
+const { label, sentence } = useEntryWords()
 
 /** One tile for the first columns, if the replica has a snapshot instead of their entries. */
 const snapshot = computed(() => {
@@ -57,6 +57,7 @@ const tiles = computed(() =>
       return { index, isThin, number, isOwn, state: 'missing', title: t('live.entryState.missing') } as const
     const isSaved = found !== undefined && index <= replica.savedIndex
     const state = isSaved && index <= replica.committedIndex ? 'committed' : isSaved ? 'saved' : 'saving'
+    const showsRow = hasRow(entry) && entry.rowCount === undefined
     return {
       index,
       isThin,
@@ -65,8 +66,8 @@ const tiles = computed(() =>
       state,
       isOdd: entry.term % 2 === 1,
       isDeleted: hasRow(entry) && entry.value === undefined,
-      text: !hasLabel ? '' : hasRow(entry) ? (entry.key ?? '') : word(entry),
-      value: isThin ? undefined : entry.value,
+      text: !hasLabel ? '' : showsRow ? (entry.key ?? '') : label(entry),
+      value: isThin || !showsRow ? undefined : entry.value,
       title: [sentence(entry), t(`live.entryState.${state}`)].join(', '),
     } as const
   }),

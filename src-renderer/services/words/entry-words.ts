@@ -1,5 +1,6 @@
 import { useI18n } from 'vue-i18n'
 import type { ShortEntry } from '../../../src-main/tools/inspection/regions/log-entry'
+import { formatCount } from '../../ui/format'
 import { useIndexWords } from './index-words'
 
 const kindsWithRow: ReadonlySet<ShortEntry['kind']> = new Set<ShortEntry['kind']>(['put', 'delete', 'prewrite'])
@@ -12,7 +13,7 @@ export const hasData = (entry: ShortEntry): boolean => hasRow(entry) || entry.ve
 
 /** Names log entries, on all screens alike. */
 export function useEntryWords() {
-  const { t } = useI18n()
+  const { t, locale } = useI18n()
   const { vectors } = useIndexWords()
 
   /** Names an entry's kind, such as `lock`, `new term` or `add 139 vectors`. */
@@ -25,10 +26,11 @@ export function useEntryWords() {
       ? word(entry)
       : `${entry.kind === 'vector-add' ? '+' : '−'}${String(entry.vectorCount)}`
 
-  /** Returns `ada = blue`, `ada` if it is deleted, or the word of an internal entry. */
+  /** Returns `ada = blue`, `ada` if it is deleted, `1,000 rows`, or the word of an internal entry. */
   function label(entry: ShortEntry): string {
-    const { key = '', value } = entry
+    const { key = '', value, rowCount } = entry
     if (!hasRow(entry)) return word(entry)
+    if (rowCount !== undefined) return t('logEntry.rows', { count: formatCount(rowCount, locale.value) })
     return value === undefined ? key : t('logEntry.row', { key, value })
   }
 

@@ -44,7 +44,12 @@ export interface ShortEntry {
   readonly value: string | undefined
   /** Set only for `vector-add` and `vector-delete`. */
   readonly vectorCount?: number
+  /** Set only if the entry writes at least {@link MIN_COUNTED_ROWS} rows. */
+  readonly rowCount?: number
 }
+
+/** Smaller batches, such as a transfer, are easier to recognise by their first row. */
+const MIN_COUNTED_ROWS = 10
 
 /** The text of a value is cut to this many bytes. */
 const MAX_TEXT_BYTES = 48
@@ -57,6 +62,7 @@ export const shortEntry = (entry: LogEntry, tables = NO_TABLES): ShortEntry => (
   key: entry.key && userKeyText(entry.key, tables),
   value: entry.value && valueText(entry.key ?? noBytes, entry.value, tables),
   ...(entry.vectorCount !== undefined && { vectorCount: entry.vectorCount }),
+  ...(entry.rowCount !== undefined && entry.rowCount >= MIN_COUNTED_ROWS && { rowCount: entry.rowCount }),
 })
 
 function kindOf({ kind, key, isDeletion, effect }: LogEntry): ShortEntryKind {

@@ -86,7 +86,12 @@ export const stageClaims = ofLive({
     const stores = isComing ? truth.stores : [card]
     return stores
       .map((id) => truth.entry(id, Number(index)))
-      .some((entry) => entry?.term === term && areSameText(row, `${entry?.key ?? ''} = ${entry?.value ?? ''}`))
+      .filter((entry) => entry?.term === term)
+      .some((entry) =>
+        entry?.rowCount === undefined
+          ? areSameText(row, `${entry?.key ?? ''} = ${entry?.value ?? ''}`)
+          : row === `${entry.rowCount.toLocaleString('en')} rows`,
+      )
   },
   // A store that has restarted does not know that yet.
   'live.entryState.committed': ({ card, index }, truth) =>
@@ -103,7 +108,8 @@ export const stageClaims = ofLive({
   'live.slowDisk': ({ card, delay }, truth) => diskDelay(truth, card) === Number(delay),
 
   'live.message.row': (said, truth) => {
-    const { key = '', value } = entryOn(said, truth) ?? {}
+    const { key = '', value, rowCount } = entryOn(said, truth) ?? {}
+    if (rowCount !== undefined) return carries(said, truth) && said['row'] === `${rowCount.toLocaleString('en')} rows`
     return carries(said, truth) && areSameText(said['row'], value === undefined ? key : `${key} = ${value}`)
   },
   'lab.on.lead': (said, truth) => waits(said, truth) && truth.will((then) => then.leads(said['receiver'])),

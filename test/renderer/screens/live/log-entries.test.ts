@@ -55,6 +55,12 @@ describe('the log of a store', () => {
     ])
   })
 
+  it('names a large batch by the number of its rows', () => {
+    expect(tilesOf([replicaOf([{ ...row(4, 'ada', 'blue'), rowCount: 1000 }])])).toEqual([
+      '4 | 1,000 rows | committed | Entry 4: 1,000 rows, committed',
+    ])
+  })
+
   it('shows the entries before one that no store has described yet', () => {
     expect(tilesOf([replicaOf(log, { lastIndex: 8 })])).toHaveLength(4)
   })

@@ -190,7 +190,7 @@ export function describeEntry({ index, term, type, data }: Entry, maxBytes: numb
   }
 }
 
-type Effect = Pick<EntryMessage, 'key' | 'value' | 'isDeletion' | 'effect' | 'vectorCount'>
+type Effect = Pick<EntryMessage, 'key' | 'value' | 'isDeletion' | 'effect' | 'vectorCount' | 'rowCount'>
 
 function effectOf(data: Uint8Array): Effect {
   try {
@@ -214,10 +214,11 @@ function effectOf(data: Uint8Array): Effect {
   }
 }
 
-function firstPairOf({ kind, entries: [entry], keys: [key] }: CommandRequest): Effect {
+function firstPairOf({ kind, entries, keys: [key] }: CommandRequest): Effect {
+  const [entry] = entries
   if (entry === undefined) return key === undefined ? { effect: kind } : { key, isDeletion: true }
   const value = kind === 'put' ? decodeValue(entry.value).value : entry.value
-  return { key: entry.key, value: value.subarray(0, MAX_LOGGED_VALUE_BYTES) }
+  return { key: entry.key, value: value.subarray(0, MAX_LOGGED_VALUE_BYTES), rowCount: entries.length }
 }
 
 function firstRowOf({ case: kind, value: request }: TransactionRequest): Effect {
@@ -225,5 +226,6 @@ function firstRowOf({ case: kind, value: request }: TransactionRequest): Effect 
   const [mutation] = request.mutations
   if (mutation === undefined) return {}
   const { op, key, value } = mutation
-  return { key, ...(op === Op.Delete ? { isDeletion: true } : { value: value.subarray(0, MAX_LOGGED_VALUE_BYTES) }) }
+  if (op === Op.Delete) return { key, isDeletion: true }
+  return { key, value: value.subarray(0, MAX_LOGGED_VALUE_BYTES), rowCount: request.mutations.length }
 }
