@@ -60,6 +60,22 @@ it('takes one step for each attempt to send a command that no store accepts', as
   }
 })
 
+it('takes one step for each attempt to hand over to a store that is down', async () => {
+  const own = await SteppedCluster.withRegion()
+  const [next = 0] = own.followers
+  const transfer = async ({ traceId }: { traceId: string }) => {
+    await own.stepping.client.regions.planTransfer(own.regionId, next, { traceId, wait: true })
+  }
+  const { traceId } = await own.run(
+    own.controller.runWork('TransferLeaderRegion', own.regionId, transfer, { step: 'each' }),
+  )
+  const advance = () => own.run(own.controller.advance(traceId, []))
+  while ((await own.nextPause()).stage !== 'raft.handOver') await advance()
+  await own.run(own.host.killNode(next))
+  await advance()
+  expect((await own.nextPause()).stage).toBe('raft.send')
+})
+
 describe('steps through changes of a region', () => {
   it('a split is understood in a few steps', async () => {
     const steps = await stepsOf('SplitRegion', (options) => client.regions.split(keyOf('m'), options))

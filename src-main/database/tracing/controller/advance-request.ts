@@ -30,11 +30,14 @@ export async function advanceRequest(
   const start = first?.paused[0]
   if (first === undefined || start === undefined) return
   const isShown = (paused: PausedOperation) => isOnShownStore(paused, inside)
+  // A command or a request to lead is repeated until a store accepts it, so each attempt is a step of its own.
+  const isRepeatable = ({ stage }: PausedOperation) =>
+    stage === 'coordinator.pushRegionCmd' || (stage === 'raft.send' && first.step.kind === 'hand-over')
+  let hasTried = false
   const isSameStop = (now: ReturnType<typeof next>) => {
     const at = now?.paused[0]
     if (now === undefined || at === undefined) return false
-    // The coordinators repeat a command for as long as no store accepts it, so the step would never end.
-    if (at.stage === 'coordinator.pushRegionCmd' && released.size > 0) return false
+    if (isRepeatable(at) && hasTried) return false
     // The request does not stop at the parts of a stage.
     if (isShown(start)) return at === start || (at.nodeId === start.nodeId && at.stage in parentOfPart)
     return !isShown(at) && now.step.kind === first.step.kind && now.step.nodeId === first.step.nodeId
@@ -46,6 +49,7 @@ export async function advanceRequest(
   const quietMs = () => (isRunning() ? REQUEST_PAUSES_WITHIN_MS : OTHERS_PAUSE_WITHIN_MS)
   for (let now: ReturnType<typeof next> = first; now !== undefined && isSameStop(now); now = next()) {
     const due = isShown(start) ? now.paused.slice(0, 1) : now.paused.filter((paused) => !isShown(paused))
+    hasTried ||= due.some(isRepeatable)
     for (const { pauseId } of due) {
       released.add(pauseId)
       // The user may have killed its node or finished the request meanwhile.
