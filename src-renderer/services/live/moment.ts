@@ -64,6 +64,10 @@ export function isOnlyHeartbeat(before: ReplicaMoment, after: ReplicaMoment): bo
   )
 }
 
+/** Returns the wall time of the first vote or fault after a moment. The page learns of these late, but with their exact times. */
+export const endOfMoment = (moments: readonly Moment[], momentId: number): number =>
+  moments.find(({ id, news }) => id > momentId && (news?.kind === 'raft' || news?.kind === 'fault'))?.atMs ?? Infinity
+
 /** Whether something else has happened since the request of this moment ended. */
 export const isAfterRequest = (moment: Moment | undefined): boolean =>
   hasEnded(moment?.request) && moment?.news?.kind !== 'result'

@@ -19,6 +19,8 @@ const TIMEOUT_MS = 1_000
 
 /** The contents of a store's parts at one moment, as the store itself reports them. */
 export interface StoreContents {
+  /** The wall time of the answer, in ms. */
+  readonly atMs: number
   /** `RocksDB`, `LevelDB`, `memory`, or the name of the user's own raw engine. */
   readonly rawEngine: string
   /** `host:port`. */
@@ -75,6 +77,7 @@ export async function readStoreContents(
     asked.traceId === undefined ? [] : node.tracedCalls(asked.traceId, options),
   ])
   return {
+    atMs: reader.clock.wallTimeMs(),
     rawEngine: contents.rawEngine,
     address: contents.address,
     state: contents.state,

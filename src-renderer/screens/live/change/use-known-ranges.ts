@@ -5,6 +5,7 @@ import type { KnownRanges, NodeRanges } from '../../../../src-main/tools/inspect
 import { useApiClient } from '../../../services/connection/api-client'
 import { useLiveStore } from '../../../services/live/live-store'
 import type { Moment } from '../../../services/live/moment'
+import { endOfMoment } from '../../../services/live/moment'
 
 /** A store that catches up changes its records without a new moment. */
 const REFRESH_MS = 250
@@ -64,9 +65,8 @@ export function useKnownRanges(isStepping: () => boolean, isInFront: () => boole
   return computed(() => {
     const shownId = live.shown?.id ?? 0
     const ofChange = readings.value.filter(({ traceId }) => traceId === changeIdOf(live.shown))
-    // The page learns of votes and faults a little later, but with their exact times.
-    const end = live.moments.find(({ id, news }) => id > shownId && (news?.kind === 'raft' || news?.kind === 'fault'))
-    const at = ofChange.findLastIndex(({ momentId, atMs }) => momentId <= shownId && atMs < (end?.atMs ?? Infinity))
+    const endMs = endOfMoment(live.moments, shownId)
+    const at = ofChange.findLastIndex(({ momentId, atMs }) => momentId <= shownId && atMs < endMs)
     const last = ofChange[at]
     const next = ofChange[at + 1]
     if (last === undefined || last.momentId === shownId || next === undefined) return last?.ranges

@@ -5,7 +5,7 @@ import type { StoreContents } from '../../../../src-main/tools/inspection/engine
 import { useApiClient } from '../../../services/connection/api-client'
 import { useLiveStore } from '../../../services/live/live-store'
 import type { Moment } from '../../../services/live/moment'
-import { isAfterRequest } from '../../../services/live/moment'
+import { endOfMoment, isAfterRequest } from '../../../services/live/moment'
 import { useSessionStore } from '../../../services/stores/session-store'
 import type { StorePart } from './store-parts'
 import { storeVisitOf } from './store-visit'
@@ -67,8 +67,11 @@ export const useInsideStore = defineStore('inside', () => {
   }
 
   function keep(storeId: number, newest: Recorded): void {
-    const earlier = (recorded.value.get(storeId) ?? []).filter(({ momentId }) => momentId < newest.momentId)
-    const oldestNeeded = earlier.findLastIndex(({ momentId }) => momentId <= (live.moments[0]?.id ?? 0))
+    // The newest answer can turn out to belong to the next moment, so the one before it stays.
+    const earlier = (recorded.value.get(storeId) ?? []).filter(
+      ({ momentId }, at, all) => momentId < newest.momentId || at === all.length - 1,
+    )
+    const oldestNeeded = earlier.findLastIndex(({ momentId }) => momentId < (live.moments[0]?.id ?? 0))
     recorded.value = new Map(recorded.value).set(storeId, [...earlier.slice(Math.max(0, oldestNeeded)), newest])
     fresh.add(storeId)
   }
@@ -76,7 +79,11 @@ export const useInsideStore = defineStore('inside', () => {
   /** The last answer of a store up to the shown moment; undefined if there is none yet. */
   function shownOn(storeId: number): Recorded | undefined {
     if (live.isNow && !fresh.has(storeId)) return undefined
-    return recorded.value.get(storeId)?.findLast(({ momentId }) => momentId <= (live.shown?.id ?? 0))
+    const shownId = live.shown?.id ?? 0
+    const endMs = endOfMoment(live.moments, shownId)
+    return recorded.value
+      .get(storeId)
+      ?.findLast(({ momentId, contents }) => momentId <= shownId && (contents?.atMs ?? 0) < endMs)
   }
 
   watch(
