@@ -89,9 +89,12 @@ const applies =
       replicaOf(truth, id, ({ applied }, there) => hasEntryAfter(there, id, applied, [kind])),
     )
 
+const hasOtherRecords = (truth: LiveTruth) =>
+  storesOf(truth).some((id) => changesRecord(truth.atRequest, truth, id, differs))
+
 /** Whether the stores have changed a region or its members or leader since the request began. */
 const hasEffect = (truth: LiveTruth) =>
-  storesOf(truth).some((id) => changesRecord(truth.atRequest, truth, id, differs)) ||
+  hasOtherRecords(truth) ||
   String([truth.leader?.term, truth.voters]) !== String([truth.atRequest.leader?.term, truth.atRequest.voters])
 
 const nextLeader = (truth: LiveTruth, store: unknown) => truth.will((then) => then.leads(store))
@@ -125,7 +128,7 @@ const isOperation: LiveClaim = (_said, truth, { id }) => id === `live.operation.
 /** The steps of splits, merges, moves and handovers. */
 export const changeClaims = ofLive({
   ...Object.fromEntries(operationIds.map((id) => [id, isOperation])),
-  'live.step.plan-change': orPrevented(/^coordinator\./, (_said, truth) => !truth.isOver && !hasEffect(truth)),
+  'live.step.plan-change': orPrevented(/^coordinator\./, (_said, truth) => !truth.isOver && !hasOtherRecords(truth)),
   'live.step.send-command': (_said, truth) => !truth.isOver && appended(truth, 'before', ofCoordinators).length > 0,
   'live.step.check-command': ({ node }, truth) => truth.isRunning(node) && Object.keys(truth.regions(node)).length > 0,
   'live.step.replicate-change': orPrevented(

@@ -97,7 +97,7 @@ const savesAppliedIndex = inRegion(({ store, key, value }, truth) => {
   const regionId = Number(String(key).replace('META_RAFT_', ''))
   if (regionId !== truth.regionId) {
     const hasIt = (then: LiveTruth) => regionId in then.regions(store)
-    return value === '0' && !hasIt(truth.atRequest) && truth.will(hasIt)
+    return value === '0' && !hasIt(truth.atRequest) && truth.atRequest.will(hasIt)
   }
   const index = Number(value)
   const isNew = index > (truth.atRequest.replica(store)?.applied ?? 0) || hasRestarted(truth, store)

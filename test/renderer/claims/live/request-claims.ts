@@ -163,7 +163,11 @@ export const requestClaims = ofLive({
   'live.step.append-entry': ({ node }, truth) => waitsFor(truth, node) && truth.actsAsLeader(node) && !isRead(truth),
   'live.step.send-entry': sends,
   'live.step.send-again': ({ node, store }, truth) => truth.actsAsLeader(node) && idOf(store) !== idOf(node),
-  'live.variant.earlierTerm.step.commit': ({ node }, truth) => truth.actsAsLeader(node) && commitsInLaterTerm(truth),
+  // A merge also has an entry in the log of its target.
+  'live.variant.earlierTerm.step.commit': ({ node }, truth) =>
+    (truth.request?.operation === 'MergeRegion' ? truth.everywhere : [truth]).some(
+      (there) => there.actsAsLeader(node) && commitsInLaterTerm(there),
+    ),
   'live.variant.earlierTerm.why.commit.text': (_said, truth) => commitsInLaterTerm(truth),
   'live.variant.lostLeader.why.followers-apply.text': (_said, truth) => isSafe(truth),
   'causes.raft.commit': ({ index, term }, truth) => wasAppended(truth, index, term),

@@ -2,7 +2,7 @@ import type { Said } from '../claim'
 import { idOf } from '../truth'
 import { diskDelay } from './fault-claims'
 import { lessons } from './lesson-files'
-import { mapOf } from './job-truth'
+import { holdersOf, mapOf } from './job-truth'
 import type { LiveClaim, LiveTruth } from './live-truth'
 import { areSame, isAbout, LAG_MS, MS, ofLive, storesIn } from './live-truth'
 import { areSameText } from '../shortened'
@@ -54,7 +54,7 @@ export const stageClaims = ofLive({
     truth.leads(leader) &&
     truth.canWrite &&
     !hasLoad(truth) &&
-    truth.stores.every((id) => truth.isRunning(id) && truth.hasSaved(id, truth.leader?.committed)),
+    holdersOf(truth).every((id) => truth.isRunning(id) && truth.hasSaved(id, truth.leader?.committed)),
   'live.allRunning': ({ leader }, truth) => truth.leads(leader) && truth.stores.every((id) => truth.isRunning(id)),
   'live.someBehind': ({ leader, stores }, truth) =>
     truth.leads(leader) && storesIn(stores).every((id) => !truth.hasSaved(id)),
