@@ -98,7 +98,10 @@ export async function main(args: readonly string[]): Promise<number> {
         else if (earlier.length === 0) {
           const failure = 'actions' in given ? { plan, finding } : await shrink(host, plan, finding)
           const path = `${PICTURES}/${seed}-${finding.rule.replaceAll(/\W+/g, '-').slice(0, 80)}.png`
-          await UserRun.play(host, failure.plan, (count) => (count <= failure.finding.clicks.length ? path : undefined))
+          const unused = [path]
+          await UserRun.play(host, failure.plan, (count) =>
+            count >= failure.finding.clicks.length ? unused.pop() : undefined,
+          )
           print(failure)
           console.log(`Picture: ${path}`)
         }

@@ -10,8 +10,8 @@ import { queryOfClosedPart } from './closed-parts'
 
 /** How long an answer travels to the page, in ms. What happens meanwhile arrives together with it. */
 const TRAVEL_MS = 10
-/** For so many ms after a row was saved, Data may read it again, even if the user has left meanwhile. */
-const AFTER_SAVE_MS = 200
+/** For so many ms after an answer, Data may complete a save or a page of rows, even if the user has left meanwhile. */
+const FOLLOW_UP_MS = 50
 
 export type ServedProgram = Awaited<ReturnType<typeof openServedProgram>>
 
@@ -36,14 +36,15 @@ export async function openServedProgram(stores: number, seed: number, report: (f
   const { clock } = simulation
   const parts: ResponsePart[] = []
   const open = new Map<number, AbortController>()
-  let savedAtMs = 0
+  let answeredAtMs = 0
 
   function noteCalls(request: PageRequest): void {
     const inputs = JSON.parse(request.init?.body ?? '{}') as Record<number, string | undefined>
     for (const [at, path] of proceduresOf(request).entries()) {
       const input = inputs[at] === undefined ? undefined : transformer.deserialize(inputs[at])
-      if (isMutation(path)) watch.truth.commands.push({ at: clock.nowUs, path, input })
-      else if (clock.monotonicMs() > savedAtMs + AFTER_SAVE_MS) {
+      // A click comes after the look that precedes it, even if no time has passed.
+      if (isMutation(path)) watch.truth.commands.push({ at: clock.nowUs + 1, path, input })
+      else if (clock.monotonicMs() > answeredAtMs + FOLLOW_UP_MS) {
         const finding = queryOfClosedPart(path, request.openParts ?? [])
         if (finding) report(finding)
       }
@@ -59,7 +60,7 @@ export async function openServedProgram(stores: number, seed: number, report: (f
     const send = (part: ResponsePart) => ending.signal.aborted || parts.push(part)
     const { status, headers, body } = await served.handle(new Request(url, { ...init, signal: ending.signal }))
     send({ id, head: { status, headers: { 'content-type': headers.get('content-type') ?? '' } } })
-    if (url.includes('keyspace.compareAndSet')) savedAtMs = clock.monotonicMs()
+    if (/keyspace\.(?:compareAndSet|page)/.test(url)) answeredAtMs = clock.monotonicMs()
     const decoder = new TextDecoder()
     for await (const bytes of body as unknown as AsyncIterable<Uint8Array>) {
       const text = decoder.decode(bytes, { stream: true })
