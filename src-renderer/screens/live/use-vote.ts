@@ -54,13 +54,17 @@ export function useVote(region: Pick<LiveRegion, 'storeIds'>): LiveVote {
     return region.storeIds.value.map((storeId) => {
       const ballot = round.value?.ballots.get(storeId)
       const isRunning = live.shown === undefined || isRunningIn(live.shown, storeId)
+      // A store that has just started can vote before Live watches it again. Then its reason is unknown.
+      const { votedFor, term } = live.shown?.replicas.get(storeId) ?? {}
+      const isUnseen =
+        ballot === undefined && round.value?.isPreVote === false && term === round.value.term && votedFor !== 0
       return {
         storeId,
         name: nameOf(storeId),
         ordinal: overview.storesById.get(storeId)?.ordinal ?? 0,
         isRunning,
-        isGranted: ballot?.isGranted,
-        reason: t(`live.ballot.${ballot?.reason ?? (isRunning ? 'open' : 'down')}`),
+        isGranted: isUnseen && votedFor === round.value.candidate.storeId ? true : ballot?.isGranted,
+        reason: isUnseen ? '' : t(`live.ballot.${ballot?.reason ?? (isRunning ? 'open' : 'down')}`),
         isNewest: news?.kind === 'raft' && news.replica.storeId === storeId,
       }
     })
