@@ -16,6 +16,7 @@ import { useTracingStore } from '../../services/stores/tracing-store'
 import { errorWords } from '../../services/words/error-words'
 import ActionButton from '../../ui/ActionButton.vue'
 import { usePausedRequest } from './use-paused-request'
+import { useOverviewStore } from '../../services/stores/overview-store'
 
 /** Says on every screen what is paused, and lets the user continue it. Live does so itself for its own request. */
 const { t } = useI18n()
@@ -23,13 +24,18 @@ const route = useRoute()
 const tracing = useTracingStore()
 const session = useSessionStore()
 const lesson = useLessonStore()
+const overview = useOverviewStore()
 const { nameOf, requestText, stepText } = useLiveWords()
 const { aboutText } = useTableJobWords()
 
 const isWanted = computed(() => {
   if (session.remote !== undefined) return false
   if (route.name !== 'live') return true
-  const isOfLive = tracing.pauses.some(({ traceId }) => traceId === route.query['trace'])
+  const shownId = route.query['trace']
+  const { operation } = tracing.state?.traces.find(({ traceId }) => traceId === shownId) ?? {}
+  // Without a region, Live can draw only a table that is created or deleted.
+  const canDraw = overview.overview?.tiles.length !== 0 || operation === 'CreateTable' || operation === 'DropTable'
+  const isOfLive = canDraw && tracing.pauses.some(({ traceId }) => traceId === shownId)
   return tracing.pauses.length > 0 && !isOfLive && lesson.onLive === undefined
 })
 const request = usePausedRequest(() => isWanted.value)
