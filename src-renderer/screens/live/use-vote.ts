@@ -81,7 +81,7 @@ export function useVote(region: Pick<LiveRegion, 'storeIds'>): LiveVote {
     const replica = live.shown?.news?.kind === 'raft' ? live.shown.news.replica : undefined
     const { event, storeId = 0 } = replica ?? {}
     const phase = replica && votePhaseOf(replica)
-    const kind = ownReason(event) ?? phase ?? 'noLeader'
+    const kind = phase && region.storeIds.value.length === 1 ? 'alone' : (ownReason(event) ?? phase ?? 'noLeader')
     const names = { store: nameOf(storeId) }
     return { title: t(`live.whyVote.${kind}.title`, names), text: t(`live.whyVote.${kind}.text`, names) }
   })

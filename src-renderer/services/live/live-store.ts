@@ -84,7 +84,7 @@ export const useLiveStore = defineStore('live', () => {
   function watchRegion(next: number | undefined): void {
     if (next === regionId.value) return
     regionId.value = next
-    recorder.dropWaiting()
+    recorder.stopWatching()
     if (next !== undefined && next !== recordedRegion) {
       recordedRegion = next
       wanted.value = undefined

@@ -83,6 +83,7 @@ export class MomentRecorder {
 
   /** @param isFault whether the event gets a moment of its own */
   receiveHistory(event: HistoryEvent, isFault: boolean): void {
+    if (event.kind === 'node-started') this.#forgetEarlierRun(event)
     const { moments } = this.timeline
     const isOfEvent = ({ news: known }: Moment) => known?.kind === 'fault' && known.event.id === event.id
     const news = { kind: 'fault', event } as const
@@ -114,9 +115,11 @@ export class MomentRecorder {
     else this.#gather()
   }
 
-  /** Drops the reports that are not in a moment yet. */
-  dropWaiting(): void {
+  /** Drops the reports that are not in a moment yet, and ends the last event, because the next ones will be missed. */
+  stopWatching(): void {
     this.#waiting = []
+    const kind = this.timeline.moments.value.at(-1)?.news?.kind
+    if (kind === 'raft' || kind === 'fault') this.#add(undefined)
   }
 
   /** Drops all moments, and the request. */
@@ -146,6 +149,13 @@ export class MomentRecorder {
     const { replicas, nodes } = this.#present
     const leads = ({ role, storeId }: ReplicaMoment) => role === 'leader' && nodes.get(storeId) === 'running'
     return event?.kind !== 'elected' && [...replicas.values()].some(leads)
+  }
+
+  /** A restart can be so quick that the page never sees the store starting. */
+  #forgetEarlierRun({ nodeId, atMs: startedAtMs }: HistoryEvent): void {
+    this.#settle()
+    const replicas = [...this.#present.replicas].filter(([id, { atMs }]) => id !== nodeId || atMs >= startedAtMs)
+    this.#change({ replicas: new Map(replicas) })
   }
 
   #showsTableJob(): boolean {

@@ -110,10 +110,11 @@ const causality: ReadonlyArray<NonNullable<ReplicaMoment['event']>['kind']> = [
   'vote-received',
   'election-lost',
   'elected',
+  'entries-replaced',
 ]
 
 /** The order in which a Raft group does things. */
 export function inRaftOrder(one: ReplicaMoment, other: ReplicaMoment): number {
-  const placeOf = ({ event }: ReplicaMoment) => causality.indexOf(event?.kind ?? 'elected')
+  const placeOf = ({ event }: ReplicaMoment) => causality.indexOf(event?.kind ?? 'entries-replaced')
   return Math.floor(one.atMs) - Math.floor(other.atMs) || one.term - other.term || placeOf(one) - placeOf(other)
 }

@@ -60,6 +60,27 @@ const kinds = () => live.moments.map(({ news }) => (news?.kind === 'raft' ? news
 const isShown = (kind: string) => live.shown?.news?.kind === 'raft' && live.shown.news.replica.event?.kind === kind
 
 describe('the moments of a region', () => {
+  it('does not return to a vote that may have continued while Live was not watching', () => {
+    live.receive(replica(20_002, 10, { kind: 'vote-refused', candidate: 20_003, isPreVote: true }))
+    vi.advanceTimersByTime(100)
+    live.watchRegion(undefined)
+    live.watchRegion(REGION)
+    expect([kinds(), live.shown?.news]).toEqual([['vote-refused', undefined], undefined])
+  })
+
+  it('does not give a restarted store the role that it reported just before', () => {
+    live.receive(replica(20_001, 10, undefined, { role: 'leader' }))
+    live.receiveHistory(fault(1, 20, { kind: 'node-started' }))
+    expect(live.shown?.replicas.size).toBe(0)
+  })
+
+  it('replaces entries after the election of the same millisecond', () => {
+    live.receive(replica(20_003, 10, { kind: 'elected' }))
+    live.receive(replica(20_002, 10, { kind: 'entries-replaced' }))
+    vi.advanceTimersByTime(100)
+    expect(kinds()).toEqual(['elected', 'entries-replaced'])
+  })
+
   it('does not count the time without a leader from a timeout that was not the first', () => {
     live.receive(replica(20_002, 60_000, { kind: 'election-timeout' }, { leaderId: 0, silentMs: 1_500 }))
     vi.advanceTimersByTime(100)
@@ -199,7 +220,7 @@ it('shows another region at once, and continues the moments of the same one', ()
   live.receiveHistory(fault(1, 1_000))
   live.watchRegion(undefined)
   live.watchRegion(REGION)
-  expect(kinds()).toEqual(['fault'])
+  expect(kinds()).toEqual(['fault', undefined])
   live.watchRegion(2)
   live.receive({ ...replica(20_001, 5), regionId: 2 })
   vi.advanceTimersByTime(100)

@@ -159,6 +159,10 @@ export const en = {
     down: 'not running',
   },
   whyVote: {
+    alone: {
+      title: 'Why a vote with one store?',
+      text: 'Raft takes the same steps for any number of stores. A single store wins with its own vote.',
+    },
     noLeader: {
       title: 'Why do they vote?',
       text: 'A store that hears from no leader starts a new term and asks the others for their votes. It leads as soon as more than half of the region’s stores have voted for it.',

@@ -160,6 +160,10 @@ export const zhCN: Texts<typeof en> = {
     down: '没有运行',
   },
   whyVote: {
+    alone: {
+      title: '只有一个 Store，为什么还要投票？',
+      text: '无论有多少个 Store，Raft 的步骤都相同。唯一的 Store 凭自己的一票就能当选。',
+    },
     noLeader: {
       title: '为什么要投票？',
       text: '收不到 leader 消息的 Store 会开始新的 term，并请求其他 Store 投票。得到半数以上的票后，它就成为 leader。',
