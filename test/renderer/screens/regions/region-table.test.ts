@@ -74,7 +74,7 @@ describe('table of regions', () => {
   it('marks the region whose replicas have different rows', async () => {
     page = { ...page, rows: [someRegion(80001), someRegion(80002)] }
     const screen = await open()
-    const differences = [{ regionId: 80002 } as DifferingRow]
+    const differences = [{ regionId: 80002 } as DifferingRow] as const
     useOverviewStore().receive({
       ...someOverview([]),
       conditions: [{ kind: 'rows-differ', differences, seenSinceMs: 0 }],
