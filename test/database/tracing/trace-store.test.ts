@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { TraceStore } from '../../../src-main/database/tracing/controller/trace-store'
+import { summaryOf, TraceStore } from '../../../src-main/database/tracing/controller/trace-store'
 import { stageEvent } from './stage-event'
 
 const ofRegion = stageEvent({ nodeId: 20_001, operation: 'DropRegion', stage: 'region.validateDestroy' })
@@ -19,6 +19,20 @@ describe('traces of dropped tables', () => {
     for (const each of events) store.add(each)
     expect(store.get('a1')).toMatchObject({ operation: 'DropTable', regionId: undefined })
   })
+})
+
+it.each([
+  ['its own that the node has not reported yet', 'a1', false, 5],
+  ['another request that stops all clocks', 'a2', true, 5],
+  ['another request that stops nothing else', 'a2', false, 1_005],
+])('times a request with a pause of %s', (_whose, traceId, stopsAll, durationMs) => {
+  const store = new TraceStore()
+  const trace = store.begin('a1', { operation: 'KvPut', regionId: 1, key: '', startedAtMs: 0 }, { isComposed: true })
+  const paused = stageEvent({ traceId, startedAtMs: 2, endedAtMs: 2, heldMs: 0 })
+  store.add(paused, { isHeld: true })
+  store.notePause(paused, 1_002, { stopsAll })
+  trace.endedAtMs = 1_005
+  expect(summaryOf(trace, false).durationMs).toBe(durationMs)
 })
 
 describe('evicted traces', () => {

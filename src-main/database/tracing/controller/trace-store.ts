@@ -208,8 +208,9 @@ function durationOf({ startedAtMs, endedAtMs, stages, pauses, times }: Trace): n
   if (endedAtMs === undefined) return undefined
   // The parts of the client's own figure add up to it, and the trace is a little longer.
   if (times?.wasPaused === false) return times.totalMs
-  const ofOthers = [...pauses].flatMap(([id, span]) => (stages.has(id) ? [] : span))
-  return activeMsBetween(startedAtMs, endedAtMs, idleSpansOf([...stages.values()], ofOthers))
+  // A node reports a stage only some time after its pause.
+  const unreported = [...pauses].flatMap(([id, span]) => ((stages.get(id)?.heldMs ?? 0) > 0 ? [] : span))
+  return activeMsBetween(startedAtMs, endedAtMs, idleSpansOf([...stages.values()], unreported))
 }
 
 function stateOf({ code }: SerializedSandboxError): 'failed' | 'unknown' {
