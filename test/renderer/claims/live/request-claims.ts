@@ -34,12 +34,17 @@ function diesAt(truth: LiveTruth, node: unknown, ...stages: readonly string[]): 
 const diesApplying = (truth: LiveTruth, node: unknown) =>
   diesAt(truth, node, 'stateMachine.onApply', 'rawEngine.write', 'rawEngine.columnFamily')
 
+/** A follower may have become the leader since the entry was committed. */
+const hasRole = (truth: LiveTruth, node: unknown, leads: boolean) =>
+  truth.actsAsLeader(node) === leads ||
+  (!leads && (truth.replica(node)?.term ?? 0) > (truth.ownEntry?.term ?? Infinity))
+
 /** The store is about to apply the newest entry, and its engine will then have this. */
 const applies =
   (change: 'value' | 'lock', leads: boolean): LiveClaim =>
   ({ node }, truth) => {
     const { committed = 0, applied = 0 } = truth.replica(node) ?? {}
-    if (hasRaft(truth) && (truth.actsAsLeader(node) !== leads || committed <= applied || !isSafe(truth))) return false
+    if (hasRaft(truth) && (!hasRole(truth, node, leads) || committed <= applied || !isSafe(truth))) return false
     if (diesApplying(truth, node)) return true
     const differs = (then: LiveTruth, row: string) => then.row(row, node)[change] !== truth.row(row, node)[change]
     return truth.will((then) =>
@@ -57,7 +62,7 @@ const locks =
 const deletes =
   (leads: boolean): LiveClaim =>
   ({ node }, truth) =>
-    (!hasRaft(truth) || truth.actsAsLeader(node) === leads) &&
+    (!hasRaft(truth) || hasRole(truth, node, leads)) &&
     (diesApplying(truth, node) ||
       rowsOf(truth).some((row) => truth.will((then) => then.row(row, node).value === undefined)))
 
