@@ -1,3 +1,4 @@
+import type { ShortEntry } from '../../../../src-main/tools/inspection/regions/log-entry'
 import type { Said } from '../claim'
 import { idOf } from '../truth'
 import { diskDelay } from './fault-claims'
@@ -108,9 +109,13 @@ export const stageClaims = ofLive({
   'live.slowDisk': ({ card, delay }, truth) => diskDelay(truth, card) === Number(delay),
 
   'live.message.row': (said, truth) => {
-    const { key = '', value, rowCount } = entryOn(said, truth) ?? {}
-    if (rowCount !== undefined) return carries(said, truth) && said['row'] === `${rowCount.toLocaleString('en')} rows`
-    return carries(said, truth) && areSameText(said['row'], value === undefined ? key : `${key} = ${value}`)
+    const isNamed = ({ key = '', value, rowCount }: Partial<ShortEntry> = {}) =>
+      rowCount !== undefined
+        ? said['row'] === `${rowCount.toLocaleString('en')} rows`
+        : areSameText(said['row'], value === undefined ? key : `${key} = ${value}`)
+    if (said['sender'] !== undefined) return carries(said, truth) && isNamed(entryOn(said, truth))
+    // Inside a store, an entry in the log of any region reads like its envelope.
+    return truth.everywhere.some((there) => there.stores.some((id) => isNamed(there.entry(id, Number(said['index'])))))
   },
   'lab.on.lead': (said, truth) => waits(said, truth) && truth.will((then) => then.leads(said['receiver'])),
   'lab.on.snapshot': (said, truth) =>
