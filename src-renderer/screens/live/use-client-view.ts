@@ -42,7 +42,9 @@ export function useClientView() {
     const last = calls.value.at(-1)
     if (last !== undefined) {
       const differ = calls.value.some(({ epoch, storeEpoch = epoch }) => epoch.version !== storeEpoch.version)
-      const checked = calls.value.findLast(({ storeEpoch }) => storeEpoch !== undefined)
+      const checked = calls.value.findLast(
+        ({ regionId, storeEpoch }) => regionId === live.regionId && storeEpoch !== undefined,
+      )
       return differ
         ? { client: epochText(last.epoch), store: checked && epochText(checked.storeEpoch), storeId: checked?.storeId }
         : undefined

@@ -11,6 +11,7 @@ export interface CallStage {
 
 /** One attempt of a client to reach a region. */
 export interface RequestCall<Stage extends CallStage> {
+  readonly regionId: number
   /** `host:port` of the store that the client has chosen. */
   readonly address: string
   /** False if the client knew no leader, and has chosen any voter. */
@@ -29,6 +30,7 @@ export interface RequestCall<Stage extends CallStage> {
 }
 
 interface Route {
+  readonly regionId: number | string
   readonly asked: string
   readonly leader?: string
   readonly foundBy: 'cache' | 'coordinators'
@@ -51,6 +53,7 @@ export function requestCalls<Stage extends CallStage>(stages: readonly Stage[]):
     const own = stages.slice(at, starts[place + 1]?.at)
     const check = own.find(({ stage }) => stage === 'service.validate')
     return {
+      regionId: Number(route.regionId),
       address: route.asked,
       knowsLeader: route.leader !== undefined,
       isLookedUp: route.foundBy === 'coordinators',

@@ -253,6 +253,15 @@ const scenesOfUser = {
     await page.wait(2_000)
   },
 
+  async 'a write by a client that has missed two splits'(user: User) {
+    await user.createTable()
+    await user.put('ada', 'blue', false)
+    const { regionId } = user
+    for (const key of ['m', 't']) await user.change({ kind: 'split', regionId, key })
+    await user.put('ben', 'red')
+    await user.stepTo()
+  },
+
   async 'a replica that moves'(user: User) {
     await user.createTable({ replicas: user.storeIds.length - 1 })
     await user.put('ada', 'blue', false)
