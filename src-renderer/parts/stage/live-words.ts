@@ -104,7 +104,9 @@ export function useLiveWords(names?: NodeNames) {
   }
 
   function stepText({ kind, nodeId, peerId = 0 }: RequestStep, request?: RequestMoment): string {
-    return t(stepTextId(kind, request), { node: nameOf(nodeId), store: nameOf(peerId) })
+    // In a merge, the stage belongs to the target region, and only its cause names the source.
+    const region = request?.stage?.cause.parameters['regionId'] ?? request?.stage?.regionId
+    return t(stepTextId(kind, request), { node: nameOf(nodeId), store: nameOf(peerId), region })
   }
 
   /** Names an operation that is not named by its row. */

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { computed, nextTick, useTemplateRef, watch } from 'vue'
+import { computed, nextTick, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import { isRead } from '../../../src-main/database/tracing/common/request-steps'
@@ -20,6 +20,8 @@ defineProps<{ text: string }>()
 
 /** Room beside the shown mark, in px. */
 const EDGE = 12
+/** The width over which the oldest label fades out, in px. */
+const FADE = 48
 
 interface Group {
   readonly id: string
@@ -34,6 +36,7 @@ const nowMs = useHostNowMs()
 const historyText = useHistoryWords()
 const { changeText, eventText, listOf, nameOf } = useLiveWords()
 const bar = useTemplateRef<HTMLElement>('bar')
+const isScrolled = ref(false)
 
 const groups = computed<readonly Group[]>(() => {
   const found: Group[] = []
@@ -51,7 +54,7 @@ const groups = computed<readonly Group[]>(() => {
         t('history.leader-elected.one', { node: nameOf(replica.storeId), term: replica.term })
       if (last?.id.startsWith('vote') === true)
         found.splice(-1, 1, { ...last, label: result || last.label, moments: [...last.moments, moment] })
-      // What else follows from a fault belongs to it.
+      // Other consequences of a fault join its group.
       else if (last?.id.startsWith('fault') === true && votePhaseOf(replica) === undefined) last.moments.push(moment)
       else if (votePhaseOf(replica) === undefined)
         found.push({ id: `log-${String(moment.id)}`, label: eventText(replica) ?? '', moments: [moment] })
@@ -104,8 +107,8 @@ watch(
     const { offsetLeft = 0, parentElement: group } = bar.value?.querySelector<HTMLElement>('.now') ?? {}
     const end = (group?.offsetLeft ?? 0) + (group?.offsetWidth ?? 0)
     const { scrollLeft = 0, clientWidth = 0 } = bar.value ?? {}
-    // Not into view, which would scroll the screen, too.
-    bar.value?.scrollTo({ left: Math.min(offsetLeft - EDGE, Math.max(scrollLeft, end + EDGE - clientWidth)) })
+    // scrollIntoView would scroll the screen, too.
+    bar.value?.scrollTo({ left: Math.min(offsetLeft - FADE, Math.max(scrollLeft, end + EDGE - clientWidth)) })
   },
 )
 </script>
@@ -116,6 +119,8 @@ watch(
       v-if="marks.length > 0"
       ref="bar"
       class="bar"
+      :class="{ scrolled: isScrolled }"
+      :style="{ '--fade': `${FADE}px` }"
       :title="t('live.clickMark')"
       role="slider"
       tabindex="0"
@@ -124,6 +129,7 @@ watch(
       :aria-valuemax="marks.length"
       :aria-valuenow="at + 1"
       :aria-valuetext="text"
+      @scroll="isScrolled = (bar?.scrollLeft ?? 0) > 0"
       @keydown="onKey"
       @pointerdown="showUnder"
       @pointermove="showUnder"
@@ -162,6 +168,11 @@ watch(
   overflow: auto hidden;
   scrollbar-width: none;
   touch-action: pan-y;
+}
+
+/* A mask would also hide the focus ring. */
+.scrolled:not(:focus-visible) {
+  mask-image: linear-gradient(to right, transparent, var(--color-text) var(--fade));
 }
 
 .bar > div {

@@ -28,6 +28,7 @@ import { readRegionFacts } from './region-facts'
 import type { RegionKeys } from './region-keys'
 import type { ReplicaChangeEvent } from './region-jobs'
 import { changesOf } from './region-jobs'
+import { lacksKeys } from './region-map'
 import type { ClusterReader } from '../cluster-reader'
 import type { ReplicaRaft, StoreIdOfPeer } from './replica-raft'
 import { replicaRaftOf, storeIdLookup } from './replica-raft'
@@ -66,6 +67,8 @@ export interface ReplicaView {
   readonly keys?: RegionKeys
   /** Whether its range reaches beyond that in the coordinators' entry, as it does before a split. */
   readonly hasMoreKeys?: boolean
+  /** Set if its range is empty, as after a merge or before its first snapshot. `keys` is then undefined. */
+  readonly hasNoKeys?: boolean
   /** Why the store gave no answer. It has 2 seconds. */
   readonly error: SerializedSandboxError | undefined
   /** Undefined if the store reports no Raft node for the region. */
@@ -177,7 +180,7 @@ async function inspectReplica(
       storeId,
       role,
       fields: replica && fieldsOf(replica.region, replica.state, leaderStoreId, names),
-      keys: replica && keysOfRegion(replica.region, names),
+      ...(replica && (lacksKeys(replica.region) ? { hasNoKeys: true } : { keys: keysOfRegion(replica.region, names) })),
       hasMoreKeys: replica !== undefined && reachesBeyond(replica.region.range, region.range),
       error: regions.status === 'rejected' ? SandboxError.from(regions.reason).serialize() : undefined,
       raft,

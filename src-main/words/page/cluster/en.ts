@@ -100,7 +100,7 @@ export const en = {
   store: {
     add: 'Add a store',
     adding: 'Adding a store …',
-    added: '{store} is running. New tables can use it.',
+    added: '{store} is running. It can take replicas of new and existing tables.',
     removeTitle: 'Remove {store}?',
     removeText: 'It leaves the cluster, and its folder is deleted.',
     removeLostText:

@@ -103,7 +103,7 @@ export const zhCN: Texts<typeof en> = {
   store: {
     add: '添加 Store',
     adding: '正在添加 Store……',
-    added: '{store} 已经运行，新建的表可以使用它。',
+    added: '{store} 已经运行，可以存放新表和已有表的副本。',
     removeTitle: '移除 {store}？',
     removeText: '它会离开集群，其文件夹会被删除。',
     removeLostText: '{count} 个 Region 会失去它在此处的副本。如果其余副本不足多数，这些 Region 将无法工作。',

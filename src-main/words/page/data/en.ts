@@ -62,6 +62,7 @@ export const en = {
   notRead: 'These rows could not be read: {why}',
   noRows: 'No rows yet.',
   noRowsText: 'Each row has a key and a value.',
+  noRowsWithColumnsText: 'Columns: {columns}.',
   noRowsInMemory: 'No rows in memory.',
   noRowsInMemoryText:
     'This table uses MemEngine, which never writes rows to a disk. After each restart of its store, it is empty again.',
@@ -281,7 +282,7 @@ export const en = {
     format: { text: 'Text', hex: 'Hex', file: 'File' },
     readingFile: 'Reading the file …',
     tooLarge: 'The value has {size}, too much to edit here. Choose a file to replace it.',
-    newLine: 'Shift+Enter begins a new line.',
+    newLine: 'Shift+Enter starts a new line.',
     noLongerJson: 'The old value is valid JSON, this one is not.',
     options: 'Options',
     conflict: {

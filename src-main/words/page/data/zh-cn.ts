@@ -63,6 +63,7 @@ export const zhCN: Texts<typeof en> = {
   notRead: '无法读取这些行：{why}',
   noRows: '还没有数据。',
   noRowsText: '每一行由一个 key 和一个值组成。',
+  noRowsWithColumnsText: '表中的列：{columns}。',
   noRowsInMemory: '内存中没有数据。',
   noRowsInMemoryText: '这张表使用 MemEngine，数据从不写入磁盘。它所在的 Store 每次重启后，表都会重新变空。',
   noMatch: '没有以 {prefix} 开头的 key',

@@ -85,7 +85,7 @@ export const en = {
   actionsOf: 'Actions for {store}',
   tryIt: 'Try it now',
   noData: 'This step has no data.',
-  allStages: '{count} stage so far | All {count} stages so far',
+  allStages: '{count} recorded stage | All {count} recorded stages',
   splitHint: 'Draw a line between the stores',
   voteForMe: 'Vote for me in term {term}?',
   yes: 'Yes',

@@ -71,12 +71,12 @@ export const steps = {
     lead: 'The replicas apply the first entry of the new term',
     'create-replica': '{node} starts its replica',
     campaign: '{node} asks for votes in the new region',
-    'remove-replica': '{node} removes its replica',
+    'remove-replica': '{node} removes its replica of region {region}',
     'report-change': 'The stores report the change to the coordinators',
     'decide-merge': 'All replicas have stopped: the coordinators decide to merge',
     'update-map': 'The coordinators update the region map',
     'finish-change': 'The change is done',
-    'give-up-change': 'The coordinators give up the change',
+    'give-up-change': 'The coordinators give up on the change',
   },
   why: {
     ...tableSteps.why,
@@ -286,7 +286,7 @@ export const steps = {
     },
     'give-up-change': {
       title: 'What went wrong?',
-      text: 'The job was cancelled, or a store did not do its part. You can try again when the stores of the region run and reach each other.',
+      text: 'The job was cancelled, or a store did not do its part. You can try again when the stores of the region are running and can reach each other.',
     },
     'finish-change': {
       title: 'How do the coordinators know?',

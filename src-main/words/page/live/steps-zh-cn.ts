@@ -72,7 +72,7 @@ export const steps: Texts<typeof en> = {
     lead: '副本应用新 term 的第一个条目',
     'create-replica': '{node} 启动自己的副本',
     campaign: '{node} 在新的 Region 中请求投票',
-    'remove-replica': '{node} 删除自己的副本',
+    'remove-replica': '{node} 删除自己的 Region {region} 副本',
     'report-change': '各个 Store 向 Coordinator 报告这次更改',
     'decide-merge': '所有副本都已停止：Coordinator 决定合并',
     'update-map': 'Coordinator 更新 Region 映射表',

@@ -86,7 +86,7 @@ export const zhCN: Texts<typeof en> = {
   actionsOf: '{store} 的操作',
   tryIt: '现在试一试',
   noData: '这一步没有数据。',
-  allStages: '到目前为止的全部 {count} 个阶段',
+  allStages: '已记录的全部 {count} 个阶段',
   splitHint: '在 Store 之间画一条线',
   voteForMe: 'term {term} 投我一票？',
   yes: '同意',

@@ -15,6 +15,7 @@ export const en = {
   },
   learner: '{store} (learner)',
   engine: '{engine} on {rawEngine}',
+  noKeys: 'no keys',
   noLeader: 'none',
   headline: {
     agree:

@@ -17,6 +17,7 @@ export const zhCN: Texts<typeof en> = {
   },
   learner: '{store}（learner）',
   engine: '{engine}，基于 {rawEngine}',
+  noKeys: '没有 key',
   noLeader: '无',
   headline: {
     agree: 'Coordinator 与 {count} 个 Store 的元数据一致',

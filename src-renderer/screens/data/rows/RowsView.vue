@@ -12,6 +12,7 @@ import ActionButton from '../../../ui/ActionButton.vue'
 import ContextMenu from '../../../ui/overlays/ContextMenu.vue'
 import DropdownMenu from '../../../ui/overlays/DropdownMenu.vue'
 import EmptyState from '../../../ui/EmptyState.vue'
+import { formatList } from '../../../ui/format'
 import LoadingNote from '../../../ui/LoadingNote.vue'
 import type { MenuItem } from '../../../ui/overlays/menu-item'
 import type { MarkedRows } from './marked-rows'
@@ -56,12 +57,18 @@ const emit = defineEmits<{
   importRows: [detail: TableDetail]
 }>()
 
-const { t } = useI18n()
+const { t, locale } = useI18n()
 const rows = useRowsStore()
 const rowList = useTemplateRef<InstanceType<typeof RowList>>('rowList')
 const prefix = computed({ get: () => list.prefix.value, set: (next) => list.filter(next) })
 const isFiltered = computed(() => list.listedPrefix.value !== '')
 const isInMemory = computed(() => node?.engine === 'memory')
+const emptyText = computed(() => {
+  if (isInMemory.value) return t('data.noRowsInMemoryText')
+  if (table === undefined) return t('data.noRowsText')
+  const names = table.columns.map(({ name }) => name)
+  return t('data.noRowsWithColumnsText', { columns: formatList(names, locale.value) })
+})
 const keyColumn = computed(() => table?.columns.find(({ keyPosition }) => keyPosition === 0))
 const kind = computed(() => keyColumn.value && columnTypeOf(keyColumn.value)?.kind)
 /** Whether a part of a key finds it. */
@@ -122,7 +129,7 @@ defineExpose({
   <EmptyState
     v-if="isEmpty && !isFiltered"
     :title="t(isInMemory ? 'data.noRowsInMemory' : 'data.noRows')"
-    :text="t(isInMemory ? 'data.noRowsInMemoryText' : 'data.noRowsText')"
+    :text="emptyText"
   >
     <template v-if="canWrite">
       <ActionButton primary @click="emit('add')">{{ t('data.addRow') }}</ActionButton>

@@ -36,12 +36,12 @@ const isWholeOpen = ref(false)
 
 const lines = computed(() => {
   if (replica.value?.fields === undefined) return []
-  const { fields, keys, recordEpoch } = replica.value
+  const { fields, keys, hasNoKeys = false, recordEpoch } = replica.value
   return [
     `state: ${fields.state}`,
     ...(recordEpoch === undefined ? [] : [`record_epoch: ${recordEpoch}`]),
     'definition:',
-    `  range: ${names.keys(keys, fields)}`,
+    `  range: ${hasNoKeys ? t('regionMetadata.noKeys') : names.keys(keys, fields)}`,
     `  conf_version: ${fields.confVersion}`,
     `  version: ${fields.version}`,
   ]

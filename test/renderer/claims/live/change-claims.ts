@@ -177,10 +177,8 @@ export const changeClaims = ofLive({
       (there) => there.atRequest.replicas.length === 0 && !there.leads(node) && nextLeader(there, node),
     ),
   ),
-  'live.step.remove-replica': ({ node }, truth) =>
-    truth.will((then) =>
-      changesRecord(truth.atRequest, then, node, (after, before) => after === undefined && before !== undefined),
-    ),
+  'live.step.remove-replica': ({ node, region }, truth) =>
+    Number(region) in truth.atRequest.regions(node) && truth.will((then) => !(Number(region) in then.regions(node))),
   'live.step.report-change': (_said, truth) => hasEffect(truth),
   'live.step.decide-merge': (_said, truth) =>
     holdersOf(truth).every((id) => changesRecord(truth.atRequest, truth, id, isFrozen)),

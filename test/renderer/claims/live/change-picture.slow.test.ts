@@ -129,6 +129,10 @@ describe('the picture of a split, merge or move', () => {
 
       const since = user.seen.length
       await user.begin({ kind: 'merge', regionId, targetId: regionId + 1 })
+      await user.walk('remove-replica')
+      expect(page.texts('h1, h2').join()).toContain(`removes its replica of region ${regionId}`)
+      const { replicas } = await page.run(page.client.inspection.regionDetail.query({ regionId }))
+      expect(replicas.find(({ fields }) => fields?.state === 'TOMBSTONE')).toMatchObject({ hasNoKeys: true })
       await user.walk()
       expect(user.cuts(since)).toEqual([...counts.toReversed().map((count) => `${count} and map`), '0'])
       await page.until(() => user.regionId !== regionId)

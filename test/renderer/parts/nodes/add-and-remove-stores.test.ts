@@ -50,7 +50,10 @@ describe('"Add a store"', () => {
     start({ nodeId: 20_004 })
     await flushPromises()
     expect(button.text()).toBe('Add a store')
-    expect(notice.value).toMatchObject({ kind: 'undo', title: 'S4 is running. New tables can use it.' })
+    expect(notice.value).toMatchObject({
+      kind: 'undo',
+      title: 'S4 is running. It can take replicas of new and existing tables.',
+    })
     if (notice.value?.kind === 'undo') notice.value.undo()
     expect(api.calls.at(-1)).toEqual({ procedure: 'nodes.removeStore', input: { nodeId: 20_004, force: false } })
   })

@@ -70,6 +70,11 @@ describe('rows of a table with columns', () => {
     ])
   })
 
+  it('are described by their columns while the table is empty', async () => {
+    await open('/data/1')
+    expect(screen.text()).toMatch(/Columns: item, id,? and paid\./)
+  })
+
   it('have the whole width until one is selected', async () => {
     const hex = keyspace.addRow(1, 'a lamp', 7n, null)
     await open('/data/1')

@@ -202,6 +202,14 @@ describe('the tabs of a region', () => {
     expect(states.get('footer').text()).toMatch(/^State unknown.*20003/)
   })
 
+  it('says that a merged replica has no keys', async () => {
+    const merged = someDetail({}, [someFields({ state: 'TOMBSTONE' })])
+    detail = { ...merged, replicas: merged.replicas.map((each) => ({ ...each, hasNoKeys: true })) }
+    const screen = await open()
+    expect(screen.get('.record').text()).toContain('range: no keys')
+    expect(screen.get('tbody').text()).toContain('no keys')
+  })
+
   it('draws a rare state only if a replica has it', async () => {
     const drawn = async () => (await open()).findAll('section[aria-label=States] li .state').map((each) => each.text())
     const usual = ['NEW', 'NORMAL', 'DELETING', 'DELETED', 'MERGING', 'TOMBSTONE']

@@ -44,10 +44,13 @@ interface ReplicaReport {
   readonly fields: ReplicaFields | undefined
   readonly keys?: TableRegionKeys | undefined
   readonly hasMoreKeys?: boolean
+  readonly hasNoKeys?: boolean
   readonly error: SerializedSandboxError | undefined
   readonly index?: IndexSummary | undefined
   readonly raft: RaftReport | undefined
 }
+
+type ReportedRange = Pick<ReplicaReport, 'keys' | 'hasNoKeys'>
 
 interface RaftReport {
   readonly state: string
@@ -230,13 +233,13 @@ function rowsOf(comparison: Comparison): readonly MetadataRow[] {
 
   function definitionRow(
     field: DefinitionField,
-    valueOf: (fields: ReplicaFields, keys: TableRegionKeys | undefined) => TextValue,
+    valueOf: (fields: ReplicaFields, range: ReportedRange) => TextValue,
   ): MetadataRow {
-    const cellOf = (fields: ReplicaFields, keys: TableRegionKeys | undefined) => ({
-      value: valueOf(fields, keys),
+    const cellOf = (fields: ReplicaFields, range: ReportedRange) => ({
+      value: valueOf(fields, range),
       differs: comparedFields[field].some((name) => fields[name] !== newest[name]),
     })
-    return rowOf(field, cellOf(coordinator, row.keys), ({ fields, keys }) => fields && cellOf(fields, keys))
+    return rowOf(field, cellOf(coordinator, row), (replica) => replica.fields && cellOf(replica.fields, replica))
   }
 
   // Followers of DingoDB sometimes name no leader, although they follow.
@@ -246,7 +249,9 @@ function rowsOf(comparison: Comparison): readonly MetadataRow[] {
   })
   const term = leader?.raft?.term
   const usual = [
-    definitionRow('keys', (fields, keys) => names.keys(keys, fields)),
+    definitionRow('keys', (fields, { keys, hasNoKeys = false }) =>
+      hasNoKeys ? text('regionMetadata.noKeys') : names.keys(keys, fields),
+    ),
     definitionRow('confVersion', ({ confVersion }) => String(confVersion)),
     definitionRow('version', ({ version }) => String(version)),
     definitionRow('peers', (fields) => peersText(fields, names)),
