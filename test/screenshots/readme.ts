@@ -9,7 +9,7 @@ const VOTE_MS = 800
 const END_MS = 1500
 
 /**
- * Renews resources/screenshots/live.gif: a row is written step by step, first inside its leader. Then the leader is
+ * Regenerates resources/screenshots/live.gif: a row is written step by step, first inside its leader. Then the leader is
  * killed, and the others choose a new one. The page must show the screen Learn in English.
  */
 export async function filmLive(page: Page): Promise<void> {

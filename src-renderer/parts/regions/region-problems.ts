@@ -29,7 +29,7 @@ export function regionProblems(
     found.set(kind, storeId === undefined ? storeIds : storeIds.add(storeId))
   }
   const silent = replicas.filter((each) => each.fields === undefined && !isMissing(each)).map(({ storeId }) => storeId)
-  // If no store answers, only the way to them may be blocked.
+  // If no store answers, they may just be unreachable from here.
   const isDown = (id: number) => downStoreIds.has(id) || (silent.length < replicas.length && silent.includes(id))
   for (const storeId of downReplicasOf(row, isDown)) add('degraded', storeId)
   if (row.isStepped === true) return found

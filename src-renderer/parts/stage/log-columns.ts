@@ -10,7 +10,7 @@ export interface LogColumn {
   readonly entry: ShortEntry
   /** Without a row, it is grey, and does not grow. */
   readonly isThin: boolean
-  /** Its least width, in px. */
+  /** Its minimum width, in px. */
   readonly width: number
   /** False for a thin column without room for its word. */
   readonly hasLabel: boolean

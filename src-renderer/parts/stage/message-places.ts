@@ -32,7 +32,7 @@ const ESCAPES = Array.from({ length: 41 * 41 }, (_none, at) => ({
   x: (at % 41) / 2 - 10,
   y: Math.floor(at / 41) / 2 - 10,
 })).sort((one, other) => Math.hypot(one.x, one.y) - Math.hypot(other.x, other.y))
-/** The least distance from a label to a card or to the edge, in px. */
+/** The minimum distance from a label to a card or to the edge, in px. */
 const CLEARANCE = 2
 
 /** Whether long texts of messages wrap on a stage of this width in px. At first, the width is 0, which means unknown. */

@@ -23,7 +23,7 @@ const view = defineModel<DataView>({ required: true })
 
 const { t } = useI18n()
 const isDeleting = ref(false)
-// What the user has confirmed for one table must not delete another.
+// A confirmation for one table must not delete another.
 watch(
   () => deletable?.tableId,
   () => (isDeleting.value = false),

@@ -54,7 +54,7 @@ export function useLiveRequest(
         isInView?.value,
       ] as const,
     ([trace, pauses, kept, isMoving, regionId]) => {
-      // Behind another screen, the replicas are not watched, so a moment would show old logs.
+      // While another screen is open, the replicas are not watched, so a moment would show old logs.
       if (isInView?.value === false) return
       const summary = tracing.state?.traces.find((each) => each.traceId === traceId()) ?? trace?.summary
       const isSame = last?.summary.traceId === traceId()

@@ -50,7 +50,7 @@ export function useShownRequest(
     void router.replace({ query: { ...route.query, trace: undefined } })
   })
 
-  // The picture of a finished creation would go on showing the replicas of a table that the user has deleted since.
+  // The picture of a finished creation would keep showing the replicas of a table that the user has deleted since.
   watch(
     () => {
       const { operation, state, key, startedAtMs = 0 } = summaryOf(traceId.value) ?? {}

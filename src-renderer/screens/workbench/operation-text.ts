@@ -70,7 +70,7 @@ export function parseBytesLiteral(token: string): TextBytes {
   const bytes = new Uint8Array(once.length * Math.min(count, MOST_REPEATED))
   for (let at = 0; at < bytes.length; at += once.length) bytes.set(once, at)
   const characters = [...once].map((byte, at) =>
-    // A space at either end could not be seen.
+    // A space at either end would be invisible.
     (byte > 0x20 && byte < 0x7f) || (byte === 0x20 && at > 0 && at < once.length - 1)
       ? String.fromCharCode(byte)
       : `\\x${byte.toString(16).padStart(2, '0')}`,

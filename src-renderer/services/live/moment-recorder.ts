@@ -135,7 +135,7 @@ export class MomentRecorder {
     const { request } = this.#present
     // A table job has its first steps before its regions are known, and continues when the user follows another one.
     const isOfJob = (moment: Moment) => moment.request?.summary.traceId === request?.summary.traceId
-    // A merge ends in another region than it began in.
+    // A merge begins in one region and ends in another.
     const spansRegions = this.#showsTableJob() || request?.summary.operation === 'MergeRegion'
     const kept = spansRegions ? this.timeline.moments.value.filter(isOfJob) : []
     this.timeline.moments.value = kept.map((moment) => ({ ...moment, replicas: new Map() }))
@@ -207,7 +207,7 @@ export class MomentRecorder {
   /** @returns how long the region had no leader, if it has one now */
   #countLeaderless({ atMs, silentMs, role, event, leaderId }: ReplicaMoment): number | undefined {
     const sinceMs = this.#present.leaderlessSinceMs
-    // Only a store's first timeout tells when it last heard from the leader.
+    // Only a store's first timeout shows when it last heard from the leader.
     if (event?.kind === 'election-timeout' && leaderId !== 0)
       this.#change({ leaderlessSinceMs: sinceMs ?? atMs - silentMs })
     if (role !== 'leader' || sinceMs === undefined || atMs < sinceMs) return undefined

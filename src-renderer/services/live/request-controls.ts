@@ -64,7 +64,7 @@ export function useRequestControls(
       if (id === undefined) return
       tracing.openTrace(id).catch((thrown: unknown) => {
         const reason = toApiError(thrown)
-        // The address may be of an earlier cluster.
+        // The URL may refer to an earlier cluster.
         if (id === traceId() && reason.code !== 'TRACE_NOT_FOUND') error.value = reason
       })
     },

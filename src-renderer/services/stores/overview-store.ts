@@ -14,7 +14,7 @@ export const useOverviewStore = defineStore('overview', () => {
   const storesById = computed(
     () => new Map<number, StoreView>(overview.value?.stores.map((store) => [store.storeId, store])),
   )
-  /** The stores that are offline or do not answer. If none of a remote cluster answers, only the way to them may be blocked. */
+  /** The stores that are offline or do not answer. If none of a remote cluster answers, they may just be unreachable from here. */
   const downStoreIds = computed(() => {
     const { stores = [], hasOwnNodes } = overview.value ?? {}
     const canReach = hasOwnNodes === true || stores.some(({ answers }) => answers)

@@ -38,7 +38,7 @@ async function stepTo(wanted?: string): Promise<string[]> {
 
 describe('a stepped put', () => {
   it.each(['reads', 'writes'])('stays at each step while another client %s, and sends its entry once', async (does) => {
-    // The region falls asleep, so a read needs a round of heartbeats.
+    // The region quiesces, so a read needs a round of heartbeats.
     await pass(20_000)
     await beginPut()
     await stepTo('send-entry')

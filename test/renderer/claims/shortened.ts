@@ -1,4 +1,4 @@
-/** Whether a shown text is the whole one. Each `…` in it stands for any characters. */
+/** Whether a shown text is the whole one. Each `…` in it matches any characters. */
 export function isShortFor(shown: unknown, whole: string | undefined): boolean {
   if (typeof shown !== 'string' || whole === undefined) return shown === whole
   const pieces = shown.split('…').map((piece) => piece.replaceAll(/[$()*+.?[\\\]^{|}]/g, String.raw`\$&`))

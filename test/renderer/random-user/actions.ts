@@ -1,4 +1,4 @@
-// What the random user can do. An action whose control is not on the screen does nothing, so any part of a plan is a plan.
+// The random user's actions. An action whose control is not on the screen does nothing, so any subset of a plan is valid.
 import type { UserRun } from './user-run'
 import { fieldsOfRow, keyFieldCount, ROW_NUMBERS } from './user-table'
 

@@ -7,7 +7,7 @@ import type { UsedSentence } from './page/used-texts'
 /** The groups of texts that belong to Live. */
 const OF_LIVE = /^(?:live|inside|jobPicture|changePicture|stageSentence|logEntry)\./
 
-/** Checks the claims of a screen. Words that several of Live's texts share are false only if they are so in each meaning. */
+/** Checks the claims of a screen. Words that several of Live's texts share count as false only if every meaning is false. */
 export function falseSentences(check: LiveCheck, screen: Screen, program: TrueProgram): readonly Finding[] {
   const truth = { ...program, request: program.requests.get(screen.traceId ?? '') ?? program.request }
   return screen.sentences.flatMap(({ sentence: used, place }) => {

@@ -5,7 +5,7 @@
 //   --seeds 1-300    one seed, a range, or a list such as 3,7-9; default 1-10
 //   --actions LIST   does these actions instead of the drawn ones, as a finding prints them
 //   --rule TEXT      reports only the findings whose rule contains this text
-//   --no-shrink      prints findings at once, without fewer clicks and a picture
+//   --no-shrink      prints findings at once, without shrinking them or saving a picture
 //   --verbose        prints all clicks, and saves a picture of each screen that it checks
 import { parseArgs } from 'node:util'
 import { Shrinker } from '../../../src-main/tools/simulation/common/shrinker'

@@ -10,7 +10,7 @@ export interface Setup {
   readonly replicas: number
   readonly engine: 'raft' | 'rocks' | 'memory'
   readonly rows: RowKind
-  /** How long the table has been idle, in ms. After a while its region sleeps, and a read needs a round of heartbeats. */
+  /** How long the table has been idle, in ms. After a while its region quiesces, and a read needs a round of heartbeats. */
   readonly idleMs: number
   readonly language: 'en' | 'zh-CN'
   readonly size: { readonly width: number; readonly height: number }

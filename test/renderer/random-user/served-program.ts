@@ -8,9 +8,9 @@ import type { Finding } from './finding'
 import type { PageRequest, ResponsePart } from './page/lockstep'
 import { queryOfClosedPart } from './closed-parts'
 
-/** How long an answer travels to the page, in ms. What happens meanwhile arrives together with it. */
+/** How long an answer travels to the page, in ms. Events during that time arrive with it. */
 const TRAVEL_MS = 10
-/** For so many ms after an answer, Data may complete a save or a page of rows, even if the user has left meanwhile. */
+/** For this many ms after an answer, Data may complete a save or a page of rows, even if the user has left meanwhile. */
 const FOLLOW_UP_MS = 50
 
 export type ServedProgram = Awaited<ReturnType<typeof openServedProgram>>

@@ -6,14 +6,14 @@ import type { Probe, Target } from './page/probe'
 import type { Setup } from './run-plan'
 import type { ServedProgram } from './served-program'
 
-/** The page's timers fire at most so late, in ms. */
+/** The maximum delay of the page's timers, in ms. */
 const TURN_MS = 200
 /** The time between two clicks of one action, in ms. */
 const CLICK_MS = 150
 
 /** The built page in Chromium, connected to a simulated program. Time passes only in the methods of this class. */
 export class SimulatedWindow {
-  /** What the user has done, in words. */
+  /** The user's actions so far, in words. */
   readonly clicks: string[] = []
   readonly #program: ServedProgram
   readonly #page: Page

@@ -15,7 +15,7 @@ const LOOK_MS = 350
 /** A repaired cluster must work again within this time, in ms. */
 const RECOVERY_MS = 90_000
 
-/** These texts need a fault as their reason. */
+/** These texts may appear only after a fault. */
 const ALARMS = /^sideBar\.problems$|^stageSentence\.instead\.(send|receive)Again$/
 
 /** Returns where to save a screenshot after this number of clicks, or undefined for none. */
@@ -62,7 +62,7 @@ export class UserRun {
     }
   }
 
-  /** The regions that a store serves, or did so when it was killed. */
+  /** The regions that a store serves, or served when it was killed. */
   get regionIds(): readonly number[] {
     const replicas = [...this.#program.truth.regions.values()].flatMap((history) =>
       Object.entries(history.at(-1)?.value ?? {}),

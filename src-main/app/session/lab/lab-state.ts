@@ -32,7 +32,7 @@ export interface LabView {
   readonly search: LabSearch | undefined
   /** Why the last run or search has ended unexpectedly. */
   readonly error: SerializedSandboxError | undefined
-  /** Whether the open run is older than the search, so that it must not look like its finding. */
+  /** Whether the open run predates the search, and so must not be shown as its finding. */
   readonly isRunBeforeSearch?: boolean
 }
 

@@ -21,6 +21,6 @@ export interface CallObserver {
   readonly traceId: string
   /** The call waits for the returned promise. */
   routed(call: RoutedCall): Promise<void> | undefined
-  /** Is called before the client searches for the leader of a region, which it may never find. */
+  /** Called before the client searches for the leader of a region, which it may never find. */
   seeksLeader?(route: RegionRoute): void
 }

@@ -131,7 +131,7 @@ export function decodeCutKey(format: RowFormat, key: Uint8Array): readonly Cell[
   const index = format.keyColumns[cells.length] ?? -1
   if (format.types[index]?.kind !== 'text') return cells
   const groups = key.subarray(format.columns[index]?.nullable === true ? end + 1 : end)
-  // Each ninth byte is a marker, and zeros fill the last group. As a stream, the decoder omits a cut character.
+  // Every ninth byte is a marker, and zeros fill the last group. As a stream, the decoder omits a cut character.
   const bytes = groups.filter((byte, at) => at % 9 !== 8 && byte !== 0)
   return [...cells, new TextDecoder().decode(bytes, { stream: true })]
 }

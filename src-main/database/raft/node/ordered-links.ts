@@ -28,7 +28,7 @@ export class OrderedLinks {
     else if (waiting.length < MAX_WAITING_MESSAGES) waiting.push(pass)
   }
 
-  /** Drops the messages that wait. */
+  /** Drops the waiting messages. */
   clear(): void {
     for (const waiting of this.#waiting.values()) waiting.length = 0
   }

@@ -16,7 +16,7 @@ export function isOnShownStore({ stage, nodeId }: StepStage, inside: InsideStops
 
 const STOPS = { read: 7, writeWithoutRaft: 9, writeWithRaft: 15, eachFollower: 7 }
 
-/** Returns the number of the present stop, from 1, while the view follows the request from store to store. */
+/** Returns the number of the current stop, from 1, while the view follows the request from store to store. */
 export const stopNumberOf = (
   stages: ReadonlyArray<StepStage & { readonly sequence: number }>,
   pausedIds: readonly string[],

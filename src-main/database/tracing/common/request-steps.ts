@@ -256,7 +256,7 @@ function isRefusal({ stage, nodeId }: StepStage, stages: readonly StepStage[]): 
   return last?.stage === 'service.validate'
 }
 
-/** Whether the last store that was asked has added the write to its log, but not applied it. Its error is then no refusal. */
+/** Whether the last store that was asked has added the write to its log, but not applied it. Its error is then not a refusal. */
 export function isUnconfirmed(stages: readonly StepStage[]): boolean {
   const [check, ...later] = stages.slice(stages.findLastIndex(({ stage }) => stage === 'service.validate'))
   const own = later.filter(({ nodeId }) => nodeId === check?.nodeId)

@@ -22,7 +22,7 @@ interface AskedNode {
 interface Remembered {
   /** The table may be deleted later, and the coordinators may fail. */
   readonly names: Catalogue
-  /** The last answers by store id, and under undefined that of the coordinators. */
+  /** The last answers by store id. The coordinators' answer has the key undefined. */
   readonly answers: Map<number | undefined, RangesAnswer>
 }
 

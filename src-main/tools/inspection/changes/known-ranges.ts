@@ -39,7 +39,7 @@ export interface RangesAnswer {
 export interface KnownRegion extends RegionOnNode {
   /** The epoch as `conf_version-version`. */
   readonly epoch: string
-  /** Whether the region is new, or has another epoch than before the change. */
+  /** Whether the region is new, or the change has raised its epoch. */
   readonly isChanged: boolean
   /** Its columns `[from, to)`, counted from 0. Undefined for a replica without keys, which joins or was merged. */
   readonly span: readonly [from: number, to: number] | undefined

@@ -27,7 +27,7 @@ export interface RegionRow extends MeasuredSize {
   readonly type: string
   /** Empty if the region is healthy, or younger than 10 seconds. */
   readonly concerns: readonly RegionConcern[]
-  /** Set while a user changes the region step by step. Its replicas then differ, which is no problem. */
+  /** Set while a user changes the region step by step. Its replicas then differ, which is expected. */
   readonly isStepped?: boolean
 
   /** The region has the keys in `[startKey, endKey)`. */

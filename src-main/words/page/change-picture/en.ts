@@ -14,7 +14,7 @@ export const en = {
   saved: 'entry {index} saved',
   committed: 'entry {index} committed',
   noVote: 'no vote',
-  joining: 'Waits for a snapshot',
+  joining: 'Waiting for a snapshot',
   noReplica: 'No replica',
   noRegion: 'No region has these keys',
   unknown: 'Unknown: it has not answered',

@@ -19,7 +19,7 @@ export const en = {
   frame: {
     paused: 'Time is paused on all nodes',
     pausedRequest: 'Paused request',
-    waiting: 'The request waits for the cluster',
+    waiting: 'The request is waiting for the cluster',
     toLive: 'Show on Live',
     toLesson: 'Back to the lesson',
     noElection: 'The stores cannot elect a leader while time is paused. Finish the paused request.',

@@ -28,7 +28,7 @@ watch(
   [frame, () => code, useElementSize(frame).height],
   ([element]) => {
     const { offsetTop = 0, offsetHeight = 0 } = element?.querySelector<HTMLElement>('[aria-current]') ?? {}
-    // Not into view, which would scroll the screen, too.
+    // scrollIntoView would scroll the screen, too.
     if (element) element.scrollTop = offsetTop - (element.clientHeight - offsetHeight) / 2
   },
   { flush: 'post' },

@@ -20,7 +20,7 @@ const {
   note?: string | undefined
   /** The number of rows in an engine, in words. */
   rows?: string | undefined
-  /** Whether the box is still empty. It keeps its room, so that nothing moves when the request reaches it. */
+  /** Whether the box is still empty. It keeps its space, so that nothing moves when the request reaches it. */
   isAhead?: boolean
   /** Whether the box is inside another one. */
   isInner?: boolean

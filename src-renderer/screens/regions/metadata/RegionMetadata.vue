@@ -37,7 +37,7 @@ const reported = useReportedFigures()
 const { metadata, rows } = useRegionMetadata(() => detail)
 const route = useRoute()
 const router = useRouter()
-/** The address has this, so that links keep it. */
+/** This is in the URL, so that links keep it. */
 const isRaw = computed({
   get: () => route.query['view'] === 'fields',
   set: (isOn) => void router.replace({ query: { ...route.query, view: isOn ? 'fields' : undefined } }),

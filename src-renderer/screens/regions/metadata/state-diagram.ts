@@ -1,7 +1,7 @@
 /** A cell of the diagram's grid, counted from 1. States are in odd rows and columns, and arrows between them. */
 type Cell = readonly [row: number, column: number]
 
-/** The life of most replicas is in the middle row. */
+/** The middle row has the usual lifecycle of a replica. */
 const cells = new Map<string, Cell>([
   ['NEW', [3, 1]],
   ['NORMAL', [3, 3]],

@@ -24,7 +24,7 @@ const asks =
   (_said, truth) =>
     truth.nextCall === undefined ? truth.isFrozen && truth.calls.length > 0 : methods.includes(truth.nextCall.method)
 
-/** Whether the user ends the store while it is still paused at one of these stages. */
+/** Whether the user stops the store while it is still paused at one of these stages. */
 function diesAt(truth: LiveTruth, node: unknown, ...stages: readonly string[]): boolean {
   const isThere = (then: LiveTruth) => stages.some((stage) => then.isPausedAt(stage, node))
   const isLeft = ({ at }: { readonly at: number }) => at > truth.event && !isThere(truth.at(at + LAG_MS * MS))
@@ -114,7 +114,7 @@ const isFailure = (error: string | undefined) => error !== undefined && !isUnkno
 /** The state of the store's last call, from a pause at which its answer is ready. */
 const answerOf = (truth: LiveTruth) => truth.program.calls.find(({ at }) => at === lastCall(truth)?.at)?.end
 
-/** What the client does about the error with which the store answers. */
+/** The client's reaction to the store's error. */
 function reactionOf(truth: LiveTruth) {
   const refusal = answerOf(truth)?.refusal
   return refusal === undefined ? undefined : reactionTo(Errno[refusal as keyof typeof Errno])

@@ -2,7 +2,7 @@ import type { Finding } from '../finding'
 
 const PICTURES = '.stage .room, .table-job, .inside, .change-picture'
 const CARDS = 'article, section'
-/** Line boxes are a little higher than their letters. */
+/** Line boxes are a little taller than their letters. */
 const TOLERANCE_PX = 3
 /** The user's own binary keys are shorter. */
 const HEX = /\\x[\da-f]{8}|\b(?:7[278]|80)0{6}[\da-f]{8}/

@@ -29,7 +29,7 @@ const loading = new Set<Promise<unknown>>()
 const requestRealFrame = window.requestAnimationFrame.bind(window)
 let lastId = 0
 
-/** Resolves when the browser has laid out the page, and has told it about changed sizes. */
+/** Resolves when the browser has laid out the page, and has reported changed sizes. */
 export async function realFrame(): Promise<void> {
   await new Promise(requestRealFrame)
   await nextTask()

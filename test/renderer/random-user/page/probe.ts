@@ -1,4 +1,4 @@
-// The eyes and hands of the random user. This script runs in the built page, before the page's own.
+// Reads and operates the page for the random user. This script runs in the built page, before the page's own.
 import type { ComponentInternalInstance } from 'vue'
 import type { StageMessageView } from '../../../../src-renderer/parts/stage/stage-view'
 import type { useLiveStore } from '../../../../src-renderer/services/live/live-store'
@@ -23,7 +23,7 @@ let texts: UsedTexts | undefined
 let root: ComponentInternalInstance | undefined
 let stage: ComponentInternalInstance | undefined
 
-/** Vue calls this before it sets up a component. The built page has no other way to its translator and its stores. */
+/** Vue calls this before it sets up a component. The built page has no other access to its translator and its stores. */
 function noteComponent(instance: ComponentInternalInstance | null): void {
   if (instance?.type.__name === 'LiveStage') stage = instance
   if (instance === null || root !== undefined) return
