@@ -9,6 +9,7 @@ describe('parseLesson', () => {
     expect(lesson.title).toEqual({ en: 'Short', zh: '短' })
     expect(lesson.question).toEqual({
       text: { en: 'Who leads?', zh: '谁是 leader？' },
+      verdictAfter: 1,
       answers: [
         { text: { en: '{leader}', zh: '{leader}' }, isRight: true },
         { text: { en: '{other}', zh: '{other}' }, isRight: false },
