@@ -42,9 +42,9 @@ export function useRowSummary(
       return
     }
     rows.counts ??= new Map()
-    // Without an answer, the estimates are shown.
+    // Unless all stores answer, the estimates are shown.
     const request = client.keyspace.countRows.query({ replicas }).catch(() => undefined)
-    await counting.load(request, (counts) => (rows.counts = counts))
+    await counting.load(request, (counts) => (rows.counts = counts?.size === replicas.length ? counts : undefined))
   }
   const reported = () => regions.segments.value.map(({ keyCount, leaderStoreId }) => [keyCount, leaderStoreId]).join()
   onlyInView(watch([() => rows.revision, isFiltered, reported], countUnlisted))

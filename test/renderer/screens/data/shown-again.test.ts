@@ -80,6 +80,15 @@ it('counts the rows of a long table instead of trusting the last report of its s
   expect(screen.text()).not.toContain('about ')
 })
 
+it('shows the estimate of a long table if its store does not count the rows', async () => {
+  keyspace.segments = [{ ...segment(100), keyCount: 700 }]
+  for (let at = 0; at < 600; at++) keyspace.add(pair(100, `key${String(at)}`, 'one'))
+  api.answers.set('keyspace.countRows', () => new Map())
+  await open('/data/1')
+  await flushPromises()
+  expect(screen.text()).toContain('about 700 rows')
+})
+
 it('does not offer to delete another table when the user goes back with the dialog open', async () => {
   api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'DINGO', tables: [table(1), table(2)] }])
   api.answers.set('tables.dropPreview', () => ({ regionIds: [100], keyCount: 0, sizeBytes: 0 }))
