@@ -29,7 +29,11 @@ export function useElectionReasons(regionId: () => number | undefined) {
       ({ storeId, event }) =>
         storeId === replica.storeId && (event?.kind === 'election-timeout' || event?.kind === 'asked-to-lead'),
     )
-    if (cause?.event?.kind === 'election-timeout') return { kind: 'silence', silentMs: leaderlessMs ?? cause.silentMs }
+    if (cause?.event?.kind === 'election-timeout') {
+      // A store that knows no leader cannot tell since when there has been none.
+      const silentMs = leaderlessMs ?? (cause.leaderId === 0 ? undefined : cause.silentMs)
+      return silentMs === undefined ? undefined : { kind: 'silence', silentMs }
+    }
     if (cause?.event?.kind !== 'asked-to-lead') return undefined
     const isRecent = (atMs: number) => Math.abs(cause.atMs - atMs) < TRANSFER_WITHIN_MS
     const { wanted } = live

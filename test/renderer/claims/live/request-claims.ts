@@ -44,7 +44,11 @@ const applies =
   (change: 'value' | 'lock', leads: boolean): LiveClaim =>
   ({ node }, truth) => {
     const { committed = 0, applied = 0 } = truth.replica(node) ?? {}
-    if (hasRaft(truth) && (!hasRole(truth, node, leads) || committed <= applied || !isSafe(truth))) return false
+    // A leader that is stopped applies the entry and hands over. Then the next leader applies it, too.
+    const isAfterLeader =
+      !leads && truth.stores.some((id) => truth.ever(id, (then) => then.role === 'leader' && then.applied > applied))
+    if (hasRaft(truth) && (!(isAfterLeader || hasRole(truth, node, leads)) || committed <= applied || !isSafe(truth)))
+      return false
     if (diesApplying(truth, node)) return true
     const differs = (then: LiveTruth, row: string) => then.row(row, node)[change] !== truth.row(row, node)[change]
     return truth.will((then) =>
