@@ -34,10 +34,11 @@ const passed = (stage: string, hasEffect: (state: string | undefined) => boolean
 
 const recordOf = ({ store, region }: Said, truth: LiveTruth) => truth.regions(store)[Number(region)]
 const callTo = ({ store }: Said, truth: LiveTruth) => truth.calls.findLast(({ storeId }) => storeId === idOf(store))
-/** The row of the request whose name is shown with its table, and perhaps shortened. */
+/** The row of the request whose name is shown, perhaps shortened, and after its table once that is known. */
 function rowIn({ key }: Said, truth: LiveTruth): string {
   const shown = String(key).replace(/^[^/]*\//, '')
-  return truth.calls.flatMap(({ rows }) => Object.keys(rows)).find((row) => isShortFor(shown, row)) ?? shown
+  const names = truth.calls.flatMap(({ rows }) => Object.keys(rows))
+  return names.find((row) => isShortFor(shown, row) || isShortFor(key, row)) ?? shown
 }
 const isNamed = (said: Said, truth: LiveTruth) => truth.calls.some(({ rows }) => rowIn(said, truth) in rows)
 
