@@ -140,10 +140,16 @@ function mergeEffectOf({ regionId, entry }: StepStage, passed: readonly StepStag
   return command?.cause?.id === 'causes.region.cancelMerge' ? 'unfreeze' : 'freeze'
 }
 
+/** A leader that is moved away hands over first. The first entry of its successor changes no members. */
+function effectOf(event: StepStage, passed: readonly StepStage[]): ChangeStepKind {
+  const { entry, operation } = event
+  if (entry !== undefined && passed.findLast(isTakeOver)?.entry?.index === entry.index) return 'lead'
+  return effects[operation as OperationName] ?? mergeEffectOf(event, passed)
+}
+
 function kindOf(event: StepStage, passed: readonly StepStage[]): ChangeStepKind {
   const { nodeId, regionId } = event
   const stage = event.stage as StageName
-  const operation = event.operation as OperationName
   const known = kindOfStage[stage]
   // Some messages are no entries, but are sent and received like them.
   const cause = event.cause?.id ?? ''
@@ -155,7 +161,7 @@ function kindOf(event: StepStage, passed: readonly StepStage[]): ChangeStepKind 
   if (known !== undefined) return known
   if (stage.startsWith('coordinator.')) return 'plan-change'
   if (stage.startsWith('region.validate')) return 'check-command'
-  if (applyingStages.has(stage)) return effects[operation] ?? mergeEffectOf(event, passed)
+  if (applyingStages.has(stage)) return effectOf(event, passed)
   // The leader sends the commit index to the followers.
   const last = passed.findLast((each) => each.nodeId === nodeId && !isLogStage(each.stage))
   if (stage === 'raft.send' && last?.stage === 'raftNode.commit') return 'commit'

@@ -262,6 +262,11 @@ const scenesOfUser = {
     await user.stepTo()
   },
 
+  async 'a leader that moves'(user: User) {
+    await user.createTable({ replicas: user.storeIds.length - 1 })
+    await user.change({ kind: 'stores', regionId: user.regionId, storeIds: [...user.followers] })
+  },
+
   async 'a replica that moves'(user: User) {
     await user.createTable({ replicas: user.storeIds.length - 1 })
     await user.put('ada', 'blue', false)
