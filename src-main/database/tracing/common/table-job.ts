@@ -220,7 +220,7 @@ function replicaOf(job: JobStages, region: RegionInMap, storeId: number): TableJ
   const error = lastProgress === 'failed' ? last?.error : undefined
   // The last state of a replica is not in any record: that is removed in the same step.
   const isRemoved = job.kind === 'drop' && last !== undefined && record.state === undefined
-  return {
+  const replica: TableJobReplica = {
     storeId,
     command: last === undefined ? commandOf(job, region.regionId, storeId) : 'received',
     steps,
@@ -229,6 +229,20 @@ function replicaOf(job: JobStages, region: RegionInMap, storeId: number): TableJ
     recordEpoch: { before: record.recordEpoch, after: next.recordEpoch },
     isSaved: record.state !== undefined,
     error,
+  }
+  return region.deletedOn.includes(storeId) && !isRemoved && lastProgress !== 'now' ? asDeleted(replica) : replica
+}
+
+/** A store that restarts can finish a deletion without tracing it. Its report proves that it has. */
+function asDeleted(replica: TableJobReplica): TableJobReplica {
+  return {
+    ...replica,
+    command: 'received',
+    steps: replica.steps.map(({ kind, progress }) => ({ kind, progress: progress === 'skipped' ? progress : 'done' })),
+    state: { before: 'DELETED', after: 'DELETED' },
+    recordEpoch: { before: undefined, after: undefined },
+    isSaved: false,
+    error: undefined,
   }
 }
 

@@ -51,6 +51,14 @@ export const tableScenes = {
     await expectNoPause(user)
   },
 
+  async 'a store that restarts while it deletes its replica'(user: User) {
+    await user.createTable()
+    await drop(user)
+    await user.stepTo('close-peer')
+    await user.node('restart', user.storeIds[0])
+    await user.stepTo()
+  },
+
   async 'a repair while a table is deleted'(user: User) {
     await user.createTable()
     await drop(user)

@@ -46,7 +46,7 @@ export class User {
     await this.page.wait(lookMs)
   }
 
-  node(action: 'kill' | 'start' | 'stop' | 'pause' | 'resume', nodeId = 0): Promise<void> {
+  node(action: 'kill' | 'start' | 'restart' | 'stop' | 'pause' | 'resume', nodeId = 0): Promise<void> {
     return this.do(this.page.client.nodes[action].mutate({ nodeId }))
   }
 
