@@ -19,7 +19,7 @@ const parametersOf = (text: string) =>
 
 /** Not translated (docs/contributing/add-a-screen.md). */
 const names =
-  /^(RocksDB|LevelDB|Memory|Region|Raft|Leader|Follower|Learner|Candidate|term|put|delete|Epoch|[Kk]ey|Value|Store|Coordinator|Schema|WAL|memtable|SST|ID|CSV|JSON|Hex|UTF-8|MVCC|TTL|Protobuf|L2|HNSW|Flat|DingoDB)$/
+  /^(RocksDB|LevelDB|Memory|Region|Raft|Leader|Follower|Learner|Candidate|term|put|delete|[Ee]poch|[Kk]ey|Value|Store|Coordinator|Schema|WAL|memtable|SST|ID|CSV|JSON|Hex|UTF-8|MVCC|TTL|Protobuf|L2|HNSW|Flat|DingoDB)$/
 
 /** The classes of DingoDB's design document keep their names, too. */
 const classNames = /^(RaftKvEngine|RocksEngine|MemEngine|StoreService|RaftNodeManager)$/
