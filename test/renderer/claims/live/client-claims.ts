@@ -26,8 +26,8 @@ const QUIET_MS = 1_100
 const sleeps: LiveClaim = (_said, truth) => {
   const end = truth.event + QUIET_MS * MS
   const isSoon = ({ at }: { readonly at: number }) => at > truth.event && at < end
-  const { heartbeats, commands, calls, appends } = truth.program
-  const isWoken = [...commands, ...calls, ...appends].some(isSoon)
+  const { heartbeats, commands, calls, otherCalls, appends } = truth.program
+  const isWoken = [...commands, ...calls, ...otherCalls, ...appends].some(isSoon)
   return isWoken || !heartbeats.some((each) => each.regionId === truth.regionId && isSoon(each))
 }
 

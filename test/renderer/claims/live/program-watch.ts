@@ -93,6 +93,7 @@ export class ProgramWatch {
       regions: new Map(),
       indexes: new Map(),
       calls: [],
+      otherCalls: [],
       commands: [],
       lookUps: [],
       heartbeats: [],
@@ -138,6 +139,7 @@ export class ProgramWatch {
       // The debugger uses the same client for QueryRegion.
       if (method.name === 'ScanRegions') this.truth.lookUps.push({ at: this.#now, client })
       const traceId = options?.traceId
+      if (traceId === undefined && method.parent === StoreService) this.truth.otherCalls.push({ at: this.#now })
       if (traceId === undefined || method.parent !== StoreService) return channel.unary(method, request, options)
       const store = this.#cluster()
         .host.nodes()

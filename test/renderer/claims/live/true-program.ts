@@ -76,6 +76,8 @@ export interface TrueProgram extends TrueRun {
   /** By store: its vector index, if it has one. */
   readonly indexes: Map<number, History<Pick<RegionIndexState, 'isReady' | 'build'> | undefined>>
   readonly calls: TrueCall[]
+  /** The calls to stores that belong to no traced request, such as the scans of Search. */
+  readonly otherCalls: Array<{ readonly at: number }>
   /** Clients have asked the coordinators for regions. */
   readonly lookUps: Array<{ readonly at: number; readonly client: number }>
   readonly heartbeats: Array<{ readonly at: number; readonly regionId: number }>
