@@ -105,6 +105,7 @@ export class MomentRecorder {
     this.#isRequestMoving = isMoving
     const before = this.#present.request
     const isSame = before?.summary.traceId === request?.summary.traceId
+    if (!isSame && request !== undefined && !this.timeline.isFollowing.value) this.timeline.show(undefined)
     const isSameStep = isSame && JSON.stringify(before?.step) === JSON.stringify(request?.step)
     const isNewPart = (request?.inside?.part ?? 1) > (before?.inside?.part ?? 1)
     const isNewResult = hasEnded(request) && !(isSame && hasEnded(before))

@@ -60,6 +60,14 @@ const kinds = () => live.moments.map(({ news }) => (news?.kind === 'raft' ? news
 const isShown = (kind: string) => live.shown?.news?.kind === 'raft' && live.shown.news.replica.event?.kind === kind
 
 describe('the moments of a region', () => {
+  it('returns from an earlier moment when the user begins another request', () => {
+    for (const number of [1, 2]) live.receiveRequest(request(number), false)
+    live.move(-1)
+    const next = request(1)
+    live.receiveRequest({ ...next, summary: { ...next.summary, traceId: 'b' } }, false)
+    expect(live.shown?.request?.summary.traceId).toBe('b')
+  })
+
   it('does not return to a vote that may have continued while Live was not watching', () => {
     live.receive(replica(20_002, 10, { kind: 'vote-refused', candidate: 20_003, isPreVote: true }))
     vi.advanceTimersByTime(100)
