@@ -46,7 +46,7 @@ const REMOTE_TABLES_TIMEOUT_MS = 30_000
 /** Slower stores do not confirm that they lead. */
 const LEADERS_TIMEOUT_MS = 1_000
 const REMOTE_LEADERS_TIMEOUT_MS = 2_000
-/** Stores report about as often. Changes of leadership end the caching. */
+/** Stores report about as often. Changes of a leader or an epoch end the caching. */
 const REPORTS_TTL_MS = 3_000
 /** The stores of a large remote cluster measure their regions every five minutes. */
 const LARGE_REPORTS_TTL_MS = 300_000
@@ -141,7 +141,7 @@ export class ClusterReader {
     | undefined
   #lastMaps: Cached<ClusterMaps> | undefined
   #coordinators: Cached<CoordinatorList> | undefined
-  /** The cached reports of the stores. `leaders` is a hash of who led the regions then. */
+  /** The cached reports of the stores. `leaders` is a hash of who led the regions then, and in which epoch. */
   #reports: (Cached<Reports> & { readonly leaders: number }) | undefined
   #isReadingReports = false
   /** When the stores last gave these answers, in ms of the monotonic clock. */
@@ -484,6 +484,8 @@ export class ClusterReader {
       leaderOf.set(entry.id, status.lastLeaderId)
       leaders = (Math.imul(leaders, 31) + entry.id) | 0
       leaders = (Math.imul(leaders, 31) + (status.lastLeaderId ?? 0)) | 0
+      // Otherwise the old reports would differ in epoch from the new map.
+      leaders = (Math.imul(leaders, 31) + entry.epoch.confVersion + entry.epoch.version) | 0
     }
     const known = this.#reports
     if (known?.leaders === leaders && this.#isFresh(known, client, REPORTS_TTL_MS)) return known.value
