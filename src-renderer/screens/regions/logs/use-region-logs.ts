@@ -10,6 +10,7 @@ import { useRegionDetail } from '../region-detail'
 import { useSessionStore } from '../../../services/stores/session-store'
 import { compareLogs, MAX_UNCOMMITTED } from './compare-logs'
 import type { FindEntry, IndexRange, LogComparison, ReplicaWithLog } from './compare-logs'
+import { onlyInView } from '../../../ui/in-view'
 
 /** A region with the logs of its replicas. */
 export interface RegionLogs {
@@ -108,13 +109,13 @@ export function useRegionLogs(regionId: () => number | undefined): RegionLogs {
     lastSeen.value = new Map([...lastSeen.value, ...answers])
     settledIndex.value = comparison.value.committedIndex
     if (comparison.value.leader !== undefined) leaderSeenMs.value = now.takenAtMs
-    refresh(neededRanges())
   })
+  onlyInView(watch(detail, (now) => now && refresh(neededRanges())))
   function showRange(range: IndexRange): void {
     visible.value = range
   }
 
-  watch(neededRanges, show)
+  onlyInView(watch(neededRanges, show))
 
   return {
     detail,
