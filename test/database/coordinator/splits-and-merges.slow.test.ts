@@ -116,7 +116,7 @@ it('refuses a change with a reason that the window shows in Chinese', async () =
   const refusal = responseError(await cluster.settled(answer))?.serialize()
   const t = createTranslator('zh-CN').global.t as unknown as Parameters<typeof textWords>[0]
   expect(refusal?.text && textWords(t, refusal.text)).toBe(
-    `Region ${String(regionId)} 不能在 key 01 处分裂：该 key 必须在其范围内，且不能是第一个 key。`,
+    `Region ${String(regionId)} 不能在 key \\x01 处分裂：该 key 必须在其范围内，且不能是第一个 key。`,
   )
 })
 
