@@ -268,7 +268,10 @@ export const requestClaims = ofLive({
   'live.changeDone': took,
   'live.readAnswered': took,
   'live.readDone': (said, truth) => took(said, truth) && isShortFor(said['value'], lastCall(truth)?.end?.value),
-  'live.readNothing': (said, truth) => took(said, truth) && rowsOf(truth).every((row) => !atAnswer(truth).read(row)),
+  'live.readNothing': (said, truth) =>
+    took(said, truth) &&
+    // The truth knows rows only by name, and another table can have the same one.
+    (lastCall(truth)?.end?.value === '' || rowsOf(truth).every((row) => !atAnswer(truth).read(row))),
   'live.readUnknown': (_said, truth) =>
     truth.isOver && !truth.isDone && truth.calls.every(({ end }) => end?.value === undefined),
   'live.committedLater': (_said, truth) =>

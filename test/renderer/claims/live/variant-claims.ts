@@ -20,7 +20,7 @@ const isInMemory: LiveClaim = (_said, truth) =>
   truth.regions(truth.stores[0])[truth.regionId]?.engine === 'STORE_ENG_MEMORY' && !hasRaft(truth)
 const usesRaft: LiveClaim = (_said, truth) => hasRaft(truth)
 const onlyLogHasSaved: LiveClaim = (said, truth, sentence) =>
-  hasOneLog(said, truth, sentence) && truth.hasSavedOwn(truth.leader?.storeId)
+  hasOneLog(said, truth, sentence) && truth.hasSavedOwn(truth.voters[0])
 const hasRegion: LiveClaim = ({ store }, truth) => !hasRaft(truth) && truth.stores[0] === idOf(store)
 
 /** The client, whose name has no number, is node 0. */

@@ -47,8 +47,10 @@ type Ballot = NonNullable<ReturnType<typeof ballotOf>>
 const ballot =
   (test: (found: Ballot) => boolean): LiveClaim =>
   (said, truth) => {
-    const found = ballotOf(said, truth)
-    return found !== undefined && test(found)
+    // The reason on a card does not name the candidate, and there can be several at once.
+    const rivals = said['card'] === undefined ? [] : truth.stores.filter((id) => isCandidate(truth, id))
+    const found = [said, ...rivals.map((candidate) => ({ candidate, ...said }))].map((each) => ballotOf(each, truth))
+    return found.some((each) => each !== undefined && test(each))
   }
 
 const hears = (truth: LiveTruth, store: unknown) =>
@@ -131,7 +133,8 @@ export const voteClaims = ofLive({
       (crossed as number[]).every((id) => isGranted(id) === false)
     )
   },
-  'live.ballot.own': ({ voter }, truth) => truth.ever(voter, ({ role }) => /candidate/.test(role)),
+  'live.ballot.own': ({ voter }, truth) =>
+    truth.ever(voter, ({ role, votedFor }) => /candidate/.test(role) || votedFor === voter),
   'live.ballot.equal': ballot(({ order }) => order === 0),
   'live.ballot.older': ballot(({ order }) => order < 0),
   'live.ballot.log-behind': ballot(({ order }) => order > 0),
