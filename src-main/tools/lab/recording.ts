@@ -13,8 +13,6 @@ export interface RecordedReplica extends ReplicaMoment {
   readonly isGone: boolean
   /** The last entry reported as saved. Set only if a planted bug reports more than is on disk. */
   readonly claimedIndex?: number | undefined
-  /** The stores that vote, as far as it knows. Some may have no replica yet. */
-  readonly voterIds?: readonly number[]
 }
 
 /** A Raft message between two stores. Heartbeats are not recorded. */

@@ -29,8 +29,6 @@ export interface StageScene {
   readonly brokenDisks?: readonly BrokenDisk[]
   /** Default: all but learners, which have no vote until they have the data. */
   readonly voterIds?: readonly number[]
-  /** The stores whose votes a candidate counts. Default: `voterIds`. */
-  readonly votersOf?: (storeId: number) => readonly number[] | undefined
 }
 
 const MOST_STORES_WITH_ALL_LINKS = 3
@@ -138,7 +136,7 @@ export function useStage(
 
   function votesOf(replica: ReplicaMoment | undefined) {
     if (replica === undefined || !isRunning(replica.storeId) || !/candidate/.test(replica.role)) return undefined
-    const voters = scene().votersOf?.(replica.storeId) ?? voterIds.value
+    const voters = replica.voterIds ?? voterIds.value
     const running = voters.filter(isRunning)
     const chips = chipsOf(running, (storeId) => {
       // It reports its own vote a moment later.

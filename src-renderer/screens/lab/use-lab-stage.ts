@@ -64,8 +64,7 @@ export function useLabStage(source: () => StageSource) {
     const storeIds = [...(source().timeline?.byStore.keys() ?? [])].filter((id) => states.size === 0 || states.has(id))
     const { replicas } = picture.value
     const voterIds = storeIds.filter((id) => !['learner', undefined].includes(replicas.get(id)?.role))
-    const votersOf = (storeId: number) => replicas.get(storeId)?.voterIds
-    return { storeIds, voterIds, votersOf, replicas, nodes: states, cutLinks, delayedLinks, slowDisks, brokenDisks }
+    return { storeIds, voterIds, replicas, nodes: states, cutLinks, delayedLinks, slowDisks, brokenDisks }
   })
   const actions = computed(() => source().actions)
   /** Actions that stop or start a store. */

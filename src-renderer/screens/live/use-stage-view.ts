@@ -157,7 +157,10 @@ export function useStageView(region: LiveRegion, actions: Pick<RequestControls, 
       actions: [],
     })
     if (event?.kind === 'votes-requested') {
-      const others = region.storeIds.value.filter((id) => id !== storeId && stage.isRunning(id) && !isCut(storeId, id))
+      // The members may have changed since this moment.
+      const others = (news.replica.voterIds ?? region.storeIds.value).filter(
+        (id) => id !== storeId && stage.isRunning(id) && !isCut(storeId, id),
+      )
       return others.map((to) => messageTo(to, t('live.voteForMe', { term: event.term }), 'request'))
     }
     if (event?.kind !== 'vote-granted' && event?.kind !== 'vote-refused') return []

@@ -44,6 +44,8 @@ export interface ReplicaMoment {
   readonly heartbeats?: number
   /** Whether the replica's group is idle, so that it expects no heartbeats. */
   readonly isQuiescent?: boolean
+  /** The stores that have a vote, as this replica knows them. */
+  readonly voterIds?: readonly number[]
   /** The state of the vector index, only while the replica leads a region with vectors. */
   readonly index?: IndexSummary | undefined
   /** The latest event of that index. */
@@ -92,6 +94,7 @@ function momentView(
     followers: state.followers.map((follower) => ({ storeId: follower.storeId, savedIndex: follower.savedIndex })),
     heartbeats: state.heartbeats,
     isQuiescent: state.isQuiescent,
+    ...(state.voterIds.length > 0 && { voterIds: state.voterIds }),
     ...(state.index !== undefined && { index: JSON.parse(state.index) as IndexSummary }),
     ...(indexEvent !== undefined && { indexEvent: JSON.parse(indexEvent) as IndexEvent }),
     entries: entries.map((entry) => shortEntry(entry, tables)),

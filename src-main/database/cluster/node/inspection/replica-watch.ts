@@ -16,6 +16,7 @@ import type { RoleNode } from '../role-node'
 import type { EntryMessage } from './raft-inspection'
 import { entryMessage, readExisting } from './raft-inspection'
 import { replicaState, storesInEvent } from './replica-state'
+import { nodeOfMember } from '../../../model/member-id'
 
 /** The least time between two moments that have no event. */
 const STATE_INTERVAL_MS = 25
@@ -152,6 +153,7 @@ class ReplicaWatch {
         followers: [...state.followers],
         heartbeats: raftManager.find(this.#regionId)?.heartbeats ?? 0,
         isQuiescent: status.isQuiescent,
+        voterIds: status.membership.voters.map(nodeOfMember),
         ...(index && { index: JSON.stringify(index) }),
       },
     }
