@@ -3,7 +3,7 @@ import type { RegionDetail } from '../../../../src-main/tools/inspection/regions
 import { useApiClient } from '../../../services/connection/api-client'
 import { LatestRequest } from '../../../services/connection/latest-request'
 import { useSessionStore } from '../../../services/stores/session-store'
-import { onlyInView } from '../../../ui/in-view'
+import { useInView } from '../../../ui/in-view'
 
 /** Larger regions keep their estimate, because they would be read again and again. */
 const MAX_COUNTED_BYTES = 8 * 1024 * 1024
@@ -30,6 +30,11 @@ export function useCountedRows(detail: () => RegionDetail) {
     const { row, startKey, endKey, takenAtMs } = detail()
     return [row.regionId, startKey.text, endKey.text, Math.floor(takenAtMs / COUNT_EVERY_MS)].join()
   }
-  onlyInView(watch(version, () => request.load(count(), (answer) => (counts.value = answer)), { immediate: true }))
+  // The component can be created while its screen is hidden.
+  watch(
+    [version, useInView()],
+    ([, isInView]) => isInView && request.load(count(), (answer) => (counts.value = answer)),
+    { immediate: true },
+  )
   return () => counts.value?.get(detail().row.regionId)
 }
