@@ -10,7 +10,7 @@ import type { StageEvent } from '../../../src-main/database/tracing/stage-event'
 import { useLiveStore } from '../../services/live/live-store'
 import { isAfterRequest } from '../../services/live/moment'
 import type { RequestMoment } from '../../services/live/request-moment'
-import { clientStateOf } from '../../services/live/request-moment'
+import { clientStateOf, hasEnded } from '../../services/live/request-moment'
 import { useSessionStore } from '../../services/stores/session-store'
 import { shortenedValue, useLiveWords } from '../../parts/stage/live-words'
 import { tracedKeyOf, valueIn } from '../../parts/stage/read-answer'
@@ -42,8 +42,10 @@ export function useClientView() {
     const last = calls.value.at(-1)
     if (last !== undefined) {
       const differ = calls.value.some(({ epoch, storeEpoch = epoch }) => epoch.version !== storeEpoch.version)
+      // After the request, the user can split or merge the region.
+      const isCurrent = !hasEnded(live.shown?.request) || live.shown?.lesson !== undefined
       const checked = calls.value.findLast(
-        ({ regionId, storeEpoch }) => regionId === live.regionId && storeEpoch !== undefined,
+        ({ regionId, storeEpoch }) => isCurrent && regionId === live.regionId && storeEpoch !== undefined,
       )
       return differ
         ? { client: epochText(last.epoch), store: checked && epochText(checked.storeEpoch), storeId: checked?.storeId }
