@@ -30,7 +30,7 @@ export function useElectionReasons(regionId: () => number | undefined) {
         storeId === replica.storeId && (event?.kind === 'election-timeout' || event?.kind === 'asked-to-lead'),
     )
     if (cause?.event?.kind === 'election-timeout') {
-      // A store that knows no leader cannot tell since when there has been none.
+      // A store that knows no leader does not know when the last one was lost.
       const silentMs = leaderlessMs ?? (cause.leaderId === 0 ? undefined : cause.silentMs)
       return silentMs === undefined ? undefined : { kind: 'silence', silentMs }
     }

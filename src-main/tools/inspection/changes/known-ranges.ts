@@ -1,4 +1,4 @@
-// Puts what each node knows about some keys on one axis. The axis is cut wherever any node has the end of a region, and
+// Puts what each node knows about some keys on one axis. The axis is cut where any node has the end of a region, and
 // where the change will cut it. So each region covers whole columns, and a key is in the same column on all nodes.
 
 import { compareBytes } from '../../../base/bytes/bytes'
