@@ -56,8 +56,7 @@ export function useVote(region: Pick<LiveRegion, 'storeIds'>): LiveVote {
       const isRunning = live.shown === undefined || isRunningIn(live.shown, storeId)
       // A store that has just started can vote before Live watches it again. Then its reason is unknown.
       const { votedFor, term } = live.shown?.replicas.get(storeId) ?? {}
-      const isUnseen =
-        ballot === undefined && round.value?.isPreVote === false && term === round.value.term && votedFor !== 0
+      const isUnseen = ballot === undefined && round.value?.isPreVote === false && term === round.value.term
       return {
         storeId,
         name: nameOf(storeId),
