@@ -177,11 +177,12 @@ export class ProgramWatch {
         const index = node instanceof StoreNode ? node.vectorIndexes.find(regionId)?.state : undefined
         if (index !== undefined) state += String(index.build?.done)
         const { role, term, vote, log } = lastStatus
-        state +=
-          role +
-          String(
-            term + vote + log.firstIndex + log.lastIndex + log.committedIndex + log.appliedIndex + stored.savedIndex,
-          )
+        state += [
+          role,
+          term,
+          vote,
+          log.firstIndex + log.lastIndex + log.committedIndex + log.appliedIndex + stored.savedIndex,
+        ].join()
       }
     }
     if (state !== this.#state || this.#now <= this.#writtenAt + AFTER_WRITE_US) this.look()

@@ -8,7 +8,9 @@ import type { LiveClaim, LiveTruth } from './live-truth'
 import { areSame, isAbout, LAG_MS, MS, ofLive, storesIn } from './live-truth'
 import { areSameText } from '../shortened'
 
-const where = (truth: LiveTruth, test: (storeId: number) => boolean) => truth.stores.filter(test)
+/** A voter has no replica if it has been down since the region was created. */
+const where = (truth: LiveTruth, test: (storeId: number) => boolean) =>
+  [...new Set([...truth.stores, ...truth.voters])].filter(test)
 const isAlone = (truth: LiveTruth, store: unknown) => areSame(truth.stores, [idOf(store)])
 const hasNoRaft: LiveClaim = ({ card }, truth) => isAlone(truth, card) && truth.replicas.length === 0
 const runs: LiveClaim = ({ store }, truth) => truth.isRunning(store)

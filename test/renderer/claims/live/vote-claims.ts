@@ -47,8 +47,9 @@ type Ballot = NonNullable<ReturnType<typeof ballotOf>>
 const ballot =
   (test: (found: Ballot) => boolean): LiveClaim =>
   (said, truth) => {
-    // The reason on a card does not name the candidate, and there can be several at once.
-    const rivals = said['card'] === undefined ? [] : truth.stores.filter((id) => isCandidate(truth, id))
+    // Cards and explanations do not name the candidate, and there can be several at once.
+    const rivals =
+      (said['card'] ?? said['store']) === undefined ? [] : truth.stores.filter((id) => isCandidate(truth, id))
     const found = [said, ...rivals.map((candidate) => ({ candidate, ...said }))].map((each) => ballotOf(each, truth))
     return found.some((each) => each !== undefined && test(each))
   }

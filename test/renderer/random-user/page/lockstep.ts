@@ -7,7 +7,7 @@ import { SimulatedClock } from '../../../../src-main/base/env/simulated/simulate
 export interface PageRequest {
   readonly id: number
   readonly url?: string
-  /** The parts that were open: the screen's name, and perhaps `search`, `dialog` and `inspector`. */
+  /** The parts that were open: the screen's name, and perhaps `search`, `dialog` and `panel`. */
   readonly openParts?: readonly string[]
   readonly init?: { readonly method: string; readonly headers: Record<string, string>; readonly body?: string }
 }
@@ -59,7 +59,7 @@ function openParts(): readonly string[] {
   const overlays = Object.entries({
     search: '.pick-dialog',
     dialog: '.dialog:not(.pick-dialog)',
-    inspector: '.inspecting',
+    panel: '.panel > main ~ :has([role=tablist])',
   })
   return [
     location.hash.split(/[/?]/)[1] ?? '',
