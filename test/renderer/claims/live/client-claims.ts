@@ -1,6 +1,7 @@
 import { idOf } from '../truth'
 import type { LiveClaim, LiveTruth } from './live-truth'
 import { MS, ofLive } from './live-truth'
+import { valueAt } from '../true-run'
 
 /** With those that the request will make. */
 const callsOf = (truth: LiveTruth) => truth.program.calls.filter(({ traceId }) => traceId === truth.request?.traceId)
@@ -12,6 +13,14 @@ function hasAsked(truth: LiveTruth): boolean {
   const since = truth.calls.at(-1)?.at ?? truth.atRequest.event - MS
   const client = callsOf(truth)[0]?.client
   return truth.program.lookUps.some((each) => each.client === client && each.at >= since && each.at <= truth.event)
+}
+
+/** The user's requests share one client. If an earlier one was still running, the question may have been its own. */
+function hasNotAsked(truth: LiveTruth): boolean {
+  const earlier = [...truth.program.requests.values()].flatMap(
+    (history) => valueAt(history, truth.atRequest.event - MS) ?? [],
+  )
+  return !hasAsked(truth) || earlier.some(({ durationMs }) => durationMs === undefined)
 }
 
 const versionOn = (truth: LiveTruth, store: unknown) => truth.regions(store)[truth.regionId]?.version
@@ -34,9 +43,9 @@ const sleeps: LiveClaim = (_said, truth) => {
 /** The user's client and its answers, a second program, and stores that sleep or have no replica. */
 export const clientClaims = ofLive({
   'live.client.asked': (_said, truth) => hasAsked(truth),
-  'live.client.notAsked': (_said, truth) => !hasAsked(truth),
+  'live.client.notAsked': (_said, truth) => hasNotAsked(truth),
   'live.client.told': (said, truth, sentence) => hasAsked(truth) && callsNext(said, truth, sentence),
-  'live.client.remembers': (said, truth, sentence) => !hasAsked(truth) && callsNext(said, truth, sentence),
+  'live.client.remembers': (said, truth, sentence) => hasNotAsked(truth) && callsNext(said, truth, sentence),
   'live.client.tries': callsNext,
   'live.client.again': (said, truth, sentence) => truth.calls.length > 0 && callsNext(said, truth, sentence),
   'live.client.epoch': ({ card, epoch }, truth) =>
