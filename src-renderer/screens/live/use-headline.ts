@@ -203,7 +203,8 @@ export function useLiveHeadline(region: LiveRegion) {
   }
 
   /** The time without a leader. It ends with the shown moment, or counts until something happens. */
-  const countedMs = useMsSince(() => (live.isNow ? live.shown?.leaderlessSinceMs : undefined))
+  // It also counts while an earlier moment is shown. Otherwise it would restart from the server's last known time.
+  const countedMs = useMsSince(() => live.moments.at(-1)?.leaderlessSinceMs)
   const about = computed(() => {
     const { request, news, leaderlessSinceMs, atMs } = live.shown ?? {}
     const job = tableJob.aboutText(request)
