@@ -175,7 +175,7 @@ export const labLessonClaims: Readonly<Record<string, LessonClaims<LabStop>>> = 
       truth.ever('S3', ({ role, term }) => role === 'leader' && term === 4) &&
       truth.entry('S3', entryOf(truth, 'S1', 'Paris')?.index ?? 0)?.term === 4,
     'Yes, if S3 wins': (_named, truth) => truth.later((then) => leads(then, 'S3') && !has(then, 'S2', 'Paris')),
-    'The last entry of S3': (_named, truth) => lastTerm(truth, 'S3') === 4 && lastTerm(truth, 'S2') === 3,
+    'S3’s last entry': (_named, truth) => lastTerm(truth, 'S3') === 4 && lastTerm(truth, 'S2') === 3,
     'S3 starts again': (_named, truth) => truth.next('S3', ({ role }) => role === 'candidate') !== undefined,
     'Let S3 win': (_named, truth) => truth.later((then) => leads(then, 'S3')),
     'S3 leads, and all': (_named, truth) =>
