@@ -75,8 +75,15 @@ export async function main(args: readonly string[]): Promise<number> {
       verbose: { type: 'boolean' },
     },
   })
-  const seeds = parseSeeds(values.seeds)
-  const given = values.actions === undefined ? {} : { actions: parseActions(values.actions) }
+  let seeds: readonly number[]
+  let given: Partial<RunPlan>
+  try {
+    seeds = parseSeeds(values.seeds)
+    given = values.actions === undefined ? {} : { actions: parseActions(values.actions) }
+  } catch (thrown) {
+    console.error(`${(thrown as Error).message} See --help.`)
+    return 2
+  }
   const seedsByRule = new Map<string, number[]>()
   const checked = new Set<string>()
   let clickCount = 0
