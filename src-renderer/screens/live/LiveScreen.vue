@@ -186,11 +186,15 @@ const phases = computed(() => {
 
 openForLesson(isDrawerOpen, () => lesson.onLive)
 
+/** A sentence of so few characters, such as "No.", makes no sense without its question. */
+const MAX_BARE_ANSWER_LENGTH = 10
+
 /** The first sentence of the explanation, while the rest of it is closed. */
 const why = computed(() => {
   if (!isNarrow.value || isDrawerOpen.value || shown.value?.step === undefined) return undefined
   const [sentence] = /^.*?(?:[.?](?= |$)|[。？])/.exec(t(whyTextId(shown.value, 'text'))) ?? []
-  return sentence
+  const isBareAnswer = sentence !== undefined && sentence.length <= MAX_BARE_ANSWER_LENGTH
+  return isBareAnswer ? `${t(whyTextId(shown.value, 'title'))} ${sentence}` : sentence
 })
 
 /** The request has just ended. Then "Next step" stays at its place, but does nothing. */
