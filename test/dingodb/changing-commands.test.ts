@@ -15,12 +15,12 @@ const working: ReadonlyArray<readonly [command: string, output: string, input?: 
   ['put a 1 --table pairs', ''],
   ['table import pairs -', '2 rows', 'key,value\nm,2\nz,3\n'],
   ['delete z --table pairs', ''],
-  ['region split m --table pairs', 'Region 90001 gets the keys before it'],
-  ['region transfer 90001 20002', 'leads region 90001'],
-  ['region merge 90001', 'Merged region 90001 into region 70002'],
   ['region move 70002 --from 20001 --to 20004', 'has 3 replicas'],
   ['region move 70002 --to 20001', 'has 4 replicas'],
   ['region move 70002 --from 20003', 'has 3 replicas'],
+  ['region split m --table pairs', 'Region 90001 gets the keys before it'],
+  ['region transfer 90001 20002', 'leads region 90001'],
+  ['region merge 90001', 'Merged region 90001 into region 70002'],
   ['scan --table pairs', 'a\t1\nm\t2\n'],
   ['table fill pairs --rows 2', 'Wrote 2 rows'],
   ['table drop pairs', 'Dropped'],
@@ -140,6 +140,7 @@ describe('the actions of the window, in DingoDB', () => {
     await expectDone(changes.split(70_002, undefined))
     await expectDone(changes.merge(90_001, 70_002))
     await clock.finish(changes.transfer(70_002, 20_002, false))
+    cluster.region(70_002).hasCompactedLog = true
     await expectDone(changes.setStores(70_002, [20_001, 20_002, 20_003, 20_004]))
     await expectDone(changes.setStores(70_002, [20_002, 20_003, 20_004]))
     expect(cluster.region(70_002)).toMatchObject({

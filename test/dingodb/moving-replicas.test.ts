@@ -9,6 +9,7 @@ import { CHANGED_REGION_ID, clusterToChange } from './cluster-to-change'
 
 const MOVE = 'region move 1055 --from 20003 --to 20004'
 const FINISH = 'Use: dingo-sandbox region move 1055 --from 20003'
+const AFTER_SPLIT_AND_SNAPSHOT = { version: 2, hasCompactedLog: true }
 
 describe('"region move" in DingoDB', () => {
   it('adds the new replica, waits, and then removes the old one', async () => {
@@ -44,7 +45,7 @@ describe('"region move" in DingoDB', () => {
 
   it('asks again while DingoDB accepts the removal without starting a job', async () => {
     const { region, run } = await clusterToChange()
-    region.version = 2
+    Object.assign(region, AFTER_SPLIT_AND_SNAPSHOT)
     expect(await run(MOVE)).toMatchObject({ status: 0 })
     expect(region.storeIds).toEqual([20_001, 20_002, 20_004])
   })
@@ -62,7 +63,7 @@ describe('"region move" in DingoDB', () => {
     [14_000, 'region 1055 has its new replica on store 20004, but the one on store 20003 has not been removed'],
   ])('says how far it got when it is interrupted after %i ms, and how to finish', async (afterMs, state) => {
     const { clock, region, run } = await clusterToChange()
-    region.version = 2
+    Object.assign(region, AFTER_SPLIT_AND_SNAPSHOT)
     const { stderr } = await run(MOVE, { interruptAfterMs: afterMs })
     expect(stderr).toContain(state)
     expect(stderr).toContain(FINISH)
@@ -110,6 +111,61 @@ describe('"region move" in DingoDB', () => {
   })
 })
 
+describe('a new replica of a region that DingoDB has split or merged', () => {
+  const INCOMPLETE = 'A new replica of region 1055 could lack rows'
+
+  it.each([MOVE, `${MOVE} --force`, `${MOVE} --no-wait`, 'region move 1055 --to 20004'])(
+    'is refused while the log of the leader begins at index 1: %s',
+    async (command) => {
+      const { cluster, region, run } = await clusterToChange()
+      region.version = 2
+      const { status, stderr } = await run(command)
+      expect(stderr).toContain(INCOMPLETE)
+      expect(status).not.toBe(0)
+      expect(cluster.jobs).toEqual([])
+    },
+  )
+
+  it('is refused in the window, too', async () => {
+    const { clock, cluster, region } = await clusterToChange()
+    region.version = 2
+    const client = cluster.client()
+    const changes = new ClusterRegionChanges(new ClusterReader(() => client, clock))
+    const change = clock.finish(changes.setStores(CHANGED_REGION_ID, [20_001, 20_002, 20_004]))
+    await expect(change).rejects.toThrow(INCOMPLETE)
+    expect(cluster.jobs).toEqual([])
+  })
+
+  it('is refused if the leader does not say where its log begins', async () => {
+    const { cluster, region, run } = await clusterToChange()
+    Object.assign(region, AFTER_SPLIT_AND_SNAPSHOT)
+    cluster.store(20_001).answers['GetRaftStatus'] = () => Promise.reject(dingoError(Errno.EINTERNAL, 'Out of order.'))
+    expect((await run(MOVE)).stderr).toMatch(/Cannot check that a new replica of region 1055.*Out of order/s)
+    expect(cluster.jobs).toEqual([])
+  })
+
+  it('is refused while the log of a follower begins at index 1, since it may lead by the time of the copy', async () => {
+    const { cluster, region, run } = await clusterToChange()
+    Object.assign(region, AFTER_SPLIT_AND_SNAPSHOT)
+    cluster.store(20_002).answers['GetRaftStatus'] = () => ({ entries: [{ raftStatus: { firstIndex: 1n } }] })
+    expect((await run(MOVE)).stderr).toMatch(/could lack rows.*on store 20002/)
+    expect(cluster.jobs).toEqual([])
+  })
+
+  it('is refused if no running store leads', async () => {
+    const { cluster, region, run } = await clusterToChange()
+    Object.assign(region, AFTER_SPLIT_AND_SNAPSHOT, { leaderStoreId: 0, mappedLeaderStoreId: 20_002 })
+    expect((await run(MOVE)).stderr).toContain('Cannot check that a new replica of region 1055')
+    expect(cluster.jobs).toEqual([])
+  })
+
+  it('does not keep a replica from being removed', async () => {
+    const { region, run } = await clusterToChange()
+    region.version = 2
+    expect(await run('region move 1055 --from 20003')).toMatchObject({ status: 0 })
+  })
+})
+
 describe('moving a replica of DingoDB in the window', () => {
   async function begun() {
     const { clock, cluster, region } = await clusterToChange()
@@ -139,7 +195,7 @@ describe('moving a replica of DingoDB in the window', () => {
 
   it('removes nothing after the user has cancelled between the jobs', async () => {
     const { clock, region, changes, first, untilFinished } = await begun()
-    region.version = 2
+    Object.assign(region, AFTER_SPLIT_AND_SNAPSHOT)
     await clock.advance(14_000)
     await clock.finish(changes.cancel(first.jobId))
     expect(await untilFinished()).toMatchObject({ hasFailed: true })

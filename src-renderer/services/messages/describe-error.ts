@@ -90,6 +90,7 @@ const originsByCode: Readonly<Record<KnownCode | Exclude<ErrorCode, Untranslated
   CLIENT_KEY_EXISTS: 'cluster',
   CLIENT_STILL_LOCKED: 'host',
   CLIENT_ROWS_LOST: 'host',
+  CLIENT_UNSAFE_MOVE: 'host',
   CLIENT_TRANSACTION_ENDED: 'host',
   CLIENT_CLOSED: 'host',
   INVALID_ARGUMENT: 'host',

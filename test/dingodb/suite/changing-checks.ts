@@ -135,6 +135,29 @@ export function changingChecks(
     },
     ...transactionChecks(accounts),
     bankCheck(bank, bankMs),
+    // The move comes first, because the program refuses it in a region that DingoDB has just split or merged.
+    {
+      promise: 'A replica can be moved to another store, and its region keeps its rows',
+      async run(cluster) {
+        const [only] = await regionsOf(cluster)
+        const regionId = Number(only?.id?.entityId)
+        const { signal, client } = cluster
+        const storesOfRegion = async () => storeIdsOf((await client.regions.get(regionId, { signal })).entry)
+        const move = (...stores: readonly string[]) => cluster.json('region', 'move', String(regionId), ...stores)
+        const [from, ...others] = await storesOfRegion()
+        const free = (await client.inspection.stores({ signal })).find(
+          ({ id, type, state }) =>
+            type === 'NODE_TYPE_STORE' && state === 'STORE_NORMAL' && id !== from && !others.includes(id),
+        )
+        const to = free?.id ?? others.at(-1)
+        if (to === undefined) return 'there is only one store'
+        if (free === undefined) await move('--from', String(to))
+        await move('--from', String(from), '--to', String(to))
+        assert.deepEqual(new Set(await storesOfRegion()), new Set([...others, to]))
+        await expectRows(cluster)
+        return `from store ${from} to store ${to}`
+      },
+    },
     {
       promise: 'A region can be split, and keeps its rows',
       async run(cluster) {
@@ -173,28 +196,6 @@ export function changingChecks(
         })
         await expectRows(cluster)
         return 'one region'
-      },
-    },
-    {
-      promise: 'A replica can be moved to another store, and its region keeps its rows',
-      async run(cluster) {
-        const [only] = await regionsOf(cluster)
-        const regionId = Number(only?.id?.entityId)
-        const { signal, client } = cluster
-        const storesOfRegion = async () => storeIdsOf((await client.regions.get(regionId, { signal })).entry)
-        const move = (...stores: readonly string[]) => cluster.json('region', 'move', String(regionId), ...stores)
-        const [from, ...others] = await storesOfRegion()
-        const free = (await client.inspection.stores({ signal })).find(
-          ({ id, type, state }) =>
-            type === 'NODE_TYPE_STORE' && state === 'STORE_NORMAL' && id !== from && !others.includes(id),
-        )
-        const to = free?.id ?? others.at(-1)
-        if (to === undefined) return 'there is only one store'
-        if (free === undefined) await move('--from', String(to))
-        await move('--from', String(from), '--to', String(to))
-        assert.deepEqual(new Set(await storesOfRegion()), new Set([...others, to]))
-        await expectRows(cluster)
-        return `from store ${from} to store ${to}`
       },
     },
     {

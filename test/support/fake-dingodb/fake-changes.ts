@@ -166,7 +166,7 @@ function split(cluster: FakeDingoDB, region: FakeRegion, key: Uint8Array, newId:
       command: { regionId, regionCmdType: RegionCmdType.CMD_SPLIT, Request: { case: 'splitRequest', value } },
       end: () => {
         region.version += 1
-        cluster.regions.set(newId, { ...region, id: newId, range: { start, end: key } })
+        cluster.regions.set(newId, { ...region, id: newId, range: { start, end: key }, hasCompactedLog: false })
         region.range = { start: key, end }
         // A document node applies the split, and then cannot decode the border.
         if (region.type !== RegionType.DOCUMENT_REGION || key.length >= DOCUMENT_KEY_BYTES) return

@@ -259,13 +259,14 @@ export class FakeStore extends FakeNode {
     const { load } = this.#cluster
     const sentMs = this.reportedAtMs
     const leader = leaderStoreId === 0 ? undefined : this.#cluster.store(leaderStoreId)
-    return raftStatusOf(
+    const status = raftStatusOf(
       this,
       leader,
       storeIds.map((id) => this.#cluster.store(id)),
       failing,
       load && { index: APPLIED_INDEX + entriesOf(load, region, sentMs), sentMs },
     )
+    return region.hasCompactedLog === true ? { ...status, firstIndex: APPLIED_INDEX } : status
   }
 }
 

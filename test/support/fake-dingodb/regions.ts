@@ -36,6 +36,8 @@ export interface FakeRegion {
   keepsLeader?: boolean
   /** Wall time from which the coordinators have a report of its newest replica. */
   reportedFromMs?: number
+  /** Whether its replicas have compacted their Raft logs, which otherwise begin at index 1. */
+  hasCompactedLog?: boolean
   /** Only of a region with vectors. */
   readonly index?: FakeIndex
 }

@@ -25,6 +25,7 @@ const errorPages: Readonly<Partial<Record<ErrorCode, DocumentPath>>> = {
   CLUSTER_NOT_THE_SAME: 'docs/reference/session.md#remote-clusters',
   NODE_NOT_THE_SAME: 'docs/reference/client.md#remote-clusters',
   CLIENT_READ_ONLY: 'docs/use/inspect-a-cluster.md#what-can-change-your-cluster',
+  CLIENT_UNSAFE_MOVE: 'docs/reference/client.md#changes-in-dingodb',
   RPC_UNAUTHENTICATED: 'docs/reference/several-machines.md#access-from-another-machine',
   NOT_SAVED: 'docs/reference/saved-clusters.md#what-it-contains',
 

@@ -35,6 +35,7 @@ export const en = {
   forceChange: 'Force the change only if the program that owns the region can cope with it.',
   forceTransfer: 'Force the transfer: requests in flight may then fail, and clients repeat them.',
   finishMove: 'Once store {to} has its replica, remove the one on store {from} to finish the move.',
+  moveAfterSnapshot: 'Try again after the region has had a write, and each of its stores has then taken a snapshot.',
   laterKey: 'Split it at a later key.',
   createAgain: 'Fix this, then drop the table or region and create it again.',
   startStoresToDelete: 'The deletion continues, and nodes that are down finish when they return.',

@@ -37,6 +37,7 @@ export const zhCN: Texts<typeof en> = {
   forceChange: '请先确认该 Region 所属的程序能够处理此更改，再强制执行。',
   forceTransfer: '可以强制更换：正在处理的请求可能失败，客户端会重试。',
   finishMove: 'Store {to} 有了副本之后，请移除 Store {from} 上的副本以完成迁移。',
+  moveAfterSnapshot: '请等该 Region 有过写入，且它的每个 Store 随后都生成了快照，再重试。',
   laterKey: '请选择更靠后的 key。',
   createAgain: '请解决此问题，然后删除该表或 Region，再重新创建。',
   startStoresToDelete: '删除仍会继续，停机的节点恢复后会完成删除。',

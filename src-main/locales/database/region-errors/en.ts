@@ -50,6 +50,10 @@ export const en = {
   notReplicated: 'Region {region} uses the engine {engine}, which does not replicate.',
   oldSnapshot: "The snapshot of region {region} on store {store} is older than the region's last split or merge.",
   noMajority: 'Region {region} would have {replicas}, but only {online} on running stores.',
+  incompleteCopy:
+    'A new replica of region {region} could lack rows, so nothing was changed. The region was split or merged, but its log on store {store} still begins at index 1. As the leader, that store would send only that log, without the rows that the region inherited.',
+  copyNotChecked: 'Cannot check that a new replica of region {region} would get all rows, so nothing was changed.',
+  leaderUnknown: 'Its leader is not known.',
   replicas: '{count} replica | {count} replicas',
   newReplicaLost: 'Store {store} has lost the new replica.',
   offlineBeforeData: 'Store {store} went offline before the new replica had its data.',

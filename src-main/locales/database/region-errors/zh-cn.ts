@@ -51,6 +51,10 @@ export const zhCN: Texts<typeof en> = {
   notReplicated: 'Region {region} 使用引擎 {engine}，该引擎不支持多副本。',
   oldSnapshot: 'Store {store} 上 Region {region} 的快照早于该 Region 最近一次分裂或合并。',
   noMajority: 'Region {region} 将有 {replicas}，但只有 {online} 个在运行中的 Store 上。',
+  incompleteCopy:
+    'Region {region} 的新副本可能缺少行，因此没有做任何更改。该 Region 经历过分裂或合并，但它在 Store {store} 上的日志仍从索引 1 开始。该 Store 作为 leader 时只会发送这份日志，其中没有该 Region 继承来的行。',
+  copyNotChecked: '无法确认 Region {region} 的新副本能得到所有行，因此没有做任何更改。',
+  leaderUnknown: '它的 leader 未知。',
   replicas: '{count} 个副本',
   newReplicaLost: 'Store {store} 丢失了新副本。',
   offlineBeforeData: '新副本还没有收到数据，Store {store} 就离线了。',

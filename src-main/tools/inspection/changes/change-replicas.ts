@@ -3,12 +3,15 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import { isSandboxVersion } from '#database/client/inspection-client'
 import type { ChangeRegionOptions } from '#database/client/regions/region-changes'
 import type { Job } from '#database/model/job'
-import { storeIdsOf } from '#database/model/region'
+import { storeIdsOf, type Region } from '#database/model/region'
+import type { Store } from '#database/model/store'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
+import { RaftNodeState } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import { readStores, runningStoreIds } from '../health/read-stores'
+import { contactStore } from '../health/store-identity'
 import { regionChangeOf, type RegionChangeStep, type RegionJob } from './region-change'
 
 /** The options of {@link changeReplicas}. `timeoutMs` limits the wait for each job, and is 300,000 by default. */
@@ -38,8 +41,8 @@ const transientRefusals: ReadonlySet<Errno | undefined> = new Set([
  * function waits for the first one even without `wait`, and then starts the second one.
  *
  * @returns the steps of the jobs before the last one
- * @throws as RegionClient.setStores; INVALID_ARGUMENT if too few of the stores run. If a move stops halfway, `storeToRemove` in the
- * details names the store that still has its replica.
+ * @throws as RegionClient.setStores; INVALID_ARGUMENT if too few of the stores run; CLIENT_UNSAFE_MOVE if the new
+ * replica could lack rows. If a move stops halfway, `storeToRemove` in the details names the store that still has its replica.
  */
 export async function changeReplicas(
   client: ClusterClient,
@@ -57,17 +60,26 @@ export async function changeReplicas(
     }
     return []
   }
-  const currentStoreIds = storeIdsOf((await client.regions.get(regionId, { signal })).entry)
+  const { entry: region } = await client.regions.get(regionId, { signal })
+  const currentStoreIds = storeIdsOf(region)
   const addedStoreIds = storeIds.filter((storeId) => !currentStoreIds.includes(storeId))
   const removedStoreIds = currentStoreIds.filter((storeId) => !storeIds.includes(storeId))
   if (addedStoreIds.length > 1 || removedStoreIds.length > 1 || addedStoreIds.length + removedStoreIds.length === 0) {
     const counts = { region: regionId, added: addedStoreIds.length, removed: removedStoreIds.length }
     throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.oneReplicaAtATime', counts))
   }
-  const onlineStoreIds = runningStoreIds(await readStores(client, client.clock.wallTimeMs(), { signal }))
+  const stores = await readStores(client, client.clock.wallTimeMs(), { signal })
+  const onlineStoreIds = runningStoreIds(stores)
   const [to] = addedStoreIds
   const [from] = removedStoreIds
   requireRunningStores(regionId, storeIds, to, onlineStoreIds)
+  if (to !== undefined)
+    await requireCompleteCopy(
+      client,
+      region,
+      stores.filter(({ id }) => onlineStoreIds.has(id)),
+      signal,
+    )
   const jobs = new PeerJobs(client, regionId, onlineStoreIds, options)
   if (to !== undefined && from !== undefined)
     return moveReplica(jobs, storeIds, { region: regionId, from, to }, options)
@@ -93,6 +105,45 @@ function requireRunningStores(
   if (online > storeIds.length / 2) return
   const replicas = text('regionErrors.replicas', { count: storeIds.length })
   throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.noMajority', { region, replicas, online }))
+}
+
+/**
+ * Checks that DingoDB would give a new replica all rows. The rows that a split or merge brought into a region are not in
+ * its log, and a leader whose log still begins at index 1 sends that log instead of a snapshot. The job then succeeds,
+ * and the rows vanish once the new replica leads. Each running replica is checked, because any may lead by then.
+ */
+async function requireCompleteCopy(
+  client: ClusterClient,
+  entry: Region,
+  runningStores: readonly Store[],
+  signal: AbortSignal | undefined,
+): Promise<void> {
+  const hasFirstRange = entry.epoch.version <= 1
+  if (hasFirstRange) return
+  const region = entry.id
+  const notChecked = (reason: Text, cause?: unknown) =>
+    new SandboxError('CLIENT_UNSAFE_MOVE', [text('regionErrors.copyNotChecked', { region }), reason], {
+      advice: text('advice.soon'),
+      details: { regionId: region },
+      cause,
+    })
+  const readStatus = async (store: Store) => {
+    const node = await contactStore(client, store, { signal })
+    return (await node.raftStatus([region], { signal }))[0]?.raftStatus
+  }
+  const stores = runningStores.filter(({ id }) => storeIdsOf(entry).includes(id))
+  const statuses = await Promise.all(stores.map(readStatus)).catch((thrown: unknown) => {
+    if (!SandboxError.is(thrown) || thrown.code === 'CANCELLED') throw thrown
+    throw notChecked(text('requestErrors.lastError', { reason: thrown.fullText }), thrown)
+  })
+  if (!statuses.some((status) => status?.raftState === RaftNodeState.STATE_LEADER))
+    throw notChecked(text('regionErrors.leaderUnknown'))
+  const store = stores.find((_, position) => (statuses[position]?.firstIndex ?? 0n) <= 1n)?.id
+  if (store === undefined) return
+  throw new SandboxError('CLIENT_UNSAFE_MOVE', text('regionErrors.incompleteCopy', { region, store }), {
+    advice: text('advice.moveAfterSnapshot'),
+    details: { regionId: region, storeId: store },
+  })
 }
 
 type Move = Readonly<Record<'region' | 'from' | 'to', number>>
