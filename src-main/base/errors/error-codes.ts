@@ -31,12 +31,10 @@ export const errorCodes = {
   RAFT_LOG_COMPACTED: 'the entries were compacted',
   RAFT_LOG_OUT_OF_RANGE: 'the entries are not in the log yet',
   RAFT_LOG_DAMAGED: 'durable bytes of the log are damaged',
-  RAFT_LOG_VERSION: 'the log has an unknown format version',
   RAFT_LOG_FAILED: 'an earlier write or sync failed; the log accepts no writes until it is reopened',
   RAFT_LOG_CLOSED: 'the log is closed',
 
   RAFT_SNAPSHOT_DAMAGED: 'the snapshot is damaged',
-  RAFT_SNAPSHOT_VERSION: 'the snapshot has an unknown format version',
   RAFT_SNAPSHOT_MISSING: 'the log was compacted and its snapshot is missing',
   RAFT_STATE_AHEAD_OF_LOG: 'the state machine has applied entries that the log lacks',
   RAFT_STATE_MACHINE_FAILED: 'the state machine failed',
@@ -51,7 +49,7 @@ export const errorCodes = {
 
   WORKSPACE_NOT_USABLE: 'the workspace folder cannot be used',
   WORKSPACE_GONE: 'the workspace folder is gone',
-  WORKSPACE_VERSION: 'a newer version of the program wrote the workspace',
+  WORKSPACE_VERSION: 'the workspace has the format of another version of the program',
   WORKSPACE_DAMAGED: 'the description of the workspace is damaged',
   WORKSPACE_MISMATCH: 'the workspace holds another cluster',
   WORKSPACE_RUNS_CODE: 'the workspace uses an engine of its own, which was not allowed to run',

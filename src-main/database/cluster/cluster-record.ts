@@ -75,19 +75,26 @@ export function withoutStore(record: ClusterRecord, storeId: number): ClusterRec
 }
 
 /**
- * The format version of `workspace.json`. Increase it only if older programs would misread the file. Older versions
- * stay readable.
+ * The format of everything in a workspace folder: this record, the Raft logs and snapshots, and the keys in the raw
+ * engines. Raise it whenever one of them changes, or a log entry gets another effect. Other formats are refused.
  */
-export const WORKSPACE_VERSION = 3
-/** The format version that a cluster with a single engine keeps, so that older programs can still open it. */
-const SINGLE_ENGINE_VERSION = 2
+export const WORKSPACE_VERSION = 4
 
 export const CLUSTER_RECORD_NAME = 'workspace.json'
 
+/** Refuses the folder of a workspace or a node that has another format. @throws SandboxError WORKSPACE_VERSION */
+export function checkFormat(version: number, directory: string): void {
+  if (version === WORKSPACE_VERSION) return
+  const key = version < WORKSPACE_VERSION ? 'clusterErrors.olderFolder' : 'clusterErrors.newerFolder'
+  throw new SandboxError('WORKSPACE_VERSION', text(key, { directory, version, known: WORKSPACE_VERSION }), {
+    advice: text('advice.sameProgramOrNew'),
+    details: { directory, version, knownVersion: WORKSPACE_VERSION },
+  })
+}
+
 /** Replaces `workspace.json` atomically. @throws SandboxError DISK_* */
 export async function writeClusterRecord(disk: Disk, directory: string, record: ClusterRecord): Promise<void> {
-  const version = record.storeEngines.length === 0 ? SINGLE_ENGINE_VERSION : WORKSPACE_VERSION
-  const text = `${JSON.stringify({ version, ...record }, null, 2)}\n`
+  const text = `${JSON.stringify({ version: WORKSPACE_VERSION, ...record }, null, 2)}\n`
   await disk.replaceFile(joinDiskPath(directory, CLUSTER_RECORD_NAME), new TextEncoder().encode(text))
 }
 
@@ -99,14 +106,7 @@ export async function readClusterRecord(disk: Disk, directory: string): Promise<
   const bytes = await disk.readFile(joinDiskPath(directory, CLUSTER_RECORD_NAME)).catch(ignoreNotFound)
   if (bytes === undefined) return undefined
   const data = PlainData.parse(new TextDecoder().decode(bytes), CLUSTER_RECORD_NAME, 'WORKSPACE_DAMAGED')
-  const version = data.field('version').integer(1)
-  if (version > WORKSPACE_VERSION) {
-    const errorText = text('clusterErrors.newerFolder', { directory, version, known: WORKSPACE_VERSION })
-    throw new SandboxError('WORKSPACE_VERSION', errorText, {
-      advice: text('advice.newerProgram'),
-      details: { directory, version, knownVersion: WORKSPACE_VERSION },
-    })
-  }
+  checkFormat(data.field('version').integer(1), directory)
   const topology = data.field('topology')
   return {
     clusterId: data.field('clusterId').integer(1),
@@ -114,7 +114,7 @@ export async function readClusterRecord(disk: Disk, directory: string): Promise<
       coordinators: topology.field('coordinators').integer(1, TOPOLOGY_LIMITS.coordinators),
       stores: topology.field('stores').integer(1, TOPOLOGY_LIMITS.stores),
     },
-    initialStores: data.optional('initialStores')?.integer(1) ?? topology.field('stores').integer(1),
+    initialStores: data.field('initialStores').integer(1),
     removedStores: readNodeIds(data.field('removedStores')),
     undeletedStores: readNodeIds(data.field('undeletedStores')),
     engine: readRawEngineSpec(data.field('engine')),
@@ -133,6 +133,4 @@ export async function readClusterRecord(disk: Disk, directory: string): Promise<
   }
 }
 
-/** Reads a list of node ids. It is empty if an older record lacks the field. */
-const readNodeIds = (data: PlainData): readonly number[] =>
-  data.exists ? data.list().map((nodeId) => nodeId.integer(1)) : []
+const readNodeIds = (data: PlainData): readonly number[] => data.list().map((nodeId) => nodeId.integer(1))

@@ -57,7 +57,7 @@ export interface Replication {
    * Deletes the Raft logs of all regions except `regionIds`, unless the replica has voted or has entries. A crash can undo
    * the record of a new region, but leave its log. Call this before adding any region.
    *
-   * @throws SandboxError RAFT_LOG_DAMAGED, RAFT_LOG_VERSION, DISK_*
+   * @throws SandboxError RAFT_LOG_DAMAGED, DISK_*
    */
   removeUnused(regionIds: ReadonlySet<number>): Promise<void>
 

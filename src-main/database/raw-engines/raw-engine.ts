@@ -201,8 +201,8 @@ export interface RawEngineOptions {
   /** The absolute path of the engine's directory, which is created if it is missing. Only one engine can open it. */
   readonly directory: string
   /**
-   * The column families besides `default`. Others in the directory are opened, too, so that an older program version
-   * loses no data.
+   * The column families besides `default`. Others in the directory are opened, too, so that
+   * their data is kept.
    */
   readonly columnFamilies?: readonly string[] | undefined
 }

@@ -221,7 +221,7 @@ export class StoreNode {
   /**
    * Starts the node. If a region fails to start, `onFailure` is called and the others are served.
    *
-   * @throws SandboxError RAFT_LOG_DAMAGED (see `withRestoreCheck`), RAFT_LOG_VERSION, STORE_RECORD_DAMAGED, ENGINE_*,
+   * @throws SandboxError RAFT_LOG_DAMAGED (see `withRestoreCheck`), STORE_RECORD_DAMAGED, ENGINE_*,
    * CANCELLED if the node is stopped meanwhile
    */
   start(): Promise<void> {

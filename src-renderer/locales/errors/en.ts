@@ -194,8 +194,8 @@ export const en = {
       next: 'Choose another folder, or make this one writable.',
     },
     WORKSPACE_VERSION: {
-      what: 'The cluster was written by a newer version of this program',
-      next: 'Open it with that version. Nothing was changed.',
+      what: 'Another version of this program wrote this cluster',
+      next: 'Create a new cluster in another folder.',
     },
     WORKSPACE_DAMAGED: {
       what: 'The description of the cluster is damaged',
@@ -336,17 +336,9 @@ export const en = {
       what: 'These log entries no longer exist',
       next: 'They were applied and then removed from the log. Choose later entries.',
     },
-    RAFT_LOG_VERSION: {
-      what: 'The Raft log was written by another version of this program',
-      next: 'Open the cluster with that version.',
-    },
     RAFT_SNAPSHOT_DAMAGED: {
       what: 'A snapshot is damaged',
       next: copyOrRestore,
-    },
-    RAFT_SNAPSHOT_VERSION: {
-      what: 'A snapshot was written by a newer version of this program',
-      next: 'Open the cluster with that version.',
     },
     RAFT_SNAPSHOT_MISSING: {
       what: 'A snapshot is missing',

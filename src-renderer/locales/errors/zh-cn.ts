@@ -136,7 +136,7 @@ export const zhCN: Texts<typeof en> = {
       next: '此标签页使用临时集群。如需在此浏览器中重新保留集群，请删除旧数据。',
     },
     WORKSPACE_NOT_USABLE: { what: '此文件夹不能用于集群', next: '请选择其他文件夹，或使此文件夹可写。' },
-    WORKSPACE_VERSION: { what: '此集群由更高版本的程序写入', next: '请用该版本打开。没有改动任何内容。' },
+    WORKSPACE_VERSION: { what: '此集群由本程序的其他版本写入', next: '请在其他文件夹中新建集群。' },
     WORKSPACE_DAMAGED: {
       what: '集群的描述文件已损坏',
       next: '请从备份恢复 workspace.json，或在其他文件夹中新建集群。',
@@ -207,9 +207,7 @@ export const zhCN: Texts<typeof en> = {
     ENGINE_INVALID_VALUE: { what: '值超过底层引擎的长度上限', next: '请存储较短的值，或拆分到多行。' },
     ENGINE_IO: { what: '底层引擎报告错误', next: '请检查该节点的磁盘，然后重启节点。' },
     RAFT_LOG_COMPACTED: { what: '这些日志条目已不存在', next: '它们已应用，并已从日志中删除。请选择较新的条目。' },
-    RAFT_LOG_VERSION: { what: 'Raft 日志由其他版本的程序写入', next: '请用该版本打开集群。' },
     RAFT_SNAPSHOT_DAMAGED: { what: '快照已损坏', next: copyOrRestore },
-    RAFT_SNAPSHOT_VERSION: { what: '快照由更高版本的程序写入', next: '请用该版本打开集群。' },
     RAFT_SNAPSHOT_MISSING: { what: '缺少快照', next: copyOrRestore },
     RAFT_STATE_AHEAD_OF_LOG: {
       what: 'Raft 日志缺少已应用的条目',

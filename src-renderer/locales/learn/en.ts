@@ -4,6 +4,7 @@ export const en = {
   closing: 'Closing your cluster',
   closed: 'No cluster is open',
   closedText: 'Open the one that you used last, or create a new one.',
+  nothingToOpen: 'Create one to begin.',
   threeCopies: 'Three stores keep three copies of every row. Write one and watch it travel.',
   oneCopy: 'One store keeps your rows. Write one and watch it travel.',
   write: 'Write a row, step by step',

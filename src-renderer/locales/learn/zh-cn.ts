@@ -7,6 +7,7 @@ export const zhCN: Texts<typeof en> = {
   closing: '正在关闭集群',
   closed: '没有打开的集群',
   closedText: '打开上次使用的集群，或新建一个。',
+  nothingToOpen: '请先新建一个集群。',
   threeCopies: '每行数据都有三份副本，分别存放在三个 Store 上。写入一行，看看它怎么走。',
   oneCopy: '一个 Store 保存你的数据。写入一行，看看它怎么走。',
   write: '单步写入一行',

@@ -47,7 +47,7 @@ const actionError = shallowRef<SerializedSandboxError>()
 const phase = computed(() => session.view?.phase)
 const greetingText = computed(() => {
   if (phase.value === 'starting') return progressText.value
-  if (phase.value !== 'running') return t('learn.closedText')
+  if (phase.value !== 'running') return t(lastWorkspace.value ? 'learn.closedText' : 'learn.nothingToOpen')
   const storeCount = session.view?.topology?.stores ?? 0
   const replicasText = storeCount >= 3 ? t('learn.threeCopies') : t('learn.oneCopy')
   // A button that offers to add stores does not name the lesson, so the text does.

@@ -2,7 +2,7 @@ import { chmod, mkdtemp, rm, stat, writeFile } from 'node:fs/promises'
 import { createServer, type Server } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterEach, beforeEach, describe, expect, it } from 'vitest'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import type { Disk, Env } from '#base/env'
 import { realEnv } from '#base/env/real'
 import { simulatedEnv } from '#base/env/simulated'
@@ -33,9 +33,9 @@ const readStored = async () =>
 const store = (value: unknown) => disk.replaceFile('/w/workspace.json', new TextEncoder().encode(JSON.stringify(value)))
 
 describe('openClusterWorkspace', () => {
-  it('writes the record of a new cluster in a version that older programs read', async () => {
+  it('writes the record of a new cluster', async () => {
     const { record } = await open({ topology: { coordinators: 1, stores: 2 }, engine: 'level' })
-    expect(await readStored()).toEqual({ version: 2, ...record })
+    expect(await readStored()).toEqual({ version: WORKSPACE_VERSION, ...record })
     expect(record).toMatchObject({
       topology: { coordinators: 1, stores: 2 },
       engine: 'level',
@@ -153,18 +153,28 @@ describe('openClusterWorkspace', () => {
     expect(await open()).toMatchObject({ record: { host: '127.0.0.1' }, formerHost: undefined })
   })
 
-  it('refuses a workspace of a newer version, and leaves it unchanged', async () => {
-    await (await open()).close()
-    const newer = { version: WORKSPACE_VERSION + 1, everything: 'else' }
-    await store(newer)
-    await expect(open()).rejects.toMatchObject({
-      code: 'WORKSPACE_VERSION',
-      message: expect.stringContaining('newer program') as string,
-    })
-    expect(await readStored()).toEqual(newer)
-  })
+  it.each([
+    ['An older', WORKSPACE_VERSION - 1],
+    ['A newer', WORKSPACE_VERSION + 1],
+  ])(
+    'refuses a workspace in another format, and does not even lock it: %s version wrote it',
+    async (words, version) => {
+      await (await open()).close()
+      await store({ ...(await readStored()), version })
+      const stored = await readStored()
+      const lock = vi.spyOn(disk, 'lock')
+      await expect(open()).rejects.toMatchObject({
+        code: 'WORKSPACE_VERSION',
+        message: expect.stringMatching(
+          `^${words} version of this program wrote.*new cluster in another folder`,
+        ) as string,
+      })
+      expect(await readStored()).toEqual(stored)
+      expect(lock).not.toHaveBeenCalled()
+    },
+  )
 
-  it('uses defaults for settings that an older record lacks', async () => {
+  it('uses defaults for settings that the user has left out', async () => {
     await (await open()).close()
     const stored = await readStored()
     await store({ ...stored, settings: { raft: { tickMs: 50 } } })
@@ -428,12 +438,12 @@ describe('the engines of single stores', () => {
     ])
   })
 
-  it('keep older programs out of the workspace until their store is removed', async () => {
+  it('are recorded until their store is removed', async () => {
     const workspace = await open()
     const storeId = await workspace.addStore(mine)
-    expect(await readStored()).toMatchObject({ version: 3, storeEngines: [{ storeId, engine: mine }] })
+    expect(await readStored()).toMatchObject({ storeEngines: [{ storeId, engine: mine }] })
     await workspace.removeStore(storeId)
-    expect(await readStored()).toMatchObject({ version: 2, storeEngines: [] })
+    expect(await readStored()).toMatchObject({ storeEngines: [] })
   })
 
   it('run only if this start names or allows each of them', async () => {

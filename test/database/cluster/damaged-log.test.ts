@@ -104,24 +104,3 @@ test('a store with a damaged log does not start if it has the only copy, and cha
   })
   expect(folders()).toEqual(before)
 })
-
-test.each(['store', 'coordinator'])(
-  'a %s with a log from before version 1.0.0 does not start, and keeps it',
-  async (role) => {
-    const cluster = await startCluster(1)
-    const nodeId = cluster.host.nodes().find((node) => node.role === role)?.nodeId ?? 0
-    await cluster.createRegion()
-    await cluster.run(cluster.host.killNode(nodeId))
-    const { disk } = cluster.simulated.machine(nodeId)
-    const logFiles = () => [...disk.visibleFiles()].filter(([path]) => path.includes(`/${role}-1/raft/`))
-    const folder = logFiles()[0]?.[0].replace(/[^/]+$/, '7') ?? ''
-    await cluster.run(disk.makeDirectory(folder))
-    await cluster.run(disk.replaceFile(`${folder}/log_inprogress_00000000000000000001`, Uint8Array.of(1)))
-    const before = logFiles()
-    await expect(cluster.run(cluster.host.startNode(nodeId))).rejects.toMatchObject({
-      code: 'RAFT_LOG_VERSION',
-      message: expect.stringContaining(`${folder} has a Raft log from before version 1.0.0`),
-    })
-    expect(logFiles()).toEqual(before)
-  },
-)

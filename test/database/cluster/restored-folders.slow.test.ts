@@ -1,4 +1,4 @@
-import { cp, readdir, rm, writeFile } from 'node:fs/promises'
+import { cp, readFile, readdir, rm, writeFile } from 'node:fs/promises'
 import { dirname, join } from 'node:path'
 import { expect, onTestFinished, test } from 'vitest'
 import type { DefinedTable } from '#database/client/table-client'
@@ -218,7 +218,7 @@ test('a store that is restored while the others run says how it can catch up', a
   await cluster.untilEqual(regionId)
 })
 
-test('a node refuses the folder of another node or cluster, and accepts one of an older version', async () => {
+test('a node refuses the folder of another node or cluster, and claims one that names no owner', async () => {
   const { host, folderOf, whileStopped } = await start(1, 2)
   const other = await start(1, 1)
   await whileStopped([S2], (folder) => rm(join(folder, 'owner.json')))
@@ -231,6 +231,19 @@ test('a node refuses the folder of another node or cluster, and accepts one of a
     const starting = whileStopped([id], (folder) => replace(folder, source))
     await expect(starting).rejects.toMatchObject({ code: 'NODE_FOLDER_MISMATCH' })
   }
+})
+
+test('a node refuses its own folder in another format, and leaves its files as they are', async () => {
+  const { folderOf, whileStopped } = await start(1, 1)
+  const listFiles = () => readdir(join(folderOf(S1), 'raft'), { recursive: true })
+  let files: string[] = []
+  const starting = whileStopped([S1], async (folder) => {
+    const owner = JSON.parse(await readFile(join(folder, 'owner.json'), 'utf8')) as object
+    await writeFile(join(folder, 'owner.json'), JSON.stringify({ ...owner, version: undefined }))
+    files = await listFiles()
+  })
+  await expect(starting).rejects.toMatchObject({ code: 'WORKSPACE_VERSION' })
+  expect(await listFiles()).toEqual(files)
 })
 
 test('deleting a cluster deletes its file of used ids', async () => {

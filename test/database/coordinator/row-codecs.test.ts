@@ -65,7 +65,7 @@ it.each<readonly [string, RowCodec<unknown>, Uint8Array, object]>([
   expect(codec.encode(row)).toEqual(bytes)
 })
 
-it('reads rows in which 1.0.0 has stored ids above 2^53 without a check', () => {
+it('reads rows with ids above 2^53, so that such a row cannot stop the coordinators', () => {
   const largest = Number.MAX_SAFE_INTEGER
   const region = create(RegionInternalSchema, { id: 7n, definition: { ...definition, partId: LARGE } })
   expect(regions.decode(toBinary(RegionInternalSchema, region))).toMatchObject({ id: 7, partitionId: largest })

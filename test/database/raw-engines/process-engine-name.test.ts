@@ -28,7 +28,7 @@ it.each([
   expect(processEngineModule(command.split(' ')).name).toBe(name)
 })
 
-it('opens data that version 1.0 recorded under another word of the command, but not that of another engine', async () => {
+it('opens data that was recorded under the name of its command, but not that of another engine', async () => {
   const directory = await temporaryDirectory()
   onTestFinished(() => rm(directory, { recursive: true }))
   await mkdir(join(directory, 'data'))
@@ -38,6 +38,6 @@ it('opens data that version 1.0 recorded under another word of the command, but 
     const started = { ...module, open: () => Promise.reject(new Error('It was started')) }
     return openModuleEngine(started, { directory, disk: new RealDisk() })
   }
-  await expect(open('out')).rejects.toThrow('It was started')
+  await expect(open('Mine')).rejects.toThrow('It was started')
   await expect(open('other')).rejects.toThrow(/\bother\b/)
 })

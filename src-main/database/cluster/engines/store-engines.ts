@@ -42,9 +42,9 @@ export function assignStoreEngines(
   )
 }
 
-/** Reads the choices of `workspace.json`. There are none if an older record lacks the field. */
+/** Reads the choices of `workspace.json`. */
 export const readStoreEngines = (data: PlainData): readonly StoreEngineChoice[] =>
-  (data.exists ? data.list() : []).map((choice) => ({
+  data.list().map((choice) => ({
     storeId: choice.field('storeId').integer(1),
     engine: readRawEngineSpec(choice.field('engine')),
   }))

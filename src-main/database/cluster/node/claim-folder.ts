@@ -1,14 +1,17 @@
 import type { Disk } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
+import { checkFormat, WORKSPACE_VERSION } from '../cluster-record'
 import { PlainData } from '../plain-data'
 import { joinDiskPath } from '../workspace/disk-path'
 import type { NodeConfig } from './node-config'
 
 /**
  * Records the owner of a node's folder, unless it already has one. All clusters use the same ids for regions and
- * tables, so a node would mistake another node's replicas and votes for its own.
- * @throws SandboxError NODE_FOLDER_MISMATCH if the folder belongs to another node, or its owner cannot be read; DISK_*
+ * tables, so a node would mistake another node's replicas and votes for its own. The record repeats the format number,
+ * because a node that runs on its own has no workspace.
+ * @throws SandboxError NODE_FOLDER_MISMATCH if the folder belongs to another node, or its owner cannot be read;
+ * WORKSPACE_VERSION, DISK_*
  */
 export async function claimFolder(
   disk: Disk,
@@ -16,10 +19,12 @@ export async function claimFolder(
 ): Promise<void> {
   const path = joinDiskPath(directory, 'owner.json')
   if ((await disk.status(path)) === undefined) {
-    await disk.replaceFile(path, new TextEncoder().encode(`${JSON.stringify({ clusterId, nodeId })}\n`))
+    const record = JSON.stringify({ version: WORKSPACE_VERSION, clusterId, nodeId })
+    await disk.replaceFile(path, new TextEncoder().encode(`${record}\n`))
     return
   }
   const owner = parseOwner(await disk.readFile(path), path)
+  checkFormat(owner.version, directory)
   const details = {
     directory,
     node: String(nodeId),
@@ -34,10 +39,14 @@ export async function claimFolder(
   })
 }
 
-function parseOwner(bytes: Uint8Array, path: string): Pick<NodeConfig, 'clusterId' | 'nodeId'> {
+function parseOwner(bytes: Uint8Array, path: string): Readonly<Record<'version' | 'clusterId' | 'nodeId', number>> {
   try {
     const owner = PlainData.parse(new TextDecoder().decode(bytes), path)
-    return { clusterId: owner.field('clusterId').integer(1), nodeId: owner.field('nodeId').integer(1) }
+    return {
+      version: owner.optional('version')?.integer(1) ?? 0,
+      clusterId: owner.field('clusterId').integer(1),
+      nodeId: owner.field('nodeId').integer(1),
+    }
   } catch (cause) {
     throw new SandboxError('NODE_FOLDER_MISMATCH', SandboxError.from(cause).fullText, {
       advice: text('advice.damagedOwner'),

@@ -3,6 +3,7 @@ import { makeDurableDirectory, type Disk } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
+import { readClusterRecord } from '../cluster-record'
 import { toDiskPath } from './disk-path'
 
 /** The environment variable that names the workspace folder. */
@@ -37,9 +38,9 @@ export interface Workspace {
 }
 
 /**
- * Creates the folder if it is missing, and locks it.
+ * Creates the folder if it is missing, and locks it. A workspace in another format is refused before anything is written.
  * @param directory absolute, in the system's notation
- * @throws SandboxError WORKSPACE_NOT_USABLE, DISK_LOCKED
+ * @throws SandboxError WORKSPACE_NOT_USABLE, WORKSPACE_VERSION, WORKSPACE_DAMAGED, DISK_LOCKED
  */
 export async function openWorkspace(disk: Disk, directory: string): Promise<Workspace> {
   const path = toDiskPath(directory)
@@ -51,7 +52,7 @@ export async function openWorkspace(disk: Disk, directory: string): Promise<Work
     } catch (cause) {
       throw notUsable(directory, text('clusterErrors.notCreated', { reason: SandboxError.from(cause).fullText }), cause)
     }
-  }
+  } else await readClusterRecord(disk, path)
   const lock = await disk.lock(path)
   return { directory, close: () => lock.release() }
 }

@@ -20,7 +20,7 @@ import { IndexDefinitionSchema, IndexDefinitionWithIdSchema, type IndexDefinitio
 import { RegionHistorySchema } from '#proto/sandbox/coordinator_meta_pb'
 import { DecisionSchema, type Decision as DecisionMessage } from '#proto/sandbox/scheduling_pb'
 
-/** Converts the rows of one table. Existing bytes must stay readable. */
+/** Converts the rows of one table. */
 export interface RowCodec<Row> {
   encode(row: Row): Uint8Array
   decode(bytes: Uint8Array): Row
@@ -31,7 +31,7 @@ function codec<Desc extends DescMessage, Row>(
   toRow: (message: MessageShape<Desc>) => Row,
   toMessage: (row: Row) => MessageShape<Desc>,
 ): RowCodec<Row> {
-  // Release 1.0.0 stored some ids of clients unchecked. Refusing a committed row would stop all coordinators at each start.
+  // Refusing a committed row, even one with an absurd id, would stop all coordinators at each start.
   const read = lenient(toRow)
   return { encode: (row) => toBinary(schema, toMessage(row)), decode: (bytes) => read(fromBinary(schema, bytes)) }
 }
@@ -50,7 +50,7 @@ export const jobCodec = codec(JobSchema, jobOf, jobMessage)
 
 /** A region that was dropped, or merged into its neighbour. */
 export interface DeletedRegion extends RegionEntry {
-  /** The region that took its keys, and that region's version after the merge. Old records have the version 0. */
+  /** The region that took its keys, and that region's version after the merge. */
   readonly mergedInto?: { readonly regionId: number; readonly version: number }
 }
 

@@ -121,7 +121,7 @@ function isMergePending({ reports }: ControlContext, { mergedInto }: DeletedRegi
   if (mergedInto === undefined) return false
   const version = reports.replicaOn(storeId, mergedInto.regionId)?.region?.epoch.version ?? 0
   // A snapshot can bring the target past the merge, and past a later split.
-  const isPastMerge = mergedInto.version > 0 && version >= mergedInto.version
+  const isPastMerge = version >= mergedInto.version
   return !isPastMerge && reports.mayHave(storeId, mergedInto.regionId)
 }
 

@@ -35,9 +35,8 @@
 //
 // INVARIANTS
 //
-// 1. Applying is deterministic: no clock or random number affects it. An entry from an earlier version of this program
-//    keeps that version's rules (`hasEarlierRules`). One replica cannot assert this; the simulation and
-//    `ConsistencyChecker` compare several.
+// 1. Applying is deterministic: no clock or random number affects it. One replica cannot assert this; the simulation
+//    and `ConsistencyChecker` compare several.
 // 2. The results do not depend on which entries share a batch. So no key counts as absent just because it was not loaded,
 //    and the region's range stays the same throughout.
 //    Asserted in pending-changes.ts: "a command reads only keys that were prefetched".
@@ -69,7 +68,6 @@ import type { MvccStore } from '../mvcc/mvcc-store'
 import { mayHaveLostCommitRecord } from '../transactions/decide-commit'
 import { decideTransaction, keysToLoad, type TransactionResponse } from '../transactions/decide-transaction'
 import { KeyStates } from '../transactions/key-states'
-import { applyLegacyRules } from '../transactions/legacy-rules'
 import { applyRequest, keysRead } from './apply-request'
 import { PendingChanges } from './pending-changes'
 import { vectorCommitListener } from './vector-commits'
@@ -155,7 +153,7 @@ export async function applyCommands(
 }
 
 function applyTransaction(
-  { request, leaderTs, leaderTerm, hasEarlierRules }: LoggedTransaction,
+  { request, leaderTs, leaderTerm }: LoggedTransaction,
   keyStates: KeyStates,
   changes: PendingChanges,
   { id: regionId }: Replica,
@@ -180,10 +178,6 @@ function applyTransaction(
   }
   if (request.case === 'commit' && mayHaveLostCommitRecord(request.value, keyStates, changes.safePoint)) {
     return { kind: 'refused', error: commitForgotten(request.value.startTs, changes.safePoint) }
-  }
-  if (hasEarlierRules) {
-    applyLegacyRules(request, keyStates, leaderTs)
-    return { kind: 'answered', answer: {} }
   }
   return { kind: 'answered', answer: decideTransaction(request, keyStates, leaderTs) }
 }

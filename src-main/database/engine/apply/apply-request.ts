@@ -26,7 +26,6 @@ export function keysRead({ kind, entries, keys, ids }: CommandRequest, region: V
  */
 export function applyRequest(request: CommandRequest, changes: PendingChanges, region: VectorRegion): RequestResult {
   const { keys, decidedAtMs } = request
-  if (request.hasEarlierRules && !request.isAtomic) return applyWithEarlierRules(request, changes)
   switch (request.kind) {
     case 'put':
       // On the leader, `encodeCommand` has already added the timestamp to each key.
@@ -72,7 +71,7 @@ function putIfAbsent(request: CommandRequest, changes: PendingChanges): RequestR
 function compareAndSetEach(request: CommandRequest, changes: PendingChanges): RequestResult {
   const { entries, expectedValues, decidedAtMs } = request
   const areExpected = entries.map(
-    ({ key }, position) => compare(request, changes.valueOf(key, decidedAtMs), expectedValues[position]) === 'equal',
+    ({ key }, position) => compare(changes.valueOf(key, decidedAtMs), expectedValues[position]) === 'equal',
   )
   for (const entry of entries.filter((_, position) => areExpected[position])) putOrDelete(entry, request, changes)
   return areExpected
@@ -81,7 +80,7 @@ function compareAndSetEach(request: CommandRequest, changes: PendingChanges): Re
 function compareAndSetAtomically(request: CommandRequest, changes: PendingChanges): RequestResult {
   const { entries, expectedValues, decidedAtMs } = request
   for (const [position, { key }] of entries.entries()) {
-    const outcome = compare(request, changes.valueOf(key, decidedAtMs), expectedValues[position])
+    const outcome = compare(changes.valueOf(key, decidedAtMs), expectedValues[position])
     if (outcome === 'equal') continue
     if (outcome === 'different') return entries.map(() => false)
     return {
@@ -92,25 +91,12 @@ function compareAndSetAtomically(request: CommandRequest, changes: PendingChange
   return entries.map(() => true)
 }
 
-/** Applies a conditional write under the earlier rules, in which a repeated key saw what the same request had written. */
-function applyWithEarlierRules(request: CommandRequest, changes: PendingChanges): RequestResult {
-  const applyOne = request.kind === 'put-if-absent' ? putIfAbsent : compareAndSetEach
-  for (const [position, entry] of request.entries.entries()) {
-    const expectedValues = request.expectedValues.slice(position, position + 1)
-    applyOne({ ...request, entries: [entry], expectedValues }, changes)
-  }
-  // No client waits for the answer any more.
-  return NO_STATES
-}
-
-/** An empty expected value matches a missing key, and under the current rules also an empty value. */
+/** An empty expected value matches a missing key or an empty value. */
 function compare(
-  { hasEarlierRules }: CommandRequest,
   currentValue: Uint8Array | undefined,
   expectedValue: Uint8Array = noBytes,
 ): 'equal' | 'different' | 'missing' {
   if (currentValue === undefined) return expectedValue.length === 0 ? 'equal' : 'missing'
-  if (hasEarlierRules && expectedValue.length === 0) return 'different'
   return compareBytes(currentValue, expectedValue) === 0 ? 'equal' : 'different'
 }
 

@@ -73,8 +73,7 @@ export function encodeRaftRecord(regionId: number, record: RaftRecord): Uint8Arr
         numberFieldSize(last.index) +
         bytesFieldSize(membershipSize, MEMBERSHIP_FIELD) +
         timestampSize(maxAppliedTs) +
-        TIMESTAMP_TAG_BYTES +
-        varint64Size(maxEndingTs) +
+        timestampSize(maxEndingTs) +
         timestampSize(safePoint),
     ),
   )
@@ -84,7 +83,7 @@ export function encodeRaftRecord(regionId: number, record: RaftRecord): Uint8Arr
   writer.begin(MEMBERSHIP_FIELD, membershipSize)
   writeStoredMembership(writer, membership)
   writer.bigint(MAX_APPLIED_TS_FIELD, maxAppliedTs)
-  writer.optionalBigint(MAX_ENDING_TS_FIELD, maxEndingTs)
+  writer.bigint(MAX_ENDING_TS_FIELD, maxEndingTs)
   writer.bigint(SAFE_POINT_FIELD, safePoint)
   return writer.bytes
 }
@@ -95,17 +94,8 @@ function decodeRaftRecord(bytes: Uint8Array): RaftRecord {
   const record = fromBinary(RaftMetaSchema, bytes)
   const { term, appliedIndex, membership } = record
   const last = { index: Number(appliedIndex), term: Number(term) }
-  return { applied: { last, membership: fromStoredMembership(membership) }, ...versionBoundsOf(record) }
-}
-
-/** Reads the version bounds of a stored record. Without `max_ending_ts`, it assumes that any version may be a tombstone. */
-export function versionBoundsOf(record: {
-  readonly maxAppliedTs: bigint
-  readonly maxEndingTs?: bigint | undefined
-  readonly safePoint: bigint
-}): VersionBounds {
-  const { maxAppliedTs, maxEndingTs = maxAppliedTs, safePoint } = record
-  return { maxAppliedTs, maxEndingTs, safePoint }
+  const { maxAppliedTs, maxEndingTs, safePoint } = record
+  return { applied: { last, membership: fromStoredMembership(membership) }, maxAppliedTs, maxEndingTs, safePoint }
 }
 
 /** Deletes a region's data and its Raft record in one batch. It also discards the rest of an interrupted snapshot. */

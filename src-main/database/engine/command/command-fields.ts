@@ -16,8 +16,6 @@ export const RequestField = {
   ttl: 3,
   /** The wall time for expiry checks. It is not in raft.proto: DingoDB's stores ignore it and use their clocks. */
   decidedAt: 100,
-  /** The version of the rules for a conditional write. It is not in raft.proto, and old entries lack it. */
-  rules: 101,
   put: 1000,
   putIfAbsent: 1001,
   deleteRange: 1002,

@@ -13,7 +13,6 @@ import type { RegionChange } from '../region-change'
 import { readEncodedVector, type EncodedVector } from '../vectors/vector-records'
 import { BodyField, CommandField, EpochField, HeaderField, RequestField, TxnField } from './command-fields'
 import { CONSISTENCY_CHECK_FIELD } from './consistency-check-command'
-import { CONDITION_RULES_VERSION } from './encode-command'
 import { messageEnd, readBytesPair } from './read-fields'
 import { decodeRegionChange, regionChangeTypes } from './region-change-codec'
 import { decodeTransaction, type LoggedTransaction } from './transaction-command'
@@ -62,8 +61,6 @@ export interface CommandRequest extends Readonly<RequestBody> {
   readonly expiresAtMs: number | undefined
   /** The wall time against which this command checks expiry, so that all replicas decide alike. */
   readonly decidedAtMs: number
-  /** Whether it is a conditional write that an earlier version of this program has logged, and may have applied on other replicas. */
-  readonly hasEarlierRules: boolean
 }
 
 /** The decoded command of a log entry (RaftCmdRequest in raft.proto). It is applied completely or not at all. */
@@ -158,7 +155,6 @@ function readRequest(reader: BinaryReader): CommandRequest | OtherCommand {
   let ts = 0n
   let expiresAtMs = 0
   let decidedAtMs: number | undefined
-  let rulesVersion = 0
   let body: RequestBody | undefined
   const end = messageEnd(reader)
   while (reader.pos < end) {
@@ -167,7 +163,6 @@ function readRequest(reader: BinaryReader): CommandRequest | OtherCommand {
     else if (field === RequestField.ts) ts = BigInt(reader.int64())
     else if (field === RequestField.ttl) expiresAtMs = Number(reader.int64())
     else if (field === RequestField.decidedAt) decidedAtMs = Number(reader.int64())
-    else if (field === RequestField.rules) rulesVersion = reader.uint32()
     else if (field === RequestField.txn) body = readDeletes(reader)
     else if (field === RequestField.vectorAdd) body = readVectors(reader, true)
     else if (field === RequestField.vectorDelete) body = readVectors(reader, false)
@@ -177,14 +172,12 @@ function readRequest(reader: BinaryReader): CommandRequest | OtherCommand {
   if (regionChangeTypes.has(type)) return 'change'
   if (type === CmdType.TXN && body === undefined) return 'transaction'
   const kind = KIND_BY_TYPE[type as keyof typeof KIND_BY_TYPE] as CommandRequest['kind'] | undefined
-  if (kind === undefined || body === undefined || rulesVersion > CONDITION_RULES_VERSION) throw unknownCommand(type)
+  if (kind === undefined || body === undefined) throw unknownCommand(type)
   return {
     kind,
     ts,
     expiresAtMs: expiresAtMs === 0 ? undefined : expiresAtMs,
-    // Older entries lack this field.
     decidedAtMs: decidedAtMs ?? timestampWallMs(ts),
-    hasEarlierRules: rulesVersion < CONDITION_RULES_VERSION && (kind === 'put-if-absent' || kind === 'compare-and-set'),
     ...body,
   }
 }

@@ -7,12 +7,6 @@ import type { EncodedVector } from '../vectors/vector-records'
 import type { WriteDatum } from '../write-data'
 import { BodyField, CommandField, EpochField, HeaderField, RequestField, TxnField } from './command-fields'
 
-/**
- * The current version of the rules for conditional writes. Raise it if such a write sets different keys than before,
- * and keep the old behavior for old entries.
- */
-export const CONDITION_RULES_VERSION = 1
-
 const COLUMN_FAMILY = new TextEncoder().encode('default')
 
 // The fields of a KeyValue, which are also those of a Range.
@@ -85,7 +79,6 @@ export function encodeCommand({ regionId, epoch, ts, datums }: CommandSource): U
     writer.bigint(RequestField.ts, timestampOf(datum, ts))
     writer.number(RequestField.ttl, expiryOf(datum))
     writer.number(RequestField.decidedAt, decisionTimeOf(datum))
-    writer.number(RequestField.rules, rulesOf(datum))
     for (const [depth, field] of path.entries()) writer.begin(field, lengths[depth + 1] as number)
     writer.data(BodyField.columnFamily, COLUMN_FAMILY)
     if (datum.kind === 'put') {
@@ -150,8 +143,6 @@ function decisionTimeOf(datum: WriteDatum): number {
   return 'decidedAtMs' in datum ? (datum.decidedAtMs ?? 0) : 0
 }
 
-const rulesOf = (datum: WriteDatum): number => ('isAtomic' in datum ? CONDITION_RULES_VERSION : 0)
-
 /** Returns the pairs that are written without conversion: the entries of a conditional write, or the bounds of ranges. */
 function plainPairsOf(datum: WriteDatum): readonly KeyValue[] {
   if (datum.kind === 'put-if-absent' || datum.kind === 'compare-and-set') return datum.entries
@@ -189,8 +180,7 @@ function lengthsOf(datum: WriteDatum, pairs: readonly KeyValue[], ts: bigint): r
     numberFieldSize(type, RequestField.type) +
     (requestTs === 0n ? 0 : tagSize(RequestField.ts) + varint64Size(requestTs)) +
     numberFieldSize(expiryOf(datum), RequestField.ttl) +
-    numberFieldSize(decisionTimeOf(datum), RequestField.decidedAt) +
-    numberFieldSize(rulesOf(datum), RequestField.rules)
+    numberFieldSize(decisionTimeOf(datum), RequestField.decidedAt)
   return lengths
 }
 

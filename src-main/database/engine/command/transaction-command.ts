@@ -7,12 +7,6 @@ import { CmdType } from '#proto/dingodb/raft_pb'
 import { TransactionCommandSchema, type TransactionCommand } from '#proto/sandbox/transaction_pb'
 import type { TransactionRequest } from '../transactions/transaction-request'
 
-/**
- * The current version of the transaction rules. Raise it if a request writes something different than before, and keep
- * the old behavior for old entries.
- */
-const RULES_VERSION = 1
-
 /** A request of a transaction in the log. */
 export interface LoggedTransaction {
   readonly request: TransactionRequest
@@ -20,15 +14,13 @@ export interface LoggedTransaction {
   readonly leaderTs: bigint
   /** The only term in which the entry takes effect, or 0 for any term. */
   readonly leaderTerm: number
-  /** Whether an earlier version of this program logged the request, and may have applied it on other replicas. */
-  readonly hasEarlierRules: boolean
 }
 
 /** Encodes a transaction request as the data of a log entry. */
 export function encodeTransaction(
   regionId: number,
   epoch: Epoch,
-  { request, leaderTs, leaderTerm }: Omit<LoggedTransaction, 'hasEarlierRules'>,
+  { request, leaderTs, leaderTerm }: LoggedTransaction,
 ): Uint8Array {
   // The request's context is dropped, because the command has its own epoch.
   const value = { ...request.value, context: undefined, requestInfo: undefined }
@@ -39,7 +31,6 @@ export function encodeTransaction(
       request: { case: request.case, value } as TransactionRequest,
       leaderTs,
       leaderTerm: BigInt(leaderTerm),
-      rules: RULES_VERSION,
     },
   })
   return toBinary(TransactionCommandSchema, command)
@@ -47,19 +38,13 @@ export function encodeTransaction(
 
 /**
  * Decodes the transaction request in a log entry.
- * @throws SandboxError RAFT_STATE_MACHINE_FAILED if it is another command, or has the rules of a later version.
+ * @throws SandboxError RAFT_STATE_MACHINE_FAILED if it is another command.
  */
 export function decodeTransaction(bytes: Uint8Array): Pick<TransactionCommand, 'header'> & LoggedTransaction {
   const { header, request } = fromBinary(TransactionCommandSchema, bytes)
-  if (request?.request.case === undefined || request.rules > RULES_VERSION) {
+  if (request?.request.case === undefined) {
     throw new SandboxError('RAFT_STATE_MACHINE_FAILED', text('dataErrors.entryNewer', { what: 'transaction' }))
   }
   const { leaderTs, leaderTerm } = request
-  return {
-    ...(header && { header }),
-    request: request.request,
-    leaderTs,
-    leaderTerm: Number(leaderTerm),
-    hasEarlierRules: request.rules < RULES_VERSION,
-  }
+  return { ...(header && { header }), request: request.request, leaderTs, leaderTerm: Number(leaderTerm) }
 }

@@ -1,7 +1,6 @@
 import { markCovered } from '#base/coverage-points'
 import { assert } from '#base/errors/assert'
 import { type KeyRange, subtractRange } from '#database/model/key-range'
-import type { Members } from '#database/model/peer'
 import type { Replica } from '#database/model/replica'
 import { tombstoneChange } from '../apply/decide-change'
 import type { RegionEvent } from '../region-change'
@@ -34,7 +33,6 @@ export function reserveForSnapshot(
   replica: Replica,
   records: ReplicaRecords,
 ): boolean {
-  if (range === undefined) return true
   const overlappingReplicas = records.regionsIn(range, replica.id)
   if (epoch.version < replica.epoch.version || overlappingReplicas.some(({ frozen }) => frozen === undefined)) {
     markCovered('a replica refuses a snapshot from before a split or merge')
@@ -44,19 +42,10 @@ export function reserveForSnapshot(
   return true
 }
 
-/**
- * Decides what an accepted snapshot changes, apart from the data.
- * @param groupMembers the fallback for snapshots in an older format, which do not name the members
- */
-export function decideRestore(
-  preamble: SnapshotPreamble,
-  groupMembers: Members,
-  replica: Replica,
-  records: ReplicaRecords,
-): RestorePlan {
+/** Decides what an accepted snapshot changes, apart from the data. */
+export function decideRestore(preamble: SnapshotPreamble, replica: Replica, records: ReplicaRecords): RestorePlan {
   const { id } = replica
-  // Older snapshots have no range, and their regions never changed.
-  const { range = replica.range, members = groupMembers, epoch, lastChangeJobId, frozen } = preamble
+  const { range, members, epoch, lastChangeJobId, frozen } = preamble
   const mergeSources = records.regionsIn(range, id)
   const sourceIds = mergeSources.map((source) => source.id)
   assert(

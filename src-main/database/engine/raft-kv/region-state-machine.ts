@@ -292,7 +292,7 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     // After a crash from here on, the empty record causes another restore.
     this.#isBeingReplaced = true
     this.#safePoint = safePoint
-    const restorePlan = decideRestore(preamble, peersOf(applied.membership), this.#region, this.#records)
+    const restorePlan = decideRestore(preamble, this.#region, this.#records)
     await this.#adoptSnapshotRange(restorePlan)
     const within = encodeRange(this.#region.range)
     await this.#store.replace((rawEngine) =>

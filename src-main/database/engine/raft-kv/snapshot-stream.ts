@@ -10,7 +10,6 @@ import { messageOf, plainOf } from '#database/rpc/messages/plain'
 import { epochOf, wireRangeOf } from '#database/rpc/messages/region'
 import { text } from '#locales/database/text'
 import { SnapshotPreambleSchema, type SnapshotPreamble as PreambleMessage } from '#proto/sandbox/storage_pb'
-import { versionBoundsOf } from '../apply/raft-record'
 
 // A region's snapshot consists of the length of the preamble (4 bytes), the preamble, and the range as the raw engine exports it.
 
@@ -20,11 +19,10 @@ const MAX_PREAMBLE_BYTES = 64 * 1024
 /** The region's metadata, which precedes the data in a snapshot. */
 export interface SnapshotPreamble extends VersionBounds {
   readonly regionId: number
-  /** The region's range, or undefined in snapshots of an older format. */
-  readonly range: KeyRange | undefined
+  readonly range: KeyRange
   readonly epoch: Epoch
-  /** The members, including those that the last change removed; undefined in snapshots of an older format. */
-  readonly members: Members | undefined
+  /** The members, including those that the last change removed. */
+  readonly members: Members
   readonly lastChangeJobId: number
   readonly frozen: Freeze | undefined
 }
@@ -34,7 +32,7 @@ export async function* encodeSnapshot(
   { range, epoch, ...fields }: SnapshotPreamble,
   exportedRange: AsyncIterable<Uint8Array>,
 ): AsyncGenerator<Uint8Array, void, void> {
-  const preamble = messageOf(SnapshotPreambleSchema, { ...fields, ...epoch, ...(range && wireRangeOf(range)) })
+  const preamble = messageOf(SnapshotPreambleSchema, { ...fields, ...epoch, ...wireRangeOf(range) })
   const encodedPreamble = toBinary(SnapshotPreambleSchema, preamble)
   const header = new Uint8Array(LENGTH_BYTES + encodedPreamble.length)
   new DataView(header.buffer).setUint32(0, encodedPreamble.length)
@@ -63,10 +61,14 @@ export async function readPreamble(snapshot: AsyncIterable<Uint8Array>): Promise
 
 function readPreambleMessage(preamble: PreambleMessage): SnapshotPreamble {
   const { regionId, startKey, endKey, members, lastChangeJobId, frozen } = preamble
+  const { maxAppliedTs, maxEndingTs, safePoint } = preamble
+  if (members === undefined) throw damagedSnapshotStream('its preamble names no members')
   return {
-    ...versionBoundsOf(preamble),
+    maxAppliedTs,
+    maxEndingTs,
+    safePoint,
     ...plainOf({ regionId, members, lastChangeJobId }),
-    range: endKey.length === 0 ? undefined : { start: startKey, end: endKey },
+    range: { start: startKey, end: endKey },
     epoch: epochOf(preamble),
     frozen: frozen && freezeOf(frozen),
   }

@@ -5,7 +5,7 @@ import { crc32c, crc32cCombiner } from '#base/bytes/crc32c'
  *
  *   0  u32  payload length in bytes
  *   4  u8   record type
- *   5  u8   format version
+ *   5  u8   zero
  *   6  u16  magic
  *   8  u64  term
  *  16  u64  index
@@ -28,13 +28,10 @@ export const RecordType = {
   segmentHeader: 1,
   /** An entry with a command, which is the payload. */
   entryNormal: 2,
-  /** A legacy type that is read like `entryMembership`, but no longer written. */
-  entrySingleChange: 3,
+  /** An entry with a membership, which is the payload. */
   entryMembership: 4,
   /** The hard state: the term in `term`, the vote in the payload (u64), and the commit index in `index`. */
   hardState: 5,
-  /** A truncation, which deletes the entries after `index`. It is still read, but no longer written. */
-  suffixCut: 6,
   /** A compaction: a snapshot covers the entries up to `index`, whose term is `term`. */
   prefixCut: 7,
   /** The last record of a segment that was closed properly. */
@@ -55,8 +52,6 @@ export function recordTypeName(type: number): string {
 }
 
 export const RECORD_HEADER_BYTES = 48
-/** The version of the record format. A log with any other version is refused. */
-export const RECORD_FORMAT_VERSION = 3
 /** The maximum length of a payload. A larger length in a header means damage. */
 export const MAX_PAYLOAD_BYTES = 1 << 30
 
@@ -77,7 +72,6 @@ const TWO_TO_32 = 0x1_0000_0000
 export interface RecordHeader {
   readonly payloadLength: number
   readonly type: number
-  readonly formatVersion: number
   readonly term: number
   readonly index: number
   readonly durableOffset: number
@@ -138,7 +132,7 @@ export function encodeRecord(
 ): number {
   writeUint32(target, offset, payload.length)
   target[offset + 4] = fields.type
-  target[offset + 5] = RECORD_FORMAT_VERSION
+  target[offset + 5] = 0
   target[offset + 6] = MAGIC & 0xff
   target[offset + 7] = MAGIC >>> 8
   writeUint64(target, offset + 8, fields.term)
@@ -179,7 +173,6 @@ export function decodeRecordHeader(
   return {
     payloadLength,
     type: bytes[offset + 4] as number,
-    formatVersion: bytes[offset + 5] as number,
     term,
     index,
     durableOffset: readUint64(bytes, offset + 24),

@@ -11,17 +11,8 @@
 import { markCovered } from '#base/coverage-points'
 import type { DirectoryEntry, Disk } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { text } from '#locales/database/text'
 import { canBeTornTail, logDamagedError, endOfTornTail } from './log-damage'
-import {
-  RECORD_FORMAT_VERSION,
-  RecordType,
-  continuesChain,
-  decodeRecordHeader,
-  isPayloadIntact,
-  payloadOf,
-  recordBytes,
-} from './log-record'
+import { RecordType, continuesChain, decodeRecordHeader, isPayloadIntact, payloadOf, recordBytes } from './log-record'
 import { LogReplay } from './replica-log-state'
 import {
   damagedBytesName,
@@ -52,7 +43,7 @@ export interface RecoveredLog {
 /**
  * Replays a log's segments after a start. It removes a torn write at the end and saves its bytes, finishes interrupted
  * operations, and refuses all other damage.
- * @throws SandboxError RAFT_LOG_DAMAGED naming file and offset, RAFT_LOG_VERSION, DISK_*
+ * @throws SandboxError RAFT_LOG_DAMAGED naming file and offset, DISK_*
  */
 export async function recoverLog(disk: Disk, directory: string): Promise<RecoveredLog> {
   const recovery = new LogRecovery(disk, directory)
@@ -103,7 +94,6 @@ class LogRecovery {
   /** Returns the numbers of the segments on disk, in ascending order, and removes a leftover spare file. */
   async #findSegments(): Promise<readonly number[]> {
     const directoryEntries = await listIfExists(this.#disk, this.#directory)
-    checkNoOldLogs(this.#directory, directoryEntries)
     const names = directoryEntries.filter(({ kind }) => kind === 'file').map(({ name }) => name)
     // New records in the spare file were never acknowledged: that happens only after it is renamed.
     if (names.includes(SPARE_SEGMENT_NAME)) await this.#disk.remove(this.#pathOf(SPARE_SEGMENT_NAME))
@@ -150,7 +140,6 @@ class LogRecovery {
 
   #readSegmentHeader(path: string, bytes: Uint8Array, sequence: number): SegmentHeader {
     const header = decodeRecordHeader(bytes, 0, 0)
-    if (header !== undefined) checkVersion(path, 0, header.formatVersion)
     const isIntact = header !== undefined && isPayloadIntact(bytes, 0, header)
     const segmentHeader = isIntact ? decodeSegmentHeader(payloadOf(bytes, 0, header)) : undefined
     if (segmentHeader === undefined) throw logDamagedError(path, 0, 'its first record is unreadable')
@@ -170,7 +159,6 @@ class LogRecovery {
       if (header === undefined || !isPayloadIntact(bytes, at, header) || !continuesChain(bytes, at, header, checksum)) {
         return { end: at, checksum, trailer, provenDurable }
       }
-      checkVersion(path, at, header.formatVersion)
       const problem = this.#replay.apply(header, payloadOf(bytes, at, header), sequence, at)
       if (problem !== undefined) throw logDamagedError(path, at, problem)
       trailer = header.type === RecordType.trailer ? { offset: at, checksumBefore: checksum } : undefined
@@ -227,29 +215,6 @@ class LogRecovery {
   #pathOf(name: string): string {
     return `${this.#directory}/${name}`
   }
-}
-
-/**
- * Refuses logs in the old layout. Before version 1.0.0, each region had its log in a folder with its id. Without that
- * log, a replica would forget votes and entries.
- */
-function checkNoOldLogs(directory: string, directoryEntries: readonly DirectoryEntry[]): void {
-  const folder = directoryEntries.find(({ kind, name }) => kind === 'directory' && /^\d+$/.test(name))
-  if (folder === undefined) return
-  const path = `${directory}/${folder.name}`
-  throw new SandboxError('RAFT_LOG_VERSION', text('dataErrors.oldLog', { directory: path }), {
-    advice: text('advice.sameProgramOrNew'),
-    details: { path },
-  })
-}
-
-function checkVersion(path: string, offset: number, formatVersion: number): void {
-  if (formatVersion === RECORD_FORMAT_VERSION) return
-  const versions = { file: path, version: formatVersion, known: RECORD_FORMAT_VERSION }
-  throw new SandboxError('RAFT_LOG_VERSION', text('dataErrors.otherFormat', versions), {
-    advice: text('advice.sameProgram'),
-    details: { path, offset, formatVersion },
-  })
 }
 
 /** The position of the record that closes a segment, and the rolling checksum before it. */

@@ -37,8 +37,7 @@ export const newReplicaLogState = (number: number, regionId: number): ReplicaLog
   replacements: 0,
 })
 
-const isEntry = (type: number): boolean =>
-  type === RecordType.entryNormal || type === RecordType.entrySingleChange || type === RecordType.entryMembership
+const isEntry = (type: number): boolean => type === RecordType.entryNormal || type === RecordType.entryMembership
 
 /** Rebuilds the state of each replica by applying the records of a store's log in order. */
 export class LogReplay {
@@ -80,9 +79,6 @@ export class LogReplay {
     switch (type) {
       case RecordType.hardState:
         return applyHardState(replica, { term, vote: readUint64(payload, 0), commit: index })
-      case RecordType.suffixCut:
-        replica.positions.truncate(index)
-        return undefined
       case RecordType.prefixCut:
         return applyCompaction(replica, { index, term })
       default:

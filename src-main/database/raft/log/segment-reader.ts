@@ -7,7 +7,6 @@ import type { Segment } from './segment'
 
 const entryTypeByRecordType: Readonly<Record<number, EntryType | undefined>> = {
   [RecordType.entryNormal]: 'command',
-  [RecordType.entrySingleChange]: 'membership',
   [RecordType.entryMembership]: 'membership',
 }
 

@@ -175,7 +175,7 @@ export class StoreLog implements SharedLog {
 
   /**
    * Recovers the log in a directory, or creates it. A new log has no file before its first {@link sync}.
-   * @throws SandboxError RAFT_LOG_DAMAGED, RAFT_LOG_VERSION, DISK_*
+   * @throws SandboxError RAFT_LOG_DAMAGED, DISK_*
    */
   static async open(options: StoreLogOptions): Promise<StoreLog> {
     const { disk, directory } = options

@@ -309,7 +309,7 @@ export class RaftNodeManager {
   /**
    * Deletes the files of regions that are not in `regionIds`, unless the member has voted or has entries. Call it
    * before {@link open}.
-   * @throws SandboxError RAFT_LOG_DAMAGED, RAFT_LOG_VERSION, DISK_*
+   * @throws SandboxError RAFT_LOG_DAMAGED, DISK_*
    */
   async removeUnused(regionIds: ReadonlySet<number>): Promise<void> {
     const unusedRegionIds = await this.#files.unusedRegions()
@@ -318,7 +318,7 @@ export class RaftNodeManager {
 
   /**
    * Returns the replicas in the log, including those of regions without a node.
-   * @throws SandboxError RAFT_LOG_DAMAGED, RAFT_LOG_VERSION, DISK_*
+   * @throws SandboxError RAFT_LOG_DAMAGED, DISK_*
    */
   async storedReplicas(): Promise<readonly StoredReplica[]> {
     return [...(await this.#files.openLog()).replicas]

@@ -49,8 +49,7 @@ function readHello(reader: WireReader): PeerHello {
   let clusterId = 0
   let fromNodeId = 0
   let toNodeId = 0
-  // Version 1 of the protocol did not send its version number.
-  let protocolVersion = 1
+  let protocolVersion = 0
   for (let field = reader.field(); field !== 0; field = reader.field()) {
     if (field === 1) clusterId = reader.number()
     else if (field === 2) fromNodeId = reader.number()

@@ -6,8 +6,11 @@ import type { TracedEntryMark, PeerMessage, SnapshotTransferId } from './peer-me
 import { raftMessageSize, writeRaftMessage } from './raft-message-codec'
 import { dataFieldSize, listFieldSize, writeData } from './wire-fields'
 
-/** The version of the protocol between nodes. Nodes with different versions refuse each other. */
-export const PEER_PROTOCOL_VERSION = 2
+/**
+ * The version of the protocol between nodes. Raise it if a message, a log entry or a snapshot changes.
+ * Nodes with different versions refuse each other.
+ */
+export const PEER_PROTOCOL_VERSION = 3
 
 /** The handshake that opens a stream. The receiver checks the cluster, both nodes and the version. */
 export interface PeerHello {

@@ -6,7 +6,7 @@ import { text } from '#locales/database/text'
 // LevelDB has no column families, so the first byte of each key is the number of its family, 1 to 254. Byte 0 is used for
 // the catalog, 255 never.
 //
-//   0 "version"       -> format version u8
+//   0 "marker"        -> empty
 //   0 "family/" name  -> number u8
 
 /** A LevelDB database whose keys and values are bytes. */
@@ -15,19 +15,18 @@ export type ByteLevel = ClassicLevel<Uint8Array, Uint8Array>
 /** The options that make classic-level use bytes instead of its default, text. */
 export const byteEncodings = { keyEncoding: 'view', valueEncoding: 'view' } as const
 
-const FORMAT_VERSION = 1
 const MAX_FAMILY_NUMBER = 254
-const versionKey = catalogKey('version')
+const markerKey = catalogKey('marker')
 const familyPrefix = catalogKey('family/')
 const familiesEnd = catalogKey('family0')
 
 /**
  * Reads the catalog and adds the missing column families. Returns the numbers of all families, including those not
  * asked for.
- * @throws SandboxError ENGINE_OPEN_FAILED for a foreign database or another version
+ * @throws SandboxError ENGINE_OPEN_FAILED for a foreign database
  */
 export async function openCatalog(database: ByteLevel, wanted: readonly string[]): Promise<Map<string, number>> {
-  await checkVersion(database)
+  await claimDatabase(database)
   const familyNumbers = new Map<string, number>()
   for await (const [key, value] of database.iterator({ gte: familyPrefix, lt: familiesEnd })) {
     familyNumbers.set(new TextDecoder().decode(key.subarray(familyPrefix.length)), value[0] as number)
@@ -47,28 +46,20 @@ export async function openCatalog(database: ByteLevel, wanted: readonly string[]
   return familyNumbers
 }
 
-async function checkVersion(database: ByteLevel): Promise<void> {
-  const storedVersion = await database.get(versionKey)
-  if (storedVersion !== undefined && storedVersion[0] === FORMAT_VERSION) return
+async function claimDatabase(database: ByteLevel): Promise<void> {
+  if ((await database.get(markerKey)) !== undefined) return
   const directory = database.location
-  if (storedVersion !== undefined) {
-    const textValues = { file: directory, version: String(storedVersion[0]), known: FORMAT_VERSION }
-    throw new SandboxError('ENGINE_OPEN_FAILED', text('dataErrors.otherFormat', textValues), {
-      advice: text('advice.sameProgram'),
-      details: { directory },
-    })
-  }
   const [foreignKey] = await database.keys({ limit: 1 }).all()
   if (foreignKey !== undefined) {
     const textValues = { name: 'LevelDB', path: directory, reason: text('engineErrors.foreignData') }
     throw new SandboxError('ENGINE_OPEN_FAILED', text('engineErrors.notOpened', textValues), { details: { directory } })
   }
-  await writeVersion(database)
+  await writeMarker(database)
 }
 
-/** Writes the format version with a synced write. */
-export async function writeVersion(database: ByteLevel): Promise<void> {
-  await database.put(versionKey, new Uint8Array([FORMAT_VERSION]), { sync: true })
+/** Marks the database as one of this engine, with a synced write. */
+export async function writeMarker(database: ByteLevel): Promise<void> {
+  await database.put(markerKey, new Uint8Array(), { sync: true })
 }
 
 function catalogKey(name: string): Uint8Array {

@@ -16,7 +16,7 @@ import { SharedExclusiveLock } from '../core/shared-exclusive-lock'
 import { fromLevelError } from '../native-errors'
 import type { ColumnFamilyProperties } from '../raw-engine-properties'
 import type { RawWriteOperation } from '../raw-write-batch'
-import { writeVersion, type ByteLevel } from './level-catalog'
+import { writeMarker, type ByteLevel } from './level-catalog'
 
 const PAGE_ENTRIES = 512
 const PAGE_BYTES = 256 * 1024
@@ -105,7 +105,7 @@ export class LevelDriver implements RawDriver<Snapshot> {
   async flush(): Promise<void> {
     try {
       await this.#database.compactRange(keyAfterAllData, keyAfterAllData)
-      await writeVersion(this.#database)
+      await writeMarker(this.#database)
     } catch (thrown) {
       throw fromLevelError(thrown, 'flush', this.directory)
     }

@@ -8,9 +8,6 @@ import type { EngineModule } from './storage-engine'
 
 const RECORD_FILE_NAME = 'engine.json'
 
-/** An engine that also owns the directories that were recorded under its former names. */
-export type RenamedEngineModule = EngineModule & { readonly formerNames?: readonly string[] }
-
 /** The directory of a user's engine: its data in `data`, and a record of its name and column families. */
 export class EngineDirectory {
   readonly directory: string
@@ -31,7 +28,7 @@ export class EngineDirectory {
   static async open(
     disk: Disk,
     path: string,
-    { name: engine, formerNames = [] }: RenamedEngineModule,
+    { name: engine }: EngineModule,
     columnFamilies: readonly string[],
   ): Promise<EngineDirectory> {
     const requestedFamilies = familiesToOpen(columnFamilies)
@@ -39,7 +36,7 @@ export class EngineDirectory {
     await makeDurableDirectory(disk, directory)
     const lock = await lockDirectory(disk, path, engine)
     try {
-      const recordedFamilies = await readRecordedFamilies(disk, path, engine, formerNames)
+      const recordedFamilies = await readRecordedFamilies(disk, path, engine)
       const allFamilies = [...new Set([...requestedFamilies, ...recordedFamilies])]
       if (allFamilies.length > recordedFamilies.length) {
         const record = { engine, columnFamilies: allFamilies.filter((name) => name !== systemColumnFamily) }
@@ -70,12 +67,7 @@ async function lockDirectory(disk: Disk, path: string, engineName: string): Prom
   }
 }
 
-async function readRecordedFamilies(
-  disk: Disk,
-  path: string,
-  engineName: string,
-  formerNames: readonly string[],
-): Promise<readonly string[]> {
+async function readRecordedFamilies(disk: Disk, path: string, engineName: string): Promise<readonly string[]> {
   const file = `${path}/${RECORD_FILE_NAME}`
   if ((await disk.status(file)) === undefined) return []
   const openFailed = (reason: Text, cause?: unknown) =>
@@ -89,7 +81,7 @@ async function readRecordedFamilies(
   } catch (cause) {
     throw openFailed(text('engineErrors.damagedRecord', { file: RECORD_FILE_NAME }), cause)
   }
-  if (![engineName, ...formerNames].some((name) => name === record.engine)) {
+  if (record.engine !== engineName) {
     throw openFailed(text('engineErrors.otherData', { name: String(record.engine) }))
   }
   return [systemColumnFamily, ...(record.columnFamilies as readonly string[])]

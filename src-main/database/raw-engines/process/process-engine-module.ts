@@ -1,11 +1,10 @@
 import { noBytes } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { nameOfCommand, lastPathSegment } from '#base/strings/command-name'
+import { nameOfCommand } from '#base/strings/command-name'
 import { text } from '#locales/database/text'
 import { capabilityFlags, capabilityLimits, unknownNames } from '../common/capability-names'
-import type { RenamedEngineModule } from '../module/engine-directory'
 import type { EngineWatcher } from '../module/engine-watcher'
-import type { EngineCapabilities, StorageEngine } from '../module/storage-engine'
+import type { EngineCapabilities, EngineModule, StorageEngine } from '../module/storage-engine'
 import { EngineProcess } from './engine-process'
 import { FrameWriter, type FrameReader } from './frames'
 import { writeOperation } from './operation-fields'
@@ -27,12 +26,10 @@ export function processEngineModule(
   watcher?: EngineWatcher,
   startProcess = (name: string) => new EngineProcess(name, command, watcher),
   threads = DEFAULT_THREADS,
-): RenamedEngineModule {
+): EngineModule {
   const name = nameOfCommand(command)
   return {
     name,
-    // Version 1.0 could record any word of the command as the engine's name.
-    formerNames: command.map(lastPathSegment),
     async open({ directory, columnFamilies, settings }) {
       const engine = startProcess(name)
       try {

@@ -69,7 +69,7 @@ export class RegionChangeFinisher {
 
   /**
    * Cleans up after a crash: removes unused logs and merged replicas. Call it before any replica starts.
-   * @throws SandboxError RAFT_LOG_DAMAGED, RAFT_LOG_VERSION, ENGINE_*
+   * @throws SandboxError RAFT_LOG_DAMAGED, ENGINE_*
    */
   async resume(): Promise<void> {
     const { meta, storage, onWarning } = this.#context
@@ -77,7 +77,7 @@ export class RegionChangeFinisher {
     // An unfinished creation still needs its log.
     const creating = this.#controller.pending.map(({ regionId }) => regionId)
     await storage.removeUnused(new Set([...regions.map(({ id }) => id), ...creating])).catch((thrown: unknown) => {
-      if (SandboxError.is(thrown, 'RAFT_LOG_DAMAGED') || SandboxError.is(thrown, 'RAFT_LOG_VERSION')) throw thrown
+      if (SandboxError.is(thrown, 'RAFT_LOG_DAMAGED')) throw thrown
       // Unused logs do not prevent the store from working.
       onWarning(SandboxError.from(thrown))
     })

@@ -86,20 +86,14 @@ export class LostReplicas {
    * @throws SandboxError STORE_RECORD_DAMAGED, ENGINE_*
    */
   async load(): Promise<void> {
-    const { regions, storage } = this.#context.meta
+    const { storage } = this.#context.meta
     if (this.#context.lostWrites !== undefined) {
       await storage.write([{ key: lostRegionsKey, value: SEARCH_AGAIN }])
       await storage.makeDurable()
     }
     const value = await storage.read(lostRegionsKey)
-    if (value?.length === SEARCH_AGAIN.length) return
-    if (value !== undefined) {
-      this.#recordedLosses = new Map(decodeRecord({ key: lostRegionsKey, value }, decodeLost))
-    } else if (regions.all().length > 0) {
-      // Older versions of this program did not write the record.
-      await this.#saveLostRegions([])
-      this.#recordedLosses = new Map()
-    }
+    if (value === undefined || value.length === SEARCH_AGAIN.length) return
+    this.#recordedLosses = new Map(decodeRecord({ key: lostRegionsKey, value }, decodeLost))
   }
 
   /** Starts the recovery in the background. Resolves when the lost replicas are known, or the store stops. */

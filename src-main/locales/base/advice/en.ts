@@ -51,7 +51,6 @@ export const en = {
   removeStore: 'Remove one first.',
   drainStore: 'Drain it first. Only if it is lost for good, remove it by force (--force).',
   differentNodes: 'Name two different nodes.',
-  newerProgram: 'Open it with a newer program, or choose another folder.',
   setTemporaryFolder: 'Set TMPDIR to a temporary folder of your own.',
   otherFolder: 'Choose another folder.',
   restoreFile: 'Restore it from a backup.',
@@ -103,7 +102,7 @@ export const en = {
     'If two other nodes have the same data, stop this node, move its folder away and start it again: it copies the data from them. If a coordinator has its own configuration file, first set "hasLostData": true in it. Otherwise, stop the cluster and restore the folder from a backup: it may be the only copy.',
   startOthers:
     'If other stores have its data, start them first, and then this one: it copies the data from them. Otherwise, stop the cluster and restore the folder from a backup.',
-  sameProgramOrNew: 'Open it with the program that wrote it, or create a new cluster in another folder.',
+  sameProgramOrNew: 'Create a new cluster in another folder, or open this one with the version that wrote it.',
   sameProgram: 'Open it with the program that wrote it.',
   restoreOrNew:
     'Restore all nodes from the same backup, or create a new cluster in another folder. A coordinator that is restored alone does not know about later tables, splits and merges.',

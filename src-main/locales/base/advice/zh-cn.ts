@@ -53,7 +53,6 @@ export const zhCN: Texts<typeof en> = {
   removeStore: '请先移除一个 Store。',
   drainStore: '请先迁走它的副本。仅当它已永久丢失时，才强制移除它（--force）。',
   differentNodes: '请指定两个不同的节点。',
-  newerProgram: '请用更新版本的程序打开它，或选择其他文件夹。',
   setTemporaryFolder: '请将 TMPDIR 设为您自己的临时文件夹。',
   otherFolder: '请选择其他文件夹。',
   restoreFile: '请从备份恢复它。',
@@ -103,7 +102,7 @@ export const zhCN: Texts<typeof en> = {
     '如果另外两个节点有相同的数据，请停止该节点，移走其文件夹，然后重新启动：它会从它们那里复制数据。如果 Coordinator 有自己的配置文件，请先在其中设置 "hasLostData": true。否则，请停止集群并从备份恢复该文件夹：它可能是唯一的副本。',
   startOthers:
     '如果其他 Store 有它的数据，请先启动它们，再启动这个 Store：它会从它们那里复制数据。否则，请停止集群并从备份恢复该文件夹。',
-  sameProgramOrNew: '请用写入它的程序打开，或在其他文件夹中创建新集群。',
+  sameProgramOrNew: '请在其他文件夹中新建集群，或用写入此集群的版本打开它。',
   sameProgram: '请用写入它的程序打开。',
   restoreOrNew:
     '请从同一份备份恢复所有节点，或在其他文件夹中创建新集群。单独恢复的 Coordinator 不知道此后创建的表以及发生的分裂与合并。',

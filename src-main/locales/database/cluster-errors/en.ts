@@ -51,7 +51,10 @@ export const en = {
   folderGone: 'The workspace folder {directory} was removed, moved or renamed while its cluster was open.',
   closedForFolder: 'The cluster was closed, because new data would have been lost.',
   folderLocked: 'Process {pid} still locks {directory} after {time} ms.',
-  newerFolder: 'The workspace {directory} has version {version}, but this program reads only versions up to {known}.',
+  olderFolder:
+    'An older version of this program wrote the cluster in {directory}. It has format {version}, and this version reads only format {known}. Nothing was changed.',
+  newerFolder:
+    'A newer version of this program wrote the cluster in {directory}. It has format {version}, and this version reads only format {known}. Nothing was changed.',
   noRecord: 'The workspace {directory} has nodes ({nodes}), but its {file} is missing.',
   noPorts: 'The file workspace.json in {directory} has no ports for {node}.',
   otherCluster: 'The workspace {directory} holds another cluster: {differences}.',

@@ -13,8 +13,6 @@ export const en = {
   logNotChecked: '{engine} does not declare reportsDamagedLog. These tables have no other copy: {tables}.',
   logFailed: 'The Raft log in {directory} cannot be written, so its state on disk is unknown: {reason}',
   logClosed: 'The Raft log in {directory} is closed.',
-  oldLog: '{directory} has a Raft log from before version 1.0.0, which this program cannot read.',
-  otherFormat: '{file} has format version {version}, but this program reads version {known}.',
   compacted: 'Entry {index} was deleted from the Raft log after it was applied. The log starts at {first}.',
   noEntry: 'The Raft log has no entry {index}. It ends at {last}.',
   snapshotDamaged: 'The snapshot {path} is damaged: {reason}.',

@@ -13,8 +13,6 @@ export const zhCN: Texts<typeof en> = {
   logNotChecked: '{engine} 未声明 reportsDamagedLog。这些表没有其他副本：{tables}。',
   logFailed: '无法写入 {directory} 中的 Raft 日志，因此它在磁盘上的状态未知：{reason}',
   logClosed: '{directory} 中的 Raft 日志已关闭。',
-  oldLog: '{directory} 中的 Raft 日志来自 1.0.0 之前的版本，本程序无法读取。',
-  otherFormat: '{file} 的格式版本是 {version}，而本程序读取版本 {known}。',
   compacted: '条目 {index} 在应用之后已从 Raft 日志中删除。日志从 {first} 开始。',
   noEntry: 'Raft 日志中没有条目 {index}。日志到 {last} 为止。',
   snapshotDamaged: '快照 {path} 已损坏：{reason}。',

@@ -1,9 +1,7 @@
 import { create, fromBinary, toBinary } from '@bufbuild/protobuf'
-import { WireType } from '@bufbuild/protobuf/wire'
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import type { KeyValue } from '#base/bytes/bytes'
-import { RequestField } from '#database/engine/command/command-fields'
 import { decodeCommand } from '#database/engine/command/decode-command'
 import { encodeCommand } from '#database/engine/command/encode-command'
 import { encodeKey, encodeValue, encodeVersionKey } from '#database/engine/mvcc/version-codec'
@@ -143,10 +141,6 @@ describe('commands', () => {
           },
           requests: toMessage(datums, ts),
         })
-        for (const request of message.requests) {
-          if (request.cmdType !== CmdType.PUTIFABSENT && request.cmdType !== CmdType.COMPAREANDSET) continue
-          request.$unknown = [{ no: RequestField.rules, wireType: WireType.Varint, data: Uint8Array.of(1) }]
-        }
         const encoded = encodeCommand({ regionId, epoch, ts, datums })
         expect(fromBinary(RaftCmdRequestSchema, encoded)).toEqual(message)
         const decoded = decodeCommand(encoded)

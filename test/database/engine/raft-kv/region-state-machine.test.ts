@@ -15,11 +15,9 @@ import type { Replica } from '#database/model/replica'
 import type { Entry } from '#database/raft/core/model/entry'
 import type { Membership } from '#database/raft/core/model/membership'
 import { RawMemEngine } from '#database/raw-engines/memory/raw-mem-engine'
-import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import { RawRocksEngine } from '#database/raw-engines/rocks/raw-rocks-engine'
 import { CmdType, RaftCmdRequestSchema } from '#proto/dingodb/raft_pb'
 import { RaftMetaSchema } from '#proto/dingodb/store_internal_pb'
-import { RaftMetaSchema as StoredRaftMetaSchema } from '#proto/sandbox/storage_pb'
 import { temporaryDiskDirectory } from '#test/support/temporary-disk-directory'
 import { again, collect } from '../support/snapshot-pieces'
 import { TestRecords, testReplica, peersOfMembers } from '../support/test-records'
@@ -130,14 +128,6 @@ describe('RegionStateMachine', () => {
     const applied = machine.onApply({ entries, membership })
     await expect(applied).rejects.toThrow('DOCUMENT_ADD')
     expect(machine.applied.last.index).toBe(0)
-  })
-
-  it('treats every version as a possible deletion if the record has no `max_ending_ts`', async () => {
-    const rawEngine = await RawMemEngine.open({ columnFamilies })
-    const old = toBinary(StoredRaftMetaSchema, create(StoredRaftMetaSchema, { regionId: 1n, maxAppliedTs: 7n }))
-    await rawEngine.write(new RawWriteBatch().put(raftRecordKey(1), old, 'meta'))
-    const machine = await openMachine(regionOf(), new MvccStore(rawEngine))
-    expect(machine.bounds).toMatchObject({ maxAppliedTs: 7n, maxEndingTs: 7n, safePoint: 0n })
   })
 
   it('includes data, greatest timestamp and safe point in a snapshot, but no data of other regions', async () => {

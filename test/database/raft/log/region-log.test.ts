@@ -1,5 +1,4 @@
 import { describe, expect, test } from 'vitest'
-import { crc32c } from '#base/bytes/crc32c'
 import { SeededRandom } from '#base/env/seeded-random'
 import { SimulatedDisk, type DiskEvent } from '#base/env/simulated'
 import type { Entry } from '#database/raft/core/model/entry'
@@ -354,21 +353,7 @@ describe('log recovery', () => {
     await expect(openLog(disk)).rejects.toMatchObject({ code: 'RAFT_LOG_FAILED' })
     await checkSurvivesPowerLossAfter(disk)
   })
-
-  test('refuses a log of another version', async () => {
-    const disk = await crashed()
-    await overwrite(disk, open, (bytes) => withVersion(bytes, 4))
-    await expect(openLog(disk)).rejects.toMatchObject({ code: 'RAFT_LOG_VERSION', details: { formatVersion: 4 } })
-  })
 })
-
-/** Of the first record. */
-function withVersion(bytes: Uint8Array, version: number): Uint8Array {
-  bytes[5] = version
-  const checksum = crc32c(bytes, 0, 0, 40)
-  new DataView(bytes.buffer, bytes.byteOffset).setUint32(40, checksum, true)
-  return bytes
-}
 
 describe('log inspection', () => {
   test('lists segments and reads records while the log is being written', async () => {

@@ -278,16 +278,6 @@ describe('the log of a store', () => {
   })
 })
 
-test('a log from before version 1.0.0 is refused, and its files stay as they are', async () => {
-  const disk = newDisk()
-  const path = '/raft/7/log_inprogress_00000000000000000001'
-  await disk.makeDirectory('/raft/7')
-  await disk.replaceFile(path, Uint8Array.of(1, 2, 3))
-  const before = disk.mutationCount
-  await expect(openStore(disk)).rejects.toMatchObject({ code: 'RAFT_LOG_VERSION', details: { path: '/raft/7' } })
-  expect(disk.mutationCount).toBe(before)
-})
-
 test('a segment that was continued after a restart ends at its closing record, even if the system had reported a wrong length', async () => {
   const disk = newDisk()
   const options = { segmentBytes: 1_000 }

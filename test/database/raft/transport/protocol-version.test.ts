@@ -39,22 +39,19 @@ function frameOfVersion(protocolVersion: number): Uint8Array {
   return encodeFrame(hello, [{ kind: 'raft', regionId: 7, message: sampleHeartbeat() }])
 }
 
-// The encoder of version 1 has written the first three frames.
-test.each([
-  [1, 'only its hello', Buffer.from('0a06080510011802', 'hex')],
-  [1, 'an entry', Buffer.from('0a06080510011802121b080712170804100218012003280330043a070803100522012a4004', 'hex')],
-  [1, 'heartbeats', Buffer.from('0a06080510011802120d3a0b0a07070304640000001009', 'hex')],
-  [3, 'a message that this version can read', frameOfVersion(3)],
-])('refuses a peer of protocol version %d that sends %s, and gives both ends the reason', (version, _what, frame) => {
-  const { stream, warnings, deliver } = receiveFirstFrame(frame)
-  expect(warnings).toHaveLength(1)
-  expect(warnings[0]?.message).toContain(
-    `Node 1 speaks version ${version} of the protocol between nodes, but node 2 speaks version 2: run the same version`,
-  )
-  expect(stream.close).toHaveBeenCalledWith(warnings[0])
-  expect(stream.write).not.toHaveBeenCalled()
-  expect(deliver).not.toHaveBeenCalled()
-})
+test.each([PEER_PROTOCOL_VERSION - 1, PEER_PROTOCOL_VERSION + 1])(
+  'refuses a peer of protocol version %d, and gives both ends the reason',
+  (version) => {
+    const { stream, warnings, deliver } = receiveFirstFrame(frameOfVersion(version))
+    expect(warnings).toHaveLength(1)
+    expect(warnings[0]?.message).toContain(
+      `Node 1 speaks version ${version} of the protocol between nodes, but node 2 speaks version ${PEER_PROTOCOL_VERSION}: run the same version`,
+    )
+    expect(stream.close).toHaveBeenCalledWith(warnings[0])
+    expect(stream.write).not.toHaveBeenCalled()
+    expect(deliver).not.toHaveBeenCalled()
+  },
+)
 
 test('accepts a peer of the same protocol version', () => {
   const { peer, warnings, deliver } = receiveFirstFrame(frameOfVersion(PEER_PROTOCOL_VERSION))

@@ -1,4 +1,4 @@
-import { fromBinary, toBinary } from '@bufbuild/protobuf'
+import { fromBinary } from '@bufbuild/protobuf'
 import { describe, expect, test } from 'vitest'
 import { PLACEHOLDER_RANGE } from '#database/model/key-range'
 import type { Region } from '#database/model/region'
@@ -7,7 +7,6 @@ import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import { regionOf } from '#database/rpc/messages/region'
 import { MetaStorage } from '#database/store/meta/meta-storage'
-import { decodeReplica, replicaMessage } from '#database/store/meta/replica-record'
 import { StoreRegionMeta } from '#database/store/meta/store-region-meta'
 import { StoreRegionState } from '#proto/dingodb/common_pb'
 import { RegionSchema } from '#proto/dingodb/store_internal_pb'
@@ -147,16 +146,6 @@ describe('a region', () => {
     await meta.update([{ id: 7, state: 'SPLITTING' }], () => Promise.resolve())
     await meta.updateState(7, 'NORMAL')
     expect((await newMeta(engine)).meta.find(7)?.recordEpoch).toBe(3)
-  })
-
-  test('derives the record epoch of an older record from its history of states', async () => {
-    const { meta } = await newMeta()
-    const replica = await meta.add(region(7))
-    await meta.updateState(7, 'NORMAL')
-    await meta.updateState(7, 'STANDBY')
-    const older = replicaMessage(replica)
-    delete older.sandbox?.recordEpoch
-    expect(decodeReplica(toBinary(RegionSchema, older), undefined).recordEpoch).toBe(2)
   })
 
   test('changes a region in memory only after it is written to disk', async () => {

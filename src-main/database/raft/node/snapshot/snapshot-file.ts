@@ -24,20 +24,19 @@ export interface SnapshotHeader {
 
 /** The first four bytes of a snapshot file, which read "DSNP". */
 const MAGIC = 0x504e5344
-const FORMAT_VERSION = 1
-const FIXED_HEADER_BYTES = 52
+const FIXED_HEADER_BYTES = 48
 const CHECKSUM_BYTES = 4
 const MAX_HEADER_BYTES = 64 * 1024
 
-/** The length of a header's magic number, version and length, which {@link headerLength} needs. */
-export const HEADER_PREFIX_BYTES = 12
+/** The length of a header's magic number and length, which {@link headerLength} needs. */
+export const HEADER_PREFIX_BYTES = 8
 /** The length of a chunk's header: its length and its checksum, both u32. */
 export const CHUNK_HEADER_BYTES = 8
 /** The number of state bytes in every chunk but the last. */
 export const CHUNK_BYTES = 64 * 1024
 
 /**
- * Encodes a header, little-endian: magic, version, header length (u32 each); region, index, term, file length (u64
+ * Encodes a header, little-endian: magic, header length (u32 each); region, index, term, file length (u64
  * each); content checksum, auto-leave flag (u32 each); four lists of members (count as u32, ids as u64); checksum of
  * all that (u32).
  */
@@ -47,14 +46,13 @@ export function encodeSnapshotHeader(header: SnapshotHeader): Uint8Array {
   const bytes = new Uint8Array(length)
   const view = new DataView(bytes.buffer)
   view.setUint32(0, MAGIC, true)
-  view.setUint32(4, FORMAT_VERSION, true)
-  view.setUint32(8, length, true)
-  view.setBigUint64(12, BigInt(header.regionId), true)
-  view.setBigUint64(20, BigInt(header.last.index), true)
-  view.setBigUint64(28, BigInt(header.last.term), true)
-  view.setBigUint64(36, BigInt(header.totalBytes), true)
-  view.setUint32(44, header.contentChecksum, true)
-  view.setUint32(48, toStoredMembership(header.membership).autoLeave ? 1 : 0, true)
+  view.setUint32(4, length, true)
+  view.setBigUint64(8, BigInt(header.regionId), true)
+  view.setBigUint64(16, BigInt(header.last.index), true)
+  view.setBigUint64(24, BigInt(header.last.term), true)
+  view.setBigUint64(32, BigInt(header.totalBytes), true)
+  view.setUint32(40, header.contentChecksum, true)
+  view.setUint32(44, toStoredMembership(header.membership).autoLeave ? 1 : 0, true)
   let position = FIXED_HEADER_BYTES
   for (const ids of lists) {
     view.setUint32(position, ids.length, true)
@@ -81,20 +79,12 @@ export function headerChecksumOf(header: Uint8Array): number {
 
 /**
  * Returns the length of a header, given at least its first {@link HEADER_PREFIX_BYTES}.
- * @throws SandboxError RAFT_SNAPSHOT_DAMAGED, RAFT_SNAPSHOT_VERSION
+ * @throws SandboxError RAFT_SNAPSHOT_DAMAGED
  */
 export function headerLength(prefix: Uint8Array, path: string): number {
   const view = new DataView(prefix.buffer, prefix.byteOffset, prefix.byteLength)
   if (view.getUint32(0, true) !== MAGIC) throw damagedSnapshotFile(path, 'it does not start with the magic number')
-  const version = view.getUint32(4, true)
-  if (version !== FORMAT_VERSION) {
-    throw new SandboxError(
-      'RAFT_SNAPSHOT_VERSION',
-      text('dataErrors.otherFormat', { file: path, version, known: FORMAT_VERSION }),
-      { advice: text('advice.sameProgram'), details: { path, version } },
-    )
-  }
-  const length = view.getUint32(8, true)
+  const length = view.getUint32(4, true)
   if (length < FIXED_HEADER_BYTES + CHECKSUM_BYTES || length > MAX_HEADER_BYTES) {
     throw damagedSnapshotFile(path, 'its header length is invalid')
   }
@@ -103,7 +93,7 @@ export function headerLength(prefix: Uint8Array, path: string): number {
 
 /**
  * Decodes and verifies the header of a snapshot file. `path` is for error messages.
- * @throws SandboxError RAFT_SNAPSHOT_DAMAGED, RAFT_SNAPSHOT_VERSION
+ * @throws SandboxError RAFT_SNAPSHOT_DAMAGED
  */
 export function decodeSnapshotHeader(bytes: Uint8Array, path: string): SnapshotHeader {
   const length = headerLength(bytes, path)
@@ -121,10 +111,10 @@ export function decodeSnapshotHeader(bytes: Uint8Array, path: string): SnapshotH
     return ids
   }
   return {
-    regionId: readUint64(12),
-    last: { index: readUint64(20), term: readUint64(28) },
-    totalBytes: readUint64(36),
-    contentChecksum: view.getUint32(44, true),
+    regionId: readUint64(8),
+    last: { index: readUint64(16), term: readUint64(24) },
+    totalBytes: readUint64(32),
+    contentChecksum: view.getUint32(40, true),
     membership: fromStoredMembership({
       voters: readIdList(),
       votersOutgoing: readIdList(),
@@ -163,7 +153,7 @@ export function toCoreSnapshot(storedSnapshot: StoredSnapshot): Snapshot {
   const data = new Uint8Array(REFERENCE_BYTES)
   const view = new DataView(data.buffer)
   view.setBigUint64(0, BigInt(storedSnapshot.totalBytes), true)
-  view.setUint32(8, storedSnapshot.checksum, true)
+  view.setUint32(4, storedSnapshot.checksum, true)
   return { ...storedSnapshot.last, membership: storedSnapshot.membership, data }
 }
 

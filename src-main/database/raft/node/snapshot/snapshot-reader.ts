@@ -53,7 +53,7 @@ export class SnapshotVerifier {
 
   /**
    * Verifies the next bytes of the snapshot.
-   * @throws SandboxError RAFT_SNAPSHOT_DAMAGED, RAFT_SNAPSHOT_VERSION; call {@link rewind} to continue
+   * @throws SandboxError RAFT_SNAPSHOT_DAMAGED; call {@link rewind} to continue
    */
   update(bytes: Uint8Array): void {
     let rest = this.#partialBytes.length === 0 ? bytes : concatBytes(this.#partialBytes, bytes)
@@ -113,7 +113,7 @@ export class SnapshotVerifier {
 
 /**
  * Reads the header of a snapshot file, and checks its region and length.
- * @throws SandboxError RAFT_SNAPSHOT_DAMAGED, RAFT_SNAPSHOT_VERSION, DISK_*
+ * @throws SandboxError RAFT_SNAPSHOT_DAMAGED, DISK_*
  */
 export async function readSnapshotInfo(disk: Disk, path: string, regionId: number): Promise<StoredSnapshot> {
   const file = await disk.open(path, { mode: 'open', readOnly: true })

@@ -138,8 +138,7 @@ export class SnapshotReceiver {
         verifier.update(bytes)
       }
     } catch (error) {
-      if (!SandboxError.is(error, 'RAFT_SNAPSHOT_DAMAGED') && !SandboxError.is(error, 'RAFT_SNAPSHOT_VERSION'))
-        throw error
+      if (!SandboxError.is(error, 'RAFT_SNAPSHOT_DAMAGED')) throw error
     }
     verifier.rewind()
     if (verifier.receivedBytes < size) await file.truncate(verifier.receivedBytes)

@@ -202,8 +202,7 @@ export class SnapshotStore {
       try {
         this.#newest = await readSnapshotInfo(this.#disk, this.#pathOf(newestName), this.#regionId)
       } catch (error) {
-        if (!SandboxError.is(error, 'RAFT_SNAPSHOT_DAMAGED') && !SandboxError.is(error, 'RAFT_SNAPSHOT_VERSION'))
-          throw error
+        if (!SandboxError.is(error, 'RAFT_SNAPSHOT_DAMAGED')) throw error
         this.#damage = error
       }
     }

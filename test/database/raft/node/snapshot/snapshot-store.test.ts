@@ -133,15 +133,6 @@ describe('SnapshotStore', () => {
     expect((await openStore(disk)).damage).toMatchObject({ code: 'RAFT_SNAPSHOT_DAMAGED' })
   })
 
-  test('a snapshot of a later format version is distinguished from a damaged one', async () => {
-    const disk = newDisk()
-    const store = await openStore(disk)
-    const { path } = (await store.save({ last: { index: 5, term: 1 }, membership }, pieces(), never))!
-    const file = await disk.open(path, { mode: 'open' })
-    await file.write(4, Uint8Array.of(2))
-    expect((await openStore(disk)).damage).toMatchObject({ code: 'RAFT_SNAPSHOT_VERSION', details: { version: 2 } })
-  })
-
   test('a snapshot with any wrong bit is reported as damaged', async () => {
     const disk = newDisk()
     const store = await openStore(disk)
