@@ -24,7 +24,6 @@ jobs:
       - name: Allow Electron's sandbox
         if: runner.os == 'Linux'
         run: sudo sysctl -w kernel.apparmor_restrict_unprivileged_userns=0
-      - run: npm ci
       - run: npm test
         env:
           REQUIRED_CAPABILITIES: electron,chromium,display,rocksdb

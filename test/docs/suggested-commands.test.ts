@@ -113,9 +113,11 @@ describe('texts of the program, in all languages', () => {
       ...loaded.flatMap(({ options }) => options.map(({ name }) => `--${name}`)),
       ...Object.keys(startOptionTypes).map((name) => `--${name}`),
       ...launcherOptions,
-      ...['--help', '--version', '--port', '--test-engine', '--test-raft', '--user-data-dir', '--open'],
-      // Of Docker, an engine of the user, and the adapter for MIT 6.5840.
-      ...['--cap-add', '--flag', '--snapshots'],
+      ...['--help', '--version', '--port', '--test-engine', '--user-data-dir', '--open'],
+      // Of npm.
+      ...['--include', '--no-audit', '--no-fund', '--loglevel'],
+      // Of Docker, and of an engine of the user.
+      ...['--cap-add', '--flag'],
     ])
     const unknown = texts
       .filter(({ text }) => text.includes(' '))

@@ -7,7 +7,7 @@ import { findElectron } from '#app/launcher/electron.mjs'
 const usage = `Usage: npm test -- [FILE ...] [options]           all tests except the slow ones
        npm run test:slow -- [FILE ...] [options]  the slow ones
        npm test -- --coverage [FILE ...]          as npm test, and writes a report to test-results/coverage
-Builds what has changed, and runs the tests whose paths contain a FILE, or all.
+Installs and builds what is missing, and runs the tests whose paths contain a FILE, or all.
 
   -t TEXT         only tests whose names contain it
   --project NAME  node, renderer, window, slow or slow-renderer
@@ -20,7 +20,7 @@ All options go to vitest. To see the others: npx vitest --help`
  * the slow tests.
  * @param {readonly string[]} vitestArguments
  * @returns {Promise<number>} the exit status
- * @throws {UserError} when packages are missing or the build fails
+ * @throws {UserError} when the packages cannot be installed or the build fails
  */
 export async function runTests(vitestArguments) {
   if (vitestArguments.includes('--help') || vitestArguments.includes('-h')) {

@@ -46,17 +46,47 @@ export class UserError extends Error {
   }
 }
 
+/** npm writes this file when it has installed all packages. */
+const INSTALLED_LOCK_FILE = 'node_modules/.package-lock.json'
+/** Exists while the launcher installs the packages, and after that has failed or was interrupted. */
+const unfinishedInstallPath = join(outDir, '.unfinished-install')
+
 /**
- * Checks that the installed packages are those of `package-lock.json`.
- * @throws {UserError} if they differ
+ * Runs `npm ci` in a clone that has no packages yet, and checks that the installed ones are those of `package-lock.json`.
+ * @throws {UserError} if the installation fails, or the packages differ
  */
-export function checkPackages() {
-  const installedPackages = packagesIn('node_modules/.package-lock.json')
+export async function ensurePackages() {
+  if (!hasSources) return
+  if (needsInstall()) {
+    mkdirSync(outDir, { recursive: true })
+    await withLock(join(outDir, '.install-lock'), async () => {
+      if (needsInstall()) await installPackages()
+    })
+  }
+  const installedPackages = packagesIn(INSTALLED_LOCK_FILE)
   for (const [path, { version, optional }] of Object.entries(packagesIn('package-lock.json'))) {
     // npm leaves out optional packages for other operating systems.
     if (path === '' || installedPackages[path]?.version === version || (optional && !installedPackages[path])) continue
     throw new UserError('The installed packages are not those of package-lock.json. Run: npm ci')
   }
+}
+
+/** `npm ci` deletes `node_modules`, so it replaces only a folder that an unfinished installation of ours has left. */
+const needsInstall = () =>
+  !existsSync(join(projectDir, 'node_modules')) ||
+  (existsSync(unfinishedInstallPath) && !existsSync(join(projectDir, INSTALLED_LOCK_FILE)))
+
+async function installPackages() {
+  console.error('Installing the packages with "npm ci". This is needed only once, and can take a few minutes.')
+  writeFileSync(unfinishedInstallPath, '')
+  // The options override NODE_ENV=production, which would leave out the compiler, and the --silent of a calling npm.
+  // On Windows, npm is a script that only a shell can run.
+  await waitForStep(
+    spawn('npm ci --include=dev --no-audit --no-fund --loglevel=error', { ...stepOptions, shell: true }),
+    'The packages could not be installed, because "npm ci" failed with the error above. It downloads them, so check ' +
+      "the network and npm's settings for the proxy and the registry. Then run your command again.",
+  )
+  rmSync(unfinishedInstallPath)
 }
 
 /**
@@ -88,14 +118,14 @@ export function fingerprint(inputs = BUILD_INPUTS) {
 }
 
 /**
- * Builds the program if its sources have changed since the last build.
+ * Installs the packages if there are none, and builds the program if its sources have changed since the last build.
  *
  * @param {{ anyBuildWillDo?: boolean }} options with `anyBuildWillDo`, only if there is no build at all
- * @throws {UserError} if packages are missing, or if the build fails; the compiler has then printed the reason
+ * @throws {UserError} if the packages cannot be installed or the build fails; npm or the compiler has then printed the reason
  */
 export async function buildWhenStale({ anyBuildWillDo = false } = {}) {
   if (!hasSources) return
-  checkPackages()
+  await ensurePackages()
   const isUsable = () =>
     BUILD_OUTPUTS.every((path) => existsSync(join(outDir, path))) &&
     (anyBuildWillDo || (existsSync(stampPath) && readFileSync(stampPath, 'utf8') === fingerprint()))
@@ -133,9 +163,20 @@ export const generate = () => runStep(['src-main/app/launcher/generate.mjs'], 'G
  * @param {string} failureMessage the message of the error
  * @throws {UserError} unless the script exits with status 0
  */
-export async function runStep(command, failureMessage) {
-  // Standard output belongs to the program that is started afterwards.
-  const child = spawn(process.execPath, command, { cwd: projectDir, stdio: ['ignore', process.stderr, process.stderr] })
+export const runStep = (command, failureMessage) =>
+  waitForStep(spawn(process.execPath, command, stepOptions), failureMessage)
+
+/**
+ * Steps print to standard error, because standard output belongs to the program that is started afterwards.
+ * @type {import('node:child_process').SpawnOptions}
+ */
+const stepOptions = { cwd: projectDir, stdio: ['ignore', process.stderr, process.stderr] }
+
+/**
+ * @param {import('node:child_process').ChildProcess} child
+ * @param {string} failureMessage
+ */
+async function waitForStep(child, failureMessage) {
   const [status] = await once(child, 'close')
   if (status !== 0) throw new UserError(failureMessage)
 }

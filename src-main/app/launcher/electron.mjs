@@ -19,7 +19,6 @@ export function electronPackageOf(directory) {
     .find((folder) => existsSync(folder))
 }
 
-const packageDir = electronPackageOf(projectDir)
 /** Matches the names of the variables that affect the download. */
 const DOWNLOAD_SETTING =
   /^(?:(?:npm_config_)?electron_.*|(?:https?|no)_proxy|node_(?:options|extra_ca_certs|use_system_ca))$/i
@@ -33,7 +32,7 @@ export function hasDisplay() {
 
 /** Whether there is an Electron, or a package that can download it. */
 export const hasElectron = () =>
-  Boolean(process.env.ELECTRON_EXEC_PATH || process.env.ELECTRON_OVERRIDE_DIST_PATH || packageDir)
+  Boolean(process.env.ELECTRON_EXEC_PATH || process.env.ELECTRON_OVERRIDE_DIST_PATH || electronPackageOf(projectDir))
 
 /**
  * Finds the Electron that the environment names, or the one of the package `electron`, which is downloaded if it is missing.
@@ -45,6 +44,7 @@ export async function findElectron() {
   const { ELECTRON_EXEC_PATH, ELECTRON_OVERRIDE_DIST_PATH } = process.env
   const overridePath = ELECTRON_EXEC_PATH || (ELECTRON_OVERRIDE_DIST_PATH && executableIn(ELECTRON_OVERRIDE_DIST_PATH))
   if (!overridePath) {
+    const packageDir = electronPackageOf(projectDir)
     if (!packageDir) throw new UserError('Electron is not installed.')
     return findInstalledExecutable(packageDir) ?? (await downloadTo(packageDir))
   }

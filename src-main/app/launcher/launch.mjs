@@ -1,4 +1,4 @@
-import { buildWhenStale, checkPackages, generate, UserError } from './build.mjs'
+import { buildWhenStale, ensurePackages, generate, UserError } from './build.mjs'
 import { findElectron, hasDisplay, hasElectron } from './electron.mjs'
 import { developInBrowser, developInWindow, openWindow, runServer } from './run.mjs'
 
@@ -29,16 +29,15 @@ export async function launch(args) {
     console.log(usage)
     return 0
   }
+  await ensurePackages()
+  if (hasFlag('--print-runtime')) return printElectron()
   const isDevelopment = hasFlag('--dev')
   const wantsWindow = !hasFlag('--headless') && hasElectron()
   // Electron downloads while the program is built. A failure is reported afterwards.
-  const electronPromise = wantsWindow && hasDisplay() && !hasFlag('--print-runtime') ? findElectron() : undefined
+  const electronPromise = wantsWindow && hasDisplay() ? findElectron() : undefined
   electronPromise?.catch(() => undefined)
-  if (isDevelopment || hasFlag('--print-runtime')) checkPackages()
-  else await buildWhenStale()
+  await (isDevelopment ? generate() : buildWhenStale())
 
-  if (hasFlag('--print-runtime')) return printElectron()
-  if (isDevelopment) await generate()
   const programArgs = args.filter((arg) => !launcherOptions.includes(arg))
   if (wantsWindow) {
     try {

@@ -9,9 +9,11 @@ if (process.argv.includes('--help') || process.argv.includes('-h')) {
 }
 
 // Node 12 must be able to parse this file, so it has no top-level `await`.
-Promise.all([import('./build.mjs'), import('./serve-website.mjs')])
-  .then(async ([{ buildWhenStale }, { serveWebsite }]) => {
+import('./build.mjs')
+  .then(async ({ buildWhenStale }) => {
     await buildWhenStale()
+    // This module needs Vite, which a fresh clone has only now.
+    const { serveWebsite } = await import('./serve-website.mjs')
     const { address } = await serveWebsite()
     console.log(`Open ${address} in a browser. The cluster runs in its tab. Ctrl+C ends the file server.`)
   })

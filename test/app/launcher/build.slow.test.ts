@@ -1,7 +1,8 @@
 import { spawn } from 'node:child_process'
-import { readdirSync, readFileSync, rmSync, utimesSync } from 'node:fs'
-import { join } from 'node:path'
+import { readdirSync, readFileSync, renameSync, rmSync, utimesSync } from 'node:fs'
+import { delimiter, join } from 'node:path'
 import { describe, expect, it } from 'vitest'
+import { needsUnix } from '#test/support/left-out'
 import { createFakeProject, untilEnd } from './support/fake-project'
 
 const headless = ['--headless']
@@ -146,5 +147,57 @@ describe('generated code', () => {
     const env = { ...process.env, npm_command: npmCommand }
     const child = spawn(scripts.prepare, { cwd: project.directory, env, shell: true })
     expect(await untilEnd(child)).toMatchObject({ status })
+  })
+})
+
+describe('npm start in a fresh clone', needsUnix('a script in place of npm'), () => {
+  /** Its npm counts its runs, and then runs `before`. The packages come from the folder `registry`. */
+  function freshClone(before = '') {
+    const project = createFakeProject()
+    project.write('node_modules/electron/path.txt', 'electron')
+    for (const name of ['electron', 'Electron.app/Contents/MacOS/Electron'])
+      project.write(`node_modules/electron/dist/${name}`, '#!/bin/sh\necho window', 0o755)
+    renameSync(join(project.directory, 'node_modules'), join(project.directory, 'registry'))
+    const setNpm = (commands: string) =>
+      project.write(
+        'bin/npm',
+        `#!/bin/sh\necho "$1" >>npm-runs\n${commands}\nrm -rf node_modules\ncp -R registry node_modules`,
+        0o755,
+      )
+    setNpm(before)
+    const env = { PATH: [join(project.directory, 'bin'), process.env['PATH']].join(delimiter) }
+    return { project, setNpm, start: (args = headless) => project.start(args, env) }
+  }
+
+  it('says that it runs npm ci, and opens the window with the Electron that this has installed', async () => {
+    const { project, start } = freshClone('echo added 9 packages')
+    const { status, stdout, stderr } = await start([])
+    expect(stderr).toMatch(/^Installing the packages with "npm ci"\..*\nadded 9 packages\nBuilding the program\.\n$/)
+    expect([status, stdout]).toEqual([0, 'window\n'])
+    await start()
+    expect(project.read('npm-runs')).toBe('ci\n')
+  })
+
+  it('installs once if two starts run at the same time', async () => {
+    const { project, start } = freshClone()
+    expect(await Promise.all([start(), start()])).toMatchObject([{ status: 0 }, { status: 0 }])
+    expect(project.read('npm-runs')).toBe('ci\n')
+  })
+
+  it('says what failed without a network, and installs again at the next start', async () => {
+    const { project, setNpm, start } = freshClone('mkdir node_modules; echo npm error code ENOTFOUND >&2; exit 1')
+    const { status, stderr } = await start()
+    expect(stderr).toMatch(/ENOTFOUND\nThe packages could not be installed, because "npm ci" failed.*network/)
+    expect([status, project.builds()]).toEqual([1, 0])
+    setNpm('')
+    expect(await start()).toMatchObject({ status: 0 })
+  })
+
+  it('never replaces a folder node_modules that something else has made', async () => {
+    const { project, start } = freshClone()
+    project.write('package-lock.json', JSON.stringify({ packages: { 'node_modules/a': { version: '1.0.0' } } }))
+    project.write('node_modules/mine', 'kept')
+    expect((await start()).stderr).toContain('Run: npm ci')
+    expect([project.read('npm-runs'), project.read('node_modules/mine')]).toEqual(['', 'kept'])
   })
 })
