@@ -61,7 +61,6 @@ export default defineConfig({
           'index-worker': at('src-main/database/cluster/node/index-entry.ts'),
           'lab-worker': at('src-main/tools/lab/lab-worker.ts'),
           'engine-process': at('src-main/tools/workbench/process/engine-process.ts'),
-          'raft-process': at('src-main/tools/own-raft/process/raft-process.ts'),
           'typescript-hooks': at('src-main/base/env/real/user-modules/typescript-hooks.ts'),
           'dingo-sandbox': at('src-main/app/cli/main.ts'),
         },

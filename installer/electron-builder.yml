@@ -10,10 +10,10 @@ directories:
 # With the packages under "dependencies" in package.json, whose native code is for many systems.
 files:
   - out/{main,preload,renderer}/**
-  - resources/{engines,lab,lessons,raft}/**
+  - resources/{engines,lab,lessons}/**
   - resources/icon.png
   # electron-builder leaves out types, unless they are a set of their own.
-  - { from: resources, to: resources, filter: '{engines,raft}/*.d.ts' }
+  - { from: resources, to: resources, filter: 'engines/*.d.ts' }
   - '!**/*.map'
   - '!node_modules/{classic-level,rocksdb-native}/{deps,prebuilds}/**'
   - node_modules/{classic-level,rocksdb-native}/prebuilds/${platform}-*${arch}*/*.node

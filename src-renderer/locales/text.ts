@@ -6,9 +6,6 @@ import { en as lab } from './lab/en'
 import { en as live } from './live/en'
 import { en as newTable } from './new-table/en'
 import { en as overview } from './overview/en'
-import { en as raftBench } from './raft-bench/en'
-import { en as raftCourse } from './raft-course/en'
-import { en as raftLab } from './raft-lab/en'
 import { en as requestBars } from './request-bars/en'
 import { en as tracing } from './trace/en'
 
@@ -21,11 +18,8 @@ export const pageTexts = {
   newTable,
   live,
   tracing,
-  raftLab,
   requestBars,
-  raftBench,
   error,
-  raftCourse,
   overview,
   lab,
 }

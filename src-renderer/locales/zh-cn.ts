@@ -23,7 +23,6 @@ import { zhCN as engines } from '#locales/tools/engines/zh-cn'
 import { zhCN as labErrors } from '#locales/tools/lab-errors/zh-cn'
 import { zhCN as labRequests } from '#locales/tools/lab-requests/zh-cn'
 import { logEntryMessages } from '#locales/tools/log-entries'
-import { zhCN as ownRaft } from '#locales/tools/own-raft/zh-cn'
 import { zhCN as regionMetadata } from '#locales/tools/region-metadata/zh-cn'
 import { zhCN as rowFiles } from '#locales/tools/row-files/zh-cn'
 import { zhCN as sessionErrors } from '#locales/tools/session-errors/zh-cn'
@@ -49,9 +48,6 @@ import { zhCN as metrics } from './metrics/zh-cn'
 import { zhCN as newCluster } from './new-cluster/zh-cn'
 import { zhCN as newTable } from './new-table/zh-cn'
 import { zhCN as overview } from './overview/zh-cn'
-import { zhCN as raftBench } from './raft-bench/zh-cn'
-import { zhCN as raftCourse } from './raft-course/zh-cn'
-import { zhCN as raftLab } from './raft-lab/zh-cn'
 import { zhCN as regions } from './regions/zh-cn'
 import { zhCN as requestBars } from './request-bars/zh-cn'
 import { zhCN as savedCluster } from './saved-cluster/zh-cn'
@@ -179,9 +175,7 @@ export const zhCN: Messages = {
   watchSearch,
   inFrame,
   workbench,
-  raftBench,
   lab,
-  raftLab,
   requestBars,
   requestTimes,
   rowComparison,
@@ -191,6 +185,4 @@ export const zhCN: Messages = {
   changePicture,
   jobPicture,
   story,
-  raftCourse,
-  ownRaft,
 }

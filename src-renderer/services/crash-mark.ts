@@ -34,16 +34,6 @@ export class CrashMark {
     if (this.hasCrashed.value) this.set()()
   }
 
-  /** Runs `work` with the mark set, and releases the mark even if it throws. */
-  async during<Result>(work: () => Promise<Result>): Promise<Result> {
-    const release = this.set()
-    try {
-      return await work()
-    } finally {
-      release()
-    }
-  }
-
   #withStorage(use: (webStorage: Storage) => unknown): void {
     try {
       use(window[this.#storageName])

@@ -3,7 +3,7 @@ import { useEventListener } from '@vueuse/core'
 import { ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
-import { SNIFF_BYTES, fileExtensions, fileKind, raftFileExtensions, textOfFile } from '#app/session/common/file-kind'
+import { SNIFF_BYTES, fileExtensions, fileKind, textOfFile } from '#app/session/common/file-kind'
 import type { OpenedItem } from '#app/session/file-opener'
 import { isTypeScript } from '#base/strings/is-typescript'
 import { shellQuote } from '#base/strings/shell-words'
@@ -12,7 +12,7 @@ import { onWebsite } from '../services/commands/platform'
 import { runAction } from '../services/commands/run-command'
 import { useApiClient } from '../services/connection/api-client'
 import { notice } from '../services/notice'
-import { codeKind, isJavaScriptModule, openedCode } from '../services/opened-code'
+import { isEngineCode, openedCode } from '../services/opened-code'
 import { useSessionStore } from '../services/stores/session-store'
 import { useSystemStore } from '../services/stores/system-store'
 import { mayDiscardAll } from '../ui/fields/unsaved-input'
@@ -26,7 +26,7 @@ const system = useSystemStore()
 /** Whether a file is being dragged over the page. */
 const isDragging = ref(false)
 const picker = useTemplateRef('picker')
-const endings = [...Object.values(fileExtensions), ...raftFileExtensions, ...(onWebsite() ? ['.mjs', '.js'] : [])]
+const endings = [...Object.values(fileExtensions), ...(onWebsite() ? ['.mjs', '.js'] : [])]
 
 provideCommands([
   {
@@ -98,14 +98,13 @@ async function openFile(file: File): Promise<void> {
  * (docs/reference/security.md#files-and-links).
  */
 async function openCode({ name, size }: File, code: string): Promise<void> {
-  const kind = size > SNIFF_BYTES ? undefined : codeKind(code)
-  if (kind === undefined) {
+  if (size > SNIFF_BYTES || !isEngineCode(code)) {
     reportUnknownFile(name)
-  } else if (onWebsite() && isJavaScriptModule(code) && !isTypeScript(name)) {
-    openedCode.value = { kind, code }
-    await router.push(kind === 'raft' ? '/workbench/raft' : '/workbench')
+  } else if (onWebsite() && !isTypeScript(name)) {
+    openedCode.value = code
+    await router.push('/workbench')
   } else {
-    const command = `dingo-sandbox ${kind} test ${shellQuote(`./${name}`)}`
+    const command = `dingo-sandbox engine test ${shellQuote(`./${name}`)}`
     const text = t(onWebsite() ? 'openFile.onlyJavaScript' : 'openFile.isCode', { name, command })
     notice.value = { kind: 'reason', title: t('error.known.FILE_UNKNOWN.what'), text }
   }

@@ -7,8 +7,8 @@ import { screenOrFallback, screenOf, type Screen } from './screens'
 /** The last address of each screen, which includes its selection. */
 const addressesByScreen = shallowReactive(new Map<Screen['name'], string>())
 
-/** Matches subpages that replace their screen (a watched search, the course). The match is that screen's path. */
-const SUBPAGE = /^\/data\/\d+(?=\/watch$)|^\/learn(?=\/raft$)/
+/** Matches subpages that replace their screen (a watched search). The match is that screen's path. */
+const SUBPAGE = /^\/data\/\d+(?=\/watch$)/
 /** The path of the parent screen while a subpage is shown. */
 const parentPath = ref<string>()
 

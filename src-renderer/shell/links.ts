@@ -60,13 +60,6 @@ function useShareTarget(): () => ShareTarget {
 
   return () => {
     const { name, path, query, fullPath } = router.currentRoute.value
-    if (name === 'raft-run') {
-      return { address: () => (query['run'] === undefined ? refuseLongRun() : fullPath), subject: t('sharing.run') }
-    }
-    if (name === 'raft-course') {
-      const step = String(Number(query['step']) || 1)
-      return { address: () => `${path}?step=${step}`, subject: t('sharing.courseStep', { step }) }
-    }
     if (name === 'watch-search' || (name === 'data' && query['view'] === 'search')) return vectorSearch()
     const { progress: lesson } = lessons
     if (lesson && screenOfLesson(lesson) === name) {

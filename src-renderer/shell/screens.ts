@@ -83,8 +83,6 @@ export const routes: RouteRecordRaw[] = [
   { path: '/', redirect: '/learn' },
   { path: '/overview', name: 'overview', component: () => import('../screens/overview/OverviewScreen.vue') },
   { path: '/learn', name: 'learn', component: () => import('../screens/learn/LearnScreen.vue') },
-  // `?step=3` selects a step of the course.
-  { path: '/learn/raft', name: 'raft-course', component: () => import('../screens/learn/course/CourseScreen.vue') },
   { path: '/learn/search', name: 'search-lesson', component: () => import('../screens/learn/SearchLessonScreen.vue') },
   { path: '/live', name: 'live', component: () => import('../screens/live/LiveScreen.vue') },
   // The parameter is a table's id, `all` for the keys of all tables, or `new` for the creation form.
@@ -110,14 +108,8 @@ export const routes: RouteRecordRaw[] = [
   { path: '/storage', name: 'storage', component: () => import('../screens/storage/StorageScreen.vue') },
   { path: '/metrics', name: 'metrics', component: () => import('../screens/metrics/MetricsScreen.vue') },
   { path: '/workbench', name: 'workbench', component: () => import('../screens/workbench/WorkbenchScreen.vue') },
-  {
-    path: '/workbench/raft',
-    name: 'workbench-raft',
-    component: () => import('../screens/workbench/raft/RaftBenchScreen.vue'),
-  },
   // `?run=…&event=830` selects a run and an event. See docs/reference/lab.md#links.
   { path: '/lab', name: 'lab', component: () => import('../screens/lab/LabScreen.vue') },
-  { path: '/lab/raft', name: 'raft-run', component: () => import('../screens/lab/raft/RaftRunScreen.vue') },
   { path: '/system', name: 'system', component: () => import('../screens/welcome/WelcomeScreen.vue') },
   // `?connection=` edits a saved connection.
   { path: '/connect', name: 'connect', component: () => import('../screens/connect/ConnectScreen.vue') },

@@ -13,7 +13,6 @@ defineProps<{ sentence: ListedSentence; isCurrent: boolean; tight: boolean }>()
       tight,
       aside: sentence.number === undefined,
       alarm: sentence.isAlarm,
-      cause: sentence.isCause,
       reason: sentence.isReason,
     }"
     :aria-current="isCurrent ? 'step' : undefined"
@@ -23,13 +22,6 @@ defineProps<{ sentence: ListedSentence; isCurrent: boolean; tight: boolean }>()
     <span class="breaks">
       <span class="sentence">{{ sentence.text }}</span>
       <small v-if="sentence.detail" class="small">{{ sentence.detail }}</small>
-      <small v-if="sentence.data" class="mono text-tiny">{{ sentence.data }}</small>
-      <code v-if="sentence.code" class="stack mono">
-        <template v-for="({ number, text }, place) in sentence.code" :key="place">
-          <span class="number">{{ number }}</span>
-          <span>{{ text }}</span>
-        </template>
-      </code>
     </span>
   </button>
 </template>
@@ -85,25 +77,9 @@ button.alarm {
   font-weight: 600;
 }
 
-button.cause {
-  background: var(--color-alarm-surface);
-}
-
 .reason .sentence {
   color: var(--color-text);
   font-weight: 600;
-}
-
-.cause .sentence {
-  font-weight: 620;
-}
-
-code {
-  grid-template-columns: auto minmax(0, 1fr);
-  gap: 2px 10px;
-  margin: 4px 0 2px;
-  font-size: max(11.5px, var(--text-least));
-  line-height: 15px;
 }
 
 small {

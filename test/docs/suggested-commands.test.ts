@@ -14,7 +14,6 @@ const samples: ReadonlyArray<readonly [placeholder: RegExp, value: string]> = [
   [/\{again\}/g, ''],
   [/\bKEY_HEX\b/g, '61'],
   [/\bENGINE\b|\{\w*(?:engine|words|otherName)\w*\}/g, './my-engine.mjs'],
-  [/\bRAFT\b|\{\w*(?:raftFile|testWords|raft_sharedWords)\w*\}/g, './my-raft.mjs'],
   [/\bCOMMAND\b/g, 'status'],
   [/(?<=--bug )NAME/g, 'double-writes'],
   [/\bSTORE\b/g, 'store-4'],

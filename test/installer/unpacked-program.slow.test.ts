@@ -11,7 +11,6 @@ import { requireCapability } from '../support/capabilities'
 import { apiOfPage } from '../window/support/api-of-page'
 import { chromiumArgs } from '../window/support/chromium'
 import { expectHelpOpensDocument } from '../window/support/help'
-import { goToAddress } from '../window/support/page-scripts.js'
 import { peopleTable, putRow, valueOfRow } from '../window/support/people-table'
 import { temporaryDirectory } from '../window/support/temporary-directory'
 
@@ -103,25 +102,6 @@ describe('the program of an installer', () => {
 
   it('opens a document from Help', async (context) => {
     await expectHelpOpensDocument(await thePage(context))
-  })
-
-  it('tests a Raft in a process of its own', async (context) => {
-    const { raftBench } = apiOfPage(await thePage(context))
-    const raftId = 'example-ts'
-    await raftBench.choose.mutate({ raftId })
-    const jobId = await raftBench.startJob.mutate({
-      raftId,
-      job: { kind: 'search', seed: 1, timeMs: 60_000, maxRuns: 2 },
-    })
-    let end
-    while (end === undefined) ({ end } = await raftBench.followJob.mutate({ jobId }))
-    expect(end).toMatchObject({ result: { runs: 2 } })
-  })
-
-  it('runs the code of the Raft course in its window', async (context) => {
-    const page = await thePage(context)
-    await page.evaluate(goToAddress, '/learn/raft?step=7')
-    await page.getByRole('heading', { name: 'A leader lacks a committed entry' }).waitFor({ timeout: 60_000 })
   })
 
   it('runs a raw engine, and nodes that use it, in processes of their own', async (context) => {

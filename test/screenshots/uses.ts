@@ -5,8 +5,6 @@ import { promisify } from 'node:util'
 import type { Page } from 'playwright-core'
 import { FakeDingoDB } from '../support/fake-dingodb/fake-dingodb'
 import { troubles } from '../support/fake-dingodb/troubles'
-import { classicMistakes } from '../tools/own-raft/classic-mistakes'
-import { changedCode } from '../tools/own-raft/template'
 import { visit } from '../window/support/all-screens'
 import { apiOfPage } from '../window/support/api-of-page'
 import { launchChromiumForScript } from '../window/support/chromium'
@@ -36,7 +34,6 @@ const withCluster = () => ['--base-port', '0']
 export const uses: readonly Use[] = [
   { name: 'learn', isInReadme: true, prepare: withCluster, follow: showLesson },
   { name: 'test-an-engine', isInReadme: true, prepare: writeWrongEngine, follow: showEngineDefect },
-  { name: 'test-a-raft', isInReadme: false, prepare: writeWrongRaft, follow: showTwoLeaders },
   { name: 'inspect-a-cluster', isInReadme: true, prepare: () => ['--no-cluster'], follow: showLostStore },
   { name: 'develop-against-it', isInReadme: false, prepare: withCluster, follow: showWriteOfClient },
 ]
@@ -98,28 +95,13 @@ async function showLesson(page: Page, shoot: () => Promise<void>): Promise<void>
 function writeWrongEngine(folder: string): readonly string[] {
   const file = join(folder, 'my-engine.mjs')
   const template = readFileSync('resources/engines/my-engine.mjs', 'utf8')
-  writeFileSync(file, changedCode([['pairs.splice(at, exists ? 1 : 0,', 'pairs.splice(at, 0,']], template))
+  writeFileSync(file, template.replace('pairs.splice(at, exists ? 1 : 0,', 'pairs.splice(at, 0,'))
   return ['--no-cluster', '--test-engine', file]
 }
 
 async function showEngineDefect(page: Page, shoot: () => Promise<void>): Promise<void> {
   await page.getByRole('link', { name: 'Workbench' }).click()
   await page.getByText('write(batch, { sync })').waitFor()
-  await shoot()
-}
-
-function writeWrongRaft(folder: string): readonly string[] {
-  const file = join(folder, 'my-raft.mjs')
-  writeFileSync(file, changedCode(classicMistakes['answers a vote before it is saved']))
-  return ['--no-cluster', '--test-raft', file]
-}
-
-async function showTwoLeaders(page: Page, shoot: () => Promise<void>): Promise<void> {
-  await page.getByRole('link', { name: 'Workbench' }).click()
-  await page.getByRole('radiogroup', { name: 'What to test' }).getByText('Raft').click()
-  await page.getByRole('button', { name: 'Show it in the Lab' }).click()
-  await page.getByRole('heading', { name: 'Lab', level: 1 }).waitFor()
-  await page.getByText('loses power between sending and saving').first().waitFor()
   await shoot()
 }
 

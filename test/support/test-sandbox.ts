@@ -63,8 +63,6 @@ export async function openTestSandbox(entries: readonly RawEngineEntry[] = memor
     writeLoad: absentPart(),
     ownEngines: absentPart(),
     workbench: absentPart(),
-    ownRafts: absentPart(),
-    raftBench: absentPart(),
     lab: absentPart(),
     engineCalls: absentPart(),
     callRecorder: absentPart(),

@@ -50,7 +50,7 @@ describe.each([electron, inChromium, asWebsite])('the documents ($name)', (host)
   it('show a linked section, even when its link is clicked again', async (context) => {
     const page = await pageAt(context, '/docs/reference/commands.md#shared-options')
     await expectAtTop(page, 'Shared options')
-    await heading(page, 'raft test').scrollIntoViewIfNeeded()
+    await heading(page, 'engine test').scrollIntoViewIfNeeded()
     // In a small window, the list of sections is closed.
     const opener = page.getByRole('button', { name: 'On this page' })
     if (await opener.isVisible()) await opener.click()

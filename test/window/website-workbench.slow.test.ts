@@ -4,7 +4,6 @@ import { createServer } from 'node:http'
 import type { AddressInfo } from 'node:net'
 import type { Page } from 'playwright-core'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { twoLeadersRun } from '../tools/own-raft/two-leaders'
 import { brokenRules } from './support/page-checks'
 import { dropFile } from './support/page-scripts.js'
 import { asWebsite, type RunningProgram } from './support/window-hosts'
@@ -122,19 +121,30 @@ describe('the Workbench of the website', () => {
     expect(await page.getByRole('dialog').count()).toBe(0)
   })
 
-  it('asks for the code of a dropped run, and replays it with a Raft that is dropped, too', async () => {
-    const drop = (name: string, content: string) =>
-      page.evaluate(dropFile, { name, base64: Buffer.from(content).toString('base64') })
-    await drop('a.run', twoLeadersRun)
-    await page.getByText('The code for this run is missing').waitFor()
-    await drop('mine.mjs', `// My Raft\n${await readFile('resources/raft/my-raft.mjs', 'utf8')}`)
-    await page.getByRole('textbox', { name: 'Code of my-raft.mjs' }).getByText('// My Raft').waitFor()
-    await drop('a.run', twoLeadersRun)
-    await page.getByText('waits too long, and asks for votes').first().waitFor()
+  it('puts a dropped engine into the editor', async () => {
+    await page.evaluate(dropFile, {
+      name: 'mine.mjs',
+      base64: Buffer.from(`// Dropped\n${example}`).toString('base64'),
+    })
+    await editor().getByText('// Dropped').waitFor()
+  })
+
+  it('does not run saved code again after it has crashed the tab', async () => {
+    const address = page.url()
+    await Promise.all([page.waitForEvent('crash', patiently), write("'ab'.repeat(1e8).split('')")])
+    page = await page.context().newPage()
+    await page.goto(address)
+    await page.getByRole('button', { name: 'Start from an example' }).click()
+    await page.getByRole('heading', { name: 'The last test did not finish' }).waitFor()
+    await write(example)
+    await expect.poll(text, patiently).toMatch(/Random steps\s+(?:running|passed)/)
   })
 
   it('says that it cannot run a dropped file in TypeScript', async () => {
-    await page.evaluate(dropFile, { name: 'mine.ts', base64: await readFile('resources/raft/my-raft.ts', 'base64') })
+    await page.evaluate(dropFile, {
+      name: 'mine.ts',
+      base64: await readFile('resources/engines/my-engine.ts', 'base64'),
+    })
     await page.getByText('The website runs only JavaScript.').waitFor()
   })
 

@@ -1,14 +1,13 @@
 import { fetchRequestHandler } from '@trpc/server/adapters/fetch'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { LinkedAbortController } from '#base/linked-abort-controller'
-import { CODE_FRAME } from '../browser/common/website'
 import type { Sandbox } from '../session/open-sandbox'
 import { withPreferences, type Assets } from './assets'
 import { isInternalError, isExpectedError } from './error-shape'
 import { EventHub } from './events/event-hub'
 import { publishSandbox } from './events/publish-sandbox'
 import { apiRouter } from './router'
-import { codeFramePolicy, securityHeaders } from './security-headers'
+import { securityHeaders } from './security-headers'
 import type { ChooseDirectory, ChooseEngine, OpenCode } from './trpc'
 
 const API_PATH = '/api'
@@ -127,9 +126,7 @@ export function createApi(options: ApiOptions): Api {
         report(error, `${request.method} ${new URL(request.url).pathname}`)
         response = plainTextResponse(500, publicErrorMessage(error))
       }
-      const isCodeFrame = new URL(request.url).pathname === `/${CODE_FRAME}`
-      const responseHeaders = isCodeFrame ? securityHeaders(codeFramePolicy) : headers
-      for (const [name, value] of Object.entries(responseHeaders)) response.headers.set(name, value)
+      for (const [name, value] of Object.entries(headers)) response.headers.set(name, value)
       return response
     },
     whenSubscribed: () =>

@@ -3,7 +3,6 @@ import { connectionsRouter } from './procedures/connections'
 import { inspectionRouter } from './procedures/inspection'
 import { labRouter } from './procedures/lab'
 import { eventsRouter, filesRouter, preferencesRouter, systemRouter } from './procedures/program'
-import { raftBenchRouter } from './procedures/raft-bench'
 import { regionsRouter } from './procedures/regions'
 import { savedClustersRouter } from './procedures/saved-clusters'
 import { schedulingRouter } from './procedures/scheduling'
@@ -32,7 +31,6 @@ export const apiRouter = router({
   writeLoad: writeLoadRouter,
   lessons: lessonsRouter,
   workbench: workbenchRouter,
-  raftBench: raftBenchRouter,
   lab: labRouter,
   events: eventsRouter,
 })

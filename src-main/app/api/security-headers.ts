@@ -1,6 +1,6 @@
 /**
- * The page's content security policy: only files of the same origin, nothing inline, no `eval`. It forbids framing, so
- * only the file with {@link codeFramePolicy} can be in a frame. The website embeds the policy in its HTML.
+ * The page's content security policy: only files of the same origin, nothing inline, no `eval`. The website embeds
+ * the policy in its HTML, and needs `frame-src` for the frame that runs a user's engine.
  */
 export const contentSecurityPolicy = [
   "default-src 'none'",
@@ -25,17 +25,10 @@ export const developmentContentSecurityPolicy = [
   "img-src 'self' data:",
   "font-src 'self'",
   "connect-src 'self' ws:",
-  "frame-src 'self'",
   "base-uri 'none'",
   "form-action 'none'",
   "frame-ancestors 'none'",
 ].join('; ')
-
-/**
- * The policy of the frame that runs code which users type. It gives the frame an opaque origin; the policy in the
- * frame's own file forbids network access.
- */
-export const codeFramePolicy = "sandbox allow-scripts; frame-ancestors 'self'"
 
 /** Returns the security headers that every response carries. */
 export function securityHeaders(policy: string = contentSecurityPolicy): Readonly<Record<string, string>> {

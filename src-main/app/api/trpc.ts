@@ -1,6 +1,6 @@
 import { initTRPC } from '@trpc/server'
 import { expectWellFormed } from '#base/strings/well-formed-text'
-import type { UserEngine, WorkbenchSubject } from '#database/cluster/engines/user-engine'
+import type { UserEngine } from '#database/cluster/engines/user-engine'
 import type { Sandbox } from '../session/open-sandbox'
 import { transformer } from './common/transformer'
 import { errorForPage } from './error-shape'
@@ -10,7 +10,7 @@ import type { EventHub } from './events/event-hub'
 export type ChooseDirectory = () => Promise<string | undefined>
 
 /** Shows a file dialog in the main process, and resolves with the chosen code, or undefined if the user cancels. */
-export type ChooseEngine = (subject: WorkbenchSubject) => Promise<UserEngine | undefined>
+export type ChooseEngine = () => Promise<UserEngine | undefined>
 
 /** Opens a file of the user's code in an editor. */
 export type OpenCode = (path: string, line: number) => Promise<void>

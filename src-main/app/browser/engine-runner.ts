@@ -2,9 +2,9 @@ import type { Clock, Disk } from '#base/env'
 import { attemptJob, observedEngineOf, toRunResult, type AttemptOptions } from '#tools/workbench/process/attempt-job'
 import type { EngineJob } from '#tools/workbench/process/engine-job'
 import type { EngineRunner, EngineWork as Work } from '#tools/workbench/process/engine-runner'
+import type { UserCodeProcess } from '#tools/workbench/process/supervise'
 import type { ProcessEvent, TestedEngineView } from '#tools/workbench/run-events'
-import type { EngineWorkMessage, MessageFromEngine } from './messages'
-import { startFrameWorker } from './start-frame-worker'
+import type { EngineWorkMessage, MessageFromEngine, StartWorkerMessage } from './messages'
 
 export interface WorkerEngineRunnerOptions {
   readonly clock: Clock
@@ -50,13 +50,51 @@ export function workerEngineRunner({ clock, disk, frame, interrupt }: WorkerEngi
   }
 }
 
-const startWorker = (
+/** Asks the frame of src-renderer/public/engine-frame.html for a new worker, and sends the worker its job. */
+function startWorker(
   frame: WorkerEngineRunnerOptions['frame'],
   workMessage: EngineWorkMessage,
   onOutput: (text: string) => void,
-) =>
-  startFrameWorker<ProcessEvent>(frame, workMessage, ({ data }: MessageEvent<MessageFromEngine>, emit, finish) => {
-    if (data.kind === 'event') emit(data.event)
-    else if (data.kind === 'printed') onOutput(data.text)
-    else finish(data.status)
+): UserCodeProcess {
+  const { port1: port, port2: worker } = new MessageChannel()
+  const { port1: killPort, port2: end } = new MessageChannel()
+  const message: StartWorkerMessage = { worker, end }
+  frame.postMessage(message, [worker, end])
+  let finish: (status: string) => void = () => undefined
+  const ended = new Promise<string>((resolve) => (finish = resolve))
+  const events = new ReadableStream<ProcessEvent>({
+    start(stream) {
+      port.onmessage = ({ data }: MessageEvent<MessageFromEngine>) => {
+        if (data.kind === 'event') stream.enqueue(data.event)
+        else if (data.kind === 'printed') onOutput(data.text)
+        else finish(data.status)
+      }
+      void ended.then(() => {
+        port.onmessage = null
+        port.close()
+        stream.close()
+      })
+    },
   })
+  port.postMessage(workMessage)
+  return {
+    events: valuesOfStream(events),
+    ended,
+    proceed: () => port.postMessage(null),
+    kill: () => {
+      killPort.postMessage('end')
+      finish('SIGKILL')
+    },
+    waitedMs: () => Promise.resolve(0),
+  }
+}
+
+/** Yields the values of a stream, because not all browsers can iterate over one. */
+async function* valuesOfStream<Value>(stream: ReadableStream<Value>): AsyncGenerator<Value> {
+  const reader = stream.getReader()
+  for (;;) {
+    const { done, value } = await reader.read()
+    if (done) return
+    yield value
+  }
+}

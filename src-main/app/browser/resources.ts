@@ -12,8 +12,7 @@ const contentByPath = new Map(
 )
 
 async function readResource(path: string): Promise<string> {
-  // These two files load lazily, because only the Workbench needs them.
-  if (path === '/raft/my-raft.mjs') return (await import('../../../resources/raft/my-raft.mjs?raw')).default
+  // This file loads lazily, because only the Workbench needs it.
   if (path === '/engines/my-engine.mjs') return (await import('../../../resources/engines/my-engine.mjs?raw')).default
   const content = contentByPath.get(path)
   if (content === undefined) throw diskError('DISK_NOT_FOUND', 'read', path)
@@ -32,5 +31,4 @@ export const builtInResources: ProgramResources = {
   lessonsDirectory: '/lessons',
   runsDirectory: '/lab',
   enginesDirectory: '/engines',
-  raftsDirectory: '/raft',
 }

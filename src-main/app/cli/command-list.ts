@@ -13,7 +13,6 @@ export const commandGroups = {
   operate: 'Run and maintain nodes',
   lab: 'Find bugs in a simulated cluster',
   engine: 'Build your own raw engine',
-  raft: 'Build your own Raft',
   tools: 'Work in a shell or with an assistant',
 } as const
 
@@ -27,7 +26,6 @@ const groupPages: Readonly<Record<keyof typeof commandGroups, DocumentPath>> = {
   operate: 'docs/reference/cluster-host.md',
   lab: 'docs/reference/simulation.md',
   engine: 'docs/use/test-an-engine.md',
-  raft: 'docs/reference/own-raft.md',
   tools: 'docs/reference/command-line.md',
 }
 
@@ -443,27 +441,6 @@ export const commands: readonly ListedCommand[] = [
     summary: "list the calls of a store's engine that touched a key",
     page: 'docs/reference/engine-operations.md',
     load: async () => (await import('./engine/calls-command')).callsCommand,
-  },
-  {
-    path: ['raft', 'new'],
-    task: 'raft',
-    words: '[FILE]',
-    summary: 'write a small Raft, or an adapter for existing code',
-    load: async () => (await import('./raft/new-raft-command')).newRaftCommand,
-  },
-  {
-    path: ['raft', 'test'],
-    task: 'raft',
-    words: '[FILE]',
-    summary: 'find the shortest run that breaks your Raft',
-    load: async () => (await import('./raft/test-raft-command')).testRaftCommand,
-  },
-  {
-    path: ['raft', 'replay'],
-    task: 'raft',
-    words: 'FILE',
-    summary: 'repeat a run with your Raft, also step by step',
-    load: async () => (await import('./raft/replay-raft-command')).replayRaftCommand,
   },
   {
     path: ['mcp'],

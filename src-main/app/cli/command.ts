@@ -1,5 +1,4 @@
 import type { Clock, RemoteAccess } from '#base/env'
-import type { CompiledProgram } from '#base/env/real/processes/compile-program'
 import { untilAborted } from '#base/env/until-aborted'
 import { SandboxError, type ErrorDetail } from '#base/errors/sandbox-error'
 import { jsonText } from '#base/strings/exact-json'
@@ -7,9 +6,6 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import type { AddressMap } from '#database/rpc/address-map'
 import type { SavedClusterEnv } from '#tools/inspection/saved-cluster/open-saved-cluster'
 import type { StartLabThread } from '#tools/lab/lab-thread'
-import type { RaftSource } from '#tools/own-raft/process/run-raft-job'
-import type { RaftJob, RaftJobResult } from '#tools/own-raft/raft-job'
-import type { RaftJobListeners } from '#tools/own-raft/raft-runner'
 import type { RemoteStepping, RemoteSteppingOptions } from '#tools/stepping/remote-stepping'
 import type { EngineRunner } from '#tools/workbench/process/engine-runner'
 import type { FileTree } from '#tools/workbench/recording/file-tree'
@@ -92,18 +88,6 @@ export interface CommandContext extends EngineRunner {
   readExampleEngine(file: string): Promise<Uint8Array>
   /** Lists the files of an adapter that `engine new` copies, such as `for/redb`. */
   listExampleEngine(folder: string): Promise<readonly string[]>
-  /** Reads a template or adapter that `raft new` copies, such as `my-raft.mjs`. */
-  readExampleRaft(file: string): Promise<Uint8Array>
-  /**
-   * Runs a search or a replay on a user's Raft.
-   * @throws SandboxError as `RunRaftJob` does
-   */
-  runRaftJob(source: RaftSource, job: RaftJob, listeners: RaftJobListeners): Promise<RaftJobResult>
-  /**
-   * Builds an executable with the user's compiler.
-   * @throws SandboxError INVALID_ARGUMENT, CANCELLED
-   */
-  compileProgram(commandFor: (executable: string) => readonly string[], signal: AbortSignal): Promise<CompiledProgram>
   /** Calls back when one of the files or other code in their folders changes. Returns a function that stops watching. */
   watchCode(files: readonly string[], onChange: () => void): () => void
   /** Yields the keys that the user presses. */
@@ -221,7 +205,7 @@ export const exitStatus = {
   outcomeUnknown: 4,
   /** `doctor` or `region compare` has found problems in the cluster. */
   findings: 5,
-  /** A test of the user's engine or Raft has found no defect, but could not test all that it should. */
+  /** A test of the user's engine has found no defect, but could not test all that it should. */
   incomplete: 6,
   /** The status that shells report for a program ended by SIGINT. */
   interrupted: 130,
@@ -271,3 +255,7 @@ function statusOfCode({ code, details }: SandboxError): number {
       return exitStatus.failed
   }
 }
+
+/** Returns a command line that the user can copy: the program's name followed by the arguments. */
+export const programCommand = ({ program }: Pick<CommandContext, 'program'>, args: string): string =>
+  `${program} ${args}`

@@ -18,7 +18,6 @@ import { run } from './run'
 const LAB_WORKER = join(__dirname, 'lab-worker.cjs')
 const PROGRAM_FOLDER = join(__dirname, '..', '..')
 const ENGINE_PROCESS = join(__dirname, 'engine-process.cjs')
-const RAFT_PROCESS = join(__dirname, 'raft-process.cjs')
 
 /**
  * Runs a command with the real disk, network and terminal, and returns its exit status. Code that few commands need is
@@ -77,11 +76,6 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     runEngine: async (work) => (await loadEngineRunner(signal)).runEngine(work),
     readExampleEngine: (file) => readFile(join(PROGRAM_FOLDER, 'resources', 'engines', file)),
     listExampleEngine: (folder) => readdir(join(PROGRAM_FOLDER, 'resources', 'engines', folder)),
-    readExampleRaft: (file) => readFile(join(PROGRAM_FOLDER, 'resources', 'raft', file)),
-    runRaftJob: async (source, job, listeners) =>
-      (await import('#tools/own-raft/process/run-raft-job')).raftJobRunner(source, RAFT_PROCESS)(job, listeners),
-    compileProgram: async (commandFor, signal) =>
-      (await import('#base/env/real/processes/compile-program')).compileProgram(commandFor, signal),
     watchCode,
     startLabThread: (listener) => startNodeThread(LAB_WORKER, listener),
     processors: availableParallelism(),

@@ -51,7 +51,7 @@ async function runCommand(args: readonly string[], context: CommandContext): Pro
   }
   if (command.endsWithOutput?.(options) === true) return command.run(options, context)
   // For these commands, status 1 means that they have found a defect.
-  const failedStatus = ['lab', 'engine', 'raft'].includes(listed.task) ? exitStatus.usage : exitStatus.failed
+  const failedStatus = ['lab', 'engine'].includes(listed.task) ? exitStatus.usage : exitStatus.failed
   return withGuardedOutput(context.output, { json: options.flag('json'), failedStatus }, (output) =>
     command.run(options, { ...context, output }),
   )

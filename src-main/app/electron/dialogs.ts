@@ -4,7 +4,7 @@ import { clipboard, dialog, type BrowserWindow, type Session } from 'electron'
 import { pythonCommand } from '#base/strings/platform'
 import { execLine } from '#base/strings/shell-words'
 import { printableText } from '#base/strings/visible-text'
-import type { UserEngine, WorkbenchSubject } from '#database/cluster/engines/user-engine'
+import type { UserEngine } from '#database/cluster/engines/user-engine'
 import { program, type RuntimeDescription } from '#database/cluster/program'
 import { labels, type MenuLanguage, type MenuLabelKey } from './menu/labels'
 
@@ -71,37 +71,34 @@ export function titleSaveDialogs(session: Session, language: () => MenuLanguage)
 }
 
 /**
- * Lets the user choose an engine or Raft: a module, or an executable that speaks its protocol. Returns undefined if the
+ * Lets the user choose an engine: a module, or an executable that speaks its protocol. Returns undefined if the
  * user cancels.
  */
 export async function chooseEngine(
   window: BrowserWindow | undefined,
   language: MenuLanguage,
-  subject: WorkbenchSubject,
 ): Promise<UserEngine | undefined> {
   const messages = labels[language]
   const path = await choosePath(window, {
-    title: subject === 'raft' ? messages.chooseRaft : messages.chooseEngine,
+    title: messages.chooseEngine,
     buttonLabel: messages.chooseThis,
     properties: ['openFile'],
   })
   if (path === undefined) return undefined
-  const isSource = /\.[cm]?[jt]s$/.test(path) || (subject === 'raft' && /\.(?:go|py|rs)$/.test(path))
-  if (isSource) return { module: path }
+  if (/\.[cm]?[jt]s$/.test(path)) return { module: path }
   return { command: /\.py$/i.test(path) ? [pythonCommand(), path] : [path] }
 }
 
-/** Asks whether to run the code of an engine or Raft, and returns whether the user agrees. The default button is Cancel. */
+/** Asks whether to run the code of an engine, and returns whether the user agrees. The default button is Cancel. */
 export async function askToRunEngine(
   window: BrowserWindow | undefined,
   language: MenuLanguage,
   engine: UserEngine,
-  subject: WorkbenchSubject,
 ): Promise<boolean> {
   const messages = labels[language]
   const options = {
     type: 'warning',
-    message: subject === 'raft' ? messages.runRaft : messages.runEngine,
+    message: messages.runEngine,
     detail: `${'module' in engine ? engine.module : execLine(engine.command)}\n\n${messages.runEngineDetail}`,
     buttons: [messages.runThis, messages.cancel],
     defaultId: 1,

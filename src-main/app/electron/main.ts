@@ -95,11 +95,11 @@ async function start(fatalErrors: FatalErrorHandler, items: OpenedItems): Promis
   let markPageUsable: () => void = () => undefined
   const opening: Promise<Sandbox> = openSandbox(createNativeMachine({ host: 'electron', env, built: __dirname }), {
     userDataDirectory,
-    askToRun: async (engine, subject) => {
+    askToRun: async (engine) => {
       const sandbox = await opening
       // Opening a workspace can need this dialog before Electron is ready to show one.
       await app.whenReady()
-      return askToRunEngine(mainWindow(), menuLanguage(sandbox), engine, subject)
+      return askToRunEngine(mainWindow(), menuLanguage(sandbox), engine)
     },
     startsAfter: new Promise((resolve) => (markPageUsable = resolve)),
   })
@@ -142,7 +142,7 @@ async function start(fatalErrors: FatalErrorHandler, items: OpenedItems): Promis
     sandbox,
     ...pageAssetOptions(sandbox),
     chooseDirectory: () => chooseDirectory(mainWindow(), menuLanguage(sandbox)),
-    chooseEngine: (subject) => chooseEngine(mainWindow(), menuLanguage(sandbox), subject),
+    chooseEngine: () => chooseEngine(mainWindow(), menuLanguage(sandbox)),
     openCode,
     checkout: findCheckout(__dirname),
     report: (error, where) => reportDefect(sandbox, error, where),

@@ -8,7 +8,6 @@ const ignoredOptions = {
   port: { type: 'string' },
   host: { type: 'string' },
   'test-engine': { type: 'string' },
-  'test-raft': { type: 'string' },
   'user-data-dir': { type: 'string' },
 } as const
 

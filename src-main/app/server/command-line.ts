@@ -17,7 +17,6 @@ export type HeadlessCommand =
       readonly start: StartOptions
       readonly userDataDirectory: string | undefined
       readonly testEngines: readonly UserEngine[]
-      readonly testRafts: readonly UserEngine[]
       readonly openBrowser: boolean
       readonly json: boolean
     }
@@ -60,7 +59,6 @@ export function parseCommandLine(args: readonly string[]): HeadlessCommand {
     start: readStartOptions(values, item),
     userDataDirectory: values['user-data-dir'],
     testEngines: (values['test-engine'] ?? []).map(parseUserEngine),
-    testRafts: (values['test-raft'] ?? []).map(parseUserEngine),
     openBrowser: values.open ?? false,
     json: values.json ?? false,
   }
@@ -77,7 +75,6 @@ function parseServeArgs(args: readonly string[]) {
         ...startOptionTypes,
         'user-data-dir': { type: 'string' },
         'test-engine': { type: 'string', multiple: true },
-        'test-raft': { type: 'string', multiple: true },
         open: { type: 'boolean' },
         json: { type: 'boolean' },
         version: { type: 'boolean' },

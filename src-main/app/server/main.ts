@@ -49,7 +49,6 @@ async function serveUntilStopped(command: Extract<HeadlessCommand, { kind: 'serv
     startContext: { environment: process.env, workingDirectory: process.cwd(), userDataDirectory: userData },
     rendererDirectory: join(__dirname, '..', 'renderer'),
     testEngines: command.testEngines,
-    testRafts: command.testRafts,
     report: (error, where) => console.error(`${where}:`, error),
     onLog: (log) => fatalErrorHandler.logTo(log),
     onNewAddress: (address) =>
@@ -76,7 +75,7 @@ async function announceServer(
 ): Promise<void> {
   if (command.json) console.log(JSON.stringify({ address, port, workspaceDirectory, processId: process.pid }))
   else console.log(`${program.title} ${program.version}: open ${address} in a browser. Ctrl+C ends it.`)
-  for (const engine of [...command.testEngines, ...command.testRafts]) {
+  for (const engine of command.testEngines) {
     console.error(`${rawEngineTitle(engine)} runs with your permissions: it can read and change all your files.`)
   }
   if (!isLoopback(command.bindHost)) {

@@ -22,7 +22,6 @@ export interface ServeOptions {
   readonly rendererDirectory: string
   /** The engines to add to the Workbench. The first one is tested at once. */
   readonly testEngines: readonly UserEngine[]
-  readonly testRafts: readonly UserEngine[]
   readonly report: (error: unknown, where: string) => void
   /** Receives the next one-time address when one has been used. */
   readonly onNewAddress: (address: string) => void
@@ -61,9 +60,6 @@ export async function serve(machine: Machine, options: ServeOptions, stopSignal:
   for (const engine of options.testEngines) sandbox.ownEngines.add(engine)
   const [firstEngine] = options.testEngines
   if (firstEngine !== undefined) await sandbox.workbench.chooseOwn(firstEngine)
-  for (const raft of options.testRafts) sandbox.ownRafts.add(raft)
-  const [raft] = options.testRafts
-  if (raft !== undefined) await sandbox.raftBench.chooseOwn(raft)
   const assets = assetsOnDisk(env.disk, toDiskPath(options.rendererDirectory))
   const api = createApi({
     sandbox,

@@ -5,7 +5,7 @@ import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import { text } from '#locales/app/text'
 import { MAX_FILE_BYTES } from '#tools/inspection/saved-cluster/file-limit'
-import { isLink, parseLinkAddress, parseLabLink, RAFT_RUN_PATH } from '#tools/lab/common/links'
+import { isLink, parseLinkAddress, parseLabLink } from '#tools/lab/common/links'
 import { exactTextOfFile, fileKind, type FileKind } from './common/file-kind'
 import type { Lab } from './lab/lab'
 import type { SavedClusters } from './saved-clusters'
@@ -44,7 +44,6 @@ export class FileOpener {
   /** Fires when an item from outside of the page has been opened, or has failed to open. */
   readonly onItem = this.#itemOpened.event
   #lastItem: OpenedItem | undefined
-  #raftFile: { readonly fileId: number; readonly run: string } | undefined
 
   constructor(parts: FileOpenerParts) {
     this.#parts = parts
@@ -53,18 +52,6 @@ export class FileOpener {
   /** The item that was opened last, for pages that were loaded later. */
   get last(): OpenedItem | undefined {
     return this.#lastItem
-  }
-
-  /**
-   * Returns the last opened run of a user's Raft. Only the page has that Raft, so the page replays the run.
-   * @param fileId the id in the address that {@link open} has returned
-   * @throws SandboxError LINK_INVALID unless it is the last file.
-   */
-  raftFile(fileId: number): string {
-    if (this.#raftFile?.fileId !== fileId) {
-      throw new SandboxError('LINK_INVALID', text('sessionErrors.fileClosed'))
-    }
-    return this.#raftFile.run
   }
 
   /**
@@ -88,9 +75,6 @@ export class FileOpener {
       case 'operations':
         this.#parts.workbench.openFile(name, exactTextOfFile(content))
         return '/workbench?view=file'
-      case 'raftRun':
-        this.#raftFile = { fileId: (this.#raftFile?.fileId ?? 0) + 1, run: exactTextOfFile(content) }
-        return `${RAFT_RUN_PATH}?file=${this.#raftFile.fileId}`
     }
   }
 

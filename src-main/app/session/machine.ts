@@ -7,7 +7,6 @@ import type { ProcessMetrics } from '#database/cluster/process-metrics'
 import type { HostKind, RuntimeDescription } from '#database/cluster/program'
 import type { RpcTransport } from '#database/rpc/rpc-transport'
 import type { StartLabThread } from '#tools/lab/lab-thread'
-import type { RaftRunners } from '#tools/own-raft/process/source-raft'
 import type { EngineRunner } from '#tools/workbench/process/engine-runner'
 
 /** The services of the platform on which the session runs. The window, the HTTP server and a browser tab each pass their own. */
@@ -33,8 +32,6 @@ export interface Machine {
   readonly freeThreads: number
   /** Creates the runner of the Workbench's engines. `interrupt` aborts all of its jobs. */
   createEngineRunner(interrupt: AbortSignal): EngineRunner
-  /** Creates the runners that start a user's Raft in processes. It is missing in a browser tab, whose page uses a frame. */
-  readonly createRaftRunners?: () => RaftRunners
   /** Calls back when one of the files or other code in their folders changes. Returns a function that stops watching. */
   watchCode(files: readonly string[], onChange: () => void): () => void
   /** Resolves links and letter case, or returns undefined if there is no such file. A browser tab does not need this. */
@@ -49,6 +46,4 @@ export interface ProgramResources {
   readonly runsDirectory: string
   /** The folder with the example engines, such as `my-engine.ts`. */
   readonly enginesDirectory: string
-  /** The folder with the example Rafts, such as `my-raft.mjs`. */
-  readonly raftsDirectory: string
 }

@@ -9,7 +9,6 @@ import { defaultThreads, openRealCluster } from '#database/cluster/real-cluster-
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import { grpcTransport } from '#database/rpc/grpc/grpc-transport'
 import { startNodeThread } from '#tools/lab/start-node-thread'
-import { createRaftRunners } from '#tools/own-raft/process/source-raft'
 import { createEngineRunner } from '#tools/workbench/process/engine-runner'
 import type { Machine } from './machine'
 
@@ -37,7 +36,6 @@ export function createNativeMachine({ host, env, built }: NativeMachineOptions):
     startLabThread: (listener) => startNodeThread(program('lab-worker'), listener),
     freeThreads: defaultThreads(),
     createEngineRunner: (interrupt) => createEngineRunner(program('engine-process'), interrupt),
-    createRaftRunners: () => createRaftRunners(program('raft-process'), (file) => env.disk.readFile(toDiskPath(file))),
     watchCode,
     realPath: resolveRealPath,
     resources: {
@@ -45,7 +43,6 @@ export function createNativeMachine({ host, env, built }: NativeMachineOptions):
       lessonsDirectory: resourcePath('lessons'),
       runsDirectory: resourcePath('lab'),
       enginesDirectory: resourcePath('engines'),
-      raftsDirectory: resourcePath('raft'),
     },
   }
 }

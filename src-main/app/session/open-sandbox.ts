@@ -4,7 +4,7 @@ import { onListenerError } from '#base/emitter'
 import type { Env } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { createRawEngineRegistry, type RawEngineRegistry } from '#database/cluster/engines/raw-engine-registry'
-import type { UserEngine, WorkbenchSubject } from '#database/cluster/engines/user-engine'
+import type { UserEngine } from '#database/cluster/engines/user-engine'
 import { joinDiskPath, toDiskPath } from '#database/cluster/workspace/disk-path'
 import { nodeFolderSecrets } from '#database/cluster/workspace/node-folder-secrets'
 import { remoteClusterTuning } from '#database/rpc/rpc-transport'
@@ -45,7 +45,6 @@ import { CallRecorder } from './workbench/call-recorder'
 import { EngineCalls } from './workbench/engine-calls'
 import { EngineHistory } from './workbench/engine-history'
 import { exampleEnginePath } from './workbench/example-copy'
-import { RaftBench } from './workbench/raft-bench'
 import { TrustedCode } from './workbench/trusted-code'
 import { Workbench } from './workbench/workbench'
 import { WriteLoad } from './write-load'
@@ -54,10 +53,10 @@ export interface SandboxOptions {
   /** The folder for preferences, logs and new workspaces, as an absolute path in the system's notation. */
   readonly userDataDirectory: string
   /**
-   * Asks whether a user's engine or Raft may run with the user's rights. Without this callback, only code that was
+   * Asks whether a user's engine may run with the user's rights. Without this callback, only code that was
    * passed to {@link Workbench.chooseOwn} may run.
    */
-  readonly askToRun?: ((code: UserEngine, subject: WorkbenchSubject) => Promise<boolean>) | undefined
+  readonly askToRun?: ((code: UserEngine) => Promise<boolean>) | undefined
   /** A promise that delays the start of the nodes, so that the window opens first. It must not reject. */
   readonly startsAfter?: Promise<void> | undefined
 }
@@ -100,8 +99,6 @@ export interface Sandbox {
   readonly lessons: LessonRunner
   readonly ownEngines: TrustedCode
   readonly workbench: Workbench
-  readonly ownRafts: TrustedCode
-  readonly raftBench: RaftBench
   readonly lab: Lab
   readonly engineCalls: EngineCalls
   readonly callRecorder: CallRecorder
@@ -160,14 +157,11 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
   })
   logSession(session, log)
   const shutdown = new AbortController()
-  const openTrustedCode = (subject: WorkbenchSubject) =>
-    TrustedCode.open({
-      disk: env.disk,
-      path: joinDiskPath(userDataPath, `${subject}s.json`),
-      askPermission: askToRun && ((code) => askToRun(code, subject)),
-    })
-  const ownEngines = await openTrustedCode('engine')
-  const ownRafts = await openTrustedCode('raft')
+  const ownEngines = await TrustedCode.open({
+    disk: env.disk,
+    path: joinDiskPath(userDataPath, 'engines.json'),
+    askPermission: askToRun,
+  })
   const workbench: Workbench = new Workbench({
     disk: env.disk,
     runner: machine.createEngineRunner(shutdown.signal),
@@ -183,15 +177,6 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     remainsPath: joinDiskPath(userDataPath, 'last-power-loss'),
     exampleCopy: await exampleEnginePath(env.disk, joinDiskPath(userDataPath, 'engines'), machine.host === 'browser'),
     watchCode: machine.watchCode,
-  })
-  const raftBench = new RaftBench({
-    clock,
-    disk: env.disk,
-    trustedRafts: ownRafts,
-    watchCode: machine.watchCode,
-    runners: machine.createRaftRunners?.(),
-    readExample: (name) => resources.disk.readFile(joinDiskPath(resources.raftsDirectory, name)),
-    copiesDirectory: joinDiskPath(userDataPath, 'rafts'),
   })
   const lab = new Lab({
     clock,
@@ -359,8 +344,6 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     lessons,
     ownEngines,
     workbench,
-    ownRafts,
-    raftBench,
     lab,
     engineCalls: new EngineCalls({ clock, session, openStream: openCalls, tableNames: () => reader.catalogue() }),
     callRecorder: new CallRecorder({ session, openStream: openCalls, workbench }),
@@ -370,7 +353,6 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
       shutdown.abort()
       const closeSteps = [
         () => workbench.close(),
-        () => raftBench.close(),
         () => lab.close(),
         () => lessons.abandon(),
         () => stepping.close(),

@@ -6,7 +6,7 @@ import { rawEngineNames, type RawEngineName } from '#database/cluster/engines/ra
 import { parseKeepVersions } from '#database/cluster/node/keep-versions'
 import { defaultWorkspaceDirectory, namedWorkspaceDirectory } from '#database/cluster/workspace/workspace'
 import { text } from '#locales/app/text'
-import { isLabLink, isLink, parseLinkAddress, OPERATIONS_ADDRESS, RAFT_RUN_PATH } from '#tools/lab/common/links'
+import { isLabLink, isLink, parseLinkAddress, OPERATIONS_ADDRESS } from '#tools/lab/common/links'
 import type { Sandbox } from './open-sandbox'
 import type { Session } from './session'
 import type { OpenRequest } from './session-view'
@@ -124,9 +124,9 @@ export async function openAtStart(
   const { item } = options
   if (item !== undefined) {
     await files.openItem(resolveItem(startContext, item))
-    // Only links need a cluster as well, except those to the Lab, to a Raft run or to engine operations.
+    // Only links need a cluster as well, except those to the Lab or to engine operations.
     if (!isLink(item) || isLabLink(item)) return
-    if ([RAFT_RUN_PATH, OPERATIONS_ADDRESS].some((start) => parseLinkAddress(item)?.startsWith(start) === true)) return
+    if (parseLinkAddress(item)?.startsWith(OPERATIONS_ADDRESS) === true) return
   }
   if (!options.opensCluster) return
   const request = await buildOpenRequest(session, options, startContext)

@@ -107,7 +107,6 @@ export const errorCodes = {
 
   RUN_IS_OVER: 'nothing can be changed at this event of the run',
   RUN_FILE_INVALID: 'the run file cannot be read',
-  RAFT_CODE_MISSING: 'a Raft run cannot be replayed without the Raft’s code',
   LINK_INVALID: 'the link cannot be opened',
 
   API_UNREACHABLE: 'the page cannot reach the program',

@@ -2,7 +2,7 @@ import { loadTexts, type IdsIn } from '../text'
 import { toolsTexts } from '../tools/text'
 import { en as indexState } from './index-state/en'
 
-export { english, readSentences } from '../text'
+export { english } from '../text'
 
 /** The English messages that code in app/ can use. */
 export const appTexts = {

@@ -6,8 +6,6 @@ import { en as labRequests } from './lab-requests/en'
 import { en as lab } from './lab/en'
 import { logEntryMessages } from './log-entries'
 import { en as overview } from './overview/en'
-import { en as ownRaft } from './own-raft/en'
-import { en as raftCourse } from './raft-course/en'
 import { en as regionMetadata } from './region-metadata/en'
 import { en as rowFiles } from './row-files/en'
 import { en as sessionErrors } from './session-errors/en'
@@ -29,8 +27,6 @@ export const toolsTexts = {
   lab,
   labRequests,
   story,
-  raftCourse,
-  ownRaft,
   logEntry: logEntryMessages.en,
 }
 

@@ -3,7 +3,7 @@ import { NO_MEMBERS, type Membership } from '#database/raft/core/model/membershi
 import type { NodeId } from '#database/raft/core/model/node-id'
 import type { Role } from '#database/raft/core/model/status'
 import type { HardState } from '#database/raft/core/model/storage'
-import type { CheckedLog } from './checked-log'
+import type { RaftLogStore } from '#database/raft/log/raft-log-store'
 
 const EMPTY_HARD_STATE: HardState = { term: 0, vote: 0, commit: 0 }
 
@@ -11,7 +11,7 @@ const EMPTY_HARD_STATE: HardState = { term: 0, vote: 0, commit: 0 }
 export class NodeRecord {
   readonly id: NodeId
   /** The node's log. While the node is down, this is the log of its last run, whose durable part still counts. */
-  log: CheckedLog | undefined
+  log: RaftLogStore | undefined
   isRunning = false
   role: Role = 'follower'
   /** The node's term, which outlasts its restarts. */
@@ -28,7 +28,7 @@ export class NodeRecord {
   /** The last index as of the last completed sync. */
   durableLastIndex = 0
   /** Logs that were lost with their disks. Their durable entries may have been acknowledged, so they still count. */
-  readonly #lostLogs: CheckedLog[] = []
+  readonly #lostLogs: RaftLogStore[] = []
   /** The lowest index that has changed since the last completed sync; infinite if there is none. */
   unsyncedFrom = Number.POSITIVE_INFINITY
 
@@ -80,7 +80,7 @@ export class NodeRecord {
   }
 }
 
-function holdsDurably(log: CheckedLog | undefined, index: number, term: number): boolean {
+function holdsDurably(log: RaftLogStore | undefined, index: number, term: number): boolean {
   if (log === undefined || index > log.savedIndex) return false
   return index < log.mark.index || log.term(index) === term
 }

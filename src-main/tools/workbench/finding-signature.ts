@@ -1,8 +1,8 @@
 import type { EngineOperation, OperationList } from '#database/raw-engines/operations/operation'
 import type { TextValue } from '#locales/text'
 import { english } from '#locales/tools/text'
-import { normalizeMessage, type DefectSignature } from '../user-code/common/defect-signature'
 import { isWrongAnswer } from './common/finding-steps'
+import { normalizeMessage, type DefectSignature } from './defect-signature'
 import { conformanceRuleOf } from './finding-file'
 import type { Failure, Finding, RunName } from './run-events'
 

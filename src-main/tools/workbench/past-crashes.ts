@@ -1,4 +1,4 @@
-import { explainsFailure, MAX_DEFECTS } from '../user-code/common/defect-signature'
+import { explainsFailure, MAX_DEFECTS } from './defect-signature'
 import { conformanceRuleOf } from './finding-file'
 import { signatureOfFinding } from './finding-signature'
 import type { KeepGoingOptions } from './process/engine-job'

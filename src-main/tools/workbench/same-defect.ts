@@ -1,6 +1,6 @@
 import type { TextValue } from '#locales/text'
 import { english } from '#locales/tools/text'
-import { normalizeMessage } from '../user-code/common/defect-signature'
+import { normalizeMessage } from './defect-signature'
 import { signatureOfFinding } from './finding-signature'
 import { NO_ERROR_TEXT } from './rank-findings'
 import type { Finding, RunName } from './run-events'

@@ -394,10 +394,6 @@ export const en = {
     RUN_IS_OVER: { what: 'It is too late to change anything here', next: sessionErrors.adviceFor.RUN_IS_OVER },
     LINK_INVALID: { what: 'This link cannot be opened', next: 'Copy the whole link again.' },
     RUN_FILE_INVALID: { what: 'The run file is not valid', next: 'Correct the line in the message.' },
-    RAFT_CODE_MISSING: {
-      what: 'The code for this run is missing',
-      next: 'Test your Raft on the Workbench, then open the run again.',
-    },
     LESSON_SYNTAX: { what: 'The lesson file is not valid', next: 'Correct the line in the message.' },
     LESSON_FAILED: {
       what: 'The lesson has stopped',

@@ -247,7 +247,6 @@ export const zhCN: Texts<typeof en> = {
     RUN_IS_OVER: { what: '在这里已经来不及改变什么', next: sessionErrors.adviceFor.RUN_IS_OVER },
     LINK_INVALID: { what: '无法打开此链接', next: '请重新复制完整的链接。' },
     RUN_FILE_INVALID: { what: '运行文件无效', next: '请改正消息中指出的那一行。' },
-    RAFT_CODE_MISSING: { what: '缺少这次运行所需的代码', next: '请先在测试台测试你的 Raft，再重新打开这次运行。' },
     LESSON_SYNTAX: { what: '课程文件无效', next: '请改正消息中指出的那一行。' },
     LESSON_FAILED: { what: '课程已停止', next: '请重新开始。' },
     LESSON_NOT_FOUND: { what: '没有这个课程', next: '请从列表中选择。' },

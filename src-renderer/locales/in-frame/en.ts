@@ -9,5 +9,4 @@ export const en = {
   loading: 'Loading …',
   unknown:
     'This address cannot be embedded. Use “Copy embed code” on a run, a lesson, a vector search or a step of “Build your own Raft”.',
-  withoutStep: '{title}. Without this step, the following run fails.',
 }

@@ -9,5 +9,4 @@ export const zhCN: Texts<typeof en> = {
   step: '第 {step} 步，共 {count} 步',
   loading: '正在加载…',
   unknown: '无法嵌入此地址。请在运行、课程、向量搜索或“动手写 Raft”的某一步中使用“复制嵌入代码”。',
-  withoutStep: '{title}。没有这一步，下面的运行就会失败。',
 }

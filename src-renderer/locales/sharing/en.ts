@@ -7,7 +7,6 @@ export const en = {
   frameTitle: 'DingoDB Store Sandbox: {subject}',
   run: 'A run of Raft, step by step',
   search: 'A vector search, step by step',
-  courseStep: 'Build your own Raft, step {step}',
   linkedSearch: 'This link shows a search for similar colours',
   needsColours: 'It needs the example table with 139 colours, which your cluster does not have yet.',
   createColours: 'Create the table and watch',

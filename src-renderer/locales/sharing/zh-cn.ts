@@ -8,7 +8,6 @@ export const zhCN: Texts<typeof en> = {
   frameTitle: 'DingoDB Store Sandbox：{subject}',
   run: '逐步查看 Raft 的一次运行',
   search: '逐步查看一次向量搜索',
-  courseStep: '动手写 Raft，第 {step} 步',
   linkedSearch: '此链接展示一次相似颜色搜索',
   needsColours: '它需要包含 139 种颜色的示例表，你的集群中还没有这张表。',
   createColours: '创建表并观看',

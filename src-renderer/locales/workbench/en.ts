@@ -3,7 +3,6 @@ export const en = {
   onSave: 'Tests run when you save',
   onChange: 'Tests run when you change the code',
   engines: 'Raw engine: {name}',
-  subject: { label: 'What to test', engine: 'Raw engine', raft: 'Raft' },
   compare: 'Compare speed',
   showTests: 'Show tests',
   startCluster: 'Start a cluster with it',

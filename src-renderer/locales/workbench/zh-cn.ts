@@ -6,7 +6,6 @@ export const zhCN: Texts<typeof en> = {
   onSave: '保存时自动测试',
   onChange: '修改代码后自动测试',
   engines: '底层引擎：{name}',
-  subject: { label: '测试对象', engine: '底层引擎', raft: 'Raft' },
   compare: '比较速度',
   showTests: '显示测试',
   startCluster: '用它启动集群',

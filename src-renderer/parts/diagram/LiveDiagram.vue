@@ -6,12 +6,10 @@ import { useRovingTabindex } from '#renderer/ui/move-focus'
 import { storeHue } from '#renderer/ui/store-hue'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 import {
-  layOutCompactDiagram,
   layOutFittedDiagram,
   layOutDiagram,
   linkBetween,
   storesOnOneSide,
-  straightLink,
   withBadges,
   type Point,
 } from './diagram-layout'
@@ -33,8 +31,6 @@ const {
   heartbeats = [],
   request,
   isReadOnly = false,
-  hasStraightLinks = false,
-  compactHeight,
   isFitted = false,
 } = defineProps<{
   stores: readonly DiagramStore[]
@@ -46,13 +42,8 @@ const {
   request: DiagramRequest | undefined
   ownIndex: number | undefined
   isSplitting: boolean
-  /** The accessible name of the diagram. The default describes the stores of a region. */
-  label?: string | undefined
   /** Whether to disable the menus of links and the drawing of partitions. */
   isReadOnly?: boolean
-  hasStraightLinks?: boolean
-  /** The height of the cards in px, for a compact diagram that is only as high as they need. */
-  compactHeight?: number | undefined
   /** Whether the diagram shrinks instead of scrolling. It then has no tools. */
   isFitted?: boolean
 }>()
@@ -69,11 +60,8 @@ useRovingTabindex(room, 'button, .link-hit')
 const { width, height } = useElementSize(useTemplateRef<HTMLElement>('scroller'))
 const layout = computed(() => {
   const storeIds = stores.map(({ storeId }) => storeId)
-  if (compactHeight !== undefined) return layOutCompactDiagram(storeIds, width.value, compactHeight)
   return (isFitted ? layOutFittedDiagram : layOutDiagram)(storeIds, { width: width.value, height: height.value })
 })
-/** Whether no card has a control. The diagram itself then takes the focus, so that the keyboard can scroll it. */
-const hasNoControls = computed(() => stores.every(({ card }) => card.shown !== undefined && card.actions.length === 0))
 const storeBoxes = computed(() => layout.value.storeBoxes)
 const isSmall = computed(() => (storeBoxes.value[0]?.height ?? 0) < LARGE_CARD_PX)
 const logWidth = computed(() => (storeBoxes.value[0]?.width ?? 0) - (isSmall.value ? 24 : 32))
@@ -104,20 +92,16 @@ const cardStyleOf = (storeId: number) => {
   return { width: `${cardWidth}px`, height: `${cardHeight}px`, transform: `translate(${x}px, ${y}px)` }
 }
 
-const shapeOf = computed(() => (hasStraightLinks ? straightLink : linkBetween))
 const shownLinks = computed(() =>
   links.flatMap((link) => {
     const from = boxOf(link.from)
     const to = boxOf(link.to)
-    return from === undefined || to === undefined ? [] : [{ ...link, ...shapeOf.value(from, to) }]
+    return from === undefined || to === undefined ? [] : [{ ...link, ...linkBetween(from, to) }]
   }),
 )
-/**
- * The area for message labels. It is undefined until the size is known, and for straight links, which are too short to
- * keep labels off the cards.
- */
+/** The area for message labels. It is undefined until the size is known. */
 const messageArea = computed(() => {
-  if (width.value === 0 || hasStraightLinks) return undefined
+  if (width.value === 0) return undefined
   const { you, storeBoxes: cards } = layoutWithBadges.value
   const clientBoxes = request === undefined ? [] : [{ ...you, y: 0, height: you.y + you.height + STATE_LINE_PX }]
   return { ...layoutWithBadges.value, taken: [...cards, ...clientBoxes].map(clearanceBoxOf) }
@@ -130,14 +114,14 @@ const shownMessages = computed(() => {
   const linkedMessages = messages.flatMap((message) => {
     const from = boxWithBadgesOf(message.from)
     const to = boxWithBadgesOf(message.to)
-    return from === undefined || to === undefined ? [] : [{ ...message, link: shapeOf.value(from, to, message.lane) }]
+    return from === undefined || to === undefined ? [] : [{ ...message, link: linkBetween(from, to) }]
   })
   return placeMessages(linkedMessages, width.value, messageArea.value).map(({ message, text, share, box }) => ({
     ...message,
+    fullText: message.text,
     text,
     share,
     box,
-    hint: message.hint ?? message.text,
     path: message.link.path,
     colour: colourOf(message.from),
   }))
@@ -196,17 +180,11 @@ function endPartitionLine(): void {
 </script>
 
 <template>
-  <div
-    class="stage column canvas"
-    :class="{ compact: compactHeight, fitted: isFitted }"
-    role="group"
-    :aria-label="label ?? t('live.stage')"
-  >
+  <div class="stage column canvas" :class="{ fitted: isFitted }" role="group" :aria-label="t('live.stage')">
     <slot name="picture">
       <div
         ref="scroller"
         class="scroller relative scroll"
-        :tabindex="hasNoControls ? 0 : undefined"
         :style="{ '--min-height': `${layout.minHeight}px` }"
         :class="{ splitting: isSplitting || line, 'wraps-messages': wrapsMessages(width) }"
         @pointerdown="beginPartitionLine"
@@ -228,15 +206,9 @@ function endPartitionLine(): void {
                 <path d="M0 0L8 4L0 8Z" :fill="colour" />
               </marker>
             </defs>
-            <template v-for="{ id, from, path, share, colour, isLost, hasArrived } in shownMessages" :key="id">
-              <path v-if="!isLost" class="journey" :d="path" :stroke="colour" :marker-end="`url(#arrow-${from})`" />
-              <path
-                class="journey passed"
-                :d="path"
-                :stroke="colour"
-                pathLength="1"
-                :stroke-dasharray="`${hasArrived ? 1 : share} 1`"
-              />
+            <template v-for="{ id, from, path, share, colour } in shownMessages" :key="id">
+              <path class="journey" :d="path" :stroke="colour" :marker-end="`url(#arrow-${from})`" />
+              <path class="journey passed" :d="path" :stroke="colour" pathLength="1" :stroke-dasharray="`${share} 1`" />
             </template>
             <line v-if="line" class="cut" :x1="line[0].x" :y1="line[0].y" :x2="line[1].x" :y2="line[1].y" />
           </svg>
@@ -268,9 +240,7 @@ function endPartitionLine(): void {
             :own-index="ownIndex"
             :group="groupOf(store.storeId)"
             :is-small="isSmall"
-          >
-            <slot name="log" :store-id="store.storeId" :room="logWidth" />
-          </StoreCard>
+          />
           <DiagramMessage
             v-for="message in shownMessages"
             :key="message.id"
@@ -279,14 +249,14 @@ function endPartitionLine(): void {
             :colour="message.colour"
             :mark="message.mark"
             :is-kept="message.isKept"
-            :hint="message.hint"
+            :hint="message.fullText"
             :actions="message.actions"
           />
           <p v-if="isSplitting" class="hint by-user">{{ t('live.splitHint') }}</p>
         </div>
       </div>
     </slot>
-    <div v-if="!compactHeight && !isFitted" class="tools flex rigid"><slot /></div>
+    <div v-if="!isFitted" class="tools flex rigid"><slot /></div>
   </div>
 </template>
 
@@ -307,14 +277,6 @@ function endPartitionLine(): void {
   .scroller {
     min-height: var(--min-height);
   }
-}
-
-.compact {
-  flex: none;
-}
-
-.compact .scroller {
-  min-height: var(--min-height);
 }
 
 .fitted .scroller {

@@ -22,7 +22,6 @@ export interface StoreLine {
 const {
   ordinal,
   replica,
-  shown,
   hasRaft,
   state,
   reason,
@@ -33,8 +32,6 @@ const {
   ordinal: number
   /** The last known state of the replica, or undefined if the store has not responded yet. */
   replica: ReplicaMoment | undefined
-  /** The role and term of a node that is not a store, and has no replica. */
-  shown?: Partial<Pick<ReplicaMoment, 'role' | 'term'>> | undefined
   hasRaft: boolean
   state: ClusterNodeState
   /** The reason why the store does not run. By default, it follows from `state`. */
@@ -67,16 +64,15 @@ const { t, locale } = useI18n()
 const markIcons = { disk: HardDrive, yes: Check, no: X }
 const hue = computed(() => storeHue(ordinal))
 const isDown = computed(() => !['running', 'paused'].includes(state))
-const raftState = computed(() => replica ?? shown ?? {})
-const isLeader = computed(() => !isDown.value && raftState.value.role === 'leader')
+const isLeader = computed(() => !isDown.value && replica?.role === 'leader')
 const isCandidate = computed(
-  () => !isDown.value && (raftState.value.role === 'candidate' || raftState.value.role === 'pre-candidate'),
+  () => !isDown.value && (replica?.role === 'candidate' || replica?.role === 'pre-candidate'),
 )
 const role = computed(() => {
   if (reason !== undefined) return reason
   if (state !== 'running') return t(`live.state.${state}`)
   if (!hasRaft) return t('live.role.only')
-  return t(`live.role.${raftState.value.role ?? 'unknown'}`)
+  return t(`live.role.${replica?.role ?? 'unknown'}`)
 })
 /** The dash pattern of the ring that shows a candidate's share of the votes. The ring's circumference is 107. */
 const ringDashArray = computed(() => {
@@ -100,9 +96,8 @@ const ringDashArray = computed(() => {
     :style="{ '--hue': hue.line, '--soft': hue.fill }"
   >
     <header class="row">
-      <span v-if="shown && actions.length === 0" class="badge stack one-line">{{ name }}</span>
-      <DropdownMenu v-else :label="t('live.actionsOf', { store: name })" :items="actions">
-        <svg v-if="isCandidate && !shown" class="ring" viewBox="0 0 40 40" aria-hidden="true">
+      <DropdownMenu :label="t('live.actionsOf', { store: name })" :items="actions">
+        <svg v-if="isCandidate" class="ring" viewBox="0 0 40 40" aria-hidden="true">
           <circle cx="20" cy="20" r="17" />
           <circle class="won" cx="20" cy="20" r="17" transform="rotate(-90 20 20)" :stroke-dasharray="ringDashArray" />
           <text x="20" y="24.5">{{ name }}</text>
@@ -111,8 +106,8 @@ const ringDashArray = computed(() => {
       </DropdownMenu>
       <Crown v-if="isLeader" class="crown quiet" :size="16" aria-hidden="true" />
       <strong :class="{ person: state === 'killed' || state === 'stopped' || state === 'paused' }">{{ role }}</strong>
-      <span v-if="raftState.term !== undefined" class="term quiet at-end small" :class="{ changed: isTermNew }">{{
-        t(isDown && raftState.role === 'leader' ? 'live.ledTerm' : 'live.term', { term: raftState.term })
+      <span v-if="replica?.term !== undefined" class="term quiet at-end small" :class="{ changed: isTermNew }">{{
+        t(isDown && replica.role === 'leader' ? 'live.ledTerm' : 'live.term', { term: replica.term })
       }}</span>
     </header>
     <LogEntries
@@ -124,7 +119,6 @@ const ringDashArray = computed(() => {
       :own-term="ownTerm"
       :is-saving="isSaving"
     />
-    <div v-else-if="shown" class="log"><slot /></div>
     <footer class="small quiet">
       <VoteChips v-if="votes" v-bind="votes" />
       <p v-else class="row" :class="{ refusal: line.mark === 'no' }">

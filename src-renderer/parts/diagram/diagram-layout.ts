@@ -1,8 +1,7 @@
 // The geometry of the diagram, in px: where the cards are, and how the links run between them.
 //
-// A layout puts the first store at the top and the others in rows below it. There are three: the usual one scrolls in a
-// small window, the fitted one shrinks instead and has at most two rows, and the compact one leaves out the client's
-// card.
+// A layout puts the first store at the top and the others in rows below it. There are two: the usual one scrolls in a
+// small window, and the fitted one shrinks instead and has at most two rows.
 //
 // A link is a cubic Bézier curve. Its shape depends on how the two cards are placed: down to another row, straight
 // across, or in an arc above or below cards that are too close for a message. A message is drawn at a share of the
@@ -18,10 +17,6 @@ export interface Point {
 export interface Box extends Point {
   readonly width: number
   readonly height: number
-  /** Whether the rows are so close that links leave the upper card at its sides. */
-  readonly hasCorners?: boolean
-  /** Whether links between rows are so flat that two messages fit only side by side, in the middle. */
-  readonly hasFlatLinks?: boolean
   /** Whether a message to the neighbouring card fits above both cards. */
   readonly hasRoomAbove?: boolean
   /** The side on which all links leave, if the card's row is full. */
@@ -64,8 +59,6 @@ const MAX_GAP = 190
 const GAP_Y = 14
 const MESSAGE_WIDTH = 170
 const MESSAGE_HEIGHT = 44
-/** The distance from the middle of a link to each of two messages. */
-const MESSAGE_PAIR_OFFSET = 46
 const CLIENT_CARD = { x: 32, width: 168, height: 90 }
 /** The space above the client's card, for the coordinator. */
 const SPACE_ABOVE_CLIENT = 48
@@ -159,7 +152,7 @@ export function layOutFittedDiagram(storeIds: readonly number[], available: Diag
   const width = Math.min(available.width / scale, minWidth + FITTED.card)
   const height = Math.min(available.height / scale, WIDE.height)
   const cardWidth = Math.min(FITTED.card, (width - margin) / columns - margin)
-  const card = { width: cardWidth, height: CARD.smallHeight, hasFlatLinks: true }
+  const card = { width: cardWidth, height: CARD.smallHeight }
   const you = { ...CLIENT_CARD, x: margin, y: SPACE_ABOVE_CLIENT }
   const xOf = (column: number) => margin + (column * (width - 2 * margin - cardWidth)) / (columns - 1)
   const storeBoxes = storeIds.map((storeId, index): StoreBox => {
@@ -170,32 +163,6 @@ export function layOutFittedDiagram(storeIds: readonly number[], available: Diag
     return { storeId, ...card, ...position, ...(columns > 2 && { linkSide: isUpper ? 'bottom' : 'top' }) }
   })
   return { width, height, minHeight, scale, storeBoxes, you }
-}
-
-/** The sizes of a compact diagram. With more than two rows, messages must fit between them. */
-const COMPACT = { card: 208, margin: 14, gapY: 26, messageGapY: 40 }
-
-/** Lays out the diagram in as little height as it needs, without room for the client's card. */
-export function layOutCompactDiagram(
-  storeIds: readonly number[],
-  availableWidth: number,
-  cardHeight: number,
-): DiagramLayout {
-  const layout = layOutDiagram(storeIds, { width: Math.min(availableWidth, MAX_SIZE.width), height: 0 })
-  const { width } = layout
-  const card = { width: Math.min(COMPACT.card, (width - 2 * COMPACT.margin - TIGHT.gap) / 2), height: cardHeight }
-  const rows = 1 + Math.ceil((storeIds.length - 1) / 2)
-  const hasCorners = rows === 2 && width > 2.6 * card.width
-  const rowHeight = cardHeight + (hasCorners ? COMPACT.gapY : COMPACT.messageGapY)
-  const storeBoxes = storeIds.map((storeId, at) => {
-    // The last of three rows is narrower, so that its links to the top remain visible.
-    const margin = rows === 3 && at > 2 ? Math.max(COMPACT.margin, width / 2 - card.width - TIGHT.gap) : COMPACT.margin
-    const x = at === 0 ? (width - card.width) / 2 : at % 2 === 1 ? margin : width - margin - card.width
-    return { storeId, ...card, x, y: COMPACT.margin + Math.ceil(at / 2) * rowHeight, hasCorners }
-  })
-  const bottomMargin = card.width < COMPACT.card ? TIGHT.bottom : COMPACT.margin
-  const height = COMPACT.margin + (rows - 1) * rowHeight + cardHeight + bottomMargin
-  return { ...layout, height, minHeight: height, storeBoxes }
 }
 
 /** The distance in px by which badges overhang the upper and lower edge of a card, plus a margin. */
@@ -226,54 +193,21 @@ export interface LinkShape {
   readonly at: (share: number) => Point
 }
 
-/**
- * Returns the curve between two cards, in the shape that suits their positions.
- * @param lane -1, 0 or 1, to move parallel links apart
- */
-export function linkBetween(from: Box, to: Box, lane = 0): LinkShape {
-  if (from.ring !== undefined) return shapeOf(ringCurve(from, to, lane), 0)
+/** Returns the curve between two cards, in the shape that suits their positions. */
+export function linkBetween(from: Box, to: Box): LinkShape {
+  if (from.ring !== undefined) return shapeOf(ringCurve(from, to), 0)
   const isInOtherRow = Math.abs(from.y - to.y) > from.height
-  if (isInOtherRow && from.hasCorners === true) return shapeOf(cornerCurve(from, to, lane), 0.3)
-  if (isInOtherRow && from.hasFlatLinks === true && lane !== 0) return shapeOf(verticalCurve(from, to, lane), 0.5)
   const gap = Math.abs(from.x - to.x) - from.width
   const isClose = !isInOtherRow && (gap <= TIGHT.gap || from.linkSide !== undefined)
   const sameRowCurve = gap < MESSAGE_WIDTH && from.hasRoomAbove === true ? arcAbove : horizontalCurve
   const curve = isInOtherRow ? verticalCurve : isClose ? arcAround : sameRowCurve
-  const [start, end, firstControl, secondControl] = curve(from, to, lane)
+  const [start, end, firstControl, secondControl] = curve(from, to)
   // Keep a message away from the ends, where it would cover a neighbouring card or a small one.
   const clearanceShare = isInOtherRow
     ? (from.width < WIDE.card ? MESSAGE_HEIGHT / 2 : 0) / Math.abs(end.y - start.y)
     : MESSAGE_WIDTH / 2 / Math.abs(end.x - start.x)
   const minShare = Math.min(isClose || curve === arcAbove ? 0.3 : 0.5, clearanceShare)
   return shapeOf([start, end, firstControl, secondControl], minShare)
-}
-
-/** The horizontal overlap from which cards in neighbouring rows count as stacked. */
-const MIN_OVERLAP = 100
-
-/**
- * Returns a straight link, for diagrams with so many nodes that curves would cross each other and the cards.
- * @param lane -1, 0 or 1, to move parallel links apart
- */
-export function straightLink(from: Box, to: Box, lane = 0): LinkShape {
-  if (from.linkSide !== undefined) return linkBetween(from, to, lane)
-  const overlap = from.width - Math.abs(from.x - to.x)
-  const deltaX = to.x - from.x
-  const deltaY = to.y - from.y
-  const isStacked = overlap >= MIN_OVERLAP && Math.abs(deltaY) < 2 * from.height
-  const middle = { x: (from.x + to.x + from.width) / 2, y: (from.y + to.y + from.height) / 2 }
-  // This is the fraction of the line between the centres that lies outside both cards.
-  const outsideShare = 1 - Math.min(from.width / Math.abs(deltaX), from.height / Math.abs(deltaY))
-  const segment = { x: isStacked ? 0 : deltaX * outsideShare, y: deltaY * outsideShare }
-  const length = Math.hypot(segment.x, segment.y)
-  // Messages on a short link fit only side by side. The side must not depend on the direction.
-  const sideOffset =
-    (lane * (isStacked ? MESSAGE_PAIR_OFFSET : length < MESSAGE_WIDTH ? 14 : 6) * Math.sign(deltaY || deltaX)) / length
-  const pointAt = (share: number) => ({
-    x: middle.x + segment.x * (share - 0.5) + segment.y * sideOffset,
-    y: middle.y + segment.y * (share - 0.5) - segment.x * sideOffset,
-  })
-  return shapeOf([pointAt(0), pointAt(1), pointAt(1 / 3), pointAt(2 / 3)], Math.min(0.5, MESSAGE_HEIGHT / length))
 }
 
 /** Turns a Bézier curve into a link shape. `minShare` is the minimum share of the curve between a message and either end. */
@@ -297,39 +231,36 @@ function shapeOf([start, end, firstControl, secondControl]: Curve, minShare: num
 
 type Curve = readonly [start: Point, end: Point, firstTurn: Point, secondTurn: Point]
 
-function verticalCurve(from: Box, to: Box, lane: number): Curve {
+function verticalCurve(from: Box, to: Box): Curve {
   const isDown = from.y < to.y
   const [upper, lower] = isDown ? [from, to] : [to, from]
-  // On a short link, two messages fit only side by side.
-  const isPair = lane !== 0 && lower.y - upper.y - upper.height < 3 * MESSAGE_HEIGHT
   // A link to a card on the left starts left of the upper card's centre, and vice versa.
-  const startShare = isPair ? 0.5 : lower.x < upper.x ? 0.3 : 0.7
-  const sideOffset = lane * (isPair ? Math.min(MESSAGE_PAIR_OFFSET, upper.width / 5) : 12)
-  const start = { x: upper.x + upper.width * startShare + sideOffset, y: upper.y + upper.height }
-  const end = { x: lower.x + lower.width / 2 + sideOffset, y: lower.y }
+  const startShare = lower.x < upper.x ? 0.3 : 0.7
+  const start = { x: upper.x + upper.width * startShare, y: upper.y + upper.height }
+  const end = { x: lower.x + lower.width / 2, y: lower.y }
   const bend = (end.y - start.y) * 0.5
   const curve: Curve = [start, end, { x: start.x, y: start.y + bend }, { x: end.x, y: end.y - bend }]
   return isDown ? curve : [curve[1], curve[0], curve[3], curve[2]]
 }
 
 /** Returns the point at which a link leaves a card of a ring, and the control point towards which it heads. */
-function ringPort(card: Box, otherCard: Box, lane: number): readonly [port: Point, turn: Point] {
+function ringPort(card: Box, otherCard: Box): readonly [port: Point, turn: Point] {
   const { side, middleX = 0 } = card.ring ?? {}
   const rowsApart = (otherCard.y - card.y) / card.height
   if (side === 'bottom') {
     const sideOffset = (otherCard.ring?.side === 'right' ? -1 : 1) * (rowsApart > 2 ? 10 : 30)
-    const port = { x: Math.max(middleX, card.x + 40) + sideOffset + lane * 5, y: card.y + card.height }
+    const port = { x: Math.max(middleX, card.x + 40) + sideOffset, y: card.y + card.height }
     return [port, { x: port.x, y: (port.y + otherCard.y + 40) / 2 }]
   }
   const isSameSide = otherCard.ring?.side === side
   const aside = Math.sign(rowsApart) * (isSameSide ? 46 : otherCard.ring?.side === 'bottom' ? 30 : 15)
-  const port = { x: side === 'right' ? card.x + card.width : card.x, y: card.y + card.height / 2 + aside + lane * 5 }
+  const port = { x: side === 'right' ? card.x + card.width : card.x, y: card.y + card.height / 2 + aside }
   return [port, { x: middleX + (side === 'right' ? -1 : 1) * (isSameSide ? 24 : 16), y: port.y }]
 }
 
-function ringCurve(from: Box, to: Box, lane: number): Curve {
-  const [start, firstControl] = ringPort(from, to, lane)
-  const [end, secondControl] = ringPort(to, from, lane)
+function ringCurve(from: Box, to: Box): Curve {
+  const [start, firstControl] = ringPort(from, to)
+  const [end, secondControl] = ringPort(to, from)
   return [start, end, firstControl, secondControl]
 }
 
@@ -351,38 +282,28 @@ function routeIntoRing({ you, storeBoxes: [topCard, below] }: DiagramLayout, car
   return { start: `${x} ${you.y + you.height}`, bend: `${x} ${y}`, level: `${x + 16} ${y}`, curve }
 }
 
-/** Returns a curve from the side of the upper card, around a corner, to the top of the lower one. */
-function cornerCurve(from: Box, to: Box, lane: number): Curve {
-  const [upper, lower] = from.y < to.y ? [from, to] : [to, from]
-  const isLeft = lower.x < upper.x
-  const side = { x: upper.x + (isLeft ? 0 : upper.width), y: upper.y + upper.height * 0.3 + lane * 8 }
-  const top = { x: lower.x + lower.width * (isLeft ? 0.25 : 0.75) + lane * (isLeft ? 8 : -8), y: lower.y }
-  const control = { x: top.x, y: side.y }
-  return upper === from ? [side, top, control, control] : [top, side, control, control]
-}
-
-function horizontalCurve(from: Box, to: Box, lane: number): Curve {
+function horizontalCurve(from: Box, to: Box): Curve {
   const isRight = from.x < to.x
-  const y = (from.y + to.y) / 2 + from.height / 2 + lane * 18
+  const y = (from.y + to.y) / 2 + from.height / 2
   const start = { x: isRight ? from.x + from.width : from.x, y }
   const end = { x: isRight ? to.x : to.x + to.width, y }
   return [start, end, { x: start.x + (end.x - start.x) / 3, y }, { x: start.x + ((end.x - start.x) * 2) / 3, y }]
 }
 
-function arcAbove(from: Box, to: Box, lane: number): Curve {
+function arcAbove(from: Box, to: Box): Curve {
   const startShare = from.x < to.x ? 0.75 : 0.25
   const start = { x: from.x + from.width * startShare, y: from.y }
   const end = { x: to.x + to.width * (1 - startShare), y: to.y }
-  const y = from.y - (lane === 0 ? 32 : 46 + lane * 8)
+  const y = from.y - 32
   return [start, end, { x: start.x, y }, { x: end.x, y }]
 }
 
 /** Returns an arc below two cards, or above them if their links leave at the top. */
-function arcAround(from: Box, to: Box, lane: number): Curve {
+function arcAround(from: Box, to: Box): Curve {
   const isUp = from.linkSide === 'top'
   const y = isUp ? from.y : from.y + from.height
   const [start, end] = [from, to].map(({ x, width }) => ({ x: x + width / 2, y })) as [Point, Point]
-  const bend = (32 + lane * 8) * (isUp ? -1 : 1)
+  const bend = isUp ? -32 : 32
   return [start, end, { x: start.x, y: y + bend }, { x: end.x, y: y + bend }]
 }
 
@@ -423,7 +344,7 @@ export function pathToClient(layout: DiagramLayout, card: Box): LinkShape & { re
   }
   const { you, height: diagramHeight } = layout
   const { x, y, width, height, ring } = card
-  if (ring?.side === 'bottom') return { ...shapeOf(horizontalCurve(card, { ...you, y }, 0), 0), labelShare: 0.5 }
+  if (ring?.side === 'bottom') return { ...shapeOf(horizontalCurve(card, { ...you, y }), 0), labelShare: 0.5 }
   const bottom = you.y + you.height
   const arcBetween = (start: Point, end: Point, controlY: number, labelShare: number) => ({
     ...shapeOf([start, end, { x: start.x, y: controlY }, { x: end.x, y: controlY }], 0),

@@ -68,13 +68,5 @@ export interface DiagramMessageView {
   readonly text: string
   readonly mark: 'request' | 'yes' | 'no'
   readonly isKept: boolean
-  /** Whether the message is lost. Its line then ends at the message. */
-  readonly isLost?: boolean
-  /** Whether the message has arrived. Its whole line is then drawn as passed. */
-  readonly hasArrived?: boolean
-  /** The lane (-1, 0 or 1) that keeps two messages on one link apart. */
-  readonly lane?: number
-  /** The message's tooltip, which is also its accessible name if it has no text. */
-  readonly hint?: string
   readonly actions: readonly MenuItem[]
 }

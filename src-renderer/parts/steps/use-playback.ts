@@ -1,9 +1,8 @@
 import { useIntervalFn } from '@vueuse/core'
-import { onDeactivated, ref } from 'vue'
+import { onDeactivated } from 'vue'
 import { handleStepKey } from './step-keys'
 
 const PLAY_INTERVAL_MS = 600
-const FAST_INTERVAL_MS = 300
 
 /** The position in a recorded run, which playback reads and moves. */
 export interface RunCursor {
@@ -26,33 +25,26 @@ export function usePlayback({ at, range, stops, goTo }: RunCursor) {
   const nextStop = () => stops().find((stop) => stop > at())
   const previousStop = () => stops().findLast((stop) => stop < at())
 
-  const intervalMs = ref(PLAY_INTERVAL_MS)
   const { isActive, pause, resume } = useIntervalFn(
     () => {
       const targetEvent = nextStop()
       if (targetEvent === undefined) pause()
       else seek(targetEvent)
     },
-    intervalMs,
+    PLAY_INTERVAL_MS,
     { immediate: false },
   )
   onDeactivated(pause)
-  function play(ms: number): void {
-    intervalMs.value = ms
-    resume()
-  }
   /** Plays or pauses. At the end of the run, it plays the run again. */
   function toggle(): void {
     if (isActive.value) return pause()
     if (nextStop() === undefined) replay()
-    else play(PLAY_INTERVAL_MS)
+    else resume()
   }
   function replay(): void {
     seek(range()?.firstEvent)
-    play(PLAY_INTERVAL_MS)
+    resume()
   }
-  /** Plays at a faster pace, to show the result of the user's action. */
-  const playFast = () => play(FAST_INTERVAL_MS)
 
   function onKey(event: KeyboardEvent): void {
     const eventRange = range()
@@ -69,5 +61,5 @@ export function usePlayback({ at, range, stops, goTo }: RunCursor) {
     })
   }
 
-  return { isPlaying: isActive, toggle, replay, pause, playFast, seek, nextStop, previousStop, onKey }
+  return { isPlaying: isActive, toggle, replay, pause, seek, nextStop, previousStop, onKey }
 }

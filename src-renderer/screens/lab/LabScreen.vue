@@ -10,7 +10,6 @@ import ScreenFrame from '#renderer/parts/frame/ScreenFrame.vue'
 import LessonAside from '#renderer/parts/lessons/LessonAside.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import RunCommand from '#renderer/parts/notices/RunCommand.vue'
-import { trackOf } from '#renderer/parts/own-raft/region-timeline'
 import { usePlayback } from '#renderer/parts/steps/use-playback'
 import { onWebsite } from '#renderer/services/commands/platform'
 import { runAction, runCommand } from '#renderer/services/commands/run-command'
@@ -26,6 +25,7 @@ import ChallengeCard from './ChallengeCard.vue'
 import CompareView from './CompareView.vue'
 import LabNotes from './LabNotes.vue'
 import OpenRunDialog from './OpenRunDialog.vue'
+import { trackOf } from './region-timeline'
 import { simulatedChart } from './requests/request-chart'
 import { useTimeView } from './requests/use-time-view'
 import RunMenu from './RunMenu.vue'
@@ -83,7 +83,7 @@ function setShown(isShown: boolean): void {
   if (isShown !== wasShown) void lab.setShown(isShown).catch(() => undefined)
   wasShown = isShown
 }
-// Mounting counts, too, because the screen of a user's Raft run replaces this one without deactivating it.
+// Mounting counts, too, because `LabGuard` can show this screen after it was activated.
 for (const onShown of [onMounted, onActivated]) onShown(() => setShown(true))
 for (const onHidden of [onUnmounted, onDeactivated]) onHidden(() => setShown(false))
 

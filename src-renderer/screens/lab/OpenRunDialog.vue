@@ -1,47 +1,29 @@
 <script setup lang="ts">
 import { ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useRouter } from 'vue-router'
-import { isRaftRunText } from '#app/session/common/file-kind'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
-import { useRaftRunStore } from '#renderer/parts/own-raft/raft-run-store'
 import { toApiError } from '#renderer/services/connection/api-client'
 import { useLabStore } from '#renderer/services/stores/lab-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
 import ModalDialog from '#renderer/ui/overlays/ModalDialog.vue'
-import { parseLinkAddress, RAFT_RUN_PATH } from '#tools/lab/common/links'
 
-/** Opens a run from its text. */
+/** Opens a run from its text or link. */
 const open = defineModel<boolean>('open', { required: true })
 
 const { t } = useI18n()
-const router = useRouter()
 const lab = useLabStore()
-const raftRun = useRaftRunStore()
 const text = ref('')
 useUnsavedInput(() => text.value, open)
 const error = shallowRef<SerializedSandboxError>()
 
-/** Opens a run from its text or link, and returns the route that shows it. */
-async function load(input: string): Promise<string> {
-  if (isRaftRunText(input)) {
-    await raftRun.openText(input)
-    return RAFT_RUN_PATH
-  }
-  const linkAddress = input.includes('lab/raft?') ? parseLinkAddress(input) : undefined
-  if (linkAddress === undefined) await lab.openText(input)
-  return linkAddress ?? '/lab'
-}
-
 async function openRun(): Promise<void> {
   error.value = undefined
   try {
-    const address = await load(text.value)
+    await lab.openText(text.value)
     open.value = false
     text.value = ''
-    if (address !== router.currentRoute.value.path) await router.push(address)
   } catch (thrown) {
     error.value = toApiError(thrown)
   }

@@ -8,22 +8,17 @@ import IconButton from '#renderer/ui/IconButton.vue'
 import TimeTools from './requests/TimeTools.vue'
 import type { TimeView } from './requests/use-time-view'
 
-/** The layout of an open run, simulated or of a user's Raft: notes, headline, diagram, controls, time bar. */
+/** The layout of an open run: notes, headline, diagram, controls, time bar. */
 defineProps<{
   headline: string
   /** A sentence below the headline. An empty one keeps its space, so that the diagram does not move. */
   subline?: string | undefined
   /** Whether the headline keeps changing, so that screen readers should not announce it. */
   isChanging?: boolean
-  /** Whether the headline has a fixed height, so that long sentences do not move the diagram. */
-  hasLongHeadlines?: boolean
   playback: Playback
   /** The view state of the time bar, or undefined while the bar is hidden. */
   timeView?: TimeView | undefined
 }>()
-
-/** The number of characters above which a headline gets a smaller font. */
-const LONG_HEADLINE_CHARS = 56
 
 const { t } = useI18n()
 /** Whether the diagram shrinks to keep the time bar visible. On phones, the page scrolls instead. */
@@ -38,11 +33,7 @@ const isFitted = useMediaQuery(
     <header class="row gap-3">
       <div class="grow">
         <p class="quiet"><slot name="place" /></p>
-        <h2
-          class="headline"
-          :class="{ fixed: hasLongHeadlines, long: hasLongHeadlines && headline.length > LONG_HEADLINE_CHARS }"
-          :aria-live="isChanging ? 'off' : 'polite'"
-        >
+        <h2 class="headline" :aria-live="isChanging ? 'off' : 'polite'">
           {{ headline }}
         </h2>
       </div>
@@ -110,18 +101,6 @@ header :deep(strong) {
   min-height: 270px;
 }
 
-/* A second line takes the room below the header. */
-.fixed {
-  height: 42px;
-  margin-bottom: -14px;
-  overflow: hidden;
-}
-
-.fixed.long {
-  font-size: 16px;
-  line-height: 20px;
-}
-
 header :deep(.menu-button) {
   height: 20px;
   background: none;
@@ -167,11 +146,6 @@ header :deep(.menu-button) {
   .lab {
     min-height: 100%;
     padding: 0 12px 12px;
-  }
-
-  .fixed {
-    height: auto;
-    min-height: 60px;
   }
 
   .controls {

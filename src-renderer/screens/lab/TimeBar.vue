@@ -4,19 +4,19 @@ import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { maxOf } from '#base/collections'
 import { storeNumber } from '#database/model/node-number'
-import { failingEventOf, type TrackPart } from '#renderer/parts/own-raft/region-timeline'
 import { formatDurationMs } from '#renderer/ui/format'
 import { storeHue } from '#renderer/ui/store-hue'
+import type { LabBranch } from '#tools/lab/lab-view'
+import { failingEventOf, splitAtFork, type TrackPart } from './region-timeline'
 import RequestRows from './requests/RequestRows.vue'
 import type { TimeView } from './requests/use-time-view'
 import { labelWidth, timeAxis } from './time-axis'
-import { splitAtFork, type TimeBarBranch, type TimeBarLabels } from './time-bar-branch'
 import { useLabMessages } from './use-lab-messages'
 
 /** A run's timeline: client requests, a track per store, the user's actions and branches. Dragging moves the cursor. */
-const { branches, shown, tracks, event, view, compared, texts, msAt } = defineProps<{
-  branches: readonly TimeBarBranch[]
-  shown: TimeBarBranch
+const { branches, shown, tracks, event, view, compared, msAt } = defineProps<{
+  branches: readonly LabBranch[]
+  shown: LabBranch
   tracks: ReadonlyArray<{ readonly storeId: number; readonly parts: readonly TrackPart[] }>
   event: number
   view?: TimeView | undefined
@@ -30,8 +30,6 @@ const { branches, shown, tracks, event, view, compared, texts, msAt } = definePr
         readonly isFirst: boolean
       }
     | undefined
-  /** The bar's labels. Defaults to the labels for a simulated cluster. */
-  texts?: TimeBarLabels | undefined
   /** Returns the time of an event for the scale, or undefined if it is unknown. */
   msAt?: ((event: number) => number | undefined) | undefined
 }>()
@@ -49,10 +47,7 @@ const RISK_HEIGHT_PX = 11
 const TICK_SPACING_PX = 110
 
 const { t, locale } = useI18n()
-const labMessages = useLabMessages()
-const nameOf = (storeId: number) => (texts ?? labMessages).nameOf(storeId)
-const actionLabel = (text: string) => (texts ?? labMessages).actionLabel(text)
-const branchLabel = (name: string) => (texts ?? labMessages).branchLabel(name)
+const { nameOf, actionLabel, branchLabel } = useLabMessages()
 const isShortWindow = useMediaQuery('(max-height: 859px)')
 /** The height of a row, in px. The buttons of several branches need the full height. */
 const rowHeight = computed(() => ((isShortWindow.value || tracks.length > 3) && branches.length === 1 ? 21 : 25))
@@ -203,7 +198,7 @@ function drag(pointer: PointerEvent): void {
           ><span v-for="name in compared.names" :key="name" class="one-line">{{ name }}</span></small
         ></span
       >
-      <span class="you medium by-user">{{ texts?.actionsLabel ?? t('live.you') }}</span>
+      <span class="you medium by-user">{{ t('live.you') }}</span>
       <button
         v-for="{ branch } in branchLines"
         :key="branch.name"
@@ -223,7 +218,7 @@ function drag(pointer: PointerEvent): void {
       :style="{ height: `${height}px` }"
       role="slider"
       tabindex="0"
-      :aria-label="texts?.label ?? t('lab.timeBar')"
+      :aria-label="t('lab.timeBar')"
       :aria-valuemin="firstEvent"
       :aria-valuemax="shown.lastEvent"
       :aria-valuenow="event"

@@ -1,7 +1,7 @@
-import { upperBound, type NotableEvent } from '#renderer/parts/own-raft/region-timeline'
 import { ruleOf } from '#tools/lab/common/lab-rules'
 import type { LinkAnchor } from '#tools/lab/common/links'
 import type { LabBranch } from '#tools/lab/lab-view'
+import { upperBound, type NotableEvent } from './region-timeline'
 
 // Event numbers differ between versions of the program, so a link also names the event that the headline showed. These
 // names are part of links that users keep: do not change them.

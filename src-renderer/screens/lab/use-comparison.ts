@@ -1,5 +1,7 @@
 import { computed, type ComputedRef } from 'vue'
 import { groupBy, minOf } from '#base/collections'
+import { useLabStore } from '#renderer/services/stores/lab-store'
+import type { BranchRecording, LabBranch } from '#tools/lab/lab-view'
 import {
   notableEventsOf,
   upperBound,
@@ -7,9 +9,7 @@ import {
   trackOf,
   type NotableEvent,
   type TrackPart,
-} from '#renderer/parts/own-raft/region-timeline'
-import { useLabStore } from '#renderer/services/stores/lab-store'
-import type { BranchRecording, LabBranch } from '#tools/lab/lab-view'
+} from './region-timeline'
 import { useLabDiagram } from './use-lab-diagram'
 import { useLabMessages } from './use-lab-messages'
 

@@ -1,10 +1,10 @@
 import { computed, watch, watchEffect } from 'vue'
-import { failingEventOf, type NotableEvent } from '#renderer/parts/own-raft/region-timeline'
 import { useLabStore } from '#renderer/services/stores/lab-store'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { openingEventOf } from '#tools/lab/common/lab-challenges'
 import type { LinkedPosition } from '#tools/lab/common/links'
 import { resolveLinkAnchor, linkAnchorAt, type ShownBranch } from './link-anchor'
+import { failingEventOf, type NotableEvent } from './region-timeline'
 
 /**
  * Places the cursor when a run opens, and records what the cursor shows for use in links.

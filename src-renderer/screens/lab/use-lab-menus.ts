@@ -2,11 +2,9 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { RunTitle } from '#app/session/lab/lab-state'
-import { useRaftRunStore } from '#renderer/parts/own-raft/raft-run-store'
 import { runAction } from '#renderer/services/commands/run-command'
 import { useLabStore } from '#renderer/services/stores/lab-store'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
-import { RAFT_RUN_PATH } from '#tools/lab/common/links'
 
 const plantedBugs = ['early-answers', 'early-results', 'long-leases', 'double-writes', 'lost-vectors'] as const
 
@@ -15,7 +13,6 @@ export function useLabMenus(openText: () => void) {
   const { t, locale } = useI18n()
   const router = useRouter()
   const lab = useLabStore()
-  const raft = useRaftRunStore()
 
   const localize = (text: RunTitle | undefined) => text?.[locale.value === 'zh-CN' ? 'zh' : 'en']
   const title = computed(
@@ -35,16 +32,6 @@ export function useLabMenus(openText: () => void) {
             label: t('lab.previous', { title: localize(lab.view.previous) || t('lab.ownRun') }),
             separated: true,
             run: () => void runAction(t('screen.lab'), lab.openPrevious),
-          },
-        ]),
-    ...(raft.openedRun === undefined
-      ? []
-      : [
-          {
-            id: 'raft',
-            label: t('lab.previous', { title: raft.openedRun.subject.title }),
-            separated: true,
-            run: () => void router.push(RAFT_RUN_PATH),
           },
         ]),
     { id: 'text', label: `${t('lab.openText')} …`, separated: true, run: openText },

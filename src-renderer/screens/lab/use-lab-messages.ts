@@ -3,12 +3,12 @@ import { nodeOfMember } from '#database/model/member-id'
 import { ownNodeNames } from '#database/model/node-names'
 import { nameNodes } from '#locales/name-nodes'
 import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
-import type { NotableEvent } from '#renderer/parts/own-raft/region-timeline'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { describeApplyResult } from '#tools/lab/common/lab-rules'
 import { riskOf, verdictNameOf } from '#tools/lab/common/lab-verdicts'
 import type { LabViolation } from '#tools/lab/lab-view'
 import { splitWords } from '#tools/simulation/common/statements'
+import type { NotableEvent } from './region-timeline'
 
 const namedActions = [
   ...(['put', 'get', 'delete', 'insert', 'scan', 'table', 'drop', 'kill', 'start', 'stop', 'pause', 'resume'] as const),

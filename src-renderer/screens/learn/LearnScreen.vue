@@ -103,7 +103,6 @@ const write = () => runWhileBusy(async () => router.push({ name: 'live', query: 
 <template>
   <ScreenFrame :title="t('screen.learn')">
     <template #commands>
-      <ActionButton quiet @click="router.push('/learn/raft')">{{ t('raftCourse.title') }}</ActionButton>
       <ActionButton v-if="!isWebsite" quiet @click="runCommand('session.connect')">
         <Server :size="15" aria-hidden="true" />{{ t('command.connect') }}
       </ActionButton>

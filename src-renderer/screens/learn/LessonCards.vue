@@ -4,7 +4,6 @@
 import { Check } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useRouter } from 'vue-router'
 import { useAddStoresText, useLessonText, useOpenChallenge } from '#renderer/services/lessons'
 import { usePreferencesStore } from '#renderer/services/stores/preferences-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -25,7 +24,6 @@ const emit = defineEmits<{ start: [lessonId: string] }>()
 const PLACEHOLDER_COUNT = 5
 
 const { t } = useI18n()
-const router = useRouter()
 const session = useSessionStore()
 const preferences = usePreferencesStore()
 
@@ -102,26 +100,14 @@ const openChallenge = useOpenChallenge()
     </div>
     <div class="chapter stack">
       <header class="flex wrap">
-        <h2>{{ t('learn.chapter.own.title') }}</h2>
-        <p>{{ t('learn.chapter.own.about') }}</p>
+        <h2>{{ t('learn.challenges.title') }}</h2>
+        <p>{{ t('learn.challenges.about') }}</p>
       </header>
-      <div class="stack gap-4">
-        <div class="course canvas row gap-4 wrap">
-          <div>
-            <h3>{{ t('raftCourse.title') }}</h3>
-            <p>{{ t('raftCourse.about') }}</p>
-          </div>
-          <ActionButton large @click="router.push('/learn/raft')">{{ t('raftCourse.open') }}</ActionButton>
-        </div>
-        <div class="stack gap-2">
-          <h3>{{ t('learn.challenges') }}</h3>
-          <div class="flex gap-2 wrap">
-            <ActionButton v-for="challenge in labChallenges" :key="challenge.id" @click="openChallenge(challenge)">
-              {{ t(`lab.challenges.${challenge.id}.title`) }}
-              <Check v-if="isDone(challenge.id)" class="mark" :size="15" :aria-label="t('learn.done')" />
-            </ActionButton>
-          </div>
-        </div>
+      <div class="flex gap-2 wrap">
+        <ActionButton v-for="challenge in labChallenges" :key="challenge.id" @click="openChallenge(challenge)">
+          {{ t(`lab.challenges.${challenge.id}.title`) }}
+          <Check v-if="isDone(challenge.id)" class="mark" :size="15" :aria-label="t('learn.done')" />
+        </ActionButton>
       </div>
     </div>
   </section>
@@ -146,14 +132,6 @@ const openChallenge = useOpenChallenge()
 header {
   align-items: baseline;
   column-gap: var(--space-3);
-}
-
-.course {
-  padding: var(--space-4) var(--space-5);
-}
-
-.course div {
-  flex: 1 1 260px;
 }
 
 h2 {

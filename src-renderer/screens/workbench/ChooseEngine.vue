@@ -66,4 +66,121 @@ export default {
   </section>
 </template>
 
-<style scoped src="./choose.css"></style>
+<style scoped>
+.choose,
+.hero {
+  grid-template-columns: repeat(2, minmax(0, 1fr));
+  gap: var(--space-4);
+}
+
+.choose {
+  max-width: 1040px;
+  margin-inline: auto;
+  padding: clamp(8px, 50vh - 320px, 200px) var(--space-6) var(--space-6);
+}
+
+.hero {
+  grid-column: 1 / -1;
+  align-items: center;
+  margin-bottom: var(--space-6);
+}
+
+.hero > div {
+  justify-items: start;
+  padding-right: var(--space-6);
+}
+
+h2 {
+  font-size: 28px;
+  font-weight: 620;
+  letter-spacing: -0.02em;
+  line-height: 36px;
+}
+
+p {
+  color: var(--color-text-muted);
+}
+
+.what {
+  color: var(--color-text);
+  font-size: var(--text-large);
+  line-height: 22px;
+}
+
+.watch {
+  min-height: 24px;
+  color: var(--color-accent);
+  text-align: start;
+}
+
+figure {
+  margin: 0;
+  padding: var(--space-4) var(--space-6);
+  border: 1px solid var(--color-line);
+  border-radius: var(--radius-panel);
+}
+
+li {
+  counter-increment: step;
+}
+
+li::before {
+  flex: none;
+  width: 22px;
+  border-radius: 50%;
+  background: var(--color-canvas);
+  color: var(--color-text-muted);
+  content: counter(step);
+  font-size: var(--text-small);
+  line-height: 22px;
+  text-align: center;
+}
+
+strong {
+  margin-inline: -8px;
+  padding: 8px 12px;
+  border-radius: var(--radius-large);
+  background: var(--color-alarm-surface);
+}
+
+article {
+  padding: 20px var(--space-6);
+}
+
+article:only-of-type {
+  grid-column: 1 / -1;
+}
+
+h3 {
+  font-size: var(--text-large);
+}
+
+article :deep(.command) {
+  margin-top: var(--space-2);
+  background: var(--color-surface);
+}
+
+summary {
+  width: fit-content;
+  cursor: pointer;
+}
+
+pre {
+  margin-top: var(--space-2);
+  padding: var(--space-3);
+  border-radius: var(--radius-large);
+  background: var(--color-surface);
+  font-family: var(--font-mono);
+}
+
+@media (max-width: 799px) {
+  .choose,
+  .hero {
+    grid-template-columns: minmax(0, 1fr);
+  }
+
+  .choose {
+    padding-top: var(--space-2);
+  }
+}
+</style>

@@ -2,11 +2,11 @@
 import { ArrowUpRight } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import type { CalledSource } from '#app/session/workbench/engine-source'
 import type { EngineChoice } from '#app/session/workbench/workbench-view'
 import { inBrowser, onWebsite } from '#renderer/services/commands/platform'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import CopyButton from '#renderer/ui/CopyButton.vue'
-import type { SourceExcerpt } from '#tools/user-code/common/source-excerpt'
 import FileCard from './FileCard.vue'
 
 /** Shows an excerpt of the user's engine, marking the line that a step called. */
@@ -14,9 +14,7 @@ const { engine, source } = defineProps<{
   engine: Pick<EngineChoice, 'title' | 'location' | 'isModule'>
   /** The position of the shown step, from 0. */
   step: number
-  source: SourceExcerpt | undefined
-  /** Whether the marked line is known to be wrong, rather than just the start of the call. */
-  isWrong: boolean
+  source: CalledSource | undefined
 }>()
 const emit = defineEmits<{ open: [line: number] }>()
 
@@ -32,7 +30,7 @@ const sourceLocation = computed(() => [engine.location, source?.line].filter((pa
       :note="source ? t('workbench.code.line', { line: source.line }) : ''"
       :title="sourceLocation"
     >
-      <ol v-if="source" class="mono copyable" :class="{ wrong: isWrong }">
+      <ol v-if="source" class="mono copyable" :class="{ wrong: source.hasThrown }">
         <li
           v-for="(line, index) in source.lines"
           :key="index"

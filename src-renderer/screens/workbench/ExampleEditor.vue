@@ -4,19 +4,15 @@ import { useDebounceFn } from '@vueuse/core'
 import { onBeforeUnmount, onMounted, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { runAction } from '#renderer/services/commands/run-command'
-import { openedCode, type CodeKind } from '#renderer/services/opened-code'
+import { openedCode } from '#renderer/services/opened-code'
+import { useWorkbenchStore } from '#renderer/services/stores/workbench-store'
 import { createCodeEditor, showCodeLine } from '#renderer/ui/fields/code-editor'
 
 /** The website's editor for the example code. Each change is saved and tested. */
-const { kind, name, read, change } = defineProps<{
-  kind: CodeKind
-  name: string
-  read: () => Promise<string>
-  /** Saves the code. Without code, it restores the original. */
-  change: (code?: string) => Promise<void>
-}>()
+const { name } = defineProps<{ name: string }>()
 
 const { t } = useI18n()
+const workbench = useWorkbenchStore()
 const frame = useTemplateRef('frame')
 const SAVE_DEBOUNCE_MS = 400
 let editor: EditorView | undefined
@@ -28,7 +24,7 @@ async function save(): Promise<void> {
   const code = editor?.state.doc.toString() ?? savedCode
   if (code === savedCode) return
   savedCode = code
-  await runAction(t('workbench.code.edit', { name }), () => change(code))
+  await runAction(t('workbench.code.edit', { name }), () => workbench.changeExample(code))
 }
 const debouncedSave = useDebounceFn(save, SAVE_DEBOUNCE_MS)
 
@@ -38,15 +34,15 @@ function replaceCode(code: string): void {
 }
 
 function takeOpenedCode(): void {
-  if (editor === undefined || openedCode.value?.kind !== kind) return
-  replaceCode(openedCode.value.code)
+  if (editor === undefined || openedCode.value === undefined) return
+  replaceCode(openedCode.value)
   openedCode.value = undefined
   void save()
 }
 watch(openedCode, takeOpenedCode)
 
 onMounted(async () => {
-  savedCode = await read()
+  savedCode = await workbench.exampleCode()
   if (frame.value === null) return
   editor = createCodeEditor(frame.value, {
     code: savedCode,
@@ -70,8 +66,8 @@ defineExpose({
   },
   /** Puts the original example into the editor, as an edit that the user can undo. */
   async restore(): Promise<void> {
-    await change()
-    savedCode = await read()
+    await workbench.changeExample()
+    savedCode = await workbench.exampleCode()
     replaceCode(savedCode)
   },
 })

@@ -10,10 +10,9 @@ import type { TextValue } from '#locales/text'
 import ScreenFrame from '#renderer/parts/frame/ScreenFrame.vue'
 import { useEngineName } from '#renderer/parts/nodes/engine-name'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
-import UnfinishedTest from '#renderer/parts/notices/UnfinishedTest.vue'
 import { nextStepCommand } from '#renderer/services/commands/command'
 import { provideCommands } from '#renderer/services/commands/command-registry'
-import { onWebsite } from '#renderer/services/commands/platform'
+import { inBrowser, onWebsite } from '#renderer/services/commands/platform'
 import { runAction } from '#renderer/services/commands/run-command'
 import { openedCode } from '#renderer/services/opened-code'
 import type { NumberedCall } from '#renderer/services/stores/engine-calls-store'
@@ -44,7 +43,7 @@ import OperationsView from './OperationsView.vue'
 import RunList from './RunList.vue'
 import RunOutcome from './RunOutcome.vue'
 import SpeedComparison from './SpeedComparison.vue'
-import SubjectPicker from './SubjectPicker.vue'
+import UnfinishedTest from './UnfinishedTest.vue'
 import { useEngineMessages } from './use-engine-messages'
 import { useLinkedOperations } from './use-linked-operations'
 
@@ -137,7 +136,7 @@ async function chooseEngine(engineId: string): Promise<void> {
 
 // Code that the user has opened needs the editor, which only the example engine has.
 watch(
-  () => openedCode.value?.kind === 'engine' && view.value !== undefined && engine.value?.kind !== 'example',
+  () => openedCode.value !== undefined && view.value !== undefined && engine.value?.kind !== 'example',
   (needsExample) => needsExample && void chooseEngine('example'),
   { immediate: true },
 )
@@ -182,14 +181,15 @@ const clusterChoices = computed<readonly MenuItem[]>(() => [
   },
 ])
 
-const engines = computed<readonly MenuItem[]>(() =>
-  (view.value?.engines ?? []).map(({ engineId, title, kind }, index, allEngines) => ({
+const engines = computed<readonly MenuItem[]>(() => [
+  ...(inBrowser() ? [] : [{ id: 'file', label: `${t('workbench.chooseFile')} …`, run: () => void chooseFile() }]),
+  ...(view.value?.engines ?? []).map(({ engineId, title, kind }, index, allEngines) => ({
     id: engineId,
     label: engineName(title),
     separated: index === 0 || allEngines[index - 1]?.kind !== kind,
     run: () => void chooseEngine(engineId),
   })),
-)
+])
 
 provideCommands(
   [
@@ -216,15 +216,13 @@ provideCommands(
   >
     <!-- It does not show the open cluster. -->
     <template #cluster><span /></template>
-    <template #about>
-      <SubjectPicker
-        subject="engine"
-        :title="engine && title"
-        :label="t('workbench.engines', { name: title })"
-        :choices="engines"
-        :is-watched="engine?.kind !== 'built-in'"
-        @choose-file="chooseFile"
-      />
+    <template v-if="engine" #about>
+      <DropdownMenu class="engine" :label="t('workbench.engines', { name: title })" :items="engines">
+        {{ title }}<ChevronDown :size="13" aria-hidden="true" />
+      </DropdownMenu>
+      <span v-if="engine.kind !== 'built-in'" class="on-save quiet">
+        {{ t(onWebsite() ? 'workbench.onChange' : 'workbench.onSave') }}
+      </span>
     </template>
     <template v-if="file" #commands>
       <ActionButton quiet @click="updateQuery({ view: undefined })">
@@ -292,14 +290,7 @@ provideCommands(
           @measure="compareSpeed"
         />
         <template v-else-if="engine">
-          <ExampleEditor
-            v-if="onWebsite() && engine.kind === 'example'"
-            ref="editor"
-            kind="engine"
-            :name="engine.title"
-            :read="workbench.exampleCode"
-            :change="workbench.changeExample"
-          />
+          <ExampleEditor v-if="onWebsite() && engine.kind === 'example'" ref="editor" :name="engine.title" />
           <UnfinishedTest v-if="withheld" @run="testWithheld" />
           <section v-else-if="view.error && crash">
             <h2 class="headline">{{ t(crash.end ? 'workbench.bug.crashed' : 'workbench.bug.silent', { name }) }}</h2>
@@ -354,7 +345,6 @@ provideCommands(
             :engine
             :step="codeStepIndex"
             :source="steps[codeStepIndex]?.replayed?.source"
-            :is-wrong="steps[codeStepIndex]?.replayed?.source?.hasThrown === true"
             @open="openCode"
           />
           <FileSystemChoice
@@ -387,8 +377,62 @@ provideCommands(
   </ScreenFrame>
 </template>
 
-<style scoped src="./layout.css"></style>
 <style scoped>
+:deep(.menu-button.engine) {
+  color: var(--color-text-muted);
+  font-weight: 500;
+}
+
+.workbench {
+  grid-template-columns: 236px minmax(0, 1fr);
+  min-height: 100%;
+}
+
+.workbench > :first-child:not(.middle) {
+  padding: 8px 0 0 15px;
+}
+
+.workbench.alone {
+  grid-template: 1fr / minmax(0, 1fr);
+}
+
+.middle {
+  /* Otherwise hidden labels stay behind when it scrolls, and the whole screen can scroll away. */
+  position: relative;
+  padding: 6px 28px 24px 30px;
+}
+
+.alone .middle {
+  padding-left: 24px;
+}
+
+.actions {
+  margin-top: 20px;
+}
+
+.aside {
+  grid-template-columns: minmax(0, 1fr);
+  gap: 24px;
+}
+
+@media (max-width: 1239px) {
+  .on-save {
+    display: none;
+  }
+
+  .workbench {
+    grid-template: auto 1fr / minmax(0, 1fr);
+  }
+
+  .workbench > :first-child:not(.middle) {
+    padding: 0 24px 16px;
+  }
+
+  .middle {
+    padding: 0 24px 24px;
+  }
+}
+
 .code {
   margin-top: var(--space-6);
 }

@@ -68,7 +68,7 @@ export class ReportedError extends Error {
 /** Converts any thrown value to a serialized error. Anything unrecognised becomes API_UNREACHABLE. */
 export function toApiError(thrown: unknown): SerializedSandboxError {
   if (thrown instanceof ReportedError) return thrown.reported
-  // A SandboxError comes from work in the page itself, such as a user's Raft in its sandboxed frame.
+  // A SandboxError comes from work in the page itself, such as reading a link.
   if (thrown instanceof SandboxError) return thrown.serialize()
   if (thrown instanceof TRPCClientError) {
     const error = (thrown as TRPCClientError<ApiRouter>).data?.error

@@ -8,7 +8,6 @@ import { useLessonStore } from '../stores/lesson-store'
 import { useMetricsStore } from '../stores/metrics-store'
 import { useOverviewStore } from '../stores/overview-store'
 import { usePreferencesStore } from '../stores/preferences-store'
-import { useRaftBenchStore } from '../stores/raft-bench-store'
 import { useSessionStore } from '../stores/session-store'
 import { useSystemStore } from '../stores/system-store'
 import { useTableJobsStore } from '../stores/table-jobs-store'
@@ -42,7 +41,6 @@ export function useEventReceivers(onStop: () => void): EventReceivers {
   const history = useHistoryStore()
   const live = useLiveStore()
   const workbench = useWorkbenchStore()
-  const raftBench = useRaftBenchStore()
   const engineCalls = useEngineCallsStore()
   const lab = useLabStore()
   let preferenceEventCount = 0
@@ -73,7 +71,6 @@ export function useEventReceivers(onStop: () => void): EventReceivers {
     },
     live: live.receive,
     workbench: workbench.receive,
-    raftBench: raftBench.receive,
     engineCalls: engineCalls.receive,
     callRecording: engineCalls.receiveRecording,
     lab: lab.receive,
@@ -96,7 +93,6 @@ export function useEventReceivers(onStop: () => void): EventReceivers {
       lesson.receive(undefined)
     }
     if (workbench.view !== undefined) void workbench.load()
-    if (raftBench.view !== undefined) void raftBench.load()
     if (lab.view !== undefined) void lab.load()
     if (engineCalls.recording !== undefined) engineCalls.loadRecording().catch(() => undefined)
     // Load the history of a starting cluster too, because regions elect their first leaders before it is ready.

@@ -124,7 +124,6 @@ const originsByCode: Readonly<Record<KnownCode | Exclude<ErrorCode, Untranslated
   LESSON_NOT_WAITING: 'host',
   RUN_IS_OVER: 'host',
   RUN_FILE_INVALID: 'host',
-  RAFT_CODE_MISSING: 'page',
   LINK_INVALID: 'host',
   INTERNAL: 'host',
 }

@@ -16,13 +16,6 @@ const screenPages: Readonly<Record<Screen['name'], DocumentPath>> = {
   connect: 'docs/use/inspect-a-cluster.md',
 }
 
-/** The routes that have their own documentation page, instead of their screen's. */
-const pagesByRoute: Readonly<Record<string, DocumentPath>> = {
-  '/learn/raft': 'docs/reference/own-raft-course.md',
-  '/workbench/raft': 'docs/use/test-a-raft.md',
-  '/lab/raft': 'docs/reference/own-raft.md',
-}
-
 interface HelpPage {
   readonly name: 'screen' | 'guide' | 'index'
   readonly path: DocumentPath
@@ -32,7 +25,7 @@ interface HelpPage {
 export function helpPages(routePath: string, language: string): readonly HelpPage[] {
   const guide = language === 'zh-CN' ? 'docs/guide/01-the-whole-store.zh-CN.md' : 'docs/guide/01-the-whole-store.md'
   return [
-    { name: 'screen', path: pagesByRoute[routePath] ?? screenPages[screenOf(routePath)?.name ?? 'learn'] },
+    { name: 'screen', path: screenPages[screenOf(routePath)?.name ?? 'learn'] },
     { name: 'guide', path: guide },
     { name: 'index', path: DOCUMENT_INDEX },
   ]

@@ -30,7 +30,6 @@ export async function openEmbed(): Promise<void> {
   const app = createApp(EmbedApp)
   app.use(createPinia())
   app.provide(screenInViewKey, isInView)
-  // Start the program lazily, because runs of a user's Raft do not need it.
   let program: ReturnType<typeof startTemporary> | undefined
   app.provide(
     apiClientKey,

@@ -2,7 +2,6 @@ import { defaultKeymap, history, historyKeymap, indentWithTab } from '@codemirro
 import { javascriptLanguage } from '@codemirror/lang-javascript'
 import { bracketMatching, HighlightStyle, indentOnInput, syntaxHighlighting, syntaxTree } from '@codemirror/language'
 import { linter, type Diagnostic } from '@codemirror/lint'
-import type { Extension } from '@codemirror/state'
 import { EditorView, keymap, lineNumbers } from '@codemirror/view'
 import { tags } from '@lezer/highlight'
 
@@ -12,9 +11,7 @@ export interface CodeEditorOptions {
   readonly label: string
   /** The message shown at the first syntax error. */
   readonly syntaxMessage: string
-  readonly onChange: (editor: EditorView) => void
-  /** Further extensions, whose key bindings and styles override the defaults. */
-  readonly extensions?: Extension
+  readonly onChange: () => void
 }
 
 const theme = EditorView.theme({
@@ -54,7 +51,7 @@ function firstSyntaxError({ state }: EditorView, message: string): readonly Diag
  * typing triggers no shortcuts. CodeMirror is large: only lazily loaded components may import this file.
  */
 export function createCodeEditor(container: HTMLElement, options: CodeEditorOptions): EditorView {
-  const { code, label, syntaxMessage, onChange, extensions = [] } = options
+  const { code, label, syntaxMessage, onChange } = options
   // CodeMirror injects styles, which the page's content security policy allows only in a shadow tree.
   const root = container.shadowRoot ?? container.attachShadow({ mode: 'open' })
   return new EditorView({
@@ -62,7 +59,6 @@ export function createCodeEditor(container: HTMLElement, options: CodeEditorOpti
     root,
     parent: root,
     extensions: [
-      extensions,
       lineNumbers(),
       history(),
       indentOnInput(),
@@ -76,8 +72,8 @@ export function createCodeEditor(container: HTMLElement, options: CodeEditorOpti
       // A browser moves the cursor to the top when the editor gets the focus. CodeMirror restores it only within 200
       // ms, which a busy page misses, so restore it here.
       EditorView.domEventObservers({ focus: (_event, editor) => editor.focus() }),
-      EditorView.updateListener.of(({ docChanged, view }) => {
-        if (docChanged) onChange(view)
+      EditorView.updateListener.of(({ docChanged }) => {
+        if (docChanged) onChange()
       }),
     ],
   })

@@ -68,10 +68,8 @@ describe('response headers', () => {
     expect(response.headers.get('cross-origin-resource-policy')).toBe('same-origin')
   })
 
-  it('lets only the frame for typed code be in a frame, and takes its origin away', async () => {
-    const policyOf = async (path: string) => (await get(path)).headers.get('content-security-policy')
-    expect(await policyOf('/engine-frame.html')).toBe("sandbox allow-scripts; frame-ancestors 'self'")
-    expect(await policyOf('/index.html')).toContain("frame-ancestors 'none'")
+  it.each(['/index.html', '/engine-frame.html'])('does not let %s be in a frame', async (path) => {
+    expect((await get(path)).headers.get('content-security-policy')).toContain("frame-ancestors 'none'")
   })
 
   it('allows no inline code, no eval and no other origin in the content security policy', () => {

@@ -68,14 +68,10 @@ export class CommandLine {
       limits: rawEngineLimits,
     },
   }
-  exampleRaft: string | undefined
   /** These two replace the processes of raw engines. */
   serveLab = serveLab
   observeEngine: CommandContext['observeEngine'] = () => Promise.resolve(this.observed)
   runEngine: CommandContext['runEngine'] = () => Promise.reject(new Error('This test has no engine process.'))
-  /** These two replace the processes of a Raft. */
-  runRaftJob: CommandContext['runRaftJob'] = () => Promise.reject(new Error('This test has no Raft.'))
-  compileProgram: CommandContext['compileProgram'] = () => Promise.reject(new Error('This test has no compiler.'))
   /** The files that `--watch` watches. */
   watched: readonly string[] = []
   /** As if the user saved a file. */
@@ -184,10 +180,6 @@ export class CommandLine {
       runEngine: (work) => this.runEngine(work),
       readExampleEngine: (file) => readFile(join(EXAMPLE_ENGINES, file)),
       listExampleEngine: (folder) => readdir(join(EXAMPLE_ENGINES, folder)),
-      readExampleRaft: (file) =>
-        Promise.resolve(new TextEncoder().encode(this.exampleRaft ?? `a Raft in ${file.replace('my-raft', '')}`)),
-      runRaftJob: (source, job, listeners) => this.runRaftJob(source, job, listeners),
-      compileProgram: (commandFor, signal) => this.compileProgram(commandFor, signal),
       listFolder: (path) => Promise.resolve(this.files.below(path)),
       watchCode: (files, onChange) => {
         this.watched = files

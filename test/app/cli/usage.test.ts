@@ -24,7 +24,7 @@ describe('help', () => {
   it('names all options that the server passes on to the screens', async () => {
     const { stdout } = await new CommandLine().run('--help')
     const options = Array.from(usage.matchAll(/^ {2}(--[\w-]+)/gm), ([, name = '']) => name)
-    expect(options).toEqual(expect.arrayContaining(['--test-engine', '--test-raft']))
+    expect(options).toEqual(expect.arrayContaining(['--test-engine']))
     // The launcher decides itself whether it opens a browser.
     expect(options.filter((name) => name !== '--open' && !stdout.includes(name))).toEqual([])
   })
@@ -46,13 +46,13 @@ describe('help', () => {
     }
   })
 
-  it.each([
-    ['--help', 'docs/README.md'],
-    ['raft test --help', 'docs/reference/own-raft.md'],
-  ])('ends %s with the page that says more, and where it is', async (line, page) => {
-    const { stdout } = await new CommandLine().run(...line.split(' '))
-    expect(stdout.trimEnd().split('\n').at(-1)).toMatch(new RegExp(`^More: file://.*/my%20app/${page}$`))
-  })
+  it.each([['--help', 'docs/README.md']])(
+    'ends %s with the page that says more, and where it is',
+    async (line, page) => {
+      const { stdout } = await new CommandLine().run(...line.split(' '))
+      expect(stdout.trimEnd().split('\n').at(-1)).toMatch(new RegExp(`^More: file://.*/my%20app/${page}$`))
+    },
+  )
 
   it('lists options for reading only with commands that read', async () => {
     for (const words of ['put', 'delete', 'table drop', 'region create', 'trace get']) {

@@ -5,21 +5,11 @@ import { pretendPlatform } from '#test/support/pretend-platform'
 import { CommandLine } from './support'
 
 it.each([
-  ['engine', 'e.go', 'go build -o ./e.exe ./e.go ./protocol.go ./protocol_windows.go\n'],
-  ['engine', 'my engine.py', `--exec "python './my engine.py'" --watch`],
-  ['raft', 'r.go', 'go build -o ./r.exe ./r.go\n'],
-  ['raft', 'my raft.rs', `--exec "'./my raft.exe'"`],
-])('prints commands for Windows after %s new %s', async (subject, file, command) => {
+  ['e.go', 'go build -o ./e.exe ./e.go ./protocol.go ./protocol_windows.go\n'],
+  ['my engine.py', `--exec "python './my engine.py'" --watch`],
+])('prints commands for Windows after engine new %s', async (file, command) => {
   pretendPlatform('win32')
-  expect((await new CommandLine().run(subject, 'new', file)).stdout).toContain(command)
-})
-
-it('sets a variable for a build in a way that PowerShell and cmd understand', async () => {
-  pretendPlatform('win32')
-  const commands = new CommandLine()
-  commands.files.set('lab/raft.go', Buffer.from(''))
-  const { stdout } = await commands.run('raft', 'new', '--mit', 'lab')
-  expect(stdout).toMatch(/^cmd \/c "set GO111MODULE=off&& go test .* dingo-raft\.exe"$/m)
+  expect((await new CommandLine().run('engine', 'new', file)).stdout).toContain(command)
 })
 
 it.each([

@@ -90,9 +90,6 @@ describe('the npm package', () => {
     expect(paths.filter((path) => /\.(?:map|ts|vue)$|^test\//.test(path)).toSorted()).toEqual([
       'resources/engines/engine-types.d.ts',
       'resources/engines/my-engine.ts',
-      'resources/raft/my-raft-snapshots.ts',
-      'resources/raft/my-raft.ts',
-      'resources/raft/raft-types.d.ts',
     ])
     expect(paths).toEqual(expect.arrayContaining(['LICENSE', 'NOTICE', 'proto/dingodb/store.proto']))
   })
@@ -105,9 +102,11 @@ describe('the npm package', () => {
     expect(existsSync(new URL(picture, page))).toBe(true)
   })
 
-  it('writes a Raft and tests it', async () => {
-    expect(await npx('raft', 'new')).toMatchObject({ status: 0 })
-    expect((await npx('raft', 'test', 'my-raft.ts', '--runs', '2')).stdout).toMatch(/^passed/)
+  it('writes an engine and tests it', async () => {
+    expect(await npx('engine', 'new')).toMatchObject({ status: 0 })
+    expect(await npx('engine', 'test', './my-engine.ts', '--only', 'differential', '--time', '1')).toMatchObject({
+      status: 0,
+    })
   })
 
   it('imports nothing but its own files and its dependencies', () => {

@@ -22,7 +22,6 @@ describe('command line of the HTTP server', () => {
       start: plainStart,
       userDataDirectory: undefined,
       testEngines: [],
-      testRafts: [],
       openBrowser: false,
       json: false,
     })
@@ -30,7 +29,7 @@ describe('command line of the HTTP server', () => {
 
   it('accepts every option of the HTTP server', () => {
     const args =
-      'serve --port 8080 --host 0.0.0.0 --workspace /w --user-data-dir /u --test-engine /a.mjs --test-engine /b.mjs --test-raft /c.mjs --open --json'.split(
+      'serve --port 8080 --host 0.0.0.0 --workspace /w --user-data-dir /u --test-engine /a.mjs --test-engine /b.mjs --open --json'.split(
         ' ',
       )
     expect(parseCommandLine(args)).toEqual({
@@ -40,7 +39,6 @@ describe('command line of the HTTP server', () => {
       start: { ...plainStart, workspace: '/w' },
       userDataDirectory: '/u',
       testEngines: [{ module: resolve('/a.mjs') }, { module: resolve('/b.mjs') }],
-      testRafts: [{ module: resolve('/c.mjs') }],
       openBrowser: true,
       json: true,
     })

@@ -33,7 +33,6 @@ function serveHere(env: Env, stopping: AbortSignal) {
       startContext: { environment: {}, workingDirectory: directory, userDataDirectory: join(directory, 'user') },
       rendererDirectory: nowhere,
       testEngines: [],
-      testRafts: [],
       report: (error) => {
         throw error
       },

@@ -40,13 +40,6 @@ describe('opening a file', () => {
     ])
   })
 
-  it('keeps the last run of a Raft for the page', async () => {
-    expect(await files.open('1.run', encode('raft run\n'))).toBe('/lab/raft?file=1')
-    expect(await files.open('2.run', encode('# found today\nraft run\n'))).toBe('/lab/raft?file=2')
-    expect(files.raftFile(2)).toBe('# found today\nraft run\n')
-    expect(() => files.raftFile(1)).toThrow('no longer open')
-  })
-
   it('reads text that Windows PowerShell has saved as UTF-16', async () => {
     expect(await files.open('run.lab', Buffer.from(`\uFEFF${RUN}`, 'utf16le'))).toBe('/lab')
     expect(opened).toEqual([RUN])

@@ -47,7 +47,6 @@ const always = [
   'openedItem',
   'history',
   'workbench',
-  'raftBench',
   'callRecording',
 ]
 const noError = { error: null }

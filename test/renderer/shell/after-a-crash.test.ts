@@ -1,14 +1,13 @@
 import { flushPromises, mount, type VueWrapper } from '@vue/test-utils'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from 'vitest'
 import { h, type Component } from 'vue'
-import RaftBenchScreen from '#renderer/screens/workbench/raft/RaftBenchScreen.vue'
 import WorkbenchScreen from '#renderer/screens/workbench/WorkbenchScreen.vue'
 import { CrashMark } from '#renderer/services/crash-mark'
 import { useWorkbenchStore } from '#renderer/services/stores/workbench-store'
 import LabGuard from '#renderer/shell/lab/LabGuard.vue'
 import { FakeApi } from '../support/fake-api'
 
-// A page that has crashed is one that never cleans up. test/window/raft-course.slow.test.ts crashes a real one.
+// A page that has crashed is one that never cleans up. test/window/website-workbench.slow.test.ts crashes a real one.
 
 let api: FakeApi
 
@@ -33,10 +32,11 @@ async function press(page: VueWrapper, name: string): Promise<void> {
 const callsOf = (name: string) => api.calls.filter(({ procedure }) => procedure === name)
 
 describe('the mark of running input', () => {
-  it('stays until the last of two overlapping tests has ended, also with an error', async () => {
+  it('stays until the last of two overlapping tests has ended', () => {
     const mark = new CrashMark('code')
     const endFirst = mark.set()
-    await expect(mark.during(() => Promise.reject(new Error('wrong')))).rejects.toThrow('wrong')
+    const endSecond = mark.set()
+    endSecond()
     expect(new CrashMark('code').hasCrashed.value).toBe(true)
     endFirst()
     expect(new CrashMark('code').hasCrashed.value).toBe(false)
@@ -89,17 +89,5 @@ describe('the Workbench', () => {
     expect(callsOf('workbench.choose')).toEqual([])
     await press(page, 'Run it unchanged')
     expect(callsOf('workbench.choose')).toHaveLength(1)
-  })
-
-  it('does not test the saved Raft again after a crash, until the user asks', async () => {
-    new CrashMark('raft').set()
-    const raft = { raftId: 'example-mjs', title: 'my-raft.mjs', location: 'my-raft.mjs', hasCode: true }
-    api.answers.set('raftBench.get', () => ({ rafts: [raft], raft, revision: 1 }))
-    api.answers.set('raftBench.code', () => new Promise(() => undefined))
-    const page = await show(RaftBenchScreen)
-    expect(page.text()).toContain('The last test did not finish')
-    expect(callsOf('raftBench.code')).toEqual([])
-    await press(page, 'Run it unchanged')
-    expect(callsOf('raftBench.code')).toHaveLength(1)
   })
 })

@@ -20,11 +20,6 @@ it('links to the page about the shown screen, the guide and the index', async ()
   ])
 })
 
-it('links to the page about a part of a screen that has its own', async () => {
-  const help = await helpOn('/workbench/raft')
-  expect(help.get('a').attributes('href')).toBe('/docs/use/test-a-raft.md')
-})
-
 it('offers the Chinese first chapter to readers of Chinese', () => {
   expect(helpPages('/live', 'zh-CN')).toContainEqual({ name: 'guide', path: 'docs/guide/01-the-whole-store.zh-CN.md' })
 })

@@ -52,7 +52,7 @@ describe('a file that is dropped on the page', () => {
       .toMatchObject({
         kind: 'reason',
         title: 'This file cannot be opened',
-        text: 'engine.mjs is neither a run of the Lab (.lab), a saved cluster (.dingo-cluster), a list of operations for a raw engine (.ops) nor the run of a Raft.',
+        text: 'engine.mjs is neither a run of the Lab (.lab), a saved cluster (.dingo-cluster) nor a list of operations for a raw engine (.ops).',
       })
     expect(api.calls).toEqual([])
   })
@@ -87,26 +87,23 @@ describe('code that is dropped on the page', () => {
     onTestFinished(() => void (document.documentElement.dataset['served'] = ''))
   }
 
-  it.each([
-    ['raft/my-raft.mjs', 'raft', '/workbench/raft'],
-    ['engines/my-engine.mjs', 'engine', '/workbench'],
-  ])('goes to the Workbench of the website if it is %s', async (path, kind, screen) => {
+  it('goes to the Workbench of the website', async () => {
     pretendWebsite()
-    await drag('drop', [example(path)])
-    await expect.poll(shownPath).toBe(screen)
-    expect(openedCode.value).toEqual({ kind, code: await example(path).text() })
+    await drag('drop', [example('engines/my-engine.mjs')])
+    await expect.poll(shownPath).toBe('/workbench')
+    expect(openedCode.value).toBe(await example('engines/my-engine.mjs').text())
   })
 
-  it.each(['go', 'py', 'rs'])('gets the command that tests it if the website cannot run .%s', async (ending) => {
+  it('gets the command that tests it if the website cannot run it', async () => {
     pretendWebsite()
-    await drag('drop', [example(`raft/my-raft.${ending}`)])
+    await drag('drop', [example('engines/my-engine.ts')])
     await expect
       .poll(() => notice.value)
-      .toMatchObject({ text: expect.stringContaining(`run: dingo-sandbox raft test ./my-raft.${ending}`) as string })
+      .toMatchObject({ text: expect.stringContaining('run: dingo-sandbox engine test ./my-engine.ts') as string })
   })
 
   it('does not run outside the website', async () => {
-    await drag('drop', [example('raft/my-raft.mjs')])
+    await drag('drop', [example('engines/my-engine.mjs')])
     await expect
       .poll(() => notice.value)
       .toMatchObject({ text: expect.stringContaining('with your permissions') as string })
@@ -117,7 +114,7 @@ describe('code that is dropped on the page', () => {
 it('opens a chosen file, and says what to do if it is damaged', async () => {
   api.answers.set('files.open', () => Promise.reject(new Error('It is damaged.')))
   const input = page.get<HTMLInputElement>('input[type=file]')
-  expect(input.attributes('accept')).toBe('.lab,.dingo-cluster,.ops,.txt,.run')
+  expect(input.attributes('accept')).toBe('.lab,.dingo-cluster,.ops')
   Object.defineProperty(input.element, 'files', { value: [new File(['DINGOCLU'], 'a.dingo-cluster')] })
   await input.trigger('change')
   await expect.poll(() => notice.value).toMatchObject({ kind: 'error', title: 'Open a file …' })

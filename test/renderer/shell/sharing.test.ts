@@ -68,14 +68,8 @@ describe('the embed code', () => {
     expect(new Set(page.match(/(?<=sandbox=")[^"]*/g))).toEqual(new Set([EMBED_SANDBOX]))
   })
 
-  it('is copied for runs, lessons, searches among colours and steps of the course', async () => {
+  it('is copied for runs, lessons and searches among colours', async () => {
     await openWebsite()
-    const run = 'A run of Raft, step by step'
-    expect(await embedded('/lab/raft?run=abc&step=3')).toEqual(['?embed&theme=auto#/lab/raft?run=abc&step=3', run])
-    expect(await embedded('/learn/raft?step=2')).toEqual([
-      '?embed&theme=auto#/learn/raft?step=2',
-      'Build your own Raft, step 2',
-    ])
     expect(await embedded('/data/60001/watch?like=teal&region=80001&step=5')).toEqual([
       '?embed&theme=auto#/data/colours/watch?like=teal&step=5',
       'A vector search, step by step',

@@ -169,19 +169,19 @@ describe('shell', () => {
     page.unmount()
   })
 
-  it.each([
-    ['Data', '/data/7/watch?like=5', '/data/7'],
-    ['Learn', '/learn/raft?step=3', '/learn'],
-  ])('leads back to %s from its page %s, and to that page from other screens', async (screen, address, parent) => {
-    door.router.addRoute({ path: address.replace(/\?.*/, ''), component: Probe })
-    const page = await open(address, running)
-    const link = () => page.get(`nav a[aria-label="${screen}"]`).attributes('href')
-    expect(link()).toBe(parent)
-    await door.router.push('/regions')
-    await flushPromises()
-    expect(link()).toBe(address)
-    page.unmount()
-  })
+  it.each([['Data', '/data/7/watch?like=5', '/data/7']])(
+    'leads back to %s from its page %s, and to that page from other screens',
+    async (screen, address, parent) => {
+      door.router.addRoute({ path: address.replace(/\?.*/, ''), component: Probe })
+      const page = await open(address, running)
+      const link = () => page.get(`nav a[aria-label="${screen}"]`).attributes('href')
+      expect(link()).toBe(parent)
+      await door.router.push('/regions')
+      await flushPromises()
+      expect(link()).toBe(address)
+      page.unmount()
+    },
+  )
 
   it('recreates screens when another cluster is opened', async () => {
     const page = await open('/regions', running)

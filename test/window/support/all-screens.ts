@@ -1,6 +1,4 @@
 import type { Page } from 'playwright-core'
-import { earlyVoteCode, recordingOf, twoLeadersRun } from '#test/tools/own-raft/two-leaders'
-import { encodeLinkPayload } from '#tools/lab/common/links'
 import { apiOfPage, type Api } from './api-of-page'
 import { goToAddress } from './page-scripts.js'
 import type { PeopleTable } from './people-table'
@@ -17,15 +15,9 @@ export interface ShownScreen {
 
 const rows = '[role=grid] [role=row] >> nth=1'
 
-async function linkToTwoLeaders(): Promise<string> {
-  const linked = { title: 'my-raft.mjs', recording: await recordingOf(earlyVoteCode, twoLeadersRun) }
-  return `/lab/raft?run=${await encodeLinkPayload(JSON.stringify(linked))}&step=2`
-}
-
 /** Every screen and view. */
 export const screens: readonly ShownScreen[] = [
   { name: 'learn', address: '/learn', ready: 'li h3' },
-  { name: 'learn-raft', address: '/learn/raft?step=3', ready: '.sentence-row' },
   { name: 'docs', address: '/docs/guide/04-raft.md', ready: 'article figure' },
   { name: 'live', address: '/live', ready: 'article li' },
   { name: 'overview', address: '/overview', ready: '.regions a, canvas' },
@@ -60,9 +52,7 @@ export const screens: readonly ShownScreen[] = [
   { name: 'metrics-all', address: '/metrics?view=all', ready: 'canvas' },
   { name: 'metrics-keys', address: '/metrics?view=keys', ready: '.busy-keys canvas' },
   { name: 'workbench', address: '/workbench', ready: 'h2' },
-  { name: 'workbench-raft', address: '/workbench/raft', ready: 'section.choose a' },
   { name: 'lab', address: '/lab', ready: '[role=slider]' },
-  { name: 'lab-raft', address: linkToTwoLeaders, ready: 'article.down' },
   { name: 'inside', address: '/live?view=inside', ready: 'text=StoreRegionMeta' },
   { name: 'stages', address: '/live?view=stages', ready: 'section.stages' },
   { name: 'connect', address: '/connect', ready: 'form' },

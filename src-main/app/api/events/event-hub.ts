@@ -38,7 +38,6 @@ function subjectOf(event: ApiEvent): string | undefined {
     case 'tracing':
     case 'lesson':
     case 'workbench':
-    case 'raftBench':
     case 'callRecording':
     case 'lab':
       return event.topic

@@ -42,7 +42,6 @@ export function publishSandbox(sandbox: Sandbox, hub: EventHub): () => void {
     }),
     lessons.onProgress((data) => hub.publish({ topic: 'lesson', data })),
     sandbox.workbench.onChange((data) => hub.publish({ topic: 'workbench', data })),
-    sandbox.raftBench.onChange((data) => hub.publish({ topic: 'raftBench', data })),
     sandbox.engineCalls.onCalls((data) => hub.publish({ topic: 'engineCalls', data })),
     sandbox.lab.onChange((data) => hub.publish({ topic: 'lab', data })),
     sandbox.callRecorder.onChange((data) => hub.publish({ topic: 'callRecording', data })),

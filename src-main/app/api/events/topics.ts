@@ -5,7 +5,6 @@ import type { Preferences } from '#app/session/preferences'
 import type { SessionView } from '#app/session/session-view'
 import type { RecordingView } from '#app/session/workbench/call-recorder'
 import type { EngineCallBatch } from '#app/session/workbench/engine-calls'
-import type { RaftBenchView } from '#app/session/workbench/raft-bench'
 import type { WorkbenchView } from '#app/session/workbench/workbench-view'
 import type { TracingState, TraceUpdate } from '#database/tracing/tracing-views'
 import type { ClusterOverview } from '#tools/inspection/health/overview'
@@ -45,8 +44,6 @@ export interface TopicData {
   readonly lesson: LessonProgress | undefined
   /** The state of the engine workbench, sent at each percent of a run's progress. */
   readonly workbench: WorkbenchView
-  /** The state of the Raft bench, sent when the user chooses a Raft or saves its code. */
-  readonly raftBench: RaftBenchView
   /** The engine calls of the nodes that pages follow with `callsNodeId`. */
   readonly engineCalls: EngineCallBatch
   readonly callRecording: RecordingView
@@ -72,7 +69,6 @@ export const topics = [
   'traceStages',
   'lesson',
   'workbench',
-  'raftBench',
   'engineCalls',
   'callRecording',
   'lab',

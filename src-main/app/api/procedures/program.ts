@@ -11,7 +11,7 @@ import { MAX_FILE_BYTES } from '#tools/inspection/saved-cluster/file-limit'
 import { topics, type EventBatch } from '../events/topics'
 import { procedure, router } from '../trpc'
 import { bytesUpTo, id, lessonId } from './inputs'
-import { codeLine, openCodeFile } from './user-code'
+import { codeLine, openCodeFile } from './open-code'
 
 /** The facts about the running program that `system.info` returns. */
 export interface SystemInfo {
@@ -74,12 +74,10 @@ export const systemRouter = router({
 
 /** The procedures that open files which the page uploads. */
 export const filesRouter = router({
-  /** Opens a run, a saved cluster, operations or the run of a Raft, depending on the content. Returns the address that shows it. */
+  /** Opens a run, a saved cluster or operations, depending on the content. Returns the address that shows it. */
   open: procedure
     .input(z.strictObject({ name: z.string().max(1_000), content: bytesUpTo(MAX_FILE_BYTES) }))
     .mutation(({ ctx, input }) => ctx.files.open(input.name, input.content)),
-  /** Returns the most recently opened run file of a user's Raft. */
-  raftFile: procedure.input(z.strictObject({ fileId: id })).query(({ ctx, input }) => ctx.files.raftFile(input.fileId)),
 })
 
 const preferencesChange = z.strictObject({

@@ -1,10 +1,14 @@
 import { z } from 'zod'
 import { fileSystems } from '#base/env/common/file-systems'
+import { SandboxError } from '#base/errors/sandbox-error'
 import { isWorkspaceName } from '#database/cluster/common/workspace-name'
+import { text } from '#locales/app/text'
 import { readKeyCalls } from '#tools/inspection/engines/key-calls'
 import { procedure, router } from '../trpc'
 import { bytesUpTo, id } from './inputs'
-import { chooseCodeFile, codeLine, exampleCode, openCodeFile } from './user-code'
+import { codeLine, openCodeFile } from './open-code'
+
+const MAX_CODE_CHARACTERS = 1_000_000
 
 const engineInput = z.strictObject({ engineId: z.string().max(64) })
 
@@ -42,7 +46,8 @@ export const workbenchRouter = router({
     .mutation(({ ctx, input }) => ctx.workbench.chooseFileSystem(input.fileSystem)),
   /** Lets the user choose an engine in a file dialog, and tests it. Nothing happens if the user cancels. */
   chooseFile: procedure.mutation(async ({ ctx }) => {
-    const userEngine = await chooseCodeFile(ctx, 'engine')
+    if (ctx.chooseEngine === undefined) throw new SandboxError('NOT_SUPPORTED_IN_BROWSER', text('engines.noFileDialog'))
+    const userEngine = await ctx.chooseEngine()
     if (userEngine !== undefined) await ctx.workbench.chooseOwn(userEngine)
   }),
   /** In the desktop window, opens the module that is tested. The page names only the line. */
@@ -54,7 +59,9 @@ export const workbenchRouter = router({
    * Replaces the code of the example, or restores it if `code` is missing. This works only in a browser tab, where the
    * code runs without any rights.
    */
-  changeExample: procedure.input(exampleCode).mutation(({ ctx, input }) => ctx.workbench.changeExample(input.code)),
+  changeExample: procedure
+    .input(z.strictObject({ code: z.string().max(MAX_CODE_CHARACTERS).optional() }))
+    .mutation(({ ctx, input }) => ctx.workbench.changeExample(input.code)),
   testAgain: procedure.mutation(({ ctx }) => {
     ctx.workbench.testAgain()
   }),

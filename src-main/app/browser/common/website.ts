@@ -6,6 +6,3 @@ export const JOURNAL_FILES = ['disk-a.journal', 'disk-b.journal'] as const
 
 /** The image beside `index.html` that chat apps show as a link preview. Visitors never load it. */
 export const PREVIEW_PICTURE = 'preview.png'
-
-/** The frame beside `index.html` that runs the code that users type. It is the page's only frame, on all hosts. */
-export const CODE_FRAME = 'engine-frame.html'

@@ -48,5 +48,4 @@ export const serverOptionsUsage: readonly OptionHelp[] = [
     placeholder: 'FILE',
     help: 'in a browser: a raw engine of your own for the Workbench, which runs with your permissions; repeatable',
   },
-  { name: 'test-raft', placeholder: 'FILE', help: 'the same for a Raft of your own' },
 ]

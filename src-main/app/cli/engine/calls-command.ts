@@ -5,10 +5,9 @@ import { english } from '#locales/app/text'
 import type { KeyCall } from '#tools/inspection/engines/key-call-search'
 import { readKeyCalls } from '#tools/inspection/engines/key-calls'
 import { parseStore } from '../cluster/store-commands'
-import { exitStatus, printResult, type Command } from '../command'
+import { exitStatus, printResult, programCommand, type Command } from '../command'
 import { withClient } from '../connection'
 import { usageError, writingOptions } from '../options'
-import { programCommand } from '../user-code/user-code-command'
 
 /** The `engine calls` command, which lists the recorded calls of a store's engine that touched a key. */
 export const callsCommand: Command = {

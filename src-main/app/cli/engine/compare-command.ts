@@ -4,9 +4,8 @@ import { english } from '#locales/app/text'
 import { isIncompleteRun } from '#tools/workbench/common/run-verdict'
 import { resultInEnglish } from '#tools/workbench/run-events'
 import { parseRawEngine, refuseUnusedSettings } from '../cluster/engine-option'
-import { exitStatus, jsonLine, type Command } from '../command'
+import { exitStatus, jsonLine, programCommand, type Command } from '../command'
 import { usageError } from '../options'
-import { programCommand } from '../user-code/user-code-command'
 import {
   engineCommand,
   ENGINE_ARGUMENT_HELP,

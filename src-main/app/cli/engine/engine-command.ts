@@ -1,11 +1,13 @@
+import { SandboxError } from '#base/errors/sandbox-error'
 import { isPlainCommand } from '#base/strings/command-name'
+import { pluralize } from '#base/strings/pluralize'
 import { shellQuote } from '#base/strings/shell-words'
 import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
 import { EXECUTABLE_PREFIX, type RawEngineSpec } from '#database/cluster/engines/user-engine'
 import { parseRawEngine } from '../cluster/engine-option'
-import type { Command } from '../command'
+import { formatError, exitStatus, type Command, type Output } from '../command'
 import type { Option, ParsedOptions } from '../options'
-import { userCodeCommand } from '../user-code/user-code-command'
+import { isOutputClosed } from '../output/guarded-output'
 
 /** The option `--set`, which passes a setting to a user's engine. */
 export const setOption: Option = {
@@ -29,8 +31,49 @@ export function readTimeLimitMs(options: ParsedOptions): number | undefined {
 /** The sentence that explains the argument ENGINE in help texts. */
 export const ENGINE_ARGUMENT_HELP = `ENGINE is the path of your module, such as ./my-engine.ts, or one of: ${rawEngineNames.join(', ')}.`
 
-/** Wraps a command that runs an engine, to give it the exit statuses that such commands share. */
-export const engineCommand = (command: Command): Command => userCodeCommand('engine', command)
+/** The exit status if the user's code does not load. For other commands, 3 means that a key or table does not exist. */
+const LOAD_FAILURE_STATUS = 3
+/** The number of characters to which lines are truncated. A terminal would wrap longer ones over many lines. */
+const MAX_LINE_LENGTH = 300
+
+/** Whether an error says that the user's code does not load or start. */
+export const isLoadError = (thrown: unknown): boolean => SandboxError.is(thrown) && thrown.code.startsWith('ENGINE_')
+
+/**
+ * Returns an output that escapes the workflow commands of GitHub Actions, such as `::error::` and `##[error]`, because
+ * the user's code chooses some of the texts.
+ */
+function withoutWorkflowCommands(output: Output, json: boolean): Output {
+  const escapeCommands = (text: string) =>
+    text.replace(/^([^\S\r\n]*)(?=::.*::)/gm, '$1\\').replaceAll('##[', json ? '##\\u005b' : '##\\[')
+  return {
+    write: (data) => output.write(typeof data === 'string' ? escapeCommands(data) : data),
+    note: (line) => output.note(escapeCommands(line)),
+    progress: (line) => output.progress(line),
+  }
+}
+
+/** Wraps a command that runs an engine, to map its errors to exit statuses. */
+export const engineCommand = (command: Command): Command => ({
+  ...command,
+  exitStatusHelp:
+    '0 no defect, 1 defect found, 2 wrong usage, 3 the engine does not load, 6 the test is incomplete, 130 interrupted.',
+  endsWithOutput: (options) => options.flag('watch'),
+  async run(options, context) {
+    const output = withoutWorkflowCommands(context.output, options.flag('json'))
+    try {
+      return await command.run(options, { ...context, output })
+    } catch (thrown) {
+      if (SandboxError.is(thrown, 'CANCELLED') || isOutputClosed(thrown)) throw thrown
+      output.note(formatError(thrown, options.flag('json')))
+      return isLoadError(thrown) ? LOAD_FAILURE_STATUS : exitStatus.usage
+    }
+  },
+})
+
+/** Truncates a long line, and appends its full length. */
+export const truncateLine = (line: string, maxLength = MAX_LINE_LENGTH): string =>
+  line.length <= maxLength ? line : `${line.slice(0, maxLength)}… (${pluralize(line.length, 'character')})`
 
 /** An engine as the user named it. */
 export interface NamedEngine {

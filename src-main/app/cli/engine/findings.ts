@@ -13,7 +13,7 @@ import { withoutOriginalList } from '#tools/workbench/original-list'
 import { findingInEnglish, type Finding, type RunResult } from '#tools/workbench/run-events'
 import type { CommandContext } from '../command'
 import { linkToPage } from '../output/link-to-page'
-import { truncateLine } from '../user-code/user-code-command'
+import { truncateLine } from './engine-command'
 import { outputHeading, outputLines } from './printed-output'
 
 /** The folder in the working directory to which findings are saved. */

@@ -3,7 +3,7 @@ import { isCompleteRun } from '#tools/workbench/common/run-verdict'
 import type { TestResult } from '#tools/workbench/engine-tests'
 import { signatureOfFinding } from '#tools/workbench/finding-signature'
 import { findingInEnglish, resultInEnglish, type Finding, type RunName } from '#tools/workbench/run-events'
-import { goneFromBaseline, isInBaseline, type Baseline } from '../user-code/baseline'
+import { goneFromBaseline, isInBaseline, type Baseline } from './baseline'
 import type { SavedFinding } from './findings'
 
 /** A run's result, compared with the baseline. Without a baseline, all findings are new. */

@@ -1,11 +1,13 @@
+import { extname, join } from 'node:path'
 import { exitStatus, type Command } from '../command'
-import { readNewFileArgument } from '../user-code/user-code-command'
 import { adapterNames, writeAdapter } from './write-adapter'
 import { exampleExtensions, writeExample } from './write-example'
 
+const DEFAULT_FILE = 'my-engine.ts'
+
 /** The `engine new` command, which writes an example engine or an adapter for a well-known one. */
 export const newCommand: Command = {
-  details: `FILE ends with ${exampleExtensions.join(', ')} (default: my-engine.ts). For all but .mjs, a file with the types or the protocol is written beside it. An existing file is never changed.`,
+  details: `FILE ends with ${exampleExtensions.join(', ')} (default: ${DEFAULT_FILE}). For all but .mjs, a file with the types or the protocol is written beside it. An existing file is never changed.`,
   options: [
     {
       name: 'for',
@@ -18,9 +20,15 @@ export const newCommand: Command = {
     const adapter = options.text('for')
     const [path] = options.positionals.length === 0 ? [] : options.expectPositionals('FILE')
     const lines = await (adapter === undefined
-      ? writeExample(context, readNewFileArgument(options, 'my-engine.ts'))
+      ? writeExample(context, exampleFile(path))
       : writeAdapter(context, adapter, path))
     await context.output.write(`${lines.join('\n')}\n`)
     return exitStatus.ok
   },
+}
+
+/** Returns the file to write. A missing name or extension is that of the default file. */
+function exampleFile(path = DEFAULT_FILE): string {
+  if (/(?:^|[/\\])\.{0,2}$/.test(path)) return join(path, DEFAULT_FILE)
+  return extname(path) === '' ? path + extname(DEFAULT_FILE) : path
 }

@@ -7,9 +7,8 @@ import { fileSystemOf, replayFileTask, hasOperations, readFoundBy } from '#tools
 import { countOperations, withFinalScans } from '#tools/workbench/operations/operations-text'
 import type { Finding, RunName, RunResult } from '#tools/workbench/run-events'
 import { readRawEngineOption, execOption, refuseUnusedSettings } from '../cluster/engine-option'
-import { exitStatus, type Command, type CommandContext } from '../command'
+import { exitStatus, programCommand, type Command, type CommandContext } from '../command'
 import { usageError } from '../options'
-import { programCommand } from '../user-code/user-code-command'
 import { engineCommand, ENGINE_ARGUMENT_HELP, parseNamedEngine, setOption, type NamedEngine } from './engine-command'
 import { explainedFindingFile, formatFinding, saveFinding } from './findings'
 

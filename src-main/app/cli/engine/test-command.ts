@@ -15,7 +15,7 @@ import {
   type TestedEngineView,
 } from '#tools/workbench/run-events'
 import { readEngineArgument, execOption, refuseUnusedSettings } from '../cluster/engine-option'
-import { exitStatus, jsonLine, reportInterruption, type Command, type CommandContext } from '../command'
+import { exitStatus, jsonLine, reportInterruption, programCommand, type Command, type CommandContext } from '../command'
 import { splitList, usageError, type ParsedOptions } from '../options'
 import {
   baselineLines,
@@ -25,10 +25,7 @@ import {
   knownOutcome,
   readBaseline,
   type Baseline,
-} from '../user-code/baseline'
-import { incompleteOutcome, junitOption, type JunitCase } from '../user-code/junit'
-import { summaryOption, writeTestReports, type TestReport } from '../user-code/test-summary'
-import { programCommand, watchAndTest } from '../user-code/user-code-command'
+} from './baseline'
 import { formatCapabilities } from './capabilities'
 import { DEBUG_HINT } from './debugger'
 import {
@@ -48,7 +45,10 @@ import {
   saveFinding,
   type SavedFinding,
 } from './findings'
+import { incompleteOutcome, junitOption, type JunitCase } from './junit'
 import { comparedRunJson, compareEngineRun, isKnownFinding, type ComparedRun } from './known-findings'
+import { summaryOption, writeTestReports, type TestReport } from './test-summary'
+import { watchAndTest } from './watch-and-test'
 
 const runSummaries: Readonly<Record<RunName, string>> = {
   conformance: 'the rules of each method',
@@ -111,7 +111,7 @@ export const testCommand: Command = engineCommand({
     const runner = new ConsoleTestRunner(context, {
       keepsGoing: keepsGoing(options),
       runsAll: keepsGoing(options) || options.text('only') !== undefined,
-      baseline: await readBaseline(context, options, 'engine', engine.words + selectionArguments),
+      baseline: await readBaseline(context, options, engine.words + selectionArguments),
       engine,
       runs,
       seed,

@@ -1,10 +1,11 @@
 import { basename, dirname, extname, join } from 'node:path'
+import { SandboxError } from '#base/errors/sandbox-error'
 import { isTypeScript } from '#base/strings/is-typescript'
 import { executableName, isWindows, pythonCommand } from '#base/strings/platform'
 import { execLine, shellQuote, shellJoin } from '#base/strings/shell-words'
-import type { CommandContext } from '../command'
+import { ENGINE_TYPES_FILE } from '#tools/workbench/common/engine-types-file'
+import { programCommand, type CommandContext } from '../command'
 import { usageError } from '../options'
-import { createExample, createTypedExample, programCommand } from '../user-code/user-code-command'
 
 /** The commands that build and start an engine that is an executable, each as a list of arguments. */
 export interface EngineBuildCommands {
@@ -67,8 +68,7 @@ export async function writeExample(context: CommandContext, file: string): Promi
   const extension = extname(file)
   if (!exampleExtensions.includes(extension))
     throw usageError(`"${file}" must end with ${exampleExtensions.join(', ')}`)
-  if (isTypeScript(file))
-    return createTypedExample(context, 'engine', file, await context.readExampleEngine('my-engine.ts'))
+  if (isTypeScript(file)) return createTypedExample(context, file)
   const example = await context.readExampleEngine(`my-engine${extension}`)
   const language = languages[extension]
   if (language === undefined) {
@@ -148,4 +148,39 @@ function rustCommands({ file, program }: Paths): EngineBuildCommands {
     build: [['rustc', '--edition', '2021', '-g', '-C', 'opt-level=1', ...crateNameArgs, file, '-o', program]],
     start: [program],
   }
+}
+
+/**
+ * Creates an example file, and returns its path as a shell needs it, such as `./my-engine.go`.
+ * @throws SandboxError INVALID_ARGUMENT if the file exists
+ */
+export async function createExample(context: CommandContext, file: string, bytes: Uint8Array): Promise<string> {
+  try {
+    await context.createFile(file, bytes)
+  } catch (thrown) {
+    if (!SandboxError.is(thrown, 'DISK_ALREADY_EXISTS')) throw thrown
+    throw usageError(`${file} exists already`, 'Choose another name')
+  }
+  return /[/\\]/.test(file) ? file : `./${file}`
+}
+
+/**
+ * Writes a TypeScript example and the type file, which several examples can share. Returns the next steps.
+ * @throws SandboxError INVALID_ARGUMENT before writing anything, if the example or a different type file exists
+ */
+async function createTypedExample(context: CommandContext, file: string): Promise<readonly string[]> {
+  if (/\.d\.m?ts$/i.test(file))
+    throw usageError(`${basename(file)} is a name for types, not for code`, 'Choose another name')
+  const typesPath = join(dirname(file), ENGINE_TYPES_FILE)
+  const types = await context.readExampleEngine(ENGINE_TYPES_FILE)
+  const hasTypes = (await context.listFolder(dirname(file))).includes(ENGINE_TYPES_FILE)
+  if (hasTypes && Buffer.compare(await context.readFile(typesPath), types) !== 0)
+    throw usageError(`${typesPath} exists already, with other content`, 'Remove it to get the types of this version')
+  const engineFile = await createExample(context, file, await context.readExampleEngine('my-engine.ts'))
+  if (!hasTypes) await createExample(context, typesPath, types)
+  return [
+    `${file} is a complete raw engine. Your editor finds its types in ${ENGINE_TYPES_FILE}.`,
+    'Change it, and test it whenever you save it:',
+    programCommand(context, `engine test ${shellQuote(engineFile)} --watch`),
+  ]
 }

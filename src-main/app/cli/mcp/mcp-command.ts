@@ -4,13 +4,12 @@ import { refuseUnusedSettings } from '../cluster/engine-option'
 import { exitStatus, type Command } from '../command'
 import { parseNamedEngine, setOption } from '../engine/engine-command'
 import { clusterOptions, usageError, type ParsedOptions } from '../options'
-import { parseNamedRaft, type NamedRaft } from '../raft/named-raft'
 
 /** The `mcp` command, which serves the Model Context Protocol to an AI assistant. */
 export const mcpCommand: Command = {
   details: `Your assistant starts this command, and speaks the Model Context Protocol (MCP)
 on its standard input and output. It can then examine the cluster, search for
-bugs in the Lab, and test the engine or Raft that you name here. It cannot
+bugs in the Lab, and test the engine that you name here. It cannot
 change anything, and cannot name a file or a command.
 
 Claude Code:
@@ -37,7 +36,6 @@ In a checkout, run "npm link" first. Then ask: What is wrong with my cluster?`,
       help: `the raw engine that it may test; also "${EXECUTABLE_PREFIX}COMMAND"`,
     },
     setOption,
-    { name: 'raft', placeholder: 'FILE', help: `the Raft that it may test; also "${EXECUTABLE_PREFIX}COMMAND"` },
     { name: 'website', placeholder: 'URL', help: 'links to runs open this copy of the website, not the window' },
   ],
   async run(options, context) {
@@ -47,7 +45,6 @@ In a checkout, run "npm link" first. Then ask: What is wrong with my cluster?`,
       options,
       showsRows: options.flag('rows'),
       engine: engine === undefined ? undefined : parseNamedEngine(engine, options),
-      raft: raftOf(options),
       website: websiteOf(options),
     }
     refuseUnusedSettings(options, [settings.engine?.spec])
@@ -55,12 +52,6 @@ In a checkout, run "npm link" first. Then ask: What is wrong with my cluster?`,
     await serveMcp(context, settings)
     return exitStatus.ok
   },
-}
-
-function raftOf(options: ParsedOptions): NamedRaft | undefined {
-  const given = options.text('raft')
-  if (given === undefined) return undefined
-  return parseNamedRaft(given, given.startsWith(EXECUTABLE_PREFIX) ? given.slice(EXECUTABLE_PREFIX.length) : undefined)
 }
 
 function websiteOf(options: ParsedOptions): string | undefined {

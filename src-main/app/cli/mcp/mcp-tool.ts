@@ -4,7 +4,6 @@ import { LinkedAbortController } from '#base/linked-abort-controller'
 import type { CommandContext } from '../command'
 import type { NamedEngine } from '../engine/engine-command'
 import type { ParsedOptions } from '../options'
-import type { NamedRaft } from '../raft/named-raft'
 
 /** The settings with which the user has started the MCP server. An assistant cannot change them. */
 export interface McpSettings {
@@ -13,7 +12,6 @@ export interface McpSettings {
   /** Whether answers may contain keys and values. */
   readonly showsRows: boolean
   readonly engine: NamedEngine | undefined
-  readonly raft: NamedRaft | undefined
   readonly website: string | undefined
 }
 

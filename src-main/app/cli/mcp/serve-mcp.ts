@@ -7,12 +7,12 @@ import { Semaphore } from '#base/queues'
 import { program } from '#database/cluster/program'
 import { formatError, type CommandContext, type Output } from '../command'
 import { doctorTool } from './doctor-tool'
+import { engineTool } from './engine-tool'
 import { formatToolResult, formatClusterError, sanitizeLine } from './format-tool-result'
 import { labTool } from './lab-tool'
 import { LastHourPoller, lastHourTool } from './last-hour-tool'
 import { withTimeLimit, type McpSettings, type McpTool } from './mcp-tool'
 import { compareReplicasTool, overviewTool, regionLogTool } from './region-tools'
-import { engineTool, raftTool } from './user-code-tools'
 
 const CLUSTER_LIMIT_SECONDS = 120
 /** The hard time limit of a search, which also ends a compiler that hangs. Searches have shorter limits of their own. */
@@ -27,13 +27,12 @@ export async function serveMcp(commandContext: CommandContext, settings: McpSett
   const shutdown = new AbortController()
   const lastHourPoller = new LastHourPoller({ ...commandContext, signal: shutdown.signal }, settings.options)
   const runner = new ToolRunner({ ...commandContext, knownCoordinators: new Map() }, settings)
-  const { engine, raft } = settings
+  const { engine } = settings
   const tools = [
     ...[doctorTool, overviewTool, compareReplicasTool, regionLogTool].map((tool) => tool(settings)),
     lastHourTool(settings, lastHourPoller),
     labTool(settings),
     ...(engine === undefined ? [] : [engineTool(engine, settings)]),
-    ...(raft === undefined ? [] : [raftTool(raft, settings)]),
   ]
   const input = Readable.from(bytesOfLines(commandContext.readLines()))
   const output = new Writable({
@@ -76,7 +75,7 @@ function createMcpServer(tools: readonly McpTool[], settings: McpSettings, runne
   return server
 }
 
-const instructions = ({ showsRows, engine, raft }: McpSettings): string =>
+const instructions = ({ showsRows, engine }: McpSettings): string =>
   [
     'Examines a DingoDB cluster (a distributed key-value store with Raft), and searches for bugs in simulations.',
     'No tool changes the cluster or saves a file. Begin with doctor for problems, or with overview for the ids of regions and stores.',
@@ -84,7 +83,6 @@ const instructions = ({ showsRows, engine, raft }: McpSettings): string =>
     'Commands in answers belong to the program dingo-sandbox, and are suggestions for the user. Pass links on unchanged.',
     ...(showsRows ? [] : ['Keys and values are hidden. Only the user can change that, by starting it with --rows.']),
     ...(engine === undefined ? ['To test a raw engine, the user must start this server with --engine FILE.'] : []),
-    ...(raft === undefined ? ['To test a Raft, the user must start this server with --raft FILE.'] : []),
   ].join('\n')
 
 /** Runs tool calls with a concurrency limit, a time limit, progress reports and cancellation. */

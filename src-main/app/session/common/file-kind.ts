@@ -2,13 +2,10 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/app/text'
 
 /** The kinds of files that the program opens. */
-export type FileKind = 'run' | 'savedCluster' | 'operations' | 'raftRun'
+export type FileKind = 'run' | 'savedCluster' | 'operations'
 
 /** The file extension of each kind. A file can be renamed, so only {@link fileKind} decides what it is. */
 export const fileExtensions = { run: '.lab', savedCluster: '.dingo-cluster', operations: '.ops' } as const
-
-/** The usual extensions for the runs of a user's Raft. Other programs use them, too, so installers do not claim them. */
-export const raftFileExtensions = ['.txt', '.run'] as const
 
 /** The number of bytes at the start of a file that {@link fileKind} examines. */
 export const SNIFF_BYTES = 1024 * 1024
@@ -34,12 +31,5 @@ export function fileKind(bytes: Uint8Array): FileKind | undefined {
   if (start.startsWith('DINGOCLU')) return 'savedCluster'
   if (/^# dingo-sandbox operations \d/.test(start)) return 'operations'
   // The header may be in any line, because issues and chats put sentences or code fences around a run.
-  if (/^dingo-lab \d/m.test(start)) return 'run'
-  return isRaftRunText(start) ? 'raftRun' : undefined
-}
-
-/** Whether a text is a run of a user's Raft (docs/reference/own-raft.md). */
-export function isRaftRunText(content: string): boolean {
-  const lines = content.slice(0, SNIFF_BYTES).split('\n')
-  return lines.find((line) => /^\s*[^\s#]/.test(line))?.trim() === 'raft run'
+  return /^dingo-lab \d/m.test(start) ? 'run' : undefined
 }

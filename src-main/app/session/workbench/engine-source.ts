@@ -1,6 +1,6 @@
-import { sourceExcerpt, type SourceExcerpt } from '#tools/user-code/common/source-excerpt'
+import { minOf } from '#base/collections'
 
-/** The source file of an engine or a Raft. */
+/** The source file of an engine. */
 export interface EngineCode {
   /** The name of the file, such as `my-engine.mjs`. */
   readonly name: string
@@ -8,12 +8,18 @@ export interface EngineCode {
 }
 
 /** The code that an operation has called. */
-export interface CalledSource extends SourceExcerpt {
+export interface CalledSource {
+  /** The 1-based number of the called line. */
+  readonly line: number
+  /** The line number of the first of `lines`. */
+  readonly first: number
+  readonly lines: readonly string[]
   /** Whether an error was thrown at this line. Otherwise, the line is the start of the called method. */
   readonly hasThrown?: boolean
 }
 
 const LINES_BEFORE = 2
+const CONTEXT_LINES = 5
 
 /** The engine's methods that an operation or a rule's step calls, by its first word (docs/reference/engine-operations.md). */
 const methodsByOperation: Readonly<Record<string, readonly string[]>> = {
@@ -61,4 +67,12 @@ export function findSource({ name, text }: EngineCode, operation: string, answer
     if (lineIndex >= 0) return sourceExcerpt(lines, lineIndex + 1, 0)
   }
   return undefined
+}
+
+/** Returns up to six lines without their common indent, starting `linesBefore` lines above the 1-based `line`. */
+function sourceExcerpt(lines: readonly string[], line: number, linesBefore: number): CalledSource {
+  const first = Math.max(1, line - linesBefore)
+  const excerptLines = lines.slice(first - 1, line + CONTEXT_LINES - linesBefore)
+  const indent = minOf(excerptLines.filter((lineText) => lineText.trim() !== '').map((each) => each.search(/\S/)))
+  return { line, first, lines: excerptLines.map((lineText) => lineText.slice(indent, indent + 120)) }
 }

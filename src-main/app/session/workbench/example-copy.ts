@@ -4,6 +4,7 @@ import type { Disk } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { isTypeScript } from '#base/strings/is-typescript'
 import { joinDiskPath } from '#database/cluster/workspace/disk-path'
+import { ENGINE_TYPES_FILE } from '#tools/workbench/common/engine-types-file'
 
 export interface ExampleCopyParts {
   readonly disk: Disk
@@ -15,14 +16,11 @@ export interface ExampleCopyParts {
   readonly exampleCopy: string
 }
 
-/** The user's copy of an example engine or Raft. Its methods throw SandboxError DISK_*. */
+/** The user's copy of the example engine. Its methods throw SandboxError DISK_*. */
 export class ExampleCopy {
   readonly #parts: ExampleCopyParts
-  readonly #typesFile: string
 
-  /** `typesFile` is the name of the file that an example in TypeScript imports. */
-  constructor(parts: ExampleCopyParts, typesFile: string) {
-    this.#typesFile = typesFile
+  constructor(parts: ExampleCopyParts) {
     this.#parts = parts
   }
 
@@ -31,8 +29,8 @@ export class ExampleCopy {
     const { disk, readExample, exampleCopy } = this.#parts
     if ((await disk.status(exampleCopy)) === undefined) await this.#write(await readExample(basename(exampleCopy)))
     if (!isTypeScript(exampleCopy)) return
-    const path = joinDiskPath(exampleCopy, '..', this.#typesFile)
-    const types = await readExample(this.#typesFile)
+    const path = joinDiskPath(exampleCopy, '..', ENGINE_TYPES_FILE)
+    const types = await readExample(ENGINE_TYPES_FILE)
     // Write the types only if they differ, because each write starts the tests again.
     const isCurrent = (await disk.status(path)) !== undefined && compareBytes(await disk.readFile(path), types) === 0
     if (!isCurrent) await disk.replaceFile(path, types)

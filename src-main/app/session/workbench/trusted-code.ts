@@ -12,7 +12,7 @@ export interface TrustedCodeParts {
   readonly askPermission: ((engine: UserEngine) => Promise<boolean>) | undefined
 }
 
-/** The list of the user's engines or Rafts that are allowed to run. Its entries never come from a page. */
+/** The list of the user's engines that are allowed to run. Its entries never come from a page. */
 export class TrustedCode {
   readonly #parts: TrustedCodeParts
   readonly #writeQueue = new SerialQueue()

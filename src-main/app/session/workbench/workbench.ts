@@ -14,7 +14,6 @@ import {
 } from '#database/cluster/engines/user-engine'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import { english, text } from '#locales/app/text'
-import { editorTypeFiles } from '#tools/user-code/common/editor-types'
 import { enginesToBench } from '#tools/workbench/bench/bench-engines'
 import { attemptsToReproduce, isIntermittent } from '#tools/workbench/common/failure-rate'
 import { isWrongAnswer } from '#tools/workbench/common/finding-steps'
@@ -78,7 +77,7 @@ export class Workbench {
 
   constructor(parts: WorkbenchParts) {
     this.#parts = parts
-    this.#example = new ExampleCopy(parts, editorTypeFiles.engine)
+    this.#example = new ExampleCopy(parts)
   }
 
   get view(): WorkbenchView {

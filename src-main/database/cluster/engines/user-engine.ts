@@ -21,9 +21,6 @@ export type UserEngine = (
   readonly settings?: Readonly<Record<string, string>> | undefined
 }
 
-/** The kinds of code that the Workbench tests. A Raft is a module or a command, too, so it has the type {@link UserEngine}. */
-export type WorkbenchSubject = 'engine' | 'raft'
-
 /** The choice of a raw engine: the name of a built-in one, or a user's engine. */
 export type RawEngineSpec = RawEngineName | UserEngine
 

@@ -70,8 +70,6 @@ export const en = {
   chooseThis: 'Choose',
   chooseEngine: 'Choose a raw engine',
   runEngine: 'Run this raw engine?',
-  chooseRaft: 'Choose your Raft',
-  runRaft: 'Run this Raft?',
   runEngineDetail:
     'Its code runs with your permissions: it can read and change all your files. Run it only if you trust it. This question is asked once for each file.',
   runThis: 'Run',

@@ -72,8 +72,6 @@ export const zhCN: Texts<typeof en> = {
   chooseThis: '选择',
   chooseEngine: '选择底层引擎',
   runEngine: '运行此底层引擎？',
-  chooseRaft: '选择你的 Raft',
-  runRaft: '要运行这个 Raft 吗？',
   runEngineDetail: '其代码将以你的权限运行，可以读取和修改你的所有文件。只有在信任它时才运行。每个文件只询问一次。',
   runThis: '运行',
   cancel: '取消',

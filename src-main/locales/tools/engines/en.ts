@@ -298,6 +298,6 @@ export const en = {
   oldNode: 'this version of Node cannot confine it, but version 24 can',
   noEditor: 'A browser cannot open files of this machine. Open it in your editor.',
   noSources: 'This installation has no source files to open. Start the window from a clone of the repository.',
-  noFileDialog: 'A browser cannot choose a file of this machine. Start the program with {option} and its path.',
+  noFileDialog: 'A browser cannot choose a file of this machine. Start the program with --test-engine and its path.',
   unknownEngine: 'There is no engine {engine}. Choose one of the list.',
 } as const

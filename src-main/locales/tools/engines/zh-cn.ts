@@ -276,6 +276,6 @@ export const zhCN: Texts<typeof en> = {
   oldNode: '此版本的 Node 无法限制它的权限，版本 24 可以',
   noEditor: '浏览器不能打开本机的文件，请在编辑器中打开。',
   noSources: '本程序没有可打开的源代码。请在克隆的仓库中启动窗口。',
-  noFileDialog: '浏览器不能选择本机的文件。请用 {option} 加上其路径启动程序。',
+  noFileDialog: '浏览器不能选择本机的文件。请用 --test-engine 加上其路径启动程序。',
   unknownEngine: '没有引擎 {engine}。请从列表中选择。',
 }

@@ -72,9 +72,8 @@ export const en = {
 
   notASavedCluster: 'This file is not a saved cluster.',
   noFile: 'There is no file {path}.',
-  fileClosed: 'The file for this link is no longer open. Open it again.',
   unknownFile:
-    '{name} is neither a run of the Lab (.lab), a saved cluster (.dingo-cluster), a list of operations for a raw engine (.ops) nor the run of a Raft.',
+    '{name} is neither a run of the Lab (.lab), a saved cluster (.dingo-cluster) nor a list of operations for a raw engine (.ops).',
   newerSavedCluster: 'A newer version of this program saved this cluster, in format {version}.',
   damagedSavedCluster: 'The saved cluster is damaged. {reason}.',
   endsEarly: 'It ends within its first bytes',
@@ -97,7 +96,6 @@ export const en = {
   savedOrHidden: 'Keys cannot be saved and hidden at the same time. Choose one.',
   otherOpened: 'Another cluster was opened meanwhile.',
   engineReplaced: 'The raw engine {engine} does not load, so this new cluster uses {other}.',
-  unknownRaft: 'There is no Raft {raft}. Choose one of the list.',
   /** The advice for error codes. The page also shows it for errors that have none of their own. */
   adviceFor: {
     CLUSTER_ALREADY_OPEN: 'Close it first, then try again.',

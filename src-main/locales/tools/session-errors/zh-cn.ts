@@ -72,9 +72,7 @@ export const zhCN: Texts<typeof en> = {
 
   notASavedCluster: '此文件不是已保存的集群。',
   noFile: '文件 {path} 不存在。',
-  fileClosed: '此链接对应的文件已关闭。请重新打开。',
-  unknownFile:
-    '{name} 不是实验室的运行（.lab）、已保存的集群（.dingo-cluster）、引擎操作列表（.ops），也不是 Raft 的运行。',
+  unknownFile: '{name} 不是实验室的运行（.lab）、已保存的集群（.dingo-cluster），也不是引擎操作列表（.ops）。',
   newerSavedCluster: '此集群由更新版本的程序保存，格式为 {version}。',
   damagedSavedCluster: '已保存的集群已损坏。{reason}。',
   endsEarly: '文件在开头几个字节处就结束了',
@@ -97,7 +95,6 @@ export const zhCN: Texts<typeof en> = {
   savedOrHidden: '不能同时保存和隐藏 key。请选择其一。',
   otherOpened: '期间打开了另一个集群。',
   engineReplaced: '底层引擎 {engine} 无法加载，因此这个新集群使用 {other}。',
-  unknownRaft: '没有名为 {raft} 的 Raft。请从列表中选择。',
   adviceFor: {
     CLUSTER_ALREADY_OPEN: '请先关闭它，然后重试。',
     CLUSTER_IS_OWN: '它已经打开。',

@@ -31,9 +31,6 @@ const labParameterPatterns = {
   example: /^[a-z0-9-]{1,64}$/,
 }
 
-/** The path at which the Lab shows a run of a user's own Raft. */
-export const RAFT_RUN_PATH = '/lab/raft'
-
 /** Matches the path of the Regions screen with one region selected. */
 const regionPathPattern = /^regions\/[1-9]\d{0,11}$/
 
@@ -65,10 +62,8 @@ export const colourSearchParameters = Object.keys(colourSearchPatterns)
 /** The screens that links can open, with their parameters. */
 const parameterPatternsByScreen = new Map<string, Readonly<Record<string, RegExp>>>([
   ['learn', { lesson: /^[a-z0-9-]{1,64}$/, step: /^[1-9]\d?$/ }],
-  ['learn/raft', { step: /^[1-9]$/ }],
   ['lab', labParameterPatterns],
   [COLOUR_SEARCH_PATH.slice(1), colourSearchPatterns],
-  ['lab/raft', { run: labParameterPatterns.run, step: labParameterPatterns.event }],
   ['workbench', { operations: labParameterPatterns.run }],
   ...['overview', 'live', 'data', 'regions', 'storage', 'metrics', 'system', 'connect', 'docs'].map(
     (screen) => [screen, {}] as const,

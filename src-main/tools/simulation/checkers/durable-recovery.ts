@@ -1,6 +1,6 @@
 import type { HardState } from '#database/raft/core/model/storage'
+import type { RaftLogStore } from '#database/raft/log/raft-log-store'
 import { text } from '#locales/tools/text'
-import type { CheckedLog } from '../checked-log'
 import type { GroupRecord } from '../group-record'
 import type { NodeRecord } from '../node-record'
 import type { GroupChecker } from './group-checker'
@@ -10,7 +10,7 @@ export class DurableRecovery implements GroupChecker {
   readonly name = 'durable-recovery'
   readonly #group: GroupRecord
   /** Each node's log from before its restart, kept because the node's record already has the new log. */
-  readonly #previousLogs = new WeakMap<NodeRecord, CheckedLog>()
+  readonly #previousLogs = new WeakMap<NodeRecord, RaftLogStore>()
 
   constructor(group: GroupRecord) {
     this.#group = group
@@ -53,7 +53,7 @@ export class DurableRecovery implements GroupChecker {
     )
   }
 
-  #compareEntries(node: NodeRecord, previousLog: CheckedLog, recoveredLog: CheckedLog): void {
+  #compareEntries(node: NodeRecord, previousLog: RaftLogStore, recoveredLog: RaftLogStore): void {
     const lastDurableIndex = Math.min(node.durableLastIndex, node.unsyncedFrom - 1)
     for (let index = lastDurableIndex; index > recoveredLog.mark.index && index > previousLog.mark.index; index -= 1) {
       if (index <= recoveredLog.lastIndex && recoveredLog.term(index) === previousLog.term(index)) continue

@@ -8,7 +8,7 @@ import { searchPartition, type LimitCheck, type SearchLimit } from './search'
 export type LinearizabilityVerdict = 'linearizable' | 'not-linearizable' | 'unknown'
 
 /** The limits on the time and memory of a linearizability check. By default, only memory is limited. */
-export interface CheckLimits {
+interface CheckLimits {
   /**
    * The time limit, which is divided between the partitions. The clock is read every 1,024 steps. The search does not
    * yield, so a simulated clock never ends it: use `memoryBytes` there.
@@ -19,29 +19,6 @@ export interface CheckLimits {
    * measured, so results are reproducible. Default 256 MiB.
    */
   readonly memoryBytes?: number
-  /** The limit of all partitions together, which several checks can share. Default: four times `memoryBytes`. */
-  readonly reserve?: SearchBudget
-}
-
-/**
- * Limits the work of many searches together, measured as the memory that they fill one after the other. A search draws on it
- * only beyond a small amount for each operation, so easy histories are still judged after hard ones have used it up.
- */
-export class SearchBudget {
-  #remainingBytes: number
-
-  constructor(bytes: number) {
-    this.#remainingBytes = bytes
-  }
-
-  get leftBytes(): number {
-    return this.#remainingBytes
-  }
-
-  /** Takes as many of these bytes as are left. */
-  take(bytes: number): void {
-    this.#remainingBytes = Math.max(0, this.#remainingBytes - bytes)
-  }
 }
 
 interface PartitionResultBase<Input, Output> {
@@ -70,8 +47,12 @@ export interface LinearizabilityResult<Input, Output> {
 }
 
 const DEFAULT_MEMORY_BYTES = 256 * 1024 * 1024
+/**
+ * Limits the work of all partitions together, in multiples of the memory limit. A search draws on this reserve only beyond
+ * a small amount for each operation, so easy histories are still judged after hard ones have used it up.
+ */
 const PARTITIONS_IN_RESERVE = 4
-/** The memory per operation that is not charged to the shared budget. It holds about five configurations. */
+/** The memory per operation that is not charged to the reserve. It holds about five configurations. */
 const FREE_BYTES_PER_OPERATION = 400
 
 /**
@@ -88,17 +69,18 @@ export function checkHistory<State extends ModelValue, Input, Output extends Mod
   operations.forEach(validateOperation)
   const partitions = [...partitionsOf(model, operations)]
   const deadlineMs = limits.time === undefined ? Infinity : limits.time.monotonicMs() + limits.time.limitMs
-  const { memoryBytes = DEFAULT_MEMORY_BYTES, reserve = new SearchBudget(PARTITIONS_IN_RESERVE * memoryBytes) } = limits
+  const { memoryBytes = DEFAULT_MEMORY_BYTES } = limits
+  let reserveBytes = PARTITIONS_IN_RESERVE * memoryBytes
   const results = partitions.map(([partition, partitionOperations], index) => {
     const freeBytes = FREE_BYTES_PER_OPERATION * partitionOperations.length
-    const maxBytes = Math.min(memoryBytes, freeBytes + reserve.leftBytes)
+    const maxBytes = Math.min(memoryBytes, freeBytes + reserveBytes)
     const checkLimit = createLimitCheck(limits, maxBytes, deadlineMs, partitions.length - index)
     let usedBytes = freeBytes
     const { order, ...searchResult } = searchPartition(model, partitionOperations, (bytes) => {
       usedBytes = Math.max(usedBytes, bytes)
       return checkLimit(bytes)
     })
-    reserve.take(usedBytes - freeBytes)
+    reserveBytes = Math.max(0, reserveBytes - (usedBytes - freeBytes))
     return { partition, operations: partitionOperations, linearization: order, ...searchResult }
   })
   return { verdict: verdictOf(results), partitions: results }

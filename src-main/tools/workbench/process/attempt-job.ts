@@ -4,7 +4,6 @@ import { SandboxError, type ErrorDetail } from '#base/errors/sandbox-error'
 import { outputExcerpt } from '#base/strings/output-excerpt'
 import type { Text, TextValue } from '#locales/text'
 import { english, text } from '#locales/tools/text'
-import { supervise, type UserCodeProcess } from '#tools/user-code/supervise'
 import { OutputLog, type EngineOutput } from '../common/engine-output'
 import { withoutMiddleSteps, type FindingStep } from '../common/finding-steps'
 import { withSettingsLine } from '../finding-file'
@@ -18,6 +17,7 @@ import type {
   RunResult,
   TestedEngineView,
 } from '../run-events'
+import { supervise, type UserCodeProcess } from './supervise'
 
 /** The time after which a silent engine counts as hung. Time spent waiting for a CPU is not counted. */
 const HANG_TIMEOUT_MS = 10_000
@@ -63,7 +63,7 @@ export interface JobAttempt extends Pick<RunResult, 'isInapplicable' | 'gaps'> {
  * @throws SandboxError CANCELLED, or the error of an engine that does not load or open
  */
 export async function attemptJob(
-  startProcess: (onOutput: (text: string) => void) => Promise<UserCodeProcess<ProcessEvent>>,
+  startProcess: (onOutput: (text: string) => void) => Promise<UserCodeProcess>,
   { clock, onEvent, onPause, onOutput, keepsAllOutput = false, isUnlimited = false, signal }: AttemptOptions,
 ): Promise<JobAttempt> {
   if (signal.aborted) throw cancelledError()

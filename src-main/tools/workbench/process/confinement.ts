@@ -1,7 +1,7 @@
 import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
-import { permissionFlags } from '#tools/user-code/permission-flags'
+import { permissionFlags } from './permission-flags'
 
 /**
  * Returns the Node flags that confine an engine's process, or else the reason why it cannot be confined. The process

@@ -4,19 +4,19 @@ import { inputReaderOf, ProcessClock, processUsage, realEnv, WorkClock, writeLin
 import { loadUserEngine } from '#database/cluster/engines/load-user-engine'
 import { openRawEngine } from '#database/cluster/engines/open-raw-engine'
 import type { EngineWatcher } from '#database/raw-engines/module/engine-watcher'
-import { exitWithHost, postToHost, serveHost } from '#tools/user-code/serve-host'
 import type { TracedEngine } from '../recording/traced-engine'
 import { runs } from '../runs/all-runs'
 import type { EngineJob } from './engine-job'
 import { executeJob } from './execute-job'
 import { ignoreSyncs } from './ignore-syncs'
 import { recordEngine } from './record-engine'
+import { exitWithHost, postToHost, serveHost } from './serve-host'
 import { TracedExecutable } from './traced-executable'
 import { answerTracedRequests, TracedProcess } from './traced-process'
 
 // This is the script of the process that runs a user's engine.
 
-serveHost<EngineJob>(async (job, untilProceed) => {
+serveHost(async (job, untilProceed) => {
   process.on('uncaughtException', exitOnUncaughtError)
   await ignoreSyncs(__filename)
   // A child under strace needs no watch on the host: it ends with its parent, or with the parent's process group.

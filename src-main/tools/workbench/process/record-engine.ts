@@ -1,9 +1,9 @@
 import { spawn } from 'node:child_process'
-import { EVENT_FD } from '#tools/user-code/serve-host'
 import { withOtherBootId } from '../recording/boot-id'
 import { recordedFiles } from '../recording/recorded-run'
 import { straceOptions } from '../recording/system-calls'
 import type { EngineJob } from './engine-job'
+import { EVENT_FD } from './serve-host'
 
 /** Runs the job in a copy of this process, whose system calls strace records in the job's directory. */
 export async function recordEngine(job: EngineJob): Promise<void> {

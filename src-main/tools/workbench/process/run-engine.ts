@@ -1,12 +1,12 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { TextValue } from '#locales/text'
 import { text } from '#locales/tools/text'
-import { isPermissionDenied } from '#tools/user-code/permission-flags'
-import { startUserCodeProcess } from '#tools/user-code/start-process'
-import type { ProcessEvent, RunResult, TestedEngineView } from '../run-events'
+import type { RunResult, TestedEngineView } from '../run-events'
 import { attemptJob, observedEngineOf, toRunResult, type AttemptOptions, type JobAttempt } from './attempt-job'
 import { confinementOf } from './confinement'
 import type { EngineJob, ObservationStep } from './engine-job'
+import { isPermissionDenied } from './permission-flags'
+import { startUserCodeProcess } from './start-process'
 
 export interface RunEngineOptions extends AttemptOptions {
   /** The absolute path of `engine-process.cjs`. */
@@ -85,7 +85,7 @@ function runOnce(
 ): Promise<JobAttempt> {
   const request: EngineJob = { ...job, everyOperation }
   const startProcess = (onOutput: (printed: string) => void) =>
-    startUserCodeProcess<ProcessEvent>([...nodeOptions, program], request, onOutput).catch((cause: unknown) => {
+    startUserCodeProcess([...nodeOptions, program], request, onOutput).catch((cause: unknown) => {
       const errorText = text('engines.noProcess', { reason: SandboxError.from(cause).message })
       throw new SandboxError('ENGINE_NOT_AVAILABLE', errorText, { cause })
     })

@@ -1,8 +1,6 @@
 import { printableLine } from '#base/strings/visible-text'
 import type { TextValue } from '#locales/text'
 import { text } from '#renderer/locales/text'
-import type { RaftBranch } from '#renderer/parts/own-raft/raft-branch'
-import { powerChanges } from '#renderer/parts/own-raft/recording-queries'
 import { EXTRA_CLIENT } from '#tools/lab/common/lab-rules'
 import type { RecordedCluster } from '#tools/lab/recording'
 import type { LoggedRequest } from '#tools/simulation/cluster/clients/request-log'
@@ -29,7 +27,7 @@ export interface FaultBand extends EventSpan {
   readonly faults: readonly TextValue[]
 }
 
-/** The requests and faults of any kind of run. */
+/** The requests and faults of a run. */
 export interface RequestChart {
   /** The name of each row. */
   readonly rows: readonly TextValue[]
@@ -173,35 +171,4 @@ export function simulatedChart(
   const haveRun = new Set<number>()
   const changes = clusters.filter(({ at }) => at <= last).map((each) => [each.at, faultsOf(each, haveRun)] as const)
   return chartOf(requests, bandsOf(changes, last), last)
-}
-
-/** Builds the chart of a user's Raft. Positions take the place of events. */
-export function raftChart({ recording, cuts }: Pick<RaftBranch, 'recording' | 'cuts'>): RequestChart {
-  const { names, moments, requests: recorded, violation } = recording
-  const lastEvent = moments.length - 1
-  const marks = new Map([
-    [violation?.wrongRequest, 'wrong'],
-    [violation?.missedRequest, 'missed'],
-  ] as const)
-  const requests = recorded.map(({ client, command: { id, op, key, value = '' }, askedAt, answer }): ChartRequest => ({
-    client,
-    askedAt,
-    mark: marks.get(id),
-    end: answer && { at: answer.at, outcome: answer.isRefusal ? 'refused' : 'done' },
-    text() {
-      const request = text(`requestBars.ask.${op}`, { key: abbreviate(key), value: abbreviate(value) })
-      const hasReadValue = op === 'get' && answer?.isRefusal === false
-      return hasReadValue ? text('requestBars.found', { request, value: abbreviate(answer.value) }) : request
-    },
-  }))
-  const positions = [...new Set([...powerChanges(recording), ...cuts].map(({ at }) => at))].sort(
-    (left, right) => left - right,
-  )
-  const changes = positions.map((at) => {
-    const downNodes = names.filter((_, index) => moments[at]?.nodes[index]?.isRunning === false)
-    const isCut = (cuts.findLast((each) => each.at <= at)?.links.length ?? 0) > 0
-    const faults = downNodes.map((node) => text('requestBars.fault.down', { node }))
-    return [at, isCut ? [...faults, text('requestBars.fault.cut')] : faults] as const
-  })
-  return chartOf(requests, bandsOf(changes, lastEvent), lastEvent)
 }

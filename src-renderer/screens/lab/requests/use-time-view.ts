@@ -19,7 +19,7 @@ export interface TimeViewSource {
   readonly event: () => number
   readonly chart: () => RequestChart | undefined
   /** Returns the span from a mistake's first cause to the mistake. A run that opens there zooms to it. */
-  readonly focus?: () => EventSpan | undefined
+  readonly focus: () => EventSpan | undefined
   readonly seek: (event: number) => void
 }
 
@@ -53,9 +53,9 @@ export function useTimeView({ run, whole, event, seek, focus, ...source }: TimeV
   let focusedRun: unknown
   watch(run, showAll)
   watch(
-    [run, () => focus?.()?.to === event()],
+    [run, () => focus()?.to === event()],
     ([now, isAtMistake]) => {
-      const focusSpan = focus?.()
+      const focusSpan = focus()
       if (focusSpan === undefined || !isAtMistake || focusedRun === now) return
       focusedRun = now
       const length = Math.max(MIN_FOCUS_EVENTS, lengthOf(focusSpan) * (1 + MARGIN_SHARE))

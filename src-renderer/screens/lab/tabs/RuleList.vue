@@ -3,19 +3,13 @@ import { Check, Minus } from '@lucide/vue'
 
 /** Lists the rules that a run does not violate. A rule with `whyOpen` was not checked, and has no tick. */
 defineProps<{
-  rules: ReadonlyArray<{ readonly text: string; readonly hint?: string; readonly whyOpen: string | undefined }>
+  rules: ReadonlyArray<{ readonly text: string; readonly whyOpen: string | undefined }>
 }>()
 </script>
 
 <template>
   <ul class="stack gap-half">
-    <li
-      v-for="{ text, hint, whyOpen } in rules"
-      :key="text"
-      class="flex gap-3"
-      :class="{ open: whyOpen }"
-      :title="hint"
-    >
+    <li v-for="{ text, whyOpen } in rules" :key="text" class="flex gap-3" :class="{ open: whyOpen }">
       <component :is="whyOpen ? Minus : Check" class="rigid quiet" :size="15" aria-hidden="true" />
       <span class="stack">
         {{ text }}

@@ -2,8 +2,8 @@
 import { ChevronLeft, ChevronRight } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { NotableEvent } from '#renderer/parts/own-raft/region-timeline'
 import IconButton from '#renderer/ui/IconButton.vue'
+import type { NotableEvent } from '../region-timeline'
 
 /** The tab that jumps to the next or previous event of a kind, such as an election. */
 const { notableEvents, event } = defineProps<{ notableEvents: readonly NotableEvent[]; event: number }>()

@@ -108,11 +108,9 @@ describe('engine test', () => {
     ["python3 ./o'brien.py", 'A quotation mark in the command is not closed.'],
     ['./mine > log', 'No shell runs this command, so it cannot contain >.'],
   ])('refuses the command %s instead of running another', async (command, reason) => {
-    for (const subject of ['engine', 'raft']) {
-      const { status, stderr } = await commandLine(() => []).commands.run(subject, 'test', '--exec', command)
-      expect(status).toBe(2)
-      expect(stderr).toContain(reason)
-    }
+    const { status, stderr } = await commandLine(() => []).commands.run('engine', 'test', '--exec', command)
+    expect(status).toBe(2)
+    expect(stderr).toContain(reason)
   })
 
   it('saves a defect and ends with a command that repeats it', async () => {

@@ -1,4 +1,3 @@
-import { resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { explainConnectionFailure } from '#app/cli/connection'
 import { formatToolResult, formatClusterError, quoteUntrusted } from '#app/cli/mcp/format-tool-result'
@@ -13,10 +12,7 @@ import { lockForEver } from '#test/support/call-store'
 import { troubledCluster } from '#test/support/fake-dingodb/troubled-cluster'
 import { fakeLab } from '#test/support/fake-lab'
 import { TestCluster } from '#test/support/test-cluster'
-import { classicMistakes } from '#test/tools/own-raft/classic-mistakes'
-import { changedCode, withNodes } from '#test/tools/own-raft/template'
 import { parseLinkAddress } from '#tools/lab/common/links'
-import { executeRaftJob } from '#tools/own-raft/raft-job'
 import { CommandLine } from '../support'
 import { connectAssistant } from './mcp-session'
 
@@ -29,15 +25,17 @@ describe('mcp', () => {
     line.connect = () => {
       throw new SandboxError('COORDINATOR_NOT_REACHED', 'Nothing listens.')
     }
-    const { client, ask, ended } = await connectAssistant(line, '--raft', 'my-raft.mjs')
+    const { client, ask, ended } = await connectAssistant(line, '--engine', './my-engine.mjs')
     const { tools } = await client.listTools()
     expect(tools.map(({ name }) => name).join(' ')).toBe(
-      'doctor overview compare_replicas region_log last_hour search_lab test_raft',
+      'doctor overview compare_replicas region_log last_hour search_lab test_engine',
     )
     // Assistants call read-only tools without asking, and the user's code can do anything.
-    expect(tools.filter(({ annotations }) => !annotations?.readOnlyHint).map(({ name }) => name)).toEqual(['test_raft'])
+    expect(tools.filter(({ annotations }) => !annotations?.readOnlyHint).map(({ name }) => name)).toEqual([
+      'test_engine',
+    ])
     expect(await ask('last_hour')).toMatch(/Nothing listens[^]*can start a cluster/)
-    expect(await ask('test_raft', { file: 'other.mjs' })).toContain('Unrecognized key')
+    expect(await ask('test_engine', { file: 'other.mjs' })).toContain('Unrecognized key')
     await client.close()
     expect((await ended).status).toBe(0)
   })
@@ -162,18 +160,6 @@ describe('mcp', () => {
     expect(formatToolResult('cluster', { lines: Array(999).fill(name), next: [] }).length).toBeLessThan(10_200)
   })
 
-  it('shows the failing run of a Raft with a link, and saves nothing', async () => {
-    const line = new CommandLine()
-    const code = changedCode(classicMistakes['never saves its vote'])
-    line.files.set(resolve('my-raft.mjs'), Buffer.from(code))
-    line.runRaftJob = (_source, job) => withNodes(code, (nodes) => executeRaftJob(nodes, job, { monotonicMs: () => 0 }))
-    const { ask } = await connectAssistant(line, '--raft', 'my-raft.mjs', '--website', 'https://example.org/x/')
-    expect(await ask('test_raft')).toMatch(
-      /votes twice[^]*What to change[^]*https:\/\/example.org\/x\/#\/lab\/raft\?run=/,
-    )
-    expect(line.files.size).toBe(1)
-  })
-
   it('says which rules an engine was not tested for, and links to its defect', async () => {
     const line = new CommandLine()
     const { ask } = await connectAssistant(line, '--engine', './my-engine.mjs')
@@ -183,6 +169,9 @@ describe('mcp', () => {
     const findings = [{ title: 'Wrong', operations: "# dingo-sandbox operations 1\nget default 'a'\n" }]
     line.runEngine = () => Promise.resolve({ ...result, findings })
     expect(await ask('test_engine')).toMatch(/<\/data>[^]*dingodb-sandbox:\/\/workbench\?operations=/)
+    const linked = await connectAssistant(line, '--engine', './my-engine.mjs', '--website', 'https://example.org/x/')
+    expect(await linked.ask('test_engine')).toContain('https://example.org/x/#/workbench?operations=')
+    expect(line.files.size).toBe(0)
   })
 
   it('tests an engine on the file system that the assistant chooses', async () => {
@@ -204,14 +193,12 @@ describe('mcp', () => {
 
   it('shows no settings of an engine and no arguments of a command', async () => {
     const line = new CommandLine()
-    const code = changedCode(classicMistakes['never saves its vote'])
-    line.runRaftJob = (_source, job) => withNodes(code, (nodes) => executeRaftJob(nodes, job, { monotonicMs: () => 0 }))
     const findings = [{ title: 'Wrong', operations: "# dingo-sandbox operations 1\nget default 'a'\n" }]
     line.runEngine = () => Promise.resolve({ findings, checks: 9, notes: [], skipped: undefined, tookMs: 1 })
     const engine = ['--engine', 'exec:./engine --token SECRET', '--set', 'password=SECRET', '--set', 'SECRET==']
-    const { client, ask } = await connectAssistant(line, ...engine, '--raft', 'exec:env TOKEN=SECRET ./raft')
-    const seen = [JSON.stringify(await client.listTools()), await ask('test_engine'), await ask('test_raft')].join()
-    expect(seen).toMatch(/engine test exec:COMMAND --set NAME=VALUE[^]*raft test --exec COMMAND/)
+    const { client, ask } = await connectAssistant(line, ...engine)
+    const seen = [JSON.stringify(await client.listTools()), await ask('test_engine')].join()
+    expect(seen).toMatch(/engine test exec:COMMAND --set NAME=VALUE/)
     expect(seen).not.toContain('SECRET')
   })
 

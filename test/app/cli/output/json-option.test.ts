@@ -1,4 +1,3 @@
-import { resolve } from 'node:path'
 import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { jsonLine } from '#app/cli/command'
 import { commands } from '#app/cli/command-list'
@@ -7,14 +6,11 @@ import { jsonDatum } from '#database/tracing/stage-data'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import { fakeLab } from '#test/support/fake-lab'
 import { TestCluster } from '#test/support/test-cluster'
-import { templateCode, withNodes } from '#test/tools/own-raft/template'
 import { vectorValuesJson } from '#tools/inspection/row-files/common/vector-json'
-import { executeRaftJob } from '#tools/own-raft/raft-job'
 import { noCoverage } from '#tools/simulation/cluster/coverage'
 import { openRemoteStepping } from '#tools/stepping/remote-stepping'
 import { CommandLine } from '../support'
 
-const RAFT_RUN = 'raft run\nS1 timer election\n'
 const LOST_WRITE = { title: 'A lost write', seed: 1 }
 const files = new Map<string, Uint8Array>(
   Object.entries({
@@ -22,8 +18,6 @@ const files = new Map<string, Uint8Array>(
     'transfer.txt': 'begin\nput Anna 90\nget Anna\nget Ben\nscan\ncommit\n',
     'run.lab': 'dingo-lab 1\nseed 1\ncluster 1+1\n',
     'defect.ops': "# dingo-sandbox operations 1\nput default 'a' 'x'\n",
-    'election.raft': RAFT_RUN,
-    [resolve('my-raft.mjs')]: templateCode,
   }).map(([name, text]) => [name, Buffer.from(text)]),
 )
 let cluster: TestCluster
@@ -45,10 +39,6 @@ async function run(words: string, standardInput = '') {
   // A real search takes seconds.
   line.serveLab = (received) =>
     fakeLab(received, { trySeed: () => ({ events: 1, coverage: noCoverage }), shrink: () => undefined }).receive
-  line.runRaftJob = (_source, { rules }) =>
-    withNodes(templateCode, (nodes) =>
-      executeRaftJob(nodes, { kind: 'replay', run: RAFT_RUN, rules }, { monotonicMs: () => 0 }),
-    )
   // Compression takes real time, during which the simulated clock would run away.
   if (words.startsWith('snapshot save')) {
     const fake = await FakeDingoDB.open({ coordinators: 1 })
@@ -137,8 +127,6 @@ const examples: ReadonlyArray<readonly [words: string, status?: number]> = [
   ['engine replay defect.ops --engine ./mine.mjs', 1],
   ['engine compare ./mine.mjs --with memory', 1],
   ['engine bench ./mine.mjs', 1],
-  ['raft test my-raft.mjs'],
-  ['raft replay election.raft --raft my-raft.mjs'],
   ['lock resolve Cleo --table accounts --yes'],
 ]
 /** They need fixed ports, and print nothing but a line of JSON: see several-machines.slow.test.ts. */

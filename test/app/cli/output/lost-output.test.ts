@@ -47,7 +47,7 @@ describe.each([
 
   it('the status does not claim a defect', async () => {
     const { run } = await withTable()
-    expect((await run('raft new my-raft.mjs')).status).toBe(2 * done)
+    expect((await run('engine new my-engine.mjs')).status).toBe(2 * done)
   })
 
   it.each(['scan --table t', 'table export t'])('%s does not end as a success', async (words) => {

@@ -8,15 +8,15 @@ it("updates the types beside an example only if they differ, and keeps the user'
   const disk = newDisk()
   const create = (version: string) => {
     const readExample = (name: string) => Promise.resolve(Buffer.from(`${version} ${name}`))
-    return new ExampleCopy(
-      { disk, isInTab: false, exampleCopy: '/a/mine.ts', readExample },
-      'types.d.ts',
-    ).ensureExists()
+    return new ExampleCopy({ disk, isInTab: false, exampleCopy: '/a/mine.ts', readExample }).ensureExists()
   }
   const read = async (path: string) => Buffer.from(await disk.readFile(path)).toString()
   await create('old')
   await create('new')
-  expect([await read('/a/mine.ts'), await read('/a/types.d.ts')]).toEqual(['old mine.ts', 'new types.d.ts'])
+  expect([await read('/a/mine.ts'), await read('/a/engine-types.d.ts')]).toEqual([
+    'old mine.ts',
+    'new engine-types.d.ts',
+  ])
   const replaceFile = vi.spyOn(disk, 'replaceFile')
   await create('new')
   expect(replaceFile).not.toHaveBeenCalled()

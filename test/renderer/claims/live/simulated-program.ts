@@ -163,7 +163,6 @@ function machineOf(cluster: SimulatedCluster, watch: ProgramWatch): Machine {
       lessonsDirectory: '/lessons',
       runsDirectory: '/lab',
       enginesDirectory: '',
-      raftsDirectory: '',
     },
   }
 }

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
-import type { NotableEvent } from '#renderer/parts/own-raft/region-timeline'
 import { resolveLinkAnchor, linkAnchorAt } from '#renderer/screens/lab/link-anchor'
+import type { NotableEvent } from '#renderer/screens/lab/region-timeline'
 import type { LabBranch } from '#tools/lab/lab-view'
 import { replica } from './recorded-replica'
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { lastAt, notableEventsOf, RegionTimeline, trackOf } from '#renderer/parts/own-raft/region-timeline'
+import { lastAt, notableEventsOf, RegionTimeline, trackOf } from '#renderer/screens/lab/region-timeline'
 import type { LabBranch } from '#tools/lab/lab-view'
 import type { RecordedCluster, RecordedMessage } from '#tools/lab/recording'
 import { replica } from './recorded-replica'

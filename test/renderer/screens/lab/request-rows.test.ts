@@ -79,6 +79,7 @@ it('zooms to the wrong answer, follows the cursor, and shows all of the next run
     whole: () => ({ from: 0, to: 20_000 }),
     event: () => event.value,
     chart: () => simulatedChart(thousands, [], 20_000),
+    focus: () => undefined,
     seek: (to: number) => (event.value = to),
   })
   view.showWrong()

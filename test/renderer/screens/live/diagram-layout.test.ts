@@ -4,7 +4,6 @@ import {
   layOutDiagram,
   linkBetween,
   storesOnOneSide,
-  straightLink,
   withBadges,
   type Point,
 } from '#renderer/parts/diagram/diagram-layout'
@@ -43,12 +42,10 @@ describe('the stage', () => {
     const { storeBoxes, scale } = layOutFittedDiagram(ids(count), available)
     expect(scale).toBe(layOutFittedDiagram(ids(3), available).scale)
     const pairs = storeBoxes.flatMap((from) => storeBoxes.filter((to) => to !== from).map((to) => [from, to] as const))
-    for (const shape of [linkBetween, straightLink]) {
-      const points = pairs.flatMap(([from, to]) => [0, 0.5, 1].map((share) => shape(from, to).at(share)))
-      const isBehind = ({ x, y }: Point) =>
-        storeBoxes.some((card) => x > card.x && x < card.x + card.width && y > card.y && y < card.y + card.height)
-      expect(points.filter(isBehind)).toEqual([])
-    }
+    const points = pairs.flatMap(([from, to]) => [0, 0.5, 1].map((share) => linkBetween(from, to).at(share)))
+    const isBehind = ({ x, y }: Point) =>
+      storeBoxes.some((card) => x > card.x && x < card.x + card.width && y > card.y && y < card.y + card.height)
+    expect(points.filter(isBehind)).toEqual([])
   })
 
   it.each([1, 3, 4, 5, 7, 9])('places %i stores without overlap in windows of any size', (count) => {
@@ -105,12 +102,6 @@ describe('the stage', () => {
   it('lets messages pass above the small cards of three stores, as in the Lab', () => {
     const [, left, right] = layOutDiagram(ids(3), { width: 534, height: 484 }).storeBoxes
     for (const share of [0, 0.5, 1]) expect(linkBetween(left!, right!).at(share).y).toBeLessThan(left!.y - 14)
-  })
-
-  it('has room for two messages above such cards', () => {
-    const [, left, right] = layOutDiagram(ids(3), { width: 640, height: 440 }).storeBoxes
-    const { at } = linkBetween(left!, right!, 1)
-    expect(at(1).x - at(0).x).toBeGreaterThan(80)
   })
 
   it('splits the stores by a drawn line, and none if all are on one side', () => {

@@ -4,16 +4,12 @@ import { checkHistory } from '#tools/simulation/linearizability/check'
 import { hashState } from '#tools/simulation/linearizability/hash'
 import type { ModelValue, SequentialModel } from '#tools/simulation/linearizability/model'
 import {
-  appendMapModel,
-  type AppendMapInput,
-  type AppendMapOutput,
-} from '#tools/simulation/linearizability/models/append-map'
-import {
   keyValueModel,
   type KeyValueInput,
   type KeyValueOutput,
 } from '#tools/simulation/linearizability/models/key-value'
 import type { ClientOperation } from '#tools/simulation/linearizability/operation'
+import { appendMapModel, type AppendMapInput, type AppendMapOutput } from './append-map'
 import { isExplained, isLinearizableByDefinition, keepsToRealTime } from './brute-force'
 import { registerModel, type RegisterInput, type RegisterOutput } from './models/register'
 

@@ -3,16 +3,12 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { checkHistory } from '#tools/simulation/linearizability/check'
 import { HistoryRecorder } from '#tools/simulation/linearizability/history-recorder'
 import {
-  appendMapModel,
-  type AppendMapInput,
-  type AppendMapOutput,
-} from '#tools/simulation/linearizability/models/append-map'
-import {
   keyValueModel,
   type KeyValueInput,
   type KeyValueOutput,
 } from '#tools/simulation/linearizability/models/key-value'
 import type { ClientOperation } from '#tools/simulation/linearizability/operation'
+import { appendMapModel, type AppendMapInput, type AppendMapOutput } from './append-map'
 import { registerModel, type RegisterInput, type RegisterOutput } from './models/register'
 
 type RegisterOperation = ClientOperation<RegisterInput, RegisterOutput>

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
-import { appendMapModel } from '#tools/simulation/linearizability/models/append-map'
 import { keyValueModel, formatKeyValueOperation } from '#tools/simulation/linearizability/models/key-value'
+import { appendMapModel } from './append-map'
 import { registerModel } from './models/register'
 
 describe('the register', () => {

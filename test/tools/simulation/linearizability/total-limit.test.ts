@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest'
-import { checkLinearizability } from '#tools/own-raft/checks/client-history-checker'
-import { checkHistory, SearchBudget } from '#tools/simulation/linearizability/check'
-import { appendMapModel } from '#tools/simulation/linearizability/models/append-map'
+import { checkHistory } from '#tools/simulation/linearizability/check'
+import { appendMapModel } from './append-map'
 
 const MEMORY_BYTES = 200_000
 
@@ -34,16 +33,4 @@ it('does not give each of many hard keys the whole budget, and still judges an e
   const many = checkKeys(40)
   expect(many.steps).toBeLessThan(10 * checkKeys(1).steps)
   expect(many.last).toBe('not-linearizable')
-})
-
-it('shares a reserve between the checks of a run of a Raft', () => {
-  const requests = impossibleRead('x', 22).map(({ client, input, calledAt, returnedAt, output }) => ({
-    command: { id: Number(client), op: input.kind, key: input.key, value: input.value },
-    node: 'S1',
-    askedAt: calledAt,
-    answer: { at: returnedAt, node: 'S1', isRefusal: false, value: String(output) },
-  }))
-  const reserve = new SearchBudget(MEMORY_BYTES / 2)
-  checkLinearizability(requests, { memoryBytes: MEMORY_BYTES, reserve })
-  expect(reserve.leftBytes).toBe(0)
 })
