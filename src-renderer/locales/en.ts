@@ -2,10 +2,9 @@ import { en as changePicture } from './change-picture/en'
 import { en as cluster } from './cluster/en'
 import { en as connect } from './connect/en'
 import { glossary } from './glossary/en'
-import { en as heatAdvice } from './heat-advice/en'
 import { en as heatMap } from './heat-map/en'
+import { en as heatSummary } from './heat-summary/en'
 import { en as history } from './history/en'
-import { en as inFrame } from './in-frame/en'
 import { en as inside } from './inside/en'
 import { en as jobPicture } from './job-picture/en'
 import { en as learn } from './learn/en'
@@ -19,7 +18,6 @@ import { en as stageCode } from './stage-code/en'
 import { en as stageSentence } from './stage-sentences/en'
 import { en as storage } from './storage/en'
 import { pageTexts } from './text'
-import { en as timeBar } from './time-bar/en'
 import { en as vectorData } from './vector-data/en'
 import { en as vectorLessons } from './vector-lessons/en'
 import { en as watchSearch } from './watch-search/en'
@@ -91,7 +89,6 @@ export const en = {
   newCluster,
   cluster,
   savedCluster,
-  timeBar,
   stageCode,
   stageSentence,
   vectorData,
@@ -104,10 +101,9 @@ export const en = {
   heatMap,
   sharing,
   watchSearch,
-  inFrame,
   workbench,
   vectorLessons,
-  heatAdvice,
+  heatSummary,
   changePicture,
   jobPicture,
 }

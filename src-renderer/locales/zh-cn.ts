@@ -11,7 +11,6 @@ import { zhCN as engineErrors } from '#locales/database/engine-errors/zh-cn'
 import { zhCN as indexSummary } from '#locales/database/index-summary/zh-cn'
 import { zhCN as regionErrors } from '#locales/database/region-errors/zh-cn'
 import { zhCN as requestErrors } from '#locales/database/request-errors/zh-cn'
-import { zhCN as requestTimes } from '#locales/database/request-times/zh-cn'
 import { zhCN as rowComparison } from '#locales/database/row-comparison/zh-cn'
 import { zhCN as storeErrors } from '#locales/database/store-errors/zh-cn'
 import { zhCN as syntaxErrors } from '#locales/database/syntax-errors/zh-cn'
@@ -34,10 +33,9 @@ import { zhCN as connect } from './connect/zh-cn'
 import { zhCN as data } from './data/zh-cn'
 import { zhCN as error } from './errors/zh-cn'
 import { glossary } from './glossary/zh-cn'
-import { zhCN as heatAdvice } from './heat-advice/zh-cn'
 import { zhCN as heatMap } from './heat-map/zh-cn'
+import { zhCN as heatSummary } from './heat-summary/zh-cn'
 import { zhCN as history } from './history/zh-cn'
-import { zhCN as inFrame } from './in-frame/zh-cn'
 import { zhCN as inside } from './inside/zh-cn'
 import { zhCN as jobPicture } from './job-picture/zh-cn'
 import { zhCN as lab } from './lab/zh-cn'
@@ -56,7 +54,6 @@ import { zhCN as shell } from './shell/zh-cn'
 import { zhCN as stageCode } from './stage-code/zh-cn'
 import { zhCN as stageSentence } from './stage-sentences/zh-cn'
 import { zhCN as storage } from './storage/zh-cn'
-import { zhCN as timeBar } from './time-bar/zh-cn'
 import { zhCN as tracing } from './trace/zh-cn'
 import { zhCN as vectorData } from './vector-data/zh-cn'
 import { zhCN as vectorLessons } from './vector-lessons/zh-cn'
@@ -154,7 +151,6 @@ export const zhCN: Messages = {
   newCluster,
   cluster,
   savedCluster,
-  timeBar,
   stageCode,
   stageSentence,
   data,
@@ -173,15 +169,13 @@ export const zhCN: Messages = {
   violations,
   sharing,
   watchSearch,
-  inFrame,
   workbench,
   lab,
   requestBars,
-  requestTimes,
   rowComparison,
   labRequests,
   vectorLessons,
-  heatAdvice,
+  heatSummary,
   changePicture,
   jobPicture,
   story,

@@ -31,7 +31,7 @@ export function useOpenChallenge(): (challenge: LabChallenge) => Promise<boolean
   const { lab, lessons } = useApiClient()
   const router = useRouter()
   return ({ exampleId }) =>
-    runAction(t('learn.challenges'), async () => {
+    runAction(t('learn.challenges.title'), async () => {
       await lessons.stop.mutate()
       await lab.openExample.mutate({ exampleId })
       await router.push('/lab')
@@ -61,14 +61,14 @@ export const screenOfLesson = (lesson: Pick<LessonSummary, 'picture'> | undefine
   routeOfPicture[lesson?.picture ?? 'stores']
 
 /** Returns a function that starts a lesson and opens its screen. A notice reports any failure. */
-export function useStartLesson(): (lessonId: string, step?: number) => Promise<boolean> {
+export function useStartLesson(): (lessonId: string) => Promise<boolean> {
   const { t } = useI18n()
   const { lessons } = useApiClient()
   const router = useRouter()
   const lessonStore = useLessonStore()
-  return (lessonId, step) =>
+  return (lessonId) =>
     runAction(t('learn.lessons'), async () => {
-      await lessons.start.mutate({ lessonId, step })
+      await lessons.start.mutate({ lessonId })
       const lesson = lessonStore.lessons.find((each) => each.lessonId === lessonId)
       await router.push({ name: screenOfLesson(lesson), query: lesson?.picture === 'inside' ? { view: 'inside' } : {} })
     })

@@ -28,7 +28,6 @@ export interface SteppingActions {
   addBreakpoint(breakpoint: BreakpointDraft): Promise<BreakpointView>
   changeBreakpoint(breakpoint: Breakpoint): Promise<BreakpointView>
   removeBreakpoint(breakpointId: string): Promise<void>
-  exportTrace(traceId: string, format: 'otlp' | 'mermaid'): Promise<string>
 }
 
 export function useSteppingActions(): SteppingActions {
@@ -45,6 +44,5 @@ export function useSteppingActions(): SteppingActions {
     addBreakpoint: (breakpoint) => tracing.addBreakpoint.mutate(breakpoint),
     changeBreakpoint: (breakpoint) => tracing.changeBreakpoint.mutate(breakpoint),
     removeBreakpoint: (breakpointId) => tracing.removeBreakpoint.mutate({ breakpointId }),
-    exportTrace: (traceId, format) => tracing.export.query({ traceId, format }),
   }
 }

@@ -2,26 +2,17 @@ import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { WEBSITE_URL } from '#app/browser/common/website'
 import { isColourTable } from '#tools/examples/common/colour-vector'
-import {
-  COLOUR_SEARCH_PATH,
-  colourSearchParameters,
-  LINK_SCHEME,
-  runTooLongForLinkError,
-} from '#tools/lab/common/links'
+import { COLOUR_SEARCH_PATH, colourSearchParameters, LINK_SCHEME } from '#tools/lab/common/links'
 import { inBrowser, onWebsite } from '../services/commands/platform'
-import { ReportedError } from '../services/connection/api-client'
-import { screenOfLesson, useLessonText } from '../services/lessons'
+import { screenOfLesson } from '../services/lessons'
 import { useLabStore } from '../services/stores/lab-store'
 import { useLessonStore } from '../services/stores/lesson-store'
 import { useTablesStore } from '../services/stores/tables-store'
-import { embedCode } from './embed-code'
 
-/** The content on screen, as something to link to or embed. */
+/** The content on screen, as something to link to. */
 interface ShareTarget {
   /** Returns the content's route, such as `/live`. Throws if an API call fails. */
   readonly address: () => string | Promise<string>
-  /** The subject in the title of the iframe. It is missing if the content cannot be embedded. */
-  readonly subject?: string | undefined
   /** The reason why the content cannot be linked to, if any. */
   readonly refusal?: string | undefined
 }
@@ -35,17 +26,12 @@ function linkTo(address: string): string {
   return `${LINK_SCHEME}:/${address}`
 }
 
-function refuseLongRun(): never {
-  throw new ReportedError(runTooLongForLinkError().serialize())
-}
-
 function useShareTarget(): () => ShareTarget {
   const { t } = useI18n()
   const router = useRouter()
   const lab = useLabStore()
   const lessons = useLessonStore()
   const tables = useTablesStore()
-  const lessonText = useLessonText()
 
   function vectorSearch(): ShareTarget {
     const { params, query } = router.currentRoute.value
@@ -55,7 +41,7 @@ function useShareTarget(): () => ShareTarget {
     }
     const searchParameters = Object.fromEntries(colourSearchParameters.map((each) => [each, query[each]]))
     const address = () => router.resolve({ path: COLOUR_SEARCH_PATH, query: searchParameters }).fullPath
-    return { address, subject: t('sharing.search') }
+    return { address }
   }
 
   return () => {
@@ -63,34 +49,22 @@ function useShareTarget(): () => ShareTarget {
     if (name === 'watch-search' || (name === 'data' && query['view'] === 'search')) return vectorSearch()
     const { progress: lesson } = lessons
     if (lesson && screenOfLesson(lesson) === name) {
-      return { address: () => `/learn?lesson=${lesson.lessonId}`, subject: lessonText(lesson.title) }
+      return { address: () => `/learn?lesson=${lesson.lessonId}` }
     }
     const [, screen = ''] = path.split('/')
     if (screen === 'docs') return { address: () => fullPath }
-    if (screen === 'lab') return { address: lab.link, subject: lab.view?.run && t('sharing.run') }
+    if (screen === 'lab') return { address: lab.link }
     return { address: () => `/${screen}` }
   }
 }
 
-/** Provides the link and embed code for the current view: a lesson, an event of a run, a vector search, or a screen. */
+/** Provides the link to the current view: a lesson, an event of a run, a vector search, or a screen. */
 export function useSharing() {
-  const { t } = useI18n()
   const target = useShareTarget()
-
-  /** Returns the HTML that embeds the current view. Throws if an API call fails or the run is too long. */
-  async function code(): Promise<string> {
-    const { address, subject } = target()
-    const routePath = await address()
-    // A run that is too long for a link exists only in this tab.
-    if (/[?&]long=/.test(routePath)) refuseLongRun()
-    return embedCode(window.location.href, routePath, t('sharing.frameTitle', { subject }))
-  }
 
   return {
     /** Returns a link to the current view. Throws if an API call fails or the run is too long. */
     link: async () => linkTo(await target().address()),
     whyNoLink: () => target().refusal,
-    code,
-    whyNoCode: () => target().refusal ?? (target().subject === undefined ? t('sharing.nothingToEmbed') : undefined),
   }
 }

@@ -1,4 +1,3 @@
-import { onWebsite } from '../services/commands/platform'
 import { connectProgram } from '../services/connection/program'
 import '../ui/tokens.css'
 import '../ui/base.css'
@@ -13,13 +12,8 @@ function reloadOnce(thrown: unknown): never {
   throw thrown
 }
 
-// Any frame gets the embedded page, to prevent clickjacking: static file servers do not forbid framing.
-const isEmbedded = window.parent !== window || new URLSearchParams(window.location.search).has('embed')
-
-if (onWebsite() && isEmbedded) {
-  const { openEmbed } = await import('./embed/open-embed').catch(reloadOnce)
-  await openEmbed()
-} else {
+// Static file servers do not forbid framing, so a frame gets only a notice (frame-notice.js). That prevents clickjacking.
+if (window.parent === window) {
   // On the website, the cluster starts while the browser loads the page.
   const [program, { openPage }] = await Promise.all([connectProgram(), import('./open-page').catch(reloadOnce)])
   await openPage(program)

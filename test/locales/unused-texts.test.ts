@@ -45,3 +45,9 @@ it('has no text that nothing uses', () => {
     )
   expect(idsIn(en).filter((id) => !isUsed(id))).toEqual([])
 })
+
+it('has a text for each id that the page translates', () => {
+  const ids = new Set(idsIn(en))
+  const translated = Array.from(sources.matchAll(/\bt\('([\w.-]+)'/g), ([, id = '']) => id)
+  expect(translated.filter((id) => !ids.has(id))).toEqual([])
+})

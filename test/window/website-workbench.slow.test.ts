@@ -133,6 +133,7 @@ describe('the Workbench of the website', () => {
     const address = page.url()
     await Promise.all([page.waitForEvent('crash', patiently), write("'ab'.repeat(1e8).split('')")])
     page = await page.context().newPage()
+    await page.setViewportSize({ width: 1440, height: 900 })
     await page.goto(address)
     await page.getByRole('button', { name: 'Start from an example' }).click()
     await page.getByRole('heading', { name: 'The last test did not finish' }).waitFor()

@@ -4,15 +4,6 @@ import type { ProcessEvent } from '#tools/workbench/run-events'
 /** The name of the Lab's threads. */
 export const LAB_THREAD_NAME = 'lab'
 
-/** The name of the cluster's thread in an embedded page. It stores nothing, and opens no cluster by itself. */
-export const TEMPORARY_THREAD_NAME = 'temporary'
-
-/** The message with which an embedded page pauses or resumes its cluster's clock. */
-export interface ClockPauseMessage {
-  /** Whether to pause the cluster's clock. */
-  readonly isResting: boolean
-}
-
 /** A request from the page, with a port for its response. */
 export interface RequestMessage {
   readonly url: string

@@ -1,4 +1,4 @@
-import { RealClock, SeededRandom, type Clock, type Env } from '#base/env'
+import { RealClock, SeededRandom, type Env } from '#base/env'
 import { SimulatedNetwork } from '#base/env/simulated'
 import { formatHostPort } from '#base/strings/host-port'
 import { ClusterHost } from '#database/cluster/cluster-host'
@@ -19,7 +19,8 @@ import { startLabThread } from './start-lab-thread'
  * Returns the {@link Machine} of a browser tab, which runs all nodes in this thread on the memory engine. The disk
  * comes from {@link openBrowserDisk}.
  */
-export function createTabMachine({ disk, notKept }: BrowserDisk, clock: Clock = new RealClock()): Machine {
+export function createTabMachine({ disk, notKept }: BrowserDisk): Machine {
+  const clock = new RealClock()
   const random = new SeededRandom(crypto.getRandomValues(new Uint8Array(16)))
   const env: Env = { clock, random, disk, network: new SimulatedNetwork(), memory: memoryOfTab }
   const network = new LocalNetwork(clock)

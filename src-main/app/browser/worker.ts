@@ -1,6 +1,6 @@
 import './node/globals'
-import { serveCluster, serveTemporaryCluster } from './cluster-thread'
-import { LAB_THREAD_NAME, TEMPORARY_THREAD_NAME } from './messages'
+import { serveCluster } from './cluster-thread'
+import { LAB_THREAD_NAME } from './messages'
 
 // All threads start with this file. Only the Lab's thread loads the simulation, so that a first visit does not download it.
 
@@ -15,9 +15,7 @@ const scope = self as unknown as WorkerScope
 const handlerPromise: Promise<(message: never) => void> =
   scope.name === LAB_THREAD_NAME
     ? import('#tools/lab/serve-lab').then(({ serveLab }) => serveLab((message) => scope.postMessage(message)))
-    : scope.name === TEMPORARY_THREAD_NAME
-      ? serveTemporaryCluster()
-      : serveCluster()
+    : serveCluster()
 
 // If the start fails, the page reports that the program does not answer.
 handlerPromise.catch(reportError)

@@ -421,20 +421,6 @@ export const commands: readonly ListedCommand[] = [
     load: async () => (await import('./engine/shrink-command')).shrinkCommand,
   },
   {
-    path: ['engine', 'compare'],
-    task: 'engine',
-    words: 'ENGINE',
-    summary: 'find operations on which two raw engines differ',
-    load: async () => (await import('./engine/compare-command')).compareEnginesCommand,
-  },
-  {
-    path: ['engine', 'bench'],
-    task: 'engine',
-    words: 'ENGINE',
-    summary: 'measure a raw engine, or compare its speed',
-    load: async () => (await import('./engine/bench-command')).benchCommand,
-  },
-  {
     path: ['engine', 'calls'],
     task: 'engine',
     words: 'STORE KEY_HEX',

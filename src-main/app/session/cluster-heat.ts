@@ -86,7 +86,6 @@ export class ClusterHeat {
       tablesWithHalf: [],
       regions: [],
       keys: [],
-      stores: [],
     }
     return {
       source: expectsData ? 'remote' : 'none',

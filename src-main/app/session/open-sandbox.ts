@@ -43,7 +43,6 @@ import { SessionStepping } from './session-stepping'
 import { suspendLeaderBalancing } from './suspend-leader-balancing'
 import { CallRecorder } from './workbench/call-recorder'
 import { EngineCalls } from './workbench/engine-calls'
-import { EngineHistory } from './workbench/engine-history'
 import { exampleEnginePath } from './workbench/example-copy'
 import { TrustedCode } from './workbench/trusted-code'
 import { Workbench } from './workbench/workbench'
@@ -168,11 +167,6 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     builtInEngines: machine.engines.map(({ name }) => name),
     isInTab: machine.host === 'browser',
     trustedEngines: ownEngines,
-    history: await EngineHistory.open({
-      clock,
-      disk: env.disk,
-      path: joinDiskPath(userDataPath, 'engine-results.json'),
-    }),
     readExample: (name) => resources.disk.readFile(joinDiskPath(resources.enginesDirectory, name)),
     remainsPath: joinDiskPath(userDataPath, 'last-power-loss'),
     exampleCopy: await exampleEnginePath(env.disk, joinDiskPath(userDataPath, 'engines'), machine.host === 'browser'),

@@ -12,7 +12,6 @@ import { lastTimestampOf } from '../rpc/messages/timestamps'
 import { needsNodeRole } from '../rpc/reading-methods'
 import { guardRequest } from '../rpc/request-guard'
 import type { CallOptions, RpcChannel, RpcChannels } from '../rpc/rpc-channel'
-import type { OperationOptions } from './calls/deadline'
 
 /**
  * Calls nodes by the addresses that they announce, and refuses changes while the client is read-only. Every call of a
@@ -45,17 +44,15 @@ export class ClientChannels implements RpcChannels {
     if (this.#isClosed) throw new SandboxError('CLIENT_CLOSED', text('requestErrors.clientClosed'))
     return {
       address,
-      unary: (method, request, options?: CallOptions & Pick<OperationOptions, 'stopwatch'>) => {
+      unary: (method, request, options) => {
         const reason = fatalReasonOf(method, request)
         if (reason !== undefined) {
           const message = text('requestErrors.notSent', { method: method.name, reason })
           return Promise.reject(new SandboxError('INVALID_ARGUMENT', message))
         }
-        const send = () =>
-          this.isReadOnly || this.#isGuarded || canCrashNodes(method.parent)
-            ? this.#callGuarded(address, method, request, options)
-            : this.#callUnguarded(address, method, request, options)
-        return options?.stopwatch === undefined ? send() : options.stopwatch.call(method.name, send)
+        return this.isReadOnly || this.#isGuarded || canCrashNodes(method.parent)
+          ? this.#callGuarded(address, method, request, options)
+          : this.#callUnguarded(address, method, request, options)
       },
     }
   }

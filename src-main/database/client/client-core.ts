@@ -13,7 +13,6 @@ import type { CallOptions, RpcChannels } from '../rpc/rpc-channel'
 import { Deadline, describeLastError, type OperationOptions } from './calls/deadline'
 import { explainRefusal } from './calls/dingodb-refusals'
 import { retryBackOffMs } from './calls/retry-policy'
-import type { Stopwatch } from './calls/stopwatch'
 import { throttleChannels } from './calls/throttled-channels'
 import { RegionCaller } from './regions/region-caller'
 import type { RegionRoute } from './regions/region-route'
@@ -70,42 +69,30 @@ export class ClientCore {
     scanVersion: 1 | 2
     /** The last answer of `InspectionClient.isSandbox`, and its monotonic time. */
     program?: { readonly isSandbox: boolean; readonly askedAtMs: number }
-  }
+  } = { scanVersion: 2 }
   /** The cached refusals of InspectionService, by address and method. DingoDB's own nodes never offer that service. */
-  readonly unknownInspections: Map<string, SandboxError>
-  readonly #options: ClientCoreOptions
-  readonly #stopwatch: Stopwatch | undefined
+  readonly unknownInspections = new Map<string, SandboxError>()
   readonly #router: RegionRouter
   readonly #timeoutMs: number
   readonly #mapTimeoutMs: number
-  readonly #state: { isClosed: boolean }
+  #isClosed = false
 
-  /** Creates a core. With `timing`, it shares the state of another core; see {@link timed}. */
-  constructor(options: ClientCoreOptions, timing?: { readonly core: ClientCore; readonly stopwatch: Stopwatch }) {
-    this.#options = options
+  constructor(options: ClientCoreOptions) {
     this.clock = options.clock
     this.random = options.random
     this.channels = options.channels
     this.coordinators = options.coordinators
     this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS
     this.#mapTimeoutMs = options.timeoutMs ?? MAP_TIMEOUT_MS
-    this.#stopwatch = timing?.stopwatch
-    const sharedCore = timing?.core
-    this.learned = sharedCore?.learned ?? { scanVersion: 2 }
-    this.unknownInspections = sharedCore?.unknownInspections ?? new Map<string, SandboxError>()
-    this.#state = sharedCore === undefined ? { isClosed: false } : sharedCore.#state
-    this.#router = sharedCore === undefined ? new RegionRouter(options.coordinators) : sharedCore.#router
+    this.#router = new RegionRouter(options.coordinators)
     const shared = { ...options, router: this.#router, leaders: new LeaderSearch(options.clock) }
-    this.caller = sharedCore?.caller ?? new RegionCaller({ ...shared, isWatched: true })
+    this.caller = new RegionCaller({ ...shared, isWatched: true })
     // Throttled calls wait in a queue, so a slow response says nothing about the leader.
-    this.throttledCaller =
-      sharedCore?.throttledCaller ??
-      new RegionCaller({ ...shared, channels: throttleChannels(options.channels, options.clock), isWatched: false })
-  }
-
-  /** Returns a core whose operations report to the stopwatch. It shares this core's caches, so it makes the same calls. */
-  timed(stopwatch: Stopwatch): ClientCore {
-    return new ClientCore(this.#options, { core: this, stopwatch })
+    this.throttledCaller = new RegionCaller({
+      ...shared,
+      channels: throttleChannels(options.channels, options.clock),
+      isWatched: false,
+    })
   }
 
   /**
@@ -114,14 +101,13 @@ export class ClientCore {
    * @throws SandboxError CLIENT_CLOSED; CLIENT_TOO_LARGE if the budget is used up; INVALID_ARGUMENT for an invalid `timeoutMs`
    */
   deadline(options: OperationOptions, defaultTimeoutMs = this.#timeoutMs): Deadline {
-    if (this.#state.isClosed) throw new SandboxError('CLIENT_CLOSED', text('requestErrors.clientClosed'))
+    if (this.#isClosed) throw new SandboxError('CLIENT_CLOSED', text('requestErrors.clientClosed'))
     options.budget?.check()
     const timeoutMs = options.timeoutMs ?? defaultTimeoutMs
     if (!(timeoutMs >= 0)) {
       throw new SandboxError('INVALID_ARGUMENT', `Invalid timeout: ${timeoutMs}. Use 0 ms or more.`)
     }
-    const stopwatch = this.#stopwatch
-    return new Deadline(this.clock, timeoutMs, stopwatch === undefined ? options : { stopwatch, ...options })
+    return new Deadline(this.clock, timeoutMs, options)
   }
 
   /** Returns the route to the region that contains the key. It waits while a split or merge moves the key. */
@@ -172,9 +158,7 @@ export class ClientCore {
     request: PlainFields<MessageShape<Input>>,
     deadline: Deadline,
   ): Promise<MessageShape<Output>> {
-    return deadline.timed(method.name === 'TsoService' ? 'timestamp' : 'lookup', () =>
-      this.coordinators.call(method, messageOf(method.input, request), deadline.callOptions()),
-    )
+    return this.coordinators.call(method, messageOf(method.input, request), deadline.callOptions())
   }
 
   /** Works like {@link callCoordinator}, for large responses with all regions of the cluster or of a store. */
@@ -244,7 +228,7 @@ export class ClientCore {
   }
 
   close(): void {
-    this.#state.isClosed = true
+    this.#isClosed = true
   }
 
   async #waitForRoute<Result>(

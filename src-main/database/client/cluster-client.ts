@@ -2,7 +2,6 @@ import type { Clock, Random } from '#base/env'
 import { AddressMap } from '../rpc/address-map'
 import { CoordinatorChannel } from '../rpc/coordinator-channel'
 import type { RpcChannels } from '../rpc/rpc-channel'
-import type { Stopwatch } from './calls/stopwatch'
 import { ClientChannels } from './client-channels'
 import { ClientCore, DEFAULT_TIMEOUT_MS } from './client-core'
 import { ClusterSnapshot, type SnapshotPurpose } from './cluster-snapshot'
@@ -63,22 +62,13 @@ export class ClusterClient {
   readonly #channels: ClientChannels
   readonly #options: ClusterClientOptions
 
-  /** Creates a client. With `timing`, it shares the state of another client; see {@link timed}. */
-  constructor(
-    options: ClusterClientOptions,
-    timing?: { readonly client: ClusterClient; readonly stopwatch: Stopwatch },
-  ) {
+  constructor(options: ClusterClientOptions) {
     this.#options = options
-    if (timing === undefined) {
-      const { clock, random, readOnly = false, retryUnknown = false, timeoutMs } = options
-      const channels = new ClientChannels(options.channels, options.addressMap ?? new AddressMap(), readOnly)
-      this.#channels = channels
-      const coordinators = new CoordinatorChannel({ addresses: options.coordinators, channels, clock, random })
-      this.#core = new ClientCore({ clock, random, channels, coordinators, timeoutMs, retryUnknown })
-    } else {
-      this.#channels = timing.client.#channels
-      this.#core = timing.client.#core.timed(timing.stopwatch)
-    }
+    const { clock, random, readOnly = false, retryUnknown = false, timeoutMs } = options
+    const channels = new ClientChannels(options.channels, options.addressMap ?? new AddressMap(), readOnly)
+    this.#channels = channels
+    const coordinators = new CoordinatorChannel({ addresses: options.coordinators, channels, clock, random })
+    this.#core = new ClientCore({ clock, random, channels, coordinators, timeoutMs, retryUnknown })
     this.kv = new KvClient(this.#core)
     this.transactionalReads = new TransactionalReads(this.#core)
     this.transactions = new TransactionClient(this.#core, this.transactionalReads)
@@ -136,14 +126,6 @@ export class ClusterClient {
     const client = new ClusterClient({ ...this.#options, channels, addressMap: undefined, readOnly: true })
     client.knownCoordinators = this.knownCoordinators
     return client
-  }
-
-  /**
-   * Returns a view of this client that shares its caches and reports its calls to the stopwatch. Use it within
-   * `stopwatch.run`, and do not close it.
-   */
-  timed(stopwatch: Stopwatch): ClusterClient {
-    return new ClusterClient(this.#options, { client: this, stopwatch })
   }
 
   /** Returns a reader for one timestamp: the given one, or that of its first read. */

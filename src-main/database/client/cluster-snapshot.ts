@@ -245,7 +245,7 @@ export class ClusterSnapshot {
       const excluded = new Set([...this.#excludedTransactions, ...excludedForRow])
       const pauseMs = excluded.has(lock.lockTs) && attempts === 1 ? 0 : retryBackOffMs(attempts, random)
       if (pauseMs >= deadline.remainingMs) throw incompleteReadError('undecidedRow', lock.key)
-      if (pauseMs > 0) await deadline.timed('retry', () => clock.sleep(pauseMs, options.signal))
+      if (pauseMs > 0) await clock.sleep(pauseMs, options.signal)
       const found = await this.#reads.scanAt(rowRange, timestamp, excluded, { ...options, required: [rowRange] }).next()
       if (found.done === true) return undefined
       if (!('lockTs' in found.value)) return found.value.value

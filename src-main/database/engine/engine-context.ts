@@ -15,8 +15,6 @@ export const readModes: readonly ReadMode[] = ['read-index', 'lease', 'leader', 
 export interface EngineTimes {
   /** The timings of the request's last log entry. They are undefined for reads, and for an engine without a log. */
   write: WriteTimings | undefined
-  /** The time that the request waited for the proof that the replica is up to date. */
-  confirmMs: number
 }
 
 /** The region and options of one request to an engine. */

@@ -1,6 +1,5 @@
 import type { KeyValue } from '#base/bytes/bytes'
 import type { KeyRange } from '../model/key-range'
-import type { CommitTiming } from '../raft/node/recent-commits'
 import type { EncodedVector } from './vectors/vector-records'
 
 /** A write that sets keys, whether they exist or not. */
@@ -113,7 +112,7 @@ export interface WriteResult {
 export interface WriteTimings {
   readonly proposedMs: number
   /** The timing of the entry's commit, if it is known. */
-  readonly commit?: CommitTiming | undefined
+  readonly committedMs?: number | undefined
   /** The time at which the state machine began to apply the write's batch. */
   readonly applyBeganMs: number
   readonly storeWriteMs: number

@@ -99,12 +99,7 @@ export interface HotRegion extends HeatKeyRange {
   /** The region's boundaries without the table; empty at the ends of the table. */
   readonly startLabel: string
   readonly endLabel: string
-  readonly leaderId: number | undefined
-  readonly storeIds: readonly number[]
-  readonly sizeBytes: number | undefined
   readonly count: number
-  /** The key that halves the region's load, or undefined if there is no sample or no such key. */
-  readonly middle: { readonly key: string; readonly label: string } | undefined
   /** Whether the region's load keeps moving to larger keys. */
   readonly isAppending: boolean
 }
@@ -137,8 +132,6 @@ export interface HeatTotals {
   readonly regions: readonly HotRegion[]
   /** Up to 5 keys, busiest first. Empty for remote clusters. */
   readonly keys: readonly HotKey[]
-  /** The load of the regions that each running store leads now. */
-  readonly stores: ReadonlyArray<{ readonly storeId: number; readonly count: number }>
 }
 
 /** The period, in wall time, that the heat map's headline summarizes: the last part of a live window, or all of a past one. */

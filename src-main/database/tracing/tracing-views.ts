@@ -2,7 +2,6 @@ import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { Breakpoint, BreakpointView, MessageAction, StepKind, StopMode, TraceRule } from './breakpoint'
 import type { InsideStops } from './common/inside-stops'
 import type { StepReplicas } from './common/request-steps'
-import type { RequestTimes } from './common/request-times'
 import type { OperationName, StageName } from './common/stages'
 import type { StageEvent } from './stage-event'
 
@@ -38,8 +37,6 @@ export interface TraceSummary {
   readonly state: 'running' | 'held' | 'done' | 'failed' | 'unknown'
   readonly error: SerializedSandboxError | undefined
   readonly stageCount: number
-  /** The latency breakdown. Only a successful request that the user composed in this program has one. */
-  readonly times?: RequestTimes | undefined
 }
 
 /** A period in which the nodes' clocks were stopped, in wall time. `toMs` is undefined while they are still stopped. */
@@ -128,9 +125,4 @@ export interface TracingControl {
   pause(): Promise<void>
   /** Resumes all paused operations, but keeps the breakpoints. */
   continueAll(): Promise<void>
-  /**
-   * Exports a trace as OpenTelemetry JSON or as a Mermaid sequence diagram.
-   * @throws SandboxError TRACE_NOT_FOUND
-   */
-  export(traceId: string, format: 'otlp' | 'mermaid'): string
 }

@@ -8,7 +8,6 @@ import { en as engineErrors } from './engine-errors/en'
 import { en as indexSummary } from './index-summary/en'
 import { en as regionErrors } from './region-errors/en'
 import { en as requestErrors } from './request-errors/en'
-import { en as requestTimes } from './request-times/en'
 import { en as rowComparison } from './row-comparison/en'
 import { en as storeErrors } from './store-errors/en'
 import { en as syntaxErrors } from './syntax-errors/en'
@@ -36,7 +35,6 @@ export const databaseTexts = {
   engineErrors,
   syntaxErrors,
   indexSummary,
-  requestTimes,
   rowComparison,
 }
 

@@ -40,8 +40,6 @@ interface ActiveLesson {
   readonly connection: ClusterConnection
   readonly environment: LessonEnvironment
   readonly stopController: AbortController
-  /** The first step that waits for the user. Earlier steps run without stopping. */
-  readonly firstStep: number
   progress: LessonProgress
   /** Ends the current wait for the user. */
   proceed: () => void
@@ -91,10 +89,9 @@ export class LessonRunner {
 
   /**
    * Starts a lesson after stopping the current one. The new lesson repairs the cluster and adds the stores it needs.
-   * @param firstStep the first step that waits for the user
    * @throws SandboxError LESSON_NOT_FOUND, LESSON_SYNTAX, CLUSTER_NOT_RUNNING
    */
-  async start(lessonId: string, firstStep = 1): Promise<void> {
+  async start(lessonId: string): Promise<void> {
     const lesson = await this.#readLesson(lessonId)
     await this.#pendingCleanUp
     // This is a loop because another call may start a lesson while this one waits.
@@ -106,7 +103,6 @@ export class LessonRunner {
       connection,
       environment,
       stopController,
-      firstStep,
       progress: initialProgressOf(lesson),
       proceed: () => undefined,
       detachDebugger: connection.watch(),
@@ -239,8 +235,6 @@ export class LessonRunner {
   /** Waits until the user continues. Meanwhile, requests stay paused only if a page is open. */
   async #waitForUser(activeLesson: ActiveLesson, action: LessonText | undefined): Promise<void> {
     throwIfStopped(activeLesson)
-    const { step } = activeLesson.progress
-    if (step < activeLesson.firstStep) return this.#updateProgress(activeLesson, { step: step + 1 })
     activeLesson.detachDebugger()
     await new Promise<void>((resolve) => {
       activeLesson.proceed = resolve

@@ -3,9 +3,7 @@ import { compareBytes } from '#base/bytes/bytes'
 import type { Clock, Random } from '#base/env'
 import { FreezableClock } from '#base/env/time/freezable-clock'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { Stopwatch } from '#database/client/calls/stopwatch'
 import { ClusterClient, type ClusterClientOptions, type VectorTable } from '#database/client/cluster-client'
-import type { RegionRoute } from '#database/client/regions/region-route'
 import { keyOfVector } from '#database/client/vectors/vector-table'
 import { PlainData } from '#database/cluster/plain-data'
 import type { TraceableNodes } from '#database/cluster/traceable-nodes'
@@ -20,7 +18,6 @@ import type { VectorRow } from '#database/model/vector-row'
 import { withClockTimeouts } from '#database/rpc/clocked-channels'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
 import { withScreenReads } from '#database/rpc/screen-reads'
-import type { RequestTimes } from '#database/tracing/common/request-times'
 import type { OperationName } from '#database/tracing/common/stages'
 import type { RequestedTable } from '#database/tracing/common/table-stages'
 import { TraceController, type TraceControllerOptions } from '#database/tracing/controller/trace-controller'
@@ -199,23 +196,14 @@ export class ClusterStepping {
     await this.#runRowOperation(parseComposedOperation(request), trace, onRouted)
   }
 
-  /** Runs a traced operation on rows, and reports its key, region and timings as each becomes known. */
+  /** Runs a traced operation on rows, and reports its key and region as each becomes known. */
   async #runRowOperation(operation: ComposedOperation, trace: RequestTrace, onRouted: OnRouted): Promise<void> {
-    let regionId: number | undefined
-    const timing: { times?: RequestTimes } = {}
-    const reportRoute = () => {
-      onRouted({ regionId, key: this.#describeKey(operation.firstKey), ...timing })
-    }
+    const reportRoute = (regionId?: number) => onRouted({ regionId, key: this.#describeKey(operation.firstKey) })
     reportRoute()
-    const onRoute = (route: RegionRoute) => {
-      regionId = route.id
+    await runComposed(this.client, operation, trace, (route) => {
       this.#regionLocations.updateFromRoute(route)
-      reportRoute()
-    }
-    const stopwatch = new Stopwatch(this.client.clock)
-    await runComposed(this.client, operation, trace, onRoute, stopwatch)
-    timing.times = stopwatch.times
-    reportRoute()
+      reportRoute(route.id)
+    })
   }
 }
 

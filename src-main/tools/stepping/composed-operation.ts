@@ -1,7 +1,6 @@
 import { toBinary, type DescMessage, type Message } from '@bufbuild/protobuf'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { CallObserver, RoutedCall } from '#database/client/calls/call-observer'
-import { Stopwatch } from '#database/client/calls/stopwatch'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { RegionRoute } from '#database/client/regions/region-route'
 import { formatEpoch } from '#database/model/epoch'
@@ -31,7 +30,6 @@ export async function runComposed(
   operation: ComposedOperation,
   trace: RequestTrace,
   onRouted: (route: RegionRoute) => void,
-  stopwatch = new Stopwatch(client.clock),
 ): Promise<void> {
   let markResultTraced = (): void => undefined
   const resultTraced = new Promise<void>((resolve) => (markResultTraced = resolve))
@@ -54,7 +52,7 @@ export async function runComposed(
       await describedStage(trace, routedCall.stage, describeRoute)
     },
   }
-  const [outcome] = await Promise.allSettled([stopwatch.run(() => operation.run(client.timed(stopwatch), observer))])
+  const [outcome] = await Promise.allSettled([operation.run(client, observer)])
   const { responseSchema } = operation
   const describeResult = () => ({
     before:

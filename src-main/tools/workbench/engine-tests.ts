@@ -59,8 +59,6 @@ export interface EngineTestsOptions<Kept extends Finding> {
   readonly keepsGoing?: boolean | undefined
   /** Whether findings include the engine's full output, so that it can be saved. */
   readonly keepsAllOutput?: boolean | undefined
-  /** Returns the findings of an earlier session that a run must repeat before they count as fixed. */
-  earlier?(run: RunName): readonly Kept[]
   /** Lets the caller store a finding. It is called for each defect, and again when its output or files have changed. */
   keep(run: RunName, finding: Finding): Kept | Promise<Kept>
   onEvent(event: TestEvent<Kept>): void | Promise<void>
@@ -87,18 +85,12 @@ export class EngineTests<Kept extends Finding> {
   /**
    * Runs the tests, starting with the runs that failed last time. If a basic run fails, it reports only its simplest
    * finding, and the later runs are skipped.
-   * @param selectedRuns the runs to start, by default all
    * @param runsAll whether to start the later runs even after a basic run has failed
    * @returns the results in the order of the runs
    * @throws SandboxError CANCELLED, or the error of an engine that does not load
    */
-  async run(
-    signal: AbortSignal | undefined,
-    selectedRuns: ReadonlySet<RunName> = new Set(this.#options.runs),
-    runsAll = false,
-  ): Promise<ReadonlyMap<RunName, TestResult<Kept>>> {
-    const { onEvent } = this.#options
-    const runs = this.#options.runs.filter((run) => selectedRuns.has(run))
+  async run(signal: AbortSignal | undefined, runsAll = false): Promise<ReadonlyMap<RunName, TestResult<Kept>>> {
+    const { runs, onEvent } = this.#options
     const hasFailed = (run: RunName) =>
       !this.#skippedResults.has(run) && (this.#results.get(run)?.findings.length ?? 0) > 0
     // Probe the capabilities lazily, so that the last defects are retried first: that takes only milliseconds.
@@ -212,9 +204,12 @@ export class EngineTests<Kept extends Finding> {
    */
   async #retryLastFinding(run: RunName, signal: AbortSignal | undefined): Promise<TestResult<Kept> | undefined> {
     const isRule = ({ rule, crash }: Finding) => rule !== undefined && !crash
-    const last = (this.#results.get(run)?.findings ?? this.#options.earlier?.(run))?.find(
-      (each) => ((each.operations ?? each.savedOperations) !== undefined || isRule(each)) && each.sameAs === undefined,
-    )
+    const last = this.#results
+      .get(run)
+      ?.findings.find(
+        (each) =>
+          ((each.operations ?? each.savedOperations) !== undefined || isRule(each)) && each.sameAs === undefined,
+      )
     if (last === undefined) return undefined
     const task = repeatTask(run, conformanceRuleOf(run, last), last.operations ?? last.savedOperations)
     const result = await reproduce({ run: task, seed: last.seed }, (work) =>

@@ -161,7 +161,6 @@ export type ProcessEvent =
   | { readonly kind: 'process'; readonly pid: number }
   /** The next pause is for attaching a debugger. */
   | { readonly kind: 'waiting'; readonly pid: number }
-  | { readonly kind: 'measured'; readonly measurement: Measurement }
   /** The process waits for a line on its standard input. */
   | { readonly kind: 'paused' }
   | { readonly kind: 'skipped'; readonly reason: TextValue; readonly isInapplicable?: boolean | undefined }
@@ -235,23 +234,6 @@ export interface FileContent {
   readonly bytes: number
   /** The first 512 bytes in hex. */
   readonly start: string
-}
-
-/** The benchmark results of one workload on one engine. */
-export interface Measurement {
-  readonly workload: string
-  /** The throughput of each round. It is empty if the engine does not support the workload, such as synced writes. */
-  readonly operationsPerSecond: readonly number[]
-  /** The latencies in µs: half of the operations took at most `p50`, and 99.9 % at most `p999`. */
-  readonly latencyUs: { readonly p50: number; readonly p99: number; readonly p999: number } | undefined
-  /** The CPU time per operation in µs, including the engine's background work. */
-  readonly processorUs: number | undefined
-  /** The share of the time, from 0 to 1, in which the engine's process waited for a CPU because the machine was busy. */
-  readonly waitedShare: number
-  /** The space amplification: the size of all files, divided by that of the stored keys and values. */
-  readonly storedPerByte: number
-  /** The write amplification: bytes sent to the disk since the first write, per byte of written keys and values. */
-  readonly writtenPerByte: number | undefined
 }
 
 /** The result of one test run on an engine. */

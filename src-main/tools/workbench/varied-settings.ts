@@ -76,10 +76,7 @@ function savedSettings(run: EngineJob['run']): ChosenSettings | undefined {
   return run.kind === 'repeat' ? run.settings : undefined
 }
 
-/**
- * Whether a run varies the settings. `resources` does not, as its limits assume files of a usual size. Neither do
- * benchmarks and comparisons, which concern the engine as it is used.
- */
+/** Whether a run varies the settings. `resources` does not, as its limits assume files of a usual size. */
 function isVaried(run: EngineJob['run']): boolean {
   if (typeof run === 'string') return run !== 'resources'
   return run.kind === 'repeat' && isVaried(run.run)

@@ -11,7 +11,6 @@ export const en = {
   repairFirst: 'First click “Repair everything” on Live.',
   killLeader: 'Kill the leader',
   next: 'Next lesson: {lesson}',
-  resume: 'Continue the lesson: {lesson}',
   lookAround: 'Look around',
   newCluster: 'New cluster',
   lessons: 'Short lessons',

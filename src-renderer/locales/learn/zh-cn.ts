@@ -14,7 +14,6 @@ export const zhCN: Texts<typeof en> = {
   repairFirst: '请先在“实况”中点击“全部恢复”。',
   killLeader: '终止 leader',
   next: '下一课：{lesson}',
-  resume: '继续本课：{lesson}',
   lookAround: '随便看看',
   newCluster: '新建集群',
   lessons: '短课',

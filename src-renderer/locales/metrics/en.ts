@@ -167,16 +167,12 @@ export const en = {
     inTable: '{what} in {table}',
   },
   showNow: 'Return to now',
-  copyTable: 'Copy table',
   interval:
     'There are four samples per second of the last minute, and one every 10 s before. Each value is an average since the last sample.',
   cursor: 'Time cursor; Shift selects a period',
   cursorAt: 'Values at {time}',
   cursorNewest: 'Newest values, {time}',
-  toNewest: 'Go to the newest',
   range: '{from} to {to}',
-  time: 'Time',
-  figuresOf: 'Figures of {group}',
   group: {
     cluster: 'Cluster',
     requests: 'Requests',

@@ -37,11 +37,6 @@ export const en = {
     noMessage: 'The request is not paused at a message.',
     noStage: 'Select a stage first.',
   },
-  export: {
-    label: 'Export',
-    otlp: { save: 'Save as OTLP JSON', copy: 'Copy as OTLP JSON' },
-    mermaid: { save: 'Save as Mermaid diagram', copy: 'Copy as Mermaid diagram' },
-  },
   side: {
     requests: 'Earlier requests',
     noBreakpoints: 'Breakpoints',

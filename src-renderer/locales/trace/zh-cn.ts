@@ -40,11 +40,6 @@ export const zhCN: Texts<typeof en> = {
     noMessage: '请求没有暂停在消息上。',
     noStage: '请先选择一个阶段。',
   },
-  export: {
-    label: '导出',
-    otlp: { save: '保存为 OTLP JSON', copy: '复制为 OTLP JSON' },
-    mermaid: { save: '保存为 Mermaid 时序图', copy: '复制为 Mermaid 时序图' },
-  },
   side: { requests: '之前的请求', noBreakpoints: '断点', breakpoints: '{count} 个断点' },
   empty: {
     title: '没有选中请求',

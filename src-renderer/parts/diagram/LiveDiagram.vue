@@ -30,7 +30,6 @@ const {
   messages,
   heartbeats = [],
   request,
-  isReadOnly = false,
   isFitted = false,
 } = defineProps<{
   stores: readonly DiagramStore[]
@@ -42,8 +41,6 @@ const {
   request: DiagramRequest | undefined
   ownIndex: number | undefined
   isSplitting: boolean
-  /** Whether to disable the menus of links and the drawing of partitions. */
-  isReadOnly?: boolean
   /** Whether the diagram shrinks instead of scrolling. It then has no tools. */
   isFitted?: boolean
 }>()
@@ -162,8 +159,7 @@ function pointOf(event: PointerEvent): Point {
 }
 
 function beginPartitionLine(event: PointerEvent): void {
-  if (isReadOnly || event.button !== 0 || (event.target as Element).closest('article,button,[role=menu],.link-hit'))
-    return
+  if (event.button !== 0 || (event.target as Element).closest('article,button,[role=menu],.link-hit')) return
   const start = pointOf(event)
   line.value = [start, start]
   if (event.currentTarget instanceof Element) event.currentTarget.setPointerCapture(event.pointerId)
@@ -214,7 +210,7 @@ function endPartitionLine(): void {
           </svg>
           <!-- Not in the picture, where Vue would create the menu as invisible SVG elements. -->
           <DiagramLinkMenu
-            v-for="link in isReadOnly ? [] : shownLinks"
+            v-for="link in shownLinks"
             :key="`${link.from}-${link.to}`"
             :link
             :width="layout.width"

@@ -51,7 +51,7 @@ const nextLessonAction = computed(() => {
 const primaryAction = computed<{ readonly text: string; readonly run: () => Promise<unknown> }>(() => {
   if (progress.state === 'failed') return { text: t('live.lesson.again'), run: () => startLesson(progress.lessonId) }
   if (progress.state === 'done') {
-    return nextLessonAction.value ?? { text: t('learn.challenges'), run: () => openChallenge(labChallenges[0]) }
+    return nextLessonAction.value ?? { text: t('learn.challenges.title'), run: () => openChallenge(labChallenges[0]) }
   }
   const text = progress.action ? textOf(progress.action) : t('live.lesson.continue')
   return { text, run: proceed }

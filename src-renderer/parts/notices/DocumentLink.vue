@@ -1,17 +1,13 @@
 <script setup lang="ts">
-import { RouterLink, useRouter } from 'vue-router'
+import { RouterLink } from 'vue-router'
 import type { DocumentPath } from '#app/session/common/documents'
 
-/** A link to a document. An embedded page cannot show documents, so there it opens the website in a new tab. */
+/** A link to a document. */
 defineProps<{ path: DocumentPath }>()
-
-const hasDocsScreen = useRouter().hasRoute('docs')
-const websitePath = window.location.pathname
 </script>
 
 <template>
-  <RouterLink v-if="hasDocsScreen" :to="`/${path}`"><slot /></RouterLink>
-  <a v-else :href="`${websitePath}#/${path}`" target="_blank" rel="noopener"><slot /></a>
+  <RouterLink :to="`/${path}`"><slot /></RouterLink>
 </template>
 
 <style scoped>

@@ -4,24 +4,21 @@
 import { ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { vectorIdOf } from '#database/model/keys/vector-key'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { translateText } from '#renderer/services/messages/translate-text'
 import BytesField from '#renderer/ui/fields/BytesField.vue'
 import TextField from '#renderer/ui/fields/TextField.vue'
-import { inputOfBytes, NO_INPUT, toTypedBytes } from '#renderer/ui/fields/typed-bytes'
+import { NO_INPUT, toTypedBytes } from '#renderer/ui/fields/typed-bytes'
 import { useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
 import ModalDialog from '#renderer/ui/overlays/ModalDialog.vue'
 import { parseVectorId } from '#tools/inspection/row-files/common/parse-vectors'
 import ChangeButtons from './ChangeButtons.vue'
 import { useRegionChangeStore } from './region-change-store'
 
-const { regionId, hasIds, suggested } = defineProps<{
+const { regionId, hasIds } = defineProps<{
   regionId: number
   hasTable: boolean
   hasIds?: boolean
-  /** The key that is filled in when the dialog opens. */
-  suggested?: Uint8Array | undefined
 }>()
 const open = defineModel<boolean>('open', { required: true })
 
@@ -35,9 +32,9 @@ useUnsavedInput(() => key.value.text, open)
 
 watch(open, (isOpen) => {
   if (!isOpen) return
-  splitAt.value = suggested === undefined ? 'middle' : 'key'
-  if (hasIds) setVectorId(suggested === undefined ? '' : String(vectorIdOf(suggested)))
-  else key.value = suggested === undefined ? NO_INPUT : inputOfBytes(suggested)
+  splitAt.value = 'middle'
+  if (hasIds) setVectorId('')
+  else key.value = NO_INPUT
 })
 
 function setVectorId(text: string): void {

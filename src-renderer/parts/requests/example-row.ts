@@ -65,11 +65,11 @@ export function useExampleTable(): () => Promise<number> {
  * `ada` has another value, they write `ada-2`, and so on. Both throw API errors.
  * @param step false to write without pausing
  */
-export function useExampleRow(step: 'each' | false = 'each') {
+export function useExampleRow() {
   const client = useApiClient()
   const session = useSessionStore()
   const tables = useTablesStore()
-  const stepRequests = useStepRequests(step)
+  const stepRequests = useStepRequests()
   const ensureExampleTable = useExampleTable()
 
   const isUserValue = (value: Uint8Array | undefined) =>

@@ -9,11 +9,10 @@ import type { TableJob } from '#tools/inspection/tables/tables'
 import { deleteRequest, getRequest, putRequest, replaceRequest } from '#tools/stepping/common/composed-request'
 
 /**
- * Returns functions that start traced requests. They resolve with the trace id as soon as the request starts, and throw
+ * Returns functions that start traced requests, which pause at every stage. They resolve with the trace id as soon as the request starts, and throw
  * API errors.
- * @param step `each` to pause at every stage, or false to run at full speed
  */
-export function useStepRequests(step: 'each' | false = 'each') {
+export function useStepRequests() {
   const { keyspace, tables, vectors } = useApiClient()
   const actions = useSteppingActions()
   const nowMs = useHostNowMs()
@@ -21,7 +20,7 @@ export function useStepRequests(step: 'each' | false = 'each') {
   async function put(input: KeyInput, value: Uint8Array): Promise<string> {
     const { bytes: key } = await keyspace.resolve.query({ key: input })
     const { operation, json } = putRequest({ key, value })
-    return actions.run(operation, json, step)
+    return actions.run(operation, json, 'each')
   }
 
   /**
@@ -42,28 +41,28 @@ export function useStepRequests(step: 'each' | false = 'each') {
     const expiryMs = expiresAtMs ?? (keepsExpiry ? await keyspace.expiry.query({ key: input }) : null) ?? undefined
     const remainingMs = expiryMs === undefined ? undefined : Math.max(1, Math.round(expiryMs - nowMs.value))
     const request = replaceRequest({ key: key.bytes, value, expected, timeToLiveMs: timeToLiveMs ?? remainingMs })
-    return actions.run(request.operation, request.json, step, expiryMs)
+    return actions.run(request.operation, request.json, 'each', expiryMs)
   }
 
   function get(key: Uint8Array): Promise<string> {
     const { operation, json } = getRequest(key)
-    return actions.run(operation, json, step)
+    return actions.run(operation, json, 'each')
   }
 
   function remove(key: Uint8Array): Promise<string> {
     const { operation, json } = deleteRequest(key)
-    return actions.run(operation, json, step)
+    return actions.run(operation, json, 'each')
   }
 
-  /** Creates a table, and pauses at the first step regardless of `step`. */
+  /** Creates a table, and pauses at the first step. */
   const createTable = async (table: TableDescription): Promise<string> =>
     traceIdOf(await tables.createInSteps.mutate(table))
 
-  /** Creates a vector table, and pauses at the first step regardless of `step`. */
+  /** Creates a vector table, and pauses at the first step. */
   const createVectorTable = async (table: Parameters<typeof vectors.create.mutate>[0]): Promise<string> =>
     traceIdOf(await vectors.createInSteps.mutate(table))
 
-  /** Deletes a table or a vector table, and pauses at the first step regardless of `step`. */
+  /** Deletes a table or a vector table, and pauses at the first step. */
   const dropTable = async (tableId: number): Promise<string> => traceIdOf(await tables.dropInSteps.mutate({ tableId }))
 
   return { put, replace, get, remove, createTable, createVectorTable, dropTable }

@@ -61,5 +61,5 @@ export function usePlayback({ at, range, stops, goTo }: RunCursor) {
     })
   }
 
-  return { isPlaying: isActive, toggle, replay, pause, seek, nextStop, previousStop, onKey }
+  return { isPlaying: isActive, toggle, replay, seek, nextStop, previousStop, onKey }
 }

@@ -2,7 +2,6 @@ import { defineStore } from 'pinia'
 import { shallowRef, watch } from 'vue'
 import { compareBytes, keyAfter } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
-import type { RequestTimes } from '#database/tracing/common/request-times'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { LatestRequest } from '#renderer/services/connection/latest-request'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -10,7 +9,6 @@ import type { KeyPlace } from '#tools/inspection/engines/engine'
 import type { KeyView } from '#tools/inspection/keys/key-view'
 import type { KeyInput, RestoreView, ExpiryOptions } from '#tools/inspection/keys/keyspace'
 import type { RowView } from '#tools/inspection/keys/row-view'
-import { useDataTimesStore } from './data-times-store'
 import { useRowsStore } from './rows-store'
 
 /** The row that the user has selected on the Data screen. */
@@ -53,7 +51,6 @@ export const useRowStore = defineStore('row', () => {
   const client = useApiClient()
   const session = useSessionStore()
   const rowList = useRowsStore()
-  const timings = useDataTimesStore()
   const selectedRow = shallowRef<ShownRow>()
   /** The row's location in each store's engine, by store id. It is undefined for a store that does not report one. */
   const locationsByStore = shallowRef<ReadonlyMap<number, KeyPlace | undefined>>(new Map())
@@ -79,15 +76,13 @@ export const useRowStore = defineStore('row', () => {
       selectedRow.value = listedRow && { ...listedRow, expiresAtMs: undefined }
       locationsByStore.value = new Map()
     }
-    await latestRequest.load(readRow(key), ({ times, ...row }) => {
+    await latestRequest.load(readRow(key), (row) => {
       selectedRow.value = row
-      timings.record('read', times, bytesToHex(key))
     })
-    timings.recordError('read', error.value, bytesToHex(key))
   }
 
   /** Reads a row, and updates it in the list too. */
-  async function readRow(key: Uint8Array): Promise<ShownRow & { readonly times: RequestTimes }> {
+  async function readRow(key: Uint8Array): Promise<ShownRow> {
     const range = { from: key, rangeStart: key, rangeEnd: keyAfter(key) }
     const [page, expiresAtMs] = await Promise.all([
       client.keyspace.page.query({ ...range, limit: 1 }),
@@ -105,7 +100,6 @@ export const useRowStore = defineStore('row', () => {
       row: row?.row,
       expiresAtMs: row && expiresAtMs,
       isLocked: row?.isLocked,
-      times: page.times,
     }
   }
 
@@ -159,8 +153,7 @@ export const useRowStore = defineStore('row', () => {
     const previousKeyHex = selectedKeyHex()
     const view = await client.keyspace.resolve.query({ key: input })
     const key = rawKey(view.bytes)
-    const request = client.keyspace.compareAndSet.mutate({ key, ...rowWrite })
-    const { isSet } = await timings.recordChange('write', bytesToHex(view.bytes), request, (response) => response.isSet)
+    const { isSet } = await client.keyspace.compareAndSet.mutate({ key, ...rowWrite })
     const present = isSet ? undefined : await readStoredValue(key)
     await showChanged(view.bytes, previousKeyHex)
     return { key: view, present }
@@ -173,26 +166,16 @@ export const useRowStore = defineStore('row', () => {
 
   /** Deletes a row. The returned `putBack` undoes that, unless the row has since been written or has expired. */
   async function remove(key: Uint8Array) {
-    const keyHex = bytesToHex(key)
-    const { timestamp, copy } = await timings.recordChange(
-      'delete',
-      keyHex,
-      client.keyspace.delete.mutate({ key: rawKey(key) }),
-    )
+    const { timestamp, copy } = await client.keyspace.delete.mutate({ key: rawKey(key) })
     rowList.remove(key)
     if (isSelected(key)) clear()
     const restore = async (): Promise<RestoreView> => {
       if (copy === undefined) return client.keyspace.restore.mutate({ key: rawKey(key), deletedAt: timestamp })
-      const { isSet, ...timing } = await client.keyspace.compareAndSet.mutate({ key: rawKey(key), value: copy })
-      return { ...timing, result: isSet ? 'restored' : 'rewritten' }
+      const { isSet } = await client.keyspace.compareAndSet.mutate({ key: rawKey(key), value: copy })
+      return { result: isSet ? 'restored' : 'rewritten' }
     }
     const putBack = async () => {
-      const { result } = await timings.recordChange(
-        'write',
-        keyHex,
-        restore(),
-        (response) => response.result === 'restored',
-      )
+      const { result } = await restore()
       // Ignore a failed reread, because the change itself has succeeded.
       await (isSelected(key) ? show(key) : readRow(key).catch(() => undefined))
       return result
@@ -203,7 +186,6 @@ export const useRowStore = defineStore('row', () => {
   function clear(): void {
     latestRequest.reset()
     latestLocationRequest.reset()
-    timings.forgetRead()
     selectedRow.value = undefined
     error.value = undefined
     isLoading.value = false

@@ -5,14 +5,12 @@ import { compareBytes, noBytes } from '#base/bytes/bytes'
 import { lowerBound } from '#base/collections'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { rangeContains, type KeyBounds } from '#database/model/key-range'
-import type { RequestTimes } from '#database/tracing/common/request-times'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { LatestRequest } from '#renderer/services/connection/latest-request'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { RowTable } from '#tools/inspection/keys/row-view'
-import { useDataTimesStore } from './data-times-store'
 import { useKeyLineStore } from './key-line-store'
 
 /** The number of rows that the list loads at a time. */
@@ -42,18 +40,12 @@ export interface RegionRows extends RegionRange {
   readonly error: SerializedSandboxError | undefined
 }
 
-interface ScanOutcomes {
-  readonly times: RequestTimes[]
-  readonly errors: SerializedSandboxError[]
-}
-
 /** The store of the list of rows, grouped by region and read page by page. It skips regions whose leader does not respond. */
 export const useRowsStore = defineStore('rows', () => {
   const client = useApiClient()
   const session = useSessionStore()
   const keyLine = useKeyLineStore()
   const overview = useOverviewStore()
-  const timings = useDataTimesStore()
   /** The regions with their rows, in key order. */
   const regions = shallowRef<readonly RegionRows[]>([])
   /** The tables with columns from which rows were read, by id. */
@@ -100,26 +92,20 @@ export const useRowsStore = defineStore('rows', () => {
     isLoading.value = true
     let regionList: readonly RegionRows[]
     let writeCountAtStart: number
-    const scans: ScanOutcomes = { times: [], errors: [] }
     do {
       writeCountAtStart = writeCount
-      regionList = await scanRegions(getRegions(), startIndex, maxRows, scans)
+      regionList = await scanRegions(getRegions(), startIndex, maxRows)
     } while (isLatest() && writeCountAtStart !== writeCount)
     if (!isLatest()) return
     regions.value = regionList
-    // Regions that are not adjacent need a scan each. The slowest one explains most of the wait.
-    const [slowestScan] = scans.times.sort((one, other) => other.totalMs - one.totalMs)
-    if (slowestScan !== undefined) timings.record('list', slowestScan)
-    timings.recordError('list', scans.errors[0])
     isLoading.value = false
   }
 
-  /** Reads up to `maxRows` more rows, and returns the extended list. It adds the timing or error of each scan to `scans`. */
+  /** Reads up to `maxRows` more rows, and returns the extended list. */
   async function scanRegions(
     initialRegions: readonly RegionRows[],
     startIndex: number,
     maxRows: number,
-    scans: ScanOutcomes,
   ): Promise<readonly RegionRows[]> {
     const regionList = [...initialRegions]
     let remainingRows = maxRows
@@ -145,15 +131,12 @@ export const useRowsStore = defineStore('rows', () => {
           limit: Math.min(remainingRows, MAX_ROWS_PER_REQUEST),
         })
         addTables(page.tables)
-        scans.times.push(page.times)
         remainingRows -= page.pairs.length
         at = addPage(regionList, at, lastIndex, page)
         regionsLeft -= regionCount
       } catch (thrown) {
         if (lastIndex === at) {
-          const error = toApiError(thrown)
-          scans.errors.push(error)
-          regionList[at] = { ...firstRegion, error }
+          regionList[at] = { ...firstRegion, error: toApiError(thrown) }
           at += 1
           regionsLeft -= 1
         } else isOneByOne = true
@@ -219,7 +202,6 @@ export const useRowsStore = defineStore('rows', () => {
 
   function clear(): void {
     latestRequest.reset()
-    timings.clear()
     regions.value = []
     counts.value = undefined
     isLoading.value = false

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 // The Data screen, where users browse and edit the rows, vectors and locks of the cluster's tables.
 
-import { Plus, RotateCw, Timer } from '@lucide/vue'
+import { Plus, RotateCw } from '@lucide/vue'
 import { useMediaQuery, watchDebounced } from '@vueuse/core'
 import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -29,7 +29,6 @@ import ConfirmDialog from '#renderer/ui/overlays/ConfirmDialog.vue'
 import { tableLabel } from '#tools/inspection/common/table-label'
 import { provideDataCommands } from './data-commands'
 import { useDataRoute } from './data-route'
-import DataTimes from './DataTimes.vue'
 import DeletionDialog from './DeletionDialog.vue'
 import IncompleteTables from './IncompleteTables.vue'
 import KeyNames from './KeyNames.vue'
@@ -118,14 +117,7 @@ const { canBeLocked, views, view } = useDataViews(dataRoute, regions, hasVectors
 const showsRows = computed(() => listedTable.value !== undefined && view.value === 'rows' && !isGone.value)
 /** Whether the table's columns get the full width, which they do while no row is selected or being added. */
 const needsFullWidth = computed(() => hasColumns.value && !isAdding.value && selection.marked.value.size === 0)
-const showsTimings = ref(false)
-const hasAside = computed(() => showsRows.value && (!needsFullWidth.value || showsTimings.value))
-watch(isDrawerOpen, (isOpen) => (showsTimings.value &&= isOpen))
-
-function toggleTimings(): void {
-  showsTimings.value = !showsTimings.value
-  isDrawerOpen.value = showsTimings.value
-}
+const hasAside = computed(() => showsRows.value && !needsFullWidth.value)
 
 function load(): void {
   void keyLineStore.open(tableId.value, regionId.value)
@@ -244,13 +236,6 @@ provideDataCommands({
       <ActionButton v-if="keyLineStore.segments.some(canBeLocked)" quiet @click="openTable('all', { view: 'locks' })">{{
         t('data.allLocks')
       }}</ActionButton>
-      <IconButton
-        v-if="showsRows && needsFullWidth && !session.neverChanges"
-        :label="t('timeBar.title')"
-        :icon="Timer"
-        :aria-expanded="showsTimings"
-        @click="toggleTimings"
-      />
       <IconButton
         v-if="listedTable && view !== 'structure' && !session.neverChanges"
         :label="t('data.reload')"
@@ -374,7 +359,6 @@ provideDataCommands({
           @close="close"
         />
         <p v-else-if="!isEmpty" class="hint">{{ t('data.selectHint') }}</p>
-        <DataTimes v-model:open="showsTimings" :is-adding="isAdding || vectorTableState.isAdding.value" />
       </div>
     </template>
   </ScreenFrame>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { Bug, CodeXml, Copy, Link, Search } from '@lucide/vue'
+import { Bug, Copy, Link, Search } from '@lucide/vue'
 import { useMediaQuery } from '@vueuse/core'
 import { computed, onActivated, onDeactivated, onMounted, onUnmounted, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -11,7 +11,6 @@ import LessonAside from '#renderer/parts/lessons/LessonAside.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import RunCommand from '#renderer/parts/notices/RunCommand.vue'
 import { usePlayback } from '#renderer/parts/steps/use-playback'
-import { onWebsite } from '#renderer/services/commands/platform'
 import { runAction, runCommand } from '#renderer/services/commands/run-command'
 import { useCopyLoaded } from '#renderer/services/copy-loaded'
 import { openForLesson } from '#renderer/services/lessons'
@@ -26,7 +25,7 @@ import CompareView from './CompareView.vue'
 import LabNotes from './LabNotes.vue'
 import OpenRunDialog from './OpenRunDialog.vue'
 import { trackOf } from './region-timeline'
-import { simulatedChart } from './requests/request-chart'
+import { requestChartOf } from './requests/request-chart'
 import { useTimeView } from './requests/use-time-view'
 import RunMenu from './RunMenu.vue'
 import RunPanel from './RunPanel.vue'
@@ -104,7 +103,7 @@ const timeView = useTimeView({
   chart: () =>
     lab.comparedBranch
       ? undefined
-      : lab.recording && simulatedChart(lab.recording.requests, lab.recording.clusters, lastRecordedEvent.value),
+      : lab.recording && requestChartOf(lab.recording.requests, lab.recording.clusters, lastRecordedEvent.value),
   focus() {
     const { story = [], firstEvent = 0, state } = branch.value ?? {}
     const to = story.at(-1)?.event
@@ -211,13 +210,6 @@ const retry = () =>
         :icon="Link"
         :disabled="!lab.view?.run"
         @click="runCommand('view.copyLink')"
-      />
-      <RunCommand
-        v-if="onWebsite()"
-        :label="t('sharing.copyEmbed')"
-        :icon="CodeXml"
-        :disabled="!lab.view?.run"
-        @click="runCommand('view.copyEmbed')"
       />
       <RunCommand
         :label="t('lab.copy')"

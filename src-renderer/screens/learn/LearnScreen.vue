@@ -19,7 +19,6 @@ import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { usePreferencesStore } from '#renderer/services/stores/preferences-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useWorkspacesStore } from '#renderer/services/stores/workspaces-store'
-import { parseIdParam } from '#renderer/services/url-params'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import type { LessonSummary } from '#tools/lessons/lesson'
 import HeroPicture from './HeroPicture.vue'
@@ -55,7 +54,6 @@ const greetingText = computed(() => {
 })
 /** The lesson in the URL, as in `?lesson=choose-a-leader`. It waits for a click, as lessons change the cluster. */
 const linkedLesson = computed(() => lessonStore.lessons.find(({ lessonId }) => lessonId === route.query['lesson']))
-const linkedStep = computed(() => linkedLesson.value && parseIdParam(route.query['step']))
 const linkError = computed(() => {
   const { lesson } = route.query
   if (lesson === undefined || lessonStore.lessons.length === 0 || linkedLesson.value !== undefined) return undefined
@@ -73,7 +71,7 @@ const nextLesson = computed(() => {
 })
 const nextText = computed(() => {
   const lesson = nextLesson.value && lessonText(nextLesson.value.title)
-  return lesson && t((linkedStep.value ?? 1) > 1 ? 'learn.resume' : 'learn.next', { lesson })
+  return lesson && t('learn.next', { lesson })
 })
 const isWebsite = onWebsite()
 const lastWorkspace = computed(() => workspaces.recent?.find(({ state }) => state === 'usable'))
@@ -124,7 +122,7 @@ const write = () => runWhileBusy(async () => router.push({ name: 'live', query: 
           }}</ActionButton>
         </div>
         <div v-else class="actions flex gap-2 wrap">
-          <ActionButton v-if="nextLesson" primary large @click="startLesson(nextLesson.lessonId, linkedStep)">{{
+          <ActionButton v-if="nextLesson" primary large @click="startLesson(nextLesson.lessonId)">{{
             addStoresText(nextLesson) ?? nextText
           }}</ActionButton>
           <ActionButton

@@ -42,7 +42,6 @@ import { recordStoreContents, useInsideStore } from './inside/inside-store'
 import LessonRanges from './LessonRanges.vue'
 import { liveViews, useLiveView, type ExplanationTab } from './live-view'
 import LiveHeader from './LiveHeader.vue'
-import LiveTimes from './LiveTimes.vue'
 import LiveTools from './LiveTools.vue'
 import MomentBar from './MomentBar.vue'
 import OwnRequestDialog from './own-request/OwnRequestDialog.vue'
@@ -60,7 +59,6 @@ import { useLiveRegion } from './use-live-region'
 import { useLiveRequest } from './use-live-request'
 import { useRowActions } from './use-row-actions'
 import { useShownRequest } from './use-shown-request'
-import { useTimedRequests } from './use-timed-requests'
 import { useTransaction } from './use-transaction'
 import { useVote } from './use-vote'
 import VoteTable from './VoteTable.vue'
@@ -240,7 +238,6 @@ const idleExplanation = computed(() => {
 })
 
 const rowActions = useRowActions(region, () => shownRequest.value)
-const timed = useTimedRequests(rowActions, shownRequest, hasVectors)
 const followUpActions = computed<readonly MenuItem[]>(() => {
   const { operation } = shownRequest.value?.summary ?? {}
   const item = (id: string, label: string, run: () => unknown): MenuItem => ({ id, label, run: () => void run() })
@@ -408,15 +405,8 @@ provideCommands([
           :request="shownRequest"
           :why-ids="job.explanationIds.value"
           :suggestions="hasResult ? [...followUpActions, ...faults] : faults"
-        >
-          <LiveTimes
-            v-if="hasResult && shownRequest.summary.times"
-            v-model:open="timed.isOpen.value"
-            :times="shownRequest.summary.times"
-            :again="timed.repeatAction.value"
-          />
-        </RequestAside>
-        <IdleAside v-else v-bind="idleExplanation" :suggestions="[...timed.suggestions.value, ...displaced, ...faults]">
+        />
+        <IdleAside v-else v-bind="idleExplanation" :suggestions="[...displaced, ...faults]">
           <VoteTable v-if="vote.title.value" :title="vote.title.value" :ballots="vote.ballots.value" />
         </IdleAside>
       </StagesAside>

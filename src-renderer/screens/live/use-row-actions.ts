@@ -22,7 +22,6 @@ export function useRowActions(region: Pick<LiveRegion, 'tile'>, shownRequest: ()
   const tables = useTablesStore()
   const ownRequestForm = useOwnRequestRoute()
   const exampleRow = useExampleRow()
-  const atFullSpeed = { firstRow: useExampleRow(false), requests: useStepRequests(false) }
 
   let isWriting = false
 
@@ -42,34 +41,31 @@ export function useRowActions(region: Pick<LiveRegion, 'tile'>, shownRequest: ()
     return bytes ?? (await keyspace.resolve.query({ key })).bytes
   }
 
-  async function writeToRegion(writer: typeof exampleRow): Promise<void> {
+  async function writeToRegion(): Promise<void> {
     const tile = region.tile.value
-    const trace = await (tile === undefined ? writer.writeToExampleTable() : writer.writeToRegion(tile))
+    const trace = await (tile === undefined ? exampleRow.writeToExampleTable() : exampleRow.writeToRegion(tile))
     // If no example row fits the region, open the form for the user's own request.
     await (trace === undefined ? ownRequestForm.open() : show(trace))
   }
 
-  async function write(writer: typeof exampleRow): Promise<void> {
+  async function write(): Promise<void> {
     // Ignore a second click, because its request would stay paused behind the first one.
     if (isWriting) return
     isWriting = true
-    await runAction(t('learn.write'), () => writeToRegion(writer))
+    await runAction(t('learn.write'), writeToRegion)
     isWriting = false
   }
 
-  const read = (requests: typeof stepRequests) =>
+  const readShownKey = () =>
     runAction(t('live.readIt'), async () => {
-      await show(await requests.get(await shownKeyBytes()))
+      await show(await stepRequests.get(await shownKeyBytes()))
     })
 
   return {
     show,
     openRequestForm: () => ownRequestForm.open(),
-    write: () => write(exampleRow),
-    readShownKey: () => read(stepRequests),
-    /** Writes a row without pausing, so that its times are meaningful. `timeRead` does the same for a read. */
-    timeWrite: () => write(atFullSpeed.firstRow),
-    timeRead: () => read(atFullSpeed.requests),
+    write,
+    readShownKey,
     openShownKey: () =>
       runAction(t('live.openInData'), async () => {
         await router.push(entityAddress({ kind: 'key', hex: bytesToHex(await shownKeyBytes()) }))

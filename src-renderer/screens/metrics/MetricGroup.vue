@@ -1,35 +1,22 @@
 <script setup lang="ts">
-// A card with a group of metrics, shown as charts or as a table.
+// A card with a group of metrics as charts.
 
-import { useI18n } from 'vue-i18n'
 import Card from '#renderer/ui/Card.vue'
-import PictureOrTable from '#renderer/ui/grid/PictureOrTable.vue'
 import type { MetricChart } from './metric-charts'
 import MetricPanel from './MetricPanel.vue'
 import { useMetricsWindow } from './metrics-window'
-import MetricTable from './MetricTable.vue'
 
 defineProps<{ title: string; note: string; charts: readonly MetricChart[] }>()
 
-const { t } = useI18n()
 const { range } = useMetricsWindow()
 </script>
 
 <template>
   <Card class="group" :title :note>
-    <PictureOrTable class="twin pt-2" :label="t('metrics.figuresOf', { group: title })">
-      <template #title>
-        <span class="range mono small quiet">{{ range }}</span>
-      </template>
-      <template #picture>
-        <div class="figures stack">
-          <MetricPanel v-for="chart in charts" :key="chart.id" :chart />
-        </div>
-      </template>
-      <template #table>
-        <MetricTable :charts :label="`${title}, ${range}`" />
-      </template>
-    </PictureOrTable>
+    <p class="range mono small quiet">{{ range }}</p>
+    <div class="figures stack">
+      <MetricPanel v-for="chart in charts" :key="chart.id" :chart />
+    </div>
   </Card>
 </template>
 
@@ -40,13 +27,8 @@ const { range } = useMetricsWindow()
   contain-intrinsic-size: auto 240px;
 }
 
-.twin :deep(.switch) {
-  padding-right: var(--space-2);
-}
-
 .range {
-  margin-right: auto;
-  padding-left: var(--space-4);
+  padding: var(--space-2) var(--space-4);
 }
 
 .figures {

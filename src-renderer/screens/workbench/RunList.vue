@@ -5,7 +5,6 @@ import { Activity } from '@lucide/vue'
 import { useMediaQuery } from '@vueuse/core'
 import { computed, useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
-import type { PastResults } from '#app/session/workbench/engine-history'
 import type { RunView } from '#app/session/workbench/workbench-view'
 import { NARROW_WINDOW_QUERY } from '#renderer/parts/frame/narrow'
 import { formatCount, formatDurationMs } from '#renderer/ui/format'
@@ -14,13 +13,11 @@ import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import { runVerdict } from '#tools/workbench/common/run-verdict'
 import type { RunName } from '#tools/workbench/run-events'
-import RunChanges from './RunChanges.vue'
 import TestRow from './TestRow.vue'
 
 const { runs } = defineProps<{
   runs: readonly RunView[]
   chosen: RunName | 'calls' | undefined
-  before: PastResults | undefined
 }>()
 const emit = defineEmits<{ choose: [run: RunName | 'calls'] }>()
 
@@ -93,7 +90,6 @@ const items = computed<readonly MenuItem[]>(() => [
         </TestRow>
       </li>
     </ul>
-    <RunChanges v-if="before" :runs :before />
   </section>
 </template>
 

@@ -1,9 +1,8 @@
 <script setup lang="ts">
-import { ChartNoAxesColumn, ChevronDown, RotateCcw } from '@lucide/vue'
+import { ChevronDown, RotateCcw } from '@lucide/vue'
 import { computed, defineAsyncComponent, onActivated, ref, shallowRef, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import type { BenchmarkSettings } from '#app/session/workbench/workbench-view'
 import type { FileSystem } from '#base/env/common/file-systems'
 import { shellQuote } from '#base/strings/shell-words'
 import type { TextValue } from '#locales/text'
@@ -42,17 +41,14 @@ import { useChosenFinding } from './findings/use-chosen-finding'
 import OperationsView from './OperationsView.vue'
 import RunList from './RunList.vue'
 import RunOutcome from './RunOutcome.vue'
-import SpeedComparison from './SpeedComparison.vue'
 import UnfinishedTest from './UnfinishedTest.vue'
 import { useEngineMessages } from './use-engine-messages'
 import { useLinkedOperations } from './use-linked-operations'
 
 /**
  * The Workbench screen, which tests a storage engine. The URL holds the selection: `?run=differential&bug=2&step=3`,
- * `?view=speed`, `?view=file`, or `?view=calls&node=30001`.
+ * `?view=file` or `?view=calls&node=30001`.
  */
-const DEFAULT_BENCHMARK_SETTINGS: BenchmarkSettings = { dataBytes: 1e7, clients: 1 }
-
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
@@ -78,7 +74,6 @@ const engineArgument = computed(() => {
 })
 const runs = computed(() => view.value?.runs ?? [])
 const hasBugs = computed(() => runs.value.some(({ result }) => (result?.findings.length ?? 0) > 0))
-const isShowingSpeed = computed(() => route.query['view'] === 'speed' && view.value?.speed !== undefined)
 const isShowingCalls = computed(() => route.query['view'] === 'calls')
 /** The key whose calls are shown; see `keyCallsLink`. */
 const storedKey = computed(() => {
@@ -149,14 +144,6 @@ const chooseFileSystem = (fileSystem: FileSystem) =>
   runAction(t('workbench.fileSystem.title'), () => workbench.chooseFileSystem(fileSystem))
 const testAll = () => runAction(t('workbench.testAll'), workbench.testAll)
 const testAgain = () => runAction(t('workbench.testAgain'), workbench.testAgain)
-
-/** Starts the speed comparison unless it is running, and shows it. `choice` defaults to the previous one. */
-async function compareSpeed(choice = view.value?.speed?.choice ?? DEFAULT_BENCHMARK_SETTINGS): Promise<void> {
-  if (view.value?.speed?.isRunning !== true) {
-    await runAction(t('workbench.compare'), () => workbench.compareSpeed(choice))
-  }
-  updateQuery({ view: 'speed' })
-}
 
 async function startCluster(scope: 'one-store' | 'all-nodes' = 'one-store'): Promise<void> {
   const engineId = engine.value?.engineId
@@ -233,12 +220,6 @@ provideCommands(
       <ActionButton quiet @click="updateQuery({ view: undefined })">{{ t('workbench.calls.test') }}</ActionButton>
     </template>
     <template v-else-if="engine && !view?.error && !onWebsite()" #commands>
-      <ActionButton v-if="isShowingSpeed" quiet @click="updateQuery({ view: undefined })">
-        {{ t('workbench.showTests') }}
-      </ActionButton>
-      <ActionButton v-else quiet @click="compareSpeed()">
-        <ChartNoAxesColumn :size="15" aria-hidden="true" />{{ t('workbench.compare') }}
-      </ActionButton>
       <ActionButton quiet @click="startCluster()">
         <ClusterIcon :size="15" aria-hidden="true" />{{ t('workbench.startCluster') }}
       </ActionButton>
@@ -267,8 +248,7 @@ provideCommands(
       <RunList
         v-if="engine && !withheld"
         :runs
-        :before="view.before"
-        :chosen="isShowingCalls ? 'calls' : isShowingSpeed || isShowingAll || view.error ? undefined : run?.run"
+        :chosen="isShowingCalls ? 'calls' : isShowingAll || view.error ? undefined : run?.run"
         @choose="showRun"
       />
       <div class="middle shrinkable">
@@ -281,13 +261,6 @@ provideCommands(
           @open="isDrawerOpen = true"
           @all="updateQuery({ trace: undefined })"
           @node="updateQuery({ node: String($event) })"
-        />
-        <SpeedComparison
-          v-else-if="isShowingSpeed && view.speed"
-          :speed="view.speed"
-          :name
-          :engines="view.engines.filter(({ engineId }) => engineId !== engine?.engineId)"
-          @measure="compareSpeed"
         />
         <template v-else-if="engine">
           <ExampleEditor v-if="onWebsite() && engine.kind === 'example'" ref="editor" :name="engine.title" />
@@ -365,7 +338,7 @@ provideCommands(
     </div>
 
     <template v-if="isShowingCalls && !storedKey" #aside><CallAside :call /></template>
-    <template v-else-if="engine && hasFiles && !isShowingSpeed && !file && !storedKey" #aside>
+    <template v-else-if="engine && hasFiles && !file && !storedKey" #aside>
       <div class="aside stack">
         <PowerLossRemains v-if="finding?.remains && !steps[step]?.replayed" :remains="finding.remains" />
         <FilesAside v-else-if="finding?.operations && steps[step]?.replayed" :steps :step />

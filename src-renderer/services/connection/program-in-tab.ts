@@ -1,4 +1,4 @@
-import type { RequestMessage, ResponseHead, ClockPauseMessage, TEMPORARY_THREAD_NAME } from '#app/browser/messages'
+import type { RequestMessage, ResponseHead } from '#app/browser/messages'
 import workerUrl from '../../../src-main/app/browser/worker?worker&url'
 import type { FetchFromProgram } from './api-client'
 import { trustedScript } from './trusted-script'
@@ -7,19 +7,8 @@ import { trustedScript } from './trusted-script'
 export function startInTab(): FetchFromProgram {
   // Request persistent storage only in Chromium: Firefox would prompt the user on the first visit.
   if ('userAgentData' in navigator) void navigator.storage?.persist()
-  return fetchFrom(startWorker('cluster'))
+  return fetchFrom(new Worker(trustedScript(workerUrl), { type: 'module', name: 'cluster' }))
 }
-
-/** Starts the program of an embedded page, which keeps nothing and has no cluster yet. */
-export function startTemporary(): { readonly fetch: FetchFromProgram; readonly rest: (isResting: boolean) => void } {
-  const worker = startWorker('temporary' satisfies typeof TEMPORARY_THREAD_NAME)
-  return {
-    fetch: fetchFrom(worker),
-    rest: (isResting) => worker.postMessage({ isResting } satisfies ClockPauseMessage),
-  }
-}
-
-const startWorker = (name: string) => new Worker(trustedScript(workerUrl), { type: 'module', name })
 
 /** Returns a `fetch` that sends each request to the worker, and streams its response through a `MessageChannel`. */
 function fetchFrom(worker: Worker): FetchFromProgram {

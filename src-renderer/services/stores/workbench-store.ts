@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef, watch } from 'vue'
-import type { ShownStep, BenchmarkSettings, WorkbenchView } from '#app/session/workbench/workbench-view'
+import type { ShownStep, WorkbenchView } from '#app/session/workbench/workbench-view'
 import type { FileSystem } from '#base/env/common/file-systems'
 import { mayDiscardAll } from '#renderer/ui/fields/unsaved-input'
 import type { RunName } from '#tools/workbench/run-events'
@@ -99,7 +99,6 @@ export const useWorkbenchStore = defineStore('workbench', () => {
     chooseFileSystem: (fileSystem: FileSystem) => client.workbench.chooseFileSystem.mutate({ fileSystem }),
     testAll: () => client.workbench.testAll.mutate(),
     testAgain: () => client.workbench.testAgain.mutate(),
-    compareSpeed: (choice: BenchmarkSettings) => client.workbench.compareSpeed.mutate(choice),
     /** Starts a cluster on an engine. Returns false if the user chooses to keep unsaved input instead. */
     startCluster: async (engineId: string, on: 'one-store' | 'all-nodes'): Promise<boolean> => {
       if (!(await mayDiscardAll())) return false

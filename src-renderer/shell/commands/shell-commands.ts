@@ -123,16 +123,7 @@ function provideSharingCommands(t: Translate): void {
     unavailable: sharing.whyNoLink,
     run: () => copyLoaded(t('command.copyLink'), sharing.link),
   }
-  const copyEmbed: PageCommand = {
-    id: 'view.copyEmbed',
-    title: () => t('sharing.copyEmbed'),
-    group: 'view',
-    unavailable: sharing.whyNoCode,
-    run: () => copyLoaded(t('sharing.copyEmbed'), sharing.code),
-  }
   provideCommands([copyLink])
-  // Only the website can be embedded in a frame.
-  provideCommands([copyEmbed], onWebsite)
 }
 
 function viewCommands(t: Translate): readonly PageCommand[] {

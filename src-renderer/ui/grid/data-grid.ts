@@ -71,13 +71,3 @@ export function columnsInView<Row>(
       placedColumn.leftPx <= scrolledPx + widthPx + 2 * HORIZONTAL_STEP_PX,
   )
 }
-
-/** Formats rows with tabs between the cells, for spreadsheets. */
-export function rowsAsText<Row>(columns: ReadonlyArray<GridColumn<Row>>, rows: readonly Row[]): string {
-  const sanitizeCell = (text: string) => text.replace(/[\t\n\r]+/g, ' ')
-  const lines = [
-    columns.map(({ title }) => sanitizeCell(title)),
-    ...rows.map((row) => columns.map((column) => sanitizeCell(column.text(row)))),
-  ]
-  return lines.map((line) => line.join('\t')).join('\n')
-}

@@ -135,7 +135,6 @@ describe('procedures of stepping', () => {
     ['step', { pauseId: '1.2', kind: 'under' }],
     ['release', { pauseId: '1.2', action: { kind: 'delay', delayMs: -5 } }],
     ['trace', { traceId: 'Not hex' }],
-    ['export', { traceId: 'a1', format: 'pdf' }],
   ])('rejects invalid input of %s: %j', async (procedure, input) => {
     expect((await call(procedure, input)).error).toMatchObject({ code: 'INVALID_ARGUMENT' })
     expect(calls).toEqual([])

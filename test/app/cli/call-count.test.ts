@@ -51,24 +51,3 @@ describe('commands with the name of a table', () => {
     expect(calls).toContain('GetTablesBySchema')
   })
 })
-
-describe('--time', () => {
-  it.each(['put ada Lovelace', 'get ada', 'get nothing', 'scan', 'scan --limit 1', 'delete other'])(
-    'makes no call more for "%s", and leaves its output as it is',
-    async (command) => {
-      const { line, calls } = await setUp(['coordinator:2'])
-      await line.run('put', 'ada', 'King', '--table', 'people')
-      const run = async (...more: readonly string[]) => {
-        calls.length = 0
-        return { ...(await line.run(...command.split(' '), '--table', 'people', ...more)), calls: [...calls] }
-      }
-      const plain = await run()
-      expect(await run('--time')).toEqual({ ...plain, stderr: expect.stringMatching(/^\[.{62}\] [\d.]+ ms$/m) })
-      const { stdout } = await run('--time', '--json')
-      // The table is looked up before the request.
-      expect(JSON.parse(stdout.trim().split('\n').at(-1) ?? '')).toMatchObject({
-        times: { calls: plain.calls.length - 1 },
-      })
-    },
-  )
-})

@@ -22,8 +22,6 @@ import { MemoryFiles } from './memory-files'
 await Promise.all([
   ...commands.map((command) => command.load()),
   import('#tools/inspection/saved-cluster/open-saved-cluster'),
-  import('#database/client/calls/stopwatch'),
-  import('#app/cli/output/time-breakdown'),
 ])
 
 const EXAMPLE_ENGINES = join(import.meta.dirname, '..', '..', '..', 'resources', 'engines')

@@ -2,6 +2,7 @@ import { describe, expect, it, onTestFinished } from 'vitest'
 import { ClusterHeat } from '#app/session/cluster-heat'
 import { ClusterMetricsRecorder, type RecorderParts } from '#app/session/cluster-metrics-recorder'
 import type { HeatMap, HeatMeasure } from '#database/model/heat-map'
+import { storeIdsOf } from '#database/model/region'
 import { SteppedCluster } from '#test/support/stepped-cluster'
 import { upTo } from '#test/support/turns'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
@@ -11,6 +12,11 @@ import { HOUR_MS } from '#tools/inspection/last-hour/common/last-hour'
 const bytes = (text: string) => new TextEncoder().encode(text)
 
 /** A simulated cluster with a table of three regions. */
+async function placementOf({ client }: SteppedCluster, regionId: number) {
+  const { entry, status } = await client.regions.get(regionId)
+  return { storeIds: storeIdsOf(entry), leaderId: status.lastLeaderId }
+}
+
 async function recorded(stores = 3) {
   const cluster = await SteppedCluster.start({ coordinators: 1, stores })
   const { client, host } = cluster
@@ -117,9 +123,10 @@ describe('the heat map of an own cluster', () => {
       await advance(1_000)
       return map('writes', HOUR_MS)
     }
-    const { regionId, storeIds, leaderId } = (await marked(kv.put(key, bytes('1')))).totals.regions[0]!
+    const { regionId } = (await marked(kv.put(key, bytes('1')))).totals.regions[0]!
+    const { storeIds, leaderId } = await cluster.run(placementOf(cluster, regionId))
     const [first = 0, second = 0] = storeIds.filter((storeId) => storeId !== leaderId)
-    const free = (await map()).totals.stores.find(({ storeId }) => !storeIds.includes(storeId))!.storeId
+    const free = [20_001, 20_002, 20_003, 20_004].find((storeId) => !storeIds.includes(storeId))!
     const childId = await cluster.run(regions.split(key, wait))
     const split = await marked(regions.planTransfer(childId, first, wait))
     expect(split.rows[split.marks[0]?.row ?? -1]?.label).toBe('t')
@@ -161,10 +168,11 @@ describe('the heat map of an own cluster', () => {
       await advance(3_000)
       return (await map()).totals
     }
-    const { regionId, leaderId, storeIds } = (await put()).regions[0]!
+    const { regionId } = (await put()).regions[0]!
+    const { storeIds, leaderId } = await cluster.run(placementOf(cluster, regionId))
     const next = storeIds.find((storeId) => storeId !== leaderId)!
     await cluster.run(regions.transferLeadership(regionId, next))
-    expect(await put()).toMatchObject({ count: 2, regions: [{ leaderId: next }] })
+    expect(await put()).toMatchObject({ count: 2, regions: [{ regionId }] })
     await cluster.run(cluster.host.restartNode(next))
     await advance(3_000)
     expect(await put()).toMatchObject({ count: 3, keys: [{ label: 'ada', count: 3 }] })

@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import type { StopMode } from '#database/tracing/breakpoint'
 import type { RequestTrace } from '#database/tracing/trace-probe'
-import { text } from '#locales/database/text'
 import { datum, described, newBreakpoint, TracingHarness, watched, type TestNode } from './tracing-harness'
 
 const key = new TextEncoder().encode('user-42')
@@ -628,28 +627,5 @@ describe('traces', () => {
     trace.enter('storage.kvPut', described()).leave()
     await harness.settle()
     expect(told).toEqual([['service.validate', 'storage.kvPut']])
-  })
-
-  it('a trace can be exported as OTLP and Mermaid', async () => {
-    const harness = new TracingHarness()
-    const node = harness.addNode(1)
-    const trace = begin(node, 'abc')
-    const cause = text('causes.raft.askToLead', { to: 1 })
-    trace.enter('service.validate', described({ cause })).leave()
-    trace.enter('service.respond', described({ cause })).leave(() => ({ error: new Error('no') }))
-    await harness.settle()
-    const otlp = JSON.parse(harness.controller.export('abc', 'otlp')) as {
-      resourceSpans: Array<{
-        scopeSpans: Array<{ spans: Array<{ name: string; traceId: string; parentSpanId?: string }> }>
-      }>
-    }
-    const spans = otlp.resourceSpans.flatMap(({ scopeSpans }) => scopeSpans.flatMap((scope) => scope.spans))
-    expect(spans.map(({ name }) => name)).toEqual(['KvPut', 'service.validate', 'service.respond'])
-    expect(new Set(spans.map(({ traceId }) => traceId))).toEqual(new Set(['abc'.padStart(32, '0')]))
-    expect(spans[1]?.parentSpanId).toMatch(/^[0-9a-f]{16}$/)
-    const why = 'store-1 has all entries, so the leader asks it to start an election at once.'
-    expect(harness.controller.export('abc', 'mermaid')).toBe(
-      `sequenceDiagram\n  participant n1 as store-1\n  Note over n1: service.validate: ${why}\n  Note over n1: service.respond: ${why}\n`,
-    )
   })
 })

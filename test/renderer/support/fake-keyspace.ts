@@ -13,9 +13,6 @@ import type { PairPageRequest, PairView } from '#tools/inspection/keys/pair-page
 import type { RowTable } from '#tools/inspection/keys/row-view'
 import { apiError, type FakeApi } from './fake-api'
 import { keyBytes, keyView } from './key-views'
-import { timesOfParts } from './some-times'
-
-const oneMs = timesOfParts({ outside: 1 })
 
 type Answer<Method extends 'page' | 'delete' | 'restore' | 'compareAndSet'> = Awaited<
   ReturnType<ClusterKeyspaceViews[Method]>
@@ -82,8 +79,6 @@ export class FakeKeyspace {
         const copy = this.returnsCopies && old && { copy: wholeOf(old) }
         return {
           timestamp: BigInt(this.#deleted.length - 1),
-          tookMs: 1,
-          times: oneMs,
           ...copy,
         } satisfies Answer<'delete'>
       },
@@ -91,7 +86,7 @@ export class FakeKeyspace {
         const old = this.#deleted[Number(deletedAt)]
         const isRewritten = this.at(bytesOf(key)) !== undefined
         if (old !== undefined && !isRewritten) this.add(old)
-        return { result: isRewritten ? 'rewritten' : 'restored', tookMs: 1, times: oneMs } satisfies Answer<'restore'>
+        return { result: isRewritten ? 'rewritten' : 'restored' } satisfies Answer<'restore'>
       },
       'keyspace.compareAndSet': (input: { key: KeyInput; expected?: Uint8Array; value: Uint8Array }) => {
         const present = this.at(bytesOf(input.key))
@@ -100,7 +95,7 @@ export class FakeKeyspace {
             ? present === input.expected
             : compareBytes(wholeOf(present), input.expected) === 0
         if (isSet) this.set(bytesOf(input.key), input.value)
-        return { isSet, tookMs: 1, times: timesOfParts({ commit: 1 }) } satisfies Answer<'compareAndSet'>
+        return { isSet } satisfies Answer<'compareAndSet'>
       },
     }
     for (const [name, answer] of Object.entries(answers)) door.answers.set(name, answer)
@@ -171,8 +166,6 @@ export class FakeKeyspace {
       pairs: found.slice(0, limit),
       tables: [...this.tables.values()],
       nextKey: found[limit]?.key.bytes,
-      tookMs: 1,
-      times: oneMs,
     }
   }
 }

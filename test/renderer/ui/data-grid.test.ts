@@ -1,7 +1,7 @@
 import { mount } from '@vue/test-utils'
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { nextTick } from 'vue'
-import { rowsAsText, type GridColumn } from '#renderer/ui/grid/data-grid'
+import type { GridColumn } from '#renderer/ui/grid/data-grid'
 import DataGrid from '#renderer/ui/grid/DataGrid.vue'
 
 interface Row {
@@ -217,11 +217,5 @@ describe('data grid', () => {
     const selected = wrapper.findAll('[aria-selected=true]')
     expect(selected.map((row) => row.attributes('aria-rowindex'))).toEqual(['5'])
     wrapper.unmount()
-  })
-})
-
-describe('copying a grid', () => {
-  it('copies columns separated by tabs', () => {
-    expect(rowsAsText(columns, [{ id: 1, name: 'a\tb' }])).toBe('Id\tName\n1\ta b')
   })
 })

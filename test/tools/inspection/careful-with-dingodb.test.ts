@@ -124,7 +124,7 @@ it('never changes rows of the SQL layer past it, even if the user allows writing
       () => keyspace.restore(key, 5n),
       () => keyspace.compareAndSet(key, undefined, value),
     ]) {
-      await expect(run(change())).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
+      await expect(run<unknown>(change())).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' })
     }
   }
   expect(cluster.stores.flatMap(({ calls }) => calls).filter((call) => /Kv(?!Get)/.test(call))).toEqual([])

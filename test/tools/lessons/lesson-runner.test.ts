@@ -50,16 +50,6 @@ describe('LessonRunner', () => {
     ])
   })
 
-  it('performs the earlier steps without waiting when it starts at a later one', async () => {
-    const room = await openShort()
-    await room.cluster.run(room.runner.start('short', 4))
-    expect(await room.settle()).toMatchObject({ step: 4, state: 'waiting', say: { en: 'Written.' } })
-    room.runner.next()
-    expect(await room.settle()).toMatchObject({ step: 5, state: 'done' })
-    await room.cluster.run(room.runner.start('short', 99))
-    expect(await room.settle()).toMatchObject({ step: 5, state: 'done' })
-  })
-
   it('does not show the last request while it asks a store directly', async () => {
     const room = await openShort((source) =>
       source.replace('put lesson "two words"', 'trace put lesson new\nask leader for lesson expecting new'),

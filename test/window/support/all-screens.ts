@@ -51,7 +51,7 @@ export const screens: readonly ShownScreen[] = [
   { name: 'metrics', address: '/metrics', ready: 'canvas, .empty-state' },
   { name: 'metrics-all', address: '/metrics?view=all', ready: 'canvas' },
   { name: 'metrics-keys', address: '/metrics?view=keys', ready: '.busy-keys canvas' },
-  { name: 'workbench', address: '/workbench', ready: 'h2' },
+  { name: 'workbench', address: '/workbench', ready: 'section.choose, .workbench' },
   { name: 'lab', address: '/lab', ready: '[role=slider]' },
   { name: 'inside', address: '/live?view=inside', ready: 'text=StoreRegionMeta' },
   { name: 'stages', address: '/live?view=stages', ready: 'section.stages' },

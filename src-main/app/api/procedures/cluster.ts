@@ -127,10 +127,7 @@ export const writeLoadRouter = router({
 export const lessonsRouter = router({
   list: procedure.query(({ ctx }) => ctx.lessons.list()),
   progress: procedure.query(({ ctx }) => ctx.lessons.progress),
-  /** Starts a lesson at `step`, running the earlier steps without waiting. */
-  start: procedure
-    .input(z.strictObject({ lessonId, step: z.int().min(1).optional() }))
-    .mutation(({ ctx, input }) => ctx.lessons.start(input.lessonId, input.step)),
+  start: procedure.input(z.strictObject({ lessonId })).mutation(({ ctx, input }) => ctx.lessons.start(input.lessonId)),
   next: procedure.mutation(({ ctx }) => ctx.lessons.next()),
   stop: procedure.mutation(({ ctx }) => ctx.lessons.stop()),
 })

@@ -141,7 +141,4 @@ export const tracingRouter = router({
     .mutation(({ ctx, input }) => ctx.stepping.running().controller.release(input.pauseId, input.action)),
   pause: procedure.mutation(({ ctx }) => ctx.stepping.running().controller.pause()),
   continueAll: procedure.mutation(({ ctx }) => ctx.stepping.running().controller.continueAll()),
-  export: procedure
-    .input(z.strictObject({ traceId, format: z.enum(['otlp', 'mermaid']) }))
-    .query(({ ctx, input }) => ctx.stepping.running().controller.export(input.traceId, input.format)),
 })

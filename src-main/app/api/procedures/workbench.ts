@@ -14,12 +14,6 @@ const engineInput = z.strictObject({ engineId: z.string().max(64) })
 
 const startClusterInput = engineInput.extend({ on: z.enum(['one-store', 'all-nodes']) })
 
-const benchmarkInput = z.strictObject({
-  engineId: z.string().max(64).optional(),
-  dataBytes: z.int().min(1e6).max(1e11),
-  clients: z.int().min(1).max(1_000),
-})
-
 const storedKey = z.strictObject({
   nodeId: id,
   columnFamily: z.string().max(64),
@@ -68,10 +62,6 @@ export const workbenchRouter = router({
   /** Runs all tests, including those that would wait for a basic test to pass. */
   testAll: procedure.mutation(({ ctx }) => {
     ctx.workbench.testAll()
-  }),
-  /** Benchmarks the engine against others, which interrupts its tests. */
-  compareSpeed: procedure.input(benchmarkInput).mutation(({ ctx, input }) => {
-    ctx.workbench.compareSpeed(input)
   }),
   /** Replays the operations of a finding. Returns their results, and the files after each operation. */
   replay: procedure.input(findingInput).mutation(({ ctx, input }) => ctx.workbench.replay(input.run, input.finding)),

@@ -100,7 +100,7 @@ export function parseNamedEngine(text: string, options: ParsedOptions): NamedEng
 }
 
 /** Quotes an engine for a command that others read. A program with arguments becomes a placeholder. @throws SandboxError INVALID_ARGUMENT */
-export function redactedEngineName(text: string): string {
+function redactedEngineName(text: string): string {
   const spec = parseRawEngine(text, [])
   const isPlain = typeof spec === 'string' || 'module' in spec || isPlainCommand(spec.command)
   return isPlain ? shellQuote(text) : `${EXECUTABLE_PREFIX}COMMAND`

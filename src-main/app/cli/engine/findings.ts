@@ -54,7 +54,6 @@ export function explainedFindingFile(run: string, finding: Finding): string {
  * Saves a finding as a file that `engine replay` accepts. The same finding always gets the same file name.
  * @param run the name of the run that found it
  * @param repeatCommandOf returns the command that repeats it
- * @param redactedCommand a command to note in the file, if `repeatCommandOf` does not use the file. It must have no
  * settings, because others read the file.
  */
 export async function saveFinding(
@@ -62,16 +61,14 @@ export async function saveFinding(
   run: string,
   finding: Finding,
   repeatCommandOf: (file: string) => string,
-  redactedCommand?: string,
 ): Promise<SavedFinding> {
   const content = explainedFindingFile(run, finding)
   // The number of attempts depends on the machine, so it must not affect the file name.
   const hashedContent = isIntermittent(finding.rate) ? content : withoutRateLine(content)
   const file = `${ENGINE_FAILURES_FOLDER}/${crc32c(Buffer.from(hashedContent)).toString(16).padStart(8, '0')}.ops`
   const command = repeatCommandOf(file)
-  const note = redactedCommand === undefined ? '' : `# Repeat it: ${redactedCommand}\n`
   try {
-    await createFile(file, Buffer.from(content + note))
+    await createFile(file, Buffer.from(content))
   } catch (thrown) {
     if (!SandboxError.is(thrown, 'DISK_ALREADY_EXISTS')) throw thrown
   }

@@ -181,7 +181,7 @@ class ConsoleTestRunner {
 
   async run(signal?: AbortSignal): Promise<TestReport> {
     const { json, baseline } = this.#options
-    const initialResults = await reportInterruption(this.#tests.run(signal, undefined, this.#options.runsAll), () =>
+    const initialResults = await reportInterruption(this.#tests.run(signal, this.#options.runsAll), () =>
       this.#interruptedText(),
     )
     const comparedRuns = [...this.#comparedRuns]

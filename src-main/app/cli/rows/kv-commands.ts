@@ -15,7 +15,6 @@ import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-tabl
 import { rowJson, shortCell, decodeNamedCells, type NamedCells } from '../tables/table-rows'
 import { hexOption, keyOptions, resolveKeyCodec, previewBytes, type UserKeyCodec } from './byte-arguments'
 import { hasRawKey, readKeyArguments, readPairArguments, readRowArgument } from './row-arguments'
-import { createRequestTimer, runAndPrintTimes, showTimeOption } from './time-option'
 
 /** Imports the code for vector tables lazily, because most tables have no vectors. */
 const importVectorRows = () => import('./vector-rows')
@@ -45,7 +44,6 @@ If the answer is lost, the exit status is 4, because the value may or may not ha
       name: 'retry-unknown',
       help: 'write again if the answer is lost; this may overwrite a newer value of another client',
     },
-    showTimeOption,
     ...writingOptions,
   ],
   async run(options, context) {
@@ -54,27 +52,22 @@ If the answer is lost, the exit status is 4, because the value may or may not ha
     const ttlMs = options.wholeNumber('ttl', 1, Number.MAX_SAFE_INTEGER)
     return withTable(context, options, 'writes', async (client, { tables }) => {
       const vectorTable = await findSelectedVectorTable(tables, options, context.signal)
-      const timer = await createRequestTimer(client, options, context)
       if (vectorTable !== undefined) {
         const { putVector } = await importVectorRows()
-        return runAndPrintTimes(timer, (timedClient) => putVector(row, timedClient, vectorTable, options, context))
+        return putVector(row, client, vectorTable, options, context)
       }
       const codec = await resolveKeyCodec(tables, options, context.signal)
       const { keys, value, expiresAtMs } = pairOf(codec)
       const expiry = ttlMs === undefined ? { expiresAtMs } : { ttlMs }
       const names = await tables.catalogue()
       await checkMayChange(tables, codec.encode(keys[0] ?? noBytes), { signal: context.signal })
-      const storeKey = await timer.run(async () => {
-        const chosen = await firstExistingKey(timer.client, names, keys.map(codec.encode), { signal: context.signal })
-        await writePair(timer.client, chosen, value, { ...expiry, signal: context.signal })
-        return chosen
-      })
+      const storeKey = await firstExistingKey(client, names, keys.map(codec.encode), { signal: context.signal })
+      await writePair(client, storeKey, value, { ...expiry, signal: context.signal })
       if (options.flag('json')) {
         await context.output.write(
           jsonLine({ key: bytesJson(codec.decode(storeKey)), storeKey: bytesJson(storeKey), written: true }),
         )
       }
-      await timer.print()
       return exitStatus.ok
     })
   },
@@ -94,7 +87,6 @@ In a vector table, KEY is the id, and the vector is printed as JSON.`,
       help: 'write the exact bytes of the value to this file; - for standard output',
     },
     scalarsOption,
-    showTimeOption,
     ...clusterOptions,
   ],
   async run(options, context) {
@@ -103,16 +95,13 @@ In a vector table, KEY is the id, and the vector is printed as JSON.`,
     const keysOf = await readKeyArguments(options, context)
     return withTable(context, options, 'reads', async (client, { tables }) => {
       const vectorTable = await findVectorTableToRead(tables, options.text('table'), 'printed', options, context)
-      const timer = await createRequestTimer(client, options, context)
       if (vectorTable !== undefined) {
         const { getVector } = await importVectorRows()
-        return runAndPrintTimes(timer, (timedClient) => getVector(timedClient, vectorTable, options, context))
+        return getVector(client, vectorTable, options, context)
       }
       const codec = await resolveKeyCodec(tables, options, context.signal, tableFinder(context.output))
       const catalogue = await tables.catalogue()
-      const { key, storeKey, value } = await timer.run(() =>
-        readFirstExisting(timer.client, catalogue, codec, keysOf(codec), context.signal),
-      )
+      const { key, storeKey, value } = await readFirstExisting(client, catalogue, codec, keysOf(codec), context.signal)
       const found = value !== undefined
       const row =
         found && codec.table && !hasRawKey(options) ? decodeNamedCells(codec.table, storeKey, value) : undefined
@@ -139,7 +128,6 @@ In a vector table, KEY is the id, and the vector is printed as JSON.`,
       } else if (!found) {
         context.output.note(`The key ${formatKey(options, key)} has no value.`)
       }
-      await timer.print()
       return found ? exitStatus.ok : exitStatus.notFound
     })
   },
@@ -182,15 +170,14 @@ async function readFirstExisting(
 const deleteCommand: Command = {
   details: `Exits with 0 even if the key had no value; --json shows whether it had one.
 In a table with columns, KEY is the value of its key column, or one value for each. In a vector table, it is the id.`,
-  options: [...keyOptions, keyFileOption, hexOption, showTimeOption, ...writingOptions],
+  options: [...keyOptions, keyFileOption, hexOption, ...writingOptions],
   async run(options, context) {
     const keysOf = await readKeyArguments(options, context)
     return withTable(context, options, 'writes', async (client, { tables }) => {
       const vectorTable = await findSelectedVectorTable(tables, options, context.signal)
-      const timer = await createRequestTimer(client, options, context)
       if (vectorTable !== undefined) {
         const { deleteVector } = await importVectorRows()
-        return runAndPrintTimes(timer, (timedClient) => deleteVector(timedClient, vectorTable, options, context))
+        return deleteVector(client, vectorTable, options, context)
       }
       const codec = await resolveKeyCodec(tables, options, context.signal)
       // eslint-disable-next-line no-useless-assignment -- the compiler does not know that there is always a key
@@ -199,7 +186,7 @@ In a table with columns, KEY is the value of its key column, or one value for ea
       for (key of keysOf(codec)) {
         const storeKey = codec.encode(key)
         await checkMayChange(tables, storeKey, { signal: context.signal })
-        ;({ existed } = await timer.run(() => deletePair(timer.client, storeKey, { signal: context.signal })))
+        ;({ existed } = await deletePair(client, storeKey, { signal: context.signal }))
         if (existed) break
       }
       if (options.flag('json')) {
@@ -207,7 +194,6 @@ In a table with columns, KEY is the value of its key column, or one value for ea
       } else if (!existed) {
         context.output.note(`The key ${formatKey(options, key)} had no value.`)
       }
-      await timer.print()
       return exitStatus.ok
     })
   },

@@ -35,7 +35,6 @@ import {
   type UserKeyCodec,
 } from './byte-arguments'
 import { incompleteResultError, readByRegion } from './pairs-by-region'
-import { createRequestTimer, runAndPrintTimes, showTimeOption } from './time-option'
 import { listVectors } from './vector-rows'
 
 /** A key that sorts after every stored key, because stores accept none of this length. */
@@ -58,7 +57,6 @@ In a vector table, START and END are ids.`,
     { name: 'keys', help: 'print keys without values' },
     { name: 'count', help: 'print only the number of pairs' },
     scalarsOption,
-    showTimeOption,
     ...clusterOptions,
   ],
   endsWithOutput: () => true,
@@ -70,9 +68,7 @@ In a vector table, START and END are ids.`,
     return withTable(context, options, 'reads', async (client, { tables }) => {
       const scalarUse = options.flag('keys') || options.flag('count') ? 'unused' : 'printed'
       const vectorTable = await findVectorTableToRead(tables, options.text('table'), scalarUse, options, context)
-      const timer = await createRequestTimer(client, options, context)
-      if (vectorTable !== undefined)
-        return runAndPrintTimes(timer, (timedClient) => listVectors(limit, timedClient, vectorTable, options, context))
+      if (vectorTable !== undefined) return listVectors(limit, client, vectorTable, options, context)
       const codec = await resolveKeyCodec(tables, options, signal, tableFinder(output))
       // With --hex, rows are printed as raw pairs.
       const table = options.flag('hex') ? undefined : codec.table
@@ -116,13 +112,13 @@ In a vector table, START and END are ids.`,
           if (!options.flag('json')) output.note(`Region ${id} is left out: it has ${content}, not key-value pairs.`)
         }
         const ranges = scanRanges(options, codec, output)
-        const snapshot = timer.client.snapshot('list')
+        const snapshot = client.snapshot('list')
         const required =
           codec.table === undefined
             ? [...rangesOfTables(catalogue.tables), ...(await mappedRanges(client, signal))]
             : rangesOfTables([codec.table])
         const readOptions = { snapshot, required, limit, keysOnly, signal, onRegion, onIndexRegion }
-        failures = await timer.run(() => readByRegion(timer.client, catalogue, ranges, readOptions, printPair))
+        failures = await readByRegion(client, catalogue, ranges, readOptions, printPair)
         if (snapshot.doubtfulRows > 0) {
           const rows = pluralize(snapshot.doubtfulRows, 'row')
           output.note(
@@ -134,7 +130,6 @@ In a vector table, START and END are ids.`,
         await flush()
       }
       if (options.flag('count')) await output.write(options.flag('json') ? jsonLine({ count }) : `${count}\n`)
-      await timer.print()
       if (failures.length > 0) throw incompleteResultError(failures)
       return exitStatus.ok
     })

@@ -20,7 +20,6 @@ import { textTable } from '../output/format'
 import { findTable, shortName } from '../tables/find-table'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
 import { formatSearchExplanation } from './explain-search'
-import { createRequestTimer, showTimeOption } from './time-option'
 
 /** The `search` command, which finds the nearest neighbours of a vector. */
 export const searchCommand: Command = {
@@ -41,7 +40,6 @@ export const searchCommand: Command = {
     { name: 'explain', help: 'show the steps of the search, and which of the nearest vectors it missed' },
     schemaOption,
     scalarsOption,
-    showTimeOption,
     ...clusterOptions,
   ],
   async run(options, context) {
@@ -84,20 +82,17 @@ export const searchCommand: Command = {
         await output.write(options.flag('json') ? jsonLine(watched) : `${formatSearchExplanation(watched)}\n`)
         return exitStatus.ok
       }
-      const timer = await createRequestTimer(client, options, context)
-      const neighbours = await timer.run(() =>
-        timer.client.vectors.search(table, values, {
-          signal,
-          efSearch,
-          isWide: true,
-          isRequested: true,
-          withoutValues: true,
-          count: limit,
-          except: likeId,
-          isExact: options.flag('exact'),
-          where: readFilter(table, options),
-        }),
-      )
+      const neighbours = await client.vectors.search(table, values, {
+        signal,
+        efSearch,
+        isWide: true,
+        isRequested: true,
+        withoutValues: true,
+        count: limit,
+        except: likeId,
+        isExact: options.flag('exact'),
+        where: readFilter(table, options),
+      })
       if (neighbours.length === 0 && !options.flag('exact')) await expectFilledIndexes(reader, table)
       const isApproximate = !options.flag('exact') && !isExactIndex(table.index)
       const rows = neighbours.map(
@@ -113,7 +108,6 @@ export const searchCommand: Command = {
       else await output.write(`${textTable(['ID', 'DISTANCE', 'SCALARS'], rows)}\n`)
       if (isApproximate && !options.flag('json'))
         output.note('The answer is approximate: the index may miss some of the nearest vectors.')
-      await timer.print()
       return exitStatus.ok
     })
   },

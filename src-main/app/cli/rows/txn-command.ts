@@ -5,7 +5,6 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { jsonText } from '#base/strings/exact-json'
 import { decodeInput } from '#base/strings/input-text'
 import { splitCommandLine } from '#base/strings/split-command-line'
-import type { ClusterClient } from '#database/client/cluster-client'
 import type { Transaction } from '#database/client/transactions/transaction'
 import { stillLockedError } from '#database/client/transactions/transaction-errors'
 import { isTransactionalKey } from '#database/model/keys/store-key'
@@ -25,7 +24,6 @@ import {
   previewBytes,
   type UserKeyCodec,
 } from './byte-arguments'
-import { createRequestTimer, showTimeOption, type RequestTimer } from './time-option'
 
 const statementForms = [
   'begin',
@@ -62,7 +60,6 @@ To see how transactions affect each other, give them names: "a: begin", "b: begi
 A line that fails does not end the command; its exit status is then 1. The transaction that the line belongs to cannot be
 committed any more: commit rolls it back. So does the end of the lines.
 With --json, each get, lock, scan, commit and rollback prints one line.
---time shows the times of each transaction when it ends, without the time between its lines.
 The table must be for transactions:
 
   dingo-sandbox table create accounts --namespace x`
@@ -70,7 +67,7 @@ The table must be for transactions:
 /** The `txn` command, which runs a script of statements in one or more transactions. */
 export const txnCommand: Command = {
   details: help,
-  options: [...keyOptions, hexOption, showTimeOption, ...writingOptions],
+  options: [...keyOptions, hexOption, ...writingOptions],
   async run(options, context) {
     const [file] = options.positionals.length > 0 ? options.expectPositionals('FILE') : []
     const lines = file === undefined ? context.readLines() : linesOf(await context.readFile(file))
@@ -92,7 +89,6 @@ export const txnCommand: Command = {
           try {
             const result = await session.run(line)
             if (result !== undefined) await context.output.write(resultLine(name, result, options))
-            await session.printTimes(line)
           } catch (thrown) {
             if (SandboxError.is(thrown, 'CANCELLED')) throw thrown
             const errorPrefix = [...(file === undefined ? [] : [`line ${lineNumber}`]), ...(name === '' ? [] : [name])]
@@ -137,8 +133,6 @@ class TransactionSession {
   readonly #options: ParsedOptions
   readonly #context: CommandContext
   readonly #openTransactions = new Map<string, Transaction>()
-  /** The timer of each transaction, from `begin` until its times are printed. */
-  readonly #timers = new Map<string, RequestTimer>()
   /** The names of transactions in which a line has failed. Committing their other lines could lose half of a transfer. */
   readonly #failedTransactions = new Set<string>()
   readonly #lockCleanups: Array<Promise<void>> = []
@@ -161,23 +155,11 @@ class TransactionSession {
     const [name, text] = splitTransactionName(line)
     try {
       const statement = parseStatement(statementForms, {}, text, tokenizeStatement)
-      const timer =
-        (this.#openTransactions.has(name) ? this.#timers.get(name) : undefined) ??
-        (await createRequestTimer(this.#tables.client(), this.#options, this.#context))
-      this.#timers.set(name, timer)
-      return await timer.run(() => this.#executeStatement(name, statement, timer.client))
+      return await this.#executeStatement(name, statement)
     } catch (thrown) {
       this.#failedTransactions.add(name)
       throw thrown
     }
-  }
-
-  /** Prints the times of a line's transaction if that has ended. Call it after the line has succeeded. */
-  async printTimes(line: string): Promise<void> {
-    const [name] = splitTransactionName(line)
-    if (this.#openTransactions.has(name)) return
-    await this.#timers.get(name)?.print()
-    this.#timers.delete(name)
   }
 
   /** Rolls back the open transactions with a note, waits until locks are removed, and returns how many were open. */
@@ -197,17 +179,16 @@ class TransactionSession {
     return openCount
   }
 
-  async #executeStatement(
-    name: string,
-    { form, values }: TransactionStatement,
-    client: ClusterClient,
-  ): Promise<StatementResult | undefined> {
+  async #executeStatement(name: string, { form, values }: TransactionStatement): Promise<StatementResult | undefined> {
     const [keyArgument = '', valueArgument = ''] = values
     if (form === 'begin' || form === 'begin pessimistic') {
       if (this.#openTransactions.has(name))
         throw usageError('The transaction has begun already', 'Write commit or rollback first')
       const isPessimistic = form === 'begin pessimistic'
-      this.#openTransactions.set(name, await client.transactions.begin({ isPessimistic, signal: this.#context.signal }))
+      this.#openTransactions.set(
+        name,
+        await this.#tables.client().transactions.begin({ isPessimistic, signal: this.#context.signal }),
+      )
       this.#failedTransactions.delete(name)
       return undefined
     }

@@ -74,7 +74,6 @@ const unsupportedStatements: ReadonlyArray<readonly [RegExp, string, string]> = 
   ],
   [/^(?:exists|mget|hget|hgetall)\b/i, noSuchCommand, 'To read a value, type "get KEY"'],
   [/^(?:mset|hset|incr|append)\b/i, noSuchCommand, 'To write a value, type "put KEY VALUE"'],
-  [/^\\timing\b/, noSuchCommand, 'Add --time to a command'],
   [/^\\x\b/, noSuchCommand, 'Add --json to a command'],
   [/^(?:\\watch|monitor)\b/i, noSuchCommand, 'To repeat a command, type: watch COMMAND'],
 ]

@@ -17,7 +17,7 @@ import { getRequest, putRequest } from '#tools/stepping/common/composed-request'
 import type { RemoteNodeAddress } from '#tools/stepping/remote-stepping'
 import { exitStatus, jsonLine, unlessInterrupted, type Command, type CommandContext } from '../command'
 import { requireOwnCluster, withClient } from '../connection'
-import { schemaOption, readTimeoutMs, usageError, writingOptions, type Option, type ParsedOptions } from '../options'
+import { schemaOption, readTimeoutMs, writingOptions, type Option, type ParsedOptions } from '../options'
 import { hexOption, keyOptions, resolveKeyCodec, previewBytes, type UserKeyCodec } from '../rows/byte-arguments'
 import { readKeyArguments, readPairArguments } from '../rows/row-arguments'
 import { findTableToDrop } from '../tables/find-table'
@@ -27,8 +27,6 @@ import { traceJson, formatTraceTree } from './trace-output'
 
 const traceOptions: readonly Option[] = [
   { name: 'step', help: 'pause at every stage and step with keys; time is paused on all nodes meanwhile' },
-  { name: 'otlp', placeholder: 'FILE', help: 'also write the trace as OTLP JSON' },
-  { name: 'mermaid', placeholder: 'FILE', help: 'also write it as a Mermaid sequence diagram' },
   {
     name: 'secret-file',
     placeholder: 'FILE',
@@ -36,8 +34,6 @@ const traceOptions: readonly Option[] = [
   },
   ...writingOptions,
 ]
-
-const exportFormats = ['otlp', 'mermaid'] as const
 
 const details = `With --step, the command waits for keys. ${stepKeysHelp}.
 All nodes resume when the command ends.`
@@ -155,7 +151,7 @@ function traceKey(
   })
 }
 
-/** Runs an operation with tracing, prints and exports its trace, and returns the exit status. */
+/** Runs an operation with tracing, prints its trace, and returns the exit status. */
 function runTraced(
   options: ParsedOptions,
   context: CommandContext,
@@ -163,10 +159,6 @@ function runTraced(
 ): Promise<number> {
   const isStepped = options.flag('step')
   options.refuseTogether('step', ['json'])
-  for (const format of exportFormats) {
-    if (options.text(format) === '-')
-      throw usageError(`--${format} needs a file, because the trace is printed to standard output`)
-  }
   return withClient(context, options, 'writes', async (client, { connection, reader }) => {
     const file = options.text('secret-file')
     const secrets = file === undefined ? undefined : secretFile(context, file)
@@ -204,11 +196,6 @@ function runTraced(
         await context.output.write(
           `${formatTraceTree(view, traceNames, context.terminalColumns(), hasRead ? outcomeLine : undefined)}\n`,
         )
-      }
-      for (const format of exportFormats) {
-        const file = options.text(format)
-        if (file === undefined) continue
-        await context.writeFile(file, new TextEncoder().encode(controller.export(traceId, format)))
       }
       return hasRead && value === undefined ? exitStatus.notFound : exitStatusOfTrace(view.summary.state)
     } finally {

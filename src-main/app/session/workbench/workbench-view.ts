@@ -1,8 +1,6 @@
 import type { FileSystem } from '#base/env/common/file-systems'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
-import type { SpeedStats } from '#tools/workbench/bench/stats'
-import type { Finding, ReplayStep, RunName, RunResult, TestedEngineView } from '#tools/workbench/run-events'
-import type { PastResults } from './engine-history'
+import type { ReplayStep, RunName, RunResult, TestedEngineView } from '#tools/workbench/run-events'
 import type { CalledSource } from './engine-source'
 import type { OperationsFileView } from './operations-file'
 
@@ -36,31 +34,6 @@ export interface RunView {
   readonly isOutdated: boolean
 }
 
-export interface BenchmarkSettings {
-  /** The engine to compare with. Default: RocksDB and LevelDB. */
-  readonly engineId?: string | undefined
-  /** The total size of all records. */
-  readonly dataBytes: number
-  /** The number of concurrent operations. */
-  readonly clients: number
-}
-
-/** The progress and the results of a benchmark. */
-export interface BenchmarkView {
-  readonly choice: BenchmarkSettings
-  /** The titles of the engines. The last one is the reference for the others. */
-  readonly engines: readonly string[]
-  readonly isRunning: boolean
-  /** The workloads, each with its stats in the order of `engines`. An entry is undefined until it is measured. */
-  readonly workloads: ReadonlyArray<{
-    /** The name of the workload in YCSB, such as `A`. */
-    readonly name: string
-    readonly figures: ReadonlyArray<SpeedStats | undefined>
-  }>
-  /** The engine crash that ended the benchmark, if any. */
-  readonly finding: Finding | undefined
-}
-
 /** The engine under test and its findings. */
 export interface WorkbenchView {
   readonly engines: readonly EngineChoice[]
@@ -72,12 +45,8 @@ export interface WorkbenchView {
   /** The capabilities that a cluster needs from an engine. */
   readonly needed: TestedEngineView['declared']
   readonly runs: readonly RunView[]
-  /** The earlier results to compare with, or undefined until the first run of a user's engine has ended. */
-  readonly before: PastResults | undefined
   /** Why the engine cannot be tested, such as a syntax error. */
   readonly error: SerializedSandboxError | undefined
-  /** The benchmark, or undefined until the user starts one. */
-  readonly speed: BenchmarkView | undefined
   /** The file of operations that the user opened last. */
   readonly file: OperationsFileView | undefined
 }

@@ -14,10 +14,8 @@ import {
 } from '#database/cluster/engines/user-engine'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import { english, text } from '#locales/app/text'
-import { enginesToBench } from '#tools/workbench/bench/bench-engines'
 import { attemptsToReproduce, isIntermittent } from '#tools/workbench/common/failure-rate'
 import { isWrongAnswer } from '#tools/workbench/common/finding-steps'
-import { isCompleteRun } from '#tools/workbench/common/run-verdict'
 import { unpackCrashImage } from '#tools/workbench/crash-image'
 import { rerunOnChange, EngineTests, type TestEvent } from '#tools/workbench/engine-tests'
 import type { EngineRunner } from '#tools/workbench/process/engine-runner'
@@ -30,13 +28,11 @@ import {
   type RunName,
   type RunResult,
 } from '#tools/workbench/run-events'
-import type { EngineHistory } from './engine-history'
 import { findSource, type EngineCode } from './engine-source'
 import { ExampleCopy, type ExampleCopyParts } from './example-copy'
 import { OperationsFile } from './operations-file'
-import { runBenchmark } from './run-benchmark'
 import type { TrustedCode } from './trusted-code'
-import type { EngineChoice, RunView, ShownStep, BenchmarkSettings, WorkbenchView } from './workbench-view'
+import type { EngineChoice, RunView, ShownStep, WorkbenchView } from './workbench-view'
 
 const EXAMPLE_ENGINE_ID = 'example'
 /** The time after which no further attempt to reproduce a finding begins, because the page is waiting for its steps. */
@@ -46,7 +42,6 @@ export interface WorkbenchParts extends ExampleCopyParts {
   readonly runner: EngineRunner
   readonly builtInEngines: readonly RawEngineName[]
   readonly trustedEngines: TrustedCode
-  readonly history: EngineHistory
   /** The folder for the files that survived the last power loss that showed a defect. */
   readonly remainsPath: string
   /** Calls back when one of the files or other code in their folders changes. Returns a function that stops watching. */
@@ -62,9 +57,7 @@ export class Workbench {
   readonly onChange = this.#changes.event
   readonly #selectionQueue = new SerialQueue()
   #engineId: string | undefined
-  #testLoop:
-    | { readonly stop: AbortController; readonly ended: Promise<void>; again: (task: 'test' | 'bench') => void }
-    | undefined
+  #testLoop: { readonly stop: AbortController; readonly ended: Promise<void>; again: () => void } | undefined
   #operationsFile: OperationsFile | undefined
   /** The abort controllers of the replays of {@link replayFile}, by whether a replay reports each step. */
   readonly #replayControllers = new Map<boolean, AbortController>()
@@ -72,8 +65,7 @@ export class Workbench {
   /** Whether the user wants all tests of this engine, even while a basic one fails. */
   #runsAll = false
   #fileSystem: FileSystem = 'ext4'
-  #benchmarkSettings: BenchmarkSettings = { dataBytes: 1e7, clients: 1 }
-  #state: Pick<WorkbenchView, 'observed' | 'runs' | 'error' | 'speed'> = untestedState
+  #state: Pick<WorkbenchView, 'observed' | 'runs' | 'error'> = untestedState
 
   constructor(parts: WorkbenchParts) {
     this.#parts = parts
@@ -83,14 +75,11 @@ export class Workbench {
   get view(): WorkbenchView {
     const engines = this.#choices()
     const engine = engines.find(({ engineId }) => engineId === this.#engineId)
-    const before = engine?.location === undefined ? undefined : this.#parts.history.previousResults(engine.location)
-    const fileSystem = this.#fileSystem
     return {
       engines,
       engine,
-      fileSystem,
+      fileSystem: this.#fileSystem,
       needed: neededByCluster,
-      before,
       file: this.#operationsFile?.view,
       ...this.#state,
     }
@@ -137,22 +126,15 @@ export class Workbench {
     return isSameRawEngine(engine, { module: exampleCopy }) || trustedEngines.allow(engine)
   }
 
-  /** Interrupts the current task, and runs the tests again. */
+  /** Interrupts the tests, and runs them again. */
   testAgain(): void {
-    this.#testLoop?.again('test')
+    this.#testLoop?.again()
   }
 
   /** Restarts the tests, and runs all of them even if a basic one fails. This lasts until another engine is chosen. */
   testAll(): void {
     this.#runsAll = true
     this.testAgain()
-  }
-
-  /** Interrupts the tests, and runs the benchmark. @throws SandboxError INVALID_ARGUMENT if the other engine does not exist */
-  compareSpeed(settings: BenchmarkSettings): void {
-    if (settings.engineId !== undefined) this.specOf(settings.engineId)
-    this.#benchmarkSettings = settings
-    this.#testLoop?.again('bench')
   }
 
   /** The path of the module that is tested, in the system's notation. Undefined for other engines. */
@@ -326,57 +308,36 @@ export class Workbench {
   /** Starts the loop that tests an engine, and that restarts when the code changes or the user asks for it. */
   #startTestLoop(engine: RawEngineSpec): void {
     const stop = new AbortController()
-    let isBenchmarkRequested = false
-    /** The runs that have not been tested since the last change of the code. */
-    const pendingRuns = new Set<RunName>(runNames)
-    const { location } = this.view.engine ?? {}
     const tests = new EngineTests<Finding>(this.#parts.runner, {
       engine,
       runs: runNames,
       fileSystem: this.#fileSystem,
-      earlier: (run) => (location === undefined ? [] : this.#parts.history.repeatableFindings(location, run)),
       keep: (_run, finding) => this.#withSavedRemains(finding),
       onEvent: (event) => {
-        if (event.kind === 'ended') pendingRuns.delete(event.run)
         if (!stop.signal.aborted) this.#onTestEvent(event)
       },
     })
-    let restart: (task: 'test' | 'bench') => void = () => undefined
+    let restart = (): void => undefined
     const watch = (onChange: () => void) => {
-      restart = (task) => {
-        isBenchmarkRequested = task === 'bench'
-        if (task === 'test') for (const run of runNames) pendingRuns.add(run)
-        onChange()
-      }
+      restart = onChange
       if (typeof engine === 'string') return () => undefined
       return this.#parts.watchCode(codeFilesOf(engine), () => {
         this.#markOutdated()
-        restart('test')
+        restart()
       })
     }
     const ended = rerunOnChange(watch, stop.signal, async (changeSignal) => {
       const interruptController = new LinkedAbortController(changeSignal, stop.signal)
       this.#updateState({ error: undefined })
-      const showError = (thrown: unknown) => {
-        if (!interruptController.signal.aborted) this.#updateState({ error: SandboxError.from(thrown).serialize() })
-      }
       try {
-        // The tests wait for the benchmark, because each would slow the other.
-        if (isBenchmarkRequested) await this.#runBenchmark(engine, interruptController.signal).catch(showError)
-        await tests.run(interruptController.signal, pendingRuns, this.#runsAll)
+        await tests.run(interruptController.signal, this.#runsAll)
         await tests.shrink(interruptController.signal, true)
       } catch (thrown) {
-        showError(thrown)
+        if (!interruptController.signal.aborted) this.#updateState({ error: SandboxError.from(thrown).serialize() })
       }
       if (!stop.signal.aborted) this.#resetInterruptedRuns()
     })
-    this.#testLoop = {
-      stop,
-      ended,
-      again: (task) => {
-        restart(task)
-      },
-    }
+    this.#testLoop = { stop, ended, again: () => restart() }
   }
 
   /**
@@ -412,26 +373,9 @@ export class Workbench {
       case 'fixed':
         return
       case 'ended':
-      case 'shortened': {
-        const { location } = this.view.engine ?? {}
-        // Record only comparable results. A bug would look fixed if it needs the strict file system, or if the run
-        // ended before reaching it.
-        const hasEvidence =
-          event.result.findings.length > 0 ? event.result.endedEarly !== true : isCompleteRun(event.result)
-        const shouldRecord = location !== undefined && this.#fileSystem === 'ext4' && hasEvidence
-        // A failure to save is ignored, because it only costs the next comparison.
-        if (shouldRecord) this.#parts.history.add(location, event.run, event.result.findings).catch(() => undefined)
+      case 'shortened':
         this.#updateRun(event.run, { state: 'ended', progress: undefined, result: event.result, isOutdated: false })
-      }
     }
-  }
-
-  async #runBenchmark(engine: RawEngineSpec, signal: AbortSignal): Promise<void> {
-    const settings = this.#benchmarkSettings
-    const otherEngines = settings.engineId === undefined ? [] : [this.specOf(settings.engineId)]
-    await runBenchmark(this.#parts.runner, enginesToBench(engine, otherEngines), settings, signal, (speed) => {
-      this.#updateState({ speed })
-    })
   }
 
   /** Resets all runs after a change of the code. Only results with bugs stay visible, until their run has ended again. */
@@ -463,9 +407,8 @@ export class Workbench {
   }
 }
 
-const untestedState: Pick<WorkbenchView, 'observed' | 'runs' | 'error' | 'speed'> = {
+const untestedState: Pick<WorkbenchView, 'observed' | 'runs' | 'error'> = {
   observed: undefined,
   runs: runNames.map((run) => ({ run, state: 'waiting', progress: undefined, result: undefined, isOutdated: false })),
   error: undefined,
-  speed: undefined,
 }

@@ -36,11 +36,6 @@ export class FreezableClock implements Clock, Freezer {
     return this.#frozenAtMs !== undefined
   }
 
-  /** The total time for which the clock has been frozen. */
-  get frozenMs(): number {
-    return this.#frozenMs + (this.#frozenAtMs === undefined ? 0 : this.#innerClock.monotonicMs() - this.#frozenAtMs)
-  }
-
   freeze(): void {
     if (this.isFrozen) return
     this.#frozenAtMs = this.#innerClock.monotonicMs()

@@ -4,7 +4,6 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 import type { CallObserver } from './call-observer'
-import type { Stopwatch } from './stopwatch'
 
 export interface OperationOptions {
   /** The time limit, including retries. The default is the client's time limit. */
@@ -21,11 +20,6 @@ export interface OperationOptions {
    * with CLIENT_TOO_LARGE. Only reads use it.
    */
   readonly budget?: Budget | undefined
-  /**
-   * The stopwatch that times the calls, by default that of `ClusterClient.timed`. Set it to undefined for calls that
-   * the user does not wait for.
-   */
-  readonly stopwatch?: Stopwatch | undefined
 }
 
 /** The time limit of one operation, shared by all its calls. */
@@ -34,7 +28,6 @@ export class Deadline {
   readonly signal: AbortSignal | undefined
   readonly traceId: string | undefined
   readonly observer: CallObserver | undefined
-  readonly stopwatch: Stopwatch | undefined
   readonly #isRequested: boolean | undefined
   readonly #budget: Budget | undefined
   readonly #clock: Clock
@@ -47,7 +40,6 @@ export class Deadline {
     this.signal = signal
     this.traceId = traceId
     this.observer = observer
-    this.stopwatch = options.stopwatch
     this.#isRequested = isRequested
     this.#budget = options.budget
     this.#endsAtMs = clock.monotonicMs() + timeoutMs
@@ -59,14 +51,9 @@ export class Deadline {
 
   /** Returns the options for one call, which ends at the deadline or after `maxMs`. */
   callOptions(maxMs = Infinity): Required<OperationOptions> {
-    const { signal, traceId, observer, stopwatch } = this
+    const { signal, traceId, observer } = this
     const timeoutMs = Math.max(1, Math.min(maxMs, this.remainingMs))
-    return { timeoutMs, signal, traceId, observer, stopwatch, isRequested: this.#isRequested, budget: this.#budget }
-  }
-
-  /** Runs a step, and attributes its duration to one part of the request's latency breakdown. */
-  timed<Result>(part: Parameters<Stopwatch['wait']>[0], step: () => Promise<Result>): Promise<Result> {
-    return this.stopwatch === undefined ? step() : this.stopwatch.wait(part, step)
+    return { timeoutMs, signal, traceId, observer, isRequested: this.#isRequested, budget: this.#budget }
   }
 
   /** Sets a timer on the operation's clock. */
@@ -83,7 +70,7 @@ export class Deadline {
   async pause(delayMs: number, lastFailure: unknown, operation: Text): Promise<void> {
     const remainingMs = this.remainingMs
     if (delayMs >= remainingMs) throw this.timeoutError(lastFailure, operation)
-    await this.timed('retry', () => this.#clock.sleep(delayMs, this.signal))
+    await this.#clock.sleep(delayMs, this.signal)
   }
 
   /** Creates the CLIENT_TIMED_OUT error of an operation, which quotes its last failure. */

@@ -164,8 +164,10 @@ export class RegionCaller {
   /** Puts the leader into the cache, if one is found within a second. */
   async #findLeader(route: RegionRoute, retry: RetryState): Promise<void> {
     const { remainingMs, signal } = retry.deadline
-    const { leader, failure, isPermanentFailure } = await retry.deadline.timed('lookup', () =>
-      this.#leaderSearch.find(this.#voterGroupOf(route), remainingMs, signal),
+    const { leader, failure, isPermanentFailure } = await this.#leaderSearch.find(
+      this.#voterGroupOf(route),
+      remainingMs,
+      signal,
     )
     if (leader !== undefined) {
       this.#router.cache.setLeader(route, leader)

@@ -73,8 +73,10 @@ export class RegionRouter {
   async roleOf(route: RegionRoute, deadline: Deadline): Promise<StoreRole> {
     const usualRole = roleForRegion(route)
     if (this.#knownRoles.has(usualRole)) return usualRole
-    const { storemap } = await deadline.timed('lookup', () =>
-      this.#coordinators.call(CoordinatorService.method.getStoreMap, {}, deadline.callOptions()),
+    const { storemap } = await this.#coordinators.call(
+      CoordinatorService.method.getStoreMap,
+      {},
+      deadline.callOptions(),
     )
     const role = roleOfReplicas(route, (storemap?.stores ?? []).map(lenient(storeOf)))
     this.#knownRoles.add(role)
@@ -106,7 +108,7 @@ export class RegionRouter {
     request: ScanRequest,
     deadline: Deadline,
   ): Promise<{ readonly refused: readonly RegionRoute[]; readonly regionIds: readonly number[] }> {
-    const routes = await deadline.timed('lookup', () => this.#fetchRoutes(request, deadline.callOptions()))
+    const routes = await this.#fetchRoutes(request, deadline.callOptions())
     const refused = routes.filter((route) => !this.cache.put(route))
     if (deadline.timeoutMs - deadline.remainingMs > MAX_EPOCH_LAG_MS) {
       // The coordinators still report an older epoch, so the cluster may have been restored or replaced. Drop the

@@ -111,7 +111,7 @@ export interface RegionCursor {
 /** The maximum number of pairs that stores return in one page. */
 const MAX_PAGE_SIZE = 1_000
 /** The timeout is short, because stores close unused scans anyway. */
-const releaseOptions = ({ stopwatch }: Deadline) => ({ timeoutMs: 1_000, stopwatch })
+const releaseOptions = { timeoutMs: 1_000 }
 
 /** Opens a cursor on the region in which the range starts, with version 2 of the scan protocol if the store has it. */
 export async function openRegionCursor(
@@ -176,7 +176,7 @@ async function openCursorV2(
     async release() {
       if (!isOpen) return
       isOpen = false
-      checkResponse(await channel.unary(service.kvScanReleaseV2, { context, scanId }, releaseOptions(deadline)))
+      checkResponse(await channel.unary(service.kvScanReleaseV2, { context, scanId }, releaseOptions))
     },
   }
 }
@@ -235,7 +235,7 @@ async function openCursorV1(
     async release() {
       if (isReleased) return
       isReleased = true
-      checkResponse(await channel.unary(service.kvScanRelease, { context, scanId }, releaseOptions(deadline)))
+      checkResponse(await channel.unary(service.kvScanRelease, { context, scanId }, releaseOptions))
     },
   }
 }

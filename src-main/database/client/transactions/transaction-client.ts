@@ -96,7 +96,7 @@ export class TransactionClient {
         if (!SandboxError.is(thrown, 'CLIENT_CONFLICT')) throw thrown
         const pauseMs = retryBackOffMs(attempts, this.#core.random)
         if (pauseMs >= deadline.remainingMs) throw thrown
-        await deadline.timed('retry', () => this.#core.clock.sleep(pauseMs, deadline.signal))
+        await this.#core.clock.sleep(pauseMs, deadline.signal)
       }
     }
   }

@@ -281,7 +281,7 @@ export class Transaction {
     const request = { primaryLock, startTs: this.startTs, adviseLockTtl: this.lockTtl }
     const { txnHeartBeat } = StoreService.method
     try {
-      const deadline = this.#core.deadline({ timeoutMs, stopwatch: undefined })
+      const deadline = this.#core.deadline({ timeoutMs })
       await callRegion(this.#core, txnHeartBeat, primaryLock, (context) => ({ context, ...request }), deadline)
     } catch (thrown) {
       // Other failures are ignored: the commit detects a lost lock.

@@ -370,7 +370,7 @@ export class TwoPhaseCommitter {
   /** Runs cleanup that the caller does not wait for, with its own time limit. Returns whether it succeeded. */
   async #cleanUp({ observer }: Deadline, work: (deadline: Deadline) => Promise<void>): Promise<boolean> {
     try {
-      await work(this.#core.deadline({ timeoutMs: CLEANUP_TIMEOUT_MS, observer, stopwatch: undefined }))
+      await work(this.#core.deadline({ timeoutMs: CLEANUP_TIMEOUT_MS, observer }))
       return true
     } catch {
       // The outcome is decided, and other transactions remove the locks that remain.

@@ -15,12 +15,18 @@ import type { WriteTimings, WriteResult } from '../write-data'
 export function writeTimingsOf(
   outcome: ProposalResult<ApplyResult>,
   proposedAtMs: number,
-  node: Pick<RaftNode<ApplyResult>, 'commitOf'>,
+  node: Pick<RaftNode<ApplyResult>, 'commitTimeOf'>,
 ): WriteTimings | undefined {
   const timings = outcome.kind === 'applied' && 'moments' in outcome.result ? outcome.result.moments : undefined
   if (outcome.kind !== 'applied' || timings === undefined) return undefined
   const { applyBeganMs, storeWriteMs, appliedMs } = timings
-  return { proposedMs: proposedAtMs, commit: node.commitOf(outcome.index), applyBeganMs, storeWriteMs, appliedMs }
+  return {
+    proposedMs: proposedAtMs,
+    committedMs: node.commitTimeOf(outcome.index),
+    applyBeganMs,
+    storeWriteMs,
+    appliedMs,
+  }
 }
 
 /**

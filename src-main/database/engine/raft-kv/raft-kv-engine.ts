@@ -162,13 +162,10 @@ export class RaftKvEngine implements Engine, Replication {
 
   async newReader(context: EngineContext): Promise<EngineReader> {
     const closedAt = context.readMode === 'local' ? this.#closedReplicas.safePointOf(context.regionId) : undefined
-    const { clock } = this.#options.env
-    const startedAtMs = clock.monotonicMs()
     const bounds = closedAt === undefined ? (await this.#readableReplica(context)).machine : { safePoint: closedAt }
-    if (context.times !== undefined) context.times.confirmMs += clock.monotonicMs() - startedAtMs
     return new MvccReader(
       this.#store,
-      () => clock.wallTimeMs(),
+      () => this.#options.env.clock.wallTimeMs(),
       () => bounds.safePoint,
       context.trace,
     )

@@ -26,7 +26,7 @@ export interface WriteQueueOptions {
    * Returns the replica's Raft node.
    * @throws SandboxError DINGODB_ERROR if the node has stopped
    */
-  readonly route: () => Pick<RaftNode<ApplyResult>, 'propose' | 'commitOf'>
+  readonly route: () => Pick<RaftNode<ApplyResult>, 'propose' | 'commitTimeOf'>
   readonly leadership: RegionLeadership
   readonly timestamps: Pick<TimestampProvider, 'next'>
   readonly machine: Pick<RegionStateMachine, 'maxAppliedTs'>

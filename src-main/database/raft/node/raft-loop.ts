@@ -65,14 +65,12 @@ export class RaftLoop<Result> {
 
   /** Reports finished work to the core, which then releases the votes and acknowledgements that waited for the disk. */
   #reportCompletions(completions: readonly Completion[]): void {
-    const { core, ticker, snapshots, commits } = this.#parts
+    const { core, ticker, snapshots } = this.#parts
     ticker.wake()
     const previousAppliedIndex = core.lastApplied
     for (const completion of completions) {
-      if (completion.kind === 'saved') {
-        core.saved(completion.request)
-        commits.savedBy(core.id)
-      } else if (completion.kind === 'applied') core.applied(completion.request)
+      if (completion.kind === 'saved') core.saved(completion.request)
+      else if (completion.kind === 'applied') core.applied(completion.request)
       else core.snapshotEnded(completion.to)
     }
     if (core.lastApplied === previousAppliedIndex) return

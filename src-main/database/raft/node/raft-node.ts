@@ -28,7 +28,6 @@ import {
 import { RaftLoop } from './raft-loop'
 import { resolveSettings, type NodeContext, type RaftNodeOptions } from './raft-node-options'
 import { toRaftNodeStatus, type Lifecycle, type RaftNodeStatus } from './raft-node-status'
-import type { CommitTiming } from './recent-commits'
 import { ReplicationTracer } from './replication-tracer'
 import { SnapshotStore } from './snapshot/snapshot-store'
 import type { AppliedState } from './state-machine'
@@ -191,14 +190,14 @@ export class RaftNode<Result> {
     }
   }
 
-  /** Returns when and through whom this leader committed a recent entry; undefined if that is unknown. */
-  commitOf(index: number): CommitTiming | undefined {
-    return this.#parts.commits.find(index)
+  /** Returns when this leader committed a recent entry; undefined if that is unknown. */
+  commitTimeOf(index: number): number | undefined {
+    return this.#parts.commits.timeOf(index)
   }
 
   #deliverToCore(from: NodeId, message: Message): void {
     const { inbox } = this.#context
-    const { core, ticker, dataLoss, snapshots, commits } = this.#parts
+    const { core, ticker, dataLoss, snapshots } = this.#parts
     // A repeated agreement to quiesce must not wake the leader.
     if (core.isQuiescent && message.type === 'HeartbeatReply' && message.isQuiescent) return
     ticker.wake()
@@ -207,7 +206,6 @@ export class RaftNode<Result> {
       return
     try {
       const refusal = core.receive(message) // @stage raft.receive:message raft.receive:receiveSnapshot raft.receive:campaign
-      if (message.type === 'AppendEntriesReply' && message.success) commits.savedBy(message.from)
       if (message.type === 'Heartbeat' && message.from === core.leader) this.#heartbeatCount++
       if (refusal !== undefined) this.#warnOfDropped(from, message, refusal)
       if (message.type === 'InstallSnapshot') {

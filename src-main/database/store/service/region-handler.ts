@@ -49,12 +49,6 @@ export interface StoreServiceContext extends Pick<StoreNodeOptions, 'faults' | '
   readonly settings: ServiceSettings
 }
 
-/**
- * A request counts as paused by the debugger if the node's clock loses this much against wall time during it. A smaller
- * difference may be rounding.
- */
-const MIN_PAUSE_MS = 20
-
 /** The context of a request to a region. It keeps the checked epoch, so that later steps fail after a split. */
 export interface RegionRequestContext extends StorageContext {
   /** The RPC's abort signal, expiry header and kind of client. */
@@ -107,7 +101,6 @@ export function regionHandler<Name extends RegionMethodName>(
     const isTraced = probe.isOn || signal.traceId !== undefined
     const serviceTrace = isTraced ? beginRequestTrace(probe, method, request, signal) : undefined
     const arrivedMs = clock.monotonicMs()
-    const wallLeadMs = probe.isStepping ? clock.wallTimeMs() - arrivedMs : undefined
     if (kind === 'read') await reads.acquire()
     const startedMs = kind === 'read' ? clock.monotonicMs() : arrivedMs
     let region: Replica | undefined
@@ -139,18 +132,16 @@ export function regionHandler<Name extends RegionMethodName>(
           trace: serviceTrace?.trace,
           serviceTrace,
           writeStartedMs: undefined,
-          times: { write: undefined, confirmMs: 0 },
+          times: { write: undefined },
         }
         const response = await execute(request, call)
         lockWaits.recordResponse(request, response)
         countKeys(range, request, response)
         const endedMs = clock.monotonicMs()
-        const wasClockPaused = wallLeadMs !== undefined && clock.wallTimeMs() - endedMs - wallLeadMs > MIN_PAUSE_MS
-        const wasPaused = wasClockPaused || (serviceTrace?.pausedMs ?? 0) > 0
-        const timings = { arrivedMs, startedMs, writeStartedMs: call.writeStartedMs, endedMs, wasPaused }
+        const timings = { arrivedMs, startedMs, writeStartedMs: call.writeStartedMs, endedMs }
         const responseInfo = {
           ...(response as { responseInfo?: object }).responseInfo,
-          timeInfo: timeInfoOf(timings, call.times),
+          timeInfo: timeInfoOf(timings, call.times.write),
         }
         Object.assign(response, { responseInfo }) // @stage service.respond
         if (serviceTrace !== undefined) await serviceTrace.respond(region, response, clock.monotonicMs() - startedMs)

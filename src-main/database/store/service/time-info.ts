@@ -1,6 +1,5 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
-import type { EngineTimes } from '#database/engine/engine-context'
-import { nodeOfMember } from '#database/model/member-id'
+import type { WriteTimings } from '#database/engine/write-data'
 import type { TimeInfoSchema } from '#proto/dingodb/common_pb'
 
 /** The times at which a request passed the steps of a service, on the monotonic clock. */
@@ -11,8 +10,6 @@ export interface ServiceTimings {
   /** When the write began, or undefined for a read. */
   readonly writeStartedMs: number | undefined
   readonly endedMs: number
-  /** Whether the debugger paused the request, which distorts its timings. */
-  readonly wasPaused: boolean
 }
 
 /**
@@ -20,27 +17,22 @@ export interface ServiceTimings {
  * whole write counts as store write time.
  */
 export function timeInfoOf(
-  { arrivedMs, startedMs, writeStartedMs, endedMs, wasPaused }: ServiceTimings,
-  { write, confirmMs }: EngineTimes,
+  { arrivedMs, startedMs, writeStartedMs, endedMs }: ServiceTimings,
+  write: WriteTimings | undefined,
 ): MessageInitShape<typeof TimeInfoSchema> {
   const totalRpcTimeNs = toNanoseconds(endedMs - arrivedMs)
   if (writeStartedMs === undefined) {
-    return {
-      totalRpcTimeNs,
-      serviceQueueWaitTimeNs: toNanoseconds(startedMs - arrivedMs),
-      sandbox: { confirmTimeNs: toNanoseconds(confirmMs), wasPaused },
-    }
+    return { totalRpcTimeNs, serviceQueueWaitTimeNs: toNanoseconds(startedMs - arrivedMs) }
   }
   if (write === undefined) {
     return {
       totalRpcTimeNs,
       prepairCommitTimeNs: toNanoseconds(writeStartedMs - startedMs),
       storeWriteTimeNs: toNanoseconds(endedMs - writeStartedMs),
-      sandbox: { wasPaused },
     }
   }
-  const { proposedMs, commit, applyBeganMs, storeWriteMs, appliedMs } = write
-  const committedMs = commit?.atMs ?? applyBeganMs
+  const { proposedMs, applyBeganMs, storeWriteMs, appliedMs } = write
+  const committedMs = write.committedMs ?? applyBeganMs
   return {
     totalRpcTimeNs,
     prepairCommitTimeNs: toNanoseconds(proposedMs - startedMs),
@@ -48,11 +40,6 @@ export function timeInfoOf(
     raftQueueWaitTimeNs: toNanoseconds(applyBeganMs - committedMs),
     raftApplyTimeNs: toNanoseconds(appliedMs - applyBeganMs),
     storeWriteTimeNs: toNanoseconds(appliedMs - storeWriteMs),
-    sandbox: {
-      commitStoreId: commit === undefined ? 0n : BigInt(nodeOfMember(commit.completedBy)),
-      commitStoreLeads: commit?.isOwnDisk === true,
-      wasPaused,
-    },
   }
 }
 

@@ -11,7 +11,6 @@ import {
 } from '../agent-messages'
 import type { Breakpoint, BreakpointView, MessageAction, StepKind, StopMode, TraceRule } from '../breakpoint'
 import type { InsideStops } from '../common/inside-stops'
-import type { RequestTimes } from '../common/request-times'
 import type { OperationName } from '../common/stages'
 import { tableJobKindOf } from '../common/table-steps'
 import { sortCausally, criticalPath } from '../common/trace-order'
@@ -27,17 +26,11 @@ import { ControlledNodes } from './controlled-nodes'
 import { ExpiringStops } from './expiring-stops'
 import { predictStages, stepTargetsFor } from './next-stages'
 import { RestartedNodes } from './restarted-nodes'
-import { toMermaid, toOtlp } from './trace-exports'
 import { TracePublisher } from './trace-publisher'
 import { observedLeaderOf, summaryOf, TraceStore, type Trace, type TraceLimits } from './trace-store'
 
 /** A callback that receives the region and the decoded key of a request once they are known. */
-export type OnRouted = (route: {
-  readonly regionId: number | undefined
-  readonly key: string
-  /** The latency breakdown, which is known once the request has succeeded. */
-  readonly times?: RequestTimes | undefined
-}) => void
+export type OnRouted = (route: { readonly regionId: number | undefined; readonly key: string }) => void
 
 export interface TraceControllerOptions {
   /** The controller's clock, which keeps running while the nodes' clocks are paused. */
@@ -279,8 +272,7 @@ export class TraceController implements TracingControl {
       this.#announceFinishedRequests()
       this.#publisher.schedulePublish()
     }
-    const onRouted: OnRouted = ({ regionId, key, times }) => {
-      trace.times = times
+    const onRouted: OnRouted = ({ regionId, key }) => {
       trace.regionId = regionId
       trace.key = key
       this.#publisher.schedulePublish()
@@ -362,13 +354,6 @@ export class TraceController implements TracingControl {
     await this.#nodes.broadcast({ kind: 'release-all' })
     // Resumed operations may already be at the next breakpoint.
     this.#resumeClocksIfNothingIsPaused()
-  }
-
-  export(traceId: string, format: 'otlp' | 'mermaid'): string {
-    const trace = this.#traceStore.get(traceId)
-    const stages = sortCausally(trace.stages.values())
-    const nameOf = (nodeId: number) => this.#nodes.nameOf(nodeId)
-    return format === 'otlp' ? toOtlp(trace, stages, nameOf) : toMermaid(stages, nameOf)
   }
 
   async close(): Promise<void> {

@@ -1,7 +1,6 @@
 import { LRUCache } from 'lru-cache'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
-import type { RequestTimes } from '../common/request-times'
 import { tableOperations, type OperationName, type StageName } from '../common/stages'
 import { stageId } from '../common/trace-order'
 import { activeMsBetween, idleSpansOf, type WallSpan } from '../common/trace-pauses'
@@ -40,7 +39,6 @@ export interface Trace {
   bytes: number
   /** The time at which a stage of the trace was last resumed, on the controller's monotonic clock. */
   resumedAtMs?: number
-  times?: RequestTimes | undefined
   /** The detector of the operation's end. Requests composed here have none, because their client reports the end. */
   readonly endDetector: TraceEndDetector | undefined
 }
@@ -198,15 +196,12 @@ export function summaryOf(trace: Trace, isPaused: boolean): TraceSummary {
     state: isPaused ? 'held' : endedAtMs === undefined ? 'running' : error === undefined ? 'done' : stateOf(error),
     error,
     stageCount: stages.size,
-    ...(trace.times && { times: trace.times }),
   }
 }
 
 /** Returns the duration of a request without its pauses, which all screens and commands show. */
-function durationOf({ startedAtMs, endedAtMs, stages, pauses, times }: Trace): number | undefined {
+function durationOf({ startedAtMs, endedAtMs, stages, pauses }: Trace): number | undefined {
   if (endedAtMs === undefined) return undefined
-  // Prefer the client's own measurement, whose parts add up to it. The trace is a little longer.
-  if (times?.wasPaused === false) return times.totalMs
   // A node reports a stage only some time after its pause.
   const unreportedSpans = [...pauses].flatMap(([id, span]) => ((stages.get(id)?.heldMs ?? 0) > 0 ? [] : span))
   return activeMsBetween(startedAtMs, endedAtMs, idleSpansOf([...stages.values()], unreportedSpans))

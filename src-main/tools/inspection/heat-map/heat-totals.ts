@@ -1,13 +1,6 @@
 import { lowerBound } from '#base/collections'
-import {
-  withoutChecksum,
-  type HotKey,
-  type HotRegion,
-  type HeatKeyRange,
-  type HeatTotals,
-} from '#database/model/heat-map'
+import type { HotKey, HotRegion, HeatKeyRange, HeatTotals } from '#database/model/heat-map'
 import type { ClusterMaps } from '../cluster-reader'
-import { runningStoreIds } from '../health/read-stores'
 import { listedTableIdOf } from '../regions/region-map'
 import type { KeySample } from './heat-history'
 import { sampleWithin } from './heat-rows'
@@ -16,8 +9,6 @@ import { edgeLabel, keyLabel, tableNameOfPart, type AxisPart } from './key-axis'
 const MAX_BUSY_REGIONS = 20
 const MAX_BUSY_KEYS = 5
 const MAX_TABLES = 3
-/** The minimum share of the load on each side of a suggested split. A more uneven split does not help. */
-const MIN_SPLIT_SIDE_SHARE = 0.25
 /** The number of recent columns that decide whether a load is appending. */
 const APPENDING_COLUMNS = 8
 const MIN_APPENDING_STEPS = 3
@@ -33,21 +24,17 @@ export interface WindowLoad {
   readonly samples: readonly KeySample[]
 }
 
-/** Computes the totals by region, key and store, from which the finding and the advice above the map are derived. */
+/** Computes the totals by region and key, from which the sentence above the map is derived. */
 export function heatTotals(load: WindowLoad, maps: ClusterMaps): HeatTotals {
   const { regions, counts } = load
   const activeRegions = regions.flatMap((part, at) => ((counts[at] ?? 0) > 0 ? { part, count: counts[at] ?? 0 } : []))
   activeRegions.sort((left, right) => right.count - left.count)
   const total = activeRegions.reduce((sum, { count }) => sum + count, 0)
-  const loadByStore = new Map([...runningStoreIds(maps.stores)].map((storeId) => [storeId, 0]))
   let sum = 0
   let regionsWithHalf = 0
-  for (const { part, count } of activeRegions) {
+  for (const { count } of activeRegions) {
     if (sum < total / 2) regionsWithHalf += 1
     sum += count
-    const { leaderStoreId = 0 } = part.region
-    const storeLoad = loadByStore.get(leaderStoreId)
-    if (storeLoad !== undefined) loadByStore.set(leaderStoreId, storeLoad + count)
   }
   const tables = new Set(activeRegions.slice(0, regionsWithHalf).map(({ part }) => tableNameOfPart(part)))
   return {
@@ -59,13 +46,11 @@ export function heatTotals(load: WindowLoad, maps: ClusterMaps): HeatTotals {
     leastCount: Math.round(activeRegions[regions.length - 1]?.count ?? 0),
     regions: activeRegions.slice(0, MAX_BUSY_REGIONS).map(({ part, count }) => busyRegion(part, count, load, maps)),
     keys: busyKeys(load, maps),
-    stores: [...loadByStore].map(([storeId, count]) => ({ storeId, count: Math.round(count) })),
   }
 }
 
 function busyRegion(part: AxisPart, count: number, load: WindowLoad, { names }: ClusterMaps): HotRegion {
   const { start, end, region } = part
-  const middle = middleKey(sampleWithin(load.sample, part))
   return {
     start,
     end,
@@ -74,31 +59,9 @@ function busyRegion(part: AxisPart, count: number, load: WindowLoad, { names }: 
     tableName: tableNameOfPart(part),
     startLabel: edgeLabel(part, 'start', names),
     endLabel: edgeLabel(part, 'end', names),
-    leaderId: region.leaderStoreId,
-    storeIds: region.storeIds,
-    sizeBytes: region.stats?.sizeBytes,
     count: Math.round(count),
-    middle: middle === undefined ? undefined : { key: middle, label: keyLabel(middle, names) },
     isAppending: isAppending(load.samples, part),
   }
-}
-
-/** Returns the key that divides the sampled load most evenly, or undefined if no split is even enough. */
-function middleKey({ keys, weights }: KeySample): string | undefined {
-  const total = weights.reduce((sum, weight) => sum + weight, 0)
-  let weightBefore = 0
-  let bestSideWeight = MIN_SPLIT_SIDE_SHARE * total
-  let bestKey: string | undefined
-  for (const [index, key] of keys.entries()) {
-    const smallerSideWeight = Math.min(weightBefore, total - weightBefore)
-    const start = withoutChecksum(key)
-    if (smallerSideWeight > bestSideWeight && start !== withoutChecksum(keys[index - 1] ?? '')) {
-      bestKey = start
-      bestSideWeight = smallerSideWeight
-    }
-    weightBefore += weights[index] ?? 0
-  }
-  return bestKey
 }
 
 /** Whether most keys of each column are larger than all of the previous one. */

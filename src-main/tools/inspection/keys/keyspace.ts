@@ -11,10 +11,8 @@ import { changeRow } from '#database/model/rows/change-row'
 import { encodeRow } from '#database/model/rows/encode-row'
 import { equivalentRowKeys, possibleKeyPrefixes } from '#database/model/rows/possible-keys'
 import type { CodecVersion, RowFormat } from '#database/model/rows/row-columns'
-import type { RequestTimes } from '#database/tracing/common/request-times'
 import { text } from '#locales/tools/text'
 import type { ClusterReader } from '../cluster-reader'
-import { timeRequest } from '../metrics/time-request'
 import type { ExtraColumn } from '../row-files/common/extra-columns'
 import type { RowFileFormat } from '../row-files/common/file-table'
 import { parseVectorId } from '../row-files/common/parse-vectors'
@@ -57,16 +55,12 @@ export interface ValueView {
   /** The decoded row, or undefined if there is no value or the pair has no columns. */
   readonly row: RowView | undefined
   readonly table: RowTable | undefined
-  /** The latency breakdown of the read. */
-  readonly times: RequestTimes
 }
 
 /** The outcome of undoing a deletion. */
 export interface RestoreView {
   /** The outcome. Nothing is restored if the key was `rewritten` since, or the old value has `expired`. */
   readonly result: 'restored' | 'rewritten' | 'expired'
-  readonly tookMs: number
-  readonly times: RequestTimes
 }
 
 /** The prefixes that select keys of a table in the store. */
@@ -128,13 +122,11 @@ export class ClusterKeyspaceViews {
     })
   }
 
-  /** Reads one page of pairs, and measures how long that takes. */
+  /** Reads one page of pairs. */
   async page(request: PairPageRequest) {
     const client = this.#getClient()
     const catalogue = await this.#reader.catalogue()
-    const startedAtMs = this.#reader.clock.monotonicMs()
-    const { result: page, times } = await timeRequest(client, (timed) => readPairs(timed, catalogue, request))
-    return { ...page, times, tookMs: this.#reader.clock.monotonicMs() - startedAtMs }
+    return readPairs(client, catalogue, request)
   }
 
   /** Reads the whole value of a key, whatever its size. */
@@ -142,8 +134,8 @@ export class ClusterKeyspaceViews {
     const client = this.#getClient()
     const key = await resolveKeyInput(input, this.#reader)
     const catalogue = await this.#reader.catalogue()
-    const [{ result: value, times }, [region]] = await Promise.all([
-      timeRequest(client, (timedClient) => readValue(timedClient, catalogue, key)),
+    const [value, [region]] = await Promise.all([
+      readValue(client, catalogue, key),
       client.regions.scan({ start: key, end: keyAfter(key) }),
     ])
     const view = keyViewOf(key, catalogue)
@@ -154,7 +146,6 @@ export class ClusterKeyspaceViews {
       regionId: region?.id,
       row: value && rowView(table, key, value),
       table: table && rowTable(table),
-      times,
     }
   }
 
@@ -219,21 +210,14 @@ export class ClusterKeyspaceViews {
 
   /** Writes a value, which never expires if `timeToLiveMs` is undefined. */
   async put(input: KeyInput, value: Uint8Array, timeToLiveMs: number | undefined) {
-    const { tookMs, times } = await this.#resolveAndWrite(input, (client, key) =>
-      writePair(client, key, value, { ttlMs: timeToLiveMs }),
-    )
-    return { tookMs, times }
+    const { client, key } = await this.#prepareWrite(input)
+    await writePair(client, key, value, { ttlMs: timeToLiveMs })
   }
 
   /** Returns the key's expiry as wall time in ms, null if it has none, or undefined if the cluster does not report it. */
   async expiry(input: KeyInput): Promise<number | null | undefined> {
     const client = this.#getClient()
-    return this.#readExpiry(client, await resolveKeyInput(input, this.#reader))
-  }
-
-  /** Reads when a key expires. The read is timed only so that its error has timings: without a leader, an edit fails here. */
-  async #readExpiry(client: ClusterClient, key: Uint8Array): Promise<number | null | undefined> {
-    return (await timeRequest(client, (timedClient) => readKeyExpiry(timedClient, key))).result
+    return readKeyExpiry(client, await resolveKeyInput(input, this.#reader))
   }
 
   /**
@@ -243,9 +227,9 @@ export class ClusterKeyspaceViews {
   async delete(input: KeyInput) {
     const { client, key } = await this.#prepareWrite(input)
     const needsCopy = !this.#reader.hasOwnNodes && !isTransactionalKey(key) && !client.isReadOnly
-    const copy = needsCopy ? (await timeRequest(client, (timedClient) => timedClient.kv.get(key))).result : undefined
-    const { result, tookMs, times } = await this.#timeWrite(client, (timedClient) => deletePair(timedClient, key))
-    return { timestamp: result.timestamp, tookMs, times, ...(copy && { copy }) }
+    const copy = needsCopy ? await client.kv.get(key) : undefined
+    const { timestamp } = await deletePair(client, key)
+    return { timestamp, ...(copy && { copy }) }
   }
 
   /**
@@ -255,10 +239,11 @@ export class ClusterKeyspaceViews {
    * @throws also CLIENT_NOT_FOUND if the store has removed the old version
    */
   async restore(input: KeyInput, deletionTs: bigint): Promise<RestoreView> {
-    return this.#resolveAndWrite(input, (client, key) => this.#restoreValue(client, key, deletionTs))
+    const { client, key } = await this.#prepareWrite(input)
+    return { result: await this.#restoreValue(client, key, deletionTs) }
   }
 
-  async #restoreValue(client: ClusterClient, key: Uint8Array, deletionTs: bigint) {
+  async #restoreValue(client: ClusterClient, key: Uint8Array, deletionTs: bigint): Promise<RestoreView['result']> {
     const valueRemovedError = async () => {
       const { text: keyText } = await this.#toKeyView(key)
       return new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.valueRemoved', { key: keyText }))
@@ -287,27 +272,13 @@ export class ClusterKeyspaceViews {
     const { timeToLiveMs, expiresAtMs } = expiry
     const { client, key } = await this.#prepareWrite(input)
     const keepsExpiry = timeToLiveMs === undefined && expected !== undefined
-    // Reading the expiry is not timed: it is not part of the write, and stores report no times for it.
-    const newExpiresAtMs = expiresAtMs ?? (keepsExpiry ? await this.#readExpiry(client, key) : undefined)
+    const newExpiresAtMs = expiresAtMs ?? (keepsExpiry ? await readKeyExpiry(client, key) : undefined)
     const options = { ttlMs: timeToLiveMs ?? undefined, expiresAtMs: newExpiresAtMs ?? undefined }
-    const { result, tookMs, times } = await this.#timeWrite(client, (timedClient) =>
-      replacePair(timedClient, key, expected, value, options),
-    )
-    return { isSet: result, tookMs, times }
+    return { isSet: await replacePair(client, key, expected, value, options) }
   }
 
   async #toKeyView(key: Uint8Array): Promise<KeyView> {
     return keyViewOf(key, await this.#reader.catalogue())
-  }
-
-  /**
-   * Runs a write and measures its duration, without the time to resolve the key.
-   *
-   * @throws SandboxError INVALID_ARGUMENT for a key of the SQL layer
-   */
-  async #resolveAndWrite<Result>(input: KeyInput, write: (client: ClusterClient, key: Uint8Array) => Promise<Result>) {
-    const { client, key } = await this.#prepareWrite(input)
-    return this.#timeWrite(client, (timedClient) => write(timedClient, key))
   }
 
   async #prepareWrite(input: KeyInput) {
@@ -316,12 +287,6 @@ export class ClusterKeyspaceViews {
     // A read-only client needs no check, because it refuses every change itself.
     if (this.#reader.isRemote && !client.isReadOnly) await checkMayChange(this.#reader, key)
     return { client, key }
-  }
-
-  async #timeWrite<Result>(client: ClusterClient, write: (timedClient: ClusterClient) => Promise<Result>) {
-    const startedAtMs = this.#reader.clock.monotonicMs()
-    const { result, times } = await timeRequest(client, write)
-    return { result, times, tookMs: this.#reader.clock.monotonicMs() - startedAtMs }
   }
 }
 

@@ -7,17 +7,15 @@ import { isBinaryIndex } from '#database/model/vector-index'
 import { nameKeyOf, type VectorRow } from '#database/model/vector-row'
 import type { WatchedSearch } from '#database/model/watched-search'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
-import type { RequestTimes } from '#database/tracing/common/request-times'
 import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { ensureColourTable } from '#tools/examples/colour-table'
 import { isColourTable } from '#tools/examples/common/colour-vector'
 import type { ClusterReader } from '../cluster-reader'
-import { timeRequest } from '../metrics/time-request'
 import { vectorValuesOf } from '../row-files/common/parse-vectors'
 import { assertTableWritable } from '../tables/catalogue'
 import { VectorSearchRecorder } from './vector-search-recorder'
-import type { SearchSubject, SimilarVectors, TimedVectorRow, VectorPage, WaitingForRegion } from './vector-view-types'
+import type { SearchSubject, SimilarVectors, VectorRowView, VectorPage, WaitingForRegion } from './vector-view-types'
 
 /** The number of leading components of each vector that a list includes. */
 const PREVIEW_DIMENSIONS = 8
@@ -76,22 +74,19 @@ export class ClusterVectors {
   /** Reads up to `limit` rows in id order, beginning at the id `from`. */
   async page(tableId: number, from: bigint | undefined, limit: number): Promise<VectorPage> {
     const table = await this.table(tableId)
-    const { result: rows, times } = await this.#timedRead((client) =>
-      firstVectors(client, table, { start: from, limit: limit + 1 }),
-    )
+    const rows = await firstVectors(this.#reader.client(), table, { start: from, limit: limit + 1 })
     return {
       rows: rows.slice(0, limit).map(withPreviewValues),
       next: rows[limit]?.id,
       lacksScalars: table.withoutScalars === true,
-      times,
     }
   }
 
   /** Reads one row with all numbers of its vector. */
-  async row(tableId: number, id: bigint): Promise<TimedVectorRow> {
+  async row(tableId: number, id: bigint): Promise<VectorRowView> {
     const table = await this.table(tableId)
-    const { result: row, times } = await this.#timedRead((client) => this.#readRowWithTableData(table, id, client))
-    return { row, times, isPartial: this.#isPartial(table) }
+    const row = await this.#readRowWithTableData(table, id, this.#reader.client())
+    return { row, isPartial: this.#isPartial(table) }
   }
 
   /**
@@ -105,10 +100,9 @@ export class ClusterVectors {
     try {
       const { like, values } = await this.#resolveSubject(table, subject, options)
       const lacksScalars = table.withoutScalars === true
-      const { result: matches, times } = await this.#timedRead(({ vectors }) =>
-        vectors.search(table, values, { ...options, count, except: like?.id, isWide: true }),
-      )
-      return { values, like, rows: matches.map(withPreviewValues), lacksScalars, times }
+      const { vectors } = this.#reader.client()
+      const matches = await vectors.search(table, values, { ...options, count, except: like?.id, isWide: true })
+      return { values, like, rows: matches.map(withPreviewValues), lacksScalars }
     } catch (thrown) {
       const waitsFor = waitReasonOf(thrown)
       if (waitsFor === undefined) throw thrown
@@ -140,9 +134,11 @@ export class ClusterVectors {
   }
 
   /** Validates and writes a row. @throws the errors of {@link checkPut} */
-  async put(...args: Parameters<ClusterVectors['checkPut']>): Promise<{ readonly times: RequestTimes }> {
+  async put(...args: Parameters<ClusterVectors['checkPut']>): Promise<void> {
     const { table, row } = await this.checkPut(...args)
-    return { times: await this.#timedWrite(({ vectors }) => vectors.put(table, [row])) }
+    await this.#getWriteClient()
+      .vectors.put(table, [row])
+      .finally(() => this.#searchRecorder.invalidate())
   }
 
   /**
@@ -154,7 +150,7 @@ export class ClusterVectors {
   async checkPut(tableId: number, row: Omit<VectorRow, 'values'> & { values: readonly number[] }, replaces: boolean) {
     const table = await this.#writableTable(tableId, replaces)
     const { vectors } = this.#getWriteClient()
-    const existingRow = await this.#readRowBeforeChange(table, row.id)
+    const existingRow = await this.#readRowWithTableData(table, row.id, this.#reader.client())
     if (existingRow !== undefined && !replaces) {
       throw new SandboxError('CLIENT_KEY_EXISTS', text('vectorTables.idTaken', { id: String(row.id) }))
     }
@@ -169,16 +165,14 @@ export class ClusterVectors {
    * Deletes a row, and returns it for undo.
    * @throws SandboxError INVALID_ARGUMENT where {@link checkPut} would refuse to replace the row
    */
-  async delete(tableId: number, id: bigint): Promise<TimedVectorRow> {
+  async delete(tableId: number, id: bigint): Promise<VectorRowView> {
     const table = await this.#writableTable(tableId, true)
-    const row = await this.#readRowBeforeChange(table, id)
-    const times = row && (await this.#timedWrite(({ vectors }) => vectors.delete(table, [id])))
-    return { row, times, isPartial: this.#isPartial(table) }
-  }
-
-  /** Times a read. Only the writer's clock shows whether the debugger has paused the cluster. */
-  #timedRead<Result>(read: (client: ClusterClient) => Promise<Result>) {
-    return timeRequest(this.#reader.client(), read, this.#getWriteClient().clock)
+    const row = await this.#readRowWithTableData(table, id, this.#reader.client())
+    if (row !== undefined)
+      await this.#getWriteClient()
+        .vectors.delete(table, [id])
+        .finally(() => this.#searchRecorder.invalidate())
+    return { row, isPartial: this.#isPartial(table) }
   }
 
   async #findTable(tableId: number) {
@@ -197,27 +191,13 @@ export class ClusterVectors {
     throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.losesScalars', { table: catalogueTable.name }))
   }
 
-  /** Times a write, then drops the cached copy of the vectors, including one that began during the write. */
-  async #timedWrite(write: (client: ClusterClient) => Promise<unknown>): Promise<RequestTimes> {
-    const { times } = await timeRequest(this.#getWriteClient(), write).finally(() => this.#searchRecorder.invalidate())
-    return times
-  }
-
-  /** Returns whether a table's rows may have fields that cannot be read. See {@link TimedVectorRow}. */
+  /** Returns whether a table's rows may have fields that cannot be read. See {@link VectorRowView}. */
   #isPartial(table: VectorTable): boolean {
     return this.#isDingoDb() && !neverExpires(table)
   }
 
   #readRowWithTableData(table: VectorTable, id: bigint, client?: ClusterClient): Promise<VectorRow | undefined> {
     return this.#readRow(this.#isPartial(table) ? table : { ...table, withTableData: true }, id, {}, client)
-  }
-
-  /**
-   * Reads the row that is to be changed. The read is timed only so that its error has timings: without a leader, a
-   * change fails here.
-   */
-  async #readRowBeforeChange(table: VectorTable, id: bigint): Promise<VectorRow | undefined> {
-    return (await this.#timedRead((client) => this.#readRowWithTableData(table, id, client))).result
   }
 
   /** Reads one row by id. It uses a scan, which also works in a table that is partitioned by hash. */

@@ -1,5 +1,4 @@
 import type { VectorMatch, VectorRow } from '#database/model/vector-row'
-import type { RequestTimes } from '#database/tracing/common/request-times'
 
 /** The query of a search: a row of the table, by id or name, or a vector. */
 export type SearchSubject = { readonly id: bigint } | { readonly name: string } | { readonly values: readonly number[] }
@@ -11,15 +10,12 @@ export interface VectorPage {
   readonly next: bigint | undefined
   /** Whether scalar values were left out, because reading them could crash a DingoDB node. */
   readonly lacksScalars: boolean
-  readonly times?: RequestTimes
 }
 
 /** A row that was read or deleted. */
-export interface TimedVectorRow {
+export interface VectorRowView {
   /** The row, or undefined if the table had none with this id. */
   readonly row: VectorRow | undefined
-  /** The latency breakdown, or undefined if there was nothing to delete. */
-  readonly times: RequestTimes | undefined
   /** Whether the row may have a `ttl` and `table_data` that were not read: DingoDB never returns `ttl`, and reading `table_data` can crash it. */
   readonly isPartial: boolean
 }
@@ -35,8 +31,6 @@ export interface SimilarVectors {
   readonly rows: readonly VectorMatch[]
   /** Whether scalar values were left out, because reading them could crash a DingoDB node. */
   readonly lacksScalars: boolean
-  /** The latency breakdown of the search, without the read of the row that was searched for. */
-  readonly times?: RequestTimes
 }
 
 /** The result of a search that a region cannot serve yet. A later call may succeed. */

@@ -61,7 +61,7 @@ export const colourSearchParameters = Object.keys(colourSearchPatterns)
 
 /** The screens that links can open, with their parameters. */
 const parameterPatternsByScreen = new Map<string, Readonly<Record<string, RegExp>>>([
-  ['learn', { lesson: /^[a-z0-9-]{1,64}$/, step: /^[1-9]\d?$/ }],
+  ['learn', { lesson: /^[a-z0-9-]{1,64}$/ }],
   ['lab', labParameterPatterns],
   [COLOUR_SEARCH_PATH.slice(1), colourSearchPatterns],
   ['workbench', { operations: labParameterPatterns.run }],
@@ -172,7 +172,7 @@ export async function addressOfRun(link: LabLink & { readonly text: string }): P
   return addressOf('lab', parameters)
 }
 
-export const runTooLongForLinkError = () =>
+const runTooLongForLinkError = () =>
   new SandboxError('LINK_INVALID', text('labErrors.linkTooLong'), { advice: text('advice.saveRun') })
 
 /** Makes the error for a link whose run this program does not have. */

@@ -16,7 +16,7 @@ interface RunEvidence {
 export type RunVerdict = 'failed' | 'incomplete' | 'inapplicable' | 'passed'
 
 /** Returns whether a run has left a part of its subject untested, even if it found defects in the rest. */
-export function isIncompleteRun(result: RunEvidence): boolean {
+function isIncompleteRun(result: RunEvidence): boolean {
   const { findings, checks, skipped, isInapplicable, gaps = [], endedEarly, leftOut = [] } = result
   if (skipped !== undefined) return isInapplicable !== true
   return gaps.length + leftOut.length > 0 || endedEarly === true || checks + findings.length === 0

@@ -1,19 +1,13 @@
-import {
-  type OperationResult,
-  type EngineOperation,
-  type OperationList,
-  fullScans,
-} from '#database/raw-engines/operations/operation'
-import { formatOperationResult, formatOperation } from '#database/raw-engines/operations/operation-text'
+import type { OperationResult, EngineOperation } from '#database/raw-engines/operations/operation'
+import { formatOperationResult } from '#database/raw-engines/operations/operation-text'
 import type { TextValue } from '#locales/text'
 import { text } from '#locales/tools/text'
-import type { Failure } from '../run-events'
 import { describeEngineError } from './engine-error'
 import { formatAnswers, formatBeginning } from './format-answers'
 import { isSameAnswer } from './same-answer'
 
 /** An engine, or the model of a correct one. */
-export interface OperationRunner {
+interface OperationRunner {
   run(operation: EngineOperation): OperationResult | Promise<OperationResult>
 }
 
@@ -47,24 +41,3 @@ const formatBeginningOf = (outcome: Outcome): TextValue =>
 /** Formats an outcome in full. */
 export const formatOutcome = (outcome: Outcome): TextValue =>
   'error' in outcome ? outcome.error : formatOperationResult(outcome.answer) || text('engines.noError')
-
-/** Runs operations on an engine and on a reference, and returns the first difference between their outcomes, if any. */
-export async function findFirstDifference(
-  { columnFamilies, operations }: OperationList,
-  engine: OperationRunner,
-  reference: OperationRunner,
-  reportOperation: (operation: () => string) => void,
-): Promise<Failure | undefined> {
-  for (const [index, operation] of [...operations, ...fullScans({ columnFamilies })].entries()) {
-    reportOperation(() => formatOperation(operation))
-    const [actual, expected] = await Promise.all([outcomeOf(engine, operation), outcomeOf(reference, operation)])
-    if (isSameOutcome(actual, expected)) continue
-    return {
-      title: formatOperation(operation),
-      at: Math.min(index, operations.length),
-      expected: formatOutcome(expected),
-      actual: formatOutcome(actual),
-    }
-  }
-  return undefined
-}

@@ -1,6 +1,5 @@
 import type { FileSystem } from '#base/env/common/file-systems'
 import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
-import type { BenchWorkload } from '../bench/workload'
 import type { ChosenSettings, RunName, RunPosition, TestedEngineView } from '../run-events'
 
 /** A unit of work with an engine. It runs in its own process, because the engine may crash, block or use up the memory. */
@@ -50,10 +49,6 @@ export interface KeepGoingOptions {
 
 /** A task that needs more input than the engine itself. */
 export type EngineTask =
-  /** `compare` runs the same random operations on both engines. */
-  | { readonly kind: 'compare'; readonly other: RawEngineSpec }
-  /** Random operations on data that an older version of the engine has written. */
-  | { readonly kind: 'upgrade'; readonly other: RawEngineSpec }
   /** Operations as text. `stepping` pauses after each one. */
   | { readonly kind: 'replay'; readonly operations: string; readonly stepping: boolean }
   /** A run with the operations or the rule of a finding. Without both, the whole run. */
@@ -71,8 +66,6 @@ export type EngineTask =
       /** Whether to shrink without a time limit, and to report each shorter list. */
       readonly isThorough?: boolean
     }
-  /** Pauses before each round, so that several engines can take turns. */
-  | { readonly kind: 'bench'; readonly workloads: readonly BenchWorkload[] }
 
 /**
  * A step in finding out what an engine can do. `write-and-die` writes a key, and its process is killed. `observe` then

@@ -1,6 +1,6 @@
 import { Console } from 'node:console'
 import { Writable } from 'node:stream'
-import { inputReaderOf, ProcessClock, processUsage, realEnv, WorkClock, writeLineTo } from '#base/env/real'
+import { inputReaderOf, ProcessClock, realEnv, WorkClock, writeLineTo } from '#base/env/real'
 import { loadUserEngine } from '#database/cluster/engines/load-user-engine'
 import { openRawEngine } from '#database/cluster/engines/open-raw-engine'
 import type { EngineWatcher } from '#database/raw-engines/module/engine-watcher'
@@ -30,7 +30,6 @@ serveHost(async (job, untilProceed) => {
     traceEngine,
     answerTracedRequests,
     stopwatch: new ProcessClock(),
-    usage: processUsage,
     post: (event) => {
       // A traced child posts no events, because its parent does that for it.
       if (job.traced === undefined) postToHost(event)

@@ -1,6 +1,6 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { openRawEngine } from '#database/cluster/engines/open-raw-engine'
-import type { RawEngineSpec, UserEngine } from '#database/cluster/engines/user-engine'
+import type { UserEngine } from '#database/cluster/engines/user-engine'
 import type { EngineWatcher } from '#database/raw-engines/module/engine-watcher'
 import type { EngineModule } from '#database/raw-engines/module/storage-engine'
 import { formatOperations, parseOperations } from '#database/raw-engines/operations/operation-text'
@@ -26,7 +26,7 @@ const PROGRESS_INTERVAL_MS = 100
 const DEFAULT_RUN_MS = 10_000
 /** The default time for the `volume` run. Each of its lists takes seconds, and the first five all differ in kind. */
 const DEFAULT_VOLUME_RUN_MS = 20_000
-/** The number of recent engine directories that are kept. A comparison uses two at the same time. */
+/** The number of recent engine directories that are kept. */
 const KEPT_DIRECTORIES = 2
 
 /** The services that a job needs from the place where it runs: a process of its own, or a browser worker. */
@@ -44,7 +44,6 @@ export interface JobEnvironment {
   answerTracedRequests(launcher: EngineLauncher): Promise<void>
   /** Sends an event to the host. */
   post(event: ProcessEvent): void
-  readonly usage?: TaskContext['usage']
   /** Finds the process to which a debugger should attach. It is undefined in a browser, where none can. */
   readonly findProcess?: JobBreakpointsDependencies['findProcess']
   /** Lets the listener receive what a module prints with `console`. */
@@ -67,7 +66,7 @@ export async function executeJob(job: EngineJob, environment: JobEnvironment): P
 
 /** Loads the engine, builds the context through which a task reports to the host, and runs the job's task. */
 async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void> {
-  const { env, stopwatch, runs, openRawEngine, loadUserEngine, recordEngine, post, usage, untilProceed } = environment
+  const { env, stopwatch, runs, openRawEngine, loadUserEngine, recordEngine, post, untilProceed } = environment
   const { clock, disk } = env
   const pause = async () => {
     post({ kind: 'paused' })
@@ -107,27 +106,24 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
   }
   // This is replaced once the engine is open and has declared which settings can be varied.
   let varied = new VariedSettings(job)
-  const openerOf =
-    (spec: RawEngineSpec): OpenTestedEngine =>
-    ({ disk: engineDisk = disk, columnFamilies = [], ...options }) =>
-      openRawEngine(spec === job.engine ? varied.engine : spec, {
-        disk: engineDisk,
-        columnFamilies,
-        observed: job.observed?.observed,
-        ...options,
-        watcher: { onOutput, onBrokenProtocol, debuggerHooks },
-        // Keep the host's watchdog alive, because one rule of `conformance` can need thousands of calls.
-        onAnswer: () => {
-          reportProgress(false)
-        },
-      }).then((openedEngine) => {
-        const limitError = spec === job.engine && job.observed && loweredBatchLimitError(openedEngine, job.observed)
-        if (limitError) onBrokenProtocol(limitError)
-        return openedEngine
-      })
-  const loadEngine = async (spec: RawEngineSpec): Promise<TestedEngine> => {
-    const open = openerOf(spec)
-    const knownEngine = spec === job.engine && job.observed !== undefined ? { ...job.observed, open } : undefined
+  const open: OpenTestedEngine = ({ disk: engineDisk = disk, columnFamilies = [], ...options }) =>
+    openRawEngine(varied.engine, {
+      disk: engineDisk,
+      columnFamilies,
+      observed: job.observed?.observed,
+      ...options,
+      watcher: { onOutput, onBrokenProtocol, debuggerHooks },
+      // Keep the host's watchdog alive, because one rule of `conformance` can need thousands of calls.
+      onAnswer: () => {
+        reportProgress(false)
+      },
+    }).then((openedEngine) => {
+      const limitError = job.observed && loweredBatchLimitError(openedEngine, job.observed)
+      if (limitError) onBrokenProtocol(limitError)
+      return openedEngine
+    })
+  const loadEngine = async (): Promise<TestedEngine> => {
+    const knownEngine = job.observed !== undefined ? { ...job.observed, open } : undefined
     // When debugging, open the engine once anyway, so that the breakpoints learn which program its command starts.
     if (knownEngine !== undefined && debuggerHooks === undefined) return knownEngine
     const engineDirectory = await directory()
@@ -164,20 +160,19 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
   }
   reportProgress(true)
   if (job.recorded !== undefined) {
-    await runRecorded(parseOperations(job.recorded), job.directory, { open: openerOf(job.engine), disk, doing })
+    await runRecorded(parseOperations(job.recorded), job.directory, { open, disk, doing })
     return
   }
   if (job.traced !== undefined) {
     const { columnFamilies } = job.traced
-    const open = () => openerOf(job.engine)({ directory: job.directory, columnFamilies })
-    await environment.answerTracedRequests({ open })
+    await environment.answerTracedRequests({ open: () => open({ directory: job.directory, columnFamilies }) })
     return
   }
   if (job.run === 'write-and-die' || job.run === 'observe') {
     const observation = {
       engine: job.engine,
       env,
-      open: openerOf(job.engine),
+      open,
       loadUserEngine,
       directory: job.directory,
       doing: (experiment: Text) => {
@@ -192,10 +187,10 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
     }
     return
   }
-  const engine = await loadEngine(job.engine)
+  const engine = await loadEngine()
   varied = new VariedSettings(job, engine.declared.vary)
   if (varied.chosen !== undefined) reportProgress(true)
-  const task = await prepareTask(job.run, runs, loadEngine)
+  const task = prepareTask(job.run, runs)
   if (task === undefined) {
     post({ kind: 'skipped', reason: text('engines.noRun') })
     return
@@ -288,7 +283,6 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
       postedNotes.add(english(gap))
     },
     post,
-    usage,
     pause,
     isDebugged: debuggerHooks !== undefined,
   }).catch((thrown: unknown) => {

@@ -1,31 +1,20 @@
-import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
 import { parseOperations } from '#database/raw-engines/operations/operation-text'
-import { bench } from '../bench/bench'
 import { readFailureRate } from '../common/failure-rate'
 import { readOriginalList } from '../original-list'
 import { replay } from '../replay/replay'
 import type { RunName } from '../run-events'
-import { compareWith, upgradeFrom } from '../runs/compare'
-import type { Runs, TestedEngine } from '../runs/run'
+import type { Runs } from '../runs/run'
 import { withExt4Comparison } from '../runs/strict-findings'
 import type { Task } from '../task'
 import type { EngineTask } from './engine-job'
 
 /**
  * Turns the name of a run or the description of a task into a runnable task. Returns undefined for an unknown run.
- * @throws SandboxError RUN_FILE_INVALID, or the error of an engine that does not load
+ * @throws SandboxError RUN_FILE_INVALID
  */
-export async function prepareTask(
-  task: RunName | EngineTask,
-  runs: Runs,
-  loadEngine: (engine: RawEngineSpec) => Promise<TestedEngine>,
-): Promise<Task | undefined> {
+export function prepareTask(task: RunName | EngineTask, runs: Runs): Task | undefined {
   if (typeof task === 'string') return task in runs ? withExt4Comparison(runs[task]) : undefined
   switch (task.kind) {
-    case 'compare':
-      return compareWith(await loadEngine(task.other))
-    case 'upgrade':
-      return upgradeFrom(await loadEngine(task.other))
     case 'replay':
       return replay(parseOperations(task.operations), task.stepping)
     case 'repeat': {
@@ -44,7 +33,5 @@ export async function prepareTask(
           fileSystem: task.fileSystem ?? context.fileSystem,
         })
     }
-    case 'bench':
-      return bench(task.workloads)
   }
 }

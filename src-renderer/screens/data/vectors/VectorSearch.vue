@@ -4,12 +4,10 @@ import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import { isIndexSearchable } from '#database/model/index-summary'
 import { isExactIndex } from '#database/model/vector-index'
-import { timesOfError } from '#database/tracing/common/request-times'
 import ShareButtons from '#renderer/parts/frame/ShareButtons.vue'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { useProblemMessages } from '#renderer/parts/problems/problem-messages'
-import TimeBar from '#renderer/parts/requests/TimeBar.vue'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import EmptyState from '#renderer/ui/EmptyState.vue'
@@ -48,7 +46,6 @@ const { result, waitsFor, error, isLoading, run } = useVectorSearch(
 /** Whether the form has refused the last query. Earlier results are then hidden, or they would seem to belong to it. */
 const isQueryRefused = ref(false)
 watch([subject, count], () => (isQueryRefused.value = false))
-const failureTimes = computed(() => error.value && timesOfError(error.value))
 const isZeroCosineQuery = computed(
   () => table.index.metric === 'cosine' && result.value?.values.every((component) => component === 0),
 )
@@ -99,10 +96,7 @@ defineExpose({ read: run, lacksScalars: computed(() => result.value?.lacksScalar
       <p v-else-if="error?.code === 'CLIENT_NOT_FOUND'" class="alarm" role="alert">
         {{ messages.errorMessageOf(error) }}
       </p>
-      <template v-else-if="error">
-        <ErrorCard :error :retry="run" />
-        <TimeBar v-if="failureTimes" :times="failureTimes" />
-      </template>
+      <ErrorCard v-else-if="error" :error :retry="run" />
       <div v-else-if="waitsFor" class="waiting canvas stack gap-2" role="status">
         <p class="bold">{{ t(`vectorData.search.waitsFor.${waitsFor}`) }}</p>
         <IndexList v-if="unreadyRegions.length > 0" :regions :segments="unreadyRegions" />
@@ -128,7 +122,6 @@ defineExpose({ read: run, lacksScalars: computed(() => result.value?.lacksScalar
         <p v-if="isZeroCosineQuery" class="alarm" role="alert">{{ t('vectorData.search.noDirection') }}</p>
         <SimilarList :table :rows="result.rows" :label="heading" @choose="address.findSimilar" />
         <p class="small quiet">{{ notes }}</p>
-        <TimeBar v-if="result.times" class="times" :times="result.times" />
       </section>
       <LoadingNote v-else-if="isLoading" :text="t('vectorData.search.running')" />
       <p v-else class="quiet">{{ t('vectorData.search.hint') }}</p>
@@ -156,10 +149,6 @@ section {
 .outdated {
   opacity: 0.6;
   transition: opacity 0s 400ms;
-}
-
-.times {
-  padding-top: var(--space-4);
 }
 
 .waiting {

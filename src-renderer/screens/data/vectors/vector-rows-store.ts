@@ -1,11 +1,10 @@
 import { defineStore } from 'pinia'
 import { ref, shallowRef, watch } from 'vue'
 import type { VectorRow } from '#database/model/vector-row'
-import { useDataTimesStore } from '#renderer/parts/tables/data-times-store'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { LatestRequest } from '#renderer/services/connection/latest-request'
 import { useSessionStore } from '#renderer/services/stores/session-store'
-import type { TimedVectorRow } from '#tools/inspection/vectors/vector-view-types'
+import type { VectorRowView } from '#tools/inspection/vectors/vector-view-types'
 
 const PAGE_ROWS = 200
 const MAX_ROWS_PER_REQUEST = 1000
@@ -21,7 +20,6 @@ function toApiRow({ id, values, scalars = {}, tableData, scalarTypes, expiresAtM
 export const useVectorRowsStore = defineStore('vectorRows', () => {
   const { vectors } = useApiClient()
   const session = useSessionStore()
-  const timings = useDataTimesStore()
   const listRequest = new LatestRequest()
   const rowRequest = new LatestRequest()
   /** The rows in the order of ids, each with only its first numbers. Undefined until the first page arrives. */
@@ -31,7 +29,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   /** Whether scalar values were left out, because reading them could crash a DingoDB node. */
   const lacksScalars = ref(false)
   /** The selected row with all its numbers. `row` is undefined if the table has none with this id. */
-  const selection = shallowRef<{ readonly id: bigint } & Omit<TimedVectorRow, 'times'>>()
+  const selection = shallowRef<{ readonly id: bigint } & VectorRowView>()
   const formMode = ref<'add' | 'edit'>()
   let listed: { readonly tableId: number; readonly from: bigint | undefined } | undefined
   /** The id of the listed table if all its rows are loaded, otherwise undefined. */
@@ -48,9 +46,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
       nextPageId.value = page.next
       fullyLoadedTableId.value = listed?.from === undefined && page.next === undefined ? tableId : undefined
       lacksScalars.value = page.lacksScalars
-      timings.record('list', page.times)
     })
-    timings.recordError('list', listRequest.error.value)
   }
 
   /** Loads the first page, starting at the id `from`. The old rows stay until it arrives. */
@@ -70,13 +66,10 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
     rowRequest.reset()
     if (selection.value?.id !== id) selection.value = undefined
     if (id !== undefined) {
-      await rowRequest.load(vectors.row.query({ tableId, id }), ({ row, times, isPartial }) => {
+      await rowRequest.load(vectors.row.query({ tableId, id }), ({ row, isPartial }) => {
         selection.value = { id, row, isPartial }
-        timings.record('read', times, String(id))
       })
     }
-    if (id === undefined) timings.forgetRead()
-    else timings.recordError('read', rowRequest.error.value, String(id))
   }
 
   /** Applies a write or a deletion to the loaded rows, without reloading them. */
@@ -98,7 +91,7 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
    * @throws API errors; CLIENT_KEY_EXISTS if the id is taken and `replaces` is false.
    */
   async function put(tableId: number, row: VectorRow, replaces: boolean): Promise<void> {
-    await timings.recordChange('write', String(row.id), vectors.put.mutate({ tableId, ...toApiRow(row), replaces }))
+    await vectors.put.mutate({ tableId, ...toApiRow(row), replaces })
     applyChange(tableId, row.id, row)
   }
 
@@ -108,8 +101,8 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   }
 
   /** Deletes a row and returns it. Throws if the API call fails. */
-  async function remove(tableId: number, id: bigint): Promise<TimedVectorRow> {
-    const deletion = await timings.recordChange('delete', String(id), vectors.delete.mutate({ tableId, id }))
+  async function remove(tableId: number, id: bigint): Promise<VectorRowView> {
+    const deletion = await vectors.delete.mutate({ tableId, id })
     applyChange(tableId, id, undefined)
     return deletion
   }
@@ -117,7 +110,6 @@ export const useVectorRowsStore = defineStore('vectorRows', () => {
   function clear(): void {
     listRequest.reset()
     rowRequest.reset()
-    timings.clear()
     listed = fullyLoadedTableId.value = rows.value = nextPageId.value = selection.value = formMode.value = undefined
     lacksScalars.value = false
   }

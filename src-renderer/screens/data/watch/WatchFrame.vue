@@ -1,9 +1,8 @@
 <script setup lang="ts">
-import { ChevronLeft, CodeXml, Link } from '@lucide/vue'
+import { ChevronLeft, Link } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
 import ScreenFrame from '#renderer/parts/frame/ScreenFrame.vue'
 import RunCommand from '#renderer/parts/notices/RunCommand.vue'
-import { onWebsite } from '#renderer/services/commands/platform'
 import { runCommand } from '#renderer/services/commands/run-command'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { useWatchAddress } from './watch-address'
@@ -24,13 +23,6 @@ const { leave } = useWatchAddress()
         ><ChevronLeft :size="15" aria-hidden="true" />{{ t('watchSearch.toSearch') }}</ActionButton
       >
       <RunCommand class="share" :label="t('lab.copyLink')" :icon="Link" @click="runCommand('view.copyLink')" />
-      <RunCommand
-        v-if="onWebsite()"
-        class="share"
-        :label="t('sharing.copyEmbed')"
-        :icon="CodeXml"
-        @click="runCommand('view.copyEmbed')"
-      />
     </template>
     <slot />
     <template v-if="$slots['aside']" #aside><slot name="aside" /></template>

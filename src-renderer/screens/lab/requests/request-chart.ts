@@ -36,38 +36,45 @@ export interface RequestChart {
   readonly bands: readonly FaultBand[]
 }
 
-interface ChartRequest extends Pick<RequestBar, 'mark' | 'text'> {
-  /** The client's number, from 1. It is 0 for the extra client, and undefined for other senders. */
-  readonly client: number | undefined
-  readonly askedAt: number
-  readonly end: { readonly at: number; readonly outcome: RequestBar['outcome'] } | undefined
+/** Returns a client's number, from 1. It is 0 for the extra client, and undefined for other senders. */
+function clientNumberOf({ client }: LoggedRequest): number | undefined {
+  const [, number] = /^client (\d+)$/.exec(client) ?? []
+  return client === EXTRA_CLIENT ? 0 : number === undefined ? undefined : Number(number)
 }
 
-function chartOf(requests: readonly ChartRequest[], bands: readonly FaultBand[], lastEvent: number): RequestChart {
-  const allClients = [...new Set(requests.map(({ client }) => client))]
+/** Builds the chart of a run up to `last`, the last valid event of the recording. */
+export function requestChartOf(
+  loggedRequests: readonly LoggedRequest[],
+  clusters: readonly RecordedCluster[],
+  last: number,
+): RequestChart {
+  const requests = loggedRequests.filter(({ askedAt }) => askedAt <= last)
+  const allClients = [...new Set(requests.map(clientNumberOf))]
   const numberedClients = allClients.filter((client) => client !== undefined).sort((left, right) => left - right)
   const own = numberedClients.slice(0, allClients.length > MAX_ROWS ? MAX_ROWS - 1 : MAX_ROWS)
   const rows = own.map((number) => (number === 0 ? text('requestBars.eager') : text('requestBars.client', { number })))
-  const bars = requests.map(({ client, askedAt, end, mark, text: asked }): RequestBar => {
+  const bars = requests.map((request): RequestBar => {
+    const { askedAt, endedAt = Infinity } = request
+    const end = request.outcome === undefined || endedAt > last ? undefined : { at: endedAt, outcome: request.outcome }
     const outcome = end?.outcome ?? 'unknown'
-    const row = own.indexOf(client ?? -1)
+    const mark = end && request.mark
+    const row = own.indexOf(clientNumberOf(request) ?? -1)
     return {
       row: row < 0 ? own.length : row,
       from: askedAt,
-      to: end?.at ?? lastEvent,
+      to: end?.at ?? last,
       outcome,
       mark,
       moment: end === undefined || outcome === 'unknown' ? askedAt : end.at,
-      text() {
-        const request = outcome === 'done' ? asked() : text(`requestBars.outcome.${outcome}`, { request: asked() })
-        return mark === undefined ? request : text(`requestBars.mark.${mark}`, { request })
-      },
+      text: () => barText(request, outcome, mark),
     }
   })
+  const haveRun = new Set<number>()
+  const changes = clusters.filter(({ at }) => at <= last).map((each) => [each.at, faultsOf(each, haveRun)] as const)
   return separateMarkedBars({
     rows: own.length < allClients.length ? [...rows, text('requestBars.others')] : rows,
     bars,
-    bands,
+    bands: bandsOf(changes, last),
   })
 }
 
@@ -125,10 +132,12 @@ export function describeResult(request: LoggedRequest): TextValue | undefined {
   return kind === 'get' || kind === 'get-past' ? valueText(request) : undefined
 }
 
-function simulatedText(loggedRequest: LoggedRequest): TextValue {
+function barText(loggedRequest: LoggedRequest, outcome: RequestBar['outcome'], mark: RequestBar['mark']): TextValue {
   const request = describeRequest(loggedRequest)
-  const value = loggedRequest.outcome === 'done' ? describeResult(loggedRequest) : undefined
-  return value === undefined ? request : text('requestBars.found', { request, value })
+  const value = describeResult(loggedRequest)
+  const answered = value === undefined ? request : text('requestBars.found', { request, value })
+  const withOutcome = outcome === 'done' ? answered : text(`requestBars.outcome.${outcome}`, { request })
+  return mark === undefined ? withOutcome : text(`requestBars.mark.${mark}`, { request: withOutcome })
 }
 
 /** Lists a cluster's active faults. `startedNodeIds` collects the nodes seen running: only those can count as down. */
@@ -146,29 +155,4 @@ function faultsOf(cluster: RecordedCluster, startedNodeIds: Set<number>): readon
   if (cutLinks.length > 0) faults.push(text('requestBars.fault.cut'))
   if (delayedLinks.length > 0) faults.push(text('requestBars.fault.delayed'))
   return faults
-}
-
-/** Builds the chart of a simulated cluster up to `last`, the last valid event of the recording. */
-export function simulatedChart(
-  loggedRequests: readonly LoggedRequest[],
-  clusters: readonly RecordedCluster[],
-  last: number,
-): RequestChart {
-  const requests = loggedRequests
-    .filter(({ askedAt }) => askedAt <= last)
-    .map((request): ChartRequest => {
-      const { client, askedAt, endedAt = Infinity, outcome, mark } = request
-      const [, number] = /^client (\d+)$/.exec(client) ?? []
-      const end = outcome === undefined || endedAt > last ? undefined : { at: endedAt, outcome }
-      return {
-        client: client === EXTRA_CLIENT ? 0 : number === undefined ? undefined : Number(number),
-        askedAt,
-        end,
-        mark: end && mark,
-        text: () => simulatedText({ ...request, outcome: end?.outcome ?? 'unknown' }),
-      }
-    })
-  const haveRun = new Set<number>()
-  const changes = clusters.filter(({ at }) => at <= last).map((each) => [each.at, faultsOf(each, haveRun)] as const)
-  return chartOf(requests, bandsOf(changes, last), last)
 }

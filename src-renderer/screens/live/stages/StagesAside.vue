@@ -5,12 +5,9 @@ import { useI18n } from 'vue-i18n'
 import BreakpointList from '#renderer/parts/debugger/breakpoints/BreakpointList.vue'
 import { useDebuggerRoute, type SideName } from '#renderer/parts/debugger/debugger-route'
 import RequestList from '#renderer/parts/debugger/RequestList.vue'
-import { useTraceExport } from '#renderer/parts/debugger/use-trace-export'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { useTracingStore } from '#renderer/services/stores/tracing-store'
 import { mayDiscardVisible } from '#renderer/ui/fields/unsaved-input'
-import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
-import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 
 /** The right column of the Live screen: the explanation in its slot, or the list of breakpoints or of earlier requests. */
 defineProps<{ hasLinks: boolean }>()
@@ -19,19 +16,8 @@ const { t } = useI18n()
 const live = useLiveStore()
 const tracing = useTracingStore()
 const { side, changeQuery, showTrace } = useDebuggerRoute()
-const exportTrace = useTraceExport()
 const traceId = computed(() => live.shown?.request?.summary.traceId)
 const breakpoints = computed(() => tracing.state?.breakpoints ?? [])
-const exportItems = computed(() =>
-  (['otlp', 'mermaid'] as const).flatMap((format, index) =>
-    (['save', 'copy'] as const).map((destination): MenuItem => ({
-      id: `${format}-${destination}`,
-      label: t(`tracing.export.${format}.${destination}`),
-      separated: index > 0 && destination === 'save',
-      run: () => void exportTrace(traceId.value ?? '', format, destination),
-    })),
-  ),
-)
 
 async function openSidePanel(panel: SideName | undefined): Promise<void> {
   if (await mayDiscardVisible()) await changeQuery({ side: panel }, 'replace')
@@ -59,9 +45,6 @@ async function openSidePanel(panel: SideName | undefined): Promise<void> {
       <button class="link" type="button" :aria-current="side === 'requests'" @click="openSidePanel('requests')">
         {{ t('tracing.side.requests') }}
       </button>
-      <DropdownMenu v-if="traceId" :label="t('tracing.export.label')" :items="exportItems">
-        <span class="link">{{ t('tracing.export.label') }}</span>
-      </DropdownMenu>
     </footer>
   </div>
 </template>

@@ -15,13 +15,13 @@ import { formatAge } from '#renderer/ui/format'
 import PictureOrTable from '#renderer/ui/grid/PictureOrTable.vue'
 import IconButton from '#renderer/ui/IconButton.vue'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
-import HeatVerdict from './advice/HeatVerdict.vue'
 import { HeatLayout } from './heat-layout'
 import { HeatNavigator } from './heat-navigator'
 import { isHeatZoomed } from './heat-view'
 import HeatAside from './HeatAside.vue'
 import HeatLegend from './HeatLegend.vue'
 import HeatPicture from './HeatPicture.vue'
+import HeatSummary from './HeatSummary.vue'
 import HeatTable from './HeatTable.vue'
 import { useHeatMap } from './use-heat-map'
 
@@ -94,7 +94,7 @@ const ageText = (ms: number) => formatAge(ms, locale.value)
         <p class="quiet">{{ t('heatMap.question') }}</p>
         <WriteLoadMenu />
       </div>
-      <HeatVerdict :map :is-zoomed="shownZoom.keys !== undefined" />
+      <HeatSummary :map :is-zoomed="shownZoom.keys !== undefined" />
     </header>
     <div class="map shrinkable">
       <PictureOrTable :label="t('heatMap.title')">

@@ -1,4 +1,3 @@
-import type { KnownBug } from '#app/session/workbench/engine-history'
 import type { ShownStep } from '#app/session/workbench/workbench-view'
 import { compareBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
@@ -7,7 +6,7 @@ import { english } from '#renderer/locales/text'
 import { withoutDuplicateOutput } from '#tools/workbench/common/engine-output'
 import { isIntermittent } from '#tools/workbench/common/failure-rate'
 import { explainFinding, type FindingStep } from '#tools/workbench/common/finding-steps'
-import type { FileContent, ComparedRow, Finding } from '#tools/workbench/run-events'
+import type { Finding, FileContent, ComparedRow } from '#tools/workbench/run-events'
 import {
   operationLines,
   parseOperationLine,
@@ -77,7 +76,7 @@ export function stepsOfFinding(finding: Finding, replayedSteps: readonly ShownSt
 }
 
 /** Builds the steps from a bug's operations. `replayedSteps` may include a final scan that exposes the bug. */
-export function caseSteps(finding: KnownBug, replayedSteps: readonly ShownStep[] | undefined): readonly CaseStep[] {
+export function caseSteps(finding: Finding, replayedSteps: readonly ShownStep[] | undefined): readonly CaseStep[] {
   const lines = replayedSteps === undefined ? linesOf(finding) : operationLines(finding.operations ?? '')
   const replayShowsBug = replayedSteps?.slice(0, lines.length).some(({ expected }) => expected !== undefined) === true
   const stepCount = replayShowsBug ? lines.length : Math.max(lines.length, replayedSteps?.length ?? 0)
@@ -99,7 +98,7 @@ export function caseSteps(finding: KnownBug, replayedSteps: readonly ShownStep[]
 }
 
 /** Returns a bug's operation lines, adding a final scan if none of them exposes it. */
-function linesOf({ title, operations = '', expected }: KnownBug): readonly string[] {
+function linesOf({ title, operations = '', expected }: Finding): readonly string[] {
   const lines = operationLines(operations)
   const lastLine = lines.at(-1) ?? ''
   const hasShown = /^(?:get|scan)\b/.test(lastLine) || (lastLine !== '' && english(title).endsWith(`: ${lastLine}`))

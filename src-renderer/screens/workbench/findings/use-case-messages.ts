@@ -1,8 +1,7 @@
 import { useI18n } from 'vue-i18n'
-import type { KnownBug } from '#app/session/workbench/engine-history'
 import type { TextValue } from '#locales/text'
 import { isWrongAnswer } from '#tools/workbench/common/finding-steps'
-import type { RunName } from '#tools/workbench/run-events'
+import type { Finding } from '#tools/workbench/run-events'
 import { entryText, parseOperationLine, parseReadResult, type OperationPart, type TextRange } from '../operation-text'
 import { useEngineMessages } from '../use-engine-messages'
 import { caseSteps, isKeyInRange, type CaseStep, type ResultMismatch } from './case-steps'
@@ -88,7 +87,7 @@ export function useCaseMessages() {
   }
 
   /** Returns one sentence that names the bug. */
-  function headline(name: string, finding: KnownBug, steps: readonly CaseStep[]): string {
+  function headline(name: string, finding: Finding, steps: readonly CaseStep[]): string {
     const { crash } = finding
     if (crash !== undefined)
       return t(crash.end === undefined ? 'workbench.bug.silent' : 'workbench.bug.crashed', { name })
@@ -134,14 +133,6 @@ export function useCaseMessages() {
     return t(changed.length > 0 ? 'workbench.bug.changed' : 'workbench.bug.order', { name })
   }
 
-  /** Describes a bug without the name of the engine. */
-  function describeBug(run: RunName, bug: KnownBug): string {
-    const isRule = run === 'conformance' && bug.crash === undefined
-    return isRule
-      ? t('workbench.bug.namedRule', { rule: engineText(bug.rule ?? bug.title) })
-      : headline('', bug, caseSteps(bug, undefined)).trim()
-  }
-
   /** Describes a step, including any operation embedded in its sentence. */
   function describeStep({ parts, noted }: CaseStep): string {
     if (noted === undefined) return describeParts(parts)
@@ -183,6 +174,5 @@ export function useCaseMessages() {
     formatResult,
     formatMismatch,
     headline,
-    describeBug,
   }
 }

@@ -27,7 +27,7 @@ describe('completeWords', () => {
     ['table create t --distance=c', ['--distance=cosine']],
     ['table create ', []],
     ['engine test --only conformance,vol', ['conformance,volume']],
-    ['engine bench ', ['rocksdb', 'level', 'memory']],
+    ['engine test ', ['rocksdb', 'level', 'memory']],
     ['table show --json --timeout 5 --unknown ', ['a-table']],
     ['get --table ', ['a-table']],
     ['get --table t ', ['a-key']],

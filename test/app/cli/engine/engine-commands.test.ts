@@ -1,4 +1,3 @@
-import { resolve } from 'node:path'
 import { describe, expect, it } from 'vitest'
 import { exitStatus, type CommandContext } from '#app/cli/command'
 import { SandboxError } from '#base/errors/sandbox-error'
@@ -385,22 +384,6 @@ describe('engine test', () => {
   })
 })
 
-describe('engine compare', () => {
-  it('opens data of the older version, too, if both engines are modules', async () => {
-    const { commands, works } = commandLine(() => [])
-    expect((await commands.run('engine', 'compare', './new.mjs', '--with', './old.mjs')).status).toBe(0)
-    expect((await commands.run('engine', 'compare', './new.mjs', '--with', 'rocksdb')).status).toBe(0)
-    const kinds = works.map(({ run }) => (typeof run === 'string' ? run : run.kind))
-    expect(kinds).toEqual(['compare', 'upgrade', 'compare'])
-  })
-
-  it('ends with a command that repeats the difference', async () => {
-    const { commands } = commandLine(() => [lostWrite])
-    const { status, stdout } = await commands.run('engine', 'compare', './new.mjs', '--with', 'rocksdb')
-    expect([status, lastLine(stdout)]).toEqual([1, 'dingo-sandbox engine compare ./new.mjs --with rocksdb --seed 37'])
-  })
-})
-
 describe('engine shrink', () => {
   const shrink = (runEngine: CommandContext['runEngine'], content = lostWrite.operations ?? '') => {
     const commands = new CommandLine()
@@ -513,68 +496,6 @@ describe('engine replay', () => {
     const commands = new CommandLine()
     commands.runEngine = () => Promise.reject(new SandboxError('RUN_FILE_INVALID', 'Line 2: …'))
     expect((await commands.run('engine', 'replay', 'case.ops', '--engine', 'level')).status).toBe(2)
-  })
-})
-
-describe('engine bench', () => {
-  const benched = () => {
-    const commands = new CommandLine()
-    commands.runEngine = async ({ engine, run, onEvent, onPause }) => {
-      if (typeof run !== 'object' || run.kind !== 'bench') throw new Error('No benchmark.')
-      for (const { name: workload } of run.workloads) {
-        await onPause?.()
-        // The second round was disturbed, for all engines.
-        const speed = typeof engine === 'string' ? 1_000 : 2_500
-        const measurement = {
-          workload,
-          operationsPerSecond: [speed, speed / 9, speed],
-          latencyUs: { p50: 8.24, p99: 120, p999: 1_200 },
-          processorUs: 7,
-          waitedShare: 0.4,
-          storedPerByte: 1.1,
-          writtenPerByte: 2.5,
-        }
-        onEvent({ kind: 'measured', measurement })
-      }
-      return result()
-    }
-    return commands
-  }
-
-  it('compares the speed, the latencies and the files of each engine', async () => {
-    const { status, stdout } = await benched().run('engine', 'bench', './mine.mjs', '--workload', 'c')
-    expect(status).toBe(0)
-    const lines = stdout.split('\n').map((line) => line.trim().replace(/ {2,}/g, ' | '))
-    expect(lines).toContain('operations/s | level = 1 | p50 | p99 | p99.9 | processor')
-    expect(lines).toContain('C: 100 % read')
-    expect(lines).toContain('mine.mjs | 2,500 | 2.50 ±0 % | 8.2 µs | 120 µs | 1.2 ms | 7.0 µs')
-    expect(lines).toContain('mine.mjs | 2.5 written | 1.1 stored')
-    expect(stdout).toContain('waited up to 40 % of the time for a processor')
-  })
-
-  it('compares an engine only with its older version, and names both by their files', async () => {
-    const words = ['./mine.mjs', '--with', './old/mine.mjs', '--workload', 'a', '--size', '1GB', '--clients', '16']
-    const { stdout } = await benched().run('engine', 'bench', ...words, '--json')
-    const [load, a] = stdout
-      .trim()
-      .split('\n')
-      .map((line) => JSON.parse(line) as { workload: string; engines: Array<{ engine: string }> })
-    expect([load?.workload, a?.workload]).toEqual(['load', 'A'])
-    expect(a?.engines.map(({ engine }) => engine)).toEqual([resolve('mine.mjs'), resolve('old/mine.mjs')])
-    expect((await benched().run('engine', 'bench', './mine.mjs', '--size', 'much')).status).toBe(2)
-  })
-
-  it('stops the other engines when one does not load', async () => {
-    const commands = new CommandLine()
-    commands.runEngine = ({ engine, signal }) =>
-      engine === 'level' || engine === 'rocksdb'
-        ? new Promise((_resolve, reject) => {
-            signal?.addEventListener('abort', () => {
-              reject(new SandboxError('CANCELLED', 'Interrupted.'))
-            })
-          })
-        : Promise.reject(new SandboxError('ENGINE_NOT_AVAILABLE', 'Cannot load the engine.'))
-    expect((await commands.run('engine', 'bench', './mine.mjs')).status).toBe(3)
   })
 })
 

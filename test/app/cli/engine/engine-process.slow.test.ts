@@ -32,13 +32,6 @@ beforeAll(async () => {
     join(folder, 'lost.mjs'),
     example.replace('async scan(', "async scan() { void Promise.reject(new Error('lost')); return [] }, async unused("),
   )
-  // Another format of its file.
-  await writeFile(
-    join(folder, 'next.mjs'),
-    example
-      .replace('serialize(changed)', 'serialize([...changed])')
-      .replace('deserialize(saved)', 'new Map([...deserialize(saved)].slice(1))'),
-  )
   await writeFile(join(folder, 'case.ops'), operations)
 })
 afterAll(() => rm(folder, { recursive: true, force: true }))
@@ -65,22 +58,5 @@ describe('the commands for raw engines', () => {
     const args = ['engine', 'replay', 'case.ops', '--engine', './right.mjs', '--step']
     const { status, stderr } = await runProgram(args, '\r\rc', 'pipe', folder)
     expect([status, stderr]).toEqual([0, expect.stringMatching(/^reopen\n +data\/pairs: new, \d+ bytes\nget/m)])
-  })
-
-  it('find the answers in which two engines differ, and say which is right', async () => {
-    const { status, stdout } = await run(
-      'compare',
-      engineAt('wrong.mjs'),
-      '--with',
-      engineAt('right.mjs'),
-      '--seed',
-      '1',
-    )
-    expect([status, stdout]).toEqual([1, expect.stringMatching(/FAILED +compare.*The other engine is right\./s)])
-  })
-
-  it('find data of the older version that the new one does not read', async () => {
-    const { stdout } = await run('compare', engineAt('next.mjs'), '--with', engineAt('right.mjs'), '--seed', '1')
-    expect(stdout).toMatch(/FAILED +upgrade/)
   })
 })

@@ -44,11 +44,6 @@ describe.each<[string, Partial<RunResult>, string]>([
     expect((await test('--skip', 'power-loss', '--summary', 'a.md')).status).toBe(0)
     expect(read('a.md')).toContain('Excluded runs: power-loss.')
   })
-
-  it('makes a comparison incomplete', async () => {
-    const { commands } = withResult(result)
-    expect((await commands.run('engine', 'compare', './mine.mjs', '--with', 'memory')).status).toBe(6)
-  })
 })
 
 it('lets a test pass beside a run that does not apply, but not with that run alone', async () => {

@@ -87,7 +87,7 @@ const examples: ReadonlyArray<readonly [words: string, status?: number]> = [
   ['table import people rows.csv', 1],
   ['table export people'],
   ['table export people --output people.csv'],
-  ['put a 1 --table pairs --time'],
+  ['put a 1 --table pairs'],
   ['put {"id":1,"vector":[3e38]} --table points'],
   ['get a --table pairs'],
   ['get 1 --table points'],
@@ -98,7 +98,7 @@ const examples: ReadonlyArray<readonly [words: string, status?: number]> = [
   ['region rebuild-index VECTORS'],
   ['table export points'],
   ['delete a --table pairs'],
-  ['txn transfer.txt --table accounts --time'],
+  ['txn transfer.txt --table accounts'],
   ['lock list'],
   ['trace put a 2 --table pairs'],
   ['trace get a --table pairs'],
@@ -125,8 +125,6 @@ const examples: ReadonlyArray<readonly [words: string, status?: number]> = [
   ['lab search --seeds 1'],
   ['engine test ./mine.mjs --only differential', 1],
   ['engine replay defect.ops --engine ./mine.mjs', 1],
-  ['engine compare ./mine.mjs --with memory', 1],
-  ['engine bench ./mine.mjs', 1],
   ['lock resolve Cleo --table accounts --yes'],
 ]
 /** They need fixed ports, and print nothing but a line of JSON: see several-machines.slow.test.ts. */
@@ -243,8 +241,7 @@ describe('no option is ignored', () => {
     ],
     ['engine test memory --set a=1', '--set needs an engine of your own'],
     ['engine replay defect.ops --engine memory --set a=1', '--set needs an engine of your own'],
-    ['engine compare memory --with level --set a=1', '--set needs an engine of your own'],
-    ['engine bench memory --set a=1', '--set needs an engine of your own'],
+    ['engine test memory --set a=1', '--set needs an engine of your own'],
     ['mcp --set a=1', '--set needs an engine of your own'],
     ['engine replay defect.ops --engine ./mine.mjs --step --json', '--step cannot be combined with --json'],
   ])('refuses "%s"', async (words, reason) => {

@@ -21,7 +21,7 @@ describe.each([
     await run(['table create t', ...options].join(' '))
     line.onWrite = () => Promise.reject(outputError(Object.assign(new Error(code), { code })))
     const count = async () => Number((await run('scan --table t --count')).stdout)
-    return { cluster, run, count }
+    return { cluster, line, run, count }
   }
 
   it('an import writes all rows, and its status says that some were refused', async () => {
@@ -46,8 +46,8 @@ describe.each([
   })
 
   it('the status does not claim a defect', async () => {
-    const { run } = await withTable()
-    expect((await run('engine new my-engine.mjs')).status).toBe(2 * done)
+    const { line } = await withTable()
+    expect((await line.run('engine', 'new', 'my-engine.mjs')).status).toBe(2 * done)
   })
 
   it.each(['scan --table t', 'table export t'])('%s does not end as a success', async (words) => {

@@ -151,42 +151,6 @@ describe('when the user interrupts it', () => {
   })
 })
 
-it('shows the times of each transaction when it ends', async () => {
-  line.files.set('script', Buffer.from('a: begin\nb: begin\na: put Anna 90\nb: get Ben\na: commit\nb: rollback\n'))
-  const { stdout, stderr } = await cluster.run(line.run('txn', 'script', '--table', 'accounts', '--time'))
-  expect(stdout).toBe('b: (no row)\na: committed\nb: rolled back\n')
-  expect(stderr.match(/^\[/gm)).toHaveLength(2)
-  expect(stderr.match(/^ # Commit/gm)).toHaveLength(1)
-})
-
-it('makes no call more with --time', async () => {
-  const calls: string[] = []
-  line.connect = () => {
-    const channels = wrapChannels(cluster.simulated.createChannels(), (channel) => (method, request, options) => {
-      calls.push(method.name)
-      return channel.unary(method, request, options)
-    })
-    return new ClusterClient({ ...cluster.env, channels, coordinators: cluster.host.addresses().coordinators })
-  }
-  line.files.set('script', Buffer.from('begin\nscan\nput Anna 90\nput Ben 110\ncommit\n'))
-  const callsWith = async (...more: readonly string[]) => {
-    expect(await cluster.run(line.run('txn', 'script', '--table', 'accounts', ...more))).toMatchObject({ status: 0 })
-    return calls.splice(0).sort()
-  }
-  // The stores report their leaders meanwhile.
-  await callsWith()
-  expect(await callsWith('--time')).toEqual(await callsWith())
-})
-
-it('shows where the time went if a request times out', async () => {
-  for (const { role, nodeId } of cluster.host.nodes())
-    if (role === 'store') await cluster.run(cluster.host.killNode(nodeId))
-  const { status, stderr } = await cluster.run(line.run('get', 'Anna', '--table', 'accounts', '--time'))
-  expect(status).not.toBe(0)
-  expect(stderr).toMatch(/^\[.{62}\] [\d,.]+ ms$/m)
-  expect(stderr).toMatch(/^(?:Retries|Finding the region) took /m)
-})
-
 it('does not commit a transaction with a key that is not text', async () => {
   line.files.set('script', Buffer.from(`begin\nput a 1\nput caf\xe9 1\ncommit\nbegin\nscan\nrollback`, 'latin1'))
   const { status, stdout, stderr } = await cluster.run(line.run('txn', 'script', '--table', 'accounts'))

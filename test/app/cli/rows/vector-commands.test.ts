@@ -123,29 +123,6 @@ describe('commands for vector tables', () => {
   })
 })
 
-describe('--time', () => {
-  beforeAll(async () => {
-    await printed('table create timed --vector 2')
-    await printed('put {"id":2,"vector":[2,0]} --table timed')
-  })
-
-  it.each([
-    'search timed --vector [1,0]',
-    'search timed --like 2',
-    'get 2 --table timed',
-    'scan --table timed',
-    'put {"id":8,"vector":[8,0]} --table timed',
-    'delete 8 --table timed',
-  ])('shows the times of "%s"', async (words) => {
-    const { times } = JSON.parse((await printed(`${words} --time --json`)).trim().split('\n').at(-1) ?? '')
-    const parts = Object.values<number>(times.parts)
-    expect(parts.reduce((sum, ms) => sum + ms, 0)).toBeCloseTo(times.totalMs, 3)
-    expect(times.calls).toBeGreaterThan(0)
-    expect(times.parts).not.toHaveProperty('unexplained')
-    expect('commit' in times.parts).toBe(/^(?:put|delete)/.test(words))
-  })
-})
-
 describe('table import', () => {
   let tables = 0
 

@@ -73,9 +73,8 @@ describe('command trace put', () => {
     expect((await run('scan', '--prefix', 'r-test--long')).stdout).toContain(value)
   })
 
-  it('prints all data of each stage as JSON, and writes both exports', async () => {
-    const exports = ['--otlp', 'o.json', '--mermaid', 'm.mmd']
-    const traced = (await cluster.run(line.json('trace', 'put', 'r-test--json', 'hello', ...exports))) as Traced
+  it('prints all data of each stage as JSON', async () => {
+    const traced = (await cluster.run(line.json('trace', 'put', 'r-test--json', 'hello'))) as Traced
     expect(traced).toMatchObject({ state: 'done', key: 'r-test--json', regionId: String(cluster.regionId) })
     expect(traced.stages.filter(({ stage }) => stage === 'rawEngine.write')).toHaveLength(3)
     const [first] = traced.stages
@@ -84,9 +83,6 @@ describe('command trace put', () => {
       stage: 'client.kvPut',
       before: [{ type: 'dingodb.pb.store.KvPutRequest', content: { kv: { key: 'r-test--json', value: 'hello' } } }],
     })
-    const otlp = JSON.parse(Buffer.from(line.files.get('o.json') ?? []).toString()) as { resourceSpans: unknown[] }
-    expect(otlp.resourceSpans).toHaveLength(4)
-    expect(Buffer.from(line.files.get('m.mmd') ?? []).toString()).toMatch(/^sequenceDiagram\n/)
   })
 
   it('steps through the stages with keys, and prints the data of each', async () => {
@@ -122,7 +118,6 @@ describe('command trace put', () => {
   it.each([
     [['trace', 'put', 'a'], 'VALUE is missing'],
     [['trace', 'put', 'a', 'b', '--step', '--json'], '--step cannot be combined with --json'],
-    [['trace', 'get', 'a', '--otlp', '-'], '--otlp needs a file'],
     [['trace'], '"trace" needs another word'],
   ])('rejects the invalid command line %j', async (args, sentence) => {
     const { status, stderr } = await run(...args)

@@ -1,5 +1,4 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { EngineHistory } from '#app/session/workbench/engine-history'
 import { TrustedCode } from '#app/session/workbench/trusted-code'
 import { Workbench } from '#app/session/workbench/workbench'
 import type { Disk } from '#base/env'
@@ -11,7 +10,7 @@ import { rawEngineLimits } from '#database/raw-engines/limits'
 import { text } from '#locales/app/text'
 import { withFailureRate } from '#tools/workbench/common/failure-rate'
 import type { EngineWork } from '#tools/workbench/process/engine-runner'
-import { runNames, type Finding, type TestedEngineView } from '#tools/workbench/run-events'
+import type { Finding, TestedEngineView } from '#tools/workbench/run-events'
 
 const observed: TestedEngineView = {
   name: 'mine',
@@ -44,10 +43,9 @@ let asked: UserEngine[]
 let isTrusted: boolean
 let works: EngineWork[]
 let findings: readonly Finding[]
-/** Of a run or benchmark: ends when it is interrupted, or when the test allows it. */
+/** Of a run: ends when it is interrupted, or when the test allows it. */
 let endOf: (work: EngineWork) => Promise<void>
 let changeCode: () => void
-let nowMs: number
 const opened: Workbench[] = []
 
 beforeEach(async () => {
@@ -59,7 +57,6 @@ beforeEach(async () => {
   works = []
   findings = []
   endOf = () => Promise.resolve()
-  nowMs = 1_000
 })
 
 // Otherwise, its remaining runs would be among the works of the next test.
@@ -74,9 +71,6 @@ const openOwnEngines = () =>
       return Promise.resolve(isTrusted)
     },
   })
-
-const openHistory = () =>
-  EngineHistory.open({ clock: { wallTimeMs: () => nowMs }, disk, path: '/home/me/engine-results.json' })
 
 async function openWorkbench(isInTab = false) {
   const workbench = new Workbench({
@@ -93,7 +87,6 @@ async function openWorkbench(isInTab = false) {
     trustedEngines: await openOwnEngines(),
     builtInEngines: ['level'],
     isInTab,
-    history: await openHistory(),
     readExample: () => disk.readFile('/example.mjs'),
     remainsPath: '/home/me/last-power-loss',
     exampleCopy: '/home/me/engines/my-engine.mjs',
@@ -143,15 +136,20 @@ describe('workbench', () => {
     await workbench.close()
   })
 
-  it('repeats a bug of the last session, which a new test may miss', async () => {
+  it('repeats a rare bug after a change of the code, which a new test may miss', async () => {
     const rate = { failures: 3, attempts: 10 }
-    await (await openHistory()).add('/home/me/mine.mjs', 'volume', [withFailureRate(lostRow, rate)])
     endOf = ({ run }) => {
-      findings = typeof run === 'object' && works.filter((work) => work.run === run).length === 12 ? [lostRow] : []
+      findings = run === 'volume' ? [withFailureRate(lostRow, rate)] : []
       return Promise.resolve()
     }
     const workbench = await openWorkbench()
     await workbench.chooseOwn(mine)
+    await expect.poll(() => states(workbench)).toEqual(new Set(['ended']))
+    endOf = ({ run }) => {
+      findings = typeof run === 'object' && works.filter((work) => work.run === run).length === 12 ? [lostRow] : []
+      return Promise.resolve()
+    }
+    changeCode()
     await expect.poll(() => states(workbench)).toEqual(new Set(['ended']))
     expect(workbench.view.runs.find(({ run }) => run === 'volume')?.result?.findings).toMatchObject([{ rate }])
   })
@@ -223,49 +221,6 @@ describe('workbench', () => {
     findings = [hangs]
     changeCode()
     await expect.poll(() => workbench.view.runs[0]?.result?.findings).toEqual([hangs])
-    await workbench.close()
-  })
-
-  it('remembers the bugs of the last time, also after the next start, until the engine is tested on another day', async () => {
-    const differentialBugs = (workbench: Workbench) =>
-      workbench.view.before?.runs.differential?.map(({ operations }) => operations)
-    const testOnce = async (found: readonly Finding[]) => {
-      findings = found
-      const workbench = await openWorkbench()
-      await workbench.chooseOwn(mine)
-      await expect.poll(() => states(workbench)).toEqual(new Set(['ended']))
-      await workbench.close()
-      return { bugs: differentialBugs(workbench), atMs: workbench.view.before?.atMs }
-    }
-    const bug = lostRow.operations
-    expect(await testOnce([lostRow])).toEqual({ bugs: [bug], atMs: 1_000 })
-    nowMs += 60_000
-    expect(await testOnce([])).toEqual({ bugs: [bug], atMs: 1_000 })
-    nowMs += 24 * 3_600_000
-    expect(await testOnce([lostRow])).toEqual({ bugs: [], atMs: 61_000 })
-  })
-
-  it('measures the engine beside RocksDB and LevelDB while no test runs, and then continues with the test that this interrupted', async () => {
-    const names = () => works.map(({ run }) => (typeof run === 'object' ? run.kind : run))
-    const released = new AbortController()
-    const running = new Set<EngineWork>()
-    endOf = async (work) => {
-      running.add(work)
-      const isLong = work.run === 'power-loss' || (typeof work.run === 'object' && work.run.kind === 'bench')
-      const interrupted = work.signal === undefined ? [] : [untilAborted(work.signal)]
-      if (isLong) await Promise.race([untilAborted(released.signal), ...interrupted])
-      running.delete(work)
-    }
-    const workbench = await openWorkbench()
-    await workbench.chooseOwn(mine)
-    await expect.poll(names).toEqual(['differential', 'conformance', 'power-loss'])
-    workbench.compareSpeed({ dataBytes: 1e6, clients: 4 })
-    await expect.poll(() => names().slice(3)).toEqual(['bench', 'bench', 'bench'])
-    expect([...running].map(({ engine }) => engine)).toEqual([mine, 'rocksdb', 'level'])
-    released.abort()
-    await expect.poll(() => states(workbench)).toEqual(new Set(['ended']))
-    expect(names().slice(6)).toEqual(runNames.slice(2))
-    expect(workbench.view.speed).toMatchObject({ engines: ['mine.mjs', 'rocksdb', 'level'], isRunning: false })
     await workbench.close()
   })
 

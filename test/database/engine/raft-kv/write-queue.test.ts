@@ -34,7 +34,7 @@ beforeEach(() => {
     failure: () => undefined,
     leaderWaitMs: 1_000,
     route: () => ({
-      commitOf: () => undefined,
+      commitTimeOf: () => undefined,
       propose: () => {
         proposed += 1
         const result = { kind: 'applied', ts: BigInt(proposed), keyStates: [] } as const

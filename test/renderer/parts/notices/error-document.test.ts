@@ -3,7 +3,6 @@ import { expect, it } from 'vitest'
 import { SandboxError } from '#base/errors/sandbox-error'
 import TraceError from '#renderer/parts/debugger/TraceError.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
-import ErrorDocument from '#renderer/parts/notices/ErrorDocument.vue'
 import { FakeApi } from '#test/renderer/support/fake-api'
 
 const diskFull = new SandboxError('DISK_FULL', 'No space is left.').serialize()
@@ -13,16 +12,6 @@ const global = () => ({ plugins: [new FakeApi().plugin()] })
 it('links an error to its section of the documents', () => {
   const card = mount(ErrorCard, { props: { error: diskFull }, global: global() })
   expect(card.get('a').attributes('href')).toBe('/docs/reference/regions.md#a-full-disk')
-})
-
-it('opens the section in a new tab from an embedded page', () => {
-  const api = new FakeApi()
-  api.router.removeRoute('docs')
-  const line = mount(ErrorDocument, { props: { error: diskFull }, global: { plugins: [api.plugin()] } })
-  expect(line.get('a').attributes()).toMatchObject({
-    href: '/#/docs/reference/regions.md#a-full-disk',
-    target: '_blank',
-  })
 })
 
 it('names the section of the guide that explains why a store has refused a traced request', () => {

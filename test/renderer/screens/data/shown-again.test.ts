@@ -8,7 +8,6 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { keyBytes, pair, segment } from '#test/renderer/support/key-views'
-import { timesOfParts } from '#test/renderer/support/some-times'
 import { colourRows } from '#tools/examples/common/colour-rows'
 import { COLOUR_INDEX } from '#tools/examples/common/colour-vector'
 import { detail, table } from './some-tables'
@@ -148,11 +147,10 @@ describe('Data, when the user returns to it', () => {
       const colours = { ...table(1, 'colours'), rowFormat: 'vectors', vectorIndex }
       const [first, added] = colourRows().map((row) => ({ ...row, distance: 1 }))
       let rows = [first]
-      const times = timesOfParts({ read: 2 })
       api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'DINGO', tables: [colours] }])
       api.answers.set('tables.detail', () => ({ ...detail(1), table: colours }))
-      api.answers.set('vectors.page', () => ({ rows, lacksScalars: false, times }))
-      api.answers.set('vectors.search', () => ({ values: [1, 2, 3], rows, lacksScalars: false, times }))
+      api.answers.set('vectors.page', () => ({ rows, lacksScalars: false }))
+      api.answers.set('vectors.search', () => ({ values: [1, 2, 3], rows, lacksScalars: false }))
       await open(address)
       await expect.poll(() => screen.text()).toContain(first?.scalars?.['name'])
       rows = [first, added]

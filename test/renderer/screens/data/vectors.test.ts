@@ -4,10 +4,9 @@ import DataScreen from '#renderer/screens/data/DataScreen.vue'
 import { runCommand } from '#renderer/services/commands/run-command'
 import { notice } from '#renderer/services/notice'
 import { useSessionStore } from '#renderer/services/stores/session-store'
-import { apiError, closedSession, FakeApi } from '#test/renderer/support/fake-api'
+import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { segment } from '#test/renderer/support/key-views'
-import { timesOfParts } from '#test/renderer/support/some-times'
 import { colourRows } from '#tools/examples/common/colour-rows'
 import { COLOUR_INDEX } from '#tools/examples/common/colour-vector'
 import type { TableNode } from '#tools/inspection/tables/table-view-types'
@@ -23,7 +22,6 @@ const found = {
   like: rows[0],
   rows: [{ ...rows[1], distance: 1210.4 }],
   lacksScalars: false,
-  times: timesOfParts({ read: 2 }),
 }
 
 let api: FakeApi
@@ -95,7 +93,6 @@ describe('the rows of a vector table', () => {
     expect(query()).toMatchObject({ view: 'search', like: '1' })
     expect(asked['vectors.search']).toEqual([{ tableId: 1, like: { id: 1n }, count: 5 }])
     expect(screen.get('.similar tbody').text()).toMatch(/antiquewhite.*1,210/)
-    expect(screen.get('.time-bar').text()).toContain('Reading took 2.00 of 2.00 ms')
   })
 
   it('are added with the next id, after their numbers have been corrected', async () => {
@@ -177,30 +174,6 @@ describe('the rows of a vector table', () => {
   })
 })
 
-it.each([
-  ['vectors.page', '/data/1'],
-  ['vectors.row', '/data/1?id=1'],
-  ['vectors.delete', '/data/1?id=1'],
-  ['vectors.search', '/data/1?view=search'],
-])('shows where the time went if %s fails', async (procedure, address) => {
-  const details = { times: timesOfParts({ retry: 900 }) } as never
-  api.answers.set(procedure, () =>
-    Promise.reject(apiError({ code: 'RPC_DEADLINE_EXCEEDED', message: 'Late.', details })),
-  )
-  await open(address)
-  if (procedure === 'vectors.delete') await runCommand('data.delete')
-  await flushPromises()
-  expect(screen.get('.time-bar').text()).toContain('Retries took 900 of 900 ms')
-})
-
-it('shows no time of the list below the form of a new vector', async () => {
-  api.answers.set('vectors.page', () => ({ rows: [], lacksScalars: false, times: timesOfParts({ read: 2 }) }))
-  await open('/data/1')
-  expect(screen.find('.time-bar').exists()).toBe(true)
-  await press('Add row')
-  expect(screen.find('.time-bar').exists()).toBe(false)
-})
-
 describe('a search', () => {
   it('says what is wrong with the numbers of a link, and follows the address', async () => {
     await open('/data/1?view=search&vector=1,x,3&count=7')
@@ -233,12 +206,12 @@ describe('a search', () => {
     expect(screen.get('.similar').text()).not.toMatch(/Name|77.*77/)
   })
 
-  it('offers its link and its embed code beside the results, on the website', async () => {
+  it('offers its link beside the results, on the website', async () => {
     delete document.documentElement.dataset['served']
     onTestFinished(() => void (document.documentElement.dataset['served'] = ''))
     await open('/data/1?view=search&like=aliceblue')
     const labels = screen.findAll('section > header [aria-label]').map((each) => each.attributes('aria-label'))
-    expect(labels).toEqual(expect.arrayContaining(['Copy link', 'Copy embed code']))
+    expect(labels).toContain('Copy link')
   })
 
   it('says why it waits, and is repeated', async () => {

@@ -3,7 +3,7 @@ import { expect, it } from 'vitest'
 import { nextTick, ref } from 'vue'
 import { english } from '#renderer/locales/text'
 import { placeRequests } from '#renderer/screens/lab/requests/place-requests'
-import { simulatedChart } from '#renderer/screens/lab/requests/request-chart'
+import { requestChartOf } from '#renderer/screens/lab/requests/request-chart'
 import RequestRows from '#renderer/screens/lab/requests/RequestRows.vue'
 import { useTimeView } from '#renderer/screens/lab/requests/use-time-view'
 import { timeAxis } from '#renderer/screens/lab/time-axis'
@@ -44,7 +44,7 @@ const thousands = Array.from({ length: 5_000 }, (_, place) =>
 )
 
 it('says how each request has ended, and knows no answer from after the end of the recording', () => {
-  const { bars, rows, bands } = simulatedChart(few, clusters, 100)
+  const { bars, rows, bands } = requestChartOf(few, clusters, 100)
   expect(rows.map(english)).toEqual(['Client 1', 'Client 2'])
   expect(bars.map(({ from, to, text }) => [from, to, english(text())])).toEqual([
     [10, 13, 'write ada = Paris'],
@@ -56,7 +56,7 @@ it('says how each request has ended, and knows no answer from after the end of t
 
 it('labels the wrong answer and its write among thousands of requests, without covering either', () => {
   const axis = timeAxis({ from: 0, to: 20_000 }, 600)
-  const { bars, labels } = placeRequests(simulatedChart(thousands, [], 20_000), axis, english)
+  const { bars, labels } = placeRequests(requestChartOf(thousands, [], 20_000), axis, english)
   expect(bars.length).toBeLessThan(600)
   const marked = bars.slice(-2)
   expect(marked.map(({ bar }) => [bar.mark, bar.row])).toEqual([
@@ -78,7 +78,7 @@ it('zooms to the wrong answer, follows the cursor, and shows all of the next run
     run: () => run.value,
     whole: () => ({ from: 0, to: 20_000 }),
     event: () => event.value,
-    chart: () => simulatedChart(thousands, [], 20_000),
+    chart: () => requestChartOf(thousands, [], 20_000),
     focus: () => undefined,
     seek: (to: number) => (event.value = to),
   })
@@ -98,7 +98,7 @@ it('opens a long run near its mistake, with rows for the marked requests only', 
     run: () => 1,
     whole: () => ({ from: 0, to: 20_000 }),
     event: () => 135,
-    chart: () => simulatedChart(thousands, [], 20_000),
+    chart: () => requestChartOf(thousands, [], 20_000),
     focus: () => ({ from: 120, to: 135 }),
     seek: () => undefined,
   })
@@ -110,7 +110,7 @@ it('opens a long run near its mistake, with rows for the marked requests only', 
 
 function mountRows() {
   const props = {
-    chart: simulatedChart(few, clusters, 100),
+    chart: requestChartOf(few, clusters, 100),
     axis: timeAxis({ from: 0, to: 100 }, 1_018),
     event: 0,
     hasRows: true,
@@ -122,7 +122,7 @@ function mountRows() {
 
 it('does not repeat the name of a client that has two rows', async () => {
   const { rows } = mountRows()
-  await rows.setProps({ chart: simulatedChart(thousands, [], 20_000) })
+  await rows.setProps({ chart: requestChartOf(thousands, [], 20_000) })
   const names = rows.findAll('.names span').map((name) => name.text())
   expect(names.slice(0, 2)).toEqual(['Client 1', 'same client'])
 })

@@ -46,7 +46,7 @@ describe('first screen', () => {
     expect(page.get('h3').text()).toContain('One write')
   })
 
-  it('lists the lessons in their chapters, and ends with building your own', async () => {
+  it('lists the lessons in their chapters, and ends with the challenges', async () => {
     api.answers.set('lessons.list', () => [{ ...lesson, lessonId: 'three-engines', chapter: 'store' }, lesson])
     const page = mount(LearnScreen, { global: { plugins: [api.plugin()] } })
     useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running' })
@@ -55,7 +55,7 @@ describe('first screen', () => {
     expect(chapters).toEqual([
       ['The store', 1],
       ['Replication', 1],
-      ['Build your own', 0],
+      ['Challenges in the Lab', 0],
     ])
   })
 
@@ -93,18 +93,18 @@ describe('first screen', () => {
     expect(page.get('.hero button').text()).toBe('Write a row, step by step')
   })
 
-  it('continues the lesson of a link at its step', async () => {
+  it('starts the lesson of a link after a click', async () => {
     api.answers.set('lessons.list', () => [lesson])
     api.answers.set('lessons.start', () => undefined)
-    await api.router.push(parseLinkAddress('https://a.example/#/learn?lesson=one-write&step=3') ?? '')
+    await api.router.push(parseLinkAddress('https://a.example/#/learn?lesson=one-write') ?? '')
     const page = mount(LearnScreen, { global: { plugins: [api.plugin()] } })
     useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running' })
     await flushPromises()
-    expect(page.get('.hero button').text()).toBe('Continue the lesson: One write')
+    expect(page.get('.hero button').text()).toContain('One write')
     await page.get('.hero button').trigger('click')
     await flushPromises()
     const start = api.calls.find(({ procedure }) => procedure === 'lessons.start')
-    expect(start?.input).toEqual({ lessonId: 'one-write', step: 3 })
+    expect(start?.input).toEqual({ lessonId: 'one-write' })
   })
 
   it('starts a lesson with a click anywhere on its card, and has one button for it', async () => {

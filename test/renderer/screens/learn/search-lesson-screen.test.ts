@@ -5,7 +5,6 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import SearchLessonScreen from '#renderer/screens/learn/SearchLessonScreen.vue'
 import { findCommand } from '#renderer/services/commands/command-registry'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
-import EmbedLessonSearch from '#renderer/shell/embed/EmbedLessonSearch.vue'
 import { FakeApi } from '#test/renderer/support/fake-api'
 import type { LessonProgress, LessonWatch } from '#tools/lessons/lesson'
 import { colourSearch } from '../data/watch/some-searches'
@@ -96,11 +95,4 @@ it("makes the lesson's button the main one when the picture is gone", async () =
   failSearches()
   await receive(progressOf({ colour: '#55aa44' }))
   expect(screen.findAll('.lesson button.primary')).toHaveLength(1)
-})
-
-it('says in an iframe why the search has failed', async () => {
-  failSearches()
-  const screen = await open(EmbedLessonSearch)
-  await receive(progressOf())
-  expect(screen.text()).toContain('The store is gone.')
 })

@@ -123,12 +123,12 @@ describe('heat map', () => {
   })
 
   it('does not judge a part of the keys as all of them while it waits for the whole map', async () => {
-    const judged = { ...someMap().judged, totals: someHeatTotals([[900, [1, 2, 3]]], { regionCount: 4 }) }
+    const judged = { ...someMap().judged, totals: someHeatTotals([[900]], { regionCount: 4 }) }
     const { screen, click } = await open(someMap({ judged }), '&keys=0000-0004')
     useOverviewStore(door.pinia).receive(someOverview([]))
     door.answers.set('inspection.heatMap', noAnswer)
     await click('Show everything')
-    expect(screen.get('.verdict').text()).toMatch(/writes in view.*Show all keys to get advice/s)
+    expect(screen.get('h2.headline').text()).toMatch(/writes in view/)
   })
 
   it('zooms only in time if the dragged rectangle has all rows', async () => {

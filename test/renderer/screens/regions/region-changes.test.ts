@@ -2,7 +2,6 @@ import { DOMWrapper, flushPromises, mount } from '@vue/test-utils'
 import { beforeEach, expect, it, vi } from 'vitest'
 import { defineComponent, h, KeepAlive, ref, type Component } from 'vue'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { vectorKey } from '#database/model/keys/vector-key'
 import type { PausedOperation } from '#database/tracing/tracing-views'
 import { text } from '#renderer/locales/text'
 import SplitDialog from '#renderer/parts/regions/SplitDialog.vue'
@@ -104,15 +103,15 @@ it('splits a region in the middle, and shows what the step waits for until it is
   expect(api.calls.filter(({ procedure }) => procedure === 'regions.change')).toHaveLength(1)
 })
 
-it('shows a suggested key of a vector as its id, and splits only at a valid id', async () => {
+it('splits a region with vectors only at a valid id', async () => {
   api.answers.set('regions.split', () => someChange({}))
-  const props = { regionId: 80_001, hasTable: true, hasIds: true, suggested: vectorKey(0x72, 60_001, 70n), open: false }
+  const props = { regionId: 80_001, hasTable: true, hasIds: true, open: false }
   await mount(SplitDialog, { props, global: { plugins: [api.plugin()] }, attachTo: document.body }).setProps({
     open: true,
   })
   await flushPromises()
+  await new DOMWrapper(document.querySelector<HTMLInputElement>('[role=dialog] [value=key]')).setValue()
   const field = new DOMWrapper(document.querySelector<HTMLInputElement>('[role=dialog] input[type=text]'))
-  expect(field.element.value).toBe('70')
   await field.setValue('1,000')
   await click('[role=dialog] button', /^Split$/)
   expect(document.querySelector('[role=dialog]')?.textContent).toContain('not "1,000"')

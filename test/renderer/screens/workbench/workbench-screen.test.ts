@@ -37,9 +37,7 @@ const empty: WorkbenchView = {
   engine: undefined,
   observed: undefined,
   needed: {},
-  before: undefined,
   error: undefined,
-  speed: undefined,
   file: undefined,
   runs: (['differential', 'conformance'] as const).map((run) => ({
     run,
@@ -91,7 +89,7 @@ beforeEach(() => {
   ]
   api.answers.set('workbench.get', () => view)
   api.answers.set('workbench.replay', () => steps)
-  for (const name of ['choose', 'chooseFileSystem', 'testAll', 'testAgain', 'startCluster', 'compareSpeed'])
+  for (const name of ['choose', 'chooseFileSystem', 'testAll', 'testAgain', 'startCluster'])
     api.answers.set(`workbench.${name}`, () => undefined)
 })
 
@@ -201,39 +199,12 @@ describe('workbench screen', () => {
     expect(screen.get('[aria-current=step]').text()).toContain('close and open')
   })
 
-  it('marks bugs that are new since the last time, and strikes through those that are fixed', async () => {
-    const deleted = {
-      ...lostRow,
-      operations: "put default 'a' ''; delete default 'a'",
-      expected: 'nothing',
-      actual: "'a'=''",
-    }
-    const before = { atMs: Date.now() - 24 * 3_600_000, runs: { differential: [deleted], 'power-loss': [deleted] } }
-    const screen = await open({ ...withFindings(lostRow), before })
-    const since = screen.get('[aria-labelledby=workbench-since]')
-    expect(since.get('h2').text()).toBe('Since yesterday')
-    expect(since.findAll('li').map((each) => each.text())).toEqual([
-      'loses a row when it opens againnew',
-      'returns a deleted rowfixed',
-    ])
-    expect(since.get('del').text()).toBe('returns a deleted row')
-    expect((await open({ ...withFindings(deleted), before })).find('[aria-labelledby=workbench-since]').exists()).toBe(
-      false,
-    )
-  })
-
-  it('marks a bug of the code before the last change, and says that one is fixed only after a whole test', async () => {
-    const before = { atMs: Date.now(), runs: { differential: [lostRow] } }
-    const isFixed = (screen: Screen) => screen.find('[aria-labelledby=workbench-since] del').exists()
-    expect(isFixed(await open({ ...withFindings(), before }))).toBe(true)
-    const hangs = { title: 'It does not answer', crash: { end: undefined, doing: 'its start' } }
-    expect(isFixed(await open({ ...withFindings(hangs), before }))).toBe(false)
-
+  it('marks a bug of the code before the last change', async () => {
     const { runs } = withFindings({ ...lostRow, operations: "put default 'a' ''; delete default 'a'" })
     const changed = runs.map((run) => ({ ...run, state: 'waiting' as const, isOutdated: true }))
-    const screen = await open({ ...withFindings(), runs: changed, before })
+    const screen = await open({ ...withFindings(), runs: changed })
     expect(screen.get('article header').text()).toContain('before the last change')
-    expect(screen.get('.runs').text()).not.toMatch(/bug|new|fixed/)
+    expect(screen.get('.runs').text()).not.toMatch(/bug/)
   })
 
   it('shows the code that the step has called', async () => {
@@ -369,38 +340,6 @@ describe('workbench screen', () => {
     await press(screen, 'Start a cluster with it')
     expect(called('workbench.startCluster')).toEqual([{ engineId: 'own-0', on: 'one-store' }])
     expect(api.router.currentRoute.value.path).toBe('/overview')
-  })
-
-  it('compares the speed of two engines as figures, and measures again with more clients', async () => {
-    const figure = {
-      operationsPerSecond: 2_000,
-      ratio: { median: 2, spread: 0.1 },
-      latencyUs: { p50: 8, p99: 90, p999: 700 },
-      processorUs: 5,
-      waitedShare: 0.5,
-      storedPerByte: 1,
-      writtenPerByte: 3,
-    }
-    const reference = { ...figure, operationsPerSecond: 1_000, ratio: undefined }
-    const screen = await open({
-      ...withFindings(),
-      speed: {
-        choice: { dataBytes: 1e7, clients: 1 },
-        engines: ['mine.mjs', 'level'],
-        isRunning: false,
-        workloads: [{ name: 'A', figures: [figure, reference] }],
-        finding: undefined,
-      },
-    })
-    await api.router.push('/workbench?view=speed')
-    await flushPromises()
-    expect(screen.get('h2').text()).toBe('mine.mjs reaches 2.00 times the speed of LevelDB')
-    expect(screen.get('tbody tr').text()).toMatch(/^Reads and updates.*2,000\/s.*2\.00 ×.*1,000\/s/)
-    expect(screen.text()).toContain('waited up to 50.0 % of the time')
-    const [, , clients] = screen.findAll('select')
-    await clients?.setValue('16')
-    await press(screen, 'Measure again')
-    expect(called('workbench.compareSpeed')).toEqual([{ dataBytes: 1e7, clients: 16 }])
   })
 
   it('speaks Chinese, also about broken rules', async () => {

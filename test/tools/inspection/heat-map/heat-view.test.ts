@@ -70,7 +70,7 @@ describe('the rows within a region', () => {
     const { rows, totals } = await (await run((n) => `${'d'.repeat(100)}${n % 500}`)).map()
     expect(rows.filter(({ isHotKey }) => isHotKey)).toEqual([])
     expect(totals.keys[0]?.count).toBeLessThan(200)
-    expect(totals.regions).toMatchObject([{ middle: undefined, isAppending: false }])
+    expect(totals.regions).toMatchObject([{ isAppending: false }])
   })
 
   it('show a lone key as a thin line, too', async () => {

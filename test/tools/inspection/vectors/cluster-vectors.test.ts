@@ -62,10 +62,9 @@ describe('a vector table', () => {
     await expect(cluster.run(vectors.put(tableId, row, false))).rejects.toMatchObject({ code: 'CLIENT_KEY_EXISTS' })
     await cluster.run(vectors.put(tableId, { ...row, scalars: { name: 'Ada' } }, true))
     expect((await cluster.run(vectors.page(tableId, undefined, 5))).rows[0]?.values).toHaveLength(8)
-    const { row: deleted, times } = await cluster.run(vectors.delete(tableId, 7n))
-    expect(times?.parts.commit).toBeGreaterThan(0)
+    const { row: deleted } = await cluster.run(vectors.delete(tableId, 7n))
     expect(deleted).toEqual({ id: 7n, values: Float32Array.from(row.values), scalars: { name: 'Ada' } })
-    expect(await cluster.run(vectors.row(tableId, 7n))).toMatchObject({ row: undefined, times: { calls: 1 } })
+    expect(await cluster.run(vectors.row(tableId, 7n))).toMatchObject({ row: undefined })
 
     expect((await cluster.run(tables.detail(tableId))).partitions).toMatchObject([{ state: 'REGION_NORMAL' }])
     await cluster.run(tables.drop(tableId))

@@ -38,7 +38,7 @@ export type HeatFinding =
       readonly regions: readonly HotRegion[]
     }
 
-export const totalLoadOf = (regions: readonly HotRegion[]): number => regions.reduce((sum, { count }) => sum + count, 0)
+const totalLoadOf = (regions: readonly HotRegion[]): number => regions.reduce((sum, { count }) => sum + count, 0)
 
 /** Classifies a load by the totals of its heat map, and claims no more than they prove. */
 export function heatFinding(totals: HeatTotals): HeatFinding {

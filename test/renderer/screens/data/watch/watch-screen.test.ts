@@ -1,17 +1,16 @@
 import { flushPromises, mount, type VueWrapper } from '@vue/test-utils'
 import { afterEach, beforeEach, describe, expect, it } from 'vitest'
-import { h, type App, type Component } from 'vue'
+import type { App, Component } from 'vue'
 import type { RecordedSearch, WatchedSource } from '#database/model/watched-search'
 import ColoursLink from '#renderer/screens/data/watch/ColoursLink.vue'
 import WatchScreen from '#renderer/screens/data/watch/WatchScreen.vue'
 import { findCommand } from '#renderer/services/commands/command-registry'
 import { useSessionStore } from '#renderer/services/stores/session-store'
-import EmbedRecordedSearch from '#renderer/shell/embed/EmbedRecordedSearch.vue'
 import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { segment } from '#test/renderer/support/key-views'
-import { COLOUR_INDEX, vectorOfColour } from '#tools/examples/common/colour-vector'
+import { COLOUR_INDEX } from '#tools/examples/common/colour-vector'
 import { table } from '../some-tables'
 import { colourSearch, randomSearch } from './some-searches'
 
@@ -65,21 +64,6 @@ describe('a link to a search of the colours', () => {
     api.answers.set('vectors.createColours', () => 1)
     await open('/data/colours/watch?colour=c0c020&step=3', ColoursLink)
     await expect.poll(() => api.router.currentRoute.value.fullPath).toBe('/data/1/watch?colour=c0c020&step=3')
-  })
-
-  it('shows one step in an iframe, and links to that step on the website', async () => {
-    const search = {
-      ...colourSearch([...(vectorOfColour('#5aaa46') ?? [])], 5),
-      table: 'colours',
-      source: onLeader,
-      tableAnswer: [],
-    }
-    await open('/data/colours/watch?colour=5aaa46&step=3', { render: () => h(EmbedRecordedSearch, { search }) })
-    expect(screen.get('[aria-live]').text()).toBe('khaki is nearer, so the search continues there')
-    await press('Back')
-    expect(screen.get('[aria-live]').text()).toBe('No neighbour is nearer, so it goes down a level')
-    expect(screen.get('a').attributes('href')).toMatch(/#\/data\/colours\/watch\?colour=5aaa46&step=2$/)
-    expect(document.activeElement).toBe(document.body)
   })
 })
 

@@ -1,0 +1,59 @@
+import { expect, it, onTestFinished } from 'vitest'
+import { ClusterHeat } from '#app/session/cluster-heat'
+import { ClusterMetricsRecorder, type RecorderParts } from '#app/session/cluster-metrics-recorder'
+import type { LoadPattern } from '#app/session/common/write-load'
+import { WriteLoad } from '#app/session/write-load'
+import type { HeatTotals } from '#database/model/heat-map'
+import { SteppedCluster } from '#test/support/stepped-cluster'
+import { ClusterReader } from '#tools/inspection/cluster-reader'
+import { heatFinding } from '#tools/inspection/heat-map/common/heat-finding'
+
+/** A simulated cluster with the three regions of `people` on three stores, and a load. */
+async function loaded(pattern: LoadPattern) {
+  const cluster = await SteppedCluster.start()
+  const { client, host, stepping, env } = cluster
+  const { clock } = env
+  const boundaries = ['g', 'm'].map((key) => new TextEncoder().encode(key))
+  const { tableId } = await cluster.run(client.tables.create({ name: 'people', partitions: { boundaries } }))
+  const session = {
+    get view() {
+      return { phase: 'running', nodes: host.nodes() }
+    },
+    onChange: () => () => undefined,
+    running: () => ({ client }),
+    showWriteLoad: () => undefined,
+  }
+  const hostMetrics = () => ({ cpuMs: 0, memoryBytes: 0 })
+  const metrics = new ClusterMetricsRecorder({ clock, session, hostMetrics } as unknown as RecorderParts)
+  onTestFinished(() => metrics.close())
+  metrics.watch()
+  const reader = new ClusterReader(() => client, clock)
+  const heat = new ClusterHeat({ reader, metrics, lastHour: { logGrowth: () => undefined } })
+  // Simulated time would not wait for it.
+  await import('#tools/inspection/heat-map/heat-view')
+  const load = new WriteLoad({
+    clock,
+    session,
+    tableKeys: async () => client.tables.keys(await client.tables.get('people')),
+    openClient: () => ({ client: stepping.openRetryingClient(), clock: stepping.nodeClock }),
+  })
+  await cluster.run(load.start(tableId, 'steady', pattern))
+
+  /** Lets the load run, and returns the totals of that time. */
+  async function measure(spanMs = 3_000): Promise<HeatTotals> {
+    await cluster.simulated.simulation.clock.advance(spanMs)
+    return (await cluster.run(heat.map({ measure: 'writes', spanMs, rows: 90, columns: 60 }))).totals
+  }
+
+  return { measure }
+}
+
+it.each([
+  ['hot-key', 'hot-key'],
+  ['append', 'append'],
+  ['hot-range', 'hot-regions'],
+  ['even', 'even'],
+] as const)('recognizes the load %s as %s', async (pattern, kind) => {
+  const totals = await (await loaded(pattern)).measure(pattern === 'append' ? 5_000 : 3_000)
+  expect(heatFinding(totals).kind).toBe(kind)
+})
