@@ -41,7 +41,6 @@ export interface CommandContext extends EngineRunner {
    * Appends to a file, and creates it if it is missing.
    * @throws SandboxError DISK_*
    */
-  appendFile(path: string, bytes: Uint8Array): Promise<void>
   /** Writes a file atomically, and creates the folders on its path that are missing. */
   replaceFile(path: string, bytes: Uint8Array): Promise<void>
   /** Creates a file, and the folders on its path that are missing. @throws SandboxError DISK_ALREADY_EXISTS */

@@ -1,6 +1,6 @@
 import { setMaxListeners } from 'node:events'
 import { createReadStream } from 'node:fs'
-import { appendFile, mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
+import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
 import { escapeOutput, watchCode } from '#base/env/real'
@@ -51,7 +51,6 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     readFile: (path) => withReadableError(`read ${path}`, readToEnd(createReadStream(path), signal)),
     // Only the owner may read the file, because values and traces may be confidential.
     writeFile: (path, bytes) => withReadableError(`write ${path}`, writeFile(path, bytes, { mode: 0o600 })),
-    appendFile: (path, bytes) => withReadableError(`write ${path}`, appendToFile(path, bytes)),
     replaceFile: (path, bytes) => replaceFile(hostEnv().disk, path, bytes),
     createFile: (path, bytes) => withReadableError(`create ${path}`, createFile(path, bytes)),
     replaceFolder: async (path, tree) =>
@@ -104,11 +103,6 @@ async function savedConnections() {
     },
   })
   return connections.list()
-}
-
-async function appendToFile(path: string, bytes: Uint8Array): Promise<void> {
-  await mkdir(dirname(path), { recursive: true })
-  await appendFile(path, bytes)
 }
 
 async function createFile(path: string, bytes: Uint8Array): Promise<void> {

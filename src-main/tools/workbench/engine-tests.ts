@@ -4,11 +4,9 @@ import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
 import { text } from '#locales/tools/text'
 import { isIntermittent, withFailureRate } from './common/failure-rate'
 import { isCompleteRun } from './common/run-verdict'
-import { explainsFailure } from './defect-signature'
 import { conformanceRuleOf, countBulkKeys, repeatTask } from './finding-file'
 import { signatureOfFinding } from './finding-signature'
 import { readOriginalList } from './original-list'
-import { runPastCrashes } from './past-crashes'
 import type { EngineRunner, EngineWork } from './process/engine-runner'
 import { rankFindings, findingSize } from './rank-findings'
 import { isInconclusive, reproduce } from './reproduce'
@@ -55,8 +53,6 @@ export interface EngineTestsOptions<Kept extends Finding> {
   readonly timeMs?: number | undefined
   /** The file system model, which decides what a power loss can destroy. Default: `ext4`. */
   readonly fileSystem?: FileSystem | undefined
-  /** Whether each run continues after a defect, and reports all different ones. */
-  readonly keepsGoing?: boolean | undefined
   /** Whether findings include the engine's full output, so that it can be saved. */
   readonly keepsAllOutput?: boolean | undefined
   /** Lets the caller store a finding. It is called for each defect, and again when its output or files have changed. */
@@ -245,11 +241,9 @@ export class EngineTests<Kept extends Finding> {
     signal: AbortSignal | undefined,
     onlySimplest: boolean,
   ): Promise<TestResult<Kept>> {
-    const { keepsGoing = false, seed } = this.#options
-    const work = (keepGoing?: EngineWork['keepGoing']) => this.#runTask(run, run, signal, seed, keepGoing)
-    const result = await (keepsGoing ? runPastCrashes(run, work) : work())
+    const result = await this.#runTask(run, run, signal)
     const findings: Kept[] = []
-    const candidateFindings = keepsGoing ? result.findings : rankFindings(run, result.findings)
+    const candidateFindings = rankFindings(run, result.findings)
     for (const finding of onlySimplest ? candidateFindings.slice(0, 1) : candidateFindings) {
       const sameAs = await this.#findExplainingRun(run, finding, signal)
       findings.push(await this.#options.keep(run, sameAs === undefined ? finding : { ...finding, sameAs }))
@@ -278,10 +272,11 @@ export class EngineTests<Kept extends Finding> {
         const knownSignatures = own.map((candidate) => signatureOfFinding(earlier, candidate))
         const isKnownDefect = (repeatedFinding: Finding) => {
           const { symptom, needs } = signatureOfFinding(earlier, { ...repeatedFinding, operations })
-          // Runs with faults read data without listing a `get` or `scan`, so assume both. With `keepsGoing`, be strict
-          // instead, because a baseline accepts every finding that is blamed on a known defect.
-          const assumedReads = this.#options.keepsGoing === true ? [] : ['get', 'scan']
-          return knownSignatures.some((each) => explainsFailure(each, { symptom, needs: [...needs, ...assumedReads] }))
+          // Runs with faults read data without listing a `get` or `scan`, so assume both.
+          const used = [...needs, 'get', 'scan']
+          return knownSignatures.some(
+            (known) => known.symptom === symptom && known.needs.every((need) => used.includes(need)),
+          )
         }
         if (result.findings.some(isKnownDefect)) return earlier
       }
@@ -294,7 +289,6 @@ export class EngineTests<Kept extends Finding> {
     run: EngineWork['run'],
     signal: AbortSignal | undefined,
     seed = this.#options.seed,
-    keepGoing?: EngineWork['keepGoing'],
   ): Promise<RunResult> {
     const { engine, timeMs, keepsAllOutput, fileSystem } = this.#options
     const onEvent = this.#progressListener(runName)
@@ -307,7 +301,6 @@ export class EngineTests<Kept extends Finding> {
       keepsAllOutput,
       fileSystem,
       observed,
-      keepGoing,
       onEvent,
       signal,
     })

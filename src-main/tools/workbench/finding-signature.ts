@@ -1,10 +1,16 @@
-import type { EngineOperation, OperationList } from '#database/raw-engines/operations/operation'
 import type { TextValue } from '#locales/text'
 import { english } from '#locales/tools/text'
 import { isWrongAnswer } from './common/finding-steps'
-import { normalizeMessage, type DefectSignature } from './defect-signature'
 import { conformanceRuleOf } from './finding-file'
 import type { Failure, Finding, RunName } from './run-events'
+
+/** Describes a defect without the seed, keys and times of the run that found it. */
+interface DefectSignature {
+  /** The broken rule, or the error without its keys and numbers. */
+  readonly symptom: string
+  /** The kinds of operations in the shortest run that shows the defect, such as `delete`. */
+  readonly needs: readonly string[]
+}
 
 /** The kinds of operation that a list can do without. It always needs `put`. */
 const optionalKinds = ['delete', 'get', 'scan', 'snapshot', 'flush', 'compact', 'reopen', 'kill']
@@ -13,22 +19,11 @@ const optionalKinds = ['delete', 'get', 'scan', 'snapshot', 'flush', 'compact', 
 const kindsInText = (operations: string): readonly string[] =>
   optionalKinds.filter((kind) => new RegExp(`^(?:[a-z].*; )?${kind}\\b`, 'm').test(operations))
 
-/** Returns the optional kinds of operation that a list uses. */
-export const kindsOfOperations = ({ operations }: OperationList): readonly string[] =>
-  optionalKinds.filter((kind) => operations.some((operation) => withoutKind(operation, kind)[0] !== operation))
-
-/** Returns a list without the operations of one kind. Reads from removed snapshots remain. */
-export const withoutOperationKind = (list: OperationList, kind: string): OperationList => ({
-  ...list,
-  operations: list.operations.flatMap((operation) => withoutKind(operation, kind)),
-})
-
-function withoutKind(operation: EngineOperation, kind: string): readonly EngineOperation[] {
-  if (operation.kind !== 'write') return operation.kind.startsWith(kind) ? [] : [operation]
-  const changes = operation.changes.filter((change) => !change.kind.startsWith(kind))
-  if (changes.length === operation.changes.length) return [operation]
-  return changes.length === 0 ? [] : [{ ...operation, changes }]
-}
+/** Returns the first line of a message with its keys, values, paths and numbers replaced by `…`. */
+export const normalizeMessage = (message: string): string =>
+  (message.split('\n', 1)[0] ?? '')
+    .slice(0, 500)
+    .replace(/'[^']*'|"[^"]*"|[^\s“]*[/\\][^\s”]*|\b(?:0x)?[\da-f]*\d(?:[\da-f]|[,.]\d)*|\d+/g, '…')
 
 function maskOperation(message: TextValue): TextValue {
   if (typeof message !== 'object') return message

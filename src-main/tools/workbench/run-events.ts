@@ -251,10 +251,8 @@ export interface RunResult {
   /** The basic run whose defect must be fixed before this run starts. */
   readonly waitsFor?: RunName | undefined
   readonly tookMs: number
-  /** Whether the run should have continued after a defect or an excused crash, but could not. */
+  /** Whether the run should have continued after an excused crash, but could not. */
   readonly endedEarly?: boolean
-  /** The kinds of operations that the run skipped after a crash. */
-  readonly leftOut?: readonly string[]
 }
 
 /** Translates a finding into English, for the command line and files. */

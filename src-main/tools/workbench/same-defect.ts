@@ -1,7 +1,6 @@
 import type { TextValue } from '#locales/text'
 import { english } from '#locales/tools/text'
-import { normalizeMessage } from './defect-signature'
-import { signatureOfFinding } from './finding-signature'
+import { normalizeMessage, signatureOfFinding } from './finding-signature'
 import { NO_ERROR_TEXT } from './rank-findings'
 import type { Finding, RunName } from './run-events'
 

@@ -41,8 +41,6 @@ export const en = {
   },
   all: 'All figures',
   summary: 'Summary',
-  export: 'Export CSV',
-  exportCommand: 'Metrics: export CSV',
   noSamples: 'Waiting for the first sample …',
   empty: 'Nothing to measure yet.',
   emptyText: 'Write to the cluster, then kill a store and see what that costs.',

@@ -41,8 +41,6 @@ export const zhCN: Texts<typeof en> = {
   },
   all: '全部指标',
   summary: '概要',
-  export: '导出 CSV',
-  exportCommand: '指标：导出 CSV',
   noSamples: '正在等待第一个采样……',
   empty: '还没有可测量的数据。',
   emptyText: '先向集群写入数据，再终止一个 Store，看看代价有多大。',

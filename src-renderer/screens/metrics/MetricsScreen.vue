@@ -8,7 +8,6 @@ import { useRoute, useRouter } from 'vue-router'
 import { storeNumber } from '#database/model/node-number'
 import ScreenFrame from '#renderer/parts/frame/ScreenFrame.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
-import { provideCommands } from '#renderer/services/commands/command-registry'
 import { onWebsite } from '#renderer/services/commands/platform'
 import { useMetricsStore } from '#renderer/services/stores/metrics-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
@@ -17,11 +16,9 @@ import ActionButton from '#renderer/ui/ActionButton.vue'
 import SegmentedControl from '#renderer/ui/fields/SegmentedControl.vue'
 import { useInView } from '#renderer/ui/in-view'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
-import { saveFile } from '#renderer/ui/save-file'
 import AllMetrics from './AllMetrics.vue'
 import ClusterCost from './ClusterCost.vue'
 import type { ChartedStore } from './metric-charts'
-import { metricsAsCsv } from './metrics-csv'
 import { provideMetricsWindow } from './metrics-window'
 import RemoteRequests from './RemoteRequests.vue'
 import ReportedStats from './ReportedStats.vue'
@@ -79,8 +76,6 @@ const stores = computed<readonly ChartedStore[]>(() => {
 })
 
 const toggleAll = () => router.push({ query: { ...route.query, view: showsAll.value ? undefined : 'all' } })
-const exportCsv = () => saveFile('metrics.csv', metricsAsCsv(samples.value), 'text/csv')
-provideCommands([{ id: 'metrics.export', title: () => t('metrics.exportCommand'), group: 'file', run: exportCsv }])
 </script>
 
 <template>
@@ -89,7 +84,6 @@ provideCommands([{ id: 'metrics.export', title: () => t('metrics.exportCommand')
       <SegmentedControl v-model="view" :label="t('heatMap.views.label')" :options="viewOptions" />
     </template>
     <template v-if="showsHeatMap || !session.remote || session.remote.readsRequests" #commands>
-      <ActionButton v-if="showsAll && !session.remote" quiet @click="exportCsv">{{ t('metrics.export') }}</ActionButton>
       <ActionButton v-if="!session.remote && !showsHeatMap" quiet @click="toggleAll">{{
         t(showsAll ? 'metrics.summary' : 'metrics.all')
       }}</ActionButton>

@@ -5,7 +5,7 @@ import { expect, it, onTestFinished } from 'vitest'
 import { replaceFile } from '#app/cli/process'
 import { RealDisk } from '#base/env/real/real-disk'
 
-it('creates the missing folders of a file such as that of --junit', async () => {
+it('creates the missing folders of a file that it writes', async () => {
   const root = await mkdtemp(join(tmpdir(), 'dingo-replace-file-'))
   onTestFinished(() => rm(root, { recursive: true, force: true }))
   const file = join(root, 'out', 'tests', 'p.xml')

@@ -127,10 +127,6 @@ export class CommandLine {
         this.files.set(path, bytes)
         return Promise.resolve()
       },
-      appendFile: (path, bytes) => {
-        this.files.set(path, Buffer.concat([this.files.get(path) ?? new Uint8Array(), bytes]))
-        return Promise.resolve()
-      },
       replaceFile: (path, bytes) => {
         this.files.set(path, bytes)
         return Promise.resolve()

@@ -17,7 +17,7 @@ import { truncateLine } from './engine-command'
 import { outputHeading, outputLines } from './printed-output'
 
 /** The folder in the working directory to which findings are saved. */
-export const ENGINE_FAILURES_FOLDER = 'engine-failures'
+const ENGINE_FAILURES_FOLDER = 'engine-failures'
 /** The maximum number of findings printed for a run. An engine without a working `get` fails every test. */
 const MAX_SHOWN_FINDINGS = 3
 const MAX_SHOWN_CALLS = 8

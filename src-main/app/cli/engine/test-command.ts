@@ -8,6 +8,7 @@ import { runVerdict } from '#tools/workbench/common/run-verdict'
 import { EngineTests, type TestEvent, type TestResult } from '#tools/workbench/engine-tests'
 import { effortToRead } from '#tools/workbench/rank-findings'
 import {
+  resultInEnglish,
   runNames,
   type Finding,
   type RunName,
@@ -17,15 +18,6 @@ import {
 import { readEngineArgument, execOption, refuseUnusedSettings } from '../cluster/engine-option'
 import { exitStatus, jsonLine, reportInterruption, programCommand, type Command, type CommandContext } from '../command'
 import { splitList, usageError, type ParsedOptions } from '../options'
-import {
-  baselineLines,
-  baselineOption,
-  keepGoingOption,
-  keepsGoing,
-  knownOutcome,
-  readBaseline,
-  type Baseline,
-} from './baseline'
 import { formatCapabilities } from './capabilities'
 import { DEBUG_HINT } from './debugger'
 import {
@@ -37,17 +29,7 @@ import {
   timeOption,
   type NamedEngine,
 } from './engine-command'
-import {
-  ENGINE_FAILURES_FOLDER,
-  formatFinding,
-  linkToFinding,
-  formatRunResult,
-  saveFinding,
-  type SavedFinding,
-} from './findings'
-import { incompleteOutcome, junitOption, type JunitCase } from './junit'
-import { comparedRunJson, compareEngineRun, isKnownFinding, type ComparedRun } from './known-findings'
-import { summaryOption, writeTestReports, type TestReport } from './test-summary'
+import { formatFinding, formatRunResult, saveFinding, type SavedFinding } from './findings'
 import { watchAndTest } from './watch-and-test'
 
 const runSummaries: Readonly<Record<RunName, string>> = {
@@ -89,15 +71,11 @@ export const testCommand: Command = engineCommand({
     },
     setOption,
     { name: 'json', help: 'print a line of JSON for each run' },
-    junitOption,
-    summaryOption,
-    baselineOption,
-    keepGoingOption,
+    { name: 'keep-going', help: 'start the other runs even if a basic one has failed' },
   ],
   async run(options, context) {
-    const engineName = readEngineArgument(options)
     const runs = readSelectedRuns(options)
-    const engine = parseNamedEngine(engineName, options)
+    const engine = parseNamedEngine(readEngineArgument(options), options)
     refuseUnusedSettings(options, [engine.spec])
     const seed = options.wholeNumber('seed', 0, Number.MAX_SAFE_INTEGER)
     const timeMs = readTimeLimitMs(options)
@@ -105,13 +83,8 @@ export const testCommand: Command = engineCommand({
       throw usageError('--time has no effect on a single seed', 'Omit --time or --seed')
     }
     const fileSystem = options.choice('file-system', fileSystems)
-    const selectionArguments =
-      (runs.length === runNames.length ? '' : ` --only ${shellQuote(runs.join(','))}`) +
-      (fileSystem === 'strict' ? ' --file-system strict' : '')
     const runner = new ConsoleTestRunner(context, {
-      keepsGoing: keepsGoing(options),
-      runsAll: keepsGoing(options) || options.text('only') !== undefined,
-      baseline: await readBaseline(context, options, engine.words + selectionArguments),
+      runsAll: options.flag('keep-going') || options.text('only') !== undefined,
       engine,
       runs,
       seed,
@@ -119,14 +92,7 @@ export const testCommand: Command = engineCommand({
       fileSystem,
       json: options.flag('json'),
     })
-    const { words, sharedWords } = engine
-    const report = {
-      suite: `engine ${words === sharedWords ? engineName : sharedWords}`,
-      folder: ENGINE_FAILURES_FOLDER,
-      words,
-      sharedWords,
-    }
-    const test = (signal?: AbortSignal) => writeTestReports(context, options, report, runner.run(signal))
+    const test = (signal?: AbortSignal) => runner.run(signal)
     if (!options.flag('watch')) return test()
     if (typeof engine.spec === 'string') throw usageError(`--watch needs an engine of your own, not ${engine.spec}`)
     await watchAndTest(context, { files: codeFilesOf(engine.spec), json: options.flag('json') }, test)
@@ -154,17 +120,15 @@ interface TestOptions {
   readonly timeMs: number | undefined
   readonly fileSystem: FileSystem | undefined
   readonly json: boolean
-  readonly keepsGoing: boolean
   /** Whether to start the other runs even if a basic one has failed. */
   readonly runsAll: boolean
-  readonly baseline: Baseline | undefined
 }
 
 class ConsoleTestRunner {
   readonly #context: CommandContext
   readonly #options: TestOptions
   readonly #tests: EngineTests<SavedFinding>
-  readonly #comparedRuns = new Map<RunName, ComparedRun>()
+  readonly #endedRuns = new Set<RunName>()
   #observedEngine: TestedEngineView | undefined
 
   constructor(context: CommandContext, options: TestOptions) {
@@ -174,72 +138,33 @@ class ConsoleTestRunner {
       ...options,
       engine: options.engine.spec,
       keepsAllOutput: true,
-      keep: (run, finding) => this.#saveIfNew(run, finding),
+      keep: (run, finding) => this.#save(run, finding),
       onEvent: (event) => this.#printEvent(event),
     })
   }
 
-  async run(signal?: AbortSignal): Promise<TestReport> {
-    const { json, baseline } = this.#options
-    const initialResults = await reportInterruption(this.#tests.run(signal, this.#options.runsAll), () =>
-      this.#interruptedText(),
-    )
-    const comparedRuns = [...this.#comparedRuns]
-    // Skip shrinking with JSON, where each run has one line, and when keeping going, where many defects would take minutes.
-    const results = this.#options.keepsGoing
-      ? new Map(comparedRuns.map(([run, { result }]) => [run, result]))
-      : json
-        ? initialResults
-        : await this.#tests.shrink(signal)
-    const findings = [...results].flatMap(([run, result]) => result.findings.map((finding) => ({ run, finding })))
-    const distinctFindings = findings.filter(({ finding }) => finding.sameAs === undefined)
-    const reportedFindings = distinctFindings.length > 0 ? distinctFindings : findings
-    const endedEarly = comparedRuns.flatMap(([run, { result }]) => (result.endedEarly === true ? run : []))
-    const leftOut = comparedRuns.flatMap(([run, { result }]) =>
-      result.leftOut?.length ? `${result.leftOut.join(', ')} in ${run}` : [],
-    )
-    const notes = baselineLines(baseline, {
-      fresh: reportedFindings.length,
-      known: comparedRuns.flatMap(([, { known }]) => known).length,
-      gone: comparedRuns.flatMap(([, { gone }]) => gone),
-      endedEarly,
-      leftOut,
-    })
-    if (!json) await this.#context.output.write([...notes, this.#conclusionText(results)].join('\n'))
-    const incomplete = incompleteRuns(results)
-    const excludedRuns = runNames.filter((run) => !this.#options.runs.includes(run))
-    return {
-      cases: [...results].map(([run, result]) => ({
-        name: run,
-        tookMs: result.tookMs,
-        outcome: outcomeOf(run, result, this.#comparedRuns.get(run)?.known.length ?? 0, incomplete.includes(run)),
-      })),
-      defects: await Promise.all(
-        reportedFindings.map(async ({ run, finding }) => ({
-          title: `${run}: ${english(finding.title)}`,
-          details: formatFinding(finding),
-          file: finding.file,
-          repeat: finding.repeat,
-          link: await linkToFinding(run, finding),
-        })),
-      ),
-      notes: [...notes, ...(excludedRuns.length === 0 ? [] : [`Excluded runs: ${excludedRuns.join(', ')}.`])],
-      hasBaseline: baseline !== undefined,
-      isIncomplete: incomplete.length > 0,
+  /** Tests the engine, prints the results, and returns the exit status. */
+  async run(signal?: AbortSignal): Promise<number> {
+    const { json, runsAll } = this.#options
+    let results = await reportInterruption(this.#tests.run(signal, runsAll), () => this.#interruptedText())
+    // With JSON, each run has one line, so a shorter list of operations could not be reported.
+    if (!json) {
+      results = await this.#tests.shrink(signal)
+      await this.#context.output.write(this.#conclusionText(results))
     }
+    if ([...results.values()].some((result) => runVerdict(result) === 'failed')) return exitStatus.failed
+    return incompleteRuns(results).length > 0 ? exitStatus.incomplete : exitStatus.ok
   }
 
   #interruptedText(): string {
     const { runs } = this.#options
-    const unfinishedRuns = runs.filter((run) => !this.#comparedRuns.has(run))
+    const unfinishedRuns = runs.filter((run) => !this.#endedRuns.has(run))
     const progressText = `${runs.length - unfinishedRuns.length} of ${pluralize(runs.length, 'run')}`
     return `The test was interrupted after ${progressText}. Not finished: ${unfinishedRuns.join(', ')}.`
   }
 
-  #saveIfNew(run: RunName, finding: Finding): Promise<SavedFinding> {
+  #save(run: RunName, finding: Finding): Promise<SavedFinding> {
     const { words } = this.#options.engine
-    if (isKnownFinding(this.#options.baseline, this.#comparedRuns, run, finding))
-      return Promise.resolve({ ...finding, file: '', repeat: '' })
     return saveFinding(this.#context, run, finding, (file) =>
       programCommand(this.#context, `engine replay ${file} --engine ${words}`),
     )
@@ -247,7 +172,7 @@ class ConsoleTestRunner {
 
   async #printEvent(event: TestEvent<SavedFinding>): Promise<void> {
     const { output } = this.#context
-    const { json, baseline } = this.#options
+    const { json } = this.#options
     switch (event.kind) {
       case 'observed':
         this.#observedEngine = event.engine
@@ -266,18 +191,11 @@ class ConsoleTestRunner {
         await output.write(`${event.run} also fails with fewer operations:\n${formatFinding(event.finding)}\n`)
         return
       case 'ended': {
-        const { run } = event
-        const fullComparison = compareEngineRun(baseline, run, event.result)
-        // A single seed does not show that a defect is gone.
-        const comparedRun = this.#options.seed === undefined ? fullComparison : { ...fullComparison, gone: [] }
-        this.#comparedRuns.set(run, comparedRun)
+        const { run, result } = event
+        this.#endedRuns.add(run)
+        if (json) await output.write(jsonLine({ run, ...resultInEnglish(result) }))
         // The conclusion names all waiting runs in one line.
-        if (!json && event.result.waitsFor !== undefined) return
-        await output.write(
-          json
-            ? jsonLine(comparedRunJson(run, comparedRun, this.#options.keepsGoing))
-            : formatRunResult(run, runSummaries[run], comparedRun.result),
-        )
+        else if (result.waitsFor === undefined) await output.write(formatRunResult(run, runSummaries[run], result))
       }
     }
   }
@@ -305,9 +223,7 @@ class ConsoleTestRunner {
       const debugHint = canWait ? `${DEBUG_HINT}\n` : ''
       return `${waitingText(results)}${isLong ? `To shorten it further, without a time limit:\n${shrinkCommand}\n` : ''}${debugHint}${headline}\n${clearestFinding.repeat}\n`
     }
-    const defectNoun = this.#options.baseline === undefined ? 'defect' : 'new defect'
-    if (incompleteRuns(results).length > 0) return incompleteText(results, defectNoun)
-    if (this.#options.baseline !== undefined) return 'No new defect was found.\n'
+    if (incompleteRuns(results).length > 0) return incompleteText(results)
     const { words } = this.#options.engine
     const clusterCommand = programCommand(this.#context, `cluster --ephemeral --engine ${words}`)
     const checks = [...results.values()].reduce((sum, result) => sum + result.checks, 0)
@@ -325,7 +241,7 @@ class ConsoleTestRunner {
 function waitingText(results: ReadonlyMap<RunName, RunResult>): string {
   const waitingRuns = [...results].flatMap(([run, { waitsFor }]) => (waitsFor === undefined ? [] : run))
   if (waitingRuns.length === 0) return ''
-  return `waiting    ${waitingRuns.join(', ')}\nThe same mistake could fail them all, so fix it first. To run them now, add --keep-going or --only.\n\n`
+  return `waiting    ${waitingRuns.join(', ')}\nThe same mistake could fail them all, so fix it first. To run them now, add --keep-going.\n\n`
 }
 
 /** Returns the runs that could not test everything. If no run applies, nothing was tested, so all of them count. */
@@ -334,42 +250,12 @@ function incompleteRuns(results: ReadonlyMap<RunName, RunResult>): readonly RunN
   return [...results].flatMap(([run, result]) => (isEmpty || runVerdict(result) === 'incomplete' ? run : []))
 }
 
-function incompleteText(results: ReadonlyMap<RunName, RunResult>, defectNoun: string): string {
+function incompleteText(results: ReadonlyMap<RunName, RunResult>): string {
   const runs = incompleteRuns(results)
   const countText = `${runs.length} of ${pluralize(results.size, 'run')}`
   const risk = runs.includes('power-loss') ? ' The engine may still lose data in a power loss.' : ''
   const skipList = runNames.filter((run) => runs.includes(run) || !results.has(run)).join(',')
-  const skipHint = `The other runs found no ${defectNoun}. To test only those, use --skip ${shellQuote(skipList)}\n`
+  const skipHint = `The other runs found no defect. To test only those, use --skip ${shellQuote(skipList)}\n`
   const hasPassedRuns = [...results.values()].some((result) => runVerdict(result) === 'passed')
   return `The test is incomplete: ${countText} could not test everything (${runs.join(', ')}).${risk}\n${hasPassedRuns ? skipHint : ''}`
-}
-
-/** Converts a run's result into a JUnit outcome. `knownCount` is the number of its defects that are in the baseline. */
-function outcomeOf(
-  run: RunName,
-  result: TestResult<SavedFinding>,
-  knownCount: number,
-  isIncomplete: boolean,
-): JunitCase['outcome'] {
-  const {
-    findings: [firstFinding],
-    skipped,
-    gaps = [],
-    notes,
-    endedEarly = false,
-    leftOut,
-  } = result
-  if (firstFinding === undefined) {
-    const reasons = (skipped === undefined ? gaps : [skipped]).map(english).join(' ')
-    if (result.waitsFor !== undefined) return { kind: 'skipped', message: reasons }
-    // A run with only known defects is not reported as incomplete: the user has accepted that they may hide others.
-    if (knownCount > 0 && reasons === '') return knownOutcome(knownCount, endedEarly, leftOut)
-    if (isIncomplete) return incompleteOutcome(reasons || notes.map(english).join(' ') || 'nothing was checked')
-    return skipped === undefined ? undefined : { kind: 'skipped', message: `Does not apply: ${reasons}` }
-  }
-  return {
-    kind: 'failure',
-    message: english(firstFinding.title),
-    details: formatRunResult(run, runSummaries[run], result) + firstFinding.repeat,
-  }
 }

@@ -6,7 +6,6 @@ interface RunEvidence {
   readonly isInapplicable?: boolean | undefined
   readonly gaps?: readonly unknown[] | undefined
   readonly endedEarly?: boolean
-  readonly leftOut?: readonly string[]
 }
 
 /**
@@ -17,12 +16,12 @@ export type RunVerdict = 'failed' | 'incomplete' | 'inapplicable' | 'passed'
 
 /** Returns whether a run has left a part of its subject untested, even if it found defects in the rest. */
 function isIncompleteRun(result: RunEvidence): boolean {
-  const { findings, checks, skipped, isInapplicable, gaps = [], endedEarly, leftOut = [] } = result
+  const { findings, checks, skipped, isInapplicable, gaps = [], endedEarly } = result
   if (skipped !== undefined) return isInapplicable !== true
-  return gaps.length + leftOut.length > 0 || endedEarly === true || checks + findings.length === 0
+  return gaps.length > 0 || endedEarly === true || checks + findings.length === 0
 }
 
-/** Returns the verdict that the terminal, the window and all reports show. A run that checked nothing does not pass. */
+/** Returns the verdict that the terminal and the window show. A run that checked nothing does not pass. */
 export function runVerdict(result: RunEvidence): RunVerdict {
   if (result.findings.length > 0) return 'failed'
   if (isIncompleteRun(result)) return 'incomplete'

@@ -137,7 +137,7 @@ function mapKeys(operation: EngineOperation, key: (key: Uint8Array) => Uint8Arra
 }
 
 /** Removes the reads and releases of snapshots that are not open. Returns undefined if no operation is left. */
-export function runnableOperations(operations: Operations): Operations | undefined {
+function runnableOperations(operations: Operations): Operations | undefined {
   const openReadPoints = new Set<ReadPoint>(['now'])
   const remainingOperations = operations.filter((operation) => {
     if (operation.kind === 'snapshot') openReadPoints.add(operation.snapshot)

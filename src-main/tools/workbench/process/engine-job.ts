@@ -16,8 +16,6 @@ export interface EngineJob {
   readonly timeMs?: number | undefined
   /** The file system model, which decides what a power loss can destroy. Default: `ext4`. */
   readonly fileSystem?: FileSystem | undefined
-  /** The options for continuing after a defect. Without them, a run with random operations ends at its first defect. */
-  readonly keepGoing?: KeepGoingOptions | undefined
   /** Whether every operation is reported before it begins, to find the one that crashes. */
   readonly everyOperation: boolean
   /** The debugging options, if the user debugs the engine. */
@@ -39,12 +37,6 @@ export interface DebuggingOptions {
    * processes. By default, it never pauses.
    */
   readonly stop?: RunPosition | 'each-process' | undefined
-}
-
-/** The options of a run that continues after a defect and reports each different one. */
-export interface KeepGoingOptions {
-  /** The rules of `conformance`, or kinds of operation, that are skipped because they crash the engine. */
-  readonly avoided: readonly string[]
 }
 
 /** A task that needs more input than the engine itself. */

@@ -238,7 +238,6 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
     },
     remainingMs,
     limitMs: job.timeMs,
-    keepGoing: job.keepGoing && { ...job.keepGoing, addTime: (ms) => void (timeLimitMs += ms) },
     directory,
     record: (list, engineDirectory, changesBootId) =>
       recordEngine({ ...childJobIn(engineDirectory), recorded: formatOperations(list), changesBootId }),

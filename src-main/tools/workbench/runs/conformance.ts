@@ -18,7 +18,6 @@ export const conformance: WorkbenchRun = async ({
   env,
   limitMs = Infinity,
   rule,
-  keepGoing,
   directory,
   doing,
   calling,
@@ -46,7 +45,7 @@ export const conformance: WorkbenchRun = async ({
       }
     })
   })
-  const tests = allTests.filter(({ title }) => (rule ?? title) === title && keepGoing?.avoided.includes(title) !== true)
+  const tests = allTests.filter(({ title }) => (rule ?? title) === title)
   // A single rule that is replayed has no time limit.
   const deadlineMs = rule === undefined ? env.clock.monotonicMs() + limitMs : Infinity
   let checks = 0

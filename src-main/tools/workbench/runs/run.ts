@@ -6,7 +6,6 @@ import type { Text, TextValue } from '#locales/text'
 import { text } from '#locales/tools/text'
 import type { EngineOutput } from '../common/engine-output'
 import type { FailureRate } from '../common/failure-rate'
-import type { KeepGoingOptions } from '../process/engine-job'
 import type { TracedEngine } from '../recording/traced-engine'
 import type { CrashContext, CrashExcuse, Finding, RunName, TestedEngineView } from '../run-events'
 
@@ -39,8 +38,6 @@ export interface RunContext {
   remainingMs(): number
   /** The time limit for a run without random operations. Default: none. */
   readonly limitMs?: number | undefined
-  /** The options for continuing after a defect. `addTime` extends the run by the time that shrinking has taken. */
-  readonly keepGoing?: (KeepGoingOptions & { addTime(ms: number): void }) | undefined
   /** The operations that replace the random ones when a finding is repeated. */
   readonly operations?: OperationList | undefined
   /** The rate at which `operations` have failed before, if it is known. */

@@ -1,10 +1,5 @@
 // The loop that the random tests of an engine share: generate operations from a seed, try them, and shrink and report
 // the first list that fails.
-//
-// With `keepGoing`, the search continues after a defect, and must not report the same one again. It identifies a defect
-// by its symptom and the kinds of operations that it needs, which it finds by leaving out one kind after another. When
-// a known defect explains a failure, the list is tried again without one of those kinds, because that defect may hide
-// another.
 
 import type { Random } from '#base/env'
 import { SeededRandom } from '#base/env/seeded-random'
@@ -12,12 +7,11 @@ import { pluralize } from '#base/strings/pluralize'
 import type { OperationList } from '#database/raw-engines/operations/operation'
 import { formatOperations } from '#database/raw-engines/operations/operation-text'
 import type { Text } from '#locales/text'
-import { explainsFailure, MAX_DEFECTS, type DefectSignature } from '#tools/workbench/defect-signature'
 import { attemptsToReproduce, isIntermittent, withFailureRate, type FailureRate } from '../common/failure-rate'
 import { isWrongAnswer } from '../common/finding-steps'
 import { formatFoundBy } from '../finding-file'
-import { kindsOfOperations, symptomOfFailure, withoutOperationKind } from '../finding-signature'
-import { runnableOperations, shrinkOperations } from '../operations/shrink-operations'
+import { symptomOfFailure } from '../finding-signature'
+import { shrinkOperations } from '../operations/shrink-operations'
 import { withOriginalList } from '../original-list'
 import type { Failure, Finding } from '../run-events'
 import { crashContextFor } from './crash-context'
@@ -25,8 +19,6 @@ import { FailingCase, type AttemptList } from './failing-case'
 import type { RunContext } from './run'
 
 const SHRINK_TIMEOUT_MS = 10_000
-/** The time for shrinking each defect when the search continues after the first. */
-const BRIEF_SHRINK_TIMEOUT_MS = 3_000
 
 /** The result of running one list of operations. */
 export interface CaseAttempt {
@@ -62,7 +54,6 @@ export async function searchForFailure(
   let checks = 0
   const refusal = replayedList && run.refuses?.(replayedList)
   if (refusal !== undefined) return { skipped: refusal }
-  if (context.keepGoing !== undefined && replayedList === undefined) return searchAll(context, context.keepGoing, run)
   for (const seed of seeds()) {
     const list = replayedList ?? run.generate(new SeededRandom(seed), seed)
     let failure: Failure | undefined
@@ -93,56 +84,6 @@ export async function searchForFailure(
   return { checks }
 }
 
-/**
- * Reports each different defect. If an earlier one can explain a failure, the list is tried again without a kind of operation
- * that this defect needs, so that it hides no other.
- */
-async function searchAll(
-  context: RunContext,
-  { avoided, addTime }: NonNullable<RunContext['keepGoing']>,
-  run: RandomRun,
-): Promise<{ readonly checks: number }> {
-  const { clock } = context.env
-  const defectSignatures: DefectSignature[] = []
-  let checks = 0
-  const attempt = async (list: OperationList, seed: number) => {
-    if (list.operations.length === 0 || run.refuses?.(list) !== undefined) return undefined
-    context.beginAttempt?.()
-    const result = await run.attempt(list, seed)
-    checks += result.checks
-    return result.failure
-  }
-  for (const seed of context.seeds()) {
-    const random = new SeededRandom(seed)
-    let list = avoided.reduce(withoutKind, run.generate(random, seed))
-    for (let failure = await attempt(list, seed); failure !== undefined; failure = await attempt(list, seed)) {
-      const symptom = symptomOfFailure(failure)
-      const signature = { symptom, needs: kindsOfOperations(list) }
-      let defect = defectSignatures.find((candidate) => explainsFailure(candidate, signature))
-      if (defect === undefined) {
-        context.keepAttempt?.()
-        const startedMs = clock.monotonicMs()
-        const failingCase = new FailingCase(context, createAttempt(context, run, seed, symptom), list, failure)
-        await failingCase.measureOriginal()
-        // Find the signature first. Shrinking has a time limit, but the signature must not depend on the machine's speed.
-        for (const kind of signature.needs.toReversed()) await failingCase.tryList(withoutKind(failingCase.list, kind))
-        defect = { symptom, needs: kindsOfOperations(failingCase.list) }
-        context.report(await shrinkToFinding(context, run, failingCase, seed))
-        if (defectSignatures.push(defect) >= MAX_DEFECTS) return { checks }
-        addTime(clock.monotonicMs() - startedMs)
-      }
-      if (defect.needs.length === 0) break
-      list = withoutKind(list, random.pick(defect.needs))
-    }
-  }
-  return { checks }
-}
-
-const withoutKind = (list: OperationList, kind: string): OperationList => ({
-  ...list,
-  operations: runnableOperations(withoutOperationKind(list, kind).operations) ?? [],
-})
-
 /** Returns a function that tries a list with this seed. If `symptom` is given, failures with another symptom do not count. */
 const createAttempt =
   (context: RunContext, run: RandomRun, seed: number, symptom: string | undefined): AttemptList =>
@@ -155,7 +96,7 @@ const createAttempt =
 
 /** Shrinks a failing list within a time limit, and returns it as a finding. */
 async function shrinkToFinding(
-  { engine, env, operations: replayedList, originalList, keepGoing }: RunContext,
+  { engine, env, operations: replayedList, originalList }: RunContext,
   { name, isNondeterministic = false }: RandomRun,
   failingCase: FailingCase,
   seed: number,
@@ -164,7 +105,7 @@ async function shrinkToFinding(
   await failingCase.tryOnePowerLoss()
   await failingCase.dropTail()
   const maxLength = Math.max(initialLength, failingCase.list.operations.length)
-  const deadlineMs = env.clock.monotonicMs() + (keepGoing === undefined ? SHRINK_TIMEOUT_MS : BRIEF_SHRINK_TIMEOUT_MS)
+  const deadlineMs = env.clock.monotonicMs() + SHRINK_TIMEOUT_MS
   const hasTime = () => env.clock.monotonicMs() < deadlineMs
   const { attempts } = await shrinkOperations(failingCase.list, (list) => failingCase.tryList(list, hasTime), hasTime)
   const hasTimedOut = !hasTime()

@@ -46,7 +46,6 @@ async function compareWithExt4(run: WorkbenchRun, context: RunContext, finding: 
     seeds: () => [seed],
     isShortening: false,
     isThorough: false,
-    keepGoing: undefined,
     report: () => {
       failsOnExt4 = true
     },

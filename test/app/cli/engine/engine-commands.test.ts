@@ -38,26 +38,6 @@ function commandLine(findingsOf: (work: Work) => readonly Finding[]) {
   return { commands, works }
 }
 
-describe('engine test --junit', () => {
-  it('writes a case for each run, with the defect and the command that repeats it', async () => {
-    const { commands } = commandLine(({ run }) => (run === 'differential' ? [lostWrite] : []))
-    const { status } = await commands.run(
-      'engine',
-      'test',
-      './mine.mjs',
-      '--only',
-      'differential,volume',
-      '--junit',
-      'a.xml',
-    )
-    const xml = Buffer.from(commands.files.get('a.xml') ?? []).toString()
-    expect([status, xml]).toEqual([1, expect.stringContaining('tests="2" failures="1"')])
-    expect(xml).toMatch(
-      /name="differential"[^>]*>\s*<failure message="A wrong answer[^]*engine replay [^]*name="volume"/,
-    )
-  })
-})
-
 describe('engine test', () => {
   it('lists the capabilities that it ignores', async () => {
     const { commands } = commandLine(() => [])
@@ -163,14 +143,11 @@ describe('engine test', () => {
     const error = { title: 'A rule with a long error', expected: text('engines.noError'), actual: 'It is locked' }
     const rules = [error, { title: 'A short rule', expected: '1', actual: '0' }]
     const { commands, works } = commandLine(({ run }) => (run === 'differential' ? [] : rules))
-    const { status, stdout } = await commands.run('engine', 'test', './mine.mjs', '--junit', 'a.xml')
+    const { status, stdout } = await commands.run('engine', 'test', './mine.mjs')
     expect([status, works.map(({ run }) => run)]).toEqual([1, ['differential', 'conformance']])
     expect(stdout).toMatch(/A short rule[^]*^waiting +power-loss, .*resources$[^]*One defect was found/m)
-    expect(
-      Buffer.from(commands.files.get('a.xml') ?? [])
-        .toString()
-        .match(/<skipped message="It waits/g),
-    ).toHaveLength(6)
+    await commands.run('engine', 'test', './mine.mjs', '--keep-going')
+    expect(works.map(({ run }) => run)).toContain('resources')
   })
 
   it('begins with the simplest example, and names runs that have found the same defect', async () => {
@@ -500,11 +477,10 @@ describe('engine replay', () => {
 })
 
 describe('a defect that fails only sometimes', () => {
-  it('has its rate in the terminal and in the reports', async () => {
+  it('has its rate in the terminal', async () => {
     const { commands } = commandLine(({ run }) => (run === 'differential' ? [sometimes(3)] : []))
-    const { stdout } = await commands.run('engine', 'test', './mine.mjs', '--junit', 'a.xml', '--summary', 'a.md')
-    const reports = ['a.xml', 'a.md'].map((name) => Buffer.from(commands.files.get(name) ?? []).toString())
-    for (const each of [stdout, ...reports]) expect(each).toContain('3 of 10 attempts failed')
+    const { stdout } = await commands.run('engine', 'test', './mine.mjs')
+    expect(stdout).toContain('3 of 10 attempts failed')
   })
 
   it.each([
@@ -517,19 +493,6 @@ describe('a defect that fails only sometimes', () => {
     const replayed = await commands.run('engine', 'replay', 'case.ops', '--engine', './mine.mjs')
     expect([works.length, replayed.status]).toEqual([attempts, status])
     expect(replayed.stdout.includes('perhaps it is fixed')).toBe(status === 0)
-  })
-
-  it.each([
-    [3, 0],
-    [10, 1],
-  ])('is gone from a baseline only if it failed every time: %i of 10', async (failures, gone) => {
-    let findings = [sometimes(failures)]
-    const { commands } = commandLine(() => findings)
-    const test = (...more: string[]) =>
-      commands.run('engine', 'test', './mine.mjs', '--only', 'volume', '--json', ...more)
-    commands.files.set('known.jsonl', Buffer.from((await test('--keep-going')).stdout))
-    findings = []
-    expect(JSON.parse(lastLine((await test('--baseline', 'known.jsonl')).stdout))).toHaveProperty('gone.length', gone)
   })
 })
 

@@ -4,7 +4,7 @@ import { CommandLine } from '../support'
 
 const passed: RunResult = { findings: [], checks: 400, notes: [], skipped: undefined, tookMs: 100 }
 
-/** All runs pass, except `power-loss` and comparisons. */
+/** All runs pass, except `power-loss` and replays. */
 function withResult(result: Partial<RunResult>) {
   const commands = new CommandLine()
   commands.runEngine = ({ run }) =>
@@ -12,7 +12,6 @@ function withResult(result: Partial<RunResult>) {
   return {
     commands,
     test: (...options: string[]) => commands.run('engine', 'test', './mine.mjs', ...options),
-    read: (file: string) => Buffer.from(commands.files.get(file) ?? []).toString(),
   }
 }
 
@@ -20,29 +19,21 @@ describe.each<[string, Partial<RunResult>, string]>([
   ['could not start', { checks: 0, skipped: 'no strace' }, 'no strace'],
   ['has a gap', { gaps: ['It uses mmap.'] }, 'It uses mmap.'],
   ['ended early', { endedEarly: true, notes: ['It hung.'] }, 'It hung.'],
-  ['made no check', { checks: 0 }, 'nothing was checked'],
+  ['made no check', { checks: 0 }, '0 checks'],
 ])('a run that %s', (_, result, reason) => {
-  it('makes the test incomplete in the terminal, the exit status and each report', async () => {
-    const { test, read } = withResult(result)
-    const { status, stdout } = await test('--junit', 'a.xml', '--summary', 'a.md')
+  it('makes the test incomplete in the terminal, the exit status and JSON', async () => {
+    const { test } = withResult(result)
+    const { status, stdout } = await test()
     expect(status).toBe(6)
     expect(stdout).toMatch(/^incomplete power-loss[^]*The test is incomplete[^]*--skip power-loss\n$/m)
     expect(stdout).not.toContain('No defect was found')
-    expect(read('a.xml')).toContain(`<error message="Incomplete: ${reason}"`)
-    expect(read('a.md')).toMatch(/## ⚠️ .*the test is incomplete[^]*power-loss \| \*\*incomplete/)
+    expect(stdout).toContain(reason)
     expect((await test('--json')).stdout).toContain('{"run":"power-loss","verdict":"incomplete"')
   })
 
-  it('is not accepted by a baseline', async () => {
-    const { test, commands } = withResult(result)
-    commands.files.set('known.jsonl', Buffer.from((await test('--json', '--keep-going')).stdout))
-    expect((await test('--baseline', 'known.jsonl')).status).toBe(6)
-  })
-
   it('does not count if the user has excluded it', async () => {
-    const { test, read } = withResult(result)
-    expect((await test('--skip', 'power-loss', '--summary', 'a.md')).status).toBe(0)
-    expect(read('a.md')).toContain('Excluded runs: power-loss.')
+    const { test } = withResult(result)
+    expect((await test('--skip', 'power-loss')).status).toBe(0)
   })
 })
 

@@ -9,7 +9,6 @@ import {
   raftCharts,
   requestCharts,
 } from '#renderer/screens/metrics/metric-charts'
-import { metricsAsCsv } from '#renderer/screens/metrics/metrics-csv'
 import { sampleIndexAt, samplesOfWindow } from '#renderer/screens/metrics/sample-window'
 import { someMethod, someSample, someStoreSample } from '#test/renderer/support/metrics-samples'
 
@@ -106,17 +105,5 @@ describe('values between two gaps', () => {
   it('draws a value between two gaps as a point', () => {
     expect(isolatedPointIndexes([1, null, 2, 3, undefined, 4])).toEqual([0, 5])
     expect(isolatedPointIndexes([])).toEqual([])
-  })
-})
-
-describe('CSV export', () => {
-  it('exports one line per value, and none for missing values', () => {
-    const sample = someSample(1_000_000, [someStoreSample(20001, [someMethod('Kv,"Put"', 10)])])
-    const lines = metricsAsCsv([sample]).split('\r\n')
-    expect(lines[0]).toBe('unix_ms,interval_ms,node,method,figure,unit,value')
-    expect(lines).toContain('1000000,2000,store-20001,"Kv,""Put""",calls,1/s,10')
-    expect(lines).toContain('1000000,2000,program,,resident,bytes,100000000')
-    expect(lines.some((line) => line.includes('heap_used') && line.startsWith('1000000,2000,store'))).toBe(false)
-    expect(lines.at(-1)).toBe('')
   })
 })
