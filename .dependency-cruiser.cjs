@@ -22,22 +22,13 @@ const table = {
     'raft/transport': { mayImport: ['rpc'], mayImportTypes: ['raft/core'] },
     'raft/node': { mayImport: ['tracing', 'raft'] },
     'raw-engines': {},
-    'vector-index': {},
     // These three know only the interface of raw engines. `cluster` chooses the implementations.
     engine: {
       mayImport: ['rpc', 'tracing', 'raw-engines/*', 'raft/node/*'],
       mayImportTypes: ['raft/core', 'raft/transport'],
     },
     store: {
-      mayImport: [
-        'rpc',
-        'tracing',
-        'raw-engines/*',
-        'raft/node/*',
-        'engine/*',
-        'engine/(mvcc|transactions|vectors)/*',
-        'vector-index',
-      ],
+      mayImport: ['rpc', 'tracing', 'raw-engines/*', 'raft/node/*', 'engine/*', 'engine/(mvcc|transactions)/*'],
     },
     coordinator: {
       mayImport: ['rpc', 'tracing', 'raw-engines/*', 'raft/node/*', 'engine/*'],
@@ -49,7 +40,7 @@ const table = {
   tools: {
     examples: { mayImport: ['rpc', 'client'] },
     inspection: {
-      mayImport: ['rpc', 'raw-engines/operations', 'engine/(mvcc|transactions)', 'vector-index', 'client', 'examples'],
+      mayImport: ['rpc', 'raw-engines/operations', 'engine/(mvcc|transactions)', 'client', 'examples'],
       mayImportTypes: ['raft/core'],
     },
     simulation: {
@@ -161,10 +152,10 @@ module.exports = {
       to: { path: '^src-renderer/screens/', pathNot: '^src-renderer/screens/$1/' },
     },
     {
-      name: 'pure-layers-get-no-env',
+      name: 'api-gets-no-env',
       severity: 'error',
-      comment: 'Indexes do no I/O, and the API leaves it to the session',
-      from: { path: ['vector-index', 'api'].map(pathOf) },
+      comment: 'The API leaves I/O to the session',
+      from: { path: pathOf('api') },
       to: { path: pathOf('env'), pathNot: common, dependencyTypesNot: ['type-only'] },
     },
     {

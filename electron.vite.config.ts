@@ -58,7 +58,6 @@ export default defineConfig({
           headless: at('src-main/app/server/main.ts'),
           'node-worker': at('src-main/database/cluster/node/containers/worker-entry.ts'),
           'node-process': at('src-main/database/cluster/node/containers/process-entry.ts'),
-          'index-worker': at('src-main/database/cluster/node/index-entry.ts'),
           'lab-worker': at('src-main/tools/lab/lab-worker.ts'),
           'engine-process': at('src-main/tools/workbench/process/engine-process.ts'),
           'typescript-hooks': at('src-main/base/env/real/user-modules/typescript-hooks.ts'),

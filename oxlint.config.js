@@ -35,7 +35,7 @@ export default {
     { files: ['src-main/**/*.ts'], excludeFiles: REAL_ENVIRONMENT_FILES, rules: envRules },
     {
       files: [
-        'src-main/database/{raft,engine,store,coordinator,client,rpc,tracing,vector-index,cluster/node}/**/*.ts',
+        'src-main/database/{raft,engine,store,coordinator,client,rpc,tracing,cluster/node}/**/*.ts',
         'src-main/{base/env/simulated,tools/simulation}/**/*.ts',
       ],
       rules: nodeRules,

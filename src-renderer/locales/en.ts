@@ -12,15 +12,12 @@ import { en as metrics } from './metrics/en'
 import { en as newCluster } from './new-cluster/en'
 import { en as regions } from './regions/en'
 import { en as savedCluster } from './saved-cluster/en'
-import { en as sharing } from './sharing/en'
 import { en as shell } from './shell/en'
 import { en as stageCode } from './stage-code/en'
 import { en as stageSentence } from './stage-sentences/en'
 import { en as storage } from './storage/en'
 import { pageTexts } from './text'
 import { en as vectorData } from './vector-data/en'
-import { en as vectorLessons } from './vector-lessons/en'
-import { en as watchSearch } from './watch-search/en'
 import { en as workbench } from './workbench/en'
 
 /** All texts, for the page. Other languages must have the same keys (messages.ts). */
@@ -99,10 +96,7 @@ export const en = {
   storage,
   metrics,
   heatMap,
-  sharing,
-  watchSearch,
   workbench,
-  vectorLessons,
   heatSummary,
   changePicture,
   jobPicture,

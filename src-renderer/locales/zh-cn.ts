@@ -49,15 +49,12 @@ import { zhCN as overview } from './overview/zh-cn'
 import { zhCN as regions } from './regions/zh-cn'
 import { zhCN as requestBars } from './request-bars/zh-cn'
 import { zhCN as savedCluster } from './saved-cluster/zh-cn'
-import { zhCN as sharing } from './sharing/zh-cn'
 import { zhCN as shell } from './shell/zh-cn'
 import { zhCN as stageCode } from './stage-code/zh-cn'
 import { zhCN as stageSentence } from './stage-sentences/zh-cn'
 import { zhCN as storage } from './storage/zh-cn'
 import { zhCN as tracing } from './trace/zh-cn'
 import { zhCN as vectorData } from './vector-data/zh-cn'
-import { zhCN as vectorLessons } from './vector-lessons/zh-cn'
-import { zhCN as watchSearch } from './watch-search/zh-cn'
 import { zhCN as workbench } from './workbench/zh-cn'
 
 /** Engines and Raft terms keep the names that engineers use. */
@@ -167,14 +164,11 @@ export const zhCN: Messages = {
   heatMap,
   tracing,
   violations,
-  sharing,
-  watchSearch,
   workbench,
   lab,
   requestBars,
   rowComparison,
   labRequests,
-  vectorLessons,
   heatSummary,
   changePicture,
   jobPicture,

@@ -52,7 +52,6 @@ const routeOfPicture = {
   inside: 'live',
   ranges: 'live',
   storage: 'storage',
-  search: 'search-lesson',
   lab: 'lab',
 } as const
 

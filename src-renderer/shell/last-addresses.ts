@@ -1,4 +1,4 @@
-import { ref, shallowReactive, watch } from 'vue'
+import { shallowReactive, watch } from 'vue'
 import { useRoute, useRouter } from 'vue-router'
 import type { SessionView } from '#app/session/session-view'
 import { useSessionStore } from '../services/stores/session-store'
@@ -6,11 +6,6 @@ import { screenOrFallback, screenOf, type Screen } from './screens'
 
 /** The last address of each screen, which includes its selection. */
 const addressesByScreen = shallowReactive(new Map<Screen['name'], string>())
-
-/** Matches subpages that replace their screen (a watched search). The match is that screen's path. */
-const SUBPAGE = /^\/data\/\d+(?=\/watch$)/
-/** The path of the parent screen while a subpage is shown. */
-const parentPath = ref<string>()
 
 /** Returns a key that identifies the open cluster, or undefined if none is open. All Lab events share one key. */
 function openClusterKey(view: SessionView | undefined): string | number | undefined {
@@ -29,7 +24,6 @@ export function useLastAddresses(): void {
   watch(
     () => route.fullPath,
     (address) => {
-      parentPath.value = SUBPAGE.exec(route.path)?.[0]
       const screen = screenOf(route.path)
       // Do not remember a lesson link, which should open only once, or the Lab's query, which would replace a newer run.
       if (screen === undefined || route.query['lesson'] !== undefined) return
@@ -53,6 +47,5 @@ export function useLastAddresses(): void {
 
 /** Returns the route that a screen's link in the sidebar leads to. */
 export function lastAddressOf(name: Screen['name']): string {
-  if (parentPath.value !== undefined && screenOf(parentPath.value)?.name === name) return parentPath.value
   return addressesByScreen.get(name) ?? `/${name}`
 }

@@ -83,22 +83,9 @@ export const routes: RouteRecordRaw[] = [
   { path: '/', redirect: '/learn' },
   { path: '/overview', name: 'overview', component: () => import('../screens/overview/OverviewScreen.vue') },
   { path: '/learn', name: 'learn', component: () => import('../screens/learn/LearnScreen.vue') },
-  { path: '/learn/search', name: 'search-lesson', component: () => import('../screens/learn/SearchLessonScreen.vue') },
   { path: '/live', name: 'live', component: () => import('../screens/live/LiveScreen.vue') },
   // The parameter is a table's id, `all` for the keys of all tables, or `new` for the creation form.
   { path: '/data/:table(\\d+|all|new)?', name: 'data', component: () => import('../screens/data/DataScreen.vue') },
-  // The query is that of a search, plus `&step=5`. See docs/reference/vector-search.md#watch-it-search.
-  {
-    path: '/data/:table(\\d+)/watch',
-    name: 'watch-search',
-    component: () => import('../screens/data/watch/WatchScreen.vue'),
-  },
-  // Shared links use this route, because they cannot know the table's id.
-  {
-    path: '/data/colours/watch',
-    name: 'watch-colours',
-    component: () => import('../screens/data/watch/ColoursLink.vue'),
-  },
   { path: '/regions', name: 'regions', component: () => import('../screens/regions/RegionsScreen.vue') },
   {
     path: '/regions/:regionId(\\d+)',

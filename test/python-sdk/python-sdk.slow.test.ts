@@ -88,9 +88,9 @@ describe('vector-calls.py', await needs('dingosdk'), () => {
       'nearest after the delete': [[5, 16]],
       'generated ids': Array.from({ length: 20 }, (_, position) => position + 1),
       'pre-filter': [[11, 121]],
-      // For one result, it sees only the ten nearest.
+      // DingoDB would find nothing for one result, because it filters only the ten nearest.
       'post-filters': [
-        [],
+        [[11, 121]],
         [
           [11, 121],
           [12, 144],

@@ -20,15 +20,19 @@ export const knownDifferences: Readonly<Record<string, readonly string[]>> = {
   ],
   'searches do not find expired vectors': inBoth('odd-search-after-expiry', 'odd-search-after-expiry-with-data'),
   'an id filter does not rely on is_sorted': inBoth('search-id-filter-is-sorted-but-not'),
-  'HNSW keeps the lowest ids among equal distances': [
+  'equal distances are ordered by id': [
     'hnsw-search-after-add-again',
-    'hnsw-cosine-search-zero-vector-top-3',
-    'hnsw-inner-product-search-zero-vector-top-3',
+    'flat-search-ties-top-5',
+    'flat-search-ties-top-3',
+    ...inBoth('cosine-search-zero-vector-top-3', 'inner-product-search-zero-vector-top-3'),
+    ...['cosine', 'inner-product'].flatMap((metric) => [`flat-${metric}-search`, `flat-${metric}-search-zero-vector`]),
   ],
-  'there are no IVF indexes': [
-    'create-ivf-flat',
-    'ivf-flat-add',
-    'ivf-flat-search-untrained',
-    'ivf-flat-region-metrics',
+  'a post-filter sees all vectors': inBoth('search-scalar-post-11th'),
+  'there is no index': [
+    ...inBoth('search-empty-index-bruteforce'),
+    'bruteforce-index-region-metrics',
+    'hnsw-region-metrics-after-delete',
+    'hnsw-region-metrics-after-adding-deleted',
   ],
+  'there is no table filter': inBoth('search-table-filter-no-coprocessor'),
 }

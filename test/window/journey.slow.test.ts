@@ -44,7 +44,7 @@ describe('a first-time user in a browser', () => {
     await live.aside.getByText('A leader needs votes from more than half of all stores').waitFor()
     await live.press('Close')
     await openScreen(live.page, 'Learn')
-    await live.page.getByText('2 of 22 done').waitFor()
+    await live.page.getByText('2 of 20 done').waitFor()
   })
 
   it('creates another cluster, and opens the first one again with its data', async (context) => {

@@ -235,8 +235,8 @@ export const commands: readonly ListedCommand[] = [
     path: ['region', 'rebuild-index'],
     task: 'regions',
     words: 'REGION',
-    summary: 'rebuild the vector index of a region',
-    page: 'docs/reference/vector-search.md',
+    summary: 'rebuild the vector index of a region in DingoDB',
+    page: 'docs/reference/vectors.md',
     load: async () => (await import('./tables/rebuild-index-command')).rebuildIndexCommand,
   },
   {

@@ -23,8 +23,8 @@ export const BUILD_INPUTS = [
   'package.json',
   'package-lock.json',
 ]
-/** The generated folders, which the fingerprint skips because they are made from other inputs. */
-const GENERATED_FOLDERS = ['src-main/database/rpc/generated', 'src-main/database/vector-index/generated']
+/** The generated code, which the fingerprint skips because it is made from other inputs. */
+export const GENERATED_FOLDER = 'src-main/database/rpc/generated'
 
 const BUILD_OUTPUTS = [
   'main/electron.cjs',
@@ -110,7 +110,7 @@ export function fingerprint(inputs = BUILD_INPUTS) {
     const stats = statSync(join(projectDir, path), { throwIfNoEntry: false })
     // Linux and Windows report different fractions of a millisecond for the same file.
     if (stats?.isFile()) hash.update(`${path} ${stats.size} ${Math.floor(stats.mtimeMs)}\n`)
-    if (!stats?.isDirectory() || GENERATED_FOLDERS.includes(path)) return
+    if (!stats?.isDirectory() || path === GENERATED_FOLDER) return
     for (const name of readdirSync(join(projectDir, path)).sort()) addToHash(`${path}/${name}`)
   }
   inputs.forEach(addToHash)

@@ -13,7 +13,6 @@ import { watchWorkspace } from '#database/cluster/workspace/workspace-watch'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
 import { withScreenReads } from '#database/rpc/screen-reads'
 import { text } from '#locales/app/text'
-import { EXAMPLE_SEEDS } from '#tools/examples/common/colour-vector'
 import type { ExternalCluster } from './connections/connection'
 import { alreadyOpenError, notRunningError, sessionViewOf, type OpenCluster } from './open-cluster'
 import { resolveWorkspaceDirectory, workspaceName, type RecentWorkspaces } from './recent-workspaces'
@@ -260,7 +259,6 @@ export class Session {
       ...options,
       settings,
       schedulers: 'on',
-      indexSeeds: EXAMPLE_SEEDS,
       isolation: this.#parts.isolation,
     })
     // From here on, `#closeOnce` also closes the host.

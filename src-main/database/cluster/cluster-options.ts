@@ -1,5 +1,4 @@
 import type { Env } from '#base/env'
-import type { IndexSeed } from '../model/index-seed'
 import type { RemotePermission } from '../rpc/node-access'
 import type { ClusterTopology } from './cluster-topology'
 import type { RawEngineSpec, UserEngine } from './engines/user-engine'
@@ -65,8 +64,6 @@ export interface ClusterOptions {
   readonly remoteAccess?: readonly RemotePermission[] | undefined
   /** The options for recording engine calls. They apply to this start only, and are not saved with the cluster. */
   readonly recording?: RecordingOptions | undefined
-  /** Fixed seeds for vector indexes, for this start only. Default: every index gets a random seed. */
-  readonly indexSeeds?: readonly IndexSeed[] | undefined
   readonly entries?: NodeEntries | undefined
   readonly settings?: Partial<NodeSettings> | undefined
   /** The mode of the schedulers in a new cluster; an existing one keeps its setting. Default `off`. */

@@ -1,6 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
-import type { IndexSeed } from '../model/index-seed'
 import type { RemotePermission } from '../rpc/node-access'
 import type { RecordingOptions } from './cluster-options'
 import { recordedNodes } from './cluster-record'
@@ -12,7 +11,6 @@ import { joinDiskPath } from './workspace/disk-path'
 export interface StartChoices {
   readonly remoteAccess?: readonly RemotePermission[] | undefined
   readonly recording?: RecordingOptions | undefined
-  readonly indexSeeds?: readonly IndexSeed[] | undefined
 }
 
 /**
@@ -21,7 +19,7 @@ export interface StartChoices {
  */
 export function nodeConfigs(
   { directory, record }: ClusterWorkspace,
-  { remoteAccess = [], recording, indexSeeds }: StartChoices = {},
+  { remoteAccess = [], recording }: StartChoices = {},
 ): readonly NodeConfig[] {
   const { clusterId, engine, storeEngines, host, settings, ports } = record
   const nodesWithAddresses = recordedNodes(record).map(({ nodeId, role, name }) => {
@@ -48,7 +46,6 @@ export function nodeConfigs(
     stores,
     settings,
     remoteAccess,
-    indexSeeds,
     ...(recording !== undefined && {
       recording: { path: joinDiskPath(recording.directory, node.name), hidesValues: recording.hidesValues },
     }),

@@ -1,4 +1,3 @@
-import type { RawWriteOperation } from '../raw-engines/raw-write-batch'
 import type { Tracer } from '../tracing/stage'
 import type { RegionEvent } from './region-change'
 
@@ -9,13 +8,8 @@ export interface EngineListener {
   readonly leaderStopped?: (regionId: number) => void
   /** Reports a region's new leader. `leaderStoreId` is 0 if the leader is unknown. */
   readonly leaderChanged?: (regionId: number, leaderStoreId: number) => void
-  /**
-   * Reports that a write begins, so reads may see it from now on. `written` follows unless the replica fails; after a
-   * failed write, it has no operations.
-   */
-  readonly writing?: (regionId: number) => void
-  /** Reports the operations of applied commands, in order, and before their clients get a response. */
-  readonly written?: (regionId: number, operations: readonly RawWriteOperation[]) => void
+  /** Reports that commands were applied, before their clients get a response. */
+  readonly written?: (regionId: number) => void
   /** Reports a change of regions after it was written, with its trace if it has one. The call is not repeated after a crash. */
   readonly regionsChanged?: (event: RegionEvent, trace?: Tracer) => void
   /** Reports that a replica has reached the entry of a consistency check. It applies no later entry until this call returns. */

@@ -1,8 +1,6 @@
 import type { KeyValue } from '#base/bytes/bytes'
 import type { ExpiringPair } from '../model/expiring-pair'
 import type { KeyRange } from '../model/key-range'
-import type { VectorReader } from './vectors/vector-reader'
-import type { VectorRegion } from './vectors/vector-records'
 
 /** One MVCC version of a key. */
 export interface StoredVersion extends KeyValue {
@@ -35,13 +33,6 @@ export interface EngineScan {
   close(): Promise<void>
 }
 
-export interface MeasureOptions {
-  /** The number of stored bytes after which counting stops. */
-  readonly maxBytes?: number
-  /** Whether to add the scalar and table data of each vector to its size. */
-  readonly hasVectors?: boolean
-}
-
 /** The number, size and bounds of the live keys in a range. */
 export interface RangeMeasure {
   readonly keyCount: number
@@ -69,21 +60,15 @@ export interface EngineReader {
   kvGet(key: Uint8Array, ts?: bigint): Promise<Uint8Array | undefined>
   /** Returns the values in the order of the keys. */
   kvBatchGet(keys: readonly Uint8Array[], ts?: bigint): Promise<ReadonlyArray<Uint8Array | undefined>>
-  /**
-   * Reads vectors at `ts`, or the newest ones if it is undefined. The snapshot is taken at once, and closes when `read`
-   * has settled.
-   */
-  readVectors<Result>(
-    region: VectorRegion,
-    ts: bigint | undefined,
-    read: (vectors: VectorReader) => Promise<Result>,
-  ): Promise<Result>
   /** Opens a scan on a snapshot, which later writes do not affect. */
   scan(options: EngineScanOptions): EngineScan
   /** Returns the stored versions of a range in key order, newest first for each key. */
   versions(range: KeyRange, options?: VersionsOptions): Promise<readonly StoredVersion[]>
-  /** Counts the keys of a range. Large values are not read, so expired ones count until they are removed. */
-  measure(range: KeyRange, options?: MeasureOptions): Promise<RangeMeasure>
+  /**
+   * Counts the keys of a range, and stops after `maxBytes` stored bytes. Large values are not read, so expired ones count
+   * until they are removed.
+   */
+  measure(range: KeyRange, options?: { readonly maxBytes?: number }): Promise<RangeMeasure>
   /** Returns a key that divides a range at the given position, or undefined if there is none. */
   findSplitKey(range: KeyRange, position: SplitPosition): Promise<Uint8Array | undefined>
 }

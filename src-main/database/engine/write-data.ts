@@ -1,6 +1,5 @@
 import type { KeyValue } from '#base/bytes/bytes'
 import type { KeyRange } from '../model/key-range'
-import type { EncodedVector } from './vectors/vector-records'
 
 /** A write that sets keys, whether they exist or not. */
 export interface PutDatum {
@@ -69,22 +68,6 @@ export interface DeleteVersionRangesDatum {
   readonly ranges: readonly KeyRange[]
 }
 
-/** A write that sets vectors, whether their ids exist or not. */
-export interface VectorAddDatum {
-  readonly kind: 'vector-add'
-  readonly vectors: readonly EncodedVector[]
-  /** Whether the client called the write an update. As in DingoDB, the flag is logged but has no effect. */
-  readonly isUpdate: boolean
-  readonly expiresAtMs?: number | undefined
-}
-
-/** A write that deletes vectors. The result's `keyStates` says which existed before the request. */
-export interface VectorDeleteDatum extends ConditionalDatum {
-  readonly kind: 'vector-delete'
-  /** The ids of the vectors to delete. None is negative. */
-  readonly ids: readonly bigint[]
-}
-
 /** One operation of a non-transactional write to a region. */
 export type WriteDatum =
   | PutDatum
@@ -94,13 +77,11 @@ export type WriteDatum =
   | DeleteRangeDatum
   | DeleteVersionsDatum
   | DeleteVersionRangesDatum
-  | VectorAddDatum
-  | VectorDeleteDatum
 
 export interface WriteResult {
   /** The timestamp of the written versions. */
   readonly ts: bigint
-  /** The outcome for each key of a put-if-absent, compare-and-set, delete-batch or vector-delete; otherwise empty. */
+  /** The outcome for each key of a put-if-absent, compare-and-set or delete-batch; otherwise empty. */
   readonly keyStates: readonly boolean[]
   /** The log entry that carried the write, or undefined for an engine without a log. */
   readonly entry?: { readonly index: number; readonly term: number } | undefined

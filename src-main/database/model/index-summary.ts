@@ -1,14 +1,12 @@
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
-import type { RegionIndexState } from './index-state'
 import type { IndexConcern } from './region-choices'
 
 /**
- * The state of a replica's vector index. Searches work in the first three states.
+ * The state of a replica's vector index in DingoDB; this program's stores have none. Searches work in the first three states.
  * - `rebuilding`: the index from before a split, or one with many deleted vectors, still answers.
  * - `incomplete`: the store calls the index ready, but it lacks stored vectors.
- * - `not-ready`: a DingoDB store is loading or building the index.
- * - `closed`: the store has not opened the region since it started.
+ * - `not-ready`: the store is loading or building the index.
  * - `absent`: the replica is a follower, which has no index.
  */
 export type IndexCondition =
@@ -16,12 +14,10 @@ export type IndexCondition =
   | 'rebuilding'
   | 'rebuild-failed'
   | 'incomplete'
-  | 'building'
   | 'not-ready'
   | 'failed'
   | 'unreported'
   | 'leaderless'
-  | 'closed'
   | 'absent'
 
 /** The vector index of a region or replica, as screens and commands show it. */
@@ -33,20 +29,6 @@ export interface IndexSummary {
   readonly stored?: number | undefined
   /** The first ids of stored vectors whose field `dimension` is missing or wrong, if that was checked. */
   readonly invalidIds?: readonly string[] | undefined
-  /** The progress of the build. Only the state `building` has it. */
-  readonly build?: RegionIndexState['build']
-  /** The reason why the last build failed. DingoDB stores do not report it. */
-  readonly failure?: string | undefined
-}
-
-/** Summarizes the state of an index for display. `version` is the current version of the region's epoch. */
-export function summarizeIndex(index: RegionIndexState, version: number): IndexSummary {
-  const { isReady, counts, builtForVersion = 1, build, failure } = index
-  if (failure !== undefined) return { state: isReady ? 'rebuild-failed' : 'failed', failure: failure || undefined }
-  if (!isReady) return build === undefined ? { state: 'not-ready' } : { state: 'building', build }
-  // After a split, the old index also counts the vectors of the other region.
-  if (build !== undefined || builtForVersion < version) return { state: 'rebuilding' }
-  return { state: 'ready', count: counts?.count }
 }
 
 /** Whether the index is known to answer searches. */
@@ -57,7 +39,7 @@ export const isIndexSearchable = ({ state }: IndexSummary): boolean =>
 export function indexProblemOf({ state }: IndexSummary): IndexConcern | undefined {
   if (state === 'failed') return 'index-failed'
   if (state === 'incomplete') return 'index-incomplete'
-  return state === 'not-ready' || state === 'building' ? 'index-not-ready' : undefined
+  return state === 'not-ready' ? 'index-not-ready' : undefined
 }
 
 /** Returns the message that names the vectors that keep DingoDB from building a complete index. */
@@ -79,12 +61,11 @@ export function vectorCountText(count: number, format = formatEnglishCount): Tex
 }
 
 /** Describes an index, as in `ready, 139 vectors` or `not ready: searches fail`. */
-export function describeIndexSummary({ state, count, stored, build }: IndexSummary, format = formatEnglishCount): Text {
+export function describeIndexSummary({ state, count, stored }: IndexSummary, format = formatEnglishCount): Text {
   if (state === 'incomplete') {
     if (stored === undefined) return text('indexSummary.state.incomplete')
     return text('indexSummary.state.incompleteWith', { indexed: format(count ?? 0), stored: format(stored) })
   }
   if (count !== undefined) return text('indexSummary.state.readyWith', { vectors: vectorCountText(count, format) })
-  if (build?.total === undefined) return text(`indexSummary.state.${state}`)
-  return text('indexSummary.state.buildingWith', { done: format(build.done), total: format(build.total) })
+  return text(`indexSummary.state.${state}`)
 }

@@ -54,7 +54,6 @@ export type CommandAction =
   | MergeAction
   | ChangePeerAction
   | { readonly type: 'CMD_TRANSFER_LEADER'; readonly peer: Peer; readonly isForced: boolean }
-  | { readonly type: 'CMD_UPDATE_DEFINITION'; readonly region: Region }
   | { readonly type: 'CMD_SWITCH_SPLIT'; readonly isSplitDisabled: boolean }
   | { readonly type: TypeWithoutArguments }
 
@@ -116,6 +115,7 @@ type TypeWithoutArguments = DingoEnumName<`CMD_${
   | 'PURGE'
   | 'STOP'
   | 'SNAPSHOT_VECTOR_INDEX'
+  | 'UPDATE_DEFINITION'
   | 'HOLD_VECTOR_INDEX'
   | 'DESTROY_EXECUTOR'
   | 'DELETE_DATA'}`>

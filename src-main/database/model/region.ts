@@ -86,3 +86,6 @@ export const storeIdsOf = ({ peers }: Pick<Region, 'peers'>): number[] => peers.
 /** Returns the region's peer on a store, or undefined if the store has no replica. */
 export const peerOn = ({ peers }: Pick<Region, 'peers'>, storeId: number): Peer | undefined =>
   peers.find((peer) => peer.storeId === storeId)
+
+/** Whether a region has vectors, so that only IndexService may write its rows. */
+export const isIndexRegion = ({ vectorIndex }: Region): boolean => vectorIndex !== undefined

@@ -6,19 +6,19 @@ import type { DingoEnumName } from './dingo-enum-name'
  */
 export type VectorMetric = 'l2' | 'inner-product' | 'cosine' | 'hamming'
 
-/** The kinds of indexes that our stores build. `bruteforce` searches like `flat`; `binary-flat` has vectors of bits. */
-export const SUPPORTED_INDEX_TYPES = ['flat', 'hnsw', 'bruteforce', 'binary-flat'] as const
-
-/** The type of a vector index. Those outside {@link SUPPORTED_INDEX_TYPES} occur only in real DingoDB clusters. */
+/** The type of a vector index. This program's stores build none of them, but compare all vectors in every search. */
 export type VectorIndexKind =
-  | (typeof SUPPORTED_INDEX_TYPES)[number]
+  | 'flat'
+  | 'hnsw'
+  | 'bruteforce'
+  | 'binary-flat'
   | 'ivf-flat'
   | 'ivf-pq'
   | 'diskann'
   | 'binary-ivf-flat'
 
 /** The parameters of an HNSW graph. */
-export interface HnswDefinition {
+interface HnswDefinition {
   /** The maximum number of a vector's neighbours on the upper levels (HNSW's M). Level 0 allows twice as many. */
   readonly nlinks: number
   /** The number of candidates that an insertion keeps while it looks for neighbours. */
@@ -53,7 +53,7 @@ export const isScalarTypeName = (name: unknown): name is ScalarTypeName =>
 export interface ScalarColumn {
   readonly key: string
   readonly type: ScalarTypeName
-  /** Whether the field is required, and is also stored on its own for filters (`enable_speed_up`). */
+  /** Whether the field is required. DingoDB also stores it on its own, for filters (`enable_speed_up`). */
   readonly isSpedUp: boolean
 }
 
@@ -79,6 +79,6 @@ export const isBinaryIndex = ({ type }: Pick<VectorIndexDefinition, 'type'>): bo
 export const declaredScalarType = ({ scalarSchema }: VectorIndexDefinition, key: string): ScalarTypeName | undefined =>
   scalarSchema.find((column) => column.key === key)?.type
 
-/** Returns whether a search in this index compares all vectors, and so misses none. */
+/** Returns whether DingoDB's search in this index compares all vectors, and so misses none. */
 export const isExactIndex = ({ type }: Pick<VectorIndexDefinition, 'type'>): boolean =>
   ['flat', 'bruteforce', 'binary-flat'].includes(type)

@@ -59,8 +59,8 @@ export class Storage {
   }
 
   /**
-   * Returns a reader of the region's engine, which first proves that its replica is up to date. Gets, scans and vector
-   * searches all begin here; for a get, this is the stage `storage.kvGet`.
+   * Returns a reader of the region's engine, which first proves that its replica is up to date. Gets and scans
+   * begin here; for a get, this is the stage `storage.kvGet`.
    *
    * @throws SandboxError the errors of {@link Engine.newReader}; DINGODB_ERROR EREGION_VERSION after a split or merge
    */

@@ -4,7 +4,6 @@ import type { StoreOwnMetrics } from '#proto/dingodb/common_pb'
 import type { Engine, TimestampProvider } from '../engine/engine'
 import type { EngineListener } from '../engine/engine-listener'
 import type { ReplicaRecords } from '../engine/replica-records'
-import type { IndexSeed } from '../model/index-seed'
 import type { NodeFault } from '../model/node-fault'
 import type { Region } from '../model/region'
 import type { Replica } from '../model/replica'
@@ -16,7 +15,6 @@ import type { RpcChannels } from '../rpc/rpc-channel'
 import type { TraceProbe } from '../tracing/trace-probe'
 import type { StoreIdentity, StoreMetaManager } from './meta/store-meta-manager'
 import type { Storage } from './storage'
-import type { OpenIndex } from './vector-indexes/running-index'
 
 /** Metrics of the machine and the process; unknown ones are missing. */
 export type HostMetrics = Partial<Omit<Plain<StoreOwnMetrics>, 'id'>>
@@ -46,7 +44,7 @@ export interface StoreNodeOptions extends StoreIdentity {
   readonly env: Env
   /**
    * The store's raw engine, which the caller must close. It needs the column families `default`, `meta`, `data`, `lock`
-   * and `write`, and `VECTOR_FAMILIES` for vectors.
+   * and `write`.
    */
   readonly rawEngine: RawEngine
   /** Creates the engines that serve regions. The node calls it once, and closes them when it stops. */
@@ -57,10 +55,6 @@ export interface StoreNodeOptions extends StoreIdentity {
   readonly settings?: StoreSettings | undefined
   /** Returns the machine's metrics for a heartbeat. By default, none are reported. */
   readonly hostMetrics?: (() => HostMetrics | Promise<HostMetrics>) | undefined
-  /** Creates a vector index, and so decides where it runs. By default, it runs in the store's thread, in slices. */
-  readonly openIndex?: OpenIndex | undefined
-  /** Fixed seeds for vector indexes. An index that matches none of them gets a random seed. */
-  readonly indexSeeds?: readonly IndexSeed[] | undefined
   /** Returns the faults that the node reports about itself. Default: none. */
   readonly faults?: (() => Promise<readonly NodeFault[]>) | undefined
   /** Access to the replicas in the Raft log, set only if the raw engine has lost durable writes and may lack some of them. */

@@ -35,9 +35,6 @@ import { TransactionStreams } from './service/transaction-streams'
 import { Storage } from './storage'
 import type { StoreContext, StoreNodeOptions } from './store-node-options'
 import { registerStoreServices, ServiceGuard, type StorePorts } from './store-services'
-import type { OpenIndex } from './vector-indexes/running-index'
-import { SlicedIndex } from './vector-indexes/sliced-index'
-import { VectorIndexes } from './vector-indexes/vector-indexes'
 
 /** The delay before the space of a removed replica is reclaimed a second time, when its reads have usually ended. */
 const RECLAIM_AGAIN_MS = 5_000
@@ -51,7 +48,6 @@ export class StoreNode {
   readonly garbage: GarbageCollector
   readonly consistency: ConsistencyChecker
   readonly lockWaits: LockWaits
-  readonly vectorIndexes: VectorIndexes
   readonly options: StoreNodeOptions
   readonly #context: StoreContext
   readonly #guard = new ServiceGuard()
@@ -92,14 +88,8 @@ export class StoreNode {
       this.#finisher.handleChange(event, this.controller.tracerOf(trace))
       this.#onReplicaChanged(event.regionId)
     }
-    const openIndex: OpenIndex = options.openIndex ?? ((definition, seed) => new SlicedIndex(definition, seed, clock))
-    const { probe = noProbe, indexSeeds = [] } = options
-    const rawEngineOf = (region: Replica) => this.storage.rawEngineOf(region)
-    this.vectorIndexes = new VectorIndexes(
-      { env, rawEngineOf, openIndex, indexSeeds, probe, report, onWarning },
-      (id) => this.meta.find(id),
-    )
-    const listener = this.vectorIndexes.wrapListener({
+    const { probe = noProbe } = options
+    const listener: EngineListener = {
       ...reportRegionEvents(this.meta, { report, onChanged, onFailed }),
       written: (regionId) => {
         this.#periodicChecks.markChanged(regionId)
@@ -107,7 +97,7 @@ export class StoreNode {
       checkReached: (regionId, logIndex) => {
         this.consistency.takeSnapshot(regionId, logIndex)
       },
-    })
+    }
     const records = this.meta.regions
     this.storage = new Storage(options.createEngines({ rawEngine, timestamps: this.#timestamps, records, listener }))
     const wake = (region: Replica, isPreferred = true) =>
@@ -125,7 +115,7 @@ export class StoreNode {
     this.garbage = new GarbageCollector(context)
     this.consistency = new ConsistencyChecker(context)
     this.#periodicChecks = new PeriodicChecks(context, this.consistency.differences)
-    this.#reporter = new StoreReporter(context, this.#regionStats, this.vectorIndexes)
+    this.#reporter = new StoreReporter(context, this.#regionStats)
     this.#deletedSweeper = new DeletedRegionSweeper(context)
     this.#heartbeat = new StoreHeartbeat({
       clock,
@@ -210,7 +200,6 @@ export class StoreNode {
       scans: this.#scans,
       streams: this.#streams,
       lockWaits: this.lockWaits,
-      vectorIndexes: this.vectorIndexes,
       report: this.#reporter,
       timestamps: this.#timestamps,
       settings: { ...defaultServiceSettings },
@@ -311,14 +300,7 @@ export class StoreNode {
 
   async #stopParts(): Promise<void> {
     this.#guard.set('stopped')
-    const parts = [
-      this.#heartbeat,
-      this.#regionStats,
-      this.garbage,
-      this.#lostReplicas,
-      this.controller,
-      this.vectorIndexes,
-    ]
+    const parts = [this.#heartbeat, this.#regionStats, this.garbage, this.#lostReplicas, this.controller]
     for (const part of [...parts, this.#elections, this.#supervisor, this.#periodicChecks, this.consistency])
       part?.stop()
     this.#timestamps.close()

@@ -15,14 +15,14 @@ import { withFatalRequestGuard } from '../rpc/fatal-requests'
 import type { ServiceRegistry } from '../rpc/service-registry'
 import type { ConsistencyChecker } from './consistency/consistency-checker'
 import type { RegionController } from './controller/region-controller'
-import { createIndexService } from './index-service/index-service'
-import { createUtilService } from './index-service/util-service'
 import { createDebugService, type InspectionContext } from './inspection/debug-service'
 import { createNodeService } from './inspection/node-service'
 import type { StoreServerMeta } from './meta/store-meta-manager'
 import type { StoreServiceContext } from './service/region-handler'
 import { createSplitKeyService } from './service/split-key-service'
 import { createStoreService } from './service/store-service'
+import { createIndexService } from './vectors/index-service'
+import { createUtilService } from './vectors/util-service'
 
 /** The service registries of a store's two ports: one for clients and coordinators, and one for Raft. */
 export interface StorePorts {

@@ -76,13 +76,6 @@ export class BreakpointMatcher {
     )
   }
 
-  /** Whether a breakpoint names this stage, and fits the region. */
-  mayStopStage(stage: StageName, regionId: number): boolean {
-    return this.#enabledLocalBreakpoints.some(
-      ({ breakpoint }) => breakpoint.stage === stage && (breakpoint.regionId ?? regionId) === regionId,
-    )
-  }
-
   /** Counts a hit for every matching breakpoint, and returns the first one that has reached its `hitCount`. */
   match(occurrence: StageOccurrence): Breakpoint | undefined {
     let triggeredBreakpoint: Breakpoint | undefined

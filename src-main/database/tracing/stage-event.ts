@@ -35,7 +35,7 @@ export interface StageEvent {
   /** The node on which the stage ran, or 0 for the client. */
   readonly nodeId: number
   readonly stage: StageName
-  /** The trace that the stage belongs to. It is undefined for untraced messages and background work. */
+  /** The trace that the stage belongs to. It is undefined for untraced messages. */
   readonly traceId: string | undefined
   readonly operation: OperationName | undefined
   readonly regionId: number | undefined

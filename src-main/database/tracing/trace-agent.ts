@@ -204,11 +204,6 @@ export class TraceAgent implements TraceProbe {
     return this.#enter({ operation: undefined, regionId, entry: undefined }, stage, describe)
   }
 
-  enterBackground(regionId: number, stage: StageName, describe: () => StageDescription): OpenStage | undefined {
-    if (!this.#breakpoints.mayStopStage(stage, regionId)) return undefined
-    return this.#enter({ operation: undefined, regionId, entry: undefined }, stage, describe)
-  }
-
   #isSampled(operation: string, regionId: number | undefined, key: Uint8Array | undefined): boolean {
     const rule = this.#rule
     if (rule.oneIn === 0) return false

@@ -81,8 +81,6 @@ export interface TraceProbe {
   wantsMessage(messageType: string): boolean
   /** Begins a stage of a Raft message that belongs to no traced operation. */
   enterMessage(regionId: number, stage: StageName, describe: () => StageDescription): OpenStage
-  /** Begins a stage of work that belongs to no request. Returns undefined unless a breakpoint names this stage. */
-  enterBackground(regionId: number, stage: StageName, describe: () => StageDescription): OpenStage | undefined
 }
 
 /** A probe that traces nothing. */
@@ -99,7 +97,6 @@ export const noProbe: TraceProbe = {
   endRegion: () => undefined,
   wantsMessage: () => false,
   enterMessage: () => noopStage,
-  enterBackground: () => undefined,
 }
 
 const noopStage: OpenStage = { resumed: undefined, leave: () => undefined }

@@ -4,7 +4,7 @@ import type { VectorTable } from '#database/client/vectors/vector-table'
 import { DEFAULT_SCHEMA } from '#database/model/rows/table-description'
 import { Errno } from '#proto/dingodb/error_pb'
 import { colourRows } from './common/colour-rows'
-import { COLOUR_INDEX, COLOUR_TABLE, isColourTable, isLessonColourTable } from './common/colour-vector'
+import { COLOUR_DEFINITION, COLOUR_TABLE, isColourTable } from './common/colour-vector'
 
 /**
  * Creates the example `colours` unless it exists, and adds the colours that it lacks. Another table of that name is left alone: the
@@ -27,10 +27,10 @@ export async function ensureColourTable(client: ClusterClient): Promise<VectorTa
 async function findOrCreate({ tables, vectors }: ClusterClient): Promise<VectorTable> {
   const listOptions = { schema: DEFAULT_SCHEMA }
   const [keyValueTables, vectorTables] = await Promise.all([tables.list(listOptions), vectors.list(listOptions)])
-  const existingTable = vectorTables.find((table) => isColourTable(table) && !isLessonColourTable(table))
+  const existingTable = vectorTables.find(isColourTable)
   if (existingTable !== undefined) return existingTable
   const takenNames = new Set([...keyValueTables, ...vectorTables].map(({ name }) => name.toLowerCase()))
   let name = COLOUR_TABLE
   for (let suffix = 2; takenNames.has(name); suffix++) name = `${COLOUR_TABLE}_${suffix}`
-  return vectors.create({ name, ...COLOUR_INDEX })
+  return vectors.create({ name, ...COLOUR_DEFINITION })
 }

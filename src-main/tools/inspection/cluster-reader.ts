@@ -317,7 +317,7 @@ export class ClusterReader {
     if (this.clock.monotonicMs() - (this.#confirmedAtMs.get(leaders) ?? -Infinity) < MAPS_TTL_MS) return maps
     const [currentLeaders, currentIndexes] = await Promise.all([
       this.askLeaders(this.client(), maps.stores, maps.regions),
-      refreshIndexes(this.client(), maps, this.isRemote),
+      refreshIndexes(this.client(), maps),
     ])
     if (haveSameProblems(leaders, currentLeaders) && haveSameIndexProblems(maps.askedIndexes, currentIndexes)) {
       this.#confirmedAtMs.set(leaders, this.clock.monotonicMs())
@@ -370,7 +370,7 @@ export class ClusterReader {
     const reports = this.isRemote
       ? coordinatorReports
       : await refreshFollowerStatus(client, stores, coordinatorReports, { timeoutMs: LEADERS_TIMEOUT_MS })
-    const askedIndexes = await refreshIndexes(client, { stores, regions, reports }, this.isRemote)
+    const askedIndexes = await refreshIndexes(client, { stores, regions, reports })
     const previousVectorRegionCount = this.#sqlVectorRegions?.regions.length ?? 0
     this.#sqlVectorRegions = { client, regions: regions.map(({ entry }) => entry).filter(isSqlVectorRegion) }
     let current = previousVectorRegionCount === this.#sqlVectorRegions.regions.length ? names : await this.catalogue(0)

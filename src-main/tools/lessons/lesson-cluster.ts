@@ -2,15 +2,12 @@ import type { Clock } from '#base/env'
 import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, DefinedTable } from '#database/client/cluster-client'
-import type { VectorTable } from '#database/client/vectors/vector-table'
 import type { ClusterControl } from '#database/cluster/cluster-control'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import { storeNumber } from '#database/model/node-number'
 import { storeIdsOf } from '#database/model/region'
 import type { StorageEngineName } from '#database/model/rows/table-description'
 import { PAUSE_UNTIL_SETTING } from '#database/model/scheduling'
-import { colourRows } from '../examples/common/colour-rows'
-import { COLOUR_INDEX, isLessonColourTable, LESSON_COLOUR_TABLE } from '../examples/common/colour-vector'
 import type { Transfer } from '../stepping/transfers'
 import { LESSON_TABLE_COMMENT } from './common/lesson-table'
 import { lessonFailed, type LessonFailure } from './lesson-failure'
@@ -29,7 +26,7 @@ export interface LessonClusterParts {
 }
 
 /** The contents of a lesson's table. */
-export type LessonRows = 'pairs' | 'transactions' | 'colours'
+export type LessonRows = 'pairs' | 'transactions'
 
 const TABLE_NAME = 'lesson'
 /** The maximum number of replicas of a lesson's region. */
@@ -50,7 +47,6 @@ export class LessonCluster {
   #table: DefinedTable | undefined
   /** The table and region on each engine, only in a lesson that compares engines. */
   readonly #tablesByEngine = new Map<StorageEngineName, { readonly table: DefinedTable; readonly regionId: number }>()
-  #colourTable: VectorTable | undefined
   #regionId: number | undefined
   /** The stores with a replica, in the order of {@link lessonStoreRoles}. */
   #replicaStoreIds: readonly number[] = []
@@ -83,11 +79,6 @@ export class LessonCluster {
     return this.#table?.name ?? this.#unusedTableName
   }
 
-  get colours(): VectorTable {
-    if (this.#colourTable === undefined) throw new SandboxError('INTERNAL', 'The lesson has no table of colours.')
-    return this.#colourTable
-  }
-
   /**
    * Repairs all faults, adds stores until `storeCount` are running, removes old lesson tables and pauses the
    * schedulers.
@@ -105,7 +96,7 @@ export class LessonCluster {
       const onlineStoreIds = new Set(registeredStores.flatMap(({ id, state }) => (state === 'STORE_NORMAL' ? id : [])))
       return this.#runningStores().every(({ nodeId }) => onlineStoreIds.has(nodeId))
     })
-    this.#unusedTableName = await this.#findUnusedName(TABLE_NAME, '-')
+    this.#unusedTableName = await this.#findUnusedName(TABLE_NAME)
   }
 
   #runningStores() {
@@ -127,9 +118,7 @@ export class LessonCluster {
   async #createAndAssignRoles(rows: LessonRows, traceId: string | undefined): Promise<void> {
     const { client } = this.#parts
     const replicas = Math.min(this.#runningStores().length, MAX_REPLICAS)
-    const [region] = await (rows === 'colours'
-      ? this.#createColourTable(replicas)
-      : this.#createTable(replicas, rows, traceId))
+    const [region] = await this.#createTable(replicas, rows, traceId)
     this.#regionId = Number(region?.id?.entityId ?? 0)
     const { entry } = await client.regions.get(this.#regionId)
     this.#replicaStoreIds = storeIdsOf(entry).sort((left, right) => left - right)
@@ -146,7 +135,7 @@ export class LessonCluster {
     assert(this.#table !== undefined && this.#regionId !== undefined, 'the lesson has its first table')
     this.#tablesByEngine.set('raft', { table: this.#table, regionId: this.#regionId })
     for (const engine of ['rocks', 'memory'] as const) {
-      const name = await this.#findUnusedName(`${TABLE_NAME}-${engine}`, '-')
+      const name = await this.#findUnusedName(`${TABLE_NAME}-${engine}`)
       const table = await tables.create({ name, comment: LESSON_TABLE_COMMENT, engine, storeId: this.nodeOf('leader') })
       const [region] = await tables.regions(table)
       this.#tablesByEngine.set(engine, { table, regionId: Number(region?.id?.entityId ?? 0) })
@@ -176,23 +165,12 @@ export class LessonCluster {
     return tables.regions(this.#table)
   }
 
-  async #createColourTable(replicas: number) {
-    const { vectors } = this.#parts.client
-    this.#colourTable = await vectors.create({
-      name: await this.#findUnusedName(LESSON_COLOUR_TABLE, '_'),
-      ...COLOUR_INDEX,
-      replicas,
-    })
-    await vectors.put(this.#colourTable, colourRows())
-    return vectors.regions(this.#colourTable)
-  }
-
-  async #findUnusedName(baseName: string, separator: string): Promise<string> {
+  async #findUnusedName(baseName: string): Promise<string> {
     const { tables, vectors } = this.#parts.client
     const takenNames = new Set([...(await tables.list()), ...(await vectors.list())].map(({ name }) => name))
     for (let number = 2, name = baseName; ; number++) {
       if (!takenNames.has(name)) return name
-      name = `${baseName}${separator}${number}`
+      name = `${baseName}-${number}`
     }
   }
 
@@ -404,7 +382,7 @@ export async function cleanUpAfterLesson(client: ClusterClient): Promise<void> {
   await pauseSchedulersUntil(client, 0).finally(() => removeLessonTables(client))
 }
 
-async function removeLessonTables({ tables, vectors }: ClusterClient): Promise<void> {
+async function removeLessonTables({ tables }: ClusterClient): Promise<void> {
   const isLessonTable = ({
     name,
     definition,
@@ -413,7 +391,6 @@ async function removeLessonTables({ tables, vectors }: ClusterClient): Promise<v
     readonly definition: { readonly comment: string }
   }) => name.startsWith(TABLE_NAME) && definition.comment === LESSON_TABLE_COMMENT
   for (const table of await tables.list()) if (isLessonTable(table)) await tables.drop(table)
-  for (const table of await vectors.list()) if (isLessonColourTable(table)) await vectors.drop(table)
 }
 
 /** Pauses the schedulers until a wall time, so that no region splits, moves or changes its leader automatically. */

@@ -61,12 +61,6 @@ const clusterForms = [
   'expect no copy STORE KEY',
   /** Checks that two rows are in different regions. */
   'expect KEY apart from KEY',
-  /** Checks the nearest colour. A lesson with `search` or `watch` gets a table of the 139 colours. */
-  'search for COLOUR expecting VALUE',
-  'watch COLOUR keeping AMOUNT missing VALUE',
-  'compare with all',
-  'pause build',
-  'wait build',
 ] as const
 
 /** The statements that work on a run of the Lab, whose actions are in quotes. */
@@ -103,7 +97,6 @@ const argumentRules: Readonly<Record<string, ArgumentRule>> = {
     isValid: (value) => stageNames.some((stage) => stage === value),
   },
   AMOUNT: { possible: '30', isValid: (value) => /^[1-9]\d{0,8}$/.test(value) },
-  COLOUR: { possible: '55aa44', isValid: (value) => /^[\da-f]{6}$/.test(value) },
   STORE: {
     possible: lessonStoreRoles.join(', '),
     isValid: (value) => lessonStoreRoles.some((role) => role === value),

@@ -19,7 +19,6 @@ import {
   type LessonClusterParts,
   type LessonRows,
 } from './lesson-cluster'
-import { LessonColours } from './lesson-colours'
 import type { LessonEnvironment } from './lesson-environment'
 import { lessonFailed, type LessonFailure } from './lesson-failure'
 import type { ClusterStatement, Lesson, Placeholder, LessonStoreRole } from './lesson-file'
@@ -60,7 +59,6 @@ export class LessonRun implements LessonEnvironment {
   readonly #comparesEngines: boolean
   /** Whether the user watches the creation of the lesson's table. */
   readonly #showsCreation: boolean
-  readonly #colours: LessonColours
   readonly #userBreakpoints = new UserBreakpoints()
   readonly #onTrace: () => void
   #breakpointIds: readonly string[] = []
@@ -83,10 +81,9 @@ export class LessonRun implements LessonEnvironment {
     const rowKeys = steps.flatMap((step) => (step.kind === 'statement' ? valuesOf(step.statement, 'KEY') : []))
     this.#rowKeys = [...new Set(rowKeys)]
     const has = (forms: RegExp) => steps.some((step) => step.kind === 'statement' && forms.test(step.statement.form))
-    this.#tableKind = has(/^(search|watch) /) ? 'colours' : has(/ transfer /) ? 'transactions' : 'pairs'
+    this.#tableKind = has(/ transfer /) ? 'transactions' : 'pairs'
     this.#comparesEngines = has(/^use engine /)
     this.#showsCreation = has(/^trace create$/)
-    this.#colours = new LessonColours(this.#cluster, parts.client)
   }
 
   get regionId(): number | undefined {
@@ -102,7 +99,7 @@ export class LessonRun implements LessonEnvironment {
   }
 
   get scene(): LessonScene {
-    return { ...this.#sceneRecorder.scene, ...this.#colours.scene }
+    return this.#sceneRecorder.scene
   }
 
   get search(): LessonSearch | undefined {
@@ -127,7 +124,6 @@ export class LessonRun implements LessonEnvironment {
     if (this.#showsCreation) return
     await this.#cluster.create(this.#tableKind)
     if (this.#comparesEngines) await this.#cluster.addOtherEngines()
-    if (this.#tableKind === 'colours') return
     // Send a warm-up read: the traced client may still know a former leader, which would refuse the first request.
     const [row = ''] = this.#rowKeys
     const key = toBase64(this.#cluster.keyOf(row))
@@ -223,8 +219,6 @@ export class LessonRun implements LessonEnvironment {
       case 'resume':
         return this.resume()
       case 'kill STORE':
-        // Clear the last search, because the next text is no longer about it.
-        this.#colours.scene = {}
         return cluster.shutDown(first as LessonStoreRole, 'kill')
       case 'stop STORE':
         return cluster.shutDown(first as LessonStoreRole, 'stop')
@@ -268,16 +262,6 @@ export class LessonRun implements LessonEnvironment {
         return expectEqual('unexpectedValue', cluster.readFromReplica(first as LessonStoreRole, second), undefined)
       case 'expect KEY apart from KEY':
         return expectEqual('other', cluster.areInDifferentRegions(first, second), true)
-      case 'search for COLOUR expecting VALUE':
-        return this.#colours.search(first, second)
-      case 'watch COLOUR keeping AMOUNT missing VALUE':
-        return this.#colours.watch(first, Number(second), third)
-      case 'compare with all':
-        return this.#colours.compare()
-      case 'pause build':
-        return this.#pauseBuild()
-      case 'wait build':
-        return this.#waitForPause().then(() => undefined)
     }
   }
 
@@ -383,15 +367,6 @@ export class LessonRun implements LessonEnvironment {
     await this.#parts.tracing.continueAll()
     await this.#removeBreakpoints(oldBreakpointIds)
     await this.#cluster.waitUntil('notPaused', REQUEST_TIMEOUT_MS, hasArrived)
-  }
-
-  /**
-   * Pauses the build of an index before its second part. The clocks continue, because a store answers "not ready" only
-   * after a while.
-   */
-  async #pauseBuild(): Promise<void> {
-    await this.#parts.tracing.setMode('non-stop')
-    await this.#addBreakpoint({ stage: 'index.build', regionId: this.regionId, hitCount: 2 })
   }
 
   #pauseMessagesTo(role: LessonStoreRole): Promise<void> {

@@ -13,10 +13,10 @@ export const lessonParts = ['see', 'guess', 'do', 'keep'] as const
 export type LessonPart = (typeof lessonParts)[number]
 
 /**
- * The diagrams that a lesson can show. `stores` and `ranges` are on the Live screen, `storage` is on the Storage
- * screen, and `search` has its own screen.
+ * The diagrams that a lesson can show. `stores` and `ranges` are on the Live screen, and `storage` is on the
+ * Storage screen.
  */
-export const lessonPictures = ['stores', 'inside', 'ranges', 'storage', 'search', 'lab'] as const
+export const lessonPictures = ['stores', 'inside', 'ranges', 'storage', 'lab'] as const
 export type LessonPicture = (typeof lessonPictures)[number]
 
 /** The search for a row in the raw engine of a store. */
@@ -32,17 +32,6 @@ export interface LessonMessage {
   readonly to: number
 }
 
-/** A search of the lesson's colours that the page lets the user watch. */
-export interface LessonWatch {
-  readonly tableId: number
-  /** The query, as `#rrggbb`. */
-  readonly colour: string
-  readonly count: number
-  readonly efSearch: number
-  /** Whether the page also shows an exact search. */
-  readonly isCompared: boolean
-}
-
 /** The results of untraced statements, for the diagram on the Live screen. */
 export interface LessonScene {
   /** The stores that the lesson names, if one of them has no replica. */
@@ -53,10 +42,6 @@ export interface LessonScene {
   readonly epoch?: Epoch
   /** The user's last request, if it read one replica directly. `value` is undefined if the row is missing. */
   readonly read?: { readonly storeId: number; readonly row: string; readonly value: string | undefined } | undefined
-  /** The user's last search for a colour. `found` names the nearest; it is undefined if the index was not ready. */
-  readonly searched?: { readonly storeId: number; readonly colour: string; readonly found: string | undefined }
-  /** The search that the picture `search` shows. */
-  readonly watch?: LessonWatch
   /** The transfer of a second program, which is not traced. */
   readonly transfer?: {
     readonly amount: number

@@ -117,8 +117,8 @@ export const glossary = {
     text: 'A list of numbers that describes something, such as a colour or a text. Similar things have similar numbers.',
   },
   vectorIndex: {
-    name: 'Vector index (HNSW)',
-    text: 'Links each vector to a few similar ones. A search follows the links instead of comparing with all, so it is fast, but may miss some.',
+    name: 'Vector index',
+    text: 'Lets DingoDB find similar vectors without comparing all, which is fast, but may miss some. This program builds none, and compares all.',
   },
   memtable: {
     name: 'Memtable',

@@ -98,8 +98,8 @@ export const glossary: Texts<typeof en> = {
   },
   vector: { name: '向量（vector）', text: '描述某个事物（如颜色或文本）的一串数。相似的事物，数值也相近。' },
   vectorIndex: {
-    name: '向量索引（HNSW）',
-    text: '把每个向量与几个相似的向量连接起来。搜索沿着连接前进，而不是逐个比较，所以很快，但可能有遗漏。',
+    name: '向量索引',
+    text: 'DingoDB 用它查找相似向量而无需逐个比较，速度快，但可能有遗漏。本程序不建索引，而是比较所有向量。',
   },
   memtable: { name: '内存表（memtable）', text: '底层引擎在内存中排好序的最新写入。刷盘时把它们写成 SST 文件。' },
   wal: { name: '预写日志（WAL）', text: '底层引擎追加记录写入的文件，崩溃后用它恢复 memtable。' },

@@ -19,7 +19,6 @@ export const en = {
     replication: { title: 'Replication', about: 'How Raft keeps the replicas in sync when stores fail.' },
     regions: { title: 'Regions', about: 'How a table spreads over many stores.' },
     transactions: { title: 'Transactions', about: 'How several rows change together, or not at all.' },
-    vectors: { title: 'Vectors', about: 'How an index finds similar rows.' },
   },
   challenges: { title: 'Challenges in the Lab', about: 'Try to break our Raft.' },
   doneOf: '{done} of {all} done',

@@ -22,7 +22,6 @@ export const zhCN: Texts<typeof en> = {
     replication: { title: '复制', about: 'Store 故障时，Raft 如何让副本保持一致。' },
     regions: { title: '认识 Region', about: '一张表如何分布到多个 Store。' },
     transactions: { title: '事务', about: '多行数据如何一起改变。' },
-    vectors: { title: '向量', about: '索引如何找到相似的行。' },
   },
   challenges: { title: '实验室挑战', about: '试着找出我们的 Raft 的漏洞。' },
   doneOf: '已完成 {done}/{all}',

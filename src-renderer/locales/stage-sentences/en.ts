@@ -103,7 +103,6 @@ export const en = {
       peersChanged: 'records the new members',
     },
     snapshot: { save: 'saves a snapshot', install: 'installs the snapshot' },
-    index: { build: 'adds vectors to its index' },
   } satisfies ForEachStage,
   /** Explanations for the stages that their step's explanation does not cover. */
   why: {

@@ -99,7 +99,6 @@ export const zhCN: Texts<typeof en> = {
       peersChanged: '记录新成员',
     },
     snapshot: { save: '保存快照', install: '安装快照' },
-    index: { build: '把向量加入索引' },
   },
   why: {
     chooseEngine: {

@@ -89,7 +89,8 @@ export const en = {
     links: 'Links (nlinks)',
     linksText: '{count} for each vector on the upper levels, twice as many on level 0',
     candidates: 'Candidates for links (efConstruction)',
+    noIndex: 'none: every search compares all vectors',
     anyScalars: 'any',
-    regions: 'Each region stores the vectors for some of the ids. Its leader has an index of them.',
+    regions: 'Each region stores the vectors for some of the ids.',
   },
 } as const

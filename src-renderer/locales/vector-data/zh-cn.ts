@@ -87,7 +87,8 @@ export const zhCN: Texts<typeof en> = {
     links: '连接数（nlinks）',
     linksText: '上层每个向量 {count} 个，第 0 层加倍',
     candidates: '连接的候选数（efConstruction）',
+    noIndex: '无：每次搜索都比较所有向量',
     anyScalars: '任意',
-    regions: '每个 Region 保存一部分 ID 的向量，其 leader 持有这些向量的索引。',
+    regions: '每个 Region 保存一部分 ID 的向量。',
   },
 }

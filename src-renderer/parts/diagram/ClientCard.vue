@@ -8,8 +8,6 @@ defineProps<{
   state: string
   /** Whether the response violates an invariant. */
   isWrong?: boolean
-  /** A CSS colour, shown before the text. */
-  swatch?: string | undefined
   /** The client's name, which replaces the default "You". */
   name?: string | undefined
   /** The region's epoch as the client knows it. */
@@ -25,7 +23,7 @@ const { t } = useI18n()
       <User :size="15" aria-hidden="true" />{{ name ?? t('live.you') }}
       <b v-if="epoch !== undefined" class="epoch at-end small heavy">{{ t('live.client.epoch', { epoch }) }}</b>
     </strong>
-    <span class="one-line bold" :title="text"><i v-if="swatch" :style="{ background: swatch }" />{{ text }}</span>
+    <span class="one-line bold" :title="text">{{ text }}</span>
     <small class="small quiet clipped breaks" :title="state">{{ state }}</small>
   </section>
 </template>
@@ -53,15 +51,6 @@ span {
   display: block;
   margin-top: 5px;
   line-height: 17px;
-}
-
-i {
-  display: inline-block;
-  width: 13px;
-  height: 13px;
-  margin-right: 6px;
-  border-radius: 3px;
-  vertical-align: -2px;
 }
 
 small {

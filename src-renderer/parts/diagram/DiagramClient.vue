@@ -62,7 +62,6 @@ const centreX = computed(() => layout.you.x + layout.you.width / 2)
     :style="{ ...column, top: `${layout.you.y}px` }"
     :name="request.name"
     :text="request.text"
-    :swatch="request.swatch"
     :state="request.state"
     :is-wrong="request.isWrong ?? false"
     :epoch="request.epoch"

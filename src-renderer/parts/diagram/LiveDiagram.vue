@@ -77,10 +77,9 @@ const canvasStyle = computed(() => {
 const boxOf = (storeId: number) => storeBoxes.value.find((box) => box.storeId === storeId)
 /** The layout of the cards including their badges, at whose edges arrows begin and end. */
 const layoutWithBadges = computed(() =>
-  withBadges(layout.value, {
-    top: stores.some(({ card }) => (card.epoch ?? card.diskFault ?? card.diskDelayMs) !== undefined),
-    bottom: stores.some(({ card }) => card.index !== undefined),
-  }),
+  stores.some(({ card }) => (card.epoch ?? card.diskFault ?? card.diskDelayMs) !== undefined)
+    ? withBadges(layout.value)
+    : layout.value,
 )
 const boxWithBadgesOf = (storeId: number) => layoutWithBadges.value.storeBoxes.find((box) => box.storeId === storeId)
 

@@ -41,8 +41,6 @@ const {
   epoch?: string | undefined
   diskFault?: 'hang' | 'fail' | undefined
   line: StoreLine
-  /** The state of the vector index, in a region with vectors. `isLoaded` means that the store has an index or is building one. */
-  index?: { readonly text: string; readonly isLoaded: boolean } | undefined
   /** The stores that have voted, or that have saved the entry. */
   votes:
     | { readonly label?: string; readonly chips: readonly VoteChip[]; readonly needs: string; readonly all?: number }
@@ -127,9 +125,6 @@ const ringDashArray = computed(() => {
         }}</span>
       </p>
     </footer>
-    <span v-if="index" class="index one-line" :class="index.isLoaded ? 'held' : 'quiet'" :title="index.text">{{
-      index.text
-    }}</span>
     <span v-if="epoch !== undefined" class="epoch nowrap">{{ t('live.client.epoch', { epoch }) }}</span>
     <span v-if="diskFault" class="slow-disk person inline-row gap-1 nowrap">
       <HardDrive :size="13" aria-hidden="true" />{{ t(`live.brokenDisk.${diskFault}`) }}
@@ -217,7 +212,6 @@ header {
 
 /* On the edge, because small cards have no room left. */
 .slow-disk,
-.index,
 .epoch {
   position: absolute;
   top: -10px;
@@ -229,28 +223,9 @@ header {
   box-shadow: 0 0 0 1.5px var(--color-done-by-person);
   font-size: max(11.5px, var(--text-least));
   font-weight: 620;
-}
-
-.epoch {
   right: auto;
   left: 56px;
   box-shadow: 0 0 0 1.5px var(--hue);
-}
-
-.index {
-  top: auto;
-  right: auto;
-  bottom: -11px;
-  left: 10px;
-  max-width: calc(100% - 20px);
-  box-shadow: 0 0 0 1px var(--color-line-strong);
-  font-weight: 500;
-  line-height: 20px;
-}
-
-.index.held {
-  box-shadow: 0 0 0 1.5px var(--hue);
-  font-weight: 620;
 }
 
 .changed {

@@ -170,18 +170,13 @@ const BADGE_OVERHANG = 13
 /** The minimum gap between two rows, which leaves room for a link. */
 const MIN_ROW_GAP = 16
 
-/** Returns a layout whose cards include their badges on these edges, so that arrowheads end outside the badges. */
-export function withBadges(
-  layout: DiagramLayout,
-  edges: { readonly top: boolean; readonly bottom: boolean },
-): DiagramLayout {
+/** Returns a layout whose cards include their badges on the top edge, so that arrowheads end outside the badges. */
+export function withBadges(layout: DiagramLayout): DiagramLayout {
   const [first, ...otherCards] = layout.storeBoxes
   const secondRowCard = otherCards.find(({ y }) => y !== first?.y)
   const gap = first === undefined || secondRowCard === undefined ? Infinity : secondRowCard.y - first.y - first.height
-  const overhang = clamp((gap - MIN_ROW_GAP) / (edges.top && edges.bottom ? 2 : 1), 0, BADGE_OVERHANG)
-  const top = edges.top ? overhang : 0
-  const bottom = edges.bottom ? overhang : 0
-  const storeBoxes = layout.storeBoxes.map((box) => ({ ...box, y: box.y - top, height: box.height + top + bottom }))
+  const overhang = clamp(gap - MIN_ROW_GAP, 0, BADGE_OVERHANG)
+  const storeBoxes = layout.storeBoxes.map((box) => ({ ...box, y: box.y - overhang, height: box.height + overhang }))
   return { ...layout, storeBoxes }
 }
 

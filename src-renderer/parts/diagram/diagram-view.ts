@@ -37,8 +37,6 @@ export interface DiagramRequest {
   /** The client's name. Default: "You". */
   readonly name?: string
   readonly text: string
-  /** The CSS colour that a vector search looks for. */
-  readonly swatch?: string
   readonly state: string
   /** Whether the response violates an invariant. */
   readonly isWrong?: boolean

@@ -1,5 +1,5 @@
 import { maxOf } from '#base/collections'
-import { hasData } from '#renderer/services/messages/entry-messages'
+import { hasRow } from '#renderer/services/messages/entry-messages'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 import type { LogEntrySummary } from '#tools/inspection/regions/log-entry'
 
@@ -27,7 +27,6 @@ const SHORT_KINDS: ReadonlyArray<LogEntrySummary['kind']> = ['term-start', 'comm
 /** The number of newest data entries that the labels of thin columns may never displace. */
 const MIN_DATA_COLUMNS = 2
 const MIN_ROW_COLUMN_PX = 78
-const MIN_VECTOR_COLUMN_PX = 104
 const DIGIT_PX = 6.5
 const NUMBER_GAP_PX = 3
 /** Without this limit, the thin columns of many elections would fill the cards and hide the rows before them. */
@@ -66,20 +65,16 @@ function fittingColumns(
   )
   for (let index = newestIndex; index > 0; index -= 1) {
     const entries = replicas.flatMap((replica) => replica.entries.filter((entry) => entry.index === index))
-    const entry = entries.find(hasData) ?? entries[0]
+    const entry = entries.find(hasRow) ?? entries[0]
     if (entry === undefined || replicas.some((replica) => isUnreported(replica, index))) break
-    const isThin = !hasData(entry)
+    const isThin = !hasRow(entry)
     consecutiveThinCount = isThin ? consecutiveThinCount + 1 : 0
     if (consecutiveThinCount > MAX_CONSECUTIVE_THIN) continue
     const hasLabel = !isThin || columns.filter((column) => column.isThin).length < labelCount
     const thinWidth = hasLabel
       ? LABEL_PX[entries.every(({ kind }) => SHORT_KINDS.includes(kind)) ? 'short' : 'long']
       : THIN_COLUMN_PX
-    const width = isThin
-      ? thinWidth
-      : entry.vectorCount === undefined
-        ? MIN_ROW_COLUMN_PX
-        : Math.min(MIN_VECTOR_COLUMN_PX, availableWidth)
+    const width = isThin ? thinWidth : MIN_ROW_COLUMN_PX
     const omittedCount = (columns[0]?.index ?? index + 1) - index - 1
     if (omittedCount > 0) remainingWidth -= THIN_COLUMN_PX + GAP_PX
     remainingWidth -= width + GAP_PX

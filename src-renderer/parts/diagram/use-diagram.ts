@@ -3,7 +3,7 @@ import { useI18n } from 'vue-i18n'
 import { maxOf } from '#base/collections'
 import type { ClusterNodeState, DelayedLink, DisconnectedLink, SlowDisk } from '#database/cluster/cluster-events'
 import { ownNodeNames } from '#database/model/node-names'
-import { hasData, useEntryMessages } from '#renderer/services/messages/entry-messages'
+import { hasRow, useEntryMessages } from '#renderer/services/messages/entry-messages'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import type { VoteChip } from '#renderer/ui/VoteChips.vue'
@@ -96,7 +96,7 @@ export function useDiagram(
   /** Describes an entry, such as `7: ada = blue`. Logs can have entries of other terms at the same index. */
   function entryText({ index, term }: { readonly index: number; readonly term: number }): string {
     const allEntries = replicas.value.flatMap(({ entries }) => entries)
-    const entry = allEntries.find((each) => each.index === index && each.term === term && hasData(each))
+    const entry = allEntries.find((each) => each.index === index && each.term === term && hasRow(each))
     return entry === undefined
       ? t('live.message.entry', { index })
       : t('live.message.row', { index, row: entryMessages.label(entry) })

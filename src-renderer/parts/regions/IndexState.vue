@@ -15,5 +15,5 @@ const badgeState = computed(() => {
 </script>
 
 <template>
-  <StatusBadge :state="badgeState" :title="index.failure">{{ messages.state(index) }}</StatusBadge>
+  <StatusBadge :state="badgeState">{{ messages.state(index) }}</StatusBadge>
 </template>

@@ -56,7 +56,6 @@ export interface TableForm {
   /** The number of components of each vector. This field and the next two apply only to vector tables. */
   dimension: number | undefined
   metric: 'l2' | 'inner-product' | 'cosine'
-  indexType: 'hnsw' | 'flat'
 }
 
 let lastRowId = 0
@@ -81,7 +80,6 @@ export function emptyTableForm(): TableForm {
     columns: [newColumn('id', 'BIGINT', true), newColumn('name', 'VARCHAR')],
     dimension: 3,
     metric: 'l2',
-    indexType: 'hnsw',
   }
 }
 
@@ -127,7 +125,6 @@ function vectorTableOf(form: TableForm) {
     boundaries,
     dimension: form.dimension ?? 0,
     metric: form.metric,
-    type: form.indexType,
   }
 }
 

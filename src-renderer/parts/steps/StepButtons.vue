@@ -16,17 +16,15 @@ defineProps<{
 const emit = defineEmits<{ back: []; next: [] }>()
 
 const { t } = useI18n()
-const back = useTemplateRef<{ readonly $el: HTMLElement }>('back')
 const next = useTemplateRef<{ readonly $el: HTMLElement }>('next')
 
 defineExpose({
-  focusBack: () => back.value?.$el.focus({ preventScroll: true }),
   focusNext: () => next.value?.$el.focus({ preventScroll: true }),
 })
 </script>
 
 <template>
-  <ActionButton ref="back" :disabled="!canGoBack" large :aria-label="t('live.back')" @click="emit('back')">
+  <ActionButton :disabled="!canGoBack" large :aria-label="t('live.back')" @click="emit('back')">
     <ChevronLeft :size="15" aria-hidden="true" />{{ t('live.back') }}
   </ActionButton>
   <ActionButton v-if="!withoutNext" ref="next" :disabled="!canGoOn" large :primary="!isSecondary" @click="emit('next')">

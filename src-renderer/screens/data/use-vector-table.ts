@@ -30,12 +30,15 @@ export function useVectorTable(
   /** Whether the open table has vectors. Its regions may show that before the table itself has loaded. */
   const hasVectors = computed(
     () =>
-      table.value !== undefined || (openId.value !== undefined && regions.segments.value.some(({ index }) => index)),
+      table.value !== undefined ||
+      (openId.value !== undefined && regions.segments.value.some((segment) => segment.hasVectors)),
   )
-  /** The number of vectors. It is exact only if all are listed, because stores report the counts of their indexes late. */
+  /** The number of vectors. It is exact only if all are listed, because stores report their counts late. */
   const rowCount = computed<RowCount | undefined>(() => {
     if (store.rows && store.fullyLoadedTableId === openId.value) return { count: store.rows.length, isExact: true }
-    const counts = regions.segments.value.map(({ index }) => index?.count ?? Number.NaN)
+    const counts = regions.segments.value.map(
+      ({ index, keyCount }) => (index === undefined ? keyCount : index.count) ?? Number.NaN,
+    )
     const count = counts.reduce((sum, vectorCount) => sum + vectorCount, 0)
     return counts.length === regions.regionCount.value && count > 0 ? { count, isExact: false } : undefined
   })

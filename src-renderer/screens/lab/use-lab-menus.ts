@@ -6,7 +6,7 @@ import { runAction } from '#renderer/services/commands/run-command'
 import { useLabStore } from '#renderer/services/stores/lab-store'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 
-const plantedBugs = ['early-answers', 'early-results', 'long-leases', 'double-writes', 'lost-vectors'] as const
+const plantedBugs = ['early-answers', 'early-results', 'long-leases', 'double-writes'] as const
 
 /** Provides the Lab's menus and the open run's title. `openText` asks the user for the text of a run. */
 export function useLabMenus(openText: () => void) {

@@ -25,16 +25,6 @@ const files = [
   { x: 112, y: 68, width: 46, hasRow: true },
   { x: 164, y: 68, width: 46 },
 ]
-/** The points of a vector index. A search hops along the first three. */
-const colours = [
-  { x: 221, y: 78, fill: 'orchid' },
-  { x: 175, y: 34, fill: 'darkkhaki' },
-  { x: 126, y: 42, fill: 'olivedrab' },
-  { x: 68, y: 36, fill: 'forestgreen' },
-  { x: 52, y: 76, fill: 'turquoise' },
-  { x: 140, y: 82, fill: 'steelblue' },
-  { x: 226, y: 24, fill: 'tomato' },
-]
 </script>
 
 <template>
@@ -208,18 +198,6 @@ const colours = [
         <text x="183" :y="y + 4">{{ y === 30 ? 3 : 4 }}</text>
       </g>
       <path class="own" d="M183 60V45m-4 4 4-4 4 4" />
-    </template>
-    <template v-else-if="lessonId === 'find-what-is-similar'">
-      <circle v-for="{ x, y, fill } in colours" :key="fill" :cx="x" :cy="y" r="7" :fill />
-      <path class="own" d="M213 71 181 41M166 35 137 40m7-6-7 6 8 3" />
-      <circle cx="96" cy="52" r="11" fill="#55aa44" />
-    </template>
-    <template v-else-if="lessonId === 'the-index-is-gone'">
-      <StoreDrawing :ordinal="1" :x="66" :y="22" is-down />
-      <rect class="missing" x="96" y="14" width="114" height="16" rx="4" />
-      <StoreDrawing :ordinal="2" :x="66" :y="82" is-leader />
-      <rect class="entry" x="96" y="74" width="114" height="16" rx="4" />
-      <rect class="found" x="96" y="74" width="70" height="16" rx="4" />
     </template>
     <template v-else>
       <StoreDrawing :ordinal="1" :x="80" :y="52" />

@@ -209,7 +209,7 @@ const returnToNow = createEscapeHandler(
 )
 useStepKeys((focused) => focused.closest('.live') !== null && focused.closest('.stage') === null, { move: live.move })
 
-const hasVectors = computed(() => region.tile.value?.index !== undefined)
+const hasVectors = computed(() => region.tile.value?.hasVectors === true)
 const openData = (query: string) => void router.push(`/data/${region.tableId.value ?? ''}?${query}`)
 const openSearch = () => openData('view=search')
 /** Writes an example row. For a vector table it opens the form, because no example fits every table. */
@@ -233,7 +233,6 @@ const idleExplanation = computed(() => {
   if (viewMode.value === 'stages') return { title: t('live.idle.title'), text: t('tracing.stages.about') }
   if (headline.isElection.value) return vote.explanation.value
   if (ranges.value) return { title: t('live.idle.title'), text: t('changePicture.about') }
-  if (hasVectors.value) return { title: t('indexState.why.title'), text: t('indexState.why.text') }
   return { title: t('live.idle.title'), text: t(region.hasRaft.value ? 'live.idle.text' : 'live.idle.withoutRaft') }
 })
 
@@ -252,7 +251,7 @@ const followUpActions = computed<readonly MenuItem[]>(() => {
 
 /** The first moment of the latest vote, unless something else has happened since. */
 const lastVote = computed(() => {
-  const events = live.moments.filter(({ trigger }) => trigger !== undefined && trigger.kind !== 'index')
+  const events = live.moments.filter(({ trigger }) => trigger !== undefined)
   const before = events.findLastIndex(
     ({ trigger }) => trigger?.kind !== 'raft' || votePhaseOf(trigger.replica) === undefined,
   )

@@ -59,9 +59,6 @@ const groups = computed<readonly MomentGroup[]>(() => {
       else if (votePhaseOf(replica) === undefined)
         momentGroups.push({ id: `log-${moment.id}`, label: eventText(replica) ?? '', moments: [moment] })
       else momentGroups.push({ id: `vote-${moment.id}`, label: electionLabel || t('live.vote'), moments: [moment] })
-    } else if (trigger.kind === 'index') {
-      if (last?.id.startsWith('index') === true) last.moments.push(moment)
-      else momentGroups.push({ id: `index-${moment.id}`, label: t('indexState.event.group'), moments: [moment] })
     } else if (trigger.kind === 'fault') {
       momentGroups.push({ id: `fault-${trigger.event.id}`, label: historyText(trigger.event), moments: [moment] })
     } else {

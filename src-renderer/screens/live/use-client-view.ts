@@ -134,18 +134,7 @@ export function useClientView() {
 
   /** Describes a lesson's client while no request is traced. */
   function describeLessonClient(): DiagramRequest | undefined {
-    const { read, searched } = lessonScene.value ?? {}
-    if (searched !== undefined) {
-      const { storeId, colour, found } = searched
-      // The arrow gets no label, which would cover the index's state on the store card.
-      const answer = { share: 1, text: undefined, isRefusal: found === undefined }
-      return {
-        text: t('vectorLessons.search'),
-        swatch: colour,
-        state: found === undefined ? t('vectorLessons.notReady') : t('vectorLessons.found', { name: found }),
-        calls: answeredBy(storeId, answer),
-      }
-    }
+    const { read } = lessonScene.value ?? {}
     if (read === undefined) {
       return (
         epochs.value && {

@@ -15,7 +15,6 @@ import type { Moment } from '#renderer/services/live/moment'
 import type { RequestMoment } from '#renderer/services/live/request-moment'
 import { describeError } from '#renderer/services/messages/describe-error'
 import { useHistoryMessages } from '#renderer/services/messages/history-messages'
-import { useIndexMessages } from '#renderer/services/messages/index-messages'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useTracingStore } from '#renderer/services/stores/tracing-store'
 import { formatBytes, formatDurationMs, formatSeconds } from '#renderer/ui/format'
@@ -40,7 +39,6 @@ export function useLiveHeadline(region: LiveRegion) {
   const { runningMs } = useTracingStore()
   const tracedRows = useTracedRows()
   const historyText = useHistoryMessages()
-  const indexMessages = useIndexMessages()
   const { nameOf, listOf, eventText, stepText, changeText, requestText } = useLiveMessages()
   const tableJob = useTableJobMessages()
   const { stageHeadline } = useStageSentence()
@@ -59,7 +57,6 @@ export function useLiveHeadline(region: LiveRegion) {
       const replica = isTimeout ? { ...trigger.replica, silentMs: runningMs(leaderlessSinceMs, atMs) } : trigger.replica
       return eventText(replica, reasonOf(trigger)) ?? ''
     }
-    if (trigger?.kind === 'index') return indexMessages.describeEvent(trigger.event, nameOf(trigger.storeId))
     if (trigger?.kind === 'fault') return historyText(trigger.event)
     if (request?.inside?.isOneStage === true && request.stage) return stageHeadline(request.stage, request.stages)
     if (request?.step?.kind === 'send-entry') return sendingText(moment, request, request.step.nodeId)
@@ -140,8 +137,6 @@ export function useLiveHeadline(region: LiveRegion) {
     if (reachableStoreIds.length * 2 <= storeIds.length && reachableStoreIds.length < runningIn(moment).length) {
       return t('live.leaderCutOff', { leader })
     }
-    if (moment.replicas.get(leaderId)?.index?.state === 'building')
-      return t('indexState.event.stillBuilding', { store: leader })
     const cutOff = runningIn(moment).filter((id) => id !== leaderId && isCutOff(moment, id))
     if (cutOff.length > 0) return t('live.cutOff', { leader, stores: listOf(cutOff.map(nameOf)) }, cutOff.length)
     const down = storeIds.filter((id) => !isRunningIn(moment, id))

@@ -15,7 +15,6 @@ import { useHostNowMs } from '#renderer/services/host-age'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import type { RequestControls } from '#renderer/services/live/request-controls'
 import type { RequestMoment } from '#renderer/services/live/request-moment'
-import { useIndexMessages } from '#renderer/services/messages/index-messages'
 import { useNodeControlStore } from '#renderer/services/stores/node-control-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { formatCount } from '#renderer/ui/format'
@@ -36,7 +35,6 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
   const overview = useOverviewStore()
   const tracedRows = useTracedRows()
   const control = useNodeControlStore()
-  const indexMessages = useIndexMessages()
   const { nameOf } = useLiveMessages()
   const { drainItem, removeItem } = useRemoveStore()
 
@@ -57,19 +55,6 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
       return { text: t('live.line.saving', { index: requestEntryIndex.value }) }
     }
     return diagram.lineOf(replica)
-  }
-
-  /** Describes a store's vector index. Returns undefined for a region without vectors. */
-  function indexLineOf(storeId: number, replica: ReplicaMoment | undefined): DiagramStore['card']['index'] {
-    const regionIndex = region.tile.value?.index
-    if (regionIndex === undefined) return undefined
-    // Without Raft, the store reports no replica states, so the index comes from the overview.
-    const index = region.hasRaft.value ? replica?.index : regionIndex
-    const state = live.shown?.nodes.get(storeId) ?? 'running'
-    if (state !== 'running' && state !== 'paused') return index && { text: t('indexState.card.gone'), isLoaded: false }
-    if (index !== undefined) return { text: indexMessages.line(index), isLoaded: true }
-    const text = t(replica?.role === 'leader' ? 'indexState.card.notYet' : 'indexState.card.absent')
-    return replica && { text, isLoaded: false }
   }
 
   /** Returns the chips on the leader's card that show which stores have the request's entry on disk. */
@@ -249,7 +234,6 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
       ordinal: overview.storesById.get(storeId)?.ordinal ?? region.storeIds.value.indexOf(storeId) + 1,
       hasRaft: region.hasRaft.value,
       line: lineOf(storeId, replica),
-      index: indexLineOf(storeId, replica),
       epoch: clientView.epochOn(storeId),
       ownTerm: request.value?.entry?.term,
       isSaving: diagram.isRunning(storeId) && (isSaving(storeId) || hasProposed(replica)),

@@ -8,7 +8,7 @@ import { entityAddress } from '#renderer/services/entity'
 import { useTablesStore } from '#renderer/services/stores/tables-store'
 import HexView from '#renderer/ui/values/HexView.vue'
 import type { KeyLocation, KeyPlace } from '#tools/inspection/engines/engine'
-import { formatStoredVector } from './format-stored-vector'
+import { formatStoredVector } from '#tools/inspection/vectors/common/format-stored-vector'
 import { useKeySearchMessages } from './key-search-messages'
 import type { SearchStep } from './search-path'
 import { numberOfFile } from './tree-layout'
@@ -55,7 +55,7 @@ const rowRoute = computed(() =>
 const tables = useTablesStore()
 const vectorText = computed(() => {
   const index = tables.tables.find(({ tableId }) => tableId === location?.key.tableId)?.vectorIndex
-  return index && place && formatStoredVector(index, place)
+  return index && place?.value && formatStoredVector(index, place.value)
 })
 </script>
 

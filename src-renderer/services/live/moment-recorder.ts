@@ -209,8 +209,6 @@ export class MomentRecorder {
       if (hasOtherLeader && lastReport?.role === 'pre-candidate') continue
       const leaderlessMs = hasOtherLeader ? undefined : this.#trackLeaderless(replica)
       if (isNotableEvent(replica)) this.#appendMoment({ kind: 'raft', replica, leaderlessMs }, replica.atMs)
-      const { storeId, indexEvent: event } = replica
-      if (event !== undefined) this.#appendMoment({ kind: 'index', storeId, event }, replica.atMs)
     }
     if (this.#pendingLesson !== undefined) this.#patchState({ lesson: this.#pendingLesson.progress })
     this.#pendingLesson = undefined

@@ -18,12 +18,8 @@ const slowMotionMsByKind: Readonly<Partial<Record<ReplicaEvent['kind'], number>>
   elected: 800,
 }
 
-/** The time for which the start of an index build is shown. A small index would otherwise finish too quickly. */
-const BUILD_SHOWN_MS = 1800
-
 function slowMotionMs(moment: Moment | undefined): number {
   const trigger = moment?.trigger
-  if (trigger?.kind === 'index') return trigger.event.kind === 'building' ? BUILD_SHOWN_MS : 0
   const event = trigger?.kind === 'raft' ? trigger.replica.event : undefined
   // Show this refusal even in a pre-vote, or users would not see why a store with an older log cannot win.
   const isDecisive = event?.kind === 'vote-refused' && event.reason === 'log-behind'
@@ -84,8 +80,7 @@ export class MomentTimeline {
       return
     }
     const kind = this.shown.value?.trigger?.kind
-    if ((kind === 'raft' || kind === 'fault' || kind === 'index') && !this.#idleTimer.isPending.value)
-      this.#idleTimer.start()
+    if ((kind === 'raft' || kind === 'fault') && !this.#idleTimer.isPending.value) this.#idleTimer.start()
   }
 
   /** Shows the moment with this id; undefined returns to the newest one. */

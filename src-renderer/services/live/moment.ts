@@ -1,6 +1,5 @@
 import type { HistoryEvent } from '#app/session/cluster-history'
 import type { ClusterNodeState, DelayedLink, DisconnectedLink, SlowDisk } from '#database/cluster/cluster-events'
-import type { IndexEvent } from '#database/model/index-state'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 import type { LessonProgress } from '#tools/lessons/lesson'
 import { hasEnded, type RequestMoment } from './request-moment'
@@ -9,8 +8,6 @@ import { hasEnded, type RequestMoment } from './request-moment'
 export type MomentEvent =
   /** An event of the Raft group. For a new leader, `leaderlessMs` is how long the region had none. */
   | { readonly kind: 'raft'; readonly replica: ReplicaMoment; readonly leaderlessMs: number | undefined }
-  /** The leader builds its vector index. */
-  | { readonly kind: 'index'; readonly storeId: number; readonly event: IndexEvent }
   /** A fault or repair of nodes, links or disks, mostly caused by the user. */
   | { readonly kind: 'fault'; readonly event: HistoryEvent }
   /** The shown request waits for its next step. */
@@ -52,10 +49,7 @@ export interface ShownHeartbeat {
 /** Whether two reports of a replica differ only by a heartbeat. */
 export function isOnlyHeartbeat(before: ReplicaMoment, after: ReplicaMoment): boolean {
   const { atMs, silentMs, heartbeats } = after
-  return (
-    JSON.stringify({ ...before, atMs, silentMs, heartbeats, event: undefined, indexEvent: undefined }) ===
-    JSON.stringify(after)
-  )
+  return JSON.stringify({ ...before, atMs, silentMs, heartbeats, event: undefined }) === JSON.stringify(after)
 }
 
 /** Returns the wall time of the first vote or fault after a moment. The page learns of these late, but with their exact times. */

@@ -1,7 +1,6 @@
 import { useI18n } from 'vue-i18n'
 import { formatCount } from '#renderer/ui/format'
 import type { LogEntrySummary } from '#tools/inspection/regions/log-entry'
-import { useIndexMessages } from './index-messages'
 
 const kindsWithRow: ReadonlySet<LogEntrySummary['kind']> = new Set<LogEntrySummary['kind']>([
   'put',
@@ -12,21 +11,12 @@ const kindsWithRow: ReadonlySet<LogEntrySummary['kind']> = new Set<LogEntrySumma
 /** Whether an entry changes a row. The others are internal. */
 export const hasRow = ({ kind, key }: LogEntrySummary): boolean => key !== undefined && kindsWithRow.has(kind)
 
-/** Whether an entry changes a row or vectors, so that diagrams give it room for its label. */
-export const hasData = (entry: LogEntrySummary): boolean => hasRow(entry) || entry.vectorCount !== undefined
-
 /** Provides the labels and descriptions of log entries that all screens share. */
 export function useEntryMessages() {
   const { t, locale } = useI18n()
-  const { vectors } = useIndexMessages()
 
-  /** Names an entry's kind, such as `lock`, `new term` or `add 139 vectors`. */
-  const kindName = ({ kind, vectorCount }: LogEntrySummary) =>
-    t(`logEntry.word.${kind}`, { vectors: vectorCount === undefined ? '' : vectors(vectorCount) })
-
-  /** Names an entry's kind like `kindName`, but as `+139` for vectors, because a narrow cell would clip the number. */
-  const shortKindName = (entry: LogEntrySummary) =>
-    entry.vectorCount === undefined ? kindName(entry) : `${entry.kind === 'vector-add' ? '+' : '−'}${entry.vectorCount}`
+  /** Names an entry's kind, such as `lock` or `new term`. */
+  const kindName = ({ kind }: LogEntrySummary) => t(`logEntry.word.${kind}`)
 
   /** Returns an entry's label: `ada = blue`, `ada` for a deletion, `1,000 rows`, or the kind of an internal entry. */
   function label(entry: LogEntrySummary): string {
@@ -42,5 +32,5 @@ export function useEntryMessages() {
     return t(`logEntry.about.${kind}`, { index, term, key, row: label(entry) })
   }
 
-  return { kindName, shortKindName, label, describeEntry }
+  return { kindName, label, describeEntry }
 }

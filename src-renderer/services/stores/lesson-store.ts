@@ -18,11 +18,10 @@ export const useLessonStore = defineStore('lesson', () => {
   const lessons = shallowRef<readonly LessonSummary[]>([])
   const guess = shallowRef<LessonGuess>()
   const latestRequest = new LatestRequest()
-  /** The progress if the lesson plays on the Storage screen. Each lesson belongs to one of four screens. */
+  /** The progress if the lesson plays on the Storage screen. Each lesson belongs to one of three screens. */
   const onStorage = computed(() => (progress.value?.picture === 'storage' ? progress.value : undefined))
-  const onSearch = computed(() => (progress.value?.picture === 'search' ? progress.value : undefined))
   const inLab = computed(() => (progress.value?.lab === undefined ? undefined : progress.value))
-  const onLive = computed(() => ((onStorage.value ?? onSearch.value ?? inLab.value) ? undefined : progress.value))
+  const onLive = computed(() => ((onStorage.value ?? inLab.value) ? undefined : progress.value))
   /** Whether the user has yet to guess, so that the screen must hide the answer. */
   const isGuessing = computed(() => ['see', 'guess'].includes(progress.value?.part ?? ''))
 
@@ -41,5 +40,5 @@ export const useLessonStore = defineStore('lesson', () => {
     lessons.value = await client.lessons.list.query()
   }
 
-  return { progress, guess, onLive, onStorage, onSearch, inLab, isGuessing, lessons, receive, load, loadList }
+  return { progress, guess, onLive, onStorage, inLab, isGuessing, lessons, receive, load, loadList }
 })

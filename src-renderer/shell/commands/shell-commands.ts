@@ -13,7 +13,7 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import { mayDiscardAll } from '#renderer/ui/fields/unsaved-input'
 import { lastAddressOf } from '../last-addresses'
 import { useLayoutStore } from '../layout-store'
-import { useSharing } from '../links'
+import { useCurrentLink } from '../links'
 import { isScreenAvailable, screens } from '../screens'
 
 /** Callbacks that open the global dialogs. */
@@ -115,13 +115,12 @@ function provideScreenCommands(t: Translate): void {
 
 function provideSharingCommands(t: Translate): void {
   const copyLoaded = useCopyLoaded()
-  const sharing = useSharing()
+  const currentLink = useCurrentLink()
   const copyLink: PageCommand = {
     id: 'view.copyLink',
     title: () => t('command.copyLink'),
     group: 'view',
-    unavailable: sharing.whyNoLink,
-    run: () => copyLoaded(t('command.copyLink'), sharing.link),
+    run: () => copyLoaded(t('command.copyLink'), currentLink),
   }
   provideCommands([copyLink])
 }

@@ -115,15 +115,13 @@ describe('generated code', () => {
     const countRuns = async () => {
       rmSync(join(project.directory, 'out'), { recursive: true })
       await project.start(headless)
-      return [project.read('generated').length, project.read('assembled').length]
+      return project.read('generated').length
     }
-    expect(await countRuns()).toEqual([1, 1])
+    expect(await countRuns()).toBe(1)
     project.write('proto/a.proto', 'message Another {}')
-    expect(await countRuns()).toEqual([2, 1])
+    expect(await countRuns()).toBe(2)
     rmSync(join(project.directory, 'src-main/database/rpc/generated'), { recursive: true })
-    expect(await countRuns()).toEqual([3, 1])
-    project.write('src-main/database/vector-index/dot-product.wat', '(module)')
-    expect(await countRuns()).toEqual([3, 2])
+    expect(await countRuns()).toBe(3)
   })
 
   it.each([[headless], [['--dev', ...headless]]])('stops a start with %j if it cannot be made', async (args) => {

@@ -5,7 +5,6 @@ import type { RemoteCluster } from '#app/session/connections/remote-cluster'
 import { Emitter } from '#base/emitter'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
-import { COLOUR_INDEX, COLOUR_SEED } from '#tools/examples/common/colour-vector'
 import { directoryRequest, SessionWorld } from './session-world'
 
 const STORE_1 = 20_001
@@ -22,12 +21,6 @@ function newBreakpoint(): { readonly passed: Promise<void>; readonly open: () =>
 }
 
 describe('Session.open', () => {
-  it('gives the stores the seed of the colours, on whose graph the lessons rely', async () => {
-    await world.open('/w')
-    await world.until('running')
-    expect(world.cluster.life('store-1').config?.indexSeeds).toEqual([{ shape: COLOUR_INDEX, seed: COLOUR_SEED }])
-  })
-
   it('resolves when nodes are starting, and reports the rest through its view', async () => {
     await world.session.open(directoryRequest('/w'))
     expect(world.session.view).toMatchObject({

@@ -81,10 +81,6 @@ afterAll(async () => {
 
 describe('CreateIndex', () => {
   const twice = { key: 'a', fieldType: ScalarFieldType.INT64 }
-  const spedUp = (length: number, bytes: number) => {
-    const fields = Array.from({ length }, (_, at) => ({ ...twice, key: String(at).padEnd(bytes), enableSpeedUp: true }))
-    return withVectors({ ...hnsw(), scalarSchema: { fields } })
-  }
   it.each([
     ['the schema ROOT', { ...index(6_000), schemaId: { entityId: 0n } }, 'EILLEGAL_PARAMTETERS'],
     ['an unknown schema', { ...index(6_000), schemaId: { entityId: 77n } }, 'EILLEGAL_PARAMTETERS'],
@@ -104,8 +100,6 @@ describe('CreateIndex', () => {
       withVectors({ ...hnsw(), scalarSchema: { fields: [twice, twice] } }),
       'EILLEGAL_PARAMTETERS',
     ],
-    ['65 sped-up scalar values', spedUp(65, 1), 'EILLEGAL_PARAMTETERS'],
-    ['one with a long name', spedUp(1, 257), 'EILLEGAL_PARAMTETERS'],
     ['no partitions', withPartitions(), 'EILLEGAL_PARAMTETERS'],
     [
       'a gap between partition ids',
@@ -120,9 +114,9 @@ describe('CreateIndex', () => {
     expect(await cluster.errno(meta.createIndex, request)).toBe(errno)
   })
 
-  it.each(['IVF_FLAT', 'IVF_PQ', 'DISKANN'] as const)('names what there is instead of %s', async (name) => {
-    const refused = cluster.call(meta.createIndex, withVectors({ vectorIndexType: VectorIndexType[name] }))
-    await expect(refused).rejects.toThrow(`ENOT_SUPPORT This program has no index of the type ${name}. Use HNSW`)
+  it('names what there is instead of DISKANN', async () => {
+    const refused = cluster.call(meta.createIndex, withVectors({ vectorIndexType: VectorIndexType.DISKANN }))
+    await expect(refused).rejects.toThrow('ENOT_SUPPORT This program has no DISKANN. Use another index type')
   })
 
   it("gives each partition a region with the index, and DingoDB's default for max_elements", async () => {
@@ -181,25 +175,25 @@ describe('a vector table', () => {
     expect([await update(3), await update(5)]).toEqual(['EILLEGAL_PARAMTETERS', 'OK'])
     const { indexDefinitionWithId: found } = await cluster.call(meta.getIndex, idOf(8_000))
     expect(vectorIndexOf(found?.indexDefinition?.indexParameter)?.hnsw?.maxElements).toBe(5)
-    expect(await regionsOf(8_000)).toMatchObject([{ vectorIndex: { hnsw: { maxElements: 5 } } }])
   })
 })
 
-describe('CreateRegion, as the SQL layer calls it', () => {
-  const range = wireRangeOf(partitionRange('x', 9_001))
+describe('CreateRegion with vectors', () => {
+  const range = wireRangeOf(partitionRange('r', 9_001))
   const region = { range, regionType: RegionType.INDEX_REGION, partId: 9_001n, indexParameter: parameter(hnsw()) }
 
   it.each([
     ['no index', { indexParameter: undefined }, 'EILLEGAL_PARAMTETERS'],
     ['no partition id', { partId: 0n }, 'EREGION_UNAVAILABLE'],
     ['the type of a table', { regionType: RegionType.STORE_REGION }, 'EILLEGAL_PARAMTETERS'],
+    ['keys of transactions', { range: wireRangeOf(partitionRange('x', 9_001)) }, 'ENOT_SUPPORT'],
     ['documents', { regionType: RegionType.DOCUMENT_REGION }, 'ENOT_SUPPORT'],
   ])('refuses %s', async (_what, changes, errno) => {
     expect(await cluster.errno(coordinator.createRegion, { ...region, ...changes })).toBe(errno)
   })
 
   it('puts regions with vectors on ordinary stores, and merges them only if their indexes are equal', async () => {
-    const middle = vectorKey('x'.charCodeAt(0), 9_001, 100n)
+    const middle = vectorKey('r'.charCodeAt(0), 9_001, 100n)
     const first = await cluster.call(coordinator.createRegion, { ...region, range: { ...range, endKey: middle } })
     const other = { range: { ...range, startKey: middle }, indexParameter: parameter(hnsw({ dimension: 3 })) }
     const second = await cluster.call(coordinator.createRegion, { ...region, ...other })

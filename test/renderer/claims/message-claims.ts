@@ -41,8 +41,7 @@ export const messageClaims: Claims = {
     if (entry === undefined || !carries(message, index)) return false
     const { kind, key, value } = entry
     const isRow = key !== undefined && ['put', 'delete', 'prewrite'].includes(kind)
-    // Each action of a run writes one vector.
-    const word = en.logEntry.word[kind].replace('{vectors}', '1 vector')
+    const word = en.logEntry.word[kind]
     return row === (!isRow ? word : value === undefined ? key : `${key} = ${value}`)
   }),
   'lab.story.entries': envelope((message, { from, to }) => carries(message, from, to)),

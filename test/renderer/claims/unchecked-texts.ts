@@ -94,6 +94,6 @@ export const onlyExplain = idsOf({
     nextDifference whereDifferent finish shorten finding plantedMark intro replay unfold fold time timeHint
     searchWithBug searchText`,
   'lab.challenges': 'lose-a-write.title save-a-write.title',
-  'lab.bug': 'early-answers early-results long-leases lost-vectors double-writes',
+  'lab.bug': 'early-answers early-results long-leases double-writes',
   'lab.tab': 'story rules break stop branches',
 })

@@ -169,19 +169,14 @@ describe('shell', () => {
     page.unmount()
   })
 
-  it.each([['Data', '/data/7/watch?like=5', '/data/7']])(
-    'leads back to %s from its page %s, and to that page from other screens',
-    async (screen, address, parent) => {
-      door.router.addRoute({ path: address.replace(/\?.*/, ''), component: Probe })
-      const page = await open(address, running)
-      const link = () => page.get(`nav a[aria-label="${screen}"]`).attributes('href')
-      expect(link()).toBe(parent)
-      await door.router.push('/regions')
-      await flushPromises()
-      expect(link()).toBe(address)
-      page.unmount()
-    },
-  )
+  it('leads back to the last address of a screen from other screens', async () => {
+    door.router.addRoute({ path: '/data/7', component: Probe })
+    const page = await open('/data/7?like=5', running)
+    await door.router.push('/regions')
+    await flushPromises()
+    expect(page.get('nav a[aria-label="Data"]').attributes('href')).toBe('/data/7?like=5')
+    page.unmount()
+  })
 
   it('recreates screens when another cluster is opened', async () => {
     const page = await open('/regions', running)

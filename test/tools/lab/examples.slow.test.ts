@@ -64,7 +64,9 @@ it('the stale read has each request with its events, and marks the wrong answer 
 })
 
 it('a search that misses a vector has its answer in words, and is marked with the write of this vector', async () => {
-  const planted = textOf('8-vectors.lab').replace('cluster 1+3', 'cluster 1+3\nbug lost-vectors')
+  const planted = textOf('8-vectors.lab')
+    .replace('cluster 1+3', 'cluster 1+3\nbug early-results')
+    .replace('@0/5600ms', '@0/5500ms disconnect leader of points/1\n@0/5600ms')
   const { actions, requests, regions } = await recordedRegion(planted)
   expect(regions).toMatchObject([{ tableName: 'points' }])
   const searches = actions.filter(({ text }) => text.startsWith('search '))

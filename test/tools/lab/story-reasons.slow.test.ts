@@ -56,15 +56,6 @@ ${stores.map((store) => `@0/7300ms start ${store}`).join('\n')}
     ],
     why: 'S answers London for people/ada, although the write of e1 was confirmed earlier.',
   },
-  'lost-vectors': {
-    run: `${begin('lost-vectors')}@0/1000ms vector-table points flat
-@0/3000ms put-vector points/1 at 10
-@0/3200ms transfer points/1
-@0/5000ms search points for 2 near 10
-@0/6000ms finish`,
-    reasons: ['A client writes the vector [10] to points/1. Confirmed.'],
-    why: 'The answer is missing points/1, although the write of [10] was confirmed earlier.',
-  },
   'double-writes': {
     run: `${begin('double-writes')}@0/1000ms table people
 @0/3000ms put people/ada London

@@ -36,7 +36,6 @@ export const sound = {
   paused: [],
   breakpoints: [],
   rows: [],
-  vectorTables: [],
 }
 
 /** Contains these files only. */
@@ -129,7 +128,6 @@ export class Classroom {
       paused: controller.state.pauses,
       breakpoints: controller.state.breakpoints,
       rows: await this.cluster.run(Promise.all(rows)),
-      vectorTables: (await this.cluster.run(client.vectors.list())).map(({ name }) => name),
     }
   }
 }

@@ -1,10 +1,7 @@
 import { describe, expect, it } from 'vitest'
-import { LessonCheck, textsOf as claimedTextsOf } from '#test/renderer/claims/live/lesson-check'
-import { LESSON_COLOUR_TABLE, vectorOfColour } from '#tools/examples/common/colour-vector'
 import { lessonParts, type LessonText } from '#tools/lessons/lesson'
 import type { Lesson } from '#tools/lessons/lesson-file'
 import { Classroom, lessons, simulated, sound } from './classroom'
-import { searchLessonClaims, SearchTruth } from './search-lesson-claims'
 
 describe('lessons', () => {
   it('numbers lessons from 1', () => {
@@ -32,32 +29,6 @@ describe('lessons', () => {
     expect(await room.state()).toEqual(sound)
     const { client } = room.cluster
     expect(await room.cluster.run(client.regions.list())).toEqual([])
-  })
-
-  it('says only what is true about the searches of find-what-is-similar, also with a rebuilt index', async () => {
-    const lesson = lessons.find(({ picture }) => picture === 'search')!
-    const room = await Classroom.open({ coordinators: 1, stores: 1 })
-    const { cluster } = room
-    const { host, client } = cluster
-    await room.start(lesson.lessonId)
-    const texts = new LessonCheck()
-    let truth: SearchTruth | undefined
-    for (;;) {
-      const progress = await room.settle()
-      const watch = progress.scene!.watch!
-      const table = await cluster.run(client.vectors.table(LESSON_COLOUR_TABLE))
-      const record = await cluster.run(client.vectors.watch(table, vectorOfColour(watch.colour)!, watch))
-      truth = new SearchTruth(watch, record, truth)
-      texts.check(lesson, searchLessonClaims[lesson.lessonId]!, [progress], truth, 'one store')
-      if (progress.state !== 'waiting') break
-      if (progress.part === 'guess') {
-        await cluster.run(host.killNode(host.nodes().find(({ role }) => role === 'store')!.nodeId))
-        await cluster.run(host.repairAll())
-      }
-      room.runner.next()
-    }
-    expect([...texts.falsehoods.values()]).toEqual([])
-    expect([...texts.met].sort()).toEqual(claimedTextsOf(lesson).toSorted())
   })
 
   it('says what inside-the-engine needs if the engine does not report its files', async () => {

@@ -10,7 +10,7 @@ export interface ShownScreen {
   readonly address: string | ((table: PeopleTable, id: string) => string | Promise<string>)
   /** A selector that matches only when the content is loaded. */
   readonly ready: string
-  readonly during?: 'a paused put' | 'the colours' | 'a lesson' | 'the search lesson'
+  readonly during?: 'a paused put' | 'the colours' | 'a lesson'
 }
 
 const rows = '[role=grid] [role=row] >> nth=1'
@@ -77,12 +77,6 @@ export const screens: readonly ShownScreen[] = [
     ready: 'table.similar',
     during: 'the colours',
   },
-  {
-    name: 'data-watch',
-    address: (_table, colours) => `/data/${colours}/watch?colour=c0c020&ef=5&step=all`,
-    ready: 'figure .missed',
-    during: 'the colours',
-  },
   // In a narrow window, the lesson is in a closed drawer.
   {
     name: 'live-lesson',
@@ -90,7 +84,6 @@ export const screens: readonly ShownScreen[] = [
     ready: '.answers button, header > [aria-expanded=false]',
     during: 'a lesson',
   },
-  { name: 'learn-search', address: '/learn/search', ready: '.player table', during: 'the search lesson' },
 ]
 
 /** Shows one screen after the other. @param look is called when the content is loaded */
@@ -121,13 +114,9 @@ export async function visitScreens(
     const state = async () => (await api.tables.jobs.query()).find((job) => job.jobId === jobId)?.state
     await until('the colours are deleted', async () => (await state()) === 'done')
   }
-  for (const [during, lessonId, clicks] of [
-    ['a lesson', 'one-write', 1],
-    ['the search lesson', 'find-what-is-similar', 4],
-  ] as const) {
-    if (!isWanted(during)) continue
-    await startLesson(api, lessonId, clicks)
-    await visitAll(during)
+  if (isWanted('a lesson')) {
+    await startLesson(api, 'one-write', 1)
+    await visitAll('a lesson')
     await api.lessons.stop.mutate()
   }
 }

@@ -103,7 +103,7 @@ export const nodesRouter = router({
    */
   repairAll: procedure.mutation(async ({ ctx }) => {
     const { state, picture, lab } = ctx.lessons.progress ?? {}
-    const isOnLiveScreen = lab === undefined && picture !== 'storage' && picture !== 'search'
+    const isOnLiveScreen = lab === undefined && picture !== 'storage'
     const isInLiveLesson = isOnLiveScreen && (state === 'waiting' || state === 'working')
     const resumePromise = isInLiveLesson ? undefined : ctx.stepping.running().controller.continueAll()
     await Promise.all([resumePromise, hostOf(ctx).repairAll()])

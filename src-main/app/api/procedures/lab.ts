@@ -7,7 +7,6 @@ const plantedBugNames = [
   'early-answers',
   'early-results',
   'long-leases',
-  'lost-vectors',
   'double-writes',
 ] as const satisfies readonly PlantedBugName[]
 const branch = z.string().max(256)

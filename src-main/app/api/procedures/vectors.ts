@@ -4,7 +4,6 @@ import { VECTOR_ID_END } from '#database/model/keys/vector-key'
 import { MAX_PARTITIONS, MAX_REPLICAS } from '#database/model/rows/table-description'
 import { isScalarTypeName, MAX_VECTOR_DIMENSION, type ScalarTypeName } from '#database/model/vector-index'
 import { MAX_SIMILAR_RESULTS } from '#database/model/vector-row'
-import { WATCH_LIMITS } from '#database/model/watched-search'
 import { procedure, router } from '../trpc'
 import { bytesUpTo, id, scalar } from './inputs'
 
@@ -41,7 +40,6 @@ const newTableInput = z.strictObject({
     .optional(),
   dimension: z.int().min(1).max(MAX_VECTOR_DIMENSION),
   metric: z.enum(['l2', 'inner-product', 'cosine']),
-  type: z.enum(['hnsw', 'flat']),
 })
 
 /** The procedures that create, edit and search vector tables. */
@@ -64,13 +62,6 @@ export const vectorsRouter = router({
     .mutation(({ ctx, input }) => ctx.vectors.allowScalars(input.tableId)),
   row: procedure.input(rowInput).query(({ ctx, input }) => ctx.vectors.row(input.tableId, input.id)),
   search: procedure.input(search).query(({ ctx, input }) => ctx.vectors.search(input.tableId, input.like, input.count)),
-  /**
-   * Runs a search, and returns its steps through one region's index. For a remote cluster, the steps come from a copy
-   * of the index, to which `efSearch` applies.
-   */
-  watch: procedure
-    .input(search.extend({ efSearch: z.int().min(1).max(WATCH_LIMITS.efSearch).optional(), regionId: id.optional() }))
-    .query(({ ctx, input: { tableId, like, ...options } }) => ctx.vectors.watch(tableId, like, options)),
   put: procedure
     .input(putInput)
     .mutation(({ ctx, input: { tableId, replaces, ...row } }) => ctx.vectors.put(tableId, row, replaces)),

@@ -20,7 +20,6 @@ import { ownNodeNames } from '#database/model/node-names'
 import { shortNodeName } from '#database/model/node-number'
 import { schedulerModes } from '#database/model/scheduling'
 import { remotePermissions } from '#database/rpc/node-access'
-import { EXAMPLE_SEEDS } from '#tools/examples/common/colour-vector'
 import { formatError, exitStatus, jsonLine, type Command, type CommandContext } from '../command'
 import { keepVersionsOption, basePortOption } from '../common/start-options-usage'
 import { DEFAULT_COORDINATORS } from '../connection'
@@ -141,7 +140,6 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`
       remoteAccess: options.choices('remote-access', remotePermissions),
       settings: keepVersions === undefined ? {} : { keepVersionsMs: parseKeepVersions(keepVersions) },
       schedulers: options.choice('schedulers', schedulerModes) ?? 'on',
-      indexSeeds: EXAMPLE_SEEDS,
       entries: { worker: resolve(__dirname, 'node-worker.cjs'), process: resolve(__dirname, 'node-process.cjs') },
     })
     const json = options.flag('json')
@@ -318,7 +316,7 @@ export function nodeCommand(role: NodeRole): Command {
       const printError = (error: SandboxError): void => {
         output.note(formatError(error, options.flag('json')))
       }
-      const node = await runNode(env, { ...config, indexSeeds: EXAMPLE_SEEDS }, printError, printError)
+      const node = await runNode(env, config, printError, printError)
       await output.write(`${readyLine(config)}\n`)
       // The node can also be stopped over gRPC.
       await Promise.race([untilAborted(signal), node.ended])

@@ -19,7 +19,6 @@ const bugEffects: Readonly<Record<PlantedBugName, string>> = {
   'early-answers': 'stores confirm entries before they are on disk',
   'early-results': 'stores answer writes before applying them',
   'long-leases': 'a replaced leader still answers reads',
-  'lost-vectors': "a new leader's index lacks vectors",
   'double-writes': 'stores apply commands twice',
 }
 const bugList = Object.entries(bugEffects).map(([name, effect]) => `${name}: ${effect}`)

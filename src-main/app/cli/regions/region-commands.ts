@@ -288,11 +288,10 @@ function withIndex(facts: RegionFacts, index: IndexSummary | undefined): RegionF
 
 function indexLines({ entry, index }: RegionFacts): readonly string[] {
   if (index === undefined) return []
-  const reason = index.failure === undefined ? [] : [`Reason: ${printableLine(index.failure)}`]
   const cause = index.invalidIds === undefined ? [] : [english(invalidVectorsText(index.invalidIds))]
   const isBroken = index.state === 'incomplete' || index.state.endsWith('failed')
   const advice = isBroken ? [`To rebuild it: dingo-sandbox region rebuild-index ${entry.id}`] : []
-  return [`Index: ${english(describeIndexSummary(index))}`, ...reason, ...cause, ...advice]
+  return [`Index: ${english(describeIndexSummary(index))}`, ...cause, ...advice]
 }
 
 const reportedConcerns: ReadonlySet<RegionConcern> = new Set(['degraded', 'replication-lag', 'other-epoch'])

@@ -3,28 +3,27 @@ import { jsonText } from '#base/strings/exact-json'
 import { shortFloat } from '#base/strings/short-float'
 import { printableLine } from '#base/strings/visible-text'
 import type { ClusterClient, VectorTable } from '#database/client/cluster-client'
+import { isSandboxVersion } from '#database/client/inspection-client'
 import { MAX_NEAREST } from '#database/client/vectors/vector-reads'
 import { declaredScalarType, isExactIndex } from '#database/model/vector-index'
 import type { ScalarCells, VectorRow } from '#database/model/vector-row'
-import { WATCH_LIMITS } from '#database/model/watched-search'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { ignoreCallFailure } from '#tools/inspection/health/read-conditions'
 import { readRegionFacts } from '#tools/inspection/regions/region-facts'
 import { parseScalarText, inferScalarType } from '#tools/inspection/row-files/common/parse-scalars'
 import { parseVectorId, parseVectorValues } from '#tools/inspection/row-files/common/parse-vectors'
 import { scalarCellsJson } from '#tools/inspection/row-files/common/vector-json'
-import { exitStatus, jsonLine, type Command } from '../command'
-import { requireOwnCluster, withClient } from '../connection'
+import { exitStatus, type Command } from '../command'
+import { withClient } from '../connection'
 import { schemaOption, clusterOptions, usageError, type ParsedOptions } from '../options'
 import { textTable } from '../output/format'
 import { findTable, shortName } from '../tables/find-table'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
-import { formatSearchExplanation } from './explain-search'
 
 /** The `search` command, which finds the nearest neighbours of a vector. */
 export const searchCommand: Command = {
   details: `Prints the nearest first. A smaller distance is always nearer: l2 is the square of the distance, inner-product and cosine are
-1 minus the dot product. An HNSW index may miss some vectors; --exact finds out which. On clusters of this program, --ef is 200 by default.`,
+1 minus the dot product. This program's stores compare all vectors. An index of DingoDB may miss some, unless you set --exact.`,
   options: [
     { name: 'like', placeholder: 'ID', help: 'find vectors similar to the one with this id, excluding itself' },
     { name: 'vector', placeholder: 'LIST', help: "search for these numbers, such as '[0.5, 1]'; - for standard input" },
@@ -35,9 +34,7 @@ export const searchCommand: Command = {
       repeatable: true,
       help: 'only vectors with this scalar value; put a string that looks like a number in double quotes',
     },
-    { name: 'exact', help: 'compare with all vectors instead of using the index' },
-    { name: 'ef', placeholder: 'N', help: 'candidates that HNSW keeps (efSearch): higher is slower but misses fewer' },
-    { name: 'explain', help: 'show the steps of the search, and which of the nearest vectors it missed' },
+    { name: 'exact', help: 'make DingoDB compare all vectors instead of using its index' },
     schemaOption,
     scalarsOption,
     ...clusterOptions,
@@ -50,15 +47,8 @@ export const searchCommand: Command = {
     if ((likeOption === undefined) === (list === undefined)) throw usageError('Give either --like ID or --vector LIST')
     const likeId = likeOption === undefined ? undefined : parseVectorId(likeOption)
     const vectorText = list === '-' ? new TextDecoder().decode(await context.readStandardInput()) : (list ?? '')
-    const explains = options.flag('explain')
-    options.refuseTogether('explain', ['exact', 'where', 'time'])
-    options.refuseTogether('exact', ['ef'])
-    const limit = options.wholeNumber('limit', 1, explains ? WATCH_LIMITS.count : MAX_NEAREST - 1) ?? 10
-    const efSearch = options.wholeNumber('ef', 1, 1_024)
-    if (efSearch !== undefined && options.flag('connection'))
-      throw usageError('--ef cannot be combined with --connection')
-    // DingoDB's nodes keep efSearch for later searches, so a search with --ef needs write access.
-    return withClient(context, options, efSearch === undefined ? 'reads' : 'writes', async (client, { reader }) => {
+    const limit = options.wholeNumber('limit', 1, MAX_NEAREST - 1) ?? 10
+    return withClient(context, options, 'reads', async (client, { reader }) => {
       const table = await findVectorTableToRead(
         reader,
         tableName,
@@ -70,22 +60,10 @@ export const searchCommand: Command = {
         const other = await findTable(reader, tableName, options.text('schema'), signal)
         throw usageError(`${shortName(other)} is not a vector table`, 'Create one with "table create NAME --vector N"')
       }
-      if (efSearch !== undefined && table.index.type !== 'hnsw') {
-        throw usageError(`--ef needs an HNSW index, but that of ${tableName} is exact`)
-      }
-      if (efSearch !== undefined || explains) await requireOwnCluster(client, signal)
       const row = likeId === undefined ? undefined : await getVectorOrThrow(client, table, likeId, signal)
       const values = row?.values ?? parseVectorValues(table.index, vectorText)
-      if (explains) {
-        const watchOptions = { signal, efSearch, isWide: true, isRequested: true, count: limit, like: row }
-        const watched = await client.vectors.watch(table, values, watchOptions)
-        await output.write(options.flag('json') ? jsonLine(watched) : `${formatSearchExplanation(watched)}\n`)
-        return exitStatus.ok
-      }
       const neighbours = await client.vectors.search(table, values, {
         signal,
-        efSearch,
-        isWide: true,
         isRequested: true,
         withoutValues: true,
         count: limit,
@@ -93,8 +71,9 @@ export const searchCommand: Command = {
         isExact: options.flag('exact'),
         where: readFilter(table, options),
       })
-      if (neighbours.length === 0 && !options.flag('exact')) await expectFilledIndexes(reader, table)
-      const isApproximate = !options.flag('exact') && !isExactIndex(table.index)
+      const usesIndex = !options.flag('exact') && !isSandboxVersion(await client.inspection.versionTag({ signal }))
+      if (neighbours.length === 0 && usesIndex) await expectFilledIndexes(reader, table)
+      const isApproximate = usesIndex && !isExactIndex(table.index)
       const rows = neighbours.map(
         ({ id, distance, scalars }) => [String(id), String(shortFloat(distance)), scalarCellsJson(scalars)] as const,
       )

@@ -1,15 +1,12 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
-import { printableLine } from '#base/strings/visible-text'
-import type { ClusterClient } from '#database/client/cluster-client'
-import { isSandboxVersion, type NodeInspection } from '#database/client/inspection-client'
+import type { NodeInspection } from '#database/client/inspection-client'
 import { describeIndexSummary, invalidVectorsText, type IndexSummary } from '#database/model/index-summary'
 import { english, text } from '#locales/app/text'
 import { DebugType } from '#proto/dingodb/debug_pb'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { clusterFactsOf, type RegionFacts } from '#tools/inspection/regions/region-facts'
 import { examineIndex, leaderNodeOf } from '#tools/inspection/vectors/count-vectors'
-import { queryIndexStates } from '#tools/inspection/vectors/query-index-states'
 import { exitStatus, printResult, type Command, type CommandContext } from '../command'
 import { withClient } from '../connection'
 import { readTimeoutMs, usageError, writingOptions } from '../options'
@@ -19,7 +16,7 @@ const POLL_INTERVAL_MS = 500
 /** The default time to wait for the build. A large index takes minutes. */
 const BUILD_TIMEOUT_MS = 600_000
 
-/** The `region rebuild-index` command, which makes a region's leader build its vector index again. */
+/** The `region rebuild-index` command, which makes a region's leader in DingoDB build its vector index again. */
 export const rebuildIndexCommand: Command = {
   details: `The leader builds a new index while the old one keeps answering searches, so it needs memory for both.
 The command waits up to ten minutes, then counts the vectors. The exit status is 5 if the build fails, or the new index lacks vectors.`,
@@ -35,13 +32,13 @@ The command waits up to ten minutes, then counts the vectors. The exit status is
       const { signal } = context
       const { facts, maps } = await readRegion(reader, regionId)
       const name = `region ${regionId}`
-      if (facts.entry.vectorIndex === undefined) {
-        throw usageError(`Region ${regionId} has no vector index`, 'See the INDEX column of "region list"')
+      if (facts.index === undefined) {
+        throw usageError(`Region ${regionId} has no vector index`, 'Only the vector tables of DingoDB have one')
       }
       const node = leaderNodeOf(client, facts, maps)
       if (node === undefined) throw usageError(`No store leads ${name}, and only a leader has an index`, 'Run "doctor"')
       await expectChangeableRegions(reader, [regionId], options, signal)
-      const pollBuild = await watchBuilds(client, node, facts, signal)
+      const pollBuild = await watchBuilds(node, facts, signal)
       await node.rebuildIndex(regionId, { signal })
       const json = { regionId, storeId: facts.leaderStoreId }
       if (options.flag('no-wait')) {
@@ -71,21 +68,17 @@ async function readRegion(reader: ClusterReader, regionId: number) {
 }
 
 /**
- * Returns a function that polls the index, and resolves with undefined until the build has ended. Call this before the
+ * Returns a function that polls the index, and resolves with whether the build has ended. Call this before the
  * build starts.
  */
-async function watchBuilds(client: ClusterClient, node: NodeInspection, { entry }: RegionFacts, signal: AbortSignal) {
+async function watchBuilds(node: NodeInspection, { entry }: RegionFacts, signal: AbortSignal) {
   // DingoDB does not report a running build, but gives each new index a higher version.
   const readIndexVersion = async () => {
     const { vectorIndexMetrics } = await node.debug(DebugType.INDEX_VECTOR_INDEX_METRICS, [entry.id], { signal })
     return vectorIndexMetrics?.entries[0]?.version ?? -1n
   }
-  const before = isSandboxVersion(await client.inspection.versionTag({ signal })) ? undefined : await readIndexVersion()
-  return async (): Promise<IndexSummary | undefined> => {
-    if (before !== undefined) return (await readIndexVersion()) > before ? READY : undefined
-    const index = (await queryIndexStates(node, [entry], { signal })).get(entry.id)
-    return index?.state === 'ready' || hasFailed(index) ? index : undefined
-  }
+  const before = await readIndexVersion()
+  return async () => (await readIndexVersion()) > before
 }
 
 /**
@@ -96,7 +89,7 @@ async function awaitBuild(
   { output, signal }: CommandContext,
   reader: ClusterReader,
   initialFacts: RegionFacts,
-  pollBuild: () => Promise<IndexSummary | undefined>,
+  pollBuild: () => Promise<boolean>,
   timeoutMs: number,
 ): Promise<IndexSummary | undefined> {
   const { clock } = reader
@@ -104,8 +97,7 @@ async function awaitBuild(
   const store = reader.nodeNames.phrase(initialFacts.leaderStoreId ?? 0)
   const deadlineMs = clock.monotonicMs() + timeoutMs
   while (clock.monotonicMs() < deadlineMs) {
-    const index = await pollBuild()
-    if (index !== undefined) return hasFailed(index) ? index : undefined
+    if (await pollBuild()) return undefined
     const { facts } = await readRegion(reader, initialFacts.entry.id)
     if (facts.leaderStoreId !== initialFacts.leaderStoreId) {
       const message = `During the build, ${store} stopped leading region ${regionId}. Check the index with "region show ${regionId}".`
@@ -124,8 +116,7 @@ async function awaitBuild(
 function resultText(name: string, index: IndexSummary, isDone: boolean): string {
   const state = english(describeIndexSummary(index))
   if (isDone) return `Rebuilt the index of ${name}: ${state}.`
-  const reason =
-    index.failure === undefined ? 'Look for the reason in the log of its leader.' : printableLine(index.failure)
+  const reason = 'Look for the reason in the log of its leader.'
   const cause = index.invalidIds === undefined ? reason : english(invalidVectorsText(index.invalidIds))
   return `The index of ${name} is not repaired. Index: ${state}.\n${cause}`
 }

@@ -31,9 +31,11 @@ export const vectorOptions: readonly Option[] = [
     choices: DISTANCE_METRICS,
     help: 'l2, inner-product, cosine, or hamming for binary vectors (default: l2)',
   },
-  { name: 'index', placeholder: 'hnsw|flat', help: 'hnsw is fast and may miss vectors; flat is exact (default: hnsw)' },
-  { name: 'links', placeholder: 'N', help: 'neighbours of a vector in HNSW, nlinks (default: 16)' },
-  { name: 'ef-construction', placeholder: 'N', help: 'candidates for these neighbours (default: 100)' },
+  {
+    name: 'index',
+    placeholder: 'hnsw|flat',
+    help: 'the index that DingoDB builds; this program builds none (default: flat)',
+  },
 ]
 
 const SCALAR_TYPES: ReadonlyMap<string, ScalarColumn['type']> = new Map([
@@ -61,20 +63,14 @@ export function readVectorTable(
   refuseForVectors(options, 'key', 'engine', 'hex')
   if (options.flag('partitions')) throw usageError('A vector table is partitioned by its ids', 'Use --split-at ID')
   const metric = options.choice('distance', DISTANCE_METRICS) ?? 'l2'
-  const type = options.choice('index', ['hnsw', 'flat'] as const) ?? (metric === 'hamming' ? 'flat' : 'hnsw')
+  const type = options.choice('index', ['hnsw', 'flat'] as const) ?? 'flat'
   if (metric === 'hamming' && type === 'hnsw') throw usageError('--distance hamming needs --index flat')
-  const hnswOption = ['links', 'ef-construction'].find((option) => options.flag(option))
-  if (hnswOption !== undefined && type !== 'hnsw') throw usageError(`--${hnswOption} needs --index hnsw`)
   return {
     name: readName(name),
     schema: options.text('schema'),
     dimension,
     metric,
     type: metric === 'hamming' ? 'binary-flat' : type,
-    hnsw: {
-      nlinks: options.wholeNumber('links', 2, 4_096),
-      efConstruction: options.wholeNumber('ef-construction', 1, 65_536),
-    },
     scalarSchema: columns.map(scalarColumnOf),
     boundaries: options.texts('split-at').map(parseVectorId),
     replicas: readReplicas(options),

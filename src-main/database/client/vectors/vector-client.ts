@@ -10,7 +10,6 @@ import {
   type VectorMatch,
   type VectorRow,
 } from '#database/model/vector-row'
-import type { WatchedSearch } from '#database/model/watched-search'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { toNumber } from '#database/rpc/messages/int64'
 import { scalarDataMessage, vectorRowMessage, vectorRowOf } from '#database/rpc/messages/vector-row'
@@ -59,12 +58,11 @@ import {
   type VectorTable,
   type VectorTableDescription,
 } from './vector-table'
-import { watchVectorSearch, type WatchOptions } from './watch-search'
 
 type SchemaOptions = OperationOptions & { readonly schema?: string | undefined }
 
 /**
- * Manages vector tables, and reads, writes and searches their vectors. While a region's leader builds its index, calls
+ * Manages vector tables, and reads, writes and searches their vectors. While DingoDB builds an index, calls
  * wait up to their time limit. Methods throw the errors of `TableClient` and `KvClient`.
  */
 export class VectorClient {
@@ -309,14 +307,6 @@ export class VectorClient {
       if (row === undefined) return []
       return { ...row, values: options.withoutValues === true ? match.values : row.values, distance: match.distance }
     })
-  }
-
-  /**
-   * Runs a {@link search} in which the leaders record their steps.
-   * @throws SandboxError RPC_FAILED unless the stores are those of this program.
-   */
-  async watch(table: VectorTable, values: VectorRow['values'], options: WatchOptions = {}): Promise<WatchedSearch> {
-    return watchVectorSearch(this.#core, table, values, options)
   }
 
   #forEachRegion<Item extends { readonly id: bigint; readonly bytes?: number }>(

@@ -35,15 +35,11 @@ export interface VectorListOptions extends OperationOptions, VectorIdBounds {
 export interface NearestOptions extends OperationOptions {
   /** The number of neighbors to find, at most {@link MAX_NEAREST}. The default is 10. */
   readonly count?: number | undefined
-  /** The number of candidates that HNSW keeps. DingoDB applies it to all later searches, so a read-only client refuses it. */
-  readonly efSearch?: number | undefined
-  /** Whether sandbox stores search with high recall if `efSearch` is not set. DingoDB's own nodes ignore it. */
-  readonly isWide?: boolean | undefined
-  /** Whether to search by brute force instead of using the index. */
+  /** Whether DingoDB searches by brute force instead of using the index. This program's stores always do. */
   readonly isExact?: boolean | undefined
   /** The scalar values that the results must have. */
   readonly where?: ScalarCells | undefined
-  /** The id of a vector to exclude from the results, such as the query vector. The search can still traverse it. */
+  /** The id of a vector to exclude from the results, such as the query vector. */
   readonly except?: bigint | undefined
   /** Whether to leave out the vector components of the results. */
   readonly withoutValues?: boolean | undefined
@@ -145,32 +141,22 @@ export async function countVectors(
   return count
 }
 
-/** The `efSearch` of a high-recall search. docs/reference/vectors.md gives its recall. */
-const WIDE_EF_SEARCH = 200
-
-/** A callback that receives each region's recorded search steps, from the field `sandbox` of its response. */
-type SearchWatcher = (regionId: number, steps: string) => void
-
 /** Searches all regions, and merges their nearest neighbors by distance; see `VectorClient.search`. */
 export async function searchVectors(
   core: ClientCore,
   table: VectorTable,
   values: VectorRow['values'],
   options: NearestOptions,
-  watcher?: SearchWatcher,
 ): Promise<VectorMatch[]> {
   checkVectorRowValues(table, values)
-  const { count = 10, efSearch, except, where = {} } = options
+  const { count = 10, except, where = {} } = options
   if (!Number.isInteger(count) || count < 1 || count > MAX_NEAREST) {
     throw new SandboxError('INVALID_ARGUMENT', text('vectorTables.count', { most: MAX_NEAREST, given: count }))
   }
   const { type } = table.index
   const hasWhere = Object.keys(where).length > 0
-  // A search takes only one filter. Without the id filter, `except` is handled by asking for one more result, which is
-  // equivalent for an exact index but changes the steps of HNSW.
-  const usesIdFilter = except !== undefined && !hasWhere && (type === 'hnsw' || watcher !== undefined)
-  const topN = except === undefined || usesIdFilter ? count : Math.min(count + 1, MAX_NEAREST)
-  const wideEf = options.isWide === true ? WIDE_EF_SEARCH : 0
+  // A search takes only one filter, so `except` is handled by asking for one more result.
+  const topN = except === undefined ? count : Math.min(count + 1, MAX_NEAREST)
   const parameter = {
     topN,
     withoutVectorData: options.withoutValues === true,
@@ -179,15 +165,9 @@ export async function searchVectors(
     sandbox: true,
     // A flat index is exact anyway, and a brute-force search of binary vectors would crash a DingoDB node.
     useBruteForce: options.isExact === true && type !== 'flat' && type !== 'binary-flat',
-    ...(type === 'hnsw' && { search: { case: 'hnsw', value: { efSearch: efSearch ?? 0, sandbox: wideEf } } as const }),
     ...(hasWhere && {
       vectorFilter: VectorFilter.SCALAR_FILTER,
       vectorFilterType: VectorFilterType.QUERY_PRE,
-    }),
-    ...(usesIdFilter && {
-      vectorFilter: VectorFilter.VECTOR_ID_FILTER,
-      vectorIds: [except],
-      isNegation: true,
     }),
   }
   const vectorWithIds = [vectorRowMessage(table.index, { id: 0n, values, scalars: where })]
@@ -200,11 +180,10 @@ export async function searchVectors(
         method: IndexService.method.vectorSearch,
         key,
         effect: 'read',
-        request: (context) => ({ context, parameter, vectorWithIds, sandbox: watcher !== undefined }),
+        request: (context) => ({ context, parameter, vectorWithIds }),
       },
       deadline,
     )
-    watcher?.(route.id, response.sandbox)
     for (const { vectorWithId, distance } of response.batchResults[0]?.vectorWithDistances.slice(0, topN) ?? []) {
       if (vectorWithId === undefined || vectorWithId.id === except) continue
       matchesById.set(vectorWithId.id, { ...vectorRowOf(vectorWithId), distance })

@@ -2,7 +2,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { KeyRange } from '#database/model/key-range'
 import { vectorIdOf, vectorKeyIn } from '#database/model/keys/vector-key'
 import { checkTable, invalidTable } from '#database/model/rows/table-description'
-import type { HnswDefinition, ScalarColumn, VectorIndexDefinition, VectorMetric } from '#database/model/vector-index'
+import type { ScalarColumn, VectorIndexDefinition, VectorMetric } from '#database/model/vector-index'
 import { checkVectorRowId } from '#database/model/vector-row'
 import { toNumber } from '#database/rpc/messages/int64'
 import type { PlainFields } from '#database/rpc/messages/plain'
@@ -26,10 +26,8 @@ export interface VectorTableDescription {
   readonly dimension: number
   /** The distance metric, by default `l2`. With `hamming`, the vectors are bits. */
   readonly metric?: VectorMetric | undefined
-  /** The type of the index. The default is `hnsw`, or `binary-flat` with `hamming`. */
+  /** The type of the index, which only DingoDB builds. The default is `flat`, or `binary-flat` with `hamming`. */
   readonly type?: VectorIndexDefinition['type'] | undefined
-  /** The HNSW parameters. The defaults are 16 links, an `efConstruction` of 100, and as many elements as the cluster allows. */
-  readonly hnsw?: { readonly [Name in keyof HnswDefinition]?: number | undefined } | undefined
   readonly scalarSchema?: readonly ScalarColumn[] | undefined
   /** The ascending ids at which each partition but the first begins. */
   readonly boundaries?: readonly bigint[] | undefined
@@ -146,8 +144,7 @@ export function createIndexRequest(
 }
 
 function definitionOf(description: VectorTableDescription): VectorIndexDefinition {
-  const { dimension, metric = 'l2', type = metric === 'hamming' ? 'binary-flat' : 'hnsw' } = description
-  const { nlinks = 16, efConstruction = 100, maxElements = 0 } = description.hnsw ?? {}
-  const hnsw = type === 'hnsw' ? { nlinks, efConstruction, maxElements } : undefined
+  const { dimension, metric = 'l2', type = metric === 'hamming' ? 'binary-flat' : 'flat' } = description
+  const hnsw = type === 'hnsw' ? { nlinks: 16, efConstruction: 100, maxElements: 0 } : undefined
   return { type, metric, dimension, hnsw, scalarSchema: description.scalarSchema ?? [] }
 }

@@ -1,16 +1,9 @@
-import { VECTOR_FAMILIES } from '#database/engine/vectors/vector-records'
 import { RawMemEngine } from '#database/raw-engines/memory/raw-mem-engine'
 import type { openRawEngine } from './open-raw-engine'
 
-/**
- * The column families that are not saved while empty. File sizes affect the course of a simulation, and saved runs
- * without vectors must still replay.
- */
-const omittedIfEmpty = VECTOR_FAMILIES
-
 /** Opens the memory engine regardless of the requested one. It is the only engine that runs everywhere. */
 export const openMemoryEngine: typeof openRawEngine = (_engine, { columnFamilies, disk, directory }) =>
-  RawMemEngine.open({ columnFamilies, storage: { disk, directory, omittedIfEmpty } })
+  RawMemEngine.open({ columnFamilies, storage: { disk, directory } })
 
 /** The size limit of an atomic ingest. It is tiny, so that a crash can interrupt restoring a simulated snapshot. */
 const ATOMIC_INGEST_BYTES = 500
@@ -20,5 +13,5 @@ export const openLoggedMemoryEngine: typeof openRawEngine = (_engine, { columnFa
   RawMemEngine.open({
     columnFamilies,
     atomicIngestBytes: ATOMIC_INGEST_BYTES,
-    storage: { disk, directory, omittedIfEmpty, writeAheadLog: true },
+    storage: { disk, directory, writeAheadLog: true },
   })

@@ -1,7 +1,6 @@
 import { joinPath, parentPath } from '#base/env/disk-path'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { NodeLocation } from '#base/strings/host-port'
-import type { IndexSeed } from '#database/model/index-seed'
 import type { NodeId } from '#database/raft/core/model/node-id'
 import { remotePermissions, type RemotePermission } from '#database/rpc/node-access'
 import { readRawEngineSpec, type RawEngineSpec } from '../engines/user-engine'
@@ -67,8 +66,6 @@ export interface NodeConfig {
   readonly recording?: { readonly path: string; readonly hidesValues: boolean }
   /** The delay that is added to each sync, by default 0; see {@link RunnableNode.slowDisk}. */
   readonly diskDelayMs?: number
-  /** Fixed seeds for vector indexes. The program that starts the node sets them; a file cannot. Default: none. */
-  readonly indexSeeds?: readonly IndexSeed[] | undefined
 }
 
 /** The prefix of the names of files that record used ids. */

@@ -3,7 +3,6 @@ import type { InstrumentGroup, RaftNodeManager, RaftNodeManagerOptions } from '#
 import type { RaftTransport } from '#database/raft/transport/raft-transport'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import type { RpcTransport } from '#database/rpc/rpc-transport'
-import type { OpenIndex } from '#database/store/vector-indexes/running-index'
 import type { openRawEngine } from '../engines/open-raw-engine'
 import type { claimFolder } from './claim-folder'
 import type { FileCheckParts, FileChecks } from './file-checks'
@@ -33,8 +32,6 @@ export interface NodePlatform {
   readonly openRawEngine: typeof openRawEngine
   /** Creates the checks for damaged files. It is absent if there is only the memory engine, which checks its own files. */
   readonly checkFiles?: (parts: FileCheckParts) => FileChecks
-  /** Opens a vector index. By default, indexes run in the node's thread, in time slices. */
-  readonly openIndex?: OpenIndex
   /**
    * Checks that the node owns its folder. Like `openUsedIds`, it is absent in simulations and browsers, where users
    * cannot restore or exchange folders.

@@ -272,7 +272,6 @@ export class NodeRuntime implements RunnableNode {
       faults: this.#faults,
       files: this.#fileChecks,
       hasLostWrites,
-      openIndex: this.#platform.openIndex,
       openUsedIds,
     })
     this.#parts.role = roleNode

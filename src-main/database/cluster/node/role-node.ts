@@ -4,7 +4,6 @@ import { CoordinatorNode } from '#database/coordinator/coordinator-node'
 import { RaftKvEngine } from '#database/engine/raft-kv/raft-kv-engine'
 import { MemEngine } from '#database/engine/single-replica/mem-engine'
 import { RocksEngine } from '#database/engine/single-replica/rocks-engine'
-import { VECTOR_FAMILIES } from '#database/engine/vectors/vector-records'
 import { nodeFaultKinds, type NodeFault } from '#database/model/node-fault'
 import type { RaftNodeManager } from '#database/raft/node/raft-node-manager'
 import { RawMemEngine } from '#database/raw-engines/memory/raw-mem-engine'
@@ -14,8 +13,6 @@ import type { GarbageCollector } from '#database/store/garbage-collector'
 import type { StoreMetrics } from '#database/store/inspection/store-metrics'
 import type { LockWaits } from '#database/store/service/lock-waits'
 import { StoreNode } from '#database/store/store-node'
-import type { OpenIndex } from '#database/store/vector-indexes/running-index'
-import type { VectorIndexes } from '#database/store/vector-indexes/vector-indexes'
 import type { TraceProbe } from '#database/tracing/trace-probe'
 import type { FileChecks } from './file-checks'
 import { hostMetrics } from './host-metrics'
@@ -47,8 +44,6 @@ export interface RoleNode {
   readonly garbage?: GarbageCollector
   /** The transactions that wait for locks in a store. A coordinator has none. */
   readonly lockWaits?: LockWaits
-  /** The vector indexes of a store. A coordinator has none. */
-  readonly vectorIndexes?: VectorIndexes
 }
 
 /** The dependencies of a store or coordinator. The caller closes them after the node. */
@@ -64,7 +59,6 @@ export interface RoleNodeParts {
   readonly files?: FileChecks | undefined
   /** Whether the raw engine lacks writes that it had made durable. */
   readonly hasLostWrites?: boolean
-  readonly openIndex?: OpenIndex | undefined
   readonly openUsedIds?: ((config: NodeConfig, onWarning: NodeListener['onWarning']) => UsedIdsFile) | undefined
 }
 
@@ -79,7 +73,7 @@ export const regionsWithoutRaft = (role: RoleNode | undefined): ReadonlySet<numb
 
 /** The column families of each role, in addition to `default`. */
 export const COLUMN_FAMILIES: Readonly<Record<NodeRole, readonly string[]>> = {
-  store: ['meta', 'data', 'lock', 'write', ...VECTOR_FAMILIES],
+  store: ['meta', 'data', 'lock', 'write'],
   coordinator: ['meta'],
 }
 
@@ -89,7 +83,7 @@ export function createRoleNode(parts: RoleNodeParts): RoleNode {
 }
 
 function createStore(parts: RoleNodeParts): RoleNode {
-  const { env, config, rawEngine, raftManager, network, probe, listener, faults, openIndex } = parts
+  const { env, config, rawEngine, raftManager, network, probe, listener, faults } = parts
   const { settings } = config
   const store = new StoreNode({
     env,
@@ -117,8 +111,6 @@ function createStore(parts: RoleNodeParts): RoleNode {
       openAtStart: settings.openAtStart,
     },
     hostMetrics: () => hostMetrics(env, config.directory),
-    openIndex,
-    indexSeeds: config.indexSeeds,
     probe,
     faults: () => currentFaults(parts),
     lostWrites: parts.hasLostWrites === true ? { loggedReplicas: () => raftManager.storedReplicas() } : undefined,

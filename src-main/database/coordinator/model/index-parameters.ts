@@ -1,9 +1,9 @@
 import { clone } from '@bufbuild/protobuf'
 import type { SandboxError } from '#base/errors/sandbox-error'
 import type { KeyRange } from '#database/model/key-range'
-import { partitionIdOf, USER_KEY_OFFSET } from '#database/model/keys/store-key'
+import { isTransactionalKey, partitionIdOf, USER_KEY_OFFSET } from '#database/model/keys/store-key'
 import { isVectorBoundary, vectorIdOf } from '#database/model/keys/vector-key'
-import { SUPPORTED_INDEX_TYPES, isBinaryIndex, MAX_VECTOR_DIMENSION } from '#database/model/vector-index'
+import { isBinaryIndex, MAX_VECTOR_DIMENSION } from '#database/model/vector-index'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { vectorIndexKindOf, vectorIndexOf, vectorMetricOf } from '#database/rpc/messages/vector-index'
 import { text } from '#locales/database/text'
@@ -12,7 +12,6 @@ import {
   IndexParameterSchema,
   IndexType,
   ScalarFieldType,
-  VectorIndexType,
   type CreateHnswParam,
   type IndexParameter,
   type ScalarSchemaItem,
@@ -22,12 +21,6 @@ import { Errno } from '#proto/dingodb/error_pb'
 const MAX_LINKS = 4_096
 /** The memory that DingoDB's shipped settings allow for the graph of one region. */
 const MAX_GRAPH_BYTES = 2 ** 31
-
-/**
- * The limits on the number of sped-up scalar fields and the length of their names. Each field is a record with its name
- * in the key, even for a delete, and all replicas must be able to apply 4,096 deletes at once.
- */
-const SPED_UP_LIMITS = { most: 64, bytes: 256 }
 
 export const illegalParameters = (reason: Text | string) => dingoError(Errno.EILLEGAL_PARAMTETERS, reason)
 
@@ -39,7 +32,7 @@ export const documentsNotSupported = (): SandboxError =>
  * Checks the parameters of a vector index as DingoDB does.
  *
  * @returns a copy with the limits and defaults that DingoDB's coordinators set
- * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS; ENOT_SUPPORT for an index that our stores cannot build
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS; ENOT_SUPPORT for DISKANN and for full-text search
  */
 export function requireIndexParameter(requestedParameter: IndexParameter | undefined): IndexParameter {
   if (requestedParameter?.indexType === IndexType.DOCUMENT) throw documentsNotSupported()
@@ -49,10 +42,7 @@ export function requireIndexParameter(requestedParameter: IndexParameter | undef
   if (parameter?.indexType !== IndexType.VECTOR || vectorParameter === undefined || type === undefined) {
     throw illegalParameters('The request needs the parameters of a vector index, with its type.')
   }
-  if (!SUPPORTED_INDEX_TYPES.some((supportedType) => supportedType === type)) {
-    const message = text('vectorTables.otherIndex', { type: VectorIndexType[vectorParameter.vectorIndexType] })
-    throw dingoError(Errno.ENOT_SUPPORT, message)
-  }
+  if (type === 'diskann') throw dingoError(Errno.ENOT_SUPPORT, text('vectorTables.noDiskAnn'))
   if (vectorParameter.enableScalarSpeedUpWithDocument) throw documentsNotSupported()
   const variant = vectorParameter.vectorIndexParameter
   if (variant.case !== undefined) {
@@ -89,19 +79,15 @@ function requireScalarSchema(fields: readonly ScalarSchemaItem[]): void {
     const isKnownType = fieldType >= ScalarFieldType.BOOL && fieldType <= ScalarFieldType.DATETIME
     if (!isKnownType) throw illegalParameters(text('vectorTables.scalarType', { key }))
   }
-  const spedUpFields = fields.filter(({ enableSpeedUp }) => enableSpeedUp)
-  const { most, bytes } = SPED_UP_LIMITS
-  if (spedUpFields.length > most || spedUpFields.some(({ key }) => Buffer.byteLength(key) > bytes)) {
-    throw illegalParameters(text('vectorTables.spedUp', { most, bytes }))
-  }
 }
 
 /**
  * Checks that a vector region's range agrees with its partition id. Stores build vector keys from the id, but read the
  * region's vector ids from its range.
- * @throws SandboxError DINGODB_ERROR EREGION_UNAVAILABLE, as in DingoDB
+ * @throws SandboxError DINGODB_ERROR EREGION_UNAVAILABLE, as in DingoDB; ENOT_SUPPORT for keys of transactions
  */
 export function requireVectorRange({ start, end }: KeyRange, partitionId: number): void {
+  if (isTransactionalKey(start)) throw dingoError(Errno.ENOT_SUPPORT, text('vectorTables.noTransactions'))
   const endPartitionId = partitionId + (end.length === USER_KEY_OFFSET ? 1 : 0)
   const isOfPartition = partitionId > 0 && partitionIdOf(start) === partitionId && partitionIdOf(end) === endPartitionId
   if (isVectorBoundary(start) && isVectorBoundary(end) && isOfPartition && vectorIdOf(start) >= 0n) return

@@ -19,10 +19,8 @@ import type { MetaDraft } from '../meta/meta-state'
 import { autoIncrements, indexes, regions, type MetaView } from '../meta/meta-table'
 import type { IndexEntry } from '../meta/row-codecs'
 import { requireIndexParameter, requireVectorRange, illegalParameters } from './index-parameters'
-import { planJob } from './jobs'
 import { requireFreeRange } from './key-ranges'
 import { dropRegions } from './plan-drop'
-import { requireNoPendingChange } from './region-checks'
 import { nextRegionId, planRegion, requireRoomForRegions, requireWritable } from './regions'
 import { replicaCount } from './request-checks'
 import { LeaderOrder, selectStores } from './stores'
@@ -126,13 +124,13 @@ export function dropIndex(draft: MetaDraft, context: ControlContext, index: Inde
 }
 
 /**
- * Raises `max_elements` of an HNSW index. As in DingoDB, nothing else can change.
+ * Raises `max_elements` of an HNSW index. As in DingoDB, nothing else can change. Stores enforce no such limit, so
+ * they need not learn of it.
  *
- * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EVECTOR_NOT_SUPPORT, ETASK_LIST_CONFLICT
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EVECTOR_NOT_SUPPORT
  */
 export function updateIndex(
   draft: MetaDraft,
-  context: ControlContext,
   index: IndexEntry,
   requestedDefinition: IndexDefinition | undefined,
 ): void {
@@ -147,17 +145,7 @@ export function updateIndex(
     throw illegalParameters(`max_elements can only grow. Use more than ${graph.value.maxElements}.`)
   }
   graph.value.maxElements = maxElements
-  const indexRegions = regionsOfIndex(draft, index)
-  // A new replica would keep the old value.
-  const regionIds = indexRegions.map(({ id }) => id)
-  requireNoPendingChange(draft, regionIds)
   draft.put(indexes, index.id, { ...index, definition: { ...definition, indexParameter } })
-  for (const oldRegion of indexRegions) {
-    const region = { ...oldRegion, ...indexFieldsOf(indexParameter) }
-    draft.put(regions, region.id, region)
-    const update = { type: 'CMD_UPDATE_DEFINITION', regionId: region.id, region } as const
-    planJob(draft, context, 'UpdateIndex', [region.peers.map(({ storeId }) => ({ ...update, storeId }))])
-  }
 }
 
 function requireIndexDefinition(definition: IndexDefinition | undefined): IndexDefinition {

@@ -85,7 +85,6 @@ export type JobName =
   | 'MergeRegion'
   | 'ChangePeerRegion'
   | 'TransferLeader'
-  | 'UpdateIndex'
   | 'RepairReplica'
   | 'DeleteReplica'
 

@@ -1,7 +1,6 @@
 import { clone, type MessageInitShape } from '@bufbuild/protobuf'
 import { noBytes } from '#base/bytes/bytes'
 import { assert } from '#base/errors/assert'
-import type { IndexCounts } from '#database/model/index-state'
 import { isVectorBoundary, vectorIdOf } from '#database/model/keys/vector-key'
 import { ALL_TENANTS } from '#database/model/region'
 import type { Schema } from '#database/model/table'
@@ -9,7 +8,6 @@ import type { CallContext, ServiceHandlers } from '#database/rpc/call'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { toNumber } from '#database/rpc/messages/int64'
 import { messageOf } from '#database/rpc/messages/plain'
-import type { ReplicaReport } from '#database/rpc/messages/replica-report'
 import { cppScalarTypeOf } from '#database/rpc/messages/vector-index'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
@@ -88,18 +86,14 @@ export function indexHandlers(service: GetServiceContext): ServiceHandlers<typeo
         const { index } = requestedIndex(state, indexId)
         const reported = regionsOfIndex(state, index).flatMap(({ id }) => reports.leaderReport(id) ?? [])
         const regionStats = reported.flatMap(({ stats }) => stats ?? [])
-        const sumOf = (name: keyof IndexCounts) => reported.reduce((sum, report) => sum + countsOf(report)[name], 0)
-        const rowsCount = sumOf('count')
-        const deletedCount = sumOf('deletedCount')
+        const rowsCount = regionStats.reduce((sum, { keyCount }) => sum + keyCount, 0)
         const minKey = regionStats.find((stats) => stats.minKey !== undefined)?.minKey
         const maxKey = regionStats.findLast((stats) => stats.maxKey !== undefined)?.maxKey
         const indexMetrics = messageOf(IndexMetricsSchema, {
           rowsCount,
-          currentCount: rowsCount + deletedCount,
-          deletedCount,
+          currentCount: rowsCount,
           minKey,
           maxKey,
-          memoryBytes: sumOf('memoryBytes'),
           minId: vectorIdOf(minKey ?? noBytes),
           maxId: vectorIdOf(maxKey ?? noBytes),
           partCount: index.definition.indexPartition?.partitions.length,
@@ -135,9 +129,8 @@ export function indexHandlers(service: GetServiceContext): ServiceHandlers<typeo
     },
 
     updateIndex({ indexId, newIndexDefinition }) {
-      const { context, control } = service()
-      return control.run((draft) => {
-        updateIndex(draft, context, requestedIndex(draft, indexId).index, newIndexDefinition)
+      return service().control.run((draft) => {
+        updateIndex(draft, requestedIndex(draft, indexId).index, newIndexDefinition)
         return {}
       })
     },
@@ -213,13 +206,4 @@ function withCppScalarTypes(definition: IndexDefinition): IndexDefinition {
     return fieldType === undefined ? [] : { ...field, fieldType }
   })
   return copy
-}
-
-/**
- * Returns the counts of a region's index. They come from the region's last measurement while it has no index, or one
- * that still has the vectors from before a split.
- */
-function countsOf({ index, stats, region }: ReplicaReport): IndexCounts {
-  const counts = index?.builtForVersion === region?.epoch.version ? index?.counts : undefined
-  return counts ?? { count: stats?.keyCount ?? 0, deletedCount: 0, memoryBytes: 0 }
 }

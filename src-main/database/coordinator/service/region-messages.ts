@@ -1,13 +1,10 @@
-import { create } from '@bufbuild/protobuf'
 import type { Peer } from '#database/model/peer'
 import { peerOn, type RegionEntry } from '#database/model/region'
 import { enumValue } from '#database/rpc/messages/enums'
-import { indexStatusMessage } from '#database/rpc/messages/index-state'
 import { epochMessage, regionEntryMessage, wireRangeOf } from '#database/rpc/messages/region'
 import { replicaReportMessage, type ReplicaReport } from '#database/rpc/messages/replica-report'
 import {
   RegionHeartbeatState,
-  RegionMetricsSchema,
   RegionRaftStatus,
   RegionSchema,
   RegionState,
@@ -45,14 +42,8 @@ export class RegionMessages {
       $typeName: RegionSchema.typeName,
       status: this.status(view, region),
       leaderStoreId: BigInt(this.#reports.leaderOf(region.id)),
-      metrics: report ? replicaReportMessage(report) : this.#indexStatus(region),
+      metrics: report && replicaReportMessage(report),
     })
-  }
-
-  /** Returns the status of a region's vector index, which is the only metric in the map of all regions. */
-  #indexStatus({ id, vectorIndex }: RegionEntry) {
-    const report = vectorIndex && this.#reports.leaderReport(id)
-    return report && create(RegionMetricsSchema, { vectorIndexStatus: indexStatusMessage(report) })
   }
 
   /** Builds a region's entry in the range distribution of a table. */

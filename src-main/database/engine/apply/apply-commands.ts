@@ -70,7 +70,6 @@ import { decideTransaction, keysToLoad, type TransactionResponse } from '../tran
 import { KeyStates } from '../transactions/key-states'
 import { applyRequest, keysRead } from './apply-request'
 import { PendingChanges } from './pending-changes'
-import { vectorCommitListener } from './vector-commits'
 
 /** The timings of applying one batch, on the monotonic clock. All its results share one object, filled in step by step. */
 export interface ApplyTimings {
@@ -122,16 +121,10 @@ export async function applyCommands(
 ): Promise<AppliedCommands> {
   const changesRegion = commands.some((command) => command?.change !== undefined)
   assert(!changesRegion, 'a split or merge is applied alone')
-  const changes = await PendingChanges.open(store, region.range, keysReadBy(commands, region), bounds)
+  const changes = await PendingChanges.open(store, region.range, keysReadBy(commands), bounds)
   const wanted = commands.flatMap((command) => (command?.transaction ? keysToLoad(command.transaction.request) : []))
   const isNewKey = store.newKeyPredicate(region.range, wanted.length)
-  const keyStates = await KeyStates.open(
-    store.rawEngine,
-    wanted,
-    changes.batch,
-    vectorCommitListener(region, changes),
-    isNewKey,
-  )
+  const keyStates = await KeyStates.open(store.rawEngine, wanted, changes.batch, isNewKey)
   let { maxAppliedTs } = bounds
   const results = commands.map((command, position): ApplyResult => {
     if (command === undefined) return { kind: 'nothing' }
@@ -144,7 +137,7 @@ export async function applyCommands(
       const outcome = applyTransaction(command.transaction, keyStates, changes, region, terms?.[position])
       return outcome.kind === 'answered' && moments !== undefined ? { ...outcome, moments } : outcome
     }
-    const result = applyCommand(command, changes, region, moments)
+    const result = applyCommand(command, changes, moments)
     if (result.kind === 'applied' && result.ts > maxAppliedTs) maxAppliedTs = result.ts
     return result
   })
@@ -185,13 +178,12 @@ function applyTransaction(
 function applyCommand(
   { requests }: RaftCommand,
   changes: PendingChanges,
-  region: Replica,
   moments: ApplyTimings | undefined,
 ): ApplyResult {
   let ts = 0n
   let keyStates: readonly boolean[] = []
   for (const request of requests) {
-    const result = applyRequest(request, changes, region)
+    const result = applyRequest(request, changes)
     if ('refusedWith' in result) {
       changes.rollBack()
       return { kind: 'refused', error: result.refusedWith }
@@ -203,10 +195,9 @@ function applyCommand(
   return { kind: 'applied', ts, keyStates, moments }
 }
 
-function keysReadBy(commands: ReadonlyArray<RaftCommand | undefined>, region: Replica): readonly Uint8Array[] {
+function keysReadBy(commands: ReadonlyArray<RaftCommand | undefined>): readonly Uint8Array[] {
   const keys: Uint8Array[] = []
-  for (const command of commands)
-    for (const request of command?.requests ?? []) pushAll(keys, keysRead(request, region))
+  for (const command of commands) for (const request of command?.requests ?? []) pushAll(keys, keysRead(request))
   return keys
 }
 

@@ -1,11 +1,9 @@
 import { compareBytes, noBytes, type KeyValue } from '#base/bytes/bytes'
 import type { SandboxError } from '#base/errors/sandbox-error'
-import { vectorKeyIn } from '#database/model/keys/vector-key'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { CommandRequest } from '../command/decode-command'
-import { vectorRecords, type VectorRegion } from '../vectors/vector-records'
 import type { PendingChanges } from './pending-changes'
 
 /** The result of a request: one state per key, if its kind has any, or the error that refuses the whole command. */
@@ -14,8 +12,7 @@ export type RequestResult = readonly boolean[] | { readonly refusedWith: Sandbox
 const NO_STATES: readonly boolean[] = []
 
 /** Returns the plain keys whose current values a request needs. */
-export function keysRead({ kind, entries, keys, ids }: CommandRequest, region: VectorRegion): readonly Uint8Array[] {
-  if (ids !== undefined) return ids.map((id) => vectorKeyIn(region, id))
+export function keysRead({ kind, entries, keys }: CommandRequest): readonly Uint8Array[] {
   if (kind === 'delete-batch') return keys
   return kind === 'put-if-absent' || kind === 'compare-and-set' ? entries.map(({ key }) => key) : []
 }
@@ -24,7 +21,7 @@ export function keysRead({ kind, entries, keys, ids }: CommandRequest, region: V
  * Stages the changes of a request. They must depend only on the request and the previous state, so that they are the same on
  * all replicas. As in DingoDB, all conditions refer to the state before the request, even if it repeats a key.
  */
-export function applyRequest(request: CommandRequest, changes: PendingChanges, region: VectorRegion): RequestResult {
+export function applyRequest(request: CommandRequest, changes: PendingChanges): RequestResult {
   const { keys, decidedAtMs } = request
   switch (request.kind) {
     case 'put':
@@ -41,22 +38,12 @@ export function applyRequest(request: CommandRequest, changes: PendingChanges, r
       return existed
     }
     case 'delete-range':
-      for (const range of request.ranges) changes.deleteRange(range, region)
+      for (const range of request.ranges) changes.deleteRange(range)
       return NO_STATES
     case 'delete-versions':
       changes.raiseSafePoint(request.ts)
-      for (const key of keys) changes.deleteVersion(key, region)
+      for (const key of keys) changes.deleteVersion(key)
       return NO_STATES
-    case 'vector-add':
-      for (const vector of request.vectors ?? []) {
-        changes.putVector(vectorRecords(region, vector, request.ts, request.expiresAtMs))
-      }
-      return NO_STATES
-    case 'vector-delete': {
-      const existed = keysRead(request, region).map((key) => changes.valueOf(key, decidedAtMs) !== undefined)
-      for (const id of request.ids ?? []) changes.deleteVector(region, id, request.ts)
-      return existed
-    }
   }
 }
 

@@ -1,9 +1,7 @@
 import { assert } from '#base/errors/assert'
 import type { KeyRange } from '#database/model/key-range'
 import { timestampWallMs } from '#database/model/keys/timestamp'
-import { vectorKeyIn } from '#database/model/keys/vector-key'
 import type { VersionBounds } from '#database/model/replica'
-import { defaultColumnFamily } from '#database/raw-engines/column-family'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import type { CommandRequest } from '../command/decode-command'
 import type { MvccStore } from '../mvcc/mvcc-store'
@@ -18,15 +16,6 @@ import {
   versionTimestamp,
   visibleValue,
 } from '../mvcc/version-codec'
-import { isTransactional } from '../transactions/transaction-records'
-import {
-  companionKeys,
-  ONLY_VERSION_TS,
-  VECTOR_FAMILIES,
-  vectorTombstones,
-  type VectorRecord,
-  type VectorRegion,
-} from '../vectors/vector-records'
 
 /**
  * Collects the changes of several commands for one write. Later commands see the changes of earlier ones. A command's
@@ -93,16 +82,12 @@ export class PendingChanges {
   }
 
   /** Stages an MVCC version whose key and value are already encoded. Passing the cached map key saves encoding it. */
-  putVersion(key: Uint8Array, value: Uint8Array, mapKey?: string): void {
+  putVersion(key: Uint8Array, value: Uint8Array, cachedMapKey?: string): void {
     this.#stagedWrites.push(() => this.batch.put(key, value))
     if (isTombstoneOrExpiring(value)) {
       const ts = versionTimestamp(key)
       if (ts > this.maxEndingTs) this.maxEndingTs = ts
     }
-    this.#stageValue(key, value, mapKey)
-  }
-
-  #stageValue(key: Uint8Array, value: Uint8Array | undefined, cachedMapKey?: string): void {
     if (this.#newestValues.size === 0) return
     const mapKey = cachedMapKey ?? toMapKey(key, key.length - TIMESTAMP_BYTES)
     if (this.#newestValues.has(mapKey)) this.#stagedValues.set(mapKey, value)
@@ -118,28 +103,9 @@ export class PendingChanges {
     this.putVersion(encodeVersionKey(plainKey, ts), TOMBSTONE)
   }
 
-  putVector(records: readonly VectorRecord[]): void {
-    for (const { columnFamily, key, value } of records) {
-      if (columnFamily === defaultColumnFamily) this.putVersion(key, value)
-      else this.#stagedWrites.push(() => this.batch.put(key, value, columnFamily))
-    }
-  }
-
-  /** Deletes a vector. With transactions, it removes the only version, because nothing would collect a tombstone. */
-  deleteVector(region: VectorRegion, id: bigint, ts: bigint): void {
-    if (isTransactional(region.range)) {
-      const key = encodeVersionKey(vectorKeyIn(region, id), ONLY_VERSION_TS)
-      this.deleteVersion(key, region)
-      this.#stageValue(key, undefined)
-    } else this.putVector(vectorTombstones(region, id, ts))
-  }
-
   /** Removes a version that no read at or after the safe point needs. */
-  deleteVersion(key: Uint8Array, region: VectorRegion): void {
-    this.#stagedWrites.push(() => {
-      this.batch.delete(key)
-      for (const companion of companionKeys(region, key)) this.batch.delete(companion.key, companion.columnFamily)
-    })
+  deleteVersion(key: Uint8Array): void {
+    this.#stagedWrites.push(() => this.batch.delete(key))
   }
 
   /** Raises the safe point, up to which old versions are removed. It never goes back. */
@@ -147,27 +113,9 @@ export class PendingChanges {
     if (ts > this.safePoint) this.safePoint = ts
   }
 
-  /** Stages the deletion of an encoded range. In a region with vectors, the range must cover versions of only one key. */
-  deleteRange(range: KeyRange, region: VectorRegion): void {
-    this.#stagedWrites.push(() => {
-      this.batch.deleteRange(range)
-      const endKeys = companionKeys(region, range.end)
-      for (const [position, { key, columnFamily }] of companionKeys(region, range.start).entries()) {
-        this.batch.deleteRange({ start: key, end: endKeys[position]?.key ?? key }, columnFamily)
-      }
-    })
-    this.#markRangeDeleted(range)
-  }
-
-  /** Deletes all versions of the vectors in an encoded range, with their data. */
-  deleteVectors(range: KeyRange): void {
-    this.#stagedWrites.push(() => {
-      for (const family of [defaultColumnFamily, ...VECTOR_FAMILIES]) this.batch.deleteRange(range, family)
-    })
-    this.#markRangeDeleted(range)
-  }
-
-  #markRangeDeleted(range: KeyRange): void {
+  /** Stages the deletion of an encoded range. */
+  deleteRange(range: KeyRange): void {
+    this.#stagedWrites.push(() => this.batch.deleteRange(range))
     const start = toMapKey(range.start)
     const end = toMapKey(range.end)
     for (const mapKey of this.#newestValues.keys())

@@ -104,7 +104,7 @@ export async function deleteRegionData(store: MvccStore, region: Replica): Promi
   await store.replace(() => discardIncompleteIngests(rawEngine, region))
   const range = encodeRange(region.range)
   const batch = new RawWriteBatch()
-  for (const family of dataFamilies(rawEngine, region)) batch.deleteRange(range, family)
+  for (const family of dataFamilies(rawEngine)) batch.deleteRange(range, family)
   await store.write(batch.delete(raftRecordKey(region.id), META_FAMILY))
 }
 

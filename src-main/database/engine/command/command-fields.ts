@@ -21,20 +21,17 @@ export const RequestField = {
   deleteRange: 1002,
   deleteBatch: 1003,
   compareAndSet: 1005,
-  vectorAdd: 3000,
-  vectorDelete: 3001,
   txn: 4000,
 } as const
 
 /** The fields of the bodies, such as PutRequest. All have the first two. */
 export const BodyField = {
   columnFamily: 1,
-  /** The request's entries, ranges, keys, vectors or vector ids. */
+  /** The request's entries, ranges or keys. */
   content: 2,
   putIfAbsentIsAtomic: 3,
   compareAndSetExpected: 3,
   compareAndSetIsAtomic: 4,
-  vectorAddIsUpdate: 3,
 } as const
 
 /** The two nested fields that lead from a TxnRaftRequest to its deletes, which have the layout of a DeleteBatchRequest. */

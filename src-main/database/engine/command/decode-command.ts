@@ -10,7 +10,6 @@ import { text } from '#locales/database/text'
 import { CmdType, type RequestHeader } from '#proto/dingodb/raft_pb'
 import { RegionChangeCommandSchema } from '#proto/sandbox/region_change_pb'
 import type { RegionChange } from '../region-change'
-import { readEncodedVector, type EncodedVector } from '../vectors/vector-records'
 import { BodyField, CommandField, EpochField, HeaderField, RequestField, TxnField } from './command-fields'
 import { CONSISTENCY_CHECK_FIELD } from './consistency-check-command'
 import { messageEnd, readBytesPair } from './read-fields'
@@ -23,8 +22,6 @@ const KIND_BY_TYPE = {
   [CmdType.COMPAREANDSET]: 'compare-and-set',
   [CmdType.DELETEBATCH]: 'delete-batch',
   [CmdType.DELETERANGE]: 'delete-range',
-  [CmdType.VECTOR_ADD]: 'vector-add',
-  [CmdType.VECTOR_DELETE]: 'vector-delete',
   /** This kind applies if the request has only deletes; otherwise it is a {@link LoggedTransaction}. */
   [CmdType.TXN]: 'delete-versions',
 } as const
@@ -47,10 +44,6 @@ interface RequestBody {
   readonly ranges: KeyRange[]
   readonly expectedValues: Uint8Array[]
   isAtomic: boolean
-  /** The vectors of a `vector-add`. */
-  readonly vectors?: readonly EncodedVector[]
-  /** The vector ids of a `vector-delete`. */
-  readonly ids?: readonly bigint[]
 }
 
 /** One decoded write request in a Raft command. */
@@ -112,7 +105,7 @@ const targetOf = (header: RequestHeader | undefined): Pick<RaftCommand, 'regionI
 
 type OtherCommand = 'change' | 'transaction'
 
-/** Reads a key-value or vector command. For a split, merge or transaction, it returns only which decoder to use. */
+/** Reads a key-value command. For a split, merge or transaction, it returns only which decoder to use. */
 function readCommand(reader: BinaryReader): RaftCommand | OtherCommand {
   let regionId = 0
   let epoch: Epoch = { confVersion: 0, version: 0 }
@@ -164,8 +157,6 @@ function readRequest(reader: BinaryReader): CommandRequest | OtherCommand {
     else if (field === RequestField.ttl) expiresAtMs = Number(reader.int64())
     else if (field === RequestField.decidedAt) decidedAtMs = Number(reader.int64())
     else if (field === RequestField.txn) body = readDeletes(reader)
-    else if (field === RequestField.vectorAdd) body = readVectors(reader, true)
-    else if (field === RequestField.vectorDelete) body = readVectors(reader, false)
     else if (KEY_VALUE_BODIES.has(field)) body = readBody(reader, field)
     else reader.skip(wireType, field)
   }
@@ -211,20 +202,6 @@ function readBody(reader: BinaryReader, bodyField: number): RequestBody {
     else reader.skip(wireType, field)
   }
   return body
-}
-
-/** Reads a VectorAddRequest or VectorDeleteRequest. The ids must be packed, as this program writes them. */
-function readVectors(reader: BinaryReader, isAdd: boolean): RequestBody {
-  const vectors: EncodedVector[] = []
-  const ids: bigint[] = []
-  const end = messageEnd(reader)
-  while (reader.pos < end) {
-    const [field, wireType] = reader.tag()
-    if (field !== BodyField.content) reader.skip(wireType, field)
-    else if (isAdd) vectors.push(readEncodedVector(reader))
-    else for (const idsEnd = messageEnd(reader); reader.pos < idsEnd;) ids.push(BigInt(reader.int64()))
-  }
-  return { ...emptyBody(), ...(isAdd ? { vectors } : { ids }) }
 }
 
 const emptyBody = (): RequestBody => ({ entries: [], keys: [], ranges: [], expectedValues: [], isAtomic: false })

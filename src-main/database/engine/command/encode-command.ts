@@ -3,7 +3,6 @@ import { bytesFieldSize, numberFieldSize, ProtobufWriter, tagSize, varint64Size 
 import type { Epoch } from '#database/model/epoch'
 import { CmdType } from '#proto/dingodb/raft_pb'
 import { encodeRange, storedValueLength, versionKeyLength, writeValue, writeVersionKey } from '../mvcc/version-codec'
-import type { EncodedVector } from '../vectors/vector-records'
 import type { WriteDatum } from '../write-data'
 import { BodyField, CommandField, EpochField, HeaderField, RequestField, TxnField } from './command-fields'
 
@@ -12,8 +11,6 @@ const COLUMN_FAMILY = new TextEncoder().encode('default')
 // The fields of a KeyValue, which are also those of a Range.
 const KEY_FIELD = 1
 const VALUE_FIELD = 2
-/** The first field of a VectorWithId. The vector, its scalar data and its table data follow. */
-const ID_FIELD = 1
 
 /**
  * The wire layout of each kind of write: its command type, the fields around its body (outermost first), and the number
@@ -39,8 +36,6 @@ const BODY_LAYOUTS = {
     atomicField: 0,
   },
   'delete-version-ranges': { type: CmdType.DELETERANGE, path: [RequestField.deleteRange], atomicField: 0 },
-  'vector-add': { type: CmdType.VECTOR_ADD, path: [RequestField.vectorAdd], atomicField: 0 },
-  'vector-delete': { type: CmdType.VECTOR_DELETE, path: [RequestField.vectorDelete], atomicField: 0 },
 } as const
 
 export interface CommandSource {
@@ -101,32 +96,9 @@ export function encodeCommand({ regionId, epoch, ts, datums }: CommandSource): U
     if ('expectedValues' in datum)
       for (const value of datum.expectedValues) writer.data(BodyField.compareAndSetExpected, value)
     if ('isAtomic' in datum) writer.boolean(atomicField, datum.isAtomic)
-    if (datum.kind === 'vector-add') {
-      for (const vector of datum.vectors) writeVector(writer, vector)
-      writer.boolean(BodyField.vectorAddIsUpdate, datum.isUpdate)
-    }
-    if (datum.kind === 'vector-delete') {
-      writer.begin(BodyField.content, idsLength(datum.ids))
-      for (const id of datum.ids) writer.varint64(id)
-    }
   }
   return writer.bytes
 }
-
-const partsOf = ({ vector, scalarData, tableData }: EncodedVector) => [vector, scalarData, tableData]
-
-function writeVector(writer: ProtobufWriter, vector: EncodedVector): void {
-  writer.begin(BodyField.content, vectorLength(vector))
-  writer.optionalBigint(ID_FIELD, vector.id)
-  for (const [position, part] of partsOf(vector).entries()) writer.data(ID_FIELD + 1 + position, part)
-}
-
-function vectorLength(vector: EncodedVector): number {
-  const idLength = tagSize(ID_FIELD) + varint64Size(vector.id)
-  return partsOf(vector).reduce((length, part) => length + bytesFieldSize(part.length), idLength)
-}
-
-const idsLength = (ids: readonly bigint[]): number => ids.reduce((length, id) => length + varint64Size(id), 0)
 
 /** Returns the timestamp of a request. Removing old versions writes no new one, so that uses the safe point. */
 function timestampOf(datum: WriteDatum, ts: bigint): bigint {
@@ -167,11 +139,6 @@ function lengthsOf(datum: WriteDatum, pairs: readonly KeyValue[], ts: bigint): r
     for (const value of datum.expectedValues) length += bytesFieldSize(value.length, BodyField.compareAndSetExpected)
   }
   if ('isAtomic' in datum && datum.isAtomic) length += 2
-  if (datum.kind === 'vector-add') {
-    for (const vector of datum.vectors) length += bytesFieldSize(vectorLength(vector), BodyField.content)
-    if (datum.isUpdate) length += 2
-  }
-  if (datum.kind === 'vector-delete') length += bytesFieldSize(idsLength(datum.ids), BodyField.content)
   const lengths = [length]
   for (const field of path.toReversed()) lengths.unshift((length = bytesFieldSize(length, field)))
   const requestTs = timestampOf(datum, ts)

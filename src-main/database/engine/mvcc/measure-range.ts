@@ -1,15 +1,15 @@
 // Counts the keys of a range and their bytes without reading more than about `maxBytes`. It walks over the versions in
-// key order, and counts a key if its newest version is visible. Values that are stored in other column families are
-// read alongside, with one iterator for each family. If the limit ends the walk early, the result says where, and a
+// key order, and counts a key if its newest version is visible. The long values of transactions are read
+// alongside, with a second iterator. If the limit ends the walk early, the result says where, and a
 // short walk backwards from the end of the range looks for the greatest key.
 
 import { compareBytes, type KeyValue } from '#base/bytes/bytes'
 import type { KeyRange } from '#database/model/key-range'
 import type { RawIterator, RawReader } from '#database/raw-engines/raw-engine'
-import type { MeasureOptions, RangeMeasure } from '../engine-reader'
+import type { RangeMeasure } from '../engine-reader'
 import { firstEntry, NewestVersions, valueBytes } from './newest-versions'
 import { decodeVersionKey, encodeRange, keyAfterVersions, versionKeyAt } from './version-codec'
-import { externalValuesOf, versionLayoutOf } from './version-layout'
+import { versionLayoutOf } from './version-layout'
 
 /** The number of keys at the end of a range that are searched for the greatest visible one. */
 const MAX_TRAILING_KEYS = 64
@@ -19,18 +19,17 @@ const NEWEST_TS = 2n ** 64n - 1n
 export async function measureRange(
   reader: RawReader,
   range: KeyRange,
-  { maxBytes = Infinity, hasVectors, nowMs }: MeasureOptions & { readonly nowMs: number },
+  { maxBytes, nowMs }: { readonly maxBytes: number; readonly nowMs: number },
 ): Promise<RangeMeasure> {
   const encodedRange = encodeRange(range)
-  const { columnFamily, isVisible } = versionLayoutOf(range)
+  const { columnFamily, isVisible, longValues } = versionLayoutOf(range)
   const iterator = reader.iterate({ range: encodedRange, columnFamily, skipLargeValues: true })
   const versions = new NewestVersions(iterator)
-  const externalReaders = externalValuesOf(range, hasVectors === true).map((externalValues) => ({
-    keyOf: externalValues.keyOf,
-    values: new AscendingReader(
-      reader.iterate({ range: encodedRange, columnFamily: externalValues.columnFamily, skipLargeValues: true }),
-    ),
-  }))
+  const longValueReader =
+    longValues &&
+    new AscendingReader(
+      reader.iterate({ range: encodedRange, columnFamily: longValues.columnFamily, skipLargeValues: true }),
+    )
   const totals = { keyCount: 0, currentBytes: 0 }
   let readBytes = 0
   let smallest: Uint8Array | undefined
@@ -50,10 +49,9 @@ export async function measureRange(
           if (isVisible(version.value, nowMs)) {
             totals.keyCount += 1
             totals.currentBytes += currentBytes(version)
-            for (const { keyOf, values } of externalReaders) {
-              const valueKey = keyOf(version)
-              const value = valueKey && (await values.get(valueKey))
-              if (value === undefined) continue
+            const valueKey = longValues?.keyOf(version)
+            const value = valueKey && (await longValueReader?.get(valueKey))
+            if (value !== undefined) {
               totals.currentBytes += currentBytes(value)
               readBytes += value.key.length + valueBytes(value)
             }
@@ -70,7 +68,7 @@ export async function measureRange(
     }
   } finally {
     await iterator.close()
-    for (const { values } of externalReaders) await values.close()
+    await longValueReader?.close()
   }
   return {
     ...withMinMaxKeys(totals, smallest, await findLastVisibleKey(reader, encodedRange, nowMs)),

@@ -7,15 +7,12 @@ import { versionsRemoved } from '../engine-errors'
 import type {
   EngineReader,
   EngineScan,
-  MeasureOptions,
   RangeMeasure,
   EngineScanOptions,
   SplitPosition,
   StoredVersion,
   VersionsOptions,
 } from '../engine-reader'
-import { VectorReader } from '../vectors/vector-reader'
-import type { VectorRegion } from '../vectors/vector-records'
 import { findSplitKey } from './find-split-key'
 import { measureRange } from './measure-range'
 import { MvccScan } from './mvcc-scan'
@@ -80,20 +77,6 @@ export class MvccReader implements EngineReader {
     }
   }
 
-  async readVectors<Result>(
-    region: VectorRegion,
-    ts: bigint | undefined,
-    read: (vectors: VectorReader) => Promise<Result>,
-  ): Promise<Result> {
-    const snapshot = this.#store.rawEngine.snapshot()
-    try {
-      this.#checkSafePoint(ts)
-      return await read(new VectorReader(snapshot, { region, ts, nowMs: this.#nowMs(), cause: this.#cause }))
-    } finally {
-      await snapshot.close()
-    }
-  }
-
   scan({ range, ts, keysOnly = false }: EngineScanOptions): EngineScan {
     const versions = this.#store.rawEngine.iterate({ range: encodeRange(range) })
     const scan = new MvccScan(versions, ts, keysOnly, this.#nowMs())
@@ -131,8 +114,8 @@ export class MvccReader implements EngineReader {
     }
   }
 
-  measure(range: KeyRange, { maxBytes = Infinity, hasVectors = false }: MeasureOptions = {}): Promise<RangeMeasure> {
-    return measureRange(this.#store.rawEngine, range, { maxBytes, hasVectors, nowMs: this.#nowMs() })
+  measure(range: KeyRange, { maxBytes = Infinity } = {}): Promise<RangeMeasure> {
+    return measureRange(this.#store.rawEngine, range, { maxBytes, nowMs: this.#nowMs() })
   }
 
   findSplitKey(range: KeyRange, position: SplitPosition): Promise<Uint8Array | undefined> {

@@ -246,7 +246,7 @@ export function readNewestValues(
   ts?: bigint,
   cause?: CallCause,
 ): Promise<ReadonlyArray<Uint8Array | undefined>> {
-  return readNewest(reader, keys, (version) => version.value, ts, cause)
+  return readEachNewest(reader, keys, ts, cause)
 }
 
 /** Works like {@link readNewestValues} for many different keys; neighbouring keys share an iterator. */
@@ -266,29 +266,17 @@ async function scanNewestValues(
   return values
 }
 
-/** Works like {@link readNewestValues}, and also returns the stored keys. */
-export function readNewestEntries(
+async function readEachNewest(
   reader: RawReader,
   keys: readonly Uint8Array[],
-  ts?: bigint,
-  cause?: CallCause,
-): Promise<ReadonlyArray<KeyValue | undefined>> {
-  return readNewest(reader, keys, (version) => version, ts, cause)
-}
-
-async function readNewest<Part>(
-  reader: RawReader,
-  keys: readonly Uint8Array[],
-  partOf: (version: KeyValue) => Part,
   ts: bigint | undefined,
   cause: CallCause | undefined,
-): Promise<ReadonlyArray<Part | undefined>> {
-  const versions = new Array<Part | undefined>(keys.length)
+): Promise<ReadonlyArray<Uint8Array | undefined>> {
+  const values = new Array<Uint8Array | undefined>(keys.length)
   const remainingKeys = keys.entries()
   const readRemaining = async () => {
     for (const [position, key] of remainingKeys) {
-      const version = await findNewestVersion(reader, key, ts, cause)
-      versions[position] = version && partOf(version)
+      values[position] = (await findNewestVersion(reader, key, ts, cause))?.value
     }
   }
   // All reads must end before their reader is closed.
@@ -297,5 +285,5 @@ async function readNewest<Part>(
   )
   const rejection = outcomes.find((outcome) => outcome.status === 'rejected')
   if (rejection !== undefined) throw rejection.reason
-  return versions
+  return values
 }

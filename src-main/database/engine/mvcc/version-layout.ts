@@ -4,7 +4,6 @@ import { defaultColumnFamily } from '#database/raw-engines/column-family'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { Op } from '#proto/dingodb/store_pb'
 import { decodeWrite, isTransactional, transactionFamilies } from '../transactions/transaction-records'
-import { VECTOR_FAMILIES, vectorFamilies } from '../vectors/vector-records'
 import { versionKeyAt, visibleValue } from './version-codec'
 
 /** The location of values that are stored in another column family than their versions. */
@@ -48,29 +47,14 @@ const transactionalLayout: VersionLayout = {
 export const versionLayoutOf = (range: KeyRange): VersionLayout =>
   isTransactional(range) ? transactionalLayout : rawLayout
 
-/**
- * Returns the values in other column families that count towards the size of a version. In a transactional region, the
- * long value holds all parts of a vector.
- */
-export function externalValuesOf(range: KeyRange, hasVectors: boolean): readonly ExternalValues[] {
-  const { longValues } = versionLayoutOf(range)
-  if (longValues !== undefined) return [longValues]
-  const families = hasVectors ? [vectorFamilies.scalar, vectorFamilies.table] : []
-  return families.map((columnFamily) => ({ columnFamily, keyOf: ({ key }) => key }))
-}
-
 /** Returns the raw engine's estimate of the size of a range with encoded bounds. */
 export async function estimateStoredBytes(
   rawEngine: Pick<RawEngine, 'approximateSize'>,
   encodedRange: KeyRange,
-  hasVectors = false,
 ): Promise<number> {
   // Encoding keeps the first byte of a key, so `isTransactional` also works on an encoded range.
-  if (!isTransactional(encodedRange) && !hasVectors) return rawEngine.approximateSize(encodedRange)
-  const families = [
-    ...(isTransactional(encodedRange) ? [transactionFamilies.write, transactionFamilies.data] : []),
-    ...(hasVectors ? [defaultColumnFamily, ...VECTOR_FAMILIES] : []),
-  ]
+  if (!isTransactional(encodedRange)) return rawEngine.approximateSize(encodedRange)
+  const families = [transactionFamilies.write, transactionFamilies.data]
   const sizes = families.map((columnFamily) => rawEngine.approximateSize(encodedRange, { columnFamily }))
   return (await Promise.all(sizes)).reduce((sum, bytes) => sum + bytes, 0)
 }

@@ -34,7 +34,7 @@ import { decideRestore, reserveForSnapshot, type RestorePlan } from './decide-re
 import { jobOfPeerChange, peersAfterChange, peersOf, samePeers } from './peers'
 import { damagedSnapshotStream, encodeSnapshot, readExportedRange, readPreamble } from './snapshot-stream'
 
-type ApplyListener = Pick<EngineListener, 'regionsChanged' | 'writing' | 'written' | 'checkReached'>
+type ApplyListener = Pick<EngineListener, 'regionsChanged' | 'written' | 'checkReached'>
 
 export interface StateMachineOptions {
   /** The replica's record. The store changes it in place, so it is read again whenever entries are applied. */
@@ -175,10 +175,9 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     const jobId = jobOfPeerChange(changeContext)
     const changesPeers =
       lastEntry.type !== 'command' && (jobId > 0 || !samePeers(membersOf(this.#region), peersOf(membership)))
-    this.#listener.writing?.(this.#region.id)
     if (changesPeers) await this.#applyPeerChange(lastEntry, jobId, batch, record)
     else await this.#writeAppliedEntries(entries, batch, record, timings)
-    this.#listener.written?.(this.#region.id, batch.operations)
+    this.#listener.written?.(this.#region.id)
     return results
   }
 
@@ -251,7 +250,7 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     const { id: regionId, range, epoch, lastChangeJobId, frozen } = this.#region
     const members = membersOf(this.#region)
     const snapshot = rawEngine.snapshot()
-    const columnFamilies = dataFamilies(rawEngine, this.#region)
+    const columnFamilies = dataFamilies(rawEngine)
     const preamble = { ...bounds, regionId, range, epoch, members, lastChangeJobId, frozen }
     return Promise.resolve({
       applied,
@@ -337,8 +336,7 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
   }
 
   #deleteData(batch: RawWriteBatch, range: KeyRange): void {
-    for (const family of dataFamilies(this.#store.rawEngine, this.#region))
-      batch.deleteRange(encodeRange(range), family)
+    for (const family of dataFamilies(this.#store.rawEngine)) batch.deleteRange(encodeRange(range), family)
   }
 
   /** Writes the data of applied entries together with the Raft record, raises the safe point, and measures the write. */

@@ -7,7 +7,6 @@ import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { Op } from '#proto/dingodb/store_pb'
 import type { TransactionRequest } from '../transactions/transaction-request'
-import type { EncodedVector } from '../vectors/vector-records'
 import type { WriteDatum } from '../write-data'
 
 /** The approximate heap overhead of one entry. If it were ignored, small rows would use many times the limit. */
@@ -36,8 +35,7 @@ export class MemoryLimit {
 export function bytesAddedByDatums(datums: readonly WriteDatum[]): number {
   let bytes = 0
   for (const datum of datums) {
-    if (datum.kind === 'vector-add') bytes += bytesOfVectors(datum.vectors)
-    else if (datum.kind === 'compare-and-set') bytes += bytesOf(datum.entries.filter(({ value }) => value.length > 0))
+    if (datum.kind === 'compare-and-set') bytes += bytesOf(datum.entries.filter(({ value }) => value.length > 0))
     else if ('entries' in datum) bytes += bytesOf(datum.entries)
   }
   return bytes
@@ -54,13 +52,6 @@ export function bytesAddedByTransaction(request: TransactionRequest): number {
 
 const bytesOf = (entries: readonly KeyValue[]): number =>
   entries.reduce((sum, { key, value }) => sum + key.length + value.length + ENTRY_OVERHEAD_BYTES, 0)
-
-const bytesOfVectors = (vectors: readonly EncodedVector[]): number =>
-  vectors.reduce(
-    (sum, { vector, scalarData, tableData }) =>
-      sum + vector.length + scalarData.length + tableData.length + ENTRY_OVERHEAD_BYTES,
-    0,
-  )
 
 /** Returns the error ESYSTEM_MEMORY_CAPACITY_FULL for a write that does not fit. */
 export const memoryFull = (regionId: number): SandboxError =>

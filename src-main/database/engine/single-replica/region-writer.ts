@@ -39,7 +39,7 @@ export interface RegionWriterOptions {
   readonly store: MvccStore
   readonly timestamps: TimestampProvider
   readonly probe: TraceProbe
-  readonly listener?: Pick<EngineListener, 'writing' | 'written'> | undefined
+  readonly listener?: Pick<EngineListener, 'written'> | undefined
   /** The limit on the memory for rows. By default, there is none. */
   readonly limit?: MemoryLimit | undefined
 }
@@ -211,15 +211,9 @@ export class RegionWriter {
       const traces = writes.flatMap(({ context: { trace } }) =>
         trace === undefined ? [] : [this.#traceUntilClosed(trace)],
       )
-      this.#listener?.writing?.(this.region.id)
-      try {
-        await stageOfRawWrite(traces, 'rawEngine.write:rawWriteAlone', { batch, writes }, write)
-      } catch (thrown) {
-        this.#listener?.written?.(this.region.id, [])
-        throw thrown
-      }
+      await stageOfRawWrite(traces, 'rawEngine.write:rawWriteAlone', { batch, writes }, write)
       this.#record = record
-      this.#listener?.written?.(this.region.id, batch.operations)
+      this.#listener?.written?.(this.region.id)
     }
     for (const [position, { resolve, reject }] of writes.entries()) {
       const result = results[position]

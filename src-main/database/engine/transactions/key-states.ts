@@ -45,13 +45,6 @@ interface StoredState extends KeyState {
   values?: Map<bigint, Uint8Array>
 }
 
-/** A listener for changes of the newest committed rows, which it receives in order. */
-export interface CommitListener {
-  /** Receives a committed row. `value` is undefined if the row was deleted. */
-  committed(key: Uint8Array, value: Uint8Array | undefined): void
-  rangeDeleted(range: KeyRange): void
-}
-
 /**
  * An in-memory view of the keys that a batch of requests touches. Each request sees the changes of earlier ones, and
  * every change is also added to a write batch.
@@ -61,10 +54,8 @@ export class KeyStates {
   /** The same states by the identity of their key arrays. Requests mostly reuse those, which saves converting them to strings. */
   readonly #statesByArray = new Map<Uint8Array, StoredState>()
   readonly #batch: RawWriteBatch
-  readonly #listener: CommitListener | undefined
 
-  private constructor(states: ReadonlyMap<string, StoredState>, batch: RawWriteBatch, listener?: CommitListener) {
-    this.#listener = listener
+  private constructor(states: ReadonlyMap<string, StoredState>, batch: RawWriteBatch) {
     this.#states = states
     for (const state of states.values()) this.#statesByArray.set(state.key, state)
     this.#batch = batch
@@ -73,7 +64,6 @@ export class KeyStates {
   /**
    * Loads the locks and commit records of the given keys.
    * @param keysToLoad all keys that the requests will use; duplicates are allowed
-   * @param listener receives the committed rows, which costs a read of the long values of all locks
    * @param isNewKey returns true for a key that is known to have no lock and no records
    * @throws SandboxError ENGINE_CORRUPTION, and the errors of the engine
    */
@@ -81,7 +71,6 @@ export class KeyStates {
     reader: RawReader,
     keysToLoad: readonly KeyToLoad[],
     batch: RawWriteBatch,
-    listener?: CommitListener,
     isNewKey: (key: Uint8Array) => boolean = () => false,
   ): Promise<KeyStates> {
     const uniqueKeys = new Map<string, KeyToLoad>()
@@ -111,8 +100,8 @@ export class KeyStates {
     }
     const commits = await readCommits(reader, commitQueries)
     for (const { name, state } of keysToRead) state.records = commits.get(name) ?? NO_RECORDS
-    await readLongValues(reader, statesNeedingValue, listener === undefined ? statesNeedingValue : [...states.values()])
-    return new KeyStates(states, batch, listener)
+    await readLongValues(reader, statesNeedingValue)
+    return new KeyStates(states, batch)
   }
 
   /** Returns the state of a key, which must have been passed to {@link open}. */
@@ -181,7 +170,6 @@ export class KeyStates {
     const position = otherRecords.findIndex((record) => record.commitTs < commitTs)
     state.records = otherRecords.toSpliced(position < 0 ? otherRecords.length : position, 0, { commitTs, info })
     this.#batch.put(encodeVersionKey(key, commitTs), encodeWrite(info), WRITE)
-    if (isPutOrDelete(info)) this.#listener?.committed(key, committedValue(state, info))
   }
 
   /** Writes a value that is too long to be inline to the column family `data`. */
@@ -198,7 +186,6 @@ export class KeyStates {
       state.records = []
     }
     for (const family of Object.values(transactionFamilies)) this.#batch.deleteRange(encodeRange(range), family)
-    this.#listener?.rangeDeleted(range)
   }
 
   /** Removes a record that no read and no request needs. */
@@ -240,21 +227,12 @@ function committedValue({ values }: StoredState, info: WriteInfo | undefined): U
   return info.shortValue.length > 0 ? info.shortValue : values?.get(info.startTs)
 }
 
-/**
- * Loads the long values of the newest commits in `commitStates`, and of the locks in `lockStates`, which a request of the
- * batch may commit.
- */
-async function readLongValues(
-  reader: RawReader,
-  commitStates: readonly StoredState[],
-  lockStates: readonly StoredState[],
-): Promise<void> {
+/** Loads the long values of the newest commits, and of the locks, which a request of the batch may commit. */
+async function readLongValues(reader: RawReader, states: readonly StoredState[]): Promise<void> {
   const valuesToRead: Array<{ readonly state: StoredState; readonly startTs: bigint }> = []
-  for (const state of commitStates) {
+  for (const state of states) {
     const newest = newestCommit(state.records)?.info
     if (newest?.op === Op.Put && newest.shortValue.length === 0) valuesToRead.push({ state, startTs: newest.startTs })
-  }
-  for (const state of lockStates) {
     const { lock } = state
     if (lock?.lockType === Op.Put && lock.shortValue.length === 0) valuesToRead.push({ state, startTs: lock.lockTs })
   }

@@ -16,25 +16,23 @@ export class MemoryImage {
   readonly directory: string
   readonly #disk: Disk
   readonly #lock: DiskLock
-  readonly #omittedIfEmpty: readonly string[]
   /** The latest save. Saves run one after another, so that an older state never replaces a newer one. */
   #lastSave: Promise<void> = Promise.resolve()
 
-  private constructor(disk: Disk, directory: string, lock: DiskLock, omittedIfEmpty: readonly string[]) {
+  private constructor(disk: Disk, directory: string, lock: DiskLock) {
     this.#disk = disk
     this.directory = directory
     this.#lock = lock
-    this.#omittedIfEmpty = omittedIfEmpty
   }
 
   /**
    * Creates and locks the image's directory.
    * @throws SandboxError ENGINE_LOCKED, DISK_IO
    */
-  static async open(disk: Disk, directory: string, omittedIfEmpty: readonly string[] = []): Promise<MemoryImage> {
+  static async open(disk: Disk, directory: string): Promise<MemoryImage> {
     await makeDurableDirectory(disk, directory)
     try {
-      return new MemoryImage(disk, directory, await disk.lock(directory), omittedIfEmpty)
+      return new MemoryImage(disk, directory, await disk.lock(directory))
     } catch (thrown) {
       if (!SandboxError.is(thrown, 'DISK_LOCKED')) throw thrown
       throw new SandboxError(
@@ -80,8 +78,7 @@ export class MemoryImage {
   save(freeze: () => ReadonlyMap<string, FrozenTree>): Promise<void> {
     const write = async (): Promise<void> => {
       const trees = freeze()
-      const shouldSave = (name: string) => !this.#omittedIfEmpty.includes(name) || (trees.get(name)?.size ?? 0) > 0
-      const header = { range: {}, columnFamilies: [...trees.keys()].filter(shouldSave) }
+      const header = { range: {}, columnFamilies: [...trees.keys()] }
       const frames: Uint8Array[] = []
       for await (const frame of encodeRangeStream(header, (name) => pagesOf(trees.get(name)))) frames.push(frame)
       await this.#disk.replaceFile(this.#path(), Buffer.concat(frames))

@@ -18,8 +18,6 @@ export interface RawMemEngineOptions {
     | {
         readonly disk: Disk
         readonly directory: string
-        /** The column families that the image names only while they have keys. */
-        readonly omittedIfEmpty?: readonly string[] | undefined
         /** Whether to keep a write-ahead log, so that no data is lost when the process dies. Default false. */
         readonly writeAheadLog?: boolean | undefined
       }
@@ -60,7 +58,7 @@ export class RawMemEngine extends ManagedRawEngine<MemorySnapshot> {
   static async open(options: RawMemEngineOptions = {}): Promise<RawMemEngine> {
     const { storage } = options
     const families = familiesToOpen(options.columnFamilies ?? [])
-    const image = storage && (await MemoryImage.open(storage.disk, storage.directory, storage.omittedIfEmpty))
+    const image = storage && (await MemoryImage.open(storage.disk, storage.directory))
     try {
       const trees = (await image?.load()) ?? new Map<string, SortedTree>()
       for (const name of families) if (!trees.has(name)) trees.set(name, new SortedTree())

@@ -87,10 +87,6 @@ function actionOf({ regionCmdType, Request: { case: requestCase, value }, sandbo
       const request = requestCase === 'transferLeaderRequest' ? value : undefined
       return { type, peer: peerOf(request?.peer ?? create(PeerSchema)), isForced: request?.isForce === true }
     }
-    case 'CMD_UPDATE_DEFINITION': {
-      const definition = requestCase === 'updateDefinitionRequest' ? value.newRegionDefinition : undefined
-      return { type, region: definition ? regionOf(definition) : NO_DEFINITION }
-    }
     case 'CMD_SWITCH_SPLIT':
       return { type, isSplitDisabled: requestCase === 'switchSplitRequest' && value.disableSplit }
     default:
@@ -109,7 +105,6 @@ const REQUEST_OF_TYPE: Readonly<Partial<Record<CommandType, RegionCmd['Request']
   CMD_MERGE: 'mergeRequest',
   CMD_CHANGE_PEER: 'changePeerRequest',
   CMD_TRANSFER_LEADER: 'transferLeaderRequest',
-  CMD_UPDATE_DEFINITION: 'updateDefinitionRequest',
   CMD_SWITCH_SPLIT: 'switchSplitRequest',
 }
 
@@ -175,10 +170,6 @@ function actionFields(action: CommandAction, regionId: bigint): ActionFields {
     case 'CMD_TRANSFER_LEADER': {
       const value = { peer: peerMessage(action.peer), isForce: action.isForced }
       return { Request: { case: 'transferLeaderRequest', value } }
-    }
-    case 'CMD_UPDATE_DEFINITION': {
-      const value = { newRegionDefinition: definitionMessage(action.region) }
-      return { Request: { case: 'updateDefinitionRequest', value } }
     }
     case 'CMD_SWITCH_SPLIT':
       return { Request: { case: 'switchSplitRequest', value: { regionId, disableSplit: action.isSplitDisabled } } }

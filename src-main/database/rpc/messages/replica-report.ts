@@ -1,7 +1,6 @@
 import { create } from '@bufbuild/protobuf'
 import { noBytes } from '#base/bytes/bytes'
 import type { DingoEnumName } from '#database/model/dingo-enum-name'
-import type { RegionIndexState } from '#database/model/index-state'
 import type { Region } from '#database/model/region'
 import type { Freeze, ReplicaStateName } from '#database/model/replica'
 import {
@@ -13,7 +12,6 @@ import {
 } from '#proto/dingodb/common_pb'
 import { enumName, enumValue } from './enums'
 import { freezeMessage, freezeOf } from './freeze'
-import { addIndexState, indexStateOf } from './index-state'
 import { toNumber } from './int64'
 import type { Plain } from './plain'
 import { definitionMessage, regionOf } from './region'
@@ -37,8 +35,6 @@ export interface ReplicaReport {
   readonly snapshotVersion?: number | undefined
   /** The replica's size, or undefined until the store has measured it. */
   readonly stats: ReplicaStats | undefined
-  /** The state of the vector index. Only a leader whose region has vectors reports it. */
-  readonly index?: RegionIndexState | undefined
 }
 
 /** The size of a replica. A store measures it now and then, because that is expensive. */
@@ -73,7 +69,6 @@ const ANY_EPOCH_VERSION = 0x7fff_ffff_ffff_ffffn
  */
 export function replicaReportOf(message: RegionMetrics): ReplicaReport {
   const { regionDefinition, braftStatus, sandbox } = message
-  const index = indexStateOf(message)
   return {
     regionId: toNumber(message.id, 'The id of a region'),
     leaderStoreId: toNumber(message.leaderStoreId, 'The id of a store'),
@@ -86,7 +81,6 @@ export function replicaReportOf(message: RegionMetrics): ReplicaReport {
     snapshotVersion:
       message.snapshotEpochVersion === ANY_EPOCH_VERSION ? undefined : Number(message.snapshotEpochVersion),
     stats: statsOf(message),
-    ...(index && { index }),
   }
 }
 
@@ -157,9 +151,7 @@ export function replicaReportMessage(report: ReplicaReport): RegionMetrics {
     frozen: frozen && freezeMessage(frozen),
     isClosed: report.isClosed,
     currentSize: stats && floorToBigInt(stats.currentBytes),
-    indexFailure: '',
   }
-  if (region.vectorIndex !== undefined) addIndexState(message, region.vectorIndex, report)
   if (stats === undefined) return message
   message.rowCount = floorToBigInt(stats.keyCount)
   message.regionSize = floorToBigInt(stats.sizeBytes)

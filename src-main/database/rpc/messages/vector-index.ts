@@ -61,9 +61,6 @@ export const metricTypeOf = (metric: VectorMetric): MetricType => METRIC_TYPES[m
 export const vectorIndexKindOf = (type: VectorIndexType): VectorIndexKind | undefined =>
   (Object.keys(KINDS) as VectorIndexKind[]).find((kind) => KINDS[kind][0] === type)
 
-/** Converts a kind of index to its protobuf enum value. */
-export const vectorIndexTypeOf = (kind: VectorIndexKind): VectorIndexType => KINDS[kind][0]
-
 /**
  * Reads the definition of a vector index. Returns undefined if the message describes another kind of index, or lacks
  * the metric or the parameters of its type.

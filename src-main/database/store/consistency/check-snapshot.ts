@@ -28,7 +28,7 @@ export class CheckSnapshot {
     this.logIndex = logIndex
     this.range = region.range
     this.peers = region.peers
-    this.columnFamilies = dataFamilies(rawEngine, region)
+    this.columnFamilies = dataFamilies(rawEngine)
     this.#snapshot = rawEngine.snapshot()
     this.#setIdleTimer = () => clock.setTimer(MAX_IDLE_MS, onIdle)
     this.#idleTimer = this.#setIdleTimer()

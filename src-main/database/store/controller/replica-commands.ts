@@ -244,21 +244,6 @@ function validateStop(command: RegionCommand, context: RegionCommandContext): vo
   throw dingoError(Errno.EREGION_STATE, message, { details: { regionId: region.id } })
 }
 
-/** Handles CMD_UPDATE_DEFINITION, which replaces a region's definition except for its range, epoch, peers and engines. */
-const updateDefinition: RegionCommandHandler<'CMD_UPDATE_DEFINITION'> = {
-  validate(command, context) {
-    const region = requireReplica(command, context)
-    const { id } = command.region
-    if (id === region.id) return
-    const message = `The new definition for region ${region.id} is ${id === 0 ? 'missing' : `that of region ${id}`}.`
-    throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { regionId: region.id } })
-  },
-  async run(command, { meta, report }) {
-    await meta.regions.updateDefinition(command.regionId, command.region)
-    report(command.regionId)
-  },
-}
-
 /** Handles CMD_SWITCH_SPLIT, which forbids or allows splits, merges and changes of peers. */
 const switchSplit: RegionCommandHandler<'CMD_SWITCH_SPLIT'> = {
   validate(command, context) {
@@ -277,7 +262,6 @@ const handlers: Readonly<Partial<Record<CommandType, RegionCommandHandler>>> = {
   CMD_CHANGE_PEER: changePeers,
   CMD_TRANSFER_LEADER: transferLeader,
   CMD_SNAPSHOT: saveSnapshot,
-  CMD_UPDATE_DEFINITION: updateDefinition,
   CMD_SWITCH_SPLIT: switchSplit,
 }
 

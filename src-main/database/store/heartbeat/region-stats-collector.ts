@@ -83,7 +83,7 @@ export class RegionStatsCollector {
       try {
         const lastStats = this.#statsByRegion.get(regionId)
         const rawEngine = storage.rawEngineOf(region)
-        const sizeBytes = await estimateStoredBytes(rawEngine, storedRangeOf(region), region.vectorIndex !== undefined)
+        const sizeBytes = await estimateStoredBytes(rawEngine, storedRangeOf(region))
         const isNearlyUnchanged =
           lastStats?.epochVersion === region.epoch.version && sizeBytes < REMEASURE_GROWTH_FACTOR * lastStats.sizeBytes
         if (isNearlyUnchanged) continue
@@ -133,13 +133,11 @@ export class RegionStatsCollector {
     const lastStats = this.#statsByRegion.get(region.id)
     if (lastStats?.appliedIndex === appliedIndex && lastStats.epochVersion === epochVersion) return 0
     const { id: regionId, epoch, range } = region
-    const hasVectors = region.vectorIndex !== undefined
     const rawEngine = storage.rawEngineOf(region)
-    const sizeBytes = await estimateStoredBytes(rawEngine, storedRangeOf(region), hasVectors)
+    const sizeBytes = await estimateStoredBytes(rawEngine, storedRangeOf(region))
     const reader = await storage.engineOf(region).newReader({ regionId, epoch, readMode: 'local' })
-    const { endKey, ...sampleStats } = await reader.measure(range, { maxBytes: MAX_SAMPLE_BYTES, hasVectors })
-    const sampleBytes =
-      endKey && (await estimateStoredBytes(rawEngine, encodeRange({ ...range, end: endKey }), hasVectors))
+    const { endKey, ...sampleStats } = await reader.measure(range, { maxBytes: MAX_SAMPLE_BYTES })
+    const sampleBytes = endKey && (await estimateStoredBytes(rawEngine, encodeRange({ ...range, end: endKey })))
     const scaleToRegion = (sampleValue: number) =>
       sampleBytes === undefined ? sampleValue : extrapolate(sampleValue, sizeBytes, sampleBytes)
     this.#statsByRegion.set(regionId, {

@@ -16,7 +16,6 @@ import {
 } from '#proto/dingodb/common_pb'
 import type { StoreHeartbeatRequestSchema } from '#proto/dingodb/coordinator_pb'
 import type { HostMetrics, StoreContext } from '../store-node-options'
-import type { VectorIndexes } from '../vector-indexes/vector-indexes'
 import type { RegionStatsCollector } from './region-stats-collector'
 
 /** The scope of a report: only the store, the store with all regions or with their ids, or a set of regions. */
@@ -37,13 +36,11 @@ const KEYRING = 'TO_BE_CONTINUED'
 export class StoreReporter {
   readonly #context: StoreContext
   readonly #regionStats: RegionStatsCollector
-  readonly #vectorIndexes: Pick<VectorIndexes, 'find'>
   #hostMetrics: HostMetrics = {}
 
-  constructor(context: StoreContext, regionStats: RegionStatsCollector, indexes: Pick<VectorIndexes, 'find'>) {
+  constructor(context: StoreContext, regionStats: RegionStatsCollector) {
     this.#context = context
     this.#regionStats = regionStats
-    this.#vectorIndexes = indexes
   }
 
   /** Builds a heartbeat request. `commands` are all region commands that the store remembers. */
@@ -129,7 +126,6 @@ export class StoreReporter {
       isClosed: storage.isClosed(replica),
       raft: status && reportedRaftStatus(status, (storeId) => meta.server.raftLocationOf(storeId)),
       stats: this.#regionStats.find(id),
-      index: this.#vectorIndexes.find(id)?.state,
     }
   }
 }

@@ -9,7 +9,6 @@ import { toNumber } from '#database/rpc/messages/int64'
 import { messageOf, type PlainFields } from '#database/rpc/messages/plain'
 import { definitionMessage } from '#database/rpc/messages/region'
 import { regionCommandMessage } from '#database/rpc/messages/region-command'
-import { text } from '#locales/database/text'
 import { StoreRegionState, type RegionMetrics } from '#proto/dingodb/common_pb'
 import {
   DebugResponseSchema,
@@ -40,7 +39,6 @@ export interface InspectionContext extends Pick<
   'regions' | 'storage' | 'server' | 'report' | 'wake'
 > {
   readonly meta: { readonly changes: Pick<RegionChangeRecorder, 'list'> }
-  readonly vectorIndexes: Pick<StoreServiceContext['vectorIndexes'], 'find'>
   readonly controller: Pick<RegionController, 'commands'>
   readonly timestamps: Pick<CoordinatorTimestampProvider, 'metrics'>
   readonly garbage: Pick<GarbageCollector, 'stats' | 'removals'>
@@ -55,7 +53,7 @@ const MAX_DUMPED_VERSIONS = 1000
 const MAX_DUMPED_BYTES = 16 * 1024 * 1024
 
 /**
- * Creates the handlers of DebugService (debug.proto). Thread pools, snapshots of vector indexes, and region changes
+ * Creates the handlers of DebugService (debug.proto). Thread pools, vector indexes, and region changes
  * that bypass the coordinators are not supported.
  */
 export function createDebugService(context: InspectionContext): ServiceHandlers<typeof DebugService> {
@@ -90,17 +88,6 @@ export function createDebugService(context: InspectionContext): ServiceHandlers<
       await wake(region)
       if (storage.leadsAlone(region) && storage.statusOf(region)?.leaderPeerId === targetStoreId) return {}
       await storage.replicationOf(region, Errno.ERAFT_TRANSFER_LEADER).transferLeader(region.id, targetStoreId)
-      return {}
-    },
-
-    async triggerRebuildVectorIndex({ vectorIndexId }) {
-      const region = requireRegionById(regions, vectorIndexId)
-      if (region.vectorIndex === undefined) {
-        throw dingoError(Errno.EVECTOR_INDEX_NOT_FOUND, text('vectorRequests.noVectors', { region: region.id }))
-      }
-      await wake(region)
-      // A follower has no index, and builds a new one when it becomes the leader.
-      context.vectorIndexes.find(region.id)?.rebuild()
       return {}
     },
 

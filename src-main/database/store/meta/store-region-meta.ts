@@ -189,18 +189,6 @@ export class StoreRegionMeta implements StoreReplicas, ReplicaRecords {
   }
 
   /**
-   * Replaces a region's definition, except for its range, epoch and peers, which change only through Raft, and its
-   * engines, which hold the data.
-   * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND; ENGINE_*
-   */
-  updateDefinition(regionId: number, region: Region): Promise<void> {
-    return this.#modifyReplica(regionId, (replica) => {
-      const { id, epoch, range, peers, storeEngine, rawEngine } = replica
-      return { ...replica, ...region, id, epoch, range, peers, storeEngine, rawEngine }
-    })
-  }
-
-  /**
    * Changes several replicas atomically, after `write` has saved their records; see {@link ReplicaRecords}.
    * @throws the errors of `write`; nothing has changed then
    */

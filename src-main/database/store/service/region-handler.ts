@@ -4,13 +4,13 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { EngineTimes } from '#database/engine/engine-context'
 import { isTransactional } from '#database/engine/transactions/transaction-records'
 import { isPlaceholderRange } from '#database/model/key-range'
+import { isIndexRegion } from '#database/model/region'
 import type { Replica } from '#database/model/replica'
 import type { CallContext, UnaryHandler } from '#database/rpc/call'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import type { TraceProbe } from '#database/tracing/trace-probe'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
-import { IndexService } from '#proto/dingodb/index_pb'
 import { StoreService, type Context } from '#proto/dingodb/store_pb'
 import type { StoreReporter } from '../heartbeat/store-report'
 import type { StoreMetrics } from '../inspection/store-metrics'
@@ -18,10 +18,9 @@ import type { StoreServerMeta } from '../meta/store-meta-manager'
 import type { StoreReplicas } from '../meta/store-region-meta'
 import type { Storage, StorageContext } from '../storage'
 import type { StoreContext, StoreNodeOptions } from '../store-node-options'
-import type { VectorIndexes } from '../vector-indexes/vector-indexes'
 import type { LockWaits } from './lock-waits'
 import { withHints, type StoreLocations } from './region-hints'
-import { requireRegion, type ServiceSettings, checkEpoch, checkState } from './request-checks'
+import { requireRegion, type RequestCheck, type ServiceSettings, checkEpoch, checkState } from './request-checks'
 import type { ReadThrottle, RequestKind, RequestsInFlight } from './requests-in-flight'
 import type { ScanSessions } from './scan-sessions'
 import { beginRequestTrace, type ServiceTrace } from './service-trace'
@@ -42,7 +41,6 @@ export interface StoreServiceContext extends Pick<StoreNodeOptions, 'faults' | '
   readonly scans: ScanSessions
   readonly streams: TransactionStreams
   readonly lockWaits: Pick<LockWaits, 'recordResponse'>
-  readonly vectorIndexes: Pick<VectorIndexes, 'find' | 'ready'>
   readonly metrics: StoreMetrics
   readonly probe: TraceProbe
   /** The settings, which are read for every request because ControlConfig can change them. */
@@ -60,9 +58,7 @@ export interface RegionRequestContext extends StorageContext {
   readonly times: EngineTimes
 }
 
-/** The methods of StoreService and the vector methods of IndexService, whose transaction methods are the same in both. */
-type StoreMethods = (typeof StoreService)['method'] & Pick<IndexMethods, Extract<keyof IndexMethods, `vector${string}`>>
-type IndexMethods = (typeof IndexService)['method']
+type StoreMethods = (typeof StoreService)['method']
 type RegionMethodName = {
   [Name in keyof StoreMethods]: StoreMethods[Name] extends DescMethodUnary
     ? MessageShape<StoreMethods[Name]['input']> extends { context?: Context | undefined }
@@ -71,35 +67,57 @@ type RegionMethodName = {
     : never
 }[keyof StoreMethods]
 
-const methods = { ...IndexService.method, ...StoreService.method }
-
-type Request<Name extends RegionMethodName> = MessageShape<StoreMethods[Name]['input']>
-type Response<Name extends RegionMethodName> = MessageInitShape<StoreMethods[Name]['output']>
-
-interface RegionHandlerOptions<Name extends RegionMethodName> {
+/** Describes how a method that is addressed to a region is executed. */
+export interface RegionHandlerOptions<Method extends DescMethodUnary> {
   readonly kind: RequestKind
   /** Returns whether a request has nothing to do. As in DingoDB, it then succeeds without the remaining checks. */
-  readonly isEmpty?: (request: Request<Name>) => boolean
-  readonly execute: (request: Request<Name>, call: RegionRequestContext) => Promise<Response<Name>>
+  readonly isEmpty?: (request: Request<Method>) => boolean
+  readonly execute: (request: Request<Method>, call: RegionRequestContext) => Promise<Response<Method>>
+  /** The checks that traces list. Methods of StoreService need not set them. */
+  readonly checks?: readonly RequestCheck[]
+  /**
+   * Returns the keys of a successful call for the heat map, with undefined for the region as a whole. Methods of
+   * StoreService need not set it.
+   */
+  readonly usedKeys?: (
+    call: RegionRequestContext,
+    request: Request<Method>,
+    response: Response<Method>,
+  ) => ReadonlyArray<Uint8Array | undefined>
+}
+
+type Request<Method extends DescMethodUnary> = MessageShape<Method['input']>
+type Response<Method extends DescMethodUnary> = MessageInitShape<Method['output']>
+
+/** Creates the handler of one method of StoreService; see {@link methodHandler}. */
+export function regionHandler<Name extends RegionMethodName>(
+  name: Name,
+  context: StoreServiceContext,
+  options: RegionHandlerOptions<StoreMethods[Name]>,
+): UnaryHandler<StoreMethods[Name]> {
+  return methodHandler(StoreService.method[name], context, options, (region) => {
+    checkRegionKind(region, name, options.kind)
+  })
 }
 
 /**
  * Creates the handler of one method: finds the region, limits requests in flight, records metrics, and adds hints for
  * clients to errors.
+ * @param checkKind throws if the method does not suit the region's kind of data
  */
-export function regionHandler<Name extends RegionMethodName>(
-  name: Name,
+export function methodHandler<Method extends DescMethodUnary>(
+  method: Method,
   context: StoreServiceContext,
-  { kind, isEmpty, execute }: RegionHandlerOptions<Name>,
-): UnaryHandler<StoreMethods[Name]> {
+  { kind, isEmpty, execute, checks, usedKeys }: RegionHandlerOptions<Method>,
+  checkKind: (region: Replica) => void,
+): UnaryHandler<Method> {
   const { regions, server, clock, requests, reads, settings, probe, lockWaits } = context
-  const methodMetrics = context.metrics.method(name)
-  const countKeys = usedKeysCounter(name, context.metrics.keyLoads[kind])
-  const method = methods[name]
+  const methodMetrics = context.metrics.method(method.localName)
+  const countKeys = usedKeysCounter(method.localName, context.metrics.keyLoads[kind])
 
-  return async function handle(request: Request<Name>, signal: CallContext): Promise<Response<Name>> {
+  return async function handle(request: Request<Method>, signal: CallContext): Promise<Response<Method>> {
     const isTraced = probe.isOn || signal.traceId !== undefined
-    const serviceTrace = isTraced ? beginRequestTrace(probe, method, request, signal) : undefined
+    const serviceTrace = isTraced ? beginRequestTrace(probe, method, request, signal, checks) : undefined
     const arrivedMs = clock.monotonicMs()
     if (kind === 'read') await reads.acquire()
     const startedMs = kind === 'read' ? clock.monotonicMs() : arrivedMs
@@ -114,9 +132,9 @@ export function regionHandler<Name extends RegionMethodName>(
         await wakeUp
         region = requireRegion(regions, requestContext, server.storeId)
       }
-      checkRegionKind(region, name, kind)
+      checkKind(region)
       if (isEmpty?.(request) === true) {
-        const response = {} as Response<Name>
+        const response = {} as Response<Method>
         if (serviceTrace !== undefined) await serviceTrace.respond(region, response, 0)
         return response
       }
@@ -136,7 +154,7 @@ export function regionHandler<Name extends RegionMethodName>(
         }
         const response = await execute(request, call)
         lockWaits.recordResponse(request, response)
-        countKeys(range, request, response)
+        countKeys(range, request, response, usedKeys?.(call, request, response))
         const endedMs = clock.monotonicMs()
         const timings = { arrivedMs, startedMs, writeStartedMs: call.writeStartedMs, endedMs }
         const responseInfo = {
@@ -162,22 +180,17 @@ export function regionHandler<Name extends RegionMethodName>(
 }
 
 /**
- * Checks that a method suits the region's kind of data: raw pairs, transactions or vectors. Transactions and raw pairs
- * do not see each other, and a raw pair among vectors would be read as a vector.
+ * Checks that a method suits the region's kind of data. Transactions and raw pairs do not see each other,
+ * and the rows of an index region have a format that only IndexService writes.
  *
  * Raw reads of a transactional region are allowed, and find nothing: DingoDB has no such check, and its SQL layer
  * retries failed reads for a minute.
- * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EVECTOR_INDEX_NOT_FOUND
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
  */
-function checkRegionKind({ id, range, vectorIndex }: Replica, method: RegionMethodName, kind: RequestKind): void {
-  if (method.startsWith('vector')) {
-    if (vectorIndex !== undefined) return
-    throw dingoError(Errno.EVECTOR_INDEX_NOT_FOUND, text('vectorRequests.noVectors', { region: id }), {
-      details: { regionId: id, method },
-    })
-  }
-  if (vectorIndex !== undefined && kind === 'write' && method.startsWith('kv')) {
-    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('vectorRequests.onlyVectors', { region: id, method }), {
+function checkRegionKind(region: Replica, method: RegionMethodName, kind: RequestKind): void {
+  const { id, range } = region
+  if (isIndexRegion(region) && kind === 'write') {
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('storeErrors.indexRegion', { region: id, method }), {
       details: { regionId: id, method },
     })
   }

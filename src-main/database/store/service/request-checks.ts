@@ -110,37 +110,6 @@ export const transactionRequestChecks: readonly RequestCheck[] = [
 ].filter((check) => check !== undefined)
 
 /**
- * The checks of VectorAdd and VectorDelete. Several checks of vectors have the same error, so `checkVectors` represents
- * `checkVectorList`, `checkNewVector` and their neighbours in index-service/vector-checks.ts.
- */
-export const vectorRequestChecks: readonly RequestCheck[] = [
-  regionCheck,
-  capacityCheck,
-  epochCheck,
-  {
-    name: 'requireIndex',
-    refusals: [Errno.ERAFT_NOTLEADER, Errno.EVECTOR_INDEX_NOT_FOUND, Errno.EVECTOR_INDEX_NOT_READY],
-    question: 'Does this store lead the region, and is its index ready?',
-  },
-  {
-    name: 'checkVectors',
-    refusals: [
-      Errno.EILLEGAL_PARAMTETERS,
-      Errno.EVECTOR_EMPTY,
-      Errno.EVECTOR_INVALID,
-      Errno.EVECTOR_ID_DUPLICATED,
-      Errno.EVECTOR_EXCEED_MAX_BATCH_COUNT,
-      Errno.EVECTOR_EXCEED_MAX_REQUEST_SIZE,
-      Errno.EVECTOR_INDEX_EXCEED_MAX_ELEMENTS,
-    ],
-    question: 'Do the ids and vectors fit the index and the limits?',
-  },
-  writable,
-  stateCheck,
-  { name: 'checkIdsInRegion', refusals: [Errno.EKEY_OUT_OF_RANGE], question: 'Do the ids belong to the region?' },
-].filter((check) => check !== undefined)
-
-/**
  * Returns this store's replica of the region that a request names.
  * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND
  */

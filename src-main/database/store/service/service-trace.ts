@@ -19,16 +19,16 @@ import {
   keyRequestChecks,
   rangeRequestChecks,
   transactionRequestChecks,
-  vectorRequestChecks,
   type RequestCheck,
 } from './request-checks'
 
-/** Starts to trace a request if the sender, a rule or a breakpoint asks for it. */
+/** Starts to trace a request if the sender, a rule or a breakpoint asks for it. `checks` replaces StoreService's. */
 export function beginRequestTrace(
   probe: TraceProbe,
   method: DescMethodUnary,
   request: Message,
   call: CallContext,
+  checks?: readonly RequestCheck[],
 ): ServiceTrace | undefined {
   const operation = operationNames.find((name) => name === method.name)
   if (operation === undefined) return undefined
@@ -40,7 +40,7 @@ export function beginRequestTrace(
     key: firstKeyOf(tracedRequest),
     mark: traceId === undefined ? undefined : { traceId },
   })
-  return trace && new ServiceTrace(trace, method, tracedRequest)
+  return trace && new ServiceTrace(trace, method, tracedRequest, checks ?? checksOf(method))
 }
 
 /** Returns the first key of a request, or the start of its range. */
@@ -53,9 +53,11 @@ export class ServiceTrace {
   readonly trace: RequestTrace
   readonly #method: DescMethodUnary
   readonly #request: TracedRequest
+  readonly #checks: readonly RequestCheck[]
   #validationStage: OpenStage | undefined
 
-  constructor(trace: RequestTrace, method: DescMethodUnary, request: TracedRequest) {
+  constructor(trace: RequestTrace, method: DescMethodUnary, request: TracedRequest, checks: readonly RequestCheck[]) {
+    this.#checks = checks
     this.trace = trace
     this.#method = method
     this.#request = request
@@ -80,7 +82,7 @@ export class ServiceTrace {
   /** Ends the stage `service.validate`. `refusal` is the error of the check that failed, if any. */
   endValidation(region: Replica | undefined, refusal?: unknown): void {
     this.#validationStage?.leave(() => {
-      const report = buildCheckReport(this.#method, this.#request, region, refusal)
+      const report = buildCheckReport(this.#checks, this.#request, region, refusal)
       return { error: refusal, after: [jsonDatum('checks', 'checks', report)] }
     })
   }
@@ -150,12 +152,11 @@ const putMethods = new Set(['kvPut', 'kvBatchPut', 'kvPutIfAbsent', 'kvBatchPutI
  * @param refusal undefined if the request passed
  */
 function buildCheckReport(
-  method: DescMethodUnary,
+  checks: readonly RequestCheck[],
   request: TracedRequest,
   region: Replica | undefined,
   refusal: unknown,
 ): readonly RequestCheckResult[] {
-  const checks = checksOf(method)
   const errno = refusal === undefined ? undefined : errnoOf(refusal)
   const failedIndex = errno === undefined ? checks.length : checks.findIndex(({ refusals }) => refusals.includes(errno))
   return checks.map(({ name, question }, position) => ({
@@ -169,9 +170,6 @@ function buildCheckReport(
 /** Returns the checks of a method. As in DingoDB, a read-only cluster allows deletions and compare-and-set. */
 function checksOf({ localName }: DescMethodUnary): readonly RequestCheck[] {
   if (localName.startsWith('txn')) return transactionRequestChecks
-  if (localName.startsWith('vector')) {
-    return vectorRequestChecks.filter(({ name }) => name !== 'checkWritable' || localName === 'vectorAdd')
-  }
   if (localName !== 'kvDeleteRange') {
     return keyRequestChecks.filter(({ name }) => name !== 'checkWritable' || putMethods.has(localName))
   }

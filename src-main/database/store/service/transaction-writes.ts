@@ -14,14 +14,7 @@ import { fatalRequestError } from '#database/rpc/fatal-requests'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { TxnResolveLockRequestSchema, type Context, type Mutation } from '#proto/dingodb/store_pb'
-import { checkVectorMutations, withVectorsAsValues } from '../index-service/vector-mutations'
-import { requireIndex } from '../index-service/vector-region'
-import {
-  regionHandler,
-  type RegionRequestContext,
-  type StoreServiceContext,
-  checkRegionUnchanged,
-} from './region-handler'
+import { regionHandler, type RegionRequestContext, type StoreServiceContext } from './region-handler'
 import {
   checkAnswerBytes,
   checkEpoch,
@@ -49,7 +42,6 @@ type SimpleKind = Exclude<
   'prewrite' | 'pessimisticLock' | 'checkTxnStatus' | 'resolveLock' | 'deleteRange' | 'removeRecords'
 >
 
-const hasVectors = ({ region }: RegionRequestContext) => region.vectorIndex !== undefined
 const keysOf = ({ keys }: { readonly keys: readonly Uint8Array[] }) => keys
 const keysOfMutations = ({ mutations }: { readonly mutations: readonly Mutation[] }) => mutations.map(({ key }) => key)
 
@@ -58,7 +50,7 @@ const keysOfMutations = ({ mutations }: { readonly mutations: readonly Mutation[
  * `txn_result`; an error means that the region could not serve the request.
  */
 export function transactionWriteHandlers(context: StoreServiceContext) {
-  const { storage, server, settings, clock, vectorIndexes } = context
+  const { storage, server, settings, clock } = context
 
   /** Checks a request in the same order as DingoDB does. `checkTransaction` checks its timestamps and other fields. */
   function checkRequest(
@@ -75,26 +67,13 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
     for (const key of keys) checkKeyInRange(region, key)
   }
 
-  /**
-   * Returns the region's vector index, which must be ready. As in DingoDB (index_service.cc), commits, rollbacks and
-   * heartbeats do not need it.
-   */
-  async function requireReadyIndex(call: RegionRequestContext, request: { readonly context?: Context | undefined }) {
-    const index = await requireIndex(context, call)
-    checkRegionUnchanged(context, call, request)
-    return index
-  }
-
   function transact<Kind extends TransactionKind>(
     call: RegionRequestContext,
     request: TransactionRequestOf<Kind>,
   ): Promise<TransactionResponses[Kind]> {
     call.serviceTrace?.endValidation(call.region)
     call.writeStartedMs = context.clock.monotonicMs()
-    const response = storage.transact(call, request)
-    const index = vectorIndexes.find(call.regionId)
-    // Wait for the vector index, so that clients cannot commit faster than it can follow.
-    return index === undefined ? response : response.finally(() => index.caughtUp())
+    return storage.transact(call, request)
   }
 
   /** Creates the handler of a method that needs one log entry. `checkParameters` validates its parameters, before the keys. */
@@ -117,8 +96,7 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
   return {
     txnPrewrite: regionHandler('txnPrewrite', context, {
       kind: 'write',
-      async execute(originalRequest, call) {
-        const request = hasVectors(call) ? withVectorsAsValues(originalRequest) : originalRequest
+      async execute(request, call) {
         const { mutations, primaryLock, startTs, lockTtl, txnSize } = request
         checkRequest(call, request, keysOfMutations(request), () => {
           checkCount(mutations.length, 'mutations')
@@ -128,8 +106,6 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
           const bytes = mutations.reduce((sum, { key, value }) => sum + key.length + value.length, 0)
           checkWriteBytes(bytes, settings.maxWriteBytes)
         })
-        if (hasVectors(call))
-          await checkVectorMutations(call.region, await requireReadyIndex(call, request), originalRequest.mutations)
         const response = await transact<'prewrite'>(call, { case: 'prewrite', value: request })
         if (response.error?.errcode !== undefined) throw dingoError(response.error.errcode, response.error.errmsg ?? '')
         return response
@@ -159,7 +135,6 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
             current_ts: currentTs,
           })
         })
-        if (hasVectors(call)) await requireReadyIndex(call, request)
         return transact<'checkTxnStatus'>(call, { case: 'checkTxnStatus', value: request })
       },
     }),
@@ -175,7 +150,6 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
           for (const [txnStartTs, end] of commitTsByStartTs) if (end !== 0n) checkCommitTs(txnStartTs, end)
           if (keys.length > 0) checkCount(keys.length, 'keys')
         })
-        if (hasVectors(call)) await requireReadyIndex(call, request)
         for await (const [ts, lockedKeys] of keys.length > 0
           ? [[startTs, keys] as const]
           : scanLockedKeys(call, commitTsByStartTs)) {
@@ -200,7 +174,6 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
           checkRequired({ primary_lock: primaryLock, start_ts: startTs, lock_ttl: lockTtl, for_update_ts: forUpdateTs })
           checkPessimisticLock(request)
         })
-        if (hasVectors(call)) await requireReadyIndex(call, request)
         const response = await transact<'pessimisticLock'>(call, { case: 'pessimisticLock', value: request })
         checkAnswerBytes(response.kvs ?? [])
         return response
@@ -239,7 +212,6 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
         checkRequest(call, request, [], () => {
           checkRequired({ safe_point_ts: request.safePointTs })
         })
-        if (hasVectors(call)) await requireReadyIndex(call, request)
         // Cap the safe point at the current time, or new transactions would start below it and could not read or lock.
         const nowTs = timestampAt(clock.wallTimeMs())
         const safePoint = request.safePointTs < nowTs ? request.safePointTs : nowTs

@@ -1,6 +1,4 @@
 import type { KeyRange } from '#database/model/key-range'
-import { partitionIdOf } from '#database/model/keys/store-key'
-import { vectorKey } from '#database/model/keys/vector-key'
 import { SCREEN_READ_ID } from '#database/rpc/screen-reads'
 import type { KeyLoad } from '../inspection/key-load'
 
@@ -15,9 +13,6 @@ interface KeyFields extends HasKey {
   readonly kv?: HasKey | undefined
   readonly kvs?: readonly HasKey[]
   readonly mutations?: readonly HasKey[]
-  readonly vectors?: ReadonlyArray<{ readonly id?: bigint }>
-  readonly ids?: readonly bigint[]
-  readonly vectorIds?: readonly bigint[]
 }
 
 /** The fields in which a response without an error says that it has refused keys. */
@@ -30,15 +25,11 @@ interface ResponseFields extends KeyFields {
 
 type KeyCounter = (load: KeyLoad, range: KeyRange, request: KeyFields, response: ResponseFields) => void
 
-const keyOfVector = ({ start }: KeyRange, id: bigint) => vectorKey(start[0] ?? 0, partitionIdOf(start) ?? 0, id)
-
 function countKeysIn(load: KeyLoad, range: KeyRange, message: KeyFields): void {
   const key = message.key ?? message.kv?.key
   if (key !== undefined) return load.add(range, key)
   for (const entry of message.keys ?? []) load.add(range, entry)
   for (const entry of message.kvs ?? message.mutations ?? []) load.add(range, entry.key)
-  for (const id of message.ids ?? message.vectorIds ?? []) load.add(range, keyOfVector(range, id))
-  for (const { id = 0n } of message.vectors ?? []) load.add(range, keyOfVector(range, id))
 }
 
 const countResponseKeys: KeyCounter = (load, range, _request, response) => countKeysIn(load, range, response)
@@ -57,19 +48,24 @@ const countWithoutKey: KeyCounter = (load, range) => load.add(range, undefined)
  * commits and clean-ups.
  */
 const countersByMethodPattern: ReadonlyArray<readonly [RegExp, KeyCounter]> = [
-  [/DeleteRange$|^vectorSearch/, countWithoutKey],
-  [/^(?:kvScan(?:Begin|Continue)|txnScan$|vectorScanQuery)/, countResponseKeys],
+  [/DeleteRange$/, countWithoutKey],
+  [/^(?:kvScan(?:Begin|Continue)|txnScan$)/, countResponseKeys],
   [/PutIfAbsent$|CompareAndSet$/, countConditionalWrite],
-  [/Get$|Put$|Delete$|^(?:txnPrewrite|vectorAdd|vectorBatchQuery)$/, countRequestKeys],
+  [/Get$|Put$|Delete$|^txnPrewrite$/, countRequestKeys],
 ]
 
-/** Returns the function that counts the keys of a method's successful calls, for the heat map. */
+/**
+ * Returns the function that counts the keys of a method's successful calls, for the heat map. It finds them in the
+ * messages, unless it is given `keys`.
+ */
 export function usedKeysCounter(
   method: string,
   load: KeyLoad,
-): (range: KeyRange, request: object, response: object) => void {
+): (range: KeyRange, request: object, response: object, keys?: ReadonlyArray<Uint8Array | undefined>) => void {
   const countKeys = countersByMethodPattern.find(([methodPattern]) => methodPattern.test(method))?.[1]
-  return (range, request: KeyFields, response) => {
-    if (request.requestInfo?.requestId !== SCREEN_READ_ID) countKeys?.(load, range, request, response)
+  return (range, request: KeyFields, response, keys) => {
+    if (request.requestInfo?.requestId === SCREEN_READ_ID) return
+    if (keys === undefined) countKeys?.(load, range, request, response)
+    else for (const key of keys) load.add(range, key)
   }
 }

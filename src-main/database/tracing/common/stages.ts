@@ -166,9 +166,6 @@ export const transferStages = [
   'coordinator.finishJob',
 ] as const
 
-/** The stages that belong to no request. A leader passes `index.build` before each batch of a region's vectors. */
-const backgroundStages = ['index.build'] as const
-
 /** The stages of our own client when it creates or deletes a table. */
 const tableClientStages = ['client.askCoordinator', 'client.result'] as const
 
@@ -184,7 +181,6 @@ export type StageName =
   | (typeof mergeStages)[number]
   | (typeof peerStages)[number]
   | (typeof transferStages)[number]
-  | (typeof backgroundStages)[number]
   | PartStageName
 
 export const stageNames: readonly StageName[] = [
@@ -199,7 +195,6 @@ export const stageNames: readonly StageName[] = [
     ...mergeStages,
     ...peerStages,
     ...transferStages,
-    ...backgroundStages,
     ...partStages,
   ]),
 ]

@@ -113,10 +113,6 @@ export const en = {
       'Entry {index} is from the earlier term {term}, so its copies do not count. A majority has entry {ownIndex} of the leader’s own term {ownTerm}, which commits all entries before it (Raft paper, section 5.4.2).',
     message: 'A message of type {type} between this node and {peer}. It belongs to no request.',
   },
-  index: {
-    build:
-      'The leader builds the vector index of the region from its data. It has added {done} of {total} vectors, and now adds the next batch.',
-  },
   snapshot: {
     save: 'A new member starts from a snapshot. The leader saves one that names the current members.',
     install:

@@ -93,7 +93,6 @@ export const zhCN: Texts<typeof en> = {
       '条目 {index} 来自更早的 term {term}，不能按副本数提交。多数派已保存 leader 自己的 term {ownTerm} 的条目 {ownIndex}，它之前的所有条目随之提交（Raft 论文 5.4.2 节）。',
     message: '本节点与 {peer} 之间的一条 {type} 消息，不属于任何请求。',
   },
-  index: { build: 'Leader 根据 Region 的数据构建向量索引。{total} 个向量中已加入 {done} 个，现在加入下一批。' },
   snapshot: {
     save: '新成员从快照开始。Leader 保存一份包含当前成员的快照。',
     install: '快照包含 Region 的范围、epoch、成员和全部数据，会替换本副本的数据。',

@@ -8,13 +8,10 @@ export const en = {
     'rebuild-failed': 'ready, but the last build failed',
     incomplete: 'empty: searches find none of the stored vectors',
     incompleteWith: 'lacks vectors: searches find {indexed} of {stored}',
-    building: 'being built',
-    buildingWith: 'being built: {done} of {total}',
     'not-ready': 'not ready: searches fail',
     failed: 'the last build failed: searches fail',
     unreported: 'not reported yet',
     leaderless: 'none without a leader',
-    closed: 'built at the next request',
     absent: 'none: only the leader needs one',
   },
   invalidVectors:

@@ -27,8 +27,6 @@ export const en = {
   applying: 'The new leader of region {region} is still applying earlier entries.',
   leaderChanged: 'Region {region} changed its leader while a transaction was to be committed.',
   receiving: 'This store is still receiving the data of region {region}.',
-  indexNotReady: 'The vector index of region {region} is not ready: its leader is still building it.',
-  indexFailed: 'The vector index of region {region} has failed, and the store will build it again: {reason}',
   full: 'Region {region} has too many requests in flight.',
   changing: 'Region {region} is being changed already.',
   outcomeUnknown: 'The outcome of the write to region {region} is unknown; it may still take effect.',
@@ -37,6 +35,7 @@ export const en = {
   notStarted: 'The replica of region {region} could not start: {reason}',
   withoutRaft: 'This is not possible with region {region}: its engine works without Raft, and has a single replica.',
   commitInFlight: 'Another transaction is committing a row that this read needs. Repeat the read.',
+  indexRegion: 'Region {region} has vectors, so it does not accept {method}. Write with VectorAdd and VectorDelete.',
   onlyTransactions:
     'Region {region} has rows of transactions, which do not see what {method} writes. Use the Txn methods.',
   noTransactions:

@@ -2,8 +2,9 @@
 export const en = {
   noTable: 'There is no vector table {table}.',
   tooMany: 'A cluster can have at most {most} vector tables.',
-  otherIndex:
-    'This program has no index of the type {type}. Use HNSW, which is fast, or FLAT, which is exact; for binary vectors, BINARY_FLAT.',
+  noDiskAnn: 'This program has no DISKANN. Use another index type, such as FLAT.',
+  noTransactions:
+    'This program has no vectors in transactions. Use keys that begin with r or w, and write with VectorAdd and VectorDelete.',
   noDocuments: 'This program has no full-text search. Use a vector table, with filters on its scalar values.',
   noHashing: 'The partitions of a vector table must start at different ids. Partition it by ranges, not by hash.',
   dimension: 'A vector has 1 to {most} dimensions, not {dimension}.',
@@ -14,7 +15,6 @@ export const en = {
   nlinks: 'nlinks must be at least 2, not {nlinks}.',
   scalarKey: 'Each scalar value needs a name of its own, but one is named "{key}".',
   scalarType: 'The scalar value {key} has a type that vector tables do not support.',
-  spedUp: 'At most {most} scalar values can have enable_speed_up, each with a name of at most {bytes} bytes.',
   otherParameters: 'they have different vector indexes',
   id: 'The id of a vector is a whole number from 1 to {most}, not {id}.',
   idTwice: 'The id {id} occurs twice.',
@@ -28,12 +28,6 @@ export const en = {
   notFinite: 'A vector can only have finite numbers that fit in a 32-bit float.',
   scalarValue: 'The scalar value {key} must have the type {type}.',
   count: 'A search finds 1 to {most} vectors, not {given}.',
-  notWatchable:
-    'Only a search with one query, at most {most} results, no radius and no filter on values can be watched.',
-  noSteps: 'The stores of this cluster do not record the steps of a search.',
-  tooManyToWatch:
-    'The index of a remote cluster cannot be watched. The program can watch a copy of up to {most} vectors, but {table} has more.',
-  watchElsewhere: 'Watch a smaller table, or import some of its vectors into a cluster on this computer.',
   notBytes: 'A binary vector is a list of bytes, each from 0 to 255.',
   notAList: 'A vector is a list of numbers, such as [0.5, 1].',
   notANumber: '"{word}" is not a number. Write numbers such as 0.5 or -1e-3, with commas or spaces between them.',

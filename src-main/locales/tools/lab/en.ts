@@ -5,7 +5,6 @@ export const en = {
     'early-answers': 'stores confirm entries that are not on disk yet',
     'early-results': 'stores answer writes that they have not applied yet',
     'long-leases': 'a leader trusts its lease for too long',
-    'lost-vectors': 'the index of a new leader lacks the last vectors',
     'double-writes': 'stores apply each write twice',
   },
   action: {

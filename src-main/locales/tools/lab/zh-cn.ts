@@ -7,7 +7,6 @@ export const zhCN: Texts<typeof en> = {
     'early-answers': 'Store 确认尚未落盘的条目',
     'early-results': 'Store 尚未应用写入就应答',
     'long-leases': 'leader 信任租约的时间过长',
-    'lost-vectors': '新 leader 的索引缺少最后写入的向量',
     'double-writes': 'Store 把每次写入应用两次',
   },
   action: {

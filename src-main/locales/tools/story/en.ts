@@ -63,7 +63,7 @@ export const en = {
     readOften: '{count} transaction reads {key} and {other}. | {count} transactions in a row read {key} and {other}.',
     readTwice: 'A transaction reads {key} and {other} twice, {time} apart.',
     vectorTable:
-      'A client creates the vector table {table} ({type}). | A client creates the vector table {table} ({type}), with {count} regions.',
+      'A client creates the vector table {table}. | A client creates the vector table {table}, with {count} regions.',
     putVector: 'A client writes the vector [{point}] to {key}.',
     putVectors: 'A client writes {vectors} vectors, starting with [{point}] at {key}.',
     deleteVectors: 'A client deletes {vectors} vectors, starting at {key}.',

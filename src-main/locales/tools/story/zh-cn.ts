@@ -63,7 +63,7 @@ export const zhCN: Texts<typeof en> = {
     read: '事务读取 {key} 和 {other}。',
     readOften: '{count} 个事务依次读取 {key} 和 {other}。',
     readTwice: '事务两次读取 {key} 和 {other}，间隔 {time}。',
-    vectorTable: '客户端创建向量表 {table}（{type}），含 {count} 个 Region。',
+    vectorTable: '客户端创建向量表 {table}，含 {count} 个 Region。',
     putVector: '客户端把向量 [{point}] 写入 {key}。',
     putVectors: '客户端从 {key} 起写入 {vectors} 个向量，第一个是 [{point}]。',
     deleteVectors: '客户端从 {key} 起删除 {vectors} 个向量。',

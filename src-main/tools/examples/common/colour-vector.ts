@@ -1,7 +1,6 @@
 // Colours as vectors: CIE L*a*b* with the D65 white point, in which equal distances look about equally different.
 
-import { hasGraphShape, type IndexSeed } from '#database/model/index-seed'
-import type { VectorIndexDefinition } from '#database/model/vector-index'
+import { declaredScalarType, type VectorIndexDefinition } from '#database/model/vector-index'
 
 type Triple = readonly [number, number, number]
 type Matrix = readonly [Triple, Triple, Triple]
@@ -9,36 +8,25 @@ type Matrix = readonly [Triple, Triple, Triple]
 /** The name of the example table. If another table has it, the example is `colours_2`, and so on. */
 export const COLOUR_TABLE = 'colours'
 
-/** The index of the example table. It has few links, so that even 139 vectors form several levels. */
-export const COLOUR_INDEX = {
-  type: 'hnsw',
+/** The definition of the example table. */
+export const COLOUR_DEFINITION = {
   metric: 'l2',
   dimension: 3,
-  hnsw: { nlinks: 4, efConstruction: 40 },
   scalarSchema: [{ key: 'name', type: 'STRING', isSpedUp: false }],
 } as const
 
-/** A fixed seed, because lessons rely on its graph: three levels of 139, 35 and 6 colours. Other seeds are random. */
-export const COLOUR_SEED = 75
-
-/** The fixed index seeds with which the program starts every store. */
-export const EXAMPLE_SEEDS: readonly IndexSeed[] = [{ shape: COLOUR_INDEX, seed: COLOUR_SEED }]
-
-/** The name of the separate table to which a lesson writes the colours. */
-export const LESSON_COLOUR_TABLE = 'lesson_colours'
-
-interface NamedIndex {
+/** Whether a table is the example, so that its vectors can be shown as colours. */
+export const isColourTable = ({
+  name,
+  index,
+}: {
   readonly name: string
   readonly index: VectorIndexDefinition
-}
-
-/** Whether a table is the example or that of a lesson, so that its vectors can be shown as colours. */
-export const isColourTable = (table: NamedIndex): boolean =>
-  /^(?:lesson_)?colours(?:_\d+)?$/.test(table.name) && hasGraphShape(table.index, COLOUR_INDEX)
-
-/** Whether a table is a lesson's colour table. Vector tables have no comment, so its name and index identify it. */
-export const isLessonColourTable = (table: NamedIndex): boolean =>
-  table.name.startsWith(LESSON_COLOUR_TABLE) && isColourTable(table)
+}): boolean =>
+  /^colours(?:_\d+)?$/.test(name) &&
+  index.dimension === COLOUR_DEFINITION.dimension &&
+  index.metric === COLOUR_DEFINITION.metric &&
+  declaredScalarType(index, 'name') === 'STRING'
 
 /** The matrix that converts linear sRGB to XYZ (IEC 61966-2-1). */
 const RGB_TO_XYZ: Matrix = [

@@ -34,6 +34,7 @@ import { runningLeader } from '../regions/region-facts'
 import { isPlanned } from '../regions/region-map'
 import { isRemovedState, replicaInfoOf } from '../regions/replica-info'
 import { storeIdLookup } from '../regions/replica-raft'
+import { hasVectorIndex } from '../vectors/query-index-states'
 import { differenceKinds, type RegionDifference } from './common/region-differences'
 import { compareIndexes } from './compare-indexes'
 import { compareRanges } from './compare-ranges'
@@ -291,7 +292,7 @@ async function runPass(
     for (const { storeId } of entry.peers) expectedIdsByStore.get(storeId)?.push(id)
     const missingLeader = findMissingLeader(region, context)
     if (missingLeader !== undefined) differences.push(missingLeader)
-    else if (entry.vectorIndex !== undefined && entry.state === 'REGION_NORMAL') vectorRegions.push(region)
+    else if (hasVectorIndex(entry, maps.stores) && entry.state === 'REGION_NORMAL') vectorRegions.push(region)
   })
   const splits = prepared.length === 0 ? undefined : await runningSplits(client, { signal }).catch(ignoreCallFailure)
   for (const entry of prepared) {

@@ -42,18 +42,14 @@ export async function compareIndexes(
     const { entry, status } = region
     const add = (kind: DifferenceKind, store: string, overrides: Partial<RegionDifference> = {}) =>
       differences.push(createDifference(kind, entry, names, { storeId: status.lastLeaderId, store, ...overrides }))
-    const reportedSummary = reportedIndex(region, reports)
-    const { state, count, failure, build } = mergeIndexSummaries(states.get(entry.id), reportedSummary) ?? UNREPORTED
-    // Skip a region that was closed: this comparison has only just opened it, so its index may not be ready.
-    if (reportedSummary?.state === 'closed') continue
+    const { state, count } = mergeIndexSummaries(states.get(entry.id), reportedIndex(region, reports)) ?? UNREPORTED
     if (state === 'failed' || state === 'rebuild-failed') {
-      add('index-failed', failure ?? 'is_rebuild_error', { severity: state === 'failed' ? 'error' : 'warning' })
+      add('index-failed', 'is_rebuild_error', { severity: state === 'failed' ? 'error' : 'warning' })
     } else if (!states.has(entry.id)) {
       // Without a direct response there is only the report, which can be a minute old and proves no problem.
       if (state === 'ready') uncounted += 1
-    } else if (state === 'not-ready' || state === 'building') {
-      const progress = build?.total === undefined ? '' : ` (${build.done} / ${build.total})`
-      add('index-not-ready', `EVECTOR_INDEX_NOT_READY${progress}`)
+    } else if (state === 'not-ready') {
+      add('index-not-ready', 'EVECTOR_INDEX_NOT_READY')
     } else if (count !== undefined && entry.vectorIndex?.type !== 'bruteforce') {
       const countResult = await counter?.check(entry, count)
       if (countResult === undefined) uncounted += 1

@@ -6,6 +6,7 @@ import { decodeMemcomparable, GROUP_BYTES, ENCODED_GROUP_BYTES } from '#database
 import { KEY_IN_MESSAGE, PARTITION_ID_OFFSET, partitionIdOf, USER_KEY_OFFSET } from '#database/model/keys/store-key'
 import { VECTOR_KEY_BYTES, vectorIdOf } from '#database/model/keys/vector-key'
 import type { RowFormat } from '#database/model/rows/row-columns'
+import type { VectorIndexDefinition } from '#database/model/vector-index'
 import { tableLabel } from '../common/table-label'
 import { formatUserKey } from './row-names'
 
@@ -42,7 +43,9 @@ export interface TableNames {
   /** Returns the table that owns a partition, or undefined if the partition is unknown. */
   tableOfPartition(partitionId: number): NamedTable | undefined
   /** Returns the vector table that owns a partition, if there is one. */
-  vectorTableOfPartition?(partitionId: number): { readonly name: string } | undefined
+  vectorTableOfPartition?(
+    partitionId: number,
+  ): { readonly name: string; readonly index: VectorIndexDefinition } | undefined
 }
 
 interface NamedTable {
@@ -83,7 +86,7 @@ export function keyViewOf(bytes: Uint8Array, tables: TableNames): KeyView {
   return { bytes, text, parts, tableId: table?.tableId, tableName }
 }
 
-/** Formats a vector's key as its id. In `vector_scalar_key_speed_up`, a scalar's name follows: `7 colour`. */
+/** Formats a vector's key as its id. In DingoDB's `vector_scalar_key_speed_up`, a scalar's name follows: `7 colour`. */
 const vectorKeyText = (key: Uint8Array): string =>
   `${vectorIdOf(key)} ${textOfBytes(key.subarray(VECTOR_KEY_BYTES))}`.trimEnd()
 

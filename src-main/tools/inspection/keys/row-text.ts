@@ -1,5 +1,6 @@
 import type { KeyValue } from '#base/bytes/bytes'
 import { partitionIdOf, USER_KEY_OFFSET } from '#database/model/keys/store-key'
+import { formatStoredVector } from '../vectors/common/format-stored-vector'
 import { plainFormOf, userKeyText, type TableNames } from './key-view'
 import { mayHavePasswords } from './passwords'
 import { formatRowValue, formatUserKey } from './row-names'
@@ -18,8 +19,11 @@ export function rowTextOf({ key, value }: KeyValue, tables: TableNames, isTrunca
   const plainKey = plainFormOf(key)
   const table = tables.tableOfPartition(partitionIdOf(plainKey) ?? 0)
   const userKey = plainKey.subarray(USER_KEY_OFFSET)
+  const index = tables.vectorTableOfPartition?.(partitionIdOf(plainKey) ?? 0)?.index
+  const rowValue =
+    (index && formatStoredVector(index, value)) ?? formatRowValue({ key: userKey, value }, table?.rows, isTruncated)
   return {
     key: isTruncated && value.length === 0 ? formatUserKey(userKey, table?.rows, true) : userKeyText(key, tables),
-    value: mayHavePasswords(plainKey, table) ? '…' : formatRowValue({ key: userKey, value }, table?.rows, isTruncated),
+    value: mayHavePasswords(plainKey, table) ? '…' : rowValue,
   }
 }

@@ -1,5 +1,3 @@
-import type { IndexEvent } from '#database/model/index-state'
-import type { IndexSummary } from '#database/model/index-summary'
 import type { RaftEvent } from '#database/raft/core/model/event'
 import { decodeMessage } from '#database/rpc/messages/decode-message'
 import { WatchReplicaResponseSchema, type ReplicaMoment as MomentMessage } from '#proto/sandbox/inspection_pb'
@@ -44,10 +42,6 @@ export interface ReplicaMoment {
   readonly isQuiescent?: boolean
   /** The stores that have a vote, as this replica knows them. */
   readonly voterIds?: readonly number[]
-  /** The state of the vector index, only while the replica leads a region with vectors. */
-  readonly index?: IndexSummary | undefined
-  /** The latest event of the vector index. */
-  readonly indexEvent?: IndexEvent | undefined
   /** The last 16 entries of the replica's log. */
   readonly entries: readonly LogEntrySummary[]
 }
@@ -70,7 +64,7 @@ function toReplicaMoment(
   storeId: number,
   tables: TableNames,
 ): readonly ReplicaMoment[] {
-  const { atMs, event, indexEvent, silentMs, state, entries } = message
+  const { atMs, event, silentMs, state, entries } = message
   if (state === undefined) return []
   const moment = {
     regionId,
@@ -93,8 +87,6 @@ function toReplicaMoment(
     heartbeats: state.heartbeats,
     isQuiescent: state.isQuiescent,
     ...(state.voterIds.length > 0 && { voterIds: state.voterIds }),
-    ...(state.index !== undefined && { index: JSON.parse(state.index) as IndexSummary }),
-    ...(indexEvent !== undefined && { indexEvent: JSON.parse(indexEvent) as IndexEvent }),
     entries: entries.map((entry) => summarizeLogEntry(entry, tables)),
   }
   return [moment]

@@ -14,8 +14,6 @@ const effects = [
   'delete-versions',
   'delete-range',
   'deleteRange',
-  'vector-add',
-  'vector-delete',
   'prewrite',
   'commit',
   'batchRollback',
@@ -43,8 +41,6 @@ export interface LogEntrySummary {
   readonly key: string | undefined
   /** The value written to `key`, at most {@link MAX_TEXT_BYTES}; undefined if it writes nothing. */
   readonly value: string | undefined
-  /** The number of vectors in a `vector-add` or `vector-delete`. */
-  readonly vectorCount?: number
   /** The number of rows written, set only if it is at least {@link MIN_COUNTED_ROWS}. */
   readonly rowCount?: number
 }
@@ -62,7 +58,6 @@ export const summarizeLogEntry = (entry: LogEntry, tables = NO_TABLES): LogEntry
   kind: kindOf(entry),
   key: entry.key && userKeyText(entry.key, tables),
   value: entry.value && formatValue(entry.key ?? noBytes, entry.value, tables),
-  ...(entry.vectorCount !== undefined && { vectorCount: entry.vectorCount }),
   ...(entry.rowCount !== undefined && entry.rowCount >= MIN_COUNTED_ROWS && { rowCount: entry.rowCount }),
 })
 

@@ -157,12 +157,6 @@ function summarizeCommand({ cmdBody, ttl }: Request, tableNames: TableNames): st
       const [firstRange] = ranges
       return `${cfName}: ${formatFirstAndCount(ranges.length, `${formatKey(firstRange?.startKey)} … ${formatKey(firstRange?.endKey)}`)}`
     }
-    case 'vectorAdd': {
-      const { vectors } = cmdBody.value
-      return `${formatFirstAndCount(vectors.length, `vector ${vectors[0]?.id}`)}${expirySuffix}`
-    }
-    case 'vectorDelete':
-      return formatFirstAndCount(cmdBody.value.ids.length, `vector ${cmdBody.value.ids[0]}`)
     case 'txnRaftReq': {
       const { cmdBody: changes } = cmdBody.value
       if (changes.case !== 'multiCfPutAndDelete') return ''

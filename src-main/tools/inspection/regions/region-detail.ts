@@ -21,7 +21,7 @@ import { keyViewOf, type KeyView, type TableNames } from '../keys/key-view'
 import type { Catalogue } from '../tables/catalogue'
 import { queryIndexStates, mergeIndexSummaries } from '../vectors/query-index-states'
 import type { ReplicaFields } from './common/region-metadata'
-import { readRegionFacts } from './region-facts'
+import { readRegionFacts, type RegionFacts } from './region-facts'
 import { replicaChangeEventsOf, type ReplicaChangeEvent } from './region-jobs'
 import type { RegionKeys } from './region-keys'
 import { lacksKeys } from './region-map'
@@ -66,7 +66,7 @@ export interface ReplicaView {
   readonly error: SerializedSandboxError | undefined
   /** The replica's Raft status, or undefined if the store reports no Raft node for the region. */
   readonly raft: ReplicaRaftStatus | undefined
-  /** The state of the vector index, if the region has vectors and the store has reported it. */
+  /** The state of the vector index, if the region has one and the store has reported it. */
   readonly index?: IndexSummary | undefined
   /** The store that the replica voted for in this term. Stores of DingoDB do not report it. */
   readonly votedFor: number | undefined
@@ -118,7 +118,7 @@ export async function readRegionDetail(reader: ClusterReader, regionId: number):
   const replicas = await Promise.all(
     peers
       .toSorted((one, other) => one.storeId - other.storeId)
-      .map((peer) => inspectReplica(client, entry, peer, addressOf(peer), names, storeIdOf, budget)),
+      .map((peer) => inspectReplica(client, known, peer, addressOf(peer), names, storeIdOf, budget)),
   )
   const coordinator = fieldsOf(entry, entry.state, status.lastLeaderId, names)
   const leaderIndex = replicas.find(({ view }) => view.storeId === known.leaderStoreId)?.view.index
@@ -145,7 +145,7 @@ export async function readRegionDetail(reader: ClusterReader, regionId: number):
 /** Reads all that a store knows about its replica. Never rejects: errors are part of the result. */
 async function inspectReplica(
   { inspection }: ClusterClient,
-  region: Region,
+  { entry: region, index }: RegionFacts,
   { storeId, role }: Peer,
   address: string,
   names: Catalogue,
@@ -161,7 +161,7 @@ async function inspectReplica(
     node.raftState(regionId, options),
     node.regionRecord(regionId, options),
     node.debug(DebugType.STORE_REGION_CHANGE_RECORD, [regionId], options),
-    region.vectorIndex === undefined ? undefined : queryIndexStates(node, [region], options),
+    index && queryIndexStates(node, [region], options),
   ])
   const info = fulfilledValue(infoResult)?.[0]
   const status = fulfilledValue(statusResult)?.[0]?.raftStatus
@@ -180,7 +180,7 @@ async function inspectReplica(
       hasMoreKeys: replica !== undefined && reachesBeyond(replica.region.range, region.range),
       error: infoResult.status === 'rejected' ? SandboxError.from(infoResult.reason).serialize() : undefined,
       raft,
-      ...(region.vectorIndex && { index: fulfilledValue(indexResult)?.get(regionId) }),
+      ...(index && { index: fulfilledValue(indexResult)?.get(regionId) }),
       votedFor: votedFor > 0 ? votedFor : undefined,
       recordEpoch: info?.sandbox?.recordEpoch,
       earlierStates: info && earlierStatesOf(info),

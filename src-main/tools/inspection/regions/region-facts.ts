@@ -14,7 +14,7 @@ import type { ClusterMaps, ClusterReader } from '../cluster-reader'
 import { runningStoreIds } from '../health/read-stores'
 import type { LeaderStats } from '../metrics/report-reducer'
 import { labelOfTable } from '../tables/catalogue'
-import { mergeIndexSummaries, reportedIndex } from '../vectors/query-index-states'
+import { hasVectorIndex, mergeIndexSummaries, reportedIndex } from '../vectors/query-index-states'
 import { LAG_THRESHOLD_ENTRIES } from './common/region-metadata'
 import { type LeaderProbeResult, hasQuorum } from './probe-leaders'
 import { isPlanned, listedTableIdOf, ownTableIdOf } from './region-map'
@@ -33,7 +33,7 @@ export interface RegionFacts extends MappedRegion, PeerStores {
   readonly leaderStoreId: number | undefined
   /** The stats from the last report of the store that the coordinators name as the leader. */
   readonly stats: LeaderStats | undefined
-  /** The state of the leader's index, only for a region with vectors. */
+  /** The state of the leader's index, only for a region with vectors in DingoDB. */
   readonly index?: IndexSummary | undefined
   /** The region's health problems. A region younger than 10 seconds has none. */
   readonly concerns: readonly RegionConcern[]
@@ -115,7 +115,9 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, runningIds: ReadonlySe
   const { storeIds, learnerStoreIds } = storesOf(entry.peers)
   const stats = maps.reports.get(status.lastLeaderId ?? 0)?.regions.get(entry.id)?.leaderStats
   const leaderStoreId = runningLeader(region, runningIds, maps.leaders)
-  const index = entry.vectorIndex && vectorIndexSummaryOf(region, leaderStoreId !== undefined, maps)
+  const index = hasVectorIndex(entry, maps.stores)
+    ? vectorIndexSummaryOf(region, leaderStoreId !== undefined, maps)
+    : undefined
   // A reported "not ready" may be stale, so it counts only if the leader was asked directly.
   const isIndexKnown = index?.state === 'failed' || maps.askedIndexes?.has(entry.id) === true
   const indexProblem = index && isIndexKnown ? indexProblemOf(index) : undefined

@@ -39,7 +39,8 @@ export interface RegionRow extends MeasuredSize {
   readonly tableId: number | undefined
   readonly tableName: string | undefined
   readonly partitionId: number
-  /** The state of the leader's index, only for a region with vectors. */
+  readonly hasVectors?: true
+  /** The state of the leader's index, only for a region with vectors in DingoDB. */
   readonly index?: IndexSummary | undefined
 
   /** The leader's store, or undefined unless it and a majority of the voters are running. */
@@ -96,6 +97,7 @@ export type RegionTile = Pick<
   | 'hasRaft'
   | 'isInMemory'
   | 'term'
+  | 'hasVectors'
   | 'index'
 >
 
@@ -143,6 +145,7 @@ export function regionTile(facts: RegionFacts, names: Catalogue): RegionTile {
     term: facts.stats?.raft?.term,
     ...(entry.storeEngine === 'STORE_ENG_MEMORY' && { isInMemory: true }),
     ...(facts.isStepped === true && { isStepped: true }),
+    ...(entry.vectorIndex && { hasVectors: true }),
     ...(index && { index }),
   }
 }

@@ -20,8 +20,8 @@ export interface RegionRowsPage {
   readonly all: number
   /** How many regions of the whole cluster have each concern. */
   readonly concerns: Readonly<Record<RegionConcern, number>>
-  /** Whether the cluster has a region with vectors. */
-  readonly hasVectors?: true
+  /** Whether the cluster has a vector index. */
+  readonly hasIndexes?: true
   /** The groups on all pages; empty unless the query groups the rows. */
   readonly groups: RegionGroup[]
 }
@@ -83,7 +83,7 @@ export class RegionRowsReader {
       total: regions.length,
       all: clusterFacts.facts.length,
       concerns: clusterFacts.concerns,
-      ...(clusterFacts.facts.some(({ index }) => index !== undefined) && { hasVectors: true }),
+      ...(clusterFacts.facts.some(({ index }) => index !== undefined) && { hasIndexes: true }),
       ...totals,
     }
   }

@@ -33,6 +33,7 @@ import { readRegionMap, RegionMapConverter } from '../regions/region-map'
 import { readListedIndexes, type Catalogue } from '../tables/catalogue'
 import { readCataloguePairs } from '../tables/sql-catalogue'
 import { DEFINITIONS_RANGE, decodeCatalogueKey, SCHEMA_VERSIONS_RANGE } from '../tables/sql-catalogue-keys'
+import { hasVectorIndex } from '../vectors/query-index-states'
 import { compressMessage } from './compressed-messages'
 import { MAX_FILE_BYTES } from './file-limit'
 import { KeyAnonymizer } from './key-anonymizer'
@@ -196,7 +197,7 @@ async function recordCoordinators(client: ClusterClient, options: { readonly sig
   const indexRegions = regions.filter(({ definition }) => definition?.indexParameter !== undefined)
   const withVectors = new RegionMapConverter()
     .convert(create(RegionMapSchema, { regions: indexRegions }))
-    .filter(({ entry }) => entry.vectorIndex !== undefined && entry.state === 'REGION_NORMAL')
+    .filter(({ entry }) => hasVectorIndex(entry, stores) && entry.state === 'REGION_NORMAL')
   return { stores, withVectors }
 }
 

@@ -35,7 +35,6 @@ import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { keyRangeOf } from '#database/rpc/messages/region'
 import { Errno } from '#proto/dingodb/error_pb'
 import { CreateTablesRequestSchema, ReservedSchemaIds, TableDefinitionSchema } from '#proto/dingodb/meta_pb'
-import { isLessonColourTable } from '#tools/examples/common/colour-vector'
 import { LESSON_TABLE_COMMENT } from '#tools/lessons/common/lesson-table'
 import type { ClusterReader } from '../cluster-reader'
 import { readStores, runningStoreIds } from '../health/read-stores'
@@ -132,7 +131,7 @@ const tableNode = ({
   replicas: definition.replica,
   engine: storageEngineName(definition.storeEngine) ?? String(definition.storeEngine),
   columns: definition.columns.length,
-  isOfLesson: definition.comment === LESSON_TABLE_COMMENT || (vectors !== undefined && isLessonColourTable(vectors)),
+  isOfLesson: definition.comment === LESSON_TABLE_COMMENT,
 })
 
 function rowFormatName(

@@ -2,24 +2,20 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions, VectorTable } from '#database/client/cluster-client'
 import { firstVectors } from '#database/client/vectors/vector-pages'
 import { areScalarsSafe, neverExpires } from '#database/client/vectors/vector-reads'
-import type { WatchOptions } from '#database/client/vectors/watch-search'
 import { isBinaryIndex } from '#database/model/vector-index'
 import { nameKeyOf, type VectorRow } from '#database/model/vector-row'
-import type { WatchedSearch } from '#database/model/watched-search'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { ensureColourTable } from '#tools/examples/colour-table'
-import { isColourTable } from '#tools/examples/common/colour-vector'
 import type { ClusterReader } from '../cluster-reader'
 import { vectorValuesOf } from '../row-files/common/parse-vectors'
 import { assertTableWritable } from '../tables/catalogue'
-import { VectorSearchRecorder } from './vector-search-recorder'
 import type { SearchSubject, SimilarVectors, VectorRowView, VectorPage, WaitingForRegion } from './vector-view-types'
 
 /** The number of leading components of each vector that a list includes. */
 const PREVIEW_DIMENSIONS = 8
-/** The timeout of a search in a local cluster, after which the UI shows whether it waits for a leader or an index. */
+/** The timeout of a search in a local cluster, after which the UI shows whether it waits for a leader. */
 const SEARCH_TIMEOUT_MS = 2_500
 
 /**
@@ -32,7 +28,6 @@ export class ClusterVectors {
   readonly #isDingoDb: () => boolean
   /** The ids of the tables passed to {@link allowScalars}, for each connection. */
   readonly #tablesWithAllowedScalars = new WeakMap<ClusterClient, Set<number>>()
-  readonly #searchRecorder: VectorSearchRecorder
 
   /**
    * Creates the views.
@@ -43,7 +38,6 @@ export class ClusterVectors {
     this.#reader = reader
     this.#getWriteClient = writer
     this.#isDingoDb = isDingoDb
-    this.#searchRecorder = new VectorSearchRecorder(reader)
   }
 
   /** Returns a vector table or SQL vector index, marked `withoutScalars` if reading them could crash a node. */
@@ -68,7 +62,6 @@ export class ClusterVectors {
       client,
       (this.#tablesWithAllowedScalars.get(client) ?? new Set<number>()).add(indexId),
     )
-    this.#searchRecorder.invalidate()
   }
 
   /** Reads up to `limit` rows in id order, beginning at the id `from`. */
@@ -90,8 +83,7 @@ export class ClusterVectors {
   }
 
   /**
-   * Finds the rows nearest to a row or vector, with a wide search on this program's stores. It must change nothing, so
-   * it never sends `efSearch`.
+   * Finds the rows nearest to a row or vector.
    * @throws SandboxError CLIENT_NOT_FOUND for an unknown row, INVALID_ARGUMENT for a vector that does not fit the table
    */
   async search(tableId: number, subject: SearchSubject, count: number): Promise<SimilarVectors | WaitingForRegion> {
@@ -101,31 +93,8 @@ export class ClusterVectors {
       const { like, values } = await this.#resolveSubject(table, subject, options)
       const lacksScalars = table.withoutScalars === true
       const { vectors } = this.#reader.client()
-      const matches = await vectors.search(table, values, { ...options, count, except: like?.id, isWide: true })
+      const matches = await vectors.search(table, values, { ...options, count, except: like?.id })
       return { values, like, rows: matches.map(withPreviewValues), lacksScalars }
-    } catch (thrown) {
-      const waitsFor = waitReasonOf(thrown)
-      if (waitsFor === undefined) throw thrown
-      return { waitsFor }
-    }
-  }
-
-  /**
-   * Searches as {@link search} does, and records the steps of one index.
-   * @throws also the errors of `VectorSearchRecorder.watch`
-   */
-  async watch(
-    tableId: number,
-    subject: SearchSubject,
-    watchOptions: Pick<WatchOptions, 'count' | 'efSearch' | 'regionId'>,
-  ): Promise<(WatchedSearch & { readonly waitsFor?: undefined }) | WaitingForRegion> {
-    const table = await this.table(tableId)
-    const options = { isRequested: true, timeoutMs: this.#reader.isRemote ? undefined : SEARCH_TIMEOUT_MS }
-    try {
-      const { like, values } = await this.#resolveSubject(table, subject, options)
-      // A wide search would compare every row of the small colour table, and so not show how an index saves work.
-      const isWide = !isColourTable(table)
-      return await this.#searchRecorder.watch(table, values, { ...options, ...watchOptions, like, isWide })
     } catch (thrown) {
       const waitsFor = waitReasonOf(thrown)
       if (waitsFor === undefined) throw thrown
@@ -136,9 +105,7 @@ export class ClusterVectors {
   /** Validates and writes a row. @throws the errors of {@link checkPut} */
   async put(...args: Parameters<ClusterVectors['checkPut']>): Promise<void> {
     const { table, row } = await this.checkPut(...args)
-    await this.#getWriteClient()
-      .vectors.put(table, [row])
-      .finally(() => this.#searchRecorder.invalidate())
+    await this.#getWriteClient().vectors.put(table, [row])
   }
 
   /**
@@ -168,10 +135,7 @@ export class ClusterVectors {
   async delete(tableId: number, id: bigint): Promise<VectorRowView> {
     const table = await this.#writableTable(tableId, true)
     const row = await this.#readRowWithTableData(table, id, this.#reader.client())
-    if (row !== undefined)
-      await this.#getWriteClient()
-        .vectors.delete(table, [id])
-        .finally(() => this.#searchRecorder.invalidate())
+    if (row !== undefined) await this.#getWriteClient().vectors.delete(table, [id])
     return { row, isPartial: this.#isPartial(table) }
   }
 

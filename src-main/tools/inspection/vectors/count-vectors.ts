@@ -131,7 +131,7 @@ export async function examineIndex(
 ): Promise<{ readonly index: IndexSummary | undefined; readonly isUncounted: boolean }> {
   const { entry } = facts
   const node = leaderNodeOf(client, facts, maps)
-  if (node === undefined || facts.index === undefined || facts.index.state === 'closed') {
+  if (node === undefined || facts.index === undefined) {
     return { index: facts.index, isUncounted: false }
   }
   const options = { signal, timeoutMs: CALL_TIMEOUT_MS }

@@ -5,10 +5,9 @@ import type { NodeInspection } from '#database/client/inspection-client'
 import { formatLocation } from '#database/client/regions/region-route'
 import { isIndexSearchable, indexProblemOf, type IndexSummary } from '#database/model/index-summary'
 import type { MappedRegion } from '#database/model/mapped-region'
-import type { Region } from '#database/model/region'
-import type { Store } from '#database/model/store'
+import type { Region, RegionEntry } from '#database/model/region'
+import { roleOfReplicas, type Store } from '#database/model/store'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
-import { reportedIndexOf } from '#database/rpc/messages/index-state'
 import { DebugType, type DebugResponse_VectorIndexMetricsEntry } from '#proto/dingodb/debug_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { StoreReport } from '../metrics/report-reducer'
@@ -19,8 +18,11 @@ export type IndexSummaries = ReadonlyMap<number, IndexSummary>
 /** The maximum number of regions whose index is queried each time the maps are read. */
 const MAX_REFRESHED_REGIONS = 16
 /** The timeout is short, because every screen waits for the result. */
-const LOCAL_TIMEOUT_MS = 300
-const REMOTE_TIMEOUT_MS = 1_000
+const TIMEOUT_MS = 1_000
+
+/** Whether a region has a vector index. Only DingoDB's index nodes build one; this program's stores scan their rows. */
+export const hasVectorIndex = (region: RegionEntry, stores: readonly Store[]): boolean =>
+  region.vectorIndex !== undefined && roleOfReplicas(region, stores) === 'index'
 
 /** Returns a region's index from the last report of the store that the coordinators name as its leader. */
 export const reportedIndex = (
@@ -29,7 +31,7 @@ export const reportedIndex = (
 ): IndexSummary | undefined => reports.get(status.lastLeaderId ?? 0)?.regions.get(entry.id)?.leaderStats?.index
 
 /**
- * Asks a store about its indexes. That reads no vectors, and starts no build. Regions that it does not report are left out.
+ * Asks an index node about its indexes. That reads no vectors, and starts no build. Regions that it does not report are left out.
  *
  * @throws the errors of `NodeInspection`
  */
@@ -40,9 +42,6 @@ export async function queryIndexStates(
 ): Promise<IndexSummaries> {
   const options = { ...callOptions, budget: new Budget('replicas') }
   const regionIds = regions.map(({ id }) => id)
-  const { regionMetrics } = await node.debug(DebugType.STORE_REGION_METRICS, regionIds, options)
-  const own = regionMetrics?.regionMetricses.filter(({ sandbox }) => sandbox !== undefined) ?? []
-  if (own.length > 0) return new Map(own.map((report) => [Number(report.id), reportedIndexOf(report)]))
   const { vectorIndexMetrics } = await node.debug(DebugType.INDEX_VECTOR_INDEX_METRICS, regionIds, options)
   const readyIndexesById = new Map(vectorIndexMetrics?.entries.map((entry) => [Number(entry.id), entry]))
   const indexes = new Map<number, IndexSummary>()
@@ -112,14 +111,14 @@ async function probeUnlistedIndex(
  */
 export function mergeIndexSummaries(response: IndexSummary | undefined, report: IndexSummary | undefined) {
   if (response === undefined) return report
-  const hasFailed = report?.failure === undefined && report?.state.endsWith('failed') === true
+  const hasFailed = report?.state.endsWith('failed') === true
   if (!hasFailed || response.state === 'absent' || response.state === 'incomplete') return response
   return { state: isIndexSearchable(response) ? 'rebuild-failed' : 'failed' } satisfies IndexSummary
 }
 
 /**
- * Queries the index state of up to 16 vector regions, because reports lag: by seconds from our stores, and by up to a
- * minute from DingoDB's. With more regions, it picks those not reported as ready, then those without a count. Never
+ * Queries the index state of up to 16 vector regions, because reports lag by up to a
+ * minute. With more regions, it picks those not reported as ready, then those without a count. Never
  * rejects.
  */
 export async function refreshIndexes(
@@ -129,14 +128,13 @@ export async function refreshIndexes(
     readonly regions: readonly MappedRegion[]
     readonly reports: ReadonlyMap<number, StoreReport>
   },
-  isRemote: boolean,
 ): Promise<IndexSummaries> {
-  const all = maps.regions.filter(({ entry }) => entry.vectorIndex !== undefined && entry.state === 'REGION_NORMAL')
+  const all = maps.regions.filter(({ entry }) => hasVectorIndex(entry, maps.stores) && entry.state === 'REGION_NORMAL')
   const reported = (region: MappedRegion) => reportedIndex(region, maps.reports)
   const unready = all.filter((region) => reported(region)?.state !== 'ready')
   const uncounted = all.filter((region) => reported(region)?.state === 'ready' && reported(region)?.count === undefined)
   const wanted = all.length > MAX_REFRESHED_REGIONS ? [...unready, ...uncounted].slice(0, MAX_REFRESHED_REGIONS) : all
-  const options = { timeoutMs: isRemote ? REMOTE_TIMEOUT_MS : LOCAL_TIMEOUT_MS }
+  const options = { timeoutMs: TIMEOUT_MS }
   const indexes = new Map<number, IndexSummary>()
   await Promise.allSettled(
     [...groupBy(wanted, ({ status }) => status.lastLeaderId)].map(async ([leaderId, ledRegions]) => {

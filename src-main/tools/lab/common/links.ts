@@ -43,27 +43,10 @@ export const OPERATIONS_ADDRESS = '/workbench?operations='
 /** The query parameters of the Lab's address; see docs/reference/lab.md#links. */
 export const labParameters = Object.keys(labParameterPatterns)
 
-/** The path of a vector search in the example table. It names the table, whose id differs in each cluster. */
-export const COLOUR_SEARCH_PATH = '/data/colours/watch'
-
-const colourSearchPatterns = {
-  colour: /^#?[\da-f]{6}$/i,
-  like: /^.{1,256}$/,
-  vector: /^.{1,256}$/,
-  count: /^\d{1,6}$/,
-  ef: /^\d{1,6}$/,
-  example: /^miss$/,
-  step: /^(?:\d{1,6}|answer|all)$/,
-}
-
-/** The query parameters of {@link COLOUR_SEARCH_PATH}. */
-export const colourSearchParameters = Object.keys(colourSearchPatterns)
-
 /** The screens that links can open, with their parameters. */
 const parameterPatternsByScreen = new Map<string, Readonly<Record<string, RegExp>>>([
   ['learn', { lesson: /^[a-z0-9-]{1,64}$/ }],
   ['lab', labParameterPatterns],
-  [COLOUR_SEARCH_PATH.slice(1), colourSearchPatterns],
   ['workbench', { operations: labParameterPatterns.run }],
   ...['overview', 'live', 'data', 'regions', 'storage', 'metrics', 'system', 'connect', 'docs'].map(
     (screen) => [screen, {}] as const,

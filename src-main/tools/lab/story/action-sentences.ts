@@ -105,8 +105,7 @@ const requestSentences = {
   'batch delete KEY and KEY': (key, other) => text('story.request.batchDelete', { key, other }),
   'table NAME REGIONS?': describeCreateTable,
   'transactional-table NAME REGIONS?': describeCreateTable,
-  'vector-table NAME INDEX REGIONS?': (table, type, count = 1) =>
-    text('story.request.vectorTable', { table, type, count }),
+  'vector-table NAME REGIONS?': (table, count = 1) => text('story.request.vectorTable', { table, count }),
   'put-vector KEY at POINT VECTORS?': (key, point, count = 1) =>
     count === 1
       ? text('story.request.putVector', { key, point: String(point) })

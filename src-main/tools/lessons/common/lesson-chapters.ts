@@ -1,3 +1,3 @@
 /** The chapters that contain lessons, in their order. */
-export const lessonChapters = ['store', 'replication', 'regions', 'transactions', 'vectors'] as const
+export const lessonChapters = ['store', 'replication', 'regions', 'transactions'] as const
 export type LessonChapter = (typeof lessonChapters)[number]

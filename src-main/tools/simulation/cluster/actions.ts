@@ -45,7 +45,7 @@ export const actionForms = [
   /** Reads all lists of a table in one transaction. */
   'read-all NAME',
   /** Creates a table whose vectors have one number. Each region but the last has {@link VECTORS_PER_PARTITION} ids. */
-  'vector-table NAME INDEX REGIONS?',
+  'vector-table NAME REGIONS?',
   /** Writes the vector whose key is TABLE/ID. With several vectors, the next ids get the next points. */
   'put-vector KEY at POINT VECTORS?',
   'delete-vector KEY VECTORS?',
@@ -149,10 +149,7 @@ export const transactionShapes = {
 
 export type TransactionShape = keyof typeof transactionShapes
 
-/** The words that `INDEX` can be. */
-export const vectorIndexTypes = ['flat', 'hnsw'] as const
-
-/** The greatest id of a vector. With the largest `efSearch`, HNSW finds all vectors up to this id. */
+/** The greatest id of a vector. */
 export const MAX_VECTORS = 1_000
 
 /** The number of ids in a partition. It is small, so that most runs use several partitions. */
@@ -221,10 +218,6 @@ export const actionRules: Readonly<Record<string, ArgumentRule>> = {
   PAGING: {
     possible: 'page=10, limit=25, pause=100',
     isValid: (value) => /^(page|limit|pause)=[1-9]\d{0,2}$/.test(value),
-  },
-  INDEX: {
-    possible: vectorIndexTypes.join(', '),
-    isValid: (value) => vectorIndexTypes.some((type) => type === value),
   },
   VECTORS: { possible: `1 … ${MAX_VECTORS}`, isValid: (value) => isPositiveInteger(value, MAX_VECTORS) },
   POINT: { possible: '1 … 1000000', isValid: (value) => isPositiveInteger(value, 1_000_000) },

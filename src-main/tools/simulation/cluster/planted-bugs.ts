@@ -1,9 +1,7 @@
 import type { OpenNode } from '#database/cluster/node/node-platform'
 import type { RaftLogStore } from '#database/raft/log/raft-log-store'
-import type { RawWriteOperation } from '#database/raw-engines/raw-write-batch'
 import { StoreNode } from '#database/store/store-node'
 import { ForwardingLog } from '../forwarding-log'
-import type { Focus } from './draw/draw-focus'
 
 /** A defect that users can plant, to see how it shows and how a search finds it. */
 export interface PlantedBug {
@@ -11,8 +9,6 @@ export interface PlantedBug {
   readonly unnoticedBy?: readonly string[]
   /** Whether the bug shows only if a deposed leader resumes. Random faults rarely do that, so each run begins with it. */
   readonly needsOldLeader?: boolean
-  /** The workload that is needed to expose the bug. */
-  readonly focus?: Focus
   /** Wraps the Raft logs of all regions. */
   readonly log?: (innerLog: RaftLogStore) => RaftLogStore
   /** Plants the bug in a node. It is called before each start of the node. */
@@ -27,9 +23,6 @@ export class AcknowledgesBeforeSync extends ForwardingLog {
     return Promise.resolve()
   }
 }
-
-/** The stored value of a deleted key. */
-const TOMBSTONE = Uint8Array.of(2)
 
 /** The bugs that a run can plant, by their name in run files. */
 export const plantedBugs = {
@@ -59,29 +52,6 @@ export const plantedBugs = {
       if (!(role instanceof StoreNode)) return
       const originalOpen = raftManager.open.bind(raftManager)
       raftManager.open = (options) => originalOpen({ ...options, settings: { ...options.settings, leaseMs: 20_000 } })
-    },
-  },
-  /** The index of a new leader lacks the vectors of the last write. DingoDB 4.0.0 has a similar defect. */
-  'lost-vectors': {
-    focus: 'vectors',
-    plant: ({ role }) => {
-      if (!(role instanceof StoreNode)) return
-      const { vectorIndexes, options } = role
-      let last: readonly RawWriteOperation[] = []
-      const originalWrite = options.rawEngine.write.bind(options.rawEngine)
-      options.rawEngine.write = (batch, writeOptions) => {
-        const operationsOf = (family: string) => batch.operations.filter(({ columnFamily }) => columnFamily === family)
-        if (operationsOf('vector_scalar').length > 0) last = operationsOf('default')
-        return originalWrite(batch, writeOptions)
-      }
-      const damagedIndexes = new WeakSet<object>()
-      const originalReady = vectorIndexes.ready.bind(vectorIndexes)
-      vectorIndexes.ready = async (regionId) => {
-        const index = await originalReady(regionId)
-        if (!damagedIndexes.has(index)) index.applyWrites(last.map((operation) => ({ ...operation, value: TOMBSTONE })))
-        damagedIndexes.add(index)
-        return index
-      }
     },
   },
   /** Stores apply each command twice. */

@@ -175,7 +175,7 @@ export function simplerActions({ form, values }: Action): readonly Action[] {
   const replacementsByForm: Partial<Record<ActionForm, readonly Action[]>> = {
     'table NAME REGIONS?': values.length > 1 ? [action(form, first)] : [],
     'transactional-table NAME REGIONS?': values.length > 1 ? [action(form, first)] : [],
-    'vector-table NAME INDEX REGIONS?': values.length > 2 ? [action(form, first, second)] : [],
+    'vector-table NAME REGIONS?': values.length > 1 ? [action(form, first)] : [],
     'put-vector KEY at POINT VECTORS?': values.length > 2 ? [action(form, first, second)] : [],
     'delete-vector KEY VECTORS?': values.length > 1 ? [action(form, first)] : [],
     'search NAME for VECTORS odd near POINT': [action('search NAME for VECTORS near POINT', ...values)],

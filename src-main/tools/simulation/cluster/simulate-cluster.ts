@@ -56,7 +56,7 @@ export const programVersion = program.version
 export async function simulateCluster(seed: string, events: number, options: RunOptions = {}): Promise<ClusterReport> {
   const random = new SeededRandom(seed).fork('actions')
   const bug: PlantedBug | undefined = options.bug && plantedBugs[options.bug]
-  const weights = new RunWeights(random, options.focus ?? bug?.focus)
+  const weights = new RunWeights(random, options.focus)
   const settings = {
     ...drawSettings(seed, random, weights),
     // Use the default settings: a stale leader needs leases, several replicas, and an election that ends while clients

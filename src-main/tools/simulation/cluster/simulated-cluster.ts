@@ -10,7 +10,6 @@ import { methodName } from '#database/rpc/errors/call-errors'
 import { LocalNetwork } from '#database/rpc/local/local-network'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
 import { PeerService } from '#proto/sandbox/peer_pb'
-import { EXAMPLE_SEEDS } from '#tools/examples/common/colour-vector'
 import { REORDER_FACTOR } from './fault-injecting-transport'
 import { inspect, type Inspection, type InspectionQuery } from './inspect'
 import { machineOf, simulatedNodeFactory, type SimulatedNodeOptions } from './simulated-node-process'
@@ -87,7 +86,6 @@ export class SimulatedCluster {
         isolation: 'inline',
         topology,
         settings,
-        indexSeeds: EXAMPLE_SEEDS,
       },
       parts,
     )

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-// The form fields of a new vector table: dimension, distance metric and index type.
+// The form fields of a new vector table: dimension and distance metric.
 
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -15,13 +15,6 @@ const metricChoices = computed(() =>
     value,
     name: t(`vectorData.metric.${value}.name`),
     text: t(`vectorData.metric.${value}.text`),
-  })),
-)
-const indexTypeChoices = computed(() =>
-  (['hnsw', 'flat'] as const).map((value) => ({
-    value,
-    name: t(`vectorData.type.${value}.name`),
-    text: t(`vectorData.type.${value}.text`),
   })),
 )
 const dimensionError = computed(() => {
@@ -41,7 +34,6 @@ const dimensionError = computed(() => {
       :max="MAX_VECTOR_DIMENSION"
     />
     <ChoiceCards v-model="draftStore.form.metric" :label="t('vectorData.distance')" :choices="metricChoices" />
-    <ChoiceCards v-model="draftStore.form.indexType" :label="t('vectorData.index')" :choices="indexTypeChoices" />
   </div>
 </template>
 

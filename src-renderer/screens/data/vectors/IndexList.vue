@@ -6,7 +6,7 @@ import IndexState from '#renderer/parts/regions/IndexState.vue'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import type { KeySegment } from '#tools/inspection/keys/key-line'
 
-/** Lists the regions of a vector table with their id ranges, their leaders and the state of their indexes. */
+/** Lists the regions of a vector table with their id ranges, their leaders and, in DingoDB, the state of their indexes. */
 defineProps<{ regions: TableRegions; segments: readonly KeySegment[] }>()
 
 const MAX_REGIONS = 24
@@ -19,8 +19,10 @@ const { t } = useI18n()
       <EntityChip :entity="{ kind: 'region', regionId: segment.regionId }" />
       <span>{{ regions.rangeText(segment) }}</span>
       <StoreBadge v-if="segment.leaderStoreId !== undefined" :store-id="segment.leaderStoreId" />
-      <span class="quiet">{{ t('vectorData.index') }}</span>
-      <IndexState v-if="segment.index" :index="segment.index" />
+      <template v-if="segment.index">
+        <span class="quiet">{{ t('vectorData.index') }}</span>
+        <IndexState :index="segment.index" />
+      </template>
     </li>
     <li v-if="segments.length > MAX_REGIONS" class="quiet">
       {{ t('newTable.job.moreRegions', { count: segments.length - MAX_REGIONS }) }}

@@ -1,15 +1,12 @@
 <script setup lang="ts">
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useRoute, useRouter } from 'vue-router'
 import { isIndexSearchable } from '#database/model/index-summary'
 import { isExactIndex } from '#database/model/vector-index'
-import ShareButtons from '#renderer/parts/frame/ShareButtons.vue'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { useProblemMessages } from '#renderer/parts/problems/problem-messages'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
-import ActionButton from '#renderer/ui/ActionButton.vue'
 import EmptyState from '#renderer/ui/EmptyState.vue'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import { isColourTable } from '#tools/examples/common/colour-vector'
@@ -26,8 +23,6 @@ import { vectorLabel, type VectorTableInfo } from './vector-text'
 const { table, regions } = defineProps<{ table: VectorTableInfo; regions: TableRegions }>()
 
 const { t } = useI18n()
-const route = useRoute()
-const router = useRouter()
 const messages = useVectorMessages()
 const address = useVectorAddress()
 const { count } = address
@@ -57,9 +52,10 @@ const heading = computed(() => {
 })
 const notes = computed(() => {
   const regionCount = regions.regionCount.value ?? 1
+  const mayMiss = !isExactIndex(table.index) && regions.segments.value.some(({ index }) => index !== undefined)
   return [
     t('vectorData.search.nearer'),
-    ...(isExactIndex(table.index) ? [] : [t('vectorData.search.mayMiss')]),
+    ...(mayMiss ? [t('vectorData.search.mayMiss')] : []),
     ...(regionCount > 1 ? [t('vectorData.search.merged', { count: regionCount })] : []),
   ].reduce((first, second) => t('sentences', { first, second }))
 })
@@ -76,9 +72,6 @@ async function search(query: VectorQueryInput, resultCount: number, historyMode:
   const isSameQuery = query.by === subject.value?.by && query.text === subject.value.text && resultCount === count.value
   await (isSameQuery ? run() : address.search(query, resultCount, historyMode))
 }
-
-const watchSearch = () =>
-  router.push({ name: 'watch-search', params: { table: table.tableId }, query: { ...route.query, view: undefined } })
 
 defineExpose({ read: run, lacksScalars: computed(() => result.value?.lacksScalars === true) })
 </script>
@@ -116,8 +109,6 @@ defineExpose({ read: run, lacksScalars: computed(() => result.value?.lacksScalar
         <header class="row wrap gap-2">
           <ColourSwatch v-if="isColourTable(table)" :values="result.values" />
           <h3 class="grow one-line heavy text-large" aria-live="polite">{{ heading }}</h3>
-          <ShareButtons v-if="isColourTable(table)" />
-          <ActionButton primary @click="watchSearch">{{ t('watchSearch.title') }}</ActionButton>
         </header>
         <p v-if="isZeroCosineQuery" class="alarm" role="alert">{{ t('vectorData.search.noDirection') }}</p>
         <SimilarList :table :rows="result.rows" :label="heading" @choose="address.findSimilar" />

@@ -13,7 +13,7 @@ export function useVectorMessages() {
   const formatDimension = (index: VectorIndexDefinition) =>
     t(isBinaryIndex(index) ? 'vectorData.bits' : 'vectorData.numbers', countParameter(index.dimension), index.dimension)
 
-  /** Names the type of an index. Types that this program lacks keep DingoDB's names. */
+  /** Names the type of an index. The less common types keep DingoDB's names. */
   const formatIndexType = (index: VectorIndexDefinition) =>
     index.type === 'hnsw' || index.type === 'flat'
       ? t(`vectorData.type.${index.type}.name`)

@@ -18,7 +18,6 @@ const sourcesByStage: ReadonlyArray<readonly [stages: RegExp, source: string]> =
   [/^stateMachine\./, 'raft/store_state_machine.cc'],
   [/^closure\./, 'raft/state_machine.cc'],
   [/^snapshot\./, 'handler/raft_snapshot_handler.cc'],
-  [/^index\./, 'vector/vector_index_manager.cc'],
   [/^coordinator\.(?:validateTable|planRegions|validateDrop)/, 'coordinator/coordinator_control_meta.cc'],
   [/^coordinator\.commitMeta/, 'coordinator/coordinator_control_fsm.cc'],
   [/^coordinator\./, 'coordinator/coordinator_control_coor.cc'],

@@ -8,7 +8,7 @@ import { truncateValue } from '#renderer/parts/diagram/live-messages'
 import { tracedKeyOf, writtenValueOf } from '#renderer/parts/diagram/traced-values'
 import { useTracedRows } from '#renderer/parts/diagram/use-traced-rows'
 import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
-import { hasData, hasRow, useEntryMessages } from '#renderer/services/messages/entry-messages'
+import { hasRow, useEntryMessages } from '#renderer/services/messages/entry-messages'
 import type { RegionInStore } from '#tools/inspection/engines/store-contents'
 import type { LogEntrySummary } from '#tools/inspection/regions/log-entry'
 import type { InsideView } from './use-inside-view'
@@ -50,7 +50,7 @@ function entryChipsOf({ id, entries }: RegionInStore) {
   const ownEntry = own.value?.regionId === id ? own.value : undefined
   const isOwn = (entry: LogEntrySummary) => entry.index === ownEntry?.index && entry.term === ownEntry.term
   const otherEntries = entries.filter((entry) => !isOwn(entry))
-  const shownEntries = otherEntries.some(hasData) ? otherEntries.filter(hasData) : otherEntries.slice(-1)
+  const shownEntries = otherEntries.some(hasRow) ? otherEntries.filter(hasRow) : otherEntries.slice(-1)
   const chips = shownEntries.map((entry) => ({
     index: entry.index,
     text: label(entry),

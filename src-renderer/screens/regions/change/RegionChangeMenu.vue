@@ -62,7 +62,7 @@ watch(
     v-model:open="isSplitOpen"
     :region-id
     :has-table="detail.row.tableId !== undefined"
-    :has-ids="detail.row.index !== undefined"
+    :has-ids="detail.row.hasVectors === true"
   />
   <ModalDialog
     v-model:open="isMergeOpen"

@@ -74,7 +74,7 @@ function cellOf(replica: ReplicaWithLog, index: number): Cell {
     index,
     span: 1,
     state,
-    text: (isKey ? entry.key : entry && entryMessages.shortKindName(entry)) ?? '',
+    text: (isKey ? entry.key : entry && entryMessages.kindName(entry)) ?? '',
     value: isKey ? entry.value : undefined,
     title: [entry ? entryMessages.describeEntry(entry) : String(index), term, t(`regions.entryState.${state}`)]
       .filter(Boolean)

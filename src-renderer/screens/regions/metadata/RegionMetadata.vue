@@ -47,7 +47,7 @@ const countedRows = useCountedRows(() => detail)
 const sizeText = computed(() => {
   const { row } = detail
   const bytes = statsFormatter.bytes(row.sizeBytes)
-  if (row.index !== undefined) return t('regions.fields.size', { bytes })
+  if (row.hasVectors) return t('regions.fields.size', { bytes })
   const count = statsFormatter.keys({ ...row, keyCount: countedRows() ?? row.keyCount })
   const isEstimate = countedRows() === undefined && row.keyCount !== undefined
   return t('regions.fields.rowsAndSize', { rows: isEstimate ? t('data.about', { count }) : count, bytes })

@@ -19,7 +19,7 @@ export function useCountedRows(detail: () => RegionDetail) {
   function fetchCounts(): Promise<ReadonlyMap<number, number> | undefined> {
     const { row, startKey, endKey } = detail()
     const { regionId, leaderStoreId: storeId, sizeBytes = 0 } = row
-    const isCountable = session.remote === undefined && row.index === undefined && sizeBytes <= MAX_COUNTED_BYTES
+    const isCountable = session.remote === undefined && !row.hasVectors && sizeBytes <= MAX_COUNTED_BYTES
     if (!isCountable || !storeId) return Promise.resolve(undefined)
     const replicas = [{ regionId, storeId, start: startKey.bytes, end: endKey.bytes }]
     // If counting fails, the estimate from the store's last report is shown instead.

@@ -66,13 +66,13 @@ export function useRegionColumns(set: MaybeRefOrGetter<ColumnSet>): ComputedRef<
     return isBasic.value ? basicWidth : width
   }
 
-  const hasVectors = computed(() => rowsStore.totals?.hasVectors === true)
+  const hasIndexes = computed(() => rowsStore.totals?.hasIndexes === true)
   const hasDifferences = computed(() => (comparison.comparison?.differences.length ?? 0) > 0)
   const hasProblems = computed(() => Object.values(rowsStore.totals?.concerns ?? {}).some((count) => count > 0))
 
   return computed(() =>
     columnsInSet(toValue(set))
-      .filter(({ id }) => id !== 'index' || hasVectors.value)
+      .filter(({ id }) => id !== 'index' || hasIndexes.value)
       .filter(({ id }) => id !== 'concerns' || !isBasic.value || hasProblems.value || hasDifferences.value)
       .map((column) => ({
         id: column.id,

@@ -203,11 +203,12 @@ describe('an index that DingoDB calls ready, but that has none of the stored vec
   })
 
   it('is repaired by a rebuild only after that vector is deleted', async () => {
-    const { clock, index, line, run } = await clusterWith(emptied)
+    const { clock, index, line } = await clusterWith(emptied)
     const first = await clock.finish(line.run('region', 'rebuild-index', '80025', '--force'))
     expect(first).toMatchObject({ status: 5, stdout: expect.stringMatching(/not repaired.*Vector 1100 has/s) })
     Object.assign(index, { withoutDimension: [], stored: 1_302 })
-    expect(await run('region rebuild-index 80025 --force')).toContain('ready, 1,302 vectors')
+    const second = await clock.finish(line.run('region', 'rebuild-index', '80025', '--force', '--json'))
+    expect(JSON.parse(second.stdout)).toMatchObject({ done: true, index: { state: 'ready', count: 1_302 } })
   })
 
   it.each([false, true])('is still an error in a saved cluster (hidden keys: %s)', async (hideKeys) => {

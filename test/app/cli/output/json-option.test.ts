@@ -94,8 +94,6 @@ const examples: ReadonlyArray<readonly [words: string, status?: number]> = [
   ['scan --table pairs'],
   ['scan --table points'],
   ['search points --vector [1]'],
-  ['search points --vector [1] --explain'],
-  ['region rebuild-index VECTORS'],
   ['table export points'],
   ['delete a --table pairs'],
   ['txn transfer.txt --table accounts'],
@@ -129,15 +127,13 @@ const examples: ReadonlyArray<readonly [words: string, status?: number]> = [
 ]
 /** They need fixed ports, and print nothing but a line of JSON: see several-machines.slow.test.ts. */
 const nodeCommands = ['store', 'coordinator']
+/** It needs an index of DingoDB: see vector-doctor.slow.test.ts. */
+const rebuildCommand = 'region rebuild-index'
 
 async function withIds(words: string): Promise<string> {
   if (words.includes('JOB')) {
     const [job] = await cluster.run(cluster.client.inspection.jobs({}))
     return words.replace('JOB', String(job?.id))
-  }
-  if (words.includes('VECTORS')) {
-    const regions = await cluster.run(cluster.client.regions.list())
-    return words.replace('VECTORS', String(regions.find(({ entry }) => entry.vectorIndex !== undefined)?.entry.id))
   }
   if (words.includes('LAST')) {
     const regions = await cluster.run(cluster.client.regions.list())
@@ -159,7 +155,9 @@ describe('--json', () => {
     for (const command of commands) {
       const name = command.path.join(' ')
       const acceptsJson = (await command.load()).options.some((option) => option.name === 'json')
-      const isCovered = nodeCommands.includes(name) || examples.some(([words]) => `${words} `.startsWith(`${name} `))
+      const isCovered =
+        [...nodeCommands, rebuildCommand].includes(name) ||
+        examples.some(([words]) => `${words} `.startsWith(`${name} `))
       if (acceptsJson && !isCovered) missing.push(name)
     }
     expect(missing).toEqual([])
@@ -226,7 +224,6 @@ describe('no option is ignored', () => {
     ['get a --table accounts --scalars', '--scalars needs a vector table'],
     ['scan --table points --keys --scalars', '--scalars cannot be combined with --keys'],
     ['scan --table accounts --count --keys', '--count cannot be combined with --keys'],
-    ['search points --vector [1] --exact --ef 5', '--exact cannot be combined with --ef'],
     ['table create more --hex', '--hex needs --split-at'],
     ['table export people --format csv --json', '--format csv cannot be combined with --json'],
     ['region split --middle 1 --table people', '--middle cannot be combined with --table'],

@@ -24,7 +24,7 @@ beforeAll(async () => {
       channels: cluster.simulated.createChannels(),
       coordinators: cluster.host.addresses().coordinators,
     })
-  await printed('table create points --vector 2 --split-at 10 --column tag:VARCHAR')
+  await printed('table create points --vector 2 --index hnsw --split-at 10 --column tag:VARCHAR')
   await printed('table create pairs')
   line.files.set('in.csv', Buffer.from('id,vector,tag\n1,"[1,0]",a\n2,"[2,0]",b\n4,"[4,0]",a\n13,"[13,0]",b\n'))
   await printed('table import points in.csv')
@@ -51,21 +51,12 @@ describe('commands for vector tables', () => {
     expect(await printed('scan --table points --count')).toBe('4\n')
   })
 
-  it('explain a search', async () => {
-    const lines = (await printed('search points --like 2 --limit 2 --explain')).split('\n')
-    expect(lines[0]).toMatch(/^Region \d+ on S\d: HNSW, efSearch 200$/)
-    expect(lines[2]).toMatch(/Starts at [ab]: \d\.$/)
-    expect(lines.join()).toMatch(/It compared \d of \d vectors\. Missed among the nearest: none\./)
-    expect(await json('search points --vector [13,0] --explain')).toMatchObject({ answer: [{ id: '13', distance: 0 }] })
-    expect((await run('search points --like 2 --explain --exact')).stderr).toContain('cannot be combined')
-  })
-
   it('search for what is like a vector, without that one, or like given numbers', async () => {
     expect(await printed('search points --like 2 --limit 2')).toBe(
       'ID  DISTANCE  SCALARS\n 1         1  {"tag":"a"}\n 4         4  {"tag":"a"}\n',
     )
-    expect(await json('search points --vector [10,0] --where tag=b --ef 50')).toEqual({
-      approximate: true,
+    expect(await json('search points --vector [10,0] --where tag=b')).toEqual({
+      approximate: false,
       results: [
         { id: '13', distance: 9, scalars: { tag: 'b' } },
         { id: '2', distance: 64, scalars: { tag: 'b' } },
@@ -73,10 +64,8 @@ describe('commands for vector tables', () => {
     })
   })
 
-  it('say that a search is approximate, unless it compares all vectors', async () => {
-    expect((await run('search points --like 2')).stderr).toContain('The answer is approximate')
-    expect((await run('search points --like 2 --exact')).stderr).toBe('')
-    expect(await json('search points --like 2 --exact')).toMatchObject({ approximate: false })
+  it('call no search approximate, although the table declares HNSW', async () => {
+    expect((await run('search points --like 2')).stderr).toBe('')
   })
 
   it('import an export again only with --replace', async () => {

@@ -51,14 +51,6 @@ export function createFakeProject(builder = ''): FakeProject {
      mkdirSync('src-main/database/rpc/generated', { recursive: true })
      appendFileSync('generated', '.')`,
   )
-  write(
-    'src-main/app/launcher/assemble-kernels.mjs',
-    `import { appendFileSync, mkdirSync } from 'node:fs'
-     export function assembleKernels(sources, targetFolder) {
-       mkdirSync(targetFolder, { recursive: true })
-       appendFileSync('assembled', '.')
-     }`,
-  )
   // As `npm ci` does.
   execFileSync(process.execPath, ['src-main/app/launcher/generate.mjs'], { cwd: directory, stdio: 'ignore' })
   write(

@@ -3,7 +3,6 @@ import type { SessionView } from '#app/session/session-view'
 import { CallRecorder } from '#app/session/workbench/call-recorder'
 import { EngineCalls } from '#app/session/workbench/engine-calls'
 import type { WorkbenchView } from '#app/session/workbench/workbench-view'
-import { VECTOR_FAMILIES } from '#database/engine/vectors/vector-records'
 import type { EngineOperation } from '#database/raw-engines/operations/operation'
 import { parseOperations } from '#database/raw-engines/operations/operation-text'
 import { InspectionService } from '#proto/sandbox/inspection_pb'
@@ -108,10 +107,7 @@ describe('calls of a store to its raw engine', () => {
     await cluster.put('ada', 'not recorded')
     const { fileName, text } = recorder.file()
     const { columnFamilies, operations } = parseOperations(text)
-    expect([fileName, columnFamilies]).toEqual([
-      'store-1.ops',
-      ['data', 'lock', 'meta', ...VECTOR_FAMILIES.toSorted(), 'write'],
-    ])
+    expect([fileName, columnFamilies]).toEqual(['store-1.ops', ['data', 'lock', 'meta', 'write']])
     expect(operations).toHaveLength(calls ?? 0)
     expect(operations.filter(writesAda)).toHaveLength(1)
     recorder.replay()

@@ -7,22 +7,12 @@ import { encodeCommand } from '#database/engine/command/encode-command'
 import { encodeKey, encodeValue, encodeVersionKey } from '#database/engine/mvcc/version-codec'
 import type { WriteDatum } from '#database/engine/write-data'
 import { timestampAt } from '#database/model/keys/timestamp'
-import { VectorSchema, VectorTableDataSchema } from '#proto/dingodb/common_pb'
 import { CmdType, RaftCmdRequestSchema } from '#proto/dingodb/raft_pb'
 
 const bytes = fc.uint8Array({ maxLength: 200 })
 const entries = fc.array(fc.record({ key: bytes, value: bytes }), { maxLength: 4 })
 const expiresAtMs = fc.option(fc.integer({ min: 1, max: 2 ** 50 }), { nil: undefined })
 const safePoint = fc.bigInt({ min: 1n, max: 2n ** 63n - 1n })
-const id = fc.bigInt({ min: 0n, max: 2n ** 63n - 1n })
-const vector = fc
-  .record({ id, floatValues: fc.array(fc.float({ noNaN: true }), { maxLength: 40 }), tableKey: bytes })
-  .map(({ id, floatValues, tableKey }) => ({
-    id,
-    vector: toBinary(VectorSchema, create(VectorSchema, { floatValues })),
-    scalarData: new Uint8Array(),
-    tableData: toBinary(VectorTableDataSchema, create(VectorTableDataSchema, { tableKey })),
-  }))
 const datum: fc.Arbitrary<WriteDatum> = fc.oneof(
   fc.record({ kind: fc.constant('put' as const), entries, expiresAtMs }),
   fc.record({ kind: fc.constant('put-if-absent' as const), entries, isAtomic: fc.boolean(), expiresAtMs }),
@@ -45,13 +35,6 @@ const datum: fc.Arbitrary<WriteDatum> = fc.oneof(
     safePoint,
     ranges: fc.array(fc.record({ start: bytes, end: bytes }), { maxLength: 3 }),
   }),
-  fc.record({
-    kind: fc.constant('vector-add' as const),
-    vectors: fc.array(vector, { maxLength: 3 }),
-    isUpdate: fc.boolean(),
-    expiresAtMs,
-  }),
-  fc.record({ kind: fc.constant('vector-delete' as const), ids: fc.array(id, { maxLength: 20 }) }),
 )
 const source = fc.record({
   regionId: fc.integer({ min: 0, max: 2 ** 53 - 1 }),
@@ -98,20 +81,6 @@ const toMessage = (datums: readonly WriteDatum[], ts: bigint) =>
           cmdBody: { case: 'deleteRange' as const, value: { cfName, ranges } },
         }
       }
-      case 'vector-add': {
-        const vectors = one.vectors.map((each) => ({
-          id: each.id,
-          vector: fromBinary(VectorSchema, each.vector),
-          scalarData: {},
-          tableData: fromBinary(VectorTableDataSchema, each.tableData),
-        }))
-        const value = { cfName, vectors, isUpdate: one.isUpdate }
-        return { cmdType: CmdType.VECTOR_ADD, ts, ttl, cmdBody: { case: 'vectorAdd' as const, value } }
-      }
-      case 'vector-delete': {
-        const value = { cfName, ids: [...one.ids] }
-        return { cmdType: CmdType.VECTOR_DELETE, ts, ttl, cmdBody: { case: 'vectorDelete' as const, value } }
-      }
       case 'delete-versions': {
         const multiCf = { deletesWithCf: [{ cfName: new TextEncoder().encode(cfName), keys: [...one.keys] }] }
         const value = { cmdBody: { case: 'multiCfPutAndDelete' as const, value: multiCf } }
@@ -153,8 +122,6 @@ describe('commands', () => {
           expect(request.ts).toBe(given !== undefined && 'safePoint' in given ? given.safePoint : ts)
           if (given?.kind === 'compare-and-set' || given?.kind === 'put-if-absent') expect(request).toMatchObject(given)
           if (given !== undefined && 'keys' in given) expect(request).toMatchObject({ keys: given.keys })
-          if (given?.kind === 'vector-add') expect(request.vectors).toEqual(given.vectors)
-          if (given?.kind === 'vector-delete') expect(request.ids).toEqual(given.ids)
           if (given?.kind === 'delete-version-ranges') expect(request).toMatchObject({ ranges: given.ranges })
         }
       }),

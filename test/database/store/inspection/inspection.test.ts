@@ -58,7 +58,7 @@ describe('inspection of a store', () => {
     const garbage = { stats: { safePoint: 5n, versions: 7, bytes: 70 }, removals: new Map([[1001, removal]]) }
     const controller = { commands }
     const debug = { regions, storage, server, report, wake, meta, controller, timestamps, garbage, rawEngine }
-    store.registry.add(DebugService, createDebugService({ ...debug, vectorIndexes: { find: () => undefined } }))
+    store.registry.add(DebugService, createDebugService(debug))
   })
   const debug = (type: DebugType, regionIds: bigint[] = []) =>
     store.call(DebugService.method.debug, { type, regionIds })

@@ -225,17 +225,6 @@ describe('a region', () => {
     expect(await again.add(region(7), { incarnation: 2, isJoining: true })).toMatchObject({ incarnation: 2 })
     expect((await newMeta(engine)).meta.isDeleted(7)).toBe(false)
   })
-
-  test('keeps range, epoch and peers when the definition is replaced', async () => {
-    const { meta } = await newMeta()
-    await meta.add(region(7))
-    const next = { ...region(8, { peers: [1] }), name: 'renamed' }
-    await meta.updateDefinition(7, next)
-    const { id, name, range, peers } = meta.find(7) ?? region(0)
-    expect({ id, name }).toEqual({ id: 7, name: 'renamed' })
-    expect(range).toEqual(region(7).range)
-    expect(peers).toEqual(region(7).peers)
-  })
 })
 
 describe('adding', () => {

@@ -1,7 +1,7 @@
 import { create } from '@bufbuild/protobuf'
 import { afterEach, describe, expect, test } from 'vitest'
-import { regionOf, definitionMessage } from '#database/rpc/messages/region'
-import { PeerSchema, RaftNodeState, RawEngine, StorageEngine, StoreRegionState } from '#proto/dingodb/common_pb'
+import { regionOf } from '#database/rpc/messages/region'
+import { PeerSchema, RaftNodeState, StorageEngine, StoreRegionState } from '#proto/dingodb/common_pb'
 import { RegionCmdType, StoreOperationSchema, type RegionCmd } from '#proto/dingodb/coordinator_pb'
 import { DebugService, DebugType } from '#proto/dingodb/debug_pb'
 import { Errno } from '#proto/dingodb/error_pb'
@@ -180,22 +180,6 @@ describe('regions with one replica', () => {
     await allDone(store)
     const request = { context: contextOf(9), key: keyOf(7, 'a') }
     expect((await callerOf(store)(StoreService.method.kvGet, request)).value).toHaveLength(0)
-  })
-
-  test('a region with one replica keeps its engine when its definition changes', async () => {
-    const store = await withBoth()
-    const newRegionDefinition = definition(7, { peers: [STORE] })
-    newRegionDefinition.name = 'renamed'
-    newRegionDefinition.rawEngine = RawEngine.RAW_ENG_BDB
-    const value = { newRegionDefinition } as never
-    await take(store, [command(7, RegionCmdType.CMD_UPDATE_DEFINITION, { case: 'updateDefinitionRequest', value })])
-    await allDone(store)
-    expect(definitionMessage(store.node.regions.find(7)!)).toMatchObject({
-      name: 'renamed',
-      storeEngine: StorageEngine.STORE_ENG_MONO_STORE,
-      rawEngine: RawEngine.RAW_ENG_ROCKSDB,
-    })
-    expect(await put(store, 7, 'a', 'one')).toBe(Errno.OK)
   })
 })
 

@@ -1,6 +1,5 @@
 import { idOf } from '../truth'
 import { engineLessonClaims } from './engine-lesson-claims'
-import { indexLessonClaims } from './index-lesson-claims'
 import { insideLessonClaims } from './inside-lesson-claims'
 import { EXPLAINS, type LessonClaims, type Named } from './lesson-check'
 import { areSame, type LiveTruth } from './live-truth'
@@ -69,7 +68,6 @@ export const lessonClaims: Readonly<Record<string, LessonClaims<LiveTruth>>> = {
   'inside-a-store': insideLessonClaims,
   'three-engines': engineLessonClaims,
   'a-table-is-born': tableLessonClaims,
-  'the-index-is-gone': indexLessonClaims,
   'one-write': {
     'You write a row.': ({ leader, other, third }, truth) =>
       truth.leads(leader) && truth.indexOf(leader, 'ada') > 0 && areSame(truth.stores, ids(leader, other, third)),

@@ -1,5 +1,4 @@
 import { afterAll, describe, expect, it } from 'vitest'
-import { searchLessonClaims } from '#test/tools/lessons/search-lesson-claims'
 import { storageLessonClaims } from '#test/tools/lessons/storage-lesson-claims'
 import { labLessonClaims } from './lab-lesson-claims'
 import { keyOf, textsOf } from './lesson-check'
@@ -26,8 +25,7 @@ describe('Live says only what is true', () => {
 
 it('each text of a lesson has a claim or only explains, and each claim has a text', () => {
   for (const lesson of lessons) {
-    const claims =
-      { ...lessonClaims, ...labLessonClaims, ...storageLessonClaims, ...searchLessonClaims }[lesson.lessonId] ?? {}
+    const claims = { ...lessonClaims, ...labLessonClaims, ...storageLessonClaims }[lesson.lessonId] ?? {}
     const texts = textsOf(lesson)
     const missing = texts.filter((text) => keyOf(text, claims) === undefined)
     expect(missing, 'Add the first words of the text to the claims of its lesson').toEqual([])

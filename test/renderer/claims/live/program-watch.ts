@@ -84,7 +84,6 @@ export class ProgramWatch {
       rows: new Map(),
       rowsWithoutRaft: new Map(),
       regions: new Map(),
-      indexes: new Map(),
       calls: [],
       otherCalls: [],
       commands: [],
@@ -166,10 +165,8 @@ export class ProgramWatch {
   settled(): void {
     // Most events are heartbeats, and a look at everything would take longer than they do.
     let state = ''
-    for (const { raftManager, role: node } of this.#nodes.nodes.values()) {
-      for (const { regionId, lastStatus, log: stored } of raftManager.nodes) {
-        const index = node instanceof StoreNode ? node.vectorIndexes.find(regionId)?.state : undefined
-        if (index !== undefined) state += String(index.build?.done)
+    for (const { raftManager } of this.#nodes.nodes.values()) {
+      for (const { lastStatus, log: stored } of raftManager.nodes) {
         const { role, term, vote, log } = lastStatus
         state += [
           role,
@@ -210,8 +207,6 @@ export class ProgramWatch {
       const history = historyIn(this.truth.regions, nodeId)
       // A record can pass several states within one event. Each gets a microsecond, so that claims see it.
       this.#note(history, Object.fromEntries(regions), Math.max(this.#now, (history.at(-1)?.at ?? 0) + 1))
-      const [index] = regions.flatMap(([id]) => role.vectorIndexes.find(id)?.state ?? [])
-      this.#note(historyIn(this.truth.indexes, nodeId), index && { isReady: index.isReady, build: index.build })
     }
   }
 

@@ -1,4 +1,3 @@
-import type { RegionIndexState } from '#database/model/index-state'
 import type { History, TrueRun } from '../true-run'
 
 /** In the raw engine of a store. */
@@ -73,8 +72,6 @@ export interface TrueProgram extends TrueRun {
   readonly regions: Map<number, History<Readonly<Record<number, TrueRegion>>>>
   /** The coordinators' map, by region. */
   readonly map: History<Readonly<Record<number, TrueMapEntry>>>
-  /** By store: its vector index, if it has one. */
-  readonly indexes: Map<number, History<Pick<RegionIndexState, 'isReady' | 'build'> | undefined>>
   readonly calls: TrueCall[]
   /** The calls to stores that belong to no traced request, such as the scans of Search. */
   readonly otherCalls: Array<{ readonly at: number }>

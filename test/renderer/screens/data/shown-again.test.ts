@@ -9,7 +9,7 @@ import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { keyBytes, pair, segment } from '#test/renderer/support/key-views'
 import { colourRows } from '#tools/examples/common/colour-rows'
-import { COLOUR_INDEX } from '#tools/examples/common/colour-vector'
+import { COLOUR_DEFINITION } from '#tools/examples/common/colour-vector'
 import { detail, table } from './some-tables'
 
 const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }
@@ -143,7 +143,7 @@ describe('Data, when the user returns to it', () => {
   it.for(['/data/1', '/data/1?view=search&vector=1,2,3'])(
     'shows a vector that was written meanwhile: %s',
     async (address) => {
-      const vectorIndex = { ...COLOUR_INDEX, hnsw: { ...COLOUR_INDEX.hnsw, maxElements: 1000 } }
+      const vectorIndex = { ...COLOUR_DEFINITION, type: 'flat' } as const
       const colours = { ...table(1, 'colours'), rowFormat: 'vectors', vectorIndex }
       const [first, added] = colourRows().map((row) => ({ ...row, distance: 1 }))
       let rows = [first]

@@ -1,5 +1,5 @@
 import { flushPromises, mount, type VueWrapper } from '@vue/test-utils'
-import { afterEach, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
+import { afterEach, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest'
 import DataScreen from '#renderer/screens/data/DataScreen.vue'
 import { runCommand } from '#renderer/services/commands/run-command'
 import { notice } from '#renderer/services/notice'
@@ -8,13 +8,13 @@ import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { segment } from '#test/renderer/support/key-views'
 import { colourRows } from '#tools/examples/common/colour-rows'
-import { COLOUR_INDEX } from '#tools/examples/common/colour-vector'
+import { COLOUR_DEFINITION } from '#tools/examples/common/colour-vector'
 import type { TableNode } from '#tools/inspection/tables/table-view-types'
 import { detail, table } from './some-tables'
 
 const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }
 
-const vectorIndex = { ...COLOUR_INDEX, hnsw: { ...COLOUR_INDEX.hnsw, maxElements: 1000 } }
+const vectorIndex = { ...COLOUR_DEFINITION, type: 'flat' } as const
 const colours: TableNode = { ...table(1, 'colours'), rowFormat: 'vectors', vectorIndex }
 const rows = colourRows().slice(0, 3)
 const found = {
@@ -44,7 +44,7 @@ beforeEach(() => {
   happyWindow.happyDOM.setViewport({ width: 1440 })
   api = new FakeApi()
   asked = {}
-  new FakeKeyspace(api).segments = [{ ...segment(100), index: { state: 'building', build: { done: 60, total: 139 } } }]
+  new FakeKeyspace(api).segments = [{ ...segment(100), hasVectors: true, index: { state: 'not-ready' } }]
   answer('tables.tree', [{ schemaId: 2, name: 'DINGO', tables: [colours] }])
   answer('tables.detail', { ...detail(1), table: colours })
   answer('keyspace.prefixes', { prefixes: [] })
@@ -189,7 +189,7 @@ describe('a search', () => {
     await open('/data/1?view=search&vector=1,2,3')
     await screen.get('textarea').setValue('1 2')
     await press('Search')
-    expect(screen.text()).not.toMatch(/antiquewhite|Watch it search/)
+    expect(screen.text()).not.toMatch(/antiquewhite/)
     await screen.get('textarea').setValue('1 2 3')
     await press('Search')
     expect(screen.text()).toContain('antiquewhite')
@@ -206,19 +206,11 @@ describe('a search', () => {
     expect(screen.get('.similar').text()).not.toMatch(/Name|77.*77/)
   })
 
-  it('offers its link beside the results, on the website', async () => {
-    delete document.documentElement.dataset['served']
-    onTestFinished(() => void (document.documentElement.dataset['served'] = ''))
-    await open('/data/1?view=search&like=aliceblue')
-    const labels = screen.findAll('section > header [aria-label]').map((each) => each.attributes('aria-label'))
-    expect(labels).toContain('Copy link')
-  })
-
   it('says why it waits, and is repeated', async () => {
     vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'], shouldAdvanceTime: true })
     answer('vectors.search', { waitsFor: 'index' })
     await open('/data/1?view=search&like=aliceblue')
-    expect(screen.get('.waiting').text()).toMatch(/The index is not ready.*60 of 139/)
+    expect(screen.get('.waiting').text()).toMatch(/The index is not ready.*not ready: searches fail/)
     answer('vectors.search', found)
     await vi.advanceTimersByTimeAsync(1_000)
     await flushPromises()
@@ -251,7 +243,7 @@ describe('a new table', () => {
       await submit()
     }
     expect(asked['vectors.create']).toEqual([
-      { name: 'texts', schema: 'DINGO', boundaries: [500n], dimension: 768, metric: 'cosine', type: 'hnsw' },
+      { name: 'texts', schema: 'DINGO', boundaries: [500n], dimension: 768, metric: 'cosine' },
     ])
   })
 

@@ -123,10 +123,10 @@ describe('the stage', () => {
   })
 })
 
-it('ends an arrow below the badge on the lower edge of a card', () => {
+it('ends an arrow above the badge on the upper edge of a card', () => {
   const layout = layOutDiagram([1, 2, 3], { width: 880, height: 560 })
-  const [upper, lower] = withBadges(layout, { top: false, bottom: true }).storeBoxes
-  const card = layout.storeBoxes[0]!
-  const endY = Number(linkBetween(lower!, upper!).path.split(' ').at(-1))
-  expect(endY).toBeGreaterThan(card.y + card.height + 11)
+  const [upper, lower] = withBadges(layout).storeBoxes
+  const card = layout.storeBoxes[1]!
+  const endY = Number(linkBetween(upper!, lower!).path.split(' ').at(-1))
+  expect(endY).toBeLessThan(card.y - 10)
 })

@@ -277,22 +277,3 @@ it('does not say that a deleted row is on the stores', async () => {
   await settle()
   expect(headline.text.value).toMatch(/^Deleted in 41\.0.ms\.$/)
 })
-
-it('shows the build of a small index in slow motion, and keeps its moments', async () => {
-  answer(20_002)
-  await settle()
-  report(20_002, undefined, { role: 'leader', indexEvent: { kind: 'building', count: 139 } })
-  report(20_002, undefined, { role: 'leader', indexEvent: { kind: 'built', count: 139, durationMs: 4 } })
-  await vi.advanceTimersByTimeAsync(1_000)
-  expect(headline.text.value).toBe('S2 builds the index from the 139 vectors on its disk')
-  await settle()
-  const earlier: string[] = []
-  for (const { id } of live.moments) {
-    live.show(id)
-    earlier.push(headline.text.value)
-  }
-  expect(earlier.slice(-2)).toEqual([
-    'S2 builds the index from the 139 vectors on its disk',
-    'S2 has built the index of 139 vectors in 4.00 ms',
-  ])
-})

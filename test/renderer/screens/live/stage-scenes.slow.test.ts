@@ -165,10 +165,8 @@ describe('after a fault', () => {
     expect(page.view.messages.value.map(({ to }) => to)).toEqual([third])
   })
 
-  it.each([
-    { searched: { storeId: first, colour: '#55aa44', found: 'forestgreen' } },
-    { read: { storeId: first, row: 'ada', value: 'old' } },
-  ])("draws no answer to a lesson's request from a store that is down: %j", async (scene) => {
+  it("draws no answer to a lesson's request from a store that is down", async () => {
+    const scene = { read: { storeId: first, row: 'ada', value: 'old' } }
     useLessonStore().receive({ picture: 'stores', scene } as never)
     await report(first, { role: 'leader' })
     expect(page.view.request.value?.calls).toMatchObject([{ storeId: first }])

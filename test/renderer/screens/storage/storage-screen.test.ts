@@ -292,11 +292,11 @@ describe('storage screen', () => {
   it('shows the numbers of a stored vector', async () => {
     const tables = [{ tableId: 7, name: 'people', vectorIndex: { type: 'flat', metric: 'l2', dimension: 2 } }]
     api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'dingo', tables }])
-    const value = Uint8Array.of(8, 2, 26, 8, ...new Uint8Array(Float32Array.of(0.1, -2).buffer))
+    const value = Uint8Array.of(...new Uint8Array(Float32Array.of(0.1, -2).buffer), 26, 0)
     const place = { ...somePlace('people/ada', ['000020.sst'], '000020.sst'), value, valueBytes: value.length }
     const key = { ...place.storedKey, tableId: 7 }
     api.answers.set('inspection.locate', () => ({ nodeId: 20001, key, storeIds: regionOn, places: [place] }))
-    expect((await open('/storage?key=72')).get('details').text()).toContain('0.1, -2')
+    expect((await open('/storage?key=72')).get('details').text()).toContain('[0.1, -2]')
   })
 
   it('repeats the search after the store has compacted its files', async () => {

@@ -51,7 +51,11 @@ it('names a sampled key that was cut inside a Chinese character', () => {
 })
 
 it('names the key of a vector in an error message by its id', () => {
-  const table = { tableId: 1, name: 'colours' }
+  const table = {
+    tableId: 1,
+    name: 'colours',
+    index: { type: 'flat', metric: 'l2', dimension: 3, scalarSchema: [] },
+  } as const
   const tables = { tableOfPartition: () => table, vectorTableOfPartition: () => table }
   const key = Uint8Array.of(0x72, 0, 0, 0, 0, 0, 0, 0, 9, 0x80, 0, 0, 0, 0, 0, 0, 7)
   expect(withKeyNames(`${formatStoreKey(key)} is outside.`, tables)).toBe('colours/7 is outside.')

@@ -1,3 +1,4 @@
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { create, fromJson, toJson, type DescMethodUnary, type JsonObject } from '@bufbuild/protobuf'
 import { beforeAll, beforeEach, describe, expect, it } from 'vitest'
@@ -6,8 +7,8 @@ import { vectorKey } from '#database/model/keys/vector-key'
 import { wireRangeOf } from '#database/rpc/messages/region'
 import { indexParameterMessage } from '#database/rpc/messages/vector-index'
 import { wrapChannels, type RpcChannel } from '#database/rpc/rpc-channel'
-import { RegionType } from '#proto/dingodb/common_pb'
-import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
+import { RegionType, type Region } from '#proto/dingodb/common_pb'
+import { CoordinatorService, type GetRegionMapResponse } from '#proto/dingodb/coordinator_pb'
 import { CommandLine } from '#test/app/cli/support'
 import { Report } from '#test/sql-layer/report'
 import { TestCluster } from '#test/support/test-cluster'
@@ -24,6 +25,18 @@ let sent: Array<{ readonly method: string; readonly request: JsonObject }>
 let answers: Map<string, JsonObject | undefined>
 const line = new CommandLine()
 
+/** Makes the region of the SQL layer one with vectors, which our coordinators refuse to create for transactions. */
+function addSqlIndex(region: Region): void {
+  if (region.definition?.indexId !== 902n) return
+  region.regionType = RegionType.INDEX_REGION
+  region.definition.indexParameter = indexParameterMessage({
+    type: 'flat',
+    metric: 'l2',
+    dimension: 2,
+    scalarSchema: [],
+  })
+}
+
 /** Our nodes, which hide their version and may give the answers of DingoDB. */
 function connect(readOnly = true): ClusterClient {
   const channels = wrapChannels(cluster.simulated.createChannels(), (channel) => {
@@ -31,7 +44,9 @@ function connect(readOnly = true): ClusterClient {
       const json = toJson(method.input, create(method.input, request)) as JsonObject
       if (method.parent.name === 'IndexService') sent.push({ method: method.name, request: json })
       const answer = method.name === 'Hello' ? {} : answers.get(method.name)
-      return answer ? fromJson(method.output, answer) : channel.unary(method, request, options)
+      const response = answer ? fromJson(method.output, answer) : await channel.unary(method, request, options)
+      if (method.name === 'GetRegionMap') (response as GetRegionMapResponse).regionmap?.regions.forEach(addSqlIndex)
+      return response
     }
     return unary as RpcChannel['unary']
   })
@@ -60,7 +75,9 @@ beforeAll(async () => {
   cluster = await TestCluster.start({ coordinators: 1, stores: 1 })
   line.connect = ({ readOnly }) => connect(readOnly)
   const { vectors, regions, coordinators } = cluster.client
-  const table = await cluster.run(vectors.create({ name: 'points', dimension: 2, namespace: 'w', boundaries: [2n] }))
+  const table = await cluster.run(
+    vectors.create({ name: 'points', type: 'hnsw', dimension: 2, namespace: 'w', boundaries: [2n] }),
+  )
   const rows = [1, 2, 3].map((id) => ({ id: BigInt(id), values: Float32Array.of(id, 0), scalars: { name: `p${id}` } }))
   await cluster.run(vectors.put(table, rows))
   await cluster.run(vectors.create({ name: 'bits', dimension: 8, metric: 'hamming' }))
@@ -68,14 +85,12 @@ beforeAll(async () => {
   const border = (partition: number) => vectorKey('t'.charCodeAt(0), partition, 0n).slice(0, 9)
   const request = {
     regionName: 'I_77_DOCS.FEATURE_part_903',
-    regionType: RegionType.INDEX_REGION,
     replicaNum: 1n,
     schemaId: 77n,
     tableId: 901n,
     indexId: 902n,
     partId: 903n,
     range: wireRangeOf({ start: border(903), end: border(904) }),
-    indexParameter: indexParameterMessage({ type: 'flat', metric: 'l2', dimension: 2, scalarSchema: [] }),
   }
   const coordinator = cluster.simulated.createChannels().to(coordinators[0] ?? '')
   const { regionId } = await cluster.run(coordinator.unary(CoordinatorService.method.createRegion, request))
@@ -88,11 +103,10 @@ beforeEach(() => {
 })
 
 describe('a vector table of DingoDB', () => {
-  it('is searched and watched without efSearch, and without requests that end a node', async () => {
+  it('is searched without efSearch, and without requests that end a node', async () => {
     const { vectors, tableId } = await open('points')
     expect(await cluster.run(vectors.page(tableId, undefined, 9))).toMatchObject({ lacksScalars: true })
     expect(await cluster.run(vectors.search(tableId, { id: 1n }, 5))).toMatchObject({ rows: [{ id: 2n }, { id: 3n }] })
-    await cluster.run(vectors.watch(tableId, { id: 1n }, { count: 1, efSearch: 50 }))
     await expect(cluster.run(vectors.search(tableId, { name: 'p1' }, 5))).rejects.toThrow('can crash a node')
     expect(JSON.stringify(sent)).not.toMatch(/efSearch|useBruteForce|"vectorIdStart":"-/)
     expect(new Set(sent.map(({ method }) => method))).toEqual(new Set(['VectorScanQuery', 'VectorSearch']))
@@ -145,6 +159,13 @@ describe('a vector table of DingoDB', () => {
     expect(sent).toEqual([])
   })
 
+  it('is searched approximately on the command line, unless all vectors are compared', async () => {
+    expect((await command('search points --like 2')).stderr).toContain('The answer is approximate')
+    expect(JSON.parse((await command('search points --like 2 --exact --json')).stdout)).toMatchObject({
+      approximate: false,
+    })
+  })
+
   it('has scalar values on the command line only with --scalars', async () => {
     for (const words of ['search points --like 1', 'get 1 --table points', 'scan --table points']) {
       expect(await command(words)).toMatchObject({ status: 0, stderr: expect.stringContaining('add --scalars') })
@@ -159,9 +180,9 @@ describe('a vector table of DingoDB', () => {
 
 describe('the recorded answers of DingoDB', () => {
   it('give the rows and results of an index of the SQL layer, which only its regions name', async () => {
-    answers.set('VectorScanQuery', call('txn-flat-after-commit-scan')?.answer)
-    answers.set('VectorBatchQuery', call('txn-flat-after-commit-query')?.answer)
-    answers.set('VectorSearch', call('txn-flat-after-commit-search')?.answer)
+    // DingoDB 4.0.0 gave these answers after a commit.
+    const file = new URL('transactional-answers.json', import.meta.url)
+    answers = new Map(Object.entries(JSON.parse(readFileSync(file, 'utf8')) as Record<string, JsonObject>))
     const { vectors, tableId } = await open('DOCS.FEATURE')
     const { rows } = await cluster.run(vectors.page(tableId, 2n, 9))
     // The recorded call has asked for table_data.
@@ -181,7 +202,7 @@ describe('the recorded answers of DingoDB', () => {
     expect(found).toMatchObject({ rows: [{ distance: 0, values: Uint8Array.of(0) }] })
   })
 
-  it('give the results of an index that this program cannot build', async () => {
+  it('give the results of an IVF index', async () => {
     const { partitions } = await cluster.run(cluster.client.vectors.table('bits'))
     const { index_id: indexId, index_definition: definition } = call('create-ivf-flat')?.request ?? {}
     const own = partitions.map(({ partitionId, range }) => ({

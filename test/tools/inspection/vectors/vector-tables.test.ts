@@ -46,13 +46,13 @@ describe('the screens, in a cluster with a vector table', () => {
     expect(pairs.map(({ key }) => key.text)).toEqual(['points/1', 'points/2', 'points/3'])
   })
 
-  it('find a vector in each of its column families', async () => {
+  it('find a vector in the raw engine', async () => {
     const { vectorTables } = await cluster.run(reader.catalogue())
     const key = { kind: 'table', tableId: vectorTables[0]?.indexId ?? 0, text: '2' } as const
     const { places } = await cluster.run(readKeyLocation(reader, 20_001, key))
     expect(
       places.map(({ columnFamily, storedKey }) => `${columnFamily} ${storedKey.text.split(' @')[0] ?? ''}`),
-    ).toEqual(['default points/2', 'vector_scalar points/2', 'vector_table points/2'])
+    ).toEqual(['default points/2'])
   })
 
   it('split its region at an id', async () => {

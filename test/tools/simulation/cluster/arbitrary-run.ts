@@ -37,7 +37,6 @@ const values: Readonly<Record<string, fc.Arbitrary<string>>> = {
   PAGING: fc.constantFrom('page=1', 'limit=25', 'pause=100'),
   MS: ms.map(String),
   COUNT: count,
-  INDEX: fc.constantFrom('flat', 'hnsw'),
   VECTORS: count,
   POINT: count,
   RATE: fc.constantFrom('1', '0.99', '1.01'),

@@ -10,8 +10,8 @@ it('finds the bug long-leases within the first seeds', async () => {
   expect(check).toBe('linearizability')
 })
 
-it('finds the bug lost-vectors with a load of vectors, and the text of the run repeats it exactly', async () => {
-  const found = await simulateCluster('2', 4_000, { bug: 'lost-vectors' })
+it('finds the bug early-results with a load of vectors, and the text of the run repeats it exactly', async () => {
+  const found = await simulateCluster('2', 4_000, { bug: 'early-results', focus: 'vectors' })
   expect(found.violation?.check).toBe('vector-search')
   const again = await replayRun(parseRun(formatRun(found.run)))
   expect([again.traceHash, again.violation?.message]).toEqual([found.traceHash, found.violation?.message])

@@ -7,7 +7,7 @@ import { hostEnv } from '#database/cluster/host-env'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import { text } from '#locales/database/text'
 import { parseNodeConfig, type NodeConfig } from '../node-config'
-import { createBundledNode } from '../real-node'
+import { createRealNode } from '../real-node'
 import { needsRestart, type NodeListener } from '../runnable-node'
 import { withFolderLock } from './leftover-process'
 import { NodeMessageHandler } from './node-message-handler'
@@ -64,7 +64,7 @@ export async function runNode(
     onTrace: () => undefined,
     onLeaderChanges: () => undefined,
   }
-  const createNode = createBundledNode(env)
+  const createNode = createRealNode(env)
   let node = createNode(config, [], listener)
   await node.start()
   return { stop, ended }
@@ -127,7 +127,7 @@ export function runNodeProcess(hostPid: number): void {
   const isOrphan = () => process.ppid !== hostPid
   const killSelf = () => process.kill(process.pid, 'SIGKILL')
   const env = hostEnv()
-  const node = new NodeMessageHandler(withFolderLock(env, createBundledNode(env)), (message) => {
+  const node = new NodeMessageHandler(withFolderLock(env, createRealNode(env)), (message) => {
     if (process.connected) process.send?.(message)
   })
   process.on('message', (message: object) => {

@@ -1,7 +1,7 @@
 import { parentPort } from 'node:worker_threads'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { hostEnv } from '#database/cluster/host-env'
-import { createBundledNode } from '../real-node'
+import { createRealNode } from '../real-node'
 import { NodeMessageHandler } from './node-message-handler'
 import type { AddNodeMessage } from './node-thread'
 
@@ -14,7 +14,7 @@ if (host === null)
     'node-worker.cjs cannot be started as a program. It runs as a worker thread.',
   )
 
-const createNode = createBundledNode(hostEnv())
+const createNode = createRealNode(hostEnv())
 const nodes = new Set<NodeMessageHandler>()
 host.on('message', ({ port }: AddNodeMessage) => {
   const node = new NodeMessageHandler(createNode, (message) => port.postMessage(message))

@@ -1,7 +1,6 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { compareBytes } from '#base/bytes/bytes'
 import { decodeValue, encodeKey, versionRange, versionTimestamp } from '#database/engine/mvcc/version-codec'
-import { VECTOR_FAMILIES } from '#database/engine/vectors/vector-records'
 import { defaultColumnFamily } from '#database/raw-engines/column-family'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import type { KeyPosition, RocksColumnFamilyInspection } from '#database/raw-engines/raw-engine-properties'
@@ -14,7 +13,7 @@ type PlaceMessage = MessageInitShape<typeof KeyPlaceSchema>
 type StepMessage = MessageInitShape<typeof LookupStepSchema>
 
 /**
- * Finds a key in each column family. In `default` and the vector families, which use the MVCC encoding, it finds the
+ * Finds a key in each column family. In `default`, which uses the MVCC encoding, it finds the
  * newest version.
  * @throws SandboxError ENGINE_*
  */
@@ -29,10 +28,8 @@ export async function locateKey(rawEngine: RawEngine, key: Uint8Array): Promise<
   for (const columnFamily of rawEngine.columnFamilies) {
     const place =
       columnFamily === defaultColumnFamily
-        ? ((await readNewestVersion(rawEngine, columnFamily, key)) ?? { storedKey: encodeKey(key) })
-        : VECTOR_FAMILIES.includes(columnFamily)
-          ? await readNewestVersion(rawEngine, columnFamily, key)
-          : await readPlainValue(rawEngine, columnFamily, key)
+        ? ((await readNewestVersion(rawEngine, key)) ?? { storedKey: encodeKey(key) })
+        : await readPlainValue(rawEngine, columnFamily, key)
     if (place !== undefined) places.push({ ...place, columnFamily, path: await pathIn(columnFamily, place.storedKey) })
   }
   return places
@@ -46,12 +43,8 @@ interface FoundValue {
   readonly isDeletion?: boolean
 }
 
-async function readNewestVersion(
-  rawEngine: RawEngine,
-  columnFamily: string,
-  key: Uint8Array,
-): Promise<FoundValue | undefined> {
-  const iterator = rawEngine.iterate({ columnFamily, range: versionRange(key, undefined), limit: 1 })
+async function readNewestVersion(rawEngine: RawEngine, key: Uint8Array): Promise<FoundValue | undefined> {
+  const iterator = rawEngine.iterate({ range: versionRange(key, undefined), limit: 1 })
   try {
     const entry = await iterator.next()
     if (entry === undefined) return undefined

@@ -197,7 +197,7 @@ export function describeEntry({ index, term, type, data }: Entry, maxBytes: numb
   }
 }
 
-type Effect = Pick<EntryMessage, 'key' | 'value' | 'isDeletion' | 'effect' | 'vectorCount' | 'rowCount'>
+type Effect = Pick<EntryMessage, 'key' | 'value' | 'isDeletion' | 'effect' | 'rowCount'>
 
 function effectOf(data: Uint8Array): Effect {
   try {
@@ -213,8 +213,7 @@ function effectOf(data: Uint8Array): Effect {
     const [first] = requests
     if (first === undefined) return {}
     if (first.kind === 'delete-versions') return { effect: first.kind }
-    const vectors = first.vectors ?? first.ids
-    return vectors === undefined ? firstPairOf(first) : { effect: first.kind, vectorCount: vectors.length }
+    return firstPairOf(first)
   } catch {
     // A coordinator's commands do not decode as those of a store.
     return {}

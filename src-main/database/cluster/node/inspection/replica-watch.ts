@@ -12,7 +12,6 @@ import {
   WatchReplicaResponseSchema,
   type ReplicaMomentSchema,
 } from '#proto/sandbox/inspection_pb'
-import type { RoleNode } from '../role-node'
 import { entryMessage, readExistingEntries, type EntryMessage } from './raft-inspection'
 import { replicaState, storeIdReplacer } from './replica-state'
 
@@ -26,7 +25,6 @@ interface Moment {
   readonly atMs: number
   readonly silentMs: number
   readonly event?: string
-  readonly indexEvent?: string
   readonly state: MessageInitShape<typeof ReplicaStateSchema>
 }
 
@@ -37,7 +35,6 @@ export interface WatchedNode {
   readonly clock: Clock
   readonly raftManager: RaftNodeManager
   readonly tickMs: number
-  readonly indexes?: RoleNode['vectorIndexes']
 }
 
 /** Streams a replica's state changes and events for InspectionService.WatchReplica, until the returned function is called. */
@@ -55,7 +52,7 @@ class ReplicaWatch {
   readonly #node: WatchedNode
   readonly #regionId: number
   readonly #send: SendMoments
-  readonly #unsubscribes: ReadonlyArray<(() => void) | undefined>
+  readonly #unsubscribes: ReadonlyArray<() => void>
   readonly #sendQueue = new SerialQueue()
   #unsentMoments: Moment[] = []
   #timer: Timer | undefined
@@ -66,7 +63,7 @@ class ReplicaWatch {
     this.#node = node
     this.#regionId = regionId
     this.#send = send
-    const { raftManager, indexes } = node
+    const { raftManager } = node
     const sendSoon = (changedRegionId: number) => {
       if (changedRegionId === regionId && this.#timer === undefined) this.#sendAfter(STATE_INTERVAL_MS)
     }
@@ -76,11 +73,6 @@ class ReplicaWatch {
         this.#sendEvent({ ...this.#momentOf(noticed.status), event: JSON.stringify(noticed.event, storeIdReplacer) })
       }),
       raftManager.onChange(sendSoon),
-      indexes?.onChange(({ regionId: changedRegionId, event }) => {
-        const status = event && changedRegionId === regionId ? raftManager.find(regionId)?.coreStatus() : undefined
-        if (status === undefined) sendSoon(changedRegionId)
-        else this.#sendEvent({ ...this.#momentOf(status), indexEvent: JSON.stringify(event) })
-      }),
     ]
     this.#sendAfter(0)
     void raftManager.wake(regionId)
@@ -88,7 +80,7 @@ class ReplicaWatch {
 
   end(): void {
     this.#timer?.cancel()
-    for (const unsubscribe of this.#unsubscribes) unsubscribe?.()
+    for (const unsubscribe of this.#unsubscribes) unsubscribe()
   }
 
   #sendEvent(moment: Moment): void {
@@ -129,18 +121,16 @@ class ReplicaWatch {
     )
   }
 
-  #isUpdate({ event, indexEvent, state }: Moment): boolean {
+  #isUpdate({ event, state }: Moment): boolean {
     const bytes = toBinary(ReplicaStateSchema, create(ReplicaStateSchema, state))
     const hasChanged = compareBytes(bytes, this.#lastStateBytes) !== 0
     this.#lastStateBytes = bytes
-    return hasChanged || event !== undefined || indexEvent !== undefined
+    return hasChanged || event !== undefined
   }
 
   #momentOf(status: RaftStatus): Moment {
-    const { clock, tickMs, raftManager, indexes } = this.#node
+    const { clock, tickMs, raftManager } = this.#node
     const state = replicaState(status)
-    // The role is checked, because a store keeps its vector index for a moment after it has stepped down.
-    const indexSummary = state.role === 'leader' ? indexes?.summaryOf(this.#regionId) : undefined
     return {
       atMs: clock.wallTimeMs(),
       silentMs: state.role === 'leader' ? 0 : Math.round(status.waitedTicks * tickMs),
@@ -151,7 +141,6 @@ class ReplicaWatch {
         heartbeats: raftManager.find(this.#regionId)?.heartbeats ?? 0,
         isQuiescent: status.isQuiescent,
         voterIds: status.membership.voters.map(nodeOfMember),
-        ...(indexSummary && { index: JSON.stringify(indexSummary) }),
       },
     }
   }

@@ -33,7 +33,7 @@ export function serveInspection(registry: ServiceRegistry, watches: WatchStreams
   const heapUsedBytes = () => env.memory().heapUsedBytes
   const metrics = new NodeMetrics({ ...sharedParts, clock, calls: role.metrics, eventLoopDelay, heapUsedBytes })
   const engineWatchParts = { clock, nodeClock: env.clock, engine: rawEngine, nodeName: config.name }
-  const replicaWatchParts = { clock, raftManager, tickMs: config.settings.raft.tickMs, indexes: role.vectorIndexes }
+  const replicaWatchParts = { clock, raftManager, tickMs: config.settings.raft.tickMs }
   registry.add(
     InspectionService,
     inspectionHandlers({

@@ -1,15 +1,7 @@
 import { bytesToHex } from '#base/bytes/hex'
 import { regions } from '#database/coordinator/meta/meta-table'
 import type { Collector } from '#database/engine/mvcc/region-collector'
-import {
-  decodeVersionKey,
-  encodeRange,
-  encodeVersionKey,
-  isSameUserKey,
-  isTombstoneOrExpiring,
-  versionKeyAt,
-  versionTimestamp,
-} from '#database/engine/mvcc/version-codec'
+import { encodeRange, isSameUserKey, isTombstoneOrExpiring, versionKeyAt } from '#database/engine/mvcc/version-codec'
 import { versionLayoutOf } from '#database/engine/mvcc/version-layout'
 import {
   decodeLock,
@@ -17,9 +9,7 @@ import {
   isTransactional,
   transactionFamilies,
 } from '#database/engine/transactions/transaction-records'
-import { VECTOR_FAMILIES } from '#database/engine/vectors/vector-records'
 import { isPlaceholderRange, type KeyRange } from '#database/model/key-range'
-import { VECTOR_KEY_BYTES } from '#database/model/keys/vector-key'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { StoreNode } from '#database/store/store-node'
 import { text } from '#locales/tools/text'
@@ -68,12 +58,11 @@ export async function checkGarbage(monitor: ClusterMonitor): Promise<void> {
   for (const [nodeId, { role }] of monitor.nodes) {
     if (!(role instanceof StoreNode)) continue
     for (const region of role.regions.list()) {
-      const { id, range, leaderStoreId, vectorIndex } = region
+      const { id, range, leaderStoreId } = region
       // Check only the leader. Followers may apply the last removal later, and have the same data after recovery.
       if (leaderStoreId !== nodeId || isPlaceholderRange(range)) continue
       const rawEngine = role.storage.rawEngineOf(region)
-      let garbageKey = await findGarbage(rawEngine, range)
-      if (vectorIndex !== undefined) garbageKey ??= await findVectorGarbage(rawEngine, range)
+      const garbageKey = await findGarbage(rawEngine, range)
       if (garbageKey === undefined) continue
       const message = text('violations.garbage', { node: nodeId, region: id, key: bytesToHex(garbageKey) })
       monitor.report('no-leftovers', message, nodeId, id)
@@ -102,17 +91,6 @@ async function findGarbage(rawEngine: RawEngine, range: KeyRange): Promise<Uint8
   }
   for await (const { key } of rawEngine.iterate({ columnFamily: longValues.columnFamily, range: encoded })) {
     if (!referencedKeys.has(bytesToHex(key))) return key
-  }
-  return undefined
-}
-
-/** Finds a record of a vector whose version in the column family `default` was removed. */
-async function findVectorGarbage(rawEngine: RawEngine, range: KeyRange): Promise<Uint8Array | undefined> {
-  for (const columnFamily of VECTOR_FAMILIES) {
-    for await (const { key } of rawEngine.iterate({ columnFamily, range: encodeRange(range) })) {
-      const versionKey = encodeVersionKey(decodeVersionKey(key).subarray(0, VECTOR_KEY_BYTES), versionTimestamp(key))
-      if ((await rawEngine.get(versionKey)) === undefined) return key
-    }
   }
   return undefined
 }

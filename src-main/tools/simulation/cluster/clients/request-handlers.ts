@@ -65,8 +65,7 @@ export function requestHandlers(workload: Workload) {
     'read KEY and KEY COUNT times': (firstPath, second, count) => workload.readRepeatedly([firstPath, second], count),
     'read KEY and KEY again after MS': (firstPath, second, ms) => workload.readInTransaction([firstPath, second], ms),
     'read-all NAME': (name) => workload.readTable(name),
-    'vector-table NAME INDEX REGIONS?': (name, type, partitions = 1) =>
-      workload.createVectorTable(name, type === 'hnsw' ? type : 'flat', partitions),
+    'vector-table NAME REGIONS?': (name, partitions = 1) => workload.createVectorTable(name, partitions),
     'put-vector KEY at POINT VECTORS?': (path, point, count = 1) => workload.vectors.write(path, count, point),
     'delete-vector KEY VECTORS?': (path, count = 1) => workload.vectors.write(path, count, undefined),
     'search NAME for VECTORS near POINT': (name, k, point) => workload.vectors.search(name, { k, point }),

@@ -11,9 +11,6 @@ import { FINAL_READ_TIMEOUT_MS, type ClientPool } from './client-pool'
 import type { LoggedRequest, RequestLog } from './request-log'
 import { noSuchTable, splitPath } from './workload-table'
 
-/** The HNSW parameters. With so few links, even small graphs have several levels and prune links. */
-const HNSW_PARAMETERS = { nlinks: 3, efConstruction: 8 }
-
 export interface VectorWorkloadOptions {
   readonly clients: ClientPool
   readonly log: RequestLog
@@ -48,10 +45,10 @@ export class VectorWorkload {
   }
 
   /** Creates a vector table. @throws SandboxError the errors of the client, after which the table is never used */
-  async create(name: string, type: 'flat' | 'hnsw', partitions: number): Promise<void> {
+  async create(name: string, partitions: number): Promise<void> {
     const { clients, replicas } = this.#options
     const boundaries = Array.from({ length: partitions - 1 }, (_, at) => BigInt((at + 1) * VECTORS_PER_PARTITION + 1))
-    const description = { name, type, dimension: 1, hnsw: HNSW_PARAMETERS, boundaries, replicas }
+    const description = { name, dimension: 1, boundaries, replicas }
     const table = await clients.next().client.vectors.create(description)
     this.#tables.set(name, { table, history: new VectorHistory(), lastConfirmedWrites: new Map() })
   }
@@ -122,8 +119,7 @@ export class VectorWorkload {
     const checkResult = history.beginSearch(search)
     const kind = search.onlyOdd === true ? 'search-odd' : 'search'
     const where = kind === 'search-odd' ? { isOdd: true } : undefined
-    // With an `efSearch` as large as the table, HNSW misses no vector.
-    const options = { count: search.k, efSearch: MAX_VECTORS, where, timeoutMs }
+    const options = { count: search.k, where, timeoutMs }
     const request = log.begin(clientName, kind, vectorText(search.point), null, name)
     let rows: readonly VectorMatch[]
     try {

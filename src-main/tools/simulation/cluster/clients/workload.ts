@@ -146,10 +146,10 @@ export class Workload {
   }
 
   /** Creates a vector table. @throws SandboxError if that fails */
-  async createVectorTable(name: string, type: 'flat' | 'hnsw', partitions: number): Promise<void> {
+  async createVectorTable(name: string, partitions: number): Promise<void> {
     if (this.#tables.has(name)) throw duplicateTableError(name)
     this.#tables.set(name, undefined)
-    await this.vectors.create(name, type, partitions)
+    await this.vectors.create(name, partitions)
   }
 
   /** Drops a table. Returns the error if that fails, but throws it for a vector table. */

@@ -1,6 +1,6 @@
 import type { Random } from '#base/env'
 import { drawExponential } from '#base/env/simulated'
-import { action, MAX_VECTORS, vectorIndexTypes, type Action } from '../actions'
+import { action, MAX_VECTORS, type Action } from '../actions'
 import type { DrawnAction } from './draw-load'
 
 const TABLE = 'vectors'
@@ -19,12 +19,7 @@ export class VectorLoadGenerator {
     this.#random = random
     this.#idCount = random.pick([8, 30, 30, 400])
     this.#meanIntervalMs = random.pick([100, 200, 500])
-    this.createTableAction = action(
-      'vector-table NAME INDEX REGIONS?',
-      TABLE,
-      random.pick(vectorIndexTypes),
-      random.pick(['1', '1', '2']),
-    )
+    this.createTableAction = action('vector-table NAME REGIONS?', TABLE, random.pick(['1', '1', '2']))
   }
 
   /** Draws the time of the next burst. */

@@ -22,7 +22,6 @@ import { ScanSessions, type ScanLimits } from '#database/store/service/scan-sess
 import { createStoreService } from '#database/store/service/store-service'
 import { TransactionStreams } from '#database/store/service/transaction-streams'
 import { Storage } from '#database/store/storage'
-import { indexNotReady } from '#database/store/vector-indexes/region-index'
 import { noProbe } from '#database/tracing/trace-probe'
 import { Errno, type Error as WireError } from '#proto/dingodb/error_pb'
 import { StoreService } from '#proto/dingodb/store_pb'
@@ -128,7 +127,6 @@ export async function storeUnderTest(
     lockWaits: new LockWaits(clock),
     requests,
     reads: new ReadThrottle(clock),
-    vectorIndexes: { find: () => undefined, ready: (regionId) => Promise.reject(indexNotReady(regionId)) },
     metrics,
     report,
     settings,

@@ -1,11 +1,10 @@
+import type { EngineScan } from '#database/engine/engine-reader'
 import type { StoreNode } from '#database/store/store-node'
-import type { RegionIndex } from '#database/store/vector-indexes/region-index'
-import { plantedBugs } from '#tools/simulation/cluster/planted-bugs'
 import { inStore, replaceMethod, type ClusterMutant } from './mutant'
 
 const actions = `
 cluster 1+3
-@0/3000ms vector-table v hnsw
+@0/3000ms vector-table v
 @0/5000ms put-vector v/1 at 10 5
 @0/5100ms put-vector v/6 at 3
 @0/5200ms transfer v/1
@@ -15,48 +14,36 @@ cluster 1+3
 @0/5950ms search v for 3 odd near 1
 @0/6100ms finish`
 
-/** Changes each index of a store once, before it answers its first request. */
-function changeIndexes({ vectorIndexes }: StoreNode, change: (index: RegionIndex) => void): void {
-  const changed = new WeakSet<RegionIndex>()
-  replaceMethod(vectorIndexes, 'ready', (ready) => async (regionId) => {
-    const index = await ready(regionId)
-    if (!changed.has(index)) change(index)
-    changed.add(index)
-    return index
+/** Changes the rows that each page of a store's scans returns. */
+function changeScans({ storage }: StoreNode, change: (rows: Rows) => Rows): void {
+  replaceMethod(storage, 'newReader', (newReader) => async (context) => {
+    const reader = await newReader(context)
+    replaceMethod(reader, 'scan', (openScan) => (options) => {
+      const scan = openScan(options)
+      replaceMethod(scan, 'next', (next) => async (maxCount, maxBytes) => change(await next(maxCount, maxBytes)))
+      return scan
+    })
+    return reader
   })
 }
 
-/** Defects in the life of a vector index. */
+type Rows = Awaited<ReturnType<EngineScan['next']>>
+
+/** Defects in the scan of a vector search. */
 export const vectorMutants: readonly ClusterMutant[] = [
   {
-    // As in DingoDB 4.0.0.
-    name: 'the index of a new leader lacks the last entry',
+    name: 'a search misses the last vector of a page',
     caughtBy: ['vector-search'],
     actions,
-    plant: plantedBugs['lost-vectors'].plant,
+    plant: inStore((store) => changeScans(store, (rows) => rows.slice(0, -1))),
   },
   {
-    name: 'an index that has answered a search misses later writes',
+    name: 'a search sees the vectors that an earlier one has read',
     caughtBy: ['vector-search'],
     actions,
     plant: inStore((store) => {
-      changeIndexes(store, (index) => {
-        replaceMethod(index, 'search', (search) => (...request) => {
-          // Searches wait for the end of a write.
-          index.applyWrites = () => index.writes.end([])
-          return search(...request)
-        })
-      })
-    }),
-  },
-  {
-    name: 'an index ignores the filter of a search',
-    caughtBy: ['vector-search'],
-    actions,
-    plant: inStore((store) => {
-      changeIndexes(store, (index) => {
-        replaceMethod(index, 'search', (search) => (epoch, wanted) => search(epoch, { ...wanted, filter: undefined }))
-      })
+      let firstPage: Rows | undefined
+      changeScans(store, (rows) => (rows.length === 0 ? rows : (firstPage ??= rows)))
     }),
   },
 ]

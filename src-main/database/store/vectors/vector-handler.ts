@@ -1,0 +1,30 @@
+import type { DescMethodUnary } from '@bufbuild/protobuf'
+import { vectorKeyIn } from '#database/model/keys/vector-key'
+import type { UnaryHandler } from '#database/rpc/call'
+import { dingoError } from '#database/rpc/errors/dingo-error'
+import { text } from '#locales/database/text'
+import { Errno } from '#proto/dingodb/error_pb'
+import {
+  methodHandler,
+  type RegionHandlerOptions,
+  type RegionRequestContext,
+  type StoreServiceContext,
+} from '../service/region-handler'
+
+/** Creates the handler of a method about vectors. It refuses other regions with EVECTOR_INDEX_NOT_FOUND. */
+export function vectorHandler<Method extends DescMethodUnary>(
+  method: Method,
+  context: StoreServiceContext,
+  options: RegionHandlerOptions<Method>,
+): UnaryHandler<Method> {
+  return methodHandler(method, context, options, ({ id, vectorIndex }) => {
+    if (vectorIndex !== undefined) return
+    throw dingoError(Errno.EVECTOR_INDEX_NOT_FOUND, text('vectorRequests.noVectors', { region: id }), {
+      details: { regionId: id, method: method.localName },
+    })
+  })
+}
+
+/** Returns the keys of the rows with these vector ids. */
+export const keysOfIds = ({ region }: Pick<RegionRequestContext, 'region'>, ids: readonly bigint[]): Uint8Array[] =>
+  ids.map((id) => vectorKeyIn(region, id))

@@ -1,0 +1,97 @@
+import { vectorKeyIn } from '#database/model/keys/vector-key'
+import { dingoError } from '#database/rpc/errors/dingo-error'
+import { text } from '#locales/database/text'
+import { Errno } from '#proto/dingodb/error_pb'
+import { IndexService } from '#proto/dingodb/index_pb'
+import { timedWrite } from '../service/key-value-handlers'
+import type { StoreServiceContext } from '../service/region-handler'
+import {
+  checkWritable,
+  checkEpoch,
+  checkNotNegative,
+  checkState,
+  checkValue,
+  expiresAtMs,
+} from '../service/request-checks'
+import { encodeVector } from './stored-vector'
+import {
+  checkIdsInRegion,
+  checkScalarData,
+  checkVectorBytes,
+  checkVectorList,
+  checkVectorValues,
+  indexDefinitionOf,
+  requireNewVector,
+  vectorWriteChecks,
+} from './vector-checks'
+import { keysOfIds, vectorHandler } from './vector-handler'
+
+/** Creates the handlers of VectorAdd and VectorDelete, which put and delete rows. A refused request has written nothing. */
+export function vectorWriteHandlers(context: StoreServiceContext) {
+  const { server, clock } = context
+  return {
+    vectorAdd: vectorHandler(IndexService.method.vectorAdd, context, {
+      kind: 'write',
+      checks: vectorWriteChecks,
+      usedKeys: (call, { vectors }) =>
+        keysOfIds(
+          call,
+          vectors.map(({ id }) => id),
+        ),
+      async execute(request, call) {
+        const { region, signal } = call
+        const { vectors, ttl } = request
+        const definition = indexDefinitionOf(region)
+        checkEpoch(region, request.context?.regionEpoch, server)
+        checkVectorList('vectors', vectors, Errno.EVECTOR_EMPTY)
+        checkNotNegative(ttl, 'ttl')
+        const expiry = (ttl > 0n ? signal.expiresAtMs : undefined) ?? expiresAtMs(clock, ttl)
+        const entries = vectors.map((vector) => {
+          const value = encodeVector(requireNewVector(definition, vector), vector, expiry)
+          return { key: vectorKeyIn(region, vector.id), value }
+        })
+        checkVectorBytes(entries.reduce((bytes, { value }) => bytes + value.length, 0))
+        for (const { value } of entries) checkValue(value)
+        checkWritable(server)
+        for (const vector of vectors) checkScalarData(region, vector)
+        checkState(region)
+        const ids = vectors.map(({ id }) => id)
+        checkIdsInRegion(region, ids)
+        // DingoDB's other indexes accept repeated ids, and keep the last vector.
+        if (definition.type.endsWith('flat')) checkNoRepeatedId(ids)
+        for (const { vector } of vectors) checkVectorValues(definition, vector)
+        const { ts } = await timedWrite(context, call, { kind: 'put', entries, expiresAtMs: expiry })
+        return { ts, keyStates: ids.map(() => true) }
+      },
+    }),
+
+    vectorDelete: vectorHandler(IndexService.method.vectorDelete, context, {
+      kind: 'write',
+      checks: vectorWriteChecks.filter(({ name }) => name !== 'checkWritable'),
+      usedKeys: (call, { ids }) => keysOfIds(call, ids),
+      async execute(request, call) {
+        const { region } = call
+        checkEpoch(region, request.context?.regionEpoch, server)
+        checkVectorList('ids', request.ids, Errno.EVECTOR_EMPTY)
+        checkState(region)
+        checkIdsInRegion(region, request.ids)
+        const keys = keysOfIds(call, request.ids)
+        const { ts, keyStates } = await timedWrite(context, call, {
+          kind: 'delete-batch',
+          keys,
+          decidedAtMs: clock.wallTimeMs(),
+        })
+        return { ts, keyStates: [...keyStates] }
+      },
+    }),
+  }
+}
+
+function checkNoRepeatedId(ids: readonly bigint[]): void {
+  const seenIds = new Set<bigint>()
+  for (const id of ids) {
+    if (seenIds.has(id))
+      throw dingoError(Errno.EVECTOR_ID_DUPLICATED, text('vectorRequests.repeatedId', { id: String(id) }))
+    seenIds.add(id)
+  }
+}
