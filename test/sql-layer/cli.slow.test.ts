@@ -1,11 +1,8 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { toJson } from '@bufbuild/protobuf'
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import { CoprocessorV2Schema } from '#proto/dingodb/common_pb'
 import { partitionKey } from '../database/coordinator/support/requests'
-import { PREFIX, requestOf, rowOf } from '../database/store/coprocessor/support/coprocessor-requests'
 import { checkRecording } from './cli'
 import { replayCoordinatorCalls } from './coordinator-replay'
 import { readCalls } from './recorded-calls'
@@ -44,9 +41,11 @@ it('answers the recorded calls to coordinators also when the leader changes in t
   expect(report.differences).toEqual(new Map())
 })
 
-const columns = ['LONG KEY', 'LONG']
-const rows = [1n, 2n, 3n].map((id) => rowOf(columns, [id, id * 100n], 1))
-const [first, second, third] = rows.map(({ key, value }) => ({ key: base64(key), value: base64(value) }))
+const PREFIX = partitionKey(1523, 't')
+const [first, second, third] = [1, 2, 3].map((id) => ({
+  key: base64(Uint8Array.of(...PREFIX, id)),
+  value: base64(`row ${id}`),
+}))
 const range = { range: { start_key: base64(PREFIX), end_key: base64(PREFIX) }, with_start: true, with_end: true }
 const context = { isolation_level: 'SnapshotIsolation' }
 const insert = (row: object, startTs: number) => {
@@ -79,18 +78,14 @@ it('counts the calls that it cannot replay', async () => {
   ])
 })
 
-it('sends the recorded rows through a coprocessor', async () => {
-  const request = { columns, results: ['LONG', 'LONG'], code: '74 02 10 22 01' }
-  const coprocessor = toJson(CoprocessorV2Schema, { ...requestOf(request), schemaVersion: 1 })
-  const result = rowOf(request.results, [3n, 600n], 1)
-  const scan = { context, range, limit: 40_960, start_ts: 40 }
+it('counts the calls that the sandbox refuses as not replayed, and never as passed', async () => {
   const report = await checkCalls(
-    ['TxnBatchGet', { context, keys: [first?.key, second?.key], start_ts: 9 }, { kvs: [first, second] }],
-    insert(third ?? {}, 10),
-    ['TxnScan', { ...scan, coprocessor }, { kvs: [{ key: base64(result.key), value: base64(result.value) }] }],
-    ['TxnScan', scan, { kvs: [first, second, third] }],
+    ['TxnScan', { context, range, limit: 9, start_ts: 40, coprocessor: { rel_expr: base64('t') } }, { kvs: [third] }],
+    ['LeaseGrant of version.VersionService', { TTL: 5 }, { ID: 1, TTL: 5 }],
+    ['ExecutorHeartbeat of coordinator.CoordinatorService', {}, {}],
   )
-  expect(report).toMatchObject({ passed: 4, differences: new Map() })
+  expect(report).toMatchObject({ passed: 0, differences: new Map() })
+  expect([...report.notReplayed.keys()]).toEqual(['LeaseGrant', 'ExecutorHeartbeat', 'TxnScan with a coprocessor'])
 })
 
 it('replays the calls for tables without transactions', async () => {
@@ -118,7 +113,7 @@ it('replays the calls for tables without transactions', async () => {
   expect(report).toMatchObject({ passed: 7, differences: new Map() })
 })
 
-it('replays calls for regions, ids and auto-increment columns', async () => {
+it('replays calls for regions and auto-increment columns', async () => {
   const coordinator = 'coordinator.CoordinatorService'
   const meta = 'meta.MetaService'
   const table = { table_id: { entity_id: 1200 } }
@@ -130,7 +125,6 @@ it('replays calls for regions, ids and auto-increment columns', async () => {
       { regions: [{ region_id: 1071, range: keys, voters: [{}, {}, {}] }] },
     ],
     [`DropRegion of ${coordinator}`, { region_id: 1071 }, {}],
-    [`CreateIds of ${coordinator}`, { id_epoch_type: 'ID_NEXT_TABLE', count: 2 }, { ids: [1300, 1301] }],
     [`CreateAutoIncrement of ${meta}`, { ...table, start_id: 1 }, {}],
     [
       `GenerateAutoIncrement of ${meta}`,
@@ -145,7 +139,7 @@ it('replays calls for regions, ids and auto-increment columns', async () => {
     [`DeleteAutoIncrement of ${meta}`, table, {}],
     [`GetRegionMap of ${coordinator}`, {}, {}],
   )
-  expect(report).toMatchObject({ passed: 7, differences: new Map(), notReplayed: new Map([['GetRegionMap', 1]]) })
+  expect(report).toMatchObject({ passed: 6, differences: new Map(), notReplayed: new Map([['GetRegionMap', 1]]) })
 })
 
 it('names the first difference of each statement', async () => {

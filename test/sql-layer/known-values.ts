@@ -1,6 +1,6 @@
 import { bytesToHex } from '#base/bytes/hex'
 import { rangeContains, type KeyBounds } from '#database/model/key-range'
-import { USER_KEY_OFFSET } from '#database/model/keys/store-key'
+import { isSqlCatalogueKey, USER_KEY_OFFSET } from '#database/model/keys/store-key'
 import { bytesOf } from './recorded-tables'
 
 // A recording lacks calls. This finds out what they wrote.
@@ -19,20 +19,9 @@ export const SOME_VALUE = 'AA=='
 /** The values that recorded calls have shown so far. */
 export class KnownValues {
   readonly #values = new Map<string, Set<string | undefined>>()
-  readonly #canChange: (key: Uint8Array) => boolean
-
-  /** @param canChange whether other calls change known values of the key, too. They can always add keys */
-  constructor(canChange: (key: Uint8Array) => boolean) {
-    this.#canChange = canChange
-  }
 
   add({ key, value }: RecordedPair): void {
     this.#values.set(key, (this.#values.get(key) ?? new Set()).add(value))
-  }
-
-  /** Forgets the earlier values of the key. */
-  set({ key, value }: RecordedPair): void {
-    this.#values.set(key, new Set([value]))
   }
 
   has(key: string): boolean {
@@ -45,7 +34,8 @@ export class KnownValues {
       const values = this.#values.get(key) ?? new Set()
       const hadValue = [...values].some((known) => known !== undefined && known !== SOME_VALUE)
       if (!hadValue) return value !== undefined && !values.has(value)
-      return this.#canChange(bytesFromBase64(key)) && value !== SOME_VALUE && !values.has(value)
+      // Other calls can add any key, but change only those of the catalogue.
+      return isSqlCatalogueKey(bytesFromBase64(key)) && value !== SOME_VALUE && !values.has(value)
     })
   }
 

@@ -4,13 +4,12 @@ import { fromJson, toJson, type DescMethodUnary, type JsonObject, type JsonValue
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { MetaService } from '#proto/dingodb/meta_pb'
 import { StoreService } from '#proto/dingodb/store_pb'
-import { VersionService } from '#proto/dingodb/version_pb'
 import { differenceOf, messageOf, type Report } from './report'
 
 const FILE = 'calls.jsonl'
 
 const methods = new Map<string, DescMethodUnary>(
-  [CoordinatorService, MetaService, StoreService, VersionService].flatMap((service) =>
+  [CoordinatorService, MetaService, StoreService].flatMap((service) =>
     Object.values(service.method).map((method) => [`${service.typeName}/${method.name}`, method] as const),
   ),
 )
@@ -95,7 +94,7 @@ export function differenceInAnswer(
 
 export const nameOf = ({ no, method }: RecordedCall): string => `${no} ${method.name}`
 
-export const without = (json: JsonObject, name: string): JsonObject =>
+const without = (json: JsonObject, name: string): JsonObject =>
   Object.fromEntries(Object.entries(json).filter(([each]) => each !== name))
 
 function shortenedLike(answer: JsonObject, found: JsonObject): JsonObject {

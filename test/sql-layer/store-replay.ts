@@ -1,5 +1,4 @@
 import { fromJson, toJson, type JsonObject, type JsonValue } from '@bufbuild/protobuf'
-import { isSqlCatalogueKey } from '#database/model/keys/store-key'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import { plainRangeOf } from '#database/store/service/request-checks'
 import { RangeWithOptionsSchema } from '#proto/dingodb/common_pb'
@@ -51,7 +50,8 @@ export async function replayStoreCalls(
   const ofStores = calls.filter(({ method }) => method.parent === StoreService)
   const replay = new StoreReplay(store, ofStores, versions)
   for (const call of ofStores) {
-    if (replay.lacksEarlierCalls(call)) report.skip(`${call.method.name} after calls that were left out`)
+    if (Object.keys(call.request['coprocessor'] ?? {}).length > 0) report.skip(`${call.method.name} with a coprocessor`)
+    else if (replay.lacksEarlierCalls(call)) report.skip(`${call.method.name} after calls that were left out`)
     else await report.check('calls to stores', call.statement, nameOf(call), () => replay.repeat(call))
   }
 }
@@ -60,7 +60,7 @@ class StoreReplay {
   readonly #store: StoreUnderTest
   readonly #calls: readonly RecordedCall[]
   readonly #versions: RecordedVersions
-  readonly #known = new KnownValues(isSqlCatalogueKey)
+  readonly #known = new KnownValues()
   /** All that the calls set. */
   readonly #locks: ReadonlySet<string>
   /** Our ids of scans and streams by the recorded ones. */
@@ -147,8 +147,6 @@ class StoreReplay {
 
   #pairsBefore(call: RecordedCall): readonly RecordedPair[] {
     const { method, request, answer, isShortened } = call
-    // The answer has results instead of rows.
-    if (request['coprocessor'] !== undefined) return []
     if (method.name === 'KvScanBegin') {
       // All pages are of the same snapshot.
       const later = this.#calls.filter((each) => each.request['scan_id'] === (answer['scan_id'] ?? ''))

@@ -157,7 +157,7 @@ export const commands: readonly ListedCommand[] = [
     path: ['table', 'export'],
     task: 'rows',
     words: 'NAME',
-    summary: 'save all rows as CSV, JSON lines or INSERTs',
+    summary: 'save all rows as CSV or JSON lines',
     printsData: true,
     load: async () => (await import('./row-files/export-command')).exportCommand,
   },

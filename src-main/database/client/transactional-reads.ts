@@ -20,7 +20,7 @@ import {
 import { VersionService } from '#proto/dingodb/version_pb'
 import { rangeContains, type KeyRange } from '../model/key-range'
 import { formatStoreKey } from '../model/keys/store-key'
-import { dingoError } from '../rpc/errors/dingo-error'
+import { dingoError, isUnknownMethod } from '../rpc/errors/dingo-error'
 import { wireRangeOf } from '../rpc/messages/region'
 import { AdaptivePageSize } from './calls/call-sizes'
 import type { OperationOptions } from './calls/deadline'
@@ -244,12 +244,15 @@ export class TransactionalReads {
   async #readSqlVariable(name: string, options: OperationOptions): Promise<string> {
     const key = new TextEncoder().encode(`tenant:0:global_variables|0|${name}`)
     const request = { key, rangeEnd: keyAfter(key), limit: 1n }
-    const { kvs } = await this.#core.callCoordinator(
-      VersionService.method.kvRange,
-      request,
-      this.#core.deadline(options),
-    )
-    return new TextDecoder().decode(kvs[0]?.kv?.value)
+    try {
+      const deadline = this.#core.deadline(options)
+      const { kvs } = await this.#core.callCoordinator(VersionService.method.kvRange, request, deadline)
+      return new TextDecoder().decode(kvs[0]?.kv?.value)
+    } catch (thrown) {
+      // Our own coordinators have no SQL layer.
+      if (isUnknownMethod(thrown)) return ''
+      throw thrown
+    }
   }
 
   /** Reads a range region by region, and each region in pages. */

@@ -31,7 +31,6 @@ import { MetaStateMachine } from './meta/meta-state-machine'
 import { META_REGION_ID, stores } from './meta/meta-table'
 import { Retention } from './model/retention'
 import { clusterHandlers } from './service/cluster-handlers'
-import { executorHandlers } from './service/executor-handlers'
 import { indexHandlers } from './service/index-handlers'
 import { jobHandlers } from './service/job-handlers'
 import { metaHandlers } from './service/meta-handlers'
@@ -41,9 +40,7 @@ import { RegionMessages } from './service/region-messages'
 import { balanceHandlers, schedulingHandlers } from './service/scheduling-handlers'
 import { sequenceHandlers } from './service/sequence-handlers'
 import type { CoordinatorServiceContext } from './service/service-context'
-import { tenantHandlers } from './service/tenant-handlers'
-import { versionHandlers } from './service/version-handlers'
-import { watchHandlers } from './service/watch-handlers'
+import { sqlLayerRefusals } from './service/sql-layer-refusals'
 
 /** The number of campaigns of the first coordinator after a restart. Together they last about one election timeout. */
 const RESTART_CAMPAIGNS = 10
@@ -112,7 +109,7 @@ export class CoordinatorNode {
     const node = nodeHandlers(this.options, serviceContext)
     const coordinator = {
       ...clusterHandlers(serviceContext),
-      ...executorHandlers(serviceContext),
+      ...sqlLayerRefusals(CoordinatorService),
       ...regionHandlers(serviceContext),
       ...jobHandlers(serviceContext),
       ...balanceHandlers(serviceContext),
@@ -123,11 +120,10 @@ export class CoordinatorNode {
       ...metaHandlers(serviceContext),
       ...indexHandlers(serviceContext),
       ...sequenceHandlers(serviceContext),
-      ...tenantHandlers(serviceContext),
-      ...watchHandlers(serviceContext),
+      ...sqlLayerRefusals(MetaService),
     })
     server.add(NodeService, node)
-    server.add(VersionService, versionHandlers(serviceContext))
+    server.add(VersionService, sqlLayerRefusals(VersionService))
     server.add(SchedulingService, schedulingHandlers(serviceContext))
     raft.add(NodeService, node)
   }
@@ -323,10 +319,7 @@ export class CoordinatorNode {
       context,
       reports,
       liveness: duties.liveness,
-      executorLiveness: duties.executorLiveness,
-      leaseLiveness: duties.leaseLiveness,
       waitingCalls: duties.waitingCalls,
-      regionWatches: duties.regionWatches,
       scheduler: duties.scheduler,
       transactionSafePoint: new TransactionSafePoint(control, this.options),
       messages: new RegionMessages(reports),

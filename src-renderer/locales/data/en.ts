@@ -127,7 +127,7 @@ export const en = {
     selected: 'Copy or save selected rows',
     copy: 'Copy row as {format} | Copy {count} rows as {format}',
     save: 'Save row as {format} | Save {count} rows as {format}',
-    format: { csv: 'CSV', tsv: 'TSV', json: 'JSON lines', sql: 'INSERT statements' },
+    format: { csv: 'CSV', tsv: 'TSV', json: 'JSON lines' },
     formatLabel: 'Format',
     saveAll: 'Save all rows …',
     saveAllTitle: 'Save all rows of {table}',
@@ -139,8 +139,6 @@ export const en = {
     tooLarge:
       'The table is too large to save here: the file has only the first {count} rows. To save all of them, run "dingo-sandbox table export TABLE --output FILE".',
     escaped: 'Control characters were copied as escapes. To keep them, copy the rows as JSON, or save them.',
-    lostExpiry:
-      'INSERT statements cannot keep the expiry of {count} row. CSV and JSON keep it. | INSERT statements cannot keep the expiry of {count} rows. CSV and JSON keep it.',
     unknownExpiry: 'DingoDB does not return the time to live of rows. If they have one, their copies will not expire.',
     damaged:
       '{count} row has values that cannot be decoded. The file contains their bytes. | {count} rows have values that cannot be decoded. The file contains their bytes.',

@@ -1,10 +1,9 @@
-import type { DescMethodUnary, MessageInitShape } from '@bufbuild/protobuf'
+import type { MessageInitShape } from '@bufbuild/protobuf'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { StorageEngine, StoreRegionState, type StoreInState, type StoreMetricsSchema } from '#proto/dingodb/common_pb'
-import { CoordinatorService, IdEpochType, RegionCmdStatus } from '#proto/dingodb/coordinator_pb'
+import { CoordinatorService, RegionCmdStatus } from '#proto/dingodb/coordinator_pb'
 import { EntityType, MetaService, TsoOpType } from '#proto/dingodb/meta_pb'
 import { NodeService } from '#proto/dingodb/node_pb'
-import { VersionService } from '#proto/dingodb/version_pb'
 import { fakeStores, type FakeStore } from './support/fake-store'
 import { partitionKey, partitionRange, tableDefinition } from './support/requests'
 import { SimulatedCoordinators } from './support/simulated-cluster'
@@ -148,20 +147,10 @@ describe('what a request must be', () => {
     expect(schemas.map(({ name }) => name)).toEqual(['ROOT', 'META', 'DINGO', 'MYSQL', 'INFORMATION_SCHEMA'])
   })
 
-  it('schemas of the same name in two tenants', async () => {
-    for (const id of [7n, 8n]) await cluster.call(meta.createTenant, { tenant: { id, name: String(id) } })
-    const created = []
-    for (const tenantId of [7n, 8n]) created.push(await cluster.call(meta.createSchema, { schemaName: 'A', tenantId }))
-    const tenantsWithIt = async (tenantId: bigint) => {
-      const { schemas } = await cluster.call(meta.getSchemas, { tenantId })
-      return schemas.filter(({ name }) => name === 'A').map((schema) => schema.tenantId)
-    }
-    expect([await tenantsWithIt(0n), await tenantsWithIt(8n), await tenantsWithIt(-1n)]).toEqual([[], [8n], [7n, 8n]])
-    expect(await cluster.errno(meta.getSchemaByName, { schemaName: 'A' })).toBe('ESCHEMA_NOT_FOUND')
-    expect(await cluster.call(meta.getSchemaByName, { schemaName: 'A', tenantId: 8n })).toMatchObject({
-      schema: { tenantId: 8n },
-    })
-    for (const { schema } of created) await cluster.call(meta.dropSchema, { schemaId: schema?.id ?? {} })
+  it('schemas only of the default tenant', async () => {
+    expect(await cluster.errno(meta.createSchema, { schemaName: 'A', tenantId: 7n })).toBe('EILLEGAL_PARAMTETERS')
+    expect((await cluster.call(meta.getSchemas, { tenantId: 7n })).schemas).toEqual([])
+    expect(await cluster.errno(meta.getSchemaByName, { schemaName: 'DINGO', tenantId: 7n })).toBe('ESCHEMA_NOT_FOUND')
   })
 
   it('tables', async () => {
@@ -191,8 +180,6 @@ describe('what a request must be', () => {
     expect(await cluster.errno(coordinator.getRegionMetrics, { regionId: 4n })).toBe('EREGION_NOT_FOUND')
     expect(await cluster.errno(coordinator.scanRegions, {})).toBe('EILLEGAL_PARAMTETERS')
     expect(await cluster.errno(coordinator.createRegionId, {})).toBe('EILLEGAL_PARAMTETERS')
-    expect(await cluster.errno(coordinator.createIds, { count: 1n })).toBe('EILLEGAL_PARAMTETERS')
-    expect(await cluster.errno(coordinator.createIds, { idEpochType: IdEpochType.ID_NEXT_TABLE, count: 2n })).toBe('OK')
     expect(
       await cluster.errno(coordinator.updateRegionCmdStatus, { jobId: 1n, status: RegionCmdStatus.STATUS_FAIL }),
     ).toBe('EREGION_CMD_NOT_FOUND')
@@ -370,13 +357,3 @@ describe('looking', () => {
 function range(count: number): number[] {
   return Array.from({ length: count }, (_, position) => 6_001 + position)
 }
-
-describe('what a coordinator of DingoDB serves and this one does not', () => {
-  const { getCurrVersion, getNewVersion, getRawKvIndex, getRawKvRev } = VersionService.method
-  it.each<DescMethodUnary>([getCurrVersion, getNewVersion, getRawKvIndex, getRawKvRev])(
-    '$name says so: a client would take an unknown method for a lost leader, and try on',
-    async (method) => {
-      expect(await cluster.errno(method, {})).toBe('ENOT_SUPPORT')
-    },
-  )
-})

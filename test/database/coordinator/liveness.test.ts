@@ -9,7 +9,7 @@ const OFFLINE_MS = 10_000
 let clock: SimulatedClock
 let gate: PauseGate
 let silent: number[]
-let liveness: Liveness<number>
+let liveness: Liveness
 beforeEach(() => {
   clock = simulatedEnv({ seed: 1 }).clock
   gate = new PauseGate()
@@ -43,8 +43,8 @@ it('does not hold its own standstill against the stores', async () => {
 it('reports a timeout on time although times have fractions', async () => {
   for (const id of Array.from({ length: 50 }, (_, count) => 10 + count)) {
     await clock.advance(0.1)
-    liveness.recordHeartbeat(id, 3_000)
+    liveness.recordHeartbeat(id)
   }
-  await clock.advance(3_001)
-  expect(silent).toHaveLength(50)
+  await clock.advance(OFFLINE_MS + 1)
+  expect(silent.filter((id) => id >= 10)).toHaveLength(50)
 })

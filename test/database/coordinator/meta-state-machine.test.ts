@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { MetaDraft } from '#database/coordinator/meta/meta-state'
 import { MetaStateMachine } from '#database/coordinator/meta/meta-state-machine'
-import { executors, idEpochs, metaKey, parseMetaKey, regions, schemas } from '#database/coordinator/meta/meta-table'
+import { idEpochs, metaKey, parseMetaKey, regions, schemas } from '#database/coordinator/meta/meta-table'
 import { RawMemEngine } from '#database/raw-engines/memory/raw-mem-engine'
 import { IdEpochType } from '#proto/dingodb/coordinator_pb'
 
@@ -88,7 +88,6 @@ describe('the metadata state machine', () => {
   it('names keys as DingoDB does', () => {
     expect(new TextDecoder().decode(metaKey(regions.prefix, 1_001))).toBe('REGION__1001')
     expect(parseMetaKey(metaKey(regions.prefix, 1_001))).toEqual({ table: regions, key: 1_001 })
-    expect(parseMetaKey(metaKey(executors.prefix, 'EXECUTOR_1_2'))).toEqual({ table: executors, key: 'EXECUTOR_1_2' })
     expect(parseMetaKey(new TextEncoder().encode('APPLIED'))).toBeUndefined()
   })
 })

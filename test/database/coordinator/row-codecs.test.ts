@@ -4,7 +4,6 @@ import {
   autoIncrements,
   deletedRegions,
   deletedTables,
-  leases,
   regions,
   schemas,
   tables,
@@ -58,7 +57,6 @@ it.each<readonly [string, RowCodec<unknown>, Uint8Array, object]>([
     { name: 't', createdAtMs: 4, deletedAtMs: 5 },
   ],
   ['an auto-increment value of 63 bits', autoIncrements, counter(1n, LARGE), { id: 1, value: LARGE }],
-  ['a lease with an id of 63 bits', leases, counter(LARGE, 30n), { id: LARGE, ttlSeconds: 30 }],
 ])('reads the stored row of %s, and writes the same bytes again', (_name, codec, bytes, expected) => {
   const row = codec.decode(bytes)
   expect(row).toMatchObject(expected)

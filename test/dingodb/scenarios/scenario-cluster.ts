@@ -5,7 +5,6 @@ import { RegionState } from '#proto/dingodb/common_pb'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { MetaService, TsoOpType } from '#proto/dingodb/meta_pb'
 import { StoreService } from '#proto/dingodb/store_pb'
-import { VersionService } from '#proto/dingodb/version_pb'
 import { TestCluster } from '#test/support/test-cluster'
 import { idAsText, Placeholders } from './placeholders'
 import { answerAsRecorded, requestFromRecording } from './recorded-form'
@@ -13,7 +12,7 @@ import type { CallStep, RecordedScenario } from './scenario-files'
 
 const HOUR_MS = 3_600_000
 
-const methods = [StoreService, CoordinatorService, MetaService, VersionService].flatMap((service) => service.methods)
+const methods = [StoreService, CoordinatorService, MetaService].flatMap((service) => service.methods)
 
 /** The bounds of a region (S, E), and a key below (B) and above (F) them. */
 type Bounds = Record<'B' | 'S' | 'E' | 'F', string>

@@ -74,7 +74,7 @@ export function transactionalReads(cluster: FakeDingoDB, store: FakeStore): Read
       checkLimit(rows, maxRows)
       const asked = plainRange(range)
       store.regionFor(context, asked)
-      const page = await reader().scan(asked, read, { rows, read: rows, bytes: MAX_BYTES, keysOnly: keyOnly })
+      const page = await reader().scan(asked, read, { rows, bytes: MAX_BYTES, keysOnly: keyOnly })
       noteStream(streamMeta, page.hasMore)
       return {
         kvs: [...page.rows],

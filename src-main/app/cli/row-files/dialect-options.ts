@@ -5,7 +5,6 @@ import {
   type Dialect,
   type DialectOverrides,
 } from '#tools/inspection/row-files/common/dialect'
-import { formatOfFile } from '#tools/inspection/row-files/common/file-table'
 import { usageError, type Option, type ParsedOptions } from '../options'
 
 const formats = ['csv', 'tsv', 'json', 'npy'] as const
@@ -20,12 +19,18 @@ export const dialectOptions: readonly Option[] = [
   { name: 'no-quotes', help: 'quotes are ordinary characters, as in many TSV files' },
 ]
 
+/** Refuses `--format sql`, and a file whose name promises SQL unless `--format` says otherwise. @throws SandboxError INVALID_ARGUMENT */
+export function refuseSqlFile(path: string, options: ParsedOptions): void {
+  const format = options.text('format')
+  if (format === undefined ? /\.sql$/i.test(path) : format === 'sql')
+    throw usageError('Rows cannot be exported or imported as SQL', 'Use a .csv or .jsonl file')
+}
+
 /** Reads {@link dialectOptions} and `--header`. @throws SandboxError INVALID_ARGUMENT */
 export function readDialectOptions(path: string, options: ParsedOptions): DialectOverrides | 'npy' {
+  refuseSqlFile(path, options)
   const explicitFormat = options.choice('format', formats)
   const name = explicitFormat === undefined ? path : `.${explicitFormat}`
-  if (formatOfFile(name) === 'sql')
-    throw usageError('INSERT statements cannot be imported', 'Export the rows as CSV or JSON')
   options.refuseTogether('header', ['no-header'])
   const isNpy = /\.np[yz]$/i.test(name)
   const { format, delimiter } = dialectFromFileName(name)

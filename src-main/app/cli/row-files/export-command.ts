@@ -9,11 +9,12 @@ import { readByRegion } from '../rows/pairs-by-region'
 import { findTableToSave, tableFinder, type TableReader } from '../tables/find-table'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
 import { expectColumns } from '../tables/table-rows'
+import { refuseSqlFile } from './dialect-options'
 import { exportFile } from './export-file'
 import { createTableSource, type TableScan } from './table-source'
 import { exportVectors } from './vector-files'
 
-/** The `table export` command, which writes all rows of a table as CSV, JSON lines or INSERT statements. */
+/** The `table export` command, which writes all rows of a table as CSV or JSON lines. */
 export const exportCommand: Command = {
   details: `A table with transactions is read at one timestamp, so the export contains only whole transactions. Other tables and
 vectors may include some of the changes made during the export. If rows cannot be read, the export fails, and FILE stays as it was.
@@ -35,6 +36,7 @@ Vectors are exported as JSON lines.`,
   async run(options, context) {
     const [name = ''] = options.expectPositionals('NAME')
     const path = options.text('output')
+    refuseSqlFile(path ?? '', options)
     const printsJson = path === undefined && options.flag('json')
     const format = options.choice('format', rowFileFormats) ?? formatOfFile(path ?? '') ?? (printsJson ? 'json' : 'csv')
     if (printsJson && format !== 'json') {

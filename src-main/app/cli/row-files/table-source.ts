@@ -33,7 +33,7 @@ export async function createTableSource(
   const canExpire = canRowsExpire(client, table)
   const readsExpiry = canExpire && (await client.inspection.isSandbox({ signal }))
   const hasColumns = table.rows !== undefined
-  const counts = { skipped: 0, damaged: 0, expiring: 0 }
+  const counts = { skipped: 0, damaged: 0 }
   return {
     tableId: table.tableId,
     name: shortName(table),
@@ -49,7 +49,6 @@ export async function createTableSource(
         else if (hasHeaderLine(format) && missingExtraColumns(fileTable, cells, extras).length > 0) hasChanged = true
         else {
           if (cells.some(isUnreadable)) counts.damaged += 1
-          if (pair.expiresAtMs !== undefined) counts.expiring += 1
           await addRow(writer.row(cells))
         }
       }, false)
@@ -57,12 +56,10 @@ export async function createTableSource(
       if (hasChanged) throw missingExtraColumnsError()
     },
     *losses() {
-      const { skipped, damaged, expiring } = counts
+      const { skipped, damaged } = counts
       // The user must know, because a text column would accept these bytes as text when the file is imported.
       if (damaged > 0) yield `Wrote the bytes of values that cannot be decoded in ${pluralize(damaged, 'row')}.`
       if (skipped > 0) yield `Skipped ${pluralize(skipped, 'pair')} without a valid row key.`
-      if (format === 'sql' && expiring > 0)
-        yield `INSERT statements cannot keep the expiry of ${pluralize(expiring, 'row')}. CSV and JSON keep it.`
       if (canExpire && !readsExpiry)
         yield 'DingoDB does not return the time to live of rows. If they have one, their copies will not expire.'
     },

@@ -1,16 +1,12 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { TraceProbe } from '#database/tracing/trace-probe'
-import { ExecutorState } from '#proto/dingodb/common_pb'
 import { Liveness } from '../liveness/liveness'
 import type { RegionReports } from '../liveness/region-reports'
-import { executors, leases, stores, type MetaTable } from '../meta/meta-table'
-import { EXECUTOR_OFFLINE_MS, expireExecutors } from '../model/executors'
-import { revokeLease } from '../model/version-kvs'
+import { stores } from '../meta/meta-table'
 import { Scheduler } from '../scheduling/scheduler'
 import { ClosedReplicaWaker } from './closed-replica-waker'
 import { JobRunner, type JobRunnerOptions } from './job-runner'
 import type { ControlFunction } from './meta-control'
-import { RegionWatches } from './region-watches'
 import { WaitingCalls } from './waiting-calls'
 
 interface LeaderDutiesOptions extends JobRunnerOptions {
@@ -18,14 +14,11 @@ interface LeaderDutiesOptions extends JobRunnerOptions {
   readonly probe: TraceProbe
 }
 
-/** Background work of the leader: watches stores, executors and leases, runs the jobs, schedules regions, and wakes waiting calls. */
+/** Background work of the leader: watches the stores, runs the jobs, schedules regions, and wakes waiting calls. */
 export class LeaderDuties {
-  readonly liveness: Liveness<number>
-  readonly executorLiveness: Liveness<string>
-  readonly leaseLiveness: Liveness<string>
+  readonly liveness: Liveness
   readonly scheduler: Scheduler
   readonly waitingCalls: WaitingCalls
-  readonly regionWatches: RegionWatches
   readonly #options: LeaderDutiesOptions
   readonly #jobRunner: JobRunner
   readonly #replicaWaker: ClosedReplicaWaker
@@ -48,30 +41,12 @@ export class LeaderDuties {
         }
       })
     })
-    this.executorLiveness = new Liveness(clock, EXECUTOR_OFFLINE_MS, (ids) => {
-      this.#forgetRemoved(executors, this.executorLiveness, ids)
-      this.#commitInBackground((draft) => {
-        expireExecutors(draft, ids, this.executorLiveness)
-      })
-    })
-    // Each lease has its own TTL.
-    this.leaseLiveness = new Liveness(clock, Infinity, (ids) => {
-      this.#forgetRemoved(leases, this.leaseLiveness, ids)
-      this.#commitInBackground((draft) => {
-        for (const id of ids) {
-          // It may have been renewed in the meantime.
-          if (draft.get(leases, id) !== undefined && this.leaseLiveness.isSilent(id)) revokeLease(draft, BigInt(id))
-        }
-      })
-    })
     this.scheduler = new Scheduler({ ...options, liveness: this.liveness })
     this.waitingCalls = new WaitingCalls(options.leadership, clock)
-    this.regionWatches = new RegionWatches(clock)
     control.onCommit = () => {
       tracer.jobs.onCommit()
       this.#jobRunner.wake()
       this.scheduler.wake()
-      this.regionWatches.onMetadataChanged(control.state)
       this.waitingCalls.recheck()
     }
   }
@@ -96,9 +71,6 @@ export class LeaderDuties {
     this.#replicaWaker.stop()
     this.scheduler.stop()
     this.liveness.stop()
-    this.executorLiveness.stop()
-    this.leaseLiveness.stop()
-    this.regionWatches.clear()
     this.waitingCalls.rejectAll()
     this.#options.reports.clear()
   }
@@ -117,18 +89,9 @@ export class LeaderDuties {
     const { state: view } = this.#options.control
     const knownStores = view.list(stores).filter(({ state }) => state !== 'STORE_NEW')
     this.liveness.start(knownStores.map(({ id }) => id))
-    const knownExecutors = view.list(executors).filter(({ state }) => state !== ExecutorState.EXECUTOR_NEW)
-    this.executorLiveness.start(knownExecutors.map(({ id }) => id))
-    this.leaseLiveness.start([])
-    for (const { id, ttlSeconds } of view.list(leases))
-      this.leaseLiveness.recordHeartbeat(String(id), ttlSeconds * 1_000)
     this.#jobRunner.start()
     this.#replicaWaker.start()
     this.scheduler.start()
-  }
-
-  #forgetRemoved(table: MetaTable<unknown, string>, liveness: Liveness<string>, ids: readonly string[]): void {
-    for (const id of ids) if (this.#options.control.state.get(table, id) === undefined) liveness.forget(id)
   }
 
   /** Commits a change in the background. It writes nothing if nothing changes, because silent stores are reported repeatedly. */

@@ -7,7 +7,7 @@ interface WaitingCall {
   readonly fail: () => void
 }
 
-/** The long-polling calls that wait on the leader for a change of the metadata. */
+/** The calls that wait on the leader for a change of the metadata. */
 export class WaitingCalls {
   readonly #leadership: Leadership
   readonly #clock: Clock
@@ -28,7 +28,7 @@ export class WaitingCalls {
   async waitUntil<Result>(
     call: Pick<CallContext, 'signal'>,
     check: () => Result | undefined,
-    timeoutMs = Infinity,
+    timeoutMs: number,
   ): Promise<Result | undefined> {
     await this.#leadership.readBarrier()
     if (this.#isClosed || !this.#leadership.isLeader) throw this.#leadership.notLeaderError()
@@ -38,7 +38,7 @@ export class WaitingCalls {
     return new Promise((resolve, reject) => {
       const cleanUp = (): void => {
         this.#calls.delete(waitingCall)
-        timer?.cancel()
+        timer.cancel()
         signal.removeEventListener('abort', giveUp)
       }
       const giveUp = (): void => {
@@ -57,7 +57,7 @@ export class WaitingCalls {
           reject(this.#leadership.notLeaderError())
         },
       }
-      const timer = timeoutMs === Infinity ? undefined : this.#clock.setTimer(timeoutMs, giveUp)
+      const timer = this.#clock.setTimer(timeoutMs, giveUp)
       signal.addEventListener('abort', giveUp)
       this.#calls.add(waitingCall)
     })

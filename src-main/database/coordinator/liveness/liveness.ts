@@ -6,33 +6,32 @@ const SELF_PAUSE_FRACTION = 0.1
 interface LastHeartbeat {
   readonly monotonicMs: number
   readonly wallTimeMs: number
-  readonly timeoutMs: number
   /** The monotonic time at which the silence is reported. */
   readonly dueAtMs: number
 }
 
-/** A failure detector that tracks the last heartbeat of stores, executors or leases. It exists only in the leader's memory. */
-export class Liveness<Id extends number | string> {
+/** A failure detector that tracks the last heartbeat of each store. It exists only in the leader's memory. */
+export class Liveness {
   readonly #clock: Clock
   readonly #timeoutMs: number
-  readonly #onSilent: (ids: readonly Id[]) => void
-  readonly #lastHeartbeats = new Map<Id, LastHeartbeat>()
+  readonly #onSilent: (ids: readonly number[]) => void
+  readonly #lastHeartbeats = new Map<number, LastHeartbeat>()
   #timer: Timer | undefined
   #timerDueAtMs = Infinity
   #isWatching = false
 
   /**
-   * Creates a detector with a default timeout. `onSilent` receives the ids that have timed out, and again after each
+   * Creates a detector. `onSilent` receives the stores that have timed out, and again after each
    * further timeout.
    */
-  constructor(clock: Clock, timeoutMs: number, onSilent: (ids: readonly Id[]) => void) {
+  constructor(clock: Clock, timeoutMs: number, onSilent: (ids: readonly number[]) => void) {
     this.#clock = clock
     this.#timeoutMs = timeoutMs
     this.#onSilent = onSilent
   }
 
-  /** Starts watching these ids. Each gets a full timeout, because a new leader knows no earlier heartbeats. */
-  start(ids: readonly Id[]): void {
+  /** Starts watching these stores. Each gets a full timeout, because a new leader knows no earlier heartbeats. */
+  start(ids: readonly number[]): void {
     this.stop()
     this.#isWatching = true
     for (const id of ids) this.recordHeartbeat(id)
@@ -46,33 +45,33 @@ export class Liveness<Id extends number | string> {
   }
 
   /** Records a heartbeat, which restarts the timeout. It does nothing unless the detector is running. */
-  recordHeartbeat(id: Id, timeoutMs = this.#timeoutMs): void {
+  recordHeartbeat(id: number): void {
     if (!this.#isWatching) return
     const monotonicMs = this.#clock.monotonicMs()
-    const dueAtMs = monotonicMs + timeoutMs
-    this.#lastHeartbeats.set(id, { monotonicMs, wallTimeMs: this.#clock.wallTimeMs(), timeoutMs, dueAtMs })
-    if (this.#timer === undefined || dueAtMs < this.#timerDueAtMs) this.#schedule()
+    const dueAtMs = monotonicMs + this.#timeoutMs
+    this.#lastHeartbeats.set(id, { monotonicMs, wallTimeMs: this.#clock.wallTimeMs(), dueAtMs })
+    if (this.#timer === undefined) this.#schedule()
   }
 
-  forget(id: Id): void {
+  forget(id: number): void {
     this.#lastHeartbeats.delete(id)
   }
 
   /** Whether the last heartbeat is older than the timeout. */
-  isSilent(id: Id): boolean {
+  isSilent(id: number): boolean {
     const heartbeat = this.#lastHeartbeats.get(id)
     // This avoids silentMs(), whose rounding could differ from the time for which the timer is set.
-    return heartbeat !== undefined && heartbeat.monotonicMs + heartbeat.timeoutMs <= this.#clock.monotonicMs()
+    return heartbeat !== undefined && heartbeat.monotonicMs + this.#timeoutMs <= this.#clock.monotonicMs()
   }
 
   /** Returns the time since the last heartbeat, or 0 if this leader has received none. */
-  silentMs(id: Id): number {
+  silentMs(id: number): number {
     const nowMs = this.#clock.monotonicMs()
     return nowMs - (this.#lastHeartbeats.get(id)?.monotonicMs ?? nowMs)
   }
 
   /** Returns the wall time of the last heartbeat, or undefined if this leader has received none. */
-  lastSeenMs(id: Id): number | undefined {
+  lastSeenMs(id: number): number | undefined {
     return this.#lastHeartbeats.get(id)?.wallTimeMs
   }
 
@@ -92,9 +91,9 @@ export class Liveness<Id extends number | string> {
   #reportSilentIds(): void {
     const nowMs = this.#clock.monotonicMs()
     const lateMs = nowMs - this.#timerDueAtMs
-    const silentIds: Id[] = []
+    const timeoutMs = this.#timeoutMs
+    const silentIds: number[] = []
     for (const [id, heartbeat] of this.#lastHeartbeats) {
-      const { timeoutMs } = heartbeat
       // This process was paused, so the heartbeats from that time have not been processed yet.
       if (lateMs > timeoutMs * SELF_PAUSE_FRACTION)
         this.#lastHeartbeats.set(id, { ...heartbeat, monotonicMs: nowMs, dueAtMs: nowMs + timeoutMs })

@@ -18,7 +18,7 @@ import {
   type MetaIncrement,
 } from '#proto/sandbox/coordinator_meta_pb'
 import { ROWS_PER_SLICE, MetaState } from './meta-state'
-import { metaKey, metaTables, parseMetaKey, type MetaKey } from './meta-table'
+import { metaKey, metaTables, parseMetaKey } from './meta-table'
 
 const META_FAMILY = 'meta'
 const APPLIED_KEY = new TextEncoder().encode('APPLIED')
@@ -79,7 +79,7 @@ export class MetaStateMachine implements StateMachine<MetaResult> {
       acceptedIncrements.push(increment)
       for (const row of increment.changes) {
         const { table, change } = row
-        const storedKey = metaKey(table, keyOf(row))
+        const storedKey = metaKey(table, Number(row.key))
         if (change.case === 'put') batch.put(storedKey, change.value, META_FAMILY)
         else batch.delete(storedKey, META_FAMILY)
       }
@@ -131,8 +131,8 @@ export class MetaStateMachine implements StateMachine<MetaResult> {
       if (table === undefined) throw unknownTableError(prefix)
       const row = change.case === 'put' ? table.decode(change.value) : undefined
       stateUpdates.push(() => {
-        if (row === undefined) this.state.delete(prefix, keyOf(rowChange))
-        else this.state.put(prefix, keyOf(rowChange), row)
+        if (row === undefined) this.state.delete(prefix, Number(rowChange.key))
+        else this.state.put(prefix, Number(rowChange.key), row)
       })
     }
     await forEachInSlices(changes, this.#clock, decode, ROWS_PER_SLICE)
@@ -154,8 +154,6 @@ export class MetaStateMachine implements StateMachine<MetaResult> {
     }
   }
 }
-
-const keyOf = ({ key, textKey }: MetaChange): MetaKey => (textKey === '' ? Number(key) : textKey)
 
 function incrementOf(entry: Entry): MetaIncrement | undefined {
   if (entry.type !== 'command' || entry.data.length === 0) return undefined

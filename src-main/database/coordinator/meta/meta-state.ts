@@ -5,29 +5,26 @@ import { forEachInSlices } from '#base/env/time/in-slices'
 import { messageOf, type PlainFields } from '#database/rpc/messages/plain'
 import type { IdEpochType } from '#proto/dingodb/coordinator_pb'
 import { MetaIncrementSchema, type MetaIncrement } from '#proto/sandbox/coordinator_meta_pb'
-import { counterOf, idEpochs, lastIdOf, metaTables, type MetaKey, type MetaTable, type MetaView } from './meta-table'
+import { counterOf, idEpochs, lastIdOf, metaTables, type MetaTable, type MetaView } from './meta-table'
 
 /** The number of changes without a read after which a table's cached sorted list is dropped. */
 const MAX_UNLISTED_CHANGES = 10_000
 
 /** The applied metadata, in memory. Only the state machine changes it. */
 export class MetaState implements MetaView {
-  readonly #rowsByTable = new Map<string, Map<MetaKey, unknown>>()
+  readonly #rowsByTable = new Map<string, Map<number, unknown>>()
   /** Sorted rows as of the last read, and the changes since. */
-  readonly #listCache = new Map<
-    string,
-    { readonly rows: readonly unknown[]; readonly changes: Map<MetaKey, unknown> }
-  >()
+  readonly #listCache = new Map<string, { readonly rows: readonly unknown[]; readonly changes: Map<number, unknown> }>()
 
   constructor() {
     for (const { prefix } of metaTables) this.#rowsByTable.set(prefix, new Map())
   }
 
-  get<Row, Key extends MetaKey>(table: MetaTable<Row, Key>, key: Key): Row | undefined {
+  get<Row>(table: MetaTable<Row>, key: number): Row | undefined {
     return this.#table(table.prefix).get(key) as Row | undefined
   }
 
-  list<Row>(table: MetaTable<Row, MetaKey>): readonly Row[] {
+  list<Row>(table: MetaTable<Row>): readonly Row[] {
     const known = this.#listCache.get(table.prefix)
     if (known?.changes.size === 0) return known.rows as readonly Row[]
     const rows = known === undefined ? this.#sortedRows(table.prefix) : mergeRows(table, known.rows, known.changes)
@@ -36,16 +33,16 @@ export class MetaState implements MetaView {
   }
 
   /** Returns the number of rows in a table. */
-  count(table: MetaTable<unknown, MetaKey>): number {
+  count(table: MetaTable<unknown>): number {
     return this.#table(table.prefix).size
   }
 
-  put(prefix: string, key: MetaKey, row: unknown): void {
+  put(prefix: string, key: number, row: unknown): void {
     this.#table(prefix).set(key, row)
     this.#recordChange(prefix, key, row)
   }
 
-  delete(prefix: string, key: MetaKey): void {
+  delete(prefix: string, key: number): void {
     this.#table(prefix).delete(key)
     this.#recordChange(prefix, key, REMOVED)
   }
@@ -59,19 +56,19 @@ export class MetaState implements MetaView {
     return [...this.#table(prefix)].sort(([left], [right]) => compareKeys(left, right)).map(([, row]) => row)
   }
 
-  #recordChange(prefix: string, key: MetaKey, row: unknown): void {
+  #recordChange(prefix: string, key: number, row: unknown): void {
     const changes = this.#listCache.get(prefix)?.changes
     if (changes?.set(key, row) !== undefined && changes.size > MAX_UNLISTED_CHANGES) this.#listCache.delete(prefix)
   }
 
-  #table(prefix: string): Map<MetaKey, unknown> {
+  #table(prefix: string): Map<number, unknown> {
     const rows = this.#rowsByTable.get(prefix)
     if (rows !== undefined) return rows
     throw new RangeError(`There is no table ${prefix} in the coordinators' metadata.`)
   }
 }
 
-const compareKeys = (left: MetaKey, right: MetaKey): number => (left < right ? -1 : left > right ? 1 : 0)
+const compareKeys = (left: number, right: number): number => left - right
 
 /** The tombstone that marks a deleted row in a set of changes. */
 export const REMOVED = Symbol('removed')
@@ -84,9 +81,9 @@ export const REMOVED = Symbol('removed')
  * @param changes by key; {@link REMOVED} for a row that is gone
  */
 export function mergeRows(
-  { keyOf }: Pick<MetaTable<unknown, MetaKey>, 'keyOf'>,
+  { keyOf }: Pick<MetaTable<unknown>, 'keyOf'>,
   rows: readonly unknown[],
-  changes: ReadonlyMap<MetaKey, unknown>,
+  changes: ReadonlyMap<number, unknown>,
 ): readonly unknown[] {
   const mergedRows: unknown[] = []
   let nextRowIndex = 0
@@ -113,7 +110,7 @@ export const MAX_RESERVED_ID = 1000
 /** Planned changes on top of a view. Readers of the draft see them. They become one increment. */
 export class MetaDraft implements MetaView {
   readonly #base: MetaView
-  readonly #changes = new Map<string, Map<MetaKey, unknown>>()
+  readonly #changes = new Map<string, Map<number, unknown>>()
   /** Cached results of {@link list} for changed tables, until the next change. */
   readonly #listCache = new Map<string, readonly unknown[]>()
 
@@ -125,25 +122,25 @@ export class MetaDraft implements MetaView {
     return this.#changes.size === 0
   }
 
-  get<Row, Key extends MetaKey>(table: MetaTable<Row, Key>, key: Key): Row | undefined {
+  get<Row>(table: MetaTable<Row>, key: number): Row | undefined {
     const changes = this.#changes.get(table.prefix)
     if (changes?.has(key) !== true) return this.#base.get(table, key)
     const row = changes.get(key)
     return row === REMOVED ? undefined : (row as Row)
   }
 
-  list<Row>(table: MetaTable<Row, MetaKey>): readonly Row[] {
+  list<Row>(table: MetaTable<Row>): readonly Row[] {
     const changes = this.#changes.get(table.prefix)
     if (changes === undefined) return this.#base.list(table)
     const list = getOrInsert(this.#listCache, table.prefix, () => mergeRows(table, this.#base.list(table), changes))
     return list as readonly Row[]
   }
 
-  put<Row, Key extends MetaKey>(table: MetaTable<Row, Key>, key: Key, row: Row): void {
+  put<Row>(table: MetaTable<Row>, key: number, row: Row): void {
     this.#changesOf(table.prefix).set(key, row)
   }
 
-  delete<Key extends MetaKey>(table: MetaTable<unknown, Key>, key: Key): void {
+  delete(table: MetaTable<unknown>, key: number): void {
     this.#changesOf(table.prefix).set(key, REMOVED)
   }
 
@@ -184,12 +181,12 @@ export class MetaDraft implements MetaView {
     const changes: Change[] = []
     for (const table of metaTables) {
       const { prefix } = table
-      const encode = ([key, row]: readonly [MetaKey, unknown]): void => {
+      const encode = ([key, row]: readonly [number, unknown]): void => {
         const change =
           row === REMOVED
             ? ({ case: 'delete', value: true } as const)
             : ({ case: 'put', value: table.encode(row) } as const)
-        changes.push({ table: prefix, ...(typeof key === 'string' ? { textKey: key } : { key }), change })
+        changes.push({ table: prefix, key, change })
       }
       await forEachInSlices([...(this.#changes.get(prefix) ?? [])], clock, encode, ROWS_PER_SLICE)
     }
@@ -197,7 +194,7 @@ export class MetaDraft implements MetaView {
   }
 
   /** Returns the mutable change set of a table, and invalidates its cached list. */
-  #changesOf(prefix: string): Map<MetaKey, unknown> {
+  #changesOf(prefix: string): Map<number, unknown> {
     this.#listCache.delete(prefix)
     return getOrInsert(this.#changes, prefix, () => new Map())
   }

@@ -1,21 +1,15 @@
-import { noBytes } from '#base/bytes/bytes'
-import { bytesToHex } from '#base/bytes/hex'
 import type { Job } from '#database/model/job'
 import type { RegionEntry } from '#database/model/region'
 import type { Store } from '#database/model/store'
 import type { Schema } from '#database/model/table'
 import type { TableEntry } from '#database/rpc/messages/table'
-import { ExecutorSchema, ExecutorUserSchema } from '#proto/dingodb/common_pb'
 import { IdEpochType } from '#proto/dingodb/coordinator_pb'
-import { TenantSchema, type Tenant } from '#proto/dingodb/meta_pb'
-import { KvSchema, type Kv } from '#proto/dingodb/version_pb'
 import { ClusterFlagsSchema, type ClusterFlags } from '#proto/sandbox/coordinator_meta_pb'
 import {
   counterCodec,
   decisionCodec,
   indexCodec,
   jobCodec,
-  leaseCodec,
   messageCodec,
   regionCodec,
   schemaCodec,
@@ -25,7 +19,6 @@ import {
   type DecisionRecord,
   type DeletedRegion,
   type IndexEntry,
-  type KeyLease,
   type MetaCounter,
   type RowCodec,
 } from './row-codecs'
@@ -33,25 +26,20 @@ import {
 /** The id of the coordinators' Raft group, which DingoDB calls 0-META. */
 export const META_REGION_ID = 0
 
-/** The key of a metadata row: a number below 2^53, or else a string. Bytes are in hex, which keeps their order. */
-export type MetaKey = number | string
-
 /** A table of the coordinators' metadata: records of one type by key. */
-export interface MetaTable<Row, Key extends MetaKey = number> extends RowCodec<Row> {
+export interface MetaTable<Row> extends RowCodec<Row> {
   /** The prefix of the table's keys, as in DingoDB. It must never change: it is on disk and in the log. */
   readonly prefix: string
   /** The counter that grows with each change of the table. */
   readonly epoch: IdEpochType | undefined
-  keyOf(row: Row): Key
-  /** Reads a key that {@link metaKey} wrote. */
-  parseKey(text: string): Key
+  keyOf(row: Row): number
 }
 
 /** Read access to the coordinators' metadata. Rows are immutable: replace them to change them. */
 export interface MetaView {
-  get<Row, Key extends MetaKey>(table: MetaTable<Row, Key>, key: Key): Row | undefined
+  get<Row>(table: MetaTable<Row>, key: number): Row | undefined
   /** Returns all rows of a table in key order. */
-  list<Row>(table: MetaTable<Row, MetaKey>): readonly Row[]
+  list<Row>(table: MetaTable<Row>): readonly Row[]
 }
 
 function table<Row>(
@@ -60,16 +48,7 @@ function table<Row>(
   keyOf: (row: Row) => number,
   epoch?: IdEpochType,
 ): MetaTable<Row> {
-  return { ...codec, prefix, epoch, keyOf, parseKey: Number }
-}
-
-function textTable<Row>(
-  prefix: string,
-  codec: RowCodec<Row>,
-  keyOf: (row: Row) => string,
-  epoch?: IdEpochType,
-): MetaTable<Row, string> {
-  return { ...codec, prefix, epoch, keyOf, parseKey: String }
+  return { ...codec, prefix, epoch, keyOf }
 }
 
 const byId = ({ id }: { readonly id: number }): number => id
@@ -104,17 +83,8 @@ export const clusterFlags = table<ClusterFlags>('CLUSTER', messageCodec(ClusterF
 /** The newest decisions for which schedulers have changed regions, by the id of the job. */
 export const decisions = table<DecisionRecord>('SCHEDULE', decisionCodec, byId)
 
-/** The instances of the SQL layer that send heartbeats. */
-export const executors = textTable('EXECUTO', messageCodec(ExecutorSchema), ({ id }) => id, IdEpochType.EPOCH_EXECUTOR)
-export const executorUsers = textTable('EXECUSR', messageCodec(ExecutorUserSchema), ({ user }) => user)
-export const tenants = table<Tenant>('TENANT_', messageCodec(TenantSchema), ({ id }) => Number(id))
-
-/** The keys of VersionService with their newest values. */
-export const versionKvs = textTable<Kv>('KVINDEX', messageCodec(KvSchema), ({ kv }) => bytesToHex(kv?.key ?? noBytes))
-export const leases = textTable<KeyLease>('KVLEASE', leaseCodec, ({ id }) => String(id))
-
 /** All tables, in the order in which inspectors show them. */
-export const metaTables: ReadonlyArray<MetaTable<unknown, MetaKey>> = [
+export const metaTables: ReadonlyArray<MetaTable<unknown>> = [
   idEpochs,
   stores,
   schemas,
@@ -129,14 +99,9 @@ export const metaTables: ReadonlyArray<MetaTable<unknown, MetaKey>> = [
   timestampBounds,
   clusterFlags,
   decisions,
-  executors,
-  executorUsers,
-  tenants,
-  versionKvs,
-  leases,
 ]
 
-/** Returns the value of an epoch, a revision or a safe point, or 0 if it is not set. */
+/** Returns the value of an epoch or a safe point, or 0 if it is not set. */
 export function counterOf(view: MetaView, type: IdEpochType): bigint {
   return view.get(idEpochs, type)?.value ?? 0n
 }
@@ -145,15 +110,15 @@ export function counterOf(view: MetaView, type: IdEpochType): bigint {
 export const lastIdOf = (view: MetaView, type: IdEpochType): number => Number(counterOf(view, type))
 
 /** Returns the key of a row in the raw engine: the table's prefix, an underscore, and the row's key. */
-export function metaKey(prefix: string, key: MetaKey): Uint8Array {
+export function metaKey(prefix: string, key: number): Uint8Array {
   return new TextEncoder().encode(`${prefix}_${key}`)
 }
 
 /** Splits a raw engine key into table and row key, or returns undefined if it belongs to no table. */
 export function parseMetaKey(
   bytes: Uint8Array,
-): { readonly table: MetaTable<unknown, MetaKey>; readonly key: MetaKey } | undefined {
+): { readonly table: MetaTable<unknown>; readonly key: number } | undefined {
   const text = new TextDecoder().decode(bytes)
   const table = metaTables.find(({ prefix }) => text.startsWith(`${prefix}_`))
-  return table && { table, key: table.parseKey(text.slice(table.prefix.length + 1)) }
+  return table && { table, key: Number(text.slice(table.prefix.length + 1)) }
 }

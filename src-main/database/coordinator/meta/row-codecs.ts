@@ -121,18 +121,6 @@ export const timestampBoundCodec = codec(
   (value) => messageOf(IdEpochInternalSchema, { value }),
 )
 
-/** A lease of VersionService. Clients may choose any id of 63 bits. */
-export interface KeyLease {
-  readonly id: bigint
-  readonly ttlSeconds: number
-}
-
-export const leaseCodec = codec(
-  IdEpochInternalSchema,
-  ({ id, value }): KeyLease => ({ id, ttlSeconds: Number(value) }),
-  ({ id, ttlSeconds }) => messageOf(IdEpochInternalSchema, { id, value: ttlSeconds }),
-)
-
 /** The outcome of one run of a scheduler. proto/sandbox/scheduling.proto describes its fields. */
 export type DecisionRecord = Plain<DecisionMessage>
 

@@ -20,8 +20,7 @@ export function requireAutoIncrement(view: MetaView, tableId: number): bigint {
 }
 
 /**
- * Creates a table's auto-increment counter; a repeated request succeeds. Any table id is accepted, because the SQL
- * layer keeps its own catalogue.
+ * Creates a table's auto-increment counter; a repeated request succeeds. Any table id is accepted, as in DingoDB.
  * @throws SandboxError DINGODB_ERROR EAUTO_INCREMENT_EXIST
  */
 export function createAutoIncrement(draft: MetaDraft, tableId: number, start: bigint): void {

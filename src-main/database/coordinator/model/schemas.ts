@@ -5,7 +5,7 @@ import { IdEpochType } from '#proto/dingodb/coordinator_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import { ReservedSchemaIds } from '#proto/dingodb/meta_pb'
 import { MAX_RESERVED_ID, type MetaDraft } from '../meta/meta-state'
-import { indexes, schemas, tables, tenants, type MetaView } from '../meta/meta-table'
+import { indexes, schemas, tables, type MetaView } from '../meta/meta-table'
 
 const ROOT_ID: number = ReservedSchemaIds.ROOT_SCHEMA
 
@@ -60,8 +60,11 @@ export function requireSchemaByName(view: MetaView, tenantId: number, name: stri
  */
 export function createSchema(draft: MetaDraft, requestedSchema: Schema): Schema {
   const { name, tenantId } = requestedSchema
-  if (tenantId !== 0 && draft.get(tenants, tenantId) === undefined) {
-    throw dingoError(Errno.EILLEGAL_PARAMTETERS, `There is no tenant ${tenantId}. Call CreateTenant first.`)
+  if (tenantId !== 0) {
+    throw dingoError(
+      Errno.EILLEGAL_PARAMTETERS,
+      `There is no tenant ${tenantId}. The sandbox has only the default tenant, 0.`,
+    )
   }
   if (name === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.noSchemaName'))
   if (listSchemas(draft, tenantId).some((schema) => schema.name === name)) {

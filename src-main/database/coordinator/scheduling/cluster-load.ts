@@ -14,7 +14,7 @@ export interface LoadSources {
   readonly view: MetaView
   readonly context: Pick<ControlContext, 'wallTimeMs'>
   readonly reports: RegionReports
-  readonly liveness: Liveness<number>
+  readonly liveness: Liveness
   /** Whether the coordinators have just refused to change a region. */
   readonly wasRefused: (regionId: number) => boolean
 }

@@ -62,7 +62,7 @@ interface SchedulerOptions {
   readonly channels: RpcChannels
   readonly context: ControlContext
   readonly reports: RegionReports
-  readonly liveness: Liveness<number>
+  readonly liveness: Liveness
   readonly probe: Pick<TraceProbe, 'pausesSchedulers'>
   readonly onWarning: (error: SandboxError) => void
 }

@@ -12,7 +12,6 @@ import { storeOf } from '#database/rpc/messages/store'
 import {
   CoordinatorMapSchema,
   CoordinatorState,
-  ExecutorState,
   LocationSchema,
   StoreInState,
   StoreMetricsSchema,
@@ -31,7 +30,7 @@ import { ClusterFlagsSchema } from '#proto/sandbox/coordinator_meta_pb'
 import { name, version } from '../../../../package.json'
 import { handleStoreHeartbeat } from '../liveness/heartbeat'
 import type { MetaDraft } from '../meta/meta-state'
-import { clusterFlags, counterOf, executors, jobs, regions, stores, type MetaView } from '../meta/meta-table'
+import { clusterFlags, counterOf, jobs, regions, stores, type MetaView } from '../meta/meta-table'
 import { cleanStoreOperations } from '../model/plan-drop'
 import { joiningStore } from '../model/plan-peer-change'
 import { requireKnown } from '../model/request-checks'
@@ -227,8 +226,7 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
       requireKnown(UpdateGCSafePointRequest_GcFlagType, request.gcFlag, 'flag of garbage collection')
       return service().control.run((draft) => {
         raiseCounter(draft, IdEpochType.ID_GC_SAFE_POINT, request.safePoint)
-        // If the request omits this safe point, the coordinators resolve older locks first: the SQL layer does so only
-        // in its own tables.
+        // If the request omits this safe point, the coordinators resolve older locks first.
         raiseCounter(draft, IdEpochType.ID_GC_RESOLVE_LOCK_SAFE_POINT, request.resolveLockSafePoint)
         if (request.gcFlag !== UpdateGCSafePointRequest_GcFlagType.GC_NONE) {
           const gcStop = request.gcFlag === UpdateGCSafePointRequest_GcFlagType.GC_STOP
@@ -246,15 +244,10 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
       const { control, context, settings, transactionSafePoint } = service()
       const { keepVersionsMs } = settings
       const next = keepVersionsMs === 0 ? 0n : timestampAt(context.wallTimeMs() - keepVersionsMs)
-      // A SQL layer sets the safe point itself, because its transactions may be older than `keepVersionsMs`.
-      const hasSqlLayer = (view: MetaView): boolean =>
-        view.list(executors).some(({ state }) => state !== ExecutorState.EXECUTOR_NEW)
       const shouldAdvance = (view: MetaView): boolean =>
-        view.get(clusterFlags, 0)?.gcStop !== true &&
-        next > counterOf(view, IdEpochType.ID_GC_SAFE_POINT) &&
-        !hasSqlLayer(view)
+        view.get(clusterFlags, 0)?.gcStop !== true && next > counterOf(view, IdEpochType.ID_GC_SAFE_POINT)
       const currentSafePoint = counterOf(control.state, IdEpochType.ID_GC_SAFE_POINT)
-      void transactionSafePoint.advance(hasSqlLayer(control.state) || next < currentSafePoint ? currentSafePoint : next)
+      void transactionSafePoint.advance(next < currentSafePoint ? currentSafePoint : next)
       const responseOf = (state: MetaView) => ({
         safePoint: counterOf(state, IdEpochType.ID_GC_SAFE_POINT),
         gcStop: state.get(clusterFlags, 0)?.gcStop ?? false,

@@ -40,7 +40,6 @@ import {
 import { ReplicaDeletions } from '../model/replica-deletions'
 import { replicaCount, requireCount, requireKnown } from '../model/request-checks'
 import { LeaderOrder, selectStores } from '../model/stores'
-import { nextTableId } from '../model/tables'
 import { allocateIds, untilStoresReported } from './allocate-ids'
 import { requestFields, requireField } from './request-fields'
 import type { GetServiceContext, CoordinatorServiceContext } from './service-context'
@@ -126,13 +125,6 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
       const count = requireCount(request.count, 'ids', MAX_REGION_IDS)
       return allocateIds(service(), call, (draft) => ({
         regionIds: Array.from({ length: count }, () => BigInt(nextRegionId(draft))),
-      }))
-    },
-
-    createIds(request, call) {
-      const count = requireCount(requestFields(request).count, 'ids')
-      return allocateIds(service(), call, (draft) => ({
-        ids: Array.from({ length: count }, () => BigInt(nextIdOf(draft, request.idEpochType))),
       }))
     },
 
@@ -305,23 +297,4 @@ function forgetDeleted(draft: MetaDraft, context: ControlContext, region: Region
     throw dingoError(Errno.EREGION_DELETING, message, { advice: text('advice.afterDeletion') })
   }
   draft.delete(deletedRegions, region.id)
-}
-
-function nextIdOf(draft: MetaDraft, type: IdEpochType): number {
-  switch (type) {
-    case IdEpochType.ID_NEXT_REGION:
-      return nextRegionId(draft)
-    case IdEpochType.ID_NEXT_TABLE:
-      return nextTableId(draft)
-    case IdEpochType.ID_NEXT_INDEX:
-    case IdEpochType.ID_NEXT_SCHEMA:
-    case IdEpochType.ID_NEXT_TENANT:
-    case IdEpochType.ID_SCHEMA_VERSION:
-    case IdEpochType.ID_DDL_JOB:
-      return draft.nextId(type)
-    default: {
-      const message = `Clients cannot request ids of the type ${IdEpochType[type]}.`
-      throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
-    }
-  }
 }

@@ -68,7 +68,7 @@ export function sequenceHandlers(service: GetServiceContext): ServiceHandlers<ty
       return service().control.run((draft) => generateAutoIncrement(draft, requireTableId(request.tableId), request))
     },
 
-    /** Deletes a table's counter. It succeeds even without one, because the SQL layer does not know whether the table had one. */
+    /** Deletes a table's counter. It succeeds even without one, as in DingoDB. */
     deleteAutoIncrement(request) {
       return service().control.run((draft) => {
         draft.delete(autoIncrements, requireTableId(request.tableId))

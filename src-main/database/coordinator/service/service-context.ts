@@ -12,7 +12,6 @@ import {
 import type { Leadership } from '../control/leadership'
 import type { MetaControl } from '../control/meta-control'
 import type { MetaTracer } from '../control/meta-tracer'
-import type { RegionWatches } from '../control/region-watches'
 import type { TimestampOracle } from '../control/timestamp-oracle'
 import type { TransactionSafePoint } from '../control/transaction-safe-point'
 import type { WaitingCalls } from '../control/waiting-calls'
@@ -39,11 +38,8 @@ export interface CoordinatorServiceContext {
   readonly tracer: MetaTracer
   readonly context: ControlContext
   readonly reports: RegionReports
-  readonly liveness: Liveness<number>
-  readonly executorLiveness: Liveness<string>
-  readonly leaseLiveness: Liveness<string>
+  readonly liveness: Liveness
   readonly waitingCalls: WaitingCalls
-  readonly regionWatches: RegionWatches
   readonly scheduler: Scheduler
   readonly transactionSafePoint: TransactionSafePoint
   readonly messages: RegionMessages
@@ -57,7 +53,7 @@ export interface CoordinatorServiceContext {
 export type GetServiceContext = () => CoordinatorServiceContext
 
 /** Builds the map of all stores, with the times of their last heartbeats. */
-export function storeMapOf(view: MetaView, liveness: Liveness<number>, epoch: bigint): StoreMap {
+export function storeMapOf(view: MetaView, liveness: Liveness, epoch: bigint): StoreMap {
   return create(StoreMapSchema, {
     epoch,
     stores: view
@@ -86,8 +82,6 @@ export function memoryInfoOf({ state, applied }: MetaStateMachine): CoordinatorM
     appliedIndex: applied.last.index,
     idEpochMapCount: state.count(tables.idEpochs),
     storeMapCount: state.count(tables.stores),
-    executorMapCount: state.count(tables.executors),
-    executorUserMapCount: state.count(tables.executorUsers),
     schemaMapCount: state.count(tables.schemas),
     regionMapCount: state.count(tables.regions),
     tableMapCount: state.count(tables.tables),
@@ -95,9 +89,6 @@ export function memoryInfoOf({ state, applied }: MetaStateMachine): CoordinatorM
     jobMapCount: state.count(tables.jobs) + state.count(tables.archivedJobs),
     deletedRegionMapCount: state.count(tables.deletedRegions),
     deletedTableMapCount: state.count(tables.deletedTables),
-    tenantMapCount: state.count(tables.tenants),
-    kvIndexMapCount: state.count(tables.versionKvs),
-    kvLeaseMapCount: state.count(tables.leases),
     autoIncrementMapCount: state.count(tables.autoIncrements),
   })
 }

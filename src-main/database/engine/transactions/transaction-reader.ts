@@ -106,23 +106,17 @@ export class TransactionReader {
     }
   }
 
-  /**
-   * Reads rows in key order until a limit, the first lock that blocks the read, or the end of the range.
-   * @param limits `rows` limits the rows returned, and `read` the rows examined
-   * @param transform transforms a row, or returns undefined to leave it out
-   */
+  /** Reads rows in key order until a limit, the first lock that blocks the read, or the end of the range. */
   async scan(
     range: KeyRange,
     read: TransactionalRead,
-    limits: { readonly rows: number; readonly read: number; readonly bytes: number; readonly keysOnly: boolean },
-    transform: (key: Uint8Array, value: Uint8Array) => KeyValue | undefined = (key, value) => ({ key, value }),
+    limits: { readonly rows: number; readonly bytes: number; readonly keysOnly: boolean },
   ): Promise<ScannedRows> {
     const iterator = new KeyRecordsIterator(this.#snapshot, encodeRange(range))
     const newestTs = newestVisibleTs(read)
     const rows: KeyValue[] = []
     let endKey: Uint8Array | undefined
     let bytes = 0
-    let readRows = 0
     try {
       for (let found = await iterator.next(); found !== undefined; found = await iterator.next()) {
         const { key, lock } = found
@@ -132,12 +126,9 @@ export class TransactionReader {
         // Like DingoDB, a full page still reports a lock that comes before the next row.
         if (endKey !== undefined) break
         const value = limits.keysOnly ? noBytes : ((await this.#valueOf(key, info)) ?? noBytes)
-        const row = transform(key, value)
-        if (row !== undefined) rows.push(row)
-        readRows += 1
-        // A coprocessor can return more than it reads.
-        bytes += key.length + Math.max(value.length, row?.value.length ?? 0)
-        if (rows.length >= limits.rows || readRows >= limits.read || bytes >= limits.bytes) endKey = key
+        rows.push({ key, value })
+        bytes += key.length + value.length
+        if (rows.length >= limits.rows || bytes >= limits.bytes) endKey = key
       }
       return { rows, lock: undefined, hasMore: endKey !== undefined, endKey }
     } finally {

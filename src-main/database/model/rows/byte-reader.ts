@@ -37,16 +37,6 @@ export class ByteReader {
     return this.bytes.subarray(start, this.offset)
   }
 
-  /** Moves past a value that {@link value} would read. */
-  skipValue(kind: ValueKind): void {
-    this.#advance(fixedWidths[kind] ?? this.uint32())
-  }
-
-  /** Moves past a value that {@link keyValue} would read. */
-  skipKeyValue(kind: ValueKind): void {
-    this.#advance(fixedWidths[kind] ?? encodedLengthAt(this.bytes, this.offset))
-  }
-
   /** Reads a column as it is stored in a row's value. Returns undefined if the bytes do not fit the type. */
   value(kind: ValueKind): StoredValue | undefined {
     const width = fixedWidths[kind]

@@ -33,7 +33,7 @@ export interface UnreadBytes {
 }
 
 /** Returns the codec version in a key's last byte, or undefined if the key does not end like that of a row. */
-export function codecVersionOf(key: Uint8Array): CodecVersion | undefined {
+function codecVersionOf(key: Uint8Array): CodecVersion | undefined {
   const end = key.length - KEY_SUFFIX_BYTES
   const version = key[key.length - 1]
   if (end < 0 || (version !== 1 && version !== 2)) return undefined
@@ -97,10 +97,6 @@ function readKeyCell(
   const hasNullMarker = nullable || (codecVersion === 2 && kind === 'bytes')
   if (hasNullMarker && reader.uint8() === 0) {
     reader.take(fixedWidths[kind] ?? 0)
-    return null
-  }
-  if (format.isSkipped[index] === true) {
-    reader.skipKeyValue(kind)
     return null
   }
   if (kind === 'decimal' && codecVersion === 2) {
@@ -170,7 +166,7 @@ function decodeValueV1(
   const isWhole = readInOrder(format, format.valueColumns, reader, cells, (index, type) => {
     const column = format.columns[index] as RowColumn
     if (reader.offset === value.length && !isTruncated) return defaultOf(format, column, type)
-    if (!column.nullable || reader.uint8() !== 0) return readValue(format, reader, index, type)
+    if (!column.nullable || reader.uint8() !== 0) return readValue(format, reader, type)
     reader.take(type.isList ? 0 : (fixedWidths[type.kind] ?? 0))
     return null
   })
@@ -236,7 +232,6 @@ function decodeValueV2(
       if (start < end) unreadRanges.push({ of: 'value', start, end })
       continue
     }
-    if (format.isSkipped[index] === true) continue
     const type = types[index]
     if (start === end) {
       cells[index] = null
@@ -244,7 +239,7 @@ function decodeValueV2(
       cells[index] = { problem: 'unknown-type', bytes: value.subarray(start, end) }
     } else {
       const reader = new ByteReader(value, start, Math.min(end, value.length))
-      cells[index] = tryRead(() => readValue(format, reader, index, type)) ?? damagedCell(value, start, end)
+      cells[index] = tryRead(() => readValue(format, reader, type)) ?? damagedCell(value, start, end)
       if (reader.offset < end) unreadRanges.push({ of: 'value', start: reader.offset, end })
     }
   }
@@ -283,16 +278,7 @@ function readColumnList(value: Uint8Array, isTruncated: boolean): readonly Liste
   return listedColumns.reverse()
 }
 
-function readValue(
-  format: RowFormat,
-  reader: ByteReader,
-  index: number,
-  { kind, isList }: ColumnType,
-): Cell | undefined {
-  if (format.isSkipped[index] === true) {
-    for (let elementsLeft = isList ? reader.uint32() : 1; elementsLeft > 0; elementsLeft -= 1) reader.skipValue(kind)
-    return null
-  }
+function readValue(format: RowFormat, reader: ByteReader, { kind, isList }: ColumnType): Cell | undefined {
   const readScalar = (): ScalarValue | undefined => {
     const storedValue = reader.value(kind)
     return storedValue === undefined ? undefined : toDisplayValue(storedValue, kind, format)

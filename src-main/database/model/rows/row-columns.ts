@@ -139,8 +139,6 @@ export interface RowFormat {
   readonly timeZone: TimeZone
   /** Whether cells hold values in their stored form, for computing, rather than in their form for display. */
   readonly hasStoredValues: boolean
-  /** For each column, whether it is skipped when a row is decoded. The cell of a skipped column is null. */
-  readonly isSkipped: readonly boolean[]
 }
 
 /** The greatest length or precision of any DingoDB type. */
@@ -162,7 +160,6 @@ export function rowFormatOf(describedColumns: readonly RowColumn[], timeZone: Ti
     valueColumns,
     timeZone,
     hasStoredValues: false,
-    isSkipped: columns.map(() => false),
   }
 }
 

@@ -1,3 +1,4 @@
+import { toBinary, type DescMessage, type MessageShape } from '@bufbuild/protobuf'
 import { compareBytes, keyAfter, noBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import type { Clock } from '#base/env/time/clock'
@@ -363,3 +364,17 @@ export function describeRange(range: KeyRange): string {
 
 /** Converts a timestamp of the protocol, where 0 means the newest version. */
 export const readTimestampOf = (ts: bigint): bigint | undefined => (ts === 0n ? undefined : ts)
+
+/**
+ * Refuses a scan whose rows the store should filter or aggregate. An empty message asks for neither.
+ * @throws SandboxError DINGODB_ERROR ENOT_SUPPORT
+ */
+export function checkNoCoprocessor<Desc extends DescMessage>(
+  schema: Desc,
+  coprocessor: MessageShape<Desc> | undefined,
+): void {
+  if (coprocessor === undefined || toBinary(schema, coprocessor).length === 0) return
+  const message =
+    'The sandbox does not filter or aggregate the rows of a scan. Scan without a coprocessor, and do that in the client.'
+  throw dingoError(Errno.ENOT_SUPPORT, message)
+}

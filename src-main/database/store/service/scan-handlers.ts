@@ -1,10 +1,8 @@
-import { toBinary } from '@bufbuild/protobuf'
 import { intersectRanges, type KeyRange } from '#database/model/key-range'
 import { dingoError } from '#database/rpc/errors/dingo-error'
-import type { RangeWithOptions } from '#proto/dingodb/common_pb'
+import { CoprocessorV2Schema, type RangeWithOptions } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
-import { CoprocessorSchema, type Context, type KvScanBeginRequest } from '#proto/dingodb/store_pb'
-import { openCoprocessor, type Coprocessor } from '../coprocessor/coprocessor'
+import { CoprocessorSchema, type Context } from '#proto/dingodb/store_pb'
 import { regionHandler, type RegionRequestContext, type StoreServiceContext } from './region-handler'
 import {
   checkRange,
@@ -12,6 +10,7 @@ import {
   plainRangeOf,
   readTimestampOf,
   checkEpoch,
+  checkNoCoprocessor,
   checkNotNegative,
   checkState,
 } from './request-checks'
@@ -41,15 +40,11 @@ export function scanHandlers(context: StoreServiceContext) {
     return intersectRanges(requestedRange, region.range)
   }
 
-  /** Reads the next page of a scan, and passes it through the scan's coprocessor, if there is one. */
   async function fetchPage(call: RegionRequestContext, session: ScanSession, id: ScanId, maxRows: bigint) {
     const page = await session.fetch(maxRows < 0n ? Infinity : Number(maxRows))
     // A cancelled call never delivers these rows. End the scan, because continuing it would skip them.
     if (call.signal.aborted) scans.discard(id, session)
-    const { coprocessor } = session
-    if (coprocessor === undefined || maxRows === 0n) return page
-    const results = page.kvs.flatMap(({ key, value }) => coprocessor.put(key, value) ?? [])
-    return { ...page, kvs: [...results, ...coprocessor.finish()] }
+    return page
   }
 
   async function beginScan(
@@ -57,15 +52,12 @@ export function scanHandlers(context: StoreServiceContext) {
     request: ScanBeginRequest,
     id: ScanId,
     range: KeyRange,
-    coprocessor?: Coprocessor,
   ): Promise<ScanPage> {
     const { regionId, epoch } = call
     const session = scans.open(id, { regionId, version: epoch.version, autoRelease: !request.disableAutoRelease })
-    session.coprocessor = coprocessor
     try {
       const reader = await storage.newReader(call)
-      const keysOnly = request.keyOnly && coprocessor === undefined
-      await session.attach(reader.scan({ range, ts: readTimestampOf(request.ts), keysOnly }))
+      await session.attach(reader.scan({ range, ts: readTimestampOf(request.ts), keysOnly: request.keyOnly }))
       return await fetchPage(call, session, id, request.maxFetchCnt > 0n ? request.maxFetchCnt : 0n)
     } catch (thrown) {
       scans.discard(id, session)
@@ -100,7 +92,7 @@ export function scanHandlers(context: StoreServiceContext) {
       kind: 'read',
       async execute(request, call) {
         const range = checkBeginRequest(call, request)
-        if (!request.disableCoprocessor && hasContent(request.coprocessor)) throw unsupportedCoprocessorError()
+        if (!request.disableCoprocessor) checkNoCoprocessor(CoprocessorSchema, request.coprocessor)
         if (range === undefined) return {}
         const scanId = scans.makeId()
         const { kvs } = await beginScan(call, request, scanId, range)
@@ -130,10 +122,9 @@ export function scanHandlers(context: StoreServiceContext) {
       async execute(request, call) {
         const { scanId } = request
         const range = checkBeginRequest(call, request)
-        const namespace = String.fromCharCode(call.region.range.start[0] ?? 0)
-        const coprocessor = request.coprocessor && openCoprocessor(request.coprocessor, namespace)
+        checkNoCoprocessor(CoprocessorV2Schema, request.coprocessor)
         if (range === undefined) return {}
-        const { kvs } = await beginScan(call, request, scanId, range, coprocessor)
+        const { kvs } = await beginScan(call, request, scanId, range)
         return { scanId, kvs: [...kvs], sandbox: request.sandbox ? expiriesOf(kvs) : [] }
       },
     }),
@@ -176,12 +167,3 @@ function checkFetchCount(count: bigint): void {
 
 const expiriesOf = (kvs: ScanPage['kvs']): bigint[] =>
   kvs.some(({ expiresAtMs }) => expiresAtMs !== undefined) ? kvs.map(({ expiresAtMs = 0 }) => BigInt(expiresAtMs)) : []
-
-const hasContent = (coprocessor: KvScanBeginRequest['coprocessor']): boolean =>
-  coprocessor !== undefined && toBinary(CoprocessorSchema, coprocessor).length > 0
-
-function unsupportedCoprocessorError(): Error {
-  const message =
-    'This store supports coprocessors only in KvScanBeginV2 and TxnScan. Set disable_coprocessor and filter the rows in the client.'
-  return dingoError(Errno.ENOT_SUPPORT, message)
-}

@@ -6,7 +6,6 @@ import type { ExpiringPair } from '#database/model/expiring-pair'
 import type { Replica } from '#database/model/replica'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { Errno } from '#proto/dingodb/error_pb'
-import type { Coprocessor } from '../coprocessor/coprocessor'
 
 /** The default limits of scans. They are DingoDB's, except for `maxSessions`. */
 const defaultLimits = {
@@ -208,8 +207,6 @@ export class ScanSession {
   lastUsedMs = 0
   /** Whether the client has released the scan, so that it only occupies its id. */
   isReleased = false
-  /** The coprocessor whose results the client gets instead of the rows, if any. */
-  coprocessor: Coprocessor | undefined
   readonly #limits: ScanSessionOptions['limits']
   #engineScan: EngineScan | undefined
   #isFinished = false

@@ -16,7 +16,7 @@ import { checkKey, describeBytes, describeRange } from './request-checks'
 /** The maximum number of keys or mutations in a request. */
 export const MAX_REQUEST_KEYS = 4_096
 /** The maximum number of rows or locks in a response. */
-export const MAX_RESPONSE_ROWS = 40_960
+const MAX_RESPONSE_ROWS = 40_960
 /** The approximate size limit of a response. */
 export const MAX_RESPONSE_BYTES = 60 * 1024 * 1024
 const MAX_EXTRA_DATA_BYTES = 8_192

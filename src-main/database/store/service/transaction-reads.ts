@@ -4,10 +4,10 @@ import type { ReadScope } from '#database/engine/transactions/memory-locks'
 import { lockedBy } from '#database/engine/transactions/outcomes'
 import type { ScannedRows, TransactionReader } from '#database/engine/transactions/transaction-reader'
 import { intersectRanges, type KeyRange } from '#database/model/key-range'
+import { CoprocessorV2Schema } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { Context } from '#proto/dingodb/store_pb'
 import type { StreamRequestMeta } from '#proto/dingodb/stream_pb'
-import { openCoprocessor } from '../coprocessor/coprocessor'
 import {
   regionHandler,
   type RegionRequestContext,
@@ -18,6 +18,7 @@ import {
   checkEpoch,
   checkKey,
   checkKeyInRange,
+  checkNoCoprocessor,
   checkNotNegative,
   checkRange,
   checkRangeInRegion,
@@ -30,7 +31,6 @@ import {
   checkRowLimit,
   checkRequired,
   MAX_RESPONSE_BYTES,
-  MAX_RESPONSE_ROWS,
   readOptionsOf,
 } from './transaction-checks'
 import type { StreamPage, StreamPosition } from './transaction-streams'
@@ -148,12 +148,11 @@ export function transactionReadHandlers(context: StoreServiceContext) {
         const limit = checkRowLimit(request.limit, requestMeta?.limit)
         checkNotNegative(startTs, 'start_ts')
         checkEpoch(call.region, request.context?.regionEpoch, server)
+        checkNoCoprocessor(CoprocessorV2Schema, request.coprocessor)
         const range = checkAndClampRange(call, plainRangeOf(request.range))
         if (range === undefined) return {}
         const readOptions = readOptionsOf(request.context, startTs)
-        const coprocessor = request.coprocessor && openCoprocessor(request.coprocessor)
-        const needsValues = !keysOnly || coprocessor !== undefined
-        const limits = { read: MAX_RESPONSE_ROWS, bytes: MAX_RESPONSE_BYTES, keysOnly: !needsValues }
+        const limits = { bytes: MAX_RESPONSE_BYTES, keysOnly }
         const readPage = async ({
           reader,
           remainingRange,
@@ -161,14 +160,12 @@ export function transactionReadHandlers(context: StoreServiceContext) {
           lock,
         }: StreamPosition): Promise<ScannedRows> => {
           if (lock !== undefined) return { rows: [], lock, hasMore: false, endKey: undefined }
-          return reader.scan(remainingRange, readOptions, { ...limits, rows }, coprocessor?.put)
+          return reader.scan(remainingRange, readOptions, { ...limits, rows })
         }
         const scope = { method: 'TxnScan', range, limit, ...snapshotScopeOf(readOptions) } as const
         const { page, streamMeta } = await readStream(call, request, scope, readPage)
-        // After a lock conflict, omit the aggregates: the client repeats the scan.
-        const aggregates = page.lock === undefined ? coprocessor?.finish() : undefined
         return {
-          kvs: [...page.rows, ...(aggregates ?? [])],
+          kvs: [...page.rows],
           hasMore: page.hasMore,
           endKey: page.endKey ?? noBytes,
           ...(page.lock && { txnResult: lockedBy(page.lock) }),

@@ -34,8 +34,6 @@ export interface RowFilePart {
   readonly damaged: number
   /** Whether rows of the table can have a time to live. */
   readonly canExpire: boolean
-  /** The number of rows that are known to have a time to live. */
-  readonly expiring: number
   /** The `extras` with which the export must restart, because a row needs a column that the header lacks. */
   readonly restartWith?: readonly ExtraColumn[]
   /** The start of the next part, or undefined at the end of the table. */
@@ -58,7 +56,7 @@ export async function exportRows(
   const fileTable = fileTableOf(table)
   const writer = createRowWriter(format, fileTable, extras)
   const canExpire = canRowsExpire(client, table)
-  const part = { text: from === undefined ? writer.head : '', rows: 0, skipped: 0, damaged: 0, canExpire, expiring: 0 }
+  const part = { text: from === undefined ? writer.head : '', rows: 0, skipped: 0, damaged: 0, canExpire }
   const partitions = client.tables.keys(table).ranges(noBytes, undefined)
   const partitionIndex = from === undefined ? 0 : partitions.findIndex((range) => rangeContains(range, from.key))
   const partition = partitions[partitionIndex]
@@ -79,7 +77,6 @@ export async function exportRows(
     }
     const missingExtras = hasHeaderLine(format) ? missingExtraColumns(fileTable, cells, extras) : []
     if (missingExtras.length > 0) return { ...part, restartWith: [...extras, ...missingExtras], next: undefined }
-    if (pair.expiresAtMs !== undefined) part.expiring += 1
     part.text += writer.row(cells)
     part.rows += 1
     if (cells.some(isUnreadable)) part.damaged += 1

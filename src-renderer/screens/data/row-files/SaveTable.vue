@@ -56,7 +56,6 @@ let next: ExportPosition | undefined
 let skipped = 0
 let damaged = 0
 let exportedBytes = 0
-let expiringCount = 0
 let canExpire = false
 let extras: readonly ExtraColumn[] | undefined
 
@@ -68,7 +67,6 @@ function reset(): void {
   skipped = 0
   damaged = 0
   exportedBytes = 0
-  expiringCount = 0
   extras = undefined
 }
 watch(format, reset)
@@ -93,7 +91,6 @@ async function save(): Promise<void> {
       next = part.next
       skipped += part.skipped
       damaged += part.damaged
-      expiringCount += part.expiring
       ;({ canExpire, restartWith } = part)
       wasPartRead = true
     })
@@ -113,7 +110,7 @@ async function save(): Promise<void> {
     ...(next === undefined ? [] : [t('data.files.tooLarge', { count: formatCount(rowCount.value, locale.value) })]),
     ...(skipped > 0 ? [t('data.files.skipped', { count: formatCount(skipped, locale.value) }, skipped)] : []),
     ...(damaged > 0 ? [t('data.files.damaged', { count: formatCount(damaged, locale.value) }, damaged)] : []),
-    ...expiryNote(format.value, canExpire, expiringCount),
+    ...expiryNote(canExpire),
   ]
   if (problems.length > 0) {
     const text = problems.reduce((first, second) => t('sentences', { first, second }))

@@ -34,7 +34,6 @@ export const rowFileMimeTypes: Readonly<Record<RowFileFormat, string>> = {
   csv: 'text/csv',
   tsv: 'text/tab-separated-values',
   json: 'application/x-ndjson',
-  sql: 'application/sql',
 }
 
 /** Returns a function that formats listed rows as the text of a file. It first loads long values that the list has truncated. */

@@ -40,10 +40,8 @@ export function useRowFiles({ table, columns, rows, canWrite, saveAll, importRow
   const copyLoaded = useCopyLoaded()
   const expiryNote = useExpiryNote()
 
-  const expiryNotesFor = (format: RowFileFormat): readonly string[] => {
-    const canExpire = table()?.source === 'coordinator' && rows().some(({ key }) => !isTransactionalKey(key.bytes))
-    return expiryNote(format, canExpire, rows().filter(({ expiresAtMs }) => expiresAtMs !== undefined).length)
-  }
+  const expiryNotes = (): readonly string[] =>
+    expiryNote(table()?.source === 'coordinator' && rows().some(({ key }) => !isTransactionalKey(key.bytes)))
   const serializeSelection = (format: RowFileFormat): Promise<string> => {
     const node = table()
     return node === undefined ? Promise.resolve('') : serializeRows(rows(), format, fileTableOfNode(node, columns()))
@@ -63,7 +61,7 @@ export function useRowFiles({ table, columns, rows, canWrite, saveAll, importRow
   }
   const copyCommands = rowFileFormats.map((format) =>
     commandOf('copy', format, (title) => {
-      const note = expiryNotesFor(format)
+      const note = expiryNotes()
       return copyLoaded(
         title,
         () => serializeSelection(format),
@@ -75,7 +73,7 @@ export function useRowFiles({ table, columns, rows, canWrite, saveAll, importRow
     commandOf('save', format, async (title) => {
       // Take the name now, because the user may open another table while long values load.
       const name = rowFileName(table()?.name ?? '', format)
-      const [text] = expiryNotesFor(format)
+      const [text] = expiryNotes()
       saveFile(name, await serializeSelection(format), rowFileMimeTypes[format])
       if (text !== undefined) notice.value = { kind: 'reason', title, text }
     }),

@@ -134,9 +134,7 @@ it(
           expect(await cluster.run(saveInWindow(source, format))).toBe((await run(command)).stdout)
         if (table.kind === 'vectors' && format !== 'json')
           expect((await run(command)).stderr).toContain('as JSON lines')
-        else if (format !== 'sql') await expectSame(await quietly(command), format)
-        else if (rows.every(({ expiresAtMs }) => expiresAtMs === undefined)) await quietly(command)
-        else expect((await run(command)).stderr).toContain('cannot keep the expiry')
+        else await expectSame(await quietly(command), format)
       }
       await expectSame(await quietly(`scan --table ${source} --json`), 'json')
       await run(`table drop ${source}`)

@@ -32,12 +32,11 @@ describe('commands table export and table import', () => {
     save(line, 'in.csv', people)
     const done = { status: 0, stdout: 'Wrote 3 rows to people.\n', stderr: '' }
     expect(await line.run('table', 'import', 'people', 'in.csv')).toEqual(done)
-    for (const path of ['out.csv', 'out.jsonl', 'out.sql']) {
+    for (const path of ['out.csv', 'out.jsonl']) {
       const { stdout } = await line.run('table', 'export', 'people', '--output', path)
       expect(stdout).toBe(`Saved 3 rows to ${path}.\n`)
     }
     expect(saved(line, 'out.csv').split('\r\n').sort()).toEqual(people.split('\r\n').sort())
-    expect(saved(line, 'out.sql')).toContain("(1, '', '2024-08-15 12:34:56');\n")
     await line.run('table', 'drop', 'people')
     const copy = await withTable()
     copy.standardInput = line.files.get('out.jsonl') ?? new Uint8Array()
@@ -211,6 +210,13 @@ describe('commands table export and table import', () => {
     const { stderr } = await line.run('table', 'import', 'people', 'rows.csv')
     expect((await line.run('scan', '--table', 'people')).stdout).toBe('id\tname\tseen\n2\tNULL\tNULL\n')
     expect(stderr).toMatch(/Read-only.*\n {2}Some rows in lines 1 to 1002 may have been written\./)
+  })
+
+  it.each(['--output rows.sql', '--output ROWS.SQL', '--format sql'])('refuse an export with %s', async (options) => {
+    const line = await withTable()
+    const { status, stdout, stderr } = await line.run('table', 'export', 'people', ...options.split(' '))
+    expect([status, stdout, [...line.files.keys()]]).toEqual([2, '', []])
+    expect(stderr).toContain('cannot be exported or imported as SQL')
   })
 
   it('refuse to import INSERT statements, or into a table whose name differs in case', async () => {

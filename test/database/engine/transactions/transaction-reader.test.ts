@@ -27,7 +27,7 @@ const newest: TransactionalRead = { startTs: 1n, isolation: 'read-committed', re
 const snapshot = (startTs: bigint, ...resolved: bigint[]): TransactionalRead => {
   return { startTs, isolation: 'snapshot', resolvedLocks: new Set(resolved) }
 }
-const everything = { rows: 40_960, read: 40_960, bytes: Infinity, keysOnly: false }
+const everything = { rows: 40_960, bytes: Infinity, keysOnly: false }
 
 /** SHOP.ACCOUNTS, whose rows the killed client had locked. */
 const ACCOUNTS = { start: bytesOf('74000000000000046e'), end: bytesOf('740000000000000470') }

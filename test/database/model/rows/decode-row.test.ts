@@ -104,28 +104,6 @@ describe('rows that do not fit their table', () => {
   })
 })
 
-describe('skipped columns', () => {
-  const format = formatOf([
-    'name VARCHAR KEY',
-    'place VARCHAR NULL KEY',
-    'rank BIGINT KEY',
-    'scores INT ARRAY',
-    'words VARCHAR ARRAY',
-    'born DATE',
-    'city VARCHAR',
-    'age INT NOT NULL',
-  ])
-  const cells = ['a long name', 'x', 3n, [1, 2, 3], ['a', 'bcd'], '1815-12-10', 'London', 36]
-
-  it.each([1, 2] as const)('are null, and do not change the others in codec %i', (codecVersion) => {
-    const { key, value } = encodeRow(format, cells, { codecVersion, schemaVersion: 1 })
-    for (const only of cells.keys()) {
-      const row = decodeRow({ ...format, isSkipped: cells.map((_, index) => index !== only) }, key, value)
-      expect(row).toMatchObject({ cells: cells.map((cell, index) => (index === only ? cell : null)), unread: [] })
-    }
-  })
-})
-
 it('reads and writes values as they are stored if the format asks for them', () => {
   const shown = formatOf([id, 'name VARCHAR', 'born DATE', 'height FLOAT', 'price DECIMAL(10,2)'])
   const stored = { ...shown, hasStoredValues: true }

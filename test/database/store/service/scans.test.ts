@@ -1,6 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { StoreService } from '#proto/dingodb/store_pb'
-import { requestOf } from '../coprocessor/support/coprocessor-requests'
 import { errorName, storeUnderTest, type StoreUnderTest } from './support/store-under-test'
 import { bytes } from './support/test-region'
 
@@ -205,18 +204,6 @@ describe('scans of StoreService', () => {
       store.call(methods.kvScanBeginV2, { context: store.context(), range: rangeOf('wa', 'wz'), scanId, maxFetchCnt })
     const nextV2 = (scanId: bigint, maxFetchCnt = 1000n) =>
       store.call(methods.kvScanContinueV2, { context: store.context(), scanId, maxFetchCnt })
-
-    it('a V2 scan returns what its coprocessor computes from each page', async () => {
-      const coprocessor = requestOf({ columns: ['INTEGER KEY'], results: ['LONG'], code: '74 01 10' })
-      const range = rangeOf('wa', 'wz')
-      await store.call(methods.kvScanBeginV2, { context: store.context(), range, scanId: 7n, coprocessor })
-      const pages = [await nextV2(7n), await nextV2(7n)]
-      expect(pages.map(({ kvs, hasMore }) => [kvs.length, hasMore])).toEqual([
-        [1, true],
-        [1, false],
-      ])
-      expect(text(pages[0]?.kvs[0]?.key.subarray(0, 1) ?? bytes(''))).toBe('w')
-    })
 
     it('a V2 scan has an id chosen by the client and reports more rows after each full page', async () => {
       expect((await beginV2(5n)).scanId).toBe(5n)

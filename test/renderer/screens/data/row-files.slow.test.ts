@@ -217,8 +217,6 @@ describe('rows as files', () => {
     await click(2)
     await run('data.copy.json')
     expect(copied[1]).toBe('{"id":"2","item":"","seen":null}\n')
-    await run('data.copy.sql')
-    expect(copied[2]).toContain("INSERT INTO `DINGO`.`t1` (`id`, `item`, `seen`) VALUES (2, '', NULL);\n")
   })
 
   it('saves them in a file with the name of the table', async () => {
@@ -249,8 +247,8 @@ describe('rows as files', () => {
     expect(await saved.get('t2.csv')?.text()).toBe(
       'key,value,_dingo_expires_at\r\nbob,a bell\u0007,2096-10-02T07:06:40Z\r\n',
     )
-    await run('data.copy.sql')
-    expect(notice.value).toMatchObject({ text: expect.stringMatching(/expiry of 1 row.*Control characters/) as string })
+    await run('data.copy.csv')
+    expect(notice.value).toMatchObject({ text: expect.stringMatching(/Control characters/) as string })
   })
 
   it('is offered in a menu, but not for the keys of the whole store', async () => {

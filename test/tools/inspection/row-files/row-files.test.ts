@@ -38,7 +38,7 @@ const full: readonly Cell[] = [
 const nulls: readonly Cell[] = [1n, ...columns.slice(1).map(() => null)]
 const empty: readonly Cell[] = nulls.with(6, '').with(7, hex('')).with(11, [])
 
-const written = (format: 'csv' | 'json' | 'sql', rows: ReadonlyArray<readonly Cell[]>, from = table): string => {
+const written = (format: 'csv' | 'json', rows: ReadonlyArray<readonly Cell[]>, from = table): string => {
   const writer = createRowWriter(format, from)
   return writer.head + rows.map((row) => writer.row(row)).join('')
 }
@@ -125,34 +125,6 @@ describe('rows in files', () => {
       tags: ['', 'a,"b'],
       days: ['-9223372036854775808', '2'],
     })
-  })
-
-  it('become INSERT statements in the SQL of DingoDB', () => {
-    const quoted = nulls.with(6, "it's \\n")
-    const names = columns.map((column) => `\`${column.split(' ')[0] ?? ''}\``).join(', ')
-    expect(written('sql', [full, quoted]).split(`INSERT INTO \`SHOP\`.\`ALL\` (${names}) VALUES `)).toEqual([
-      '-- Each TIMESTAMP is a time in Asia/Shanghai.\n',
-      "(9223372036854775807, true, -5, 1.1, 1e+300, 1234567890123456789012345678.90, ' \"中文\", \r\n,', X'00ff', '2024-08-15', '12:34:56.5', '2024-08-15 12:34:56', ARRAY['', 'a,\"b'], MULTISET[-9223372036854775808, 2]);\n",
-      "(1, NULL, NULL, NULL, NULL, NULL, 'it''s \\n', NULL, NULL, NULL, NULL, NULL, NULL);\n",
-    ])
-  })
-
-  it('become INSERT statements with the offset of a repeated time in a comment, because the SQL layer reads none', () => {
-    const rows = formatOf(['id BIGINT KEY', 'seen TIMESTAMP', 'all TIMESTAMP ARRAY'], 'America/New_York')
-    const repeated = '2024-11-03 01:30:00-04:00'
-    expect(written('sql', [[1n, repeated, [repeated, '2024-08-15 12:00:00']]], { ...table, rows })).toContain(
-      "(1, '2024-11-03 01:30:00' /* -04:00 */, ARRAY['2024-11-03 01:30:00' /* -04:00 */, '2024-08-15 12:00:00']);\n",
-    )
-  })
-
-  it('cannot smuggle SQL into INSERT statements with a DECIMAL that is stored as other text', () => {
-    const { key, value } = encodeRow(formatOf(['id BIGINT KEY', 'price VARCHAR']), [1n, "1); DROP TABLE t; -- '"], {
-      codecVersion: 1,
-      schemaVersion: 1,
-    })
-    const rows = formatOf(['id BIGINT KEY', 'price DECIMAL(10,2)'])
-    const cells = decodeRow(rows, key, value)?.cells ?? []
-    expect(written('sql', [cells], { ...table, rows })).toContain("VALUES (1, '1); DROP TABLE t; -- ''');\n")
   })
 
   it('contain the bytes of columns that cannot be decoded, and are refused when the file is read again', async () => {

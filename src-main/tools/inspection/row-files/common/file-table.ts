@@ -8,16 +8,15 @@ import { TimeZone } from '#database/model/rows/time-zone'
 import { text } from '#locales/tools/text'
 import { extraColumnName, extraColumnIndex, invalidCellError } from './extra-columns'
 
-export const rowFileFormats = ['csv', 'tsv', 'json', 'sql'] as const
+export const rowFileFormats = ['csv', 'tsv', 'json'] as const
 
-/** The format of a file of rows. `json` has one object per line; `sql` has INSERTs and cannot be imported. */
+/** The format of a file of rows. `json` has one object per line. */
 export type RowFileFormat = (typeof rowFileFormats)[number]
 
 export const rowFileExtensions: Readonly<Record<RowFileFormat, string>> = {
   csv: '.csv',
   tsv: '.tsv',
   json: '.jsonl',
-  sql: '.sql',
 }
 
 /** Returns the format that a file's extension implies, or undefined for an unknown extension. */

@@ -1,8 +1,6 @@
-import { bytesToHex } from '#base/bytes/hex'
 import { csvLine } from '#base/strings/csv'
-import { cellText, isUnreadable, type Cell, type RowValue } from '#database/model/rows/cells'
-import { splitOffset, withOffset } from '#database/model/rows/date-time'
-import { isDecimal } from '#database/model/rows/decimals'
+import { cellText, type Cell, type RowValue } from '#database/model/rows/cells'
+import { withOffset } from '#database/model/rows/date-time'
 import { isVisibleColumn, type RowColumn, type ValueKind } from '#database/model/rows/row-columns'
 import type { TimeZone } from '#database/model/rows/time-zone'
 import { extraColumns, extraColumnName, extraColumnIndex, type ExtraColumn } from './extra-columns'
@@ -18,7 +16,7 @@ export interface RowWriter {
 }
 
 /** Returns whether the first line of a format names all columns, so that the extra ones must be known before the first row. */
-export const hasHeaderLine = (format: RowFileFormat): boolean => format !== 'json' && format !== 'sql'
+export const hasHeaderLine = (format: RowFileFormat): boolean => format !== 'json'
 
 /** Returns the extra columns that a row needs in a format with headings, and that are not among `known`. */
 export const missingExtraColumns = (
@@ -33,25 +31,15 @@ function extraField({ rows }: FileTable, cells: readonly Cell[], extra: ExtraCol
   return ['key', 'value'].filter((_, index) => cells[index] instanceof Uint8Array).join(' ') || null
 }
 
-/** Creates a format's writer. `extras` are the {@link missingExtraColumns} of all rows; SQL omits the expiry. */
+/** Creates a format's writer. `extras` are the {@link missingExtraColumns} of all rows. */
 export function createRowWriter(
   format: RowFileFormat,
   table: FileTable,
   extras: readonly ExtraColumn[] = [],
 ): RowWriter {
-  switch (format) {
-    case 'csv':
-    case 'tsv':
-      return csvWriter(
-        table,
-        extraColumns.filter((extra) => extras.includes(extra)),
-        format === 'tsv' ? '\t' : ',',
-      )
-    case 'json':
-      return jsonWriter(table)
-    case 'sql':
-      return sqlWriter(table)
-  }
+  if (format === 'json') return jsonWriter(table)
+  const orderedExtras = extraColumns.filter((extra) => extras.includes(extra))
+  return csvWriter(table, orderedExtras, format === 'tsv' ? '\t' : ',')
 }
 
 interface WrittenColumn extends RowColumn {
@@ -99,41 +87,6 @@ function jsonWriter(table: FileTable): RowWriter {
       return `${JSON.stringify(Object.fromEntries(row))}\n`
     },
   }
-}
-
-/** Creates a writer of INSERT statements. DingoDB quotes names as in MySQL, and texts as in standard SQL. */
-function sqlWriter(table: FileTable): RowWriter {
-  // The SQL layer fills hidden columns.
-  const columns = columnsOf(table).filter(({ isHidden }) => !isHidden)
-  const names = columns.map(({ name }) => quoteName(name)).join(', ')
-  const into = `INSERT INTO ${quoteName(table.schema)}.${quoteName(table.name)} (${names}) VALUES`
-  // DingoDB's TIMESTAMP literals have no offset, so the first line names the time zone.
-  const hasTimestamps = columns.some(({ kind }) => kind === 'timestamp')
-  return {
-    head: hasTimestamps ? `-- Each TIMESTAMP is a time in ${table.rows.timeZone.name}.\n` : '',
-    row: (cells) => `${into} (${columns.map((column) => sqlValue(cells[column.index] ?? null, column)).join(', ')});\n`,
-  }
-}
-
-const quoteName = (name: string): string => `\`${name.replaceAll('`', '``')}\``
-
-function sqlValue(cell: Cell, column: WrittenColumn): string {
-  if (cell === null) return 'NULL'
-  if (isUnreadable(cell)) return `X'${bytesToHex(cell.bytes)}'`
-  if (cell instanceof Uint8Array) return `X'${bytesToHex(cell)}'`
-  if (isList(cell)) {
-    const elements = cell.map((element) => sqlValue(element, column)).join(', ')
-    return `${column.sqlType.toUpperCase() === 'MULTISET' ? 'MULTISET' : 'ARRAY'}[${elements}]`
-  }
-  if (column.kind === 'timestamp') {
-    // Only an ambiguous local time has an offset. The SQL layer cannot read it, so it becomes a comment.
-    const [localTime, offset] = splitOffset(String(cell))
-    return `'${localTime}'${offset === '' ? '' : ` /* ${offset} */`}`
-  }
-  // A DECIMAL is stored as text, which other programs may have written.
-  const isNumber = column.kind === 'decimal' && typeof cell === 'string' && isDecimal(cell)
-  const isUnquoted = typeof cell === 'number' ? Number.isFinite(cell) : typeof cell !== 'string' || isNumber
-  return isUnquoted ? cellText(cell) : `'${cellText(cell).replaceAll("'", "''")}'`
 }
 
 const isList = (cell: Cell): cell is Extract<RowValue, readonly unknown[]> => Array.isArray(cell)
