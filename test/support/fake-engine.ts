@@ -57,18 +57,6 @@ export class FakeEngine implements Engine, Replication {
     this.files = options.files ?? { logs: new Set(), data: new Set() }
   }
 
-  leaveClosed(): Promise<ReadonlySet<number>> {
-    return Promise.resolve(new Set())
-  }
-
-  isClosed(): boolean {
-    return false
-  }
-
-  wake(): undefined {
-    return undefined
-  }
-
   async addRegion(region: Replica, peers: Members | undefined): Promise<void> {
     await this.#enter('addRegion', region.id)
     if (this.replicas.has(region.id) && !this.failed.delete(region.id))

@@ -53,7 +53,7 @@ const MAX_REOPEN_PAUSE_MS = 30_000
 export class CoordinatorNode {
   readonly options: CoordinatorNodeOptions
   /** The stores' reports about their regions. Only the leading coordinator has them. */
-  readonly reports = new RegionReports((storeId) => this.#duties?.liveness.isSilent(storeId) === true)
+  readonly reports = new RegionReports()
   readonly #settings: CoordinatorSettings
   readonly #leadership: Leadership
   readonly #lostMember: LostMember

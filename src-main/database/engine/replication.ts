@@ -1,5 +1,4 @@
 import type { Members } from '../model/peer'
-import type { Replica } from '../model/replica'
 import type { RequestTrace } from '../tracing/trace-probe'
 import type { EngineContext } from './engine-context'
 import type { RegionChange } from './region-change'
@@ -12,7 +11,7 @@ export interface PeerChangeOptions {
   readonly trace?: RequestTrace | undefined
 }
 
-/** The part of an `Engine` that exists only with Raft: leadership, peers, snapshots and closed replicas. */
+/** The part of an `Engine` that exists only with Raft: leadership, peers and snapshots. */
 export interface Replication {
   /** Starts an election without waiting for the election timeout, unless the replica may not campaign. */
   campaign(regionId: number): void
@@ -60,20 +59,4 @@ export interface Replication {
    * @throws SandboxError RAFT_LOG_DAMAGED, DISK_*
    */
   removeUnused(regionIds: ReadonlySet<number>): Promise<void>
-
-  /**
-   * Leaves stored replicas closed if they have nothing to do, which saves time and memory in stores with thousands.
-   * A Raft message or {@link wake} opens them.
-   *
-   * @returns the ids of the closed regions; the others need `Engine.addRegion`
-   * @throws SandboxError ENGINE_*, RAFT_LOG_*, DISK_*
-   */
-  leaveClosed(regions: readonly Replica[]): Promise<ReadonlySet<number>>
-  /** Returns whether a replica has stayed closed since {@link leaveClosed}. */
-  isClosed(regionId: number): boolean
-  /**
-   * Opens a closed replica, calls `beginElection`, and resolves when the group has a leader or cannot elect one soon.
-   * It returns undefined if the replica is not closed.
-   */
-  wake(regionId: number, beginElection: () => void): Promise<void> | undefined
 }

@@ -134,25 +134,6 @@ export class Storage {
     return this.#findEngine(region)?.collector(region.id)
   }
 
-  /** Leaves idle replicas closed until they are needed, and returns their ids; see `Replication.leaveClosed`. */
-  async leaveClosed(regions: readonly Replica[]): Promise<ReadonlySet<number>> {
-    const closedIdsByEngine = [...this.#engines.values()].flatMap(
-      (engine) =>
-        engine.replication?.leaveClosed(regions.filter((region) => this.#findEngine(region) === engine)) ?? [],
-    )
-    return new Set((await Promise.all(closedIdsByEngine)).flatMap((ids) => [...ids]))
-  }
-
-  /** Whether a replica was left closed, and has not been opened since; see `Replication.isClosed`. */
-  isClosed(region: RegionOfEngine): boolean {
-    return this.#findEngine(region)?.replication?.isClosed(region.id) === true
-  }
-
-  /** Opens a replica that was left closed; see `Replication.wake`. */
-  wake(region: RegionOfEngine, beginElection: () => void): Promise<void> | undefined {
-    return this.#findEngine(region)?.replication?.wake(region.id, beginElection)
-  }
-
   /** Whether the region runs here without Raft. Then this store leads it. */
   leadsAlone(region: RegionOfEngine): boolean {
     const engine = this.#findEngine(region)

@@ -6,7 +6,6 @@ import type { EngineListener } from '../engine/engine-listener'
 import type { ReplicaRecords } from '../engine/replica-records'
 import type { NodeFault } from '../model/node-fault'
 import type { Region } from '../model/region'
-import type { Replica } from '../model/replica'
 import type { StoredReplica } from '../raft/node/raft-node-manager'
 import type { RawEngine } from '../raw-engines/raw-engine'
 import type { CoordinatorChannel } from '../rpc/coordinator-channel'
@@ -36,8 +35,6 @@ export interface StoreSettings {
   readonly gcIntervalMs?: number
   /** The time between two rounds of consistency checks of the changed regions. Default 0, which means never. */
   readonly consistencyCheckMs?: number
-  /** The number of replicas that are always opened at the start; further idle ones stay closed. Default: all. */
-  readonly openAtStart?: number
 }
 
 export interface StoreNodeOptions extends StoreIdentity {
@@ -89,9 +86,4 @@ export interface StoreContext extends Pick<
   readonly storage: Storage
   /** Reports a region to the coordinators soon. */
   readonly report: (regionId: number) => void
-  /**
-   * Opens a replica that was left closed, and starts its election; see `Replication.wake`.
-   * @param isPreferred false if other stores are asked at the same time. Default true
-   */
-  readonly wake: (region: Replica, isPreferred?: boolean) => Promise<void> | undefined
 }

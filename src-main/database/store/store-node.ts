@@ -65,8 +65,6 @@ export class StoreNode {
   readonly #periodicChecks: PeriodicChecks
   readonly #lostReplicas: LostReplicas | undefined
   readonly #restoreCheckController = new AbortController()
-  /** The wall time at which the last regular report of all regions began. */
-  #lastRoundAtMs = 0
   /** The time at which the space of removed replicas is reclaimed again, on the monotonic clock. */
   #reclaimAtMs = Infinity
   #startPromise: Promise<void> | undefined
@@ -100,11 +98,7 @@ export class StoreNode {
     }
     const records = this.meta.regions
     this.storage = new Storage(options.createEngines({ rawEngine, timestamps: this.#timestamps, records, listener }))
-    const wake = (region: Replica, isPreferred = true) =>
-      this.storage.wake(region, () => {
-        this.#elections.begin(region.id, { isPreferred, isOneOfAll: !isPreferred })
-      })
-    this.#context = { ...options, meta: this.meta, storage: this.storage, report, wake }
+    this.#context = { ...options, meta: this.meta, storage: this.storage, report }
     const context = this.#context
 
     this.#scans = new ScanSessions({ clock, random: random.fork('scans') })
@@ -123,7 +117,6 @@ export class StoreNode {
       maxBackOffMs: 5_000,
       reportRegionMultiple: 5,
       regionIds: () => this.#regionsToReport().map(({ id }) => id),
-      changingIds: () => this.#changingRegions().map(({ id }) => id),
       send: (scope, signal) => this.#sendHeartbeat(scope, signal),
       receiver: () => coordinators.leaderAddress,
       onWarning,
@@ -192,7 +185,6 @@ export class StoreNode {
       consistency: this.consistency,
       rawEngine,
       probe,
-      wake: this.#context.wake,
       faults: this.options.faults,
       onDataError: this.options.onDataError,
       requests: this.#requests,
@@ -324,16 +316,6 @@ export class StoreNode {
     const isLedHere = ({ leaderStoreId }: { readonly leaderStoreId: number }) => leaderStoreId === this.options.storeId
     const allRegions = this.meta.list()
     return [...allRegions.filter(isLedHere), ...allRegions.filter((region) => !isLedHere(region))]
-  }
-
-  /** Returns the regions whose reports may have changed: open ones, and closed ones measured since the last round. */
-  #changingRegions(): readonly Replica[] {
-    const measuredSinceMs = this.#lastRoundAtMs
-    this.#lastRoundAtMs = this.options.env.clock.wallTimeMs()
-    return this.#regionsToReport().filter(
-      (region) =>
-        !this.storage.isClosed(region) || (this.#regionStats.find(region.id)?.collectedAtMs ?? 0) >= measuredSinceMs,
-    )
   }
 
   async #sendHeartbeat(scope: ReportScope, signal: AbortSignal): Promise<void> {

@@ -38,34 +38,3 @@ test('nothing is kept of a region that is gone, whether the store says so or nam
   expect(reports.leaderOf(8)).toBe(0)
   expect(reports.leaderCount(1)).toBe(1)
 })
-
-test('a region whose replicas are closed has different next leaders, but none of a silent store', () => {
-  const silent = new Set<number>()
-  const reports = new RegionReports((storeId) => silent.has(storeId))
-  const closed = (id: number) =>
-    replicaReportOf(
-      create(RegionMetricsSchema, { id: BigInt(id), storeRegionState: NORMAL, sandbox: { isClosed: true } }),
-    )
-  for (const storeId of [1, 2, 3]) reports.report(storeId, [closed(6), closed(7)], true)
-  expect([reports.leaderOf(6), reports.leaderOf(7)]).toEqual([1, 2])
-  silent.add(2)
-  expect(reports.leaderOf(7)).toBe(3)
-  reports.report(1, [region(7, 1)], true)
-  expect(reports.leaderOf(7)).toBe(1)
-})
-
-test('closed replicas are needed if another one lacks entries, unless the region is led', () => {
-  const reports = new RegionReports()
-  const replica = (lastIndex: bigint, isClosed = true) =>
-    replicaReportOf(create(RegionMetricsSchema, { id: 7n, braftStatus: { lastIndex }, sandbox: { isClosed } }))
-  reports.report(1, [replica(4n)], true)
-  reports.report(2, [replica(4n)], true)
-  expect(reports.replicasToWake().size).toBe(0)
-  // For instance, it has lost its disk.
-  reports.report(3, [replica(0n, false)], true)
-  expect([...reports.replicasToWake()]).toEqual([[7, 1]])
-  reports.report(2, [replica(5n)], true)
-  expect([...reports.replicasToWake()]).toEqual([[7, 2]])
-  reports.report(1, [region(7, 1)], true)
-  expect(reports.replicasToWake().size).toBe(0)
-})

@@ -191,7 +191,6 @@ describe('the leaders of our own cluster, seen from another program', () => {
     const options = {
       topology: { coordinators: 1, stores: 3 },
       engine: 'durable',
-      settings: { openAtStart: 0 },
     } as const
     const simulated = await SimulatedCluster.open(simulatedEnv({ seed: 1 }), options)
     await simulated.run(simulated.host.start())
@@ -210,7 +209,7 @@ describe('the leaders of our own cluster, seen from another program', () => {
   const healthy = { 'no-leader': 0, degraded: 0 }
 
   it.each([undefined, 'rocks'] as const)(
-    'are not missed while an idle region sleeps or is closed (%s)',
+    'are not missed while an idle region sleeps, or after a restart (%s)',
     async (engine) => {
       const { cluster, concernsLater } = await ownCluster(engine)
       expect(await concernsLater()).toMatchObject(healthy)

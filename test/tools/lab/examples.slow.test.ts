@@ -139,7 +139,7 @@ it('figure 8 replaces an entry that two of three stores have on disk', async () 
   const replaced = replicas.filter(({ event }) => event?.kind === 'entries-replaced')
   expect(replaced.map(({ storeId }) => storeId)).toEqual([20_002, 20_001])
   const before = (storeId: number) => replicas.findLast((each) => each.storeId === storeId && each.at < replaced[0]!.at)
-  const entry = { index: 4, term: 3 }
+  const entry = { index: 4, term: 2 }
   for (const storeId of [20_001, 20_002]) {
     const { savedIndex = 0, entries = [] } = before(storeId) ?? {}
     expect(savedIndex).toBeGreaterThanOrEqual(entry.index)

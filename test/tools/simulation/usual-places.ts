@@ -50,8 +50,6 @@ export const usualPlaces: readonly CoveragePoint[] = [
   'a receiver of a snapshot is silent',
   'old files of a log are removed',
   'a failed write stops all replicas of a store',
-  'a message opens a replica that was closed since the start',
-  'a request opens a replica that was closed since the start',
   'a transaction is ended before its first lock',
   'a lock is set twice',
 ]

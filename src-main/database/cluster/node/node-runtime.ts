@@ -189,13 +189,12 @@ export class NodeRuntime implements RunnableNode {
     const { heapUsedBytes, externalBytes, residentBytes } = this.#env.memory()
     const groups = [...(this.#parts.raftManager?.nodes ?? [])]
     const nonRaftCount = regionsWithoutRaft(this.#parts.role).size
-    const closedCount = this.#parts.raftManager?.closedNodes?.size ?? 0
     return Promise.resolve({
       nodeId: this.#config.nodeId,
       role: this.#config.role,
       state: this.#stopPromise !== undefined ? 'stopping' : this.#faults.failure ? 'failed' : 'running',
       uptimeMs: this.#env.clock.monotonicMs() - this.#startedAtMs,
-      regionCount: nonRaftCount + closedCount + groups.filter(({ hasFailed }) => !hasFailed).length,
+      regionCount: nonRaftCount + groups.filter(({ hasFailed }) => !hasFailed).length,
       leaderCount: nonRaftCount + groups.filter(({ isLeader }) => isLeader).length,
       eventLoopDelay: this.#eventLoopMeter.read(),
       memory: { heapUsedBytes, externalBytes, processResidentBytes: residentBytes ?? 0 },

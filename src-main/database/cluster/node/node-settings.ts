@@ -22,8 +22,6 @@ export interface NodeSettings {
   readonly maxMessageBytes: number
   /** The time that a stopping node waits for calls in flight. */
   readonly stopGraceMs: number
-  /** The number of replicas that a store opens at its start. Others stay closed until needed, unless they have work to do. */
-  readonly openAtStart: number
   /** The interval of consistency checks of a store's changed regions. With 0, only stores with their own engine are checked. */
   readonly consistencyCheckMs: number
 }
@@ -42,7 +40,6 @@ export const DEFAULT_NODE_SETTINGS: NodeSettings = {
   schedulers: 'off',
   maxMessageBytes: 64 * 1024 * 1024,
   stopGraceMs: 2_000,
-  openAtStart: 256,
   consistencyCheckMs: 0,
 }
 
@@ -76,7 +73,6 @@ export function readNodeSettings(data: PlainData): NodeSettings {
     schedulers: data.optional('schedulers')?.oneOf(schedulerModes) ?? defaults.schedulers,
     maxMessageBytes: data.optional('maxMessageBytes')?.integer(1024, ONE_GIBIBYTE) ?? defaults.maxMessageBytes,
     stopGraceMs: readTime('stopGraceMs'),
-    openAtStart: data.optional('openAtStart')?.integer(0, Number.MAX_SAFE_INTEGER) ?? defaults.openAtStart,
     consistencyCheckMs: data.optional('consistencyCheckMs')?.integer(0, ONE_HOUR_MS) ?? defaults.consistencyCheckMs,
   }
 }

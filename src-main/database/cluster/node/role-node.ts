@@ -108,7 +108,6 @@ function createStore(parts: RoleNodeParts): RoleNode {
       heartbeatIntervalMs: settings.storeHeartbeatMs,
       gcIntervalMs: gcIntervalMs(settings),
       consistencyCheckMs: settings.consistencyCheckMs || (config.checksRows === true ? OWN_ENGINE_CHECK_MS : 0),
-      openAtStart: settings.openAtStart,
     },
     hostMetrics: () => hostMetrics(env, config.directory),
     probe,

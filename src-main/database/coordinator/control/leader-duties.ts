@@ -4,7 +4,6 @@ import { Liveness } from '../liveness/liveness'
 import type { RegionReports } from '../liveness/region-reports'
 import { stores } from '../meta/meta-table'
 import { Scheduler } from '../scheduling/scheduler'
-import { ClosedReplicaWaker } from './closed-replica-waker'
 import { JobRunner, type JobRunnerOptions } from './job-runner'
 import type { ControlFunction } from './meta-control'
 import { WaitingCalls } from './waiting-calls'
@@ -21,7 +20,6 @@ export class LeaderDuties {
   readonly waitingCalls: WaitingCalls
   readonly #options: LeaderDutiesOptions
   readonly #jobRunner: JobRunner
-  readonly #replicaWaker: ClosedReplicaWaker
   /** The term that this work belongs to; 0 while this coordinator does not lead. */
   #ledTerm = 0
   #hasEnded = false
@@ -30,7 +28,6 @@ export class LeaderDuties {
     this.#options = options
     const { clock, control, settings, tracer } = options
     this.#jobRunner = new JobRunner(options)
-    this.#replicaWaker = new ClosedReplicaWaker(options)
     this.liveness = new Liveness(clock, settings.storeOfflineMs, (storeIds) => {
       this.#commitInBackground((draft) => {
         for (const storeId of storeIds) {
@@ -68,7 +65,6 @@ export class LeaderDuties {
   #stopAll(): void {
     this.#ledTerm = 0
     this.#jobRunner.stop()
-    this.#replicaWaker.stop()
     this.scheduler.stop()
     this.liveness.stop()
     this.waitingCalls.rejectAll()
@@ -90,7 +86,6 @@ export class LeaderDuties {
     const knownStores = view.list(stores).filter(({ state }) => state !== 'STORE_NEW')
     this.liveness.start(knownStores.map(({ id }) => id))
     this.#jobRunner.start()
-    this.#replicaWaker.start()
     this.scheduler.start()
   }
 

@@ -16,13 +16,6 @@ export class RegionReports implements ReplicaReports {
   /** The ids of each store's regions. A store is missing until it has sent this leader a full list. */
   readonly #regionIdsByStore = new Map<number, Set<number>>()
 
-  readonly #isSilent: (storeId: number) => boolean
-
-  /** `isSilent` returns whether a store's heartbeats have timed out. */
-  constructor(isSilent: (storeId: number) => boolean = () => false) {
-    this.#isSilent = isSilent
-  }
-
   clear(): void {
     this.#replicasByStore.clear()
     this.#regionIdsByStore.clear()
@@ -83,44 +76,9 @@ export class RegionReports implements ReplicaReports {
     return this.#regionIdsByStore.get(storeId)?.has(regionId) ?? true
   }
 
-  /** Returns the store that leads the region, or will lead it when it is next used, or 0 if it is unknown. */
+  /** Returns the store that leads the region, or 0 if it is unknown. */
   leaderOf(regionId: number): number {
-    const leaderId = this.#leaders.get(regionId)?.storeId ?? 0
-    // Since the leader fell silent, the other stores may have restarted with closed replicas.
-    return leaderId !== 0 && !this.#isSilent(leaderId) ? leaderId : this.#nextLeaderOf(regionId) || leaderId
-  }
-
-  /** Returns the store whose closed replica must be woken, for each region that has no leader and whose logs differ in length. */
-  replicasToWake(): ReadonlyMap<number, number> {
-    const logs = new Map<number, { readonly storeId: number; readonly lastIndex: number; readonly isClosed: boolean }>()
-    const storeByRegion = new Map<number, number>()
-    for (const [storeId, replicas] of this.#replicasByStore) {
-      if (this.#isSilent(storeId)) continue
-      for (const [regionId, { isClosed, raft }] of replicas) {
-        if (raft === undefined || this.#hasLiveLeader(regionId)) continue
-        const candidate = { storeId, lastIndex: raft.lastIndex, isClosed }
-        const other = logs.get(regionId) ?? candidate
-        // An open replica with more entries campaigns by itself.
-        const isCandidateBetter = candidate.isClosed && (!other.isClosed || candidate.lastIndex > other.lastIndex)
-        const best = isCandidateBetter ? candidate : other
-        logs.set(regionId, best)
-        if (candidate.lastIndex !== other.lastIndex && best.isClosed) storeByRegion.set(regionId, best.storeId)
-      }
-    }
-    return storeByRegion
-  }
-
-  #hasLiveLeader(regionId: number): boolean {
-    const leader = this.#leaders.get(regionId)
-    return leader !== undefined && !this.#isSilent(leader.storeId)
-  }
-
-  /** Chooses the store to lead a region whose replicas are all closed. The choice varies with the region id. */
-  #nextLeaderOf(regionId: number): number {
-    const closedStoreIds: number[] = []
-    for (const [storeId, replicas] of this.#replicasByStore)
-      if (replicas.get(regionId)?.isClosed === true && !this.#isSilent(storeId)) closedStoreIds.push(storeId)
-    return closedStoreIds.sort((left, right) => left - right)[regionId % closedStoreIds.length] ?? 0
+    return this.#leaders.get(regionId)?.storeId ?? 0
   }
 
   replicaOn(storeId: number, regionId: number): ReplicaReport | undefined {
@@ -129,7 +87,7 @@ export class RegionReports implements ReplicaReports {
 
   /** Returns the latest report from the region's leader. */
   leaderReport(regionId: number): ReplicaReport | undefined {
-    return this.#leaders.get(regionId)?.replica ?? this.replicaOn(this.leaderOf(regionId), regionId)
+    return this.#leaders.get(regionId)?.replica
   }
 
   leaderCount(storeId: number): number {

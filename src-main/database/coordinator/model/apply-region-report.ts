@@ -42,8 +42,7 @@ export function applyRegionReport(
   for (const replica of replicas) {
     applyRegionChange(draft, context, replica) // @stage coordinator.applyReport
     const region = draft.get(regions, replica.regionId)
-    if (region !== undefined && region.state !== 'REGION_DELETING')
-      applyReplica(draft, context, region, storeId, replica) // @stage coordinator.applyReport:CreateTable coordinator.applyReport:CreateRegion
+    if (region !== undefined && region.state !== 'REGION_DELETING') applyReplica(draft, region, storeId, replica) // @stage coordinator.applyReport:CreateTable coordinator.applyReport:CreateRegion
     if (replica.state === 'DELETED') {
       deletions ??= new ReplicaDeletions(draft, context)
       deletions.confirm(storeId, replica.regionId) // @stage coordinator.applyReport:DropTable coordinator.applyReport:DropRegion
@@ -77,10 +76,9 @@ export function applyRegionReport(
  */
 function applyReplica(
   draft: MetaDraft,
-  { reports }: ControlContext,
   region: RegionEntry,
   storeId: number,
-  { region: reported, state: replicaState, leaderStoreId, isClosed }: ReplicaReport,
+  { region: reported, state: replicaState, leaderStoreId }: ReplicaReport,
 ): void {
   let updatedRegion = region
   // A new range is ignored here: only `applyRegionChange` can change ranges without leaving a gap or an overlap.
@@ -95,9 +93,7 @@ function applyReplica(
     draft.put(regions, region.id, updatedRegion)
   }
   const state = STATE_OF_LEADER.get(replicaState)
-  // The cluster may have stopped before the coordinators learned the state, and then all replicas can stay closed.
-  const willLead = isClosed && reports.leaderOf(region.id) === storeId
-  if (state !== undefined && (leaderStoreId === storeId || willLead) && mayLead(updatedRegion, storeId, reported)) {
+  if (state !== undefined && leaderStoreId === storeId && mayLead(updatedRegion, storeId, reported)) {
     setRegionState(draft, updatedRegion, state)
   }
 }

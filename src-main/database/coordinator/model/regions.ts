@@ -11,7 +11,8 @@ import { clusterFlags, deletedRegions, jobs, regions, stores, type MetaView } fr
 import type { DeletedRegion } from '../meta/row-codecs'
 import { planJob } from './jobs'
 
-const MAX_REGIONS = 40_000
+/** Every replica is open in its store, and takes memory and time at each start. */
+const MAX_REGIONS = 10_000
 
 /**
  * Returns the region with this id.

@@ -51,12 +51,6 @@ export async function readRaftRecord(reader: RawReader, regionId: number): Promi
   return bytes === undefined ? EMPTY_RAFT_RECORD : decodeRaftRecord(bytes)
 }
 
-/** Works like {@link readRaftRecord} for several regions, and returns the records in their order. */
-export async function readRaftRecords(reader: RawReader, regionIds: readonly number[]): Promise<readonly RaftRecord[]> {
-  const encodedRecords = await reader.getMany(regionIds.map(raftRecordKey), { columnFamily: META_FAMILY })
-  return encodedRecords.map((bytes) => (bytes === undefined ? EMPTY_RAFT_RECORD : decodeRaftRecord(bytes)))
-}
-
 /**
  * Encodes a record as RaftMeta of proto/sandbox/storage.proto. It builds no message object, because it runs for each
  * batch of applied entries.

@@ -1,4 +1,3 @@
-import { markCovered } from '#base/coverage-points'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { nodeOfMember } from '#database/model/member-id'
 import type { Members } from '#database/model/peer'
@@ -27,13 +26,9 @@ import { readSnapshot } from '../transactions/read-snapshot'
 import type { TransactionReader } from '../transactions/transaction-reader'
 import type { TransactionRequestOf, TransactionResponses, TransactionKind } from '../transactions/transaction-request'
 import type { WriteDatum, WriteResult } from '../write-data'
-import { ClosedReplicas } from './closed-replicas'
 import { requireApplied, refusalError } from './proposal-outcome'
 import { RegionReplica, type RaftKvEngineOptions } from './region-replica'
 import { transferLeadershipTraced } from './transfer-leadership'
-
-/** How long to wait for the first leader of replicas that were closed. */
-const ELECTION_WAIT_MS = 1_000
 
 /** The replicated engine (RaftStoreEngine in dingo-store): one Raft group per region, all on one raw engine. */
 export class RaftKvEngine implements Engine, Replication {
@@ -43,9 +38,6 @@ export class RaftKvEngine implements Engine, Replication {
   readonly #store: MvccStore
   readonly #readMode: ReadMode
   readonly #replicas = new Map<number, RegionReplica>()
-  readonly #closedReplicas: ClosedReplicas
-  /** The pending first elections of replicas that were just woken, by region id. */
-  readonly #pendingElections = new Map<number, Promise<void>>()
   readonly #busyRegionIds = new Set<number>()
   #closePromise: Promise<void> | undefined
 
@@ -53,61 +45,18 @@ export class RaftKvEngine implements Engine, Replication {
     this.#options = options
     this.#store = new MvccStore(options.rawEngine)
     this.#readMode = options.readMode ?? 'read-index'
-    this.#closedReplicas = new ClosedReplicas(options.raftManager, (region) => this.#startClosedReplica(region))
   }
 
   get rawEngine(): RawEngine {
     return this.#store.rawEngine
   }
 
-  leaveClosed(regions: readonly Replica[]): Promise<ReadonlySet<number>> {
-    return this.#closedReplicas.add(regions, this.#options.rawEngine)
-  }
-
-  isClosed(regionId: number): boolean {
-    return this.#closedReplicas.has(regionId)
-  }
-
-  wake(regionId: number, beginElection: () => void): Promise<void> | undefined {
-    const pendingElection = this.#pendingElections.get(regionId)
-    const pendingOpen = pendingElection === undefined ? this.#closedReplicas.open(regionId) : undefined
-    if (pendingOpen === undefined) return pendingElection
-    markCovered('a request opens a replica that was closed since the start')
-    const election = this.#waitForLeader(regionId, pendingOpen, beginElection).finally(() =>
-      this.#pendingElections.delete(regionId),
-    )
-    this.#pendingElections.set(regionId, election)
-    return election
-  }
-
-  async #waitForLeader(regionId: number, pendingOpen: Promise<void>, beginElection: () => void): Promise<void> {
-    await pendingOpen
-    beginElection()
-    const leadership = this.#replicas.get(regionId)?.leadership
-    await leadership?.untilLeaderKnown(ELECTION_WAIT_MS)
-    await leadership?.untilReady(ELECTION_WAIT_MS)
-  }
-
-  /** Starts a closed replica. A failure is reported to the listener instead of being thrown. */
-  async #startClosedReplica(region: Replica): Promise<void> {
-    try {
-      await this.#startReplica(region, undefined)
-    } catch (thrown) {
-      if (this.#closePromise === undefined) this.#options.listener?.failed?.(region.id, SandboxError.from(thrown))
-    }
-  }
-
   async addRegion(region: Replica, peers: Members | undefined, onStep?: OnNodeStep): Promise<void> {
     const existingReplica = this.#replicas.get(region.id)
-    if (this.isClosed(region.id) || (existingReplica !== undefined && existingReplica.failure === undefined))
-      throw regionExists(region.id)
-    await this.#startReplica(region, peers, onStep)
-  }
-
-  async #startReplica(region: Replica, peers: Members | undefined, onStep?: OnNodeStep): Promise<void> {
+    if (existingReplica !== undefined && existingReplica.failure === undefined) throw regionExists(region.id)
     await this.#runExclusively(region.id, async () => {
       // Until the new replica runs, requests get the error of the failed one.
-      await this.#replicas.get(region.id)?.stop({ deleteFiles: false })
+      await existingReplica?.stop({ deleteFiles: false })
       const replica = await this.#createReplica(region, peers, onStep)
       if (this.#closePromise !== undefined) {
         await replica.stop({ deleteFiles: false })
@@ -118,7 +67,6 @@ export class RaftKvEngine implements Engine, Replication {
   }
 
   async removeRegion(regionId: number, onStep?: OnNodeStep): Promise<void> {
-    if (this.isClosed(regionId)) await this.#closedReplicas.forget(regionId)
     await this.#runExclusively(regionId, async () => {
       const replica = this.#replicas.get(regionId)
       this.#replicas.delete(regionId)
@@ -134,7 +82,7 @@ export class RaftKvEngine implements Engine, Replication {
   }
 
   async deleteData(region: Replica): Promise<void> {
-    if (this.#replicas.has(region.id) || this.isClosed(region.id)) throw regionExists(region.id)
+    if (this.#replicas.has(region.id)) throw regionExists(region.id)
     await this.#runExclusively(region.id, () => deleteRegionData(this.#store, region))
   }
 
@@ -161,12 +109,11 @@ export class RaftKvEngine implements Engine, Replication {
   }
 
   async newReader(context: EngineContext): Promise<EngineReader> {
-    const closedAt = context.readMode === 'local' ? this.#closedReplicas.safePointOf(context.regionId) : undefined
-    const bounds = closedAt === undefined ? (await this.#readableReplica(context)).machine : { safePoint: closedAt }
+    const { machine } = await this.#readableReplica(context)
     return new MvccReader(
       this.#store,
       () => this.#options.env.clock.wallTimeMs(),
-      () => bounds.safePoint,
+      () => machine.safePoint,
       context.trace,
     )
   }
@@ -182,17 +129,11 @@ export class RaftKvEngine implements Engine, Replication {
 
   collector(regionId: number): Collector | undefined {
     const replica = this.#replicas.get(regionId)
-    if (replica !== undefined) return replica.leadership.isReady ? replica.collector : undefined
-    return this.#closedReplicas.collectorOf(regionId, this.#options.rawEngine, async () => {
-      await this.wake(regionId, () => {
-        this.campaign(regionId)
-      })
-      return this.#requireReplica(regionId)
-    })
+    return replica?.leadership.isReady === true ? replica.collector : undefined
   }
 
   status(regionId: number): RaftNodeStatus | undefined {
-    return this.#replicas.get(regionId)?.node.status() ?? this.#closedReplicas.status(regionId)
+    return this.#replicas.get(regionId)?.node.status()
   }
 
   async changeRegion(context: EngineContext, change: RegionChange): Promise<void> {
@@ -319,7 +260,6 @@ export class RaftKvEngine implements Engine, Replication {
     const replicas = [...this.#replicas.values()]
     this.#replicas.clear()
     const stopResults = await Promise.allSettled(replicas.map((replica) => replica.stop({ deleteFiles: false })))
-    await this.#closedReplicas.idle()
     const failedStop = stopResults.find((end) => end.status === 'rejected')
     if (failedStop !== undefined) throw SandboxError.from(failedStop.reason)
   }

@@ -25,7 +25,6 @@ export class RegionLeadership {
   readonly #lossEmitter = new Emitter<void>(rethrow)
   /** Fires when this replica stops leading. {@link leader} may be known already. */
   readonly onLost = this.#lossEmitter.event
-  readonly #leaderFoundEmitter = new Emitter<void>(rethrow)
 
   constructor(regionId: number, clock: Clock, listener: EngineListener) {
     this.#regionId = regionId
@@ -50,20 +49,6 @@ export class RegionLeadership {
     })
   }
 
-  /** Resolves when a leader is known, or after the timeout. */
-  async untilLeaderKnown(timeoutMs: number): Promise<void> {
-    if (this.leader !== 0) return
-    await new Promise<void>((resolve) => {
-      const finish = () => {
-        timer.cancel()
-        unsubscribe()
-        resolve()
-      }
-      const timer = this.#clock.setTimer(timeoutMs, finish)
-      const unsubscribe = this.#leaderFoundEmitter.event(finish)
-    })
-  }
-
   /** Records a new role or leader that the Raft node reports, and notifies the listeners. */
   roleChanged({ leader: leaderId, role }: RoleState, currentTerm: number): void {
     const leader = nodeOfMember(leaderId)
@@ -76,7 +61,6 @@ export class RegionLeadership {
     const isNewLeader = leader !== this.leader
     this.leader = leader
     if (hasLostLeadership) this.#lossEmitter.fire()
-    if (leader !== 0) this.#leaderFoundEmitter.fire()
     if (isNewLeader) this.#listener.leaderChanged?.(this.#regionId, leader)
   }
 
@@ -91,7 +75,6 @@ export class RegionLeadership {
   /** Gives up leadership and ends all waits, because the replica stops. */
   end(): void {
     this.#stopLeading()
-    this.#leaderFoundEmitter.fire()
     this.term = 0
     this.leader = 0
   }

@@ -70,13 +70,6 @@ export type RaftGroupOptions<Result> = Pick<
   'regionId' | 'incarnation' | 'stateMachine' | 'initialMembers' | 'lostBeforeTerm' | 'observer' | 'settings'
 > & { readonly onStep?: OnNodeStep | undefined }
 
-/** The stored Raft nodes that are not open yet, because they have not been needed. */
-export interface ClosedNodes {
-  readonly size: number
-  /** Queues the opening of a closed node that got a message. Returns undefined if it is not closed. Never rejects. */
-  openThrottled(regionId: number): Promise<void> | undefined
-}
-
 /** A Raft node as the manager lists it: without `propose`, whose result type only its owner knows. */
 export type ManagedNode = Omit<RaftNode<unknown>, 'propose'>
 
@@ -112,8 +105,6 @@ export class RaftNodeManager {
   readonly #removals = new Emitter<number>(this.#onListenerError)
   /** Fires with a region that no longer has a node here and whose files are deleted. */
   readonly onRemoved = this.#removals.event
-  /** The replicas that are stored but not open. The code that keeps them sets this field. */
-  closedNodes: ClosedNodes | undefined
   #closePromise: Promise<void> | undefined
 
   /** Starts to listen on the transport. */
@@ -148,12 +139,7 @@ export class RaftNodeManager {
       run: Math.floor(options.env.clock.wallTimeMs()),
       electionTicks,
       ticks: this.#tickSchedule,
-      findReceiver: (regionId) => {
-        const node = this.#nodes.get(regionId)
-        // This heartbeat is dropped, but the leader repeats it.
-        if (node === undefined) void this.closedNodes?.openThrottled(regionId)
-        return node
-      },
+      findReceiver: (regionId) => this.#nodes.get(regionId),
       allReceivers: () => this.#nodes.values(),
     })
     this.#ticker = new Ticker(options.env.clock, tickMs, toTicks(heartbeatMs), {
@@ -174,11 +160,8 @@ export class RaftNodeManager {
         this.#heartbeats.receive(from, message)
         return
       }
-      const { regionId } = message
-      const node = this.#nodes.get(regionId)
-      if (node !== undefined) node.receive(from, message)
       // The sender repeats messages for a region that is not open yet.
-      else void this.closedNodes?.openThrottled(regionId)?.then(() => this.#nodes.get(regionId)?.receive(from, message))
+      this.#nodes.get(message.regionId)?.receive(from, message)
     })
   }
 
@@ -188,12 +171,6 @@ export class RaftNodeManager {
 
   /** Returns the open Raft node of a region, or undefined if there is none. */
   find(regionId: number): ManagedNode | undefined {
-    return this.#nodes.get(regionId)
-  }
-
-  /** Works like {@link find}, but first opens a node that is still closed. */
-  async wake(regionId: number): Promise<ManagedNode | undefined> {
-    if (!this.#nodes.has(regionId)) await this.closedNodes?.openThrottled(regionId)
     return this.#nodes.get(regionId)
   }
 

@@ -42,6 +42,8 @@ export class RangeIngester {
   readonly #runningRanges = new Set<RangeStreamHeader>()
   readonly #runningIds = new Set<string>()
   #lastIngestNumber = 0
+  /** Undefined until the markers are first read. Each replica asks for them when it opens, and there are usually none. */
+  #mayHaveMarkers: boolean | undefined
 
   constructor(target: IngestTarget) {
     this.#target = target
@@ -62,9 +64,12 @@ export class RangeIngester {
 
   /** Returns the ingests that were interrupted: they have a marker, but are no longer running. */
   async listIncomplete(): Promise<IncompleteIngest[]> {
+    if (this.#mayHaveMarkers === false) return []
     const markers: IncompleteIngest[] = []
     const markerRange = prefixRange(new TextEncoder().encode(MARKER_PREFIX))
-    for (const { key, value } of await this.#target.readAll(systemColumnFamily, markerRange)) {
+    const entries = await this.#target.readAll(systemColumnFamily, markerRange)
+    this.#mayHaveMarkers ??= entries.length > 0
+    for (const { key, value } of entries) {
       const id = new TextDecoder().decode(key).slice(MARKER_PREFIX.length)
       this.#lastIngestNumber = Math.max(this.#lastIngestNumber, Number.parseInt(id, 16))
       if (!this.#runningIds.has(id)) markers.push({ id, ...decodeHeaderPayload(value) })
@@ -127,6 +132,7 @@ export class RangeIngester {
     const supersededIds = await this.#findSupersededIds(stream)
     const id = (++this.#lastIngestNumber).toString(16).padStart(16, '0')
     this.#runningIds.add(id)
+    this.#mayHaveMarkers = true
     try {
       await write([...supersededIds.map(deleteMarker), putMarker(id, stream), ...clearRange(stream)])
       await this.#secondPass(source, stream, (puts) => write(puts))

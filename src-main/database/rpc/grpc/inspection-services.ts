@@ -3,7 +3,11 @@ import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt'
 import type { Server } from '@grpc/grpc-js'
 import { ReflectionService } from '@grpc/reflection'
 import { HealthImplementation } from 'grpc-health-check'
+import { getOrInsert } from '#base/collections'
 import { asBuffer } from './byte-view'
+
+/** The nodes of a thread share these, because building one decodes all descriptors of the protocol. */
+const reflectionByServices = new Map<string, ReflectionService>()
 
 /**
  * Adds reflection (v1 and v1alpha) and health checks, for tools such as grpcurl. Returns a function that sets the
@@ -11,11 +15,7 @@ import { asBuffer } from './byte-view'
  */
 export function addInspectionServices(server: Server, services: readonly DescService[]): (isServing: boolean) => void {
   const serviceNames = services.map((service) => service.typeName)
-  const descriptorsByFile = new Map<string, Buffer>()
-  for (const service of services) collectFileDescriptors(service.file, descriptorsByFile)
-  // ReflectionService expects a whole package definition, but reads only its file descriptors.
-  const descriptors = { format: 'descriptors', type: {}, fileDescriptorProtos: [...descriptorsByFile.values()] }
-  new ReflectionService({ descriptors } as never, { services: serviceNames }).addToServer(server)
+  getOrInsert(reflectionByServices, serviceNames.join(), () => createReflection(services)).addToServer(server)
 
   const health = new HealthImplementation()
   health.addToServer(server)
@@ -24,6 +24,14 @@ export function addInspectionServices(server: Server, services: readonly DescSer
   }
   setHealth(true)
   return setHealth
+}
+
+function createReflection(services: readonly DescService[]): ReflectionService {
+  const descriptorsByFile = new Map<string, Buffer>()
+  for (const service of services) collectFileDescriptors(service.file, descriptorsByFile)
+  // ReflectionService expects a whole package definition, but reads only its file descriptors.
+  const descriptors = { format: 'descriptors', type: {}, fileDescriptorProtos: [...descriptorsByFile.values()] }
+  return new ReflectionService({ descriptors } as never, { services: services.map(({ typeName }) => typeName) })
 }
 
 /** Adds the descriptor of a .proto file and those of its imports. */

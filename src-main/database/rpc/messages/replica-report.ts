@@ -27,8 +27,6 @@ export interface ReplicaReport {
   /** The last job that changed the region's range, state or peers, or 0 if there was none. */
   readonly lastChangeJobId: number
   readonly frozen: Freeze | undefined
-  /** Whether the replica is closed until it is needed. Its region has no leader until the store opens it. */
-  readonly isClosed: boolean
   /** The Raft status, or undefined unless the replica runs. Peers are named as in braft: `host:port:incarnation`. */
   readonly raft: Plain<BRaftStatus> | undefined
   /** The epoch version of the replica's Raft snapshot. Undefined if the snapshot suits every version, as this program's do. */
@@ -76,7 +74,6 @@ export function replicaReportOf(message: RegionMetrics): ReplicaReport {
     state: enumName(StoreRegionState, message.storeRegionState),
     region: regionDefinition && regionOf(regionDefinition),
     frozen: sandbox?.frozen && freezeOf(sandbox.frozen),
-    isClosed: sandbox?.isClosed === true,
     raft: braftStatus && braftStatusOf(braftStatus),
     snapshotVersion:
       message.snapshotEpochVersion === ANY_EPOCH_VERSION ? undefined : Number(message.snapshotEpochVersion),
@@ -149,7 +146,6 @@ export function replicaReportMessage(report: ReplicaReport): RegionMetrics {
     $typeName: 'dingodb.sandbox.replica.ReplicaReport',
     lastChangeJobId: BigInt(report.lastChangeJobId),
     frozen: frozen && freezeMessage(frozen),
-    isClosed: report.isClosed,
     currentSize: stats && floorToBigInt(stats.currentBytes),
   }
   if (stats === undefined) return message

@@ -124,9 +124,8 @@ export class ConsistencyChecker {
 
   /** Appends the entry of a check, and returns this replica's snapshot at that entry. */
   async #beginCheck(regionId: bigint, key: Uint8Array, signal: AbortSignal): Promise<CheckSnapshot> {
-    const { meta, storage, wake } = this.#context
+    const { meta, storage } = this.#context
     const region = requireRegionById(meta, regionId)
-    await wake(region)
     if (signal.aborted) throw requestCancelled(region.id)
     if (!rangeContains(region.range, key)) {
       const message = text('rowComparison.keyMoved', { region: String(regionId) })

@@ -40,14 +40,6 @@ const tracedOperations: Readonly<Partial<Record<CommandType, OperationName>>> = 
   CMD_TRANSFER_LEADER: 'TransferLeaderRegion',
 }
 
-const NEEDS_OPEN_REPLICA: ReadonlySet<CommandType> = new Set([
-  'CMD_SPLIT',
-  'CMD_MERGE',
-  'CMD_CHANGE_PEER',
-  'CMD_TRANSFER_LEADER',
-  'CMD_SNAPSHOT',
-])
-
 const REMOVAL_COMMANDS: readonly CommandType[] = ['CMD_DELETE', 'CMD_PURGE', 'CMD_STOP']
 /** The initial back-off of a removal that lacks disk space. It doubles with each failure. */
 const FIRST_RETRY_MS = 1_000
@@ -146,17 +138,11 @@ export class RegionController {
    * command (unless it is marked as `retry`), and the errors of each type's handler.
    */
   async submit(messages: readonly RegionCmd[], traceId?: string): Promise<readonly RegionCommandResponse[]> {
-    const parsedCommands = messages.map((message) => ({ message, command: parseCommand(message) }))
-    const closedReplicas = parsedCommands.flatMap(({ command }) => {
-      if (SandboxError.is(command) || !NEEDS_OPEN_REPLICA.has(command.type)) return []
-      const region = this.#context.meta.find(command.regionId)
-      return region !== undefined && this.#context.storage.isClosed(region) ? [region] : []
-    })
-    if (closedReplicas.length > 0) await Promise.all(closedReplicas.map(async (region) => this.#context.wake(region)))
     const acceptedCommands: RegionCommand[] = []
     // The save is deferred, so that it begins after all commands below are checked.
     const saveResult = Promise.resolve().then(() => this.#saveToJournal(acceptedCommands))
-    const responses = parsedCommands.map(async ({ message, command }): Promise<RegionCommandResponse> => {
+    const responses = messages.map(async (message): Promise<RegionCommandResponse> => {
+      const command = parseCommand(message)
       if (SandboxError.is(command)) return { message, refusal: command }
       let refusal: SandboxError | undefined
       try {

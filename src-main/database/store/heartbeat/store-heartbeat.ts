@@ -14,8 +14,6 @@ export interface StoreHeartbeatOptions {
   readonly reportRegionMultiple: number
   /** Returns the ids of the regions in the order in which to report them. */
   readonly regionIds: () => readonly number[]
-  /** Returns the ids of the regions whose report may differ from the last one. Default: all. */
-  readonly changingIds?: () => readonly number[]
   /** Sends one report, and rejects if the coordinators did not accept it. */
   readonly send: (scope: ReportScope, signal: AbortSignal) => Promise<void>
   /** Returns the coordinator that accepted the last report. */
@@ -164,11 +162,11 @@ export class StoreHeartbeat {
 
   /** Sends a periodic heartbeat, with the next batch of a full report if one is due. */
   async #sendRegularHeartbeat(): Promise<void> {
-    const { regionIds, changingIds = regionIds, reportRegionMultiple } = this.#options
+    const { regionIds, reportRegionMultiple } = this.#options
     if (this.#remainingRegionIds.length === 0 && this.#regularHeartbeatCount % reportRegionMultiple === 0) {
       if (regionIds().length <= MAX_REPORTED_REGIONS) return this.#sendFullReport()
       await this.#sendReport('region-ids')
-      this.#remainingRegionIds = changingIds()
+      this.#remainingRegionIds = regionIds()
     }
     const batch = this.#remainingRegionIds.slice(0, MAX_REPORTED_REGIONS)
     await this.#sendReport(batch.length === 0 ? 'store' : new Set(batch))

@@ -123,7 +123,6 @@ export class StoreReporter {
       leaderStoreId,
       lastChangeJobId,
       frozen,
-      isClosed: storage.isClosed(replica),
       raft: status && reportedRaftStatus(status, (storeId) => meta.server.raftLocationOf(storeId)),
       stats: this.#regionStats.find(id),
     }

@@ -34,10 +34,7 @@ import { storageContext, type Storage } from '../storage'
 import { requireRegionById, selectRegions } from './node-service'
 
 /** The parts of a store that DebugService uses. */
-export interface InspectionContext extends Pick<
-  StoreServiceContext,
-  'regions' | 'storage' | 'server' | 'report' | 'wake'
-> {
+export interface InspectionContext extends Pick<StoreServiceContext, 'regions' | 'storage' | 'server' | 'report'> {
   readonly meta: { readonly changes: Pick<RegionChangeRecorder, 'list'> }
   readonly controller: Pick<RegionController, 'commands'>
   readonly timestamps: Pick<CoordinatorTimestampProvider, 'metrics'>
@@ -57,7 +54,7 @@ const MAX_DUMPED_BYTES = 16 * 1024 * 1024
  * that bypass the coordinators are not supported.
  */
 export function createDebugService(context: InspectionContext): ServiceHandlers<typeof DebugService> {
-  const { regions, storage, rawEngine, wake } = context
+  const { regions, storage, rawEngine } = context
   const handlers = createDebugHandlers(context)
   return {
     async debug(request) {
@@ -77,7 +74,6 @@ export function createDebugService(context: InspectionContext): ServiceHandlers<
 
     async snapshot({ regionId }) {
       const region = requireRegionById(regions, regionId)
-      await wake(region)
       await storage.replicationOf(region, Errno.ERAFT_NOT_NEED_SNAPSHOT).saveSnapshot(region.id)
       return {}
     },
@@ -85,7 +81,6 @@ export function createDebugService(context: InspectionContext): ServiceHandlers<
     async transferLeader({ regionId, peer }) {
       const region = requireRegionById(regions, regionId)
       const targetStoreId = toNumber(peer?.storeId ?? 0n, 'The id of the store to lead')
-      await wake(region)
       if (storage.leadsAlone(region) && storage.statusOf(region)?.leaderPeerId === targetStoreId) return {}
       await storage.replicationOf(region, Errno.ERAFT_TRANSFER_LEADER).transferLeader(region.id, targetStoreId)
       return {}
@@ -129,9 +124,8 @@ function createDebugHandlers(
       const followerRegoinIds = regions.filter((region) => !isLeader(region)).map(({ id }) => id)
       const leaderCount = leaderRegoinIds.length
       const followerCount = followerRegoinIds.length
-      const sandbox = { regionIds: regions.filter((region) => storage.isClosed(region)).map(({ id }) => id) }
       return {
-        regionMetaStat: { stateCounts, leaderCount, leaderRegoinIds, followerCount, followerRegoinIds, sandbox },
+        regionMetaStat: { stateCounts, leaderCount, leaderRegoinIds, followerCount, followerRegoinIds },
       }
     },
 

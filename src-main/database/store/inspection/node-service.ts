@@ -20,10 +20,9 @@ export function createNodeService({
   storage,
   server,
   controller,
-  wake,
   faults,
   consistency,
-}: Pick<StoreServiceContext, 'regions' | 'storage' | 'server' | 'wake' | 'faults'> & {
+}: Pick<StoreServiceContext, 'regions' | 'storage' | 'server' | 'faults'> & {
   readonly controller: Pick<RegionController, 'isCreating'>
   readonly consistency: { readonly differences: Pick<KnownDifferences, 'list'> }
 }): ServiceHandlers<typeof NodeService> {
@@ -43,7 +42,7 @@ export function createNodeService({
 
     getRegionInfo: ({ regionIds }) => ({ regions: selectRegions(regions, regionIds).map(replicaMessage) }),
 
-    async getRaftStatus({ regionIds }) {
+    getRaftStatus({ regionIds }) {
       // A region that is still being created must not be reported as missing, or a store that lost its disk would
       // bootstrap its group a second time (LostReplicas).
       const creating = regionIds.map(Number).find((id) => regions.find(id) === undefined && controller.isCreating(id))
@@ -51,11 +50,8 @@ export function createNodeService({
         const message = `This store is still creating region ${creating}. Try again soon.`
         throw dingoError(Errno.EREGION_UNAVAILABLE, message, { details: { regionId: creating } })
       }
-      const selectedRegions = selectRegions(regions, regionIds)
-      // A request for one region wakes it: the caller, a client or a store that lost its disk, is waiting for a leader.
-      if (regionIds.length === 1 && selectedRegions[0] !== undefined) await wake(selectedRegions[0], false)
       return {
-        entries: selectedRegions.flatMap((region) => {
+        entries: selectRegions(regions, regionIds).flatMap((region) => {
           const status = storage.statusOf(region)
           if (status === undefined) return []
           const raftStatus = raftStatusMessage(status, (storeId) => server.raftLocationOf(storeId))

@@ -101,7 +101,7 @@ export class RegionChangeFinisher {
       })
     })
     storage.noteChange(childId)
-    const campaign = () => this.#elections.begin(childId, { isPreferred: isLeader }) // @stage raft.campaign
+    const campaign = () => this.#elections.begin(childId, isLeader) // @stage raft.campaign
     await stage(isLeader ? trace : undefined, 'raft.campaign', { regionId: childId }, campaign)
     report(childId)
   }

@@ -11,22 +11,16 @@ const MAX_RETRY_MS = 800
 /** The delay per voter position before a replica that is not preferred campaigns, in case the preferred one has not started. */
 const STAGGER_MS = 100
 
-interface ElectionOptions {
-  /** Whether this replica should become the leader. By default, the first voter is preferred. */
-  readonly isPreferred?: boolean
-  /** Whether a client has asked all replicas, so that none is preferred and they campaign in quick succession. Default false. */
-  readonly isOneOfAll?: boolean
-}
-
 /** The last campaign of a replica. */
 interface Attempt {
   readonly number: number
   readonly retryMs: number
-  readonly term: number
+  /** The replica's term before its first campaign. */
+  readonly firstTerm: number
 }
 
 /** With more elections at once, they would all be slow and time out. */
-const MAX_CONCURRENT_ELECTIONS = 16
+const MAX_CONCURRENT_ELECTIONS = 64
 
 /**
  * Elects the first leader of a group without waiting for an election timeout: one replica campaigns until the others
@@ -34,7 +28,7 @@ const MAX_CONCURRENT_ELECTIONS = 16
  */
 export class FirstElection {
   readonly #context: StoreContext
-  readonly #queuedElections = new Map<number, ElectionOptions>()
+  readonly #queuedElections = new Map<number, boolean | undefined>()
   readonly #retryTimers = new Map<number, Timer>()
   #isStopped = false
 
@@ -42,11 +36,14 @@ export class FirstElection {
     this.#context = context
   }
 
-  /** Starts the election for a region, or queues it if too many are running. */
-  begin(regionId: number, options: ElectionOptions = {}): void {
+  /**
+   * Starts the election for a region, or queues it if too many are running.
+   * @param isPreferred whether this replica should become the leader. By default, the first voter is preferred
+   */
+  begin(regionId: number, isPreferred?: boolean): void {
     this.#retryTimers.get(regionId)?.cancel()
     this.#retryTimers.delete(regionId)
-    this.#queuedElections.set(regionId, options)
+    this.#queuedElections.set(regionId, isPreferred)
     this.#startQueued()
   }
 
@@ -58,17 +55,16 @@ export class FirstElection {
   }
 
   #startQueued(): void {
-    for (const [regionId, options] of this.#queuedElections) {
+    for (const [regionId, isPreferred] of this.#queuedElections) {
       if (this.#retryTimers.size >= MAX_CONCURRENT_ELECTIONS) return
       this.#queuedElections.delete(regionId)
-      this.#attempt(regionId, options, undefined)
+      this.#attempt(regionId, isPreferred, undefined)
     }
   }
 
   /** Campaigns once, unless this replica should wait or a leader is known, and schedules the next attempt. */
-  #attempt(regionId: number, options: ElectionOptions, last: Attempt | undefined): void {
+  #attempt(regionId: number, isPreferred: boolean | undefined, last: Attempt | undefined): void {
     const { env, storeId, meta, storage } = this.#context
-    const { isPreferred } = options
     const region = meta.find(regionId)
     if (this.#isStopped || region === undefined) return
     const ownPeer = peerOn(region, storeId)
@@ -80,23 +76,24 @@ export class FirstElection {
     if (status?.leaderPeerId !== 0) return
     const yieldsToPreferred = isPreferred === false && last === undefined
     // A new term means that the others are already voting. Another campaign would restart the election.
-    const isElectionRunning = last !== undefined && status.term !== last.term
+    const isElectionRunning = last !== undefined && status.term !== last.firstTerm
     if (!yieldsToPreferred && !isElectionRunning) storage.engineOf(region).replication?.campaign(regionId)
-    const staggerMs = options.isOneOfAll === true ? RETRY_MS : STAGGER_MS
-    const firstDelayMs = yieldsToPreferred ? staggerMs * (position + 1) : RETRY_MS
+    const firstDelayMs = yieldsToPreferred ? STAGGER_MS * (position + 1) : RETRY_MS
     const attempt =
-      last === undefined ? { number: 1, retryMs: firstDelayMs, term: status.term } : nextAttempt(last, status.term)
+      last === undefined
+        ? { number: 1, retryMs: firstDelayMs, firstTerm: status.term }
+        : nextAttempt(last, isElectionRunning)
     if (attempt.retryMs > MAX_RETRY_MS) return
     const retry = (): void => {
       this.#retryTimers.delete(regionId)
-      this.#attempt(regionId, options, attempt)
+      this.#attempt(regionId, isPreferred, attempt)
       this.#startQueued()
     }
     this.#retryTimers.set(regionId, env.clock.setTimer(attempt.retryMs, retry))
   }
 }
 
-function nextAttempt(last: Attempt, term: number): Attempt {
-  const keepsInterval = last.retryMs === RETRY_MS && last.number < RETRIES_BEFORE_BACKOFF && term === last.term
-  return { number: last.number + 1, retryMs: keepsInterval ? RETRY_MS : last.retryMs * 2, term }
+function nextAttempt(last: Attempt, isElectionRunning: boolean): Attempt {
+  const keepsInterval = last.retryMs === RETRY_MS && last.number < RETRIES_BEFORE_BACKOFF && !isElectionRunning
+  return { ...last, number: last.number + 1, retryMs: keepsInterval ? RETRY_MS : last.retryMs * 2 }
 }

@@ -45,7 +45,7 @@ export class ReplicaSupervisor {
     this.#onRestarted = onRestarted
   }
 
-  /** Starts the store's replicas, and returns those that are now running. Beyond `openAtStart`, replicas may stay closed. */
+  /** Starts the store's replicas, and returns those that are now running. */
   async startAll(): Promise<readonly Replica[]> {
     const startedReplicas: Replica[] = []
     const start = async (region: Replica): Promise<void> => {
@@ -59,12 +59,10 @@ export class ReplicaSupervisor {
     const replicasToRun = this.#context.meta.regions
       .all()
       .filter(({ id, state }) => runningStates.has(state) && !this.#controller.isBeingRemoved(id))
-    const { openAtStart = Infinity } = this.#context.settings ?? {}
-    const deferrableReplicas = replicasToRun.slice(openAtStart).filter(({ state }) => state === 'NORMAL')
-    // If the records cannot be read, each replica fails by itself, and may be restarted later.
-    const closedIds = await this.#context.storage.leaveClosed(deferrableReplicas).catch(() => new Set<number>())
-    const replicasToOpen = replicasToRun.filter(({ id }) => !closedIds.has(id))
-    await Promise.all(replicasToOpen.map((region) => this.#semaphore.run(() => start(region))))
+    // Replicas whose election timeout has passed campaign in this order. If all stores had the same one, they would split their votes.
+    const positionIn = ({ peers }: Replica) => peers.findIndex(({ storeId }) => storeId === this.#context.storeId)
+    replicasToRun.sort((left, right) => positionIn(left) - positionIn(right))
+    await Promise.all(replicasToRun.map((region) => this.#semaphore.run(() => start(region))))
     return startedReplicas
   }
 

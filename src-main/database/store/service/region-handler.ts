@@ -17,7 +17,7 @@ import type { StoreMetrics } from '../inspection/store-metrics'
 import type { StoreServerMeta } from '../meta/store-meta-manager'
 import type { StoreReplicas } from '../meta/store-region-meta'
 import type { Storage, StorageContext } from '../storage'
-import type { StoreContext, StoreNodeOptions } from '../store-node-options'
+import type { StoreNodeOptions } from '../store-node-options'
 import type { LockWaits } from './lock-waits'
 import { withHints, type StoreLocations } from './region-hints'
 import { requireRegion, type RequestCheck, type ServiceSettings, checkEpoch, checkState } from './request-checks'
@@ -33,7 +33,6 @@ export interface StoreServiceContext extends Pick<StoreNodeOptions, 'faults' | '
   readonly clock: Clock
   readonly regions: StoreReplicas
   readonly storage: Storage
-  readonly wake: StoreContext['wake']
   readonly server: StoreLocations & Pick<StoreServerMeta, 'isClusterReadOnly'>
   readonly report: Pick<StoreReporter, 'regionMetrics' | 'storeOwnMetrics'>
   readonly requests: RequestsInFlight
@@ -126,12 +125,6 @@ export function methodHandler<Method extends DescMethodUnary>(
       if (serviceTrace !== undefined) await serviceTrace.beginValidation()
       const { context: requestContext } = request as { context?: Context }
       region = requireRegion(regions, requestContext, server.storeId)
-      // Only a replica that knows no leader can be closed, and so need waking.
-      const wakeUp = region.leaderStoreId === 0 ? context.wake(region) : undefined
-      if (wakeUp !== undefined) {
-        await wakeUp
-        region = requireRegion(regions, requestContext, server.storeId)
-      }
       checkKind(region)
       if (isEmpty?.(request) === true) {
         const response = {} as Response<Method>

@@ -16,8 +16,7 @@ export function createSplitKeyService({
     async findSplitKey(request) {
       const { regionId, ...splitPosition } = plainOf(request)
       const region = regions.find(regionId)
-      const mayAnswer = region !== undefined && (region.leaderStoreId === server.storeId || storage.isClosed(region))
-      if (!mayAnswer) {
+      if (region?.leaderStoreId !== server.storeId) {
         throw dingoError(Errno.ERAFT_NOTLEADER, `This store does not lead region ${regionId}.`)
       }
       const reader = await storage.newReader(storageContext(region, 'local'))

@@ -151,7 +151,7 @@ export async function compareCluster(
 function needsSecondPass({ differences }: ClusterComparison, maps: ClusterMaps, regionId: number | undefined): boolean {
   // A store that has just died looks like one that is out of reach, until its heartbeat is late.
   if (regionId === undefined) return differences.length > 0 || hasUnconfirmed(maps)
-  // The first pass may have woken a closed region, whose leader is new. A split may have ended after the map was read.
+  // An election or a split may have ended after the map was read.
   return differences.some(({ kind }) => kind === 'other-leader' || kind === 'orphan-region')
 }
 

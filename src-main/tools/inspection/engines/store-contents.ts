@@ -48,7 +48,7 @@ export interface RegionInStore {
   readonly isLeader: boolean
   /** Whether RaftNodeManager has the region. */
   readonly hasRaftNode: boolean
-  /** The last entries of the Raft log. The list is empty without Raft, and while an idle replica is closed. */
+  /** The last entries of the Raft log. The list is empty without Raft. */
   readonly entries: readonly LogEntrySummary[]
 }
 

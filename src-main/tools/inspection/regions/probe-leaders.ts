@@ -38,8 +38,6 @@ export interface LeaderProbeRequest {
 /** A store's answer about all its replicas. */
 interface StoreClaims {
   readonly ledRegionIds: ReadonlySet<number>
-  /** The quiescent replicas of our own stores. They elect a leader at the first request. */
-  readonly closedRegionIds: ReadonlySet<number>
   /** The followers of a sample of the regions that the store leads, by region. */
   readonly followers: ReadonlyMap<number, readonly FollowerView[]>
   /** For each store, whether any leader of the sample reaches it. */
@@ -81,8 +79,7 @@ export async function probeLeaders(
       if (leader.isDegraded) degraded.add(entry.id)
     } else if (named === undefined || !runningIds.has(lastLeaderId)) leaderless.add(entry.id)
     else if (named === 'silent') unconfirmed.set(entry.id, lastLeaderId)
-    else if (named !== 'unsupported' && !(named.closedRegionIds.has(entry.id) && hasQuorum(entry, runningIds)))
-      leaderless.add(entry.id)
+    else if (named !== 'unsupported') leaderless.add(entry.id)
   })
   return { elected, leaderless, degraded, unconfirmed }
 }
@@ -122,13 +119,11 @@ async function probeStores(
       const node = await contactStore(client, store, first)
       const { regionMetaStat } = await node.debug(DebugType.STORE_REGION_META_STAT, [], listOptions)
       if (regionMetaStat === undefined) return 'silent'
-      const toKnownRegionIds = (ids: readonly bigint[]) => new Set(ids.map(Number).filter((id) => regions.has(id)))
-      const ledRegionIds = toKnownRegionIds(regionMetaStat.leaderRegoinIds)
+      const ledRegionIds = new Set(regionMetaStat.leaderRegoinIds.map(Number).filter((id) => regions.has(id)))
       const sampledIds = withFollowers ? sampleRegions(ledRegionIds, regions) : []
       const followers = await readFollowers(node, sampledIds, storeIdOf, first)
       return {
         ledRegionIds,
-        closedRegionIds: toKnownRegionIds(regionMetaStat.sandbox?.regionIds ?? []),
         followers,
         isReachedByStore: linksOf(followers),
       }

@@ -49,7 +49,6 @@ const nodeRules: Readonly<Record<NodeSettingName, OverrideRule>> = {
   schedulers: oneOf(schedulerModes, 'suggest', 'on'),
   maxMessageBytes: wholeNumber(1024, 1024 * MEBIBYTE, 2 * MEBIBYTE, 8 * MEBIBYTE),
   stopGraceMs: wholeNumber(1, MAX_SETTING_MS, 1, 5_000),
-  openAtStart: wholeNumber(0, 1_000_000, 2, 256),
   consistencyCheckMs: wholeNumber(0, MAX_SETTING_MS, 1_000, 5_000),
 }
 
@@ -74,11 +73,10 @@ export const overrideRules: ReadonlyMap<string, OverrideRule> = new Map([
   ]),
 ])
 
-/** Runs keep versions as briefly as possible, so that GC happens. They also leave idle replicas closed. */
+/** Runs keep versions as briefly as possible, so that GC happens. */
 const RUN_DEFAULTS: NodeSettings = {
   ...DEFAULT_NODE_SETTINGS,
   keepVersionsMs: KEEP_VERSIONS_LIMITS.min,
-  openAtStart: 0,
 }
 
 /** Returns the settings of a run's nodes: the defaults with the overrides applied. */

@@ -55,18 +55,6 @@ describe('RaftKvEngine', () => {
     await fixture.dispose()
   })
 
-  it('does not leave a replica closed while its record still has a removed member', async () => {
-    const fixture = await replicatedFixture({ storeIds: [20001] })
-    await fixture.settle(fixture.engine(20001).addRegion(...withMembers(region, { voters: [20001], learners: [] })))
-    await fixture.advance(5_000)
-    await fixture.restart(20001, 'close')
-    const { replication } = fixture.store(20001).engine
-    const [unconfirmed] = withMembers({ ...region }, { voters: [20001, 20002], learners: [] })
-    expect(await fixture.settle(replication.leaveClosed([unconfirmed]))).toEqual(new Set())
-    expect(await fixture.settle(replication.leaveClosed([region]))).toEqual(new Set([1]))
-    await fixture.dispose()
-  })
-
   it('makes a write wait for a new leader to become ready, up to the configured time', async () => {
     const fixture = await replicatedFixture({ leaderWaitMs: 300 })
     const peers = { voters: fixture.storeIds, learners: [] }

@@ -13,7 +13,7 @@ const running = {
   snapshotEpochVersion: 2n ** 63n - 1n,
   braftStatus: { term: 4n, stableFollowers: { 'two:20102:0': { nextIndex: 12n } } },
 }
-const unmeasured = create(RegionMetricsSchema, { ...running, sandbox: { isClosed: true } })
+const unmeasured = create(RegionMetricsSchema, { ...running, sandbox: {} })
 const measured = create(RegionMetricsSchema, {
   ...running,
   rowCount: 3n,

@@ -19,7 +19,6 @@ describe('inspection of a store', () => {
   beforeEach(async () => {
     store = await storeUnderTest()
     const { regions, storage, server, rawEngine } = store
-    const wake = () => undefined
     const other = regions.add(testRegion(1002, 'x', 'y'))
     other.leaderStoreId = 20_002
     other.state = 'STANDBY'
@@ -30,7 +29,6 @@ describe('inspection of a store', () => {
         storage,
         server,
         controller: { isCreating: (id) => id === 8 },
-        wake,
         consistency: { differences: { list: () => [] } },
       }),
     )
@@ -57,7 +55,7 @@ describe('inspection of a store', () => {
     const removal = { startedAtMs: 1, endedAtMs: 2, safePoint: 5n, versions: 3 }
     const garbage = { stats: { safePoint: 5n, versions: 7, bytes: 70 }, removals: new Map([[1001, removal]]) }
     const controller = { commands }
-    const debug = { regions, storage, server, report, wake, meta, controller, timestamps, garbage, rawEngine }
+    const debug = { regions, storage, server, report, meta, controller, timestamps, garbage, rawEngine }
     store.registry.add(DebugService, createDebugService(debug))
   })
   const debug = (type: DebugType, regionIds: bigint[] = []) =>

@@ -157,23 +157,23 @@ export const labLessonClaims: Readonly<Record<string, LessonClaims<LabStop>>> = 
     'A store votes only': EXPLAINS,
   },
   'earlier-terms': {
-    'S1 leads term 3': (_named, truth) =>
-      leads(truth, 'S1', 3) &&
+    'S1 leads term 2': (_named, truth) =>
+      leads(truth, 'S1', 2) &&
       isCutOff(truth, 'S1') &&
       has(truth, 'S1', 'Paris') &&
       !has(truth, 'S2', 'Paris') &&
       !has(truth, 'S3', 'Paris'),
     'S1 led again': (_named, truth) =>
       truth.replica('S1')?.role === 'leader' &&
-      truth.replica('S1')?.term === 5 &&
+      truth.replica('S1')?.term === 4 &&
       isDown(truth, 'S1') &&
-      ['S1', 'S2'].every((store) => entryOf(truth, store, 'Paris')?.term === 3 && isOnDisk(truth, store, 'Paris')),
+      ['S1', 'S2'].every((store) => entryOf(truth, store, 'Paris')?.term === 2 && isOnDisk(truth, store, 'Paris')),
     'S3 was down': (_named, truth) =>
       isDown(truth, 'S3') &&
-      truth.ever('S3', ({ role, term }) => role === 'leader' && term === 4) &&
-      truth.entry('S3', entryOf(truth, 'S1', 'Paris')?.index ?? 0)?.term === 4,
+      truth.ever('S3', ({ role, term }) => role === 'leader' && term === 3) &&
+      truth.entry('S3', entryOf(truth, 'S1', 'Paris')?.index ?? 0)?.term === 3,
     'Yes, if S3 wins': (_named, truth) => truth.later((then) => leads(then, 'S3') && !has(then, 'S2', 'Paris')),
-    'S3’s last entry': (_named, truth) => lastTerm(truth, 'S3') === 4 && lastTerm(truth, 'S2') === 3,
+    'S3’s last entry': (_named, truth) => lastTerm(truth, 'S3') === 3 && lastTerm(truth, 'S2') === 2,
     'S3 starts again': (_named, truth) => truth.next('S3', ({ role }) => role === 'candidate') !== undefined,
     'Let S3 win': (_named, truth) => truth.later((then) => leads(then, 'S3')),
     'S3 leads, and all': (_named, truth) =>
@@ -182,10 +182,10 @@ export const labLessonClaims: Readonly<Record<string, LessonClaims<LabStop>>> = 
       answerTo(truth, READ)?.output === 'London' &&
       !isConfirmed(truth, 'put people/ada Paris'),
     'This is the moment when': (_named, truth) =>
-      isDown(truth, 'S1') && lastTerm(truth, 'S1') === 5 && lastTerm(truth, 'S2') === 3,
-    'Let S1 send': (_named, truth) => truth.later((then) => leads(then, 'S1') && lastTerm(then, 'S2') === 5),
+      isDown(truth, 'S1') && lastTerm(truth, 'S1') === 4 && lastTerm(truth, 'S2') === 2,
+    'Let S1 send': (_named, truth) => truth.later((then) => leads(then, 'S1') && lastTerm(then, 'S2') === 4),
     'S2 has the entry': (_named, truth) =>
-      lastTerm(truth, 'S2') === 5 &&
+      lastTerm(truth, 'S2') === 4 &&
       truth.leader?.committed === lastOf(truth, 'S1') &&
       !truth.ever('S1', ({ committed }) => committed === entryOf(truth, 'S1', 'Paris')?.index),
     'Kill S1': (_named, truth) => leads(truth, 'S1'),

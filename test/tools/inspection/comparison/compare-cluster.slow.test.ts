@@ -142,7 +142,7 @@ describe('a comparison of the coordinators with the stores', () => {
     await expect(compare({ regionId: 7 })).rejects.toMatchObject({ code: 'CLIENT_NOT_FOUND' })
   })
 
-  it('looks at one region again if its leader is new, because the first look can wake it', async () => {
+  it('looks at one region again if its leader is new, because the map may be older than the election', async () => {
     const { cluster, compare } = await setUp()
     const store = cluster.store(20_001)
     const [regionId = 0] = cluster.regionIdsOf(20_001)

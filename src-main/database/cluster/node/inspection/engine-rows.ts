@@ -18,7 +18,7 @@ export interface EngineRows {
 const rowCountCache = new WeakMap<Replica, EngineRows & { readonly version: string }>()
 
 /**
- * Counts the rows that the replicas of one engine have applied. It reads about 1 MiB of at most 64 regions, and wakes none.
+ * Counts the rows that the replicas of one engine have applied. It reads about 1 MiB of at most 64 regions.
  *
  * @throws SandboxError of the raw engine
  */

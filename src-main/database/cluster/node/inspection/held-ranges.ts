@@ -19,7 +19,7 @@ const MAX_PAGES = 8
 
 /**
  * Serves InspectionService.GetHeldRanges: describes the replicas in the requested ranges, with their first keys. It
- * wakes no replica, and waits for no paused stage.
+ * waits for no paused stage.
  * @param nowMs the wall time, for rows that expire
  */
 export async function inspectRanges(

@@ -80,7 +80,7 @@ export class NodeMetrics {
 
   #raftMetrics() {
     const nonRaftRegionCount = this.#options.regionsWithoutRaft().size
-    let regionCount = nonRaftRegionCount + (this.#options.raftManager.closedNodes?.size ?? 0)
+    let regionCount = nonRaftRegionCount
     let largestLag = 0
     const ledGroups = new Map<number, LedGroup>()
     const logs = new LogCounts()

@@ -56,7 +56,7 @@ export class RaftInspection {
    * @throws SandboxError DINGODB_ERROR with EREGION_NOT_FOUND or ENOT_SUPPORT (no Raft), DISK_*
    */
   async state(regionId: number): Promise<RaftState> {
-    const node = await this.#wakeReplica(regionId)
+    const node = this.#requireNode(regionId)
     return {
       ...stateOf(node),
       segments: node.log.segments().map(({ name, firstIndex, bytes }) => ({ name, firstIndex, bytes })),
@@ -72,7 +72,7 @@ export class RaftInspection {
     fromIndex: number,
     limit: number,
   ): Promise<MessageInitShape<typeof ReadRaftLogResponseSchema>> {
-    const node = await this.#wakeReplica(regionId)
+    const node = this.#requireNode(regionId)
     const { log } = node
     const maxEntries = Math.min(Math.max(limit, 1), MAX_PAGE_ENTRIES)
     const entries: EntryMessage[] = []
@@ -96,7 +96,7 @@ export class RaftInspection {
    * @throws as {@link entries}, EILLEGAL_PARAMTETERS for a missing entry
    */
   async entry(regionId: number, index: number): Promise<MessageInitShape<typeof ReadRaftLogEntryResponseSchema>> {
-    const node = await this.#wakeReplica(regionId)
+    const node = this.#requireNode(regionId)
     const { firstIndex, lastIndex } = node.log
     const exists = index >= firstIndex && index <= lastIndex
     const [entry] = exists ? await readExistingEntries(node, index, index + 1, MAX_ENTRY_BYTES) : []
@@ -125,8 +125,8 @@ export class RaftInspection {
     }
   }
 
-  async #wakeReplica(regionId: number): Promise<ManagedNode> {
-    const node = await this.#manager.wake(regionId)
+  #requireNode(regionId: number): ManagedNode {
+    const node = this.#manager.find(regionId)
     if (node !== undefined) return node
     if (this.#regionsWithoutRaft().has(regionId)) {
       throw dingoError(Errno.ENOT_SUPPORT, text('storeErrors.withoutRaft', { region: regionId }), {

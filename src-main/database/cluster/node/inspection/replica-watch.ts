@@ -75,7 +75,6 @@ class ReplicaWatch {
       raftManager.onChange(sendSoon),
     ]
     this.#sendAfter(0)
-    void raftManager.wake(regionId)
   }
 
   end(): void {

@@ -36,7 +36,7 @@ export async function countReplicaRows(
   return endKey === undefined ? keyCount : undefined
 }
 
-/** Serves InspectionService.GetStoreContents. It wakes no replica. */
+/** Serves InspectionService.GetStoreContents. */
 export async function inspectStore(
   { meta, storage, reports, options }: InspectedStore,
   { raftManager, rawEngine }: { readonly raftManager: RaftNodeManager; readonly rawEngine: RawEngine },
@@ -55,7 +55,7 @@ export async function inspectStore(
         state: region.state,
         recordEpoch: region.recordEpoch,
         isLeader: region.leaderStoreId === storeId,
-        hasRaftNode: raftNode !== undefined || storage.isClosed(region),
+        hasRaftNode: raftNode !== undefined,
         // Reading fails if the replica closes its log meanwhile.
         entries: raftNode === undefined ? [] : await readLastEntries(raftNode).catch(() => []),
       }

@@ -24,9 +24,7 @@ export function findUncollectedRegion(
   for (const { id } of monitor.metadata?.state.list(regions) ?? []) {
     const regionId = Number(id)
     const leaderId = monitor.leaderOf(regionId)
-    // If all replicas are closed, none leads, and the first voter's replica has the collector.
-    const nodeIds = leaderId === undefined ? [...monitor.nodes.keys()] : [leaderId]
-    const collector = nodeIds.map((nodeId) => collectorOn(monitor, nodeId, regionId)).find(Boolean)
+    const collector = leaderId === undefined ? undefined : collectorOn(monitor, leaderId, regionId)
     // A new leader has no collector yet.
     if (collector === undefined || collector.removableAt !== undefined) return { nodeId: leaderId ?? 0, regionId }
   }

@@ -128,13 +128,8 @@ export class MetadataChecks {
     return [...members].map(([regionId, nodeIds]) => this.#findLag(regionId, nodeIds)).find(Boolean)
   }
 
-  /**
-   * Describes why a group has not converged. Returns undefined if all members have applied the same entries, and either
-   * one leads or all are closed.
-   */
+  /** Describes why a group has not converged. Returns undefined if one member leads, and all have applied the same entries. */
   #findLag(regionId: number, nodeIds: readonly number[]): Text | undefined {
-    const closedLastIndexes = new Set(nodeIds.map((id) => this.#lastIndexIfClosed(regionId, nodeOfMember(id))))
-    if (closedLastIndexes.size === 1 && !closedLastIndexes.has(undefined)) return undefined
     const isMetadata = regionId === META_REGION_ID
     const textParameters = {
       region: regionId,
@@ -152,14 +147,6 @@ export class MetadataChecks {
     const late = members.find(({ applied }) => applied < last)
     if (late === undefined) return undefined
     return text('violations.lagging', { ...textParameters, node: nodeOfMember(late.id), index: late.applied, last })
-  }
-
-  /** Returns the last index of a closed replica, which has applied all its entries. */
-  #lastIndexIfClosed(regionId: number, nodeId: number): number | undefined {
-    const role = this.#monitor.nodes.get(nodeId)?.role
-    const region = role instanceof StoreNode ? role.regions.find(regionId) : undefined
-    if (region === undefined || !(role instanceof StoreNode) || !role.storage.isClosed(region)) return undefined
-    return role.storage.statusOf(region)?.lastIndex
   }
 
   /** Checks that each table's regions cover the ranges of its partitions, without a gap or an overlap. */

@@ -117,7 +117,6 @@ export async function storeUnderTest(
   const settings: ServiceSettings = { ...defaultServiceSettings, ...options.settings }
   const service = createStoreService({
     probe: noProbe,
-    wake: () => undefined,
     regions,
     storage,
     server,
