@@ -38,9 +38,8 @@ const table = {
     cluster: { mayImport: ['rpc', 'tracing', 'raft', 'raw-engines', 'engine', 'store', 'coordinator', 'client'] },
   },
   tools: {
-    examples: { mayImport: ['rpc', 'client'] },
     inspection: {
-      mayImport: ['rpc', 'raw-engines/operations', 'engine/(mvcc|transactions)', 'client', 'examples'],
+      mayImport: ['rpc', 'raw-engines/operations', 'engine/(mvcc|transactions)', 'client'],
       mayImportTypes: ['raft/core'],
     },
     simulation: {

@@ -1,16 +1,8 @@
 /** Vector tables on the Data screen. */
 export const en = {
-  tryColours: 'Try it with colours',
-  coloursLink: 'Try vector search with colours',
-  coloursCommand: 'Try it with colours: a vector table',
-  creatingColours: 'Creating the colours …',
-  coloursHint: 'New to vectors? The example has 139 colours, and finds the ones most like yours.',
-  coloursAbout:
-    'Each colour is stored as a vector, a list of numbers: its lightness, green to red, and blue to yellow.',
   id: 'Id',
   name: 'Name',
   vector: 'Vector',
-  colour: 'Colour',
   scalars: 'Scalar values',
   distance: 'Distance',
   dimension: 'Dimension',
@@ -40,7 +32,6 @@ export const en = {
     undoLoses: 'Undo cannot restore a time to live (ttl) or table_data, because they are not read from DingoDB.',
     findSimilar: 'Find similar',
     copy: 'Copy vector',
-    colourParts: 'Lightness, green to red, and blue to yellow (L*, a*, b*).',
   },
   unread: {
     text: 'Names and scalar values are not read: a DingoDB 4.0 node crashes when it reads them for a vector that has a time to live (ttl) but no scalar values.',
@@ -59,7 +50,7 @@ export const en = {
   },
   search: {
     title: 'What is like …',
-    by: { colour: 'A colour', row: 'A row', numbers: 'Numbers' },
+    by: { row: 'A row', numbers: 'Numbers' },
     row: 'Id or name',
     noRow: 'Enter the id or the name of a row.',
     count: 'How many',
@@ -68,7 +59,6 @@ export const en = {
     running: 'Searching …',
     hint: 'A search finds the rows whose vectors are nearest to yours.',
     like: 'Nearest to {subject}',
-    yourColour: 'your colour',
     yourNumbers: 'your numbers',
     likeThis: 'Find rows similar to {subject}',
     none: 'Nothing was found',

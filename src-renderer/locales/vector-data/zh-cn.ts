@@ -2,16 +2,9 @@ import type { Texts } from '#locales/text'
 import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
-  tryColours: '用颜色试一试',
-  coloursLink: '用颜色试试向量搜索',
-  coloursCommand: '用颜色试一试：向量表',
-  creatingColours: '正在创建颜色…',
-  coloursHint: '不熟悉向量？示例中有 139 种颜色，可以找出与你所选颜色相似的颜色。',
-  coloursAbout: '每种颜色存为一个向量，也就是一串数：明度、绿到红、蓝到黄。',
   id: 'ID',
   name: '名称',
   vector: '向量',
-  colour: '颜色',
   scalars: '标量值',
   distance: '距离',
   dimension: '维度',
@@ -41,7 +34,6 @@ export const zhCN: Texts<typeof en> = {
     undoLoses: '撤销无法恢复存活时间（ttl）和 table_data，因为没有从 DingoDB 读取它们。',
     findSimilar: '查找相似项',
     copy: '复制向量',
-    colourParts: '明度、绿到红、蓝到黄（L*、a*、b*）。',
   },
   unread: {
     text: '未读取名称和标量值：如果某个向量设有存活时间（ttl）却没有标量值，DingoDB 4.0 的节点读取其标量值时会崩溃。',
@@ -59,7 +51,7 @@ export const zhCN: Texts<typeof en> = {
   },
   search: {
     title: '查找相似项',
-    by: { colour: '按颜色', row: '按行', numbers: '按数值' },
+    by: { row: '按行', numbers: '按数值' },
     row: 'ID 或名称',
     noRow: '请输入某一行的 ID 或名称。',
     count: '数量',
@@ -68,7 +60,6 @@ export const zhCN: Texts<typeof en> = {
     running: '正在搜索…',
     hint: '搜索会找出向量与你的向量最接近的行。',
     like: '与“{subject}”最接近',
-    yourColour: '你的颜色',
     yourNumbers: '你的数值',
     likeThis: '查找与 {subject} 相似的行',
     none: '没有结果',

@@ -48,7 +48,6 @@ import StructureView from './StructureView.vue'
 import TableDropdown from './TableDropdown.vue'
 import TableHeading from './TableHeading.vue'
 import TableMenu from './TableMenu.vue'
-import TryColours from './TryColours.vue'
 import { useDataViews } from './use-data-views'
 import { useTableRedirect } from './use-table-redirect'
 import { useVectorTable, VectorAside, VectorTableViews } from './use-vector-table'
@@ -319,7 +318,6 @@ provideDataCommands({
       >
         <ActionButton v-if="canWrite" primary @click="openTable('new')">{{ t('data.newTable') }}</ActionButton>
         <ActionButton v-if="canWrite" @click="tableFromFile">{{ t('data.fromFile.title') }}</ActionButton>
-        <TryColours v-if="canWrite" />
       </EmptyState>
       <ErrorCard v-else-if="error" :error :retry="load" />
       <LoadingNote v-else :text="t('data.loading')" />

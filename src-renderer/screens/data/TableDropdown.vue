@@ -1,8 +1,6 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useColourExample } from '#renderer/parts/tables/colour-example'
-import { runAction } from '#renderer/services/commands/run-command'
 import { useTablesStore } from '#renderer/services/stores/tables-store'
 import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
@@ -15,20 +13,15 @@ defineProps<{ name: string }>()
 const { t } = useI18n()
 const tables = useTablesStore()
 const { openTable } = useDataRoute()
-const { isSuggested, open } = useColourExample()
 
-const items = computed<MenuItem[]>(() => {
-  const run = () => void runAction(t('vectorData.tryColours'), open)
-  return [
-    ...tables.tables.map((table) => ({
-      id: String(table.tableId),
-      label: tableLabel(table),
-      run: () => void openTable(table.tableId),
-    })),
-    { id: 'all', label: t('data.allKeys'), separated: true, run: () => void openTable('all') },
-    ...(isSuggested.value ? [{ id: 'colours', label: t('vectorData.coloursLink'), run }] : []),
-  ]
-})
+const items = computed<MenuItem[]>(() => [
+  ...tables.tables.map((table) => ({
+    id: String(table.tableId),
+    label: tableLabel(table),
+    run: () => void openTable(table.tableId),
+  })),
+  { id: 'all', label: t('data.allKeys'), separated: true, run: () => void openTable('all') },
+])
 </script>
 
 <template>

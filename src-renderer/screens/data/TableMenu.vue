@@ -3,10 +3,8 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import { useTableDraftStore } from '#renderer/parts/requests/table-draft-store'
-import { useColourExample } from '#renderer/parts/tables/colour-example'
 import { useKeyLineStore } from '#renderer/parts/tables/key-line-store'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
-import { runAction } from '#renderer/services/commands/run-command'
 import { useTableJobsStore } from '#renderer/services/stores/table-jobs-store'
 import { useTablesStore } from '#renderer/services/stores/tables-store'
 import { formatCount } from '#renderer/ui/format'
@@ -31,7 +29,6 @@ const rows = useRowsStore()
 const draft = useTableDraftStore()
 const jobs = useTableJobsStore()
 const describeProgress = useJobProgressText()
-const { isSuggested, isCreating, open } = useColourExample()
 
 const showsSchemaHeadings = computed(() =>
   tables.tables.some(({ schema, tenant }) => tenant !== undefined || schema !== tables.tables[0]?.schema),
@@ -102,15 +99,6 @@ const isSelected = ({ tableId }: { readonly tableId: number }) => tableId === se
       class="example small medium"
       >{{ t(`newTable.job.seeHow.${job.kind}`, { table: job.table }) }}</RouterLink
     >
-    <button
-      v-if="isSuggested"
-      class="example small medium"
-      type="button"
-      :aria-busy="isCreating"
-      @click="runAction(t('vectorData.tryColours'), open)"
-    >
-      {{ t(isCreating ? 'vectorData.creatingColours' : 'vectorData.coloursLink') }}
-    </button>
   </nav>
 </template>
 
@@ -172,8 +160,6 @@ h2:first-child {
   white-space: normal;
   padding: 7px 10px;
   color: var(--color-accent);
-  text-align: start;
-  cursor: pointer;
 }
 
 .all {

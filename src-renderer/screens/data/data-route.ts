@@ -10,7 +10,7 @@ export type TableChoice = number | 'all' | 'new'
 export type DataView = 'rows' | 'search' | 'structure' | 'locks'
 
 /** The query parameters of the vector views. See vectors/vector-address.ts. */
-type VectorParameter = 'id' | 'like' | 'vector' | 'colour' | 'count' | 'add'
+type VectorParameter = 'id' | 'like' | 'vector' | 'count' | 'add'
 
 type Query = Readonly<Partial<Record<'key' | 'view' | 'region' | VectorParameter, string | undefined>>>
 

@@ -1,7 +1,6 @@
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { languagePreferences, themePreferences } from '#app/session/common/preference-choices'
-import { useColourExample } from '#renderer/parts/tables/colour-example'
 import type { PageCommand } from '#renderer/services/commands/command'
 import { provideCommands } from '#renderer/services/commands/command-registry'
 import { onMac, onWebsite, RELEASES_URL } from '#renderer/services/commands/platform'
@@ -41,7 +40,6 @@ export function provideShellCommands(dialogs: ShellDialogs): void {
   provideCommands([updatesCommand(t)], () => !onWebsite())
   provideSharingCommands(t)
   provideScreenCommands(t)
-  provideCommands([coloursCommand(t)], () => session.view?.capabilities.write === true)
   provideCommands([repairCommand(t)], () => session.remote === undefined)
 }
 
@@ -155,11 +153,6 @@ function sessionCommands(t: Translate, { openNewCluster }: ShellDialogs): readon
       },
     },
   ]
-}
-
-function coloursCommand(t: Translate): PageCommand {
-  const { open } = useColourExample()
-  return { id: 'data.colours', title: () => t('vectorData.coloursCommand'), group: 'cluster', run: open }
 }
 
 function repairCommand(t: Translate): PageCommand {

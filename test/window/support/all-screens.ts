@@ -6,11 +6,11 @@ import { until } from './until'
 
 export interface ShownScreen {
   readonly name: string
-  /** @param id of the paused put's trace, or of the table `colours` */
+  /** @param id of the paused put's trace, or of the vector table */
   readonly address: string | ((table: PeopleTable, id: string) => string | Promise<string>)
   /** A selector that matches only when the content is loaded. */
   readonly ready: string
-  readonly during?: 'a paused put' | 'the colours' | 'a lesson'
+  readonly during?: 'a paused put' | 'a vector table' | 'a lesson'
 }
 
 const rows = '[role=grid] [role=row] >> nth=1'
@@ -70,12 +70,12 @@ export const screens: readonly ShownScreen[] = [
     ready: '[role=treeitem].paused',
     during: 'a paused put',
   },
-  { name: 'data-vectors', address: (_table, colours) => `/data/${colours}?id=11`, ready: rows, during: 'the colours' },
+  { name: 'data-vectors', address: (_table, id) => `/data/${id}?id=2`, ready: rows, during: 'a vector table' },
   {
     name: 'data-search',
-    address: (_table, colours) => `/data/${colours}?view=search`,
+    address: (_table, id) => `/data/${id}?view=search&like=lemon`,
     ready: 'table.similar',
-    during: 'the colours',
+    during: 'a vector table',
   },
   // In a narrow window, the lesson is in a closed drawer.
   {
@@ -85,6 +85,23 @@ export const screens: readonly ShownScreen[] = [
     during: 'a lesson',
   },
 ]
+
+/** Creates a vector table with the colours of some fruit, and returns its id. */
+async function createFruit(api: ReturnType<typeof apiOfPage>): Promise<number> {
+  const { jobId } = await api.vectors.create.mutate({ name: 'fruit', dimension: 3, metric: 'l2' })
+  await untilJobIsDone(api, jobId)
+  const tables = (await api.tables.tree.query()).flatMap((schema) => schema.tables)
+  const tableId = tables.find(({ name }) => name === 'fruit')?.tableId ?? 0
+  const fruit = { lemon: [1, 0.9, 0.1], orange: [1, 0.6, 0], cherry: [0.8, 0, 0.1], plum: [0.3, 0.1, 0.6] }
+  for (const [position, [name, values]] of Object.entries(fruit).entries())
+    await api.vectors.put.mutate({ tableId, id: BigInt(position + 1), values, scalars: { name }, replaces: false })
+  return tableId
+}
+
+const untilJobIsDone = (api: ReturnType<typeof apiOfPage>, jobId: string) =>
+  until(`job ${jobId} is done`, async () =>
+    (await api.tables.jobs.query()).some((job) => job.jobId === jobId && job.state === 'done'),
+  )
 
 /** Shows one screen after the other. @param look is called when the content is loaded */
 export async function visitScreens(
@@ -106,13 +123,12 @@ export async function visitScreens(
     await visitAll('a paused put', await pausePut(api, table))
     await api.tracing.continueAll.mutate()
   }
-  if (isWanted('the colours')) {
-    const tableId = await api.vectors.createColours.mutate()
-    await visitAll('the colours', String(tableId))
+  if (isWanted('a vector table')) {
+    const tableId = await createFruit(api)
+    await visitAll('a vector table', String(tableId))
     // It would be the first table of Data.
     const { jobId } = await api.tables.drop.mutate({ tableId })
-    const state = async () => (await api.tables.jobs.query()).find((job) => job.jobId === jobId)?.state
-    await until('the colours are deleted', async () => (await state()) === 'done')
+    await untilJobIsDone(api, jobId)
   }
   if (isWanted('a lesson')) {
     await startLesson(api, 'one-write', 1)

@@ -48,8 +48,6 @@ export const vectorsRouter = router({
   create: procedure.input(newTableInput).mutation(({ ctx, input }) => ctx.tables.createVectors(input)),
   /** Starts a job that creates a vector table and pauses at each stage. */
   createInSteps: procedure.input(newTableInput).mutation(({ ctx, input }) => ctx.tables.createVectors(input, 'each')),
-  /** Creates the example `colours` unless it exists. Returns its id when it has all its rows. */
-  createColours: procedure.mutation(({ ctx }) => ctx.vectors.createColours()),
   page: procedure
     .input(z.strictObject({ tableId: id, from: vectorId.optional(), limit: z.int().min(1).max(1000) }))
     .query(({ ctx, input }) => ctx.vectors.page(input.tableId, input.from, input.limit)),

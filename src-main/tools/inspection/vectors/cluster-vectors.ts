@@ -7,7 +7,6 @@ import { nameKeyOf, type VectorRow } from '#database/model/vector-row'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
-import { ensureColourTable } from '#tools/examples/colour-table'
 import type { ClusterReader } from '../cluster-reader'
 import { vectorValuesOf } from '../row-files/common/parse-vectors'
 import { assertTableWritable } from '../tables/catalogue'
@@ -43,15 +42,6 @@ export class ClusterVectors {
   /** Returns a vector table or SQL vector index, marked `withoutScalars` if reading them could crash a node. */
   async table(tableId: number): Promise<VectorTable> {
     return (await this.#findTable(tableId)).vectors
-  }
-
-  /** Creates the example table of colours with {@link ensureColourTable}, and returns its id. */
-  async createColours(): Promise<number> {
-    try {
-      return (await ensureColourTable(this.#getWriteClient())).indexId
-    } finally {
-      this.#reader.invalidateTables()
-    }
   }
 
   /** Allows a table's scalar values to be read, even if that could crash a DingoDB node, until the cluster is closed. */

@@ -23,7 +23,6 @@ import NumberField from '#renderer/ui/fields/NumberField.vue'
 import SelectField from '#renderer/ui/fields/SelectField.vue'
 import TextField from '#renderer/ui/fields/TextField.vue'
 import { useInView } from '#renderer/ui/in-view'
-import TryColours from '../TryColours.vue'
 import ColumnsEditor from './ColumnsEditor.vue'
 import JobProgress from './JobProgress.vue'
 import VectorFields from './VectorFields.vue'
@@ -142,13 +141,7 @@ async function create(mode: 'create' | 'createInSteps'): Promise<void> {
           <ColumnsEditor v-model="store.form.columns" :problem-of />
           <p v-if="hasLowerCaseLetters" class="small quiet">{{ t('newTable.form.capitalsHint') }}</p>
         </div>
-        <template v-else-if="hasVectors">
-          <div v-if="!readOnlyReason" class="example canvas row wrap gap-3">
-            <p class="grow">{{ t('vectorData.coloursHint') }}</p>
-            <TryColours />
-          </div>
-          <VectorFields />
-        </template>
+        <VectorFields v-else-if="hasVectors" />
       </div>
     </section>
     <section>
@@ -277,14 +270,6 @@ form :deep(.control) {
   height: 36px;
   padding: 0 11px;
   border-radius: 8px;
-}
-
-.example {
-  padding: var(--space-3) var(--space-4);
-}
-
-.example p {
-  min-width: 200px;
 }
 
 summary {

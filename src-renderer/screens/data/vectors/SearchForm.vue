@@ -1,5 +1,4 @@
 <script setup lang="ts">
-import { watchDebounced } from '@vueuse/core'
 import { computed, reactive, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { MAX_SIMILAR_RESULTS } from '#database/model/vector-row'
@@ -7,12 +6,10 @@ import ActionButton from '#renderer/ui/ActionButton.vue'
 import NumberField from '#renderer/ui/fields/NumberField.vue'
 import SegmentedControl from '#renderer/ui/fields/SegmentedControl.vue'
 import TextField from '#renderer/ui/fields/TextField.vue'
-import { isColourTable } from '#tools/examples/common/colour-vector'
-import ColourField from './ColourField.vue'
 import NumbersField from './NumbersField.vue'
 import { useVectorMessages } from './use-vector-messages'
 import { parseSearchSubject } from './use-vector-search'
-import { DEFAULT_COLOUR_QUERY, type VectorQueryInput } from './vector-address'
+import type { VectorQueryInput } from './vector-address'
 import type { VectorTableInfo } from './vector-text'
 
 /** The form of a vector search. It mirrors the query in the URL, and emits only valid queries. */
@@ -21,21 +18,18 @@ const { table, subject, count } = defineProps<{
   subject: VectorQueryInput | undefined
   count: number
 }>()
-const emit = defineEmits<{ search: [subject: VectorQueryInput, count: number, how: 'push' | 'replace']; refuse: [] }>()
+const emit = defineEmits<{ search: [subject: VectorQueryInput, count: number]; refuse: [] }>()
 
 const { t } = useI18n()
 const messages = useVectorMessages()
 const queryKindOptions = computed(() =>
-  (['colour', 'row', 'numbers'] as const)
-    .filter((value) => value !== 'colour' || isColourTable(table))
-    .map((value) => ({ value, label: t(`vectorData.search.by.${value}`) })),
+  (['row', 'numbers'] as const).map((value) => ({ value, label: t(`vectorData.search.by.${value}`) })),
 )
 const queryKind = ref<VectorQueryInput['by']>('row')
-const inputsByKind = reactive({ colour: DEFAULT_COLOUR_QUERY.text, row: '', numbers: '' })
+const inputsByKind = reactive({ row: '', numbers: '' })
 const typedCount = ref<number>()
 /** Whether a query has been submitted. Validation errors are hidden until then. */
 const wasSubmitted = ref(false)
-const colour = computed({ get: () => `#${inputsByKind.colour}`, set: (next) => (inputsByKind.colour = next.slice(1)) })
 const enteredQuery = computed(() => ({ by: queryKind.value, text: inputsByKind[queryKind.value].trim() }))
 
 const queryProblem = computed(() => {
@@ -59,7 +53,7 @@ function syncFromProps(): void {
 }
 watch([() => subject, () => count], syncFromProps, { immediate: true })
 
-function submit(historyMode: 'push' | 'replace'): void {
+function submit(): void {
   wasSubmitted.value = true
   if (queryProblem.value ?? countProblem.value) {
     emit('refuse')
@@ -68,28 +62,20 @@ function submit(historyMode: 'push' | 'replace'): void {
   const { text: queryText } = enteredQuery.value
   // Use commas, because spaces would be escaped in the URL.
   const compactText = queryKind.value === 'numbers' ? queryText.replace(/\s*,\s*|\s+/g, ',') : queryText
-  emit('search', { by: queryKind.value, text: compactText }, typedCount.value ?? count, historyMode)
+  emit('search', { by: queryKind.value, text: compactText }, typedCount.value ?? count)
 }
 
-/** Submits on Enter in a text field. The colour picker and the button handle Enter themselves. */
+/** Submits on Enter in a text field. The button handles Enter itself. */
 function submitFromField(event: KeyboardEvent): void {
   if (event.isComposing || !(event.target as Element).matches('textarea, [type=text]')) return
   event.preventDefault()
-  submit('push')
+  submit()
 }
-
-// The results follow the colour picker. Replace the URL, or each colour would add a history entry.
-watchDebounced(
-  () => inputsByKind.colour,
-  (newColour) => queryKind.value === 'colour' && newColour !== subject?.text && submit('replace'),
-  { debounce: 80, maxWait: 200 },
-)
 </script>
 
 <template>
   <div
     class="stack gap-2 one-column"
-    :class="{ beside: isColourTable(table) }"
     role="search"
     :aria-label="t('vectorData.search.title')"
     @keydown.enter.exact="submitFromField"
@@ -102,9 +88,8 @@ watchDebounced(
       @update:model-value="wasSubmitted = false"
     />
     <div class="fields flex wrap gap-3">
-      <ColourField v-if="queryKind === 'colour'" v-model="colour" />
       <TextField
-        v-else-if="queryKind === 'row'"
+        v-if="queryKind === 'row'"
         v-model="inputsByKind.row"
         class="wide"
         :label="t('vectorData.search.row')"
@@ -126,7 +111,7 @@ watchDebounced(
         :min="1"
         :max="MAX_SIMILAR_RESULTS"
       />
-      <ActionButton @click="submit('push')">{{ t('vectorData.search.run') }}</ActionButton>
+      <ActionButton @click="submit()">{{ t('vectorData.search.run') }}</ActionButton>
     </div>
   </div>
 </template>
@@ -151,26 +136,5 @@ watchDebounced(
 /* Beside the controls, below their labels. */
 button {
   margin-top: 22px;
-}
-
-/* The picker opens below its field. At the left edge, it would cover the colours that follow it. */
-@media (min-width: 700px) {
-  .beside {
-    grid-template-columns: auto minmax(0, 1fr);
-    column-gap: var(--space-3);
-  }
-
-  .beside h3 {
-    grid-column: 1 / -1;
-  }
-
-  .beside .segmented {
-    align-self: start;
-    margin-top: 22px;
-  }
-
-  .beside .wide {
-    flex-basis: 160px;
-  }
 }
 </style>

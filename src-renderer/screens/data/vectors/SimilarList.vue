@@ -2,8 +2,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { VectorMatch } from '#database/model/vector-row'
-import { isColourTable } from '#tools/examples/common/colour-vector'
-import ColourSwatch from './ColourSwatch.vue'
 import {
   formatVectorPreview,
   otherScalars,
@@ -48,7 +46,6 @@ function describeRow(row: VectorMatch): string {
             :title="t('vectorData.search.likeThis', { subject: vectorLabel(row) })"
             @click="emit('choose', row.id)"
           >
-            <ColourSwatch v-if="isColourTable(table)" :values="row.values" />
             <span class="one-line">{{ vectorLabel(row) }}</span>
           </button>
         </td>

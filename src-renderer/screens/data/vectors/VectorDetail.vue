@@ -9,9 +9,7 @@ import CopyButton from '#renderer/ui/CopyButton.vue'
 import IconButton from '#renderer/ui/IconButton.vue'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import DefinitionTable from '#renderer/ui/values/DefinitionTable.vue'
-import { isColourTable } from '#tools/examples/common/colour-vector'
 import { vectorValuesJson } from '#tools/inspection/row-files/common/vector-json'
-import ColourSwatch from './ColourSwatch.vue'
 import { useVectorAddress } from './vector-address'
 import { useVectorRowsStore } from './vector-rows-store'
 import { formatVector, otherScalars, formatScalar, vectorLabel, type VectorTableInfo } from './vector-text'
@@ -55,7 +53,6 @@ async function close(): Promise<void> {
   />
   <article v-else-if="selectedId !== undefined" class="stack gap-3">
     <header class="row gap-1">
-      <ColourSwatch v-if="row && isColourTable(table)" :values="row.values" />
       <h2 class="headline grow one-line">{{ row ? vectorLabel(row) : selectedId }}</h2>
       <template v-if="canWrite && row">
         <IconButton :label="t('data.edit')" :icon="Pencil" :size="15" @click="runCommand('data.edit')" />
@@ -81,7 +78,6 @@ async function close(): Promise<void> {
         />
       </div>
       <p class="values canvas mono small copyable">{{ formatVector(row.values) }}</p>
-      <p v-if="isColourTable(table)" class="small quiet">{{ t('vectorData.rows.colourParts') }}</p>
     </template>
     <p v-else-if="store.selection" class="quiet">{{ t('vectorData.rows.missing') }}</p>
     <LoadingNote v-else :text="t('data.loading')" />
@@ -91,13 +87,7 @@ async function close(): Promise<void> {
 
 <style scoped>
 article {
-  --swatch: 22px;
-
   grid-template-columns: minmax(0, 1fr);
-}
-
-.swatch {
-  margin-right: var(--space-1);
 }
 
 .values {

@@ -13,10 +13,8 @@ import { submitOnEnter } from '#renderer/ui/fields/submit-on-enter'
 import TextField from '#renderer/ui/fields/TextField.vue'
 import { useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
 import { formatDateTime } from '#renderer/ui/format'
-import { colourOfVector, isColourTable, vectorOfColour } from '#tools/examples/common/colour-vector'
 import { parsePastedVector, parseVectorId } from '#tools/inspection/row-files/common/parse-vectors'
 import { parseScalarCells, scalarCellsJson } from '#tools/inspection/row-files/common/vector-json'
-import ColourField from './ColourField.vue'
 import NumbersField from './NumbersField.vue'
 import { useVectorMessages } from './use-vector-messages'
 import { useVectorRowsStore } from './vector-rows-store'
@@ -53,10 +51,6 @@ const error = shallowRef<SerializedSandboxError>()
 const parsedId = computed(() => messages.tryParse(() => parseVectorId(form.id.trim())))
 const parsedValues = computed(() => messages.tryParse(() => parsePastedVector(table, form.numbers)))
 const parsedScalars = computed(() => messages.tryParse(() => parseScalarCells(form.others.trim() || '{}')))
-const colour = computed({
-  get: () => colourOfVector(parsedValues.value.value ?? []),
-  set: (newColour) => (form.numbers = formatVector(vectorOfColour(newColour) ?? new Float32Array())),
-})
 const visibleProblem = (problem: string | undefined) => (wasSubmitted.value ? problem : undefined)
 
 onMounted(() => nameField.value?.focus())
@@ -114,7 +108,6 @@ const saveInSteps = () =>
       required
     />
     <TextField ref="nameField" v-model="form.name" :label="t('vectorData.name')" />
-    <ColourField v-if="isColourTable(table)" v-model="colour" />
     <NumbersField
       v-model="form.numbers"
       :label="t('vectorData.vector')"

@@ -18,9 +18,7 @@ import type { GridColumn, GridRange } from '#renderer/ui/grid/data-grid'
 import DataGrid from '#renderer/ui/grid/DataGrid.vue'
 import { pauseWhenHidden } from '#renderer/ui/in-view'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
-import { isColourTable } from '#tools/examples/common/colour-vector'
 import { parseVectorId } from '#tools/inspection/row-files/common/parse-vectors'
-import ColourSwatch from './ColourSwatch.vue'
 import { useVectorMessages } from './use-vector-messages'
 import { parseVectorIdParam, useVectorAddress } from './vector-address'
 import { useVectorRowsStore } from './vector-rows-store'
@@ -69,7 +67,7 @@ const columns = computed(() => {
       text: (row) => formatVectorPreview(row.values),
     },
   ]
-  const hasNames = isColourTable(table) || rows.some((row) => vectorNameOf(row) !== undefined)
+  const hasNames = rows.some((row) => vectorNameOf(row) !== undefined)
   return allColumns.filter(({ id }) => hasNames || id !== 'name')
 })
 
@@ -139,9 +137,6 @@ defineExpose({ read, lacksScalars: computed(() => vectorRows.lacksScalars) })
         @open="openRow"
         @visible="prefetchRows"
       >
-        <template v-if="isColourTable(table)" #cell-name="{ row }">
-          <span class="row gap-2"><ColourSwatch :values="row.values" />{{ vectorNameOf(row) }}</span>
-        </template>
         <template #cell-vector="{ row }">
           <span v-if="row.hasBadDimension" class="alarm">{{ t('indexState.invalidMark') }}&nbsp;</span>
           {{ formatVectorPreview(row.values) }}

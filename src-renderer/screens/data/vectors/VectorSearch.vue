@@ -9,28 +9,21 @@ import { useProblemMessages } from '#renderer/parts/problems/problem-messages'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import EmptyState from '#renderer/ui/EmptyState.vue'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
-import { isColourTable } from '#tools/examples/common/colour-vector'
-import ColourSwatch from './ColourSwatch.vue'
 import IndexList from './IndexList.vue'
 import SearchForm from './SearchForm.vue'
 import SimilarList from './SimilarList.vue'
 import { useVectorMessages } from './use-vector-messages'
 import { parseSearchSubject, useVectorSearch } from './use-vector-search'
-import { DEFAULT_COLOUR_QUERY, useVectorAddress, type VectorQueryInput } from './vector-address'
+import { useVectorAddress, type VectorQueryInput } from './vector-address'
 import { vectorLabel, type VectorTableInfo } from './vector-text'
 
-/** The view that searches for rows similar to a row, a vector or a colour. The query is kept in the URL. */
+/** The view that searches for rows similar to a row or a vector. The query is kept in the URL. */
 const { table, regions } = defineProps<{ table: VectorTableInfo; regions: TableRegions }>()
 
 const { t } = useI18n()
 const messages = useVectorMessages()
 const address = useVectorAddress()
-const { count } = address
-const subject = computed(() => {
-  const urlQuery = address.subject.value
-  if (isColourTable(table)) return urlQuery ?? DEFAULT_COLOUR_QUERY
-  return urlQuery?.by === 'colour' ? undefined : urlQuery
-})
+const { count, subject } = address
 /** The parsed query, or undefined if the URL has no valid one. The form then says why. */
 const like = computed(() => messages.tryParse(() => subject.value && parseSearchSubject(table, subject.value)).value)
 const { result, waitsFor, error, isLoading, run } = useVectorSearch(
@@ -47,8 +40,7 @@ const isZeroCosineQuery = computed(
 
 const heading = computed(() => {
   const row = result.value?.like
-  const customQueryLabel = t(isColourTable(table) ? 'vectorData.search.yourColour' : 'vectorData.search.yourNumbers')
-  return t('vectorData.search.like', { subject: row ? vectorLabel(row) : customQueryLabel })
+  return t('vectorData.search.like', { subject: row ? vectorLabel(row) : t('vectorData.search.yourNumbers') })
 })
 const notes = computed(() => {
   const regionCount = regions.regionCount.value ?? 1
@@ -67,10 +59,10 @@ const incompleteMessages = computed(() =>
 )
 
 /** Starts a search by changing the URL, or directly if the query is the same as before. */
-async function search(query: VectorQueryInput, resultCount: number, historyMode: 'push' | 'replace'): Promise<void> {
+async function search(query: VectorQueryInput, resultCount: number): Promise<void> {
   isQueryRefused.value = false
   const isSameQuery = query.by === subject.value?.by && query.text === subject.value.text && resultCount === count.value
-  await (isSameQuery ? run() : address.search(query, resultCount, historyMode))
+  await (isSameQuery ? run() : address.search(query, resultCount))
 }
 
 defineExpose({ read: run, lacksScalars: computed(() => result.value?.lacksScalars === true) })
@@ -106,9 +98,8 @@ defineExpose({ read: run, lacksScalars: computed(() => result.value?.lacksScalar
         :class="{ outdated: isLoading }"
         :aria-busy="isLoading"
       >
-        <header class="row wrap gap-2">
-          <ColourSwatch v-if="isColourTable(table)" :values="result.values" />
-          <h3 class="grow one-line heavy text-large" aria-live="polite">{{ heading }}</h3>
+        <header>
+          <h3 class="one-line heavy text-large" aria-live="polite">{{ heading }}</h3>
         </header>
         <p v-if="isZeroCosineQuery" class="alarm" role="alert">{{ t('vectorData.search.noDirection') }}</p>
         <SimilarList :table :rows="result.rows" :label="heading" @choose="address.findSimilar" />
@@ -130,10 +121,6 @@ defineExpose({ read: run, lacksScalars: computed(() => result.value?.lacksScalar
 .parts {
   gap: var(--space-6);
   max-width: 640px;
-}
-
-section {
-  --swatch: 24px;
 }
 
 /* Only after a while, so that quick answers do not flicker. */

@@ -7,7 +7,6 @@ import { useApiClient } from '#renderer/services/connection/api-client'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
-import { isColourTable } from '#tools/examples/common/colour-vector'
 import { useDataRoute } from '../data-route'
 import StructureView from '../StructureView.vue'
 import { provideVectorCommands } from './use-vector-commands'
@@ -32,9 +31,6 @@ const shown = useTemplateRef<{ read(): Promise<void>; readonly lacksScalars: boo
 const lacksScalars = computed(() => shown.value?.lacksScalars === true)
 
 vectorRows.clear()
-// Load the example table's rows in every view, so that its row count is exact rather than "about 139".
-if (isColourTable(table) && view.value !== 'rows' && !session.remote)
-  void vectorRows.loadFirstPage(table.tableId, undefined)
 provideVectorCommands(
   table.tableId,
   () => canWrite,
@@ -61,7 +57,6 @@ defineExpose({ read })
         t('vectorData.unread.allow')
       }}</ActionButton>
     </p>
-    <p v-if="isColourTable(table) && view !== 'structure'" class="about quiet">{{ t('vectorData.coloursAbout') }}</p>
     <template v-if="view === 'structure'">
       <StructureView v-if="regions.detail.value" :detail="regions.detail.value">
         <VectorDefinition :table :regions />
@@ -75,7 +70,6 @@ defineExpose({ read })
 </template>
 
 <style scoped>
-.about,
 .unread {
   padding-top: var(--space-3);
 }

@@ -4,7 +4,6 @@ import { useApiClient } from '#renderer/services/connection/api-client'
 import { LatestRequest } from '#renderer/services/connection/latest-request'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useInView } from '#renderer/ui/in-view'
-import { vectorOfColour } from '#tools/examples/common/colour-vector'
 import { parsePastedVector, parseVectorId } from '#tools/inspection/row-files/common/parse-vectors'
 import type { SearchSubject, SimilarVectors, WaitingForRegion } from '#tools/inspection/vectors/vector-view-types'
 import type { VectorQueryInput } from './vector-address'
@@ -18,7 +17,7 @@ const RETRY_DELAY_MS = 1_000
  */
 export function parseSearchSubject(table: VectorTableInfo, { by, text }: VectorQueryInput): SearchSubject {
   if (by === 'row') return /^\d+$/.test(text) ? { id: parseVectorId(text) } : { name: text }
-  return { values: [...((by === 'colour' ? vectorOfColour(text) : undefined) ?? parsePastedVector(table, text))] }
+  return { values: [...parsePastedVector(table, text)] }
 }
 
 /**

@@ -4,16 +4,13 @@ import { isVectorId, vectorIdOf } from '#database/model/keys/vector-key'
 import { MAX_SIMILAR_RESULTS } from '#database/model/vector-row'
 import { useDataRoute } from '../data-route'
 
-/** A search query as the user typed it: a colour (`rrggbb`), a row's id or name, or a list of numbers. */
+/** A search query as the user typed it: a row's id or name, or a list of numbers. */
 export interface VectorQueryInput {
-  readonly by: 'colour' | 'row' | 'numbers'
+  readonly by: 'row' | 'numbers'
   readonly text: string
 }
 
-/** The query that the example table of colours uses until the user picks another colour. */
-export const DEFAULT_COLOUR_QUERY: VectorQueryInput = { by: 'colour', text: '5aaa46' }
-
-const PARAMETERS = { colour: 'colour', row: 'like', numbers: 'vector' } as const
+const PARAMETERS = { row: 'like', numbers: 'vector' } as const
 const DEFAULT_RESULT_COUNT = 5
 
 /** Parses a vector id. Returns undefined if the text is not a valid id. */
@@ -32,7 +29,7 @@ export function useVectorAddress() {
   const selectedId = computed(() => parseVectorIdParam(param('id') ?? (key.value && String(vectorIdOf(key.value)))))
   /** The search query. An unchanged query keeps its object, so other URL changes start no search. */
   const subject = computed<VectorQueryInput | undefined>((previousQuery) => {
-    const by = (['colour', 'row', 'numbers'] as const).find((kind) => param(PARAMETERS[kind]) !== undefined)
+    const by = (['row', 'numbers'] as const).find((kind) => param(PARAMETERS[kind]) !== undefined)
     const now = by && { by, text: param(PARAMETERS[by]) ?? '' }
     return now?.by === previousQuery?.by && now?.text === previousQuery?.text ? previousQuery : now
   })
@@ -43,12 +40,13 @@ export function useVectorAddress() {
 
   const select = (id: bigint | undefined) => updateQuery({ id: id?.toString(), key: undefined })
 
-  function search({ by, text }: VectorQueryInput, resultCount = count.value, historyMode: 'push' | 'replace' = 'push') {
-    const query = { colour: undefined, like: undefined, vector: undefined, [PARAMETERS[by]]: text }
-    return updateQuery(
-      { view: 'search', ...query, count: resultCount === DEFAULT_RESULT_COUNT ? undefined : String(resultCount) },
-      historyMode,
-    )
+  function search({ by, text }: VectorQueryInput, resultCount = count.value) {
+    const query = { like: undefined, vector: undefined, [PARAMETERS[by]]: text }
+    return updateQuery({
+      view: 'search',
+      ...query,
+      count: resultCount === DEFAULT_RESULT_COUNT ? undefined : String(resultCount),
+    })
   }
 
   const findSimilar = (id: bigint) => search({ by: 'row', text: String(id) })

@@ -8,9 +8,8 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { keyBytes, pair, segment } from '#test/renderer/support/key-views'
-import { colourRows } from '#tools/examples/common/colour-rows'
-import { COLOUR_DEFINITION } from '#tools/examples/common/colour-vector'
 import { detail, table } from './some-tables'
+import { vectorIndex, vectorRows } from './some-vectors'
 
 const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }
 const place = ref<'data' | 'other screen' | 'other page of data'>('data')
@@ -143,19 +142,18 @@ describe('Data, when the user returns to it', () => {
   it.for(['/data/1', '/data/1?view=search&vector=1,2,3'])(
     'shows a vector that was written meanwhile: %s',
     async (address) => {
-      const vectorIndex = { ...COLOUR_DEFINITION, type: 'flat' } as const
       const colours = { ...table(1, 'colours'), rowFormat: 'vectors', vectorIndex }
-      const [first, added] = colourRows().map((row) => ({ ...row, distance: 1 }))
+      const [first, added] = vectorRows.map((row) => ({ ...row, distance: 1 }))
       let rows = [first]
       api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'DINGO', tables: [colours] }])
       api.answers.set('tables.detail', () => ({ ...detail(1), table: colours }))
       api.answers.set('vectors.page', () => ({ rows, lacksScalars: false }))
       api.answers.set('vectors.search', () => ({ values: [1, 2, 3], rows, lacksScalars: false }))
       await open(address)
-      await expect.poll(() => screen.text()).toContain(first?.scalars?.['name'])
+      await expect.poll(() => screen.text()).toContain(first?.scalars.name)
       rows = [first, added]
       await visit('other screen')
-      expect(screen.text()).toContain(added?.scalars?.['name'])
+      expect(screen.text()).toContain(added?.scalars.name)
     },
   )
 })

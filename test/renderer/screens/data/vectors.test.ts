@@ -7,16 +7,13 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
 import { segment } from '#test/renderer/support/key-views'
-import { colourRows } from '#tools/examples/common/colour-rows'
-import { COLOUR_DEFINITION } from '#tools/examples/common/colour-vector'
 import type { TableNode } from '#tools/inspection/tables/table-view-types'
 import { detail, table } from './some-tables'
+import { vectorIndex, vectorRows as rows } from './some-vectors'
 
 const happyWindow = window as unknown as { happyDOM: { setViewport(size: { width: number }): void } }
 
-const vectorIndex = { ...COLOUR_DEFINITION, type: 'flat' } as const
 const colours: TableNode = { ...table(1, 'colours'), rowFormat: 'vectors', vectorIndex }
-const rows = colourRows().slice(0, 3)
 const found = {
   values: rows[0]?.values,
   like: rows[0],
@@ -245,13 +242,5 @@ describe('a new table', () => {
     expect(asked['vectors.create']).toEqual([
       { name: 'texts', schema: 'DINGO', boundaries: [500n], dimension: 768, metric: 'cosine' },
     ])
-  })
-
-  it('can be the example, whose search opens', async () => {
-    answer('vectors.createColours', 1)
-    await open('/data/new')
-    await screen.get('[value=vectors]').setValue()
-    await press('Try it with colours')
-    await expect.poll(() => api.router.currentRoute.value.fullPath).toBe('/data/1?view=search')
   })
 })

@@ -25,16 +25,19 @@ beforeAll(async () => {
   vectors = new ClusterVectors(reader)
   await cluster.run(tables.createVectors({ name: 'colours', dimension: 20, metric: 'cosine', type: 'flat' }))
   await jobsEnd()
-  const ids = await cluster.run(Promise.all([vectors.createColours(), vectors.createColours()]))
-  colours = ids[0]
+  const table = await cluster.run(cluster.client.vectors.create({ name: 'colours_2', dimension: 3 }))
+  const names = ['black', 'green', 'forestgreen']
+  const rows = Array.from({ length: 139 }, (_, at) => ({
+    id: BigInt(at + 1),
+    values: Float32Array.of(Math.sqrt(at), 0, at > 2 ? 9 : 0),
+    scalars: { name: names[at] ?? `grey ${at}` },
+  }))
+  await cluster.run(cluster.client.vectors.put(table, rows))
+  reader.invalidateTables()
+  colours = table.indexId
 })
 
-describe('the example', () => {
-  it('exists once, beside another table of its name', async () => {
-    expect(await cluster.run(vectors.createColours())).toBe(colours)
-    expect((await listed()).map(({ name }) => name)).toEqual(['colours', 'colours_2'])
-  })
-
+describe('a table with named vectors', () => {
   it('is read in pages', async () => {
     const first = await cluster.run(vectors.page(colours, undefined, 100))
     const second = await cluster.run(vectors.page(colours, first.next, 100))
@@ -43,7 +46,7 @@ describe('the example', () => {
 
   it('finds what is like a name, an id or numbers, without the row itself', async () => {
     expect(await namesLike({ name: 'ForestGreen' }, 1)).toEqual(['green'])
-    expect(await namesLike({ id: 1n }, 2)).not.toContain('aliceblue')
+    expect(await namesLike({ id: 1n }, 2)).toEqual(['green', 'forestgreen'])
     expect(await namesLike({ values: [0, 0, 0] }, 1)).toEqual(['black'])
   })
 
