@@ -137,6 +137,8 @@ export const en = {
   flipped: 'Flipped: one bit of byte {position} of {path}, {ending}',
   notClosed: 'without a normal close',
   wasClosed: 'after a normal close',
+  failsUndamaged:
+    'Damage to the files left {ending} was not tested, because the engine cannot read them even undamaged. {reason}',
   thenUsed: "Then the engine had to write 'z', compact, close and open again.",
   duringUse: 'while the engine was open and had read the file',
   diskError: 'After a disk error: {reason}',

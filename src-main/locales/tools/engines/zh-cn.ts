@@ -136,6 +136,7 @@ export const zhCN: Texts<typeof en> = {
   flipped: '翻转的比特：在 {path} 的第 {position} 字节中，{ending}',
   notClosed: '未正常关闭',
   wasClosed: '正常关闭之后',
+  failsUndamaged: '未能测试文件损坏的情况（{ending}），因为即使文件完好，引擎也无法读取。{reason}',
   thenUsed: "然后让引擎写入 'z'、压实、关闭并重新打开。",
   duringUse: '当时引擎处于打开状态，并且已读取过该文件',
   diskError: '磁盘出错之后：{reason}',

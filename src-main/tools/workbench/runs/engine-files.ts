@@ -1,4 +1,4 @@
-import type { Random } from '#base/env'
+import { LOCK_FILE_NAME, type Random } from '#base/env'
 import { SimulatedDisk } from '#base/env/simulated'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { OperationList } from '#database/raw-engines/operations/operation'
@@ -66,7 +66,10 @@ export class RealFiles implements EngineFiles {
 
   async copy(): Promise<SimulatedDisk> {
     const copy = new SimulatedDisk({ random: this.#random })
-    await writeTree(copy, SIMULATED_DIRECTORY, await this.#readStableTree())
+    const tree = new Map(await this.#readStableTree())
+    // The lock of an open engine names this process, which is still alive, so no engine could open the copy.
+    tree.delete(LOCK_FILE_NAME)
+    await writeTree(copy, SIMULATED_DIRECTORY, tree)
     return copy
   }
 

@@ -1,15 +1,20 @@
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { expect, it } from 'vitest'
+import { expect, it, onTestFinished } from 'vitest'
 import { loadEngineModule } from '#database/raw-engines/module/load-engine-module'
 import { english } from '#locales/tools/text'
 import { runOn, testedModule } from '../support/run-on'
 
-const path = join(import.meta.dirname, '../../../../resources/engines/my-engine.mjs')
+const example = await readFile(join(import.meta.dirname, '../../../../resources/engines/my-engine.mjs'), 'utf8')
+const CHECKSUM_CHECK = /\n.* throw new Error\(`The file .*/
 
 /** Uses the files of this machine, as executables do. */
-async function runOnExecutable(file: string) {
+async function runAsExecutable(code: string) {
+  const folder = await mkdtemp(join(tmpdir(), 'damaged-files-'))
+  onTestFinished(() => rm(folder, { recursive: true }))
+  const file = join(folder, 'engine.mjs')
+  await writeFile(file, code)
   const engine = await testedModule(await loadEngineModule(file))
   // Few attempts to shorten the operations, because each syncs many files.
   return runOn({ ...engine, usesDisk: false }, 'corruption', [1], { isExecutable: true, tickMs: 5_000 })
@@ -30,15 +35,32 @@ export default {
   },
 }`
 
+/** Returns the example with another recovery: unless it was closed, it runs `statement` instead of checking its file. */
+const withRecovery = (statement: string) =>
+  example
+    .replace(CHECKSUM_CHECK, `\nif (await disk.status(path + '.open')) { ${statement} } else $&`)
+    .replace('let lastWrite', `await disk.makeDirectory(path + '.open')\n$&`)
+    .replace('close: () => save(state)', `$&.then(() => disk.remove(path + '.open'))`)
+
 it('finds an executable that does not notice damage of its files, also beside a large empty file', async () => {
-  const folder = await mkdtemp(join(tmpdir(), 'damaged-files-'))
-  try {
-    const file = join(folder, 'unchecked.mjs')
-    const unchecked = (await readFile(path, 'utf8')).replace(/\n.* throw new Error\(`The file .*/, '')
-    await writeFile(file, unchecked.replace('export default', 'const example =') + allocation)
-    const { findings } = await runOnExecutable(file)
-    expect(findings.map(({ title }) => english(title))).toEqual([expect.stringContaining('after a bit was flipped')])
-  } finally {
-    await rm(folder, { recursive: true })
-  }
+  const unchecked = example.replace(CHECKSUM_CHECK, '').replace('export default', 'const example =')
+  const { findings } = await runAsExecutable(unchecked + allocation)
+  expect(findings.map(({ title }) => english(title))).toEqual([expect.stringContaining('after a bit was flipped')])
+})
+
+it('finds an executable that does not notice damage only when it recovers from a crash', async () => {
+  const { findings } = await runAsExecutable(withRecovery(''))
+  expect(findings.flatMap(({ details = [] }) => details.map((line) => english(line)))).toContainEqual(
+    expect.stringContaining('without a normal close'),
+  )
+})
+
+it('does not take an error for detected damage if the undamaged files cause one, too', async () => {
+  const { findings, gaps = [] } = await runAsExecutable(withRecovery(`throw new Error('It was not closed.')`))
+  expect(findings).toEqual([])
+  expect(gaps.map((gap) => english(gap))).toEqual([expect.stringMatching(/without a normal close.*It was not closed/)])
+})
+
+it('passes an executable that notices all damage', async () => {
+  expect(await runAsExecutable(example)).toMatchObject({ findings: [], gaps: [], checks: 50 })
 })

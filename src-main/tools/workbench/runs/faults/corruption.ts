@@ -106,6 +106,15 @@ async function flipBits(
   }
   const allowedContents = [history.content(), beforeLastChange(history)]
   const prefixContents = Array.from({ length: history.length }, (_, writeCount) => history.content(writeCount))
+  const openAndCheck = async (copy: SimulatedDisk) => {
+    const session = await withTimeout(EngineSession.start(files.launcherFor(copy)))
+    try {
+      return await withTimeout(findViolation(session.engine, allowedContents, prefixContents))
+    } finally {
+      // An engine may also report the damage when it closes.
+      await withTimeout(session.close({ flush: false })).catch(() => undefined)
+    }
+  }
   let checks = 0
   for (const [ending, image] of images) {
     for (const { path, position } of chooseFlipTargets(
@@ -118,17 +127,18 @@ async function flipBits(
       judge.begin(text('engines.openFlipped', { path }))
       checks += 1
       const details = [text('engines.flipped', { position, path, ending: text(`engines.${ending}`) })]
-      let session: EngineSession | undefined
-      let violation: IntegrityViolation | undefined
-      try {
-        session = await withTimeout(EngineSession.start(files.launcherFor(damagedDisk)))
-        violation = await withTimeout(findViolation(session.engine, allowedContents, prefixContents))
-      } catch (thrown) {
-        violation = violationOfError(thrown)
-      }
-      if (session !== undefined) await withTimeout(session.close({ flush: false })).catch(() => undefined)
+      const violation = await openAndCheck(damagedDisk).catch(violationOfError)
       const failure = violation && judge.defectOf(violation, details)
       if (failure !== undefined) return { checks, failure }
+    }
+    // The errors above show detected damage only if the same files cause none without it. This comes last, because a
+    // failed opening can leave a lock behind that fails all later ones.
+    doing(() => text('engines.openUndamaged'))
+    try {
+      await openAndCheck(image.fork({ random: new SeededRandom(seed), silentAfterEnd: true }))
+    } catch (thrown) {
+      const parts = { ending: text(`engines.${ending}`), reason: engineErrorReason(thrown) }
+      context.reportGap(text('engines.failsUndamaged', parts))
     }
   }
   const image = usesDisk ? images.get('notClosed') : undefined
