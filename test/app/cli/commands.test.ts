@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { RealClock } from '#base/env'
+import { SimulatedClock } from '#base/env/simulated'
 import { sleepOn } from '#base/env/time/sleep'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { Errno } from '#proto/dingodb/error_pb'
@@ -309,9 +310,10 @@ describe('commands for tables', () => {
   })
 
   it('names the command that shows the progress when the creation of a table times out', async () => {
-    const line = new CommandLine()
+    const clock = new SimulatedClock()
+    const line = new CommandLine(clock)
     line.cluster.meta.looksWithoutLeader = Infinity
-    const { status, stderr } = await line.run('table', 'create', 'large', '--timeout', '1500')
+    const { status, stderr } = await clock.finish(line.run('table', 'create', 'large', '--timeout', '1500'))
     // With the last obstacle between them if a call is waiting when the time is over.
     const sentences = /The cluster continues\. .*See its progress with: dingo-sandbox jobs/
     expect([status, stderr]).toEqual([1, expect.stringMatching(sentences)])

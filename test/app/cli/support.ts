@@ -9,7 +9,7 @@ import { run } from '#app/cli/run'
 import { runShell } from '#app/cli/shell/run-shell'
 import type { ShellTerminal } from '#app/cli/shell/shell-context'
 import type { KnownConnection } from '#app/session/connections/saved-connections'
-import { SeededRandom, RealClock } from '#base/env'
+import { SeededRandom, RealClock, type Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, ClusterClientOptions } from '#database/client/cluster-client'
 import { rawEngineLimits } from '#database/raw-engines/limits'
@@ -35,12 +35,12 @@ export interface Outcome {
 
 /** Runs commands against a fake cluster, with files in memory. */
 export class CommandLine {
-  readonly cluster = new FakeCluster()
+  readonly cluster: FakeCluster
   /** Replaces the fake cluster. */
   connect: ((options: ConnectionOptions) => ClusterClient) | undefined
   openStepping: CommandContext['openStepping'] = () => Promise.reject(new Error('The fake cluster cannot be traced.'))
   clock: CommandContext['clock'] = { setTimer: (_delayMs, callback) => this.#later(callback) }
-  readonly envClock = new RealClock()
+  readonly envClock: Clock
   readonly files = new MemoryFiles()
   /** Arguments of the programs that commands have started. */
   readonly started: Array<readonly string[]> = []
@@ -92,7 +92,9 @@ export class CommandLine {
   progress: string[] = []
   readonly #timers = new Set<() => void>()
 
-  constructor() {
+  constructor(envClock: Clock = new RealClock()) {
+    this.envClock = envClock
+    this.cluster = new FakeCluster(envClock)
     // One listener per call is not a leak.
     setMaxListeners(0, this.interrupt.signal)
   }

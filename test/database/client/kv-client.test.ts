@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { SimulatedClock } from '#base/env/simulated'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { AddressMap } from '#database/rpc/address-map'
 import { dingoError } from '#database/rpc/errors/dingo-error'
@@ -6,8 +7,8 @@ import { Errno } from '#proto/dingodb/error_pb'
 import { bytes, FakeCluster, STORES, text } from './support/fake-cluster'
 
 /** Region 1 (wa to wm) is led by store 0, region 2 (wm to wz) by store 1. */
-function setUp() {
-  const cluster = new FakeCluster()
+function setUp(clock?: SimulatedClock) {
+  const cluster = new FakeCluster(clock)
   cluster.regions.push({ id: 1, start: 'wa', end: 'wm', version: 1, leader: 0 })
   cluster.regions.push({ id: 2, start: 'wm', end: 'wz', version: 1, leader: 1 })
   return { cluster, client: cluster.client() }
@@ -160,12 +161,13 @@ describe('retries', () => {
   })
 
   it('times out with the last error in its message', async () => {
-    const { cluster, client } = setUp()
+    const clock = new SimulatedClock()
+    const { cluster, client } = setUp(clock)
     for (let index = 0; index < 50; index++) {
       cluster.stores[0]?.failures.push({ error: dingoError(Errno.EREQUEST_FULL, 'The queue is full.') })
     }
     const put = client.kv.put(bytes('wb'), bytes('1'), { timeoutMs: 1_000 })
-    await expect(put).rejects.toMatchObject({
+    await expect(clock.finish(put)).rejects.toMatchObject({
       code: 'CLIENT_TIMED_OUT',
       message: expect.stringContaining('The queue is full.') as string,
     })

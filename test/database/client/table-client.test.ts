@@ -1,9 +1,10 @@
 import { describe, expect, it } from 'vitest'
+import { SimulatedClock } from '#base/env/simulated'
 import type { RegionProgress } from '#database/client/cluster-client'
 import { bytes, FakeCluster, refusedCreations, text } from './support/fake-cluster'
 
-function setUp() {
-  const cluster = new FakeCluster()
+function setUp(clock?: SimulatedClock) {
+  const cluster = new FakeCluster(clock)
   return { cluster, client: cluster.client() }
 }
 
@@ -75,10 +76,11 @@ describe('a table', () => {
   })
 
   it("fails with the stores' error if they refuse to create a table", async () => {
-    const { cluster, client } = setUp()
+    const clock = new SimulatedClock()
+    const { cluster, client } = setUp(clock)
     cluster.meta.looksWithoutLeader = Infinity
     cluster.jobs.push(...refusedCreations(80_001, { finishTime: 'now' }))
-    await expect(client.tables.create({ name: 'refused' })).rejects.toMatchObject({
+    await expect(clock.finish(client.tables.create({ name: 'refused' }))).rejects.toMatchObject({
       code: 'DINGODB_ERROR',
       details: { name: 'EENGINE_NOT_FOUND', regionId: 80_001, tries: 5 },
       message: expect.stringContaining('no such engine'),
@@ -86,9 +88,12 @@ describe('a table', () => {
   })
 
   it('reports after a timeout that the cluster continues to create the table', async () => {
-    const { cluster, client } = setUp()
+    const clock = new SimulatedClock()
+    const { cluster, client } = setUp(clock)
     cluster.meta.looksWithoutLeader = Infinity
-    await expect(client.tables.create({ name: 'large', partitions: 3 }, { timeoutMs: 500 })).rejects.toMatchObject({
+    await expect(
+      clock.finish(client.tables.create({ name: 'large', partitions: 3 }, { timeoutMs: 500 })),
+    ).rejects.toMatchObject({
       code: 'CLIENT_TIMED_OUT',
       message: expect.stringContaining('0 of 3 regions of table large are ready after 500 ms. The cluster continues.'),
       details: { isUnderWay: true },
@@ -96,10 +101,11 @@ describe('a table', () => {
   })
 
   it('reports after a timeout why the regions of a table are not ready', async () => {
-    const { cluster, client } = setUp()
+    const clock = new SimulatedClock()
+    const { cluster, client } = setUp(clock)
     cluster.meta.looksWithoutLeader = Infinity
     cluster.jobs.push(...refusedCreations(80_001, { finishTime: '' }))
-    await expect(client.tables.create({ name: 'slow' }, { timeoutMs: 1_500 })).rejects.toMatchObject({
+    await expect(clock.finish(client.tables.create({ name: 'slow' }, { timeoutMs: 1_500 }))).rejects.toMatchObject({
       code: 'CLIENT_TIMED_OUT',
       message: expect.stringContaining('no such engine'),
     })

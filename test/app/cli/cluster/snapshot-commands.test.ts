@@ -1,16 +1,19 @@
 import { resolve } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
-import { RealClock } from '#base/env'
+import { RealClock, type Clock } from '#base/env'
+import { SimulatedClock } from '#base/env/simulated'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
+import { useInlineGzip } from '#test/support/inline-gzip'
 import { CommandLine } from '../support'
 
 let cluster: FakeDingoDB
 let line: CommandLine
-beforeEach(async () => {
-  cluster = await FakeDingoDB.open({ coordinators: 1 })
-  line = new CommandLine()
+async function openCluster(clock: Clock): Promise<void> {
+  cluster = await FakeDingoDB.open({ coordinators: 1, clock })
+  line = new CommandLine(clock)
   line.connect = ({ readOnly }) => cluster.client({ readOnly })
-})
+}
+beforeEach(() => openCluster(new RealClock()))
 afterEach(() => {
   vi.restoreAllMocks()
   return cluster.close()
@@ -27,8 +30,12 @@ describe('snapshot', () => {
   })
 
   it('names the stores that did not answer', async () => {
+    const clock = new SimulatedClock({ epochMs: Date.now() })
+    useInlineGzip()
+    await cluster.close()
+    await openCluster(clock)
     await cluster.stop(cluster.store(20_003))
-    const { status, stdout } = await line.run('snapshot', 'save', 'a', '--keys', '1')
+    const { status, stdout } = await clock.finish(line.run('snapshot', 'save', 'a', '--keys', '1'))
     expect(status).toBe(0)
     expect(stdout).toMatch(/Store 20003 did not answer: .*\nThe rows of \d+ regions could not be read\./)
   })

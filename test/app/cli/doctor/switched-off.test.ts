@@ -3,18 +3,19 @@ import { simulatedEnv } from '#base/env/simulated'
 import { guardRequest, mayWrite } from '#database/rpc/request-guard'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
 import type { Release } from '#test/support/fake-dingodb/releases'
+import { useInlineGzip } from '#test/support/inline-gzip'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { OverviewReader } from '#tools/inspection/health/overview-reader'
 import { CommandLine } from '../support'
 
 const SPLIT = 'FLAGS_region_enable_auto_split'
 
-/** @param saves uses the real clock, because saving a cluster compresses it in another thread */
-async function setUp(version: Release | 'main' = 'main', { saves = false } = {}) {
+async function setUp(version: Release | 'main' = 'main') {
+  useInlineGzip()
   const { clock } = simulatedEnv({ seed: 1 })
   const release = version === 'main' ? '4.0.0' : version
   const cluster = await FakeDingoDB.open({
-    ...(!saves && { clock }),
+    clock,
     release,
     moment: 'end',
     withVectors: true,
@@ -22,11 +23,10 @@ async function setUp(version: Release | 'main' = 'main', { saves = false } = {})
   })
   onTestFinished(() => cluster.close())
   for (const { switches } of cluster.nodes) switches.knowsQuery = version === 'main'
-  const line = new CommandLine()
+  const line = new CommandLine(clock)
   line.connect = ({ coordinators: _, ...rest }) => cluster.client(rest)
   const run = async (command: string) => {
-    const running = line.run(...command.split(' '))
-    const { stdout, stderr } = await (saves ? running : clock.finish(running))
+    const { stdout, stderr } = await clock.finish(line.run(...command.split(' ')))
     return (stdout + stderr).replaceAll(/\s+/g, ' ')
   }
   const switchOff = () => {
@@ -65,7 +65,7 @@ describe('automatic work that is switched off', () => {
   })
 
   it('is found on a single index node, by status and in a saved cluster with hidden keys', async () => {
-    const { cluster, run } = await setUp('main', { saves: true })
+    const { cluster, run } = await setUp('main')
     cluster.store(20_005).switches.off.add(SPLIT)
     expect(await run('status')).toContain('Automatic splitting is switched off')
     await run('snapshot save saved.dingo --hide-keys')
@@ -126,7 +126,7 @@ describe('automatic work that is switched off', () => {
 
 describe('garbage collection that is switched off', () => {
   it.each(['backup', 'restore'] as const)('is explained by a %s that only a follower knows', async (kind) => {
-    const { cluster, run, switchOff } = await setUp('main', { saves: true })
+    const { cluster, run, switchOff } = await setUp('main')
     switchOff()
     cluster.garbageCollection.isStopped = true
     cluster.coordinators[2]!.running = { kind, name: 'nightly-1' }

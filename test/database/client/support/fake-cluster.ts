@@ -1,6 +1,6 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { compareBytes } from '#base/bytes/bytes'
-import { SeededRandom, RealClock } from '#base/env'
+import { SeededRandom, RealClock, type Clock } from '#base/env'
 import { ClusterClient, type ClusterClientOptions } from '#database/client/cluster-client'
 import type { ServiceHandlers } from '#database/rpc/call'
 import { dingoError } from '#database/rpc/errors/dingo-error'
@@ -45,7 +45,7 @@ export const STORES = ['store-0:1', 'store-1:1', 'store-2:1']
 
 /** Two coordinators, of which the second leads, and three stores, in memory. */
 export class FakeCluster {
-  readonly network = new LocalNetwork(new RealClock())
+  readonly network: LocalNetwork
   readonly regions: FakeRegion[] = []
   readonly pairs = new Map<string, Uint8Array>()
   readonly stores = STORES.map((_, index) => new FakeStore(this, index))
@@ -72,7 +72,9 @@ export class FakeCluster {
   droppedRegions: number[] = []
   #servers = new Map<string, { close(): void }>()
 
-  constructor() {
+  /** A test that waits for a timeout passes a simulated clock. */
+  constructor(clock: Clock = new RealClock()) {
+    this.network = new LocalNetwork(clock)
     for (const store of this.stores) this.serveStore(store.index)
     for (const index of COORDINATORS.keys()) this.serveCoordinator(index)
   }

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import { SimulatedClock } from '#base/env/simulated'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { TableDescription } from '#database/model/rows/table-description'
 import { partitionBoundary } from '#database/model/rows/table-rows'
@@ -8,11 +9,10 @@ import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { ClusterTableViews } from '#tools/inspection/tables/cluster-table-views'
 import type { TableJob } from '#tools/inspection/tables/tables'
 
-function setUp() {
-  const cluster = new FakeCluster()
+function setUp(clock?: SimulatedClock) {
+  const cluster = new FakeCluster(clock)
   const client = cluster.client()
-  const { clock } = cluster.network
-  const tables = new ClusterTableViews(new ClusterReader(() => client, clock))
+  const tables = new ClusterTableViews(new ClusterReader(() => client, cluster.network.clock))
   const told: TableJob[] = []
   tables.onJob((job) => told.push(job))
   /** Resolves with the first reported job for which the condition is true. */
@@ -214,12 +214,13 @@ describe('creating a table', () => {
   })
 
   it('fails with the message of the stores when they reject a table', async () => {
-    const { cluster, tables, ended } = setUp()
+    const clock = new SimulatedClock()
+    const { cluster, tables, ended } = setUp(clock)
     cluster.meta.newRegion = { leader: -1, state: RegionState.REGION_NEW }
     cluster.jobs.push(...refusedCreations(80_002, { finishTime: 'now' }))
     const end = ended()
-    await tables.create(PEOPLE)
-    expect(await end).toMatchObject({
+    await clock.finish(tables.create(PEOPLE))
+    expect(await clock.finish(end)).toMatchObject({
       state: 'failed',
       regions: [{ regionId: 80_001 }, { regionId: 80_002 }],
       error: { code: 'DINGODB_ERROR', message: expect.stringContaining('There is no such engine.') },
@@ -227,12 +228,16 @@ describe('creating a table', () => {
   })
 
   it('reports what delays the creation of a table', async () => {
-    const { cluster, tables, heard } = setUp()
+    const clock = new SimulatedClock()
+    const { cluster, tables, heard } = setUp(clock)
     cluster.meta.newRegion = { leader: -1, state: RegionState.REGION_NEW }
     cluster.jobs.push(...refusedCreations(80_001, { finishTime: '' }))
     const held = heard(({ error }) => error !== undefined)
-    await tables.create(PEOPLE)
-    expect(await held).toMatchObject({ state: 'running', error: { message: expect.stringContaining('not ready yet') } })
+    await clock.finish(tables.create(PEOPLE))
+    expect(await clock.finish(held)).toMatchObject({
+      state: 'running',
+      error: { message: expect.stringContaining('not ready yet') },
+    })
   })
 
   it('stops following the creation of a table, which the cluster completes', async () => {
