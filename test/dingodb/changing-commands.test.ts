@@ -125,7 +125,7 @@ describe('the commands that change a cluster, in DingoDB', () => {
 })
 
 describe('the actions of the window, in DingoDB', () => {
-  it('split, transfer, merge, add and remove, and refuse to drain', async () => {
+  it('split, transfer, merge, add and remove, and refuse to drain or to configure schedulers', async () => {
     const { clock, cluster, run } = await clusterToChange()
     await run('table create pairs')
     await run('table import pairs -', { input: 'key,value\na,1\nz,2\n' })
@@ -149,5 +149,8 @@ describe('the actions of the window, in DingoDB', () => {
       storeIds: [20_002, 20_003, 20_004],
     })
     await expect(clock.finish(new ClusterScheduling(reader).setLeaving(20_001, true))).rejects.toThrow('cannot drain')
+    const configured = new ClusterScheduling(reader).configure({ mode: 'off' })
+    await expect(clock.finish(configured)).rejects.toThrow('nothing was changed')
+    expect(cluster.nodes.flatMap(({ calls }) => calls).filter((call) => call.endsWith('/ControlConfig'))).toEqual([])
   })
 })

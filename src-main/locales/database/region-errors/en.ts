@@ -119,6 +119,7 @@ export const en = {
     engine: 'DingoDB cannot do this with the engine or index type of the region.',
     merge: 'The regions cannot be merged: {reason}.',
     drain: 'DingoDB cannot drain a store, so nothing was changed. Move its replicas one by one.',
+    schedulers: 'This program cannot configure the schedulers of DingoDB, so nothing was changed.',
     undoDrain: 'DingoDB cannot drain a store, so there is nothing to undo.',
   },
   halfMoved: {

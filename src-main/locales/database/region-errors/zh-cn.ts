@@ -114,6 +114,7 @@ export const zhCN: Texts<typeof en> = {
     engine: '对于该 Region 的引擎或索引类型，DingoDB 不支持此操作。',
     merge: '这两个 Region 不能合并：{reason}。',
     drain: 'DingoDB 不能腾空 Store，因此未做任何更改。请逐个迁移它的副本。',
+    schedulers: '本程序不能配置 DingoDB 的调度器，因此未做任何更改。',
     undoDrain: 'DingoDB 不能腾空 Store，因此没有可撤销的操作。',
   },
   halfMoved: {

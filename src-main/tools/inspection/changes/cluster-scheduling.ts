@@ -7,6 +7,7 @@ import {
   type SchedulerName,
 } from '#database/model/scheduling'
 import { plainOf } from '#database/rpc/messages/plain'
+import { text } from '#locales/tools/text'
 import type { ClusterReader } from '../cluster-reader'
 import { decisionView, schedulingView, type SchedulingView } from './scheduling-view'
 
@@ -39,11 +40,15 @@ export class ClusterScheduling {
     }
   }
 
-  configure(choice: {
+  /** Changes the mode or the limits of the schedulers. @throws SandboxError RPC_FAILED for a DingoDB cluster */
+  async configure(choice: {
     readonly mode?: SchedulerMode | undefined
     readonly limits?: LimitPreset | undefined
   }): Promise<void> {
-    return this.#reader.client().scheduling.configure(schedulingSettings(choice))
+    const { inspection, scheduling } = this.#reader.client()
+    // DingoDB has the same call for flags of its own, and would change them on one coordinator.
+    if (!(await inspection.isSandbox())) throw new SandboxError('RPC_FAILED', text('regionErrors.refused.schedulers'))
+    await scheduling.configure(schedulingSettings(choice))
   }
 
   /** Runs a scheduler once, and returns its decision: the change that it made, or why there is none. */
