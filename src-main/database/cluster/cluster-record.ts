@@ -86,7 +86,7 @@ export const CLUSTER_RECORD_NAME = 'workspace.json'
 export function checkFormat(version: number, directory: string): void {
   if (version === WORKSPACE_VERSION) return
   const key = version < WORKSPACE_VERSION ? 'clusterErrors.olderFolder' : 'clusterErrors.newerFolder'
-  throw new SandboxError('WORKSPACE_VERSION', text(key, { directory, version, known: WORKSPACE_VERSION }), {
+  throw new SandboxError('WORKSPACE_VERSION', text(key, { directory }), {
     advice: text('advice.sameProgramOrNew'),
     details: { directory, version, knownVersion: WORKSPACE_VERSION },
   })

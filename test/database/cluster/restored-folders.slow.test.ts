@@ -243,6 +243,7 @@ test('a node refuses its own folder in another format, and leaves its files as t
     files = await listFiles()
   })
   await expect(starting).rejects.toMatchObject({ code: 'WORKSPACE_VERSION' })
+  await expect(starting).rejects.toThrow('in a format that this version cannot read')
   expect(await listFiles()).toEqual(files)
 })
 

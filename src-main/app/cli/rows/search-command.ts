@@ -137,5 +137,5 @@ function readFilter({ index }: VectorTable, options: ParsedOptions): ScalarCells
 function describeEmptyResult(filter: ScalarCells): string {
   if (Object.keys(filter).length === 0) return 'No vector was found.'
   const values = printableLine(scalarCellsJson(filter))
-  return `No vector was found with ${values}. Types must match, too: 2 is a whole number, 2.0 is not, and '"2"' is a text.`
+  return `No vector was found with ${values}. Check the names with "scan". Types must match, too: 2 is a whole number, 2.0 is not, and '"2"' is a text.`
 }

@@ -52,9 +52,9 @@ export const en = {
   closedForFolder: 'The cluster was closed, because new data would have been lost.',
   folderLocked: 'Process {pid} still locks {directory} after {time} ms.',
   olderFolder:
-    'An older version of this program wrote the cluster in {directory}. It has format {version}, and this version reads only format {known}. Nothing was changed.',
+    'An older version of this program wrote the cluster in {directory}, in a format that this version cannot read. Nothing was changed.',
   newerFolder:
-    'A newer version of this program wrote the cluster in {directory}. It has format {version}, and this version reads only format {known}. Nothing was changed.',
+    'A newer version of this program wrote the cluster in {directory}, in a format that this version cannot read. Nothing was changed.',
   noRecord: 'The workspace {directory} has nodes ({nodes}), but its {file} is missing.',
   noPorts: 'The file workspace.json in {directory} has no ports for {node}.',
   otherCluster: 'The workspace {directory} holds another cluster: {differences}.',

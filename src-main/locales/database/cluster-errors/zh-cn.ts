@@ -52,10 +52,8 @@ export const zhCN: Texts<typeof en> = {
   folderGone: '集群打开期间，它的工作区文件夹 {directory} 被删除、移动或重命名。',
   closedForFolder: '集群已关闭，否则新数据会丢失。',
   folderLocked: '{time} ms 后，进程 {pid} 仍锁定着 {directory}。',
-  olderFolder:
-    '{directory} 中的集群由本程序的较早版本写入。它的格式是 {version}，而当前版本只能读取格式 {known}。没有改动任何内容。',
-  newerFolder:
-    '{directory} 中的集群由本程序的更高版本写入。它的格式是 {version}，而当前版本只能读取格式 {known}。没有改动任何内容。',
+  olderFolder: '{directory} 中的集群由本程序的较早版本写入，当前版本无法读取它的格式。没有改动任何内容。',
+  newerFolder: '{directory} 中的集群由本程序的更高版本写入，当前版本无法读取它的格式。没有改动任何内容。',
   noRecord: '工作区 {directory} 中有节点（{nodes}），但缺少它的 {file}。',
   noPorts: '{directory} 中的 workspace.json 没有 {node} 的端口。',
   otherCluster: '工作区 {directory} 中是另一个集群：{differences}。',
