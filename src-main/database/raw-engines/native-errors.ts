@@ -68,6 +68,14 @@ export function fromUserEngineError(
   return operationError(name, thrown, messageWithLocation(thrown), code, action, directory)
 }
 
+/** Creates the ENGINE_IO error for a user's engine that has crashed or given an invalid answer, instead of reporting an error. */
+export const engineMalfunction = (errorText: Text): SandboxError =>
+  new SandboxError('ENGINE_IO', errorText, { details: { isMalfunction: true } })
+
+/** Returns whether an error comes from {@link engineMalfunction}. */
+export const isEngineMalfunction = (thrown: unknown): boolean =>
+  SandboxError.is(thrown) && thrown.details['isMalfunction'] === true
+
 /** Converts an error of opening a user's engine to ENGINE_LOCKED or ENGINE_OPEN_FAILED. */
 export function fromUserEngineOpenError(name: string, thrown: unknown, directory: string): SandboxError {
   // abstract-level wraps the error of the database.

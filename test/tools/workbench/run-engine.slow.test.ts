@@ -7,6 +7,7 @@ import { pathToFileURL } from 'node:url'
 import { afterAll, beforeAll, beforeEach, describe, expect, it } from 'vitest'
 import { RealClock } from '#base/env'
 import { english } from '#locales/tools/text'
+import { needs } from '#test/support/capabilities'
 import { engineProcesses, engineProgram } from '#test/support/engine-processes'
 import { replayFileTask, formatFindingFile } from '#tools/workbench/finding-file'
 import type { EngineRunner } from '#tools/workbench/process/engine-runner'
@@ -30,7 +31,7 @@ export default {
   },
 }`
 
-describe('the processes of a raw engine', () => {
+describe('the processes of a raw engine', async () => {
   let processes: EngineRunner
   let folder: string
   const server = createServer((socket) => {
@@ -103,6 +104,21 @@ describe('the processes of a raw engine', () => {
     const work = { engine: { module }, run: 'corruption', seed: 1, onEvent: () => undefined } as const
     expect(await processes.runEngine(work)).toMatchObject(result)
   })
+
+  it(
+    'fail an executable that declares verifiesReads and crashes after a flipped bit',
+    await needs('python'),
+    async () => {
+      const example = await readFile(resolve('resources/engines/my-engine.py'), 'utf8')
+      const script = join(folder, 'exits.py')
+      await writeFile(script, example.replace(/raise protocol\.Damaged.*/, 'os._exit(7)'))
+      await writeFile(join(folder, 'protocol.py'), await readFile(resolve('resources/engines/protocol.py')))
+      const operations = "# dingo-sandbox operations 1\nput default 'a' 'x'; sync\nput default 'b' 'y'; sync\n"
+      const run = { kind: 'repeat', run: 'corruption', rule: undefined, operations, fileSystem: 'ext4' } as const
+      const work = { engine: { command: ['python3', script] }, run, seed: 1, onEvent: () => undefined }
+      expect(await processes.runEngine(work)).toMatchObject({ findings: [{ title: { id: 'engines.flippedFailure' } }] })
+    },
+  )
 
   it('keep the output of the failed attempt when they repeat a finding of the strict file system on ext4', async () => {
     const example = await readFile(resolve('resources/engines/my-engine.mjs'), 'utf8')

@@ -1,9 +1,10 @@
 import { endOfPrefix, type KeyValue } from '#base/bytes/bytes'
-import { SandboxError } from '#base/errors/sandbox-error'
+import type { SandboxError } from '#base/errors/sandbox-error'
 import { rangeContains } from '#database/model/key-range'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 import { plainBytes } from '../core/raw-driver'
+import { engineMalfunction } from '../native-errors'
 import { bytesLiteral } from '../operations/operation-text'
 import type { EngineSnapshot, ScanRequest } from './storage-engine'
 
@@ -28,7 +29,7 @@ export function checkedReads(name: string, reader: EngineReads, maxKeyBytes: num
       : result === null
         ? 'null'
         : typeof result
-    return new SandboxError('ENGINE_IO', text('engineErrors.wrongType', { method, name, given, expected }))
+    return engineMalfunction(text('engineErrors.wrongType', { method, name, given, expected }))
   }
   const validateValue = (method: string, value: unknown): Uint8Array | undefined => {
     if (value === undefined || value === null) return undefined
@@ -53,10 +54,7 @@ export function checkedReads(name: string, reader: EngineReads, maxKeyBytes: num
       const bound = isBeforeStart
         ? text('engineErrors.startAt', { key: formatKey(start) })
         : text('engineErrors.endBefore', { key: formatKey(end ?? entryOutsideRange.key) })
-      throw new SandboxError(
-        'ENGINE_IO',
-        text('engineErrors.outsideRange', { name, key: formatKey(entryOutsideRange.key), bound }),
-      )
+      throw engineMalfunction(text('engineErrors.outsideRange', { name, key: formatKey(entryOutsideRange.key), bound }))
     }
     return page
   }

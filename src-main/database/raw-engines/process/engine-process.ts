@@ -10,6 +10,7 @@ import { truncateUtf8, textOfBytes } from '#base/strings/visible-text'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 import type { EngineWatcher } from '../module/engine-watcher'
+import { engineMalfunction } from '../native-errors'
 import { FrameSplitter, FrameWriter, type FrameReader } from './frames'
 
 const methodCodes = {
@@ -168,7 +169,7 @@ export class EngineProcess {
 
   #errorWithStderr(what: Text): SandboxError {
     const output = outputExcerpt(this.#errorOutput)
-    return new SandboxError('ENGINE_IO', output === '' ? what : text('engineErrors.lastMessages', { what, output }))
+    return engineMalfunction(output === '' ? what : text('engineErrors.lastMessages', { what, output }))
   }
 
   #failAllCalls(error: Error): void {

@@ -1,5 +1,5 @@
-import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
+import { engineMalfunction } from '../native-errors'
 // A frame of the engine protocol has the length of the rest (u32), the id of the call (u32), the method or status (u8),
 // and its fields. Numbers are little-endian, and bytes and texts begin with their length (u32). See
 // docs/reference/engine-protocol.md.
@@ -97,7 +97,7 @@ export class FrameReader {
   #advance(length: number): number {
     const start = this.#position
     this.#position += length
-    if (this.#position > this.#frame.length) throw new SandboxError('ENGINE_IO', text('engineErrors.missingFields'))
+    if (this.#position > this.#frame.length) throw engineMalfunction(text('engineErrors.missingFields'))
     return start
   }
 }

@@ -133,12 +133,14 @@ export const en = {
   parallelPowerLoss: 'After a power loss during parallel operations: {reason}',
   atOnce: 'Up to {count} of the operations run at the same time.',
   flippedAnswer: 'The engine returns wrong data after a bit was flipped: {operation}',
+  flippedFailure: 'The engine fails without reporting the damage after a bit was flipped: {reason}',
   droppedLog: 'The engine drops its last writes without an error after a bit was flipped',
   flipped: 'Flipped: one bit of byte {position} of {path}, {ending}',
   notClosed: 'without a normal close',
   wasClosed: 'after a normal close',
   failsUndamaged:
     'Damage to the files left {ending} was not tested, because the engine cannot read them even undamaged. {reason}',
+  otherData: 'It returns other data than was written, hangs or crashes.',
   thenUsed: "Then the engine had to write 'z', compact, close and open again.",
   duringUse: 'while the engine was open and had read the file',
   diskError: 'After a disk error: {reason}',
@@ -250,7 +252,7 @@ export const en = {
   ignoredCapabilities:
     'The engine declares unknown capabilities, which the tests ignore: {names}. Check their spelling.',
   notPromised: 'This is not a defect, because the engine does not declare "{capability}".',
-  unverifiedNote: 'Note: with a damaged file, the engine can return wrong data or hang. {flipped}. {excuse}',
+  unverifiedNote: 'Note: with a damaged file, the engine can return wrong data, crash or hang. {flipped}. {excuse}',
   droppedLogNote:
     'Note: with a damaged file, the engine can drop its last writes without an error. {flipped}. {excuse}',
   excusedCrash: 'Note: the test ended early, so it did not try the remaining damage. {crash}. {excuse}',

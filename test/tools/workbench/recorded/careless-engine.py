@@ -37,6 +37,11 @@ class Engine:
             with open(os.path.join(options.directory, "index"), "w+b") as file:
                 file.truncate(1)
                 self.index = mmap.mmap(file.fileno(), 1)
+        if "manifest" in options.settings:
+            with open(os.path.join(options.directory, os.urandom(8).hex()), "wb", buffering=0) as file:
+                file.write(b"1")
+                os.rename(file.name, os.path.join(options.directory, "manifest"))
+                os.fsync(file)
 
     def call(self, function, *arguments):
         try:

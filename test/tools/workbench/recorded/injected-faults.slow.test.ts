@@ -63,6 +63,12 @@ describe('disk faults of an engine that accesses its files directly', await need
     expect(gaps).toEqual([expect.stringMatching(/^Not tested: the engine writes data\/index through mmap/)])
   })
 
+  it('are incomplete if no power loss can follow the failed sync of a file that had a random name', async () => {
+    const { findings, gaps } = await withFaults(executable({ manifest: 'yes' }))
+    expect(findings).toEqual([])
+    expect(gaps).toEqual([expect.stringMatching(/^Not tested: a power loss after some of the failed syncs/)])
+  })
+
   it('end the test if the engine then prints to standard output', async () => {
     await expect(withFaults(executable({ defect: 'complains among its answers' }))).rejects.toThrow(
       /the disk has failed/,

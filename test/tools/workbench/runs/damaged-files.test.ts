@@ -9,15 +9,15 @@ import { runOn, testedModule } from '../support/run-on'
 const example = await readFile(join(import.meta.dirname, '../../../../resources/engines/my-engine.mjs'), 'utf8')
 const CHECKSUM_CHECK = /\n.* throw new Error\(`The file .*/
 
-/** Uses the files of this machine, as executables do. */
-async function runAsExecutable(code: string) {
+/** Without `usesDisk`, it uses the files of this machine, as executables do. */
+async function runCorruption(code: string, usesDisk = false) {
   const folder = await mkdtemp(join(tmpdir(), 'damaged-files-'))
   onTestFinished(() => rm(folder, { recursive: true }))
   const file = join(folder, 'engine.mjs')
   await writeFile(file, code)
   const engine = await testedModule(await loadEngineModule(file))
   // Few attempts to shorten the operations, because each syncs many files.
-  return runOn({ ...engine, usesDisk: false }, 'corruption', [1], { isExecutable: true, tickMs: 5_000 })
+  return runOn({ ...engine, usesDisk }, 'corruption', [1], { isExecutable: !usesDisk, tickMs: 5_000 })
 }
 
 /** Makes the example allocate a file in advance, in which a flipped bit does no harm. */
@@ -44,23 +44,40 @@ const withRecovery = (statement: string) =>
 
 it('finds an executable that does not notice damage of its files, also beside a large empty file', async () => {
   const unchecked = example.replace(CHECKSUM_CHECK, '').replace('export default', 'const example =')
-  const { findings } = await runAsExecutable(unchecked + allocation)
+  const { findings } = await runCorruption(unchecked + allocation)
   expect(findings.map(({ title }) => english(title))).toEqual([expect.stringContaining('after a bit was flipped')])
 })
 
 it('finds an executable that does not notice damage only when it recovers from a crash', async () => {
-  const { findings } = await runAsExecutable(withRecovery(''))
+  const { findings } = await runCorruption(withRecovery(''))
   expect(findings.flatMap(({ details = [] }) => details.map((line) => english(line)))).toContainEqual(
     expect.stringContaining('without a normal close'),
   )
 })
 
-it('does not take an error for detected damage if the undamaged files cause one, too', async () => {
-  const { findings, gaps = [] } = await runAsExecutable(withRecovery(`throw new Error('It was not closed.')`))
+it.each([
+  ['fails to open', `throw new Error('It was not closed.')`, false, 'It was not closed'],
+  ['fails to open on a simulated disk', `throw new Error('It was not closed.')`, true, 'It was not closed'],
+  ['has other data', 'saved[saved.length - 1] ^= 1', false, 'other data'],
+])('is incomplete if the engine %s after a crash, even without damage', async (_, statement, usesDisk, reason) => {
+  const { findings, gaps = [] } = await runCorruption(withRecovery(statement), usesDisk)
   expect(findings).toEqual([])
-  expect(gaps.map((gap) => english(gap))).toEqual([expect.stringMatching(/without a normal close.*It was not closed/)])
+  expect(gaps.map((gap) => english(gap))).toEqual([expect.stringMatching(`without a normal close.*${reason}`)])
+})
+
+it.each([
+  ['an entry that this program refuses', '[{ key: file }]'],
+  [
+    'a wrong entry before it reports the damage',
+    `calls++ ? Promise.reject(new Error('Damaged.')) : [{ key: Uint8Array.of(1), value: file }]`,
+  ],
+])('finds an engine whose scan of a damaged file returns %s', async (_, result) => {
+  const engine = `{ capabilities: { persistent: true }, get() {}, write() {}, close() {}, scan: async () => ${result} }`
+  const code = example.replace(/throw new Error\(`The file .*/, `{ let calls = 0; return ${engine} }`)
+  const { findings } = await runCorruption(code)
+  expect(findings.map(({ title }) => english(title))).toEqual([expect.stringContaining('after a bit was flipped')])
 })
 
 it('passes an executable that notices all damage', async () => {
-  expect(await runAsExecutable(example)).toMatchObject({ findings: [], gaps: [], checks: 50 })
+  expect(await runCorruption(example)).toMatchObject({ findings: [], gaps: [], checks: 50 })
 })

@@ -1,7 +1,10 @@
-import type { Text } from '#locales/text'
+import type { Text, TextValue } from '#locales/text'
 import { text } from '#locales/tools/text'
 import type { Failure } from '#tools/workbench/run-events'
 import type { RunContext } from '../run'
+
+/** How the engine has left the files whose bits are flipped. */
+export type Ending = 'notClosed' | 'wasClosed'
 
 /** A failure that a bit flip has caused, and the capability with which an engine guarantees to prevent it. */
 export interface IntegrityViolation {
@@ -15,12 +18,30 @@ export interface IntegrityViolation {
  */
 export class BitFlipJudge {
   readonly #context: RunContext
+  readonly #untestedEndings = new Set<Ending>()
   #flipCount = 0
-  /** Whether a bit flip has caused a failure that the engine does not guarantee to prevent. */
+  /** Whether the engine guarantees anything about damaged files. */
+  readonly hasGuarantee: boolean
+  /** Whether there was a failure that the engine does not guarantee to prevent. */
   hasExcused = false
 
   constructor(context: RunContext) {
     this.#context = context
+    const { verifiesReads, reportsDamagedLog } = context.engine.declared
+    this.hasGuarantee = verifiesReads === true || reportsDamagedLog === true
+  }
+
+  /** Reports that the engine fails on such files even without damage. If it has a guarantee, the run is then incomplete. */
+  reportUntested(ending: Ending, reason: TextValue): void {
+    // Reasons often name a temporary directory, so only the first is shown.
+    if (this.#untestedEndings.has(ending)) return
+    this.#untestedEndings.add(ending)
+    const gap = text('engines.failsUndamaged', { ending: text(`engines.${ending}`), reason })
+    if (this.hasGuarantee) this.#context.reportGap(gap)
+    else {
+      this.hasExcused = true
+      this.#context.note(gap)
+    }
   }
 
   /** Reports that the engine is about to use a corrupt file. Unless it verifies its reads, a crash or hang is then excused. */

@@ -1,6 +1,7 @@
-import { compareBytes } from '#base/bytes/bytes'
+import { compareBytes, type KeyValue } from '#base/bytes/bytes'
 import { SeededRandom } from '#base/env/seeded-random'
 import type { ByteStore, SimulatedDisk } from '#base/env/simulated'
+import { isEngineMalfunction } from '#database/raw-engines/native-errors'
 import type { OperationResult, OperationList } from '#database/raw-engines/operations/operation'
 import { formatOperationResult, bytesLiteral, formatOperation } from '#database/raw-engines/operations/operation-text'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
@@ -18,7 +19,7 @@ import { searchAtomicBatches } from '../atomic-batches'
 import { timeoutWrapperFor, RealFiles, SimulatedFiles } from '../engine-files'
 import { skipUnlessPersistent, type RunContext, type WorkbenchRun } from '../run'
 import type { CaseAttempt } from '../search'
-import { BitFlipJudge, type IntegrityViolation } from './bit-flip-judge'
+import { BitFlipJudge, type Ending, type IntegrityViolation } from './bit-flip-judge'
 
 /** The size limits of keys and values. They are low, so that many bytes on the disk are the engine's own metadata. */
 const limits = { maxKeyBytes: 100, maxValueBytes: 40 }
@@ -47,11 +48,11 @@ export const corruption: WorkbenchRun = async (context) => {
   const { engine, isExecutable } = context
   const skipOutcome = skipUnlessPersistent(engine)
   if (skipOutcome !== undefined) return skipOutcome
-  const hasGuarantee = engine.declared.verifiesReads === true || engine.declared.reportsDamagedLog === true
+  const judge = new BitFlipJudge(context)
+  const { hasGuarantee } = judge
   const inapplicableOutcome = { skipped: text('engines.noDamagePromise'), isInapplicable: true }
   // Native packages often crash on damaged files, which would end the process of the test for a mere note.
   if (!hasGuarantee && !engine.usesDisk && !isExecutable) return inapplicableOutcome
-  const judge = new BitFlipJudge(context)
   const outcome = await searchAtomicBatches(context, {
     name: 'corruption',
     generate: (random, seed) => {
@@ -88,7 +89,7 @@ async function flipBits(
   const random = new SeededRandom(seed)
   const withTimeout = timeoutWrapperFor(context)
   const history = new WriteHistory()
-  const images = new Map<'notClosed' | 'wasClosed', SimulatedDisk>()
+  const images = new Map<Ending, SimulatedDisk>()
   const files = usesDisk ? new SimulatedFiles(context, list, random) : await RealFiles.create(context, list, random)
   try {
     doing(() => text('engines.openUndamaged'))
@@ -108,15 +109,35 @@ async function flipBits(
   const prefixContents = Array.from({ length: history.length }, (_, writeCount) => history.content(writeCount))
   const openAndCheck = async (copy: SimulatedDisk) => {
     const session = await withTimeout(EngineSession.start(files.launcherFor(copy)))
+    let violation: IntegrityViolation | undefined
     try {
-      return await withTimeout(findViolation(session.engine, allowedContents, prefixContents))
+      violation = await withTimeout(findViolation(session.engine, allowedContents, prefixContents))
     } finally {
-      // An engine may also report the damage when it closes.
-      await withTimeout(session.close({ flush: false })).catch(() => undefined)
+      const closingViolation = await withTimeout(session.close({ flush: false })).then(
+        () => undefined,
+        violationOfError,
+      )
+      violation ??= closingViolation
     }
+    return violation
+  }
+  /** The control experiment: an error or wrong data says something about a flipped bit only if there is none without it. */
+  const readsUndamaged = async (ending: Ending, image: SimulatedDisk): Promise<boolean> => {
+    doing(() => text('engines.openUndamaged'))
+    const copy = image.fork({ random: new SeededRandom(seed), silentAfterEnd: true })
+    const reason = await openAndCheck(copy).then(
+      (violation) => violation && text('engines.otherData'),
+      engineErrorReason,
+    )
+    if (reason !== undefined) judge.reportUntested(ending, reason)
+    return reason === undefined
   }
   let checks = 0
   for (const [ending, image] of images) {
+    if (!(await readsUndamaged(ending, image))) {
+      images.delete(ending)
+      continue
+    }
     for (const { path, position } of chooseFlipTargets(
       image,
       random,
@@ -131,15 +152,8 @@ async function flipBits(
       const failure = violation && judge.defectOf(violation, details)
       if (failure !== undefined) return { checks, failure }
     }
-    // The errors above show detected damage only if the same files cause none without it. This comes last, because a
-    // failed opening can leave a lock behind that fails all later ones.
-    doing(() => text('engines.openUndamaged'))
-    try {
-      await openAndCheck(image.fork({ random: new SeededRandom(seed), silentAfterEnd: true }))
-    } catch (thrown) {
-      const parts = { ending: text(`engines.${ending}`), reason: engineErrorReason(thrown) }
-      context.reportGap(text('engines.failsUndamaged', parts))
-    }
+    // A failed opening can leave a lock behind, which has then caused the errors of all later ones.
+    await readsUndamaged(ending, image)
   }
   const image = usesDisk ? images.get('notClosed') : undefined
   for (let flip = 0; flip < FLIPS_DURING_USE && image !== undefined; flip += 1) {
@@ -152,9 +166,13 @@ async function flipBits(
   return { checks, failure: undefined }
 }
 
-/** Returns a violation if the error is a timeout. Any other error means that the engine has detected the corruption. */
-const violationOfError = (thrown: unknown): IntegrityViolation | undefined =>
-  thrown instanceof EngineTimeoutError ? { guarantee: 'verifiesReads', failure: { title: thrown.fullText } } : undefined
+/** Returns a violation for a hang, a crash or an invalid answer. With any other error, the engine has detected the corruption. */
+function violationOfError(thrown: unknown): IntegrityViolation | undefined {
+  if (thrown instanceof EngineTimeoutError) return { guarantee: 'verifiesReads', failure: { title: thrown.fullText } }
+  if (!isEngineMalfunction(thrown)) return undefined
+  const title = text('engines.flippedFailure', { reason: engineErrorReason(thrown) })
+  return { guarantee: 'verifiesReads', failure: { title } }
+}
 
 /**
  * Reads all data, and returns the guarantee that is violated if the data is none of the allowed contents.
@@ -168,8 +186,9 @@ async function findViolation(
 ): Promise<IntegrityViolation | undefined> {
   const failure = await findWrongData(engine, allowedContents)
   if (failure === undefined) return undefined
-  if ((await findWrongData(engine, [...allowedContents, ...prefixContents])) !== undefined)
-    return { guarantee: 'verifiesReads', failure }
+  // The engine has already returned wrong data, so an error that it reports only now does not excuse it.
+  const secondFailure = await findWrongData(engine, [...allowedContents, ...prefixContents]).catch(violationOfError)
+  if (secondFailure !== undefined) return { guarantee: 'verifiesReads', failure }
   return { guarantee: 'reportsDamagedLog', failure: { ...failure, title: text('engines.droppedLog') } }
 }
 
@@ -300,8 +319,15 @@ async function findWrongData(engine: RawEngine, allowed: readonly EngineContent[
           expected: formatOperationResult(answers[0]),
           actual: formatOperationResult(actual),
         }
-  for (const [columnFamily, entries] of await readContent(engine)) {
+  for (const columnFamily of engine.columnFamilies) {
     const answers = allowed.map((content) => content.get(columnFamily) ?? [])
+    const entries: KeyValue[] = []
+    try {
+      for await (const entry of engine.iterate({ columnFamily })) entries.push(entry)
+    } catch (thrown) {
+      // An error detects the corruption in time only if the entries before it were right.
+      if (answers.some((answer) => isSameAnswer(answer.slice(0, entries.length), entries))) throw thrown
+    }
     const failure = failureUnlessAllowed(`scan ${columnFamily}`, answers, entries)
     if (failure !== undefined) return failure
     const keys = answers.flat().map(({ key }) => key)

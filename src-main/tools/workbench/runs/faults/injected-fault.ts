@@ -284,7 +284,7 @@ export class InjectedFaultTest {
     const files = await withoutUnsyncedBytes(recording, this.trace)
     const filesWithoutFault = await withoutUnsyncedBytes(recording, withoutInjections(this.trace))
     if (files === undefined || filesWithoutFault === undefined) {
-      this.#context.note(text('engines.faultWithoutPowerLoss'))
+      this.#context.reportGap(text('engines.faultWithoutPowerLoss'))
       return undefined
     }
     if (differentFiles(files, filesWithoutFault).length === 0) return undefined
