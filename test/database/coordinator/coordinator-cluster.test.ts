@@ -340,6 +340,16 @@ describe('stores', () => {
     expect(await replicaStatus()).toBe(ReplicaStatus.REPLICA_NORMAL)
   })
 
+  it('go offline under a new leader of the coordinators that has never heard from them', async () => {
+    await startCluster(3)
+    stores[2]?.stop()
+    cluster.kill(await cluster.leader())
+    await cluster.simulation.clock.advance(20_000)
+    const { storemap } = await cluster.call(coordinator.getStoreMap, {})
+    const states = storemap?.stores.map(({ state }) => state)
+    expect(states).toEqual([StoreState.STORE_NORMAL, StoreState.STORE_NORMAL, StoreState.STORE_OFFLINE])
+  })
+
   it('cannot lead a region of which they have no replica', async () => {
     await startCluster(4)
     await untilReady(await createTable('led', 1))

@@ -1,4 +1,5 @@
 import { expect, it } from 'vitest'
+import { simulatedEnv } from '#base/env/simulated'
 import { encodeCommand } from '#database/engine/command/encode-command'
 import { encodeRegionChange } from '#database/engine/command/region-change-codec'
 import { MvccReader } from '#database/engine/mvcc/mvcc-reader'
@@ -13,6 +14,7 @@ import { again, collect } from '../support/snapshot-pieces'
 import { TestRecords, testReplica } from '../support/test-records'
 
 const membership: Membership = { voters: [1, 2, 3], oldVoters: [], learners: [] }
+const columnFamilies = ['meta', 'data', 'lock', 'write']
 const bytes = (content: string) => new TextEncoder().encode(content)
 const text = (content: Uint8Array | undefined) => content && new TextDecoder().decode(content)
 const at = (version: number) => ({ confVersion: 1, version })
@@ -39,7 +41,7 @@ const split = (index: number, key: string, version = 1) =>
   changeEntry(index, { kind: 'split', jobId: 9, childId: 5, key: bytes(key) }, version)
 
 async function openStore(...regions: readonly Replica[]) {
-  const store = new MvccStore(await RawMemEngine.open({ columnFamilies: ['meta', 'data', 'lock', 'write'] }))
+  const store = new MvccStore(await RawMemEngine.open({ columnFamilies }))
   const records = new TestRecords(...regions)
   const events: RegionEvent[] = []
   const listener = { regionsChanged: (event: RegionEvent) => events.push(event) }
@@ -107,6 +109,20 @@ it('merges a frozen region into its neighbour, with all writes before the freeze
   expect(target.maxAppliedTs).toBe(2n)
   expect(events.at(-1)).toEqual({ kind: 'merged', regionId: 2, sourceIds: [1] })
   expect(await get('b')).toBe('2')
+})
+
+it('keeps a freeze that it has applied, even if the power fails right afterwards', async () => {
+  const machine = simulatedEnv({ seed: 1 }).addNode('store')
+  const open = async () => {
+    const storage = { disk: machine.env.disk, directory: '/data', writeAheadLog: true }
+    const store = new MvccStore(await RawMemEngine.open({ columnFamilies, storage }))
+    const region = regionOf(1, 'a', 'm')
+    return RegionStateMachine.open({ region, store, records: new TestRecords(region) })
+  }
+  await (await open()).onApply({ entries: [changeEntry(2, { kind: 'freeze', jobId: 9, targetId: 2 })], membership })
+  machine.crash({ writes: 'none' })
+  machine.start()
+  expect((await open()).applied.last.index).toBe(2)
 })
 
 it('does not merge without the keys of the source', async () => {
