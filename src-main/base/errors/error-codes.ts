@@ -90,7 +90,7 @@ export const errorCodes = {
   FILE_UNKNOWN: 'the program does not open such files',
   SAVED_CLUSTER_UNKNOWN: 'the file is not a saved cluster',
   SAVED_CLUSTER_DAMAGED: 'the file of a saved cluster is damaged or incomplete',
-  SAVED_CLUSTER_VERSION: 'a newer version of the program saved the cluster',
+  SAVED_CLUSTER_VERSION: 'another version of the program saved the cluster',
   NOT_SAVED: 'a saved cluster does not contain this',
 
   BREAKPOINT_CONDITION_INVALID: 'the condition cannot be read',

@@ -128,7 +128,7 @@ async function createDurably(path: string, text: string): Promise<void> {
   }
 }
 
-const IDENTITY_STRING_FIELDS = ['host', 'machineId', 'bootId', 'pidNamespace', 'startTicks'] as const
+const IDENTITY_STRING_FIELDS = ['host', 'machineId', 'bootId', 'pidNamespace', 'startTicks', 'pipeId'] as const
 
 function parseRecord(text: string): LockRecord<ProcessIdentity> | undefined {
   let value: unknown
@@ -142,8 +142,7 @@ function parseRecord(text: string): LockRecord<ProcessIdentity> | undefined {
   const holder = value['process']
   if (!isObject(holder) || typeof holder['pid'] !== 'number') return undefined
   if (IDENTITY_STRING_FIELDS.some((name) => typeof holder[name] !== 'string')) return undefined
-  const pipeId = typeof holder['pipeId'] === 'string' ? holder['pipeId'] : ''
-  return { token: value['token'], process: { ...(holder as unknown as ProcessIdentity), pipeId } }
+  return { token: value['token'], process: holder as unknown as ProcessIdentity }
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {

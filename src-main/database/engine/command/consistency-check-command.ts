@@ -4,7 +4,7 @@ import type { Epoch } from '#database/model/epoch'
 import { messageOf } from '#database/rpc/messages/plain'
 import { RaftCmdRequestSchema } from '#proto/dingodb/raft_pb'
 
-/** The field that marks a RaftCmdRequest as a consistency check. Earlier versions skip it, and apply an empty command. */
+/** The field that marks a RaftCmdRequest as a consistency check. */
 export const CONSISTENCY_CHECK_FIELD = 9000
 
 /** Encodes the log entry at which all replicas take a snapshot for a consistency check. It has no effect at another epoch. */

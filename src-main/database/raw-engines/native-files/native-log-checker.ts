@@ -151,7 +151,7 @@ export class NativeLogChecker {
     try {
       return Object(JSON.parse(json)) as SyncedFiles
     } catch {
-      // Older versions did not write this file. The checksums work without it.
+      // The file may be missing or damaged. The checksums work without it.
       return {}
     }
   }

@@ -405,11 +405,8 @@ function pendingSplitError(regionId: number): SandboxError {
   return dingoError(Errno.ERETRY_LATER, message, { details: { regionId } })
 }
 
-/** Decodes the record of the lost replicas. Older versions wrote only the region ids, without incarnations. */
-function decodeLost(bytes: Uint8Array): ReadonlyArray<readonly [number, number]> {
-  const regions = JSON.parse(new TextDecoder().decode(bytes)) as ReadonlyArray<number | readonly [number, number]>
-  return regions.map((region) => (typeof region === 'number' ? [region, 0] : region))
-}
+const decodeLost = (bytes: Uint8Array) =>
+  JSON.parse(new TextDecoder().decode(bytes)) as ReadonlyArray<readonly [regionId: number, incarnation: number]>
 
 const unrecoverableError = (regionId: number): SandboxError =>
   new SandboxError('REPLICA_LOST', text('dataErrors.replicaLost', { region: regionId }), {

@@ -74,7 +74,7 @@ export const en = {
   noFile: 'There is no file {path}.',
   unknownFile:
     '{name} is neither a run of the Lab (.lab), a saved cluster (.dingo-cluster) nor a list of operations for a raw engine (.ops).',
-  newerSavedCluster: 'A newer version of this program saved this cluster, in format {version}.',
+  otherSavedFormat: 'Another version of this program saved this cluster, in format {version}.',
   damagedSavedCluster: 'The saved cluster is damaged. {reason}.',
   endsEarly: 'It ends within its first bytes',
   isIncomplete: 'Only {present} of its {all} bytes are there',
@@ -109,6 +109,6 @@ export const en = {
     RUN_IS_OVER: 'Go back to an earlier event.',
     SAVED_CLUSTER_DAMAGED: 'Copy the file again, or save the cluster again.',
     SAVED_CLUSTER_UNKNOWN: 'Choose a file whose name ends with .dingo-cluster.',
-    SAVED_CLUSTER_VERSION: 'Update the program to open it.',
+    SAVED_CLUSTER_VERSION: 'Open it with that version, or save the cluster again.',
   },
 } as const

@@ -73,7 +73,7 @@ export const zhCN: Texts<typeof en> = {
   notASavedCluster: '此文件不是已保存的集群。',
   noFile: '文件 {path} 不存在。',
   unknownFile: '{name} 不是实验室的运行（.lab）、已保存的集群（.dingo-cluster），也不是引擎操作列表（.ops）。',
-  newerSavedCluster: '此集群由更新版本的程序保存，格式为 {version}。',
+  otherSavedFormat: '此集群由其他版本的程序保存，格式为 {version}。',
   damagedSavedCluster: '已保存的集群已损坏。{reason}。',
   endsEarly: '文件在开头几个字节处就结束了',
   isIncomplete: '{all} 个字节中只有 {present} 个',
@@ -107,6 +107,6 @@ export const zhCN: Texts<typeof en> = {
     RUN_IS_OVER: '请回到更早的事件。',
     SAVED_CLUSTER_DAMAGED: '请重新复制文件，或重新保存集群。',
     SAVED_CLUSTER_UNKNOWN: '请选择扩展名为 .dingo-cluster 的文件。',
-    SAVED_CLUSTER_VERSION: '请更新程序后再打开。',
+    SAVED_CLUSTER_VERSION: '请用该版本打开，或重新保存集群。',
   },
 }

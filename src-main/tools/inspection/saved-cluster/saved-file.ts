@@ -10,7 +10,7 @@ import { SavedClusterSchema, type SavedCluster } from '#proto/sandbox/saved_clus
 export const SAVED_CLUSTER_SUFFIX = '.dingo-cluster'
 
 const SIGNATURE = new TextEncoder().encode('DINGOCLU')
-const VERSION = 1
+const VERSION = 2
 const VERSION_OFFSET = 8
 const LENGTH_OFFSET = 12
 const CHECKSUM_OFFSET = 16
@@ -43,7 +43,7 @@ export function decodeSavedCluster(file: Uint8Array): SavedCluster {
   const header = new DataView(file.buffer, file.byteOffset)
   const version = header.getUint32(VERSION_OFFSET, true)
   if (version !== VERSION) {
-    throw new SandboxError('SAVED_CLUSTER_VERSION', text('sessionErrors.newerSavedCluster', { version }), {
+    throw new SandboxError('SAVED_CLUSTER_VERSION', text('sessionErrors.otherSavedFormat', { version }), {
       advice: text('sessionErrors.adviceFor.SAVED_CLUSTER_VERSION'),
       details: { version },
     })

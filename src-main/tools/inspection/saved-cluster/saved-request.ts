@@ -33,10 +33,8 @@ export function toSavedRequest<Input extends DescMessage>(
     !PER_COORDINATOR_METHODS.includes(method.name)
   const fields = request as Readonly<Record<string, unknown>>
   const ids = SELECTOR_FIELDS.flatMap((name) => (fields[name] as bigint | readonly bigint[] | undefined) ?? [])
-  // Files of earlier versions have the schemas of the default tenant, under a request without a tenant.
-  const tenantOverride = method.name === 'GetSchemas' ? { tenantId: 0n } : {}
   // Drop `$typeName`, because protobuf fills in missing fields only for plain objects.
-  const unfilteredRequest: unknown = { ...fields, ...tenantOverride, $typeName: undefined, regionIds: [], jobId: 0n }
+  const unfilteredRequest: unknown = { ...fields, $typeName: undefined, regionIds: [], jobId: 0n }
   return {
     node: isForCoordinatorLeader ? '' : address,
     method: methodName(method),

@@ -208,7 +208,8 @@ describe('the file of a saved cluster', () => {
   it.each([
     ['another file', new TextEncoder().encode('{"json": true}'), 'SAVED_CLUSTER_UNKNOWN', /Choose a file/],
     ['an empty file', noBytes, 'SAVED_CLUSTER_UNKNOWN', /Choose a file/],
-    ['a newer format', changed(8, 2), 'SAVED_CLUSTER_VERSION', /Update the program/],
+    ['an older format', changed(8, 1), 'SAVED_CLUSTER_VERSION', /with that version/],
+    ['a newer format', changed(8, 200), 'SAVED_CLUSTER_VERSION', /with that version/],
     [
       'a truncated file',
       small.subarray(0, -3),

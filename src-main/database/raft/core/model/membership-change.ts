@@ -38,7 +38,7 @@ export function membershipAfter(before: Membership, { members }: MembershipChang
 
 /** The start of an encoded change: the format's version, and a reserved number. */
 const HEADER = [1, 0]
-/** The roles, indexed by their code on disk. Earlier versions took these numbers from etcd; 2 is unused. */
+/** The roles, indexed by their code on disk. The numbers are those of etcd; 2 is unused. */
 const ROLES_BY_CODE = ['voter', 'removed', undefined, 'learner'] as const
 
 /** Returns whether a change has a valid id and a known value of `becomes`. */
