@@ -116,7 +116,9 @@ describe('the processes of a raw engine', async () => {
       const operations = "# dingo-sandbox operations 1\nput default 'a' 'x'; sync\nput default 'b' 'y'; sync\n"
       const run = { kind: 'repeat', run: 'corruption', rule: undefined, operations, fileSystem: 'ext4' } as const
       const work = { engine: { command: ['python3', script] }, run, seed: 1, onEvent: () => undefined }
-      expect(await processes.runEngine(work)).toMatchObject({ findings: [{ title: { id: 'engines.flippedFailure' } }] })
+      expect(await processes.runEngine(work)).toMatchObject({
+        findings: [{ title: { id: 'engines.flippedFailure' }, expected: { id: 'engines.dataOrError' } }],
+      })
     },
   )
 

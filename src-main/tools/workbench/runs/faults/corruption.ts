@@ -170,8 +170,12 @@ async function flipBits(
 function violationOfError(thrown: unknown): IntegrityViolation | undefined {
   if (thrown instanceof EngineTimeoutError) return { guarantee: 'verifiesReads', failure: { title: thrown.fullText } }
   if (!isEngineMalfunction(thrown)) return undefined
-  const title = text('engines.flippedFailure', { reason: engineErrorReason(thrown) })
-  return { guarantee: 'verifiesReads', failure: { title } }
+  const failure = {
+    title: text('engines.flippedFailure'),
+    expected: text('engines.dataOrError'),
+    actual: engineErrorReason(thrown),
+  }
+  return { guarantee: 'verifiesReads', failure }
 }
 
 /**
