@@ -4,6 +4,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { extname, join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
+import { exitStatus } from '#app/cli/command'
 import { createProcessorWaitMeter } from '#base/env/real/processes/processor-wait'
 import type { Finding } from '#tools/workbench/run-events'
 import type { defects } from './engines/defects.mjs'
@@ -99,6 +100,9 @@ async function firstFailure(args: readonly string[], work: string) {
   if (failed !== undefined) child.kill('SIGINT')
   child.stdout.resume()
   await closed
-  if (failed === undefined && child.exitCode !== 0) throw new Error(`The tests did not run: ${await errors}`)
+  // An incomplete test has run, too, and the next search may find the defect.
+  const hasRun = child.exitCode === exitStatus.ok || child.exitCode === exitStatus.incomplete
+  if (failed === undefined && !hasRun)
+    throw new Error(`The tests did not run (status ${child.exitCode}): ${await errors}`)
   return { failed, tookMs }
 }
