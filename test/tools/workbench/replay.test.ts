@@ -71,3 +71,13 @@ it('says that an engine without the method was not compacted', async () => {
   expect(events[0]).toMatchObject({ step: { answer: note } })
   expect((await replayed(lsmEngine, ['compact'])).outcome).toMatchObject({ notes: [] })
 })
+
+it('shows the defect of an engine that returns its own array, as the run that finds it does', async () => {
+  const stored = new TextEncoder().encode('x')
+  const sharing: EngineModule = {
+    name: 'sharing',
+    open: async (options) => Object.assign((await lsmEngine.open(options)) as object, { get: () => stored }),
+  }
+  const { events } = await replayed(sharing, ["put default 'a' 'x'", "get default 'a'", "get default 'a'"])
+  expect(events.slice(1)).toMatchObject([{ step: { answer: "'x'" } }, { step: { answer: '0xee', expected: "'x'" } }])
+})

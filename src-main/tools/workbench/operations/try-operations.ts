@@ -52,8 +52,7 @@ export async function tryOperations(
         const answerTexts = formatAnswers(expected, actual)
         return createFailure(answerTexts.expected, answerTexts.actual)
       }
-      // The returned arrays belong to the caller, so overwrite them to expose an engine that still uses them.
-      for (const item of actual ?? []) for (const array of arraysOf(item)) array.fill(0xee)
+      poisonAnswer(actual)
     }
     return undefined
   } finally {
@@ -62,6 +61,11 @@ export async function tryOperations(
     // An error of closing must not replace the result of the operations.
     else await session.close({ flush: false }).catch(() => undefined)
   }
+}
+
+/** Overwrites the arrays of an answer. They belong to the caller, so this exposes an engine that still uses them. */
+export function poisonAnswer(answer: OperationResult): void {
+  for (const item of answer ?? []) for (const array of arraysOf(item)) array.fill(0xee)
 }
 
 const arraysOf = (item: Uint8Array | KeyValue | undefined): readonly Uint8Array[] =>

@@ -16,6 +16,7 @@ import { EngineSession } from '../operations/engine-session'
 import { formatBeginning } from '../operations/format-answers'
 import { ModelEngine } from '../operations/model'
 import { formatOutcome, formatOutcomes, isSameOutcome, outcomeOf } from '../operations/outcome'
+import { poisonAnswer } from '../operations/try-operations'
 import type { TestedEngineView } from '../run-events'
 import type { Task } from '../task'
 import { compareRows } from './compare-rows'
@@ -101,6 +102,7 @@ export const replay =
         post({ kind: 'step', step: { ...step, contents: fileChanges.contents } })
         await pause()
       } else if (hasFailed && !isStepping) break
+      if ('answer' in actual) poisonAnswer(actual.answer)
     }
     doing(() => text('engines.itsClosing'))
     await session.close({ flush: false }).catch(() => undefined)
