@@ -52,6 +52,10 @@ const addresses: Readonly<Record<string, string>> = {
   '127.0.0.1:46001': 'store-1',
   '127.0.0.1:46002': 'store-2',
   '127.0.0.1:46003': 'store-3',
+  '127.0.0.1:36201': 'store-1',
+  '127.0.0.1:36202': 'store-2',
+  '127.0.0.1:36203': 'store-3',
+  '127.0.0.1:36204': 'store-4',
 }
 
 /** @param file without its ending, such as `store-killed` */
@@ -210,6 +214,7 @@ export class RecordedCluster {
     const wanted = comparable(method, create(method.input, request))
     const isSame = (call: RecordedCall) =>
       call.node === node &&
+      call.service === method.parent.typeName &&
       call.method === method.name &&
       comparable(method, fromBinary(method.input, Buffer.from(call.request, 'base64'))) === wanted
     const same = this.#calls.filter(isSame)

@@ -9,6 +9,7 @@ import type { StartLabThread } from '#tools/lab/lab-thread'
 import type { RemoteStepping, RemoteSteppingOptions } from '#tools/stepping/remote-stepping'
 import type { EngineRunner } from '#tools/workbench/process/engine-runner'
 import type { FileTree } from '#tools/workbench/recording/file-tree'
+import type { KnownNodes } from '../session/connections/fall-back-to-stores'
 import type { KnownConnection } from '../session/connections/saved-connections'
 import type { Option, ParsedOptions } from './options'
 import type { FileWriter } from './row-files/file-streams'
@@ -99,8 +100,8 @@ export interface CommandContext extends EngineRunner {
   readonly signal: AbortSignal
   /** Whether commands leave clients and tunnels open, as in the shell, which closes them itself. */
   readonly keepsConnection?: boolean
-  /** The coordinators of each cluster, which the shell and the MCP server cache for later commands. */
-  readonly knownCoordinators?: Map<string, readonly string[]>
+  /** The nodes of each cluster, which the shell and the MCP server cache for later commands. */
+  readonly knownNodes?: Map<string, KnownNodes>
   /** Runs the shell and returns its exit status. It is injected, because it needs the command list, which imports `shell`. */
   runShell(options: ParsedOptions): Promise<number>
 }

@@ -12,23 +12,26 @@ import { explainOutage } from '#tools/inspection/health/explain-outage'
 import { parseVersionTag } from '#tools/inspection/health/node-versions'
 import { fingerprintOf, mayBeSameCluster } from '../session/connections/cluster-fingerprint'
 import { openTunnel } from '../session/connections/cluster-route'
+import { fallBackToStores, knownStoresOf } from '../session/connections/fall-back-to-stores'
 import { differentClusterError } from '../session/connections/reach-cluster'
 import type { KnownConnection } from '../session/connections/saved-connections'
 import { openSavedFile } from './cluster/saved-file'
 import { commandInterrupted, unlessInterrupted, type CommandContext, type ConnectionOptions } from './command'
 import { readTimeoutMs, splitList, usageError, type ParsedOptions } from './options'
 import { withReadableNames } from './output/names-in-errors'
-import { arrivesSoon, probeCoordinators, discoverCoordinators } from './probe-coordinators'
+import { arrivesSoon, probeCoordinators, discoverCoordinators, discoverStores } from './probe-coordinators'
 import { explainMissingRegion } from './rows/byte-arguments'
 import type { TableReader } from './tables/find-table'
 import { readNamedTable } from './tables/named-table'
 
 const COORDINATORS_VARIABLE = 'DINGO_SANDBOX_COORDINATORS'
 export const DEFAULT_COORDINATORS = '127.0.0.1:22001'
+const STORE_HINT = 'To inspect the stores without them, give the address of one with --node HOST:PORT.'
 /** The time after which a command says what it is waiting for. */
 const WAIT_NOTICE_AFTER_MS = 1_000
 /** The time after which a command reads the list of coordinators. Shorter commands save that call. */
 const DISCOVER_COORDINATORS_AFTER_MS = 2_000
+const STORES_ALONE_NOTE = [text('conditions.storesAlone.title'), text('conditions.storesAlone.unknown')]
 
 /**
  * Combines the options, the environment and a saved connection into the client's settings.
@@ -42,7 +45,9 @@ function connectionOptions(
 ): Omit<ConnectionOptions, 'readOnly'> {
   const variable = environment[COORDINATORS_VARIABLE]
   // An empty variable counts as unset, as is usual in shells.
-  const given = options.text('coordinators') ?? (variable === '' ? undefined : variable) ?? DEFAULT_COORDINATORS
+  const fallback = variable === undefined || variable === '' ? DEFAULT_COORDINATORS : variable
+  const lists = [...options.texts('coordinators'), ...options.texts('node')]
+  const given = lists.length > 0 ? lists.join(',') : fallback
   const coordinators = knownConnection?.coordinators ?? splitList(given).map((address) => checkAddress(address))
   const rules = options.texts('address').map((pair) => {
     const [from = '', to = '', ...extraParts] = pair.split('=')
@@ -90,7 +95,7 @@ async function runWithClient<Result>(
   subject: 'cluster' | 'table' | 'health',
   ...[context, options, access, action]: WithClientArguments<Result>
 ): Promise<Result> {
-  options.refuseTogether('saved', ['coordinators', 'connection', 'ssh', 'address'])
+  options.refuseTogether('saved', ['coordinators', 'node', 'connection', 'ssh', 'address'])
   const name = options.text('connection')
   const knownConnection = name === undefined ? undefined : await findSavedConnection(context, options, name)
   const sshHost = options.text('ssh') ?? knownConnection?.sshHost
@@ -106,16 +111,20 @@ async function runWithClient<Result>(
     })
     const ended = new AbortController()
     const cacheKey = JSON.stringify([connection.coordinators, name, sshHost, options.texts('address'), savedFile])
-    client.knownCoordinators = context.knownCoordinators?.get(cacheKey) ?? []
+    const cachedNodes = context.knownNodes?.get(cacheKey)
+    client.knownCoordinators = cachedNodes?.coordinators ?? []
+    let knownStores = cachedNodes?.stores ?? knownConnection?.knownStores ?? []
     const discoveryTimer = client.clock.setTimer(
       DISCOVER_COORDINATORS_AFTER_MS,
       () => void discoverCoordinators(client, ended.signal),
     )
     const isDiagnostic = subject === 'health' && savedCluster === undefined
+    const hasOtherWayIn = readOnly && savedCluster === undefined && (options.flag('node') || knownStores.length > 0)
+    const { signal } = context
     let tag = savedCluster?.versionTag
     let tableReader: TableReader | undefined
-    const run = async () => {
-      await tunnel?.ready()
+    /** Makes sure that the coordinators answer, and returns the table of `--table` if one call has found it. */
+    const reachCoordinators = async () => {
       const tableRequest =
         subject === 'table' && savedCluster === undefined ? readNamedTable(client, options, ended.signal) : undefined
       // A coordinator that has sent the table needs no probe. Coordinators before DingoDB 0.8 cannot send it.
@@ -124,8 +133,28 @@ async function runWithClient<Result>(
       const named = tableRequest && (await unlessInterrupted(tableRequest, context.signal))
       if (knownConnection !== undefined) await checkFingerprint(client, knownConnection)
       // The reader would wait much longer for a leader, because its answers can be large.
-      if (isDiagnostic) await client.inspection.coordinatorMap({ signal: context.signal })
-      else if (context.knownCoordinators?.has(cacheKey) === false) await discoverCoordinators(client, context.signal)
+      if (isDiagnostic || (named === undefined && hasOtherWayIn)) await client.inspection.coordinatorMap({ signal })
+      if (context.knownNodes !== undefined && (cachedNodes === undefined || isDiagnostic)) {
+        const [stores] = await Promise.all([discoverStores(client, signal), discoverCoordinators(client, signal)])
+        knownStores = stores ?? knownStores
+      }
+      return named
+    }
+    const reachStores = async (thrown: unknown): Promise<undefined> => {
+      if (!readOnly || savedCluster !== undefined || !(thrown instanceof SandboxError)) throw thrown
+      const failure = hasOtherWayIn ? await explainOutage(client, thrown, client.knownCoordinators, signal) : thrown
+      const known = { coordinators: client.knownCoordinators, stores: knownStores }
+      const stores = await fallBackToStores(client, failure, known).catch((error: unknown) => {
+        throw error === failure ? thrown : error
+      })
+      knownStores = knownStoresOf(stores)
+      tag = await client.inspection.versionTag({ signal })
+      // A diagnosis says this among its findings.
+      if (!isDiagnostic) context.output.note(english(STORES_ALONE_NOTE))
+    }
+    const run = async () => {
+      await tunnel?.ready()
+      const named = await reachCoordinators().catch(reachStores)
       const remoteSettings = {
         timeZone: knownConnection?.timeZone,
         savedAtMs: savedCluster?.savedAtMs,
@@ -156,7 +185,9 @@ async function runWithClient<Result>(
       ended.abort()
       waitNotice.cancel()
       discoveryTimer.cancel()
-      if (client.knownCoordinators.length > 0) context.knownCoordinators?.set(cacheKey, client.knownCoordinators)
+      const coordinators = client.knownCoordinators
+      if (coordinators.length + knownStores.length > 0)
+        context.knownNodes?.set(cacheKey, { coordinators, stores: knownStores })
       context.output.progress(undefined)
       if (savedCluster !== undefined || context.keepsConnection !== true) await client.close()
     }
@@ -177,7 +208,10 @@ async function explainDiagnosticFailure(
   if (outageOf(error) === undefined)
     return explainConnectionFailure(await explainOutage(client, error, client.knownCoordinators, signal))
   const { code, message, details } = SandboxError.from(explainConnectionFailure(error))
-  return new SandboxError(code, `${message} ${english(text('conditions.outage.ifDown'))}`, { details, cause: error })
+  return new SandboxError(code, `${message} ${english(text('conditions.outage.ifDown'))} ${STORE_HINT}`, {
+    details,
+    cause: error,
+  })
 }
 
 /** Whether an error only names the call or wait that was cancelled. Other errors say what may have changed. */
@@ -198,8 +232,7 @@ async function findSavedConnection(
   options: ParsedOptions,
   name: string,
 ): Promise<KnownConnection> {
-  if (options.text('coordinators') !== undefined)
-    throw usageError('--connection cannot be combined with --coordinators')
+  options.refuseTogether('connection', ['coordinators', 'node'])
   const connections = await context.savedConnections()
   const match = connections.find((connection) => connection.name === name)
   if (match !== undefined) return match

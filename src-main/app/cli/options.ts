@@ -29,6 +29,11 @@ export const clusterOptions: readonly Option[] = [
     help: 'the coordinators of the cluster; also: DINGO_SANDBOX_COORDINATORS (default: 127.0.0.1:22001)',
   },
   {
+    name: 'node',
+    placeholder: 'HOST:PORT,...',
+    help: 'any nodes of the cluster; a store is enough for reading, even if the coordinators are down',
+  },
+  {
     name: 'connection',
     placeholder: 'NAME',
     help: 'a connection that was saved in the window, instead of --coordinators',

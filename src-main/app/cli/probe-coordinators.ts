@@ -1,9 +1,11 @@
 import type { Clock, Tunnel } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
+import type { KnownStore } from '#database/model/store'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { contactWithFallback, firstSuccess } from '../session/connections/contact-coordinators'
 import { clusterTooOld, explainNoContact } from '../session/connections/explain-no-contact'
+import { knownStoresOf } from '../session/connections/fall-back-to-stores'
 import { isTooOld } from '../session/connections/reach-cluster'
 import type { CommandContext, ConnectionOptions } from './command'
 
@@ -30,10 +32,17 @@ export function arrivesSoon(response: Promise<unknown>, clock: Clock): Promise<b
 
 /** Lets the client learn all coordinators, so that it can continue without the given ones. Never rejects. */
 export async function discoverCoordinators(client: ClusterClient, signal: AbortSignal): Promise<void> {
-  if (client.knownCoordinators.length > 0) return
+  if (client.knownCoordinators.length > 0 || client.outage !== undefined) return
   // The command itself reports coordinators that do not answer.
   await client.inspection.coordinatorMap({ signal, timeoutMs: PROBE_TIMEOUT_MS }).catch(() => undefined)
 }
+
+/** Reads the stores, so that later commands can continue without the coordinators. Returns undefined if these do not answer. */
+export const discoverStores = (
+  client: ClusterClient,
+  signal: AbortSignal,
+): Promise<readonly KnownStore[] | undefined> =>
+  client.inspection.stores({ signal, timeoutMs: PROBE_TIMEOUT_MS }).then(knownStoresOf, () => undefined)
 
 /**
  * Probes each coordinator once, and returns the version tag, which is empty if it is unknown. A client would retry a

@@ -57,7 +57,7 @@ export function sessionViewOf(
     capabilities: {
       control: isHosted,
       pause: isHosted,
-      write: isHosted || (isRunning && remote?.isReadOnly === false),
+      write: isHosted || (isRunning && remote?.isReadOnly === false && remote.state !== 'stores-alone'),
       inspect: isHosted || (isRunning && cluster.remote?.answersInspection === true),
     },
     error,

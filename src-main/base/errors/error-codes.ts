@@ -125,6 +125,7 @@ export const errorCodes = {
   DINGODB_ERROR: "an error of DingoDB's protocol",
 
   CLIENT_OUTCOME_UNKNOWN: 'it is unknown whether the write took effect',
+  CLIENT_NEEDS_COORDINATORS: 'the client reads from the stores alone, and they cannot do this',
   CLIENT_READ_ONLY: 'the client is read-only',
   CLIENT_NO_REGION: 'no region contains the key',
   CLIENT_INCOMPLETE_READ: 'a read cannot return all rows of one moment',

@@ -10,8 +10,9 @@ import type { AddressMap } from '../rpc/address-map'
 import { fatalReasonOf } from '../rpc/fatal-requests'
 import { lastTimestampOf } from '../rpc/messages/timestamps'
 import { needsNodeRole } from '../rpc/reading-methods'
-import { guardRequest } from '../rpc/request-guard'
+import { guardRequest, mayWrite } from '../rpc/request-guard'
 import type { CallOptions, RpcChannel, RpcChannels } from '../rpc/rpc-channel'
+import { needsCoordinatorsError } from './common/coordinator-outage'
 
 /**
  * Calls nodes by the addresses that they announce, and refuses changes while the client is read-only. Every call of a
@@ -24,6 +25,8 @@ export class ClientChannels implements RpcChannels {
    * call. A client that started read-only always refuses harmful reads.
    */
   isReadOnly: boolean
+  /** Set while the client reads from the stores alone. Changes then fail with CLIENT_NEEDS_COORDINATORS. */
+  storesAlone: { reachableAddress(announced: string): string } | undefined
   readonly #channels: RpcChannels
   readonly #addressMap: Pick<AddressMap, 'resolve'>
   /** Whether harmful reads are refused. A client that starts read-only talks to a remote cluster, which some reads would harm. */
@@ -50,6 +53,8 @@ export class ClientChannels implements RpcChannels {
           const message = text('requestErrors.notSent', { method: method.name, reason })
           return Promise.reject(new SandboxError('INVALID_ARGUMENT', message))
         }
+        if (this.storesAlone !== undefined && mayWrite(`${method.parent.typeName}.${method.name}`, request))
+          return Promise.reject(needsCoordinatorsError())
         return this.isReadOnly || this.#isGuarded || canCrashNodes(method.parent)
           ? this.#callGuarded(address, method, request, options)
           : this.#callUnguarded(address, method, request, options)
@@ -68,7 +73,7 @@ export class ClientChannels implements RpcChannels {
     request: MessageInitShape<Input>,
     options: CallOptions | undefined,
   ): Promise<MessageShape<Output>> {
-    const reachableAddress = this.#addressMap.resolve(address)
+    const reachableAddress = this.#addressMap.resolve(this.storesAlone?.reachableAddress(address) ?? address)
     if (reachableAddress === address) return this.#channels.to(address).unary(method, request, options)
     const call = async () => {
       const channel = this.#channels.to(await reachableAddress)

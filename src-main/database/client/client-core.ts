@@ -95,6 +95,11 @@ export class ClientCore {
     })
   }
 
+  /** Whether the stores answer in place of the coordinators. */
+  get readsStoresAlone(): boolean {
+    return this.coordinators.substitute !== undefined
+  }
+
   /**
    * Starts the time limit of an operation.
    *
@@ -134,6 +139,7 @@ export class ClientCore {
       if (missingRange === undefined) return first
       const nowMs = this.clock.monotonicMs()
       giveUpAtMs ??= nowMs + Math.min(MISSING_REGION_WAIT_MS, deadline.remainingMs / 2)
+      if (this.readsStoresAlone) throw notOnFoundStoresError(missingRange.start)
       if (nowMs >= giveUpAtMs) throw missingRegionError(missingRange.start)
       return undefined
     })
@@ -252,6 +258,13 @@ export class ClientCore {
 export const missingRegionError = (key: Uint8Array): SandboxError =>
   new SandboxError('CLIENT_INCOMPLETE_READ', text('requestErrors.missingRegion', { key: formatStoreKey(key) }), {
     details: { reason: 'missingRegion', key: bytesToHex(key) },
+  })
+
+/** Creates the error for a key without a known region while the coordinators cannot say whether it has one. */
+export const notOnFoundStoresError = (key: Uint8Array): SandboxError =>
+  new SandboxError('CLIENT_INCOMPLETE_READ', text('requestErrors.notOnFoundStores', { key: formatStoreKey(key) }), {
+    advice: text('advice.giveMoreNodes'),
+    details: { reason: 'notOnFoundStores', key: bytesToHex(key) },
   })
 
 /** Throws SandboxError INVALID_ARGUMENT if the start of the range is empty or after its end. */

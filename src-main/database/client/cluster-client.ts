@@ -5,12 +5,14 @@ import type { RpcChannels } from '../rpc/rpc-channel'
 import { ClientChannels } from './client-channels'
 import { ClientCore, DEFAULT_TIMEOUT_MS } from './client-core'
 import { ClusterSnapshot, type SnapshotPurpose } from './cluster-snapshot'
+import type { CoordinatorOutage } from './common/coordinator-outage'
 import { ComposedClient } from './composed-client'
 import { InspectionClient } from './inspection-client'
 import { KvClient } from './kv-client'
 import { RegionClient } from './regions/region-client'
 import { SchedulingClient } from './scheduling-client'
 import { StoreClient } from './store-client'
+import { StoresAlone, type StoresAloneOptions } from './stores-alone/stores-alone'
 import { TableClient } from './table-client'
 import { TransactionalReads } from './transactional-reads'
 import { TransactionClient } from './transactions/transaction-client'
@@ -61,6 +63,7 @@ export class ClusterClient {
   readonly #core: ClientCore
   readonly #channels: ClientChannels
   readonly #options: ClusterClientOptions
+  #storesAlone: StoresAlone | undefined
 
   constructor(options: ClusterClientOptions) {
     this.#options = options
@@ -105,9 +108,34 @@ export class ClusterClient {
     this.#core.coordinators.members = addresses
   }
 
-  /** Whether any coordinator has ever answered. */
+  /** Whether any coordinator has ever answered, or the client reads from the stores instead. */
   get isConnected(): boolean {
-    return this.#core.coordinators.isConnected
+    return this.#core.coordinators.isConnected || this.#storesAlone !== undefined
+  }
+
+  /** The state of the coordinators while the client reads from the stores alone; otherwise undefined. */
+  get outage(): CoordinatorOutage | undefined {
+    return this.#storesAlone?.outage
+  }
+
+  /**
+   * Takes the maps of stores and regions from the stores' own records, from the next call on. Changes, timestamps,
+   * table definitions and jobs then fail with CLIENT_NEEDS_COORDINATORS.
+   */
+  readFromStores(options: StoresAloneOptions): void {
+    this.#setStoresAlone(new StoresAlone(options, (address) => this.inspection.node(address), this.clock))
+  }
+
+  /** Ends {@link readFromStores}. */
+  readFromCoordinators(): void {
+    if (this.#storesAlone !== undefined) this.#setStoresAlone(undefined)
+  }
+
+  #setStoresAlone(storesAlone: StoresAlone | undefined): void {
+    this.#storesAlone = storesAlone
+    this.#channels.storesAlone = storesAlone
+    this.#core.coordinators.substitute = storesAlone
+    this.forgetRoutes()
   }
 
   /** Whether requests that could change or harm the cluster fail with CLIENT_READ_ONLY. */

@@ -13,6 +13,7 @@ import { lastTimestampOf } from '../rpc/messages/timestamps'
 import type { OperationOptions } from './calls/deadline'
 import { retryBackOffMs } from './calls/retry-policy'
 import type { ClientCore } from './client-core'
+import { needsCoordinatorsError } from './common/coordinator-outage'
 import { InspectionClient } from './inspection-client'
 import { KvClient } from './kv-client'
 import { DEFAULT_SCAN_ROWS, TransactionalReads, type TransactionalScanOptions } from './transactional-reads'
@@ -25,7 +26,9 @@ import type { VectorTable } from './vectors/vector-table'
  * The use of a snapshot, which decides how it treats a row whose value is uncertain:
  * - `copy`, for exports, fails;
  * - `list` leaves out undecided transactions, so that it also works in a cluster with abandoned locks;
- * - `page` is like `list`, but does not check for garbage collection, and works without the coordinators.
+ * - `page` is like `list`, but does not check for garbage collection, and does not wait for the coordinators.
+ *
+ * While the client reads from the stores alone, there is no timestamp: `copy` fails, and the others get the newest rows.
  */
 export type SnapshotPurpose = 'copy' | 'list' | 'page'
 
@@ -71,12 +74,16 @@ export class ClusterSnapshot {
     | undefined
   #doubtfulRows = 0
 
-  /** Creates a snapshot at the time of its first read, or continues an earlier snapshot at `timestamp`. */
+  /**
+   * Creates a snapshot at the time of its first read, or continues an earlier snapshot at `timestamp`.
+   * @throws SandboxError CLIENT_NEEDS_COORDINATORS for a copy from the stores alone
+   */
   constructor(core: ClientCore, purpose: SnapshotPurpose, timestamp?: bigint) {
     this.#core = core
     this.#reads = new TransactionalReads(core)
     this.#purpose = purpose
     this.#timestamp = timestamp
+    this.#refuseCopyFromStores()
   }
 
   /** The read timestamp, or undefined until a read has needed one. */
@@ -141,6 +148,7 @@ export class ClusterSnapshot {
 
   /** Throws if the rows read so far may lack part of a transaction, or versions that GC has removed. */
   async verify(options: OperationOptions = {}): Promise<void> {
+    this.#refuseCopyFromStores()
     const timestamp = this.#timestamp ?? NEWEST
     if (timestamp === NEWEST) return
     for (const lock of this.#undecidedLocks) {
@@ -151,6 +159,11 @@ export class ClusterSnapshot {
     const { safePoint, isCollecting } = await this.#readGarbageCollection(options)
     const hasGcStarted = isCollecting && !(await this.#initializeOnce(options)).isCollecting
     if (safePoint > timestamp || hasGcStarted) throw versionsCollectedError()
+  }
+
+  #refuseCopyFromStores(): void {
+    if (this.#purpose === 'copy' && this.#core.readsStoresAlone)
+      throw needsCoordinatorsError(text('requestErrors.noCopyFromStores'))
   }
 
   /** Fixes the read timestamp and reads whether GC is running. Later calls return the first result. */
@@ -169,6 +182,7 @@ export class ClusterSnapshot {
 
   /** Returns the timestamp before the next one that the coordinators will allocate. */
   async #readCurrentTimestamp(options: OperationOptions): Promise<bigint> {
+    if (this.#purpose !== 'copy' && this.#core.readsStoresAlone) return NEWEST
     const isPage = this.#purpose === 'page'
     const deadline = this.#core.deadline(options, isPage ? PAGE_TIMESTAMP_TIMEOUT_MS : undefined)
     const request = { opType: TsoOpType.OP_QUERY_TSO_INFO }

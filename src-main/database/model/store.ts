@@ -29,6 +29,13 @@ export interface Store {
   readonly lastSeenAtMs: number
 }
 
+/** A store that a client remembers, to find it again without the coordinators. */
+export interface KnownStore {
+  readonly id: number
+  /** The `host:port` that the store announces. */
+  readonly address: string
+}
+
 /** DingoDB's three kinds of nodes with replicas. Each has its own service, and holds only its own type of region. */
 export const storeRoles = ['store', 'index', 'document'] as const
 export type StoreRole = (typeof storeRoles)[number]

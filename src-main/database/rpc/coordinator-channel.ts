@@ -25,7 +25,7 @@ import type { CallOptions, RpcChannels } from './rpc-channel'
 
 export interface CoordinatorChannelOptions {
   readonly channels: RpcChannels
-  /** The `host:port` of at least one coordinator. */
+  /** The `host:port` of at least one coordinator. Other nodes among them are skipped. */
   readonly addresses: readonly string[]
   readonly clock: Clock
   readonly random: Random
@@ -55,6 +55,8 @@ export const MAX_COORDINATORS_ASKED = 16
 
 /** Calls the leader of the coordinators. Follows redirects, and searches for the leader until the timeout. */
 export class CoordinatorChannel {
+  /** While this is set, it answers all calls in place of the coordinators. */
+  substitute: Pick<CoordinatorChannel, 'call'> | undefined
   readonly #channels: RpcChannels
   readonly #addresses: readonly string[]
   readonly #clock: Clock
@@ -133,6 +135,7 @@ export class CoordinatorChannel {
     let mayBeDone = false
     for (;;) {
       if (signal?.aborted === true) throw callCancelled(address, methodName(method))
+      if (this.substitute !== undefined && !mayBeDone) return this.substitute.call(method, request)
       const remainingMs = Math.ceil(deadlineMs - this.#clock.monotonicMs())
       if (remainingMs <= 0) {
         const lastError = failure ?? deadlineExceeded(address, methodName(method), timeoutMs)
@@ -149,7 +152,7 @@ export class CoordinatorChannel {
         }
         this.#leaderAddress ??= searchResult.leader
         // The failures of other coordinators do not matter if the leader is only slow.
-        if (!this.#reports.hasLeader) failure ??= searchResult.failure
+        if (!this.#reports.hasLeader && !isUnimplemented(searchResult.failure)) failure ??= searchResult.failure
         continue
       }
       address = leader
@@ -165,7 +168,10 @@ export class CoordinatorChannel {
       } catch (thrown) {
         failure = SandboxError.from(thrown)
         const isOutcomeUnknown = mayHaveTakenEffect(failure)
-        if (isOutcomeUnknown ? !idempotent : !isRetryable(failure)) throw failure
+        // The first address may be that of a store.
+        const mayBeOtherNode = isUnimplemented(failure) && address !== this.#leaderAddress && this.#addresses.length > 1
+        if (mayBeOtherNode) failure = undefined
+        else if (isOutcomeUnknown ? !idempotent : !isRetryable(failure)) throw failure
         mayBeDone ||= isOutcomeUnknown
       }
       this.#assumedLeader = undefined
@@ -313,3 +319,5 @@ const mayHaveTakenEffect = (error: SandboxError): boolean =>
 
 const isRetryable = (error: SandboxError): boolean =>
   error.code === 'RPC_UNAVAILABLE' || errnoOf(error) === Errno.ERAFT_NOTLEADER
+
+const isUnimplemented = (error: SandboxError | undefined): boolean => error?.details['grpcCode'] === 'UNIMPLEMENTED'

@@ -29,6 +29,16 @@ export const problemsZhCN = {
     effect: '对这些 key 的读写会失败。',
     advice: '过半数的副本必须在运行，并且能通过 Raft 地址互相访问。',
   },
+  'stores-alone': {
+    title: '只检查了 Store',
+    effect: '时间戳、任务、旧锁，以及未找到的 Store 上的 Region 均未知。',
+    advice: '要完整检查，请提供一个运行中的 Coordinator 的地址。',
+  },
+  'store-silent': {
+    title: '{count} 个 Store 没有应答',
+    effect: '没有 Coordinator，就无法根据心跳判断 Store 是已停机，还是仅从本机无法访问。',
+    advice: '请检查其进程是否在运行。如果在运行，请指定从本机可用的地址，或使用隧道：{route}。',
+  },
   'store-offline': {
     title: '{count} 个 Store 没有应答',
     effect: 'Coordinator 收不到其心跳。',

@@ -6,6 +6,8 @@ import { problemsZhCN } from './problems-zh-cn'
 /** The kinds of problems that concern nodes, transactions or the inspection itself, rather than a region. */
 export type NodeProblem =
   | 'no-coordinator'
+  | 'stores-alone'
+  | 'store-silent'
   | 'disk-full'
   | 'store-offline'
   | 'store-stopped'
@@ -89,6 +91,17 @@ const en = {
     title: 'The coordinators do not answer, or have no leader',
     effect: 'All other information may be out of date.',
     advice: 'Check that more than half of them are running and can be reached from here.',
+  },
+  'stores-alone': {
+    title: 'Only the stores were checked',
+    effect: 'Timestamps, jobs, old locks, and regions on stores that were not found are unknown.',
+    advice: 'For a full check, give the address of a running coordinator.',
+  },
+  'store-silent': {
+    title: '{count} store does not answer | {count} stores do not answer',
+    effect: 'Without the coordinators, no heartbeat shows whether a store is down or only out of reach from here.',
+    advice:
+      'Check whether its process is running. If it is, give an address that works from here, or use a tunnel: {route}.',
   },
   'store-offline': {
     title: '{count} store does not answer | {count} stores do not answer',

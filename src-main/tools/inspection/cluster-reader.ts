@@ -2,7 +2,7 @@ import { Budget, MEBIBYTE } from '#base/budget'
 import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
-import type { DefinedTable } from '#database/client/table-client'
+import type { CoordinatorOutage } from '#database/client/common/coordinator-outage'
 import type { MappedRegion } from '#database/model/mapped-region'
 import { NodeNames } from '#database/model/node-names'
 import type { RegionEntry } from '#database/model/region'
@@ -26,7 +26,7 @@ import {
   type CatalogueTable,
   type TableList,
 } from './tables/catalogue'
-import { readSqlTables, sqlRetryMs, type SqlTables } from './tables/read-sql-tables'
+import { readSqlTables, readUnlistedTables, sqlRetryMs, type SqlTables } from './tables/read-sql-tables'
 import { haveSameIndexProblems, refreshIndexes, type IndexSummaries } from './vectors/query-index-states'
 
 /**
@@ -65,7 +65,7 @@ const TIME_ZONE_TTL_MS = 60_000
 /** The maximum number of regions whose reports fit into one response. */
 export const MAX_REGIONS_PER_RESPONSE = 10_000
 
-/** The cluster as the coordinators see it. */
+/** The cluster as the coordinators see it or, with `outage`, as the records of the stores describe it. */
 export interface ClusterMaps {
   /** The wall time at which the maps were read. */
   readonly takenAtMs: number
@@ -89,6 +89,8 @@ export interface ClusterMaps {
   readonly regionsLeftOut?: number
   /** The regions that a user creates, deletes or changes step by step. */
   readonly steppedRegionIds?: ReadonlySet<number> | undefined
+  /** The state of the coordinators, set only if these maps come from the stores alone. */
+  readonly outage?: CoordinatorOutage | undefined
 }
 
 /** The last reports of the stores, by id. If `tooLarge` is set, the remaining reports were not read. */
@@ -145,6 +147,10 @@ export class ClusterReader {
   /** The cached reports of the stores, with a hash of the regions' leaders and epochs at that time. */
   #reportsCache: (Cached<Reports> & { readonly leadersHash: number }) | undefined
   #isReadingReports = false
+  /** Whether the caches were filled from the stores alone. */
+  #isFromStores = false
+  /** The tables that the coordinators listed last. They keep their columns during an outage. */
+  #coordinatorTables: { readonly client: ClusterClient; readonly list: TableList } | undefined
   /** The time at which the stores last confirmed each set of leaders, on the monotonic clock. */
   readonly #confirmedAtMs = new WeakMap<LeaderProbeResult, number>()
 
@@ -208,7 +214,7 @@ export class ClusterReader {
 
   /** Returns the schemas and tables, from the cache if it is not older than `maxAgeMs`. */
   catalogue(maxAgeMs = TABLES_TTL_MS): Promise<Catalogue> {
-    const client = this.client()
+    const client = this.#clientOfCaches()
     if (this.#isFresh(this.#catalogueCache, client, maxAgeMs)) return this.#catalogueCache.value
     const cacheEntry = { client, atMs: this.clock.monotonicMs(), value: this.#readCatalogue(client) }
     this.#catalogueCache = cacheEntry
@@ -243,6 +249,7 @@ export class ClusterReader {
   clearCache(): void {
     this.invalidateAll()
     this.#lastCatalogue = undefined
+    this.#coordinatorTables = undefined
     this.#namedPartitions.clear()
   }
 
@@ -263,7 +270,7 @@ export class ClusterReader {
    * until there is a newer one.
    */
   maps(): Promise<ClusterMaps> {
-    const client = this.client()
+    const client = this.#clientOfCaches()
     if (this.#isFresh(this.#mapsCache, client, this.#mapsCache?.ttlMs ?? 0)) return this.#mapsCache.value
     const startedMs = this.clock.monotonicMs()
     const cacheEntry = { client, atMs: startedMs, value: this.#readMaps(client), ttlMs: Infinity }
@@ -338,6 +345,20 @@ export class ClusterReader {
     return leaders
   }
 
+  /** Returns the client, and invalidates the caches if it has changed between the coordinators and the stores. */
+  #clientOfCaches(): ClusterClient {
+    const client = this.client()
+    const isFromStores = client.outage !== undefined
+    if (isFromStores !== this.#isFromStores) {
+      this.#isFromStores = isFromStores
+      this.invalidateTables()
+      this.#sqlTablesCache &&= { ...this.#sqlTablesCache, atMs: -Infinity }
+      this.#coordinatorsCache = undefined
+      this.#reportsCache = undefined
+    }
+    return client
+  }
+
   get #timeoutMs(): number {
     return this.#timeoutOr(this.isRemote ? REMOTE_TIMEOUT_MS : TIMEOUT_MS)
   }
@@ -353,6 +374,7 @@ export class ClusterReader {
 
   async #readMaps(client: ClusterClient): Promise<ClusterMaps> {
     const options = { timeoutMs: this.#timeoutMs }
+    const outageAtStart = client.outage
     let regionsLeftOut = 0
     const onLeftOut = (count: number) => (regionsLeftOut = count)
     const [coordinators, stores, names] = await Promise.all([
@@ -391,6 +413,7 @@ export class ClusterReader {
       names: current,
       regionsLeftOut,
       steppedRegionIds: this.steppedRegionIds(),
+      outage: client.outage ?? outageAtStart,
     }
   }
 
@@ -403,32 +426,41 @@ export class ClusterReader {
   }
 
   async #readCatalogue(client: ClusterClient): Promise<Catalogue> {
-    const options = this.isRemote ? { timeoutMs: this.#timeoutOr(REMOTE_TABLES_TIMEOUT_MS) } : {}
-    const tableListing = client.tables.list(options)
-    const [schemas, tables, sql] = await Promise.all([
-      client.tables.schemas(options),
-      tableListing,
-      this.#readSqlTables(client, tableListing),
-    ])
-    const indexes = schemas.some(({ hasIndexes }) => hasIndexes) ? await readListedIndexes(client, options) : undefined
-    const listedTables = [...tables, ...(indexes?.documentIndexes ?? [])]
-    const coordinatorTables: TableList = {
-      schemas: schemas.map(listedSchemaOf),
-      tables: listedTables.map((table) => ({ ...table, source: 'coordinator', indexes: [] })),
-      vectorTables: indexes?.vectorTables ?? [],
-    }
+    const isFromStores = client.outage !== undefined
+    const listing = this.#readCoordinatorTables(client)
+    const [coordinatorTables, sql] = await Promise.all([listing, this.#readSqlTables(client, listing)])
     const hasSqlTables = sql.list.tables.length > 0
     const timeZone =
       this.#getRemoteFacts()?.timeZone ?? (hasSqlTables ? await this.#readTimeZone(client) : undefined) ?? 'UTC'
     // If there is a list of SQL tables, ignore the regions: they outlive dropped tables, and would bring those back.
     const regions = hasSqlTables || this.#sqlVectorRegions?.client !== client ? [] : this.#sqlVectorRegions.regions
-    return buildCatalogue([coordinatorTables, sql.list, vectorIndexesOfRegions(regions, coordinatorTables)], timeZone, {
+    const unlistedTables = isFromStores
+      ? await readUnlistedTables(client, [coordinatorTables, sql.list], this.#timeoutMs)
+      : vectorIndexesOfRegions(regions, coordinatorTables)
+    return buildCatalogue([coordinatorTables, sql.list, unlistedTables], timeZone, {
       unreadableEntries: sql.versionedCatalogue?.catalogue.unreadableEntries ?? 0,
       sqlError: sql.error,
     })
   }
 
-  async #readSqlTables(client: ClusterClient, tableListing: Promise<readonly DefinedTable[]>): Promise<SqlTables> {
+  /** Lists the coordinators' tables. From the stores alone, it returns those that were listed last, if any. */
+  async #readCoordinatorTables(client: ClusterClient): Promise<TableList> {
+    if (client.outage !== undefined)
+      return this.#coordinatorTables?.client === client ? this.#coordinatorTables.list : { schemas: [], tables: [] }
+    const options = this.isRemote ? { timeoutMs: this.#timeoutOr(REMOTE_TABLES_TIMEOUT_MS) } : {}
+    const [tables, schemas] = await Promise.all([client.tables.list(options), client.tables.schemas(options)])
+    const indexes = schemas.some(({ hasIndexes }) => hasIndexes) ? await readListedIndexes(client, options) : undefined
+    const listedTables = [...tables, ...(indexes?.documentIndexes ?? [])]
+    const list: TableList = {
+      schemas: schemas.map(listedSchemaOf),
+      tables: listedTables.map((table) => ({ ...table, source: 'coordinator', indexes: [] })),
+      vectorTables: indexes?.vectorTables ?? [],
+    }
+    this.#coordinatorTables = { client, list }
+    return list
+  }
+
+  async #readSqlTables(client: ClusterClient, tableListing: Promise<TableList>): Promise<SqlTables> {
     const last = this.#sqlTablesCache?.client === client ? this.#sqlTablesCache : undefined
     if (last !== undefined && this.clock.monotonicMs() - last.atMs < sqlRetryMs(last.value)) return last.value
     const timeouts = { tablesMs: this.#timeoutOr(TIMEOUT_MS), regionsMs: this.#timeoutMs }

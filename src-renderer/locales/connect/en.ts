@@ -6,8 +6,8 @@ export const en = {
   route: { label: 'Connection', direct: 'Direct', ssh: 'Through SSH' },
   sshHost: 'SSH host',
   sshHint: 'Uses the keys and settings of your own SSH.',
-  coordinators: 'Coordinators',
-  coordinatorsHint: 'One is enough. The others are found automatically.',
+  coordinators: 'Coordinator or store',
+  coordinatorsHint: 'One address is enough. A store can be read even if the coordinators are down.',
   wrong: {
     port: 'The port in {address} does not exist: the highest one is 65535.',
     address: '“{address}” is not an address. Enter host and port, such as 10.0.0.5:22001.',
@@ -39,9 +39,10 @@ export const en = {
   step: {
     tunnel: { waiting: 'Open the SSH tunnel', running: 'Opening the SSH tunnel', done: 'SSH tunnel is open' },
     coordinator: {
-      waiting: 'Ask a coordinator',
-      running: 'Asking the coordinator',
+      waiting: 'Ask the node',
+      running: 'Asking the node',
       done: 'The coordinator answers',
+      storesAlone: 'A store answers. The cluster is read without coordinators',
     },
     version: {
       waiting: 'Read the version',

@@ -9,8 +9,8 @@ export const zhCN: Texts<typeof en> = {
   route: { label: '连接方式', direct: '直接连接', ssh: '通过 SSH' },
   sshHost: 'SSH 主机',
   sshHint: '使用你自己的 SSH 密钥和配置。',
-  coordinators: 'Coordinator',
-  coordinatorsHint: '填写一个即可，其余会自动找到。',
+  coordinators: 'Coordinator 或 Store',
+  coordinatorsHint: '填写一个地址即可。即使 Coordinator 已停机，也可以读取 Store。',
   wrong: {
     port: '{address} 的端口不存在，端口最大为 65535。',
     address: '“{address}”不是地址。请输入主机和端口，例如 10.0.0.5:22001。',
@@ -41,7 +41,12 @@ export const zhCN: Texts<typeof en> = {
   waiting: '正在等待应答……',
   step: {
     tunnel: { waiting: '打开 SSH 隧道', running: '正在打开 SSH 隧道', done: 'SSH 隧道已打开' },
-    coordinator: { waiting: '联系 Coordinator', running: '正在联系 Coordinator', done: 'Coordinator 有应答' },
+    coordinator: {
+      waiting: '联系节点',
+      running: '正在联系节点',
+      done: 'Coordinator 有应答',
+      storesAlone: 'Store 有应答，将不经 Coordinator 读取集群',
+    },
     version: {
       waiting: '读取版本',
       running: '正在读取版本',

@@ -24,6 +24,7 @@ export const en = {
   showLocks: 'Show locks',
   ofTenant: 'This table belongs to the tenant {tenant}. You can only read it here.',
   ofDocuments: 'This is a document index. You can see its regions here, but not its documents.',
+  noDefinition: 'The columns of this table are unknown, so its rows are shown as bytes.',
   managedBySql: "DingoDB's SQL layer manages this table. Change it with SQL.",
   incomplete: {
     unread: 'The list of SQL tables could not be read, so tables or columns may be missing: {why}',

@@ -27,6 +27,7 @@ export const zhCN: Texts<typeof en> = {
   showLocks: '查看锁',
   ofTenant: '该表属于租户 {tenant}，在这里只能读取。',
   ofDocuments: '这是文档索引。这里可以查看它的 Region，但不能查看文档。',
+  noDefinition: '该表的列未知，因此各行以字节显示。',
   managedBySql: '该表由 DingoDB 的 SQL 层管理，请用 SQL 修改。',
   incomplete: {
     unread: '无法读取 SQL 层的表清单，可能缺少部分表或列：{why}',

@@ -259,6 +259,10 @@ export const en = {
       what: 'The write may have happened',
       next: 'Read the row, then decide whether to write again.',
     },
+    CLIENT_NEEDS_COORDINATORS: {
+      what: 'The stores alone are not enough',
+      next: 'Try again when a coordinator answers.',
+    },
     CLIENT_READ_ONLY: {
       what: 'This cluster is read-only',
       next: 'Allow changes to it for this session, or open a cluster of your own.',

@@ -172,6 +172,7 @@ export const zhCN: Texts<typeof en> = {
     RPC_UNAUTHENTICATED: { what: '节点不接受此程序', next: '请用启动该节点的账户运行此程序。' },
     RPC_FAILED: { what: '节点拒绝了请求', next: '请复制详情并报告。' },
     CLIENT_OUTCOME_UNKNOWN: { what: '写入可能已经生效', next: '请先读取这行数据，再决定是否重写。' },
+    CLIENT_NEEDS_COORDINATORS: { what: '只有 Store 还不够', next: '请在 Coordinator 有应答后重试。' },
     CLIENT_READ_ONLY: { what: '该集群为只读', next: '请在本次会话中允许修改，或打开自己的集群。' },
     CLIENT_INCOMPLETE_READ: { what: '未能读取全部行', next: '请检查该表的 Region 和锁，然后重试。' },
     CLIENT_NO_REGION: { what: '没有 Region 包含此 key', next: '请为该 key 创建表，或选择现有表中的 key。' },

@@ -3,6 +3,7 @@ import { en as shared } from '#locales/tools/overview/en'
 /** The messages of Overview, including those that the program also uses. */
 export const en = {
   ...shared,
+  factsOfStores: '{version}, {stores} and {regions} found',
   facts: '{version}, {coordinators}, {stores}, {regions}',
   coordinators: '{count} coordinator | {count} coordinators',
   stores: {

@@ -4,6 +4,7 @@ import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
   ...shared,
+  factsOfStores: '{version}，已找到 {stores}、{regions}',
   facts: '{version}，{coordinators}，{stores}，{regions}',
   coordinators: '{count} 个 Coordinator',
   stores: {

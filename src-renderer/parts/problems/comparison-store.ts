@@ -51,7 +51,9 @@ export const useComparisonStore = defineStore('comparison', () => {
    * Compares automatically if the last comparison is old. In a large cluster, it queries no store and never replaces a
    * full comparison.
    */
-  async function compareIfStale({ regionCount, takenAtMs }: ClusterOverview): Promise<void> {
+  async function compareIfStale({ regionCount, takenAtMs, outage }: ClusterOverview): Promise<void> {
+    // Without the coordinators, there is nothing to compare the stores with.
+    if (outage !== undefined) return
     const isLarge = regionCount > MAX_AUTO_COMPARED_REGIONS
     if (takenAtMs - lastAutoStartMs < AUTOMATIC_INTERVAL_MS || (isLarge && comparison.value?.onlyMap === false)) return
     // Keep a result with incomplete indexes, because an automatic comparison would not find them again.
@@ -74,6 +76,7 @@ export const useComparisonStore = defineStore('comparison', () => {
   }
 
   watch(() => session.generation, clear, { flush: 'sync' })
+  watch(() => session.remote?.state === 'stores-alone', clear, { flush: 'sync' })
   // Each new overview may start a comparison. One arrives every 5 to 10 s, but only while the window is visible.
   watch(
     () => session.remote && overview.overview,

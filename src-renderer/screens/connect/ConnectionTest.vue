@@ -74,7 +74,7 @@ function stepTitle(name: TestStepName, step: ConnectionTestStep | undefined): st
   switch (name) {
     case 'tunnel':
     case 'coordinator':
-      return t(`connect.step.${name}.done`)
+      return t(step.isStoresAlone ? 'connect.step.coordinator.storesAlone' : `connect.step.${name}.done`)
     case 'version':
       return version === undefined ? t('connect.step.version.unknown') : t('connect.step.version.done', { version })
     case 'stores':
@@ -99,12 +99,13 @@ function stepDetails(name: TestStepName, step: ConnectionTestStep | undefined): 
     return { text: `${explanation.why}${/[。？！]$/.test(explanation.why) ? '' : ' '}${explanation.next}` }
   }
   if (step === undefined) return { text: '' }
+  if (step.isStoresAlone) return { text: t('conditions.storesAlone.unknown') }
   switch (name) {
     case 'tunnel':
     case 'coordinator':
       return { ...(step.address !== undefined && { address: step.address }), text: durationText(step.tookMs) }
     case 'version':
-      return { text: t('connect.step.version.about', { count: countText(step.count) }, step.count ?? 0) }
+      return { text: step.count ? t('connect.step.version.about', { count: countText(step.count) }, step.count) : '' }
     case 'stores':
     case 'regions':
       return { text: step.state === 'question' ? '' : durationText(step.tookMs) }

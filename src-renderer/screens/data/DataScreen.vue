@@ -95,6 +95,7 @@ const canWrite = computed(() => session.view?.capabilities.write === true)
 const whyReadOnly = computed(() => {
   const { source = 'coordinator', tenant } = node.value ?? {}
   if (hasDocuments.value) return t('data.ofDocuments')
+  if (source === 'regions') return t('data.noDefinition')
   if (source !== 'coordinator') return t('data.managedBySql')
   return tenant === undefined ? undefined : t('data.ofTenant', { tenant })
 })

@@ -30,6 +30,7 @@ const session = useSessionStore()
 const engineName = useEngineName()
 const { itemsOf } = useNodeMenu()
 const isOwn = computed(() => session.remote === undefined)
+const noHeartbeatText = computed(() => (session.remote?.state === 'stores-alone' ? '–' : t('overview.stores.never')))
 const countText = (value: number) => formatCount(value, locale.value)
 
 function rowOf(node: PictureStore) {
@@ -50,7 +51,7 @@ function rowOf(node: PictureStore) {
     used: usedShare === undefined ? undefined : Math.round(100 * usedShare),
     free: usedShare === undefined ? undefined : t('overview.stores.free', { free, total }),
     isFull: (usedShare ?? 0) >= FULL_DISK_RATIO,
-    heartbeat: heartbeatAgeMs === undefined ? t('overview.stores.never') : heartbeatAge(heartbeatAgeMs),
+    heartbeat: heartbeatAgeMs === undefined ? noHeartbeatText.value : heartbeatAge(heartbeatAgeMs),
     lastHeard: node.lastHeardMs === undefined ? undefined : formatTime(node.lastHeardMs, locale.value),
   }
 }
@@ -144,7 +145,11 @@ function onKey(event: KeyboardEvent, rowIndex: number): void {
         </tr>
       </tbody>
     </table>
-    <table class="coordinators numbers full-width" :aria-label="t('overview.stores.coordinators')">
+    <table
+      v-if="picture.coordinators.length > 0"
+      class="coordinators numbers full-width"
+      :aria-label="t('overview.stores.coordinators')"
+    >
       <thead>
         <tr>
           <th scope="col">{{ t('overview.stores.coordinators') }}</th>

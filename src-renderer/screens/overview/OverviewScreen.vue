@@ -109,6 +109,7 @@ const comparisonText = computed(() => {
   const first = t(last.unread.length === 0 ? 'overview.compared.all' : 'overview.compared.partly', { age })
   return last.uncountedIndexes ? t('sentences', { first, second: t('overview.compared.uncounted') }) : first
 })
+const isStoresAlone = computed(() => session.remote?.state === 'stores-alone')
 const isCompared = computed(() => comparison.comparison?.onlyMap === false)
 const comparisonLinkText = computed(() => {
   if (!isCompared.value) return t('overview.compared.start')
@@ -132,7 +133,7 @@ const factsText = computed(() => {
   const nodeCountTexts = [countText('storeCount', countOf('store'))]
   if (countOf('index') > 0) nodeCountTexts.push(countText('indexNodeCount', countOf('index')))
   if (countOf('document') > 0) nodeCountTexts.push(countText('documentNodeCount', countOf('document')))
-  return t('overview.facts', {
+  return t(overview.overview.outage ? 'overview.factsOfStores' : 'overview.facts', {
     version,
     coordinators: countText('coordinators', overview.overview.coordinators.length),
     stores: nodeCountTexts.reduce((first, second) => t('overview.twoFacts', { first, second })),
@@ -197,7 +198,7 @@ function refresh(): void {
       />
       <ErrorCard v-if="isOwn && store.error && problems.length === 0" :error="store.error" :retry="refresh" />
       <NodeTable v-model:selected="selectedStoreId" :picture />
-      <ConnectClient v-if="!session.isSaved && isNarrow" :addresses />
+      <ConnectClient v-if="!session.isSaved && !isStoresAlone && isNarrow" :addresses />
     </template>
     <template v-if="isReady" #aside>
       <h3>{{ t('overview.attention') }}</h3>
@@ -244,7 +245,7 @@ function refresh(): void {
           {{ t('overview.map.others', { count: tables.length - MAX_TABLES }, tables.length - MAX_TABLES) }}
         </p>
       </template>
-      <p v-if="!isOwn" class="compared">
+      <p v-if="!isOwn && !isStoresAlone" class="compared">
         {{ comparisonText }}
         <RouterLink v-if="!comparison.isRunning || isCompared" to="/regions?view=compare">{{
           comparisonLinkText
@@ -254,7 +255,7 @@ function refresh(): void {
         <template v-if="session.isSaved">{{ t('savedCluster.noLocks') }}</template>
         <RouterLink v-else to="/data/all?view=locks">{{ t('overview.locks') }}</RouterLink>
       </p>
-      <ConnectClient v-if="!session.isSaved && !isNarrow" :addresses />
+      <ConnectClient v-if="!session.isSaved && !isStoresAlone && !isNarrow" :addresses />
     </template>
   </ScreenFrame>
 </template>

@@ -52,7 +52,7 @@ const haveAllResponded = computed(() => replicas.every(({ fields }) => fields !=
       <tbody>
         <tr v-for="row in rows" :key="row.label">
           <th scope="row" class="quiet">{{ row.label }}</th>
-          <td v-if="row.shared && haveAllResponded" :colspan="replicas.length + 1">
+          <td v-if="row.shared && haveAllResponded" :colspan="cellsOf(row).length">
             <span class="node row wrap">
               <StoreBadge v-for="storeId in row.shared.storeIds" :key="storeId" :store-id />
               <span :class="{ quiet: row.shared.storeIds }">{{ row.shared.text }}</span>

@@ -80,6 +80,7 @@ const originsByCode: Readonly<Record<KnownCode | Exclude<ErrorCode, Untranslated
   RPC_FAILED: 'cluster',
   RPC_UNAUTHENTICATED: 'cluster',
   CLIENT_OUTCOME_UNKNOWN: 'cluster',
+  CLIENT_NEEDS_COORDINATORS: 'host',
   CLIENT_READ_ONLY: 'host',
   CLIENT_INCOMPLETE_READ: 'cluster',
   CLIENT_NO_REGION: 'cluster',

@@ -6,7 +6,7 @@ import { describeError } from '#renderer/services/messages/describe-error'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 
-/** A banner shown while reconnecting to a remote cluster. The screens keep their last data meanwhile. */
+/** A banner shown while a remote cluster's coordinators are missing. The screens show its stores, or their last data. */
 const { t } = useI18n()
 const session = useSessionStore()
 const overview = useOverviewStore()
@@ -22,10 +22,14 @@ const age = useDataAge(() => overview.overview)
     <p role="alert"><strong>{{ t('remote.lost', { name: session.remote.name }) }}</strong> {{ reason }}</p>
     <span v-if="overview.overview" class="rigid numbers quiet">{{ t('remote.lostFor', { age }) }}</span>
   </div>
+  <p v-else-if="session.remote?.state === 'stores-alone'" class="banner rigid" role="status">
+    <strong>{{ t('conditions.storesAlone.title') }}</strong> {{ t('conditions.storesAlone.unknown') }}
+  </p>
 </template>
 
 <style scoped>
 .banner {
+  align-content: center;
   padding: var(--space-2) var(--space-6);
   border-bottom: 1px solid var(--color-line);
   background: var(--color-canvas);

@@ -684,7 +684,7 @@ describe('command status', () => {
     expect(await line.json('region', 'show', '1')).toMatchObject({ leaderStoreId: '20001', problems: ['degraded'] })
     expect((await line.run('region', 'list')).stdout).toMatch(/ degraded +1-1 +20001 /)
     expect((await line.run('region', 'show', '1')).stdout).toContain(
-      'Problem: replica down (from the last reports to the coordinators; the answers below are newer)',
+      'Problem: replica down (from the last reports; the answers below are newer)',
     )
     const { stdout } = await line.run('doctor', '--json')
     expect(JSON.parse(stdout)).toMatchObject({

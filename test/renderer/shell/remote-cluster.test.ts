@@ -164,6 +164,11 @@ describe('remote cluster in the frame', () => {
     )
   })
 
+  it('says in one line what is unknown while it reads from the stores alone', async () => {
+    const { page } = await open('/data', remoteSession({ state: 'stores-alone' }))
+    expect(page.get('.banner[role=status]').text()).toMatch(/^Reading from the stores alone\. Column types, jobs/)
+  })
+
   it('asks before it connects if that deletes the data of a temporary cluster', async () => {
     const { menu } = await open('/data', { ...someSession(), workspace: undefined })
     const opened: unknown[] = []

@@ -227,6 +227,8 @@ export class FakeStore extends FakeNode {
               },
             }
           }
+          case DebugType.STORE_REGION_META_DETAILS:
+            return { regionMetaDetails: { regions: regions.map((region) => this.#recordOf(region)) } }
           case DebugType.INDEX_VECTOR_INDEX_METRICS:
             return { vectorIndexMetrics: { entries: readyIndexesOf(regions, this.id) } }
           default:

@@ -1,6 +1,7 @@
 import { groupBy } from '#base/collections'
 import { pluralize } from '#base/strings/pluralize'
 import { addressOf, type ClusterClient } from '#database/client/cluster-client'
+import { namesCoordinators } from '#database/client/common/coordinator-outage'
 import { roleOfStore, storeRoleNouns, storeRoles, type Store } from '#database/model/store'
 import { isUnknownMethod } from '#database/rpc/errors/dingo-error'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
@@ -22,7 +23,8 @@ export const statusCommand: Command = {
     options.expectPositionals()
     return withDiagnosticClient(context, options, 'reads', async (client, { reader }) => {
       const { status, named } = await readStatus(client, reader, context)
-      return printResult(context, options, status, () => formatStatus(status, named))
+      await printResult(context, options, status, () => formatStatus(status, named))
+      return client.outage !== undefined && namesCoordinators(client.outage) ? exitStatus.failed : exitStatus.ok
     }).catch(async (thrown: unknown) => {
       const finding = outageFinding(thrown, context.env.clock.wallTimeMs())
       await printResult(context, options, { findings: [finding] }, () => formatDoctorFinding(finding))
@@ -37,9 +39,9 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, context:
   const [{ findings, namedFindings, overview, versions }, { maps, regions }, jobs] = await Promise.all([
     quickCheckCluster(context, reader),
     readRegions(reader, output),
-    // DingoDB 1.0 has no jobs that can be read.
+    // DingoDB 1.0 has no jobs that can be read. Without coordinators, a finding says that they are unknown.
     client.inspection.jobs({ signal }).catch((thrown: unknown) => {
-      if (isUnknownMethod(thrown)) return []
+      if (isUnknownMethod(thrown) || client.outage !== undefined) return []
       throw thrown
     }),
   ])
@@ -71,7 +73,8 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, context:
     stores: stores.map((store) => {
       const { answers = false, silence, isOtherNode = false, serverAddress = '' } = storeViews.get(store.id) ?? {}
       const status = { ...storeStatus(store, replicaCounts, leaderCounts), engine: engines?.get(store.id) }
-      return { ...status, away: !answers, silence, otherNode: isOtherNode, ...ownReport(serverAddress) }
+      const state = maps.outage !== undefined && (!answers || isOtherNode) ? 'UNKNOWN' : status.state
+      return { ...status, state, away: !answers, silence, otherNode: isOtherNode, ...ownReport(serverAddress) }
     }),
     regions: {
       total: regions.length,
@@ -145,6 +148,7 @@ function formatStatus(
     address,
     away ? 'not reached' : leader ? 'leader' : '',
   ])
+  const coordinatorHeadings = ['COORDINATOR', ...(displayNames.coordinators.flat().length > 0 ? ['SERVER'] : []), '']
   const storeRow = (store: (typeof stores)[number]) => [
     nodes.short(Number(store.id)),
     store.state,
@@ -168,16 +172,12 @@ function formatStatus(
   const states = Object.entries(regions.states).map(([state, count]) => `${count} ${state}`)
   return [
     ...findings.flatMap((finding) => [formatDoctorFinding(finding), '']),
-    textTable(
-      displayNames.coordinators.flat().length > 0 ? ['COORDINATOR', 'SERVER', ''] : ['COORDINATOR', ''],
-      coordinatorRows,
-    ),
-    '',
+    ...(coordinators.length === 0 ? [] : [textTable(coordinatorHeadings, coordinatorRows), '']),
     ...storeTables,
     ...versionLines([...coordinators, ...stores]),
     `Regions: ${states.join(', ') || 'none'}; ${regions.withoutLeader} without a leader, ${regions.degraded} degraded`,
     ...blockedJobs.map((job) => describeBlockedJob(job, nodes)),
-    QUICK_CHECK_NOTE,
+    ...(findings.some(({ problem }) => problem === 'stores-alone') ? [] : [QUICK_CHECK_NOTE]),
   ].join('\n')
 }
 

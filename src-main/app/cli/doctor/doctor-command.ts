@@ -47,7 +47,7 @@ function formatFindings(findings: readonly DoctorFinding[], scopeText: string, o
 /** Returns a note on the options that reach this cluster. Without them, suggested commands go to a local one. */
 export function connectionHint(findings: readonly DoctorFinding[], options: ParsedOptions): readonly string[] {
   if (!findings.some(({ advice }) => /"(?:dingo-sandbox )?(?:region|lock|jobs) /.test(advice))) return []
-  const given = ['coordinators', 'ssh', 'address'].flatMap((name) =>
+  const given = ['coordinators', 'node', 'ssh', 'address'].flatMap((name) =>
     options.texts(name).map((value) => `--${name} ${shellQuote(value)}`),
   )
   if (options.text('connection') !== undefined || options.text('saved') !== undefined) {

@@ -23,10 +23,11 @@ export async function quickCheckCluster({ signal }: CommandContext, reader: Clus
 
 /**
  * Examines the whole cluster, which includes comparing the replicas and reading the locks. It takes ten seconds longer
- * if a difference must be confirmed.
+ * if a difference must be confirmed. From the stores alone, it is the quick check.
  * @throws the errors of the client
  */
 export async function examineCluster(context: CommandContext, reader: ClusterReader) {
+  if (reader.client().outage !== undefined) return quickCheckCluster(context, reader)
   const { signal } = context
   const overviewReader = new OverviewReader(reader)
   const awaitHeartbeats = async () => {
@@ -52,6 +53,7 @@ export async function examineCluster(context: CommandContext, reader: ClusterRea
  * @throws the errors of the client
  */
 export async function examineRegion(context: CommandContext, reader: ClusterReader, regionId: number) {
+  if (reader.client().outage !== undefined) return quickCheckCluster(context, reader)
   const { signal } = context
   const comparison = comparisonViewOf(await compareRegions(context, reader, regionId), { oldLocks: [] })
   return diagnose(reader, await new OverviewReader(reader).readNow(signal), comparison, signal)

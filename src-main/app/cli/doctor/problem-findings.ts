@@ -79,6 +79,7 @@ function storeFinding(
   const describeState = ({ storeId, heartbeatAgeMs, freeBytes = 0, totalBytes = 1 }: StoreView) => {
     if (kind === 'disk-full') return `${Math.floor(100 * (1 - freeBytes / totalBytes))} % full`
     if (kind === 'store-not-compared') return comparison?.unread.find((each) => each.storeId === storeId)?.error.message
+    if (overview.outage !== undefined) return 'heartbeats unknown'
     // The list of stores is older than the calls that timed out, so the age would seem too high.
     if (kind === 'store-not-reached') return 'sends heartbeats'
     if (heartbeatAgeMs === undefined) return 'never sent a heartbeat'

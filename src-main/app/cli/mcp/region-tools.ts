@@ -252,7 +252,7 @@ export const compareReplicasTool = ({ options, showsRows }: McpSettings) =>
         )
         const verdict =
           problems.length === 0
-            ? 'its replicas and the coordinators agree on the metadata. Rows were not compared.'
+            ? `its replicas${detail.isFromStores === true ? '' : ' and the coordinators'} agree on the metadata. Rows were not compared.`
             : ''
         const maps = await reader.maps()
         const range = maps.regions.find(({ entry }) => entry.id === row.regionId)?.entry.range
@@ -294,13 +294,13 @@ function replicaProblem(
 /** Lists each value of a differing field with the nodes that report it. Keys are hidden unless `showsRows` is set. */
 function differenceLine(
   field: keyof ReplicaFields,
-  { coordinator, replicas }: RegionDetail,
+  { coordinator, replicas, isFromStores = false }: RegionDetail,
   nodes: NodeNames,
   showsRows: boolean,
 ) {
   const reports = [
     // The coordinators have other names for states than the stores, so their state is left out.
-    ...(field === 'state' ? [] : [{ name: 'coordinators', value: coordinator[field] }]),
+    ...(field === 'state' || isFromStores ? [] : [{ name: 'coordinators', value: coordinator[field] }]),
     ...replicas.flatMap(({ storeId, fields }) => (fields ? { name: nodes.short(storeId), value: fields[field] } : [])),
   ]
   const isHidden = !showsRows && (field === 'startKey' || field === 'endKey')

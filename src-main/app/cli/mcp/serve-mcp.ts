@@ -26,7 +26,7 @@ const HEARTBEAT_MS = 5_000
 export async function serveMcp(commandContext: CommandContext, settings: McpSettings): Promise<void> {
   const shutdown = new AbortController()
   const lastHourPoller = new LastHourPoller({ ...commandContext, signal: shutdown.signal }, settings.options)
-  const runner = new ToolRunner({ ...commandContext, knownCoordinators: new Map() }, settings)
+  const runner = new ToolRunner({ ...commandContext, knownNodes: new Map() }, settings)
   const { engine } = settings
   const tools = [
     ...[doctorTool, overviewTool, compareReplicasTool, regionLogTool].map((tool) => tool(settings)),

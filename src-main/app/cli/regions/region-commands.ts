@@ -103,7 +103,7 @@ they differ. A value that all of them share is printed once. "region compare" ch
         return printResult(context, options, json, () => describePlannedRegion(plannedRegion, jobId, isOrphan))
       }
       const region = regions.find(({ entry }) => entry.id === regionId)
-      if (region === undefined) throw regionNotFound(regionId)
+      if (region === undefined) throw regionNotFound(client, regionId)
       const [{ index, isUncounted }, detail, differingRows] = await Promise.all([
         examineIndex(client, region, maps, context.signal),
         unlessInterrupted(readRegionDetail(reader, regionId), context.signal),
@@ -253,13 +253,13 @@ export async function findRegion(client: ClusterClient, regionId: number, signal
     return await client.regions.get(regionId, { signal })
   } catch (thrown) {
     if (!SandboxError.is(thrown, 'CLIENT_NOT_FOUND')) throw thrown
-    throw regionNotFound(regionId, thrown)
+    throw regionNotFound(client, regionId, thrown)
   }
 }
 
 /** Creates the CLIENT_NOT_FOUND error for a region, with a hint on how to list the regions. */
-export function regionNotFound(regionId: number, cause?: SandboxError): SandboxError {
-  const message = `The cluster has no region ${regionId}. See "region list".`
+export function regionNotFound({ outage }: ClusterClient, regionId: number, cause?: SandboxError): SandboxError {
+  const message = `${outage ? 'The stores that answer have' : 'The cluster has'} no region ${regionId}. See "region list".`
   return new SandboxError('CLIENT_NOT_FOUND', message, { details: { regionId }, cause })
 }
 
@@ -301,9 +301,7 @@ function regionText(facts: RegionFacts, names: Catalogue): string {
   const [start, end] = formatBounds(entry, names)
   const leader = leaderStoreId === undefined ? ', no leader' : ''
   const problems = concerns.map((concern) => {
-    const source = reportedConcerns.has(concern)
-      ? ' (from the last reports to the coordinators; the answers below are newer)'
-      : ''
+    const source = reportedConcerns.has(concern) ? ' (from the last reports; the answers below are newer)' : ''
     return `Problem: ${problemMessages.en[concern].label}${source}`
   })
   return [

@@ -67,13 +67,14 @@ const isInTable = ({ field }: MetadataRow): boolean => field !== 'index' && fiel
 
 function fieldsTable({ coordinatorState, stores, fields }: RegionMetadata, nodeNames: NodeNames): string {
   const perNodeFields = fields.filter((row) => isInTable(row) && row.shared === undefined)
+  const ofCoordinators = (cell = '') => (coordinatorState === undefined ? [] : [cell])
   return textTable(
-    ['', 'COORDINATORS', ...stores.map(({ storeId }) => nodeNames.short(storeId))],
+    ['', ...ofCoordinators('COORDINATORS'), ...stores.map(({ storeId }) => nodeNames.short(storeId))],
     [
-      ['State', coordinatorState, ...stores.map(stateText)],
+      ['State', ...ofCoordinators(coordinatorState), ...stores.map(stateText)],
       ...perNodeFields.map(({ label, coordinator, stores }) => [
         english(label),
-        cellText(coordinator),
+        ...ofCoordinators(cellText(coordinator)),
         ...stores.map(cellText),
       ]),
     ],
@@ -102,7 +103,8 @@ function keysLines({ fields, stores }: RegionMetadata, nodeNames: NodeNames): st
     groupBy(storeRanges, ({ keys }) => keys),
     ([keys, group]) => `Keys on ${nodeNames.list(group.map(({ storeId }) => storeId))}: ${keys}`,
   )
-  return ['', `Keys in the coordinators: ${cellText(row.coordinator)}`, ...storeLines].map(printableLine)
+  const coordinatorLines = row.coordinator ? [`Keys in the coordinators: ${cellText(row.coordinator)}`] : []
+  return ['', ...coordinatorLines, ...storeLines].map(printableLine)
 }
 
 /** Lists the state of the followers' vector indexes. In DingoDB, followers can have an index, too. */

@@ -1,14 +1,13 @@
 import { noBytes } from '#base/bytes/bytes'
 import { expectNoDocuments } from '#database/client/document-indexes'
 import { formatOfFile, rowFileFormats, type RowFileFormat } from '#tools/inspection/row-files/common/file-table'
-import { rangesOfTables } from '#tools/inspection/tables/catalogue'
+import { expectDefinition, rangesOfTables } from '#tools/inspection/tables/catalogue'
 import type { Command, CommandContext } from '../command'
 import { withClient } from '../connection'
 import { schemaOption, clusterOptions, usageError, type ParsedOptions } from '../options'
 import { readByRegion } from '../rows/pairs-by-region'
 import { findTableToSave, tableFinder, type TableReader } from '../tables/find-table'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
-import { expectColumns } from '../tables/table-rows'
 import { refuseSqlFile } from './dialect-options'
 import { exportFile } from './export-file'
 import { createTableSource, type TableScan } from './table-source'
@@ -68,11 +67,11 @@ async function exportTable(
   const lookUpTable = options.text('output') === undefined ? tableFinder(context.output) : findTableToSave
   const table = await lookUpTable(reader, name, options.text('schema'), context.signal)
   expectNoDocuments(table)
-  expectColumns(table, 'Try again later.')
   const client = reader.client()
   const names = await reader.catalogue()
   const ranges = client.tables.keys(table).ranges(noBytes, undefined)
   const snapshot = client.snapshot('copy')
+  expectDefinition(table)
   const readOptions = { snapshot, required: rangesOfTables([table]), signal: context.signal, onRegion: () => undefined }
   const scan: TableScan = (each, keysOnly) => readByRegion(client, names, ranges, { ...readOptions, keysOnly }, each)
   const source = await createTableSource(client, table, format, scan, context.signal)

@@ -3,7 +3,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
 import { truncateUtf8, textOfBytes } from '#base/strings/visible-text'
 import { encodeExactly } from '#base/strings/well-formed-text'
-import type { TableKeys } from '#database/client/cluster-client'
+import type { ClusterClient, TableKeys } from '#database/client/cluster-client'
 import { expectNoDocuments } from '#database/client/document-indexes'
 import { formatStoreKey } from '#database/model/keys/store-key'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
@@ -104,13 +104,19 @@ export async function resolveKeyCodec(
   lookUpTable = findWritableTable,
 ): Promise<UserKeyCodec> {
   const name = options.text('table')
-  if (name === undefined) {
-    if (options.text('schema') !== undefined) throw usageError('--schema needs --table')
-    return { encode: (key) => key, decode: (key) => key, keys: undefined, table: undefined }
-  }
-  const table = await lookUpTable(reader, name, options.text('schema'), signal)
+  if (name === undefined && options.text('schema') !== undefined) throw usageError('--schema needs --table')
+  const table = name === undefined ? undefined : await lookUpTable(reader, name, options.text('schema'), signal)
+  return keyCodecOf(reader.client(), table)
+}
+
+/**
+ * Returns the key conversion for a table. Without one, keys pass unchanged.
+ * @throws SandboxError INVALID_ARGUMENT for a document index
+ */
+export function keyCodecOf(client: ClusterClient, table: CatalogueTable | undefined): UserKeyCodec {
+  if (table === undefined) return { encode: (key) => key, decode: (key) => key, keys: undefined, table }
   expectNoDocuments(table)
-  const keys = reader.client().tables.keys(table)
+  const keys = client.tables.keys(table)
   return { encode: (key) => keys.encode(key), decode: (key) => keys.decode(key) ?? key, keys, table }
 }
 

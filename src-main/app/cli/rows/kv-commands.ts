@@ -1,12 +1,16 @@
-import { noBytes } from '#base/bytes/bytes'
+import { concatBytes, noBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
+import { SandboxError } from '#base/errors/sandbox-error'
+import { textOfBytes } from '#base/strings/visible-text'
 import type { ClusterClient } from '#database/client/cluster-client'
+import { PARTITION_PREFIX_LENGTH } from '#database/client/table-description'
+import { rangeContains } from '#database/model/key-range'
 import { checkMayChange } from '#tools/inspection/keys/changeable-key'
 import { firstExistingKey, readValue } from '#tools/inspection/keys/scan-pairs'
 import { deletePair, readKeyExpiry, writePair } from '#tools/inspection/keys/write-pair'
 import { expiryJson } from '#tools/inspection/row-files/common/extra-columns'
 import { bytesJson } from '#tools/inspection/row-files/common/row-json'
-import type { Catalogue } from '#tools/inspection/tables/catalogue'
+import type { Catalogue, CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { exitStatus, jsonLine, type Command } from '../command'
 import { withTable } from '../connection'
 import { clusterOptions, usageError, writingOptions, type Option, type ParsedOptions } from '../options'
@@ -76,7 +80,8 @@ If the answer is lost, the exit status is 4, because the value may or may not ha
 const getCommand: Command = {
   details: `Exits with 3 if the key has no value. The value is printed with a newline, except to --output.
 In a table with columns, KEY is the value of its key column, or one value for each: "get 7 --table SHOP.ORDERS".
-In a vector table, KEY is the id, and the vector is printed as JSON.`,
+In a vector table, KEY is the id, and the vector is printed as JSON.
+If the columns are unknown, as without coordinators, KEY is tried as text, INTEGER, BIGINT and VARCHAR, and the value is printed as bytes.`,
   options: [
     ...keyOptions,
     keyFileOption,
@@ -101,7 +106,10 @@ In a vector table, KEY is the id, and the vector is printed as JSON.`,
       }
       const codec = await resolveKeyCodec(tables, options, context.signal, tableFinder(context.output))
       const catalogue = await tables.catalogue()
-      const { key, storeKey, value } = await readFirstExisting(client, catalogue, codec, keysOf(codec), context.signal)
+      const lacksDefinition = codec.table?.source === 'regions'
+      const { key, storeKey, value } = lacksDefinition
+        ? await searchAllPartitions(client, catalogue, codec.table, keysOf(codec), context.signal)
+        : await readFirstExisting(client, catalogue, codec, keysOf(codec), context.signal)
       const found = value !== undefined
       const row =
         found && codec.table && !hasRawKey(options) ? decodeNamedCells(codec.table, storeKey, value) : undefined
@@ -123,7 +131,8 @@ In a vector table, KEY is the id, and the vector is printed as JSON.`,
         await context.output.write(jsonLine({ key: bytesJson(key), storeKey: bytesJson(storeKey), found, ...shown }))
       } else if (found && file === undefined) {
         if (row !== undefined) await context.output.write(await rowText(row))
-        else await context.output.write(options.flag('hex') ? bytesToHex(value) : value)
+        else if (options.flag('hex')) await context.output.write(bytesToHex(value))
+        else await context.output.write(lacksDefinition ? textOfBytes(value) : value)
         await context.output.write('\n')
       } else if (!found) {
         context.output.note(`The key ${formatKey(options, key)} has no value.`)
@@ -165,6 +174,40 @@ async function readFirstExisting(
     if (lastPair.value !== undefined) break
   }
   return lastPair
+}
+
+/**
+ * Looks for the keys in each partition of a table whose definition is unknown, and returns the first with a value.
+ * @throws SandboxError CLIENT_INCOMPLETE_READ if none has one, because the row may still exist; the errors of a read
+ */
+async function searchAllPartitions(
+  client: ClusterClient,
+  catalogue: Catalogue,
+  { name, partitions }: CatalogueTable,
+  keys: readonly Uint8Array[],
+  signal: AbortSignal,
+): Promise<ReadPair> {
+  const failures: unknown[] = []
+  for (const { range } of partitions) {
+    const candidates = keys.map((key) => ({
+      key,
+      storeKey: concatBytes(range.start.subarray(0, PARTITION_PREFIX_LENGTH), key),
+    }))
+    const reads = candidates
+      .filter(({ storeKey }) => rangeContains(range, storeKey))
+      .map(async (candidate) => ({
+        ...candidate,
+        value: await readValue(client, catalogue, candidate.storeKey, { signal }),
+      }))
+    // A wrong guess can fall into a region that does not answer, which must not hide the right one.
+    for (const read of await Promise.allSettled(reads)) {
+      if (read.status === 'rejected') failures.push(read.reason)
+      else if (read.value.value !== undefined) return read.value
+    }
+  }
+  if (failures.length > 0) throw failures[0]
+  const message = `The key was not found, but it may exist: the columns and partitions of ${name} are unknown. List the keys with "scan --hex", and give one with --hex.`
+  throw new SandboxError('CLIENT_INCOMPLETE_READ', message)
 }
 
 const deleteCommand: Command = {

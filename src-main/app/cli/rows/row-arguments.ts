@@ -4,13 +4,14 @@ import { decodeInput } from '#base/strings/input-text'
 import { expectWellFormed } from '#base/strings/well-formed-text'
 import { decodeRow } from '#database/model/rows/decode-row'
 import type { RowFormat } from '#database/model/rows/row-columns'
+import { guessRowKeys } from '#database/model/rows/table-rows'
 import { cellsOfJson, rowJsonAdvice } from '#tools/inspection/row-files/common/row-json'
 import { pairOfRow, type RowPair } from '#tools/inspection/row-files/row-files'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
 import type { CommandContext } from '../command'
 import { usageError, type ParsedOptions } from '../options'
 import { fullName } from '../tables/find-table'
-import { expectColumns, rowKeys } from '../tables/table-rows'
+import { rowKeys } from '../tables/table-rows'
 import { parseBytesArgument, readByteArguments, type UserKeyCodec } from './byte-arguments'
 
 /** Whether the key is given as raw bytes, even if the table has columns. */
@@ -33,7 +34,7 @@ export async function readKeyArguments(
   if (options.positionals.length === 0) options.expectPositionals('KEY')
   const plainKey = () => parseBytesArgument('KEY', options.expectPositionals('KEY')[0] ?? '', options, context.output)
   return ({ table }) => {
-    if (table !== undefined) expectColumns(table)
+    if (table?.source === 'regions') return [plainKey(), ...guessRowKeys(options.positionals[0] ?? '')]
     if (table?.rows === undefined) return [plainKey()]
     if (table.source !== 'coordinator' || options.positionals.length > 1)
       return rowKeys(table, table.rows, options.positionals)

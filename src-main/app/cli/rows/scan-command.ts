@@ -18,7 +18,6 @@ import { clusterOptions, usageError, type ParsedOptions } from '../options'
 import { tableFinder } from '../tables/find-table'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
 import {
-  expectColumns,
   firstColumnPrefix,
   rowJson,
   shortCell,
@@ -29,6 +28,7 @@ import {
 import {
   parseBytesArgument,
   hexOption,
+  keyCodecOf,
   keyOptions,
   resolveKeyCodec,
   previewBytes,
@@ -52,6 +52,7 @@ In a vector table, START and END are ids.`,
   options: [
     ...keyOptions,
     { name: 'prefix', placeholder: 'KEY', help: 'all keys that begin with this; replaces START and END' },
+    { name: 'region', placeholder: 'ID', help: 'all keys of this region; replaces --table, START and END' },
     hexOption,
     { name: 'limit', placeholder: 'N', help: 'print at most this many pairs' },
     { name: 'keys', help: 'print keys without values' },
@@ -63,21 +64,30 @@ In a vector table, START and END are ids.`,
   async run(options, context) {
     const { output, signal } = context
     options.refuseTogether('count', ['keys'])
+    options.refuseTogether('region', ['table', 'schema', 'prefix'])
+    const regionId = options.wholeNumber('region', 1, Number.MAX_SAFE_INTEGER)
+    if (regionId !== undefined) options.expectPositionals()
     options.refuseTogether('scalars', ['keys', 'count'])
     const limit = options.wholeNumber('limit', 0, Number.MAX_SAFE_INTEGER) ?? Infinity
     return withTable(context, options, 'reads', async (client, { tables }) => {
       const scalarUse = options.flag('keys') || options.flag('count') ? 'unused' : 'printed'
       const vectorTable = await findVectorTableToRead(tables, options.text('table'), scalarUse, options, context)
       if (vectorTable !== undefined) return listVectors(limit, client, vectorTable, options, context)
-      const codec = await resolveKeyCodec(tables, options, signal, tableFinder(output))
+      const catalogue = await tables.catalogue()
+      const region = regionId === undefined ? undefined : (await client.regions.get(regionId, { signal })).entry
+      const codec = region
+        ? keyCodecOf(client, catalogue.tableOfPartition(region.partitionId))
+        : await resolveKeyCodec(tables, options, signal, tableFinder(output))
       // With --hex, rows are printed as raw pairs.
       const table = options.flag('hex') ? undefined : codec.table
-      if (table !== undefined) expectColumns(table)
+      if (table?.source === 'regions')
+        output.note(
+          printableLine(`The columns of ${table.name} are unknown, so its keys and values are taken as bytes.`),
+        )
       const keysOnly = options.flag('keys') || options.flag('count')
       let count = 0
       let lines = ''
       let hasHeadings = options.flag('json')
-      const catalogue = await tables.catalogue()
       const printPair = async ({ key, value: storedValue, expiresAtMs }: ExpiringPair): Promise<void> => {
         count++
         if (options.flag('count')) {
@@ -111,7 +121,7 @@ In a vector table, START and END are ids.`,
           // With JSON, standard error is for errors.
           if (!options.flag('json')) output.note(`Region ${id} is left out: it has ${content}, not key-value pairs.`)
         }
-        const ranges = scanRanges(options, codec, output)
+        const ranges = region ? [region.range] : scanRanges(options, codec, output)
         const snapshot = client.snapshot('list')
         const required =
           codec.table === undefined

@@ -1,3 +1,4 @@
+import type { KnownNodes } from '#app/session/connections/fall-back-to-stores'
 import type { Tunnel } from '#base/env'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { CommandContext } from '../command'
@@ -9,7 +10,7 @@ export class PersistentConnection {
   #tunnel: Tunnel | undefined
   /** The open clients, keyed by the options that are fixed when a client is created. */
   readonly #clients = new Map<string, Promise<ClusterClient>>()
-  readonly #knownCoordinators = new Map<string, readonly string[]>()
+  readonly #knownNodes = new Map<string, KnownNodes>()
 
   constructor(context: CommandContext) {
     this.#context = context
@@ -21,19 +22,21 @@ export class PersistentConnection {
    */
   async contextOverrides(
     route: string,
-  ): Promise<Pick<CommandContext, 'connect' | 'access' | 'keepsConnection' | 'knownCoordinators'>> {
+  ): Promise<Pick<CommandContext, 'connect' | 'access' | 'keepsConnection' | 'knownNodes'>> {
     if (route !== this.#route) await this.close()
     this.#route = route
     const { access } = this.#context
     return {
       keepsConnection: true,
-      knownCoordinators: this.#knownCoordinators,
+      knownNodes: this.#knownNodes,
       connect: async (options) => {
         const key = JSON.stringify([options.coordinators, options.timeoutMs, options.retryUnknown])
         const clientPromise = this.#clients.get(key) ?? this.#context.connect(options)
         this.#clients.set(key, clientPromise)
         const client = await clientPromise
         client.isReadOnly = options.readOnly
+        // Each command tries the coordinators first.
+        client.readFromCoordinators()
         return client
       },
       access: access && {

@@ -4,7 +4,7 @@ import { clusterOptions, usageError, type ParsedOptions } from '../options'
 import { parseCommand } from '../run'
 
 /** The options that each select a cluster. */
-export const clusterSelectors = ['coordinators', 'connection', 'saved']
+export const clusterSelectors = ['coordinators', 'node', 'connection', 'saved']
 const routeOptions = [...clusterSelectors, 'ssh', 'address']
 const COMMANDS_WITH_KEYS = /^(?:put|get|delete|scan|txn|trace \w+|lock resolve|region split)$/
 
@@ -51,7 +51,7 @@ export async function withDefaults(args: readonly string[], defaults: ShellDefau
       throw usageError(`With --${option.name}, the shell is read-only`, `For ${name}, start it with --coordinators`)
     }
   }
-  const needsTable = COMMANDS_WITH_KEYS.test(name) && !options.flag('table') && !options.flag('middle')
+  const needsTable = COMMANDS_WITH_KEYS.test(name) && !['table', 'middle', 'region'].some((each) => options.flag(each))
   if (needsTable && defaults.table !== undefined) defaultArgs.push(`--table=${defaults.table}`)
   return [...listed.path, ...defaultArgs, ...args.slice(listed.path.length)]
 }

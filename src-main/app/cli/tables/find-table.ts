@@ -147,7 +147,11 @@ async function matchTables(...[reader, name, schema, signal]: TableQuery) {
     advice = `The SQL layer's list of tables could not be read: ${catalogue.sqlError.message}`
   }
   const details = { table: name, ...(schema !== undefined && { schema }) }
-  const missing = new SandboxError('CLIENT_NOT_FOUND', `There is no table ${wanted}. ${advice}`, { details })
+  const missing = new SandboxError(
+    'CLIENT_NOT_FOUND',
+    `${reader.client().outage ? 'The stores that answer have' : 'There is'} no table ${wanted}. ${advice}`,
+    { details },
+  )
   return { exact, similar, missing, hasSqlTables: all.some(({ source }) => source !== 'coordinator') }
 }
 

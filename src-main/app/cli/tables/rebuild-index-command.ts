@@ -63,7 +63,7 @@ const hasFailed = (index: IndexSummary | undefined): boolean => index?.state.end
 async function readRegion(reader: ClusterReader, regionId: number) {
   const { facts, maps } = await clusterFactsOf(await reader.maps(), reader.clock)
   const regionFacts = facts.find(({ entry }) => entry.id === regionId)
-  if (regionFacts === undefined) throw regionNotFound(regionId)
+  if (regionFacts === undefined) throw regionNotFound(reader.client(), regionId)
   return { facts: regionFacts, maps }
 }
 

@@ -6,7 +6,7 @@ import { breaksSqlLayer } from '#database/model/rows/row-columns'
 import { describedRowFormat } from '#database/model/rows/table-rows'
 import { keyRangeOf } from '#database/rpc/messages/region'
 import { PartitionStrategy, type RangeDistribution } from '#proto/dingodb/meta_pb'
-import type { Catalogue } from '#tools/inspection/tables/catalogue'
+import type { Catalogue, CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { printResult, type Command, type CommandContext } from '../command'
 import { withClient } from '../connection'
 import { schemaOption, clusterOptions, writingOptions, type ParsedOptions } from '../options'
@@ -226,7 +226,7 @@ function tableJson(table: DefinedTable, regions?: readonly RangeDistribution[]) 
     ...(table.isDocumentIndex === true && { documentIndex: true }),
     replicas: definition.replica,
     engine: storageEngineName(definition.storeEngine) ?? String(definition.storeEngine),
-    partitionStrategy: strategyName(definition.tablePartition?.strategy),
+    partitionStrategy: strategyName(table),
     columns: definition.columns.map((column) => ({
       name: column.name,
       type: column.sqlType,
@@ -263,14 +263,16 @@ function tableText(
     column.indexOfKey < 0 ? '' : `key ${column.indexOfKey + 1}`,
     column.nullable ? 'nullable' : '',
   ])
+  const columnsText =
+    columnRows.length === 0 ? 'Its columns are unknown.' : textTable(['COLUMN', 'TYPE', 'KEY', ''], columnRows)
   const regionRows = regions.map((region) => [
     ...distributionCells(region, storeNameOf),
     ...rangeTexts(region.range && keyRangeOf(region.range), catalogue),
   ])
   return [
-    `${printableLine(fullName(table))} (${table.tableId}), ${pluralize(definition.replica, 'replica')}, partitioned by ${strategyName(definition.tablePartition?.strategy)}`,
+    `${printableLine(fullName(table))} (${table.tableId}), ${pluralize(definition.replica, 'replica')}, partitioned by ${strategyName(table) ?? 'an unknown rule'}`,
     '',
-    table.isDocumentIndex === true ? 'This is a document index.' : textTable(['COLUMN', 'TYPE', 'KEY', ''], columnRows),
+    table.isDocumentIndex === true ? 'This is a document index.' : columnsText,
     '',
     ...(indexes.length === 0 ? [] : [indexesText(indexes), '']),
     textTable(['REGION', 'PARTITION', 'STATE', 'LEADER', 'START', 'END'], regionRows),
@@ -283,5 +285,8 @@ const indexesText = (indexes: readonly IndexInfo[]): string =>
     indexes.map(({ id, name, columns }) => [name, id, columns.join(', ')]),
   )
 
-const strategyName = (strategy: PartitionStrategy | undefined): string =>
-  strategy === PartitionStrategy.PT_STRATEGY_HASH ? 'hash' : 'range'
+/** Returns how a table is partitioned, or null if only its regions are known. */
+function strategyName({ definition, source }: DefinedTable & Partial<Pick<CatalogueTable, 'source'>>): string | null {
+  if (source === 'regions') return null
+  return definition.tablePartition?.strategy === PartitionStrategy.PT_STRATEGY_HASH ? 'hash' : 'range'
+}

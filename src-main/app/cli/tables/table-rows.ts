@@ -1,4 +1,3 @@
-import { SandboxError } from '#base/errors/sandbox-error'
 import type { DefinedTable } from '#database/client/cluster-client'
 import { codecForNewRows, PARTITION_PREFIX_LENGTH } from '#database/client/table-description'
 import { cellText, type Cell } from '#database/model/rows/cells'
@@ -43,16 +42,6 @@ export const textOrderNote = (table: DefinedTable, rowFormat: RowFormat | undefi
   isSortedAsText(rowFormat, codecForNewRows(table.definition))
     ? `DingoDB sorts the keys of ${fullName(table)} as text, so 10.00 comes before 5.00.`
     : undefined
-
-/**
- * Checks that the definition of the table's columns could be read.
- * @throws SandboxError CLIENT_NOT_FOUND
- */
-export function expectColumns(table: CatalogueTable, advice = 'Add --hex to use its keys and values as bytes.'): void {
-  if (table.source !== 'regions') return
-  const message = `The columns of ${fullName(table)} cannot be read, because the stores with the SQL layer's list of tables do not answer. ${advice}`
-  throw new SandboxError('CLIENT_NOT_FOUND', message)
-}
 
 /** Decodes a pair into its visible cells, or without `value` into its key columns. Returns undefined if it is not a row. */
 export function decodeNamedCells(

@@ -21,6 +21,7 @@ const errorPages: Readonly<Partial<Record<ErrorCode, DocumentPath>>> = {
   BROWSER_DATA_NOT_KEPT: 'docs/reference/website.md#your-data',
 
   COORDINATOR_NOT_REACHED: 'docs/use/inspect-a-cluster.md',
+  CLIENT_NEEDS_COORDINATORS: 'docs/reference/inspection.md#without-coordinators',
   SSH_FAILED: 'docs/reference/session.md#remote-clusters',
   CLUSTER_NOT_THE_SAME: 'docs/reference/session.md#remote-clusters',
   NODE_NOT_THE_SAME: 'docs/reference/client.md#remote-clusters',

@@ -2,12 +2,16 @@ import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { Semaphore } from '#base/queues'
 import { roleOfStore, type Store } from '#database/model/store'
+import { explainOutage } from '#tools/inspection/health/explain-outage'
+import { parseVersionTag } from '#tools/inspection/health/node-versions'
 import { fingerprintOf, mayBeSameCluster, type Fingerprint } from './cluster-fingerprint'
 import { ClusterRoute, type RouteParts } from './cluster-route'
 import type { ConnectionSettings, ConnectionTestStep, NodeProblem } from './connection'
 import { contactCoordinators } from './contact-coordinators'
+import { fallBackToStores, knownStoresOf } from './fall-back-to-stores'
 import { checkNode, leaderProblem } from './node-check'
 import { coordinatorsOf, differentClusterError, requireStores, readVersion } from './reach-cluster'
+import type { KnownConnection } from './saved-connections'
 
 /** The timeout for counting the regions, which can take long. The test only counts them, because the full map is too large. */
 const REGIONS_TIMEOUT_MS = 30_000
@@ -21,7 +25,7 @@ const MAX_CONCURRENT_CHECKS = 8
  */
 export async function* testConnection(
   parts: RouteParts,
-  settings: ConnectionSettings,
+  settings: ConnectionSettings & Pick<KnownConnection, 'knownStores'>,
   expectedFingerprint: Fingerprint,
   signal?: AbortSignal,
 ): AsyncGenerator<ConnectionTestStep, void, void> {
@@ -38,23 +42,34 @@ export async function* testConnection(
       })
       if (isOpen === undefined) return
     }
+    const known = { coordinators: [], stores: settings.knownStores ?? [] }
+    let client = route.openClient(settings.coordinators)
     const contact = yield* runStep(clock, 'coordinator', async () => {
-      const firstContact = await contactCoordinators(route, settings.coordinators, clock)
-      return [firstContact, { address: firstContact.address }]
+      try {
+        const firstContact = await contactCoordinators(route, settings.coordinators, clock)
+        client = route.openClient(coordinatorsOf(settings, firstContact.address))
+        return [firstContact, { address: firstContact.address }]
+      } catch (thrown) {
+        // A rule for an address is suggested from the addresses that the first nodes announce, here the stores.
+        const announced = knownStoresOf(await fallBackToStores(client, thrown, known)).map(({ address }) => address)
+        const [address = ''] = settings.coordinators
+        return [{ address, coordinators: announced, knowsAll: false }, { isStoresAlone: true }]
+      }
     })
     if (contact === undefined) return
     const isReadable = yield* runStep(clock, 'version', async () => {
-      const version = await readVersion(route, contact.address)
+      const version = client.outage
+        ? parseVersionTag(await client.inspection.versionTag())
+        : await readVersion(route, contact.address)
       return [true, { version, count: contact.knowsAll ? contact.coordinators.length : undefined }]
     })
     if (isReadable === undefined) return
-    const client = route.openClient(coordinatorsOf(settings, contact.address))
     const stores = yield* runStep(clock, 'stores', async () => {
-      const found = await requireStores(client).catch((thrown: unknown) => {
-        const problem = leaderProblem(thrown, contact, route)
-        if (problem === undefined) throw thrown
-        return problem
-      })
+      const found = await requireStores(client).catch(
+        async (thrown: unknown) =>
+          leaderProblem(thrown, contact, route) ??
+          fallBackToStores(client, await explainOutage(client, SandboxError.from(thrown)), known),
+      )
       if ('reason' in found) return [undefined, { state: 'question', problems: [found] }]
       if (!mayBeSameCluster(expectedFingerprint, fingerprintOf(found))) throw differentClusterError(settings.name)
       return [found, { state: found.length === 0 ? 'done' : 'running', count: found.length, answering: 0 }]
@@ -65,7 +80,7 @@ export async function* testConnection(
     const pendingChecks = new Map(
       stores.map((store) => [
         store,
-        semaphore.run(async () => ({ store, problem: await checkNode(route, contact, store) })),
+        semaphore.run(async () => ({ store, problem: await checkNode(client, route, contact, store) })),
       ]),
     )
     const problemByStore = new Map<Store, NodeProblem | undefined>()

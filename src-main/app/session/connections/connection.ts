@@ -12,7 +12,7 @@ export type ConnectionColour = (typeof connectionColours)[number]
 export interface ConnectionSettings {
   readonly name: string
   readonly colour: ConnectionColour
-  /** The addresses of the coordinators, each as `host:port`. One is enough. */
+  /** The addresses of the coordinators, each as `host:port`. One is enough. Those of stores allow reading without them. */
   readonly coordinators: readonly string[]
   /** The rules that map announced addresses to reachable ones. The first match applies. */
   readonly addressRules: readonly AddressRule[]
@@ -39,6 +39,8 @@ export interface ConnectionTestStep {
   readonly tookMs: number | undefined
   /** The address that answered, in the steps `tunnel` and `coordinator`. */
   readonly address: string | undefined
+  /** Whether the step `coordinator` has found only stores, from which the cluster is then read. */
+  readonly isStoresAlone?: boolean
   /** The result of the step `version`, such as `DingoDB 4.0.0` or `DingoDB Store Sandbox 0.1.0`. */
   readonly version: string | undefined
   /** The number of coordinators in the step `version`, of stores in `stores`, and of regions in `regions`. */
@@ -78,8 +80,11 @@ export interface RemoteClusterView {
   readonly timeZone: ConnectionSettings['timeZone']
   /** Whether the nodes' request metrics are read. It is undefined if there are no nodes, as in a saved cluster. */
   readonly readsRequests?: boolean | undefined
-  /** The state of the connection. While it is `reconnecting`, the screens keep the last data and show its age. */
-  readonly state: 'connected' | 'reconnecting'
+  /**
+   * The state of the connection. With `stores-alone`, no coordinator leads or none is known. While it is
+   * `reconnecting`, the screens keep the last data and show its age.
+   */
+  readonly state: 'connected' | 'stores-alone' | 'reconnecting'
   /** Why the connection was lost, while the state is `reconnecting`. */
   readonly error: SerializedSandboxError | undefined
   /**

@@ -9,7 +9,7 @@ import type { ConnectionSettings, ConnectionTestStep, SavedConnection } from './
 import { checkSettings } from './connection-settings'
 import { createTestStep, testConnection } from './connection-test'
 import { RemoteCluster } from './remote-cluster'
-import type { KnownConnection, SavedConnections } from './saved-connections'
+import { knownStoresFor, type KnownConnection, type SavedConnections } from './saved-connections'
 
 export interface ConnectionsParts extends RouteParts {
   readonly saved: SavedConnections
@@ -58,8 +58,9 @@ export class Connections {
     try {
       checkSettings(settings)
       checkNotLocalCluster(settings, this.#parts.session.view)
-      const known = connectionId === undefined ? [] : (await this.#parts.saved.find(connectionId)).fingerprint
-      yield* testConnection(this.#parts, settings, known, signal)
+      const saved = connectionId === undefined ? undefined : await this.#parts.saved.find(connectionId)
+      const knownStores = knownStoresFor(settings, saved)
+      yield* testConnection(this.#parts, { ...settings, knownStores }, saved?.fingerprint ?? [], signal)
     } catch (thrown) {
       // Report the error as a failed step, because pages would subscribe again after a failed stream.
       const error = SandboxError.from(thrown).serialize()
@@ -78,7 +79,7 @@ export class Connections {
     const connection = await saved.find(connectionId)
     // The open local cluster cannot be shown as a remote one, because the session would close it first.
     checkNotLocalCluster(connection, session.view)
-    const connectionToOpen = acceptsOtherCluster ? { ...connection, fingerprint: [] } : connection
+    const connectionToOpen = acceptsOtherCluster ? { ...connection, fingerprint: [], knownStores: [] } : connection
     const cluster = await RemoteCluster.connect(this.#parts, connectionToOpen)
     await session.show(cluster)
     if (connection.secretFile !== undefined && connection.sshHost === undefined) {
@@ -86,7 +87,7 @@ export class Connections {
         new SandboxError('SECRETS_NOT_ENCRYPTED', text('sessionErrors.unencrypted', { name: connection.name })),
       )
     }
-    await saved.markOpened(connectionId, Math.floor(clock.wallTimeMs()), cluster.fingerprint)
+    await saved.markOpened(connectionId, Math.floor(clock.wallTimeMs()), cluster.fingerprint, cluster.knownNodes.stores)
   }
 
   /**
@@ -144,6 +145,7 @@ function normalizeAddress(address: string): string {
 
 const withoutFingerprint = ({
   fingerprint: _,
+  knownStores: _stores,
   readsRequests: _reads,
   ...connection
 }: KnownConnection): SavedConnection => connection

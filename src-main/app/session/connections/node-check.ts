@@ -1,10 +1,9 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { isLocalHost, parseHostPort } from '#base/strings/host-port'
+import type { ClusterClient } from '#database/client/cluster-client'
 import { formatLocation } from '#database/client/regions/region-route'
 import type { Store } from '#database/model/store'
 import { canBeMapped, hostForRule, isLocalScope, type AddressRule } from '#database/rpc/address-map'
-import { nodeIdentityOf } from '#database/rpc/messages/node-identity'
-import { NodeService } from '#proto/dingodb/node_pb'
 import { isSameStore } from '#tools/inspection/health/store-identity'
 import type { ClusterRoute } from './cluster-route'
 import type { NodeProblem } from './connection'
@@ -14,6 +13,7 @@ const NODE_CHECK_TIMEOUT_MS = 3_000
 
 /** Checks that the node at a store's address is that store, and returns the problem, if any. It never rejects. */
 export async function checkNode(
+  { inspection }: ClusterClient,
   route: ClusterRoute,
   contact: CoordinatorContact,
   store: Store,
@@ -28,9 +28,8 @@ export async function checkNode(
   // A store without an address has never started.
   if (announced === '') return createProblem('no-answer')
   try {
-    const channel = route.readOnlyChannels().to(announced)
-    const response = await channel.unary(NodeService.method.getNodeInfo, {}, { timeoutMs: NODE_CHECK_TIMEOUT_MS })
-    return isSameStore(store, nodeIdentityOf(response)) ? undefined : createProblem('other-node')
+    const identity = await inspection.node(announced).nodeInfo({ timeoutMs: NODE_CHECK_TIMEOUT_MS })
+    return isSameStore(store, identity) ? undefined : createProblem('other-node')
   } catch (thrown) {
     const error = SandboxError.from(thrown)
     if (error.details['failure'] === 'local-address') return createProblem('local-address')

@@ -1,5 +1,7 @@
+import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
+import type { StoresAloneOptions } from '#database/client/stores-alone/stores-alone'
 import type { Store } from '#database/model/store'
 import { throwIfError } from '#database/rpc/errors/response-error'
 import { lenient } from '#database/rpc/messages/lenient'
@@ -12,6 +14,7 @@ import { ClusterRoute, type RouteParts } from './cluster-route'
 import type { ConnectionSettings } from './connection'
 import { contactCoordinators, contactWithFallback } from './contact-coordinators'
 import { clusterTooOld, emptyResponseError } from './explain-no-contact'
+import { fallBackToStores, planFallback, type KnownNodes } from './fall-back-to-stores'
 
 /** An open route to a cluster, with the facts from the first contact. */
 export interface ReachedCluster {
@@ -21,36 +24,56 @@ export interface ReachedCluster {
   readonly stores: readonly Store[]
   /** The announced `host:port` of all coordinators; empty if they are not known. */
   readonly members: readonly string[]
+  /** How to read the cluster from its stores, set only if no coordinator leads or none is known. */
+  readonly fallback?: StoresAloneOptions | undefined
 }
 
 /**
- * Opens a route to a cluster, and finds a coordinator that answers. The caller closes the route.
- * @param known the `members` of an earlier connection, which are asked if the coordinators in the settings do not
- * answer
+ * Opens a route to a cluster, and finds a coordinator that answers, or else a store. The caller closes the route.
  * @throws the errors of contactCoordinators, and SandboxError INVALID_ARGUMENT, DINGODB_ERROR
  */
 export async function reachCluster(
   parts: RouteParts,
   settings: ConnectionSettings,
-  known: readonly string[] = [],
+  known: KnownNodes,
 ): Promise<ReachedCluster> {
   const route = new ClusterRoute(parts, settings)
   try {
     await route.tunnel?.ready()
-    const { address, coordinators, knowsAll } = await contactWithFallback(settings.coordinators, known, (addresses) =>
-      contactCoordinators(route, addresses, parts.clock),
-    )
-    const version = await readVersion(route, address)
-    const members = knowsAll ? coordinators : known
-    const client = route.openClient(coordinatorsOf(settings, address))
-    const stores = await requireStores(client).catch(async (thrown: unknown) => {
-      throw await explainOutage(client, SandboxError.from(thrown), members)
+    return await reachCoordinators(route, settings, known.coordinators, parts.clock).catch(async (thrown: unknown) => {
+      const client = route.openClient(settings.coordinators)
+      const stores = await fallBackToStores(client, thrown, known)
+      const version = parseVersionTag(await client.inspection.versionTag())
+      const fallback = planFallback(SandboxError.from(thrown), settings.coordinators, known)
+      return { route, version, stores, members: known.coordinators, fallback }
     })
-    return { route, version, stores, members }
   } catch (thrown) {
     await route.close()
     throw thrown
   }
+}
+
+/**
+ * Finds the leading coordinator over an open route.
+ * @param known the `members` of an earlier contact, which are asked if the coordinators in the settings do not answer
+ * @throws as {@link reachCluster}
+ */
+export async function reachCoordinators(
+  route: ClusterRoute,
+  settings: ConnectionSettings,
+  known: readonly string[],
+  clock: Clock,
+): Promise<ReachedCluster> {
+  const { address, coordinators, knowsAll } = await contactWithFallback(settings.coordinators, known, (addresses) =>
+    contactCoordinators(route, addresses, clock),
+  )
+  const version = await readVersion(route, address)
+  const members = knowsAll ? coordinators : known
+  const client = route.openClient(coordinatorsOf(settings, address))
+  const stores = await requireStores(client).catch(async (thrown: unknown) => {
+    throw await explainOutage(client, SandboxError.from(thrown), members)
+  })
+  return { route, version, stores, members }
 }
 
 /** Returns the coordinators in the settings, beginning with the one that answered. */

@@ -3,8 +3,10 @@ import { Emitter } from '#base/emitter'
 import type { PageFailure, WebPage } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { ClusterClient } from '#database/client/cluster-client'
+import { namesCoordinators } from '#database/client/common/coordinator-outage'
 import { formatLocation } from '#database/client/regions/region-route'
-import type { Store } from '#database/model/store'
+import type { StoresAloneOptions } from '#database/client/stores-alone/stores-alone'
+import type { KnownStore, Store } from '#database/model/store'
 import { methodName, nodeUnavailable } from '#database/rpc/errors/call-errors'
 import { nodeIdentityOf } from '#database/rpc/messages/node-identity'
 import { needsSecret } from '#database/rpc/node-access'
@@ -20,13 +22,22 @@ import { CheckedConnections, type NodeEndpoint } from './checked-connections'
 import { fingerprintOf, isSameCluster, mayBeSameCluster, type Fingerprint } from './cluster-fingerprint'
 import type { ClusterRoute, RouteParts } from './cluster-route'
 import type { ConnectionSettings, RemoteClusterView, ExternalCluster } from './connection'
+import { knownStoresOf, planFallback, type KnownNodes } from './fall-back-to-stores'
 import { METRICS_PATH, readNodeRequests } from './node-requests'
-import { differentClusterError, reachCluster, requireStores, type ReachedCluster } from './reach-cluster'
+import {
+  differentClusterError,
+  reachCluster,
+  reachCoordinators,
+  requireStores,
+  type ReachedCluster,
+} from './reach-cluster'
 
 export interface RemoteConnection extends ConnectionSettings {
   readonly connectionId: string
   /** The fingerprint of the cluster that is expected; empty if any will do. */
   readonly fingerprint: Fingerprint
+  /** The stores of the last time, which are read if no coordinator answers. */
+  readonly knownStores?: readonly KnownStore[]
   /** Whether to read the nodes' request metrics from the start. Default: false. */
   readonly readsRequests?: boolean
 }
@@ -43,7 +54,7 @@ const MAX_PROBES = 3
 
 /**
  * A connection to a cluster that this program does not run. It is read-only until {@link allowWriting}. {@link check}
- * detects a lost connection, and reconnects.
+ * detects a lost connection, and reconnects. While no coordinator leads, it reads from the stores alone.
  */
 export class RemoteCluster implements ExternalCluster {
   /** The client, which stays the same across reconnections. While the cluster is disconnected, its calls fail at once. */
@@ -61,6 +72,9 @@ export class RemoteCluster implements ExternalCluster {
   #version: string | undefined
   #fingerprint: Fingerprint
   #knownCoordinators: readonly string[]
+  #knownStores: readonly KnownStore[]
+  /** How the client reads from the stores, or undefined while it reads from the coordinators. */
+  #fallback: StoresAloneOptions | undefined
   #answersInspection = false
   #readsRequests: boolean
   /** The reason why the cluster is disconnected, or undefined while it is connected. */
@@ -77,7 +91,7 @@ export class RemoteCluster implements ExternalCluster {
    * @throws the errors of reachCluster; CLUSTER_NOT_THE_SAME
    */
   static async connect(parts: RouteParts, settings: RemoteConnection): Promise<RemoteCluster> {
-    const contact = await reachCluster(parts, settings)
+    const contact = await reachCluster(parts, settings, { coordinators: [], stores: settings.knownStores ?? [] })
     const error = fingerprintMismatch(settings.fingerprint, contact.stores, settings.name)
     if (error === undefined) return new RemoteCluster(parts, settings, contact)
     await contact.route.close()
@@ -91,7 +105,8 @@ export class RemoteCluster implements ExternalCluster {
     this.#readsRequests = settings.readsRequests ?? false
     this.#version = contact.version
     this.#knownCoordinators = contact.members
-    this.#fingerprint = fingerprintOf(contact.stores)
+    this.#knownStores = knownStoresOf(contact.stores)
+    this.#fingerprint = contact.fallback ? settings.fingerprint : fingerprintOf(contact.stores)
     const { clock, random } = parts
     this.client = new ClusterClient({
       clock,
@@ -106,6 +121,7 @@ export class RemoteCluster implements ExternalCluster {
       timeoutMs: contact.route.timeoutMs,
       readOnly: true,
     })
+    this.#setFallback(contact.fallback)
     void this.#probeInspection(contact.stores)
   }
 
@@ -119,13 +135,18 @@ export class RemoteCluster implements ExternalCluster {
       version: this.#version,
       isReadOnly: this.client.isReadOnly,
       readsRequests: this.#readsRequests,
-      state: this.#disconnectReason === undefined ? 'connected' : 'reconnecting',
+      state: this.#disconnectReason ? 'reconnecting' : this.#fallback ? 'stores-alone' : 'connected',
       error: this.#disconnectReason?.serialize(),
     }
   }
 
   get fingerprint(): Fingerprint {
     return this.#fingerprint
+  }
+
+  /** The nodes that were seen last. */
+  get knownNodes(): KnownNodes {
+    return { coordinators: this.#knownCoordinators, stores: this.#knownStores }
   }
 
   /** Whether the cluster's nodes serve InspectionService. */
@@ -172,6 +193,7 @@ export class RemoteCluster implements ExternalCluster {
    * sleep or a change of network, connections are dead without an error, so reconnecting replaces the whole route.
    */
   async check(): Promise<boolean> {
+    if (this.#disconnectReason === undefined) await this.#lookForCoordinators()
     if (this.#disconnectReason === undefined) {
       const startedAtMs = this.#parts.clock.monotonicMs()
       const error = await requireStores(this.client).then(
@@ -181,7 +203,8 @@ export class RemoteCluster implements ExternalCluster {
       const isSlow = error?.code === 'RPC_DEADLINE_EXCEEDED' && this.#lastResponseAtMs > startedAtMs
       if (error === undefined || isSlow) return true
       // `explainOutage` fails only if the cluster is closed meanwhile.
-      this.#setDisconnectReason(await explainOutage(this.client, error, this.#knownCoordinators).catch(() => error))
+      const explain = () => explainOutage(this.client, error, this.#knownCoordinators).catch(() => error)
+      this.#setDisconnectReason(this.#fallback ? error : await explain())
     }
     if (!this.#isClosed) await this.#reconnect()
     return this.#disconnectReason === undefined && !this.#isClosed
@@ -203,7 +226,7 @@ export class RemoteCluster implements ExternalCluster {
     await this.#route.close()
     let contact: ReachedCluster
     try {
-      contact = await reachCluster(this.#parts, this.#settings, this.#knownCoordinators)
+      contact = await reachCluster(this.#parts, this.#settings, this.knownNodes)
     } catch (thrown) {
       const failure = SandboxError.from(thrown)
       this.#failedLogins = failure.code === 'SSH_FAILED' ? this.#failedLogins + 1 : 0
@@ -215,6 +238,26 @@ export class RemoteCluster implements ExternalCluster {
       return
     }
     this.#failedLogins = 0
+    await this.#adopt(contact)
+  }
+
+  /** While the stores are read alone, returns to the coordinators if they have a leader again. Never rejects. */
+  async #lookForCoordinators(): Promise<void> {
+    const { outage } = this.client
+    if (outage === undefined || !namesCoordinators(outage)) return
+    try {
+      await this.#adopt(
+        await reachCoordinators(this.#route, this.#settings, this.#knownCoordinators, this.#parts.clock),
+      )
+    } catch (thrown) {
+      const fallback = planFallback(SandboxError.from(thrown), this.#settings.coordinators, this.knownNodes)
+      const hasChanged = JSON.stringify(fallback?.outage) !== JSON.stringify(this.#fallback?.outage)
+      if (fallback && this.#fallback && hasChanged) this.#setFallback(fallback)
+    }
+  }
+
+  /** Continues with a new contact, if it has reached the same cluster. */
+  async #adopt(contact: ReachedCluster): Promise<void> {
     const error = this.#verifyFingerprint(contact.stores)
     if (error !== undefined || this.#isClosed) {
       await contact.route.close()
@@ -226,13 +269,24 @@ export class RemoteCluster implements ExternalCluster {
     this.#knownCoordinators = contact.members
     this.client.knownCoordinators = contact.members
     this.client.forgetRoutes()
-    this.#setDisconnectReason(undefined)
+    this.#setFallback(contact.fallback)
+    this.#disconnectReason = undefined
+    this.#changes.fire()
+  }
+
+  #setFallback(fallback: StoresAloneOptions | undefined): void {
+    this.#fallback = fallback
+    if (fallback === undefined) this.client.readFromCoordinators()
+    else this.client.readFromStores(fallback)
   }
 
   #verifyFingerprint(stores: readonly Store[]): SandboxError | undefined {
     const error = fingerprintMismatch(this.#fingerprint, stores, this.#settings.name)
     if (error !== undefined) return error
-    if (stores.length > 0) this.#fingerprint = fingerprintOf(stores)
+    // The stores alone do not know when they were created, so they give no fingerprint.
+    const fingerprint = fingerprintOf(stores)
+    if (fingerprint.length > 0) this.#fingerprint = fingerprint
+    this.#knownStores = knownStoresOf(stores)
     return undefined
   }
 

@@ -2,6 +2,7 @@ import type { Disk, Random } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
 import { PlainData } from '#database/cluster/plain-data'
+import type { KnownStore } from '#database/model/store'
 import type { AddressRule } from '#database/rpc/address-map'
 import { text } from '#locales/app/text'
 import type { Fingerprint } from './cluster-fingerprint'
@@ -11,6 +12,8 @@ import { MAX_TIMEOUT_MS } from './connection-settings'
 /** A saved connection with the fingerprint of the cluster that it last led to, which is empty if unknown. */
 export interface KnownConnection extends SavedConnection {
   readonly fingerprint: Fingerprint
+  /** The stores that the cluster had when it was last opened. They are read if no coordinator answers. */
+  readonly knownStores?: readonly KnownStore[]
   /** Whether to read the nodes' request metrics when the cluster is opened. */
   readonly readsRequests: boolean
 }
@@ -69,6 +72,7 @@ export class SavedConnections {
       ...settings,
       lastOpenedAtMs: oldConnection?.lastOpenedAtMs,
       fingerprint: oldConnection?.fingerprint ?? [],
+      knownStores: knownStoresFor(settings, oldConnection),
       readsRequests: oldConnection?.readsRequests ?? false,
     }))
   }
@@ -77,11 +81,19 @@ export class SavedConnections {
    * Records when a connection was opened and to which cluster it led, unless it was removed meanwhile.
    * @throws SandboxError DISK_*
    */
-  async markOpened(connectionId: string, atMs: number, fingerprint: Fingerprint): Promise<void> {
+  async markOpened(
+    connectionId: string,
+    atMs: number,
+    fingerprint: Fingerprint,
+    knownStores: readonly KnownStore[] = [],
+  ): Promise<void> {
     await this.#updateFile((connections) => {
       const oldConnection = connections.find((connection) => connection.connectionId === connectionId)
       if (oldConnection === undefined) return connections
-      return [{ ...oldConnection, lastOpenedAtMs: atMs, fingerprint }, ...withoutConnection(connections, connectionId)]
+      return [
+        { ...oldConnection, lastOpenedAtMs: atMs, fingerprint, knownStores },
+        ...withoutConnection(connections, connectionId),
+      ]
     })
   }
 
@@ -146,6 +158,15 @@ export class SavedConnections {
   }
 }
 
+/** Returns a saved connection's stores, unless the settings were changed in a way that can lead to another cluster. */
+export function knownStoresFor(
+  settings: ConnectionSettings,
+  saved: KnownConnection | undefined,
+): readonly KnownStore[] {
+  const routeOf = ({ coordinators, sshHost }: ConnectionSettings) => JSON.stringify([coordinators, sshHost])
+  return saved !== undefined && routeOf(saved) === routeOf(settings) ? (saved.knownStores ?? []) : []
+}
+
 const withoutConnection = (connections: readonly KnownConnection[], connectionId: string) =>
   connections.filter((connection) => connection.connectionId !== connectionId)
 
@@ -166,6 +187,7 @@ function parseConnections(data: PlainData): readonly KnownConnection[] {
       timeZone: connection.optional('timeZone')?.text(),
       lastOpenedAtMs: connection.optional('lastOpenedAtMs')?.integer(0),
       fingerprint: textsOf(connection.field('fingerprint')),
+      knownStores: connection.optional('knownStores')?.list().map(knownStoreOf) ?? [],
       readsRequests: connection.optional('readsRequests')?.boolean() ?? false,
     }))
 }
@@ -173,5 +195,10 @@ function parseConnections(data: PlainData): readonly KnownConnection[] {
 const textsOf = (data: PlainData): readonly string[] => data.list().map((text) => text.text())
 
 const ruleOf = (data: PlainData): AddressRule => ({ from: data.field('from').text(), to: data.field('to').text() })
+
+const knownStoreOf = (data: PlainData): KnownStore => ({
+  id: data.field('id').integer(Number.MIN_SAFE_INTEGER),
+  address: data.field('address').text(),
+})
 
 const timeoutOf = (data: PlainData | undefined) => data && Math.min(data.integer(1), MAX_TIMEOUT_MS)

@@ -1,4 +1,5 @@
-import type { SerializedSandboxError } from '#base/errors/sandbox-error'
+import { pushAll } from '#base/collections'
+import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 
@@ -11,6 +12,8 @@ export type CoordinatorOutage = Readonly<{
   knowsAll: boolean
   /** The address of a coordinator that still claims to be the leader, although it reaches no majority. */
   claimant?: string
+  /** Whether the stores are read instead, so that their state is known. */
+  areStoresRead?: boolean
 }>
 
 /** Returns the outage behind an error, or undefined if it has another cause or the coordinators were not probed. */
@@ -29,6 +32,14 @@ export function outageOf({ code, details }: Pick<SerializedSandboxError, 'code' 
   return outage
 }
 
+/** Whether an outage names any coordinator. If the user has only entered stores, the coordinators may well be running. */
+export const namesCoordinators = ({ answering, silent }: CoordinatorOutage): boolean =>
+  answering.length + silent.length > 0
+
+/** Creates the error for work that the stores alone cannot do. */
+export const needsCoordinatorsError = (reason: Text = text('requestErrors.needsCoordinators')): SandboxError =>
+  new SandboxError('CLIENT_NEEDS_COORDINATORS', reason, { advice: text('advice.reachCoordinators') })
+
 const MAX_NAMED_COORDINATORS = 7
 
 const addressParameters = (addresses: readonly string[]) => ({
@@ -38,17 +49,18 @@ const addressParameters = (addresses: readonly string[]) => ({
 })
 
 /** Describes an outage: which coordinators respond, what fails as a result, and what to do. */
-export function describeOutage({ answering, silent, knowsAll, claimant }: CoordinatorOutage) {
+export function describeOutage({ answering, silent, knowsAll, claimant, areStoresRead }: CoordinatorOutage) {
+  const unknownState = areStoresRead === true ? [] : [text('conditions.outage.unknown')]
   const effect: Text[] = []
   if (answering.length > 0) effect.push(text('conditions.outage.answering', addressParameters(answering)))
   if (silent.length > 0) effect.push(text('conditions.outage.silent', addressParameters(silent)))
   if (answering.length === 0) {
-    effect.push(text('conditions.outage.ifDown'), text('conditions.outage.unknown'))
+    pushAll(effect, [text('conditions.outage.ifDown'), ...unknownState])
     return { title: text('conditions.outage.noAnswer'), effect, advice: [text('conditions.outage.reach')] }
   }
   if (claimant !== undefined) effect.push(text('conditions.outage.claimant', { address: claimant }))
   effect.push(text('conditions.outage.effect'))
-  if (claimant === undefined) effect.push(text('conditions.outage.noLookups'), text('conditions.outage.unknown'))
+  if (claimant === undefined) pushAll(effect, [text('conditions.outage.noLookups'), ...unknownState])
   const isMinority = claimant !== undefined || silent.length >= answering.length
   const advice = [text(silent.length > 0 ? 'conditions.outage.start' : 'conditions.outage.connect')]
   if (!knowsAll && silent.length === 0) advice.push(text('conditions.outage.nameAll'))

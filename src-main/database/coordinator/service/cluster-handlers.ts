@@ -6,6 +6,7 @@ import { peerOn } from '#database/model/region'
 import type { ServiceHandlers } from '#database/rpc/call'
 import { dingoError, toErrorMessage } from '#database/rpc/errors/dingo-error'
 import { enumName } from '#database/rpc/messages/enums'
+import { VERSION_TAG } from '#database/rpc/messages/node-identity'
 import { messageOf } from '#database/rpc/messages/plain'
 import { replicaReportMessage } from '#database/rpc/messages/replica-report'
 import { storeOf } from '#database/rpc/messages/store'
@@ -27,7 +28,6 @@ import {
 } from '#proto/dingodb/coordinator_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import { ClusterFlagsSchema } from '#proto/sandbox/coordinator_meta_pb'
-import { name, version } from '../../../../package.json'
 import { handleStoreHeartbeat } from '../liveness/heartbeat'
 import type { MetaDraft } from '../meta/meta-state'
 import { clusterFlags, counterOf, jobs, regions, stores, type MetaView } from '../meta/meta-table'
@@ -40,8 +40,6 @@ import { requestFields } from './request-fields'
 import { clusterStateOf, memoryInfoOf, storeMapOf, type GetServiceContext } from './service-context'
 
 const KEYRING_BYTES = 16
-/** The version that coordinators report. Unlike DingoDB's, it begins with the program's name. */
-const VERSION_TAG = `${name}-v${version}`
 
 type Handlers = ServiceHandlers<typeof CoordinatorService>
 

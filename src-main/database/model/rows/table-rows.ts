@@ -1,6 +1,8 @@
+import { SandboxError } from '#base/errors/sandbox-error'
 import { encodeExactly } from '#base/strings/well-formed-text'
 import type { Cell } from './cells'
 import { encodeKeyPrefix } from './encode-row'
+import { possibleRowKeys } from './possible-keys'
 import { newTableCodec, parseSqlType, rowFormatOf, type RowColumn, type RowFormat } from './row-columns'
 import { columnsOf, keyColumnsOf, type TableDescription } from './table-description'
 import { TimeZone } from './time-zone'
@@ -31,4 +33,18 @@ export function describedRowFormat(description: TableDescription): RowFormat | u
 export function partitionBoundary(description: TableDescription, value: Cell): Uint8Array {
   const format = describedRowFormat(description)
   return format === undefined ? encodeExactly(String(value)) : encodeKeyPrefix(format, [value], newTableCodec(format))
+}
+
+/** Returns the keys that a row has if its table's key is one INTEGER, BIGINT or VARCHAR column with this value. */
+export function guessRowKeys(value: string): readonly Uint8Array[] {
+  return ['INTEGER', 'BIGINT', 'VARCHAR'].flatMap((sqlType) => {
+    const format = describedRowFormat({ name: '', columns: [{ name: 'key', sqlType }] })
+    try {
+      return format === undefined ? [] : possibleRowKeys(format, [value], 1)
+    } catch (thrown) {
+      // The value does not fit this type.
+      if (SandboxError.is(thrown, 'INVALID_ARGUMENT')) return []
+      throw thrown
+    }
+  })
 }

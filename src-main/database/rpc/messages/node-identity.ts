@@ -1,14 +1,23 @@
+import type { NodeLocation } from '#base/strings/host-port'
 import type { DingoEnumName } from '#database/model/dingo-enum-name'
 import { nodeFaultKinds, type NodeFault } from '#database/model/node-fault'
 import { ClusterRole } from '#proto/dingodb/common_pb'
 import type { GetNodeInfoResponse } from '#proto/dingodb/node_pb'
 import type { RowDifference } from '#proto/sandbox/consistency_pb'
+import { name, version } from '../../../../package.json'
 import { enumName } from './enums'
+import { locationOf } from './location'
+
+/** The version that this program's nodes report. Unlike DingoDB's, it begins with the program's name. */
+export const VERSION_TAG = `${name}-v${version}`
 
 /** The id, role and health that a node reports about itself. Nodes of different roles can have the same id. */
 export interface NodeIdentity {
   readonly id: number
   readonly role: DingoEnumName<keyof typeof ClusterRole>
+  /** The address that the node announces for requests. */
+  readonly serverLocation: NodeLocation
+  readonly raftLocation: NodeLocation
   /** The faults that the node reports, if any. DingoDB's nodes never report faults. */
   readonly faults?: readonly NodeFault[]
   /** The differences that consistency checks have found in the regions of a store. Missing if it reports none. */
@@ -24,7 +33,12 @@ const MAX_DIFFERENCES = 20
 export function nodeIdentityOf(response: Pick<GetNodeInfoResponse, 'nodeInfo' | 'sandbox'>): NodeIdentity | undefined {
   const { nodeInfo, sandbox } = response
   if (nodeInfo === undefined) return undefined
-  const identity = { id: Number(nodeInfo.id), role: enumName(ClusterRole, nodeInfo.role) }
+  const identity = {
+    id: Number(nodeInfo.id),
+    role: enumName(ClusterRole, nodeInfo.role),
+    serverLocation: locationOf(nodeInfo.serverLocation),
+    raftLocation: locationOf(nodeInfo.raftLocation),
+  }
   if (sandbox === undefined) return identity
   const faults = sandbox.faults.slice(0, nodeFaultKinds.length).map(({ kind, errmsg }) => ({
     // An unknown kind, which a newer version may send, still counts as a fault.

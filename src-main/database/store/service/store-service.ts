@@ -1,5 +1,6 @@
 import { readModes } from '#database/engine/engine-context'
 import type { ServiceHandlers } from '#database/rpc/call'
+import { VERSION_TAG } from '#database/rpc/messages/node-identity'
 import type { HelloRequest, StoreService } from '#proto/dingodb/store_pb'
 import { readHandlers, writeHandlers } from './key-value-handlers'
 import type { StoreServiceContext } from './region-handler'
@@ -38,7 +39,7 @@ export function helloHandlers({ regions, server, report }: StoreServiceContext) 
     /** Like DingoDB, returns either just the version, or also region counts and, on request, metrics. */
     hello({ isJustVersionInfo, getRegionMetrics }: Pick<HelloRequest, 'isJustVersionInfo' | 'getRegionMetrics'>) {
       const versionInfo = {}
-      if (isJustVersionInfo) return { versionInfo }
+      if (isJustVersionInfo) return { versionInfo: { gitTagName: VERSION_TAG } }
       const replicas = regions.list()
       const response = {
         versionInfo,

@@ -77,6 +77,8 @@ export const en = {
   coordinatorLogs: 'Look into their logs, and try again.',
   connectDirectly: 'Connect directly.',
   enterName: 'Enter a name for this connection.',
+  reachCoordinators: 'Start the coordinators, or give the address of one.',
+  giveMoreNodes: 'Add the address of a coordinator, or of another store.',
   enterAddress: 'Enter HOST:PORT, such as 10.0.0.5:22001. Put an IPv6 address in brackets: [fd00::1]:22001.',
   enterSshHost: 'Enter a host name or an alias of your SSH configuration.',
   enterWholePath: 'Enter the whole path of the file with the secrets.',

@@ -77,6 +77,8 @@ export const zhCN: Texts<typeof en> = {
   coordinatorLogs: '请查看它们的日志，然后重试。',
   connectDirectly: '请直接连接。',
   enterName: '请为此连接输入名称。',
+  reachCoordinators: '请启动 Coordinator，或提供其中一个的地址。',
+  giveMoreNodes: '请添加一个 Coordinator 或其他 Store 的地址。',
   enterAddress: '请输入 HOST:PORT，例如 10.0.0.5:22001。IPv6 地址要放在方括号中：[fd00::1]:22001。',
   enterSshHost: '请输入主机名，或 SSH 配置中的别名。',
   enterWholePath: '请输入密钥文件的完整路径。',

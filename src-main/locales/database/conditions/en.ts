@@ -68,6 +68,10 @@ export const en = {
     advice:
       "Ask whether this is still needed. To allow writes again, use DingoDB's own tool: dingodb_cli UpdateForceReadOnly --force_read_only=false --force_read_only_reason done",
   },
+  storesAlone: {
+    title: 'Reading from the stores alone.',
+    unknown: 'Column types, jobs and regions on other stores may be unknown, and rows are not one snapshot.',
+  },
   outage: {
     noMajority: 'The coordinators have lost their majority',
     noLeader: 'The coordinators have no leader',

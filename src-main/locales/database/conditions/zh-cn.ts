@@ -65,6 +65,10 @@ export const zhCN: Texts<typeof en> = {
     advice:
       '请确认是否仍有必要。如需恢复写入，请使用 DingoDB 自带的工具：dingodb_cli UpdateForceReadOnly --force_read_only=false --force_read_only_reason done',
   },
+  storesAlone: {
+    title: '正在只从 Store 读取。',
+    unknown: '列类型、任务以及其他 Store 上的 Region 可能未知，各行也不属于同一个快照。',
+  },
   outage: {
     noMajority: 'Coordinator 已失去多数派',
     noLeader: 'Coordinator 没有 leader',

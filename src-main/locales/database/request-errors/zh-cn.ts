@@ -23,6 +23,10 @@ export const zhCN: Texts<typeof en> = {
   noNode: '没有节点使用该地址',
   clusterSilent: '{name} 的 Coordinator 没有应答',
 
+  needsCoordinators: '此操作需要 Coordinator，但目前只在读取 Store。',
+  noCopyFromStores: '没有 Coordinator 时无法导出表：可能缺少 Region，各行也不属于同一个快照。',
+  notOnFoundStores: '有应答的 Store 都没有包含 key {key} 的 Region，因此这些行未知。',
+  noStoreAnswers: '没有任何 Store 应答。',
   noCoordinator: '无法连接任何 Coordinator：{addresses}。',
   noCoordinatorLeader: 'Coordinator 没有 leader。',
   lastAnswer: '最后的应答是：{reason}',

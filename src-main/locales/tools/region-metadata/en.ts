@@ -29,6 +29,8 @@ export const en = {
       '{stores} has not applied the change of peers yet | {stores} have not applied the change of peers yet',
     coordinatorsBehind: 'The coordinators do not know about the last change yet',
     otherValue: '{stores} disagrees with the coordinators | {stores} disagree with the coordinators',
+    storesAgree: 'The only store reports the region as normal | All {count} stores agree on the metadata',
+    otherRecord: '{stores} disagrees with the newest record | {stores} disagree with the newest record',
     otherState: '{stores} is in the state {state} | {stores} are in the state {state}',
     coordinatorsState: 'The coordinators list this region in the state {state}',
     cutOff: '{stores} is cut off from the leader | {stores} are cut off from the leader',
@@ -38,7 +40,7 @@ export const en = {
   },
   reason: {
     agree: 'They report the same key range, peers and epoch. This says nothing about their rows.',
-    missing: 'The coordinators list {store} as a peer, but it has not created its replica yet, or has lost it.',
+    missing: 'The region lists {store} as a peer, but it has not created its replica yet, or has lost it.',
     silent: 'The replica on {store} cannot be compared until it answers.',
     othersAgree: 'The others have the same metadata.',
     noLeader: 'Reads and writes of its keys fail until {majority} of its {voters} voters elect a leader.',

@@ -29,6 +29,8 @@ export const zhCN: Texts<typeof en> = {
     peersNotApplied: '{stores} 尚未应用成员变更',
     coordinatorsBehind: 'Coordinator 还不知道最近的变更',
     otherValue: '{stores} 与 Coordinator 不一致',
+    storesAgree: '{count} 个 Store 的元数据一致',
+    otherRecord: '{stores} 与最新的记录不一致',
     otherState: '{stores} 处于 {state} 状态',
     coordinatorsState: '在 Coordinator 中，此 Region 处于 {state} 状态',
     cutOff: '{stores} 与 leader 断开了',
@@ -38,7 +40,7 @@ export const zhCN: Texts<typeof en> = {
   },
   reason: {
     agree: '它们报告的键范围、成员和 epoch 都相同。这并不说明它们的行也相同。',
-    missing: 'Coordinator 把 {store} 列为成员，但它尚未创建副本，或者副本已丢失。',
+    missing: '该 Region 把 {store} 列为成员，但它尚未创建副本，或者副本已丢失。',
     silent: '在 {store} 响应之前，无法比较它的副本。',
     othersAgree: '其余节点的元数据一致。',
     noLeader: '在 {voters} 个投票成员中有 {majority} 个共同选出 leader 之前，这些键的读写都会失败。',

@@ -24,7 +24,8 @@ export const en = {
     unreachable: 'Check the network or VPN, or connect through SSH.',
     'unreachable-by-ssh': 'Check the address. It must work from the SSH host.',
     'no-answer': 'Is the port open, or do you need SSH?',
-    'not-a-coordinator': 'Enter the address of a coordinator. Its port is usually 22001.',
+    'not-a-coordinator':
+      'Enter the address of a coordinator. Its port is usually 22001. A store is enough only for reading.',
     mysql: 'Enter the address of a coordinator. Its port is usually 22001.',
     http: 'Enter the address of a coordinator. Its port is usually 22001.',
     ssh: 'Choose “Through SSH”, and enter the address of a coordinator as the SSH host knows it.',
@@ -67,7 +68,7 @@ export const en = {
   notATimeZone: '"{zone}" is not a time zone.',
   relativeSecretFile: '"{path}" is not the whole path of a file.',
   noName: 'The connection has no name.',
-  noCoordinator: 'The address of a coordinator is missing.',
+  noCoordinator: 'The address of a coordinator or a store is missing.',
   wrongTimeLimit: 'The time limit is not valid.',
 
   notASavedCluster: 'This file is not a saved cluster.',

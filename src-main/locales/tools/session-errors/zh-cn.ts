@@ -24,7 +24,7 @@ export const zhCN: Texts<typeof en> = {
     unreachable: '请检查网络或 VPN，或通过 SSH 连接。',
     'unreachable-by-ssh': '请检查地址：它必须能从 SSH 主机访问。',
     'no-answer': '端口是否开放？是否需要通过 SSH 连接？',
-    'not-a-coordinator': '请输入 Coordinator 的地址，端口通常为 22001。',
+    'not-a-coordinator': '请输入 Coordinator 的地址，端口通常为 22001。Store 的地址只能用于读取。',
     mysql: '请输入 Coordinator 的地址，端口通常为 22001。',
     http: '请输入 Coordinator 的地址，端口通常为 22001。',
     ssh: '请选择“通过 SSH”，并输入 SSH 主机可以访问的 Coordinator 地址。',
@@ -67,7 +67,7 @@ export const zhCN: Texts<typeof en> = {
   notATimeZone: '“{zone}”不是时区。',
   relativeSecretFile: '“{path}”不是文件的完整路径。',
   noName: '该连接没有名称。',
-  noCoordinator: '缺少 Coordinator 的地址。',
+  noCoordinator: '缺少 Coordinator 或 Store 的地址。',
   wrongTimeLimit: '时间限制无效。',
 
   notASavedCluster: '此文件不是已保存的集群。',

@@ -13,6 +13,7 @@ import { forEachInSlices } from '#base/env/time/in-slices'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { Semaphore } from '#base/queues'
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
+import { needsCoordinatorsError } from '#database/client/common/coordinator-outage'
 import type { NodeInspection } from '#database/client/inspection-client'
 import { formatLocation } from '#database/client/regions/region-route'
 import type { MappedRegion } from '#database/model/mapped-region'
@@ -119,6 +120,7 @@ export async function compareCluster(
   const { clock } = reader
   const client = reader.client()
   const maps = await reader.withCurrentLeaders(await reader.maps())
+  if (maps.outage !== undefined) throw needsCoordinatorsError()
   const wantedRegionIds = regionId === undefined ? undefined : new Set([regionId])
   const storesToAsk = onlyMap ? [] : maps.stores
   const firstPass = {
@@ -134,6 +136,7 @@ export async function compareCluster(
   const wait = async (durationMs: number) => {
     await clock.sleep(durationMs, signal)
     if (reader.client() !== client) throw new SandboxError('CANCELLED', text('sessionErrors.otherOpened'))
+    if (client.outage !== undefined) throw needsCoordinatorsError()
   }
   if (!needsSecondPass(firstPass, maps, regionId))
     return withCurrentLeaderless(reader, firstPass, maps, wantedRegionIds, wait)

@@ -2,11 +2,13 @@ import { Budget } from '#base/budget'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterCondition } from '#database/client/common/cluster-conditions'
+import type { CoordinatorOutage } from '#database/client/common/coordinator-outage'
 import { formatLocation } from '#database/client/regions/region-route'
 import { NodeNames } from '#database/model/node-names'
 import { storeNumber } from '#database/model/node-number'
 import type { RegionConcern } from '#database/model/region-choices'
 import { lenient } from '#database/rpc/messages/lenient'
+import { addressOfPeer } from '#database/rpc/messages/peer-name'
 import { plainOf, type Plain } from '#database/rpc/messages/plain'
 import type { Voter } from '#locales/tools/problems'
 import { RaftNodeState, type BRaftStatus } from '#proto/dingodb/common_pb'
@@ -16,7 +18,6 @@ import { rowsDifferConditions } from '../comparison/differing-row'
 import type { LastResponse, HistoryFacts, SeenCondition } from '../overview-history'
 import { votersOf, type ClusterFacts } from '../regions/region-facts'
 import { regionTile, type RegionTile } from '../regions/region-row'
-import { addressOfPeer } from '../regions/replica-raft'
 import { faultConditions, type FaultsOfNode } from './node-faults'
 import {
   areAllDown,
@@ -35,6 +36,8 @@ export interface ClusterOverview {
   readonly coordinators: CoordinatorView[]
   /** The `host:port` of a coordinator that claims to lead, but reaches no majority. In DingoDB, that lasts about a minute. */
   readonly leaderWithoutMajority?: string | undefined
+  /** The state of the coordinators, set only if the overview comes from the stores alone. */
+  readonly outage?: CoordinatorOutage | undefined
   readonly stores: StoreView[]
   /** Whether this program runs the nodes. It is set, to false, only for DingoDB's nodes, which users know by their ids. */
   readonly hasOwnNodes?: boolean
@@ -238,6 +241,7 @@ export function buildOverview(sources: OverviewSources): ClusterOverview {
     takenAtMs: sources.nowMs,
     coordinators,
     ...(leaderWithoutMajority !== undefined && { leaderWithoutMajority }),
+    ...(maps.outage && { outage: maps.outage }),
     stores: storeViews(sources),
     ...(!sources.hasOwnNodes && { hasOwnNodes: false }),
     regionCount: facts.length,

@@ -146,7 +146,7 @@ async function checkTimestamps(
   } catch (thrown) {
     if (isUnknownMethod(thrown) || SandboxError.is(thrown, 'NOT_SAVED')) throw thrown
     // If the TSO has a leader, it is not stalled: only this machine may be unable to reach it.
-    if (maps.coordinators.hasTimestampLeader) throw thrown
+    if (maps.coordinators.hasTimestampLeader || SandboxError.is(thrown, 'CLIENT_NEEDS_COORDINATORS')) throw thrown
     return [{ kind: 'timestamps-stalled', lastMs: undefined }]
   }
 }

@@ -46,7 +46,8 @@ export class ChangeDetector {
       countsBySubject?.set(String(subject), (countsBySubject.get(String(subject)) ?? 0) + 1)
     }
     this.#compareStores(stores, countChange)
-    this.#compareTables(maps.names, countChange)
+    // From the stores alone, tables come and go with the stores that answer.
+    if (maps.outage === undefined) this.#compareTables(maps.names, countChange)
     for (const [regionId, { atMs }] of this.#lastAddedReplicas)
       if (maps.takenAtMs - atMs > HOUR_MS) this.#lastAddedReplicas.delete(regionId)
     const before = this.#previousRegions

@@ -32,7 +32,7 @@ export function findNodeFailures(overview: ClusterOverview, stores: Unresponsive
     ...conditions.flatMap((condition) => ('nodes' in condition ? [] : failureOfCondition(condition))),
     ...stores.update(overview),
     ...coordinators
-      .filter(({ answers }) => !answers)
+      .filter(({ answers }) => !answers && overview.outage === undefined)
       .map(({ serverAddress }) => createFailure('coordinator-silent', { key: serverAddress, subject: serverAddress })),
   ]
 }

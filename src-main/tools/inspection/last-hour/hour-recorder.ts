@@ -1,5 +1,6 @@
 import { Emitter } from '#base/emitter'
 import type { ClusterClient } from '#database/client/cluster-client'
+import { namesCoordinators } from '#database/client/common/coordinator-outage'
 import type { ClusterReader } from '../cluster-reader'
 import type { ClusterOverview } from '../health/overview'
 import { readRemoteOverview, type RemoteOverview } from '../health/remote-overview'
@@ -114,7 +115,8 @@ export class HourRecorder {
     const mapsMs = facts.maps.takenAtMs
     let pastCluster: Promise<PastCluster> | undefined
     const past = () => (pastCluster ??= readRemoteOverview(facts, clock).then((regions) => ({ overview, regions })))
-    log.recordFailures('connection', [], overview.takenAtMs)
+    const areCoordinatorsLost = overview.outage !== undefined && namesCoordinators(overview.outage)
+    log.recordFailures('connection', areCoordinatorsLost ? [createFailure('no-coordinator')] : [], overview.takenAtMs)
     // A slow overview can end after one with newer maps.
     const isOutdated = lastMapsMs !== undefined && mapsMs < lastMapsMs && lastMapsMs <= overview.takenAtMs
     log.recordFailures('nodes', findNodeFailures(overview, recording.storeTracker), overview.takenAtMs, past)

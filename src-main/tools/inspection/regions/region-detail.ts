@@ -38,8 +38,10 @@ export interface RegionDetail {
   /** The start of the region's range `[startKey, endKey)`. */
   readonly startKey: KeyView
   readonly endKey: KeyView
-  /** The region as the coordinators know it. */
+  /** The region as the coordinators know it or, with `isFromStores`, as its newest record describes it. */
   readonly coordinator: ReplicaFields
+  /** Whether the region was read from the stores alone, so that the coordinators' view of it is unknown. */
+  readonly isFromStores?: boolean
   /** The replica of each peer in the coordinators' entry, sorted by store id. There are at most 100. */
   readonly replicas: ReplicaView[]
   /** The fields on which the coordinators and the replicas disagree. */
@@ -130,6 +132,7 @@ export async function readRegionDetail(reader: ClusterReader, regionId: number):
     startKey: keyViewOf(range.start, names),
     endKey: keyViewOf(range.end, names),
     coordinator,
+    ...(maps.outage && { isFromStores: true }),
     replicas: replicas.map(({ view }) => (leaderIndex && view.index === leaderIndex ? { ...view, index } : view)),
     differing: differingFields(
       coordinator,

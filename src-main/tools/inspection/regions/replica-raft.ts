@@ -1,6 +1,7 @@
 import type { Store } from '#database/model/store'
 import { enumName } from '#database/rpc/messages/enums'
 import { lenient } from '#database/rpc/messages/lenient'
+import { addressOfPeer } from '#database/rpc/messages/peer-name'
 import { plainOf } from '#database/rpc/messages/plain'
 import { RaftNodeState, type BRaftStatus } from '#proto/dingodb/common_pb'
 
@@ -82,9 +83,3 @@ export function storeIdLookup(stores: readonly Store[]): StoreIdOfPeer {
   const storeIdByAddress = new Map(stores.map(({ id, raftLocation: { host, port } }) => [`${host}:${port}`, id]))
   return (peer) => (/^\d+$/.test(peer) ? Number(peer) : storeIdByAddress.get(addressOfPeer(peer)))
 }
-
-/**
- * Extracts `host:port` from a Raft peer's name. DingoDB writes `host:port:index:role`. Nodes of this program omit the
- * role, or give the store id if the leader did not know the address.
- */
-export const addressOfPeer = (peer: string): string => peer.replace(/^(.*?:\d+)(?::\d+){1,2}$/, '$1')

@@ -4,7 +4,7 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import { rangeContains } from '#database/model/key-range'
 import { isUnreadable } from '#database/model/rows/cells'
 import { scanPairs } from '../keys/scan-pairs'
-import { rangesOfTables, type Catalogue, type CatalogueTable } from '../tables/catalogue'
+import { expectDefinition, rangesOfTables, type Catalogue, type CatalogueTable } from '../tables/catalogue'
 import type { ExtraColumn } from './common/extra-columns'
 import type { RowFileFormat } from './common/file-table'
 import { hasHeaderLine, missingExtraColumns, createRowWriter } from './common/write-rows'
@@ -63,6 +63,7 @@ export async function exportRows(
   if (partition === undefined) throw missingRegionError(from?.key ?? noBytes)
   const remainingRange = { start: from?.key ?? partition.start, end: partition.end }
   const snapshot = client.snapshot('copy', from?.timestamp)
+  expectDefinition(table)
   const endPartBefore = async (key: Uint8Array | undefined) => {
     await snapshot.verify()
     return { ...part, next: key && { key, timestamp: snapshot.timestamp } }

@@ -5,6 +5,7 @@ import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterSnapshot } from '#database/client/cluster-snapshot'
+import { needsCoordinatorsError } from '#database/client/common/coordinator-outage'
 import { formatLocation } from '#database/client/regions/region-route'
 import { isEmptyRange, type KeyRange } from '#database/model/key-range'
 import { isTransactionalKey } from '#database/model/keys/store-key'
@@ -97,6 +98,7 @@ export async function saveCluster(sourceClient: ClusterClient, clock: Clock, opt
     throw new SandboxError('INVALID_ARGUMENT', text('sessionErrors.savedOrHidden'))
   }
   const savedAtMs = clock.wallTimeMs()
+  if (sourceClient.outage !== undefined) throw needsCoordinatorsError()
   onProgress('regions')
   const needsBoundaries = hideKeys || keysPerRegion > 0
   const known = needsBoundaries ? await readRegionMap(sourceClient, { signal }) : []

@@ -1,4 +1,4 @@
-import { compareBytes, largerKey, smallerKey } from '#base/bytes/bytes'
+import { compareBytes, endOfPrefix, largerKey, smallerKey } from '#base/bytes/bytes'
 import { groupBy } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
@@ -6,7 +6,7 @@ import { expectNoDocuments } from '#database/client/document-indexes'
 import { TRANSIENT_ERROR_CODES } from '#database/client/regions/region-creations'
 import type { NamedSchema } from '#database/client/table-calls'
 import type { DefinedTable } from '#database/client/table-client'
-import { isKeyValueTable, rowColumnsOf } from '#database/client/table-description'
+import { isKeyValueTable, PARTITION_PREFIX_LENGTH, rowColumnsOf } from '#database/client/table-description'
 import { expectDefaultTenant, type SchemaName } from '#database/client/tenants'
 import type { ListedIndexes } from '#database/client/vectors/vector-client'
 import { vectorTableOfDefinition, type VectorTable } from '#database/client/vectors/vector-table'
@@ -14,15 +14,18 @@ import { rangeContains, type KeyRange } from '#database/model/key-range'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import type { Region, RegionEntry } from '#database/model/region'
 import { rowFormatOf, type RowFormat } from '#database/model/rows/row-columns'
+import { DEFAULT_SCHEMA } from '#database/model/rows/table-description'
 import { TimeZone } from '#database/model/rows/time-zone'
+import { enumValue } from '#database/rpc/messages/enums'
 import { messageOf } from '#database/rpc/messages/plain'
 import { keyRangeOf, wireRangeOf } from '#database/rpc/messages/region'
 import { indexParameterMessage } from '#database/rpc/messages/vector-index'
 import { text } from '#locales/tools/text'
-import { TableDefinitionSchema } from '#proto/dingodb/meta_pb'
+import { StorageEngine } from '#proto/dingodb/common_pb'
+import { ReservedSchemaIds, TableDefinitionSchema } from '#proto/dingodb/meta_pb'
 import { tableLabel } from '../common/table-label'
 import type { TableNames, TableSource } from '../keys/key-view'
-import { ownTableIdOf } from '../regions/region-map'
+import { listedTableIdOf, ownTableIdOf } from '../regions/region-map'
 
 /** A table or index with its row format and partitions. */
 export interface CatalogueTable extends DefinedTable {
@@ -197,16 +200,16 @@ function timeZoneOf(name: string): TimeZone {
 
 /**
  * Matches region names such as `T_1006_PRODUCTS_part_1098[80051]`, and `I_1006_PRODUCTS.BY_TITLE_part_1102[80053]` for
- * an index.
+ * an index. This program's coordinators write the schema's name in place of its id.
  */
-const REGION_NAME_PATTERN = /^[TI]_\d+_(.+)_part_\d+(?:\[\d+\])?$/
+const REGION_NAME_PATTERN = /^[TI]_[^_]+_(.+)_part_\d+(?:\[\d+\])?$/
 
 /**
- * Derives the SQL layer's tables from their regions: names and partitions, but no columns.
- * @param isListed identifies the coordinators' own tables, whose regions have similar names
+ * Derives tables from their regions: names and partitions, but no columns.
+ * @param isListed identifies the tables to leave out, because their definitions are known
  */
 export function tablesOfRegions(regions: readonly Region[], isListed: (tableId: number) => boolean): TableList {
-  const unlistedRegions = regions.filter(({ tableId }) => !isListed(tableId))
+  const unlistedRegions = regions.filter((region) => !isListed(listedTableIdOf(region)))
   const schemas = new Map<number, ListedSchema>()
   const tablesById = new Map<number, DefinedTable & { readonly parentId: number }>()
   for (const [ownerId, ownerRegions] of groupBy(unlistedRegions, ownTableIdOf)) {
@@ -214,10 +217,14 @@ export function tablesOfRegions(regions: readonly Region[], isListed: (tableId: 
     const [, name] = REGION_NAME_PATTERN.exec(regionName) ?? []
     if (name === undefined || ownerId === 0) continue
     const vectorIndex = ownerRegions[0]?.vectorIndex
-    const partitions = (vectorIndex ? mergePartitionRanges(ownerRegions) : ownerRegions).map(partitionMessage)
-    const definition = messageOf(TableDefinitionSchema, { name, tablePartition: { partitions } })
+    const partitions = (vectorIndex ? mergePartitionRanges(ownerRegions) : wholePartitionsOf(ownerRegions)).map(
+      partitionMessage,
+    )
+    const { peers = [], storeEngine = 'STORE_ENG_RAFT_STORE' } = ownerRegions[0] ?? {}
+    const definition = messageOf(TableDefinitionSchema, { name, replica: peers.length, tablePartition: { partitions } })
+    definition.storeEngine = enumValue(StorageEngine, storeEngine)
     if (vectorIndex !== undefined) definition.indexParameter = indexParameterMessage(vectorIndex)
-    const schema = String(schemaId)
+    const schema = schemaId === (ReservedSchemaIds.DINGO_SCHEMA as number) ? DEFAULT_SCHEMA : String(schemaId)
     schemas.set(schemaId, { schemaId, name: schema })
     tablesById.set(ownerId, { tableId: ownerId, name, schemaId, schema, definition, parentId: tableId })
   }
@@ -246,6 +253,18 @@ const mergePartitionRanges = (regions: readonly Region[]): TablePartition[] =>
       .reduce((all, { start, end }) => ({ start: smallerKey(all.start, start), end: largerKey(all.end, end) })),
   }))
 
+/**
+ * Returns the partitions of a table's regions, including the keys of regions that may be missing at their ends. Only
+ * the first partition is sure to begin at its prefix: the SQL layer begins the others at their boundaries.
+ */
+const wholePartitionsOf = (regions: readonly Region[]): TablePartition[] =>
+  mergePartitionRanges(regions)
+    .sort((left, right) => left.partitionId - right.partitionId)
+    .map(({ partitionId, range: { start, end } }, position) => {
+      const prefix = start.subarray(0, PARTITION_PREFIX_LENGTH)
+      return { partitionId, range: { start: position === 0 ? prefix : start, end: endOfPrefix(prefix) ?? end } }
+    })
+
 /** Whether a region is like those that the SQL layer creates for a vector index. */
 export const isSqlVectorRegion = ({ vectorIndex, range, state }: RegionEntry): boolean =>
   vectorIndex !== undefined && isTransactionalKey(range.start) && !state.startsWith('REGION_DELET')
@@ -271,6 +290,17 @@ export function assertTableWritable(table: CatalogueTable): void {
   if (table.source !== 'coordinator') throw managedBySqlError(table)
   expectDefaultTenant(table)
   expectNoDocuments(table)
+}
+
+/**
+ * Checks that a table's definition was read. Without it, neither its columns nor all its partitions are known.
+ * @throws SandboxError CLIENT_NOT_FOUND
+ */
+export function expectDefinition({ source, schema, name }: CatalogueTable): void {
+  if (source !== 'regions') return
+  throw new SandboxError('CLIENT_NOT_FOUND', text('tableErrors.noDefinition', { schema, table: name }), {
+    advice: text('advice.soon'),
+  })
 }
 
 /** Creates the error for a change that bypasses the SQL layer, which would damage its indexes and catalogue. */

@@ -1,6 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
-import type { DefinedTable } from '#database/client/table-client'
 import { lacksKeys, readRegionMap } from '../regions/region-map'
 import { tablesOfRegions, type TableList } from './catalogue'
 import { readSqlCatalogue, type VersionedSqlCatalogue } from './sql-catalogue'
@@ -26,7 +25,7 @@ export function sqlRetryMs({ error }: SqlTables): number {
 /** Reads the SQL layer's tables. If that fails, returns those of `lastCatalogue`, or those that the regions name. */
 export async function readSqlTables(
   client: ClusterClient,
-  coordinatorTables: Promise<readonly DefinedTable[]>,
+  coordinatorTables: Promise<TableList>,
   lastCatalogue: VersionedSqlCatalogue | undefined,
   timeouts: { readonly tablesMs: number; readonly regionsMs: number },
 ): Promise<SqlTables> {
@@ -34,17 +33,24 @@ export async function readSqlTables(
     const versionedCatalogue = await readSqlCatalogue(client.transactionalReads, lastCatalogue, timeouts.tablesMs)
     return { versionedCatalogue, list: versionedCatalogue.catalogue, error: undefined }
   } catch (thrown) {
-    const list = lastCatalogue?.catalogue ?? (await tablesByRegion(client, await coordinatorTables, timeouts.regionsMs))
+    const list =
+      lastCatalogue?.catalogue ?? (await readUnlistedTables(client, [await coordinatorTables], timeouts.regionsMs))
     return { versionedCatalogue: lastCatalogue, list, error: SandboxError.from(thrown) }
   }
 }
 
-async function tablesByRegion(
+/** Returns the tables that regions name, but that none of the lists has. @throws the errors of the client */
+export async function readUnlistedTables(
   client: ClusterClient,
-  coordinatorTables: readonly DefinedTable[],
+  lists: readonly TableList[],
   timeoutMs: number,
 ): Promise<TableList> {
-  const tableIds = new Set(coordinatorTables.map(({ tableId }) => tableId))
+  const tableIds = new Set(
+    lists.flatMap(({ tables, vectorTables = [] }) => [
+      ...tables.map(({ tableId }) => tableId),
+      ...vectorTables.map(({ indexId }) => indexId),
+    ]),
+  )
   // The caller reports that tables may be missing.
   const regions = await readRegionMap(client, { timeoutMs, onLeftOut: () => undefined })
   const entries = regions.map(({ entry }) => entry).filter((entry) => !lacksKeys(entry))

@@ -29,7 +29,9 @@ function describeNextStates(state: string): string | undefined {
   <section class="states canvas stack gap-2 small" :aria-label="t('regions.states.label')">
     <header class="row spread wrap quiet">
       <h3>{{ t('regions.states.ofStores') }}</h3>
-      <p class="row gap-2">{{ t('regions.states.ofCoordinators') }}<strong>{{ metadata.coordinatorState }}</strong></p>
+      <p v-if="metadata.coordinatorState" class="row gap-2">
+        {{ t('regions.states.ofCoordinators') }}<strong>{{ metadata.coordinatorState }}</strong>
+      </p>
     </header>
     <ul class="quiet stack" :aria-label="t('regions.states.ofStores')">
       <li

@@ -28,7 +28,7 @@ export function rawFieldRows(detail: RegionDetail, stores: ReadonlyMap<number, S
     return {
       label: fieldNames[field],
       shared: storeTexts.every((storeText) => storeText === text) ? { text } : undefined,
-      coordinator: { text },
+      coordinator: detail.isFromStores === true ? undefined : { text },
       stores: storeTexts.map((storeText) =>
         storeText === undefined ? undefined : { text: storeText, differs: isDisputed && storeText !== referenceText },
       ),

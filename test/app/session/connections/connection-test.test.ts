@@ -58,19 +58,13 @@ describe('testConnection', () => {
     ])
   })
 
-  it('ends with the coordinators if none answers, or if a store is given instead', async () => {
-    const store = world.host.nodes().find(({ role }) => role === 'store')?.serverAddress ?? ''
-    for (const [address, reason] of [
-      ['10.0.0.9:22001', 'no-answer'],
-      [store, 'not-a-coordinator'],
-    ] as const) {
-      const steps = await run({ coordinators: [address] })
-      expect(steps.at(-1)).toMatchObject({
-        step: 'coordinator',
-        state: 'failed',
-        error: { code: 'COORDINATOR_NOT_REACHED', details: { address, reason } },
-      })
-    }
+  it('ends with the first step if no node answers', async () => {
+    const address = '10.0.0.9:22001'
+    expect((await run({ coordinators: [address] })).at(-1)).toMatchObject({
+      step: 'coordinator',
+      state: 'failed',
+      error: { code: 'COORDINATOR_NOT_REACHED', details: { address, reason: 'no-answer' } },
+    })
   })
 
   it('refuses another cluster than last time', async () => {

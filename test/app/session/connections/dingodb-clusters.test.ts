@@ -145,6 +145,9 @@ describe('a connection to DingoDB', () => {
       const { connect } = await open()
       const remote = await connect({ coordinators: [address] })
       await jumpIntoOutage(cluster, 'two-coordinators-killed', 80)
+      expect(await remote.check()).toBe(true)
+      expect(remote.client.outage).toMatchObject({ answering: ['10.0.0.2:22002'], silent: { length: 2 } })
+      for (const store of cluster.stores) await cluster.stop(store)
       expect(await remote.check()).toBe(false)
       expect(remote.view.error?.message).toContain(
         'The coordinators have lost their majority. 10.0.0.2:22002 answers. 10.0.0.1:22001, 10.0.0.3:22003 do not answer.',

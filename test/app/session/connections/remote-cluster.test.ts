@@ -37,7 +37,7 @@ describe('RemoteCluster', () => {
     remote.onChange(() => states.push(remote.view.state))
     expect(await world.run(remote.check())).toBe(true)
     const [coordinator = 0] = coordinatorIds()
-    await world.run(world.host.killNode(coordinator))
+    for (const { nodeId } of world.host.nodes()) await world.run(world.host.killNode(nodeId))
     expect(await world.run(remote.check())).toBe(false)
     expect(remote.view).toMatchObject({ state: 'reconnecting', error: { code: 'COORDINATOR_NOT_REACHED' } })
     // Fails at once, although the timeout is 5 s.

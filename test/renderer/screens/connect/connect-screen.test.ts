@@ -69,7 +69,7 @@ describe('screen Connect', () => {
     [{ from: 'inside', to: '10.20.0.11' }, 'Reach the leading coordinator at 10.20.0.11 instead?'],
   ])('names the leading coordinator, not a store, if it cannot be reached', async (suggestion, question) => {
     const { page, button, type, report } = await open('/connect')
-    await type('Coordinators', '10.20.0.11:22001')
+    await type('Coordinator or store', '10.20.0.11:22001')
     const problems = [{ nodeId: 0, announced: 'inside:22001', reason: 'no-answer', suggestion } as const]
     await report(step('stores', { state: 'question', problems }))
     expect(page.text()).toContain('The leading coordinator does not answer at inside:22001.')
@@ -80,32 +80,32 @@ describe('screen Connect', () => {
 
   it('tests a connection when its address is complete, and again after each change', async () => {
     const { type } = await open('/connect')
-    await type('Coordinators', '10.20.0.11')
+    await type('Coordinator or store', '10.20.0.11')
     expect(api.subscriptions).toHaveLength(0)
-    await type('Coordinators', '10.20.0.11:22001')
+    await type('Coordinator or store', '10.20.0.11:22001')
     expect(api.subscriptions.at(-1)?.input).toMatchObject({ coordinators: ['10.20.0.11:22001'], name: '10.20.0.11' })
-    await type('Coordinators', '10.20.0.12:22001')
+    await type('Coordinator or store', '10.20.0.12:22001')
     expect(api.subscriptions.map(({ isClosed }) => isClosed)).toEqual([true, false])
   })
 
   it('explains addresses that cannot be right, and accepts one copied from a browser', async () => {
     const { page, type } = await open('/connect')
     for (const typing of ['10.20.0.11', '10.20.0.11:', '10.20.0.11:2', '[::1']) {
-      await type('Coordinators', typing)
+      await type('Coordinator or store', typing)
       expect(page.find('[aria-invalid]').exists()).toBe(false)
     }
-    await type('Coordinators', '10.20.0.11:99999')
+    await type('Coordinator or store', '10.20.0.11:99999')
     expect(page.text()).toContain('The port in 10.20.0.11:99999 does not exist: the highest one is 65535.')
-    await type('Coordinators', '10.20.0.11:port')
+    await type('Coordinator or store', '10.20.0.11:port')
     expect(page.text()).toContain('“10.20.0.11:port” is not an address.')
     expect(api.subscriptions).toHaveLength(0)
-    await type('Coordinators', 'http://127.0.0.1:42971/')
+    await type('Coordinator or store', 'http://127.0.0.1:42971/')
     expect(api.subscriptions.at(-1)?.input).toMatchObject({ coordinators: ['127.0.0.1:42971'] })
   })
 
   it('names the page that helps with a failed step', async () => {
     const { page, type, report } = await open('/connect')
-    await type('Coordinators', '10.20.0.11:22001')
+    await type('Coordinator or store', '10.20.0.11:22001')
     const error = { code: 'COORDINATOR_NOT_REACHED', message: 'Nothing answers.', details: {} } as const
     await report(step('coordinator', { state: 'failed', error }))
     expect(page.get('li.failed a').attributes('href')).toContain('docs/use/inspect-a-cluster.md')
@@ -114,7 +114,7 @@ describe('screen Connect', () => {
   it('offers to go to the cluster of this program instead of connecting to it', async () => {
     const { page, button, type, report } = await open('/connect')
     expect(button('Test again')).toBeUndefined()
-    await type('Coordinators', '127.0.0.1:22001')
+    await type('Coordinator or store', '127.0.0.1:22001')
     const details = { address: '127.0.0.1:22001' }
     const error = { code: 'CLUSTER_IS_OWN', message: 'It is open.', details } as const
     await report(step('coordinator', { state: 'failed', error }))
@@ -140,7 +140,7 @@ describe('screen Connect', () => {
     api.answers.set('connections.save', () => production)
     api.answers.set('connections.open', () => undefined)
     const { page, button, type, report } = await open('/connect')
-    await type('Coordinators', '10.20.0.11:22001')
+    await type('Coordinator or store', '10.20.0.11:22001')
     expect(button('Connect')?.attributes('disabled')).toBeDefined()
     await report(step('coordinator', { address: '10.20.0.11:22001' }), step('version', { state: 'running' }))
     expect(button('Connect')?.attributes('disabled')).toBeUndefined()
@@ -155,7 +155,7 @@ describe('screen Connect', () => {
 
   it('suggests another address for a store that announces the own computer, and tests it', async () => {
     const { page, button, type, report } = await open('/connect')
-    await type('Coordinators', '10.20.0.11:22001')
+    await type('Coordinator or store', '10.20.0.11:22001')
     const suggestion = { from: '127.0.0.1', to: '10.20.0.27' }
     const problem = { nodeId: 1007, announced: '127.0.0.1:20001', reason: 'local-address', suggestion } as const
     await report(step('stores', { state: 'question', count: 9, answering: 8, problems: [problem] }))
@@ -191,7 +191,7 @@ describe('screen Connect', () => {
 
   it('says what to do when no coordinator answers', async () => {
     const { page, type, report } = await open('/connect')
-    await type('Coordinators', '10.20.0.11:22001')
+    await type('Coordinator or store', '10.20.0.11:22001')
     const values = { address: '10.20.0.11:22001', seconds: 5, ssh: '' }
     const error = new SandboxError('COORDINATOR_NOT_REACHED', text('sessionErrors.notReached.no-answer', values), {
       advice: text('sessionErrors.reach.no-answer'),

@@ -1,7 +1,7 @@
 import { groupBy } from '#base/collections'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { conditionSeverity, type ClusterCondition } from '#database/client/common/cluster-conditions'
-import { outageOf, type CoordinatorOutage } from '#database/client/common/coordinator-outage'
+import { namesCoordinators, outageOf, type CoordinatorOutage } from '#database/client/common/coordinator-outage'
 import { isIndexConcern, regionConcerns, type RegionConcern } from '#database/model/region-choices'
 import { compareBySeverity, type ConditionKind, type NodeProblem, type RegionProblem } from '#locales/tools/problems'
 import type { DifferenceGroup } from '#tools/inspection/comparison/common/region-differences'
@@ -35,6 +35,7 @@ export interface NodeVersion {
 interface OverviewEvidence {
   readonly error: SerializedSandboxError | undefined
   readonly leaderWithoutMajority?: string | undefined
+  readonly outage?: CoordinatorOutage | undefined
   readonly coordinators: ReadonlyArray<{
     readonly serverAddress: string
     readonly answers: boolean
@@ -137,6 +138,10 @@ function findCoordinatorProblems({ overview, connectionError }: Evidence): Found
     const outage = outageOf(error)
     return outage === undefined ? clusterProblem('no-coordinator', 'error', 1) : [conditionToProblem(outage)]
   }
+  if (overview.outage !== undefined) {
+    const outages = namesCoordinators(overview.outage) ? [conditionToProblem(overview.outage)] : []
+    return [...outages, ...clusterProblem('stores-alone', 'warning', 1)]
+  }
   if (overview.leaderWithoutMajority !== undefined)
     return [conditionToProblem(lostMajorityOutage(overview, overview.leaderWithoutMajority))]
   const silentCoordinators = overview.coordinators.filter(({ answers }) => !answers)
@@ -163,6 +168,8 @@ function findStoreProblems({ overview, comparison }: Evidence): FoundProblem[] {
   const problemOf = (store: StoreEvidence): NodeProblem | undefined => {
     const { storeId, state, answers, isOtherNode, lastAnswer } = store
     const error = readErrorByStore.get(storeId)
+    // Only heartbeats show whether a store is down or out of reach.
+    if (overview.outage !== undefined && !answers) return 'store-silent'
     if (state === 'STORE_OFFLINE' || (state !== 'STORE_NORMAL' && !answers)) return 'store-offline'
     if (isOtherNode === true || error?.code === 'NODE_NOT_THE_SAME') return 'other-node'
     if (answers && error !== undefined) return 'store-not-compared'

@@ -34,6 +34,7 @@ export interface ComparedRegion {
     readonly keys: TableRegionKeys | undefined
   }
   readonly coordinator: ReplicaFields
+  readonly isFromStores?: boolean
   readonly replicas: readonly ReplicaReport[]
 }
 
@@ -70,8 +71,8 @@ export interface MetadataFormatters {
 
 /** The comparison of a region's metadata across nodes, as the Metadata tab shows it. */
 export interface RegionMetadata extends MetadataVerdict {
-  /** The state in the coordinators' map, without `REGION_`. */
-  readonly coordinatorState: string
+  /** The state in the coordinators' map, without `REGION_`; undefined if only the stores were read. */
+  readonly coordinatorState: string | undefined
   readonly leaderStoreId: number | undefined
   readonly stores: readonly MetadataStore[]
   /** The compared fields. Omits those that no node reports, and the name and the table unless they differ. */
@@ -140,7 +141,7 @@ interface Comparison {
 
 /** Compares the coordinators' entry of a region with its replicas, and reports which nodes differ and why. */
 export function compareRegionMetadata(reports: ComparedRegion, formatters: MetadataFormatters): RegionMetadata {
-  const { coordinator, replicas } = reports
+  const { coordinator, replicas, isFromStores = false } = reports
   const answered = replicas.filter((replica): replica is ReportedReplica => replica.fields !== undefined)
   const newest = answered.reduce((best, { fields }) => (epochSum(fields) > epochSum(best) ? fields : best), coordinator)
   const leader = leaderOf(reports, answered)
@@ -148,7 +149,7 @@ export function compareRegionMetadata(reports: ComparedRegion, formatters: Metad
   const fields = rowsOf(comparison)
   return {
     ...verdictOf(comparison, fields),
-    coordinatorState: shortState(coordinator),
+    coordinatorState: isFromStores ? undefined : shortState(coordinator),
     leaderStoreId: leader?.storeId,
     stores: replicas.map((replica) => ({
       storeId: replica.storeId,
@@ -156,7 +157,7 @@ export function compareRegionMetadata(reports: ComparedRegion, formatters: Metad
       answer: answerOf(replica),
       state: replica.fields?.state,
     })),
-    fields,
+    fields: isFromStores ? fields.map((row) => ({ ...row, coordinator: undefined })) : fields,
   }
 }
 
@@ -365,7 +366,9 @@ function verdictOf(comparison: Comparison, rows: readonly MetadataRow[]): Metada
   )
   const agreement = {
     agrees: true,
-    headline: text('regionMetadata.headline.agree', { count: replicas.length }),
+    headline: text(`regionMetadata.headline.${reports.isFromStores === true ? 'storesAgree' : 'agree'}`, {
+      count: replicas.length,
+    }),
     reason: text('regionMetadata.reason.agree'),
     concernedStoreIds: [],
   }
@@ -402,7 +405,7 @@ function findDefinitionMismatch(comparison: Comparison, rows: readonly MetadataR
     explainNotApplied,
   )
   const olderMap =
-    newest === reports.coordinator
+    newest === reports.coordinator || reports.isFromStores === true
       ? undefined
       : disagreement(
           text('regionMetadata.headline.coordinatorsBehind'),
@@ -412,7 +415,8 @@ function findDefinitionMismatch(comparison: Comparison, rows: readonly MetadataR
   const otherValue = verdictForStores(
     reports.replicas.filter((_, replicaIndex) => differingRow?.stores[replicaIndex]?.differs),
     comparison,
-    (namedStores) => text('regionMetadata.headline.otherValue', namedStores),
+    (namedStores) =>
+      text(`regionMetadata.headline.${reports.isFromStores === true ? 'otherRecord' : 'otherValue'}`, namedStores),
     () => text('regionMetadata.reason.otherValue', { field: differingRow?.label ?? '' }),
   )
   return olderRange ?? olderPeers ?? olderMap ?? otherValue
@@ -428,7 +432,7 @@ function findStateMismatch(comparison: Comparison): MetadataVerdict | undefined 
     () => text('regionMetadata.reason.otherState'),
   )
   const state = shortState(reports.coordinator)
-  if (storesVerdict !== undefined || state === 'NORMAL') return storesVerdict
+  if (storesVerdict !== undefined || state === 'NORMAL' || reports.isFromStores === true) return storesVerdict
   return disagreement(
     text('regionMetadata.headline.coordinatorsState', { state }),
     text('regionMetadata.reason.coordinatorsState'),
@@ -459,11 +463,12 @@ function findRaftMismatch(comparison: Comparison): MetadataVerdict | undefined {
     (namedStores) => text('regionMetadata.headline.otherLeader', namedStores),
     () => text('regionMetadata.reason.otherLeader', { leader: leaderName, term: String(term) }),
   )
-  const olderMap = namesOtherLeader(reports.coordinator)
-    ? disagreement(
-        text('regionMetadata.headline.coordinatorsLeader'),
-        text('regionMetadata.reason.coordinatorsLeader', { leader: leaderName }),
-      )
-    : undefined
+  const olderMap =
+    reports.isFromStores !== true && namesOtherLeader(reports.coordinator)
+      ? disagreement(
+          text('regionMetadata.headline.coordinatorsLeader'),
+          text('regionMetadata.reason.coordinatorsLeader', { leader: leaderName }),
+        )
+      : undefined
   return unreachableVerdict ?? laggingVerdict ?? otherLeader ?? olderMap
 }
