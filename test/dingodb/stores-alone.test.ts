@@ -9,6 +9,7 @@ import { RecordedCluster, statesOf } from './recorded-cluster'
 
 const FIRST_STORE = '10.0.0.101:20001'
 const ORDERS_REGION_ID = 1_055
+const CATALOGUE_REGION_IDS = [1_001, 1_002]
 
 async function open(options: FakeDingoDBOptions = {}) {
   const clock = new SimulatedClock({ epochMs: Date.UTC(2027, 0, 5, 3) })
@@ -94,9 +95,30 @@ describe('commands with the address of a store', () => {
     for (const region of cluster.regions.values()) Object.assign(region, { storeIds: [20_001], leaderStoreId: 20_001 })
     Object.assign(cluster.region(ORDERS_REGION_ID), { storeIds: [20_004], leaderStoreId: 20_004 })
     for (const command of ['scan --table SHOP.ORDERS', 'get a 1 2024-08-15 --table SHOP.ORDERS']) {
-      expect((await run(command)).stderr).toContain('CLIENT_INCOMPLETE_READ: None of the stores that answer')
+      expect((await run(command)).stderr).toContain('CLIENT_INCOMPLETE_READ: None of the stores that were read')
       expect((await run(command, `${FIRST_STORE},${cluster.store(20_004).address}`)).stderr).not.toContain('CLIENT_')
     }
+  })
+
+  it('notice a missing half of any split partition without the definition, and take no bounds as text', async () => {
+    const { cluster, run } = await open()
+    for (const id of CATALOGUE_REGION_IDS) cluster.regions.delete(id)
+    expect(await run('scan --table ORDERS')).toMatchObject({ status: 0 })
+    expect((await run('scan --table SHOP.ORDERS')).stderr).toContain('Did you mean 1006.ORDERS?')
+    expect((await run('scan 1 4 --table ORDERS')).stderr).toContain('The key type of ORDERS is unknown')
+    const rightHalf = cluster.region(ORDERS_REGION_ID + 1)
+    rightHalf.range = { ...rightHalf.range, start: Uint8Array.of(...rightHalf.range.start, 1) }
+    rightHalf.version = 2
+    expect((await run('scan --table ORDERS')).stderr).toContain('CLIENT_INCOMPLETE_READ')
+  })
+
+  it('report a store that answers but cannot be read, and wait for slow ones as long as --timeout says', async () => {
+    const { cluster, run, problems } = await open()
+    cluster.store(20_002).answers['GetRaftStatus'] = () => Promise.reject(new Error('It is broken.'))
+    expect(await problems()).toContain('store-not-read')
+    expect((await run('status', cluster.store(20_002).address)).stderr).toMatch(/No store could be read.*broken/)
+    cluster.store(20_001).delayMs = 4_000
+    expect(await run('region list --timeout 60000')).toMatchObject({ status: 0 })
   })
 
   it('take the newest record of a region, and do not present it as the word of the coordinators', async () => {

@@ -66,6 +66,8 @@ export interface CommandCluster {
   readonly reader: ClusterReader
   /** Reads the cluster's tables. With {@link withTable}, it may know only the table of `--table`. */
   readonly tables: TableReader
+  /** Tries the coordinators again, and then the stores. @throws the errors of connecting if none answers */
+  readonly reconnect: () => Promise<unknown>
 }
 
 type WithClientArguments<Result> = readonly [
@@ -119,7 +121,8 @@ async function runWithClient<Result>(
       () => void discoverCoordinators(client, ended.signal),
     )
     const isDiagnostic = subject === 'health' && savedCluster === undefined
-    const hasOtherWayIn = readOnly && savedCluster === undefined && (options.flag('node') || knownStores.length > 0)
+    const hasOtherWayIn = () =>
+      readOnly && savedCluster === undefined && (options.flag('node') || knownStores.length > 0)
     const { signal } = context
     let tag = savedCluster?.versionTag
     let tableReader: TableReader | undefined
@@ -133,7 +136,7 @@ async function runWithClient<Result>(
       const named = tableRequest && (await unlessInterrupted(tableRequest, context.signal))
       if (knownConnection !== undefined) await checkFingerprint(client, knownConnection)
       // The reader would wait much longer for a leader, because its answers can be large.
-      if (isDiagnostic || (named === undefined && hasOtherWayIn)) await client.inspection.coordinatorMap({ signal })
+      if (isDiagnostic || (named === undefined && hasOtherWayIn())) await client.inspection.coordinatorMap({ signal })
       if (context.knownNodes !== undefined && (cachedNodes === undefined || isDiagnostic)) {
         const [stores] = await Promise.all([discoverStores(client, signal), discoverCoordinators(client, signal)])
         knownStores = stores ?? knownStores
@@ -142,19 +145,23 @@ async function runWithClient<Result>(
     }
     const reachStores = async (thrown: unknown): Promise<undefined> => {
       if (!readOnly || savedCluster !== undefined || !(thrown instanceof SandboxError)) throw thrown
-      const failure = hasOtherWayIn ? await explainOutage(client, thrown, client.knownCoordinators, signal) : thrown
+      const failure = hasOtherWayIn() ? await explainOutage(client, thrown, client.knownCoordinators, signal) : thrown
       const known = { coordinators: client.knownCoordinators, stores: knownStores }
       const stores = await fallBackToStores(client, failure, known).catch((error: unknown) => {
         throw error === failure ? thrown : error
       })
       knownStores = knownStoresOf(stores)
       tag = await client.inspection.versionTag({ signal })
-      // A diagnosis says this among its findings.
-      if (!isDiagnostic) context.output.note(english(STORES_ALONE_NOTE))
+    }
+    const reconnect = () => {
+      client.readFromCoordinators()
+      return reachCoordinators().catch(reachStores)
     }
     const run = async () => {
       await tunnel?.ready()
-      const named = await reachCoordinators().catch(reachStores)
+      const named = await reconnect()
+      // A diagnosis says this among its findings.
+      if (client.outage !== undefined && !isDiagnostic) context.output.note(english(STORES_ALONE_NOTE))
       const remoteSettings = {
         timeZone: knownConnection?.timeZone,
         savedAtMs: savedCluster?.savedAtMs,
@@ -168,7 +175,7 @@ async function runWithClient<Result>(
       )
       const tables = named === undefined ? reader : { client: () => client, catalogue: () => Promise.resolve(named) }
       tableReader = tables
-      return action(client, { connection, reader, tables })
+      return action(client, { connection, reader, tables, reconnect })
     }
     try {
       // An interrupted write must report whether it took effect.

@@ -13,6 +13,7 @@ import { RegionClient } from './regions/region-client'
 import { SchedulingClient } from './scheduling-client'
 import { StoreClient } from './store-client'
 import { StoresAlone, type StoresAloneOptions } from './stores-alone/stores-alone'
+import { surveyStores, type StoreAddress } from './stores-alone/survey-stores'
 import { TableClient } from './table-client'
 import { TransactionalReads } from './transactional-reads'
 import { TransactionClient } from './transactions/transaction-client'
@@ -123,7 +124,9 @@ export class ClusterClient {
    * table definitions and jobs then fail with CLIENT_NEEDS_COORDINATORS.
    */
   readFromStores(options: StoresAloneOptions): void {
-    this.#setStoresAlone(new StoresAlone(options, (address) => this.inspection.node(address), this.clock))
+    const survey = (firstStores: readonly StoreAddress[]) =>
+      surveyStores((address) => this.inspection.node(address), firstStores, this.clock, this.#options.timeoutMs)
+    this.#setStoresAlone(new StoresAlone(options, survey, this.clock))
   }
 
   /** Ends {@link readFromStores}. */

@@ -39,6 +39,11 @@ export const problemsZhCN = {
     effect: '没有 Coordinator，就无法根据心跳判断 Store 是已停机，还是仅从本机无法访问。',
     advice: '请检查其进程是否在运行。如果在运行，请指定从本机可用的地址，或使用隧道：{route}。',
   },
+  'store-not-read': {
+    title: '无法读取 {count} 个 Store 的记录',
+    effect: '其他 Store 上没有的 Region 不会显示在这里。',
+    advice: '请等该 Store 不太繁忙时重试，并查看它的日志。',
+  },
   'store-offline': {
     title: '{count} 个 Store 没有应答',
     effect: 'Coordinator 收不到其心跳。',

@@ -8,6 +8,7 @@ export type NodeProblem =
   | 'no-coordinator'
   | 'stores-alone'
   | 'store-silent'
+  | 'store-not-read'
   | 'disk-full'
   | 'store-offline'
   | 'store-stopped'
@@ -102,6 +103,11 @@ const en = {
     effect: 'Without the coordinators, no heartbeat shows whether a store is down or only out of reach from here.',
     advice:
       'Check whether its process is running. If it is, give an address that works from here, or use a tunnel: {route}.',
+  },
+  'store-not-read': {
+    title: 'The records of {count} store could not be read | The records of {count} stores could not be read',
+    effect: 'Regions that no other store has are missing here.',
+    advice: 'Try again when the store is less busy, and check its log.',
   },
   'store-offline': {
     title: '{count} store does not answer | {count} stores do not answer',

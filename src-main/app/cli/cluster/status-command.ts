@@ -69,7 +69,7 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, context:
       away: !answers,
       ...ownReport(address),
     })),
-    blockedJobs: jobSummaries.filter(({ missingStoreIds }) => missingStoreIds.length > 0),
+    blockedJobs: maps.outage ? null : jobSummaries.filter(({ missingStoreIds }) => missingStoreIds.length > 0),
     stores: stores.map((store) => {
       const { answers = false, silence, isOtherNode = false, serverAddress = '' } = storeViews.get(store.id) ?? {}
       const status = { ...storeStatus(store, replicaCounts, leaderCounts), engine: engines?.get(store.id) }
@@ -176,7 +176,7 @@ function formatStatus(
     ...storeTables,
     ...versionLines([...coordinators, ...stores]),
     `Regions: ${states.join(', ') || 'none'}; ${regions.withoutLeader} without a leader, ${regions.degraded} degraded`,
-    ...blockedJobs.map((job) => describeBlockedJob(job, nodes)),
+    ...(blockedJobs ?? []).map((job) => describeBlockedJob(job, nodes)),
     ...(findings.some(({ problem }) => problem === 'stores-alone') ? [] : [QUICK_CHECK_NOTE]),
   ].join('\n')
 }

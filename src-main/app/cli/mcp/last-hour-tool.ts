@@ -1,4 +1,6 @@
+import { SerialQueue } from '#base/queues'
 import { pluralize } from '#base/strings/pluralize'
+import { namesCoordinators } from '#database/client/common/coordinator-outage'
 import { isSandboxVersion } from '#database/client/inspection-client'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import { NodeNames } from '#database/model/node-names'
@@ -25,13 +27,15 @@ export class LastHourPoller {
   readonly #context: CommandContext
   readonly #options: ParsedOptions
   #connection: Promise<Refresh> | undefined
+  /** Each refresh can change the client between the coordinators and the stores, so they take turns. */
+  readonly #refreshes = new SerialQueue()
   /** A promise that resolves when the connection is closed. */
   whenClosed: Promise<unknown> = Promise.resolve()
   /** The names of the nodes at the last poll. */
   nodeNames = new NodeNames(false)
 
   constructor(context: CommandContext, options: ParsedOptions) {
-    this.#context = { ...context, output: { ...context.output, progress: () => undefined } }
+    this.#context = { ...context, knownNodes: new Map(), output: { ...context.output, progress: () => undefined } }
     this.#options = options
   }
 
@@ -45,7 +49,8 @@ export class LastHourPoller {
    * @throws the errors of {@link withClient} if the cluster has never been reached.
    */
   async refresh(): Promise<LastHour | undefined> {
-    return (await (this.#connection ??= this.#connect()))()
+    const refresh = await (this.#connection ??= this.#connect())
+    return this.#refreshes.run(refresh)
   }
 
   async #poll(): Promise<void> {
@@ -63,12 +68,16 @@ export class LastHourPoller {
   #connect(): Promise<Refresh> {
     const { signal } = this.#context
     return new Promise((resolve, reject) => {
-      this.whenClosed = withClient(this.#context, this.#options, 'reads', (client, { reader }) => {
+      this.whenClosed = withClient(this.#context, this.#options, 'reads', (client, { reader, reconnect }) => {
         const overviews = new OverviewReader(reader)
-        const pingCoordinators = () =>
+        const ping = () =>
           client.inspection.coordinatorMap({ signal, timeoutMs: CHECK_TIMEOUT_MS }).then(Boolean, () => false)
+        const check = async () => {
+          const awaitsCoordinators = client.outage !== undefined && namesCoordinators(client.outage)
+          return (!awaitsCoordinators && (await ping())) || reconnect().then(ping, () => false)
+        }
         resolve(async () => {
-          if (await overviews.lastHour.recordCheck(pingCoordinators)) await overviews.read()
+          if (await overviews.lastHour.recordCheck(check)) await overviews.read()
           this.nodeNames = reader.nodeNames
           return overviews.lastHour.view()
         })

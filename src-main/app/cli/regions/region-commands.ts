@@ -259,7 +259,7 @@ export async function findRegion(client: ClusterClient, regionId: number, signal
 
 /** Creates the CLIENT_NOT_FOUND error for a region, with a hint on how to list the regions. */
 export function regionNotFound({ outage }: ClusterClient, regionId: number, cause?: SandboxError): SandboxError {
-  const message = `${outage ? 'The stores that answer have' : 'The cluster has'} no region ${regionId}. See "region list".`
+  const message = `${outage ? 'The stores that were read have' : 'The cluster has'} no region ${regionId}. See "region list".`
   return new SandboxError('CLIENT_NOT_FOUND', message, { details: { regionId }, cause })
 }
 

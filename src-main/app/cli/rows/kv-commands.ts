@@ -16,7 +16,7 @@ import { withTable } from '../connection'
 import { clusterOptions, usageError, writingOptions, type Option, type ParsedOptions } from '../options'
 import { tableFinder, findSelectedVectorTable } from '../tables/find-table'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
-import { rowJson, shortCell, decodeNamedCells, type NamedCells } from '../tables/table-rows'
+import { noteUnknownColumns, rowJson, shortCell, decodeNamedCells, type NamedCells } from '../tables/table-rows'
 import { hexOption, keyOptions, resolveKeyCodec, previewBytes, type UserKeyCodec } from './byte-arguments'
 import { hasRawKey, readKeyArguments, readPairArguments, readRowArgument } from './row-arguments'
 
@@ -130,6 +130,7 @@ If the columns are unknown, as without coordinators, KEY is tried as text, INTEG
         const shown = found && file === undefined ? content : {}
         await context.output.write(jsonLine({ key: bytesJson(key), storeKey: bytesJson(storeKey), found, ...shown }))
       } else if (found && file === undefined) {
+        noteUnknownColumns(codec.table, context.output)
         if (row !== undefined) await context.output.write(await rowText(row))
         else if (options.flag('hex')) await context.output.write(bytesToHex(value))
         else await context.output.write(lacksDefinition ? textOfBytes(value) : value)

@@ -19,6 +19,7 @@ import { tableFinder } from '../tables/find-table'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
 import {
   firstColumnPrefix,
+  noteUnknownColumns,
   rowJson,
   shortCell,
   decodeNamedCells,
@@ -80,10 +81,7 @@ In a vector table, START and END are ids.`,
         : await resolveKeyCodec(tables, options, signal, tableFinder(output))
       // With --hex, rows are printed as raw pairs.
       const table = options.flag('hex') ? undefined : codec.table
-      if (table?.source === 'regions')
-        output.note(
-          printableLine(`The columns of ${table.name} are unknown, so its keys and values are taken as bytes.`),
-        )
+      noteUnknownColumns(table, output)
       const keysOnly = options.flag('keys') || options.flag('count')
       let count = 0
       let lines = ''
@@ -161,6 +159,8 @@ function scanRanges(options: ParsedOptions, { keys, table }: UserKeyCodec, outpu
   const prefixArgument = options.text('prefix')
   if (prefixArgument !== undefined && startArgument !== undefined)
     throw usageError('--prefix cannot be combined with START and END')
+  if (table?.source === 'regions' && !options.flag('hex') && (startArgument ?? prefixArgument) !== undefined)
+    throw usageError(`The key type of ${table.name} is unknown`, 'Give the range as bytes with --hex, or omit it')
   const rowFormat = options.flag('hex') ? undefined : table?.rows
   if (prefixArgument !== undefined) {
     const starts =

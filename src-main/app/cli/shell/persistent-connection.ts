@@ -35,8 +35,6 @@ export class PersistentConnection {
         this.#clients.set(key, clientPromise)
         const client = await clientPromise
         client.isReadOnly = options.readOnly
-        // Each command tries the coordinators first.
-        client.readFromCoordinators()
         return client
       },
       access: access && {

@@ -139,6 +139,10 @@ async function matchTables(...[reader, name, schema, signal]: TableQuery) {
   let advice = 'See "table list".'
   const suggestions = [
     ...similar,
+    // Regions name only the id of their schema.
+    ...all.filter(
+      (table) => table.source === 'regions' && !similar.includes(table) && wanted.endsWith(`.${table.name}`),
+    ),
     ...(similar.length > 0 ? [] : all.filter((table) => table.tenant !== undefined && endsWithName(table, wanted))),
     ...catalogue.vectorTables.filter((table) => table.name.toUpperCase() === name.toUpperCase()),
   ]
@@ -149,7 +153,7 @@ async function matchTables(...[reader, name, schema, signal]: TableQuery) {
   const details = { table: name, ...(schema !== undefined && { schema }) }
   const missing = new SandboxError(
     'CLIENT_NOT_FOUND',
-    `${reader.client().outage ? 'The stores that answer have' : 'There is'} no table ${wanted}. ${advice}`,
+    `${reader.client().outage ? 'The stores that were read have' : 'There is'} no table ${wanted}. ${advice}`,
     { details },
   )
   return { exact, similar, missing, hasSqlTables: all.some(({ source }) => source !== 'coordinator') }

@@ -1,3 +1,4 @@
+import { printableLine } from '#base/strings/visible-text'
 import type { DefinedTable } from '#database/client/cluster-client'
 import { codecForNewRows, PARTITION_PREFIX_LENGTH } from '#database/client/table-description'
 import { cellText, type Cell } from '#database/model/rows/cells'
@@ -8,6 +9,7 @@ import { isVisibleColumn, isSortedAsText, type RowFormat } from '#database/model
 import { rowView } from '#tools/inspection/keys/row-view'
 import { cellJson } from '#tools/inspection/row-files/common/row-json'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
+import type { Output } from '../command'
 import { usageError } from '../options'
 import { previewBytes } from '../rows/byte-arguments'
 import { fullName } from './find-table'
@@ -42,6 +44,12 @@ export const textOrderNote = (table: DefinedTable, rowFormat: RowFormat | undefi
   isSortedAsText(rowFormat, codecForNewRows(table.definition))
     ? `DingoDB sorts the keys of ${fullName(table)} as text, so 10.00 comes before 5.00.`
     : undefined
+
+/** Says why rows are not decoded if only the regions of their table are known. */
+export function noteUnknownColumns(table: CatalogueTable | undefined, output: Pick<Output, 'note'>): void {
+  if (table?.source !== 'regions') return
+  output.note(`The columns of ${printableLine(table.name)} are unknown. Bytes that are not text are printed in hex.`)
+}
 
 /** Decodes a pair into its visible cells, or without `value` into its key columns. Returns undefined if it is not a row. */
 export function decodeNamedCells(

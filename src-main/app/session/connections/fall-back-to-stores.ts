@@ -59,6 +59,9 @@ export async function fallBackToStores(
     return await client.inspection.stores()
   } catch (thrown) {
     client.readFromCoordinators()
-    throw SandboxError.is(thrown, 'RPC_UNAVAILABLE') ? failure : thrown
+    if (!SandboxError.is(thrown, 'RPC_FAILED')) throw thrown
+    // A user who has entered a store needs that store's error, not the news that it is no coordinator.
+    const isStoreEntered = SandboxError.from(failure).details['reason'] === 'not-a-coordinator'
+    throw isStoreEntered && thrown.cause !== undefined ? thrown : failure
   }
 }

@@ -3,7 +3,7 @@ import { Emitter } from '#base/emitter'
 import type { PageFailure, WebPage } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { ClusterClient } from '#database/client/cluster-client'
-import { namesCoordinators } from '#database/client/common/coordinator-outage'
+import { namesCoordinators, needsCoordinatorsError } from '#database/client/common/coordinator-outage'
 import { formatLocation } from '#database/client/regions/region-route'
 import type { StoresAloneOptions } from '#database/client/stores-alone/stores-alone'
 import type { KnownStore, Store } from '#database/model/store'
@@ -82,6 +82,8 @@ export class RemoteCluster implements ExternalCluster {
   /** The monotonic time of the last response from a coordinator. */
   #lastResponseAtMs = Number.NEGATIVE_INFINITY
   #isClosed = false
+  /** Whether the last coordinators that answered were those of another cluster. Its stores cannot show that. */
+  #isOtherCluster = false
   #failedLogins = 0
   /** The earliest monotonic time at which to log in again. */
   #nextLoginAtMs = Number.NEGATIVE_INFINITY
@@ -92,10 +94,10 @@ export class RemoteCluster implements ExternalCluster {
    */
   static async connect(parts: RouteParts, settings: RemoteConnection): Promise<RemoteCluster> {
     const contact = await reachCluster(parts, settings, { coordinators: [], stores: settings.knownStores ?? [] })
-    const error = fingerprintMismatch(settings.fingerprint, contact.stores, settings.name)
-    if (error === undefined) return new RemoteCluster(parts, settings, contact)
+    if (mayBeSameCluster(settings.fingerprint, fingerprintOf(contact.stores)))
+      return new RemoteCluster(parts, settings, contact)
     await contact.route.close()
-    throw error
+    throw differentClusterError(settings.name)
   }
 
   private constructor(parts: RouteParts, settings: RemoteConnection, contact: ReachedCluster) {
@@ -272,6 +274,7 @@ export class RemoteCluster implements ExternalCluster {
     this.#setFallback(contact.fallback)
     this.#disconnectReason = undefined
     this.#changes.fire()
+    if (!this.#answersInspection) void this.#probeInspection(contact.stores)
   }
 
   #setFallback(fallback: StoresAloneOptions | undefined): void {
@@ -281,10 +284,10 @@ export class RemoteCluster implements ExternalCluster {
   }
 
   #verifyFingerprint(stores: readonly Store[]): SandboxError | undefined {
-    const error = fingerprintMismatch(this.#fingerprint, stores, this.#settings.name)
-    if (error !== undefined) return error
     // The stores alone do not know when they were created, so they give no fingerprint.
     const fingerprint = fingerprintOf(stores)
+    if (fingerprint.length > 0) this.#isOtherCluster = !mayBeSameCluster(this.#fingerprint, fingerprint)
+    if (this.#isOtherCluster) return differentClusterError(this.#settings.name)
     if (fingerprint.length > 0) this.#fingerprint = fingerprint
     this.#knownStores = knownStoresOf(stores)
     return undefined
@@ -311,6 +314,8 @@ export class RemoteCluster implements ExternalCluster {
           }
           const isConfidential = this.#route.hasSecrets && needsSecret(method.parent)
           if (isConfidential || mayWrite(`${method.parent.typeName}.${method.name}`, request)) {
+            // Only the coordinators can confirm that the node belongs to this cluster.
+            if (this.#fallback !== undefined) throw needsCoordinatorsError()
             const announced = options?.announcedAddress ?? address
             return this.#checkedConnections.call({ address, announced }, method, request, options)
           }
@@ -364,6 +369,3 @@ export class RemoteCluster implements ExternalCluster {
     if (this.#answersInspection && !this.#isClosed) this.#changes.fire()
   }
 }
-
-const fingerprintMismatch = (known: Fingerprint, stores: readonly Store[], name: string): SandboxError | undefined =>
-  mayBeSameCluster(known, fingerprintOf(stores)) ? undefined : differentClusterError(name)

@@ -12,8 +12,13 @@ export type CoordinatorOutage = Readonly<{
   knowsAll: boolean
   /** The address of a coordinator that still claims to be the leader, although it reaches no majority. */
   claimant?: string
-  /** Whether the stores are read instead, so that their state is known. */
-  areStoresRead?: boolean
+  /** Set if the stores are read instead, so that their state is known. */
+  fromStores?: {
+    /** The stores that answer, but whose records could not be read. */
+    readonly unreadStoreIds: readonly number[]
+    /** Whether the silent addresses may be those of stores, because the user has entered them together with stores. */
+    readonly mayBeStores: boolean
+  }
 }>
 
 /** Returns the outage behind an error, or undefined if it has another cause or the coordinators were not probed. */
@@ -49,11 +54,15 @@ const addressParameters = (addresses: readonly string[]) => ({
 })
 
 /** Describes an outage: which coordinators respond, what fails as a result, and what to do. */
-export function describeOutage({ answering, silent, knowsAll, claimant, areStoresRead }: CoordinatorOutage) {
-  const unknownState = areStoresRead === true ? [] : [text('conditions.outage.unknown')]
+export function describeOutage({ answering, silent, knowsAll, claimant, fromStores }: CoordinatorOutage) {
+  const unknownState = fromStores ? [] : [text('conditions.outage.unknown')]
   const effect: Text[] = []
   if (answering.length > 0) effect.push(text('conditions.outage.answering', addressParameters(answering)))
   if (silent.length > 0) effect.push(text('conditions.outage.silent', addressParameters(silent)))
+  if (answering.length === 0 && fromStores?.mayBeStores === true) {
+    effect.push(text('conditions.outage.roleUnknown'), text('conditions.outage.ifDown'))
+    return { title: text('conditions.outage.onlyStores'), effect, advice: [text('conditions.outage.reachNodes')] }
+  }
   if (answering.length === 0) {
     pushAll(effect, [text('conditions.outage.ifDown'), ...unknownState])
     return { title: text('conditions.outage.noAnswer'), effect, advice: [text('conditions.outage.reach')] }

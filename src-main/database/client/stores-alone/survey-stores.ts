@@ -17,6 +17,7 @@ import { errnoOf } from '#database/rpc/errors/dingo-error'
 import type { NodeIdentity } from '#database/rpc/messages/node-identity'
 import { addressOfPeer } from '#database/rpc/messages/peer-name'
 import { keyRangeOf } from '#database/rpc/messages/region'
+import { text } from '#locales/database/text'
 import {
   RaftNodeState,
   StorageEngine,
@@ -73,10 +74,12 @@ export interface Survey {
   readonly regions: readonly SurveyedRegion[]
   /** The store that answered at each `host:port`, which can differ from the address that it announces. */
   readonly identities: ReadonlyMap<string, NodeIdentity>
+  /** The error of each `host:port` that could not be read. */
+  readonly failures: ReadonlyMap<string, SandboxError>
 }
 
-const IDENTITY_TIMEOUT_MS = 2_000
-const READ_TIMEOUT_MS = 10_000
+const IDENTITY_TIMEOUT_MS = 3_000
+const MIN_READ_TIMEOUT_MS = 10_000
 const MAX_CONCURRENT_STORES = 16
 /** Records can name any number of peers, and each costs a connection. */
 const MAX_STORES = 1_000
@@ -90,38 +93,46 @@ const rolesByName: Partial<Record<NodeIdentity['role'], StoreRole>> = {
 
 /**
  * Reads the given stores, and all that their records lead to. The result leaves out stores that do not answer.
+ * @param timeoutMs the time in which a store must say who it is. Its records get at least 10 s.
  * @throws SandboxError CLIENT_TOO_LARGE, CLIENT_CLOSED
  */
 export async function surveyStores(
   nodeAt: (address: string) => NodeInspection,
   firstStores: readonly StoreAddress[],
   clock: Clock,
+  timeoutMs = IDENTITY_TIMEOUT_MS,
 ): Promise<Survey> {
   const budget = new Budget('replicas')
   const storeBudget = new Budget('stores', { entries: MAX_STORES })
   const semaphore = new Semaphore(MAX_CONCURRENT_STORES)
   const askedAddresses = new Set<string>()
   const foundIds = new Set<number>()
+  const failures = new Map<string, SandboxError>()
   const identities = new Map<string, NodeIdentity>()
   const stores: SurveyedStore[] = []
 
   async function identifyAndRead({ address, id }: StoreAddress): Promise<SurveyedStore | undefined> {
     storeBudget.check()
     const node = nodeAt(address)
-    const identity = await node.nodeInfo({ timeoutMs: IDENTITY_TIMEOUT_MS })
+    const identity = await node.nodeInfo({ timeoutMs })
     const role = identity && rolesByName[identity.role]
     if (identity === undefined || role === undefined || identity.id !== (id ?? identity.id)) return undefined
     identities.set(address, identity)
     if (foundIds.has(identity.id)) return undefined
     foundIds.add(identity.id)
-    return readStore(node, identity, role, { timeoutMs: READ_TIMEOUT_MS, budget })
+    return readStore(node, identity, role, { timeoutMs: Math.max(timeoutMs, MIN_READ_TIMEOUT_MS), budget })
   }
 
   async function visit(target: StoreAddress): Promise<void> {
     if (askedAddresses.has(target.address) || (target.id !== undefined && foundIds.has(target.id))) return
     askedAddresses.add(target.address)
     storeBudget.take(0)
-    const store = await semaphore.run(() => identifyAndRead(target)).catch(ignoreFailedCall)
+    const store = await semaphore
+      .run(() => identifyAndRead(target))
+      .catch((thrown: unknown): undefined => {
+        ignoreFailedCall(thrown)
+        failures.set(target.address, SandboxError.from(thrown))
+      })
     if (store === undefined) return
     stores.push(store)
     await Promise.all(peerAddressesOf(store).map(visit))
@@ -129,7 +140,7 @@ export async function surveyStores(
 
   await Promise.all(firstStores.map(visit))
   stores.sort((left, right) => left.identity.id - right.identity.id)
-  return { stores, identities, regions: await mergeReplicas(stores, clock) }
+  return { stores, identities, failures, regions: await mergeReplicas(stores, clock) }
 }
 
 /** Drops the error of one store, so that the others can be read. What it has not said stays unknown. */
@@ -159,7 +170,7 @@ async function readStore(
   identity: NodeIdentity,
   role: StoreRole,
   options: OperationOptions,
-): Promise<SurveyedStore | undefined> {
+): Promise<SurveyedStore> {
   const [{ regionMetaDetails, responseInfo }, versionTag = '', ofStore, ofRegions] = await Promise.all([
     node.debug(DebugType.STORE_REGION_META_DETAILS, [], options),
     node.versionTag(role, options).catch(ignoreFailedCall),
@@ -167,7 +178,8 @@ async function readStore(
     node.debug(DebugType.STORE_REGION_METRICS, [], options).catch(ignoreFailedCall),
   ])
   // An answer of 0 bytes means an internal error, not a store without regions.
-  if (regionMetaDetails === undefined && responseInfo === undefined) return undefined
+  if (regionMetaDetails === undefined && responseInfo === undefined)
+    throw new SandboxError('RPC_FAILED', text('requestErrors.emptyAnswer', { address: node.address }))
   const records = (regionMetaDetails?.regions ?? []).filter(({ state }) => !deletedStates.has(state))
   const raftIds = records.filter((record) => usesRaft(record) && !isTombstone(record)).map(({ id }) => Number(id))
   const statuses: RaftStatusEntry[] = []

@@ -88,6 +88,9 @@ export const en = {
     connect:
       'Check that more than half of the coordinators are running and can reach each other at their Raft addresses.',
     reach: 'Start the coordinators. If they are running, check the addresses and the network from this machine.',
+    onlyStores: 'Of the given nodes, only stores answer',
+    roleUnknown: 'A node that does not answer can be a coordinator or a store.',
+    reachNodes: 'Start the nodes that do not answer. If they are running, check their addresses and the network.',
     nameAll: 'To see which ones are down, give the addresses of all coordinators.',
   },
   timestamps: {

@@ -83,6 +83,9 @@ export const zhCN: Texts<typeof en> = {
     start: '请启动或恢复没有应答的 Coordinator，并查看它们的日志。必须有过半数在运行。',
     connect: '请确认过半数的 Coordinator 在运行，并且能通过 Raft 地址互相访问。',
     reach: '请启动 Coordinator。如果它们在运行，请检查地址以及本机到它们的网络。',
+    onlyStores: '给定的节点中只有 Store 应答',
+    roleUnknown: '没有应答的节点可能是 Coordinator，也可能是 Store。',
+    reachNodes: '请启动没有应答的节点。如果它们在运行，请检查地址和网络。',
     nameAll: '要查看哪些已停机，请提供所有 Coordinator 的地址。',
   },
   timestamps: {

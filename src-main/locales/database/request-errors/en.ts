@@ -24,8 +24,8 @@ export const en = {
   needsCoordinators: 'This needs the coordinators, but only the stores are being read.',
   noCopyFromStores:
     'Without the coordinators, a table cannot be exported: regions may be missing, and the rows would not be one snapshot.',
-  notOnFoundStores: 'None of the stores that answer has a region for the key {key}, so its rows are unknown.',
-  noStoreAnswers: 'No store answers.',
+  notOnFoundStores: 'None of the stores that were read has a region for the key {key}, so its rows are unknown.',
+  noStoreRead: 'No store could be read.',
   noCoordinator: 'Cannot reach any coordinator at {addresses}.',
   noCoordinatorLeader: 'The coordinators have no leader.',
   lastAnswer: 'The last answer was: {reason}',

@@ -25,8 +25,8 @@ export const zhCN: Texts<typeof en> = {
 
   needsCoordinators: '此操作需要 Coordinator，但目前只在读取 Store。',
   noCopyFromStores: '没有 Coordinator 时无法导出表：可能缺少 Region，各行也不属于同一个快照。',
-  notOnFoundStores: '有应答的 Store 都没有包含 key {key} 的 Region，因此这些行未知。',
-  noStoreAnswers: '没有任何 Store 应答。',
+  notOnFoundStores: '已读取的 Store 都没有包含 key {key} 的 Region，因此这些行未知。',
+  noStoreRead: '无法读取任何 Store。',
   noCoordinator: '无法连接任何 Coordinator：{addresses}。',
   noCoordinatorLeader: 'Coordinator 没有 leader。',
   lastAnswer: '最后的应答是：{reason}',

@@ -208,7 +208,11 @@ const REGION_NAME_PATTERN = /^[TI]_[^_]+_(.+)_part_\d+(?:\[\d+\])?$/
  * Derives tables from their regions: names and partitions, but no columns.
  * @param isListed identifies the tables to leave out, because their definitions are known
  */
-export function tablesOfRegions(regions: readonly Region[], isListed: (tableId: number) => boolean): TableList {
+export function tablesOfRegions(
+  regions: readonly Region[],
+  isListed: (tableId: number) => boolean,
+  hasAllRegions = true,
+): TableList {
   const unlistedRegions = regions.filter((region) => !isListed(listedTableIdOf(region)))
   const schemas = new Map<number, ListedSchema>()
   const tablesById = new Map<number, DefinedTable & { readonly parentId: number }>()
@@ -217,9 +221,9 @@ export function tablesOfRegions(regions: readonly Region[], isListed: (tableId: 
     const [, name] = REGION_NAME_PATTERN.exec(regionName) ?? []
     if (name === undefined || ownerId === 0) continue
     const vectorIndex = ownerRegions[0]?.vectorIndex
-    const partitions = (vectorIndex ? mergePartitionRanges(ownerRegions) : wholePartitionsOf(ownerRegions)).map(
-      partitionMessage,
-    )
+    const partitions = (hasAllRegions || vectorIndex ? mergePartitionRanges : wholePartitionsOf)(ownerRegions)
+      .sort((left, right) => left.partitionId - right.partitionId)
+      .map(partitionMessage)
     const { peers = [], storeEngine = 'STORE_ENG_RAFT_STORE' } = ownerRegions[0] ?? {}
     const definition = messageOf(TableDefinitionSchema, { name, replica: peers.length, tablePartition: { partitions } })
     definition.storeEngine = enumValue(StorageEngine, storeEngine)
@@ -254,16 +258,17 @@ const mergePartitionRanges = (regions: readonly Region[]): TablePartition[] =>
   }))
 
 /**
- * Returns the partitions of a table's regions, including the keys of regions that may be missing at their ends. Only
- * the first partition is sure to begin at its prefix: the SQL layer begins the others at their boundaries.
+ * Returns the partitions of a table of which regions may be missing, so that a read notices these. A partition can
+ * begin after its prefix, at a boundary, but only a region that was never split proves that.
  */
 const wholePartitionsOf = (regions: readonly Region[]): TablePartition[] =>
-  mergePartitionRanges(regions)
-    .sort((left, right) => left.partitionId - right.partitionId)
-    .map(({ partitionId, range: { start, end } }, position) => {
-      const prefix = start.subarray(0, PARTITION_PREFIX_LENGTH)
-      return { partitionId, range: { start: position === 0 ? prefix : start, end: endOfPrefix(prefix) ?? end } }
-    })
+  mergePartitionRanges(
+    regions.map((region) => {
+      if (region.epoch.version <= 1) return region
+      const prefix = region.range.start.subarray(0, PARTITION_PREFIX_LENGTH)
+      return { ...region, range: { start: prefix, end: endOfPrefix(prefix) ?? region.range.end } }
+    }),
+  )
 
 /** Whether a region is like those that the SQL layer creates for a vector index. */
 export const isSqlVectorRegion = ({ vectorIndex, range, state }: RegionEntry): boolean =>

@@ -54,5 +54,5 @@ export async function readUnlistedTables(
   // The caller reports that tables may be missing.
   const regions = await readRegionMap(client, { timeoutMs, onLeftOut: () => undefined })
   const entries = regions.map(({ entry }) => entry).filter((entry) => !lacksKeys(entry))
-  return tablesOfRegions(entries, (tableId) => tableIds.has(tableId))
+  return tablesOfRegions(entries, (tableId) => tableIds.has(tableId), client.outage === undefined)
 }

@@ -60,6 +60,20 @@ describe('other outages of the coordinators', () => {
     expect(await clock.finish(ask('last_hour'))).toContain('ongoing: The coordinators have no majority')
   })
 
+  it('do not keep the last hour from watching the stores, and end in it when the coordinators return', async () => {
+    const { clock, cluster, line } = await setUp()
+    const { ask } = await connectAssistant(line)
+    await clock.finish(ask('last_hour'))
+    for (const node of [...cluster.coordinators, cluster.store(20_003)]) await cluster.stop(node)
+    await clock.advance(10_000)
+    const during = await clock.finish(ask('last_hour'))
+    expect(during).toMatch(/ongoing: .*20003/)
+    expect(during).toMatch(/ongoing: .*coordinator/)
+    for (const node of cluster.coordinators) await cluster.start(node)
+    await clock.advance(10_000)
+    expect(await clock.finish(ask('last_hour'))).not.toMatch(/ongoing: .*coordinator/)
+  })
+
   it('are an error if all answer, but the leader reaches none of the others', async () => {
     const { cluster, run } = await setUp()
     for (const each of cluster.coordinators) each.reachesPeers = each === cluster.leaderOf('meta')

@@ -81,6 +81,8 @@ describe('an open connection', () => {
     await world.run(world.host.startNode(COORDINATOR_ID))
     await world.until(async () => !(await remote.check()))
     expect(remote.view.error?.code).toBe('CLUSTER_NOT_THE_SAME')
+    await killCoordinator()
+    expect(await world.run(remote.check())).toBe(false)
   })
 
   it('continues with the other stores when the entered one dies, and reconnects when none is left', async () => {

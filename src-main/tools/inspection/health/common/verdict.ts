@@ -170,6 +170,7 @@ function findStoreProblems({ overview, comparison }: Evidence): FoundProblem[] {
     const error = readErrorByStore.get(storeId)
     // Only heartbeats show whether a store is down or out of reach.
     if (overview.outage !== undefined && !answers) return 'store-silent'
+    if (overview.outage?.fromStores?.unreadStoreIds.includes(storeId) === true) return 'store-not-read'
     if (state === 'STORE_OFFLINE' || (state !== 'STORE_NORMAL' && !answers)) return 'store-offline'
     if (isOtherNode === true || error?.code === 'NODE_NOT_THE_SAME') return 'other-node'
     if (answers && error !== undefined) return 'store-not-compared'
