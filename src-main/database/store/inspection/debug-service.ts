@@ -104,11 +104,11 @@ function createDebugHandlers(
   context: InspectionContext,
 ): Readonly<Partial<Record<DebugType, (request: DebugRequest) => DebugResult | Promise<DebugResult>>>> {
   const { storage, server, report, meta, controller, timestamps, garbage } = context
-  /**
-   * Returns the regions that a request names, or all if it names none.
-   * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND
-   */
-  const requestedRegions = ({ regionIds }: DebugRequest) => selectRegions(context.regions, regionIds)
+  /** Returns the regions that a request names, or all if it names none. Like DingoDB, it skips unknown ones. */
+  const requestedRegions = ({ regionIds }: DebugRequest) =>
+    regionIds.length === 0
+      ? context.regions.list()
+      : [...new Set(regionIds)].flatMap((id) => context.regions.find(Number(id)) ?? [])
   const isRequested = ({ regionIds }: DebugRequest, regionId: number | bigint) =>
     regionIds.length === 0 || regionIds.includes(BigInt(regionId))
 
@@ -155,19 +155,12 @@ function createDebugHandlers(
     [DebugType.STORE_REGION_ACTUAL_METRICS]: async (request) => {
       // Measure the regions one after another, because each is read completely.
       const regionMetricses: RegionMetricsFields[] = []
-      for (const region of requestedRegions(request)) regionMetricses.push(await measureRegion(context, region))
+      for (const region of selectRegions(context.regions, request.regionIds))
+        regionMetricses.push(await measureRegion(context, region))
       return { regionActualMetrics: { regionMetricses } }
     },
 
-    [DebugType.STORE_METRICS]: (request) => {
-      const regionMetricsMap: Record<string, RegionMetricsFields> = {}
-      for (const { id } of requestedRegions(request)) {
-        const metrics = report.regionMetrics(id)
-        if (metrics !== undefined) regionMetricsMap[String(id)] = metrics
-      }
-      const id = server.storeId
-      return { storeMetrics: { metrics: { id, storeOwnMetrics: report.storeOwnMetrics(), regionMetricsMap } } }
-    },
+    [DebugType.STORE_METRICS]: () => ({ storeMetrics: { metrics: { storeOwnMetrics: report.storeOwnMetrics() } } }),
 
     [DebugType.STORE_REGION_CHANGE_RECORD]: (request) => ({
       regionChangeRecord: { records: meta.changes.list().filter(({ regionId }) => isRequested(request, regionId)) },

@@ -1,6 +1,7 @@
 import { markCovered } from '#base/coverage-points'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { RegionEvent } from '#database/engine/region-change'
+import type { CommandType } from '#database/model/region-command'
 import { foundingMembers } from '#database/model/replica'
 import { stage, type Tracer } from '#database/tracing/stage'
 import type { RegionController } from '../controller/region-controller'
@@ -47,6 +48,23 @@ export class RegionChangeFinisher {
         for (const sourceId of event.sourceIds) this.#removeMerged(sourceId, trace)
       })
     }
+    if (event.kind === 'split') this.#record(regionId, 'CMD_SPLIT', `split off region ${event.childId}`)
+    if (event.kind === 'merged')
+      this.#record(regionId, 'CMD_MERGE', `took the keys of region ${event.sourceIds.join(', ')}`)
+  }
+
+  /** Adds the change to its job's timeline. Followers get no command, so they would otherwise have no record of it. */
+  #record(regionId: number, jobType: CommandType, outcome: string): void {
+    const { meta, env, onWarning } = this.#context
+    const jobId = meta.find(regionId)?.lastChangeJobId
+    if (jobId === undefined) return
+    const change = { regionId, jobId, jobType, content: `${jobType} of region ${regionId}` }
+    const events = [{ atMs: env.clock.wallTimeMs(), event: `Region ${regionId} ${outcome}` }]
+    this.#onceStarted(() => {
+      this.#controller
+        .runBetweenCommands(regionId, () => meta.changes.record(change, events))
+        .catch((thrown: unknown) => onWarning(SandboxError.from(thrown)))
+    })
   }
 
   /**

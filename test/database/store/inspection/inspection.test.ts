@@ -125,7 +125,7 @@ describe('inspection of a store', () => {
     })
 
     it('returns records, commands and jobs, including those of deleted regions', async () => {
-      const details = await debug(DebugType.STORE_REGION_META_DETAILS, [1002n])
+      const details = await debug(DebugType.STORE_REGION_META_DETAILS, [9n, 1002n])
       expect(details.regionMetaDetails?.regions.map(({ id }) => id)).toEqual([1002n])
       const all = await debug(DebugType.STORE_REGION_CONTROL_COMMAND)
       expect(all.regionControlCommand?.regionCmds.map(({ id }) => id)).toEqual([1n, 2n])
@@ -154,7 +154,7 @@ describe('inspection of a store', () => {
       ])
       const { storeMetrics } = await debug(DebugType.STORE_METRICS)
       expect(storeMetrics?.metrics?.storeOwnMetrics?.processUsedMemory).toBe(7n)
-      expect(Object.keys(storeMetrics?.metrics?.regionMetricsMap ?? {})).toEqual(['1001', '1002'])
+      expect(storeMetrics?.metrics?.regionMetricsMap).toEqual({})
     })
 
     it('returns timestamp metrics, and no log metadata for an engine without a log', async () => {
@@ -176,7 +176,7 @@ describe('inspection of a store', () => {
       const answer = await debug(DebugType.STORE_REGION_EXECUTOR)
       expect(errorName(answer)).toBe('ENOT_SUPPORT')
       expect(answer.error?.errmsg).toContain('STORE_REGION_META_STAT')
-      expect(errorName(await debug(DebugType.STORE_REGION_METRICS, [9n]))).toBe('EREGION_NOT_FOUND')
+      expect(errorName(await debug(DebugType.STORE_REGION_ACTUAL_METRICS, [9n]))).toBe('EREGION_NOT_FOUND')
       expect(errorName(await store.call(method.destroyRegion, {}))).toBe('ENOT_SUPPORT')
     })
 
