@@ -3,6 +3,7 @@ import { noBytes } from '#base/bytes/bytes'
 import type { Clock } from '#base/env'
 import { forEachInSlices } from '#base/env/time/in-slices'
 import { ControlConfigVariableSchema, RangeSchema, type Range } from '#proto/dingodb/common_pb'
+import { RegionChangeRecord_TimePointSchema, RegionChangeRecordSchema } from '#proto/dingodb/store_internal_pb'
 import type { KeyAnonymizer } from './key-anonymizer'
 
 /** The fields that hold credentials or people's names, and are always cleared. */
@@ -10,13 +11,18 @@ const SECRET_FIELDS: ReadonlySet<string> = new Set(['keyring', 'git_commit_user'
 /** These names, addresses, types, times and states stay when keys are hidden. Any other string can quote a key. */
 const SAFE_STRING_FIELDS: ReadonlySet<string> = new Set(
   `name key columns origin_keys origin_with_keys raw_cf_names txn_cf_names host peer_id leader_peer_id resource_tag
-  sql_type element_type charset collate table_type row_format kind client_type status event
+  sql_type element_type charset collate table_type row_format kind client_type status
   create_time finish_time update_time begin_time time
   backup_name restore_name read_only_reason cluster_read_only_reason cluster_force_read_only_reason
   git_commit_hash git_tag_name git_commit_time major_version minor_version dingo_build_type dingo_contrib_build_type`.split(
     /\s+/,
   ),
 )
+/** The free texts of a store's change records. */
+const CHANGE_TEXT_FIELDS: ReadonlySet<DescField> = new Set([
+  RegionChangeRecordSchema.field.jobContent,
+  RegionChangeRecord_TimePointSchema.field.event,
+])
 /** The placeholder for a failure's reason. An empty reason would mean that nothing has failed. */
 export const HIDDEN_REASON = 'The reason was not saved, because it can quote keys.'
 /** The maximum number of nested messages to process without yielding to the event loop. */
@@ -85,11 +91,22 @@ function clearFields(
             ? (value as unknown[])
             : Object.values(value)
       for (const child of messages) nestedMessages.push({ schema: innerSchema, message: child as Message })
+    } else if (CHANGE_TEXT_FIELDS.has(field)) {
+      container[property] = redactChangeText(value as string, anonymizer !== undefined)
     } else if (isSensitive(field, anonymizer !== undefined)) {
       container[property] = field.name === 'index_failure' && value !== '' ? HIDDEN_REASON : emptyValueOf(field)
     }
   }
   return nestedMessages
+}
+
+/**
+ * Removes the keys from a text of a change record. DingoDB writes them in hex, as in `split_key(7200…)`. If keys are
+ * hidden, the text also ends before its first argument or reason, which could quote a key in another form.
+ */
+function redactChangeText(changeText: string, hidesKeys: boolean): string {
+  const withoutHex = changeText.replace(/(?<=key\()[^)]+|[\da-f]{16,}/gi, '…')
+  return hidesKeys ? withoutHex.replace(/[^\w ,.>-].*/s, ' …') : withoutHex
 }
 
 /** Returns the field that is set in a oneof, with the object and the property that hold its value. */
