@@ -25,6 +25,7 @@ import { logEntryMessages } from '#locales/tools/log-entries'
 import { zhCN as regionMetadata } from '#locales/tools/region-metadata/zh-cn'
 import { zhCN as rowFiles } from '#locales/tools/row-files/zh-cn'
 import { zhCN as sessionErrors } from '#locales/tools/session-errors/zh-cn'
+import { zhCN as storeView } from '#locales/tools/store-view/zh-cn'
 import { zhCN as story } from '#locales/tools/story/zh-cn'
 import { zhCN as violations } from '#locales/tools/violations/zh-cn'
 import { zhCN as changePicture } from './change-picture/zh-cn'
@@ -156,6 +157,7 @@ export const zhCN: Messages = {
   regions,
   indexState,
   regionMetadata,
+  storeView,
   history,
   inside,
   glossary,

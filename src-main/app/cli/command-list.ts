@@ -96,6 +96,13 @@ export const commands: readonly ListedCommand[] = [
     load: async () => (await import('./doctor/doctor-command')).doctorCommand,
   },
   {
+    path: ['store', 'show'],
+    task: 'operate',
+    words: 'STORE',
+    summary: 'show a store with its regions and commands',
+    load: async () => (await import('./cluster/store-show-command')).storeShowCommand,
+  },
+  {
     path: ['store', 'add'],
     task: 'operate',
     words: '',

@@ -9,6 +9,7 @@ import { en as overview } from './overview/en'
 import { en as regionMetadata } from './region-metadata/en'
 import { en as rowFiles } from './row-files/en'
 import { en as sessionErrors } from './session-errors/en'
+import { en as storeView } from './store-view/en'
 import { en as story } from './story/en'
 import { en as violations } from './violations/en'
 
@@ -23,6 +24,7 @@ export const toolsTexts = {
   engines,
   overview,
   regionMetadata,
+  storeView,
   violations,
   lab,
   labRequests,

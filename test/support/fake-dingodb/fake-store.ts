@@ -2,10 +2,12 @@ import { rangeContains, rangeCovers, type KeyRange } from '#database/model/key-r
 import { dingoError, toErrorMessage } from '#database/rpc/errors/dingo-error'
 import { wireRangeOf } from '#database/rpc/messages/region'
 import { ClusterRole, StoreRegionState } from '#proto/dingodb/common_pb'
+import type { RegionCmd } from '#proto/dingodb/coordinator_pb'
 import { DebugService, DebugType } from '#proto/dingodb/debug_pb'
 import { DocumentService } from '#proto/dingodb/document_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import { IndexService } from '#proto/dingodb/index_pb'
+import type { RegionChangeRecord } from '#proto/dingodb/store_internal_pb'
 import { StoreService, type Context } from '#proto/dingodb/store_pb'
 import type { FakeDingoDB } from './fake-dingodb'
 import { indexCounts, indexReportOf, readyIndexesOf, triggerRebuild } from './fake-indexes'
@@ -39,6 +41,11 @@ export class FakeStore extends FakeNode {
    * regions of other stores are extra replicas. `removed`: without its Raft node, as for minutes after a merge or drop.
    */
   readonly differences = new Map<number, ReplicaDifference | 'missing' | 'removed'>()
+  /** The regions whose Raft nodes have been stopped. Their records stay, in the state ORPHAN. */
+  readonly stoppedRegionIds = new Set<number>()
+  /** The commands and change records that the store remembers. Only tests fill them. */
+  commands: RegionCmd[] = []
+  changeRecords: RegionChangeRecord[] = []
   /** The resource that the store is short of, which makes the whole cluster refuse writes. */
   shortage: keyof typeof shortages | undefined
   readonly #cluster: FakeDingoDB
@@ -169,7 +176,8 @@ export class FakeStore extends FakeNode {
 
   /** The replicas up to the first one that the store does not have, and then an error. */
   #select(regionIds: readonly bigint[], errno: Errno) {
-    const hasRaftNode = (id: bigint) => this.differences.get(Number(id)) !== 'removed'
+    const hasRaftNode = (id: bigint) =>
+      this.differences.get(Number(id)) !== 'removed' && !this.stoppedRegionIds.has(Number(id))
     const replicas = regionIds.map((id) =>
       errno !== Errno.ERAFT_NOT_FOUND || hasRaftNode(id) ? this.replicaOf(Number(id)) : undefined,
     )
@@ -210,7 +218,8 @@ export class FakeStore extends FakeNode {
       triggerRebuildVectorIndex: ({ vectorIndexId }) =>
         triggerRebuild(this, this.#cluster.clock, Number(vectorIndexId)),
       debug: ({ type, regionIds }) => {
-        const regions = regionIds.length === 0 ? this.replicas : this.#select(regionIds, Errno.EREGION_NOT_FOUND).found
+        const regions =
+          regionIds.length === 0 ? this.replicas : regionIds.flatMap((id) => this.replicaOf(Number(id)) ?? [])
         switch (type) {
           case DebugType.STORE_REGION_META_STAT: {
             const idsOf = (isLeader: boolean) =>
@@ -229,6 +238,24 @@ export class FakeStore extends FakeNode {
           }
           case DebugType.STORE_REGION_META_DETAILS:
             return { regionMetaDetails: { regions: regions.map((region) => this.#recordOf(region)) } }
+          case DebugType.STORE_METRICS:
+            return { storeMetrics: { metrics: { storeOwnMetrics: this.reports().storeOwnMetrics } } }
+          case DebugType.STORE_RAFT_META:
+            return {
+              raftMeta: { raftMetas: regions.map(({ id }) => ({ regionId: BigInt(id), appliedIndex: APPLIED_INDEX })) },
+            }
+          case DebugType.RAFT_LOG_META:
+            return {
+              raftLogMetas: regions.map(({ id }) => ({
+                regionId: BigInt(id),
+                firstIndex: 1n,
+                lastIndex: APPLIED_INDEX,
+              })),
+            }
+          case DebugType.STORE_REGION_CONTROL_COMMAND:
+            return { regionControlCommand: { regionCmds: structuredClone(this.commands) } }
+          case DebugType.STORE_REGION_CHANGE_RECORD:
+            return { regionChangeRecord: { records: structuredClone(this.changeRecords) } }
           case DebugType.INDEX_VECTOR_INDEX_METRICS:
             return { vectorIndexMetrics: { entries: readyIndexesOf(regions, this.id) } }
           default:
@@ -239,7 +266,8 @@ export class FakeStore extends FakeNode {
   }
 
   #recordOf(region: FakeRegion) {
-    const state = this.differences.get(region.id) === 'removed' ? StoreRegionState.DELETING : stateOf(region)
+    const keptState = this.stoppedRegionIds.has(region.id) ? StoreRegionState.ORPHAN : stateOf(region)
+    const state = this.differences.get(region.id) === 'removed' ? StoreRegionState.DELETING : keptState
     return {
       id: BigInt(region.id),
       regionType: region.type,

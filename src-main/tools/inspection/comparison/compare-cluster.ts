@@ -427,11 +427,7 @@ async function readPage(
  * Reads the records and Raft statuses of some replicas from a store.
  * @throws SandboxError DINGODB_ERROR EREGION_NOT_FOUND or ERAFT_NOT_FOUND if the store removes one of them meanwhile
  */
-export async function readRegionsOfStore(
-  node: NodeInspection,
-  regionIds: readonly number[],
-  options: OperationOptions,
-) {
+async function readRegionsOfStore(node: NodeInspection, regionIds: readonly number[], options: OperationOptions) {
   const regions = await node.regionInfo(regionIds, options)
   // DingoDB remembers removed replicas for a while, without their Raft nodes. One of them would fail the whole call.
   const runningIds = regions

@@ -10,9 +10,7 @@ import type { Peer } from '#database/model/peer'
 import type { Region } from '#database/model/region'
 import { replicaStateTransitions } from '#database/model/replica'
 import { decodeMessage } from '#database/rpc/messages/decode-message'
-import { enumName } from '#database/rpc/messages/enums'
 import { text } from '#locales/tools/text'
-import { StoreRegionState } from '#proto/dingodb/common_pb'
 import { DebugType } from '#proto/dingodb/debug_pb'
 import { RegionSchema, type Region as ReplicaRecord } from '#proto/dingodb/store_internal_pb'
 import { neighboursOf, type RegionNeighbours } from '../changes/region-change'
@@ -26,7 +24,7 @@ import { replicaChangeEventsOf, type ReplicaChangeEvent } from './region-jobs'
 import type { RegionKeys } from './region-keys'
 import { lacksKeys } from './region-map'
 import { keysOfRegion, regionRow, type RegionRow } from './region-row'
-import { replicaInfoOf } from './replica-info'
+import { earlierStatesOf, replicaInfoOf } from './replica-info'
 import { replicaRaftOf, storeIdLookup, type ReplicaRaftStatus, type StoreIdOfPeer } from './replica-raft'
 
 /** Everything that the API returns for one region: the coordinators' entry, and the answer of each replica. */
@@ -89,9 +87,6 @@ interface StateMachineView {
 export type { ReplicaFields }
 
 const REPLICA_TIMEOUT_MS = 2_000
-
-/** Each split adds two states to a replica's history. */
-const MAX_EARLIER_STATES = 20
 
 /** Inspecting a replica takes up to six concurrent calls. */
 const MAX_REPLICAS = 100
@@ -200,12 +195,6 @@ async function inspectReplica(
 function dingoDbRecordOf(info: ReplicaRecord | undefined) {
   if (info === undefined || info.sandbox !== undefined) return undefined
   return { key: `META_REGION_${info.id}`, record: toBinary(RegionSchema, info) }
-}
-
-/** Returns a replica's past states. DingoDB's history includes the current state, whereas ours does not. */
-function earlierStatesOf({ historyStates, state }: ReplicaRecord): readonly string[] {
-  const earlierStates = historyStates.at(-1) === state ? historyStates.slice(0, -1) : historyStates
-  return earlierStates.slice(-MAX_EARLIER_STATES).map((each) => enumName(StoreRegionState, each))
 }
 
 const reachesBeyond = (range: KeyRange, outerRange: KeyRange): boolean =>

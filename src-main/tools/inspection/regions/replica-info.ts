@@ -39,6 +39,15 @@ export const replicaInfoOf = (
   raft: status && replicaRaftOf(status, storeIdOf),
 })
 
+/** Each split adds two states to a replica's history. */
+const MAX_EARLIER_STATES = 20
+
+/** Returns a replica's past states. DingoDB's history includes the current state, whereas ours does not. */
+export function earlierStatesOf({ historyStates, state }: ReplicaRecord): readonly string[] {
+  const earlierStates = historyStates.at(-1) === state ? historyStates.slice(0, -1) : historyStates
+  return earlierStates.slice(-MAX_EARLIER_STATES).map((each) => enumName(StoreRegionState, each))
+}
+
 /** Whether a replica in this state is being removed by its store, or has been. */
 export const isRemovedState = (state: string): boolean =>
   state === 'DELETING' || state === 'DELETED' || state === 'TOMBSTONE'

@@ -10,7 +10,7 @@ import { formatLocation } from '#database/client/regions/region-route'
 import { isEmptyRange, type KeyRange } from '#database/model/key-range'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import type { Region } from '#database/model/region'
-import { roleOfReplicas, type Store } from '#database/model/store'
+import { roleOfReplicas, roleOfStore, type Store } from '#database/model/store'
 import { decodeMessage } from '#database/rpc/messages/decode-message'
 import { text } from '#locales/tools/text'
 import { RegionMapSchema } from '#proto/dingodb/common_pb'
@@ -23,7 +23,6 @@ import {
   type SavedRange,
 } from '#proto/sandbox/saved_cluster_pb'
 import { ClusterReader, MAX_REGIONS_PER_RESPONSE } from '../cluster-reader'
-import { readRegionsOfStore } from '../comparison/compare-cluster'
 import { coordinatorListOf } from '../health/coordinator-list'
 import { COORDINATOR_GROUP_ID } from '../health/overview'
 import { readBackupState, SwitchReader } from '../health/read-switches'
@@ -31,6 +30,8 @@ import { mayHavePasswords } from '../keys/passwords'
 import { scanPairs } from '../keys/scan-pairs'
 import type { LastHour } from '../last-hour/common/last-hour'
 import { readRegionMap, RegionMapConverter } from '../regions/region-map'
+import { readRaftStatuses } from '../stores/store-records'
+import { readRecordIds } from '../stores/store-source'
 import { readListedIndexes, type Catalogue } from '../tables/catalogue'
 import { readCataloguePairs } from '../tables/sql-catalogue'
 import { DEFINITIONS_RANGE, decodeCatalogueKey, SCHEMA_VERSIONS_RANGE } from '../tables/sql-catalogue-keys'
@@ -84,6 +85,14 @@ const FIRST_CALL_TIMEOUT_MS = 5_000
 const CATALOGUE_TIMEOUT_MS = 3_000
 /** Reading is retried because a region can disappear between listing and reading it. */
 const MAX_STORE_ATTEMPTS = 3
+/** The reports that the Stores screen reads besides the records of regions. */
+const STORE_REPORTS = [
+  DebugType.STORE_METRICS,
+  DebugType.STORE_REGION_CHANGE_RECORD,
+  DebugType.STORE_REGION_CONTROL_COMMAND,
+  DebugType.STORE_RAFT_META,
+  DebugType.RAFT_LOG_META,
+]
 /** Matches the name of the schema that holds the SQL layer's accounts. */
 const ACCOUNTS_SCHEMA = /(^|\/)MYSQL$/i
 
@@ -217,16 +226,20 @@ async function recordStore(
   try {
     await node.nodeInfo({ signal, timeoutMs: FIRST_CALL_TIMEOUT_MS })
     await saveIndexes(client, recorder, address, ledVectorRegions, options)
-    await node.debug(DebugType.STORE_REGION_CHANGE_RECORD, [], options).catch(() => undefined)
+    await node.versionTag(roleOfStore(store), options).catch(() => undefined)
+    for (const type of STORE_REPORTS) await node.debug(type, [], options).catch(() => undefined)
     for (let attempt = 1; ; attempt += 1) {
-      const { regionMetaStat } = await node.debug(DebugType.STORE_REGION_META_STAT, [], {
-        ...options,
-        budget: new Budget('regions', { bytes: 8 * MEBIBYTE }),
-      })
-      const { leaderRegoinIds = [], followerRegoinIds = [] } = regionMetaStat ?? {}
-      const regionIds = [...leaderRegoinIds, ...followerRegoinIds].map(Number)
+      const { ids } = await readRecordIds(node, options)
       try {
-        await readRegionsOfStore(node, regionIds, options)
+        const records = await node.regionInfo(ids, options)
+        await node.debug(DebugType.STORE_REGION_META_DETAILS, [], options).catch(() => undefined)
+        const statuses = await readRaftStatuses(node, records, options)
+        // Only the last answer is kept, so it must have all statuses.
+        if (statuses.length < records.length)
+          await node.raftStatus(
+            statuses.map(({ regionId }) => Number(regionId)),
+            options,
+          )
         return true
       } catch (thrown) {
         if (attempt === MAX_STORE_ATTEMPTS) throw thrown

@@ -68,9 +68,9 @@ export class SavedChannels implements RpcChannels {
     request: MessageInitShape<Input>,
     options: CallOptions = {},
   ): Promise<MessageShape<Output>> {
-    const asksForClusterState =
-      method.name === 'Hello' && !('isJustVersionInfo' in request && request.isJustVersionInfo === true)
-    const handler = asksForClusterState ? undefined : this.#handlers.get(method.name)
+    const asksForClusterVersion =
+      method.parent === CoordinatorService && 'isJustVersionInfo' in request && request.isJustVersionInfo === true
+    const handler = method.name === 'Hello' && !asksForClusterVersion ? undefined : this.#handlers.get(method.name)
     if (handler !== undefined) {
       const answer = await handler(create(method.input, request) as never)
       return create(method.output, answer as MessageInitShape<Output>)

@@ -15,7 +15,7 @@ describe('completeWords', () => {
     ['ta', ['table']],
     ['table d', ['drop']],
     ['help region sp', ['split']],
-    ['store ', ['add', 'remove', '--config', '--json', '--help']],
+    ['store ', ['show', 'add', 'remove', '--config', '--json', '--help']],
     ['nothing ', []],
     ['scan --li', ['--limit']],
     ['scan --limit 5 --li', []],

@@ -106,6 +106,7 @@ const examples: ReadonlyArray<readonly [words: string, status?: number]> = [
   ['region create other r-other-a r-other-z'],
   ['region list'],
   ['region show REGION'],
+  ['store show S1'],
   ['region compare REGION'],
   ['region split r-test--m'],
   ['region transfer REGION store-2 --force'],

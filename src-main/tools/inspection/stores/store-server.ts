@@ -1,0 +1,59 @@
+import { SandboxError } from '#base/errors/sandbox-error'
+import { formatLocation } from '#database/client/regions/region-route'
+import { roleOfStore } from '#database/model/store'
+import { DebugType } from '#proto/dingodb/debug_pb'
+import { parseVersionTag } from '../health/node-versions'
+import { ignoreCallFailure } from '../health/read-conditions'
+import { heartbeatAgeMs } from '../health/read-stores'
+import type { ServerAnswer, StoreServer } from './common/store-views'
+import { contactSource, readRecordIds, type StoreSource } from './store-source'
+
+/**
+ * Reads a store's description of itself. If the store does not answer, the result has the error and what the maps say.
+ * @throws SandboxError CANCELLED, CLIENT_CLOSED
+ */
+export async function readStoreServer(source: StoreSource): Promise<StoreServer> {
+  const { reader, store, maps, hasCoordinators } = source
+  const outcome = await askServer(source).then(
+    (answer) => ({ answer }),
+    (thrown: unknown) => {
+      ignoreCallFailure(thrown)
+      return { error: SandboxError.from(thrown).serialize() }
+    },
+  )
+  return {
+    takenAtMs: reader.nowMs,
+    storeId: store.id,
+    role: roleOfStore(store),
+    serverAddress: formatLocation(store.serverLocation),
+    raftAddress: formatLocation(store.raftLocation),
+    hasCoordinators,
+    heartbeatAgeMs: hasCoordinators ? heartbeatAgeMs(store, maps.takenAtMs) : undefined,
+    ...outcome,
+  }
+}
+
+async function askServer(source: StoreSource): Promise<ServerAnswer> {
+  const { store, options } = source
+  const node = await contactSource(source)
+  const [{ ids, leaderCount }, tag, report] = await Promise.all([
+    readRecordIds(node, options),
+    node.versionTag(roleOfStore(store), options).catch(ignoreCallFailure),
+    node.debug(DebugType.STORE_METRICS, [], options).catch(ignoreCallFailure),
+  ])
+  const metrics = report?.storeMetrics?.metrics?.storeOwnMetrics
+  return {
+    recordCount: ids.length,
+    leaderCount,
+    version: tag ? (parseVersionTag(tag) ?? tag) : undefined,
+    disk: capacityOf(metrics?.systemTotalCapacity, metrics?.systemFreeCapacity),
+    memory: capacityOf(metrics?.systemTotalMemory, metrics?.systemAvailableMemory),
+    // Only this figure is in KiB.
+    peakMemoryBytes: Number(metrics?.processUsedMemory ?? 0n) * 1024 || undefined,
+    readOnlyReason: metrics?.isReadyOnly === true ? metrics.readOnlyReason : undefined,
+  }
+}
+
+/** A store reports zeros until it has measured its machine. */
+const capacityOf = (total = 0n, free = 0n) =>
+  total > 0n ? { totalBytes: Number(total), freeBytes: Number(free) } : undefined
