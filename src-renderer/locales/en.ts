@@ -16,6 +16,7 @@ import { en as shell } from './shell/en'
 import { en as stageCode } from './stage-code/en'
 import { en as stageSentence } from './stage-sentences/en'
 import { en as storage } from './storage/en'
+import { en as stores } from './stores/en'
 import { pageTexts } from './text'
 import { en as vectorData } from './vector-data/en'
 import { en as workbench } from './workbench/en'
@@ -94,6 +95,7 @@ export const en = {
   inside,
   glossary,
   storage,
+  stores,
   metrics,
   heatMap,
   workbench,

@@ -54,6 +54,7 @@ import { zhCN as shell } from './shell/zh-cn'
 import { zhCN as stageCode } from './stage-code/zh-cn'
 import { zhCN as stageSentence } from './stage-sentences/zh-cn'
 import { zhCN as storage } from './storage/zh-cn'
+import { zhCN as stores } from './stores/zh-cn'
 import { zhCN as tracing } from './trace/zh-cn'
 import { zhCN as vectorData } from './vector-data/zh-cn'
 import { zhCN as workbench } from './workbench/zh-cn'
@@ -162,6 +163,7 @@ export const zhCN: Messages = {
   inside,
   glossary,
   storage,
+  stores,
   metrics,
   heatMap,
   tracing,

@@ -59,8 +59,9 @@ export function parseEntityParam(param: string): Entity | undefined {
 export function entityAddress(entity: Entity): string {
   switch (entity.kind) {
     case 'coordinator':
-    case 'store':
       return `/live?inspect=${formatEntityParam(entity)}`
+    case 'store':
+      return `/stores?store=${entity.storeId}`
     case 'region':
       return `/regions/${entity.regionId}`
     case 'table':

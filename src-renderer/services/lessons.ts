@@ -51,9 +51,13 @@ const routeOfPicture = {
   stores: 'live',
   inside: 'live',
   ranges: 'live',
-  storage: 'storage',
+  storage: 'stores',
   lab: 'lab',
 } as const
+const viewOfPicture: Readonly<Partial<Record<LessonSummary['picture'], string>>> = {
+  inside: 'inside',
+  storage: 'files',
+}
 
 /** Returns the name of the route that shows a lesson's picture. */
 export const screenOfLesson = (lesson: Pick<LessonSummary, 'picture'> | undefined): string =>
@@ -69,6 +73,7 @@ export function useStartLesson(): (lessonId: string) => Promise<boolean> {
     runAction(t('learn.lessons'), async () => {
       await lessons.start.mutate({ lessonId })
       const lesson = lessonStore.lessons.find((each) => each.lessonId === lessonId)
-      await router.push({ name: screenOfLesson(lesson), query: lesson?.picture === 'inside' ? { view: 'inside' } : {} })
+      const view = lesson && viewOfPicture[lesson.picture]
+      await router.push({ name: screenOfLesson(lesson), query: view ? { view } : {} })
     })
 }

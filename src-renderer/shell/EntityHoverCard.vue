@@ -76,6 +76,7 @@ const card = computed(() => {
   const isAbove = chipRect.bottom > window.innerHeight - 200
   const left = Math.max(8, Math.min(chipRect.left, window.innerWidth - 328))
   return {
+    opensInspector: hoveredChip.entity.kind !== 'store',
     kind: t(`inspector.kind.${hoveredChip.entity.kind}`),
     name: entityLabel(hoveredChip.entity, overview.overview),
     facts: factsOf(hoveredChip.entity),
@@ -96,7 +97,7 @@ const card = computed(() => {
         <dd class="mono one-line small">{{ value }}</dd>
       </div>
     </dl>
-    <p class="small quiet">{{ t('shell.chipHelp') }}</p>
+    <p v-if="card.opensInspector" class="small quiet">{{ t('shell.chipHelp') }}</p>
   </div>
 </template>
 

@@ -1,4 +1,4 @@
-import { ChartLine, FlaskConical, GraduationCap, Grid3x3, Layers, LayoutDashboard, Table2, Wrench } from '@lucide/vue'
+import { ChartLine, FlaskConical, GraduationCap, Grid3x3, LayoutDashboard, Server, Table2, Wrench } from '@lucide/vue'
 import type { Component } from 'vue'
 import type { RouteRecordRaw } from 'vue-router'
 import { DOCUMENT_INDEX } from '#app/session/common/documents'
@@ -15,7 +15,7 @@ export interface Screen {
     | 'live'
     | 'data'
     | 'regions'
-    | 'storage'
+    | 'stores'
     | 'metrics'
     | 'workbench'
     | 'lab'
@@ -43,13 +43,7 @@ export const screens: readonly Screen[] = [
   { name: 'overview', icon: LayoutDashboard, needsCluster: true, digit: 1, isAvailable: (view) => !isLab(view) },
   { name: 'data', icon: Table2, needsCluster: true, digit: 3 },
   { name: 'regions', icon: Grid3x3, needsCluster: true, digit: 4 },
-  {
-    name: 'storage',
-    icon: Layers,
-    needsCluster: true,
-    digit: 5,
-    isAvailable: (view) => isLocal(view) || view?.capabilities.inspect === true,
-  },
+  { name: 'stores', icon: Server, needsCluster: true, digit: 5 },
   { name: 'metrics', icon: ChartLine, needsCluster: true, digit: 6, isAvailable: (view) => !isLab(view) },
   { name: 'workbench', icon: Wrench, needsCluster: false, isTool: true, digit: 7 },
   { name: 'lab', icon: FlaskConical, needsCluster: false, isTool: true, digit: 8 },
@@ -92,7 +86,7 @@ export const routes: RouteRecordRaw[] = [
     name: 'region',
     component: () => import('../screens/regions/RegionsScreen.vue'),
   },
-  { path: '/storage', name: 'storage', component: () => import('../screens/storage/StorageScreen.vue') },
+  { path: '/stores', name: 'stores', component: () => import('../screens/stores/StoresScreen.vue') },
   { path: '/metrics', name: 'metrics', component: () => import('../screens/metrics/MetricsScreen.vue') },
   { path: '/workbench', name: 'workbench', component: () => import('../screens/workbench/WorkbenchScreen.vue') },
   // `?run=…&event=830` selects a run and an event. See docs/reference/lab.md#links.

@@ -7,15 +7,21 @@ const { ordinal } = defineProps<{
   /** The store's number in the order of ids, from 1. */
   ordinal: number
   label?: string
+  /** The address that makes the badge a link. */
+  href?: string | undefined
 }>()
 
 const hue = computed(() => storeHue(ordinal))
 </script>
 
 <template>
-  <span class="store-mark mono nowrap" :style="{ '--hue': hue.line, '--hue-soft': hue.fill }">{{
-    label ?? `S${ordinal}`
-  }}</span>
+  <component
+    :is="href === undefined ? 'span' : 'a'"
+    :href
+    class="store-mark mono nowrap"
+    :style="{ '--hue': hue.line, '--hue-soft': hue.fill }"
+    >{{ label ?? `S${ordinal}` }}</component
+  >
 </template>
 
 <style scoped>
@@ -30,5 +36,9 @@ const hue = computed(() => storeHue(ordinal))
   box-shadow: inset 0 0 0 1.5px var(--hue);
   color: var(--color-text);
   font: 650 max(11.5px, var(--text-least)) / 1 var(--font-ui);
+}
+
+a.store-mark:hover {
+  text-decoration: underline;
 }
 </style>

@@ -17,7 +17,18 @@ const appearances = [
 ] as const
 
 /** phone.slow.test.ts visits all screens of the website. */
-const differOnWebsite = ['learn', 'regions-log', 'storage', 'metrics', 'workbench', 'about', 'inspector']
+const differOnWebsite = [
+  'learn',
+  'regions-log',
+  'stores',
+  'stores-regions',
+  'stores-commands',
+  'stores-files',
+  'metrics',
+  'workbench',
+  'about',
+  'inspector',
+]
 
 const hosts = [
   ...(await windowOrBrowser()).map((host) => ({ host, seen: appearances, visited: screens })),
@@ -45,7 +56,7 @@ describe.each(hosts)('every screen ($host.name)', ({ host, seen, visited }) => {
     const complaints = followConsole(page)
     const api = apiOfPage(page)
     const table = await peopleTable(api)
-    // Otherwise it would depend on timing whether Storage shows a file.
+    // Otherwise it would depend on timing whether Stores shows a file.
     if (host !== asWebsite) await api.inspection.flush.mutate({ nodeId: 20001 })
     return { page, table, complaints }
   }

@@ -14,7 +14,7 @@ import { asWebsite, type RunningProgram } from './support/window-hosts'
 /** Of a lesson, because the machine may be busy. */
 const PATIENCE_MS = 60_000
 
-/** Those on Storage need RocksDB. */
+/** Those on Stores need RocksDB. */
 const offered = lessons.filter(({ picture }) => picture !== 'storage').map(({ lessonId }) => lessonId)
 /**
  * Lessons that follow each other. These use what differs on the website: cut links, a new store, a second client and the Lab's

@@ -14,7 +14,7 @@ export type LessonPart = (typeof lessonParts)[number]
 
 /**
  * The diagrams that a lesson can show. `stores` and `ranges` are on the Live screen, and `storage` is on the
- * Storage screen.
+ * tab Files of Stores.
  */
 export const lessonPictures = ['stores', 'inside', 'ranges', 'storage', 'lab'] as const
 export type LessonPicture = (typeof lessonPictures)[number]

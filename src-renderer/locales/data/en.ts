@@ -331,7 +331,7 @@ export const en = {
     nextFlush: 'The next flush writes it to a file.',
     files: 'In a file on each store',
     mixed: 'In files on some stores, in memory and the log on others',
-    storage: 'Find it in Storage',
+    storage: 'Find it in the files',
   },
 
   structure: {

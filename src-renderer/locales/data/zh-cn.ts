@@ -324,7 +324,7 @@ export const zhCN: Texts<typeof en> = {
     nextFlush: '下次刷盘时写入文件。',
     files: '在每个 Store 的文件中',
     mixed: '部分 Store 已写入文件，其余在内存和日志中',
-    storage: '在“存储”中查找',
+    storage: '在文件中查找',
   },
 
   structure: {

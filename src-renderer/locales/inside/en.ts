@@ -100,8 +100,8 @@ export const en = {
   open: {
     region: 'Open region {region}',
     regions: 'See all regions of {store}',
-    storage: 'See the storage of {store}',
-    records: 'See the column family meta in Storage',
+    storage: 'See the files of {store}',
+    records: 'See the files of the column family meta',
   },
   purpose: {
     client:

@@ -101,8 +101,8 @@ export const zhCN: typeof en = {
   open: {
     region: '打开 Region {region}',
     regions: '查看 {store} 的所有 Region',
-    storage: '查看 {store} 的存储',
-    records: '在“存储”中查看列族 meta',
+    storage: '查看 {store} 的文件',
+    records: '查看列族 meta 的文件',
   },
   purpose: {
     client: '客户端先向 Coordinator 查询 key 属于哪个 Region，再把请求发给该 Region 的 leader 所在的 Store。',

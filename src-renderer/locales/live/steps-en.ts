@@ -154,7 +154,7 @@ export const steps = {
     },
     read: {
       title: 'Where is the row?',
-      text: 'In memory if it is new, otherwise in one of the files of the raw engine. The Storage screen shows the search.',
+      text: 'In memory if it is new, otherwise in one of the files of the raw engine. On Stores, the tab Files shows the search.',
     },
     refuse: {
       title: 'Why is it refused?',

@@ -152,7 +152,7 @@ export const steps: Texts<typeof en> = {
     },
     read: {
       title: '数据在哪里？',
-      text: '新数据在内存中，其他的在底层引擎的某个文件里。“存储”页面会显示查找过程。',
+      text: '新数据在内存中，其他的在底层引擎的某个文件里。“Store”页面的“文件”会显示查找过程。',
     },
     refuse: {
       title: '为什么被拒绝？',

@@ -8,7 +8,7 @@ export const en = {
     live: 'Live',
     data: 'Data',
     regions: 'Regions',
-    storage: 'Storage',
+    stores: 'Stores',
     metrics: 'Metrics',
     workbench: 'Workbench',
     lab: 'Lab',

@@ -9,7 +9,7 @@ export const zhCN: Texts<typeof en> = {
     live: '实况',
     data: '数据',
     regions: 'Region',
-    storage: '存储',
+    stores: 'Store',
     metrics: '指标',
     workbench: '测试台',
     lab: '实验室',

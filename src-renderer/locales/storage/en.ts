@@ -6,7 +6,6 @@ export const en = {
   properties: 'Properties',
   showPicture: 'Show levels',
   loading: 'Reading the raw engine of {node} …',
-  refresh: 'Storage: refresh',
   notRunning: '{node} is not running',
   noAnswer: '{node} does not answer',
   old: '{state}, {updated}',

@@ -9,7 +9,6 @@ export const zhCN: Texts<typeof en> = {
   properties: '属性',
   showPicture: '显示层级',
   loading: '正在读取 {node} 的底层引擎……',
-  refresh: '存储：刷新',
   notRunning: '{node} 没有运行',
   noAnswer: '{node} 没有应答',
   old: '{state}，{updated}',

@@ -9,7 +9,7 @@ import StoreBadge from '../nodes/StoreBadge.vue'
 
 /**
  * A link to an entity such as a store or region. Hovering shows a card, a click opens the inspector, and Ctrl or Cmd +
- * click opens the entity's screen.
+ * click opens the entity's screen. A store opens its screen at any click, as its badge does.
  */
 const { entity, label } = defineProps<{
   entity: Entity
@@ -28,7 +28,7 @@ function onClick(event: MouseEvent): void {
   // Do not select the surrounding row.
   event.stopPropagation()
   if (link.value) hideHoverCard(link.value)
-  if (event.ctrlKey || event.metaKey) void router.push(entityAddress(entity))
+  if (event.ctrlKey || event.metaKey || entity.kind === 'store') void router.push(entityAddress(entity))
   else void router.push({ path: route.path, query: { ...route.query, inspect: formatEntityParam(entity) } })
 }
 
@@ -49,7 +49,7 @@ onBeforeUnmount(() => {
     @pointerenter="link && showHoverCard(entity, link)"
     @pointerleave="link && hideHoverCard(link)"
   >
-    <StoreBadge v-if="entity.kind === 'store' && label === undefined" :store-id="entity.storeId" />
+    <StoreBadge v-if="entity.kind === 'store' && label === undefined" :store-id="entity.storeId" plain />
     <template v-else>{{ text }}</template>
   </a>
 </template>

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-// Lets the user pick the node whose storage engine is shown.
+// Lets the user pick a store or a coordinator.
 
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -29,7 +29,11 @@ const menuItems = computed(() =>
     ...coordinators.value.map((node) => ({ ...node, label: t('storage.coordinator', { name: node.label }) })),
   ].map(({ nodeId: id, label }) => ({ id: String(id), label, run: () => (nodeId.value = id) })),
 )
-const menuLabel = computed(() => menuItems.value.find(({ id }) => id === chosen.value)?.label ?? t('storage.others'))
+const menuLabel = computed(
+  () =>
+    menuItems.value.find(({ id }) => id === chosen.value)?.label ??
+    t(stores.value.length > MAX_BUTTONS ? 'stores.more' : 'storage.others'),
+)
 </script>
 
 <template>
@@ -37,6 +41,7 @@ const menuLabel = computed(() => menuItems.value.find(({ id }) => id === chosen.
     <template #option="{ option }">
       <StoreMark
         :ordinal="option.ordinal"
+        :label="option.label"
         :class="{ down: option.isDown }"
         :title="option.isDown ? t('storage.notRunning', { node: option.label }) : undefined"
       />

@@ -1,17 +1,26 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useRouter } from 'vue-router'
+import { entityAddress } from '#renderer/services/entity'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import StoreMark from '#renderer/ui/StoreMark.vue'
 
-/** A badge with a store's name. It is red and dashed while the store is down. */
-const { storeId, isPast = false } = defineProps<{
+/** A badge with a store's name, which leads to the store on Stores. It is red and dashed while the store is down. */
+const {
+  storeId,
+  isPast = false,
+  plain = false,
+} = defineProps<{
   storeId: number
   /** Whether the badge refers to an earlier moment, so that the store's present state is ignored. */
   isPast?: boolean
+  /** Whether the badge is part of another link or button, and so cannot be a link itself. */
+  plain?: boolean
 }>()
 
 const { t } = useI18n()
+const router = useRouter()
 const overview = useOverviewStore()
 const label = computed(() => overview.storeName(storeId))
 /** Selects the store's colour. DingoDB stores get none, because operators would read green or orange as a state. */
@@ -19,6 +28,15 @@ const ordinal = computed(() =>
   overview.overview?.hasOwnNodes === false ? 0 : (overview.storesById.get(storeId)?.ordinal ?? 0),
 )
 const isDown = computed(() => !isPast && overview.downStoreIds.has(storeId))
+const address = computed(() => entityAddress({ kind: 'store', storeId }))
+
+function open(event: MouseEvent): void {
+  if (plain) return
+  event.preventDefault()
+  // Do not select the surrounding row.
+  event.stopPropagation()
+  void router.push(address.value)
+}
 </script>
 
 <template>
@@ -26,7 +44,9 @@ const isDown = computed(() => !isPast && overview.downStoreIds.has(storeId))
     :class="{ down: isDown }"
     :ordinal
     :label
+    :href="plain ? undefined : router.options.history.createHref(address)"
     :title="isDown ? t('regions.storeSilent', { store: label }) : undefined"
+    @click="open"
   />
 </template>
 

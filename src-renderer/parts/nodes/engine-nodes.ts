@@ -1,9 +1,23 @@
 import { computed } from 'vue'
 import { storeNumber } from '#database/model/node-number'
+import { roleOfStore, type StoreRole } from '#database/model/store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 
-/** Returns the stores and coordinators with their labels. Those of a local cluster are known before they respond. */
+/** A node that the user can pick. */
+export interface EngineNode {
+  readonly nodeId: number
+  readonly role: StoreRole | 'coordinator'
+  /** The number that selects its colour, or 0 for a node of DingoDB, which has none. */
+  readonly ordinal: number
+  readonly label: string
+  readonly isDown: boolean
+}
+
+/**
+ * Returns the stores, and the coordinators if the nodes show their files. Those of a local cluster are known before they
+ * respond.
+ */
 export function useEngineNodes() {
   const session = useSessionStore()
   const overview = useOverviewStore()
@@ -16,21 +30,22 @@ export function useEngineNodes() {
         const isDown = !['running', 'starting'].includes(state)
         return { nodeId, role, ordinal, label: `${labelPrefix}${ordinal}`, isDown }
       })
-  const stores = computed(() =>
+  const hasFiles = computed(() => session.remote === undefined || session.view?.capabilities.inspect === true)
+  const stores = computed<readonly EngineNode[]>(() =>
     session.remote === undefined
       ? ownNodes('store', 'S')
-      : (overview.overview?.stores ?? []).map(({ storeId, ordinal, name, answers }) => ({
+      : (overview.overview?.stores ?? []).map(({ storeId, type, ordinal, name, answers }) => ({
           nodeId: storeId,
-          role: 'store' as const,
-          ordinal,
+          role: roleOfStore({ type }),
+          ordinal: overview.overview?.hasOwnNodes === false ? 0 : ordinal,
           label: name,
           isDown: !answers,
         })),
   )
-  const coordinators = computed(() =>
+  const coordinators = computed<readonly EngineNode[]>(() =>
     session.remote === undefined
       ? ownNodes('coordinator', 'C')
-      : (overview.overview?.coordinators ?? []).map(({ nodeId, answers }, index) => ({
+      : (hasFiles.value ? (overview.overview?.coordinators ?? []) : []).map(({ nodeId, answers }, index) => ({
           nodeId,
           role: 'coordinator' as const,
           ordinal: index + 1,
@@ -38,5 +53,5 @@ export function useEngineNodes() {
           isDown: !answers,
         })),
   )
-  return { stores, coordinators }
+  return { stores, coordinators, hasFiles }
 }

@@ -99,12 +99,12 @@ const height = computed(() => `${28 * Math.min(MAX_ROWS_IN_VIEW, partitions.leng
         <template v-else>{{ MISSING_VALUE }}</template>
       </template>
       <template #cell-leader="{ row }">
-        <StoreBadge v-if="row.leaderStoreId !== undefined" :store-id="row.leaderStoreId" />
+        <StoreBadge v-if="row.leaderStoreId !== undefined" :store-id="row.leaderStoreId" tabindex="-1" />
         <template v-else>{{ t('newTable.job.noLeader') }}</template>
       </template>
       <template #cell-copies="{ row }">
         <span class="marks flex gap-half"
-          ><StoreBadge v-for="storeId in sortStoreIds(row.storeIds)" :key="storeId" :store-id
+          ><StoreBadge v-for="storeId in sortStoreIds(row.storeIds)" :key="storeId" :store-id tabindex="-1"
         /></span>
       </template>
     </DataGrid>

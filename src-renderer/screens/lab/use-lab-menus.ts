@@ -38,7 +38,7 @@ export function useLabMenus(openText: () => void) {
     { id: 'save', label: t('lab.save'), run: () => void runAction(t('lab.save'), lab.save) },
   ])
   const inspectItems = computed<readonly MenuItem[]>(() =>
-    (['data', 'regions', 'storage'] as const).map((name) => ({
+    (['data', 'regions', 'stores'] as const).map((name) => ({
       id: name,
       label: t(`screen.${name}`),
       // Navigate first: the Lab screen would leave the simulated cluster again.

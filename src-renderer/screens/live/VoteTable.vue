@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { Check, X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
-import StoreMark from '#renderer/ui/StoreMark.vue'
+import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
 import type { LiveVote } from './use-vote'
 
 /** Lists each store's response to a candidate's vote request. */
@@ -17,11 +17,11 @@ const { t } = useI18n()
     </caption>
     <tbody>
       <tr
-        v-for="{ storeId, name, ordinal, isRunning, isGranted, reason, isNewest } in ballots"
+        v-for="{ storeId, isRunning, isGranted, reason, isNewest } in ballots"
         :key="storeId"
         :class="{ newest: isNewest, down: !isRunning }"
       >
-        <th scope="row"><StoreMark :ordinal :label="name" /></th>
+        <th scope="row"><StoreBadge :store-id is-past /></th>
         <td v-if="isGranted === undefined" class="quiet">–</td>
         <td v-else class="heavy">
           <component :is="isGranted ? Check : X" :size="13" aria-hidden="true" />{{

@@ -18,7 +18,7 @@ export const useLessonStore = defineStore('lesson', () => {
   const lessons = shallowRef<readonly LessonSummary[]>([])
   const guess = shallowRef<LessonGuess>()
   const latestRequest = new LatestRequest()
-  /** The progress if the lesson plays on the Storage screen. Each lesson belongs to one of three screens. */
+  /** The progress if the lesson plays on the Stores screen. Each lesson belongs to one of three screens. */
   const onStorage = computed(() => (progress.value?.picture === 'storage' ? progress.value : undefined))
   const inLab = computed(() => (progress.value?.lab === undefined ? undefined : progress.value))
   const onLive = computed(() => ((onStorage.value ?? inLab.value) ? undefined : progress.value))

@@ -7,7 +7,7 @@ const screenPages: Readonly<Record<Screen['name'], DocumentPath>> = {
   overview: 'docs/reference/inspection.md',
   data: 'docs/reference/rows.md',
   regions: 'docs/guide/07-regions.md',
-  storage: 'docs/guide/02-raw-engines.md',
+  stores: 'docs/reference/inspection.md',
   metrics: 'docs/reference/heat-map.md',
   workbench: 'docs/use/test-an-engine.md',
   lab: 'docs/reference/lab.md',

@@ -1,5 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { useEngineNodes } from '#renderer/parts/nodes/engine-nodes'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { isScreenAvailable, screens, type Screen } from '../screens'
 import type { NavigationItem } from './navigation-items'
@@ -19,7 +20,7 @@ const routeByTerm = {
   peer: 'regions',
   regionState: 'regions',
   coordinator: 'live',
-  store: 'live?view=inside',
+  store: 'stores',
   regionMap: 'regions',
   job: 'regions',
   scheduling: 'regions',
@@ -53,15 +54,15 @@ const routeByTerm = {
   transaction: 'data',
   lock: 'data',
   timestamp: 'data',
-  safePoint: 'storage',
+  safePoint: 'stores?view=files',
   vector: 'data',
   vectorIndex: 'data',
-  columnFamily: 'storage',
-  memtable: 'storage',
-  sst: 'storage',
-  wal: 'storage',
-  compaction: 'storage',
-  tombstone: 'storage',
+  columnFamily: 'stores?view=files',
+  memtable: 'stores?view=files',
+  sst: 'stores?view=files',
+  wal: 'stores?view=files',
+  compaction: 'stores?view=files',
+  tombstone: 'stores?view=files',
   latency: 'metrics',
 } as const satisfies Record<string, Screen['name'] | `${Screen['name']}?${string}`>
 
@@ -115,10 +116,12 @@ const keywordsByTerm: Readonly<Partial<Record<keyof typeof routeByTerm, string>>
 export function useHelpItems() {
   const { t } = useI18n()
   const session = useSessionStore()
+  const { hasFiles } = useEngineNodes()
   return computed<readonly NavigationItem[]>(() =>
     Object.entries(routeByTerm).flatMap(([term, route]) => {
       const [screenName = ''] = route.split('?')
       if (!screens.some((screen) => screen.name === screenName && isScreenAvailable(screen, session.view))) return []
+      if (route === 'stores?view=files' && !hasFiles.value) return []
       const explanation = t(`glossary.${term}.text`)
       return {
         id: `help-${term}`,

@@ -17,7 +17,7 @@ const pick = <Item>(items: readonly Item[], choice: number) => items[choice % it
 
 const TEXT_FIELDS = ':is(input[type=text], textarea)'
 const SUBMIT = { selector: '[type=submit]' }
-const screens = ['learn', 'overview', 'data', 'regions', 'storage', 'metrics']
+const screens = ['learn', 'overview', 'data', 'regions', 'stores', 'metrics']
 
 async function openScreen({ window }: UserRun, name: string): Promise<void> {
   if (!(await window.probe('address')).startsWith(`/${name}`))

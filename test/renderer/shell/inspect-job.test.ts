@@ -55,7 +55,7 @@ describe('inspected job', () => {
     expect(page.findAll('tbody tr').map((row) => row.text())).toHaveLength(3)
     const links = page.findAll('.body a').map((link) => link.attributes('href'))
     expect(links.some((link) => link?.endsWith('/regions/80001'))).toBe(true)
-    expect(links.some((link) => link?.includes('inspect=store-20002'))).toBe(true)
+    expect(links.some((link) => link?.includes('/stores?store=20002'))).toBe(true)
 
     job = { ...underWay, status: 'DONE', isFinished: true, finishedAtMs: 1_795_385_009_000, currentTask: undefined }
     useOverviewStore().receive({ ...someOverview([]), takenAtMs: 1_795_385_009_000 })

@@ -23,9 +23,9 @@ describe('places of the search', () => {
     ['users', '/data/60001'],
     ['R80001', '/regions/80001'],
     ['80001', '/regions/80001'],
-    ['S1', '/live?inspect=store-20001'],
-    ['store-1', '/live?inspect=store-20001'],
-    ['20001', '/live?inspect=store-20001'],
+    ['S1', '/stores?store=20001'],
+    ['store-1', '/stores?store=20001'],
+    ['20001', '/stores?store=20001'],
     ['C1', '/live?inspect=coordinator-22001'],
   ])('%s leads to %s', (typed, address) => {
     expect(find(typed)[0]?.address).toBe(address)

@@ -38,17 +38,11 @@ async function open(address: string, session: FakeApi['session']) {
 }
 
 describe('remote cluster in the frame', () => {
-  it('has an Overview instead of Learn and Live, and no Storage without InspectionService', async () => {
+  it('has an Overview instead of Learn and Live', async () => {
     const { page, screens } = await open('/live', remoteSession())
-    expect(screens()).toEqual(['Overview', 'Data', 'Regions', 'Metrics', 'Workbench', 'Lab'])
+    expect(screens()).toEqual(['Overview', 'Data', 'Regions', 'Stores', 'Metrics', 'Workbench', 'Lab'])
     expect(api.router.currentRoute.value.path).toBe('/overview')
     expect(page.get('.cluster-menu').text()).toContain('Remote, read-only')
-    useSessionStore(api.pinia).receive({
-      ...remoteSession(),
-      capabilities: { control: false, pause: false, write: false, inspect: true },
-    })
-    await flushPromises()
-    expect(screens()).toContain('Storage')
   })
 
   it('counts stores and index nodes separately', async () => {
@@ -83,7 +77,7 @@ describe('remote cluster in the frame', () => {
     const session = remoteSession({ savedAtMs: 9_700, lab })
     const capabilities = { ...session.capabilities, inspect: true }
     const { page, screens } = await open('/live', { ...session, capabilities })
-    expect(screens()).toEqual(['Data', 'Regions', 'Storage', 'Workbench', 'Lab'])
+    expect(screens()).toEqual(['Data', 'Regions', 'Stores', 'Workbench', 'Lab'])
     expect(api.router.currentRoute.value.path).toBe('/data')
     expect(page.findComponent(LabBar).exists()).toBe(true)
     await api.router.push('/lab')

@@ -53,7 +53,7 @@ beforeEach(() => {
   left = []
   door = new FakeApi()
   door.answers.set('session.recent', () => [])
-  for (const name of ['learn', 'regions', 'storage']) door.router.addRoute({ path: `/${name}`, name, component: Probe })
+  for (const name of ['learn', 'regions', 'stores']) door.router.addRoute({ path: `/${name}`, name, component: Probe })
 })
 
 async function open(address: string, session: SessionView) {
@@ -121,7 +121,7 @@ describe('shell', () => {
 
   it('keeps screens and their selections while another one is visible', async () => {
     const page = await open('/regions?text=a', running)
-    await door.router.push('/storage?text=b')
+    await door.router.push('/stores?text=b')
     await flushPromises()
     await page.get('nav a[aria-label="Regions"]').trigger('click')
     await flushPromises()
@@ -278,7 +278,7 @@ describe('shell', () => {
     showHoverCard({ kind: 'region', regionId: 80_001 }, page.element as HTMLElement)
     await flushPromises()
     expect(page.find('.hover-card').exists()).toBe(true)
-    await door.router.push('/storage')
+    await door.router.push('/stores')
     await flushPromises()
     expect(page.find('.hover-card').exists()).toBe(false)
     page.unmount()
@@ -318,16 +318,16 @@ describe('shell', () => {
         return () => h('p')
       },
     })
-    for (const name of ['regions', 'storage']) {
+    for (const name of ['regions', 'stores']) {
       door.router.removeRoute(name)
       door.router.addRoute({ path: `/${name}`, name, component: Finder })
     }
     const page = await open('/regions', running)
-    const offered = () => ['find/regions', 'find/storage'].filter((id) => findCommand(id) !== undefined)
+    const offered = () => ['find/regions', 'find/stores'].filter((id) => findCommand(id) !== undefined)
     expect(offered()).toEqual(['find/regions'])
-    await door.router.push('/storage')
+    await door.router.push('/stores')
     await flushPromises()
-    expect(offered()).toEqual(['find/storage'])
+    expect(offered()).toEqual(['find/stores'])
     await door.router.push('/regions')
     await flushPromises()
     expect(offered()).toEqual(['find/regions'])
@@ -364,7 +364,7 @@ it('copies a link to what is in front: a lesson, an event of a run, or a screen'
 it('opens a link only once, not again from the sidebar', async () => {
   const page = await open('/learn?lesson=catch-up', running)
   expect(page.get('.probe').text()).toBe('/learn?lesson=catch-up')
-  await door.router.push('/storage')
+  await door.router.push('/stores')
   await runCommand('view.learn')
   await flushPromises()
   expect(page.get('.probe').text()).toBe('/learn')

@@ -55,7 +55,7 @@ const inLog = (truth: FileTruth, store: string | undefined) => truth.of(store, '
 const inNoFile = (truth: FileTruth) => truth.files.length > 0 && truth.files.every((path) => path.endsWith('.log'))
 const isIn = (truth: FileTruth, file = '') => stores.some((store) => truth.of(store, 'sst').includes(basename(file)))
 
-/** For the lessons on Storage, by their ids. They need a real RocksDB. */
+/** For the lessons on Stores, by their ids. They need a real RocksDB. */
 export const storageLessonClaims: Readonly<Record<string, LessonClaims<FileTruth>>> = {
   'inside-the-engine': {
     'You write a row.': ({ leader }, truth) => inLog(truth, leader) && inNoFile(truth),

@@ -2,6 +2,7 @@ import { z } from 'zod'
 import { heatMeasures, MAX_HEAT_COLUMNS, MAX_HEAT_ROWS } from '#database/model/heat-map'
 import { MAX_KEY_LENGTH } from '#database/model/key-range'
 import { regionConcerns, regionGroupings, regionSortFields } from '#database/model/region-choices'
+import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readComparison } from '#tools/inspection/comparison/comparison-view'
 import { compactEngine, flushEngine, readEngine, readKeyLocation } from '#tools/inspection/engines/engine'
 import { readTracedCalls } from '#tools/inspection/engines/engine-call'
@@ -16,6 +17,10 @@ import { readJob } from '#tools/inspection/regions/read-job'
 import { readRegionDetail } from '#tools/inspection/regions/region-detail'
 import { readRegionFacts } from '#tools/inspection/regions/region-facts'
 import { jobDetail } from '#tools/inspection/regions/region-jobs'
+import { readStoreCommands } from '#tools/inspection/stores/store-commands'
+import { readStoreRecords } from '#tools/inspection/stores/store-records'
+import { readStoreServer } from '#tools/inspection/stores/store-server'
+import { storeSource } from '#tools/inspection/stores/store-source'
 import { endTransaction, planEndTransaction } from '#tools/inspection/transactions/end-transaction'
 import { readSelectedLocks } from '#tools/inspection/transactions/locks'
 import { procedure, router } from '../trpc'
@@ -53,6 +58,10 @@ const heatSpot = z
 
 const replicaFields = { regionId: id, storeId: id }
 const node = { nodeId: id }
+const storeList = { storeId: id, text: z.string().max(1024), limit: z.int().min(1).max(1000) }
+
+const sourceOf = async (reader: ClusterReader, storeId: number) =>
+  storeSource(reader, await reader.mapsOrLast(), storeId)
 
 /** The procedures that inspect the open cluster: its regions, Raft logs, engines, locks and metrics. */
 export const inspectionRouter = router({
@@ -77,6 +86,18 @@ export const inspectionRouter = router({
   regionDetail: procedure
     .input(z.strictObject({ regionId: id }))
     .query(({ ctx, input }) => readRegionDetail(ctx.reader, input.regionId)),
+  /** Returns a store's description of itself. The error of a silent store is part of the result. */
+  storeServer: procedure
+    .input(z.strictObject({ storeId: id }))
+    .query(async ({ ctx, input }) => readStoreServer(await sourceOf(ctx.reader, input.storeId))),
+  /** Returns a page of a store's own records of regions. */
+  storeRecords: procedure
+    .input(z.strictObject({ ...storeList, onlyUnlisted: z.boolean(), offset: z.int().min(0) }))
+    .query(async ({ ctx, input }) => readStoreRecords(await sourceOf(ctx.reader, input.storeId), input)),
+  /** Returns the newest commands of a store, with the timelines of their jobs. */
+  storeCommands: procedure
+    .input(z.strictObject(storeList))
+    .query(async ({ ctx, input }) => readStoreCommands(await sourceOf(ctx.reader, input.storeId), input)),
   regionHistory: procedure
     .input(z.strictObject({ regionId: id.optional() }))
     .query(({ ctx, input }) => ctx.heat.changes.list(input.regionId)),

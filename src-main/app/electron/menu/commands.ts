@@ -29,7 +29,7 @@ export const pageCommands = {
   live: { id: 'view.live', accelerator: 'Control+2' },
   data: { id: 'view.data', accelerator: 'Control+3' },
   regions: { id: 'view.regions', accelerator: 'Control+4' },
-  storage: { id: 'view.storage', accelerator: 'Control+5' },
+  stores: { id: 'view.stores', accelerator: 'Control+5' },
   metrics: { id: 'view.metrics', accelerator: 'Control+6' },
   workbench: { id: 'view.workbench', accelerator: 'Control+7' },
   stages: { id: 'tracing.stages' },

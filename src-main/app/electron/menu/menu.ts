@@ -110,7 +110,7 @@ export function menuTemplate(
       { ...pageItem('back'), ...(isMac && { accelerator: 'Command+[' }) },
       { ...pageItem('forward'), ...(isMac && { accelerator: 'Command+]' }) },
       separator,
-      ...(['learn', 'live', 'data', 'regions', 'storage', 'metrics', 'workbench', 'stages'] as const).map(pageItem),
+      ...(['learn', 'live', 'data', 'regions', 'stores', 'metrics', 'workbench', 'stages'] as const).map(pageItem),
     ]),
     menu('runMenu', [
       ...(['run', 'pause'] as const).map(pageItem),

@@ -36,7 +36,7 @@ export const zhCN: Texts<typeof en> = {
   live: '实况',
   data: '数据',
   regions: 'Region 列表',
-  storage: '存储',
+  stores: 'Store 列表',
   metrics: '指标',
   workbench: '测试台',
   stages: '阶段',

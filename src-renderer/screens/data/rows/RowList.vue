@@ -246,7 +246,7 @@ defineExpose({
           <span role="gridcell" class="size small numbers quiet">{{ formatBytes(line.row.valueBytes, locale) }}</span>
         </template>
         <span v-else-if="line.kind === 'region'" role="gridcell" class="heading small quiet">
-          <StoreBadge v-if="leaderOf(line.region) !== undefined" :store-id="leaderOf(line.region) ?? 0" />
+          <StoreBadge v-if="leaderOf(line.region) !== undefined" :store-id="leaderOf(line.region) ?? 0" tabindex="-1" />
           <strong class="rigid medium">{{ t('data.region', { region: line.region.regionId }) }}</strong>
           <span class="keys">{{ headingText(line.region) }}</span>
           <span class="count rigid small numbers quiet at-end">{{ countText(line.region) }}</span>

@@ -122,7 +122,7 @@ const locationTitle = computed(() => {
     <RouterLink
       v-if="segment && canLocate && !isInMemEngine"
       class="storage medium accent"
-      :to="{ name: 'storage', query: { store: segment.leaderStoreId ?? storeIds[0], key: keyHex } }"
+      :to="{ name: 'stores', query: { store: segment.leaderStoreId ?? storeIds[0], view: 'files', key: keyHex } }"
       >{{ t('data.place.storage') }}</RouterLink
     >
   </section>

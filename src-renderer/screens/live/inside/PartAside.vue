@@ -113,7 +113,9 @@ const links = computed<readonly MenuItem[]>(() => {
   return [
     ...(region ? [link('region', `/regions/${region.id}?store=${store}`, String(region.id))] : []),
     link('regions', `/regions?view=table&store=${store}`),
-    isMeta ? link('records', `/storage?store=${store}&family=meta`) : link('storage', `/storage?store=${store}`),
+    isMeta
+      ? link('records', `/stores?store=${store}&view=files&family=meta`)
+      : link('storage', `/stores?store=${store}&view=files`),
   ]
 })
 </script>

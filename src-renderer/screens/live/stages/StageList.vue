@@ -112,7 +112,13 @@ watch([shownId, list], () => list.value?.querySelector('[aria-selected=true]')?.
       @click="toggleSelection(row)"
       @keydown="onKey($event, row)"
     >
-      <StoreBadge v-if="overview.storesById.has(row.event.nodeId)" class="node" :store-id="row.event.nodeId" is-past />
+      <StoreBadge
+        v-if="overview.storesById.has(row.event.nodeId)"
+        class="node"
+        :store-id="row.event.nodeId"
+        is-past
+        plain
+      />
       <b v-else class="node small nowrap" :class="{ you: row.event.nodeId === 0 }">{{ nameOf(row.event.nodeId) }}</b>
       <span class="says relative" :style="{ '--depth': row.depth }">
         <span v-if="row.isOpen !== undefined" class="fold stack quiet" @click.stop="setOpen(row.id, !row.isOpen)">

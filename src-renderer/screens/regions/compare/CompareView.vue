@@ -256,7 +256,7 @@ provideCommands(
               <span :class="{ alarm: row.severity === 'error' }">{{ kindText(row.kind) }}</span>
             </template>
             <template #cell-store="{ row }">
-              <StoreBadge v-if="row.storeId !== undefined" :store-id="row.storeId" />
+              <StoreBadge v-if="row.storeId !== undefined" :store-id="row.storeId" tabindex="-1" />
               <template v-else>–</template>
             </template>
           </DataGrid>

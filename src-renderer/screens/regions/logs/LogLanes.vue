@@ -2,10 +2,9 @@
 import { useElementSize } from '@vueuse/core'
 import { computed, useId, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
 import { hasRow, useEntryMessages } from '#renderer/services/messages/entry-messages'
-import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { formatCount } from '#renderer/ui/format'
-import StoreMark from '#renderer/ui/StoreMark.vue'
 import { termBands, type EntryState, type ReplicaWithLog, type SelectedEntry } from './compare-logs'
 import { useLogCaptions } from './use-log-captions'
 import { useLogView } from './use-log-view'
@@ -19,7 +18,6 @@ const NAME_COLUMN_PX = 118
 
 const { t, locale } = useI18n()
 const id = useId()
-const overview = useOverviewStore()
 const entryMessages = useEntryMessages()
 const { roleOf, noteOf } = useLogCaptions(region)
 const { width } = useElementSize(useTemplateRef<HTMLElement>('lanes'))
@@ -164,7 +162,7 @@ watch(
         :class="{ silent: replica.silentSinceMs !== undefined }"
       >
         <div class="who row gap-2 nowrap shrinkable" role="rowheader">
-          <StoreMark :ordinal="overview.storesById.get(replica.storeId)?.ordinal ?? 0" :label="replica.name" />
+          <StoreBadge :store-id="replica.storeId" is-past tabindex="-1" />
           <div>
             <strong class="as-block">{{ roleOf(replica) }}</strong>
             <small class="quiet">{{ noteOf(replica) }}</small>

@@ -15,7 +15,7 @@ const { t } = useI18n()
 const router = useRouter()
 const session = useSessionStore()
 const rows = useRaftStateRows(() => detail)
-/** The store whose raw engine the Storage screen can show, if any. */
+/** The store whose raw engine the Stores screen can show, if any. */
 const storeId = computed(() => {
   const { leaderStoreId, storeIds, storeEngine } = detail.row
   const isHidden = session.remote !== undefined && session.view?.capabilities.inspect !== true
@@ -37,7 +37,7 @@ const storeId = computed(() => {
   <div v-else>
     <h2 class="headline">{{ t('regions.withoutRaft.title') }}</h2>
     <p class="quiet">{{ t('regions.withoutRaft.text') }}</p>
-    <ActionButton v-if="storeId !== undefined" @click="router.push(`/storage?store=${storeId}`)">
+    <ActionButton v-if="storeId !== undefined" @click="router.push(`/stores?store=${storeId}&view=files`)">
       {{ t('regions.withoutRaft.engine') }}
     </ActionButton>
   </div>

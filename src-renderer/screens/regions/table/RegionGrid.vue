@@ -113,13 +113,13 @@ defineExpose({ scrollToTop: () => grid.value?.scrollTo(0) })
     </template>
     <template #cell-leader="{ row: line }">
       <template v-if="line.kind === 'region'">
-        <StoreBadge v-if="line.row.leaderStoreId !== undefined" :store-id="line.row.leaderStoreId" />
+        <StoreBadge v-if="line.row.leaderStoreId !== undefined" :store-id="line.row.leaderStoreId" tabindex="-1" />
         <template v-else>–</template>
       </template>
     </template>
     <template #cell-replica="{ row: line }">
       <span v-if="line.kind === 'region'" class="replicas">
-        <StoreBadge v-for="storeId in sortedStoreIds(line.row.storeIds)" :key="storeId" :store-id />
+        <StoreBadge v-for="storeId in sortedStoreIds(line.row.storeIds)" :key="storeId" :store-id tabindex="-1" />
       </span>
     </template>
   </DataGrid>

@@ -207,7 +207,7 @@ describe('the view inside a store', () => {
       expect(page.texts('.aside dt')).toEqual(expect.arrayContaining(['Reports every', 'Last report']))
       expect(page.texts('.aside dd')).toEqual(expect.arrayContaining(['NORMAL, record epoch 1', 'under 3 s ago']))
       expect(page.click('inside.open.records')).toBe(true)
-      await page.until(() => page.router.currentRoute.value.path === '/storage')
+      await page.until(() => page.router.currentRoute.value.path === '/stores')
       expect(page.router.currentRoute.value.query['family']).toBe('meta')
     }))
 

@@ -60,11 +60,11 @@ describe('Data, with a table on MemEngine', () => {
     expect(screen.text()).toContain('After each restart of its store, it is empty again.')
   })
 
-  it('says that a row is only in memory, and does not offer to find it in Storage', async () => {
+  it('says that a row is only in memory, and does not offer to find it in the files', async () => {
     keyspace.add(pair(100, 'ada', 'one'))
     await open(`/data/1?key=${bytesToHex(keyBytes(100, 'ada'))}`)
     expect(screen.get('aside').text()).toContain('Only in memory, in MemEngine')
-    expect(screen.get('aside').text()).not.toContain('Find it in Storage')
+    expect(screen.get('aside').text()).not.toContain('Find it in the files')
   })
 })
 

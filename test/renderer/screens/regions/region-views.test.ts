@@ -258,7 +258,7 @@ describe('the tabs of a region', () => {
       expect(door.calls.map(({ procedure }) => procedure)).toEqual(['inspection.regionDetail'])
       await screen.get('h2 ~ button').trigger('click')
       await flushPromises()
-      expect(door.router.currentRoute.value.fullPath).toBe('/storage?store=20001')
+      expect(door.router.currentRoute.value.fullPath).toBe('/stores?store=20001&view=files')
     },
   )
 

@@ -21,7 +21,7 @@ export interface KeyLookup {
   readonly error: SerializedSandboxError | undefined
 }
 
-/** The state of the Storage screen: each node's engine, the key lookup, and a running flush or compaction. */
+/** The state of the tab Files: each node's engine, the key lookup, and a running flush or compaction. */
 export const useEngineStore = defineStore('engine', () => {
   const client = useApiClient()
   const session = useSessionStore()

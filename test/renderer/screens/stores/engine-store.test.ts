@@ -1,7 +1,7 @@
 import { flushPromises } from '@vue/test-utils'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { createApp } from 'vue'
-import { useEngineStore } from '#renderer/screens/storage/engine-store'
+import { useEngineStore } from '#renderer/screens/stores/files/engine-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { someEngine, someFamily, someFile } from '#test/renderer/support/engine-views'
 import { closedSession, apiError, FakeApi } from '#test/renderer/support/fake-api'

@@ -1,17 +1,13 @@
 <script setup lang="ts">
-import { computed, ref, shallowRef, watch } from 'vue'
+import { computed, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
-import ScreenFrame from '#renderer/parts/frame/ScreenFrame.vue'
-import LessonAside from '#renderer/parts/lessons/LessonAside.vue'
-import { useEngineNodes } from '#renderer/parts/nodes/engine-nodes'
-import NodePicker from '#renderer/parts/nodes/NodePicker.vue'
+import { useEngineNodes, type EngineNode } from '#renderer/parts/nodes/engine-nodes'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { useKeyLineStore } from '#renderer/parts/tables/key-line-store'
 import { provideCommands } from '#renderer/services/commands/command-registry'
 import { runAction } from '#renderer/services/commands/run-command'
 import { refreshWhenStale, useUpdatedAgo } from '#renderer/services/host-age'
-import { openForLesson } from '#renderer/services/lessons'
 import { translateText } from '#renderer/services/messages/translate-text'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { useNodeControlStore } from '#renderer/services/stores/node-control-store'
@@ -36,9 +32,12 @@ import { useKeySearch } from './use-key-search'
 import { whyNoFiles } from './why-no-files'
 
 /**
- * The Storage screen: a node's LSM tree, with a key search. The URL holds the node, the key in hex and the open file:
- * `?store=20001&key=72…&file=000012.sst`.
+ * The tab Files: a node's LSM tree, with a key search. The URL holds the node, the key in hex and the open file:
+ * `?store=20001&view=files&key=72…&file=000012.sst`.
  */
+const { node } = defineProps<{ node: EngineNode; aside: HTMLElement | null }>()
+const isDrawerOpen = defineModel<boolean>('drawer', { required: true })
+
 const { t } = useI18n()
 const route = useRoute()
 const router = useRouter()
@@ -49,27 +48,19 @@ const tables = useTablesStore()
 const keyLine = useKeyLineStore()
 const nodeControl = useNodeControlStore()
 const lesson = useLessonStore()
-const isDrawerOpen = ref(false)
 
 /** The refresh interval. Each read of an engine blocks its store for a few ms. */
 const REFRESH_MS = 2_000
 /** The error codes that mean the node did not respond, as opposed to errors such as an invalid key. */
 const UNREACHABLE_CODES: ReadonlySet<string> = new Set(['RPC_UNAVAILABLE', 'RPC_DEADLINE_EXCEEDED', 'CLIENT_TIMED_OUT'])
 
-const { stores, coordinators } = useEngineNodes()
+const { stores } = useEngineNodes()
 const canStart = computed(() => session.view?.capabilities.control === true)
-const node = computed(
-  () =>
-    [...stores.value, ...coordinators.value].find(({ nodeId: id }) => String(id) === route.query['store']) ??
-    // In a run of the Lab, default to a running store, because a stopped one cannot be started there.
-    (session.remote?.lab && stores.value.find(({ isDown: isStopped }) => !isStopped)) ??
-    stores.value[0],
-)
-const nodeId = computed(() => node.value?.nodeId)
-const nodeName = computed(() => node.value?.label ?? '')
-const isStore = computed(() => node.value?.role === 'store')
-const isDown = computed(() => node.value?.isDown === true)
-const engine = computed(() => (nodeId.value === undefined ? undefined : engineStore.enginesByNode.get(nodeId.value)))
+const nodeId = computed(() => node.nodeId)
+const nodeName = computed(() => node.label)
+const isStore = computed(() => node.role !== 'coordinator')
+const isDown = computed(() => node.isDown)
+const engine = computed(() => engineStore.enginesByNode.get(nodeId.value))
 const view = computed(() => engine.value?.view)
 const isOld = computed(() => isDown.value || engine.value?.error !== undefined)
 const state = computed(() => t(isDown.value ? 'storage.notRunning' : 'storage.noAnswer', { node: nodeName.value }))
@@ -81,7 +72,7 @@ const family = computed(() => {
   return families.find((candidate) => candidate.name === familyName) ?? families[0]
 })
 const tableRanges = computed(() =>
-  nodeId.value !== undefined && family.value?.name === 'default' ? tableStarts(keyLine.segments, nodeId.value) : [],
+  family.value?.name === 'default' ? tableStarts(keyLine.segments, nodeId.value) : [],
 )
 const file = computed(() => family.value?.files.find((candidate) => candidate.name === route.query['file']))
 const isShowingProperties = computed(() => route.query['view'] === 'properties')
@@ -116,7 +107,7 @@ pauseWhenHidden(
 )
 const others = computed(() => {
   const storeIds = location.value?.storeIds ?? []
-  if (!isStore.value || nodeId.value === undefined || storeIds.includes(nodeId.value)) return []
+  if (!isStore.value || storeIds.includes(nodeId.value)) return []
   return stores.value.filter((store) => storeIds.includes(store.nodeId)).map(({ label }) => label)
 })
 const { headline } = useKeySearchMessages(nodeName, place, steps, others)
@@ -142,33 +133,30 @@ const closeFile = createEscapeHandler(
 )
 
 function refresh(): void {
-  if (nodeId.value === undefined || isDown.value) return
+  if (isDown.value) return
   void engineStore.load(nodeId.value)
   // A table can be replaced, or get its replicas later, while the number of tables stays the same.
   if (session.remote === undefined) void keyLine.open(undefined, undefined)
 }
 
 async function flush(): Promise<void> {
-  const id = nodeId.value
-  if (id !== undefined) await runAction(t('storage.flush'), () => engineStore.flush(id))
+  await runAction(t('storage.flush'), () => engineStore.flush(nodeId.value))
 }
 
 async function compact(): Promise<void> {
-  const id = nodeId.value
   const columnFamily = family.value?.name
-  if (id === undefined || columnFamily === undefined) return
-  await runAction(t('storage.compact'), () => engineStore.compact(id, columnFamily))
+  if (columnFamily === undefined) return
+  await runAction(t('storage.compact'), () => engineStore.compact(nodeId.value, columnFamily))
 }
 
 pauseWhenHidden(watch([nodeId, isDown], refresh, { immediate: true }))
-openForLesson(isDrawerOpen, () => lesson.onStorage)
 // The lesson chooses the store and the row. Refresh, because it may have flushed the memtable.
 watch(
   useLastInView(() => lesson.onStorage),
   (progress) => {
     if (progress?.search === undefined) return
     const { storeId, key } = progress.search
-    show({ store: String(storeId), key, file: undefined, view: undefined, family: undefined })
+    show({ store: String(storeId), key, file: undefined, view: 'files', family: undefined })
     refresh()
   },
   { immediate: true },
@@ -191,7 +179,7 @@ const unavailableReason = () => {
   if (engineStore.work !== undefined) return t('storage.busy')
   return view.value === undefined || whyNoFiles(view.value) ? t('storage.noFiles') : undefined
 }
-provideCommands([{ id: 'storage.refresh', title: () => t('storage.refresh'), group: 'view', run: refresh }])
+provideCommands([{ id: 'stores.refresh', title: () => t('stores.refresh'), group: 'view', run: refresh }])
 provideCommands(
   [
     {
@@ -214,94 +202,75 @@ provideCommands(
 </script>
 
 <template>
-  <ScreenFrame
-    v-model:drawer="isDrawerOpen"
-    :title="t('screen.storage')"
-    :aside-label="t('storage.explanation')"
-    flush
-    @keydown.esc="closeFile"
-  >
-    <template #about>
-      <NodePicker :model-value="nodeId" @update:model-value="show({ store: String($event), file: undefined })" />
-      <span class="one-line quiet" role="status">{{ view && isOld ? t('storage.old', { state, updated }) : '' }}</span>
-    </template>
-    <template #commands>
-      <ActionButton quiet :disabled="!view" @click="show({ view: isShowingProperties ? undefined : 'properties' })">
-        {{ t(isShowingProperties ? 'storage.showPicture' : 'storage.properties') }}
+  <div class="storage column" @keydown.esc="closeFile">
+    <p class="quiet" :class="{ 'pb-3': view && isOld }" role="status">
+      {{ view && isOld ? t('storage.old', { state, updated }) : '' }}
+    </p>
+    <EmptyState
+      v-if="!view && isDown"
+      :title="t('storage.notRunning', { node: nodeName })"
+      :text="canStart ? t('storage.startText') : ''"
+    >
+      <ActionButton v-if="canStart" primary @click="nodeControl.runNodeAction('start', nodeId)">
+        {{ t('storage.start', { node: nodeName }) }}
       </ActionButton>
-    </template>
-
-    <div class="storage column">
-      <EmptyState
-        v-if="!view && isDown"
-        :title="t('storage.notRunning', { node: nodeName })"
-        :text="canStart ? t('storage.startText') : ''"
-      >
-        <ActionButton v-if="canStart" primary @click="nodeId && nodeControl.runNodeAction('start', nodeId)">
-          {{ t('storage.start', { node: nodeName }) }}
-        </ActionButton>
-      </EmptyState>
-      <ErrorCard v-else-if="!view && engine?.error" :error="engine.error" :retry="refresh" />
-      <LoadingNote v-else-if="!view || !family" :text="t('storage.loading', { node: nodeName })" />
+    </EmptyState>
+    <ErrorCard v-else-if="!view && engine?.error" :error="engine.error" :retry="refresh" />
+    <LoadingNote v-else-if="!view || !family" :text="t('storage.loading', { node: nodeName })" />
+    <template v-else>
+      <EngineProperties
+        v-if="isShowingProperties"
+        :view
+        :family
+        :file
+        @choose-family="show({ family: $event, file: undefined })"
+        @choose-file="show({ file: $event })"
+      />
       <template v-else>
-        <EngineProperties
-          v-if="isShowingProperties"
+        <KeySearch
+          :text="search.text.value"
+          :placeholder="t(isStore ? 'storage.findKeyExample' : 'storage.findKey')"
+          :note
+          @type="search.type"
+        />
+        <LsmTreePicture
           :view
           :family
-          :file
-          @choose-family="show({ family: $event, file: undefined })"
-          @choose-file="show({ file: $event })"
+          :tables="tableRanges"
+          :stored-key="storedKey"
+          :key-text="location?.key.text ?? ''"
+          :steps
+          :chosen="file?.name"
+          :work="engineStore.work"
+          :is-old="isOld"
+          :is-down="isDown"
+          :can-write="canWrite && !lesson.onStorage"
+          @choose="openFile"
+          @flush="flush"
+          @compact="compact"
         />
-        <template v-else>
-          <KeySearch
-            :text="search.text.value"
-            :placeholder="t(isStore ? 'storage.findKeyExample' : 'storage.findKey')"
-            :note
-            @type="search.type"
-          />
-          <LsmTreePicture
-            :view
-            :family
-            :tables="tableRanges"
-            :stored-key="storedKey"
-            :key-text="location?.key.text ?? ''"
-            :steps
-            :chosen="file?.name"
-            :work="engineStore.work"
-            :is-old="isOld"
-            :is-down="isDown"
-            :can-write="canWrite && !lesson.onStorage"
-            @choose="openFile"
-            @flush="flush"
-            @compact="compact"
-          />
-        </template>
       </template>
-    </div>
-
-    <template v-if="lesson.onStorage" #aside>
-      <LessonAside :progress="lesson.onStorage" />
     </template>
-    <template v-else-if="view && (file || !isShowingProperties)" #aside>
-      <FileAside v-if="file" :file @close="openFile(undefined)" />
-      <SearchAside
-        v-else
-        :node="nodeName"
-        :location
-        :place
-        :steps
-        :others
-        :is-store="isStore"
-        :reason="whyNoFiles(view)"
-        @choose-file="openFile"
-      />
-    </template>
-  </ScreenFrame>
+    <Teleport v-if="aside && view" :to="aside">
+      <div @keydown.esc="closeFile">
+        <FileAside v-if="file" :file @close="openFile(undefined)" />
+        <SearchAside
+          v-else
+          :node="nodeName"
+          :location
+          :place
+          :steps
+          :others
+          :is-store="isStore"
+          :reason="whyNoFiles(view)"
+          @choose-file="openFile"
+        /></div
+    ></Teleport>
+  </div>
 </template>
 
 <style scoped>
 .storage {
   min-height: 100%;
-  padding: 0 26px 24px 24px;
 }
 </style>

@@ -3,7 +3,7 @@ import type { Window as HappyWindow } from 'happy-dom'
 import { beforeEach, describe, expect, it } from 'vitest'
 import { h, KeepAlive, ref, type App } from 'vue'
 import type { ClusterNodeInfo } from '#database/cluster/cluster-events'
-import StorageScreen from '#renderer/screens/storage/StorageScreen.vue'
+import StoresScreen from '#renderer/screens/stores/StoresScreen.vue'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { useMetricsStore } from '#renderer/services/stores/metrics-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -50,7 +50,7 @@ const installWith = (session: typeof running) => (app: App) => {
 
 async function open(address: string, session = running) {
   await api.router.push(address)
-  const screen = mount(StorageScreen, { global: { plugins: [{ install: installWith(session) }] } })
+  const screen = mount(StoresScreen, { global: { plugins: [{ install: installWith(session) }] } })
   await flushPromises()
   return screen
 }
@@ -59,27 +59,27 @@ const button = (screen: Screen, name: string) => screen.findAll('button').find((
 const asked = () => api.calls.filter(({ procedure }) => procedure === 'inspection.engine').map(({ input }) => input)
 const query = () => api.router.currentRoute.value.query
 
-describe('storage screen', () => {
+describe('the tab Files of Stores', () => {
   it('shows the first store, and another one after a click', async () => {
-    const screen = await open('/storage')
+    const screen = await open('/stores?view=files')
     expect(asked()).toEqual([{ nodeId: 20001 }])
-    await screen.findAll('input[type=radio]')[1]?.setValue()
+    await screen.findAll('nav a')[1]?.trigger('click')
     await flushPromises()
     expect(query()['store']).toBe('20002')
     expect(asked().at(-1)).toEqual({ nodeId: 20002 })
   })
 
   it('reads the names under the picture again with the engine', async () => {
-    const screen = await open('/storage')
+    const screen = await open('/stores?view=files')
     const lines = () => api.calls.filter(({ procedure }) => procedure === 'keyspace.line').length
     const before = lines()
-    await screen.findAll('input[type=radio]')[1]?.setValue()
+    await screen.findAll('nav a')[1]?.trigger('click')
     await flushPromises()
     expect(lines()).toBeGreaterThan(before)
   })
 
   it('finds a key while the user types, and explains the path', async () => {
-    const screen = await open('/storage')
+    const screen = await open('/stores?view=files')
     const field = screen.get('input[type=text]')
     await field.setValue('people')
     await flushPromises()
@@ -101,7 +101,7 @@ describe('storage screen', () => {
   })
 
   it('shows the row of a lesson in its store, until that store is down', async () => {
-    const screen = await open('/storage')
+    const screen = await open('/stores?view=files')
     const text = { en: 'A', zh: '甲' }
     api.answers.set('lessons.list', () => [])
     const search = { storeId: 20002, key: Buffer.from('people/ada').toString('hex') }
@@ -120,9 +120,9 @@ describe('storage screen', () => {
 
   it('leaves the address of another screen alone while a lesson is running', async () => {
     api.answers.set('lessons.list', () => [])
-    await api.router.push('/storage')
+    await api.router.push('/stores?view=files')
     const isShown = ref(true)
-    const kept = () => h(KeepAlive, () => (isShown.value ? h(StorageScreen) : undefined))
+    const kept = () => h(KeepAlive, () => (isShown.value ? h(StoresScreen) : undefined))
     mount(kept, { global: { plugins: [{ install: installWith(running) }] } })
     await flushPromises()
     isShown.value = false
@@ -133,7 +133,7 @@ describe('storage screen', () => {
     useLessonStore(api.pinia).receive(progress as unknown as LessonProgress)
     await flushPromises()
     expect(query()).toEqual({ view: 'locks' })
-    await api.router.push('/storage')
+    await api.router.push('/stores?view=files')
     isShown.value = true
     await flushPromises()
     expect(query()['store']).toBe('20002')
@@ -141,11 +141,11 @@ describe('storage screen', () => {
 
   it('names the stores with the region of a key that this store does not have', async () => {
     regionOn = [20002]
-    const screen = await open('/storage')
+    const screen = await open('/stores?view=files')
     await screen.get('input[type=text]').setValue('people/grace')
     await flushPromises()
     expect(screen.get('aside h2').text()).toBe('S1 does not store this key. Its region is on S2.')
-    await screen.findAll('input[type=radio]')[1]?.setValue()
+    await screen.findAll('nav a')[1]?.trigger('click')
     await flushPromises()
     expect(screen.get('aside h2').text()).toBe('S2 has no row with this key')
   })
@@ -154,14 +154,14 @@ describe('storage screen', () => {
     const place = { ...somePlace('people/ada', ['000020.sst'], '000020.sst'), path: [] }
     const location = { nodeId: 20001, key: place.storedKey, storeIds: [20001], isInMemEngine: true, places: [place] }
     api.answers.set('inspection.locate', () => location)
-    const aside = (await open('/storage?key=72')).get('aside')
+    const aside = (await open('/stores?view=files&key=72')).get('aside')
     expect(aside.text()).toContain('Its region uses MemEngine')
     expect(aside.text()).not.toMatch(/level by level|file \d/i)
   })
 
   it('restores the key and the open file from the address', async () => {
     const key = Buffer.from('people/ada').toString('hex')
-    const screen = await open(`/storage?store=20002&key=${key}&file=000012.sst`)
+    const screen = await open(`/stores?view=files&store=20002&key=${key}&file=000012.sst`)
     expect((screen.get('input[type=text]').element as HTMLInputElement).value).toBe('people/ada')
     expect(screen.get('section[aria-label="File 12"]').text()).toContain('000012.sst')
     await screen.get('aside [aria-label=Close]').trigger('click')
@@ -170,7 +170,7 @@ describe('storage screen', () => {
   })
 
   it('opens a file by keyboard', async () => {
-    const screen = await open('/storage')
+    const screen = await open('/stores?view=files')
     const files = screen.get('[role=listbox]')
     await files.trigger('keydown', { key: 'End' })
     await files.trigger('keydown', { key: 'Enter' })
@@ -180,7 +180,7 @@ describe('storage screen', () => {
 
   it('shows the new file after a flush', async () => {
     api.answers.set('inspection.engine', () => someEngine([someFamily('default', [])]))
-    const screen = await open('/storage')
+    const screen = await open('/stores?view=files')
     expect(screen.text()).toContain('Everything is in memory, and in the log on disk. Flush to create the first file.')
     expect(screen.get('.tree').text()).toMatch(/Level 0\s*no files.*Deeper levels\s*no files/s)
     api.answers.set('inspection.flush', () => {
@@ -193,7 +193,7 @@ describe('storage screen', () => {
   })
 
   it('keeps the files of a store that is not running', async () => {
-    const screen = await open('/storage?store=20002')
+    const screen = await open('/stores?view=files&store=20002')
     useSessionStore(api.pinia).receive({ ...running, nodes: [node(20001, 'store'), node(20002, 'store', 'killed')] })
     await flushPromises()
     expect(screen.text()).toContain('S2 is not running, updated')
@@ -202,7 +202,7 @@ describe('storage screen', () => {
 
   it('offers to start a store whose files were never read', async () => {
     api.answers.set('nodes.start', () => undefined)
-    const screen = await open('/storage', {
+    const screen = await open('/stores?view=files', {
       ...running,
       nodes: [node(20001, 'store', 'stopped')],
       capabilities: { ...running.capabilities, control: true },
@@ -219,7 +219,7 @@ describe('storage screen', () => {
       engine: 'memory',
       writeAheadLog: undefined,
     }))
-    const screen = await open('/storage')
+    const screen = await open('/stores?view=files')
     expect(screen.text()).toContain('This raw engine keeps all rows in memory.')
     expect(button(screen, 'Flush to a file')).toBeUndefined()
     expect(screen.text()).not.toMatch(/write-ahead log|flush|level 0/i)
@@ -235,7 +235,7 @@ describe('storage screen', () => {
       removedBytes: 48 * 1024 * 1024,
     }
     api.answers.set('inspection.engine', () => ({ ...someEngine([family, meta]), oldVersions }))
-    const screen = await open('/storage')
+    const screen = await open('/stores?view=files')
     await button(screen, 'Properties')?.trigger('click')
     await flushPromises()
     expect(screen.text()).toMatch(
@@ -246,8 +246,8 @@ describe('storage screen', () => {
 
   it('reads the engine every two seconds, but not while the screen is hidden', async () => {
     const isThere = ref(true)
-    await api.router.push('/storage?store=20001')
-    const tab = { render: () => h(KeepAlive, () => (isThere.value ? h(StorageScreen) : undefined)) }
+    await api.router.push('/stores?view=files&store=20001')
+    const tab = { render: () => h(KeepAlive, () => (isThere.value ? h(StoresScreen) : undefined)) }
     const screen = mount(tab, { global: { plugins: [{ install: installWith(running) }] } })
     await flushPromises()
     const tell = async (atMs: number) => {
@@ -268,7 +268,7 @@ describe('storage screen', () => {
   it('reads the engine of a node that answers again', async () => {
     const gone = { code: 'CLIENT_NOT_FOUND' as const, message: 'Node 20001 does not answer.', details: {} }
     api.answers.set('inspection.engine', () => Promise.reject(apiError(gone)))
-    const screen = await open('/storage?store=20001')
+    const screen = await open('/stores?view=files&store=20001')
     expect(screen.get('.error-card').text()).toContain('CLIENT_NOT_FOUND')
     api.answers.set('inspection.engine', () => someEngine([family, meta]))
     useMetricsStore(api.pinia).receive(someSample(1_004_000))
@@ -278,7 +278,7 @@ describe('storage screen', () => {
   })
 
   it('says what is wrong with a key, instead of blaming the store', async () => {
-    const screen = await open('/storage')
+    const screen = await open('/stores?view=files')
     await screen.get('[role=search] input').setValue('people/ada')
     await flushPromises()
     const wrong = { code: 'INVALID_ARGUMENT' as const, message: 'The key must be an id.', details: {} }
@@ -296,11 +296,11 @@ describe('storage screen', () => {
     const place = { ...somePlace('people/ada', ['000020.sst'], '000020.sst'), value, valueBytes: value.length }
     const key = { ...place.storedKey, tableId: 7 }
     api.answers.set('inspection.locate', () => ({ nodeId: 20001, key, storeIds: regionOn, places: [place] }))
-    expect((await open('/storage?key=72')).get('details').text()).toContain('[0.1, -2]')
+    expect((await open('/stores?view=files&key=72')).get('details').text()).toContain('[0.1, -2]')
   })
 
   it('repeats the search after the store has compacted its files', async () => {
-    const screen = await open(`/storage?key=${Buffer.from('people/ada').toString('hex')}`)
+    const screen = await open(`/stores?view=files&key=${Buffer.from('people/ada').toString('hex')}`)
     expect(screen.get('aside h2').text()).toBe('Found in file 20')
     const place = somePlace('people/ada', ['000031.sst'], '000031.sst')
     api.answers.set('inspection.locate', () => ({ nodeId: 20001, key: place.storedKey, places: [place] }))

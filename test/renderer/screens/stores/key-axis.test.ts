@@ -1,6 +1,6 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
-import { keyAxis } from '#renderer/screens/storage/key-axis'
+import { keyAxis } from '#renderer/screens/stores/files/key-axis'
 import { someFile } from '#test/renderer/support/engine-views'
 
 const bytesOf = (text: string) => new TextEncoder().encode(text)

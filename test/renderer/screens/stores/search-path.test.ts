@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest'
-import { searchPath } from '#renderer/screens/storage/search-path'
+import { searchPath } from '#renderer/screens/stores/files/search-path'
 import { someFamily, someFile, somePlace } from '#test/renderer/support/engine-views'
 import type { KeyPlace } from '#tools/inspection/engines/engine'
 

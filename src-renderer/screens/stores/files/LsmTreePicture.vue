@@ -78,7 +78,7 @@ const toPercent = (value: number) => `${(value * 100).toFixed(3)}%`
 </script>
 
 <template>
-  <div class="tree stack canvas" :class="{ old: isOld }" role="group" :aria-label="t('screen.storage')" tabindex="0">
+  <div class="tree stack canvas" :class="{ old: isOld }" role="group" :aria-label="t('stores.tab.files')" tabindex="0">
     <div class="stage relative" :style="{ minHeight: `${heightPx}px` }">
       <template v-if="view.writeAheadLog">
         <div class="label" :style="{ top: '22px' }">

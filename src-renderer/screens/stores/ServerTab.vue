@@ -1,0 +1,78 @@
+<script setup lang="ts">
+import { computed } from 'vue'
+import { useI18n } from 'vue-i18n'
+import type { EngineNode } from '#renderer/parts/nodes/engine-nodes'
+import { useQueryChange } from '#renderer/services/change-query'
+import { useApiClient } from '#renderer/services/connection/api-client'
+import { formatEntityParam } from '#renderer/services/entity'
+import { useHeartbeatAge } from '#renderer/services/heartbeat-age'
+import { translateText } from '#renderer/services/messages/translate-text'
+import ActionButton from '#renderer/ui/ActionButton.vue'
+import { describeRecords, serverFields } from '#tools/inspection/stores/common/store-views'
+import TabHeading from './TabHeading.vue'
+import { useStoreRead } from './use-store-read'
+
+/** The tab Server: a store's addresses, version, disk, memory and last heartbeat. */
+const { node } = defineProps<{ node: EngineNode }>()
+
+const { t, locale } = useI18n()
+const { inspection } = useApiClient()
+const formatAge = useHeartbeatAge()
+const changeQuery = useQueryChange<'inspect'>('stores')
+const { view, error, load } = useStoreRead(
+  () => ({ storeId: node.nodeId }),
+  (input) => inspection.storeServer.query(input),
+)
+const fields = computed(() => view.value && serverFields(view.value, locale.value, formatAge))
+const inspect = () => changeQuery({ inspect: formatEntityParam({ kind: 'store', storeId: node.nodeId }) })
+</script>
+
+<template>
+  <div class="stack one-column gap-3">
+    <TabHeading
+      :node
+      subject="StoreServerMeta"
+      :headline="view?.answer && describeRecords(view.answer, node.label, locale)"
+      :taken-at-ms="view?.takenAtMs"
+      :error="error ?? view?.error"
+      :refresh="load"
+    />
+    <dl v-if="fields" :class="{ quiet: error }">
+      <div v-for="{ label, value, isAddress, isAlarm, usedShare } in fields" :key="label.id" class="stack gap-3">
+        <dt class="quiet">{{ translateText(t, label) }}</dt>
+        <dd class="row spread wrap gap-2 breaks copyable numbers" :class="{ mono: isAddress, alarm: isAlarm }">
+          {{ translateText(t, value) }}
+          <span v-if="usedShare !== undefined" class="meter clipped"
+            ><i class="as-block full-height" :style="{ width: `${100 * usedShare}%` }"
+          /></span>
+        </dd>
+      </div>
+    </dl>
+    <ActionButton v-if="fields || error" class="self-start" @click="inspect">{{ t('stores.inspect') }}</ActionButton>
+  </div>
+</template>
+
+<style scoped>
+dl {
+  max-width: 720px;
+}
+
+dl > div {
+  grid-template-columns: minmax(0, 1fr) minmax(0, 2fr);
+  align-items: center;
+  min-height: 36px;
+  padding: var(--space-1) 0;
+  border-bottom: 1px solid var(--color-line);
+}
+
+.meter {
+  width: 160px;
+  height: 6px;
+  border-radius: 3px;
+  background: var(--color-hover);
+}
+
+.meter i {
+  background: var(--color-line-strong);
+}
+</style>

@@ -1,0 +1,95 @@
+import { flushPromises, mount } from '@vue/test-utils'
+import type { Window as HappyWindow } from 'happy-dom'
+import { beforeEach, expect, it } from 'vitest'
+import type { App } from 'vue'
+import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
+import StoresScreen from '#renderer/screens/stores/StoresScreen.vue'
+import { useMetricsStore } from '#renderer/services/stores/metrics-store'
+import { useOverviewStore } from '#renderer/services/stores/overview-store'
+import { useSessionStore } from '#renderer/services/stores/session-store'
+import { someOverview, someSession } from '#test/renderer/support/cluster-scene'
+import { FakeApi } from '#test/renderer/support/fake-api'
+import { someSample } from '#test/renderer/support/metrics-samples'
+import { remoteSession } from '#test/renderer/support/remote-session'
+
+const overview = someOverview([])
+const { takenAtMs } = overview
+const server = { takenAtMs, storeId: 20_001, serverAddress: 'a:1', raftAddress: 'a:2', hasCoordinators: false }
+let api: FakeApi
+beforeEach(() => {
+  ;(window as unknown as HappyWindow).happyDOM.setViewport({ width: 1440 })
+  api = new FakeApi()
+})
+
+async function open(address: string, session = remoteSession()) {
+  await api.router.push(address)
+  const install = (app: App) => {
+    api.plugin().install(app)
+    app.runWithContext(() => {
+      useSessionStore(api.pinia).receive(session)
+      useOverviewStore(api.pinia).receive(overview)
+    })
+  }
+  const screen = mount(StoresScreen, { global: { plugins: [{ install }] } })
+  await flushPromises()
+  return screen
+}
+const inputsOf = (name: string) => api.calls.filter(({ procedure }) => procedure === name).map(({ input }) => input)
+
+it('Stores has no Files for DingoDB, and says what is unknown without coordinators', async () => {
+  api.answers.set('inspection.storeServer', () => ({ ...server, answer: { recordCount: 1_200, leaderCount: 1 } }))
+  const screen = await open('/stores?view=files')
+  expect(screen.get('h2').text()).toBe('S1 has records of 1,200 regions, and leads 1.')
+  expect(screen.get('dl').text()).toContain('unknown without the coordinators')
+  expect(screen.text()).not.toMatch(/Files|Coordinators/)
+})
+
+it('Stores has only Files for a coordinator', async () => {
+  const screen = await open('/stores?store=22001', someSession())
+  expect(screen.findAll('[role=radiogroup] label').map((tab) => tab.text())).toEqual(['Files'])
+  expect(inputsOf('inspection.engine')).toEqual([{ nodeId: 22_001 }])
+})
+
+it('Stores shows no other store in place of an unknown one', async () => {
+  expect((await open('/stores?store=7')).text()).toContain('The store was not found')
+})
+
+it('Stores asks for the records that pass the filters, also if they change during a request', async () => {
+  let respond: () => void = () => undefined
+  const response = new Promise<void>((resolve) => (respond = resolve))
+  const page = { takenAtMs, recordCount: 5, leaderCount: 0, unlistedCount: 2, matchCount: 0, offset: 0, records: [] }
+  api.answers.set('inspection.storeRecords', () => response.then(() => page))
+  const screen = await open('/stores?view=regions')
+  await api.router.replace('/stores?view=regions&text=80&only=unlisted')
+  await flushPromises()
+  respond()
+  await flushPromises()
+  expect(inputsOf('inspection.storeRecords')).toMatchObject([{ text: '' }, { text: '80', onlyUnlisted: true }])
+  expect(screen.text()).toContain('The coordinators lack 2 of them')
+})
+
+it.each([
+  [1, 2],
+  [10_000, 1],
+])('Stores shows a timeline, and reads a list of %i commands %i times in 10 s', async (count, reads) => {
+  api.answers.set('inspection.storeCommands', () => ({
+    takenAtMs,
+    count,
+    matchCount: count,
+    commands: [{ commandId: '5', jobId: 4, regionId: 3, type: 'CMD_SPLIT', description: 'Split', status: 'done' }],
+    timelines: new Map([[4, [{ time: '2026-12-31 16:43:56.007', afterMs: 0, event: 'Applied' }]]]),
+  }))
+  const screen = await open('/stores?view=commands')
+  expect(screen.get('aside').text()).toMatch(/16:43:56\.007 on the store's clock.*Applied/)
+  for (const afterMs of [5_000, 10_000]) {
+    useMetricsStore(api.pinia).receive(someSample(takenAtMs + afterMs))
+    await flushPromises()
+  }
+  expect(inputsOf('inspection.storeCommands')).toHaveLength(reads)
+})
+
+it("a store's badge leads to Stores", async () => {
+  await mount(StoreBadge, { props: { storeId: 20_002 }, global: { plugins: [api.plugin()] } }).trigger('click')
+  await flushPromises()
+  expect(api.router.currentRoute.value.fullPath).toBe('/stores?store=20002')
+})
