@@ -15,7 +15,9 @@ const {
   storeId: number
   /** Whether the badge refers to an earlier moment, so that the store's present state is ignored. */
   isPast?: boolean
-  /** Whether the badge is part of another link or button, and so cannot be a link itself. */
+  /** Whether the badge is inside a link or button for something else. It takes clicks, but HTML allows no link there. */
+  nested?: boolean
+  /** Whether the badge only labels a control that leads to its store. */
   plain?: boolean
 }>()
 
@@ -44,7 +46,7 @@ function open(event: MouseEvent): void {
     :class="{ down: isDown }"
     :ordinal
     :label
-    :href="plain ? undefined : router.options.history.createHref(address)"
+    :href="plain || nested ? undefined : router.options.history.createHref(address)"
     :title="isDown ? t('regions.storeSilent', { store: label }) : undefined"
     @click="open"
   />

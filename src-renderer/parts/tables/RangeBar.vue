@@ -81,7 +81,7 @@ async function moveFocus(targetIndex: number): Promise<void> {
       @click="box[0] && emit('select', box[0].regionId)"
     >
       <template v-if="isLabelled && box[0]">
-        <StoreBadge v-if="box[0].leaderStoreId !== undefined" :store-id="box[0].leaderStoreId" plain />
+        <StoreBadge v-if="box[0].leaderStoreId !== undefined" :store-id="box[0].leaderStoreId" nested />
         <span class="range clipped ellipsis">{{ regions.rangeText(box[0]) }}</span>
       </template>
     </button>

@@ -4,7 +4,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import ClientCard from '#renderer/parts/diagram/ClientCard.vue'
-import StoreMark from '#renderer/ui/StoreMark.vue'
+import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
 import VoteChips from '#renderer/ui/VoteChips.vue'
 import type { TransactionView } from './use-transaction'
 
@@ -36,7 +36,7 @@ const hasSum = computed(() => columns.some(({ sum }) => sum !== undefined))
         <RouterLink :to="card.regionId === undefined ? {} : `/regions/${card.regionId}`">
           <header class="row gap-2 nowrap">
             <template v-if="card.leader">
-              <StoreMark :ordinal="card.ordinal" :label="card.leader" />
+              <StoreBadge :store-id="card.leaderId ?? 0" is-past />
               <Crown class="quiet rigid" :size="15" aria-hidden="true" />
             </template>
             <strong class="one-line">{{ card.region }}</strong>

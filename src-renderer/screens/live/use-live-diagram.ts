@@ -20,6 +20,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { formatCount } from '#renderer/ui/format'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
+import { useShowStoreItem } from './show-store-item'
 import { useClientView } from './use-client-view'
 import type { LiveRegion } from './use-live-region'
 import type { LiveVote } from './use-vote'
@@ -35,6 +36,7 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
   const overview = useOverviewStore()
   const tracedRows = useTracedRows()
   const control = useNodeControlStore()
+  const showItem = useShowStoreItem()
   const { nameOf } = useLiveMessages()
   const { drainItem, removeItem } = useRemoveStore()
 
@@ -103,6 +105,7 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
       menuItem('pause'),
       isolate,
       ...(region.hasRaft.value ? [makeLeader, drainItem(storeId)] : []),
+      showItem(storeId),
     ]
   }
 

@@ -2,8 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { maxOf } from '#base/collections'
-import { storeNumber } from '#database/model/node-number'
-import StoreMark from '#renderer/ui/StoreMark.vue'
+import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
 import { formatMetricShort } from './format-metric'
 import type { MetricChart } from './metric-charts'
 import { useMetricsWindow } from './metrics-window'
@@ -46,12 +45,7 @@ const valueText = computed(() => {
       <h3 class="heavy">{{ t(`metrics.figure.${chart.id}`) }}</h3>
       <span v-if="chart.id === 'response'" class="note small quiet">{{ t('metrics.slowest') }}</span>
       <template v-if="chart.id === 'behind'">
-        <StoreMark
-          v-for="line in chart.lines"
-          :key="line.id"
-          :ordinal="storeNumber(line.storeId ?? 0)"
-          :label="line.id"
-        />
+        <StoreBadge v-for="line in chart.lines" :key="line.id" :store-id="line.storeId ?? 0" is-past />
       </template>
       <strong class="at-end heavy numbers">
         {{ average ?? valueText

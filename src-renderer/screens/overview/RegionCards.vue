@@ -92,7 +92,7 @@ const tables = computed(() =>
                 :aria-label="title"
                 :title
               >
-                <StoreBadge :store-id="nodeId" plain />
+                <StoreBadge :store-id="nodeId" nested />
               </span>
               <span v-if="card.leader" class="inline-row gap-1 at-end quiet small nowrap">
                 <Crown :size="13" aria-hidden="true" />{{ t('overview.leads', { store: card.leader }) }}

@@ -68,7 +68,7 @@ watch(
         <small v-else-if="shownConcernOf(region)" class="quiet" :class="shownConcernOf(region)">{{
           t(`problem.${shownConcernOf(region)!}.label`)
         }}</small>
-        <StoreBadge v-if="leaderOf(region)" :store-id="leaderOf(region) ?? 0" plain />
+        <StoreBadge v-if="leaderOf(region)" :store-id="leaderOf(region) ?? 0" nested />
       </RouterLink>
     </template>
   </nav>

@@ -117,7 +117,7 @@ watch([shownId, list], () => list.value?.querySelector('[aria-selected=true]')?.
         class="node"
         :store-id="row.event.nodeId"
         is-past
-        plain
+        nested
       />
       <b v-else class="node small nowrap" :class="{ you: row.event.nodeId === 0 }">{{ nameOf(row.event.nodeId) }}</b>
       <span class="says relative" :style="{ '--depth': row.depth }">

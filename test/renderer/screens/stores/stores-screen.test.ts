@@ -88,8 +88,8 @@ it.each([
   expect(inputsOf('inspection.storeCommands')).toHaveLength(reads)
 })
 
-it("a store's badge leads to Stores", async () => {
-  await mount(StoreBadge, { props: { storeId: 20_002 }, global: { plugins: [api.plugin()] } }).trigger('click')
+it.each([false, true])("a store's badge leads to Stores (inside another link: %s)", async (nested) => {
+  await mount(StoreBadge, { props: { storeId: 20_002, nested }, global: { plugins: [api.plugin()] } }).trigger('click')
   await flushPromises()
   expect(api.router.currentRoute.value.fullPath).toBe('/stores?store=20002')
 })
