@@ -43,5 +43,10 @@ export type RegionEvent =
   | { readonly kind: 'changed'; readonly regionId: number }
   /** `isHere` is false if this store must not create the child's replica. */
   | { readonly kind: 'split'; readonly regionId: number; readonly childId: number; readonly isHere: boolean }
-  /** The region has the keys of others, whose replicas here are no longer needed. */
-  | { readonly kind: 'merged'; readonly regionId: number; readonly sourceIds: readonly number[] }
+  /** The region has the keys of others, whose replicas here are no longer needed. With `isRestored`, a snapshot brought them. */
+  | {
+      readonly kind: 'merged'
+      readonly regionId: number
+      readonly sourceIds: readonly number[]
+      readonly isRestored?: true
+    }

@@ -71,6 +71,9 @@ export function decideRestore(preamble: SnapshotPreamble, replica: Replica, reco
       frozen === undefined
         ? { id, lastChangeJobId, state: 'NORMAL' }
         : { id, lastChangeJobId, epoch, state: 'MERGING', frozen },
-    event: sourceIds.length === 0 ? { kind: 'changed', regionId: id } : { kind: 'merged', regionId: id, sourceIds },
+    event:
+      sourceIds.length === 0
+        ? { kind: 'changed', regionId: id }
+        : { kind: 'merged', regionId: id, sourceIds, isRestored: true },
   }
 }

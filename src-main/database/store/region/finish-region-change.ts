@@ -49,7 +49,8 @@ export class RegionChangeFinisher {
       })
     }
     if (event.kind === 'split') this.#record(regionId, 'CMD_SPLIT', `split off region ${event.childId}`)
-    if (event.kind === 'merged')
+    // A snapshot does not say which job has made the merge.
+    if (event.kind === 'merged' && event.isRestored !== true)
       this.#record(regionId, 'CMD_MERGE', `took the keys of region ${event.sourceIds.join(', ')}`)
   }
 
