@@ -13,7 +13,6 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { Semaphore } from '#base/queues'
 import { isEmptyRange, rangeCovers, type KeyRange } from '#database/model/key-range'
 import type { StoreRole } from '#database/model/store'
-import { errnoOf } from '#database/rpc/errors/dingo-error'
 import type { NodeIdentity } from '#database/rpc/messages/node-identity'
 import { addressOfPeer } from '#database/rpc/messages/peer-name'
 import { keyRangeOf } from '#database/rpc/messages/region'
@@ -28,11 +27,11 @@ import {
   type StoreOwnMetrics,
 } from '#proto/dingodb/common_pb'
 import { DebugType } from '#proto/dingodb/debug_pb'
-import { Errno } from '#proto/dingodb/error_pb'
 import type { RaftStatusEntry } from '#proto/dingodb/node_pb'
 import type { Region as ReplicaRecord } from '#proto/dingodb/store_internal_pb'
 import type { OperationOptions } from '../calls/deadline'
 import type { NodeInspection } from '../inspection-client'
+import { readRaftStatuses } from '../regions/read-raft-statuses'
 import { formatLocation } from '../regions/region-route'
 
 /** An address at which to look for a store. */
@@ -181,10 +180,9 @@ async function readStore(
   if (regionMetaDetails === undefined && responseInfo === undefined)
     throw new SandboxError('RPC_FAILED', text('requestErrors.emptyAnswer', { address: node.address }))
   const records = (regionMetaDetails?.regions ?? []).filter(({ state }) => !deletedStates.has(state))
-  const raftIds = records.filter((record) => usesRaft(record) && !isTombstone(record)).map(({ id }) => Number(id))
   const statuses: RaftStatusEntry[] = []
-  for (let start = 0; start < raftIds.length; start += REGIONS_PER_CALL)
-    pushAll(statuses, await readRaftStatuses(node, raftIds.slice(start, start + REGIONS_PER_CALL), options))
+  for (let start = 0; start < records.length; start += REGIONS_PER_CALL)
+    pushAll(statuses, await readRaftStatuses(node, records.slice(start, start + REGIONS_PER_CALL), options))
   const raftById = new Map(statuses.map(({ regionId, raftStatus }) => [regionId, raftStatus]))
   const metricsById = new Map(ofRegions?.regionMetrics?.regionMetricses.map((metrics) => [metrics.id, metrics]))
   const replicas = records.map((record) => ({
@@ -195,24 +193,6 @@ async function readStore(
   }))
   const ownMetrics = ofStore?.storeMetrics?.metrics?.storeOwnMetrics
   return { identity, role, versionTag, ownMetrics, replicas }
-}
-
-/** Reads Raft statuses. One region without a Raft node fails the whole call, so this halves the list to leave it out. */
-async function readRaftStatuses(
-  node: NodeInspection,
-  regionIds: readonly number[],
-  options: OperationOptions,
-): Promise<readonly RaftStatusEntry[]> {
-  try {
-    return await node.raftStatus(regionIds, options)
-  } catch (thrown) {
-    const errno = errnoOf(thrown)
-    if (errno !== Errno.EREGION_NOT_FOUND && errno !== Errno.ERAFT_NOT_FOUND) throw thrown
-    if (regionIds.length === 1) return []
-    const middle = Math.ceil(regionIds.length / 2)
-    const firstHalf = await readRaftStatuses(node, regionIds.slice(0, middle), options)
-    return [...firstHalf, ...(await readRaftStatuses(node, regionIds.slice(middle), options))]
-  }
 }
 
 async function mergeReplicas(stores: readonly SurveyedStore[], clock: Clock): Promise<readonly SurveyedRegion[]> {

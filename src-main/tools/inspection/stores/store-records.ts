@@ -1,15 +1,11 @@
 import { Budget } from '#base/budget'
 import { lowerBound } from '#base/collections'
-import type { NodeInspection, OperationOptions } from '#database/client/cluster-client'
+import type { NodeInspection } from '#database/client/cluster-client'
+import { readRaftStatuses } from '#database/client/regions/read-raft-statuses'
 import type { Epoch } from '#database/model/epoch'
 import type { KeyRange } from '#database/model/key-range'
 import { peerOn, usesRaft } from '#database/model/region'
-import { errnoOf } from '#database/rpc/errors/dingo-error'
-import { StorageEngine, StoreRegionState } from '#proto/dingodb/common_pb'
 import { DebugType } from '#proto/dingodb/debug_pb'
-import { Errno } from '#proto/dingodb/error_pb'
-import type { RaftStatusEntry } from '#proto/dingodb/node_pb'
-import type { Region as ReplicaRecord } from '#proto/dingodb/store_internal_pb'
 import { ignoreCallFailure } from '../health/read-conditions'
 import { keyViewOf } from '../keys/key-view'
 import { tableNameFromRegionName } from '../regions/region-facts'
@@ -151,33 +147,3 @@ function roleOf({ region, raft }: ReplicaInfo, storeId: number): StoreRecord['ro
   if (state === 'STATE_CANDIDATE') return 'candidate'
   return state === 'STATE_ERROR' ? 'failed' : 'none'
 }
-
-/**
- * Reads the Raft statuses of those records that have a Raft node. DingoDB fails the whole call at the first region
- * without one, so this halves the list until it can leave that region out.
- */
-export function readRaftStatuses(
-  node: NodeInspection,
-  records: readonly ReplicaRecord[],
-  options: OperationOptions,
-): Promise<RaftStatusEntry[]> {
-  async function read(ids: readonly number[]): Promise<RaftStatusEntry[]> {
-    if (ids.length === 0) return []
-    try {
-      return await node.raftStatus(ids, options)
-    } catch (thrown) {
-      const errno = errnoOf(thrown)
-      if (errno !== Errno.EREGION_NOT_FOUND && errno !== Errno.ERAFT_NOT_FOUND) throw thrown
-      if (ids.length === 1) return []
-      const middle = Math.ceil(ids.length / 2)
-      return [...(await read(ids.slice(0, middle))), ...(await read(ids.slice(middle)))]
-    }
-  }
-  return read(records.filter(mayHaveStatus).map(({ id }) => Number(id)))
-}
-
-/** A store can have thousands of the other records, and each would cost a call. Only ours have a status without Raft. */
-const mayHaveStatus = ({ state, definition, sandbox }: ReplicaRecord): boolean =>
-  state !== StoreRegionState.DELETING &&
-  state !== StoreRegionState.DELETED &&
-  (sandbox !== undefined || definition?.storeEngine === StorageEngine.STORE_ENG_RAFT_STORE)
