@@ -40,8 +40,6 @@ export interface TransactionCard extends TransactionRow {
   readonly region: string
   /** The name of the store that leads the row's region. */
   readonly leader: string | undefined
-  /** The leading store's number, which determines its colour, or 0 without a leader. */
-  readonly ordinal: number
   /** The stores of `savedOn`, with their names. */
   readonly saved: ReadonlyArray<{ readonly storeId: number; readonly name: string; readonly state: 'yes' }>
   /** A sentence about the row's state. */
@@ -141,7 +139,6 @@ export function useTransaction(region: Pick<LiveRegion, 'storeIds'>): ComputedRe
       ...row,
       region: keysOfRegion(row.regionId),
       leader: row.leaderId === undefined ? undefined : nameOf(row.leaderId),
-      ordinal: overview.storesById.get(row.leaderId ?? 0)?.ordinal ?? 0,
       saved: row.savedOn.map((storeId) => ({ storeId, name: nameOf(storeId), state: 'yes' as const })),
       about: describeRow(row),
       refusal:
