@@ -40,6 +40,8 @@ test.each(['v1', 'v1alpha'])(
       const file = await ask({ fileContainingSymbol: 'dingodb.pb.store.StoreService' })
       const { fileDescriptorProto } = file['fileDescriptorResponse'] as unknown as { fileDescriptorProto: Buffer[] }
       expect(fileDescriptorProto.length).toBeGreaterThan(2)
+      expect(JSON.stringify(list)).toContain('grpc.health.v1.Health')
+      expect(await ask({ fileContainingSymbol: 'grpc.health.v1.Health' })).toHaveProperty('fileDescriptorResponse')
     } finally {
       client.close()
       await server.closeNow()

@@ -1,8 +1,8 @@
-import { toBinary, type DescFile, type DescService } from '@bufbuild/protobuf'
+import { fromBinary, toBinary, type DescFile, type DescService } from '@bufbuild/protobuf'
 import { FileDescriptorProtoSchema } from '@bufbuild/protobuf/wkt'
 import type { Server } from '@grpc/grpc-js'
 import { ReflectionService } from '@grpc/reflection'
-import { HealthImplementation } from 'grpc-health-check'
+import { HealthImplementation, service as healthService } from 'grpc-health-check'
 import { getOrInsert } from '#base/collections'
 import { asBuffer } from './byte-view'
 
@@ -30,8 +30,26 @@ function createReflection(services: readonly DescService[]): ReflectionService {
   const descriptorsByFile = new Map<string, Buffer>()
   for (const service of services) collectFileDescriptors(service.file, descriptorsByFile)
   // ReflectionService expects a whole package definition, but reads only its file descriptors.
-  const descriptors = { format: 'descriptors', type: {}, fileDescriptorProtos: [...descriptorsByFile.values()] }
-  return new ReflectionService({ descriptors } as never, { services: services.map(({ typeName }) => typeName) })
+  const descriptors = {
+    format: 'descriptors',
+    type: {},
+    fileDescriptorProtos: [...descriptorsByFile.values(), ...healthDescriptors()],
+  }
+  const serviceNames = [...services.map(({ typeName }) => typeName), 'grpc.health.v1.Health']
+  return new ReflectionService({ descriptors } as never, { services: serviceNames })
+}
+
+/**
+ * Returns the descriptors of the health service. Its loader names the entry type of a map without the suffix "Entry",
+ * which grpcurl refuses. So the map is described as a list of entries, which is the same on the wire.
+ */
+function healthDescriptors(): Buffer[] {
+  return (healthService['Check']?.requestType.fileDescriptorProtos ?? []).map((bytes) => {
+    const file = fromBinary(FileDescriptorProtoSchema, bytes)
+    for (const { options } of file.messageType.flatMap(({ nestedType }) => nestedType))
+      if (options) options.mapEntry = false
+    return asBuffer(toBinary(FileDescriptorProtoSchema, file))
+  })
 }
 
 /** Adds the descriptor of a .proto file and those of its imports. */
