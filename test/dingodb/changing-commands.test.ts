@@ -154,3 +154,11 @@ describe('the actions of the window, in DingoDB', () => {
     expect(cluster.nodes.flatMap(({ calls }) => calls).filter((call) => call.endsWith('/ControlConfig'))).toEqual([])
   })
 })
+
+it('lists the locks of a table although a table that is not listed has a hole', async () => {
+  const { cluster, run } = await clusterToChange('end', { extraRegions: 3 })
+  cluster.regions.delete(100_001)
+  Object.assign(cluster.region(100_002), { partitionId: 100_000 })
+  expect(await run('lock list --table ACCOUNTS')).toMatchObject({ status: 0 })
+  expect((await run('lock list')).stderr).toContain('Some keys of a table have no region')
+})

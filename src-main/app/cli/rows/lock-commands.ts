@@ -68,10 +68,12 @@ deadlock, transactions wait for each other until one of their clients reaches it
       }
       const { holders, hasMore, failures } = await readLocks(client, regions, isSelectedRegion, catalogue, limit)
       const tables = (table === undefined ? catalogue.tables : [table]).filter(canHaveLocks)
+      // findHoles also looks between the regions of tables that are not listed.
+      const readRegions = regions.filter((each) => isSelectedRegion(each) && isTransactionalKey(each.entry.range.start))
       const lacksRegions =
         regionId === undefined &&
         omittedRegionCount === 0 &&
-        (await findHoles(regions, { ...catalogue, tables, vectorTables: [] }, reader.clock)).length > 0
+        (await findHoles(readRegions, { ...catalogue, tables, vectorTables: [] }, reader.clock)).length > 0
       const hasFailed = failures.length > 0 || lacksRegions
       const json = { transactions: holders.map(holderJson), hasMore, failures, ...(lacksRegions && { lacksRegions }) }
       const status = await printResult(context, options, json, () =>
