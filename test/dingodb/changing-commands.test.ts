@@ -44,7 +44,6 @@ const ONLY_OURS = 'works only with clusters that this program runs'
 const impossible: ReadonlyArray<readonly [command: string, said: string]> = [
   ['drain 20001', 'DingoDB cannot drain a store, so nothing was changed'],
   ['drain 20001 --undo', 'DingoDB cannot drain a store, so there is nothing to undo.'],
-  ['region compare --rows', 'No rows were compared: DingoDB has no consistency check'],
   ['schedulers off', ONLY_OURS],
   ['schedulers --set FLAGS_raft_sync=false', ONLY_OURS],
   ['store add', ONLY_OURS],
@@ -111,14 +110,14 @@ describe('the commands that change a cluster, in DingoDB', () => {
       `region create taken --hex ${bytesToHex(region.range.start)} ${bytesToHex(region.range.end)}`,
       'overlaps',
     )
-    await run('region move 70002 --to 20004 --no-wait')
+    await run('region move 70002 --to 20004', { interruptAfterMs: 1_000 })
     await refuses('region move 70002 --from 20003', 'Region 70002 is being changed by job')
     await refuses('region drop 70002 --force', 'Region 70002 is being changed by job')
     await clock.advance(20_000)
     await refuses('region merge 70002 70003', 'their replicas are on different stores')
     await cluster.stop(cluster.store(20_003))
     await clock.advance(70_000)
-    await refuses('region transfer 70002 20003', 'The store is offline')
+    await refuses('region transfer 70002 20003', 'it does not answer')
     await refuses('region split m --table pairs', 'needs a store that is offline')
     await refuses('region create wide r-other-a r-other-z --replicas 4', 'too few running nodes')
   })
@@ -140,7 +139,6 @@ describe('the actions of the window, in DingoDB', () => {
     await expectDone(changes.split(70_002, undefined))
     await expectDone(changes.merge(90_001, 70_002))
     await clock.finish(changes.transfer(70_002, 20_002, false))
-    cluster.region(70_002).hasCompactedLog = true
     await expectDone(changes.setStores(70_002, [20_001, 20_002, 20_003, 20_004]))
     await expectDone(changes.setStores(70_002, [20_002, 20_003, 20_004]))
     expect(cluster.region(70_002)).toMatchObject({

@@ -15,11 +15,12 @@ describe('"region move" in DingoDB', () => {
   it('adds the new replica, waits, and then removes the old one', async () => {
     const { region, run } = await clusterToChange()
     const { status, stdout, stderr } = await run(MOVE)
-    expect(stderr.match(/^\d of 4: \w+/gm)).toEqual([
-      '1 of 4: create',
-      '2 of 4: copy',
-      '3 of 4: copy',
-      '4 of 4: delete',
+    expect(stderr.match(/^\d of 5: \w+/gm)).toEqual([
+      '1 of 5: create',
+      '2 of 5: copy',
+      '3 of 5: check',
+      '4 of 5: copy',
+      '5 of 5: delete',
     ])
     expect(stdout).toMatch(/^Region 1055 has 3 replicas/)
     expect(status).toBe(0)
@@ -111,61 +112,6 @@ describe('"region move" in DingoDB', () => {
   })
 })
 
-describe('a new replica of a region that DingoDB has split or merged', () => {
-  const INCOMPLETE = 'A new replica of region 1055 could lack rows'
-
-  it.each([MOVE, `${MOVE} --force`, `${MOVE} --no-wait`, 'region move 1055 --to 20004'])(
-    'is refused while the log of the leader begins at index 1: %s',
-    async (command) => {
-      const { cluster, region, run } = await clusterToChange()
-      region.version = 2
-      const { status, stderr } = await run(command)
-      expect(stderr).toContain(INCOMPLETE)
-      expect(status).not.toBe(0)
-      expect(cluster.jobs).toEqual([])
-    },
-  )
-
-  it('is refused in the window, too', async () => {
-    const { clock, cluster, region } = await clusterToChange()
-    region.version = 2
-    const client = cluster.client()
-    const changes = new ClusterRegionChanges(new ClusterReader(() => client, clock))
-    const change = clock.finish(changes.setStores(CHANGED_REGION_ID, [20_001, 20_002, 20_004]))
-    await expect(change).rejects.toThrow(INCOMPLETE)
-    expect(cluster.jobs).toEqual([])
-  })
-
-  it('is refused if the leader does not say where its log begins', async () => {
-    const { cluster, region, run } = await clusterToChange()
-    Object.assign(region, AFTER_SPLIT_AND_SNAPSHOT)
-    cluster.store(20_001).answers['GetRaftStatus'] = () => Promise.reject(dingoError(Errno.EINTERNAL, 'Out of order.'))
-    expect((await run(MOVE)).stderr).toMatch(/Cannot check that a new replica of region 1055.*Out of order/s)
-    expect(cluster.jobs).toEqual([])
-  })
-
-  it('is refused while the log of a follower begins at index 1, since it may lead by the time of the copy', async () => {
-    const { cluster, region, run } = await clusterToChange()
-    Object.assign(region, AFTER_SPLIT_AND_SNAPSHOT)
-    cluster.store(20_002).answers['GetRaftStatus'] = () => ({ entries: [{ raftStatus: { firstIndex: 1n } }] })
-    expect((await run(MOVE)).stderr).toMatch(/could lack rows.*on store 20002/)
-    expect(cluster.jobs).toEqual([])
-  })
-
-  it('is refused if no running store leads', async () => {
-    const { cluster, region, run } = await clusterToChange()
-    Object.assign(region, AFTER_SPLIT_AND_SNAPSHOT, { leaderStoreId: 0, mappedLeaderStoreId: 20_002 })
-    expect((await run(MOVE)).stderr).toContain('Cannot check that a new replica of region 1055')
-    expect(cluster.jobs).toEqual([])
-  })
-
-  it('does not keep a replica from being removed', async () => {
-    const { region, run } = await clusterToChange()
-    region.version = 2
-    expect(await run('region move 1055 --from 20003')).toMatchObject({ status: 0 })
-  })
-})
-
 describe('moving a replica of DingoDB in the window', () => {
   async function begun() {
     const { clock, cluster, region } = await clusterToChange()
@@ -186,11 +132,25 @@ describe('moving a replica of DingoDB in the window', () => {
 
   it('shows the steps of both jobs from the start, and ends only with the second one', async () => {
     const { region, first, untilFinished } = await begun()
-    expect(first.steps.map(({ kind }) => kind)).toEqual(['create', 'members', 'members', 'delete'])
+    expect(first.steps.map(({ kind }) => kind)).toEqual(['create', 'members', 'check', 'members', 'delete'])
     const { hasFailed, steps } = await untilFinished()
     expect(hasFailed).toBe(false)
-    expect(steps.map(({ state }) => state)).toEqual(['done', 'done', 'done', 'done'])
+    expect(steps.map(({ state }) => state)).toEqual(['done', 'done', 'done', 'done', 'done'])
     expect(region.storeIds).toEqual([20_001, 20_002, 20_004])
+  })
+
+  it('shows that the check has failed, and ends only when the empty replica is removed again', async () => {
+    const { region, untilFinished } = await begun()
+    region.emptyStoreIds = [20_004]
+    const { hasFailed, steps, error = '' } = await untilFinished()
+    expect(hasFailed).toBe(true)
+    expect(steps.slice(2)).toMatchObject([
+      { kind: 'check', state: 'failed' },
+      { kind: 'members', state: 'done' },
+      { kind: 'delete', state: 'done', storeIds: [20_004] },
+    ])
+    expect(english(error)).toContain('removed again')
+    expect(region.storeIds).toEqual([20_001, 20_002, 20_003])
   })
 
   it('removes nothing after the user has cancelled between the jobs', async () => {
@@ -208,6 +168,6 @@ describe('moving a replica of DingoDB in the window', () => {
     client.isReadOnly = true
     const { error = '', steps } = await untilFinished()
     expect(typeof error === 'string' ? error : english(error)).toContain('the one on store 20003 has not been removed')
-    expect(steps.map(({ state }) => state)).toEqual(['done', 'done', 'waiting', 'waiting'])
+    expect(steps.map(({ state }) => state)).toEqual(['done', 'done', 'done', 'waiting', 'waiting'])
   })
 })

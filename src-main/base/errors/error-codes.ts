@@ -137,7 +137,7 @@ export const errorCodes = {
   CLIENT_KEY_EXISTS: 'a row that a transaction inserts exists already',
   CLIENT_STILL_LOCKED: 'the transaction is committed, but some of its rows are still locked',
   CLIENT_ROWS_LOST: 'a store without replication has lost rows of an import, or may have',
-  CLIENT_UNSAFE_MOVE: 'DingoDB might not give a new replica all rows of its region',
+  CLIENT_UNSAFE_MOVE: 'a replica in DingoDB lacks rows of its region, or might lack them',
   CLIENT_TRANSACTION_ENDED: 'the transaction has ended',
 } as const
 

@@ -322,6 +322,14 @@ export class NodeInspection {
     await this.#call(DebugService.method.triggerRebuildVectorIndex, { vectorIndexId: regionId }, options)
   }
 
+  /**
+   * Starts a Raft snapshot of this store's replica, and does not wait for it. A read-only client refuses. Check first that
+   * the store has the replica, because DingoDB does not (region_controller.cc, SnapshotRegionTask).
+   */
+  async saveSnapshot(regionId: number, options: OperationOptions = {}): Promise<void> {
+    await this.#call(DebugService.method.snapshot, { regionId }, options)
+  }
+
   /** Counts the stored vectors, for which the leader reads all keys of the region. A read-only client needs `isRequested`. */
   async storedVectors(region: Region, options: OperationOptions = {}): Promise<number> {
     return Number((await this.#call(IndexService.method.vectorCount, requestTo(region), options)).count)

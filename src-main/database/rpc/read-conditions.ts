@@ -136,9 +136,10 @@ export const refuseIndexLoading: ReadCondition = (request, context) =>
     ? 'With need_hold_if_absent, the node loads or builds the index. Leave it out.'
     : requireNodeWithRegions(request, context)
 
-export const refuseKeyCounting: ReadCondition = (request) => {
+/** Allows the known reports of a node, but the one that reads whole regions only if the user has asked for it. */
+export const restrictDebugType: ReadCondition = (request, { isRequested }) => {
   const { type = DebugType.NONE } = request
-  if (type === DebugType.STORE_REGION_ACTUAL_METRICS) {
+  if (type === DebugType.STORE_REGION_ACTUAL_METRICS && isRequested !== true) {
     return 'The node would read all keys of the regions to count them. Use STORE_REGION_METRICS.'
   }
   return DebugType[type] === undefined ? `Its type ${type} is unknown, so it may change the cluster.` : request

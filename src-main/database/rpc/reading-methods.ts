@@ -11,7 +11,7 @@ import {
   restrictLockScan,
   requireLimit,
   refuseCoprocessor,
-  refuseKeyCounting,
+  restrictDebugType,
   refuseEfSearch,
   refuseIndexLoading,
   refuseMemoryInfo,
@@ -108,10 +108,10 @@ const servicePolicies: Readonly<Record<string, MethodPolicy>> = {
   },
   'dingodb.pb.debug.DebugService': {
     reads: splitNames('GetMemoryStats TraceWorkQueue DumpRegionMemoryLock'),
-    readsIf: { Debug: refuseKeyCounting, DumpRegion: restrictRegionDump },
+    readsIf: { Debug: restrictDebugType, DumpRegion: restrictRegionDump },
     refused: { ShowAffinity: 'It ends the process of a store.' },
     changes: ['TransferLeader'],
-    changesIf: { TriggerRebuildVectorIndex: requireNodeWithRegions },
+    changesIf: { Snapshot: requireNodeWithRegions, TriggerRebuildVectorIndex: requireNodeWithRegions },
   },
   'dingodb.pb.index.IndexService': {
     reads: splitNames(`
@@ -169,6 +169,7 @@ const roleDependentMethods: readonly string[] = [
   'dingodb.pb.node.NodeService.GetRegionInfo',
   'dingodb.pb.node.NodeService.CheckVectorIndex',
   'dingodb.pb.debug.DebugService.DumpRegion',
+  'dingodb.pb.debug.DebugService.Snapshot',
   'dingodb.pb.debug.DebugService.TriggerRebuildVectorIndex',
 ]
 

@@ -300,7 +300,7 @@ export const en = {
       next: 'The transaction is committed. Remove its locks.',
     },
     CLIENT_ROWS_LOST: { what: 'Imported rows may be lost', next: 'Import the whole file again.' },
-    CLIENT_UNSAFE_MOVE: { what: 'A new replica could lack rows', next: 'Leave the replicas where they are for now.' },
+    CLIENT_UNSAFE_MOVE: { what: 'A replica could lack rows', next: 'Leave the replicas where they are for now.' },
     CLIENT_TRANSACTION_ENDED: { what: 'The transaction has ended', next: 'Begin another one.' },
     CLIENT_CLOSED: { what: 'The cluster was closed', next: 'Open it again, then repeat the action.' },
     INVALID_ARGUMENT: { what: 'The input is not valid', next: 'Correct what the message names, then try again.' },

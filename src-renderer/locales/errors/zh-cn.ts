@@ -189,7 +189,7 @@ export const zhCN: Texts<typeof en> = {
     CLIENT_KEY_EXISTS: { what: '该行已存在', next: '没有写入任何数据。请换一个 key，或修改现有的行。' },
     CLIENT_STILL_LOCKED: { what: '一些行仍被锁定', next: '事务已提交。请清除它的锁。' },
     CLIENT_ROWS_LOST: { what: '已导入的行可能丢失', next: '请重新导入整个文件。' },
-    CLIENT_UNSAFE_MOVE: { what: '新副本可能缺少行', next: '请暂时不要迁移副本。' },
+    CLIENT_UNSAFE_MOVE: { what: '副本可能缺少行', next: '请暂时不要迁移副本。' },
     CLIENT_TRANSACTION_ENDED: { what: '事务已结束', next: '请开始新的事务。' },
     CLIENT_CLOSED: { what: '集群已关闭', next: '请重新打开集群，再重复操作。' },
     INVALID_ARGUMENT: { what: '输入无效', next: '请改正消息中指出的内容，然后重试。' },

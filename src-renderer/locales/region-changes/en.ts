@@ -44,6 +44,7 @@ export const change = {
     confirm: 'Move',
   },
   add: {
+    stay: 'Stay connected until the program has counted the rows of the new replica.',
     title: 'Add a replica to region {region}',
     text: 'The store gets a copy of the data. From then on, a write needs {majority} of {count} stores.',
     confirm: 'Add',
@@ -122,6 +123,7 @@ export const change = {
     merge: 'Give the keys of the region to region {other}',
     create: 'Create an empty replica on {stores}',
     members: 'Copy missing data, then make {stores} the members of the Raft group',
+    check: 'Check that {stores} has as many rows as the other replicas',
     delete: 'Delete the replica on {stores}',
   },
   wait: {
@@ -131,6 +133,7 @@ export const change = {
     merge: 'Waiting until every replica of region {other} has the keys',
     create: 'Waiting for {stores}',
     members: 'Waiting until the new members have all data and a vote',
+    check: 'Waiting until every store has counted its rows',
     delete: 'Waiting for {stores}',
   },
 }

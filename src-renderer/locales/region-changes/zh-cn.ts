@@ -46,6 +46,7 @@ export const change: Texts<typeof en> = {
     confirm: '迁移',
   },
   add: {
+    stay: '请保持连接，直到本程序统计完新副本的行数。',
     title: '为 Region {region} 增加副本',
     text: '该 Store 会得到一份数据。之后，每次写入需要 {count} 个 Store 中的 {majority} 个确认。',
     confirm: '增加',
@@ -123,6 +124,7 @@ export const change: Texts<typeof en> = {
     merge: '把它的 key 交给 Region {other}',
     create: '在 {stores} 上创建空副本',
     members: '复制缺少的数据，然后让 {stores} 成为 Raft 组的成员',
+    check: '检查 {stores} 的行数是否与其他副本相同',
     delete: '删除 {stores} 上的副本',
   },
   wait: {
@@ -132,6 +134,7 @@ export const change: Texts<typeof en> = {
     merge: '等待 Region {other} 的所有副本得到这些 key',
     create: '等待 {stores}',
     members: '等待新成员得到全部数据和投票权',
+    check: '等待各 Store 统计完行数',
     delete: '等待 {stores}',
   },
 }

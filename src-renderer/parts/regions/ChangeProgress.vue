@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { Check, Circle, LoaderCircle, X } from '@lucide/vue'
+import { Check, Circle, LoaderCircle, TriangleAlert, X } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { translateText } from '#renderer/services/messages/translate-text'
@@ -17,7 +17,7 @@ const emit = defineEmits<{ dismiss: [] }>()
 const { t, locale } = useI18n()
 const overview = useOverviewStore()
 const session = useSessionStore()
-const icons = { done: Check, running: LoaderCircle, waiting: Circle } as const
+const icons = { done: Check, running: LoaderCircle, waiting: Circle, failed: TriangleAlert } as const
 const state = computed(() => {
   if (!change.isFinished) return 'running'
   return change.hasFailed ? 'failed' : 'done'
@@ -75,6 +75,7 @@ const messageParametersOf = ({ regionId, otherRegionId, storeIds }: RegionChange
     <p v-else-if="change.error && state !== 'done'" class="error breaks pt-2">
       {{ t('regions.change.progress.error', { error: translateText(t, change.error) }) }}
     </p>
+    <p v-if="change.warnings" class="breaks pt-2" role="alert">{{ translateText(t, change.warnings) }}</p>
     <CancelChange v-if="!change.isFinished" :key="change.jobId" class="cancel mt-2" :job-id="change.jobId" />
   </section>
 </template>

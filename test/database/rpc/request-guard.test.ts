@@ -89,7 +89,7 @@ describe('the request guard', () => {
       .filter(({ parent }) => ['NodeService', 'DebugService'].includes(parent.name))
       .filter((method) => !rows.some((row) => row.method === nameOf(method) && row.kind.startsWith('reads')))
       .filter((method) => guardRequest(nameOf(method), create(method.input), context).isAllowed)
-    expect(sent.map(({ name }) => name)).toEqual(['TransferLeader', 'TriggerRebuildVectorIndex'])
+    expect(sent.map(({ name }) => name)).toEqual(['Snapshot', 'TransferLeader', 'TriggerRebuildVectorIndex'])
   })
 
   it('rebuilds an index only after the user has allowed changes, and never sends that to a coordinator', () => {
@@ -206,6 +206,8 @@ const cases: readonly Case[] = [
   ]),
   allowed('debug.DebugService.Debug', { type: DebugType.STORE_REGION_METRICS }),
   refused('debug.DebugService.Debug', { type: DebugType.STORE_REGION_ACTUAL_METRICS }),
+  allowed('debug.DebugService.Debug', { type: DebugType.STORE_REGION_ACTUAL_METRICS }, { isRequested: true }),
+  refused('debug.DebugService.Snapshot', { regionId: 1n }, store),
   refused('debug.DebugService.Debug', { type: 999 }),
   allowed('debug.DebugService.DumpRegion', { regionId: 1n, offset: 10n, limit: 1_000n }, store),
   { method: 'debug.DebugService.DumpRegion', request: { limit: 5_000n }, context: store, sent: { limit: 1_000n } },

@@ -166,7 +166,14 @@ function split(cluster: FakeDingoDB, region: FakeRegion, key: Uint8Array, newId:
       command: { regionId, regionCmdType: RegionCmdType.CMD_SPLIT, Request: { case: 'splitRequest', value } },
       end: () => {
         region.version += 1
-        cluster.regions.set(newId, { ...region, id: newId, range: { start, end: key }, hasCompactedLog: false })
+        cluster.regions.set(newId, {
+          ...region,
+          id: newId,
+          range: { start, end: key },
+          hasCompactedLog: false,
+          isNeverWritten: true,
+        })
+        region.isNeverWritten = false
         region.range = { start: key, end }
         // A document node applies the split, and then cannot decode the border.
         if (region.type !== RegionType.DOCUMENT_REGION || key.length >= DOCUMENT_KEY_BYTES) return
@@ -196,6 +203,7 @@ function merge(cluster: FakeDingoDB, source: FakeRegion, target: FakeRegion): vo
       command: { regionId, regionCmdType: RegionCmdType.CMD_MERGE, Request: { case: 'mergeRequest', value } },
       end: () => {
         target.version += 1
+        target.isNeverWritten = false
         target.range = { start: first.start, end: second?.end ?? noBytes }
         cluster.regions.delete(source.id)
       },
@@ -232,6 +240,8 @@ function changePeers(cluster: FakeDingoDB, region: FakeRegion, storeIds: readonl
     storeId: leaderStoreId,
     command: { regionId, regionCmdType: RegionCmdType.CMD_CHANGE_PEER, Request: { case: 'changePeerRequest', value } },
     end: () => {
+      const emptyStoreIds = [...(region.emptyStoreIds ?? []), ...(copiesRows(cluster, region) ? [] : added)]
+      region.emptyStoreIds = emptyStoreIds.filter((id) => storeIds.includes(id))
       region.storeIds = storeIds
       region.confVersion += 1
       if (added.length > 0) region.reportedFromMs = cluster.nowMs() + FIRST_REPORT_MS
@@ -242,6 +252,13 @@ function changePeers(cluster: FakeDingoDB, region: FakeRegion, storeIds: readonl
   const remove = { storeId, command: { regionId, regionCmdType: RegionCmdType.CMD_DELETE } }
   const result = { storeId: added.length > 0 ? storeId : (storeIds[0] ?? 0) }
   runJob(cluster, 'ChangePeer', added.length > 0 ? [create, { storeId }, members, result] : [members, remove, result])
+}
+
+/** Whether a new replica gets the rows. After a split or merge, that takes a snapshot which it does not ignore. */
+function copiesRows(cluster: FakeDingoDB, region: FakeRegion): boolean {
+  const { leaderStoreId, version, isNeverWritten = false, emptyStoreIds = [] } = region
+  if (emptyStoreIds.includes(leaderStoreId)) return false
+  return version === 1 || (cluster.store(leaderStoreId).hasCompactedLog(region) && !isNeverWritten)
 }
 
 function runJob(cluster: FakeDingoDB, name: string, tasks: readonly FakeTask[]): void {

@@ -21,7 +21,7 @@ import type { FakeNode } from './fake-node'
 import { epochOf, FakeStore } from './fake-store'
 import type { FakeListing } from './fake-tenants'
 import { FakeWrites } from './fake-writes'
-import { openRecordedData } from './recorded-data'
+import { openEmptyData, openRecordedData } from './recorded-data'
 import { generatedRegions, recordedRegions, type FakeRegion, type RegionPlace } from './regions'
 import { isBefore, type Release } from './releases'
 import { WebAndGrpcPort } from './web-and-grpc-port'
@@ -70,6 +70,8 @@ const CATALOGUE_REGIONS = [1001, 1002]
 export class FakeDingoDB {
   readonly clock: Clock
   readonly data: RawEngine
+  /** The contents of a replica that did not get its rows. */
+  readonly noData: RawEngine
   readonly coordinators: FakeCoordinator[]
   readonly stores: FakeStore[]
   readonly regions: Map<number, FakeRegion>
@@ -103,10 +105,11 @@ export class FakeDingoDB {
   readonly #webPages: boolean
   readonly #rawRows = new Map<number, number>()
 
-  private constructor(options: FakeDingoDBOptions, data: RawEngine) {
+  private constructor(options: FakeDingoDBOptions, data: RawEngine, noData: RawEngine) {
     const { release = '4.0.0', coordinators = 3, stores = 3, announcedHost } = options
     this.clock = options.clock ?? new RealClock()
     this.data = data
+    this.noData = noData
     this.writes = options.withWrites === true ? new FakeWrites(this) : undefined
     this.#network = new LocalNetwork(this.clock)
     this.#overGrpc = options.overGrpc ?? false
@@ -148,7 +151,7 @@ export class FakeDingoDB {
   }
 
   static async open(options: FakeDingoDBOptions = {}): Promise<FakeDingoDB> {
-    const cluster = new FakeDingoDB(options, await openRecordedData(options.moment ?? 'killed'))
+    const cluster = new FakeDingoDB(options, await openRecordedData(options.moment ?? 'killed'), await openEmptyData())
     for await (const { key } of cluster.data.iterate({ keysOnly: true })) {
       const region = [...cluster.regions.values()].find(({ range }) => rangeContains(range, key))
       if (region !== undefined) cluster.#rawRows.set(region.id, cluster.rawRowsOf(region) + 1)
@@ -237,6 +240,7 @@ export class FakeDingoDB {
   async close(): Promise<void> {
     for (const node of this.#servers.keys()) await this.stop(node)
     await this.data.close()
+    await this.noData.close()
   }
 
   channels(): RpcChannels {

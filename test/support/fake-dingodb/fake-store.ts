@@ -1,4 +1,7 @@
+import { encodeRange } from '#database/engine/mvcc/version-codec'
+import { transactionFamilies } from '#database/engine/transactions/transaction-records'
 import { rangeContains, rangeCovers, type KeyRange } from '#database/model/key-range'
+import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { dingoError, toErrorMessage } from '#database/rpc/errors/dingo-error'
 import { wireRangeOf } from '#database/rpc/messages/region'
 import { ClusterRole, StoreRegionState } from '#proto/dingodb/common_pb'
@@ -49,6 +52,8 @@ export class FakeStore extends FakeNode {
   /** The resource that the store is short of, which makes the whole cluster refuse writes. */
   shortage: keyof typeof shortages | undefined
   readonly #cluster: FakeDingoDB
+  /** The number of requested snapshots, by region id. */
+  readonly #snapshots = new Map<number, number>()
 
   constructor(cluster: FakeDingoDB, fields: ConstructorParameters<typeof FakeNode>[1]) {
     super(cluster.clock, fields)
@@ -94,6 +99,17 @@ export class FakeStore extends FakeNode {
   get replicas(): FakeRegion[] {
     const ids = new Set([...this.#cluster.regionIdsOf(this.id), ...this.differences.keys()])
     return [...ids].flatMap((id) => this.replicaOf(id) ?? [])
+  }
+
+  /** Returns the engine from which the store reads a region. */
+  dataOf(context: Pick<Context, 'regionId'> | undefined): RawEngine {
+    const isEmpty = this.replicaOf(Number(context?.regionId))?.emptyStoreIds?.includes(this.id) === true
+    return isEmpty ? this.#cluster.noData : this.#cluster.data
+  }
+
+  /** braft compacts a log only up to its previous snapshot. */
+  hasCompactedLog(region: FakeRegion): boolean {
+    return region.hasCompactedLog === true || (this.#snapshots.get(region.id) ?? 0) >= 2
   }
 
   /** Checks a request as DingoDB does. @throws SandboxError DINGODB_ERROR */
@@ -217,7 +233,12 @@ export class FakeStore extends FakeNode {
     this.serve(DebugService, {
       triggerRebuildVectorIndex: ({ vectorIndexId }) =>
         triggerRebuild(this, this.#cluster.clock, Number(vectorIndexId)),
-      debug: ({ type, regionIds }) => {
+      snapshot: ({ regionId }) => {
+        const id = Number(regionId)
+        this.#snapshots.set(id, (this.#snapshots.get(id) ?? 0) + 1)
+        return {}
+      },
+      debug: async ({ type, regionIds }) => {
         const regions =
           regionIds.length === 0 ? this.replicas : regionIds.flatMap((id) => this.replicaOf(Number(id)) ?? [])
         switch (type) {
@@ -240,10 +261,6 @@ export class FakeStore extends FakeNode {
             return { regionMetaDetails: { regions: regions.map((region) => this.#recordOf(region)) } }
           case DebugType.STORE_METRICS:
             return { storeMetrics: { metrics: { storeOwnMetrics: this.reports().storeOwnMetrics } } }
-          case DebugType.STORE_RAFT_META:
-            return {
-              raftMeta: { raftMetas: regions.map(({ id }) => ({ regionId: BigInt(id), appliedIndex: APPLIED_INDEX })) },
-            }
           case DebugType.RAFT_LOG_META:
             return {
               raftLogMetas: regions.map(({ id }) => ({
@@ -256,6 +273,17 @@ export class FakeStore extends FakeNode {
             return { regionControlCommand: { regionCmds: structuredClone(this.commands) } }
           case DebugType.STORE_REGION_CHANGE_RECORD:
             return { regionChangeRecord: { records: structuredClone(this.changeRecords) } }
+          case DebugType.STORE_REGION_ACTUAL_METRICS:
+            return {
+              regionActualMetrics: { regionMetricses: await Promise.all(regions.map((each) => this.#count(each))) },
+            }
+          case DebugType.STORE_RAFT_META: {
+            const raftMetas = regions.map(({ id, isNeverWritten }) => ({
+              regionId: BigInt(id),
+              appliedIndex: isNeverWritten === true ? 0n : APPLIED_INDEX,
+            }))
+            return { raftMeta: { raftMetas } }
+          }
           case DebugType.INDEX_VECTOR_INDEX_METRICS:
             return { vectorIndexMetrics: { entries: readyIndexesOf(regions, this.id) } }
           default:
@@ -263,6 +291,26 @@ export class FakeStore extends FakeNode {
         }
       },
     })
+  }
+
+  /** Counts the keys of the fullest column family, and the bytes of all. */
+  async #count({ id, range }: FakeRegion) {
+    const data = this.dataOf({ regionId: BigInt(id) })
+    const families = Object.values(transactionFamilies).map((columnFamily) => ({
+      columnFamily,
+      range: encodeRange(range),
+    }))
+    let mostKeys = 0
+    let bytes = 0
+    for (const options of [{ range }, ...families]) {
+      let keys = 0
+      for await (const { key, value } of data.iterate(options)) {
+        keys += 1
+        bytes += key.length + value.length
+      }
+      mostKeys = Math.max(mostKeys, keys)
+    }
+    return { id: BigInt(id), rowCount: BigInt(mostKeys), regionSize: BigInt(bytes) }
   }
 
   #recordOf(region: FakeRegion) {
@@ -296,7 +344,7 @@ export class FakeStore extends FakeNode {
       failing,
       load && { index: APPLIED_INDEX + entriesOf(load, region, sentMs), sentMs },
     )
-    return region.hasCompactedLog === true ? { ...status, firstIndex: APPLIED_INDEX } : status
+    return this.hasCompactedLog(region) ? { ...status, firstIndex: APPLIED_INDEX } : status
   }
 }
 

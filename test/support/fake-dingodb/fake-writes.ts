@@ -254,8 +254,10 @@ export class FakeWrites {
     const region = store.regionFor(context, keys)
     requireMajority(store.peersOutOfReach(region).length, region.storeIds.length)
     const { clusterIsReadOnly, clusterIsForceReadOnly } = clusterStateOf(this.#cluster)
-    if (!clusterIsReadOnly && !clusterIsForceReadOnly) return region
-    throw dingoError(Errno.ESYSTEM_CLUSTER_READ_ONLY, 'cluster is set to read-only')
+    if (clusterIsReadOnly || clusterIsForceReadOnly)
+      throw dingoError(Errno.ESYSTEM_CLUSTER_READ_ONLY, 'cluster is set to read-only')
+    region.isNeverWritten = false
+    return region
   }
 
   async #transact<Kind extends TransactionKind>(

@@ -22,19 +22,19 @@ export function rawReads(cluster: FakeDingoDB, store: FakeStore): ServiceHandler
     async kvGet({ context, key }) {
       store.regionFor(context, [key])
       if (cluster.fatalKeys.has(bytesToHex(key))) return cluster.crash(store)
-      return { value: (await cluster.data.get(key)) ?? noBytes }
+      return { value: (await store.dataOf(context).get(key)) ?? noBytes }
     },
     async kvBatchGet({ context, keys }) {
       store.regionFor(context, keys)
       if (keys.some((key) => cluster.fatalKeys.has(bytesToHex(key)))) return cluster.crash(store)
-      const values = await cluster.data.getMany(keys)
+      const values = await store.dataOf(context).getMany(keys)
       return { kvs: keys.flatMap((key, index) => (values[index] === undefined ? [] : [{ key, value: values[index] }])) }
     },
     async kvScanBeginV2({ context, range, scanId, maxFetchCnt, keyOnly }) {
       const asked = plainRange(range)
       store.regionFor(context, asked)
       const pairs: KeyValue[] = []
-      for await (const pair of cluster.data.iterate({ range: asked, keysOnly: keyOnly })) pairs.push(pair)
+      for await (const pair of store.dataOf(context).iterate({ range: asked, keysOnly: keyOnly })) pairs.push(pair)
       scans.set(scanId, pairs)
       return { scanId, kvs: nextPage(scanId, maxFetchCnt).kvs }
     },

@@ -82,7 +82,7 @@ const catalogue = (): KeyValue[] =>
  * @param moment `end`: all transactions have ended. `killed`: a client was just killed, and its locks are there.
  */
 export async function openRecordedData(moment: 'end' | 'killed'): Promise<RawEngine> {
-  const engine = await RawMemEngine.open({ columnFamilies: Object.values(families) })
+  const engine = await openEmptyData()
   const batch = new RawWriteBatch()
   const entries = recordedLines('txn.tsv').map(([family = '', key, value]) => {
     return { family, key: bytesOf(key), value: bytesOf(value) }
@@ -107,6 +107,9 @@ export async function openRecordedData(moment: 'end' | 'killed'): Promise<RawEng
   await engine.write(batch)
   return engine
 }
+
+/** Opens an engine that has the column families of a store, and no keys. */
+export const openEmptyData = (): Promise<RawEngine> => RawMemEngine.open({ columnFamilies: Object.values(families) })
 
 /** Adds a row as a transaction would have written it; without a value, its deletion. */
 export function putCommitted(

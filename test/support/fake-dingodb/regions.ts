@@ -38,6 +38,10 @@ export interface FakeRegion {
   reportedFromMs?: number
   /** Whether its replicas have compacted their Raft logs, which otherwise begin at index 1. */
   hasCompactedLog?: boolean
+  /** Whether it has applied no command since a split created it. A new replica then ignores its snapshot. */
+  isNeverWritten?: boolean
+  /** The stores whose replica did not get the rows. Unlike real ones, they lack later writes, too. */
+  emptyStoreIds?: readonly number[]
   /** Only of a region with vectors. */
   readonly index?: FakeIndex
 }

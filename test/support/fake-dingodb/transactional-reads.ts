@@ -22,7 +22,7 @@ type Reads = Required<
 /** The methods that read transactional data. They note their side effects in `cluster.effects`. */
 export function transactionalReads(cluster: FakeDingoDB, store: FakeStore): Reads {
   const { effects } = cluster
-  const reader = (): TransactionReader => new TransactionReader(cluster.data.snapshot())
+  const reader = (context: Context | undefined) => new TransactionReader(store.dataOf(context).snapshot())
   const isOld = isBefore(store.release, '0.9.0')
   const maxRows = isOld ? 2_048 : 40_960
   const maxKeys = isOld ? 1_024 : 4_096
@@ -45,7 +45,7 @@ export function transactionalReads(cluster: FakeDingoDB, store: FakeStore): Read
       access(startTs)
       const read = readOf(context, startTs)
       store.regionFor(context, [key])
-      const { lock, ...found } = await reader().get(key, read)
+      const { lock, ...found } = await reader(context).get(key, read)
       if (lock !== undefined) return { txnResult: { locked: lock } }
       return 'value' in found && found.value !== undefined ? { value: found.value } : {}
     },
@@ -58,7 +58,7 @@ export function transactionalReads(cluster: FakeDingoDB, store: FakeStore): Read
       store.regionFor(context, keys)
       const kvs = []
       for (const key of keys) {
-        const found = await reader().get(key, read)
+        const found = await reader(context).get(key, read)
         if (found.lock !== undefined) return { kvs, txnResult: { locked: found.lock } }
         kvs.push({ key, value: found.value ?? noBytes })
       }
@@ -74,7 +74,7 @@ export function transactionalReads(cluster: FakeDingoDB, store: FakeStore): Read
       checkLimit(rows, maxRows)
       const asked = plainRange(range)
       store.regionFor(context, asked)
-      const page = await reader().scan(asked, read, { rows, bytes: MAX_BYTES, keysOnly: keyOnly })
+      const page = await reader(context).scan(asked, read, { rows, bytes: MAX_BYTES, keysOnly: keyOnly })
       noteStream(streamMeta, page.hasMore)
       return {
         kvs: [...page.rows],
@@ -88,14 +88,14 @@ export function transactionalReads(cluster: FakeDingoDB, store: FakeStore): Read
     async txnScanLock({ context, maxTs, startKey: start, endKey: end, limit, streamMeta }) {
       checkLimit(limit, maxRows)
       store.regionFor(context, { start, end })
-      const { locks, hasMore } = await reader().scanLocks({ start, end }, maxTs, limit)
+      const { locks, hasMore } = await reader(context).scanLocks({ start, end }, maxTs, limit)
       noteStream(streamMeta, hasMore)
       return { locks: [...locks], hasMore, endKey: locks.at(-1)?.key ?? noBytes, streamMeta: { hasMore } }
     },
 
     async txnDump({ context, startKey, endKey, startTs, endTs }) {
       store.regionFor(context, [startKey])
-      const found = await reader().scanRecords({ key: startKey, ts: endTs }, { key: endKey, ts: startTs })
+      const found = await reader(context).scanRecords({ key: startKey, ts: endTs }, { key: endKey, ts: startTs })
       return {
         dataKeys: found.values.map(({ key, startTs: ts }) => ({ key, startTs: ts })),
         dataValues: found.values.map(({ value }) => ({ value })),

@@ -28,9 +28,13 @@ and vector indexes that are not ready or lack vectors.
 Without ID, differences are checked again after ten seconds, because stores report changes late. "doctor" explains what to
 do about them. The exit status is 5 if there are differences, or if a store does not answer.
 With --rows, it compares the stored rows of all replicas instead, and names the first key that differs in each region. Writes continue
-meanwhile. The exit status is then 0 only if all replicas were compared, and are equal. DingoDB cannot compare rows.`,
+meanwhile. The exit status is then 0 only if all replicas were compared, and are equal. In DingoDB, each store reads
+its whole replica, and only the numbers of stored versions and bytes are compared.`,
   options: [
-    { name: 'rows', help: 'compare the rows of the replicas; adds one entry to the Raft log of each region' },
+    {
+      name: 'rows',
+      help: 'compare the rows of the replicas; except in DingoDB, adds one entry to the Raft log of each region',
+    },
     {
       name: 'problem',
       placeholder: 'KIND',
@@ -104,13 +108,13 @@ export async function compareRegions(
 function formatDifferences(
   differences: readonly RegionDifference[],
   isComplete: boolean,
-  { nodeNames: nodes, hasOwnNodes, isSaved }: ClusterReader,
+  { nodeNames: nodes, isSaved }: ClusterReader,
 ): string {
   if (differences.length === 0) {
     const verdict = isComplete
       ? 'The coordinators and the stores agree on the metadata.'
       : 'No differences were found in the metadata of the stores that answer.'
-    return `${verdict} Rows were not compared${hasOwnNodes && !isSaved ? '; for that, add --rows' : ''}.`
+    return `${verdict} Rows were not compared${isSaved ? '' : '; for that, add --rows'}.`
   }
   const idText = (id: number | undefined) => (id === undefined ? '' : String(id))
   const rows = differences

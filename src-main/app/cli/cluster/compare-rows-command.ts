@@ -1,7 +1,7 @@
 import { groupBy } from '#base/collections'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
-import { english } from '#locales/app/text'
+import { english, text } from '#locales/app/text'
 import {
   compareReplicaRows,
   type RegionRowComparison,
@@ -20,9 +20,10 @@ export function runRowComparison(
   options: ParsedOptions,
   selection: RowComparisonOptions,
 ): Promise<number> {
-  // Saved connections are read-only, and a check adds an entry to the Raft log.
-  options.refuseTogether('rows', ['problem', 'csv', 'connection', 'saved'])
-  return withClient(context, options, 'writes', async (_client, { reader }) => {
+  options.refuseTogether('rows', ['problem', 'csv', 'saved'])
+  // Our nodes add an entry to the Raft log. A saved connection stays read-only, which is enough for DingoDB.
+  const access = options.text('connection') === undefined ? 'writes' : 'reads'
+  return withClient(context, options, access, async (_client, { reader }) => {
     const regions = await compareReplicaRows(reader, {
       ...selection,
       signal: context.signal,
@@ -40,9 +41,10 @@ export function runRowComparison(
   })
 }
 
-const comparisonToJson = ({ notCompared, difference, ...region }: RegionRowComparison) => ({
+const comparisonToJson = ({ notCompared, difference, lacking, ...region }: RegionRowComparison) => ({
   ...region,
   notCompared: notCompared.map((reason) => english(reason)),
+  lacking: lacking && { ...lacking, description: english(lacking.description) },
   difference: difference && {
     ...difference,
     replicas: difference.replicas.map((replica) => ({ ...replica, version: english(replica.version) })),
@@ -50,9 +52,15 @@ const comparisonToJson = ({ notCompared, difference, ...region }: RegionRowCompa
 })
 
 function formatComparison(regions: readonly RegionRowComparison[], program: string): string {
-  const differenceLines = regions.flatMap(({ regionId, tableName, difference }) => {
-    if (difference === undefined) return []
+  const differenceLines = regions.flatMap(({ regionId, tableName, difference, lacking }) => {
     const region = `Region ${regionId}${tableName === undefined ? '' : ` (${tableName})`}`
+    if (lacking !== undefined)
+      return [
+        `${region}: the replicas have different rows.`,
+        ...lacking.description.map((line) => `  ${english(line)}`),
+        '',
+      ]
+    if (difference === undefined) return []
     const title = `${region}: the replicas have different rows at log entry ${difference.logIndex}.`
     return [title, ...differingRowLines(difference, program).map((line) => `  ${line}`), '']
   })
@@ -78,13 +86,17 @@ function formatSummary(regions: readonly RegionRowComparison[]): string {
     return count === 0 ? [] : [describe(pluralize(count, 'region'))]
   }
   const versions = (byOutcome.get('equal') ?? []).reduce((sum, { versionCount }) => sum + versionCount, 0)
+  const onlyNumbers = regions.some((region) => region.onlyNumbers === true && region.comparedStoreIds.length > 1)
+  const subject = onlyNumbers ? 'number of rows' : 'rows'
   const sentences = [
     ...sentence('different', (regionCount) => `The rows differ in ${regionCount}.`),
     ...sentence('incomplete', (regionCount) => `The comparison is incomplete in ${regionCount}.`),
     ...sentence(
       'equal',
-      (regionCount) => `All replicas have the same rows in ${regionCount} (${pluralize(versions, 'stored version')}).`,
+      (regionCount) =>
+        `All replicas have the same ${subject} in ${regionCount} (${pluralize(versions, 'stored version')}).`,
     ),
+    ...(onlyNumbers ? [english(text('rowComparison.count.onlyNumbers'))] : []),
   ]
   return sentences.join(' ') || 'No rows were compared: no selected region has more than one replica.'
 }

@@ -10,6 +10,7 @@ import { dingoError } from '#database/rpc/errors/dingo-error'
 import { english } from '#locales/app/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { changeReplicas } from '#tools/inspection/changes/change-replicas'
+import { checkChange, requireSafeMerge } from '#tools/inspection/changes/check-change'
 import {
   findMiddleKey,
   neighboursOf,
@@ -18,13 +19,16 @@ import {
   type RegionJob,
 } from '#tools/inspection/changes/region-change'
 import { requestSplit } from '#tools/inspection/changes/request-split'
+import { transferLeader } from '#tools/inspection/changes/transfer-leader'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readStores } from '#tools/inspection/health/read-stores'
 import { keyViewOf } from '#tools/inspection/keys/key-view'
+import { readJob } from '#tools/inspection/regions/read-job'
+import { missingStores } from '#tools/inspection/regions/region-jobs'
 import { lacksKeys, readRegionMap } from '#tools/inspection/regions/region-map'
 import { bytesJson } from '#tools/inspection/row-files/common/row-json'
 import { parseStore } from '../cluster/store-commands'
-import { printResult, type Command, type CommandContext } from '../command'
+import { exitStatus, printResult, type Command, type CommandContext } from '../command'
 import { withClient } from '../connection'
 import { readTimeoutMs, usageError, writingOptions, type Option, type ParsedOptions } from '../options'
 import { hexOption, keyOptions, resolveKeyCodec } from '../rows/byte-arguments'
@@ -32,6 +36,8 @@ import { readKeyArguments } from '../rows/row-arguments'
 import { readVectorId } from '../rows/vector-rows'
 import { findTableToChange, findSelectedVectorTable } from '../tables/find-table'
 import { expectChangeableRegions, findRegion, forceChangeOption, parseRegionId } from './region-commands'
+
+const MISSING_STORE_INTERVAL_MS = 3_000
 
 const noWaitOption: Option = {
   name: 'no-wait',
@@ -71,7 +77,8 @@ A region with vectors or documents can only be split at an id, even with --force
         const [userKey = new Uint8Array()] = keysOf?.(codec) ?? []
         key = codec.encode(userKey)
       }
-      const splitOptions = { ...changeOptions(options, context), force: options.flag('force') }
+      const progress = followChange(client, options, context)
+      const splitOptions = { ...progress.options, force: options.flag('force') }
       const newRegionId = await requestSplit(reader, key, splitOptions).catch((thrown: unknown) => {
         const [word = ''] = options.positionals
         if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || options.text('table') !== undefined || !/^\d+$/.test(word))
@@ -79,7 +86,7 @@ A region with vectors or documents can only be split at an id, even with --force
         throw usageError(`No region contains the key ${word}`, `To split region ${word}, write --middle ${word}`)
       })
       const text = `${chooseTense(options, 'Split', 'Splitting')} the region at ${keyViewOf(key, names).text}. Region ${newRegionId} gets the keys before it.`
-      return printResult(context, options, { key: bytesJson(key), newRegionId, ...outcomeJson(options) }, () => text)
+      return progress.checkAndPrint({ key: bytesJson(key), newRegionId }, text)
     })
   },
 }
@@ -99,9 +106,11 @@ Both must belong to the same partition and have their replicas on the same store
       if (given !== undefined) await Promise.all([sourceId, given].map((id) => findRegion(client, id, context.signal)))
       const targetId = given ?? (await findMergeTarget(client, sourceId, context.signal))
       await expectChangeableRegions(reader, [sourceId, targetId], options, context.signal)
-      await client.regions.merge(sourceId, targetId, changeOptions(options, context))
+      await requireSafeMerge(client, [sourceId, targetId], { signal: context.signal })
+      const progress = followChange(client, options, context)
+      await client.regions.merge(sourceId, targetId, progress.options)
       const text = `${chooseTense(options, 'Merged', 'Merging')} region ${sourceId} into region ${targetId}.`
-      return printResult(context, options, { sourceId, targetId, ...outcomeJson(options) }, () => text)
+      return progress.checkAndPrint({ sourceId, targetId }, text)
     })
   },
 }
@@ -109,11 +118,12 @@ Both must belong to the same partition and have their replicas on the same store
 const moveCommand: Command = {
   details: `With --from and --to, the replica moves. With --to alone, the region gets one more; with --from alone, one fewer.
 STORE is a name or an id, such as S4, store-4 or 20004. Clients keep working.
-DingoDB needs two jobs for a move. The command waits for the first one, which adds the replica, even with --no-wait.`,
+In DingoDB, the command counts the rows of the replicas, and removes one only if the others have as many. It removes a new replica
+again if that lacks rows, so it waits for the copy even with --no-wait.`,
   options: [
     { name: 'from', placeholder: 'STORE', help: 'remove the replica on this store' },
     { name: 'to', placeholder: 'STORE', help: 'add a replica on this store' },
-    forceChangeOption,
+    { ...forceChangeOption, help: `${forceChangeOption.help}; with --from alone, also if its rows cannot be checked` },
     noWaitOption,
     ...writingOptions,
   ],
@@ -131,7 +141,8 @@ DingoDB needs two jobs for a move. The command waits for the first one, which ad
       await checkMove(client, region, { from, to }, nodes, context.signal)
       const storeIds = [...currentStoreIds.filter((storeId) => storeId !== from), ...(to === undefined ? [] : [to])]
       await expectChangeableRegions(reader, [regionId], options, context.signal)
-      await changeReplicas(client, regionId, storeIds, changeOptions(options, context, nodes))
+      const progress = followChange(client, options, context, nodes)
+      await changeReplicas(client, regionId, storeIds, { ...progress.options, force: options.flag('force') })
       const verb = options.flag('no-wait') ? 'will have' : 'has'
       const text = `Region ${regionId} ${verb} ${pluralize(storeIds.length, 'replica')}, on ${nodes.list(storeIds)}.`
       return printResult(context, options, { regionId, storeIds, ...outcomeJson(options) }, () => text)
@@ -141,11 +152,12 @@ DingoDB needs two jobs for a move. The command waits for the first one, which ad
 
 const transferCommand: Command = {
   details: `STORE is a name or an id, such as S2, store-2 or 20002.
-Without --force, DingoDB refuses until the region has had no request for 6 seconds.`,
+Without --force, DingoDB refuses until the region has had no request for 6 seconds.
+In DingoDB, the command first counts the rows of the replicas, and always refuses one that lacks some.`,
   options: [
     {
       name: 'force',
-      help: 'transfer even if the region is in use (requests in flight may fail), or belongs to a table that this program cannot list',
+      help: 'transfer even if the region is in use (requests in flight may fail), has rows that cannot be checked, or belongs to a table that this program cannot list',
     },
     ...writingOptions,
   ],
@@ -167,8 +179,7 @@ Without --force, DingoDB refuses until the region has had no request for 6 secon
       // The transfer runs as a job, so that it appears in the region's history.
       if (status.lastLeaderId !== leaderStoreId) {
         await expectChangeableRegions(reader, [regionId], options, context.signal)
-        const force = options.flag('force')
-        await client.regions.planTransfer(regionId, leaderStoreId, { signal: context.signal, wait: true, force })
+        await transferLeader(client, regionId, leaderStoreId, { signal: context.signal, force: options.flag('force') })
       } else if (!(await isLeaderConfirmed(client, reader, { entry, status }, context.signal))) {
         throw dingoError(
           Errno.ERAFT_TRANSFER_LEADER,
@@ -210,27 +221,72 @@ const chooseTense = (options: ParsedOptions, pastTense: string, presentTense: st
   options.flag('no-wait') ? presentTense : pastTense
 
 /**
- * Returns the client's options for a region change, with callbacks that print each step when it begins. Only the steps
- * of a move need `nodes`, to name stores.
+ * Returns the client's options for a region change, with callbacks that print each step when it begins, and a function
+ * that ends a split or merge. Only the steps of a move need `nodes`, to name stores.
  */
-function changeOptions(options: ParsedOptions, { output, signal }: CommandContext, nodes = new NodeNames(false)) {
+function followChange(
+  client: ClusterClient,
+  options: ParsedOptions,
+  context: CommandContext,
+  nodes = new NodeNames(false),
+) {
+  const { output, signal } = context
   let printedStepCount = 0
+  let lastJob: Job | undefined
   const wait = !options.flag('no-wait')
-  const onChange = ({ steps, error, isFinished }: RegionJob): void => {
+  const noteMissingStores = missingStoreNotes(client, context)
+  const onChange = ({ jobId, steps, error, isFinished }: RegionJob): void => {
     const startedSteps = steps.filter(({ state }) => state !== 'waiting')
     // With `--json`, only errors go to standard error.
     if (wait && !options.flag('json')) {
       for (const [index, step] of startedSteps.entries()) {
         if (index >= printedStepCount) output.note(`${index + 1} of ${steps.length}: ${stepText(step, nodes)}`)
       }
+      // The note is only a help, so its failure must not end the change.
+      if (!isFinished) noteMissingStores(jobId).catch(() => undefined)
     }
     printedStepCount = Math.max(printedStepCount, startedSteps.length)
     if (!isFinished)
       output.progress(error === undefined ? 'Waiting for the stores' : `Trying again: ${nodes.inText(english(error))}`)
   }
   const timeoutMs = readTimeoutMs(options)
-  const onProgress = (job: Job): void => onChange(regionChangeOf(job))
-  return { wait, onChange, onProgress, signal, timeoutMs }
+  const onProgress = (job: Job): void => {
+    lastJob = job
+    onChange(regionChangeOf(job))
+  }
+  const checkAndPrint = async (json: object, text: string): Promise<number> => {
+    const check = lastJob && (await checkChange(client, lastJob, { signal }))
+    const warning = check?.warnings.length ? english(check.warnings) : undefined
+    await printResult(context, options, { ...json, ...outcomeJson(options), ...(warning && { warning }) }, () => text)
+    if (warning !== undefined && !options.flag('json')) output.note(warning)
+    return check?.lacksRows === true ? exitStatus.findings : exitStatus.ok
+  }
+  return { options: { wait, onChange, onProgress, signal, timeoutMs }, checkAndPrint }
+}
+
+/** Returns a function that looks for stopped stores that block a job, at most every few seconds, and names each once. */
+function missingStoreNotes(client: ClusterClient, { output, signal }: CommandContext) {
+  const { clock } = client
+  const namedStoreIds = new Set<number>()
+  let checkedAtMs = clock.monotonicMs()
+  return async (jobId: number): Promise<void> => {
+    if (clock.monotonicMs() - checkedAtMs < MISSING_STORE_INTERVAL_MS) return
+    checkedAtMs = clock.monotonicMs()
+    const nodes = await client.inspection.nodeNames({ signal })
+    const stores = await readStores(client, clock.wallTimeMs(), { signal })
+    const job = await readJob(client, jobId)
+    const { steps } = regionChangeOf(job)
+    // A change of members needs the new replica, but only a majority of the others.
+    const changesMembers = steps.some(({ kind, state }) => kind === 'members' && state === 'running')
+    const newStoreIds = steps.find(({ kind }) => kind === 'create')?.storeIds ?? []
+    for (const storeId of missingStores(job, stores)) {
+      if (namedStoreIds.has(storeId) || (changesMembers && !newStoreIds.includes(storeId))) continue
+      namedStoreIds.add(storeId)
+      output.note(
+        `Job ${jobId} waits for ${nodes.phrase(storeId)}, which is down. Start it, or stop waiting with Ctrl+C.`,
+      )
+    }
+  }
 }
 
 function stepText({ kind, regionId, otherRegionId, storeIds }: RegionChangeStep, nodes: NodeNames): string {
@@ -249,6 +305,8 @@ function stepText({ kind, regionId, otherRegionId, storeIds }: RegionChangeStep,
       return `create an empty replica on ${nodes.list(storeIds)}`
     case 'members':
       return `copy missing data, then change the members of the Raft group to ${nodes.list(storeIds)}`
+    case 'check':
+      return `check that the replica on ${nodes.list(storeIds)} has as many rows as the others`
     case 'delete':
       return `delete the replica on ${nodes.list(storeIds)}`
   }

@@ -34,8 +34,16 @@ export const en = {
   createTable: 'Create a table or region for it first.',
   forceChange: 'Force the change only if the program that owns the region can cope with it.',
   forceTransfer: 'Force the transfer: requests in flight may then fail, and clients repeat them.',
-  finishMove: 'Once store {to} has its replica, remove the one on store {from} to finish the move.',
-  moveAfterSnapshot: 'Try again after the region has had a write, and each of its stores has then taken a snapshot.',
+  finishMove:
+    'Once store {to} has its replica, remove the one on store {from} to finish the move. That checks the rows first.',
+  moveAfterSnapshot:
+    'The store was asked for a snapshot, which compacts the log. Look for errors in its log file, and try again.',
+  writeBeforeMove: 'Write one row of this region, for example with the value that it already has, and try again.',
+  readStoreLog: 'Look for the cause in the log file of store {store} before you try again.',
+  removeLacking: 'Remove the replica on store {store} first: while it leads, reads miss rows.',
+  forceUnchecked: 'Try again when its stores answer and writes pause, or force the change without the check.',
+  compareRows: 'Check it with "dingo-sandbox region compare {region} --rows".',
+  startOrOtherStore: 'Start it, or choose another store.',
   laterKey: 'Split it at a later key.',
   createAgain: 'Fix this, then drop the table or region and create it again.',
   startStoresToDelete: 'The deletion continues, and nodes that are down finish when they return.',

@@ -53,7 +53,22 @@ export const en = {
   incompleteCopy:
     'A new replica of region {region} could lack rows, so nothing was changed. The region was split or merged, but its log on store {store} still begins at index 1. As the leader, that store would send only that log, without the rows that the region inherited.',
   copyNotChecked: 'Cannot check that a new replica of region {region} would get all rows, so nothing was changed.',
-  leaderUnknown: 'Its leader is not known.',
+  neverWritten:
+    'A new replica of region {region} would lack rows, so nothing was changed. DingoDB copies no rows of a region that has had no write since a split created it.',
+  couldLoseRows: 'Region {region} was not changed, because it could lose rows.',
+  refusedUnchecked: 'Region {region} was not changed, because the rows of its replicas could not be checked.',
+  rowsNotChecked: 'The rows of region {region} were not checked.',
+  newReplicaNotChecked:
+    'The new replica of region {region} on store {to} was not checked, and could lack rows. All old replicas stay.',
+  badCopy: {
+    removed:
+      'The new replica of region {region} on store {to} did not get the same rows as the others, so it was removed again. All old replicas stay.',
+    stays:
+      'The new replica of region {region} on store {to} did not get the same rows as the others, and its removal has not finished.',
+  },
+  noEffect:
+    'Job {job} has ended, but the coordinators do not show its change of region {region}. Check the region before you try again.',
+  newLeaderDown: 'Store {store} cannot lead region {region}, because it does not answer.',
   replicas: '{count} replica | {count} replicas',
   newReplicaLost: 'Store {store} has lost the new replica.',
   offlineBeforeData: 'Store {store} went offline before the new replica had its data.',
@@ -101,7 +116,7 @@ export const en = {
     merge:
       'DingoDB does not undo a cancelled job. The stores may still merge region {region}, and then keep its old replicas.',
     members:
-      'DingoDB does not undo a cancelled job. Region {region} can be left with a replica that is not a member, or with one member too many.',
+      'DingoDB does not undo a cancelled job. Region {region} can be left with a replica that is not a member, or with one member too many. A new member could lack rows, so compare the rows afterwards.',
     create:
       'DingoDB does not undo a cancelled job. Region {region} stays in the map, although some or all of its replicas are missing.',
     delete: 'DingoDB does not undo a cancelled job. The store keeps its replica of region {region} for now.',

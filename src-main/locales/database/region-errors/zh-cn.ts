@@ -54,7 +54,18 @@ export const zhCN: Texts<typeof en> = {
   incompleteCopy:
     'Region {region} 的新副本可能缺少行，因此没有做任何更改。该 Region 经历过分裂或合并，但它在 Store {store} 上的日志仍从索引 1 开始。该 Store 作为 leader 时只会发送这份日志，其中没有该 Region 继承来的行。',
   copyNotChecked: '无法确认 Region {region} 的新副本能得到所有行，因此没有做任何更改。',
-  leaderUnknown: '它的 leader 未知。',
+  neverWritten:
+    'Region {region} 的新副本会缺少行，因此没有做任何更改。由分裂产生的 Region 在有写入之前，DingoDB 不会复制它的任何行。',
+  couldLoseRows: 'Region {region} 未更改，因为它可能因此丢失行。',
+  refusedUnchecked: 'Region {region} 未更改，因为无法检查各副本的行。',
+  rowsNotChecked: '没有检查 Region {region} 的行。',
+  newReplicaNotChecked: 'Region {region} 在 Store {to} 上的新副本未经检查，可能缺少行。原有副本全部保留。',
+  badCopy: {
+    removed: 'Region {region} 在 Store {to} 上的新副本得到的行与其他副本不同，因此已被移除。原有副本全部保留。',
+    stays: 'Region {region} 在 Store {to} 上的新副本得到的行与其他副本不同，而且尚未移除完毕。',
+  },
+  noEffect: '任务 {job} 已结束，但 Coordinator 上看不到它对 Region {region} 的更改。请先检查该 Region，再重试。',
+  newLeaderDown: 'Store {store} 没有应答，不能成为 Region {region} 的 leader。',
   replicas: '{count} 个副本',
   newReplicaLost: 'Store {store} 丢失了新副本。',
   offlineBeforeData: '新副本还没有收到数据，Store {store} 就离线了。',
@@ -98,7 +109,8 @@ export const zhCN: Texts<typeof en> = {
     split:
       'DingoDB 不会撤销已取消的任务。Store 可能已在分裂 Region {region}：分裂要么完成，要么遗留一个没有 key 的新 Region。',
     merge: 'DingoDB 不会撤销已取消的任务。Store 仍可能合并 Region {region}，并保留它的旧副本。',
-    members: 'DingoDB 不会撤销已取消的任务。Region {region} 可能遗留一个不是成员的副本，或多出一个成员。',
+    members:
+      'DingoDB 不会撤销已取消的任务。Region {region} 可能遗留一个不是成员的副本，或多出一个成员。新成员可能缺少行，请随后对比各行。',
     create: 'DingoDB 不会撤销已取消的任务。Region {region} 仍在 Region 列表中，但缺少部分或全部副本。',
     delete: 'DingoDB 不会撤销已取消的任务。该 Store 会暂时保留 Region {region} 的副本。',
   },

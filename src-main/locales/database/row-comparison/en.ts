@@ -7,8 +7,6 @@ export const en = {
   noSnapshot: 'This replica of region {region} has no snapshot at log entry {index}.',
   noResult:
     'The store has answered a consistency check without a result for the key. Run the same version of this program on all nodes.',
-  onlyOwnNodes:
-    'No rows were compared: DingoDB has no consistency check. Only clusters of this program can compare the rows of their replicas.',
   warning:
     'The replicas of region {region} have different rows. To see the first key that differs, run “dingo-sandbox doctor”.',
   title: 'The replicas of region {region} have different rows',
@@ -42,6 +40,21 @@ export const en = {
   single: 'The region has only one replica, so there is nothing to compare.',
   noLeader: 'The rows were not compared, because the region has no leader.',
   failed: 'The rows were not compared: {reason}',
+  count: {
+    onlyNumbers:
+      'Only the numbers of stored versions and bytes were compared, because DingoDB cannot compare the rows themselves.',
+    equal:
+      '{stores} each had {count} stored version at log entry {index}. | {stores} each had {count} stored versions at log entry {index}.',
+    differ: 'The replicas of region {region} have different rows.',
+    lacks: 'Store {store} lacks rows: the count found {size} there, and {otherSize} on store {other}.',
+    size: '{count} stored version ({bytes} bytes) | {count} stored versions ({bytes} bytes)',
+    notChecked: 'Not checked. {reason}',
+    unsettled: 'The numbers did not settle, because writes keep arriving or a replica is catching up.',
+    noLeader: 'None of the counted replicas leads the region.',
+    down: 'Store {store} was not counted, because it is down.',
+    failed: 'Store {store} was not counted: {reason}',
+    noNumbers: 'Its answer has no numbers.',
+  },
   skipped: {
     noAnswer: '{store} was not compared, because it does not answer.',
     noSnapshot: '{store} was not compared, because it is catching up. Try again later.',

@@ -4,20 +4,22 @@ import { isSandboxVersion } from '#database/client/inspection-client'
 import type { ChangeRegionOptions } from '#database/client/regions/region-changes'
 import type { Job } from '#database/model/job'
 import { storeIdsOf, type Region } from '#database/model/region'
-import type { Store } from '#database/model/store'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
-import { RaftNodeState } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
+import { countReplicas, describeLacking, describeUncounted, type ReplicaCounts } from '../comparison/count-replicas'
 import { readStores, runningStoreIds } from '../health/read-stores'
-import { contactStore } from '../health/store-identity'
+import { areSameStores, checkChange, lackingRowsError, uncheckedRowsError } from './check-change'
+import { prepareCopy } from './prepare-copy'
 import { regionChangeOf, type RegionChangeStep, type RegionJob } from './region-change'
 
 /** The options of {@link changeReplicas}. `timeoutMs` limits the wait for each job, and is 300,000 by default. */
 export interface ChangeReplicasOptions extends Omit<ChangeRegionOptions, 'onProgress'> {
   /** Called when a job is accepted, and with each later state while waiting. The steps are those of the whole change. */
   readonly onChange: (change: RegionJob) => void
+  /** Whether to remove a replica of DingoDB although the rows of the others cannot be checked. A move ignores it. */
+  readonly force?: boolean | undefined
 }
 
 /**
@@ -26,6 +28,8 @@ export interface ChangeReplicasOptions extends Omit<ChangeRegionOptions, 'onProg
  */
 const START_JOB_TIMEOUT_MS = 60_000
 const RETRY_INTERVAL_MS = 1_000
+/** How long the numbers of a new replica may take to settle. It can still be applying its log when its job ends. */
+const NEW_REPLICA_TIMEOUT_MS = 30_000
 
 /** Refusals that the previous job of the same change can cause for a while. */
 const transientRefusals: ReadonlySet<Errno | undefined> = new Set([
@@ -37,19 +41,19 @@ const transientRefusals: ReadonlySet<Errno | undefined> = new Set([
 ])
 
 /**
- * Adds a replica, removes one, or both, so that the region has one on each of these stores. To do both, DingoDB needs two jobs: this
- * function waits for the first one even without `wait`, and then starts the second one.
+ * Adds a replica, removes one, or both, so that the region has one on each of these stores. In DingoDB, it waits for an addition
+ * even without `wait`, and checks the rows of the new replica. Only then does a second job remove the old one.
  *
- * @returns the steps of the jobs before the last one
- * @throws as RegionClient.setStores; INVALID_ARGUMENT if too few of the stores run; CLIENT_UNSAFE_MOVE if the new
- * replica could lack rows. If a move stops halfway, `storeToRemove` in the details names the store that still has its replica.
+ * @returns the steps before the last job, or undefined if `onChange` has reported the end of the change
+ * @throws as RegionClient.setStores; INVALID_ARGUMENT if too few of the stores run; CLIENT_UNSAFE_MOVE if the change could
+ * lose rows. `storeToRemove` in the details names a store whose replica the user should remove next.
  */
 export async function changeReplicas(
   client: ClusterClient,
   regionId: number,
   storeIds: readonly number[],
   options: ChangeReplicasOptions,
-): Promise<readonly RegionChangeStep[]> {
+): Promise<readonly RegionChangeStep[] | undefined> {
   const { signal, onChange } = options
   if (isSandboxVersion(await client.inspection.versionTag({ signal }))) {
     const onProgress = (job: Job) => onChange(regionChangeOf(job))
@@ -73,17 +77,15 @@ export async function changeReplicas(
   const [to] = addedStoreIds
   const [from] = removedStoreIds
   requireRunningStores(regionId, storeIds, to, onlineStoreIds)
-  if (to !== undefined)
-    await requireCompleteCopy(
-      client,
-      region,
-      stores.filter(({ id }) => onlineStoreIds.has(id)),
-      signal,
-    )
   const jobs = new PeerJobs(client, regionId, onlineStoreIds, options)
-  if (to !== undefined && from !== undefined)
-    return moveReplica(jobs, storeIds, { region: regionId, from, to }, options)
-  await jobs.follow(await jobs.start(storeIds), options.wait, onChange)
+  if (to !== undefined) {
+    const runningStores = stores.filter(({ id }) => onlineStoreIds.has(id))
+    await prepareCopy(client, region, runningStores, signal)
+    return addReplica(jobs, currentStoreIds, { region: regionId, from, to }, options)
+  }
+  const isRunning = from !== undefined && onlineStoreIds.has(from)
+  const lackingStoreIds = isRunning ? await requireSafeRemoval(client, region, from, options) : []
+  await jobs.follow(await jobs.start(storeIds, lackingStoreIds), options.wait, onChange)
   return []
 }
 
@@ -107,94 +109,146 @@ function requireRunningStores(
   throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.noMajority', { region, replicas, online }))
 }
 
-/**
- * Checks that DingoDB would give a new replica all rows. The rows that a split or merge brought into a region are not in
- * its log, and a leader whose log still begins at index 1 sends that log instead of a snapshot. The job then succeeds,
- * and the rows vanish once the new replica leads. Each running replica is checked, because any may lead by then.
- */
-async function requireCompleteCopy(
+/** Checks that the other replicas have the rows of this one, unless it lacks rows itself. Returns the stores that lack rows. */
+async function requireSafeRemoval(
   client: ClusterClient,
-  entry: Region,
-  runningStores: readonly Store[],
-  signal: AbortSignal | undefined,
-): Promise<void> {
-  const hasFirstRange = entry.epoch.version <= 1
-  if (hasFirstRange) return
-  const region = entry.id
-  const notChecked = (reason: Text, cause?: unknown) =>
-    new SandboxError('CLIENT_UNSAFE_MOVE', [text('regionErrors.copyNotChecked', { region }), reason], {
-      advice: text('advice.soon'),
-      details: { regionId: region },
-      cause,
-    })
-  const readStatus = async (store: Store) => {
-    const node = await contactStore(client, store, { signal })
-    return (await node.raftStatus([region], { signal }))[0]?.raftStatus
-  }
-  const stores = runningStores.filter(({ id }) => storeIdsOf(entry).includes(id))
-  const statuses = await Promise.all(stores.map(readStatus)).catch((thrown: unknown) => {
-    if (!SandboxError.is(thrown) || thrown.code === 'CANCELLED') throw thrown
-    throw notChecked(text('requestErrors.lastError', { reason: thrown.fullText }), thrown)
-  })
-  if (!statuses.some((status) => status?.raftState === RaftNodeState.STATE_LEADER))
-    throw notChecked(text('regionErrors.leaderUnknown'))
-  const store = stores.find((_, position) => (statuses[position]?.firstIndex ?? 0n) <= 1n)?.id
-  if (store === undefined) return
-  throw new SandboxError('CLIENT_UNSAFE_MOVE', text('regionErrors.incompleteCopy', { region, store }), {
-    advice: text('advice.moveAfterSnapshot'),
-    details: { regionId: region, storeId: store },
-  })
+  region: Region,
+  storeId: number,
+  { force, signal }: ChangeReplicasOptions,
+): Promise<readonly number[]> {
+  const result = await countReplicas(client, region, { signal })
+  const { lackingStoreIds, notChecked } = result
+  if (lackingStoreIds.includes(storeId)) return lackingStoreIds
+  if (lackingStoreIds.length > 0) throw lackingRowsError(region.id, result)
+  if (notChecked.length > 0 && force !== true) throw uncheckedRowsError(region.id, result)
+  return []
 }
 
-type Move = Readonly<Record<'region' | 'from' | 'to', number>>
+/** A new replica on the store `to`. In a move, it replaces the one on `from`. */
+interface Addition {
+  readonly region: number
+  readonly from: number | undefined
+  readonly to: number
+}
 
-/** Moves a replica with two jobs. It adds before it removes, so that the region never has fewer replicas than before. */
-async function moveReplica(
+/** Adds a replica, and checks its rows. If they are right, it removes the old replica of a move; if not, the new one. */
+async function addReplica(
   jobs: PeerJobs,
-  storeIds: readonly number[],
-  move: Move,
+  oldStoreIds: readonly number[],
+  addition: Addition,
   { wait, onChange }: ChangeReplicasOptions,
-): Promise<readonly RegionChangeStep[]> {
-  const waitingStep = { regionId: move.region, otherRegionId: undefined, state: 'waiting' } as const
-  const removalSteps: readonly RegionChangeStep[] = [
-    { ...waitingStep, kind: 'members', storeIds },
-    { ...waitingStep, kind: 'delete', storeIds: [move.from] },
-  ]
-  let additionSteps: readonly RegionChangeStep[] = []
+): Promise<readonly RegionChangeStep[] | undefined> {
+  const { region, from, to } = addition
+  const finalStoreIds = [...oldStoreIds.filter((storeId) => storeId !== from), to]
+  const waitingStep = { regionId: region, otherRegionId: undefined, state: 'waiting' } as const
+  const checkStep = (state: RegionChangeStep['state']): RegionChangeStep => ({
+    ...waitingStep,
+    kind: 'check',
+    storeIds: [to],
+    state,
+  })
+  const removalSteps: readonly RegionChangeStep[] =
+    from === undefined
+      ? []
+      : [
+          { ...waitingStep, kind: 'members', storeIds: finalStoreIds },
+          { ...waitingStep, kind: 'delete', storeIds: [from] },
+        ]
+
   let additionJob: Job | undefined
+  let added: RegionJob
   try {
-    additionJob = await jobs.start([...storeIds, move.from])
-    await jobs.follow(additionJob, true, (change) => {
-      additionSteps = change.steps
-      onChange({ ...change, isFinished: change.hasFailed, steps: [...additionSteps, ...removalSteps] })
+    additionJob = await jobs.start([...oldStoreIds, to])
+    added = await jobs.follow(additionJob, true, (change) => {
+      onChange({
+        ...change,
+        isFinished: change.hasFailed,
+        steps: [...change.steps, checkStep('waiting'), ...removalSteps],
+      })
     })
   } catch (thrown) {
-    // The addition was refused or its job failed, so the move is not half done.
+    // The addition was refused or its job failed, so nothing is half done.
     if (errnoOf(thrown) !== undefined) throw thrown
-    if (additionJob === undefined) throw incompleteMoveError(move, thrown, text('regionErrors.halfMoved.mayAdd', move))
-    throw incompleteMoveError(move, thrown, text('regionErrors.halfMoved.adding', { ...move, job: additionJob.id }))
+    if (from === undefined) throw additionJob === undefined ? thrown : uncheckedError(addition, thrown)
+    const move = { region, from, to }
+    if (additionJob === undefined) throw unfinishedError(move, thrown, text('regionErrors.halfMoved.mayAdd', move))
+    throw unfinishedError(move, thrown, text('regionErrors.halfMoved.adding', { ...move, job: additionJob.id }))
   }
+
+  onChange({
+    ...added,
+    isFinished: false,
+    steps: [...added.steps, checkStep('running'), ...removalSteps],
+  })
+  const result = await jobs.countWithNewReplica(to).catch((thrown: unknown) => {
+    throw uncheckedError(addition, thrown)
+  })
+  const earlierSteps = [...added.steps, checkStep(result.lackingStoreIds.length > 0 ? 'failed' : 'done')]
+  const onRemoval = (change: RegionJob) => onChange({ ...change, steps: [...earlierSteps, ...change.steps] })
+  if (result.lackingStoreIds.length > 0) return undoAddition(jobs, oldStoreIds, addition, result, onRemoval)
+  onChange({ ...added, isFinished: from === undefined, steps: [...earlierSteps, ...removalSteps] })
+  if (from === undefined) return undefined
+
   let removalJob: Job | undefined
   try {
-    removalJob = await jobs.start(storeIds)
-    await jobs.follow(removalJob, wait, (change) => onChange({ ...change, steps: [...additionSteps, ...change.steps] }))
+    removalJob = await jobs.start(finalStoreIds)
+    await jobs.follow(removalJob, wait, onRemoval)
   } catch (thrown) {
     // Only the waiting failed: the removal job exists, so the cluster finishes the move by itself.
     if (removalJob !== undefined && errnoOf(thrown) === undefined) throw thrown
-    throw incompleteMoveError(move, thrown, text('regionErrors.halfMoved.added', move))
+    throw unfinishedError(addition, thrown, text('regionErrors.halfMoved.added', { region, from, to }))
   }
-  return additionSteps
+  return earlierSteps
 }
 
-function incompleteMoveError(move: Move, thrown: unknown, progressText: Text): SandboxError {
-  const { code, fullText, details } = SandboxError.from(thrown)
-  const stoppedWaiting = code === 'CANCELLED' || details['isUnderWay'] === true
-  const reason = stoppedWaiting ? [] : [text('requestErrors.lastError', { reason: fullText })]
-  return new SandboxError(code, [progressText, ...reason], {
-    advice: text('advice.finishMove', move),
-    details: { regionId: move.region, storeToRemove: move.from },
+/** Removes a new replica that differs from the others, before a failover can elect it. Then it throws CLIENT_UNSAFE_MOVE. */
+async function undoAddition(
+  jobs: PeerJobs,
+  oldStoreIds: readonly number[],
+  { region, to }: Addition,
+  result: ReplicaCounts,
+  onChange: (change: RegionJob) => void,
+): Promise<never> {
+  const findings = describeLacking(result)
+  try {
+    const job = await jobs.start(oldStoreIds, result.lackingStoreIds)
+    await jobs.follow(job, true, (change) => onChange({ ...change, isFinished: false }))
+  } catch (thrown) {
+    throw new SandboxError(
+      'CLIENT_UNSAFE_MOVE',
+      [text('regionErrors.badCopy.stays', { region, to }), ...findings, ...reasonOf(thrown)],
+      {
+        advice: text('advice.removeLacking', { store: to }),
+        details: { regionId: region, storeToRemove: to },
+        cause: thrown,
+      },
+    )
+  }
+  throw new SandboxError('CLIENT_UNSAFE_MOVE', [text('regionErrors.badCopy.removed', { region, to }), ...findings], {
+    advice: text('advice.readStoreLog', { store: to }),
+    details: { regionId: region, storeId: to },
+  })
+}
+
+const uncheckedError = (addition: Addition, thrown: unknown): SandboxError =>
+  unfinishedError(
+    addition,
+    thrown,
+    text('regionErrors.newReplicaNotChecked', { region: addition.region, to: addition.to }),
+  )
+
+function unfinishedError({ region, from, to }: Addition, thrown: unknown, progressText: Text): SandboxError {
+  return new SandboxError(SandboxError.from(thrown).code, [progressText, ...reasonOf(thrown)], {
+    advice: from === undefined ? text('advice.compareRows', { region }) : text('advice.finishMove', { from, to }),
+    details: { regionId: region, ...(from !== undefined && { storeToRemove: from }) },
     cause: thrown,
   })
+}
+
+function reasonOf(thrown: unknown): readonly Text[] {
+  const { code, fullText, details } = SandboxError.from(thrown)
+  const stoppedWaiting = code === 'CANCELLED' || details['isUnderWay'] === true
+  return stoppedWaiting ? [] : [text('requestErrors.lastError', { reason: fullText })]
 }
 
 /** Starts and follows the jobs of one change in DingoDB. Each adds or removes one replica. */
@@ -212,8 +266,11 @@ class PeerJobs {
     this.#options = { signal: options.signal, timeoutMs: options.timeoutMs }
   }
 
-  /** Retries until a job exists. While DingoDB lacks a replica's report, it returns neither an error nor a job. */
-  async start(storeIds: readonly number[]): Promise<Job> {
+  /**
+   * Retries until a job exists. While DingoDB lacks a replica's report, it returns neither an error nor a job.
+   * @param lackingStoreIds the stores that must not be made the leader
+   */
+  async start(storeIds: readonly number[], lackingStoreIds: readonly number[] = []): Promise<Job> {
     const { clock, regions } = this.#client
     const { signal } = this.#options
     const previousJobId = (await regions.latestPeerChange(this.#regionId, { signal }))?.id ?? 0
@@ -228,7 +285,7 @@ class PeerJobs {
         return job
       }
       if (errnoOf(refusal) === Errno.ECHANGE_PEER_UNABLE_TO_REMOVE_LEADER && !hasTransferred) {
-        await this.#transferLeadership(storeIds)
+        await this.#transferLeadership(storeIds.filter((storeId) => !lackingStoreIds.includes(storeId)))
         hasTransferred = true
         this.#hasChangedRegion = true
       } else if (refusal !== undefined && !(this.#hasChangedRegion && transientRefusals.has(errnoOf(refusal)))) {
@@ -240,10 +297,29 @@ class PeerJobs {
     }
   }
 
-  async follow(job: Job, wait: boolean | undefined, onChange: (change: RegionJob) => void): Promise<void> {
-    const onProgress = (latestJob: Job) => onChange(regionChangeOf(latestJob))
-    if (wait === true) await this.#client.regions.awaitJob(this.#regionId, job, { ...this.#options, onProgress })
-    else onProgress(job)
+  /** Reports a job's state, and returns the last one. With `wait`, it continues until the map shows the job's effect. */
+  async follow(job: Job, wait: boolean | undefined, onChange: (change: RegionJob) => void): Promise<RegionJob> {
+    let change = regionChangeOf(job)
+    const onProgress = (latestJob: Job) => {
+      change = regionChangeOf(latestJob)
+      onChange(change)
+    }
+    if (wait === true) {
+      await this.#client.regions.awaitJob(this.#regionId, job, { ...this.#options, onProgress })
+      await checkChange(this.#client, job, this.#options)
+    } else onChange(change)
+    return change
+  }
+
+  /** Counts the region's replicas. @throws SandboxError CLIENT_UNSAFE_MOVE unless they differ or the new one equals the others */
+  async countWithNewReplica(store: number): Promise<ReplicaCounts> {
+    const { signal } = this.#options
+    const { entry } = await this.#client.regions.get(this.#regionId, { signal })
+    const result = await countReplicas(this.#client, entry, { signal, timeoutMs: NEW_REPLICA_TIMEOUT_MS })
+    const { counts, lackingStoreIds, notChecked } = result
+    const isCompared = notChecked.length === 0 && counts.length > 1 && counts.some(({ storeId }) => storeId === store)
+    if (isCompared || lackingStoreIds.length > 0) return result
+    throw new SandboxError('CLIENT_UNSAFE_MOVE', describeUncounted(result))
   }
 
   /** Requests a change once. Returns DingoDB's error if it refuses, and throws all other errors. */
@@ -269,5 +345,5 @@ class PeerJobs {
 
 function hasTargetStores(job: Job, storeIds: readonly number[]): boolean {
   const targetStoreIds = regionChangeOf(job).steps.find(({ kind }) => kind === 'members')?.storeIds ?? []
-  return targetStoreIds.length === storeIds.length && targetStoreIds.every((storeId) => storeIds.includes(storeId))
+  return areSameStores(targetStoreIds, storeIds)
 }

@@ -12,10 +12,12 @@ import { readJob } from '../regions/read-job'
 import { parseVectorId } from '../row-files/common/parse-vectors'
 import { cancelJob, planCancel, type CancelPlan } from './cancel-job'
 import { changeReplicas } from './change-replicas'
+import { checkChange, requireSafeMerge } from './check-change'
 import { KnownRangesReader } from './known-ranges-reader'
 import { findMiddleKey, regionChangeOf, type RegionChangeStep, type RegionJob } from './region-change'
 import { requireKnownOwner } from './region-owner'
 import { requestSplit } from './request-split'
+import { transferLeader } from './transfer-leader'
 
 /** A split, merge, change of replicas or leader transfer that the user has requested. */
 export type RequestedChange = { readonly regionId: number; readonly force?: boolean | undefined } & (
@@ -31,7 +33,7 @@ interface ReplicaChange {
   readonly abortController: AbortController
   latestJob: RegionJob
   /** The steps before the last job. They are known once that job is accepted. */
-  earlierSteps?: readonly RegionChangeStep[]
+  earlierSteps?: readonly RegionChangeStep[] | undefined
 }
 
 /** The timeout for copying a replica: a day, because a large region takes long and the user can cancel. */
@@ -68,13 +70,15 @@ export class ClusterRegionChanges {
   /** Starts merging a region into its neighbour `targetId`. */
   async merge(regionId: number, targetId: number, force = false): Promise<RegionJob> {
     await requireKnownOwner(this.#reader, [regionId, targetId], { force })
-    await this.#reader.client().regions.merge(regionId, targetId)
+    const client = this.#reader.client()
+    await requireSafeMerge(client, [regionId, targetId])
+    await client.regions.merge(regionId, targetId)
     return this.#latestJob(regionId)
   }
 
   /**
-   * Starts changing the stores that have a region's replicas. In DingoDB, a move continues in the background until its
-   * second job is accepted; {@link get} reports on both jobs.
+   * Starts changing the stores that have a region's replicas. In DingoDB, the check of a new replica and the start
+   * of a second job continue in the background; {@link get} reports on all of them.
    */
   async setStores(regionId: number, storeIds: readonly number[], force = false): Promise<RegionJob> {
     await requireKnownOwner(this.#reader, [regionId], { force })
@@ -92,6 +96,7 @@ export class ClusterRegionChanges {
       }
       changeReplicas(client, regionId, storeIds, {
         onChange,
+        force,
         signal: abortController.signal,
         timeoutMs: COPY_TIMEOUT_MS,
       }).then(
@@ -206,11 +211,11 @@ export class ClusterRegionChanges {
 
   /**
    * Has the coordinators transfer a region's leadership, and resolves when the store leads.
-   * @throws as RegionClient.planTransfer
+   * @throws as {@link transferLeader}
    */
   async transfer(regionId: number, storeId: number, force: boolean): Promise<void> {
     await requireKnownOwner(this.#reader, [regionId], { force })
-    await this.#reader.client().regions.planTransfer(regionId, storeId, { wait: true, force })
+    await transferLeader(this.#reader.client(), regionId, storeId, { force })
   }
 
   /**
@@ -225,10 +230,10 @@ export class ClusterRegionChanges {
   async #readProgress(jobId: number): Promise<RegionJob> {
     const client = this.#reader.client()
     const replicaChange = this.#replicaChanges.get(client)?.get(jobId)
-    if (replicaChange === undefined) return regionChangeOf(await readJob(client, jobId))
+    if (replicaChange === undefined) return readCheckedJob(client, jobId)
     const { latestJob, earlierSteps } = replicaChange
     if (earlierSteps === undefined) return latestJob
-    const lastJob = regionChangeOf(await readJob(client, latestJob.jobId))
+    const lastJob = await readCheckedJob(client, latestJob.jobId)
     return { ...lastJob, steps: [...earlierSteps, ...lastJob.steps] }
   }
 
@@ -257,6 +262,20 @@ export class ClusterRegionChanges {
       advice: text('advice.keyOfRegion'),
       details: { field: 'key' },
     })
+  }
+}
+
+/** Reads the state of a job. If it has succeeded, its result is checked first. */
+async function readCheckedJob(client: ClusterClient, jobId: number): Promise<RegionJob> {
+  const job = await readJob(client, jobId)
+  const change = regionChangeOf(job)
+  if (!change.isFinished || change.hasFailed) return change
+  try {
+    const { warnings } = await checkChange(client, job)
+    return warnings.length === 0 ? change : { ...change, warnings }
+  } catch (thrown) {
+    if (!SandboxError.is(thrown, 'DINGODB_ERROR')) throw thrown
+    return markFailed(regionChangeOf({ ...job, finishedAtMs: undefined }), thrown)
   }
 }
 

@@ -8,7 +8,7 @@ import { vectorKeyIn } from '#database/model/keys/vector-key'
 import type { MappedRegion } from '#database/model/mapped-region'
 import { storeIdsOf, type Region } from '#database/model/region'
 import type { CommandOf, RegionCommand } from '#database/model/region-command'
-import type { Sentences } from '#locales/text'
+import type { Sentences, Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import type { TableNames } from '../keys/key-view'
 import { scanPairs } from '../keys/scan-pairs'
@@ -21,18 +21,19 @@ import { lastFailureOf } from '../regions/read-job'
  * - `merge`: the target takes the keys of the source
  * - `create`: a store creates an empty replica
  * - `members`: the new replica gets the data and a vote, and a removed one loses its vote
+ * - `check`: the program checks that a new replica of DingoDB has the rows. Only this step can be `failed`
  * - `delete`: a store deletes its replica
  */
-export type RegionChangeStepKind = 'split' | 'freeze' | 'unfreeze' | 'merge' | 'create' | 'members' | 'delete'
+export type RegionChangeStepKind = 'split' | 'freeze' | 'unfreeze' | 'merge' | 'create' | 'members' | 'check' | 'delete'
 
 export interface RegionChangeStep {
   readonly kind: RegionChangeStepKind
   readonly regionId: number
   /** The new region of a split, or the target of a merge. */
   readonly otherRegionId: number | undefined
-  /** The stores where replicas are created or deleted. For `members`, the stores of all replicas after the step. */
+  /** The stores where replicas are created, checked or deleted. For `members`, the stores of all replicas after the step. */
   readonly storeIds: readonly number[]
-  readonly state: 'done' | 'running' | 'waiting'
+  readonly state: 'done' | 'running' | 'waiting' | 'failed'
 }
 
 /** A job that changes the range or the replicas of a region. */
@@ -46,6 +47,8 @@ export interface RegionJob {
   readonly steps: readonly RegionChangeStep[]
   /** The error of the last failed attempt, if any. */
   readonly error: Sentences | string | undefined
+  /** Sentences about replicas that lack rows after the change, or were not checked. */
+  readonly warnings?: readonly Text[]
 }
 
 /** Describes a job of the coordinators as the steps that users see. */

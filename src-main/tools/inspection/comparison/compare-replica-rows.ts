@@ -10,6 +10,7 @@ import { SkipReason, type CheckResult, type SkippedReplica } from '#proto/sandbo
 import type { ClusterReader } from '../cluster-reader'
 import type { TableNames } from '../keys/key-view'
 import { clusterFactsOf, type RegionFacts } from '../regions/region-facts'
+import { countReplicas, describeLacking, describeUncounted, type ReplicaCounts } from './count-replicas'
 import { differingRowOf } from './differing-row'
 
 const MAX_PARALLEL_CHECKS = 4
@@ -29,13 +30,17 @@ export interface RegionRowComparison {
   /** The verdict. It is `equal` only if all replicas were compared, and `single` if the region has only one. */
   readonly outcome: 'equal' | 'different' | 'incomplete' | 'single'
   /** The log entry at which the replicas were compared; undefined if the check did not run. */
-  readonly logIndex?: number
+  readonly logIndex?: number | undefined
   readonly comparedStoreIds: readonly number[]
   /** The number of stored versions that were found equal. */
   readonly versionCount: number
   /** One sentence for each reason why replicas were not compared. */
   readonly notCompared: readonly Text[]
   readonly difference?: DifferingRow
+  /** Whether only the numbers of versions and bytes were compared, as in DingoDB. */
+  readonly onlyNumbers?: boolean
+  /** The stores whose numbers are too low, and sentences that give the numbers and the repair. */
+  readonly lacking?: { readonly storeIds: readonly number[]; readonly description: readonly Text[] }
 }
 
 /** The selection of regions to compare, by default all. `timeoutMs` applies to each region. */
@@ -50,8 +55,9 @@ export interface RowComparisonOptions extends Pick<OperationOptions, 'signal' | 
 
 /**
  * Runs a consistency check of each selected region. A region that splits meanwhile gets one result for each part.
+ * DingoDB has no such check, so its replicas are counted.
  *
- * @throws SandboxError RPC_FAILED for DingoDB, which has no such check; CLIENT_NOT_FOUND, CLIENT_READ_ONLY, CANCELLED, and the
+ * @throws SandboxError CLIENT_NOT_FOUND, CLIENT_READ_ONLY, CANCELLED, and the
  * errors of {@link ClusterReader.maps}
  */
 export async function compareReplicaRows(
@@ -59,7 +65,6 @@ export async function compareReplicaRows(
   options: RowComparisonOptions = {},
 ): Promise<readonly RegionRowComparison[]> {
   const { regionId, storeId, table = '', onProgress, ...callOptions } = options
-  if (!reader.hasOwnNodes) throw new SandboxError('RPC_FAILED', text('rowComparison.onlyOwnNodes'))
   if (regionId !== undefined) await reader.client().regions.get(regionId, callOptions)
   reader.invalidateAll()
   const { facts, maps } = await clusterFactsOf(await reader.withCurrentLeaders(await reader.maps()), reader.clock)
@@ -98,6 +103,8 @@ async function compareRegion(
   if (concerns.includes('no-leader')) return [uncheckedResult('incomplete', text('rowComparison.noLeader'))]
   const parts: RegionRowComparison[] = []
   try {
+    if (!reader.hasOwnNodes)
+      return [{ ...comparisonOfCounts(entry.id, await countReplicas(reader.client(), entry, callOptions)), tableName }]
     for (let key = entry.range.start; compareBytes(key, entry.range.end) < 0;) {
       const result = await reader.client().regions.checkConsistency(key, callOptions)
       parts.push({ ...comparisonOf(result, reader, names), tableName })
@@ -130,6 +137,20 @@ function comparisonOf(
   if (skipped.length > 0) return { ...commonFields, outcome: 'incomplete' }
   if (comparedStoreIds.length > 1) return { ...commonFields, outcome: 'equal' }
   return { ...commonFields, outcome: 'single', notCompared: [text('rowComparison.single')] }
+}
+
+function comparisonOfCounts(regionId: number, result: ReplicaCounts): Omit<RegionRowComparison, 'tableName'> {
+  const { counts, logIndex, lackingStoreIds: storeIds } = result
+  const notCompared = describeUncounted(result).map((reason) => text('rowComparison.count.notChecked', { reason }))
+  const comparedStoreIds = counts.map(({ storeId }) => storeId)
+  const commonFields = { regionId, logIndex, comparedStoreIds, notCompared, onlyNumbers: true }
+  const [store] = storeIds
+  if (store === undefined) {
+    const outcome = notCompared.length > 0 ? 'incomplete' : 'equal'
+    return { ...commonFields, outcome, versionCount: counts[0]?.versions ?? 0 }
+  }
+  const description = [...describeLacking(result), text('rowComparison.repair', { region: regionId, store })]
+  return { ...commonFields, outcome: 'different', versionCount: 0, lacking: { storeIds, description } }
 }
 
 function describeSkipReason({ reason, errmsg }: SkippedReplica, store: string): Text {

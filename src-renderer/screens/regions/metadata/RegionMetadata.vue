@@ -96,7 +96,7 @@ const canMove = computed(() => {
     </details>
     <RowCheck
       v-if="detail.replicas.length > 1 && !isGone"
-      :key="detail.row.regionId"
+      :key="`${detail.row.regionId} ${detail.replicas.length}`"
       :region-id="detail.row.regionId"
       :known="knownDifference"
     />

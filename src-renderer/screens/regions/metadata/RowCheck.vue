@@ -44,32 +44,41 @@ watch(
 
 /** The difference that the check found, or else the reported one. Stores report only their first differences. */
 const difference = computed(() => results.value.find((each) => each.difference)?.difference ?? known)
-const unavailableReason = computed(() => {
-  if (overview.overview?.hasOwnNodes === false) return t('regions.rowCheck.unsupported')
-  return session.view?.capabilities.write === true ? undefined : t('regions.rowCheck.readOnly')
-})
+const lacking = computed(() => results.value[0]?.lacking)
+const isCounted = computed(() => overview.overview?.hasOwnNodes === false)
+/** Counting only reads, but the check of our nodes adds a log entry. */
+const isAvailable = computed(() => (isCounted.value ? !session.isSaved : session.view?.capabilities.write === true))
 
-function sentencesOf({ outcome, comparedStoreIds, logIndex = 0, versionCount, notCompared }: RegionRowComparison) {
+function sentencesOf(result: RegionRowComparison) {
+  const { outcome, comparedStoreIds, logIndex = 0, versionCount, notCompared, onlyNumbers } = result
   if (outcome === 'different' || comparedStoreIds.length < 2) return notCompared
   const stores = formatList(
     comparedStoreIds.map((storeId) => overview.names.short(storeId)),
     locale.value,
   )
-  return [...notCompared, text('rowComparison.equal', { stores, index: logIndex, count: versionCount })]
+  const values = { stores, index: logIndex, count: versionCount }
+  if (onlyNumbers !== true) return [...notCompared, text('rowComparison.equal', values)]
+  return [...notCompared, text('rowComparison.count.equal', values), text('rowComparison.count.onlyNumbers')]
 }
 
 const statusText = computed(() => {
   if (isLoading.value) return t('regions.rowCheck.running')
   if (results.value.length > 0) return translateText(t, results.value.flatMap(sentencesOf))
-  return difference.value === undefined ? (unavailableReason.value ?? t('regions.rowCheck.onRequest')) : ''
+  if (difference.value !== undefined) return ''
+  if (!isAvailable.value) return t('regions.rowCheck.readOnly')
+  return isCounted.value ? t('regions.rowCheck.byCounting') : t('regions.rowCheck.onRequest')
 })
 </script>
 
 <template>
   <section class="stack gap-2" :aria-label="t('regions.rowCheck.label')">
     <RowDifference v-if="difference" :row="difference" />
+    <div v-if="lacking" class="lacking stack gap-2 breaks" role="alert">
+      <p class="heavy">{{ t('regions.rowCheck.differ') }}</p>
+      <p>{{ translateText(t, lacking.description) }}</p>
+    </div>
     <div class="row gap-3">
-      <ActionButton v-if="!unavailableReason" class="nowrap" :disabled="isLoading" @click="rowComparison.execute()">{{
+      <ActionButton v-if="isAvailable" class="nowrap" :disabled="isLoading" @click="rowComparison.execute()">{{
         t('regions.rowCheck.compare')
       }}</ActionButton>
       <p :class="{ quiet: results.length === 0 }" aria-live="polite">{{ statusText }}</p>
@@ -77,3 +86,11 @@ const statusText = computed(() => {
     <ErrorCard v-if="error" :error="toApiError(error)" />
   </section>
 </template>
+
+<style scoped>
+.lacking {
+  padding: var(--space-3) var(--space-4);
+  border: 1px solid var(--color-alarm-line);
+  border-radius: var(--radius-panel);
+}
+</style>

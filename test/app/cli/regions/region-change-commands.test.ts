@@ -173,7 +173,7 @@ describe('with three stores', () => {
       await cluster.until(async () => (await cluster.client.regions.get(regionId)).status.lastLeaderId !== 20_003)
       const { status, stdout, stderr } = await transfer()
       expect({ status, stdout }).toEqual({ status: 1, stdout: '' })
-      expect(stderr).toMatch(/job \d+ (has )?failed/i)
+      expect(stderr).toContain('S3 cannot lead region 1001, because it does not answer. Start it')
     })
   })
 

@@ -96,10 +96,11 @@ it('splits a region in the middle, and shows what the step waits for until it is
     /Splitting region 80001.*Waiting until region 80002 has a leader/s,
   )
 
-  api.answers.set('regions.change', () => someChange({ isFinished: true, steps: [step('split', 'done')] }))
+  const warnings = [{ id: 'regionErrors.rowsNotChecked', parameters: { region: 80_002 } }] as const
+  api.answers.set('regions.change', () => someChange({ isFinished: true, steps: [step('split', 'done')], warnings }))
   await vi.advanceTimersByTimeAsync(1_000)
   await flushPromises()
-  expect(screen.get('section.change').text()).toContain('Region 80001 was split')
+  expect(screen.get('section.change').text()).toMatch(/Region 80001 was split.*region 80002 were not checked/s)
   expect(api.calls.filter(({ procedure }) => procedure === 'regions.change')).toHaveLength(1)
 })
 

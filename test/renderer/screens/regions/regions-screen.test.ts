@@ -273,11 +273,21 @@ describe('comparing the rows of a region', () => {
     ).toEqual([expect.stringMatching(/workbench.*20003.*72ff/)])
   })
 
-  it('says that the rows of a DingoDB are not compared, and offers no button', async () => {
+  it('counts the rows of a DingoDB, says that only numbers were compared, and shows a replica that lacks rows', async () => {
+    const overview = { ...someOverview(tiles), hasOwnNodes: false }
+    api.answers.set('inspection.overview', () => overview)
     const screen = await open('/regions/80001')
-    useOverviewStore(api.pinia).receive({ ...someOverview(tiles), hasOwnNodes: false })
-    await flushPromises()
-    expect(section(screen).text()).toContain('DingoDB has no such check')
-    expect(section(screen).find('button').exists()).toBe(false)
+    useOverviewStore(api.pinia).receive(overview)
+    const counted = { logIndex: 5, comparedStoreIds: [20_001, 20_002], notCompared: [], onlyNumbers: true }
+    const compare = async (result: object) => {
+      api.answers.set('regions.compareRows', () => [{ ...counted, ...result }])
+      await flushPromises()
+      await section(screen).get('button').trigger('click')
+      await flushPromises()
+      return section(screen).text()
+    }
+    expect(await compare({ outcome: 'equal', versionCount: 4 })).toMatch(/each had 4 stored versions.*Only the numbers/)
+    const description = [text('rowComparison.count.lacks', { store: 20_002, size: 0, other: 20_001, otherSize: 4 })]
+    expect(await compare({ outcome: 'different', lacking: { description } })).toMatch(/different rows.*lacks rows/s)
   })
 })
