@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict'
+import { keyAfter } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import { pluralize } from '#base/strings/pluralize'
 import { addressOf, type DefinedTable } from '#database/client/cluster-client'
@@ -13,6 +14,8 @@ export const TABLE_PREFIX = 'DINGO_SANDBOX_CHECK_'
 
 const LARGE_ROW_BYTES = 3_000_000
 const LARGE_ROW_READS = 10
+/** DingoDB refuses an unforced transfer for 6 s after a request, and counts whole seconds. */
+const IDLE_BEFORE_TRANSFER_MS = 8_000
 const ROWS = ['a', 'b', 'c', 'm', 'x', 'y', 'z']
 
 const encode = (text: string): Uint8Array => new TextEncoder().encode(text)
@@ -42,6 +45,34 @@ export function changingChecks(
     const { stdout, stderr } = await cluster.run(['scan', '--table', rows])
     const expected = ROWS.map((row) => `${row}\tvalue of ${row}\n`).join('')
     assert.equal(stdout, expected, `The rows are not the same. ${stderr}`)
+  }
+  const firstRegionId = async (cluster: CheckedCluster): Promise<number> => {
+    const key = cluster.client.tables.keys(await tableOf(cluster)).encode(encode('a'))
+    const [region] = await cluster.client.regions.scan({ start: key, end: keyAfter(key) }, { signal: cluster.signal })
+    return region?.id ?? 0
+  }
+  /** Moves a replica of the table's first region, and reads the rows through the new replica. */
+  const moveAndRead = async (cluster: CheckedCluster): Promise<string> => {
+    const regionId = await firstRegionId(cluster)
+    const { signal, client } = cluster
+    const storesOfRegion = async () => storeIdsOf((await client.regions.get(regionId, { signal })).entry)
+    const move = (...stores: readonly string[]) => cluster.json('region', 'move', String(regionId), ...stores)
+    const [from, ...others] = await storesOfRegion()
+    const free = (await client.inspection.stores({ signal })).find(
+      ({ id, type, state }) =>
+        type === 'NODE_TYPE_STORE' && state === 'STORE_NORMAL' && id !== from && !others.includes(id),
+    )
+    const to = free?.id ?? others.at(-1)
+    if (to === undefined) return 'there is only one store'
+    if (free === undefined) await move('--from', String(to))
+    await move('--from', String(from), '--to', String(to))
+    assert.deepEqual(new Set(await storesOfRegion()), new Set([...others, to]))
+    await cluster.json('region', 'transfer', String(regionId), String(to), '--force')
+    await expectRows(cluster)
+    // A merge needs both regions on the same stores.
+    await move('--to', String(from), ...(free === undefined ? [] : ['--from', String(to)]))
+    await cluster.json('region', 'compare', String(regionId), '--rows')
+    return `from store ${from} to store ${to}, and back`
   }
 
   const changes: readonly Check[] = [
@@ -135,29 +166,7 @@ export function changingChecks(
     },
     ...transactionChecks(accounts),
     bankCheck(bank, bankMs),
-    // The move comes first, because the program refuses it in a region that DingoDB has just split or merged.
-    {
-      promise: 'A replica can be moved to another store, and its region keeps its rows',
-      async run(cluster) {
-        const [only] = await regionsOf(cluster)
-        const regionId = Number(only?.id?.entityId)
-        const { signal, client } = cluster
-        const storesOfRegion = async () => storeIdsOf((await client.regions.get(regionId, { signal })).entry)
-        const move = (...stores: readonly string[]) => cluster.json('region', 'move', String(regionId), ...stores)
-        const [from, ...others] = await storesOfRegion()
-        const free = (await client.inspection.stores({ signal })).find(
-          ({ id, type, state }) =>
-            type === 'NODE_TYPE_STORE' && state === 'STORE_NORMAL' && id !== from && !others.includes(id),
-        )
-        const to = free?.id ?? others.at(-1)
-        if (to === undefined) return 'there is only one store'
-        if (free === undefined) await move('--from', String(to))
-        await move('--from', String(from), '--to', String(to))
-        assert.deepEqual(new Set(await storesOfRegion()), new Set([...others, to]))
-        await expectRows(cluster)
-        return `from store ${from} to store ${to}`
-      },
-    },
+    { promise: 'A replica can be moved to another store, and has its rows there', run: moveAndRead },
     {
       promise: 'A region can be split, and keeps its rows',
       async run(cluster) {
@@ -165,6 +174,14 @@ export function changingChecks(
         assert.equal((await regionsOf(cluster)).length, 2)
         await expectRows(cluster)
         return 'two regions'
+      },
+    },
+    {
+      promise: 'A new replica of a region that a split has created has its rows',
+      async run(cluster) {
+        // DingoDB cannot copy such a region before its first write.
+        await cluster.json('put', 'a', 'value of a', '--table', rows)
+        return moveAndRead(cluster)
       },
     },
     {
@@ -176,6 +193,7 @@ export function changingChecks(
         const follower = (first?.voters ?? []).map(addressOf).find((address) => address !== leader)
         if (follower === undefined) return 'there is only one replica'
         const store = (await cluster.stores()).find(({ serverLocation }) => addressOf(serverLocation) === follower)
+        await cluster.client.clock.sleep(IDLE_BEFORE_TRANSFER_MS, cluster.signal)
         await cluster.json('region', 'transfer', regionId, String(store?.id))
         await cluster.until(async () => {
           const { status } = await cluster.client.regions.get(Number(regionId), { signal: cluster.signal })
@@ -198,6 +216,7 @@ export function changingChecks(
         return 'one region'
       },
     },
+    { promise: 'A new replica of a merged region has its rows', run: moveAndRead },
     {
       promise: 'No change has ended a node',
       async run(cluster) {

@@ -52,7 +52,7 @@ describe('the suite with changes', () => {
     const lines: string[] = []
     const print = (line: string) => lines.push(line)
     const hasPassed = await run({ signal: new AbortController().signal, print })
-    expect(lines.filter((line) => !line.startsWith('passed'))).toEqual(['25 passed, 0 failed'])
+    expect(lines.filter((line) => !line.startsWith('passed'))).toEqual(['27 passed, 0 failed'])
     expect(hasPassed).toBe(true)
   })
 
