@@ -121,6 +121,14 @@ describe('commands with the address of a store', () => {
     expect(await run('region list --timeout 60000')).toMatchObject({ status: 0 })
   })
 
+  it('show a store, and find a replica that lacks rows', async () => {
+    const { cluster, run, killCoordinators } = await open({ stores: 3 })
+    await killCoordinators()
+    expect((await run('store show 20002')).stdout).toMatch(/Last heartbeat +unknown without the coordinators/)
+    cluster.region(ORDERS_REGION_ID).emptyStoreIds = [20_002]
+    expect((await run(`region compare ${ORDERS_REGION_ID} --rows`)).stdout).toContain('Store 20002 lacks rows')
+  })
+
   it('take the newest record of a region, and do not present it as the word of the coordinators', async () => {
     const { cluster, run } = await open()
     Object.assign(cluster.region(ORDERS_REGION_ID), {

@@ -21,9 +21,9 @@ export function runRowComparison(
   selection: RowComparisonOptions,
 ): Promise<number> {
   options.refuseTogether('rows', ['problem', 'csv', 'saved'])
-  // Our nodes add an entry to the Raft log. A saved connection stays read-only, which is enough for DingoDB.
-  const access = options.text('connection') === undefined ? 'writes' : 'reads'
-  return withClient(context, options, access, async (_client, { reader }) => {
+  return withClient(context, options, 'reads', async (client, { reader }) => {
+    // DingoDB only counts, but our nodes add an entry to the Raft log. A saved connection stays read-only.
+    if (reader.hasOwnNodes && !options.flag('connection')) client.isReadOnly = false
     const regions = await compareReplicaRows(reader, {
       ...selection,
       signal: context.signal,
