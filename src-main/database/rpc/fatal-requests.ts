@@ -5,6 +5,7 @@ import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 import { RawEngine, ValueType, type IndexParameterSchema } from '#proto/dingodb/common_pb'
 import type { CoordinatorService } from '#proto/dingodb/coordinator_pb'
+import type { DebugService } from '#proto/dingodb/debug_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { IndexService } from '#proto/dingodb/index_pb'
 import type { MetaService } from '#proto/dingodb/meta_pb'
@@ -135,6 +136,11 @@ const cleanUpRules = {
 const sometimesFatalRules: RuleTable = {
   StoreService: cleanUpRules,
   IndexService: cleanUpRules,
+  DebugService: {
+    // The leader converts the address without looking at it first (helper.cc, LocationToEndPoint).
+    transferLeader: ({ peer }) =>
+      peer?.raftLocation?.host ? undefined : text('requestErrors.fatal.withoutRaftAddress'),
+  } satisfies Rules<typeof DebugService>,
   CoordinatorService: {
     createRegion: ({ indexParameter }) => detectOversizedIndex(indexParameter),
   } satisfies Rules<typeof CoordinatorService>,

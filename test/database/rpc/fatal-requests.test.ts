@@ -4,6 +4,7 @@ import { ClientChannels } from '#database/client/client-channels'
 import { AddressMap } from '#database/rpc/address-map'
 import { RawEngine, ValueType } from '#proto/dingodb/common_pb'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
+import { DebugService } from '#proto/dingodb/debug_pb'
 import { DocumentService } from '#proto/dingodb/document_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import { IndexService } from '#proto/dingodb/index_pb'
@@ -72,6 +73,7 @@ describe('a client', () => {
       call(methods.txnGc, {}, 'just started'),
       call(methods.txnDeleteRange, {}, 'followers'),
     ]),
+    call(DebugService.method.transferLeader, { peer: { storeId: 1n } }, 'Raft address'),
     call(CoordinatorService.method.createRegion, graphOf(2 ** 31 - 1), 'max_elements'),
     call(MetaService.method.updateIndex, { newIndexDefinition: graphOf(2 ** 31 - 1) }, 'max_elements'),
     call(MetaService.method.createIndex, { indexDefinition: graphOf(2 ** 31 - 1) }, 'max_elements'),

@@ -11,8 +11,7 @@ import type { StorageEngineName } from '#database/model/rows/table-description'
 import { dingoError, errnoOf } from '#database/rpc/errors/dingo-error'
 import { toNumber } from '#database/rpc/messages/int64'
 import { mappedRegionOf } from '#database/rpc/messages/mapped-region'
-import { messageOf } from '#database/rpc/messages/plain'
-import { wireRangeOf, keyRangeOf } from '#database/rpc/messages/region'
+import { wireRangeOf, keyRangeOf, peerMessage } from '#database/rpc/messages/region'
 import { text } from '#locales/database/text'
 import { RegionType, StoreInState, StoreType } from '#proto/dingodb/common_pb'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
@@ -181,13 +180,19 @@ export class RegionClient {
   async transferLeadership(regionId: number, storeId: number, options: OperationOptions = {}): Promise<void> {
     const deadline = this.#core.deadline(options)
     const { entry } = await this.#fetchRegionOrThrow(regionId, deadline)
+    const peer = entry.peers.find((each) => each.storeId === storeId)
+    if (peer === undefined)
+      throw dingoError(
+        Errno.ERAFT_TRANSFER_LEADER,
+        text('regionErrors.noReplica', { store: storeId, region: regionId }),
+      )
     await this.#core.caller.call(
       {
         method: DebugService.method.transferLeader,
         key: entry.range.start,
         // The call is as safe to retry as a read: a second one finds that the store already leads.
         effect: 'read',
-        request: () => messageOf(DebugService.method.transferLeader.input, { regionId, peer: { storeId } }),
+        request: () => ({ regionId: BigInt(regionId), peer: peerMessage(peer) }),
       },
       deadline,
     )

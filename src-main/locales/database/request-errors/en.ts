@@ -91,6 +91,7 @@ export const en = {
   notSent: '{method} was not sent. {reason}',
   fatal: {
     refused: '{method} was refused. {reason}',
+    withoutRaftAddress: 'A peer without its Raft address would crash a DingoDB store. Give the whole peer.',
     emptyWithTtl:
       'An empty value with a time to live would crash a DingoDB store each time it is read. Give a value, or no time to live.',
     missingWithTtl:

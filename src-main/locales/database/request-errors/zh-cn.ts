@@ -84,6 +84,7 @@ export const zhCN: Texts<typeof en> = {
   notSent: '没有发送 {method}。{reason}',
   fatal: {
     refused: '{method} 被拒绝。{reason}',
+    withoutRaftAddress: '缺少 Raft 地址的 peer 会使 DingoDB 的 Store 崩溃。请提供完整的 peer。',
     emptyWithTtl: '带有存活时间的空值每次被读取都会使 DingoDB 的 Store 崩溃。请提供一个值，或不设存活时间。',
     missingWithTtl:
       '向量 {id} 设有存活时间却没有 {field}，读取该字段会使 DingoDB 的索引节点崩溃。请在写入时提供 {field}，或者不读取它、也不按它过滤。',
