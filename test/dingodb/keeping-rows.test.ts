@@ -24,6 +24,11 @@ async function splitTable(namespace = 'r') {
   return opened
 }
 
+function windowChanges(cluster: FakeDingoDB): ClusterRegionChanges {
+  const client = cluster.client()
+  return new ClusterRegionChanges(new ClusterReader(() => client, cluster.clock))
+}
+
 /** Adds a row and a log entry at each interval. Followers are one entry behind, and each count takes 10 ms. */
 function keepWriting({ clock, stores }: FakeDingoDB, intervalMs: number, lackingStoreId?: number): void {
   for (const { id, answers } of stores) {
@@ -122,8 +127,25 @@ describe('adding a replica in DingoDB', () => {
   })
 })
 
+const changesOfRegion = [
+  'move 70002 --from 20003',
+  'move 70002 --to 20004',
+  'transfer 70002 20002',
+  'merge 90001 70002',
+  'split n --table T',
+]
+
+it.each(changesOfRegion)('needs --force for "region %s" if a store does not count, and then warns', async (command) => {
+  const { cluster, run } = await splitTable()
+  cluster.store(20_002).answers['GetRegionInfo'] = outOfOrder
+  expect((await run(`region ${command}`)).stderr).toMatch(/could not be checked.*add --force/s)
+  expect(cluster.jobs).toHaveLength(1)
+  expect((await run(`region ${command} --force`)).stderr).toMatch(/rows of region 70002 were not checked.*20002/s)
+  expect(cluster.jobs).toHaveLength(2)
+})
+
 describe('a region of DingoDB with a replica that lacks rows', () => {
-  it.each(['move 70002 --from 20003', 'move 70002 --to 20004', 'transfer 70002 20002', 'merge 90001 70002'])(
+  it.each(changesOfRegion)(
     'refuses "region %s", even with --force, and says which replica to remove',
     async (command) => {
       const { cluster, run } = await splitTable()
@@ -133,16 +155,17 @@ describe('a region of DingoDB with a replica that lacks rows', () => {
     },
   )
 
-  it('gets a leader that has the rows when an empty leader is removed', async () => {
+  it.each([3, 4])('gets a leader that has the rows when the empty leader of %i is removed', async (replicaCount) => {
     const { region, run } = await clusterToChange()
+    region.storeIds = [...OLD_STORES, 20_004].slice(0, replicaCount)
     region.emptyStoreIds = [20_001, 20_002]
     expect(await run('region move 1055 --from 20001')).toMatchObject({ status: 0 })
     expect(region.leaderStoreId).toBe(20_003)
   })
 
-  it('reports it after a split', async () => {
-    const { cluster, run } = await splitTable()
-    cluster.region(90_001).emptyStoreIds = [20_002]
+  it('is reported if it appears during a split', async () => {
+    const { clock, cluster, run } = await splitTable()
+    clock.setTimer(500, () => (cluster.region(90_001).emptyStoreIds = [20_002]))
     expect(await run('region split b --table T')).toMatchObject({
       status: 5,
       stderr: expect.stringContaining('20002 lacks rows'),
@@ -151,15 +174,32 @@ describe('a region of DingoDB with a replica that lacks rows', () => {
 
   it('is checked in the window, too', async () => {
     const { clock, cluster } = await splitTable()
-    cluster.region(90_001).emptyStoreIds = [20_002]
-    const client = cluster.client()
-    const changes = new ClusterRegionChanges(new ClusterReader(() => client, clock))
-    await expect(clock.finish(changes.transfer(90_001, 20_002, true))).rejects.toThrow('20002 lacks rows')
-    await expect(clock.finish(changes.merge(90_001, 70_002))).rejects.toThrow('20002 lacks rows')
+    const changes = windowChanges(cluster)
     const { jobId } = await clock.finish(changes.split(90_001, undefined))
+    cluster.region(90_001).emptyStoreIds = [20_002]
     await clock.advance(10_000)
     expect(english((await clock.finish(changes.get(jobId))).warnings ?? '')).toContain('20002 lacks rows')
+    await expect(clock.finish(changes.transfer(90_001, 20_002, true))).rejects.toThrow('20002 lacks rows')
+    await expect(clock.finish(changes.makeLeader(90_001, 20_002, true))).rejects.toThrow('20002 lacks rows')
+    await expect(clock.finish(changes.merge(90_001, 70_002))).rejects.toThrow('20002 lacks rows')
   })
+
+  it('loses a new empty replica even if the user cancels its removal in the window', async () => {
+    const { clock, cluster, region } = await clusterToChange()
+    region.emptyStoreIds = [20_004]
+    const changes = windowChanges(cluster)
+    const { jobId } = await clock.finish(changes.setStores(1_055, [...OLD_STORES, 20_004]))
+    while (cluster.jobs.length < 2) await clock.advance(100)
+    await expect(clock.finish(changes.cancel(jobId))).rejects.toThrow('cannot be cancelled')
+    await clock.advance(60_000)
+    expect(region.storeIds).toEqual(OLD_STORES)
+  })
+})
+
+it('does not call an old split failed in the window because its regions have been merged since', async () => {
+  const { clock, cluster, run } = await splitTable()
+  await run('region merge 90001')
+  expect(await clock.finish(windowChanges(cluster).get(2_000))).toMatchObject({ isFinished: true, hasFailed: false })
 })
 
 it.each(['split b --table T', 'merge 90001', 'move 70002 --from 20003', 'move 70002 --from 20003 --to 20004'])(
@@ -226,6 +266,19 @@ describe('a dead store of DingoDB', () => {
     const { stderr } = await run(`${MOVE} --timeout 30000`)
     expect(stderr.match(/Job \d+ waits for store \d+/g)).toEqual(['Job 2001 waits for store 20003'])
     expect(region.storeIds).toEqual([20_001, 20_002, 20_004])
+  })
+
+  it.each([
+    ['--from 20003', /could not be checked.*20003.*add --force/s],
+    ['--from 20003 --to 20004', /could not be checked.*20003.*add --force/s],
+    ['--to 20004', /would lack rows/],
+  ])('may have the only copy of inherited rows, so "region move %s" is refused', async (options, said) => {
+    const { clock, cluster, run } = await splitTable()
+    cluster.region(90_001).emptyStoreIds = [20_001, 20_002]
+    await cluster.stop(cluster.store(20_003))
+    await clock.advance(15_000)
+    expect((await run(`region move 90001 ${options}`)).stderr).toMatch(said)
+    expect(cluster.jobs).toHaveLength(1)
   })
 
   it.each([0, 15_000])('is named as the reason why a transfer fails %i ms after its death', async (deadForMs) => {

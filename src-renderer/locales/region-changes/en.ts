@@ -60,7 +60,7 @@ export const change = {
     confirm: 'Transfer',
     force: 'Force it, even if the region is in use',
     forceHint:
-      'DingoDB otherwise refuses until the region has had no request for 6 seconds. Requests in flight may fail.',
+      'DingoDB otherwise refuses until the region has had no request for 6 seconds. Requests in flight may fail. The transfer also goes ahead if the rows of the new leader cannot be counted.',
   },
   cancel: {
     title: 'Cancel the change?',

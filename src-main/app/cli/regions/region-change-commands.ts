@@ -8,9 +8,10 @@ import { storeIdsOf, type RegionEntry } from '#database/model/region'
 import { roleOfReplicas, roleOfStore, storeRoleNouns } from '#database/model/store'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { english } from '#locales/app/text'
+import type { Text } from '#locales/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { changeReplicas } from '#tools/inspection/changes/change-replicas'
-import { checkChange, requireSafeMerge } from '#tools/inspection/changes/check-change'
+import { checkChange, requireEqualReplicas } from '#tools/inspection/changes/check-change'
 import {
   findMiddleKey,
   neighboursOf,
@@ -39,6 +40,11 @@ import { expectChangeableRegions, findRegion, forceChangeOption, parseRegionId }
 
 const MISSING_STORE_INTERVAL_MS = 3_000
 
+const forceOption: Option = {
+  ...forceChangeOption,
+  help: `${forceChangeOption.help}, or if DingoDB's replicas cannot be counted first`,
+}
+
 const noWaitOption: Option = {
   name: 'no-wait',
   help: 'do not wait until the stores have made the change; "jobs" shows its progress',
@@ -52,7 +58,7 @@ A region with vectors or documents can only be split at an id, even with --force
     { name: 'middle', placeholder: 'REGION', help: 'split this region so that each part has about half of the keys' },
     ...keyOptions,
     hexOption,
-    forceChangeOption,
+    forceOption,
     noWaitOption,
     ...writingOptions,
   ],
@@ -78,8 +84,7 @@ A region with vectors or documents can only be split at an id, even with --force
         key = codec.encode(userKey)
       }
       const progress = followChange(client, options, context)
-      const splitOptions = { ...progress.options, force: options.flag('force') }
-      const newRegionId = await requestSplit(reader, key, splitOptions).catch((thrown: unknown) => {
+      const newRegionId = await requestSplit(reader, key, progress.options).catch((thrown: unknown) => {
         const [word = ''] = options.positionals
         if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || options.text('table') !== undefined || !/^\d+$/.test(word))
           throw thrown
@@ -94,7 +99,7 @@ A region with vectors or documents can only be split at an id, even with --force
 const mergeCommand: Command = {
   details: `Without TARGET, this is the neighbour with the next greater keys, or else the one before. REGION then no longer exists.
 Both must belong to the same partition and have their replicas on the same stores. Clients wait for a moment.`,
-  options: [forceChangeOption, noWaitOption, ...writingOptions],
+  options: [forceOption, noWaitOption, ...writingOptions],
   async run(options, context) {
     const [source = '', target] =
       options.positionals.length > 1
@@ -106,8 +111,8 @@ Both must belong to the same partition and have their replicas on the same store
       if (given !== undefined) await Promise.all([sourceId, given].map((id) => findRegion(client, id, context.signal)))
       const targetId = given ?? (await findMergeTarget(client, sourceId, context.signal))
       await expectChangeableRegions(reader, [sourceId, targetId], options, context.signal)
-      await requireSafeMerge(client, [sourceId, targetId], { signal: context.signal })
       const progress = followChange(client, options, context)
+      await requireEqualReplicas(client, [sourceId, targetId], progress.options)
       await client.regions.merge(sourceId, targetId, progress.options)
       const text = `${chooseTense(options, 'Merged', 'Merging')} region ${sourceId} into region ${targetId}.`
       return progress.checkAndPrint({ sourceId, targetId }, text)
@@ -123,7 +128,7 @@ again if that lacks rows, so it waits for the copy even with --no-wait.`,
   options: [
     { name: 'from', placeholder: 'STORE', help: 'remove the replica on this store' },
     { name: 'to', placeholder: 'STORE', help: 'add a replica on this store' },
-    { ...forceChangeOption, help: `${forceChangeOption.help}; with --from alone, also if its rows cannot be checked` },
+    forceOption,
     noWaitOption,
     ...writingOptions,
   ],
@@ -142,10 +147,10 @@ again if that lacks rows, so it waits for the copy even with --no-wait.`,
       const storeIds = [...currentStoreIds.filter((storeId) => storeId !== from), ...(to === undefined ? [] : [to])]
       await expectChangeableRegions(reader, [regionId], options, context.signal)
       const progress = followChange(client, options, context, nodes)
-      await changeReplicas(client, regionId, storeIds, { ...progress.options, force: options.flag('force') })
+      await changeReplicas(client, regionId, storeIds, progress.options)
       const verb = options.flag('no-wait') ? 'will have' : 'has'
       const text = `Region ${regionId} ${verb} ${pluralize(storeIds.length, 'replica')}, on ${nodes.list(storeIds)}.`
-      return printResult(context, options, { regionId, storeIds, ...outcomeJson(options) }, () => text)
+      return progress.checkAndPrint({ regionId, storeIds }, text)
     })
   },
 }
@@ -153,7 +158,7 @@ again if that lacks rows, so it waits for the copy even with --no-wait.`,
 const transferCommand: Command = {
   details: `STORE is a name or an id, such as S2, store-2 or 20002.
 Without --force, DingoDB refuses until the region has had no request for 6 seconds.
-In DingoDB, the command first counts the rows of the replicas, and always refuses one that lacks some.`,
+In DingoDB, the command first counts the rows of the replicas, and refuses one that is found to lack some, even with --force.`,
   options: [
     {
       name: 'force',
@@ -176,10 +181,11 @@ In DingoDB, the command first counts the rows of the replicas, and always refuse
         const advice = `${replicasHint}. To get one there, see "region move"`
         throw usageError(`${capitalize(storeName)} has no replica of region ${regionText}`, advice)
       }
+      const rowCheck = rowCheckOf(options, context)
       // The transfer runs as a job, so that it appears in the region's history.
       if (status.lastLeaderId !== leaderStoreId) {
         await expectChangeableRegions(reader, [regionId], options, context.signal)
-        await transferLeader(client, regionId, leaderStoreId, { signal: context.signal, force: options.flag('force') })
+        await transferLeader(client, regionId, leaderStoreId, rowCheck.options)
       } else if (!(await isLeaderConfirmed(client, reader, { entry, status }, context.signal))) {
         throw dingoError(
           Errno.ERAFT_TRANSFER_LEADER,
@@ -188,7 +194,7 @@ In DingoDB, the command first counts the rows of the replicas, and always refuse
         )
       }
       const text = `${capitalize(storeName)} leads region ${regionText}.`
-      return printResult(context, options, { regionId, leaderStoreId }, () => text)
+      return printResult(context, options, { regionId, leaderStoreId, ...rowCheck.json() }, () => text)
     })
   },
 }
@@ -220,9 +226,21 @@ const outcomeJson = (options: ParsedOptions) => ({ done: !options.flag('no-wait'
 const chooseTense = (options: ParsedOptions, pastTense: string, presentTense: string): string =>
   options.flag('no-wait') ? presentTense : pastTense
 
+/** Returns the options of the check before a change. Each warning is printed once, or kept for the result in JSON. */
+function rowCheckOf(options: ParsedOptions, { output, signal }: CommandContext) {
+  const warnings = new Set<string>()
+  const warn = (sentences: readonly Text[]): void => {
+    const warning = english(sentences)
+    if (!warnings.has(warning) && !options.flag('json')) output.note(warning)
+    warnings.add(warning)
+  }
+  const json = () => (warnings.size === 0 ? {} : { warning: [...warnings].join(' ') })
+  return { options: { force: options.flag('force'), signal, onUnchecked: warn }, warn, json }
+}
+
 /**
  * Returns the client's options for a region change, with callbacks that print each step when it begins, and a function
- * that ends a split or merge. Only the steps of a move need `nodes`, to name stores.
+ * that prints the result. Only the steps of a move need `nodes`, to name stores.
  */
 function followChange(
   client: ClusterClient,
@@ -231,6 +249,7 @@ function followChange(
   nodes = new NodeNames(false),
 ) {
   const { output, signal } = context
+  const rowCheck = rowCheckOf(options, context)
   let printedStepCount = 0
   let lastJob: Job | undefined
   const wait = !options.flag('no-wait')
@@ -256,12 +275,11 @@ function followChange(
   }
   const checkAndPrint = async (json: object, text: string): Promise<number> => {
     const check = lastJob && (await checkChange(client, lastJob, { signal }))
-    const warning = check?.warnings.length ? english(check.warnings) : undefined
-    await printResult(context, options, { ...json, ...outcomeJson(options), ...(warning && { warning }) }, () => text)
-    if (warning !== undefined && !options.flag('json')) output.note(warning)
+    if (check !== undefined && check.warnings.length > 0) rowCheck.warn(check.warnings)
+    await printResult(context, options, { ...json, ...outcomeJson(options), ...rowCheck.json() }, () => text)
     return check?.lacksRows === true ? exitStatus.findings : exitStatus.ok
   }
-  return { options: { wait, onChange, onProgress, signal, timeoutMs }, checkAndPrint }
+  return { options: { ...rowCheck.options, wait, onChange, onProgress, timeoutMs }, checkAndPrint }
 }
 
 /** Returns a function that looks for stopped stores that block a job, at most every few seconds, and names each once. */

@@ -61,6 +61,7 @@ export const en = {
   newReplicaNotChecked:
     'The new replica of region {region} on store {to} was not checked, and could lack rows. All old replicas stay.',
   badCopy: {
+    beingRemoved: 'The change cannot be cancelled now: its new replica differs from the others, and is being removed.',
     removed:
       'The new replica of region {region} on store {to} did not get the same rows as the others, so it was removed again. All old replicas stay.',
     stays:
@@ -139,9 +140,9 @@ export const en = {
   },
   halfMoved: {
     mayAdd:
-      'The move has stopped: region {region} keeps its replica on store {from}, and may still get one on store {to}.',
+      'The move has stopped: region {region} keeps its replica on store {from}, and may still get one on store {to}. A new replica could lack rows.',
     adding:
-      'The move has stopped halfway: job {job} is still adding a replica of region {region} on store {to}, but the one on store {from} stays.',
+      'The move has stopped halfway: job {job} is still adding a replica of region {region} on store {to}, but the one on store {from} stays. The new replica could lack rows.',
     added:
       'The move has stopped halfway: region {region} has its new replica on store {to}, but the one on store {from} has not been removed.',
   },

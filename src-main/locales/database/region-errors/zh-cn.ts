@@ -61,6 +61,7 @@ export const zhCN: Texts<typeof en> = {
   rowsNotChecked: '没有检查 Region {region} 的行。',
   newReplicaNotChecked: 'Region {region} 在 Store {to} 上的新副本未经检查，可能缺少行。原有副本全部保留。',
   badCopy: {
+    beingRemoved: '现在不能取消这项更改：新副本与其他副本不同，正在被移除。',
     removed: 'Region {region} 在 Store {to} 上的新副本得到的行与其他副本不同，因此已被移除。原有副本全部保留。',
     stays: 'Region {region} 在 Store {to} 上的新副本得到的行与其他副本不同，而且尚未移除完毕。',
   },
@@ -130,9 +131,10 @@ export const zhCN: Texts<typeof en> = {
     undoDrain: 'DingoDB 不能腾空 Store，因此没有可撤销的操作。',
   },
   halfMoved: {
-    mayAdd: '迁移已停止：Region {region} 仍可能在 Store {to} 上得到副本，Store {from} 上的副本会保留。',
+    mayAdd:
+      '迁移已停止：Region {region} 仍可能在 Store {to} 上得到副本，Store {from} 上的副本会保留。新副本可能缺少行。',
     adding:
-      '迁移中途停止：任务 {job} 会继续在 Store {to} 上添加 Region {region} 的副本，但 Store {from} 上的副本会保留。',
+      '迁移中途停止：任务 {job} 会继续在 Store {to} 上添加 Region {region} 的副本，但 Store {from} 上的副本会保留。新副本可能缺少行。',
     added: '迁移中途停止：Region {region} 在 Store {to} 上已有新副本，但 Store {from} 上的副本尚未移除。',
   },
   changeFailed: 'Region {region} 未更改：任务 {job} 失败。',

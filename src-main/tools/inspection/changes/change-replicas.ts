@@ -10,16 +10,14 @@ import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { countReplicas, describeLacking, describeUncounted, type ReplicaCounts } from '../comparison/count-replicas'
 import { readStores, runningStoreIds } from '../health/read-stores'
-import { areSameStores, checkChange, lackingRowsError, uncheckedRowsError } from './check-change'
-import { prepareCopy } from './prepare-copy'
+import { areSameStores, checkChange, requireEqualCounts, type RowCheckOptions } from './check-change'
+import { mayHaveInheritedRows, prepareCopy } from './prepare-copy'
 import { regionChangeOf, type RegionChangeStep, type RegionJob } from './region-change'
 
 /** The options of {@link changeReplicas}. `timeoutMs` limits the wait for each job, and is 300,000 by default. */
-export interface ChangeReplicasOptions extends Omit<ChangeRegionOptions, 'onProgress'> {
+export interface ChangeReplicasOptions extends Omit<ChangeRegionOptions, 'onProgress'>, RowCheckOptions {
   /** Called when a job is accepted, and with each later state while waiting. The steps are those of the whole change. */
   readonly onChange: (change: RegionJob) => void
-  /** Whether to remove a replica of DingoDB although the rows of the others cannot be checked. A move ignores it. */
-  readonly force?: boolean | undefined
 }
 
 /**
@@ -42,7 +40,8 @@ const transientRefusals: ReadonlySet<Errno | undefined> = new Set([
 
 /**
  * Adds a replica, removes one, or both, so that the region has one on each of these stores. In DingoDB, it waits for an addition
- * even without `wait`, and checks the rows of the new replica. Only then does a second job remove the old one.
+ * even without `wait`, and checks the rows of the new replica. Only then does a second job remove the old one,
+ * even with `force`.
  *
  * @returns the steps before the last job, or undefined if `onChange` has reported the end of the change
  * @throws as RegionClient.setStores; INVALID_ARGUMENT if too few of the stores run; CLIENT_UNSAFE_MOVE if the change could
@@ -78,14 +77,15 @@ export async function changeReplicas(
   const [from] = removedStoreIds
   requireRunningStores(regionId, storeIds, to, onlineStoreIds)
   const jobs = new PeerJobs(client, regionId, onlineStoreIds, options)
+  const result = await countBeforeChange(client, region, from, signal)
+  const isRepair = to === undefined && from !== undefined && result.lackingStoreIds.includes(from)
+  if (!isRepair) requireEqualCounts(regionId, result, options)
   if (to !== undefined) {
     const runningStores = stores.filter(({ id }) => onlineStoreIds.has(id))
-    await prepareCopy(client, region, runningStores, signal)
+    await prepareCopy(client, region, result, runningStores, signal)
     return addReplica(jobs, currentStoreIds, { region: regionId, from, to }, options)
   }
-  const isRunning = from !== undefined && onlineStoreIds.has(from)
-  const lackingStoreIds = isRunning ? await requireSafeRemoval(client, region, from, options) : []
-  await jobs.follow(await jobs.start(storeIds, lackingStoreIds), options.wait, onChange)
+  await jobs.follow(await jobs.start(storeIds, result), options.wait, onChange)
   return []
 }
 
@@ -109,19 +109,18 @@ function requireRunningStores(
   throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.noMajority', { region, replicas, online }))
 }
 
-/** Checks that the other replicas have the rows of this one, unless it lacks rows itself. Returns the stores that lack rows. */
-async function requireSafeRemoval(
+/** Counts the replicas. If the one to remove is down, it is not checked, because it could have the only copy of inherited rows. */
+async function countBeforeChange(
   client: ClusterClient,
   region: Region,
-  storeId: number,
-  { force, signal }: ChangeReplicasOptions,
-): Promise<readonly number[]> {
+  from: number | undefined,
+  signal: AbortSignal | undefined,
+): Promise<ReplicaCounts> {
   const result = await countReplicas(client, region, { signal })
-  const { lackingStoreIds, notChecked } = result
-  if (lackingStoreIds.includes(storeId)) return lackingStoreIds
-  if (lackingStoreIds.length > 0) throw lackingRowsError(region.id, result)
-  if (notChecked.length > 0 && force !== true) throw uncheckedRowsError(region.id, result)
-  return []
+  const removesUncounted = from !== undefined && result.downStoreIds.includes(from)
+  return removesUncounted && mayHaveInheritedRows(region)
+    ? { ...result, notChecked: describeUncounted(result) }
+    : result
 }
 
 /** A new replica on the store `to`. In a move, it replaces the one on `from`. */
@@ -185,7 +184,10 @@ async function addReplica(
   })
   const earlierSteps = [...added.steps, checkStep(result.lackingStoreIds.length > 0 ? 'failed' : 'done')]
   const onRemoval = (change: RegionJob) => onChange({ ...change, steps: [...earlierSteps, ...change.steps] })
-  if (result.lackingStoreIds.length > 0) return undoAddition(jobs, oldStoreIds, addition, result, onRemoval)
+  if (result.lackingStoreIds.length > 0) {
+    onChange({ ...added, isFinished: false, steps: earlierSteps })
+    return undoAddition(jobs, oldStoreIds, addition, result, onRemoval)
+  }
   onChange({ ...added, isFinished: from === undefined, steps: [...earlierSteps, ...removalSteps] })
   if (from === undefined) return undefined
 
@@ -211,7 +213,7 @@ async function undoAddition(
 ): Promise<never> {
   const findings = describeLacking(result)
   try {
-    const job = await jobs.start(oldStoreIds, result.lackingStoreIds)
+    const job = await jobs.start(oldStoreIds, result)
     await jobs.follow(job, true, (change) => onChange({ ...change, isFinished: false }))
   } catch (thrown) {
     throw new SandboxError(
@@ -268,14 +270,22 @@ class PeerJobs {
 
   /**
    * Retries until a job exists. While DingoDB lacks a replica's report, it returns neither an error nor a job.
-   * @param lackingStoreIds the stores that must not be made the leader
+   * @param result the counts, by which it chooses the successor of a leader that is removed
    */
-  async start(storeIds: readonly number[], lackingStoreIds: readonly number[] = []): Promise<Job> {
+  async start(storeIds: readonly number[], result?: ReplicaCounts): Promise<Job> {
     const { clock, regions } = this.#client
     const { signal } = this.#options
     const previousJobId = (await regions.latestPeerChange(this.#regionId, { signal }))?.id ?? 0
+    const { counts = [], lackingStoreIds = [] } = result ?? {}
+    const fullStoreIds = storeIds.filter(
+      (id) => counts.some(({ storeId }) => storeId === id) && !lackingStoreIds.includes(id),
+    )
+    const successorIds = fullStoreIds.length > 0 ? fullStoreIds : storeIds
+    const removesLeader = counts.some(({ storeId, isLeader }) => isLeader && !storeIds.includes(storeId))
+    // An election could choose a replica that lacks rows.
+    let hasTransferred = removesLeader && successorIds.length < storeIds.length
+    if (hasTransferred) await this.#transferLeadership(successorIds)
     const deadlineMs = clock.monotonicMs() + START_JOB_TIMEOUT_MS
-    let hasTransferred = false
     for (;;) {
       const refusal = await this.#requestChange(storeIds)
       const job = await regions.latestPeerChange(this.#regionId, { signal })
@@ -285,9 +295,8 @@ class PeerJobs {
         return job
       }
       if (errnoOf(refusal) === Errno.ECHANGE_PEER_UNABLE_TO_REMOVE_LEADER && !hasTransferred) {
-        await this.#transferLeadership(storeIds.filter((storeId) => !lackingStoreIds.includes(storeId)))
+        await this.#transferLeadership(successorIds)
         hasTransferred = true
-        this.#hasChangedRegion = true
       } else if (refusal !== undefined && !(this.#hasChangedRegion && transientRefusals.has(errnoOf(refusal)))) {
         throw refusal
       } else if (clock.monotonicMs() >= deadlineMs) {
@@ -340,6 +349,7 @@ class PeerJobs {
   async #transferLeadership(storeIds: readonly number[]): Promise<void> {
     const storeId = storeIds.find((each) => this.#onlineStoreIds.has(each)) ?? 0
     await this.#client.regions.planTransfer(this.#regionId, storeId, { ...this.#options, wait: true, force: true })
+    this.#hasChangedRegion = true
   }
 }
 

@@ -103,43 +103,59 @@ async function hasTakenEffect(client: ClusterClient, command: RegionCommand, sig
 export const areSameStores = (left: readonly number[], right: readonly number[]): boolean =>
   left.length === right.length && left.every((storeId) => right.includes(storeId))
 
-/** Creates the CLIENT_UNSAFE_MOVE error that refuses a change because a replica lacks rows. */
-export function lackingRowsError(regionId: number, result: ReplicaCounts): SandboxError {
-  const [store = 0] = result.lackingStoreIds
-  return new SandboxError(
-    'CLIENT_UNSAFE_MOVE',
-    [text('regionErrors.couldLoseRows', { region: regionId }), ...describeLacking(result)],
-    {
-      advice: text('advice.removeLacking', { store }),
-      details: { regionId, storeToRemove: store },
-    },
-  )
-}
-
-/** Creates the CLIENT_UNSAFE_MOVE error that refuses a change because the replicas were not compared. The user can force it. */
-export function uncheckedRowsError(regionId: number, { notChecked }: ReplicaCounts): SandboxError {
-  return new SandboxError(
-    'CLIENT_UNSAFE_MOVE',
-    [text('regionErrors.refusedUnchecked', { region: regionId }), ...notChecked],
-    {
-      advice: text('advice.forceUnchecked'),
-      details: { regionId, needsForce: true },
-    },
-  )
+/** What to do if the rows of a region cannot be checked before a change. */
+export interface RowCheckOptions extends Pick<OperationOptions, 'signal'> {
+  /** Whether to make the change nevertheless. It never overrides a count that has found missing rows. */
+  readonly force?: boolean | undefined
+  /** Called with the reasons if a forced change goes ahead unchecked. */
+  readonly onUnchecked?: ((warning: readonly Text[]) => void) | undefined
 }
 
 /**
- * Checks that no replica of these regions in DingoDB is found to lack rows. A merge could make its store their leader.
- * @throws SandboxError CLIENT_UNSAFE_MOVE; the errors of the client
+ * Applies the rule for every change in DingoDB to the counts of a region: no replica may lack rows, and only `force` excuses
+ * a count that did not finish.
+ *
+ * @throws SandboxError CLIENT_UNSAFE_MOVE, with `storeToRemove` or `needsForce` in its details
  */
-export async function requireSafeMerge(
+export function requireEqualCounts(region: number, result: ReplicaCounts, options: RowCheckOptions): void {
+  const [store] = result.lackingStoreIds
+  if (store !== undefined) {
+    throw new SandboxError(
+      'CLIENT_UNSAFE_MOVE',
+      [text('regionErrors.couldLoseRows', { region }), ...describeLacking(result)],
+      {
+        advice: text('advice.removeLacking', { store }),
+        details: { regionId: region, storeToRemove: store },
+      },
+    )
+  }
+  if (result.notChecked.length === 0) return
+  if (options.force !== true) {
+    throw new SandboxError(
+      'CLIENT_UNSAFE_MOVE',
+      [text('regionErrors.refusedUnchecked', { region }), ...result.notChecked],
+      {
+        advice: text('advice.forceUnchecked'),
+        details: { regionId: region, needsForce: true },
+      },
+    )
+  }
+  options.onUnchecked?.([text('regionErrors.rowsNotChecked', { region }), ...result.notChecked])
+}
+
+/**
+ * Counts the replicas of regions in DingoDB before a split or merge, after which any of their stores could lead.
+ * @throws as {@link requireEqualCounts}; the errors of the client
+ */
+export async function requireEqualReplicas(
   client: ClusterClient,
   regionIds: readonly number[],
-  { signal }: OperationOptions = {},
+  options: RowCheckOptions,
 ): Promise<void> {
+  const { signal } = options
   if (isSandboxVersion(await client.inspection.versionTag({ signal }))) return
   for (const regionId of regionIds) {
-    const result = await countReplicas(client, (await client.regions.get(regionId, { signal })).entry, { signal })
-    if (result.lackingStoreIds.length > 0) throw lackingRowsError(regionId, result)
+    const { entry } = await client.regions.get(regionId, { signal })
+    if (entry.peers.length > 1) requireEqualCounts(regionId, await countReplicas(client, entry, { signal }), options)
   }
 }

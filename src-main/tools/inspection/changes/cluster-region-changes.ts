@@ -1,9 +1,11 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
+import { isSandboxVersion } from '#database/client/inspection-client'
 import { rangeContains } from '#database/model/key-range'
 import { vectorKeyIn } from '#database/model/keys/vector-key'
 import type { Region, RegionEntry } from '#database/model/region'
 import { peerOperation, type OperationName } from '#database/tracing/common/stages'
+import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import type { ClusterReader } from '../cluster-reader'
 import { keyPrefixes, parseTextOrHex, type TextOrHex } from '../keys/keyspace'
@@ -12,7 +14,7 @@ import { readJob } from '../regions/read-job'
 import { parseVectorId } from '../row-files/common/parse-vectors'
 import { cancelJob, planCancel, type CancelPlan } from './cancel-job'
 import { changeReplicas } from './change-replicas'
-import { checkChange, requireSafeMerge } from './check-change'
+import { checkChange, requireEqualReplicas } from './check-change'
 import { KnownRangesReader } from './known-ranges-reader'
 import { findMiddleKey, regionChangeOf, type RegionChangeStep, type RegionJob } from './region-change'
 import { requireKnownOwner } from './region-owner'
@@ -27,12 +29,12 @@ export type RequestedChange = { readonly regionId: number; readonly force?: bool
   | { readonly kind: 'leader'; readonly storeId: number }
 )
 
-/** A change of replicas, which can have two jobs. */
-interface ReplicaChange {
+/** A change that this program has started. A move has two jobs. */
+interface StartedChange {
   /** Aborting it keeps the next job from starting. */
-  readonly abortController: AbortController
+  readonly abortController?: AbortController
   latestJob: RegionJob
-  /** The steps before the last job. They are known once that job is accepted. */
+  /** The steps before the last job, from the time when that job is accepted until its result is checked. */
   earlierSteps?: readonly RegionChangeStep[] | undefined
 }
 
@@ -48,8 +50,8 @@ const COPY_TIMEOUT_MS = 86_400_000
 export class ClusterRegionChanges {
   readonly knownRanges: KnownRangesReader
   readonly #reader: ClusterReader
-  /** The changes of replicas in each cluster, by the id of each of their jobs. */
-  readonly #replicaChanges = new WeakMap<ClusterClient, Map<number, ReplicaChange>>()
+  /** The changes in each cluster, by the id of each of their jobs. */
+  readonly #startedChanges = new WeakMap<ClusterClient, Map<number, StartedChange>>()
 
   constructor(reader: ClusterReader) {
     this.#reader = reader
@@ -64,16 +66,16 @@ export class ClusterRegionChanges {
    */
   async split(regionId: number, keyInput: TextOrHex | undefined, force = false): Promise<RegionJob> {
     await requestSplit(this.#reader, await this.#chooseSplitKey(regionId, keyInput), { force })
-    return this.#latestJob(regionId)
+    return this.#followLatestJob(regionId)
   }
 
   /** Starts merging a region into its neighbour `targetId`. */
   async merge(regionId: number, targetId: number, force = false): Promise<RegionJob> {
     await requireKnownOwner(this.#reader, [regionId, targetId], { force })
     const client = this.#reader.client()
-    await requireSafeMerge(client, [regionId, targetId])
+    await requireEqualReplicas(client, [regionId, targetId], { force })
     await client.regions.merge(regionId, targetId)
-    return this.#latestJob(regionId)
+    return this.#followLatestJob(regionId)
   }
 
   /**
@@ -83,19 +85,20 @@ export class ClusterRegionChanges {
   async setStores(regionId: number, storeIds: readonly number[], force = false): Promise<RegionJob> {
     await requireKnownOwner(this.#reader, [regionId], { force })
     const client = this.#reader.client()
-    const changesByJobId = this.#replicaChanges.get(client) ?? new Map<number, ReplicaChange>()
-    this.#replicaChanges.set(client, changesByJobId)
     const abortController = new AbortController()
     return new Promise((resolve, reject) => {
-      let change: ReplicaChange | undefined
-      const onChange = (latestJob: RegionJob): void => {
+      let change: StartedChange | undefined
+      let warnings: readonly Text[] | undefined
+      const onChange = (job: RegionJob): void => {
+        const latestJob = { ...job, ...(warnings && { warnings }) }
         change ??= { abortController, latestJob }
         change.latestJob = latestJob
-        changesByJobId.set(latestJob.jobId, change)
+        this.#changesIn(client).set(latestJob.jobId, change)
         resolve(latestJob)
       }
       changeReplicas(client, regionId, storeIds, {
         onChange,
+        onUnchecked: (warning) => (warnings = warning),
         force,
         signal: abortController.signal,
         timeoutMs: COPY_TIMEOUT_MS,
@@ -185,11 +188,14 @@ export class ClusterRegionChanges {
 
   /**
    * Cancels a change. With `cleanUp`, it also drops the region that a split leaves behind.
-   * @throws as {@link cancelJob}
+   * @throws SandboxError CLIENT_UNSAFE_MOVE while a new replica that lacks rows is being removed; as {@link cancelJob}
    */
   async cancel(jobId: number, cleanUp = false): Promise<RegionJob> {
     const client = this.#reader.client()
-    this.#replicaChanges.get(client)?.get(jobId)?.abortController.abort()
+    const { latestJob, abortController } = this.#changesIn(client).get(jobId) ?? {}
+    if (latestJob?.isFinished === false && latestJob.steps.some(isFailedCheck))
+      throw new SandboxError('CLIENT_UNSAFE_MOVE', text('regionErrors.badCopy.beingRemoved'), { details: { jobId } })
+    abortController?.abort()
     const job = await readJob(client, jobId)
     if (job.finishedAtMs !== undefined) return this.get(jobId)
     const { isUndone, orphanId } = await planCancel(client, job)
@@ -219,26 +225,45 @@ export class ClusterRegionChanges {
   }
 
   /**
-   * Transfers the leadership like {@link transfer}, but asks the leader directly.
-   * @throws as RegionClient.transferLeadership
+   * Transfers the leadership like {@link transfer}, but asks the leader directly if it is a node of this program.
+   * @throws as RegionClient.transferLeadership and {@link transferLeader}
    */
   async makeLeader(regionId: number, storeId: number, force = false): Promise<void> {
     await requireKnownOwner(this.#reader, [regionId], { force })
-    await this.#reader.client().regions.transferLeadership(regionId, storeId)
+    const client = this.#reader.client()
+    if (isSandboxVersion(await client.inspection.versionTag()))
+      await client.regions.transferLeadership(regionId, storeId)
+    else await transferLeader(client, regionId, storeId, { force })
   }
 
+  #changesIn(client: ClusterClient): Map<number, StartedChange> {
+    const changes = this.#startedChanges.get(client) ?? new Map<number, StartedChange>()
+    this.#startedChanges.set(client, changes)
+    return changes
+  }
+
+  /** A result is checked only once, and only for our own changes, because later ones can undo its effect. */
   async #readProgress(jobId: number): Promise<RegionJob> {
     const client = this.#reader.client()
-    const replicaChange = this.#replicaChanges.get(client)?.get(jobId)
-    if (replicaChange === undefined) return readCheckedJob(client, jobId)
-    const { latestJob, earlierSteps } = replicaChange
+    const change = this.#changesIn(client).get(jobId)
+    if (change === undefined) return regionChangeOf(await readJob(client, jobId))
+    const { latestJob, earlierSteps } = change
     if (earlierSteps === undefined) return latestJob
+    const { warnings } = latestJob
     const lastJob = await readCheckedJob(client, latestJob.jobId)
-    return { ...lastJob, steps: [...earlierSteps, ...lastJob.steps] }
+    const progress = { ...(warnings && { warnings }), ...lastJob, steps: [...earlierSteps, ...lastJob.steps] }
+    if (progress.isFinished) {
+      change.latestJob = progress
+      change.earlierSteps = undefined
+    }
+    return progress
   }
 
-  async #latestJob(regionId: number): Promise<RegionJob> {
-    return regionChangeOf(await this.#reader.client().regions.latestChange(regionId))
+  async #followLatestJob(regionId: number): Promise<RegionJob> {
+    const client = this.#reader.client()
+    const latestJob = regionChangeOf(await client.regions.latestChange(regionId))
+    this.#changesIn(client).set(latestJob.jobId, { latestJob, earlierSteps: [] })
+    return latestJob
   }
 
   async #chooseSplitKey(regionId: number, keyInput: TextOrHex | undefined): Promise<Uint8Array> {
@@ -278,6 +303,8 @@ async function readCheckedJob(client: ClusterClient, jobId: number): Promise<Reg
     return markFailed(regionChangeOf({ ...job, finishedAtMs: undefined }), thrown)
   }
 }
+
+const isFailedCheck = ({ kind, state }: RegionChangeStep): boolean => kind === 'check' && state === 'failed'
 
 function markFailed(change: RegionJob, { fullText }: SandboxError): RegionJob {
   const steps = change.steps.map((step): RegionChangeStep => {

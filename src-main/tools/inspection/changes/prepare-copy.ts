@@ -10,14 +10,16 @@ import { storeIdsOf, type Region } from '#database/model/region'
 import type { Store } from '#database/model/store'
 import { text } from '#locales/tools/text'
 import { DebugType } from '#proto/dingodb/debug_pb'
-import { countReplicas } from '../comparison/count-replicas'
+import { describeUncounted, type ReplicaCounts } from '../comparison/count-replicas'
 import { ignoreCallFailure } from '../health/read-conditions'
 import { contactStore } from '../health/store-identity'
-import { lackingRowsError } from './check-change'
 
 /** braft compacts a log only up to its previous snapshot, so it can take two, and a store answers before it has saved one. */
 const MAX_SNAPSHOTS = 5
 const SNAPSHOT_PAUSE_MS = 1_000
+
+/** Whether a split or merge has changed the region's range. */
+export const mayHaveInheritedRows = (region: Region): boolean => region.epoch.version > 1
 
 /**
  * Makes sure that DingoDB would give a new replica all rows. If necessary, it has the stores compact the region's log,
@@ -28,15 +30,13 @@ const SNAPSHOT_PAUSE_MS = 1_000
 export async function prepareCopy(
   client: ClusterClient,
   region: Region,
+  result: ReplicaCounts,
   runningStores: readonly Store[],
   signal: AbortSignal | undefined,
 ): Promise<void> {
   const regionId = region.id
-  const result = await countReplicas(client, region, { signal })
-  if (result.lackingStoreIds.length > 0) throw lackingRowsError(regionId, result)
-  const hasFirstRange = region.epoch.version <= 1
-  const isEmpty = result.notChecked.length === 0 && result.counts.every(({ versions }) => versions === 0)
-  if (hasFirstRange || isEmpty) return
+  const isEmpty = describeUncounted(result).length === 0 && result.counts.every(({ versions }) => versions === 0)
+  if (!mayHaveInheritedRows(region) || isEmpty) return
   const stores = runningStores.filter(({ id }) => storeIdsOf(region).includes(id))
   try {
     await Promise.all(stores.map((store) => prepareReplica(client, store, regionId, signal)))

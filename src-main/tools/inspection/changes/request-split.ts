@@ -5,6 +5,7 @@ import { text } from '#locales/tools/text'
 import type { ClusterReader } from '../cluster-reader'
 import { keyViewOf } from '../keys/key-view'
 import { beginsPartition } from '../regions/region-keys'
+import { requireEqualReplicas, type RowCheckOptions } from './check-change'
 import { requireKnownOwner, type OwnerCheckOptions } from './region-owner'
 
 /**
@@ -12,13 +13,13 @@ import { requireKnownOwner, type OwnerCheckOptions } from './region-owner'
  *
  * @param client sends the request; that of a stepped split has a clock that stops during a pause
  * @throws SandboxError INVALID_ARGUMENT at the first key of a range partition, where the coordinators would accept the split and
- * leave a region that can never have a row; otherwise as {@link requireKnownOwner} and the client. `force` allows no
- * invalid key.
+ * leave a region that can never have a row; otherwise as {@link requireKnownOwner}, {@link requireEqualReplicas} and the
+ * client. `force` allows no invalid key.
  */
 export async function requestSplit(
   reader: ClusterReader,
   key: Uint8Array,
-  { force, ...options }: ChangeRegionOptions & OwnerCheckOptions = {},
+  { force, onUnchecked, ...options }: ChangeRegionOptions & OwnerCheckOptions & RowCheckOptions = {},
   client = reader.client(),
 ): Promise<number> {
   const { signal } = options
@@ -33,5 +34,6 @@ export async function requestSplit(
     })
   }
   await requireKnownOwner(reader, [regionId], { force, signal })
+  await requireEqualReplicas(reader.client(), [regionId], { force, signal, onUnchecked })
   return regions.split(key, options)
 }

@@ -18,6 +18,7 @@ import { contactStore } from '../health/store-identity'
 /** The size of one replica. */
 export interface ReplicaCount {
   readonly storeId: number
+  readonly isLeader: boolean
   /** The number of keys in the fullest column family, including old versions and deletions. */
   readonly versions: number
   /** The size of the keys and values in all column families. */
@@ -42,10 +43,9 @@ export interface ReplicaCounts {
 interface Sample extends ReplicaCount {
   readonly minIndex: number
   readonly maxIndex: number
-  readonly isLeader: boolean
 }
 
-/** Each round reads the whole region, so a large region gets only as many as {@link findLackingDuringWrites} needs. */
+/** Each round reads the whole region, so a large region gets only the rounds that {@link findLackingDuringWrites} needs. */
 const MIN_ROUNDS = 3
 const ROUND_PAUSE_MS = 250
 const SETTLE_TIMEOUT_MS = 10_000
