@@ -114,7 +114,7 @@ describe('the commands that change a cluster, in DingoDB', () => {
     await refuses('region move 70002 --from 20003', 'Region 70002 is being changed by job')
     await refuses('region drop 70002 --force', 'Region 70002 is being changed by job')
     await clock.advance(20_000)
-    await refuses('region merge 70002 70003', 'their replicas are on different stores')
+    await refuses('region merge 70002 70003', 'their replicas are on different stores. Move replicas first')
     await cluster.stop(cluster.store(20_003))
     await clock.advance(70_000)
     await refuses('region transfer 70002 20003', 'it does not answer')

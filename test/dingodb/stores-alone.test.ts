@@ -30,6 +30,7 @@ async function open(options: FakeDingoDBOptions = {}) {
   const regions = async (nodes?: string) => (await run('region list', nodes)).stdout
   const killCoordinators = () => Promise.all(cluster.coordinators.map((node) => cluster.stop(node)))
   return {
+    clock,
     cluster,
     line,
     run,
@@ -59,7 +60,10 @@ describe('commands with the address of a store', () => {
     await killCoordinators()
     const { stdout, stderr } = await run('region list')
     expect(stdout).toBe(expected)
-    expect(stderr).toMatch(/^Reading from the stores alone\. .*rows are not one snapshot\.$/)
+    expect(stderr).toMatch(
+      /^Reading from the stores alone\. .*rows are not one snapshot\. .*a coordinator's address\.$/,
+    )
+    expect((await run('region list', `${coordinator},${FIRST_STORE}`)).stderr).toMatch(/one snapshot\.$/)
   })
 
   it('use a coordinator among the addresses, even if a store comes first', async () => {
@@ -87,6 +91,7 @@ describe('commands with the address of a store', () => {
       const { status, stdout, stderr } = await run(command)
       expect([status, stdout, line.files.has('file')]).toEqual([1, '', false])
       expect(stderr).toContain('CLIENT_NEEDS_COORDINATORS')
+      expect(stderr).toContain('Connect with the address of a running coordinator.')
     },
   )
 
@@ -98,6 +103,18 @@ describe('commands with the address of a store', () => {
       expect((await run(command)).stderr).toContain('CLIENT_INCOMPLETE_READ: None of the stores that were read')
       expect((await run(command, `${FIRST_STORE},${cluster.store(20_004).address}`)).stderr).not.toContain('CLIENT_')
     }
+  })
+
+  it('never say that a raw key outside the known regions has no region', async () => {
+    const { run } = await open()
+    expect((await run('get --hex 72000000000000ffff61')).stderr).toContain('CLIENT_INCOMPLETE_READ')
+  })
+
+  it('do not wait for a silent store that its peers miss, too', async () => {
+    const { cluster, run } = await open()
+    await cluster.stop(cluster.store(20_004))
+    cluster.store(20_004).reachesPeers = false
+    expect((await run('region compare 1002 --rows')).stdout).toContain('20004 was not counted, because it is down')
   })
 
   it('notice a missing half of any split partition without the definition, and take no bounds as text', async () => {
@@ -127,6 +144,12 @@ describe('commands with the address of a store', () => {
     expect((await run('store show 20002')).stdout).toMatch(/Last heartbeat +unknown without the coordinators/)
     cluster.region(ORDERS_REGION_ID).emptyStoreIds = [20_002]
     expect((await run(`region compare ${ORDERS_REGION_ID} --rows`)).stdout).toContain('Store 20002 lacks rows')
+  })
+
+  it('show a store by its address', async () => {
+    const { run } = await open()
+    expect((await run('store show 10.0.0.102:20002')).stdout).toMatch(/^Id +20002$/m)
+    expect((await run('store show 10.0.0.9:1')).stderr).toContain('No known store announces the address 10.0.0.9:1')
   })
 
   it('take the newest record of a region, and do not present it as the word of the coordinators', async () => {
@@ -202,4 +225,15 @@ it('continues a shell with the stores when the coordinators die, and returns to 
   line.onWrite = async () => void (await steps.shift()?.())
   const { status, stdout, stderr } = await run('shell', coordinator)
   expect([status, stdout.match(/"row":/g)?.length, stderr.match(/stores alone/g)?.length]).toEqual([0, 3, 1])
+})
+
+it('says that the address of a coordinator is unknown if its leader has never reached it', async () => {
+  const { clock, cluster, run, coordinator } = await open()
+  const dead = cluster.coordinators.findLast(({ address }) => address !== coordinator) ?? expect.fail()
+  await cluster.stop(Object.assign(dead, { reachesPeers: false, isLocationKnown: false }))
+  expect((await run('doctor', coordinator)).stdout).toContain('1 coordinator does not answer: address unknown.')
+  const client = cluster.client({ coordinators: [coordinator] })
+  await clock.finish(client.inspection.coordinatorMap())
+  expect(client.knownCoordinators).toHaveLength(cluster.coordinators.length - 1)
+  expect((await run('status', coordinator)).stdout).toMatch(/^address unknown +not reached$/m)
 })

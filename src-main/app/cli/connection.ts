@@ -3,7 +3,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { isHostPort } from '#base/strings/host-port'
 import { shellQuote } from '#base/strings/shell-words'
 import type { ClusterClient } from '#database/client/cluster-client'
-import { outageOf } from '#database/client/common/coordinator-outage'
+import { outageOf, namesCoordinators } from '#database/client/common/coordinator-outage'
 import { isSandboxVersion } from '#database/client/inspection-client'
 import { AddressMap, canBeMapped } from '#database/rpc/address-map'
 import { english, text } from '#locales/app/text'
@@ -161,7 +161,10 @@ async function runWithClient<Result>(
       await tunnel?.ready()
       const named = await reconnect()
       // A diagnosis says this among its findings.
-      if (client.outage !== undefined && !isDiagnostic) context.output.note(english(STORES_ALONE_NOTE))
+      if (client.outage !== undefined && !isDiagnostic) {
+        const advice = namesCoordinators(client.outage) ? [] : [text('conditions.storesAlone.connect')]
+        context.output.note(english([...STORES_ALONE_NOTE, ...advice]))
+      }
       const remoteSettings = {
         timeZone: knownConnection?.timeZone,
         savedAtMs: savedCluster?.savedAtMs,

@@ -8,7 +8,7 @@ import {
 import { backOffMs } from '#base/back-off'
 import type { Clock, Random } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { formatHostPort } from '#base/strings/host-port'
+import { formatHostPort, isHostPort } from '#base/strings/host-port'
 import {
   CoordinatorService,
   GetCoordinatorMapResponseSchema,
@@ -214,7 +214,7 @@ export class CoordinatorChannel {
   #learnMembers(address: string, { coordinatorLocations }: GetCoordinatorMapResponse): void {
     // Through a forwarded port, the announced addresses may be those of another cluster on this machine.
     const isDirect = coordinatorLocations.some(({ port }) => address.endsWith(`:${port}`))
-    if (isDirect) this.members = coordinatorLocations.map(formatHostPort)
+    if (isDirect) this.members = coordinatorLocations.map(formatHostPort).filter(isHostPort)
   }
 
   /**

@@ -104,7 +104,7 @@ export const glossary = {
   learner: { name: 'Learner', text: 'A replica that receives entries, but has no vote.' },
   epoch: {
     name: 'Epoch (conf_version, version)',
-    text: 'Two numbers of a region, such as 1-2. Moves raise the first; splits and merges raise the second. Stores use them to spot outdated clients.',
+    text: 'Two numbers of a region, such as 1-2. Moves raise the first (not in DingoDB); splits and merges raise the second. Stores use them to spot outdated clients.',
   },
   split: { name: 'Split', text: 'Divides the keys of a region between two regions.' },
   merge: { name: 'Merge', text: 'Joins two regions with neighbouring keys into one.' },

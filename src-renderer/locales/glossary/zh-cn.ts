@@ -88,7 +88,7 @@ export const glossary: Texts<typeof en> = {
   learner: { name: '学习者（learner）', text: '接收条目但没有投票权的副本。' },
   epoch: {
     name: 'Epoch（conf_version、version）',
-    text: 'Region 的两个数，例如 1-2。迁移使第一个增大，分裂和合并使第二个增大，Store 据此发现路由已过期的客户端。',
+    text: 'Region 的两个数，例如 1-2。迁移使第一个增大（DingoDB 中不变），分裂和合并使第二个增大，Store 据此发现路由已过期的客户端。',
   },
   split: { name: '分裂（split）', text: '把一个 Region 的 key 分给两个 Region。' },
   merge: { name: '合并（merge）', text: '把 key 相邻的两个 Region 合成一个。' },

@@ -205,7 +205,8 @@ export const en = {
     name: 'Name of the region',
     concerns: 'Problems of the region',
     index: "State of the leader's vector index. DingoDB counts its vectors every five minutes",
-    epoch: 'conf_version-version: the first increases when peers change, the second when the range changes',
+    epoch:
+      'conf_version-version: the first increases when peers change (not in DingoDB), the second when the range changes',
     type: 'Kind of data in the region',
     state: 'State in the coordinators',
     raftStatus: 'Raft group, as the coordinators see it',

@@ -199,7 +199,7 @@ export const zhCN: Texts<typeof en> = {
     name: 'Region 的名称',
     concerns: '该 Region 存在的问题',
     index: 'Leader 的向量索引的状态。DingoDB 每五分钟统计一次向量数',
-    epoch: 'conf_version-version：前者随副本变更增长，后者随范围变更增长',
+    epoch: 'conf_version-version：前者随副本变更增长（DingoDB 中不变），后者随范围变更增长',
     type: 'Region 存放的内容类型',
     state: 'Coordinator 记录的状态',
     raftStatus: 'Coordinator 所见的 Raft 组状态',

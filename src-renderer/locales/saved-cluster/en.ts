@@ -18,6 +18,7 @@ export const en = {
     rows: 'The rows of {count} region could not be read. | The rows of {count} regions could not be read.',
     sqlTables: 'The list of SQL tables could not be read.',
   },
+  needsCoordinators: 'A cluster cannot be saved without its coordinators.',
   isSaved: 'This cluster is already in a file.',
   noLocks: 'Locks of transactions are not saved.',
   beforeSaving: '{age} before saving',

@@ -18,6 +18,7 @@ export const zhCN: Texts<typeof en> = {
     rows: '有 {count} 个 Region 的行未能读取。',
     sqlTables: '未能读取 SQL 表的列表。',
   },
+  needsCoordinators: '没有 Coordinator 时无法保存集群。',
   isSaved: '该集群已在文件中。',
   noLocks: '事务的锁不会保存到文件中。',
   beforeSaving: '保存前 {age}',

@@ -95,7 +95,10 @@ export function useNodeProblemMessages() {
     if (addresses.length === 1 && addresses[0] === formerLeaderAddress) {
       return { ...messages, effect, title: t('overview.silent.leadingCoordinator', { address: formerLeaderAddress }) }
     }
-    return { ...messages, effect: `${joinNames(addresses)}. ${effect}` }
+    const unnamed = coordinators.flatMap(({ serverAddress }, index) =>
+      serverAddress === '' ? t('overview.silent.unnamedCoordinator', { name: `C${index + 1}` }) : [],
+    )
+    return { ...messages, effect: `${joinNames([...addresses.filter(Boolean), ...unnamed])}. ${effect}` }
   }
 
   return { describeStores, describeCoordinators }

@@ -23,6 +23,7 @@ const props = defineProps<{ hour: LastHour }>()
 const { t, locale } = useI18n()
 const lastHour = useLastHourStore()
 const session = useSessionStore()
+const isStoresAlone = computed(() => session.remote?.state === 'stores-alone')
 const rows = useHourRows()
 const host = useTemplateRef<HTMLElement>('host')
 const { width } = useElementSize(host)
@@ -116,7 +117,9 @@ const ticks = computed(() =>
 </script>
 
 <template>
-  <p v-if="rows.length === 0" class="quiet small pb-3">{{ t('overview.hour.quiet', { time: sinceText }) }}</p>
+  <p v-if="rows.length === 0" class="quiet small pb-3">
+    {{ t(isStoresAlone ? 'overview.hour.quietFromStores' : 'overview.hour.quiet', { time: sinceText }) }}
+  </p>
   <section v-else class="hour small stack" :aria-label="t('overview.hour.label')">
     <div class="backdrop relative">
       <i v-if="leadUpStyle" class="just-before" :style="leadUpStyle" :title="t('overview.hour.before')" />

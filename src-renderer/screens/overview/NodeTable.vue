@@ -162,7 +162,10 @@ function onKey(event: KeyboardEvent, rowIndex: number): void {
       <tbody>
         <tr v-for="node in picture.coordinators" :key="node.nodeId">
           <td><EntityChip :entity="nodeEntity(node)" /></td>
-          <td :title="raftTitle(node.raftAddress)"><span class="address mono">{{ node.serverAddress }}</span></td>
+          <td :title="raftTitle(node.raftAddress)">
+            <span v-if="node.serverAddress" class="address mono">{{ node.serverAddress }}</span>
+            <span v-else class="quiet">{{ t('overview.silent.noAddress') }}</span>
+          </td>
           <td><NodeConditionBadge :condition="node.condition" /></td>
           <td :class="{ quiet: !node.isLeader }">
             <span class="inline-row gap-2"
@@ -240,6 +243,12 @@ th:nth-child(3) {
 
 .last-heard {
   width: 116px;
+}
+
+/* The ages in a saved cluster need two lines. */
+.heartbeat {
+  line-height: 16px;
+  white-space: normal;
 }
 
 .actions {

@@ -65,7 +65,7 @@ const picture = computed(() =>
     pastMoment.value ? undefined : session.remote?.error,
   ),
 )
-const addresses = computed(() => picture.value.coordinators.map(({ serverAddress }) => serverAddress))
+const addresses = computed(() => picture.value.coordinators.flatMap(({ serverAddress }) => serverAddress || []))
 /** Whether the window is narrow. The right column is then closed at first. */
 const isNarrow = useMediaQuery(NARROW_WINDOW_QUERY)
 const hasCards = computed(() => {

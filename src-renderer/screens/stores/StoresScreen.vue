@@ -35,7 +35,7 @@ const router = useRouter()
 const session = useSessionStore()
 const overview = useOverviewStore()
 const lesson = useLessonStore()
-const changeQuery = useQueryChange<'view'>('stores')
+const changeQuery = useQueryChange<'view' | 'inspect'>('stores')
 const { stores, coordinators, hasFiles } = useEngineNodes()
 const hasList = useMediaQuery('(min-width: 1400px)')
 const isDrawerOpen = ref(false)
@@ -56,7 +56,8 @@ const tabs = computed(() =>
 )
 const tab = computed<StoreTab>({
   get: () => (tabs.value.find(({ value }) => value === storeTabOf(route.query)) ?? tabs.value[0])?.value ?? 'server',
-  set: (view) => void changeQuery({ view }),
+  // The inspector would cover the right column of the next tab.
+  set: (view) => void changeQuery({ view, inspect: undefined }),
 })
 const isShowingProperties = computed(() => route.query['view'] === 'properties')
 const hasAside = computed(() =>

@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { namesCoordinators } from '#database/client/common/coordinator-outage'
 import { useDataAge } from '#renderer/parts/problems/data-age'
 import { describeError } from '#renderer/services/messages/describe-error'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
@@ -14,6 +15,7 @@ const reason = computed(() => {
   const error = session.remote?.error
   return error && describeError(t, error).why
 })
+const outage = computed(() => overview.overview?.outage)
 const age = useDataAge(() => overview.overview)
 </script>
 
@@ -24,6 +26,7 @@ const age = useDataAge(() => overview.overview)
   </div>
   <p v-else-if="session.remote?.state === 'stores-alone'" class="banner rigid" role="status">
     <strong>{{ t('conditions.storesAlone.title') }}</strong> {{ t('conditions.storesAlone.unknown') }}
+    <template v-if="outage && !namesCoordinators(outage)">{{ t('conditions.storesAlone.connect') }}</template>
   </p>
 </template>
 

@@ -31,8 +31,11 @@ provideCommands([
     id: 'session.save',
     title: () => t('savedCluster.save'),
     group: 'file',
-    unavailable: () =>
-      session.isRunning ? (session.isSaved ? t('savedCluster.isSaved') : undefined) : t('shell.noCluster'),
+    unavailable: () => {
+      if (!session.isRunning) return t('shell.noCluster')
+      if (session.remote?.state === 'stores-alone') return t('savedCluster.needsCoordinators')
+      return session.isSaved ? t('savedCluster.isSaved') : undefined
+    },
     run: () => {
       // Reset the option each time, so that rows are never saved by mistake.
       includesRows.value = false

@@ -170,7 +170,7 @@ const items = computed<readonly MenuItem[]>(() => [
         },
       ]
     : []),
-  ...(session.isRunning && !session.isSaved
+  ...(session.isRunning && !session.isSaved && session.remote?.state !== 'stores-alone'
     ? [{ id: 'save', label: t('savedCluster.save'), separated: true, run: () => void runCommand('session.save') }]
     : []),
   { id: 'openFile', label: t('openFile.title'), run: () => void runCommand('file.open') },

@@ -5,6 +5,7 @@ import { notice } from '#renderer/services/notice'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import SaveClusterDialog from '#renderer/shell/saved-clusters/SaveClusterDialog.vue'
 import { closedSession, FakeApi } from '../support/fake-api'
+import { remoteSession } from '../support/remote-session'
 
 const missing = { storeIds: [20_003], regionIds: [1003, 1006], sqlTables: false }
 
@@ -37,4 +38,11 @@ it('says that boundaries are keys, saves no rows unless asked for, and names wha
   expect(notice.value).toMatchObject({
     text: 'Store 20003 did not answer, so what it knows about its replicas is missing. The rows of 2 regions could not be read.',
   })
+})
+
+it('does not offer to save a cluster that is read from its stores alone', async () => {
+  useSessionStore(api.pinia).view = remoteSession({ state: 'stores-alone' })
+  await runCommand('session.save')
+  await flushPromises()
+  expect(document.body.textContent).not.toContain('Hide the boundaries')
 })

@@ -57,6 +57,8 @@ const typeOfRole: Readonly<Partial<Record<ClusterRole, StoreType>>> = {
 export class FakeCoordinator extends FakeNode {
   /** As a follower, answers with the maps of an earlier time instead of naming the leader. */
   answersStale = false
+  /** Whether the leader has ever reached it. If not, it is listed with an empty location (GetServerLocation). */
+  isLocationKnown = true
   /** Only the coordinator that DingoDB's tool has called knows it, even if it is a follower. */
   running: { readonly kind: 'backup' | 'restore'; readonly name: string } | undefined
   readonly #cluster: FakeDingoDB
@@ -119,19 +121,20 @@ export class FakeCoordinator extends FakeNode {
         if (getCoordinatorMap) this.#requireLeader('meta')
         const leader = (duty: CoordinatorDuty) => cluster.leaderOf(duty)?.location ?? {}
         const leads = cluster.leaderOf('meta') === this
+        const members = (leads ? cluster.coordinators : []).map(({ location, isLocationKnown, reachesPeers }) => ({
+          state: reachesPeers ? CoordinatorState.COORDINATOR_NORMAL : CoordinatorState.COORDINATOR_OFFLINE,
+          location: isLocationKnown ? location : {},
+        }))
         return {
           leaderLocation: leader('meta'),
           kvLeaderLocation: leader('kv'),
           tsoLeaderLocation: leader('tso'),
           autoIncrementLeaderLocation: leader('autoIncrement'),
           // Followers name only the leaders.
-          coordinatorLocations: leads ? cluster.coordinators.map(({ location }) => location) : [],
+          coordinatorLocations: members.map(({ location }) => location),
           coordinatorMap: {
             // Without their ids.
-            coordinators: (leads ? cluster.coordinators : []).map(({ location, reachesPeers }) => ({
-              state: reachesPeers ? CoordinatorState.COORDINATOR_NORMAL : CoordinatorState.COORDINATOR_OFFLINE,
-              location,
-            })),
+            coordinators: members,
           },
         }
       },

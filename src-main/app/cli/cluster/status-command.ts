@@ -145,7 +145,7 @@ function formatStatus(
   const { findings, nodes } = displayNames
   const coordinatorRows = coordinators.map(({ address, leader, away }, index) => [
     ...(displayNames.coordinators[index] ?? []),
-    address,
+    address || 'address unknown',
     away ? 'not reached' : leader ? 'leader' : '',
   ])
   const coordinatorHeadings = ['COORDINATOR', ...(displayNames.coordinators.flat().length > 0 ? ['SERVER'] : []), '']

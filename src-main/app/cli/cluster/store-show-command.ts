@@ -1,8 +1,10 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { formatCount } from '#base/strings/number-format'
 import { printableLine } from '#base/strings/visible-text'
+import { formatLocation } from '#database/client/regions/region-route'
 import { formatEpoch } from '#database/model/epoch'
 import { formatWallTime } from '#database/model/keys/timestamp'
+import type { Store } from '#database/model/store'
 import { english, text } from '#locales/app/text'
 import {
   describeCommands,
@@ -25,15 +27,18 @@ const NEWEST_COMMANDS = 20
 
 /** The command `store show`, which prints the tabs Server, Regions and Commands of the Stores screen. */
 export const storeShowCommand: Command = {
-  details: `STORE is a name or an id, such as S1 or 20001. It can also be an index node or a document node.
-It asks the store itself, so it also prints tombstones, and records that the coordinators lack. Each split and merge has its timeline.`,
+  details: `STORE is a name, an id or an address, such as S1, 20001 or 10.0.0.7:20001. It can also be an index node or a document node.
+It asks the store itself, so it also prints tombstones, and records that the coordinators lack. Each split and merge has its timeline.
+FIRST and LAST are the indexes of the oldest and the newest entry in a replica's Raft log, and APPLIED is that of the last applied one.
+Earlier states are listed newest first. The status "from the log" means that the store got no command, but applied its leader's log entry.`,
   options: [{ name: 'all', help: `print all commands, not only the newest ${NEWEST_COMMANDS}` }, ...clusterOptions],
   async run(options, context) {
     const [storeName = ''] = options.expectPositionals('STORE')
-    const storeId = parseStore(storeName)
+    const storeId = storeName.includes(':') ? undefined : parseStore(storeName)
     return withClient(context, options, 'reads', async (_client, { reader }) => {
       const callOptions = { signal: context.signal, timeoutMs: readTimeoutMs(options) }
-      const source = storeSource(reader, { maps: await reader.maps() }, storeId, callOptions)
+      const maps = await reader.maps()
+      const source = storeSource(reader, { maps }, storeId ?? storeIdAt(storeName, maps.stores), callOptions)
       const server = await readStoreServer(source)
       if (server.error !== undefined) {
         // The addresses and the last heartbeat help most when the store is silent.
@@ -53,6 +58,13 @@ It asks the store itself, so it also prints tombstones, and records that the coo
       )
     })
   },
+}
+
+function storeIdAt(address: string, stores: readonly Store[]): number {
+  const store = stores.find(({ serverLocation }) => formatLocation(serverLocation) === address)
+  if (store !== undefined) return store.id
+  const message = `No known store announces the address ${printableLine(address)}. See "status" for the stores.`
+  throw new SandboxError('CLIENT_NOT_FOUND', message)
 }
 
 const nameOf = ({ reader, store }: StoreSource): string => reader.nodeNames.inText(`Store ${store.id}`)
@@ -88,7 +100,7 @@ function recordsText(view: StoreRecords, source: StoreSource): string {
     english(text(`storeView.role.${record.role}`)),
     ...[record.appliedIndex, record.firstIndex, record.lastIndex].map((index) => String(index ?? '-')),
     english(text(`storeView.listing.${record.listing}`)),
-    record.earlierStates.join(' '),
+    record.earlierStates.toReversed().join(' <- '),
   ])
   return `${summary} ${english(describeUnlisted(view, 'en'))}\n${textTable(headings, rows)}`
 }

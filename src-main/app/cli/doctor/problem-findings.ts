@@ -107,6 +107,7 @@ function coordinatorFinding(
   const counts = { answering: coordinators.length - addresses.length, count: coordinators.length }
   const leaderLines = address === undefined ? [] : [english(text('overview.silent.leader', { address, ...counts }))]
   const coordinatorNames = addresses.map((address) => {
+    if (address === '') return english(text('overview.silent.noAddress', {}))
     const name = nodes.short(coordinators.find(({ serverAddress }) => serverAddress === address)?.nodeId ?? 0)
     return name.startsWith('C') ? `${name} at ${address}` : address
   })

@@ -52,7 +52,7 @@ export function replicasText(detail: RegionDetail, nodeNames: NodeNames): string
     ...errors,
     ...sharedLines(metadata),
     '',
-    'The epoch counts changes of the peers (conf_version), then of the range (version).',
+    'The epoch counts changes of the peers (conf_version), then of the range (version). DingoDB leaves conf_version at 1.',
   ].join('\n')
 }
 

@@ -48,7 +48,9 @@ export const textOrderNote = (table: DefinedTable, rowFormat: RowFormat | undefi
 /** Says why rows are not decoded if only the regions of their table are known. */
 export function noteUnknownColumns(table: CatalogueTable | undefined, output: Pick<Output, 'note'>): void {
   if (table?.source !== 'regions') return
-  output.note(`The columns of ${printableLine(table.name)} are unknown. Bytes that are not text are printed in hex.`)
+  output.note(
+    `The columns of ${printableLine(table.name)} are unknown. A value is printed in hex unless all of it is text.`,
+  )
 }
 
 /** Decodes a pair into its visible cells, or without `value` into its key columns. Returns undefined if it is not a row. */

@@ -8,7 +8,7 @@ const mergeRefusal = (reason: Text): Text => text('regionErrors.refused.merge', 
  * Patterns of DingoDB's error messages with their explanations; the first match wins. Error numbers are not enough,
  * because DingoDB uses one number for many reasons.
  */
-const explanations: ReadonlyArray<readonly [RegExp, Text]> = [
+const explanations: ReadonlyArray<readonly [pattern: RegExp, explanation: Text, advice?: Text]> = [
   [/Validate(Job|TaskList)Conflict \w+ conflict/, text('regionErrors.refused.otherJob')],
   [/^Not enough stores for create/, text('regionErrors.refused.tooFewStores')],
   [/^region range is overlaping/, text('regionErrors.refused.overlap')],
@@ -25,7 +25,7 @@ const explanations: ReadonlyArray<readonly [RegExp, Text]> = [
     text('regionErrors.refused.engine'),
   ],
   [/merge_from_region_id == merge_to_region_id/, text('regionErrors.mergedWithItself')],
-  [/^Peers is differenc/, mergeRefusal(text('regionErrors.otherStores'))],
+  [/^Peers is differenc/, mergeRefusal(text('regionErrors.otherStores')), text('advice.moveReplicasFirst')],
   [/has different part_id/, mergeRefusal(text('regionErrors.otherPartition'))],
   [/has not continuous range/, mergeRefusal(text('regionErrors.notNeighbours'))],
   [/has different store_engine/, mergeRefusal(text('regionErrors.otherStoreEngine'))],
@@ -39,9 +39,10 @@ const explanations: ReadonlyArray<readonly [RegExp, Text]> = [
  */
 export function explainRefusal(thrown: unknown): unknown {
   if (!SandboxError.is(thrown, 'DINGODB_ERROR') || thrown.text !== undefined) return thrown
-  const [, explanation] = explanations.find(([pattern]) => pattern.test(thrown.message)) ?? []
+  const [, explanation, advice] = explanations.find(([pattern]) => pattern.test(thrown.message)) ?? []
   if (explanation === undefined) return thrown
   return new SandboxError(thrown.code, explanation, {
+    advice,
     details: { ...thrown.details, errmsg: thrown.message },
     cause: thrown,
   })

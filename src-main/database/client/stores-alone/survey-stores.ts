@@ -142,7 +142,7 @@ export async function surveyStores(
   return { stores, identities, failures, regions: await mergeReplicas(stores, clock) }
 }
 
-/** Drops the error of one store, so that the others can be read. What it has not said stays unknown. */
+/** Drops the error of one store, so that the others can be read. Its records stay unknown. */
 function ignoreFailedCall(thrown: unknown): undefined {
   if (['CLIENT_TOO_LARGE', 'CLIENT_CLOSED', 'INTERNAL'].includes(SandboxError.from(thrown).code)) throw thrown
 }

@@ -6,7 +6,7 @@ export const en = {
   afterJob: 'Try again when the job has ended.',
   cancelFailingJob: 'If it keeps failing, cancel it, and try again.',
   afterDeletion: 'Try again when all stores have deleted it.',
-  moveReplicasFirst: 'Move them first.',
+  moveReplicasFirst: 'Move replicas first, until both regions are on the same stores.',
   saveSnapshot: 'Save a new one, then try again.',
   startStores: 'Start more stores first.',
   startStoresOrFewerReplicas: 'Start more stores, or request fewer replicas.',
@@ -38,7 +38,8 @@ export const en = {
     'Once store {to} has its replica, remove the one on store {from} to finish the move. That checks the rows first.',
   moveAfterSnapshot:
     'The store was asked for a snapshot, which compacts the log. Look for errors in its log file, and try again.',
-  writeBeforeMove: 'Write one row of this region, for example with the value that it already has, and try again.',
+  writeBeforeMove:
+    'Write one row of this region, and try again. If no other client is changing a row, you can put it with the value that it has.',
   readStoreLog: 'Look for the cause in the log file of store {store} before you try again.',
   removeLacking: 'Remove the replica on store {store} first: while it leads, reads miss rows.',
   forceUnchecked: 'Try again when its stores answer and writes pause, or force the change without the check.',
@@ -85,7 +86,7 @@ export const en = {
   coordinatorLogs: 'Look into their logs, and try again.',
   connectDirectly: 'Connect directly.',
   enterName: 'Enter a name for this connection.',
-  reachCoordinators: 'Start the coordinators, or give the address of one.',
+  reachCoordinators: 'Connect with the address of a running coordinator.',
   giveMoreNodes: 'Add the address of a coordinator, or of another store.',
   enterAddress: 'Enter HOST:PORT, such as 10.0.0.5:22001. Put an IPv6 address in brackets: [fd00::1]:22001.',
   enterSshHost: 'Enter a host name or an alias of your SSH configuration.',

@@ -70,7 +70,8 @@ export const en = {
   },
   storesAlone: {
     title: 'Reading from the stores alone.',
-    unknown: 'Column types, jobs and regions on other stores may be unknown, and rows are not one snapshot.',
+    unknown: 'Column types, jobs and some regions may be unknown, and rows are not one snapshot.',
+    connect: "For the full view, connect with a coordinator's address.",
   },
   outage: {
     noMajority: 'The coordinators have lost their majority',

@@ -67,7 +67,8 @@ export const zhCN: Texts<typeof en> = {
   },
   storesAlone: {
     title: '正在只从 Store 读取。',
-    unknown: '列类型、任务以及其他 Store 上的 Region 可能未知，各行也不属于同一个快照。',
+    unknown: '列类型、任务以及部分 Region 可能未知，各行也不属于同一个快照。',
+    connect: '要查看完整信息，请使用 Coordinator 的地址连接。',
   },
   outage: {
     noMajority: 'Coordinator 已失去多数派',

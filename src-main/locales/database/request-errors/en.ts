@@ -23,7 +23,7 @@ export const en = {
 
   needsCoordinators: 'This needs the coordinators, but only the stores are being read.',
   noCopyFromStores:
-    'Without the coordinators, a table cannot be exported: regions may be missing, and the rows would not be one snapshot.',
+    'Without the coordinators, a table cannot be exported: regions may be missing, and the rows would not be one snapshot. The command "scan" still reads the rows, as bytes if the columns are unknown.',
   notOnFoundStores: 'None of the stores that were read has a region for the key {key}, so its rows are unknown.',
   noStoreRead: 'No store could be read.',
   noCoordinator: 'Cannot reach any coordinator at {addresses}.',

@@ -24,7 +24,8 @@ export const zhCN: Texts<typeof en> = {
   clusterSilent: '{name} 的 Coordinator 没有应答',
 
   needsCoordinators: '此操作需要 Coordinator，但目前只在读取 Store。',
-  noCopyFromStores: '没有 Coordinator 时无法导出表：可能缺少 Region，各行也不属于同一个快照。',
+  noCopyFromStores:
+    '没有 Coordinator 时无法导出表：可能缺少 Region，各行也不属于同一个快照。"scan" 命令仍可读取各行；列未知时按字节输出。',
   notOnFoundStores: '已读取的 Store 都没有包含 key {key} 的 Region，因此这些行未知。',
   noStoreRead: '无法读取任何 Store。',
   noCoordinator: '无法连接任何 Coordinator：{addresses}。',

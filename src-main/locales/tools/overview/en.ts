@@ -13,6 +13,8 @@ export const en = {
     region: '{region} ({table})',
     moreRegions: '{count} more',
     leader: '{address} leads now, and {answering} of the {count} coordinators answer.',
+    noAddress: 'address unknown',
+    unnamedCoordinator: '{name} (address unknown)',
     leadingCoordinator: 'The leading coordinator {address} stopped answering',
     text: 'Last heartbeat {age}, from {host}.',
     never: 'The coordinators have never heard from it. Its address is {host}.',
@@ -24,6 +26,8 @@ export const en = {
     now: 'now',
     before: 'Just before',
     quiet: 'Nothing has failed or changed. Watching since {time}.',
+    quietFromStores:
+      'No failure or change was noticed since {time}. Without the coordinators, creating or deleting a table is not noticed.',
     past: 'The cluster at {time}',
     for: '{words}, {took}',
     repeated: '{words}, {count} times within {took}',
@@ -46,6 +50,7 @@ export const en = {
     exactness:
       'These are the times at which the program noticed each event. It reads the cluster every 5 to 10 s while a page is open, and less often if answers are slow.',
     gap: 'Not watched',
+    unnamedCoordinator: 'A coordinator with an unknown address does not answer',
     mostLeaderless: 'Up to {count} region without a leader | Up to {count} regions without a leader',
     failures: {
       'no-coordinator': 'No answer from the coordinators',

@@ -21,7 +21,8 @@ export const en = {
   noRecords: '{store} has no regions.',
   allListed: 'The coordinators list all of them.',
   unlisted: 'The coordinators lack {number} of them, which is normal for a while after a split, merge, move or drop.',
-  notCompared: "The coordinators' whole map is not available, so it is unknown which of them they lack.",
+  notCompared:
+    "These records were not compared with the coordinators' list of regions, which is missing or incomplete.",
   noKeys: 'no keys',
   role: {
     leader: 'leader',

@@ -22,7 +22,7 @@ export const zhCN: Texts<typeof en> = {
   noRecords: '{store} 没有 Region。',
   allListed: '这些记录在 Coordinator 上都有登记。',
   unlisted: '其中 {number} 个在 Coordinator 上没有登记。分裂、合并、迁移或删除之后的一段时间内，这是正常的。',
-  notCompared: '读不到 Coordinator 的完整 Region 列表，无法得知哪些记录没有登记。',
+  notCompared: '读不到 Coordinator 的完整 Region 列表，因此没有核对这些记录。',
   noKeys: '没有 key',
   role: {
     leader: 'Leader',

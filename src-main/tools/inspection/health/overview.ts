@@ -68,7 +68,7 @@ export interface ClusterOverview {
 /** A coordinator in the overview. Its term and indexes are undefined unless it reports its Raft group. */
 export interface CoordinatorView {
   readonly nodeId: number
-  /** The `host:port` at which the coordinator serves requests. */
+  /** The `host:port` at which the coordinator serves requests. It is empty if DingoDB's leader has never reached it. */
   readonly serverAddress: string
   /** The `host:port` for Raft messages, or an empty string unless the coordinator reports its Raft group. */
   readonly raftAddress: string

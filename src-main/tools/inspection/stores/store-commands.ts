@@ -58,7 +58,7 @@ const MAX_EVENTS_PER_JOB = 256
 const lenientCommandOf = lenient(regionCommandOf)
 
 /**
- * Reads a store's commands and change records. The store sends all of them, whatever the limit is.
+ * Reads a store's commands and change records. The store sends all of them, regardless of the limit.
  * @param query.text digits that the id of the region or of the job must contain
  * @throws SandboxError CLIENT_TOO_LARGE; the errors of `contactStore`
  */

@@ -35,7 +35,7 @@ async function connect(settings: Partial<RemoteConnection> = {}) {
     const overview = await world.run(overviews.read())
     return [remote.view.state, ...verdictOf({ overview, version: remote.view.version }).map(({ kind }) => kind)]
   }
-  return { remote, reader, poll, keys: new ClusterKeyspaceViews(reader) }
+  return { remote, reader, overviews, poll, keys: new ClusterKeyspaceViews(reader) }
 }
 
 const killCoordinator = () => world.run(world.host.killNode(COORDINATOR_ID))
@@ -120,4 +120,13 @@ it('reads each row of a split table once without its definition, and never denie
   const { status, stderr } = await run('get 5 --table T', store)
   expect(status).toBe(1)
   expect(stderr).toContain('it may exist')
+})
+
+it('notices the split of a known region from the stores alone', async () => {
+  const { overviews, poll } = await connect({ coordinators: [store] })
+  await poll()
+  await run('region split 3 --table T')
+  await world.run(world.env.clock.sleep(10_000))
+  await poll()
+  expect(overviews.lastHour.view()?.events).toMatchObject([{ kind: 'split', subject: 'T' }])
 })

@@ -563,3 +563,21 @@ describe('layout of the region map', () => {
     expect(squareAt(layout, 1, third!.y - 1)).toBeUndefined()
   })
 })
+
+it('does not claim that nothing has changed while it reads from the stores alone', async () => {
+  const { api, page } = await open(healthy, undefined, undefined, remoteSession({ state: 'stores-alone' }))
+  useLastHourStore(api.pinia).hour = { ...hour, events: [] }
+  await flushPromises()
+  expect(page.text()).not.toContain('Nothing has failed or changed')
+  expect(page.text()).toContain('creating or deleting a table is not noticed')
+})
+
+it('says that the address of a silent coordinator is unknown', async () => {
+  const { api, page } = await open(healthy)
+  const overview = someOverview([])
+  const silent = { ...overview.coordinators[0]!, nodeId: 2, serverAddress: '', answers: false, isLeader: false }
+  useOverviewStore(api.pinia).receive({ ...overview, coordinators: [...overview.coordinators, silent] })
+  await flushPromises()
+  expect(page.get('.coordinators').text()).toContain('address unknown')
+  expect(page.get('aside').text()).toContain('(address unknown).')
+})

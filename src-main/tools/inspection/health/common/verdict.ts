@@ -157,7 +157,7 @@ function lostMajorityOutage({ coordinators }: OverviewEvidence, claimant: string
   return {
     kind: 'coordinator-outage',
     answering: coordinators.filter((each) => !silent.includes(each)).map(({ serverAddress }) => serverAddress),
-    silent: silent.map(({ serverAddress }) => serverAddress),
+    silent: silent.map((each) => each.serverAddress || `C${coordinators.indexOf(each) + 1}`),
     knowsAll: true,
     claimant,
   }

@@ -7,6 +7,7 @@ export function eventText({ kind, subject, count, hasVaried }: HourEvent): Text 
   const parameters = { subject, count }
   if (kind === 'no-leader' && hasVaried) return text('overview.hour.mostLeaderless', { count })
   if (kind === 'gap') return text('overview.hour.gap', {})
+  if (kind === 'coordinator-silent' && subject === '') return text('overview.hour.unnamedCoordinator', {})
   const group = !isChangeFinding({ kind, subject, count }) ? 'failures' : subject === '' ? 'changesOfMany' : 'changes'
   return { id: `overview.hour.${group}.${kind}` as Text['id'], parameters }
 }
