@@ -52,7 +52,7 @@ export interface SurveyedStore {
   readonly replicas: readonly SurveyedReplica[]
 }
 
-/** What one store says about one of its replicas. */
+/** A store's report on one of its replicas. */
 export interface SurveyedReplica {
   readonly storeId: number
   readonly record: ReplicaRecord

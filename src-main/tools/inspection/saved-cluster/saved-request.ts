@@ -12,7 +12,7 @@ const PER_COORDINATOR_METHODS = ['ControlConfig', 'RegisterBackupStatus', 'Regis
 
 /** A request in the normalized form under which its response is saved. */
 export interface SavedRequest {
-  /** The node's address, or empty for a call to whichever coordinator leads. */
+  /** The node's address, or empty for a call to the leading coordinator. */
   readonly node: string
   /** The method's full name, such as `dingodb.pb.node.NodeService/GetRegionInfo`. */
   readonly method: string
