@@ -163,6 +163,16 @@ describe('a region of DingoDB with a replica that lacks rows', () => {
     expect(region.leaderStoreId).toBe(20_003)
   })
 
+  it('is not made the leader by force if only the followers can count', async () => {
+    const { clock, cluster, region, run } = await clusterToChange()
+    region.emptyStoreIds = [20_002]
+    cluster.store(20_001).answers['Debug'] = outOfOrder
+    expect((await run('region transfer 1055 20002 --force')).stderr).toContain('20002 lacks rows')
+    expect(region.leaderStoreId).toBe(20_001)
+    const warnings = await clock.finish(windowChanges(cluster).transfer(1_055, 20_003, true))
+    expect(english(warnings)).toContain('20001 was not counted')
+  })
+
   it('is reported if it appears during a split', async () => {
     const { clock, cluster, run } = await splitTable()
     clock.setTimer(500, () => (cluster.region(90_001).emptyStoreIds = [20_002]))

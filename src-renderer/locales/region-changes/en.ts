@@ -59,6 +59,7 @@ export const change = {
     text: 'Requests wait for a moment, until the new leader has taken over.',
     confirm: 'Transfer',
     force: 'Force it, even if the region is in use',
+    unchecked: 'The new leader could lack rows',
     forceHint:
       'DingoDB otherwise refuses until the region has had no request for 6 seconds. Requests in flight may fail. The transfer also goes ahead if the rows of the new leader cannot be counted.',
   },

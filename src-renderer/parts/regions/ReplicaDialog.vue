@@ -2,6 +2,8 @@
 import { computed, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useApiClient } from '#renderer/services/connection/api-client'
+import { translateText } from '#renderer/services/messages/translate-text'
+import { notice } from '#renderer/services/notice'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
@@ -82,7 +84,11 @@ function transferLeader(nodeId: number): Promise<void> {
   return regionChanges.attempt(t('regions.change.failed.lead'), async (forceOption) => {
     if (session.remote === undefined)
       await client.nodes.makeLeader.mutate({ nodeId, regionId: input.regionId, ...forceOption })
-    else await client.regions.transfer.mutate({ ...input, ...forceOption })
+    else {
+      const warnings = await client.regions.transfer.mutate({ ...input, ...forceOption })
+      if (warnings.length > 0)
+        notice.value = { kind: 'reason', title: t('regions.change.lead.unchecked'), text: translateText(t, warnings) }
+    }
     void overview.load()
   })
 }

@@ -217,11 +217,15 @@ export class ClusterRegionChanges {
 
   /**
    * Has the coordinators transfer a region's leadership, and resolves when the store leads.
+   * @returns the reasons why a forced transfer went ahead unchecked, if any
    * @throws as {@link transferLeader}
    */
-  async transfer(regionId: number, storeId: number, force: boolean): Promise<void> {
+  async transfer(regionId: number, storeId: number, force: boolean): Promise<readonly Text[]> {
     await requireKnownOwner(this.#reader, [regionId], { force })
-    await transferLeader(this.#reader.client(), regionId, storeId, { force })
+    let warnings: readonly Text[] = []
+    const onUnchecked = (warning: readonly Text[]) => (warnings = warning)
+    await transferLeader(this.#reader.client(), regionId, storeId, { force, onUnchecked })
+    return warnings
   }
 
   /**

@@ -70,9 +70,11 @@ export async function countReplicas(
   const runningPeers = stores.filter(({ id }) => runningIds.has(id) && storeIdsOf(region).includes(id))
   const samplesByStore = new Map(runningPeers.map((store): [Store, Sample[]] => [store, []]))
   const notChecked: Text[] = []
+  // After a restart, a replica has more entries than its status says, until a leader has reached it.
+  let hasLeader = false
   const addSample = async ([store, samples]: [Store, Sample[]]) => {
     try {
-      const sample = await takeSample(client, store, region.id, signal)
+      const sample = await takeSample(client, store, region.id, signal, () => (hasLeader = true))
       if (sample !== undefined) samples.push(sample)
     } catch (thrown) {
       ignoreCallFailure(thrown)
@@ -86,16 +88,16 @@ export async function countReplicas(
   for (let round = 1; ; round++) {
     await Promise.all(Array.from(samplesByStore, addSample))
     const histories = [...samplesByStore.values()]
-    // After a restart, a replica has more entries than its status says, until a leader has reached it.
-    const hasLeader = histories.flat().some(({ isLeader }) => isLeader)
+    if (histories.length === 0 && notChecked.length > 0) break
     const result = hasLeader ? (compareAtSameEntry(histories) ?? findLackingDuringWrites(histories)) : undefined
     if (result !== undefined) return { ...result, notChecked, downStoreIds }
     if (round >= MIN_ROUNDS && (!hasLeader || clock.monotonicMs() >= deadlineMs)) {
       notChecked.push(text(hasLeader ? 'rowComparison.count.unsettled' : 'rowComparison.count.noLeader'))
-      return { counts: [], logIndex: undefined, lackingStoreIds: [], notChecked, downStoreIds }
+      break
     }
     await clock.sleep(ROUND_PAUSE_MS, signal)
   }
+  return { counts: [], logIndex: undefined, lackingStoreIds: [], notChecked, downStoreIds }
 }
 
 /** Returns one sentence for each replica that lacks rows, with its numbers and those of the fullest replica. */
@@ -115,18 +117,20 @@ export const describeUncounted = ({ downStoreIds, notChecked }: ReplicaCounts): 
   ...notChecked,
 ]
 
-/** Counts one replica. Returns undefined while it is being created, split or merged. */
+/** Counts one replica. Returns undefined while it is being created, split or merged. `onLeader` is called even if its count fails. */
 async function takeSample(
   client: ClusterClient,
   store: Store,
   regionId: number,
   signal: AbortSignal | undefined,
+  onLeader: () => void,
 ): Promise<Sample | undefined> {
   const node = await contactStore(client, store, { signal })
   const readStatus = async () => (await node.raftStatus([regionId], { signal }))[0]?.raftStatus
   // The new region of a split gets its keys through the log of its parent, so its own index does not show them.
   if ((await node.regionInfo([regionId], { signal }))[0]?.state !== StoreRegionState.NORMAL) return undefined
   const before = await readStatus()
+  if (before?.raftState === RaftNodeState.STATE_LEADER) onLeader()
   const countOptions = { signal, isRequested: true, timeoutMs: COUNT_TIMEOUT_MS }
   const { regionActualMetrics } = await node.debug(DebugType.STORE_REGION_ACTUAL_METRICS, [regionId], countOptions)
   const after = await readStatus()

@@ -255,13 +255,14 @@ it('says what a cancelled split leaves behind in DingoDB, and cleans it up', asy
   expect(screen.get('section.change').text()).toContain('Region 80001 was not split')
 })
 
-it('offers to force a transfer in a remote cluster', async () => {
+it('offers to force a transfer in a remote cluster, and says if its rows were not checked', async () => {
   await open(writableRemote())
-  api.answers.set('regions.transfer', () => undefined)
+  api.answers.set('regions.transfer', () => [{ id: 'regionErrors.rowsNotChecked', parameters: { region: 80_001 } }])
   await choose(/^Choose another leader/)
   await click('[role=dialog] label', /^\s*Force it/)
   await click('[role=dialog] button', /^Transfer$/)
   expect(lastCall('regions')).toMatchObject({ procedure: 'regions.transfer', input: { force: true } })
+  expect(notice.value).toMatchObject({ text: 'The rows of region 80001 were not checked.' })
 })
 
 it('changes a region of an unknown table only after the user has forced it', async () => {
