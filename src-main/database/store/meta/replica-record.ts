@@ -12,7 +12,7 @@ import { RegionSchema, type Region as ReplicaMessage } from '#proto/dingodb/stor
 /** Returns a replica's range with its keys encoded as they are in the raw engine. */
 export const storedRangeOf = ({ range }: Replica): KeyRange => (isPlaceholderRange(range) ? range : encodeRange(range))
 
-/** Converts a replica to its protobuf message. */
+/** Converts a replica to its protobuf message. As in DingoDB, the history ends with the present state. */
 export function replicaMessage(replica: Replica): ReplicaMessage {
   const { id, parentId, lastChangeJobId, isJoining, incarnation, frozen, recordEpoch } = replica
   const message = messageOf(RegionSchema, {
@@ -22,7 +22,7 @@ export function replicaMessage(replica: Replica): ReplicaMessage {
     encodeRange: wireRangeOf(storedRangeOf(replica)),
     leaderId: replica.leaderStoreId,
     state: StoreRegionState[replica.state],
-    historyStates: replica.earlierStates.map((state) => StoreRegionState[state]),
+    historyStates: [...replica.earlierStates, replica.state].map((state) => StoreRegionState[state]),
     disableChange: replica.isChangeDisabled,
     sandbox: { isJoining, incarnation, frozen, recordEpoch },
   })
@@ -46,7 +46,7 @@ export function decodeReplica(bytes: Uint8Array, lostBeforeTerm: number | undefi
     ...newReplica(regionOf(definition)),
     ...plainOf({ id, parentId, lastChangeJobId }),
     state: stateOf(message.state),
-    earlierStates: message.historyStates.map(stateOf),
+    earlierStates: message.historyStates.slice(0, -1).map(stateOf),
     recordEpoch: sandbox?.recordEpoch ?? message.historyStates.length,
     incarnation: sandbox?.incarnation ?? 0,
     isJoining: sandbox?.isJoining === true,

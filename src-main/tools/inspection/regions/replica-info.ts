@@ -42,7 +42,7 @@ export const replicaInfoOf = (
 /** Each split adds two states to a replica's history. */
 const MAX_EARLIER_STATES = 20
 
-/** Returns a replica's past states. DingoDB's history includes the current state, whereas ours does not. */
+/** Returns a replica's past states. Its history usually ends with the present one. */
 export function earlierStatesOf({ historyStates, state }: ReplicaRecord): readonly string[] {
   const earlierStates = historyStates.at(-1) === state ? historyStates.slice(0, -1) : historyStates
   return earlierStates.slice(-MAX_EARLIER_STATES).map((each) => enumName(StoreRegionState, each))

@@ -127,6 +127,8 @@ describe('inspection of a store', () => {
     it('returns records, commands and jobs, including those of deleted regions', async () => {
       const details = await debug(DebugType.STORE_REGION_META_DETAILS, [9n, 1002n])
       expect(details.regionMetaDetails?.regions.map(({ id }) => id)).toEqual([1002n])
+      const record = details.regionMetaDetails!.regions[0]!
+      expect(record.historyStates.at(-1)).toBe(record.state)
       const all = await debug(DebugType.STORE_REGION_CONTROL_COMMAND)
       expect(all.regionControlCommand?.regionCmds.map(({ id }) => id)).toEqual([1n, 2n])
       const deleted = await debug(DebugType.STORE_REGION_CONTROL_COMMAND, [900n])
