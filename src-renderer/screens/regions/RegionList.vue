@@ -61,6 +61,7 @@ watch(
         :to="regionTabAddress(region.regionId, tab)"
         :class="{ selected: region.regionId === selectedId }"
         :aria-current="region.regionId === selectedId ? 'page' : undefined"
+        :title="`R${region.regionId}`"
         :tabindex="region.regionId === selectedId ? 0 : -1"
       >
         <span class="keys clipped ellipsis">{{ keysOf(region) }}</span>
