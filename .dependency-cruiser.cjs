@@ -43,7 +43,18 @@ const table = {
       mayImportTypes: ['raft/core'],
     },
     simulation: {
-      mayImport: ['rpc', 'tracing', 'raft', 'raw-engines', 'engine', 'store', 'coordinator', 'client', 'cluster'],
+      mayImport: [
+        'rpc',
+        'tracing',
+        'raft',
+        'raw-engines',
+        'engine',
+        'store',
+        'coordinator',
+        'client',
+        'cluster',
+        'inspection',
+      ],
     },
     lab: {
       mayImport: ['rpc', 'inspection', 'coordinator/meta', 'cluster/node', 'simulation'],

@@ -9,7 +9,7 @@ import {
   withNamedStores,
   type RegionDifference,
 } from '#tools/inspection/comparison/common/region-differences'
-import { compareCluster, type ClusterComparison } from '#tools/inspection/comparison/compare-cluster'
+import { compareCluster, type ComparisonOptions } from '#tools/inspection/comparison/compare-cluster'
 import { exitStatus, printResult, type Command, type CommandContext } from '../command'
 import { withClient } from '../connection'
 import { clusterOptions } from '../options'
@@ -59,7 +59,11 @@ its whole replica, and only the numbers of stored versions and bytes are compare
       return runRowComparison(context, options, { regionId, storeId: filter.storeId, table: filter.text })
     options.refuseTogether('csv', ['json'])
     return withClient(context, options, 'reads', async (_client, { reader }) => {
-      const comparison = await compareRegions(context, reader, regionId)
+      const comparison = await withComparisonProgress(context, (progress) =>
+        compareCluster(reader, { regionId, withCounts: true, ...progress }),
+      )
+      const { uncountedIndexes: count = 0 } = comparison
+      if (count > 0) context.output.note(english(text('indexState.uncounted', { count })))
       noteOmittedRegions(context.output, comparison.regionsLeftOut)
       const differences = filterDifferences(comparison.differences, filter)
       const unread = comparison.unread.filter(
@@ -79,15 +83,11 @@ its whole replica, and only the numbers of stored versions and bytes are compare
   },
 }
 
-/**
- * Compares the coordinators' view of the regions with the stores', and shows progress on a terminal.
- * @throws the errors of compareCluster
- */
-export async function compareRegions(
+/** Runs an action that compares the replicas, and shows its progress on a terminal. */
+export async function withComparisonProgress<Result>(
   { output, clock, signal }: Pick<CommandContext, 'output' | 'clock' | 'signal'>,
-  reader: ClusterReader,
-  regionId?: number,
-): Promise<ClusterComparison> {
+  compare: (options: Pick<ComparisonOptions, 'signal' | 'onRepeat'>) => Promise<Result>,
+): Promise<Result> {
   const progressTimer = clock.setTimer(PROGRESS_DELAY_MS, () => {
     output.progress('Asking all stores about their regions')
   })
@@ -96,10 +96,7 @@ export async function compareRegions(
     output.progress(`Checking ${pluralize(count, 'difference')} again in ten seconds`)
   }
   try {
-    const comparison = await compareCluster(reader, { regionId, withCounts: true, signal, onRepeat })
-    const { uncountedIndexes: count = 0 } = comparison
-    if (count > 0) output.note(english(text('indexState.uncounted', { count })))
-    return comparison
+    return await compare({ signal, onRepeat })
   } finally {
     progressTimer.cancel()
   }

@@ -7,10 +7,10 @@ import {
   type RegionRowComparison,
   type RowComparisonOptions,
 } from '#tools/inspection/comparison/compare-replica-rows'
+import { differingRowLines } from '#tools/inspection/comparison/differing-row-text'
 import { exitStatus, printResult, type CommandContext } from '../command'
 import { withClient } from '../connection'
 import { readTimeoutMs, type ParsedOptions } from '../options'
-import { differingRowLines } from '../regions/differing-row-text'
 
 const MAX_NAMED_REGIONS = 5
 

@@ -5,12 +5,12 @@ import { namesCoordinators } from '#database/client/common/coordinator-outage'
 import { roleOfStore, storeRoleNouns, storeRoles, type Store } from '#database/model/store'
 import { isUnknownMethod } from '#database/rpc/errors/dingo-error'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
+import { quickCheckCluster, QUICK_CHECK_NOTE } from '#tools/inspection/doctor/examine'
+import { formatDoctorFinding, outageFinding } from '#tools/inspection/doctor/findings'
 import type { ClusterOverview } from '#tools/inspection/health/overview'
 import { missingStores } from '#tools/inspection/regions/region-jobs'
 import { exitStatus, printResult, type Command, type CommandContext } from '../command'
 import { withDiagnosticClient } from '../connection'
-import { quickCheckCluster, QUICK_CHECK_NOTE } from '../doctor/examine'
-import { formatDoctorFinding, outageFinding } from '../doctor/findings'
 import { clusterOptions } from '../options'
 import { stateName, textTable } from '../output/format'
 import { describeBlockedJob } from '../regions/jobs-command'
@@ -37,7 +37,7 @@ export const statusCommand: Command = {
 async function readStatus(client: ClusterClient, reader: ClusterReader, context: CommandContext) {
   const { signal, output } = context
   const [{ findings, namedFindings, overview, versions }, { maps, regions }, jobs] = await Promise.all([
-    quickCheckCluster(context, reader),
+    quickCheckCluster(reader, signal),
     readRegions(reader, output),
     // DingoDB 1.0 has no jobs that can be read. Without coordinators, a finding says that they are unknown.
     client.inspection.jobs({ signal }).catch((thrown: unknown) => {

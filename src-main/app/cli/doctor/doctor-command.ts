@@ -1,11 +1,13 @@
 import { pluralize } from '#base/strings/pluralize'
 import { shellQuote } from '#base/strings/shell-words'
+import { english, text } from '#locales/app/text'
+import { examineCluster } from '#tools/inspection/doctor/examine'
+import { formatDoctorFinding, outageFinding, type DoctorFinding } from '#tools/inspection/doctor/findings'
+import { withComparisonProgress } from '../cluster/compare-command'
 import { exitStatus, printResult, type Command } from '../command'
 import { withDiagnosticClient } from '../connection'
 import { clusterOptions, type ParsedOptions } from '../options'
 import { nodeCountText } from '../output/format'
-import { examineCluster } from './examine'
-import { formatDoctorFinding, outageFinding, type DoctorFinding } from './findings'
 
 /** The `doctor` command, which examines a cluster and suggests a fix for each problem. */
 export const doctorCommand: Command = {
@@ -21,7 +23,11 @@ It does not compare the rows of replicas, but reports the differences that "regi
   async run(options, context) {
     options.expectPositionals()
     return withDiagnosticClient(context, options, 'reads', async (_client, { reader }) => {
-      const { findings, namedFindings, overview } = await examineCluster(context, reader)
+      const { findings, namedFindings, overview, comparison } = await withComparisonProgress(context, (progress) =>
+        examineCluster(reader, progress),
+      )
+      const count = comparison?.uncountedIndexes ?? 0
+      if (count > 0) context.output.note(english(text('indexState.uncounted', { count })))
       const { regionCount } = overview
       const storeCount = overview.stores.length
       const scopeText = `${pluralize(regionCount, 'region')} on ${nodeCountText(overview.stores)}`

@@ -1,9 +1,10 @@
 import { pluralize } from '#base/strings/pluralize'
 import { NodeNames } from '#database/model/node-names'
+import { examineCluster } from '#tools/inspection/doctor/examine'
+import { outageFinding, type DoctorFinding } from '#tools/inspection/doctor/findings'
+import { withComparisonProgress } from '../cluster/compare-command'
 import { withDiagnosticClient } from '../connection'
 import { connectionHint } from '../doctor/doctor-command'
-import { examineCluster } from '../doctor/examine'
-import { outageFinding, type DoctorFinding } from '../doctor/findings'
 import { nodeCountText } from '../output/format'
 import { clusterLink, quoteUntrusted, sanitizeLine } from './format-tool-result'
 import { defineTool, type McpSettings } from './mcp-tool'
@@ -55,7 +56,9 @@ export const doctorTool = ({ options, showsRows }: McpSettings) =>
     source: 'cluster',
     run: (_input, context) =>
       withDiagnosticClient(context, options, 'reads', async (_client, { reader }) => {
-        const { namedFindings: findings, overview } = await examineCluster(context, reader)
+        const { namedFindings: findings, overview } = await withComparisonProgress(context, (progress) =>
+          examineCluster(reader, progress),
+        )
         const { regionCount } = overview
         const countText = findings.length === 0 ? 'No problems' : pluralize(findings.length, 'problem')
         const hasRegions = findings.some(({ regionIds }) => regionIds.length > 0)

@@ -9,6 +9,7 @@ import { isIndexConcern } from '#database/model/region-choices'
 import { roleOfReplicas, roleOfStore, storeRoleNouns, storeRoles } from '#database/model/store'
 import { isUnknownMethod } from '#database/rpc/errors/dingo-error'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
+import { examineRegion, quickCheckCluster, QUICK_CHECK_NOTE } from '#tools/inspection/doctor/examine'
 import { readLogPage, type RaftLogEntryView } from '#tools/inspection/regions/raft-log'
 import {
   readRegionDetail,
@@ -23,7 +24,6 @@ import type { Catalogue } from '#tools/inspection/tables/catalogue'
 import { parseStore } from '../cluster/store-commands'
 import type { CommandContext } from '../command'
 import { withDiagnosticClient } from '../connection'
-import { examineRegion, quickCheckCluster, QUICK_CHECK_NOTE } from '../doctor/examine'
 import { usageError } from '../options'
 import { rangeTexts } from '../output/format'
 import { readRegions } from '../regions/read-regions'
@@ -133,7 +133,7 @@ async function nodeAndTableLines(
   reader: ClusterReader,
   regions: readonly RegionFacts[],
 ): Promise<readonly string[]> {
-  const { overview, namedFindings: findings } = await quickCheckCluster(context, reader)
+  const { overview, namedFindings: findings } = await quickCheckCluster(reader, context.signal)
   const { coordinators, stores } = overview
   const { tables, vectorTables } = await reader.catalogue()
   const regionsByTable = groupBy(regions, ({ entry }) => ownTableIdOf(entry))
@@ -216,7 +216,7 @@ export const compareReplicasTool = ({ options, showsRows }: McpSettings) =>
     run: (input, context) =>
       withDiagnosticClient(context, options, 'reads', async (_client, { reader }) => {
         const detail = await readDetail(reader, input.region)
-        const { namedFindings: findings } = await examineRegion(context, reader, input.region)
+        const { namedFindings: findings } = await examineRegion(reader, input.region, context.signal)
         const regionFindings = findings.filter(({ regionIds }) => regionIds.includes(input.region))
         // Errors of the whole cluster can stop a region even if its replicas agree.
         const clusterFindings = findings.filter(

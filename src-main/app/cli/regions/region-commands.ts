@@ -13,6 +13,7 @@ import { english, text } from '#locales/app/text'
 import { problemMessages } from '#locales/tools/problems'
 import { requireKnownOwner, listedOwnerOf, describeUnknownOwner } from '#tools/inspection/changes/region-owner'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
+import { differingRowLines } from '#tools/inspection/comparison/differing-row-text'
 import {
   probeReplicasForKeys,
   dropOrphanRegion,
@@ -40,7 +41,6 @@ import {
 } from '../tables/creation-options'
 import { deletionDetails, dropAndReport, noDeletionWaitOption } from '../tables/deletion-wait'
 import { fullName } from '../tables/find-table'
-import { differingRowLines } from './differing-row-text'
 import { readDifferingRows, readRegions } from './read-regions'
 import { recordsText, replicasJson, replicasText } from './replica-text'
 

@@ -43,7 +43,7 @@ export class OverviewReader {
    * Reads an overview for a command. It never falls back to earlier maps, and records nothing in {@link lastHour}.
    * @throws the errors of the client
    */
-  async readNow(signal: AbortSignal) {
+  async readNow(signal?: AbortSignal) {
     const client = this.#reader.client()
     const maps = await this.#reader.withCurrentLeaders(await this.#reader.maps())
     return this.#probeAndBuild(client, maps, undefined, signal)

@@ -1,12 +1,16 @@
+import type { Clock } from '#base/env'
+import { SandboxError } from '#base/errors/sandbox-error'
+import type { ClusterClient } from '#database/client/cluster-client'
 import { NodeNames } from '#database/model/node-names'
-import type { ClusterReader } from '#tools/inspection/cluster-reader'
-import { comparisonViewOf, readLockProblems, type ComparisonView } from '#tools/inspection/comparison/comparison-view'
-import { verdictOf } from '#tools/inspection/health/common/verdict'
-import { readVersions } from '#tools/inspection/health/node-versions'
-import { OverviewReader } from '#tools/inspection/health/overview-reader'
-import { HEARTBEAT_LATE_MS } from '#tools/inspection/health/read-stores'
-import { compareRegions } from '../cluster/compare-command'
-import type { CommandContext } from '../command'
+import { ClusterReader } from '../cluster-reader'
+import { compareCluster, type ComparisonOptions } from '../comparison/compare-cluster'
+import { comparisonViewOf, readLockProblems, type ComparisonView } from '../comparison/comparison-view'
+import { verdictOf } from '../health/common/verdict'
+import { explainOutage } from '../health/explain-outage'
+import { parseVersionTag, readVersions } from '../health/node-versions'
+import { OverviewReader } from '../health/overview-reader'
+import { HEARTBEAT_LATE_MS } from '../health/read-stores'
+import { outageFinding, type DoctorFinding } from './findings'
 import { findingOf, type ClusterEvidence } from './problem-findings'
 
 /** A note on what {@link quickCheckCluster} skips, so that a clean result is not mistaken for a healthy cluster. */
@@ -14,10 +18,35 @@ export const QUICK_CHECK_NOTE =
   'Only "doctor" compares the metadata of replicas, counts the vectors in indexes, and looks for old locks.'
 
 /**
+ * Returns the findings of `doctor` for a client's cluster, with nodes named by their ids. All waits use `clock`, so it
+ * also runs in a simulation. If the coordinators have no leader, that is the only finding.
+ * @throws the errors of the client, for example if no coordinator answers
+ */
+export async function runDoctor(client: ClusterClient, clock: Clock): Promise<readonly DoctorFinding[]> {
+  try {
+    // The reader would wait much longer for a leader, because its answers can be large.
+    await client.inspection.coordinatorMap()
+    const facts = { timeZone: undefined, version: parseVersionTag(await client.inspection.versionTag()) }
+    return (
+      await examineCluster(
+        new ClusterReader(
+          () => client,
+          clock,
+          () => facts,
+        ),
+      )
+    ).findings
+  } catch (thrown) {
+    if (!(thrown instanceof SandboxError)) throw thrown
+    return [outageFinding(await explainOutage(client, thrown, client.knownCoordinators), clock.wallTimeMs())]
+  }
+}
+
+/**
  * Checks a cluster quickly, with the data of the Overview screen and without comparing replicas.
  * @throws the errors of the client
  */
-export async function quickCheckCluster({ signal }: CommandContext, reader: ClusterReader) {
+export async function quickCheckCluster(reader: ClusterReader, signal?: AbortSignal) {
   return diagnose(reader, await new OverviewReader(reader).readNow(signal), undefined, signal)
 }
 
@@ -26,9 +55,11 @@ export async function quickCheckCluster({ signal }: CommandContext, reader: Clus
  * if a difference must be confirmed. From the stores alone, it is the quick check.
  * @throws the errors of the client
  */
-export async function examineCluster(context: CommandContext, reader: ClusterReader) {
-  if (reader.client().outage !== undefined) return quickCheckCluster(context, reader)
-  const { signal } = context
+export async function examineCluster(
+  reader: ClusterReader,
+  { signal, onRepeat }: Pick<ComparisonOptions, 'signal' | 'onRepeat'> = {},
+) {
+  if (reader.client().outage !== undefined) return quickCheckCluster(reader, signal)
   const overviewReader = new OverviewReader(reader)
   const awaitHeartbeats = async () => {
     const { stores } = (await overviewReader.readNow(signal)).overview
@@ -40,7 +71,7 @@ export async function examineCluster(context: CommandContext, reader: ClusterRea
     reader.invalidateTables()
   }
   const [comparison, lockProblems] = await Promise.all([
-    compareRegions(context, reader),
+    compareCluster(reader, { withCounts: true, signal, onRepeat }),
     readLockProblems(reader),
     awaitHeartbeats(),
   ])
@@ -52,10 +83,11 @@ export async function examineCluster(context: CommandContext, reader: ClusterRea
  * Works like {@link quickCheckCluster}, and also compares the replicas of one region.
  * @throws the errors of the client
  */
-export async function examineRegion(context: CommandContext, reader: ClusterReader, regionId: number) {
-  if (reader.client().outage !== undefined) return quickCheckCluster(context, reader)
-  const { signal } = context
-  const comparison = comparisonViewOf(await compareRegions(context, reader, regionId), { oldLocks: [] })
+export async function examineRegion(reader: ClusterReader, regionId: number, signal?: AbortSignal) {
+  if (reader.client().outage !== undefined) return quickCheckCluster(reader, signal)
+  const comparison = comparisonViewOf(await compareCluster(reader, { regionId, withCounts: true, signal }), {
+    oldLocks: [],
+  })
   return diagnose(reader, await new OverviewReader(reader).readNow(signal), comparison, signal)
 }
 
@@ -64,7 +96,7 @@ async function diagnose(
   reader: ClusterReader,
   { overview, known }: Pick<ClusterEvidence, 'overview' | 'known'>,
   comparison: ComparisonView | undefined,
-  signal: AbortSignal,
+  signal: AbortSignal | undefined,
 ) {
   const coordinators = overview.coordinators.flatMap(({ answers, serverAddress }) => (answers ? serverAddress : []))
   const stores = overview.stores.filter(({ answers }) => answers)

@@ -1,7 +1,7 @@
 import { shellQuote } from '#base/strings/shell-words'
 import { describeDifferingKey, type DifferingRow } from '#database/client/common/differing-rows'
 import { ownNodeNames } from '#database/model/node-names'
-import { english } from '#locales/app/text'
+import { english } from '#locales/tools/text'
 
 /** Names the key of a difference, each replica's version, and the command that shows the calls of a suspect engine. */
 export function differingRowLines(row: DifferingRow, program = 'dingo-sandbox'): readonly string[] {

@@ -9,7 +9,6 @@ import {
 import { outageOf } from '#database/client/common/coordinator-outage'
 import { stuckJobReasons } from '#database/client/common/stuck-job'
 import { formatWallTime } from '#database/model/keys/timestamp'
-import { english, text } from '#locales/app/text'
 import { interpolate } from '#locales/text'
 import {
   leaderlessAdvice,
@@ -18,9 +17,10 @@ import {
   type ProblemKind,
   type Voter,
 } from '#locales/tools/problems'
-import { formatStoreValue, type RegionDifference } from '#tools/inspection/comparison/common/region-differences'
-import type { FoundProblem } from '#tools/inspection/health/common/verdict'
-import { differingRowLines } from '../regions/differing-row-text'
+import { english, text } from '#locales/tools/text'
+import { formatStoreValue, type RegionDifference } from '../comparison/common/region-differences'
+import { differingRowLines } from '../comparison/differing-row-text'
+import type { FoundProblem } from '../health/common/verdict'
 
 /** A problem of the cluster, and what to do about it. */
 export interface DoctorFinding {
