@@ -20,7 +20,8 @@ export function fromRocksError(thrown: unknown, action: EngineAction, directory:
   let code: ErrorCode = 'ENGINE_IO'
   if (/session is closed|Batch is destroyed/.test(reason)) code = 'ENGINE_CLOSED'
   else if (indicatesCorruption(reason, directory)) code = 'ENGINE_CORRUPTION'
-  return operationError('RocksDB', thrown, reason, code, action, directory)
+  const advice = code === 'ENGINE_CORRUPTION' ? text('advice.rebuild') : undefined
+  return operationError('RocksDB', thrown, reason, code, action, directory, advice)
 }
 
 const CORRUPTION_PATTERN =
@@ -53,8 +54,16 @@ const errorCodesByLevelCode: Readonly<Record<string, ErrorCode>> = {
 /** Converts an error of a LevelDB operation. */
 export function fromLevelError(thrown: unknown, action: EngineAction, directory: string): SandboxError {
   const code = errorCodesByLevelCode[codeOf(thrown)] ?? 'ENGINE_IO'
-  return operationError('LevelDB', thrown, messageOf(thrown), code, action, directory)
+  const advice = code === 'ENGINE_CORRUPTION' ? text('advice.findDamage') : undefined
+  return operationError('LevelDB', thrown, messageOf(thrown), code, action, directory, advice)
 }
+
+/** Creates the ENGINE_CORRUPTION error for a read of keys that a damaged block of LevelDB covered. */
+export const keysLostError = (directory: string): SandboxError =>
+  new SandboxError('ENGINE_CORRUPTION', text('dataErrors.keysLost', { directory }), {
+    advice: [text('advice.rebuild'), text('advice.acceptLoss')],
+    details: { directory, isKnown: true },
+  })
 
 /** Converts an error of a user's engine, which can have the code ENGINE_CORRUPTION or one of abstract-level. */
 export function fromUserEngineError(
@@ -104,6 +113,7 @@ function operationError(
   code: ErrorCode,
   action: EngineAction,
   directory: string,
+  advice?: Text,
 ): SandboxError {
   if (cause instanceof SandboxError) return cause
   const location = { name: library, path: directory }
@@ -112,7 +122,11 @@ function operationError(
     doing: text(`engineErrors.${action}`),
     reason: quoteReason(reason),
   })
-  return new SandboxError(shortageCodeOf(reason) ?? code, message, { details: { directory, doing: action }, cause })
+  return new SandboxError(shortageCodeOf(reason) ?? code, message, {
+    details: { directory, doing: action },
+    cause,
+    advice,
+  })
 }
 
 function openError(

@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto'
 import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
@@ -120,13 +121,47 @@ describe('a store whose damaged log had changes of regions', () => {
   })
 })
 
-it('reports a table file of LevelDB that the library would read without an error', async () => {
-  const { cluster, crash, restart, faults } = await setUp('level')
-  await cluster.createRegion()
-  await cluster.put('a', VALUE)
-  await restart()
-  await crash('acknowledged', STORE, '.ldb')
-  await expect.poll(faults).toMatch(/^node-damaged: .*\.ldb is damaged/)
+describe('a damaged table file', () => {
+  /** Writes rows that fill a block each, and flips a bit in the row "c". */
+  async function damageRow(engine: 'level' | 'rocksdb', stores: number) {
+    const parts = await setUp(engine, stores)
+    const { cluster, crash, restart } = parts
+    const filler = randomBytes(9_000).toString('base64')
+    await cluster.createRegion()
+    for (const key of 'abcde') await cluster.put(key, key === 'c' ? VALUE + filler : filler)
+    await restart()
+    await crash(VALUE, STORE, engine === 'level' ? '.ldb' : '.sst')
+    return { ...parts, filler, record: join(parts.directory, 'store-1', 'known-damage.json') }
+  }
+
+  it('of LevelDB is reported and not read, also after a restart, until the user accepts the loss', async () => {
+    const { cluster, restart, faults, filler, record } = await damageRow('level', 1)
+    await expect(cluster.get('c')).rejects.toThrow('damaged block')
+    await restart()
+    await expect.poll(faults).toMatch(/^node-damaged: .*\.ldb is damaged/)
+    expect(await cluster.get('e')).toBe(filler)
+    await rm(record)
+    await expect(cluster.get('c')).rejects.toThrow('damaged block')
+    await restart()
+    expect(await cluster.get('c')).toBeUndefined()
+    await expect.poll(faults).toBe('')
+  })
+
+  it('of LevelDB is replaced with the data of the other stores, which ends its record', async () => {
+    const { cluster, faults, filler } = await damageRow('level', 3)
+    await expect.poll(faults, { timeout: 20_000 }).toMatch(/^node-restored: /)
+    expect(await cluster.get('c')).toBe(VALUE + filler)
+  })
+
+  describe('of RocksDB', () => {
+    requireCapabilityOfAll('rocksdb')
+
+    it('is not read, and is recorded', async () => {
+      const { cluster, record } = await damageRow('rocksdb', 1)
+      await expect(cluster.get('c')).rejects.toThrow()
+      await expect.poll(() => readFile(record, 'utf8')).toContain('checksum mismatch')
+    })
+  })
 })
 
 it("says after a crash that a user's engine cannot detect a damaged log", async () => {

@@ -3,7 +3,8 @@ import { readdir, readFile, rm, writeFile } from 'node:fs/promises'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { RealDisk } from '#base/env/real'
 import { openRawEngine } from '#database/cluster/engines/open-raw-engine'
-import { findDamagedBlock } from '#database/raw-engines/native-files/level-table'
+import { rangeContains, type KeyRange } from '#database/model/key-range'
+import { findTableDamage, liveTables } from '#database/raw-engines/native-files/level-table'
 import { scanLogFile } from '#database/raw-engines/native-files/log-file'
 import { NativeLogChecker } from '#database/raw-engines/native-files/native-log-checker'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
@@ -23,7 +24,8 @@ async function crashed(library: 'rocksdb' | 'level', rows = 100, valueBytes = 1_
   const directory = await temporaryDirectory()
   const copies = await temporaryDirectory()
   for (const each of [directory, copies]) onTestFinished(() => rm(each, { recursive: true }))
-  const open = () => openRawEngine(library, { disk, directory, columnFamilies: ['meta'] })
+  const open = (lostRanges: readonly KeyRange[] = []) =>
+    openRawEngine(library, { disk, directory, columnFamilies: ['meta'], lostRanges })
   const logs = new NativeLogChecker(disk, directory, BOOT_MS)
   const engine = await open()
   for (let row = 0; row < rows; row += 1) {
@@ -138,8 +140,62 @@ describe.each(['rocksdb', 'level'] as const)('the files of %s', (library) => {
   })
 })
 
-it('finds a flipped bit in any block of a table of LevelDB', async () => {
-  const table = await (await crashed('level')).read(/\.ldb$/)
-  expect(findDamagedBlock(table)).toBeUndefined()
-  for (const at of table.subarray(0, -48).keys()) expect(findDamagedBlock(flipped(table, at))).toBeLessThanOrEqual(at)
+describe('a table of LevelDB', () => {
+  const TABLE = /\.ldb$/
+  const keys = Array.from({ length: 200 }, (_, row) => Uint8Array.of(1, row))
+  const corruption = { code: 'ENGINE_CORRUPTION' }
+
+  /** Writes one table that is large enough for a compressed index. */
+  async function oneTable() {
+    const files = await crashed('level', keys.length)
+    const engine = await files.open()
+    await engine.compact()
+    await engine.close({ flush: false })
+    const [range, ...others] = liveTables(await files.logs.readManifestEdits()).values()
+    expect(others).toEqual([])
+    return { ...files, table: await files.read(TABLE), range: range! }
+  }
+
+  it('is found damaged after a bit flips in any block, or after it is truncated', async () => {
+    const { table, range } = await oneTable()
+    expect(findTableDamage(table, range)).toBeUndefined()
+    for (let at = 0; at < table.length - 44; at += 5) {
+      const damage = findTableDamage(flipped(table, at), range)
+      expect(damage).toBeDefined()
+      expect(damage?.salvage && findTableDamage(damage.salvage.bytes, range)).toBeUndefined()
+    }
+    expect(findTableDamage(table.subarray(0, -1), range)).toEqual({ offset: table.length - 49 })
+  })
+
+  it('loses only the keys of a damaged block, and no kind of read passes them', async () => {
+    const { table, range, change, open } = await oneTable()
+    const { bytes, lostRanges } = findTableDamage(flipped(table, table.length >> 1), range)!.salvage!
+    await change(TABLE, () => bytes)
+    const lostKeys = keys.filter((key) => rangeContains(lostRanges[0]!, Uint8Array.of(1, ...key)))
+    expect(lostKeys.length).toBeLessThan(10)
+    const engine = await open(lostRanges)
+    onTestFinished(() => engine.close())
+    await engine.compact()
+    for (const reader of [engine, engine.snapshot()]) {
+      await expect(reader.get(lostKeys[1]!)).rejects.toMatchObject(corruption)
+      await expect(reader.getMany(keys)).rejects.toMatchObject(corruption)
+      await expect(reader.iterate().nextPage()).rejects.toMatchObject(corruption)
+      expect(await reader.getMany(keys.filter((key) => !lostKeys.includes(key)))).not.toContain(undefined)
+    }
+    await expect(engine.ingestRange(() => engine.exportRange())).rejects.toMatchObject(corruption)
+  })
+
+  it('is not opened if the numbers of the column families are lost', async () => {
+    const { table, range, open } = await oneTable()
+    await expect(open(findTableDamage(flipped(table, 0), range)?.salvage?.lostRanges)).rejects.toMatchObject(corruption)
+  })
+
+  it('is no longer read once the library has reported damage, because scans would skip the block', async () => {
+    const { table, change, open } = await oneTable()
+    await change(TABLE, (bytes) => bytes.fill(255, table.length >> 2, table.length >> 1))
+    const engine = await open()
+    onTestFinished(() => engine.close({ flush: false }))
+    await expect(engine.getMany(keys)).rejects.toMatchObject(corruption)
+    await expect(engine.get(keys[0]!)).rejects.toMatchObject(corruption)
+  })
 })

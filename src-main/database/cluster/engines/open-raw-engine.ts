@@ -1,5 +1,5 @@
 import { openFileLimit } from '#base/env/real'
-import { RawLevelEngine } from '#database/raw-engines/level/raw-level-engine'
+import { RawLevelEngine, type RawLevelEngineOptions } from '#database/raw-engines/level/raw-level-engine'
 import { RawMemEngine } from '#database/raw-engines/memory/raw-mem-engine'
 import { openModuleEngine, type OpenModuleEngineOptions } from '#database/raw-engines/module/open-module-engine'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
@@ -7,7 +7,8 @@ import { RawRocksEngine } from '#database/raw-engines/rocks/raw-rocks-engine'
 import { loadUserEngine } from './load-user-engine'
 import type { RawEngineSpec } from './user-engine'
 
-export interface OpenRawEngineOptions extends Omit<OpenModuleEngineOptions, 'settings'> {
+export interface OpenRawEngineOptions
+  extends Omit<OpenModuleEngineOptions, 'settings'>, Pick<RawLevelEngineOptions, 'lostRanges'> {
   /** The engine's folder as a Disk path, created if missing. The memory engine saves its data there when it is flushed. */
   readonly directory: string
   /** The column families in addition to `default`. */

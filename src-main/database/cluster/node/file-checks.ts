@@ -1,16 +1,18 @@
 import type { Env } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
+import type { KeyRange } from '#database/model/key-range'
 import type { NodeFault } from '#database/model/node-fault'
 import type { Region } from '#database/model/region'
-import { findDamagedBlock } from '#database/raw-engines/native-files/level-table'
+import { findTableDamage, liveTables } from '#database/raw-engines/native-files/level-table'
 import { NativeLogChecker } from '#database/raw-engines/native-files/native-log-checker'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { english, text } from '#locales/database/text'
 import { joinDiskPath } from '../workspace/disk-path'
 import type { CleanupStack } from './cleanup-stack'
 import { faultOfFolder, readDamageFolders, writeDamageRecord, type DamageRecord } from './damage-records'
-import type { DamageRepair } from './damage-repair'
+import { isDamage, type DamageRepair } from './damage-repair'
+import { addKnownDamage, readKnownDamage } from './known-damage'
 import type { NodeConfig } from './node-config'
 import { makeDamageFolder } from './set-data-aside'
 
@@ -37,6 +39,7 @@ export class FileChecks {
   readonly #logChecker: NativeLogChecker
   readonly #recordQueue = new SerialQueue()
   #uncheckedLogFault: NodeFault | undefined
+  #hasRecordedDamage = false
 
   /** Creates the checks. `bootTimeMs` is the wall time at which the machine booted. */
   constructor(parts: FileCheckParts, bootTimeMs: number) {
@@ -46,12 +49,36 @@ export class FileChecks {
   }
 
   /**
-   * Checks the WAL of the closed engine, and truncates it at any damage.
-   * @returns whether the engine lacks writes that it had made durable
+   * Checks the files of the closed engine, and reports the damage that earlier runs have recorded.
+   * @returns whether the engine lacks writes that it had made durable, and the keys that it must refuse to read
    * @throws SandboxError ENGINE_CORRUPTION if the node cannot continue with these files, or can restore them from other
    * stores; DISK_*
    */
-  async beforeOpen(): Promise<boolean> {
+  async beforeOpen(): Promise<{ readonly hasLostWrites: boolean; readonly lostRanges: readonly KeyRange[] }> {
+    const { env, config, repair, cleanups } = this.#parts
+    this.#hasRecordedDamage = false
+    // A record that is being written must not appear after the node has set its files aside.
+    cleanups.push(() => this.#recordQueue.run(() => Promise.resolve()))
+    const hasLostWrites = await this.#checkLogs()
+    if (config.engine === 'level') await this.#checkLevelTables()
+    const damage = await readKnownDamage(env.disk, config.directory)
+    const details = { directory: this.#dataDirectory }
+    if (damage !== undefined) repair.recordError(new SandboxError('ENGINE_CORRUPTION', damage.reason, { details }))
+    return { hasLostWrites, lostRanges: damage?.lostRanges ?? [] }
+  }
+
+  /** Records the first error of the engine that reveals damage, so that the node still reports it after a restart. */
+  recordEngineError(error: SandboxError): void {
+    // Writing the record again after a refused read would undo the user's deletion of it.
+    if (!isDamage(error) || this.#hasRecordedDamage || error.details['isKnown'] === true) return
+    this.#hasRecordedDamage = true
+    const { env, config } = this.#parts
+    const damage = { reason: error.text === undefined ? error.message : english(error.text), lostRanges: [] }
+    this.#recordQueue.run(() => addKnownDamage(env.disk, config.directory, damage)).catch(this.#warn)
+  }
+
+  /** Truncates the WAL at any damage, and returns whether the engine lacks writes that it had made durable. */
+  async #checkLogs(): Promise<boolean> {
     const { env, config, repair, onWarning } = this.#parts
     const { engine, role, directory } = config
     if (engine !== 'rocksdb' && engine !== 'level') return false
@@ -75,7 +102,7 @@ export class FileChecks {
   }
 
   /**
-   * Records which tables may have lost rows, and begins the checks in the background. Call it when the node has started.
+   * Records which tables may have lost rows, and begins to list the engine's logs. Call it when the node has started.
    *
    * @throws SandboxError DISK_*
    */
@@ -89,7 +116,6 @@ export class FileChecks {
     )
     if (engine === 'rocksdb' || engine === 'level') await this.#keepRecordingFiles()
     else if (rawEngine.supports.reportsDamagedLog !== true) await this.#detectUncleanShutdown(rawEngine.name, tables)
-    if (engine === 'level') void this.#checkLevelTables()
   }
 
   /**
@@ -167,18 +193,26 @@ export class FileChecks {
     })
   }
 
-  /** Verifies LevelDB's table checksums, as the binding skips them and would return wrong values. It never rejects. */
+  /** Empties the damaged blocks of LevelDB's tables before a read or compaction can use them, and records their keys. */
   async #checkLevelTables(): Promise<void> {
-    const { env, repair } = this.#parts
+    const { env, config } = this.#parts
     const directory = this.#dataDirectory
-    for (const { name } of (await env.disk.list(directory).catch(this.#warn)) ?? []) {
-      if (!name.endsWith('.ldb') || repair.isStopped) continue
+    for (const [name, range] of liveTables(await this.#logChecker.readManifestEdits())) {
       const path = joinDiskPath(directory, name)
-      const bytes = await env.disk.readFile(path).catch(this.#warn)
-      const offset = bytes && findDamagedBlock(bytes)
-      if (offset === undefined) continue
+      // LevelDB reports a missing file itself.
+      if ((await env.disk.status(path)) === undefined) continue
+      const bytes = await env.disk.readFile(path)
+      const damage = findTableDamage(bytes, range)
+      if (damage === undefined) continue
+      const { offset, salvage } = damage
       const reason = text('dataErrors.fileDamaged', { path, offset })
-      repair.recordError(new SandboxError('ENGINE_CORRUPTION', reason, { details: { directory } }))
+      if (salvage === undefined) {
+        throw new SandboxError('ENGINE_CORRUPTION', reason, { details: { directory }, advice: text('advice.rebuild') })
+      }
+      // The table is replaced last, so that after a crash the damage is found again.
+      await addKnownDamage(env.disk, config.directory, { reason: english(reason), lostRanges: salvage.lostRanges })
+      await env.disk.replaceFile(`${path}.damaged`, bytes)
+      await env.disk.replaceFile(path, salvage.bytes)
     }
   }
 

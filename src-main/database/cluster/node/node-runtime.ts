@@ -238,17 +238,19 @@ export class NodeRuntime implements RunnableNode {
     await disk.makePrivate(directory)
     const { claimFolder, openUsedIds } = this.#platform
     if (claimFolder !== undefined) await claimFolder(disk, this.#config)
-    const hasLostWrites = this.#fileChecks !== undefined && (await this.#fileChecks.beforeOpen())
+    const losses = this.#fileChecks && (await this.#fileChecks.beforeOpen())
     const dataDirectory = joinDiskPath(directory, 'data')
     const { rawEngine, callLog } = await openNodeEngine({
       open: this.#platform.openRawEngine,
       env: this.#env,
       config: this.#config,
       directory: dataDirectory,
+      lostRanges: losses?.lostRanges,
       cleanups: this.#cleanups,
       listener: this.#listener,
     })
     rawEngine.onError((error) => {
+      this.#fileChecks?.recordEngineError(error)
       this.#repair.recordError(error)
     })
     this.#throwIfKilled()
@@ -270,7 +272,7 @@ export class NodeRuntime implements RunnableNode {
       listener: this.#listener,
       faults: this.#faults,
       files: this.#fileChecks,
-      hasLostWrites,
+      hasLostWrites: losses?.hasLostWrites ?? false,
       openUsedIds,
     })
     this.#parts.role = roleNode

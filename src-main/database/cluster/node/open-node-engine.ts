@@ -5,7 +5,7 @@ import { CallFormatter } from '#database/raw-engines/calls/call-formatter'
 import { CallLog } from '#database/raw-engines/calls/call-log'
 import { WatchedEngine } from '#database/raw-engines/calls/watched-engine'
 import { text } from '#locales/database/text'
-import type { openRawEngine } from '../engines/open-raw-engine'
+import type { openRawEngine, OpenRawEngineOptions } from '../engines/open-raw-engine'
 import { joinDiskPath } from '../workspace/disk-path'
 import type { CleanupStack } from './cleanup-stack'
 import { startEngineWatchdog } from './engine-watchdog'
@@ -15,7 +15,7 @@ import type { NodeListener } from './runnable-node'
 
 const MAX_DEFAULT_RECORDING_BYTES = 128 * 1024 * 1024
 
-export interface NodeEngineParts {
+export interface NodeEngineParts extends Pick<OpenRawEngineOptions, 'lostRanges'> {
   readonly open: typeof openRawEngine
   readonly env: Pick<Env, 'disk' | 'clock'>
   readonly config: NodeConfig
@@ -38,7 +38,7 @@ export interface OpenedNodeEngine {
  * @throws the errors of openRawEngine
  */
 export async function openNodeEngine(parts: NodeEngineParts): Promise<OpenedNodeEngine> {
-  const { config, directory, cleanups, listener } = parts
+  const { config, directory, lostRanges, cleanups, listener } = parts
   const { disk, clock } = parts.env
   const { name, clusterId } = config
   const recording = config.recording ?? defaultRecording(config)
@@ -51,7 +51,7 @@ export async function openNodeEngine(parts: NodeEngineParts): Promise<OpenedNode
     listener.onWarning(new SandboxError('ENGINE_NOT_SUPPORTED', text('engineErrors.batchSplit', { name: engine.name })))
   }
   const engine: WatchedEngine = new WatchedEngine(
-    await parts.open(config.engine, { disk, directory, columnFamilies, onBatchSplit }),
+    await parts.open(config.engine, { disk, directory, columnFamilies, lostRanges, onBatchSplit }),
     clock,
   )
   if (typeof config.engine === 'object') startEngineWatchdog(clock, engine, listener.onFailure)

@@ -1,14 +1,15 @@
 import type { Disk } from '#base/env'
 import { joinDiskPath } from '../workspace/disk-path'
+import { KNOWN_DAMAGE_FILE_NAME } from './known-damage'
 
 /** The order matters: if a crash left the data without its log, the store would have forgotten its votes. */
-const FOLDERS = ['data', 'snapshot', 'raft'] as const
+const MOVED_NAMES = ['data', 'snapshot', 'raft', KNOWN_DAMAGE_FILE_NAME] as const
 
 /** Moves a node's data to a new folder, such as `damaged-1`, and returns its path. The node then starts empty. */
 export async function setDataAside(disk: Disk, directory: string): Promise<string> {
   const names = await namesIn(disk, directory)
   const damageFolder = await makeNextFolder(disk, directory, names)
-  for (const name of FOLDERS) {
+  for (const name of MOVED_NAMES) {
     if (!names.has(name)) continue
     await disk.rename(joinDiskPath(directory, name), joinDiskPath(damageFolder, name))
     await disk.syncDirectory(damageFolder)

@@ -20,6 +20,9 @@ const markerKey = catalogKey('marker')
 const familyPrefix = catalogKey('family/')
 const familiesEnd = catalogKey('family0')
 
+/** The keys that hold the numbers of the column families. */
+export const catalogRange = { start: familyPrefix, end: familiesEnd }
+
 /**
  * Reads the catalog and adds the missing column families. Returns the numbers of all families, including those not
  * asked for.

@@ -2,7 +2,7 @@ import type { Iterator as LevelIterator, Snapshot } from 'classic-level'
 import { noBytes, type KeyValue } from '#base/bytes/bytes'
 import type { Disk } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
-import type { KeyBounds } from '#database/model/key-range'
+import { rangeContains, rangesOverlap, type KeyBounds, type KeyRange } from '#database/model/key-range'
 import {
   directoryBytes,
   plainBytes,
@@ -13,7 +13,7 @@ import {
 } from '../core/raw-driver'
 import { writeWithoutRanges } from '../core/resolve-delete-ranges'
 import { SharedExclusiveLock } from '../core/shared-exclusive-lock'
-import { fromLevelError } from '../native-errors'
+import { fromLevelError, keysLostError } from '../native-errors'
 import type { ColumnFamilyProperties } from '../raw-engine-properties'
 import type { RawWriteOperation } from '../raw-write-batch'
 import { writeMarker, type ByteLevel } from './level-catalog'
@@ -34,11 +34,20 @@ export class LevelDriver implements RawDriver<Snapshot> {
   readonly #scratchKeys: Array<Uint8Array | undefined> = []
   /** The lock that keeps other writes out while a delete range reads the keys that it deletes. */
   readonly #writeLock = new SharedExclusiveLock()
+  readonly #lostRanges: readonly KeyRange[]
+  /** The damage that the library has reported. It does not say which keys are affected, and scans silently skip them. */
+  unlocatedDamage: SandboxError | undefined
 
-  constructor(database: ByteLevel, familyNumbers: ReadonlyMap<string, number>, disk: Disk) {
+  constructor(
+    database: ByteLevel,
+    familyNumbers: ReadonlyMap<string, number>,
+    disk: Disk,
+    lostRanges: readonly KeyRange[],
+  ) {
     this.#database = database
     this.#familyNumbers = familyNumbers
     this.#disk = disk
+    this.#lostRanges = lostRanges
     this.columnFamilies = [...familyNumbers.keys()]
     this.directory = database.location
   }
@@ -46,6 +55,7 @@ export class LevelDriver implements RawDriver<Snapshot> {
   async get(columnFamily: string, key: Uint8Array, at: Snapshot | undefined): Promise<Uint8Array | undefined> {
     try {
       const stored = this.#storedKey(columnFamily, key)
+      this.#checkReadable((lost) => rangeContains(lost, stored))
       const value = await (at === undefined ? this.#database.get(stored) : this.#database.get(stored, { snapshot: at }))
       return value && plainBytes(value)
     } catch (thrown) {
@@ -60,6 +70,7 @@ export class LevelDriver implements RawDriver<Snapshot> {
   ): Promise<ReadonlyArray<Uint8Array | undefined>> {
     const storedKeys = keys.map((key) => this.#storedKey(columnFamily, key))
     try {
+      this.#checkReadable((lost) => storedKeys.some((key) => rangeContains(lost, key)))
       const values = await this.#database.getMany(storedKeys, { snapshot })
       return values.map((value) => value && plainBytes(value))
     } catch (thrown) {
@@ -69,15 +80,19 @@ export class LevelDriver implements RawDriver<Snapshot> {
 
   openCursor(request: CursorRequest<Snapshot>): RawCursor {
     const { columnFamily, start, end, reverse, limit, keysOnly, snapshot } = request
+    const range = this.#storedRange(columnFamily, start, end)
     const iterator = this.#database.iterator({
-      ...this.#storedRange(columnFamily, start, end),
+      ...range,
       reverse,
       limit,
       values: !keysOnly,
       snapshot,
       highWaterMarkBytes: PAGE_BYTES,
     })
-    return new LevelCursor(iterator, (key) => this.#storedKey(columnFamily, key), this.directory)
+    const checkReadable = () => {
+      this.#checkReadable((lost) => rangesOverlap(lost, { start: range.gte, end: range.lt }))
+    }
+    return new LevelCursor(iterator, (key) => this.#storedKey(columnFamily, key), checkReadable, this.directory)
   }
 
   createSnapshot(): Snapshot {
@@ -151,6 +166,12 @@ export class LevelDriver implements RawDriver<Snapshot> {
     }
   }
 
+  /** Refuses a read that may need damaged data, because it would miss keys or find their older values. */
+  #checkReadable(touches: (lostRange: KeyRange) => boolean): void {
+    if (this.unlocatedDamage !== undefined) throw this.unlocatedDamage
+    if (this.#lostRanges.some(touches)) throw keysLostError(this.directory)
+  }
+
   /** Writes puts and deletes as a chained batch. An array batch would copy each operation, at twice the cost. */
   #writeChainedBatch(operations: readonly RawWriteOperation[], sync: boolean): Promise<void> {
     const batch = this.#database.batch()
@@ -214,20 +235,24 @@ export class LevelDriver implements RawDriver<Snapshot> {
 class LevelCursor implements RawCursor {
   readonly #iterator: LevelIterator<ByteLevel, Uint8Array, Uint8Array>
   readonly #storedKey: (key: Uint8Array) => Uint8Array
+  readonly #checkReadable: () => void
   readonly #directory: string
 
   constructor(
     iterator: LevelIterator<ByteLevel, Uint8Array, Uint8Array>,
     storedKey: (key: Uint8Array) => Uint8Array,
+    checkReadable: () => void,
     directory: string,
   ) {
     this.#iterator = iterator
     this.#storedKey = storedKey
+    this.#checkReadable = checkReadable
     this.#directory = directory
   }
 
   async readPage(): Promise<readonly KeyValue[]> {
     try {
+      this.#checkReadable()
       const page = await this.#iterator.nextv(PAGE_ENTRIES)
       const entries: KeyValue[] = []
       // Without values, LevelDB returns undefined, despite its types.

@@ -1,13 +1,14 @@
 import type { Snapshot } from 'classic-level'
 import type { Disk } from '#base/env'
 import { makeDurableDirectory } from '#base/env/durable-directory'
+import { rangesOverlap, type KeyRange } from '#database/model/key-range'
 import { familiesToOpen } from '../column-family'
 import { ManagedRawEngine } from '../core/managed-raw-engine'
 import { rawEngineLimits } from '../limits'
 import { loadBinding } from '../load-binding'
-import { fromLevelOpenError } from '../native-errors'
+import { fromLevelOpenError, keysLostError } from '../native-errors'
 import type { RawEngineOptions, RawEngineSupport } from '../raw-engine'
-import { byteEncodings, openCatalog, type ByteLevel } from './level-catalog'
+import { byteEncodings, catalogRange, openCatalog, type ByteLevel } from './level-catalog'
 import { LevelDriver } from './level-driver'
 
 export interface RawLevelEngineOptions extends RawEngineOptions {
@@ -15,6 +16,8 @@ export interface RawLevelEngineOptions extends RawEngineOptions {
   readonly disk: Disk
   /** The maximum number of open table files, at least 74. Default 1,000. */
   readonly maxOpenFiles?: number | undefined
+  /** The ranges of LevelDB's own keys that damaged blocks covered. Reads that touch one fail with ENGINE_CORRUPTION. */
+  readonly lostRanges?: readonly KeyRange[] | undefined
 }
 
 const support: RawEngineSupport = {
@@ -31,14 +34,18 @@ const support: RawEngineSupport = {
 export class RawLevelEngine extends ManagedRawEngine<Snapshot> {
   private constructor(driver: LevelDriver) {
     super('LevelDB', support, driver)
+    this.onError((error) => {
+      if (error.code === 'ENGINE_CORRUPTION' && error.details['isKnown'] !== true) driver.unlocatedDamage ??= error
+    })
   }
 
   /**
    * Opens the database in a directory, or creates it.
-   * @throws SandboxError ENGINE_NOT_AVAILABLE, ENGINE_LOCKED, ENGINE_OPEN_FAILED, INVALID_ARGUMENT, DISK_IO
+   * @throws SandboxError ENGINE_NOT_AVAILABLE, ENGINE_LOCKED, ENGINE_OPEN_FAILED, ENGINE_CORRUPTION, INVALID_ARGUMENT, DISK_IO
    */
   static async open(options: RawLevelEngineOptions): Promise<RawLevelEngine> {
-    const { directory, disk, maxOpenFiles = 1000 } = options
+    const { directory, disk, maxOpenFiles = 1000, lostRanges = [] } = options
+    if (lostRanges.some((range) => rangesOverlap(range, catalogRange))) throw keysLostError(directory)
     const families = familiesToOpen(options.columnFamilies ?? [])
     const { ClassicLevel } = await loadBinding('classic-level', () => import('classic-level'))
     await makeDurableDirectory(disk, directory)
@@ -55,7 +62,7 @@ export class RawLevelEngine extends ManagedRawEngine<Snapshot> {
       // LevelDB renames CURRENT and deletes the old manifest without syncing the directory (google/leveldb#189, #195): a power loss
       // could bring the old CURRENT back, and the database would not open.
       await disk.syncDirectory(directory)
-      return new RawLevelEngine(new LevelDriver(database, await openCatalog(database, families), disk))
+      return new RawLevelEngine(new LevelDriver(database, await openCatalog(database, families), disk, lostRanges))
     } catch (thrown) {
       await database.close()
       throw fromLevelOpenError(thrown, directory)

@@ -95,6 +95,12 @@ export class NativeLogChecker {
     }
   }
 
+  /** Returns the edits in the MANIFEST, or none if the engine is new. */
+  async readManifestEdits(): Promise<readonly Uint8Array[]> {
+    const name = await this.#readManifestName()
+    return name === '' ? [] : scanLogFile(await this.#readFile(name)).writes.map((parts) => Buffer.concat(parts))
+  }
+
   /** Copies the logs to `copyDirectory`, and then removes all writes from the damage on. */
   async truncateAtDamage(
     { name, offset, laterLogs }: NonNullable<LogDamage['cut']>,

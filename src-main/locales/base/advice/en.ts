@@ -111,6 +111,9 @@ export const en = {
   restartNode: 'Restart the node.',
   rebuild:
     'If two other nodes have the same data, stop this node, move its folder away and start it again: it copies the data from them. If a coordinator has its own configuration file, first set "hasLostData": true in it. Otherwise, stop the cluster and restore the folder from a backup: it may be the only copy.',
+  acceptLoss:
+    'To continue without the lost rows of the only copy, delete known-damage.json in that folder, and restart the node.',
+  findDamage: 'Restart the node: it then finds the damaged blocks, and reads the others again.',
   startOthers:
     'If other stores have its data, start them first, and then this one: it copies the data from them. Otherwise, stop the cluster and restore the folder from a backup.',
   sameProgramOrNew: 'Create a new cluster in another folder, or open this one with the version that wrote it.',

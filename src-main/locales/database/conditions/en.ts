@@ -8,7 +8,7 @@ export const en = {
     title: '{nodes} has damaged files | {nodes} have damaged files',
     effect: 'Requests that need the damaged data fail there. A damaged node gives up its leaderships where it can.',
     advice:
-      'Check the disk. A store copies its data from the others by itself, as soon as each of its regions has a majority without it. For a coordinator, stop it, move its folder away and start it again, if two others are running. If the node has the only copy, export what is still readable, and restore its folder from a backup.',
+      'Check the disk. A store copies its data from the others by itself, as soon as each of its regions has a majority without it. For a coordinator, stop it, move its folder away and start it again, if two others are running. If the node has the only copy, export what is still readable, and restore its folder from a backup. Without a backup, import the exports into a new cluster. With LevelDB, you can instead accept that some rows are missing or have older values: delete known-damage.json in the folder of the node, and restart it.',
   },
   'node-failed': {
     title: 'A part of {nodes} has stopped | Parts of {nodes} have stopped',
