@@ -51,8 +51,8 @@ export function transactionTooOld(startTs: bigint, safePoint: bigint): SandboxEr
 }
 
 /**
- * Creates the error for a commit whose records may have been garbage-collected. The transaction may have committed, so
- * its client must not simply repeat it.
+ * Creates the error for a commit or status check whose records may have been garbage-collected. The transaction may have
+ * committed, so its client must not simply repeat it.
  */
 export function commitForgotten(startTs: bigint, safePoint: bigint): SandboxError {
   return dingoError(

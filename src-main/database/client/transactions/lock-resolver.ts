@@ -3,6 +3,9 @@
 // has committed, was rolled back, or has outlived its lock. If it has ended, we commit or roll back the lock that we
 // met in the same way. With asynchronous commit, the primary key alone cannot decide, so we also check the other keys:
 // the transaction has committed if one of them is committed or all are locked.
+//
+// A store may have garbage-collected the deciding record. The coordinators resolve all older locks before they allow
+// that, so a lock that is still there comes from a late prewrite, and we roll it back.
 
 import { create } from '@bufbuild/protobuf'
 import { keyAfter } from '#base/bytes/bytes'
@@ -25,6 +28,7 @@ import { RegionClient } from '../regions/region-client'
 import type { TransactionalReads } from '../transactional-reads'
 import { isPessimisticLock, releaseLocks, resolveKeys, rollBackKeys } from './remove-locks'
 import { callRegion, callRegions, newTimestamp, physicalMs } from './transaction-calls'
+import { isCommitForgotten } from './transaction-errors'
 
 /** The size from which a transaction's locks are resolved region by region instead of key by key, as in TiKV's client. */
 const LARGE_TRANSACTION_KEYS = 16n
@@ -141,13 +145,17 @@ export class LockResolver {
     const currentTs = await newTimestamp(this.#core, deadline)
     // Until the TTL has expired, the primary key may still get its lock.
     const rollbackIfNotExist = mustEnd || lockTtl < physicalMs(currentTs)
-    const request = { primaryKey, lockTs, callerStartTs, currentTs, forceSyncCommit, rollbackIfNotExist }
+    const check = { primaryKey, lockTs, callerStartTs, currentTs, forceSyncCommit, rollbackIfNotExist }
     if (rollbackIfNotExist && (await this.#keysWithRegion([primaryKey], deadline)).length === 0) {
       // The primary key's region is gone, and with it any record of a commit.
       return create(TxnCheckTxnStatusResponseSchema, { action: Action.LockNotExistRollback })
     }
     const { txnCheckTxnStatus } = StoreService.method
-    return callRegion(this.#core, txnCheckTxnStatus, primaryKey, (context) => ({ context, ...request }), deadline) // @stage client.checkStatus
+    const status = callRegion(this.#core, txnCheckTxnStatus, primaryKey, (context) => ({ context, ...check }), deadline) // @stage client.checkStatus
+    return status.catch((thrown: unknown) => {
+      if (!isCommitForgotten(thrown)) throw thrown
+      return create(TxnCheckTxnStatusResponseSchema, { action: Action.LockNotExistRollback })
+    })
   }
 
   /** Derives a transaction's outcome from its status, or returns undefined if it can still commit or roll back. */
@@ -184,6 +192,9 @@ export class LockResolver {
       pushAll(locks, response.locks)
       if (response.commitTs > 0n) secondaryCommitTs = response.commitTs
       if (response.txnResult?.locked !== undefined) pessimisticLocks.push(response.txnResult.locked)
+    }).catch((thrown: unknown) => {
+      // The keys of that region count as not locked.
+      if (!isCommitForgotten(thrown)) throw thrown
     })
     if (secondaryCommitTs > 0n) return { commitTs: secondaryCommitTs }
     if (pessimisticLocks.length > 0) {

@@ -43,3 +43,9 @@ export const lateRequestConflict = (key: Uint8Array, details?: ConflictDetails):
 /** Returns the CLIENT_STILL_LOCKED for a transaction that has committed, but could not remove all its locks. */
 export const stillLockedError = (): SandboxError =>
   new SandboxError('CLIENT_STILL_LOCKED', text('requestErrors.stillLocked'), { advice: text('advice.resolveLocks') })
+
+/** Whether a store no longer knows if a transaction has committed. DingoDB's protocol has no error number for that. */
+export function isCommitForgotten(thrown: unknown): boolean {
+  const reason = SandboxError.from(thrown).text
+  return reason !== undefined && 'id' in reason && reason.id === 'storeErrors.commitForgotten'
+}

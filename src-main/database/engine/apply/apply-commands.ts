@@ -66,6 +66,7 @@ import type { LoggedTransaction } from '../command/transaction-command'
 import { commitForgotten, transactionTooOld } from '../engine-errors'
 import type { MvccStore } from '../mvcc/mvcc-store'
 import { mayHaveLostCommitRecord } from '../transactions/decide-commit'
+import { findForgottenTransaction } from '../transactions/decide-status'
 import { decideTransaction, keysToLoad, type TransactionResponse } from '../transactions/decide-transaction'
 import { KeyStates } from '../transactions/key-states'
 import { applyRequest, keysRead } from './apply-request'
@@ -172,6 +173,8 @@ function applyTransaction(
   if (request.case === 'commit' && mayHaveLostCommitRecord(request.value, keyStates, changes.safePoint)) {
     return { kind: 'refused', error: commitForgotten(request.value.startTs, changes.safePoint) }
   }
+  const forgottenTs = findForgottenTransaction(request, keyStates, changes.safePoint)
+  if (forgottenTs !== undefined) return { kind: 'refused', error: commitForgotten(forgottenTs, changes.safePoint) }
   return { kind: 'answered', answer: decideTransaction(request, keyStates, leaderTs) }
 }
 

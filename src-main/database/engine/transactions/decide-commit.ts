@@ -1,6 +1,6 @@
 import { markCovered } from '#base/coverage-points'
 import type { TxnBatchRollbackRequest, TxnCommitRequest, TxnResolveLockRequest } from '#proto/dingodb/store_pb'
-import { progressOnKey, type KeyProgress } from './key-progress'
+import { mayHideCommit, progressOnKey, type KeyProgress } from './key-progress'
 import type { KeyStates } from './key-states'
 import { commitRecordOf, isPessimistic, lockedBy, rolledBack, type Conflict } from './outcomes'
 import type { TransactionResponses } from './transaction-request'
@@ -53,9 +53,7 @@ export function mayHaveLostCommitRecord(
   keys: KeyStates,
   safePoint: bigint,
 ): boolean {
-  // A rollback proves nothing: a late reader writes one if it finds no record.
-  const isUnknown = ({ phase }: KeyProgress) => phase === 'absent' || phase === 'rolled-back'
-  return commitTs <= safePoint && requestedKeys.some((key) => isUnknown(progressOnKey(keys.get(key), startTs)))
+  return commitTs <= safePoint && requestedKeys.some((key) => mayHideCommit(progressOnKey(keys.get(key), startTs)))
 }
 
 /**

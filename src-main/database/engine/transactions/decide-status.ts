@@ -8,10 +8,10 @@ import {
   type TxnCheckTxnStatusRequest,
   type TxnHeartBeatRequest,
 } from '#proto/dingodb/store_pb'
-import { progressOnKey } from './key-progress'
+import { mayHideCommit, progressOnKey } from './key-progress'
 import type { KeyStates } from './key-states'
 import { commitTsOf, lockedBy } from './outcomes'
-import type { TransactionResponses } from './transaction-request'
+import type { TransactionRequest, TransactionResponses } from './transaction-request'
 
 type TransactionStatus = Pick<TransactionResponses['checkTxnStatus'], 'txnResult' | 'commitTs' | 'lockTtl' | 'action'>
 
@@ -102,4 +102,22 @@ export function decideSecondaryLocks(
     case 'rolled-back':
       return { locks }
   }
+}
+
+/**
+ * Returns the start timestamp of a transaction whose status a request checks, if its commit record may have been
+ * garbage-collected. The check would then wrongly report a rollback.
+ */
+export function findForgottenTransaction(
+  { case: kind, value: request }: TransactionRequest,
+  keys: KeyStates,
+  safePoint: bigint,
+): bigint | undefined {
+  if (kind !== 'checkTxnStatus' && kind !== 'checkSecondaryLocks') return undefined
+  const startTs = kind === 'checkTxnStatus' ? request.lockTs : request.startTs
+  const checkedKeys = kind === 'checkTxnStatus' ? [request.primaryKey] : request.keys
+  const decidingKey = checkedKeys
+    .map((key) => progressOnKey(keys.get(key), startTs))
+    .find(({ phase }) => phase !== 'prewritten')
+  return startTs <= safePoint && decidingKey !== undefined && mayHideCommit(decidingKey) ? startTs : undefined
 }

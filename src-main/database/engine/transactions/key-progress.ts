@@ -35,3 +35,9 @@ export function progressOnKey(state: KeyState, startTs: bigint): KeyProgress {
   if (record === undefined) return { key, phase: 'absent', otherLock: lock }
   return isRollback(record) ? { key, phase: 'rolled-back' } : { key, phase: 'committed', commitTs: record.commitTs }
 }
+
+/**
+ * Whether a key looks as it would after garbage collection has removed the transaction's commit record. A rollback
+ * record proves nothing: a late rollback writes one if it finds no record.
+ */
+export const mayHideCommit = ({ phase }: KeyProgress): boolean => phase === 'absent' || phase === 'rolled-back'

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest'
 import { requestContextOf } from '#database/client/regions/region-route'
 import { Errno } from '#proto/dingodb/error_pb'
-import { StoreService } from '#proto/dingodb/store_pb'
+import { Op, StoreService } from '#proto/dingodb/store_pb'
 import { TestCluster } from '#test/support/test-cluster'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
@@ -47,10 +47,61 @@ it('does not answer a repeated commit with a conflict when the record of the fir
   }
   expect(await refusal()).toEqual([Errno.EILLEGAL_PARAMTETERS, undefined])
 
-  // A reader that met one of its locks long ago finds no record either, and writes a rollback.
+  // A late rollback finds no record either, and writes its own.
   const { context, startTs, keys } = request
   await cluster.run(store.unary(StoreService.method.txnBatchRollback, { context, startTs, keys }))
   expect(await refusal()).toEqual([Errno.EILLEGAL_PARAMTETERS, undefined])
+})
+
+/** Commits a transaction, and waits until its record is removed. */
+async function forgottenCommit() {
+  const cluster = await TestCluster.start({ coordinators: 1, stores: 1 }, { keepVersionsMs: 10_000 })
+  const { client, simulated } = cluster
+  await cluster.run(client.regions.create({ name: 'accounts', range }))
+  const write = () => client.transactions.run((each) => each.put(key, bytes('1')).then(() => each.startTs))
+  const startTs = await cluster.run(write())
+  const keptTs = await cluster.run(write())
+  await cluster.until(async () => (await client.transactionalReads.versions(key)).writes.length === 1)
+  const [region] = await cluster.run(client.regions.scan(range))
+  const store = simulated.createChannels().to(region!.voters[0]!)
+  return { cluster, store, context: requestContextOf(region!), startTs, keptTs }
+}
+
+it('does not report a committed transaction as rolled back or missing when its record is removed', async () => {
+  const { cluster, store, context, startTs, keptTs } = await forgottenCommit()
+  const { txnBatchRollback, txnCheckSecondaryLocks, txnCheckTxnStatus } = StoreService.method
+  const check = async (lockTs: bigint) => {
+    const status = { context, primaryKey: key, lockTs, callerStartTs: keptTs, currentTs: keptTs }
+    const responses = [
+      await store.unary(txnCheckTxnStatus, status),
+      await store.unary(txnCheckTxnStatus, { ...status, rollbackIfNotExist: true }),
+      await store.unary(txnCheckSecondaryLocks, { context, startTs: lockTs, keys: [key] }),
+    ]
+    return responses.map(({ error, commitTs }) => error?.errmsg ?? commitTs > 0n)
+  }
+  const refusals = Array(3).fill(expect.stringContaining('no longer knows whether'))
+  expect(await cluster.run(check(startTs))).toEqual(refusals)
+  await cluster.run(store.unary(txnBatchRollback, { context, startTs, keys: [key] }))
+  expect(await cluster.run(check(startTs))).toEqual(refusals)
+  expect(await cluster.run(check(keptTs))).toEqual([true, true, true])
+})
+
+const lateKey = bytes('xlatecomers/Ben')
+
+it.each([
+  ['primary', { primaryLock: key }],
+  ['secondary', { primaryLock: lateKey, useAsyncCommit: true, secondaries: [key] }],
+])('rolls back a late lock although the records of its %s key are removed', async (_name, lock) => {
+  const { cluster, store, startTs } = await forgottenCommit()
+  const { client } = cluster
+  const lateRange = { start: bytes('xlatecomers/'), end: bytes('xlatecomers0') }
+  await cluster.run(client.regions.create({ name: 'late', range: lateRange }))
+  const [region] = await cluster.run(client.regions.scan(lateRange))
+  const mutations = [{ op: Op.Put, key: lateKey, value: bytes('1') }]
+  const request = { context: requestContextOf(region!), mutations, startTs, lockTtl: 1n, txnSize: 2n, ...lock }
+  const { error, txnResult } = await cluster.run(store.unary(StoreService.method.txnPrewrite, request))
+  expect([error, txnResult]).toEqual([undefined, []])
+  expect(await cluster.run(client.transactions.run((transaction) => transaction.get(lateKey)))).toBeUndefined()
 })
 
 it('refuses to remove records on a store that does not lead the region', async () => {
