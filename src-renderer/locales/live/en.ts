@@ -64,6 +64,7 @@ export const en = {
   seeHistory: 'Show history',
   changeDone: 'Done in {time}.',
   sendsInTurn: '{node} sends the entry to {followers}, then to {later}',
+  notWritten: 'Nothing was written, because the row was not as the request expected.',
   written: 'Written in {time}.',
   writeDone: 'Written in {time}. The row is on {stores}.',
   readDone: 'Read in {time}: {value}',

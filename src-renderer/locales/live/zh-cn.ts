@@ -65,6 +65,7 @@ export const zhCN: Texts<typeof en> = {
   seeHistory: '查看历史',
   changeDone: '更改完成，用时 {time}。',
   sendsInTurn: '{node} 先把日志条目发给 {followers}，再发给 {later}',
+  notWritten: '没有写入任何数据，因为该行与请求所预期的不一致。',
   written: '写入完成，用时 {time}。',
   writeDone: '写入完成，用时 {time}。数据在 {stores} 上。',
   readDone: '读取完成，用时 {time}：{value}',

@@ -26,6 +26,16 @@ export function parseReadResult(result: StageDatum | undefined): ReadResult | un
   return { value: value ?? kvs.map((pair) => pair.value ?? '').join(', '), bytes }
 }
 
+/** Whether the response to a conditional write says that its condition was false for every row. */
+export function hasWrittenNothing({ summary, stages }: Pick<RequestMoment, 'summary' | 'stages'>): boolean {
+  if (!/(?:PutIfAbsent|CompareAndSet)$/.test(summary.operation ?? '')) return false
+  const result = stages.findLast(({ stage }) => stage === 'client.result')?.before[0]
+  if (result?.json === undefined) return result?.length === 0
+  const response = JSON.parse(result.json) as { key_state?: boolean; key_states?: readonly unknown[] }
+  // A truncated list ends with a text.
+  return (response.key_states ?? [response.key_state ?? false]).every((state) => state === false)
+}
+
 interface RowRequest {
   readonly key?: string
   readonly kv?: { readonly key?: string; readonly value?: string }

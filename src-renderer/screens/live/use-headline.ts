@@ -5,7 +5,7 @@ import { stopCountOf, stopNumberOf } from '#database/tracing/common/inside-stops
 import { stepPositionOf } from '#database/tracing/common/request-phases'
 import { hasLostLeader, isRead } from '#database/tracing/common/request-steps'
 import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
-import { isDeletion, readResultOf, tracedKeyOf } from '#renderer/parts/diagram/traced-values'
+import { hasWrittenNothing, isDeletion, readResultOf, tracedKeyOf } from '#renderer/parts/diagram/traced-values'
 import { isRunningIn, leaderIn } from '#renderer/parts/diagram/use-diagram'
 import { useElectionReasons } from '#renderer/parts/diagram/use-election-reasons'
 import { useTracedRows } from '#renderer/parts/diagram/use-traced-rows'
@@ -101,6 +101,7 @@ export function useLiveHeadline(region: LiveRegion) {
     if (isReading) return readText(time, stages)
     if (changeText(summary.operation) !== '') return tableJob.doneText(request, time) ?? t('live.changeDone', { time })
     if (transactionOf(request) !== undefined) return t('live.transaction.done', { time })
+    if (hasWrittenNothing(request)) return t('live.notWritten')
     if (isDeletion(request)) return t('live.deleted', { time })
     // Name only the stores that have saved the entry, because a disconnected one gets it later.
     const runningStoreIds = runningIn(moment)

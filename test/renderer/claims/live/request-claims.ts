@@ -256,6 +256,9 @@ export const requestClaims = ofLive({
   'live.needs': ({ count, all }, { voters }) => all === voters.length && count === Math.floor(voters.length / 2) + 1,
 
   'live.written': took,
+  'live.notWritten': (_said, truth) =>
+    truth.isDone &&
+    Object.entries(lastCall(truth)?.rows ?? {}).every(([row, value]) => atAnswer(truth).read(row) !== value),
   'live.writeDone': (said, truth) =>
     took(said, truth) &&
     areSame(

@@ -1,7 +1,7 @@
 import { expect } from 'vitest'
 import type { LessonProgress } from '#tools/lessons/lesson'
 import type { Lesson } from '#tools/lessons/lesson-file'
-import { deleteRequest, toBase64 } from '#tools/stepping/common/composed-request'
+import { deleteRequest, replaceRequest, toBase64 } from '#tools/stepping/common/composed-request'
 import type { LivePage } from './live-page'
 import { tableScenes } from './table-scenes'
 import { bytesOf, LOOK_MS, User } from './user'
@@ -181,6 +181,14 @@ const scenesOfUser = {
     await user.createTable({ namespace: 'x' })
     await user.put('ada', 'blue', false)
     await user.send(deleteRequest(await user.key('ada')))
+    await user.stepTo()
+  },
+
+  async 'the result of a write whose row has changed'(user: User) {
+    await user.createTable()
+    await user.put('ada', 'blue', false)
+    await user.send(replaceRequest({ key: await user.key('ada'), expected: bytesOf('red'), value: bytesOf('red') }))
+    await user.do(user.page.client.tracing.continueAll.mutate())
     await user.stepTo()
   },
 

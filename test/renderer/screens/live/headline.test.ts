@@ -173,6 +173,21 @@ it('does not promise that a row in memory is still there', async () => {
   expect(headline.text.value).toBe('Written in 41.0 ms.')
 })
 
+it.each([
+  ['KvCompareAndSet', '{"ts":"5"}', /^Nothing was written/],
+  ['KvPutIfAbsent', undefined, /^Nothing was written/],
+  ['KvBatchPutIfAbsent', '{"key_states":[false,false]}', /^Nothing was written/],
+  ['KvBatchPutIfAbsent', '{"key_states":[false,true]}', /^Written/],
+  ['KvCompareAndSet', '{"key_state":true}', /^Written/],
+])('says whether %s has written if its response is %s', async (operation, json, expected) => {
+  ended(
+    { operation, state: 'done' },
+    { stages: [{ stage: 'client.result', before: [{ json, length: json?.length ?? 0 }], after: [] }] },
+  )
+  await settle()
+  expect(headline.text.value).toMatch(expected)
+})
+
 it('names only the stores that have a written row', async () => {
   answer(20_001)
   report(20_003, undefined, { savedIndex: 6 })
