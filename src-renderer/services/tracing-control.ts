@@ -7,6 +7,7 @@ import type {
   TraceRule,
 } from '#database/tracing/breakpoint'
 import type { OperationName } from '#database/tracing/common/stages'
+import type { ComposedRequest } from '#database/tracing/tracing-views'
 import { useApiClient } from './connection/api-client'
 
 /** A breakpoint before the server assigns its id. */
@@ -14,8 +15,13 @@ export type BreakpointDraft = Omit<Breakpoint, 'breakpointId'>
 
 /** The debugger's actions. They throw if the API call fails, and events report their effects. */
 export interface SteppingActions {
-  /** Starts a traced operation and returns its trace id without waiting. For `expiresAtMs`, see `ComposedRequest`. */
-  run(operation: OperationName, json: string, step: boolean | 'each', expiresAtMs?: number): Promise<string>
+  /** Starts a traced operation and returns its trace id without waiting. */
+  run(
+    operation: OperationName,
+    json: string,
+    step: boolean | 'each',
+    options?: Pick<ComposedRequest, 'expiresAtMs' | 'expected'>,
+  ): Promise<string>
   /** Resumes a paused operation for one step. */
   step(pauseId: string, kind: StepKind): Promise<void>
   /** Resumes a paused message with the user's choice, such as delivering or dropping it. */
@@ -33,8 +39,8 @@ export interface SteppingActions {
 export function useSteppingActions(): SteppingActions {
   const { tracing } = useApiClient()
   return {
-    run: async (operation, json, step, expiresAtMs) =>
-      (await tracing.run.mutate({ operation, json, step, expiresAtMs })).traceId,
+    run: async (operation, json, step, options) =>
+      (await tracing.run.mutate({ operation, json, step, ...options })).traceId,
     step: (pauseId, kind) => tracing.step.mutate({ pauseId, kind }),
     release: (pauseId, action) => tracing.release.mutate({ pauseId, action }),
     pause: () => tracing.pause.mutate(),

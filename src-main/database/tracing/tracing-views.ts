@@ -76,6 +76,8 @@ export interface ComposedRequest {
   readonly json: string
   /** The wall time at which the values of a write with a `ttl` expire, however long the write is paused. */
   readonly expiresAtMs?: number | undefined
+  /** The value that the first row must still have. Only a `Transaction` can ensure that, so other writes are refused. */
+  readonly expected?: Uint8Array | undefined
 }
 
 /** An update of a trace, with its new or changed stages. */

@@ -1,7 +1,11 @@
 import { create } from '@bufbuild/protobuf'
+import { areSameBytes } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
+import type { ClusterClient } from '#database/client/cluster-client'
 import { parseRequest } from '#database/client/composed-call'
 import type { Transaction } from '#database/client/transactions/transaction'
+import { conflictError } from '#database/client/transactions/transaction-errors'
+import { formatStoreKey } from '#database/model/keys/store-key'
 import type { ComposedRequest } from '#database/tracing/tracing-views'
 import { text } from '#locales/tools/text'
 import {
@@ -20,7 +24,11 @@ import type { ComposedOperation } from './composed-operation'
  * @returns undefined for other operations
  * @throws SandboxError INVALID_ARGUMENT
  */
-export function parseComposedTransaction({ operation, json }: ComposedRequest): ComposedOperation | undefined {
+export function parseComposedTransaction({
+  operation,
+  json,
+  expected,
+}: ComposedRequest): ComposedOperation | undefined {
   if (operation === 'TxnGet') {
     const { key } = parseRequest(TxnGetRequestSchema, json)
     return {
@@ -35,17 +43,28 @@ export function parseComposedTransaction({ operation, json }: ComposedRequest): 
   if (operation !== 'Transaction') return undefined
   const { mutations } = parseRequest(TxnPrewriteRequestSchema, json)
   for (const { key } of mutations) requireKey(key)
+  const firstKey = requireKey(mutations[0]?.key)
   return {
-    firstKey: requireKey(mutations[0]?.key),
+    firstKey,
     responseSchema: TxnCommitResponseSchema,
     run: async (client, observer) => {
       const write = async (transaction: Transaction) => {
+        // Each attempt compares again. A commit after this read conflicts with the attempt, which has already begun.
+        if (expected !== undefined && !(await hasValue(client, firstKey, expected))) return false
         for (const mutation of mutations) await applyMutation(transaction, mutation)
+        return true
       }
-      await client.transactions.run(write, { observer, mayCommitEarly: false })
+      const isWritten = await client.transactions.run(write, { observer, mayCommitEarly: false })
+      if (!isWritten) throw conflictError(firstKey, text('requestErrors.keyChanged', { key: formatStoreKey(firstKey) }))
       return create(TxnCommitResponseSchema)
     },
   }
+}
+
+/** Compares a row in a transaction of its own, so that the user steps only through the write. */
+async function hasValue(client: ClusterClient, key: Uint8Array, expected: Uint8Array): Promise<boolean> {
+  const value = await client.transactions.run((transaction) => transaction.get(key))
+  return value !== undefined && areSameBytes(value, expected)
 }
 
 function applyMutation(transaction: Transaction, { op, key, value }: Mutation): Promise<void> {

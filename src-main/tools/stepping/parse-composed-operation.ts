@@ -1,6 +1,8 @@
 import { noBytes } from '#base/bytes/bytes'
+import { SandboxError } from '#base/errors/sandbox-error'
 import { parseComposedCall } from '#database/client/composed-call'
 import type { ComposedRequest } from '#database/tracing/tracing-views'
+import { text } from '#locales/tools/text'
 import type { ComposedOperation } from './composed-operation'
 import { parseComposedTransaction } from './composed-transaction'
 
@@ -11,6 +13,7 @@ import { parseComposedTransaction } from './composed-transaction'
 export function parseComposedOperation(request: ComposedRequest): ComposedOperation {
   const transaction = parseComposedTransaction(request)
   if (transaction !== undefined) return transaction
+  if (request.expected !== undefined) throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.cannotCompare'))
   const call = parseComposedCall(request.operation, request.json)
   return {
     firstKey: call.keys[0] ?? noBytes,

@@ -24,8 +24,8 @@ export function useStepRequests() {
   }
 
   /**
-   * Starts a traced `keyspace.compareAndSet`, or returns undefined if the current value is not `expected`. Where the
-   * protocol allows it, the store compares again, because the value may change during a pause.
+   * Starts a traced `keyspace.compareAndSet`, or returns undefined if the current value is not `expected`. The request
+   * compares again, because the value may change during a pause.
    */
   async function replace(
     input: KeyInput,
@@ -41,7 +41,7 @@ export function useStepRequests() {
     const expiryMs = expiresAtMs ?? (keepsExpiry ? await keyspace.expiry.query({ key: input }) : null) ?? undefined
     const remainingMs = expiryMs === undefined ? undefined : Math.max(1, Math.round(expiryMs - nowMs.value))
     const request = replaceRequest({ key: key.bytes, value, expected, timeToLiveMs: timeToLiveMs ?? remainingMs })
-    return actions.run(request.operation, request.json, 'each', expiryMs)
+    return actions.run(request.operation, request.json, 'each', { expiresAtMs: expiryMs, expected: request.expected })
   }
 
   function get(key: Uint8Array): Promise<string> {

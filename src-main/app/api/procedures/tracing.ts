@@ -6,7 +6,7 @@ import { findConditionError } from '#database/tracing/condition'
 import { MAX_TRANSFER_AMOUNT } from '#tools/stepping/common/amount'
 import { traceForPage, tracingStateForPage, wholeStageForPage } from '../stage-shape'
 import { procedure, router } from '../trpc'
-import { id, keyBytes, traceId } from './inputs'
+import { bytesUpTo, id, keyBytes, traceId } from './inputs'
 
 /** The maximum length of a request's JSON, which is enough for the protocol's largest value in base64. */
 const MAX_REQUEST_LENGTH = 12 * 1024 * 1024
@@ -86,6 +86,7 @@ export const tracingRouter = router({
         operation,
         json: z.string().max(MAX_REQUEST_LENGTH),
         expiresAtMs: z.int().min(1).optional(),
+        expected: bytesUpTo(MAX_REQUEST_LENGTH).optional(),
         step: z.union([z.boolean(), z.literal('each')]),
       }),
     )

@@ -75,6 +75,8 @@ export const en = {
   rowLocked: 'Another transaction has locked the row.',
   keyLocked: 'The key {key} is locked by a transaction.',
   rolledBack: 'Another client has rolled back the transaction, because it took too long.',
+  cannotCompare:
+    'A write of an empty value cannot be watched here, because it would overwrite changes that others make during a pause. Save the row without watching, or enter a value.',
   keyChanged: 'Another transaction has changed the key {key}.',
   keyExists: 'The key {key} exists already.',
   nothingWritten: 'Nothing was written.',

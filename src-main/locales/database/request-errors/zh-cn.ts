@@ -69,6 +69,7 @@ export const zhCN: Texts<typeof en> = {
   rowLocked: '另一个事务锁定了该行。',
   keyLocked: 'key {key} 被一个事务锁定。',
   rolledBack: '该事务耗时过长，已被另一个客户端回滚。',
+  cannotCompare: '这里无法观察空值的写入，因为它会覆盖其他客户端在暂停期间所做的更改。请直接保存该行，或输入一个值。',
   keyChanged: '另一个事务更改了 key {key}。',
   keyExists: 'key {key} 已存在。',
   nothingWritten: '没有写入任何数据。',

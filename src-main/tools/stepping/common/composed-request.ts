@@ -27,15 +27,22 @@ export function putRequest(parts: Omit<RequestParts, 'expected'>) {
 
 /**
  * Builds the request that writes a row only if its value is still `expected`, or only if it is absent when `expected`
- * is undefined. For transactional tables and empty values, the write is unconditional.
+ * is undefined.
  */
-export function replaceRequest(parts: RequestParts) {
+export function replaceRequest(parts: RequestParts): {
+  readonly operation: OperationName
+  readonly json: string
+  readonly expected?: Uint8Array
+} {
   const { key, value, expected } = parts
-  if (isTransactionalKey(key)) return putRequest(parts)
-  // In DingoDB's protocol, an empty value means none, so it cannot be compared.
-  const isComparable = expected !== undefined && expected.length > 0 && value.length > 0
-  const operation = expected === undefined ? 'KvPutIfAbsent' : isComparable ? 'KvCompareAndSet' : 'KvPut'
-  return { operation, json: requestJson(operation, parts) } as const
+  if (isTransactionalKey(key) && expected === undefined) {
+    const mutations = [{ op: 'PutIfAbsent', key: toBase64(key), value: toBase64(value) }]
+    return { operation: 'Transaction', json: JSON.stringify({ mutations }) }
+  }
+  if (expected === undefined) return { operation: 'KvPutIfAbsent', json: requestJson('KvPutIfAbsent', parts) }
+  // In DingoDB's protocol, compare-and-set with an empty value deletes the row.
+  if (isTransactionalKey(key) || value.length === 0) return { ...putRequest(parts), expected }
+  return { operation: 'KvCompareAndSet', json: requestJson('KvCompareAndSet', parts) }
 }
 
 /** Builds the request that reads one row. */
