@@ -2,11 +2,11 @@
 // right checksums. So a node verifies the table files itself. The format is in LevelDB's doc/table_format.md.
 
 import { BinaryReader } from '@bufbuild/protobuf/wire'
+import { snappyUncompress } from 'hysnappy'
 import { concatBytes, keyAfter, noBytes, type KeyValue } from '#base/bytes/bytes'
 import { crc32c } from '#base/bytes/crc32c'
 import type { KeyRange } from '#database/model/key-range'
 import { maskedCrc } from './log-file'
-import { decompressSnappy } from './snappy'
 
 const FOOTER_BYTES = 48
 const MAGIC = 0xdb4775248b80fb57n
@@ -101,7 +101,8 @@ function readHandle(reader: BinaryReader): Block {
 
 /** Decodes an intact block (table/block_builder.cc). Its entries are followed by restart points and their count. */
 function readEntries(file: Uint8Array, { start, end }: Block): readonly KeyValue[] {
-  const bytes = file[end] === 0 ? file.subarray(start, end) : decompressSnappy(file.subarray(start, end))
+  const stored = file.subarray(start, end)
+  const bytes = file[end] === 0 ? stored : snappyUncompress(stored, new BinaryReader(stored).uint32())
   const restartCount = viewOf(bytes).getUint32(bytes.length - 4, true)
   if (restartCount === 0) return []
   const reader = new BinaryReader(bytes.subarray(0, -4 * (restartCount + 1)))
