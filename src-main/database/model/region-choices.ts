@@ -5,7 +5,14 @@ export type IndexConcern = (typeof indexConcerns)[number]
 export const isIndexConcern = (kind: string): kind is IndexConcern => indexConcerns.some((each) => each === kind)
 
 /** The problems that a region can have, the most serious first. */
-export const regionConcerns = ['no-leader', ...indexConcerns, 'degraded', 'replication-lag', 'other-epoch'] as const
+export const regionConcerns = [
+  'no-leader',
+  ...indexConcerns,
+  'degraded',
+  'under-replicated',
+  'replication-lag',
+  'other-epoch',
+] as const
 export type RegionConcern = (typeof regionConcerns)[number]
 
 /** Returns a count of 0 regions for each problem. */
@@ -17,6 +24,7 @@ export const emptyConcernCounts = (): Record<RegionConcern, number> => ({
   degraded: 0,
   'replication-lag': 0,
   'other-epoch': 0,
+  'under-replicated': 0,
 })
 
 export const regionSortFields = [
@@ -38,4 +46,11 @@ export const regionGroupings = ['none', 'table', 'leader'] as const
 export type RegionGrouping = (typeof regionGroupings)[number]
 
 /** The states that a region's square in the overview can show. {@link regionConcerns} ranks them. */
-export const regionSquareStates = ['healthy', 'degraded', 'no-leader', ...indexConcerns, 'replication-lag'] as const
+export const regionSquareStates = [
+  'healthy',
+  'degraded',
+  'no-leader',
+  ...indexConcerns,
+  'replication-lag',
+  'under-replicated',
+] as const

@@ -177,6 +177,13 @@ export const problemsZhCN = {
     effect: '其余副本继续工作，但再有故障，该 Region 就可能不可用。',
     advice: '请启动或唤醒没有应答的 Store，或恢复它的网络。',
   },
+  'under-replicated': {
+    label: '副本不足',
+    title: '{count} 个 Region 的副本数少于表的要求',
+    effect: '更少的故障就会使这些 Region 不可用或丢失数据。',
+    advice:
+      '请在还没有该 Region 的 Store 上添加副本：“dingo-sandbox region move {region} --to STORE”。如果没有这样的 Store，请先添加一个。',
+  },
   deadlock: {
     title: '{count} 个事务陷入死锁',
     effect: '它们互相等待，直到其中一个超时。',

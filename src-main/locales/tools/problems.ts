@@ -267,6 +267,14 @@ const en = {
     effect: 'The other replicas continue. Another failure can stop them.',
     advice: 'Start or resume each store that does not answer, or repair its network.',
   },
+  'under-replicated': {
+    label: 'too few replicas',
+    title:
+      '{count} region has fewer replicas than its table asks for | {count} regions have fewer replicas than their tables ask for',
+    effect: 'Fewer failures are enough to stop such a region, or to lose its rows.',
+    advice:
+      'Add a replica on a store that has none of this region: "dingo-sandbox region move {region} --to STORE". If there is no such store, add one first.',
+  },
   deadlock: {
     title: '{count} transaction is in a deadlock | {count} transactions are in a deadlock',
     effect: 'They wait for each other, until one of them reaches its time limit.',

@@ -336,6 +336,7 @@ export const en = {
 
   structure: {
     partitionCount: '{count} partition | {count} partitions',
+    wantedReplicas: '{replicas} ({wanted} wanted)',
     replicaCount: '{count} replica | {count} replicas',
     partitions: 'Partitions',
     partition: 'Partition',

@@ -329,6 +329,7 @@ export const zhCN: Texts<typeof en> = {
 
   structure: {
     partitionCount: '{count} 个分区',
+    wantedReplicas: '{replicas}（要求 {wanted} 个）',
     replicaCount: '{count} 个副本',
     partitions: '分区',
     partition: '分区',

@@ -117,6 +117,7 @@ export const en = {
     differs: 'replicas differ',
     region: {
       healthy: 'Region {region} in {table}',
+      'under-replicated': 'Region {region} in {table}: too few replicas',
       degraded: 'Region {region} in {table}: a replica does not answer',
       'replication-lag': 'Region {region} in {table}: a replica is far behind',
       differs: 'Region {region} in {table}: {problems}',
@@ -124,6 +125,7 @@ export const en = {
     },
     regions: {
       healthy: '{count} regions in {table}',
+      'under-replicated': '{count} regions in {table}: region {region} has too few replicas',
       degraded: '{count} regions in {table}: a replica of region {region} does not answer',
       'replication-lag': '{count} regions in {table}: a replica of region {region} is far behind',
       differs: '{count} regions in {table}; region {region}: {problems}',

@@ -116,6 +116,7 @@ export const zhCN: Texts<typeof en> = {
     region: {
       'replication-lag': '{table} 的 Region {region}：有副本落后很多',
       healthy: '{table} 的 Region {region}',
+      'under-replicated': '{table} 的 Region {region}：副本不足',
       degraded: '{table} 的 Region {region}：有副本没有应答',
       differs: '{table} 的 Region {region}：{problems}',
       'no-leader': '{table} 的 Region {region}：没有 leader',
@@ -123,6 +124,7 @@ export const zhCN: Texts<typeof en> = {
     regions: {
       'replication-lag': '{table} 的 {count} 个 Region：Region {region} 有副本落后很多',
       healthy: '{table} 的 {count} 个 Region',
+      'under-replicated': '{table} 的 {count} 个 Region：Region {region} 副本不足',
       degraded: '{table} 的 {count} 个 Region：Region {region} 有副本没有应答',
       differs: '{table} 的 {count} 个 Region；Region {region}：{problems}',
       'no-leader': '{table} 的 {count} 个 Region：Region {region} 没有 leader',

@@ -54,7 +54,7 @@ export function useProblemMessages() {
       route: t(session.isSaved ? 'problem.place.routeOfSaved' : 'problem.place.route'),
       locks: t('problem.place.locks'),
       drop: t('problem.place.drop'),
-      region: place.regionId ?? (isIndexConcern(kind) ? 'REGION' : ''),
+      region: place.regionId ?? (isIndexConcern(kind) || kind === 'under-replicated' ? 'REGION' : ''),
       store: place.storeId ?? '',
     })
   }

@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
+import { useActualReplicas } from '#renderer/parts/tables/replica-count'
 import { formatCount } from '#renderer/ui/format'
 import JsonView from '#renderer/ui/values/JsonView.vue'
 import type { TableDetail } from '#tools/inspection/tables/table-view-types'
@@ -12,6 +13,7 @@ import PartitionGrid from './PartitionGrid.vue'
 const { detail } = defineProps<{ detail: TableDetail }>()
 
 const { t, locale } = useI18n()
+const actualReplicas = useActualReplicas()
 const hasKeys = computed(() => detail.table.rowFormat !== 'vectors' && detail.table.rowFormat !== 'documents')
 const engineLabel = computed(() => {
   const { engine: name } = detail.table
@@ -21,7 +23,7 @@ const summaryParts = computed(() => {
   const { schema, tableId, partitions, replicas } = detail.table
   return [
     t('data.structure.partitionCount', { count: formatCount(partitions, locale.value) }, partitions),
-    t('data.structure.replicaCount', { count: replicas }, replicas),
+    actualReplicas(detail) ?? t('data.structure.replicaCount', { count: replicas }, replicas),
     engineLabel.value,
     `${schema} ${tableId}`,
   ]

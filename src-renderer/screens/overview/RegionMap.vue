@@ -18,7 +18,7 @@ const { regions, storeId } = defineProps<{
 }>()
 
 /** The states of a square, the worst last. */
-const mapStates = ['healthy', 'replication-lag', 'degraded', 'differs', 'no-leader'] as const
+const mapStates = ['healthy', 'replication-lag', 'under-replicated', 'degraded', 'differs', 'no-leader'] as const
 type MapState = (typeof mapStates)[number]
 
 /** The size of a square, as a share of the pitch. The rest separates the squares. */
@@ -113,9 +113,9 @@ const legend = computed(() => {
       : t('overview.replicas', { count: regions.replicas }, regions.replicas)
   return [
     { state: 'healthy', text: healthyText },
-    ...(states.value.includes('replication-lag')
-      ? [{ state: 'replication-lag', text: t('problem.replication-lag.label') }]
-      : []),
+    ...(['replication-lag', 'under-replicated'] as const)
+      .filter((state) => states.value.includes(state))
+      .map((state) => ({ state, text: t(`problem.${state}.label`) })),
     ...(states.value.includes('degraded') ? [{ state: 'degraded', text: degradedText.value }] : []),
     ...(states.value.includes('differs') ? [{ state: 'differs', text: differsText.value }] : []),
     ...(states.value.includes('no-leader') ? [{ state: 'no-leader', text: t('overview.map.noLeader') }] : []),
@@ -172,14 +172,16 @@ function draw(): void {
   context.setTransform(scale, 0, 0, scale, 0, 0)
   context.clearRect(0, 0, pxWide, pxHigh)
   const accent = resolveColour('--color-accent')
-  const styles = [
-    [resolveColour('--color-term-1'), 1],
-    [accent, 0.3],
-    [accent, 0.5],
-    [resolveColour('--color-alarm'), 0.35],
-    [resolveColour('--color-alarm'), 0.8],
-  ] as const
-  for (const [state, [fill, alpha]] of styles.entries()) {
+  const styles: Record<MapState, readonly [fill: string, alpha: number]> = {
+    healthy: [resolveColour('--color-term-1'), 1],
+    'replication-lag': [accent, 0.3],
+    'under-replicated': [accent, 0.5],
+    degraded: [accent, 0.5],
+    differs: [resolveColour('--color-alarm'), 0.35],
+    'no-leader': [resolveColour('--color-alarm'), 0.8],
+  }
+  for (const [state, name] of mapStates.entries()) {
+    const [fill, alpha] = styles[name]
     context.fillStyle = fill
     context.globalAlpha = alpha
     fillSquares(context, 2 * state, SQUARE_SHARE)
@@ -328,6 +330,7 @@ figcaption i {
   background: color-mix(in srgb, var(--color-accent) 30%, var(--color-canvas));
 }
 
+.under-replicated,
 .degraded {
   background: color-mix(in srgb, var(--color-accent) 50%, var(--color-canvas));
 }

@@ -1,6 +1,7 @@
 import { useI18n } from 'vue-i18n'
 import type { ClusterNodeInfo } from '#database/cluster/cluster-events'
 import { formatEpoch } from '#database/model/epoch'
+import { useActualReplicas } from '#renderer/parts/tables/replica-count'
 import type { Entity } from '#renderer/services/entity'
 import { useHeartbeatAge } from '#renderer/services/heartbeat-age'
 import { useIndexMessages } from '#renderer/services/messages/index-messages'
@@ -14,6 +15,7 @@ type DataOf<Kind extends InspectorData['kind']> = Extract<InspectorData, { kind:
 /** Returns a function that lists an entity's fields for the inspector. DingoDB's field names are not translated. */
 export function useInspectorFields() {
   const { t, locale } = useI18n()
+  const actualReplicas = useActualReplicas()
   const heartbeatAge = useHeartbeatAge()
   const reportedStats = useReportedStats()
   const indexMessages = useIndexMessages()
@@ -120,7 +122,7 @@ export function useInspectorFields() {
       exact(t('inspector.columns'), count(detail.columns.length)),
       exact(t('inspector.keyColumns'), keyColumns(detail)),
       exact(t('inspector.partitions'), count(detail.partitions.length)),
-      exact(t('inspector.copies'), count(table.replicas)),
+      exact(t('inspector.copies'), actualReplicas(detail) ?? count(table.replicas)),
       exact('engine', table.engine),
       { term: t('inspector.itsRegions'), entities: regionIds.map((regionId) => ({ kind: 'region', regionId })) },
       exact(t('inspector.size'), reportedStats.bytes(detail.sizeBytes)),

@@ -91,6 +91,7 @@ export function someOverview(tiles: readonly RegionTile[]): ClusterOverview {
       degraded: 0,
       'replication-lag': 0,
       'other-epoch': 0,
+      'under-replicated': 0,
       'index-failed': 0,
       'index-not-ready': 0,
       'index-incomplete': 0,

@@ -47,6 +47,7 @@ describe('inspection of a cluster', () => {
       degraded: 0,
       'replication-lag': 0,
       'other-epoch': 0,
+      'under-replicated': 0,
       'index-failed': 0,
       'index-not-ready': 0,
       'index-incomplete': 0,

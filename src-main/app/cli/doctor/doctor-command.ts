@@ -12,7 +12,7 @@ import { nodeCountText } from '../output/format'
 /** The `doctor` command, which examines a cluster and suggests a fix for each problem. */
 export const doctorCommand: Command = {
   details: `Checks whether all nodes answer or report faults, and whether the cluster accepts writes, hands out timestamps and collects garbage.
-Compares what the coordinators and the stores say about every region. Also finds jobs that keep failing or do not end,
+Compares what the coordinators and the stores say about every region. Also finds regions with too few replicas, jobs that keep failing or do not end,
 deadlocks, and transactions that have locked rows for more than ten minutes, in the first 1,000 regions. Changes nothing.
 Asks DingoDB's index nodes whether their vector indexes are ready, and have all stored vectors. For that, each counts
 the keys of at most 200 regions, and stops after two million vectors.

@@ -26,6 +26,7 @@ const keylessPatterns: Partial<Record<DoctorFinding['problem'], RegExp>> = {
   'coordinator-not-reached': WHOLE_LINE,
   'versions-differ': WHOLE_LINE,
   degraded: WHOLE_LINE,
+  'under-replicated': WHOLE_LINE,
   'region-on-no-store': WHOLE_LINE,
   'no-leader': WHOLE_LINE,
   'unknown-region': WHOLE_LINE,

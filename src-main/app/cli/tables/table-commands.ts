@@ -22,6 +22,7 @@ import {
   tableWaitOptions,
 } from './new-table'
 import { distributionCells, distributionJson, noteMissingRegions, readTableRanges, storeNameAt } from './table-regions'
+import { actualReplicasIn, readActualReplicas, replicasText } from './table-replicas'
 import { textOrderNote } from './table-rows'
 import { indexSummary, readVectorTable, vectorTableJson, vectorTableText } from './vector-tables'
 
@@ -103,7 +104,7 @@ const listCommand: Command = {
   options: [{ ...schemaOption, help: 'only tables of this schema' }, ...clusterOptions],
   async run(options, context) {
     options.expectPositionals()
-    return withClient(context, options, 'reads', async (_client, { reader }) => {
+    return withClient(context, options, 'reads', async (client, { reader }) => {
       const catalogue = await reader.catalogue()
       const schema = options.text('schema')
       if (schema !== undefined && !catalogue.schemas.some(({ name }) => name === schema)) {
@@ -120,17 +121,19 @@ const listCommand: Command = {
         const entries = pluralize(unreadableEntries, 'entry', 'entries')
         context.output.note(`${entries} in the SQL layer's list of tables could not be read.`)
       }
+      const actualOf = await readActualReplicas(client, context)
+      const replicasCell = (tableId: number, wanted: number) => replicasText(wanted, actualOf(tableId, wanted))
       const rows = tables.map((table) => [
         String(table.tableId),
         table.schema,
         table.name,
         String(table.definition.tablePartition?.partitions.length ?? 0),
-        String(table.definition.replica),
+        replicasCell(table.tableId, table.definition.replica),
         ...(table.isDocumentIndex === true ? ['document index'] : []),
       ])
       const vectorTables = catalogue.vectorTables.filter((table) => schema === undefined || table.schema === schema)
       for (const table of vectorTables) {
-        const counts = [table.partitions.length, table.replicas].map(String)
+        const counts = [String(table.partitions.length), replicasCell(table.indexId, table.replicas)]
         rows.push([String(table.indexId), table.schema, table.name, ...counts, indexSummary(table.index)])
       }
       const lastHeading = tables.some(({ isDocumentIndex }) => isDocumentIndex) ? 'INDEX' : 'VECTORS'
@@ -143,7 +146,10 @@ const listCommand: Command = {
         ...(vectorTables.length > 0 || lastHeading === 'INDEX' ? [lastHeading] : []),
       ]
       const json = {
-        tables: [...tables.map((table) => tableJson(table)), ...vectorTables.map((table) => vectorTableJson(table))],
+        tables: [
+          ...tables.map((table) => tableJson(table)),
+          ...vectorTables.map((table) => vectorTableJson(table)),
+        ].map((table) => ({ ...table, actualReplicas: actualOf(Number(table.id), table.replicas) })),
       }
       return printResult(context, options, json, () => textTable(headings, rows))
     })
@@ -238,7 +244,9 @@ function tableJson(table: DefinedTable, regions?: readonly RangeDistribution[]) 
       name: partition.name,
       range: rangeJson(partition.range && keyRangeOf(partition.range)),
     })),
-    ...(regions === undefined ? {} : { regions: regions.map(distributionJson) }),
+    ...(regions === undefined
+      ? {}
+      : { regions: regions.map(distributionJson), actualReplicas: actualReplicasIn(definition.replica, regions) }),
   }
 }
 
@@ -270,7 +278,7 @@ function tableText(
     ...rangeTexts(region.range && keyRangeOf(region.range), catalogue),
   ])
   return [
-    `${printableLine(fullName(table))} (${table.tableId}), ${pluralize(definition.replica, 'replica')}, partitioned by ${strategyName(table) ?? 'an unknown rule'}`,
+    `${printableLine(fullName(table))} (${table.tableId}), ${replicasText(definition.replica, actualReplicasIn(definition.replica, regions), 'replica')}, partitioned by ${strategyName(table) ?? 'an unknown rule'}`,
     '',
     table.isDocumentIndex === true ? 'This is a document index.' : columnsText,
     '',

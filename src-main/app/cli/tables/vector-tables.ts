@@ -1,4 +1,3 @@
-// The parts of the table commands for vector tables.
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import type { VectorTable, VectorTableDescription } from '#database/client/cluster-client'
@@ -19,6 +18,8 @@ import { refuseForVectors } from '../rows/vector-rows'
 import { readName, readReplicas } from './creation-options'
 import { fullName } from './find-table'
 import { distributionCells, distributionJson } from './table-regions'
+// The parts of the table commands for vector tables.
+import { actualReplicasIn, replicasText } from './table-replicas'
 
 const DISTANCE_METRICS = ['l2', 'inner-product', 'cosine', 'hamming'] as const
 
@@ -111,7 +112,9 @@ export function vectorTableJson(table: VectorTable, regions?: readonly RangeDist
       name: '',
       range: rangeJson(range),
     })),
-    ...(regions === undefined ? {} : { regions: regions.map(distributionJson) }),
+    ...(regions === undefined
+      ? {}
+      : { regions: regions.map(distributionJson), actualReplicas: actualReplicasIn(table.replicas, regions) }),
   }
 }
 
@@ -132,7 +135,7 @@ export function vectorTableText(
     return [...distributionCells(region, nameAt), String(start || 1n), last === VECTOR_ID_END - 1n ? '' : String(last)]
   })
   return [
-    `${printableLine(fullName(table))} (${table.indexId}), ${pluralize(table.replicas, 'replica')}, partitioned by range`,
+    `${printableLine(fullName(table))} (${table.indexId}), ${replicasText(table.replicas, actualReplicasIn(table.replicas, regions), 'replica')}, partitioned by range`,
     `Vectors: ${indexSummary(table.index)}${hnswDetails ?? ''}`,
     '',
     ...(columns.length === 0 ? [] : [textTable(['COLUMN', 'TYPE', ''], columns), '']),

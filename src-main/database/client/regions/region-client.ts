@@ -58,7 +58,7 @@ export interface CreateRegionOptions extends OperationOptions {
 const CREATE_TIMEOUT_MS = 30_000
 const CONSISTENCY_CHECK_TIMEOUT_MS = 60_000
 /** DingoDB's default number of replicas. */
-const DEFAULT_REPLICAS = 3
+export const DEFAULT_REPLICAS = 3
 
 /**
  * Lists, creates, splits, merges, moves and drops regions.

@@ -12,7 +12,7 @@ import { qualifiedTableNameOf } from '../comparison/compare-replicas'
 import type { ComparisonView } from '../comparison/comparison-view'
 import type { FoundProblem, NodeVersion } from '../health/common/verdict'
 import type { ClusterOverview, StoreView } from '../health/overview'
-import { votersOf, type ClusterFacts } from '../regions/region-facts'
+import { voterCountOf, votersOf, wantedReplicasOf, type ClusterFacts } from '../regions/region-facts'
 import {
   adviceForLeaderless,
   conditionFinding,
@@ -164,9 +164,15 @@ function regionLines(
     ({ entry, concerns }) => concerns.includes(problem.kind) || isFoundByComparison(entry.id),
   )
   // A damaged map can have the same id many times.
-  const tableNames = new Map(affected.map(({ entry }) => [entry.id, qualifiedTableNameOf(entry, known.maps.names)]))
-  return [...tableNames].flatMap(([regionId, tableName]): readonly RegionLine[] => {
-    const detail = `region ${regionId}${tableName ? ` (${tableName})` : ''}`
+  const entries = new Map(affected.map(({ entry }) => [entry.id, entry]))
+  return [...entries].flatMap(([regionId, entry]): readonly RegionLine[] => {
+    const { names } = known.maps
+    const tableName = qualifiedTableNameOf(entry, names)
+    const replicas =
+      problem.kind === 'under-replicated'
+        ? `: ${voterCountOf(entry)} of ${wantedReplicasOf(entry, names)} replicas`
+        : ''
+    const detail = `region ${regionId}${tableName ? ` (${tableName})` : ''}${replicas}`
     return linesByRegion.get(regionId) ?? [{ regionId, storeId: undefined, detail }]
   })
 }

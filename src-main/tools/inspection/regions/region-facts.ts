@@ -1,23 +1,24 @@
 import { compareBytes } from '#base/bytes/bytes'
 import type { Clock } from '#base/env'
 import { sortInSlices, forEachInSlices } from '#base/env/time/in-slices'
+import { DEFAULT_REPLICAS } from '#database/client/regions/region-client'
 import { formatLocation } from '#database/client/regions/region-route'
 import { isSameEpoch } from '#database/model/epoch'
 import { indexProblemOf, type IndexSummary } from '#database/model/index-summary'
 import type { MappedRegion } from '#database/model/mapped-region'
 import type { Peer } from '#database/model/peer'
-import type { Region } from '#database/model/region'
+import { usesRaft, type Region } from '#database/model/region'
 import { emptyConcernCounts, type RegionConcern } from '#database/model/region-choices'
 import type { Store } from '#database/model/store'
 import type { Voter } from '#locales/tools/problems'
 import type { ClusterMaps, ClusterReader } from '../cluster-reader'
 import { runningStoreIds } from '../health/read-stores'
 import type { LeaderStats } from '../metrics/report-reducer'
-import { labelOfTable } from '../tables/catalogue'
+import { labelOfTable, type Catalogue } from '../tables/catalogue'
 import { hasVectorIndex, mergeIndexSummaries, reportedIndex } from '../vectors/query-index-states'
 import { LAG_THRESHOLD_ENTRIES } from './common/region-metadata'
 import { type LeaderProbeResult, hasQuorum } from './probe-leaders'
-import { isPlanned, listedTableIdOf, ownTableIdOf } from './region-map'
+import { isIncomplete, isPlanned, listedTableIdOf, ownTableIdOf } from './region-map'
 import { lagOf, type ReplicaRaftStatus } from './replica-raft'
 
 /** The age below which a region raises no concerns: it normally still lacks a leader and some replicas. */
@@ -35,7 +36,7 @@ export interface RegionFacts extends MappedRegion, PeerStores {
   readonly stats: LeaderStats | undefined
   /** The state of the leader's index, only for a region with vectors in DingoDB. */
   readonly index?: IndexSummary | undefined
-  /** The region's health problems. A region younger than 10 seconds has none. */
+  /** The region's health problems. A region younger than 10 seconds can only be under-replicated. */
   readonly concerns: readonly RegionConcern[]
   /** Whether a user is changing the region step by step. */
   readonly isStepped?: boolean
@@ -132,6 +133,8 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, runningIds: ReadonlySe
     if ((lagOf(stats?.raft) ?? 0) >= LAG_THRESHOLD_ENTRIES) concerns.push('replication-lag')
     if (differsInEpoch(entry, maps)) concerns.push('other-epoch')
   }
+  if (!isStepped && voterCountOf(entry) < wantedReplicasOf(entry, maps.names) && !isIncomplete(entry))
+    concerns.push('under-replicated')
   return {
     entry,
     status,
@@ -145,6 +148,20 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, runningIds: ReadonlySe
     concerns: concerns.length === 0 ? NO_CONCERNS : concerns,
     ...(isStepped && { isStepped }),
   }
+}
+
+/** Counts a region's voting replicas. */
+export function voterCountOf({ peers }: Region): number {
+  return peers.length - storesOf(peers).learnerStoreIds.length
+}
+
+/** Returns the number of replicas that a region's table or index asks for, or 0 if no definition says so. */
+export function wantedReplicasOf(region: Region, names: Catalogue): number {
+  const table = names.table(ownTableIdOf(region))
+  if (table === undefined || table.source === 'regions' || !usesRaft(region)) return 0
+  if (table.definition.replica > 0) return table.definition.replica
+  // DingoDB's default can be configured. A region whose peers have never changed still has that number.
+  return region.epoch.confVersion > 1 ? DEFAULT_REPLICAS : 0
 }
 
 /**

@@ -30,6 +30,7 @@ const healthy: RemoteOverview = {
     degraded: 0,
     'replication-lag': 0,
     'other-epoch': 0,
+    'under-replicated': 0,
     'index-failed': 0,
     'index-not-ready': 0,
     'index-incomplete': 0,

@@ -149,6 +149,7 @@ describe('selectRegions', () => {
       degraded: 0,
       'replication-lag': 1,
       'other-epoch': 1,
+      'under-replicated': 0,
       'index-failed': 0,
       'index-not-ready': 0,
       'index-incomplete': 0,
