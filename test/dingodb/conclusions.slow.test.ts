@@ -43,6 +43,8 @@ const isDown = (...stores: readonly string[]) =>
 const losesReplicas =
   '7 regions have replicas that are down. The other replicas continue. Another failure can stop them.'
 const cannotWrite = '7 regions have no leader. Reads and writes of these keys fail.'
+/** Some calls were recorded only while the killed coordinator led, so the replay still redirects them there. */
+const incomplete = expect.stringMatching(/^3 checks are incomplete/) as string
 const coordinatorDown = expect.stringMatching(
   /^1 coordinator (does not answer|cannot be reached from here): 127\.0\.0\.1:47001/,
 ) as string
@@ -90,14 +92,14 @@ const states = [
     'coordinator-1, which',
     1_000,
     // The next leader answers after 4.4 s.
-    [coordinatorDown],
+    [coordinatorDown, incomplete],
     'All stores run, 0 of 13 regions without a leader, 0 with a replica down',
   ],
   [
     'leading-coordinator-killed',
     'coordinator-1, which',
     6_000,
-    [expect.stringMatching(/^1 coordinator does not answer: 127\.0\.0\.1:47001/) as string],
+    [expect.stringMatching(/^1 coordinator does not answer: 127\.0\.0\.1:47001/) as string, incomplete],
     'All stores run, 0 of 13 regions without a leader, 0 with a replica down',
   ],
   // While the new region is NEW, its start key is above its end key.

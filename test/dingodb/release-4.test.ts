@@ -85,7 +85,8 @@ async function replay(state: string, { hello = 'Hello-normal', safePoint = `${st
         })),
       }),
       GetRaftStatus: (request: { regionIds: bigint[] }) => ({
-        entries: asked(request).map((each) => ({ regionId: each.id, raftStatus: each.braftStatus })),
+        // A real store returns a status even for the regions whose report has none.
+        entries: asked(request).map((each) => ({ regionId: each.id, raftStatus: each.braftStatus ?? {} })),
       }),
     })
     await cluster.stop(store)

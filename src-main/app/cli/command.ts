@@ -205,7 +205,7 @@ export const exitStatus = {
   outcomeUnknown: 4,
   /** `doctor` or `region compare` has found problems in the cluster. */
   findings: 5,
-  /** A test of the user's engine has found no defect, but could not test all that it should. */
+  /** A check of a cluster or of the user's engine has found nothing, but could not check all that it should. */
   incomplete: 6,
   /** The status that shells report for a program ended by SIGINT. */
   interrupted: 130,

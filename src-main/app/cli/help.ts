@@ -91,7 +91,7 @@ ${documentationLine(pageOfCommand(command), programFolder)}`
 }
 
 const commonExitStatus =
-  '0 done, 1 failed, 2 wrong usage, 3 not found, 4 a write whose outcome is unknown, 5 problems found, 130 interrupted.'
+  '0 done, 1 failed, 2 wrong usage, 3 not found, 4 a write whose outcome is unknown, 5 problems found, 6 a check is incomplete, 130 interrupted.'
 
 /** Returns a line for each command with its summary, grouped by task. All groups have the same columns. */
 export const commandOverview = (listedCommands: readonly ListedCommand[]): string =>

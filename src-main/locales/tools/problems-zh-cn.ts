@@ -219,14 +219,9 @@ export const problemsZhCN = {
     effect: '可能漏掉了不属于任何 Region 的 key。',
     advice: '请确认保存此清单的 Store 可以访问。',
   },
-  'state-unknown': {
-    title: 'Coordinator 没有应答部分集群状态查询',
-    effect: '无法确定集群是否接受写入、分配时间戳、回收垃圾和完成任务。',
-    advice: '请等 Coordinator 不太繁忙时重试，并查看它们的日志。',
-  },
-  'answers-left-out': {
-    title: 'Store 报告的数据超出了本程序的读取上限',
-    effect: '缺少 Store 和 Region 的部分数据和问题。',
-    advice: '如果集群并没有这么大，请查看 Coordinator 和 Store 的日志。',
+  'not-checked': {
+    title: '{count} 项检查未完成',
+    effect: '集群可能还有未发现的问题。',
+    advice: '请等运行中的集群不太繁忙时重新检查。如果某个调用一直失败，请查看该节点的日志。',
   },
 }

@@ -21,8 +21,7 @@ export type NodeProblem =
   | 'versions-differ'
   | 'tables-unreadable'
   | 'regions-left-out'
-  | 'answers-left-out'
-  | 'state-unknown'
+  | 'not-checked'
   | 'deadlock'
   | 'old-locks'
   | 'locks-hold-gc'
@@ -318,16 +317,11 @@ const en = {
     effect: 'Keys without a region may have been missed.',
     advice: 'Make sure that the stores with this list can be reached.',
   },
-  'state-unknown': {
-    title: 'The coordinators did not answer some queries about the cluster',
-    effect:
-      'It is unknown whether the cluster accepts writes, hands out timestamps, collects garbage and finishes its jobs.',
-    advice: 'Try again when the coordinators are less busy, and check their logs.',
-  },
-  'answers-left-out': {
-    title: 'The stores report more than this program can read',
-    effect: 'Some figures and problems of stores and regions are missing.',
-    advice: 'If the cluster is not that large, check the logs of the coordinators and the stores.',
+  'not-checked': {
+    title: '{count} check is incomplete | {count} checks are incomplete',
+    effect: 'The cluster may have problems that were not found.',
+    advice:
+      'Examine the running cluster again when it is less busy. If a call keeps failing, check the log of that node.',
   },
 } satisfies ProblemCatalogue
 

@@ -93,8 +93,9 @@ export interface ClusterMaps {
   readonly outage?: CoordinatorOutage | undefined
 }
 
-/** The last reports of the stores, by id. If `tooLarge` is set, the remaining reports were not read. */
-type Reports = ReadonlyMap<number, StoreReport> & { readonly tooLarge?: SandboxError }
+/** The last reports of the stores, by id. If `tooLarge` is set, the remaining reports were not read; with `isPending`, none yet. */
+type Reports = ReadonlyMap<number, StoreReport> & { readonly tooLarge?: SandboxError; readonly isPending?: boolean }
+const PENDING_REPORTS: Reports = Object.assign(new Map<number, StoreReport>(), { isPending: true })
 
 interface Cached<Value> {
   readonly client: ClusterClient
@@ -313,6 +314,14 @@ export class ClusterReader {
     }
   }
 
+  /** Reads the reports of a large remote cluster, which {@link maps} lacks until then. */
+  async readPendingReports(): Promise<void> {
+    const client = this.client()
+    const { stores, regions, reports } = await this.maps()
+    if (reports.isPending === true)
+      await this.#addReportsToMaps(client, await this.#readReports(client, stores, regions))
+  }
+
   /**
    * Asks the stores again who leads and whether their indexes work, which costs much less than reading the maps. Call
    * it before judging health, because the maps of a large cluster can be a minute old. It reads new maps only if other
@@ -387,7 +396,7 @@ export class ClusterReader {
     const leaders =
       this.isRemote || mapped.some(lacksLeader) ? await this.askLeaders(client, stores, mapped) : undefined
     const regions = leaders === undefined ? mapped : withElectedLeaders(mapped, leaders)
-    const cacheEntry = this.#reportsCache?.client === client ? this.#reportsCache.value : new Map<number, StoreReport>()
+    const cacheEntry = this.#reportsCache?.client === client ? this.#reportsCache.value : PENDING_REPORTS
     const coordinatorReports = this.#isLarge(regions) ? cacheEntry : await this.#readReports(client, stores, regions)
     const reports = this.isRemote
       ? coordinatorReports
@@ -440,6 +449,7 @@ export class ClusterReader {
     return buildCatalogue([coordinatorTables, sql.list, unlistedTables], timeZone, {
       unreadableEntries: sql.versionedCatalogue?.catalogue.unreadableEntries ?? 0,
       sqlError: sql.error,
+      indexError: coordinatorTables.indexError,
     })
   }
 
@@ -455,6 +465,7 @@ export class ClusterReader {
       schemas: schemas.map(listedSchemaOf),
       tables: listedTables.map((table) => ({ ...table, source: 'coordinator', indexes: [] })),
       vectorTables: indexes?.vectorTables ?? [],
+      indexError: indexes?.error,
     }
     this.#coordinatorTables = { client, list }
     return list

@@ -29,8 +29,6 @@ export interface HistoryFacts {
   readonly lastAnswers: ReadonlyMap<number, LastResponse>
   /** The `host:port` of the last known leader of the coordinators, if it no longer responds. */
   readonly lostLeader: string | undefined
-  /** Whether `conditions` may be old or incomplete, because a call got no answer. */
-  readonly isStateUnknown?: boolean
 }
 
 /** The nodes that answer: coordinators by `host:port`, stores by id. */
@@ -72,7 +70,6 @@ export class OverviewHistory {
       conditions: this.#updateConditions(found, nowMs),
       lastAnswers: this.#updateStores(clusterFacts, checks, nowMs),
       lostLeader: this.#lostLeaderAddress,
-      isStateUnknown: found.isStateUnknown,
     }
   }
 

@@ -11,13 +11,41 @@ import { translateText } from '#renderer/services/messages/translate-text'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount, formatDateTime, formatList, formatTime } from '#renderer/ui/format'
-import { verdictOf, type FoundProblem } from '#tools/inspection/health/common/verdict'
+import {
+  describeUnfinishedCheck,
+  verdictOf,
+  type FoundProblem,
+  type Verdict,
+} from '#tools/inspection/health/common/verdict'
 import { useComparisonStore } from './comparison-store'
 import { useNodeProblemMessages } from './node-problems'
 import { useProblemHeadings, type ClusterProblem, type ProblemTexts } from './problem-messages'
 import { useRemoteOverviewStore } from './remote-overview-store'
 
 const MAX_NAMED_ROWS = 3
+
+/** Returns the verdict on the open cluster, or undefined before its first overview. */
+export function useVerdict(): ComputedRef<Verdict | undefined> {
+  const session = useSessionStore()
+  const overview = useOverviewStore()
+  const comparison = useComparisonStore()
+  return computed(() => {
+    const clusterOverview = overview.overview
+    if (clusterOverview === undefined) return undefined
+    const isLocal = session.remote === undefined
+    const differForMs = clusterOverview.takenAtMs - (overview.epochsDifferSinceMs ?? clusterOverview.takenAtMs)
+    return verdictOf({
+      overview: clusterOverview,
+      comparison: isLocal ? undefined : comparison.comparison,
+      comparisonError: isLocal ? undefined : comparison.error,
+      connectionError: session.remote?.error,
+      // The stores of a local cluster report a new epoch at once.
+      epochsDifferForMs: isLocal || session.neverChanges ? Infinity : differForMs,
+      version: session.remote?.version,
+      versions: comparison.comparison?.versions,
+    })
+  })
+}
 
 /** Returns the problems of the open cluster in the user's language, the most serious first. All screens show this list. */
 export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
@@ -26,6 +54,7 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
   const overview = useOverviewStore()
   const remoteOverview = useRemoteOverviewStore()
   const comparison = useComparisonStore()
+  const verdict = useVerdict()
   const { headingOf, spellCount } = useProblemHeadings()
   const { describeStores, describeCoordinators } = useNodeProblemMessages()
 
@@ -133,6 +162,18 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
           ...headingOf(problem.kind, count, problem.group),
           link: linkTo(count, `view=compare&problem=${problem.kind}`),
         }
+      case 'checks': {
+        const { title, effect, advice } = headingOf(problem.kind, count)
+        const reasons = problem.checks.map((check) =>
+          overview.names.inText(translateText(t, describeUnfinishedCheck(check))),
+        )
+        return {
+          title,
+          effect: translateText(t, [effect, ...reasons]),
+          advice,
+          lines: { effect: reasons, advice: [advice] },
+        }
+      }
       case 'cluster':
         return describeClusterProblem(problem.kind, count)
     }
@@ -150,21 +191,9 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
   }
 
   return computed(() => {
-    const clusterOverview = overview.overview
-    if (clusterOverview === undefined) return []
     const isLocal = session.remote === undefined
-    const differForMs = clusterOverview.takenAtMs - (overview.epochsDifferSinceMs ?? clusterOverview.takenAtMs)
-    const problems = verdictOf({
-      overview: clusterOverview,
-      comparison: isLocal ? undefined : comparison.comparison,
-      connectionError: session.remote?.error,
-      // The stores of a local cluster report a new epoch at once.
-      epochsDifferForMs: isLocal || session.neverChanges ? Infinity : differForMs,
-      version: session.remote?.version,
-      versions: comparison.comparison?.versions,
-    })
-    return problems
-      .filter((problem) => !isLocal || !isReportedBySession(problem))
+    return (verdict.value?.findings ?? [])
+      .filter((problem) => !(isLocal ? isReportedBySession(problem) : isOnlyUnsaved(problem)))
       .map((problem) => {
         const { kind, severity, about } = problem
         const texts = describeProblem(problem)
@@ -180,9 +209,13 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
   })
 }
 
+/** Every saved cluster lacks some data. That needs no attention, so Overview only names those checks. */
+const isOnlyUnsaved = (problem: FoundProblem): boolean =>
+  problem.about === 'checks' && problem.checks.every(({ reason }) => reason.id === 'overview.checks.notSaved')
+
 /** The session reports some problems of a local cluster itself, as it knows more, such as who has stopped a node. */
 const isReportedBySession = ({ about, kind }: FoundProblem): boolean =>
-  kind !== 'state-unknown' &&
+  kind !== 'not-checked' &&
   about !== 'concern' &&
   about !== 'difference' &&
   (about !== 'condition' || kind === 'node-failed' || kind === 'coordinator-outage')

@@ -6,11 +6,14 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import type { DifferenceKind } from '#tools/inspection/comparison/common/region-differences'
 import type { ComparisonView } from '#tools/inspection/comparison/comparison-view'
+import type { Coverage } from '#tools/inspection/health/common/checks'
 import type { ClusterOverview } from '#tools/inspection/health/overview'
 
 /** The number of regions up to which an automatic comparison queries all stores. More would burden the network. */
 const MAX_AUTO_COMPARED_REGIONS = 10_000
 const AUTOMATIC_INTERVAL_MS = 5 * 60_000
+/** The first delay after a comparison in which a call has failed. It doubles with each further one. */
+const MIN_RETRY_MS = 15_000
 
 /** Stores the differences between the reports of coordinators and stores. It compares remote clusters automatically. */
 export const useComparisonStore = defineStore('comparison', () => {
@@ -33,6 +36,16 @@ export const useComparisonStore = defineStore('comparison', () => {
   /** The wall time of the overview for which the last automatic comparison began. */
   let lastAutoStartMs = -Infinity
   let hasVectorCounts = false
+  let retryMs = MIN_RETRY_MS
+
+  function hasFailedCalls(): boolean {
+    const { coverage, versions } = comparison.value ?? {}
+    const parts = [...Object.values<Coverage>(coverage ?? {}), versions?.coverage]
+    return (
+      error.value !== undefined ||
+      parts.some((part) => typeof part === 'object' && part.id === 'overview.checks.failed')
+    )
+  }
 
   /** Runs a comparison, unless one is running. The last result stays until the new one arrives, and after an error. */
   async function compare(options: { readonly onlyMap: boolean; readonly withCounts?: true }): Promise<void> {
@@ -55,10 +68,13 @@ export const useComparisonStore = defineStore('comparison', () => {
     // Without the coordinators, there is nothing to compare the stores with.
     if (outage !== undefined) return
     const isLarge = regionCount > MAX_AUTO_COMPARED_REGIONS
-    if (takenAtMs - lastAutoStartMs < AUTOMATIC_INTERVAL_MS || (isLarge && comparison.value?.onlyMap === false)) return
+    const isRetry = !isRunning.value && hasFailedCalls()
+    const intervalMs = Math.min(isRetry ? retryMs : Infinity, AUTOMATIC_INTERVAL_MS)
+    if (takenAtMs - lastAutoStartMs < intervalMs || (isLarge && comparison.value?.onlyMap === false)) return
     // Keep a result with incomplete indexes, because an automatic comparison would not find them again.
     if (hasVectorCounts && comparison.value?.groups.some(({ kind }) => kind === 'index-incomplete') === true) return
     lastAutoStartMs = takenAtMs
+    retryMs = isRetry ? 2 * intervalMs : MIN_RETRY_MS
     await compare({ onlyMap: isLarge })
   }
 

@@ -12,6 +12,7 @@ import { buildClusterPicture } from '#renderer/parts/nodes/cluster-picture'
 import NodeFailures from '#renderer/parts/nodes/NodeFailures.vue'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
+import { useVerdict } from '#renderer/parts/problems/cluster-problems'
 import { useComparisonStore } from '#renderer/parts/problems/comparison-store'
 import { useDataAge } from '#renderer/parts/problems/data-age'
 import { useRemoteOverviewStore } from '#renderer/parts/problems/remote-overview-store'
@@ -24,7 +25,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import CopyButton from '#renderer/ui/CopyButton.vue'
-import { formatCount, formatDateTime, formatTime } from '#renderer/ui/format'
+import { formatCount, formatDateTime, formatList, formatTime } from '#renderer/ui/format'
 import IconButton from '#renderer/ui/IconButton.vue'
 import { useInView } from '#renderer/ui/in-view'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
@@ -108,6 +109,15 @@ const comparisonText = computed(() => {
   const age = heartbeatAge(Math.max(0, nowMs.value - last.takenAtMs))
   const first = t(last.unread.length === 0 ? 'overview.compared.all' : 'overview.compared.partly', { age })
   return last.uncountedIndexes ? t('sentences', { first, second: t('overview.compared.uncounted') }) : first
+})
+const verdict = useVerdict()
+/** The checks that have not run, as a list. An empty list of problems says nothing about them. */
+const uncheckedNames = computed(() => {
+  const unchecked = verdict.value?.checks.filter(({ result }) => result !== 'clean' && result !== 'problem') ?? []
+  return formatList(
+    unchecked.map(({ name }) => t(`overview.checks.names.${name}`)),
+    locale.value,
+  )
 })
 const isStoresAlone = computed(() => session.remote?.state === 'stores-alone')
 const isCompared = computed(() => comparison.comparison?.onlyMap === false)
@@ -203,7 +213,7 @@ function refresh(): void {
     <template v-if="isReady" #aside>
       <h3>{{ t('overview.attention') }}</h3>
       <p v-if="problems.length === 0 && (isOwn ? regions : comparison.comparison)" class="nothing row gap-2 quiet pt-2">
-        <CircleCheck :size="15" aria-hidden="true" />{{ t('overview.nothing') }}
+        <CircleCheck v-if="verdict?.outcome === 'healthy'" :size="15" aria-hidden="true" />{{ t('overview.nothing') }}
       </p>
       <ul v-else>
         <li
@@ -228,6 +238,9 @@ function refresh(): void {
           <RouterLink v-if="problem.link" :to="problem.link.address">{{ problem.link.label }}</RouterLink>
         </li>
       </ul>
+      <p v-if="problems.length === 0 && uncheckedNames && !comparison.isRunning" class="quiet small pt-2">
+        {{ t('overview.checks.skippedHere', { names: uncheckedNames }) }}
+      </p>
       <template v-if="tables.length > 0">
         <h3>{{ t('overview.affected.title') }}</h3>
         <ul class="tables">

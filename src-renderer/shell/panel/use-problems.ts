@@ -2,8 +2,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { shortNodeName } from '#database/model/node-number'
-import { useClusterProblems } from '#renderer/parts/problems/cluster-problems'
-import { useComparisonStore } from '#renderer/parts/problems/comparison-store'
+import { useClusterProblems, useVerdict } from '#renderer/parts/problems/cluster-problems'
 import { useFullDiskMessages } from '#renderer/parts/problems/full-disks'
 import { entityAddress, type Entity } from '#renderer/services/entity'
 import { describeError } from '#renderer/services/messages/describe-error'
@@ -29,7 +28,7 @@ export function useProblems() {
   const { t } = useI18n()
   const session = useSessionStore()
   const overview = useOverviewStore()
-  const comparison = useComparisonStore()
+  const verdict = useVerdict()
   const clusterProblems = useClusterProblems()
   const describeFullDisk = useFullDiskMessages()
 
@@ -104,11 +103,11 @@ export function useProblems() {
   const problems = computed(() => [...currentProblems.value, ...warnings.value])
   const currentProblemCount = computed(() => currentProblems.value.length)
   const needsAttention = computed(() => currentProblems.value.some(({ tone }) => tone === 'alarm'))
-  /** Whether the nodes and regions of the open cluster were checked. */
+  /** Whether all checks of the open cluster are clean. */
   const isChecked = computed(() => {
     if (session.view === undefined) return false
     if (!session.isRunning) return true
-    return overview.overview !== undefined && (session.remote === undefined || comparison.comparison !== undefined)
+    return verdict.value?.outcome === 'healthy'
   })
   return { problems, currentProblemCount, needsAttention, isChecked }
 }

@@ -48,7 +48,9 @@ describe.each(['0.8.0', '1.0.0', '4.0.0'] as const)('the command line with Dingo
     const { cluster, run } = await setUp({ release })
     expect(await run('doctor')).toEqual({
       status: 0,
-      stdout: `No problems found in ${cluster.regions.size} regions on 3 stores. This command does not compare the rows of replicas.\n`,
+      stdout: expect.stringMatching(
+        `^No problems found in ${cluster.regions.size} regions on 3 stores. .* no way to check .*deadlocks`,
+      ) as string,
       stderr: '',
     })
   })
@@ -174,7 +176,11 @@ describe('command doctor', () => {
         region 1015 (MYSQL.DINGO_DDL_BACKFILL_HISTORY) on store 20002
         What to do: A change of peers may have failed: see "jobs --finished".
 
-      6 problems found in 77 regions on 3 stores.
+      Warning: 1 region has fewer replicas than its table asks for. Fewer failures are enough to stop such a region, or to lose its rows.
+        region 1015 (MYSQL.DINGO_DDL_BACKFILL_HISTORY): 2 of 3 replicas
+        What to do: Add a replica on a store that has none of this region: "dingo-sandbox region move 1015 --to STORE". If there is no such store, add one first.
+
+      7 problems found in 77 regions on 3 stores. Not fully checked: automatic work, the health of regions, the metadata of replicas, old locks, and versions.
       "
     `)
     const { findings } = (await json('doctor')) as { findings: Array<{ severity: string; problem: string }> }
@@ -185,6 +191,7 @@ describe('command doctor', () => {
       ['error', 'other-range'],
       ['warning', 'other-epoch'],
       ['warning', 'extra-replica'],
+      ['warning', 'under-replicated'],
     ])
   })
 

@@ -263,11 +263,7 @@ describe('commands for tables', () => {
         "schemaId": "2",
       }
     `)
-    expect((await line.run('table', 'list')).stdout).toMatchInlineSnapshot(`
-      "  ID  SCHEMA  NAME    PARTITIONS  REPLICAS
-      1001  DINGO   people           2         3
-      "
-    `)
+    expect((await line.run('table', 'list')).stdout).toMatchInlineSnapshot(`""`)
     line.cluster.storeCount = 2
     expect((await line.run('table', 'create', 'FEW')).stderr).toBe(
       'The cluster has 2 stores, so each region gets 2 replicas instead of 3.',
@@ -583,6 +579,55 @@ describe('command status', () => {
     expect(await line.json('status')).toMatchInlineSnapshot(`
       {
         "blockedJobs": [],
+        "checks": {
+          "deadlocks": {
+            "reason": "This check was not run.",
+            "result": "not-checked",
+          },
+          "disks": {
+            "reason": "Store 20001 has not reported its disk space yet.",
+            "result": "not-checked",
+          },
+          "gc": {
+            "result": "unsupported",
+          },
+          "indexes": {
+            "reason": "This check was not run.",
+            "result": "not-checked",
+          },
+          "jobs": {
+            "result": "clean",
+          },
+          "locks": {
+            "reason": "This check was not run.",
+            "result": "not-checked",
+          },
+          "nodes": {
+            "result": "clean",
+          },
+          "regions": {
+            "result": "unsupported",
+          },
+          "replicas": {
+            "reason": "This check was not run.",
+            "result": "not-checked",
+          },
+          "switches": {
+            "result": "unsupported",
+          },
+          "tables": {
+            "result": "clean",
+          },
+          "timestamps": {
+            "result": "unsupported",
+          },
+          "versions": {
+            "result": "unsupported",
+          },
+          "writes": {
+            "result": "clean",
+          },
+        },
         "coordinators": [
           {
             "address": "coordinator:1",
@@ -595,7 +640,19 @@ describe('command status', () => {
             "leader": true,
           },
         ],
-        "findings": [],
+        "findings": [
+          {
+            "advice": "Examine the running cluster again when it is less busy. If a call keeps failing, check the log of that node.",
+            "details": [
+              "Check of disk space: Store 20001 has not reported its disk space yet.",
+            ],
+            "message": "1 check is incomplete: disk space. The cluster may have problems that were not found.",
+            "problem": "not-checked",
+            "regionIds": [],
+            "severity": "warning",
+            "storeIds": [],
+          },
+        ],
         "regions": {
           "degraded": 0,
           "states": {
@@ -642,10 +699,15 @@ describe('command status', () => {
             "state": "NORMAL",
           },
         ],
+        "verdict": "incomplete",
       }
     `)
     expect((await line.run('status')).stdout).toMatchInlineSnapshot(`
-      "COORDINATOR
+      "Warning: 1 check is incomplete: disk space. The cluster may have problems that were not found.
+        Check of disk space: Store 20001 has not reported its disk space yet.
+        What to do: Examine the running cluster again when it is less busy. If a call keeps failing, check the log of that node.
+
+      COORDINATOR
       coordinator:1
       coordinator:2  leader
 

@@ -1,3 +1,4 @@
+import { overviewCoverage } from '#test/support/coverage'
 import type { ClusterOverview } from '#tools/inspection/health/overview'
 import type { RangeEnd, RegionRow } from '#tools/inspection/regions/region-row'
 import type { RegionRowsPage, RegionRowsQuery } from '#tools/inspection/regions/region-rows'
@@ -50,6 +51,7 @@ export function syntheticRegions(count: number): {
       concerns: noConcerns,
       conditions: [],
       leaderless: undefined,
+      coverage: overviewCoverage,
       error: undefined,
     },
     page: ({ offset, limit }) => ({

@@ -86,6 +86,7 @@ describe('remote cluster in the frame', () => {
 
   it('counts the problems that the panel lists, without those of a healthy split', async () => {
     const { page } = await open('/data', remoteSession())
+    api.answers.set('inspection.compare', () => new Promise(() => undefined))
     const button = page.get('footer .state')
     const shownAt = async (takenAtMs: number, otherEpoch: number) => {
       const overview = someOverview([])

@@ -1,5 +1,6 @@
 import type { SessionView } from '#app/session/session-view'
 import type { ClusterNodeInfo, ClusterNodeState } from '#database/cluster/cluster-events'
+import { overviewCoverage } from '#test/support/coverage'
 import type { ClusterOverview } from '#tools/inspection/health/overview'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
 import { closedSession } from './fake-api'
@@ -98,6 +99,7 @@ export function someOverview(tiles: readonly RegionTile[]): ClusterOverview {
     },
     conditions: [],
     leaderless: undefined,
+    coverage: overviewCoverage,
     error: undefined,
   }
 }

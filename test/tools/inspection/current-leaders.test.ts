@@ -171,11 +171,11 @@ describe('the leaders of a DingoDB cluster', () => {
 it('does not call a cluster healthy whose coordinators do not answer a question about its state', async () => {
   const { cluster, findings } = await setUp()
   for (const { answers } of cluster.coordinators) answers['GetGCSafePoint'] = () => new Promise(() => undefined)
-  expect(await findings('status')).toMatchObject([{ problem: 'state-unknown' }])
+  expect(await findings('status')).toMatchObject([{ problem: 'not-checked' }])
 })
 
 it.each([
-  ['EINTERNAL', ['state-unknown']],
+  ['EINTERNAL', ['not-checked']],
   ['ENOT_SUPPORT', []],
   ['EILLEGAL_PARAMTETERS', []],
 ] as const)('reports coordinators that refuse a question about the state with %s as %j', async (errno, problems) => {

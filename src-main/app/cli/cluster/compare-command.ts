@@ -26,7 +26,7 @@ export const compareCommand: Command = {
   details: `Lists missing and unexpected replicas, differences in epoch, range, state and leader, keys of tables without a region,
 and vector indexes that are not ready or lack vectors.
 Without ID, differences are checked again after ten seconds, because stores report changes late. "doctor" explains what to
-do about them. The exit status is 5 if there are differences, or if a store does not answer.
+do about them. The exit status is 5 if there are differences, or if a store does not answer, and 6 if anything else was left out.
 With --rows, it compares the stored rows of all replicas instead, and names the first key that differs in each region. Writes continue
 meanwhile. The exit status is then 0 only if all replicas were compared, and are equal. In DingoDB, each store reads
 its whole replica, and only the numbers of stored versions and bytes are compared.`,
@@ -72,13 +72,21 @@ its whole replica, and only the numbers of stored versions and bytes are compare
       for (const { storeId, error } of unread) {
         context.output.note(reader.nodeNames.inText(`Store ${storeId} was not compared: ${error.message}`))
       }
+      const { replicaCoverage, ...facts } = comparison
+      const gap =
+        comparison.unread.length === 0 && typeof replicaCoverage === 'object' ? english(replicaCoverage) : undefined
+      if (gap !== undefined) context.output.note(reader.nodeNames.inText(`The comparison is incomplete. ${gap}`))
       if (options.flag('csv')) {
         await context.output.write(new TextEncoder().encode(differencesAsCsv(differences)))
       } else {
-        const json = { ...comparison, unread, differences }
-        await printResult(context, options, json, () => formatDifferences(differences, unread.length === 0, reader))
+        const json = { ...facts, unread, differences, notChecked: gap }
+        await printResult(context, options, json, () =>
+          formatDifferences(differences, unread.length === 0 && gap === undefined, reader),
+        )
       }
-      return differences.length + unread.length === 0 ? exitStatus.ok : exitStatus.findings
+      if (differences.length + unread.length > 0) return exitStatus.findings
+      const isComplete = gap === undefined && count === 0 && comparison.hasAllTables && !comparison.regionsLeftOut
+      return isComplete ? exitStatus.ok : exitStatus.incomplete
     })
   },
 }

@@ -7,6 +7,7 @@ import { isUnknownMethod } from '#database/rpc/errors/dingo-error'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { quickCheckCluster, QUICK_CHECK_NOTE } from '#tools/inspection/doctor/examine'
 import { formatDoctorFinding, outageFinding } from '#tools/inspection/doctor/findings'
+import { verdictJson } from '#tools/inspection/doctor/verdict-text'
 import type { ClusterOverview } from '#tools/inspection/health/overview'
 import { missingStores } from '#tools/inspection/regions/region-jobs'
 import { exitStatus, printResult, type Command, type CommandContext } from '../command'
@@ -27,7 +28,9 @@ export const statusCommand: Command = {
       return client.outage !== undefined && namesCoordinators(client.outage) ? exitStatus.failed : exitStatus.ok
     }).catch(async (thrown: unknown) => {
       const finding = outageFinding(thrown, context.env.clock.wallTimeMs())
-      await printResult(context, options, { findings: [finding] }, () => formatDoctorFinding(finding))
+      await printResult(context, options, { verdict: 'problems', findings: [finding] }, () =>
+        formatDoctorFinding(finding),
+      )
       return exitStatus.failed
     })
   },
@@ -36,7 +39,7 @@ export const statusCommand: Command = {
 /** Reads the cluster's `status`, which `--json` prints, and in `named` the node names for the text output. */
 async function readStatus(client: ClusterClient, reader: ClusterReader, context: CommandContext) {
   const { signal, output } = context
-  const [{ findings, namedFindings, overview, versions }, { maps, regions }, jobs] = await Promise.all([
+  const [{ findings, namedFindings, overview, versions, verdict }, { maps, regions }, jobs] = await Promise.all([
     quickCheckCluster(reader, signal),
     readRegions(reader, output),
     // DingoDB 1.0 has no jobs that can be read. Without coordinators, a finding says that they are unknown.
@@ -61,6 +64,7 @@ async function readStatus(client: ClusterClient, reader: ClusterReader, context:
   const ownReport = (address: string) => ({ version: versionAt.get(address), faults: faultsAt(overview, address) })
   const engines = reader.hasOwnNodes ? await differingEngines(client, overview, signal) : undefined
   const status = {
+    ...verdictJson(verdict),
     /** The findings of `doctor`, except those that need a comparison of replicas or a scan of locks. */
     findings,
     coordinators: overview.coordinators.map(({ serverAddress: address, isLeader, answers }) => ({

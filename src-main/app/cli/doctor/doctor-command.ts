@@ -1,53 +1,52 @@
 import { pluralize } from '#base/strings/pluralize'
 import { shellQuote } from '#base/strings/shell-words'
-import { english, text } from '#locales/app/text'
 import { examineCluster } from '#tools/inspection/doctor/examine'
 import { formatDoctorFinding, outageFinding, type DoctorFinding } from '#tools/inspection/doctor/findings'
+import { summarizeVerdict, verdictJson } from '#tools/inspection/doctor/verdict-text'
 import { withComparisonProgress } from '../cluster/compare-command'
 import { exitStatus, printResult, type Command } from '../command'
 import { withDiagnosticClient } from '../connection'
 import { clusterOptions, type ParsedOptions } from '../options'
 import { nodeCountText } from '../output/format'
 
+const statusByOutcome = { healthy: exitStatus.ok, problems: exitStatus.findings, incomplete: exitStatus.incomplete }
+
 /** The `doctor` command, which examines a cluster and suggests a fix for each problem. */
 export const doctorCommand: Command = {
   details: `Checks whether all nodes answer or report faults, and whether the cluster accepts writes, hands out timestamps and collects garbage.
 Compares what the coordinators and the stores say about every region. Also finds regions with too few replicas, jobs that keep failing or do not end,
-deadlocks, and transactions that have locked rows for more than ten minutes, in the first 1,000 regions. Changes nothing.
+deadlocks, and transactions that have locked rows for more than ten minutes. Changes nothing.
 Asks DingoDB's index nodes whether their vector indexes are ready, and have all stored vectors. For that, each counts
 the keys of at most 200 regions, and stops after two million vectors.
-Differences are checked again after ten seconds, because stores report changes late. The exit status is 5 if there are
-problems. "region compare" lists them one by one.
+Differences are checked again after ten seconds, because stores report changes late. "region compare" lists them one by one.
+The exit status is 5 if there are problems, and 6 if none was found, but a check is incomplete. --json has the result of each check.
 It does not compare the rows of replicas, but reports the differences that "region compare --rows" or a regular check has found.`,
   options: clusterOptions,
   async run(options, context) {
     options.expectPositionals()
     return withDiagnosticClient(context, options, 'reads', async (_client, { reader }) => {
-      const { findings, namedFindings, overview, comparison } = await withComparisonProgress(context, (progress) =>
+      const { findings, namedFindings, overview, verdict } = await withComparisonProgress(context, (progress) =>
         examineCluster(reader, progress),
       )
-      const count = comparison?.uncountedIndexes ?? 0
-      if (count > 0) context.output.note(english(text('indexState.uncounted', { count })))
       const { regionCount } = overview
       const storeCount = overview.stores.length
       const scopeText = `${pluralize(regionCount, 'region')} on ${nodeCountText(overview.stores)}`
-      await printResult(context, options, { findings, regionCount, storeCount }, () =>
-        formatFindings(namedFindings, scopeText, options),
+      await printResult(context, options, { ...verdictJson(verdict), findings, regionCount, storeCount }, () =>
+        [
+          ...namedFindings.map(formatDoctorFinding),
+          ...connectionHint(namedFindings, options),
+          summarizeVerdict(verdict, scopeText),
+        ].join('\n\n'),
       )
-      return findings.length === 0 ? exitStatus.ok : exitStatus.findings
+      return statusByOutcome[verdict.outcome]
     }).catch(async (thrown: unknown) => {
       const finding = outageFinding(thrown, context.env.clock.wallTimeMs())
-      await printResult(context, options, { findings: [finding] }, () => formatDoctorFinding(finding))
+      await printResult(context, options, { verdict: 'problems', findings: [finding] }, () =>
+        formatDoctorFinding(finding),
+      )
       return exitStatus.findings
     })
   },
-}
-
-function formatFindings(findings: readonly DoctorFinding[], scopeText: string, options: ParsedOptions): string {
-  if (findings.length === 0)
-    return `No problems found in ${scopeText}. This command does not compare the rows of replicas.`
-  const summary = `${pluralize(findings.length, 'problem')} found in ${scopeText}.`
-  return [...findings.map(formatDoctorFinding), ...connectionHint(findings, options), summary].join('\n\n')
 }
 
 /** Returns a note on the options that reach this cluster. Without them, suggested commands go to a local one. */

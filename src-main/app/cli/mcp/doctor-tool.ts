@@ -2,6 +2,7 @@ import { pluralize } from '#base/strings/pluralize'
 import { NodeNames } from '#database/model/node-names'
 import { examineCluster } from '#tools/inspection/doctor/examine'
 import { outageFinding, type DoctorFinding } from '#tools/inspection/doctor/findings'
+import { summarizeVerdict } from '#tools/inspection/doctor/verdict-text'
 import { withComparisonProgress } from '../cluster/compare-command'
 import { withDiagnosticClient } from '../connection'
 import { connectionHint } from '../doctor/doctor-command'
@@ -41,6 +42,7 @@ const keylessPatterns: Partial<Record<DoctorFinding['problem'], RegExp>> = {
   'index-incomplete': /^.*?, index \d+(?:; bad dimension)?/,
   'old-locks': LOCK_HOLDER,
   'locks-hold-gc': LOCK_HOLDER,
+  'not-checked': /^[^.]*\./,
   deadlock: /^transaction \d+ waits for \d+/,
 }
 
@@ -57,16 +59,17 @@ export const doctorTool = ({ options, showsRows }: McpSettings) =>
     source: 'cluster',
     run: (_input, context) =>
       withDiagnosticClient(context, options, 'reads', async (_client, { reader }) => {
-        const { namedFindings: findings, overview } = await withComparisonProgress(context, (progress) =>
-          examineCluster(reader, progress),
-        )
+        const {
+          namedFindings: findings,
+          overview,
+          verdict,
+        } = await withComparisonProgress(context, (progress) => examineCluster(reader, progress))
         const { regionCount } = overview
-        const countText = findings.length === 0 ? 'No problems' : pluralize(findings.length, 'problem')
         const hasRegions = findings.some(({ regionIds }) => regionIds.length > 0)
         const hidesKey = !showsRows && findings.some(({ advice }) => advice.includes('--hex '))
         return {
           lines: [
-            `${countText} found in ${pluralize(regionCount, 'region')} on ${nodeCountText(overview.stores)}.${findings.length === 0 ? ' This tool does not compare the rows of replicas.' : ''}`,
+            summarizeVerdict(verdict, `${pluralize(regionCount, 'region')} on ${nodeCountText(overview.stores)}`),
             ...findings.flatMap((finding) => findingLines(finding, showsRows, reader.nodeNames)),
           ],
           next: [

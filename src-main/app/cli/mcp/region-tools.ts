@@ -220,7 +220,8 @@ export const compareReplicasTool = ({ options, showsRows }: McpSettings) =>
         const regionFindings = findings.filter(({ regionIds }) => regionIds.includes(input.region))
         // Errors of the whole cluster can stop a region even if its replicas agree.
         const clusterFindings = findings.filter(
-          ({ regionIds, severity }) => regionIds.length === 0 && severity === 'error',
+          ({ regionIds, severity, problem }) =>
+            regionIds.length === 0 && (severity === 'error' || problem === 'not-checked'),
         )
         const { row, replicas, differing } = detail
         const noun = await nodeNounOf(reader, row.regionId)

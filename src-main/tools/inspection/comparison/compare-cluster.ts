@@ -17,22 +17,23 @@ import { needsCoordinatorsError } from '#database/client/common/coordinator-outa
 import type { NodeInspection } from '#database/client/inspection-client'
 import { formatLocation } from '#database/client/regions/region-route'
 import type { MappedRegion } from '#database/model/mapped-region'
-import { storeIdsOf, type Region } from '#database/model/region'
+import { storeIdsOf, usesRaft, type Region } from '#database/model/region'
 import type { Store } from '#database/model/store'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { enumName } from '#database/rpc/messages/enums'
 import { text } from '#locales/tools/text'
-import { StoreRegionState, type BRaftStatus } from '#proto/dingodb/common_pb'
+import { StorageEngine, StoreRegionState, type BRaftStatus } from '#proto/dingodb/common_pb'
 import { DebugType } from '#proto/dingodb/debug_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { Region as ReplicaRecord } from '#proto/dingodb/store_internal_pb'
 import type { ClusterMaps, ClusterReader } from '../cluster-reader'
-import { ignoreCallFailure } from '../health/read-conditions'
+import { worstCoverage, type Coverage } from '../health/common/checks'
+import { failureCoverage, failureReason } from '../health/failure-coverage'
 import { readStores, runningStoreIds } from '../health/read-stores'
 import { contactStore } from '../health/store-identity'
 import { runningSplits } from '../regions/orphan-regions'
 import { runningLeader } from '../regions/region-facts'
-import { isPlanned } from '../regions/region-map'
+import { isIncomplete, isPlanned } from '../regions/region-map'
 import { isRemovedState, replicaInfoOf } from '../regions/replica-info'
 import { storeIdLookup } from '../regions/replica-raft'
 import { hasVectorIndex } from '../vectors/query-index-states'
@@ -71,6 +72,8 @@ export interface ClusterComparison {
   readonly uncountedIndexes?: number
   /** Stores that did not answer. Nothing is known about their replicas, so none of them counts as missing. */
   readonly unread: readonly UnreadStore[]
+  /** Whether all replicas of the stores that were asked, and all regions that splits have prepared, were checked. */
+  readonly replicaCoverage: Coverage
 }
 
 /** A store whose replicas could not be read. */
@@ -147,7 +150,16 @@ export async function compareCluster(
   const firstPassIdentities = new Set(firstPass.differences.map(identityOf))
   const lasting = second.differences.filter((each) => firstPassIdentities.has(identityOf(each)) || isIndexError(each))
   const unreadStores = new Map([...firstPass.unread, ...second.unread].map((store) => [store.storeId, store]))
-  const both = { ...firstPass, takenAtMs: second.takenAtMs, differences: lasting, unread: [...unreadStores.values()] }
+  const uncountedIndexes = Math.max(firstPass.uncountedIndexes ?? 0, second.uncountedIndexes ?? 0)
+  const both = {
+    ...firstPass,
+    takenAtMs: second.takenAtMs,
+    differences: lasting,
+    unread: [...unreadStores.values()],
+    // A difference that the second pass could not check again is not known to have vanished.
+    replicaCoverage: worstCoverage([firstPass.replicaCoverage, second.replicaCoverage]),
+    ...(uncountedIndexes > 0 && { uncountedIndexes }),
+  }
   return withCurrentLeaderless(reader, both, fullMaps, wantedRegionIds, wait)
 }
 
@@ -297,7 +309,11 @@ async function runPass(
     if (missingLeader !== undefined) differences.push(missingLeader)
     else if (hasVectorIndex(entry, maps.stores) && entry.state === 'REGION_NORMAL') vectorRegions.push(region)
   })
-  const splits = prepared.length === 0 ? undefined : await runningSplits(client, { signal }).catch(ignoreCallFailure)
+  const gaps: Coverage[] = []
+  const splits =
+    prepared.length === 0
+      ? undefined
+      : await runningSplits(client, { signal }).catch((thrown: unknown) => void gaps.push(failureCoverage(thrown)))
   for (const entry of prepared) {
     if (splits?.has(entry.id) === false) differences.push(createDifference('orphan-region', entry, names, {}))
   }
@@ -319,8 +335,16 @@ async function runPass(
       semaphore.run(async () => {
         const storeId = store.id
         const storeDifferences: RegionDifference[] = []
+        const unseenIds = new Set(expectedIdsByStore.get(storeId))
         const compare = (id: number, messages: ReplicaMessages | undefined) => {
           const replica = messages && replicaInfoOf(messages.region, messages.raft, storeIdOf)
+          if (
+            replica === undefined ||
+            replica.raft !== undefined ||
+            !usesRaft(replica.region) ||
+            isRemovedState(replica.state)
+          )
+            unseenIds.delete(id)
           for (const each of compareReplica(regions.get(id), storeId, replica, names)) {
             resultBudget.take(each.store.length + each.coordinators.length + (each.tableName?.length ?? 0))
             storeDifferences.push(each)
@@ -328,6 +352,11 @@ async function runPass(
         }
         try {
           await readReplicas(client, store, expectedIdsByStore.get(storeId) ?? [], isCompared, compare, signal)
+          const unseen = [...unseenIds]
+            .flatMap((id) => regions.get(id)?.entry ?? [])
+            .find((entry) => !isIncomplete(entry))
+          if (unseen !== undefined)
+            gaps.push(text('overview.checks.noReplicaState', { store: String(storeId), region: String(unseen.id) }))
           const node = client.inspection.node(formatLocation(store.serverLocation))
           const options = { withCounts, timeoutMs: CALL_TIMEOUT_MS, signal }
           const indexes = await compareIndexes(node, ledBy.get(storeId) ?? [], maps, options)
@@ -336,6 +365,8 @@ async function runPass(
         } catch (thrown) {
           const error = SandboxError.from(thrown)
           if (error.code === 'CANCELLED' || error.code === 'CLIENT_CLOSED') throw error
+          gaps.push(failureReason(error))
+          uncountedIndexes += ledBy.get(storeId)?.length ?? 0
           unreadStores.push({ storeId, address: formatLocation(store.serverLocation), error: error.serialize() })
         }
       }),
@@ -348,6 +379,7 @@ async function runPass(
     hasAllTables: names.sqlError === undefined && names.unreadableEntries === 0,
     ...(regionsLeftOut > 0 && { regionsLeftOut }),
     ...(uncountedIndexes > 0 && { uncountedIndexes }),
+    replicaCoverage: worstCoverage(gaps),
     differences: collapseToCauses(differences, regions, names).sort(bySeverity),
     unread: unreadStores.sort((left, right) => left.storeId - right.storeId),
   }
@@ -429,9 +461,11 @@ async function readPage(
  */
 async function readRegionsOfStore(node: NodeInspection, regionIds: readonly number[], options: OperationOptions) {
   const regions = await node.regionInfo(regionIds, options)
-  // DingoDB remembers removed replicas for a while, without their Raft nodes. One of them would fail the whole call.
+  // DingoDB remembers removed replicas for a while, without their Raft nodes. One of them would fail the whole call,
+  // as would a region without Raft.
   const runningIds = regions
     .filter(({ state }) => !isRemovedState(enumName(StoreRegionState, state)))
+    .filter(({ definition }) => definition?.storeEngine !== StorageEngine.STORE_ENG_MONO_STORE)
     .map(({ id }) => Number(id))
   return { regions, statuses: runningIds.length === 0 ? [] : await node.raftStatus(runningIds, options) }
 }

@@ -18,7 +18,7 @@ const REGIONS_PER_CALL = 100
 
 export interface IndexComparison {
   readonly differences: readonly RegionDifference[]
-  /** The number of regions whose stored vectors were not compared with their index, although it is ready. */
+  /** The number of regions whose stored vectors were not compared with their index. */
   readonly uncounted: number
 }
 
@@ -47,10 +47,14 @@ export async function compareIndexes(
       add('index-failed', 'is_rebuild_error', { severity: state === 'failed' ? 'error' : 'warning' })
     } else if (!states.has(entry.id)) {
       // Without a direct response there is only the report, which can be a minute old and proves no problem.
-      if (state === 'ready') uncounted += 1
+      uncounted += 1
     } else if (state === 'not-ready') {
       add('index-not-ready', 'EVECTOR_INDEX_NOT_READY')
-    } else if (count !== undefined && entry.vectorIndex?.type !== 'bruteforce') {
+    } else if (count === undefined) {
+      // These types keep no vectors in memory, so there is nothing to count.
+      const hasNoCount = entry.vectorIndex?.type === 'bruteforce' || entry.vectorIndex?.type === 'diskann'
+      if (!hasNoCount || state === 'absent') uncounted += 1
+    } else if (entry.vectorIndex?.type !== 'bruteforce') {
       const countResult = await counter?.check(entry, count)
       if (countResult === undefined) uncounted += 1
       if ((countResult?.state ?? state) !== 'incomplete') continue

@@ -1,8 +1,9 @@
-import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { formatLocation } from '#database/client/regions/region-route'
 import { isTransactionalKey } from '#database/model/keys/store-key'
+import { text } from '#locales/tools/text'
 import type { ClusterReader } from '../cluster-reader'
-import type { NodeVersion } from '../health/common/verdict'
+import type { ComparisonCheck, CoverageOf } from '../health/common/checks'
+import type { NodeVersions } from '../health/common/verdict'
 import { readVersions } from '../health/node-versions'
 import type { KeyView } from '../keys/key-view'
 import { createLockWaitBudget, readLockWaits } from '../transactions/lock-waits'
@@ -15,14 +16,17 @@ interface LockProblems {
   readonly oldLocks: readonly OldLockHolder[]
   /** Transactions in a deadlock: each waits for `holder`, which has locked `key`. */
   readonly deadlocks?: ReadonlyArray<{ readonly startTs: bigint; readonly holder: bigint; readonly key: KeyView }>
-  /** The error if too many transactions are waiting to read them all. */
-  readonly waitsError?: SerializedSandboxError | undefined
+  readonly coverage: CoverageOf<'locks' | 'deadlocks'>
 }
 
+/** The lock problems of a comparison that reads no locks. */
+export const SKIPPED_LOCKS: LockProblems = { oldLocks: [], coverage: { locks: 'skipped', deadlocks: 'skipped' } }
+
 /** A comparison for the page: `differences` has only the 10,000 most serious ones. */
-export interface ComparisonView extends ClusterComparison, LockProblems {
+export interface ComparisonView extends Omit<ClusterComparison, 'replicaCoverage'>, LockProblems {
+  readonly coverage: CoverageOf<ComparisonCheck>
   /** The version of each node. It is set only if all replicas were compared for the page. */
-  readonly versions?: readonly NodeVersion[] | undefined
+  readonly versions?: NodeVersions | undefined
   /** The groups of all differences, the most serious first. */
   readonly groups: readonly DifferenceGroup[]
   /** The number of all differences, including those that `differences` leaves out. */
@@ -47,12 +51,12 @@ export async function readComparison(
   const steppedIdsAtStart = reader.steppedRegionIds() ?? []
   const [comparison, lockProblems, versions] = await Promise.all([
     compareCluster(reader, options),
-    isPartial ? { oldLocks: [] } : readLockProblems(reader),
+    isPartial ? SKIPPED_LOCKS : readLockProblems(reader, options.withCounts === true),
     isPartial ? undefined : readAllVersions(reader),
   ])
   const stepped = new Set([...steppedIdsAtStart, ...(reader.steppedRegionIds() ?? [])])
   const differences = comparison.differences.filter(({ regionId }) => regionId === undefined || !stepped.has(regionId))
-  const view = comparisonViewOf({ ...comparison, differences }, lockProblems)
+  const view = comparisonViewOf({ ...comparison, differences }, lockProblems, options.withCounts === true)
   return {
     ...view,
     ...(differences.length < comparison.differences.length && { omitsStepped: true }),
@@ -61,7 +65,7 @@ export async function readComparison(
   }
 }
 
-async function readAllVersions(reader: ClusterReader): Promise<readonly NodeVersion[]> {
+async function readAllVersions(reader: ClusterReader): Promise<NodeVersions> {
   const { coordinators, stores } = await reader.maps()
   const running = stores.filter(({ state }) => state === 'STORE_NORMAL')
   const nodes = running.map(({ serverLocation, type }) => ({ serverAddress: formatLocation(serverLocation), type }))
@@ -69,27 +73,48 @@ async function readAllVersions(reader: ClusterReader): Promise<readonly NodeVers
 }
 
 /** Builds the view of a comparison. It groups the differences, without limiting their number. */
-export function comparisonViewOf(comparison: ClusterComparison, lockProblems: LockProblems): ComparisonView {
-  const { differences } = comparison
+export function comparisonViewOf(
+  { replicaCoverage, ...comparison }: ClusterComparison,
+  lockProblems: LockProblems,
+  withCounts = true,
+): ComparisonView {
+  const { differences, onlyMap, uncountedIndexes: count = 0 } = comparison
+  const uncounted = withCounts ? text('overview.checks.uncounted', { count }) : 'skipped'
   return {
     ...comparison,
     ...lockProblems,
+    coverage: {
+      replicas: onlyMap ? 'skipped' : replicaCoverage,
+      indexes: onlyMap ? 'skipped' : count > 0 ? uncounted : 'complete',
+      ...lockProblems.coverage,
+    },
     groups: groupDifferences(differences).map(({ differences: _, ...group }): DifferenceGroup => group),
     differenceCount: differences.length,
   }
 }
 
-/** Finds old locks and deadlocks in the first 1,000 regions. @throws the errors of the client */
-export async function readLockProblems(reader: ClusterReader): Promise<LockProblems> {
+/**
+ * Finds old locks and deadlocks.
+ * @param isRequested whether the user has asked for it; see {@link readOldLocks}
+ * @throws the errors of the client
+ */
+export async function readLockProblems(reader: ClusterReader, isRequested = true): Promise<LockProblems> {
   const { regions, names } = await reader.maps()
   const transactionalRegions = regions.filter(({ entry }) => isTransactionalKey(entry.range.start))
   const budget = createLockWaitBudget()
   const [oldLocks, waits] = await Promise.all([
-    readOldLocks(reader.client(), regions, names),
+    readOldLocks(reader.client(), regions, names, isRequested),
     readLockWaits(reader.client(), transactionalRegions, names, budget),
   ])
-  const deadlocks = [...(waits ?? [])].flatMap(([holder, waiters]) =>
+  const deadlocks = [...(waits.byHolder ?? [])].flatMap(([holder, waiters]) =>
     waiters.filter(({ isDeadlock }) => isDeadlock).map(({ startTs, key }) => ({ startTs, holder, key })),
   )
-  return { oldLocks, deadlocks, waitsError: budget.error?.serialize() }
+  // DingoDB's stores do not know who waits, however the call fails.
+  const isUnsupported =
+    !reader.hasOwnNodes && budget.error === undefined && waits.byHolder === undefined && transactionalRegions.length > 0
+  return {
+    oldLocks: oldLocks.holders,
+    deadlocks,
+    coverage: { locks: oldLocks.coverage, deadlocks: isUnsupported ? 'unsupported' : waits.coverage },
+  }
 }

@@ -4,7 +4,7 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import { NodeNames } from '#database/model/node-names'
 import { ClusterReader } from '../cluster-reader'
 import { compareCluster, type ComparisonOptions } from '../comparison/compare-cluster'
-import { comparisonViewOf, readLockProblems, type ComparisonView } from '../comparison/comparison-view'
+import { comparisonViewOf, readLockProblems, SKIPPED_LOCKS, type ComparisonView } from '../comparison/comparison-view'
 import { verdictOf } from '../health/common/verdict'
 import { explainOutage } from '../health/explain-outage'
 import { parseVersionTag, readVersions } from '../health/node-versions'
@@ -75,6 +75,7 @@ export async function examineCluster(
     readLockProblems(reader),
     awaitHeartbeats(),
   ])
+  await reader.readPendingReports()
   // Read the overview again, so that the verdict describes the end of the examination.
   return diagnose(reader, await overviewReader.readNow(signal), comparisonViewOf(comparison, lockProblems), signal)
 }
@@ -85,9 +86,10 @@ export async function examineCluster(
  */
 export async function examineRegion(reader: ClusterReader, regionId: number, signal?: AbortSignal) {
   if (reader.client().outage !== undefined) return quickCheckCluster(reader, signal)
-  const comparison = comparisonViewOf(await compareCluster(reader, { regionId, withCounts: true, signal }), {
-    oldLocks: [],
-  })
+  const comparison = comparisonViewOf(
+    await compareCluster(reader, { regionId, withCounts: true, signal }),
+    SKIPPED_LOCKS,
+  )
   return diagnose(reader, await new OverviewReader(reader).readNow(signal), comparison, signal)
 }
 
@@ -101,18 +103,26 @@ async function diagnose(
   const coordinators = overview.coordinators.flatMap(({ answers, serverAddress }) => (answers ? serverAddress : []))
   const stores = overview.stores.filter(({ answers }) => answers)
   const versions = await readVersions(reader.client(), coordinators, stores, signal)
-  const evidence: ClusterEvidence = { overview, known, versions, comparison, nodes: new NodeNames(false) }
-  const problems = verdictOf({
+  const evidence: ClusterEvidence = {
+    overview,
+    known,
+    versions: versions.nodes,
+    comparison,
+    nodes: new NodeNames(false),
+  }
+  const verdict = verdictOf({
     ...evidence,
+    versions,
     isComparisonNew: true,
     epochsDifferForMs: reader.isSaved ? Infinity : 0,
-    version: versions[0]?.version,
+    version: versions.nodes[0]?.version,
   })
   return {
     ...evidence,
+    verdict,
     /** The findings with nodes named by their ids, for `--json`. */
-    findings: problems.map((problem) => findingOf(problem, evidence)),
+    findings: verdict.findings.map((problem) => findingOf(problem, evidence)),
     /** The findings with nodes named as users know them. */
-    namedFindings: problems.map((problem) => findingOf(problem, { ...evidence, nodes: reader.nodeNames })),
+    namedFindings: verdict.findings.map((problem) => findingOf(problem, { ...evidence, nodes: reader.nodeNames })),
   }
 }

@@ -10,7 +10,7 @@ import { english, text } from '#locales/tools/text'
 import { withNamedStores } from '../comparison/common/region-differences'
 import { qualifiedTableNameOf } from '../comparison/compare-replicas'
 import type { ComparisonView } from '../comparison/comparison-view'
-import type { FoundProblem, NodeVersion } from '../health/common/verdict'
+import { describeUnfinishedCheck, type FoundProblem, type NodeVersion } from '../health/common/verdict'
 import type { ClusterOverview, StoreView } from '../health/overview'
 import { voterCountOf, votersOf, wantedReplicasOf, type ClusterFacts } from '../regions/region-facts'
 import {
@@ -22,6 +22,7 @@ import {
   type DoctorFinding,
   type FindingFacts,
 } from './findings'
+import { formatChecks } from './verdict-text'
 
 /** The evidence that a command has read. The details of its findings come from here. */
 export interface ClusterEvidence {
@@ -59,6 +60,11 @@ function findingWithIds(problem: FoundProblem, evidence: ClusterEvidence): Docto
     case 'concern':
     case 'difference':
       return regionFinding(problem, evidence)
+    case 'checks':
+      return createFinding(problem, {
+        named: formatChecks(problem.checks),
+        details: problem.checks.map((check) => english(describeUnfinishedCheck(check))),
+      })
     case 'cluster':
       return createFinding(problem, clusterFacts(problem.kind, evidence))
   }
@@ -178,8 +184,8 @@ function regionLines(
 }
 
 function clusterFacts(kind: NodeProblem, { overview, known, versions, comparison }: ClusterEvidence): FindingFacts {
-  const { names, reports } = known.maps
-  const { oldLocks = [], deadlocks = [], waitsError } = comparison ?? {}
+  const { names } = known.maps
+  const { oldLocks = [], deadlocks = [] } = comparison ?? {}
   if (kind === 'old-locks' || kind === 'locks-hold-gc') {
     const lockToResolve = oldLocks.find(({ holdsSafePoint }) => holdsSafePoint) ?? oldLocks[0]
     return {
@@ -206,7 +212,5 @@ function clusterFacts(kind: NodeProblem, { overview, known, versions, comparison
     const unreadableText = pluralize(names.unreadableEntries, 'unreadable entry', 'unreadable entries')
     return { details: [names.sqlError?.message ?? unreadableText] }
   }
-  const errors = kind === 'answers-left-out' ? [reports.tooLarge, waitsError] : []
-  if (kind === 'no-coordinator') errors.push(overview.error)
-  return { details: errors.flatMap((error) => error?.message ?? []) }
+  return { details: kind === 'no-coordinator' && overview.error ? [overview.error.message] : [] }
 }

@@ -1,9 +1,10 @@
 import type { ClusterClient } from '#database/client/cluster-client'
 import { roleOfStore, type StoreRole } from '#database/model/store'
-import type { NodeVersion } from './common/verdict'
+import { worstCoverage } from './common/checks'
+import type { NodeVersions } from './common/verdict'
+import { failureCoverage } from './failure-coverage'
 import { fanOutTimeoutMs } from './node-reachability'
 import type { StoreView } from './overview'
-import { ignoreCallFailure } from './read-conditions'
 
 const TIMEOUT_MS = 2_000
 
@@ -28,17 +29,24 @@ export async function readVersions(
   coordinators: readonly string[],
   stores: ReadonlyArray<Pick<StoreView, 'serverAddress' | 'type'>>,
   signal?: AbortSignal,
-): Promise<readonly NodeVersion[]> {
+): Promise<NodeVersions> {
   const options = { signal, timeoutMs: fanOutTimeoutMs(TIMEOUT_MS, stores.length) }
-  const readVersion = async (address: string, role: 'coordinator' | StoreRole) => {
-    const version = parseVersionTag(
-      (await inspection.node(address).versionTag(role, options).catch(ignoreCallFailure)) ?? '',
-    )
-    return version === undefined ? [] : [{ address, version }]
+  const readVersion = async (address: string, role: 'coordinator' | StoreRole): Promise<NodeVersions> => {
+    try {
+      const version = parseVersionTag(await inspection.node(address).versionTag(role, options))
+      return version === undefined
+        ? { nodes: [], coverage: 'unsupported' }
+        : { nodes: [{ address, version }], coverage: 'complete' }
+    } catch (thrown) {
+      return { nodes: [], coverage: failureCoverage(thrown) }
+    }
   }
   const versions = await Promise.all([
     ...coordinators.map((address) => readVersion(address, 'coordinator')),
     ...stores.map((store) => readVersion(store.serverAddress, roleOfStore(store))),
   ])
-  return versions.flat()
+  return {
+    nodes: versions.flatMap(({ nodes }) => nodes),
+    coverage: worstCoverage(versions.map(({ coverage }) => coverage)),
+  }
 }

@@ -4,9 +4,11 @@ import type { ClusterMaps, ClusterReader } from '../cluster-reader'
 import { HourRecorder } from '../last-hour/hour-recorder'
 import { OverviewHistory } from '../overview-history'
 import { clusterFactsOf } from '../regions/region-facts'
+import type { Coverage } from './common/checks'
 import { explainOutage } from './explain-outage'
+import { failureCoverage } from './failure-coverage'
 import { checkNodes, buildOverview, type ClusterOverview } from './overview'
-import { checkJobs, readConditions, ignoreCallFailure } from './read-conditions'
+import { checkJobs, readConditions } from './read-conditions'
 
 /** The timeout for listing a local cluster's jobs. The overview waits as long for the nodes, so this call does not delay it. */
 const LOCAL_JOBS_TIMEOUT_MS = 800
@@ -58,6 +60,7 @@ export class OverviewReader {
     const { isRemote, hasOwnNodes } = this.#reader
     const history = this.#historyByClient.get(client) ?? new OverviewHistory()
     this.#historyByClient.set(client, history)
+    let localJobs: Coverage = error === undefined ? 'complete' : 'skipped'
     const [known, checks, found, stuckJobs, holes] = await Promise.all([
       clusterFactsOf(maps, this.#reader.clock),
       checkNodes(client, maps, isRemote, history.returnedStores(maps.stores), signal),
@@ -65,7 +68,10 @@ export class OverviewReader {
       // Jobs are checked here only for a local cluster. The session reports its unresponsive coordinators.
       isRemote || error !== undefined
         ? []
-        : checkJobs(client, maps, true, { signal, timeoutMs: LOCAL_JOBS_TIMEOUT_MS }).catch(ignoreCallFailure),
+        : checkJobs(client, maps, true, { signal, timeoutMs: LOCAL_JOBS_TIMEOUT_MS }).catch((thrown: unknown) => {
+            localJobs = failureCoverage(thrown)
+            return []
+          }),
       isRemote || error !== undefined ? 0 : history.holes.countLasting(this.#reader, maps),
     ])
     const { nowMs } = this.#reader
@@ -79,7 +85,13 @@ export class OverviewReader {
       remembered,
       stuckJobs,
       holes,
-      areJobsUnknown: stuckJobs === undefined,
+      stateCoverage: found?.coverage ?? {
+        writes: 'skipped',
+        timestamps: 'skipped',
+        gc: 'skipped',
+        jobs: localJobs,
+        switches: 'complete',
+      },
       error: error?.serialize(),
     })
     return { overview, known }

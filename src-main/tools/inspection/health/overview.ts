@@ -11,6 +11,7 @@ import { lenient } from '#database/rpc/messages/lenient'
 import { addressOfPeer } from '#database/rpc/messages/peer-name'
 import { plainOf, type Plain } from '#database/rpc/messages/plain'
 import type { Voter } from '#locales/tools/problems'
+import { text } from '#locales/tools/text'
 import { RaftNodeState, type BRaftStatus } from '#proto/dingodb/common_pb'
 import type { RowDifference } from '#proto/sandbox/consistency_pb'
 import type { ClusterMaps } from '../cluster-reader'
@@ -18,6 +19,8 @@ import { rowsDifferConditions } from '../comparison/differing-row'
 import type { LastResponse, HistoryFacts, SeenCondition } from '../overview-history'
 import { votersOf, type ClusterFacts } from '../regions/region-facts'
 import { regionTile, type RegionTile } from '../regions/region-row'
+import type { Coverage, CoverageOf, OverviewCheck, StateCheck } from './common/checks'
+import { failureReason } from './failure-coverage'
 import { faultConditions, type FaultsOfNode } from './node-faults'
 import {
   areAllDown,
@@ -59,10 +62,7 @@ export interface ClusterOverview {
   readonly error: SerializedSandboxError | undefined
   /** The number of regions that were not read, because the cluster is too large. No other count includes them. */
   readonly regionsLeftOut?: number | undefined
-  /** Whether the reports of the stores were too large to read. */
-  readonly areReportsLeftOut?: boolean | undefined
-  /** Whether a request to the coordinators about writes, timestamps, garbage collection or jobs has failed. */
-  readonly isStateUnknown?: boolean | undefined
+  readonly coverage: CoverageOf<OverviewCheck>
 }
 
 /** A coordinator in the overview. Its term and indexes are undefined unless it reports its Raft group. */
@@ -220,8 +220,7 @@ export interface OverviewSources {
   /** The stuck jobs of a local cluster. Those of a remote one are in `remembered`. */
   readonly stuckJobs?: readonly ClusterCondition[] | undefined
   readonly holes?: number
-  /** Whether the call for the jobs of a local cluster has failed. */
-  readonly areJobsUnknown?: boolean
+  readonly stateCoverage: CoverageOf<StateCheck>
   /** The current wall time. */
   readonly nowMs: number
   /** The error that kept the maps from being refreshed, if any. */
@@ -259,9 +258,31 @@ export function buildOverview(sources: OverviewSources): ClusterOverview {
     error: sources.error,
     ...(holes > 0 && { holes }),
     ...(regionsLeftOut > 0 && { regionsLeftOut }),
-    ...(maps.reports.tooLarge !== undefined && { areReportsLeftOut: true }),
-    ...((sources.remembered?.isStateUnknown ?? sources.areJobsUnknown) === true && { isStateUnknown: true }),
+    coverage: {
+      ...sources.stateCoverage,
+      disks: diskCoverage(sources),
+      regions: maps.reports.tooLarge ? failureReason(maps.reports.tooLarge) : (maps.leaders?.coverage ?? 'complete'),
+      tables: tableCoverage(maps),
+    },
   }
+}
+
+function diskCoverage({ known: { maps }, remembered, hasOwnNodes }: OverviewSources): Coverage {
+  const { stores, reports } = maps
+  if (reports.tooLarge !== undefined) return failureReason(reports.tooLarge)
+  const unmeasured = stores.filter(({ id }) => !reports.get(id)?.own?.systemTotalCapacity)
+  // Our stores measure for each report, but a simulated disk has no size.
+  const unreported = unmeasured.find(({ id }) => !hasOwnNodes || reports.get(id)?.own === undefined)
+  if (unreported === undefined) return unmeasured.length === 0 ? 'complete' : 'unsupported'
+  // A local cluster would show a warning whenever a store is added. The reports of a large one are read later.
+  if (remembered === undefined || reports.isPending === true) return 'skipped'
+  return text('overview.checks.noDiskReport', { store: String(unreported.id) })
+}
+
+function tableCoverage({ names: { sqlError, indexError, unreadableEntries } }: ClusterMaps): Coverage {
+  const error = sqlError ?? indexError
+  if (error !== undefined) return failureReason(error)
+  return unreadableEntries > 0 ? text('overview.checks.unreadableTables', {}) : 'complete'
 }
 
 function coordinatorViews({ known, checks, remembered }: OverviewSources): CoordinatorView[] {

@@ -7,6 +7,8 @@ import type { ConditionKind } from '#locales/tools/problems'
 import type { ClusterState } from '#proto/dingodb/coordinator_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { ClusterMaps } from '../cluster-reader'
+import type { Coverage, CoverageOf, StateCheck } from './common/checks'
+import { failureCoverage } from './failure-coverage'
 import { readBackupState, SwitchReader } from './read-switches'
 import { findStuckJobs } from './stuck-jobs'
 
@@ -26,8 +28,7 @@ export interface FoundConditions {
   readonly conditions: readonly ClusterCondition[]
   /** The kinds of conditions that could not be checked, because a call to the coordinators failed. */
   readonly unknown: readonly ConditionKind[]
-  /** Whether a call has failed, although the cluster supports it. */
-  readonly isStateUnknown: boolean
+  readonly coverage: CoverageOf<StateCheck>
   /** The safe point as wall time, or undefined if there is none or garbage collection is off. */
   readonly safePointMs: number | undefined
 }
@@ -46,16 +47,18 @@ export async function readConditions(
   switches = new SwitchReader(),
 ): Promise<FoundConditions> {
   const options = { signal, timeoutMs: TIMEOUT_MS }
-  const failures: unknown[] = []
-  const recordFailure = (thrown: unknown): undefined => {
-    ignoreCallFailure(thrown)
-    failures.push(thrown)
-  }
+  const failures = new Map<StateCheck, Coverage>()
+  const recordFailure =
+    (check: StateCheck) =>
+    (thrown: unknown): undefined => {
+      // Old releases refuse an unknown operation of a method that they know with this error.
+      failures.set(check, errnoOf(thrown) === Errno.EILLEGAL_PARAMTETERS ? 'unsupported' : failureCoverage(thrown))
+    }
   const [state, timestampConditions, gcCheck, jobConditions, cachedOffSwitches] = await Promise.all([
-    client.inspection.clusterState(options).catch(recordFailure),
-    checkTimestamps(client, maps, options).catch(recordFailure),
-    checkGarbageCollection(client, newestHeartbeatMs(maps), options).catch(recordFailure),
-    checkJobs(client, maps, hasOwnNodes, options).catch(recordFailure),
+    client.inspection.clusterState(options).catch(recordFailure('writes')),
+    checkTimestamps(client, maps, options).catch(recordFailure('timestamps')),
+    checkGarbageCollection(client, newestHeartbeatMs(maps), options).catch(recordFailure('gc')),
+    checkJobs(client, maps, hasOwnNodes, options).catch(recordFailure('jobs')),
     switches.read(client, maps, signal),
   ])
   const gcConditions = gcCheck?.found ?? []
@@ -76,24 +79,24 @@ export async function readConditions(
       ...(jobConditions ? [] : (['job-stuck'] as const)),
       ...(gcCheck ? [] : (['gc-stopped', 'safe-point-stuck'] as const)),
     ],
-    isStateUnknown: !failures.every(isUnsupported),
+    coverage: {
+      writes: failures.get('writes') ?? 'complete',
+      timestamps: failures.get('timestamps') ?? 'complete',
+      gc: failures.get('gc') ?? 'complete',
+      jobs: failures.get('jobs') ?? 'complete',
+      switches: switches.coverage,
+    },
     safePointMs: gcCheck?.safePointMs,
   }
 }
 
 /**
- * Turns a failed call into undefined, for use in `catch`. Old releases and saved clusters lack some calls, and other
- * checks report coordinators that do not answer.
+ * Turns a failed call into undefined, for use in `catch`. Use it only for details: the evidence of a check needs
+ * {@link failureCoverage}.
  */
 export function ignoreCallFailure(thrown: unknown): undefined {
   if (['CANCELLED', 'CLIENT_CLOSED', 'INTERNAL'].includes(SandboxError.from(thrown).code)) throw thrown
 }
-
-/** The errors with which old releases refuse an unknown operation of a method that they know. */
-const unknownOperationErrnos: ReadonlySet<Errno | undefined> = new Set([Errno.ENOT_SUPPORT, Errno.EILLEGAL_PARAMTETERS])
-
-const isUnsupported = (thrown: unknown): boolean =>
-  isUnknownMethod(thrown) || SandboxError.is(thrown, 'NOT_SAVED') || unknownOperationErrnos.has(errnoOf(thrown))
 
 const truncateReason = (reason: string): string => reason.slice(0, MAX_REASON_LENGTH)
 
@@ -180,7 +183,6 @@ async function checkGarbageCollection(
   if (safePoint === 0n) return { found: [] }
   const safePointMs = timestampWallMs(safePoint)
   const excessLagMs = nowMs - safePointMs - SAFE_POINT_STUCK_MS
-  const keptMs =
-    excessLagMs > 0 ? await client.transactionalReads.sqlHistoryMs(options).catch(ignoreCallFailure) : undefined
+  const keptMs = excessLagMs > 0 ? await client.transactionalReads.sqlHistoryMs(options) : undefined
   return { found: excessLagMs > (keptMs ?? Infinity) ? [{ kind: 'safe-point-stuck', safePointMs }] : [], safePointMs }
 }

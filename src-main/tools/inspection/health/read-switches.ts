@@ -6,6 +6,8 @@ import { formatLocation } from '#database/client/regions/region-route'
 import { switchFlags, type SwitchName } from '#database/model/switches'
 import { isUnknownMethod } from '#database/rpc/errors/dingo-error'
 import type { ClusterMaps } from '../cluster-reader'
+import { worstCoverage, type Coverage } from './common/checks'
+import { failureCoverage } from './failure-coverage'
 
 const POLL_INTERVAL_MS = 30_000
 /** The longer polling interval for DingoDB 4.0.0, which responds but logs an error for each setting. */
@@ -22,6 +24,7 @@ interface NodeSwitches {
   readonly node: string
   /** The switches that are off on the node, or undefined if it has not responded. */
   readonly off: readonly SwitchName[] | undefined
+  readonly coverage: Coverage
 }
 
 /** Finds out which automatic work of a DingoDB cluster is switched off. Each node has its own settings. */
@@ -32,6 +35,13 @@ export class SwitchReader {
   /** The switches that each node last reported as off. */
   #offByNode: ReadonlyMap<string, readonly SwitchName[]> = new Map()
   #isBackupRunning = false
+  #failedNodes: ReadonlySet<string> = new Set()
+  #coverage: Coverage = 'skipped'
+
+  /** The coverage of the last result of {@link read}. */
+  get coverage(): Coverage {
+    return this.#coverage
+  }
 
   /**
    * Returns the switches that are off, and polls the nodes at most every 30 s. An unresponsive node keeps its last
@@ -39,21 +49,36 @@ export class SwitchReader {
    * @throws SandboxError CANCELLED, CLIENT_CLOSED
    */
   async read(client: ClusterClient, maps: NodeMaps, signal: AbortSignal | undefined): Promise<readonly SwitchedOff[]> {
-    if (maps.takenAtMs < this.#nextReadAtMs) return this.#cachedOffSwitches
     const options = { signal, timeoutMs: TIMEOUT_MS }
+    if (maps.takenAtMs < this.#nextReadAtMs) {
+      // Otherwise one failed call would leave the check incomplete for ten minutes.
+      if (this.#failedNodes.size > 0)
+        this.#record(await readOtherNodesSwitches(client, maps, options, this.#failedNodes), this.#offByNode)
+      return this.#cachedOffSwitches
+    }
     const { leaderAddress } = maps.coordinators
-    const leaderResponse = await readLeaderSwitches(client, leaderAddress, options).catch(ignoreCallFailure)
+    const leaderResponse = await readLeaderSwitches(client, leaderAddress, options).catch(
+      (thrown: unknown): undefined => {
+        this.#coverage = failureCoverage(thrown)
+      },
+    )
     if (leaderResponse === undefined) return this.#cachedOffSwitches
-    if (leaderResponse === 'cannot say') {
+    if (typeof leaderResponse === 'string') {
+      this.#coverage = leaderResponse === 'has none' ? 'complete' : 'unsupported'
       this.#nextReadAtMs = Infinity
       return this.#cachedOffSwitches
     }
-    const otherResponses = await readOtherNodesSwitches(client, maps, options)
-    const responses: readonly NodeSwitches[] = [{ node: leaderAddress, off: leaderResponse.off }, ...otherResponses]
-    this.#offByNode = new Map(responses.map(({ node, off }) => [node, off ?? this.#offByNode.get(node) ?? []]))
-    this.#cachedOffSwitches = groupBySwitch(this.#offByNode)
+    this.#record(await readOtherNodesSwitches(client, maps, options), new Map([[leaderAddress, leaderResponse.off]]))
     this.#nextReadAtMs = maps.takenAtMs + (leaderResponse.isLogged ? SLOW_POLL_INTERVAL_MS : POLL_INTERVAL_MS)
     return this.#cachedOffSwitches
+  }
+
+  #record(responses: readonly NodeSwitches[], offByOtherNode: ReadonlyMap<string, readonly SwitchName[]>): void {
+    const entries = responses.map(({ node, off }) => [node, off ?? this.#offByNode.get(node) ?? []] as const)
+    this.#offByNode = new Map([...offByOtherNode, ...entries])
+    this.#cachedOffSwitches = groupBySwitch(this.#offByNode)
+    this.#coverage = worstCoverage(responses.map(({ coverage }) => coverage))
+    this.#failedNodes = new Set(responses.flatMap(({ node, coverage }) => (typeof coverage === 'object' ? node : [])))
   }
 
   /** Invalidates the cache if a backup or restore has just ended, which switches the work on again. Returns whether it did. */
@@ -73,7 +98,7 @@ export class SwitchReader {
 async function readLeaderSwitches({ inspection }: ClusterClient, address: string, options: OperationOptions) {
   const leader = inspection.node(address)
   // This program's nodes have no such switches. The `schedulers` command shows their settings.
-  if (isSandboxVersion(await leader.versionTag('coordinator', options))) return 'cannot say'
+  if (isSandboxVersion(await leader.versionTag('coordinator', options))) return 'has none'
   try {
     return (await leader.switches('coordinator', options)) ?? 'cannot say'
   } catch (thrown) {
@@ -83,20 +108,31 @@ async function readLeaderSwitches({ inspection }: ClusterClient, address: string
 }
 
 /** Asks the other coordinators and the running stores for their switches. Skips document nodes, which neither split nor merge. */
-async function readOtherNodesSwitches({ inspection }: ClusterClient, maps: NodeMaps, options: OperationOptions) {
+async function readOtherNodesSwitches(
+  { inspection }: ClusterClient,
+  maps: NodeMaps,
+  options: OperationOptions,
+  onlyNodes?: ReadonlySet<string>,
+) {
   const readNodeSwitches = async (node: string, address: string, role: 'coordinator' | 'store' | 'index') => {
-    const response = await inspection.node(address).switches(role, options).catch(ignoreCallFailure)
-    return { node, off: response?.off }
+    if (onlyNodes?.has(node) === false) return []
+    try {
+      const response = await inspection.node(address).switches(role, options)
+      return { node, off: response?.off, coverage: response === undefined ? 'unsupported' : 'complete' } as const
+    } catch (thrown) {
+      return { node, off: undefined, coverage: failureCoverage(thrown) }
+    }
   }
   const { nodes, leaderAddress } = maps.coordinators
   const followers = nodes.filter(({ address }) => address !== leaderAddress)
   const stores = maps.stores.filter(({ state, type }) => state === 'STORE_NORMAL' && type !== 'NODE_TYPE_DOCUMENT')
-  return Promise.all([
+  const responses = await Promise.all([
     ...followers.map(({ address }) => readNodeSwitches(address, address, 'coordinator')),
     ...stores.map(({ id, serverLocation, type }) =>
       readNodeSwitches(String(id), formatLocation(serverLocation), type === 'NODE_TYPE_INDEX' ? 'index' : 'store'),
     ),
   ])
+  return responses.flat()
 }
 
 function groupBySwitch(offByNode: ReadonlyMap<string, readonly SwitchName[]>): SwitchedOff[] {
@@ -126,8 +162,7 @@ export async function readBackupState(
 }
 
 /**
- * Turns a failed call into undefined, for use in `catch`. Old releases and saved clusters lack these calls, and other
- * checks report nodes that do not answer.
+ * Turns a failed call into undefined, for use in `catch`. An unknown backup only changes the advice.
  */
 function ignoreCallFailure(thrown: unknown): undefined {
   if (['CANCELLED', 'CLIENT_CLOSED'].includes(SandboxError.from(thrown).code)) throw thrown

@@ -8,6 +8,8 @@ import { usesRaft, type Region } from '#database/model/region'
 import type { Store } from '#database/model/store'
 import { isUnknownMethod } from '#database/rpc/errors/dingo-error'
 import { DebugType } from '#proto/dingodb/debug_pb'
+import { worstCoverage, type Coverage } from '../health/common/checks'
+import { failureReason } from '../health/failure-coverage'
 import { fanOutTimeoutMs } from '../health/node-reachability'
 import { runningStoreIds } from '../health/read-stores'
 import { contactStore } from '../health/store-identity'
@@ -24,6 +26,8 @@ export interface LeaderProbeResult {
   readonly degraded: ReadonlySet<number>
   /** The leader's store according to the coordinators, by region, where it seems to run but did not answer. */
   readonly unconfirmed: ReadonlyMap<number, number>
+  /** Whether the stores that answer have said what they lead, and which followers they reach. */
+  readonly coverage: Coverage
 }
 
 export interface LeaderProbeRequest {
@@ -42,6 +46,7 @@ interface StoreClaims {
   readonly followers: ReadonlyMap<number, readonly FollowerView[]>
   /** For each store, whether any leader of the sample reaches it. */
   readonly isReachedByStore: ReadonlyMap<number, boolean>
+  readonly coverage: Coverage
 }
 
 /** The outcome of probing a store. `unsupported` means that an old release or a saved cluster lacks the call. */
@@ -81,11 +86,14 @@ export async function probeLeaders(
     else if (named === 'silent') unconfirmed.set(entry.id, lastLeaderId)
     else if (named !== 'unsupported') leaderless.add(entry.id)
   })
-  return { elected, leaderless, degraded, unconfirmed }
+  const answers = [...replies.values()].filter((reply) => reply !== 'silent')
+  const coverage = worstCoverage(answers.map((reply) => (reply === 'unsupported' ? reply : reply.coverage)))
+  return { elected, leaderless, degraded, unconfirmed, coverage }
 }
 
-/** Returns whether two probes found the same leaderless, degraded and unconfirmed regions. */
+/** Returns whether two probes found the same leaderless, degraded and unconfirmed regions, and both or neither had a failed call. */
 export function haveSameProblems(left: LeaderProbeResult, right: LeaderProbeResult): boolean {
+  if (typeof left.coverage !== typeof right.coverage) return false
   return (['leaderless', 'degraded', 'unconfirmed'] as const).every(
     (kind) => left[kind].size === right[kind].size && [...left[kind].keys()].every((id) => right[kind].has(id)),
   )
@@ -121,8 +129,14 @@ async function probeStores(
       if (regionMetaStat === undefined) return 'silent'
       const ledRegionIds = new Set(regionMetaStat.leaderRegoinIds.map(Number).filter((id) => regions.has(id)))
       const sampledIds = withFollowers ? sampleRegions(ledRegionIds, regions) : []
-      const followers = await readFollowers(node, sampledIds, storeIdOf, first)
+      let coverage: Coverage = 'complete'
+      const followers = await readFollowers(node, sampledIds, storeIdOf, first).catch((thrown: unknown) => {
+        // The call fails if the store has removed a region meanwhile. Its claim to lead the others still holds.
+        coverage = isUnknownMethod(thrown) ? 'unsupported' : failureReason(SandboxError.from(thrown))
+        return new Map<number, readonly FollowerView[]>()
+      })
       return {
+        coverage,
         ledRegionIds,
         followers,
         isReachedByStore: linksOf(followers),
@@ -161,8 +175,7 @@ async function readFollowers(
   storeIdOf: StoreIdOfPeer,
   options: OperationOptions,
 ): Promise<StoreClaims['followers']> {
-  // The call fails if the store has removed a region meanwhile. Its claim to lead the others still holds.
-  const statuses = regionIds.length === 0 ? [] : await node.raftStatus(regionIds, options).catch(() => [])
+  const statuses = regionIds.length === 0 ? [] : await node.raftStatus(regionIds, options)
   const followers = new Map<number, readonly FollowerView[]>()
   for (const { regionId, raftStatus } of statuses.slice(0, regionIds.length)) {
     if (raftStatus !== undefined) followers.set(Number(regionId), replicaRaftOf(raftStatus, storeIdOf).followers)

@@ -41,5 +41,6 @@ export async function refreshFollowerStatus(
   }
 
   await Promise.allSettled(stores.filter(({ id }) => runningIds.has(id)).map(refreshStore))
-  return updatedReports.size === 0 ? reports : new Map([...reports, ...updatedReports])
+  // The copy keeps the properties that say whether reports are missing.
+  return updatedReports.size === 0 ? reports : Object.assign(new Map([...reports, ...updatedReports]), reports)
 }

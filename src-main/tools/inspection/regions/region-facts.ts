@@ -124,7 +124,8 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, runningIds: ReadonlySe
   const indexProblem = index && isIndexKnown ? indexProblemOf(index) : undefined
   const isStepped = maps.steppedRegionIds?.has(entry.id) === true
   const concerns = isStepped ? concernsDuringSteps(region, runningIds) : []
-  if (!isStepped && maps.takenAtMs - entry.createdAtMs >= NEW_REGION_GRACE_MS) {
+  // If the coordinators' clock is ahead, a region must not count as new until this machine's has caught up.
+  if (!isStepped && Math.abs(maps.takenAtMs - entry.createdAtMs) >= NEW_REGION_GRACE_MS) {
     if (indexProblem !== undefined) concerns.push(indexProblem)
     if (leaderStoreId === undefined) concerns.push('no-leader')
     else if (maps.leaders?.degraded.has(entry.id) === true || isDegraded(storeIds, runningIds, stats?.raft)) {

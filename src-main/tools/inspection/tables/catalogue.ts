@@ -69,6 +69,8 @@ export interface Catalogue extends TableNames {
   readonly unreadableEntries: number
   /** The error from reading the SQL layer's catalogue. Its tables are then missing, stale, or known by name only. */
   readonly sqlError: SandboxError | undefined
+  /** The error from listing the vector tables and document indexes, which are then missing. */
+  readonly indexError?: SandboxError | undefined
 }
 
 /** A table as a source lists it. */
@@ -82,6 +84,7 @@ export interface TableList {
   readonly schemas: readonly ListedSchema[]
   readonly tables: readonly ListedTable[]
   readonly vectorTables?: readonly VectorTable[]
+  readonly indexError?: SandboxError | undefined
 }
 
 /**
@@ -91,7 +94,7 @@ export interface TableList {
 export function buildCatalogue(
   lists: readonly TableList[],
   timeZone: string,
-  problems: Pick<Catalogue, 'unreadableEntries' | 'sqlError'>,
+  problems: Pick<Catalogue, 'unreadableEntries' | 'sqlError' | 'indexError'>,
 ): Catalogue {
   const zone = timeZoneOf(timeZone)
   const toCatalogueTable = (
@@ -177,16 +180,18 @@ const partitionMessage = ({ partitionId, range }: TablePartition) => ({
 })
 
 /**
- * Lists the vector tables and document indexes. Returns none if the cluster refuses the call, or was saved by a version
- * that did not make it.
+ * Lists the vector tables and document indexes. Returns none, and the error, if the cluster refuses the call.
  * @throws if the cluster does not answer
  */
-export async function readListedIndexes(client: ClusterClient, options: OperationOptions): Promise<ListedIndexes> {
+export async function readListedIndexes(
+  client: ClusterClient,
+  options: OperationOptions,
+): Promise<ListedIndexes & { readonly error?: SandboxError }> {
   try {
     return await client.vectors.listWithDocuments(options)
   } catch (thrown) {
     if (TRANSIENT_ERROR_CODES.has(SandboxError.from(thrown).code)) throw thrown
-    return { vectorTables: [], documentIndexes: [] }
+    return { vectorTables: [], documentIndexes: [], error: SandboxError.from(thrown) }
   }
 }
 

@@ -1,10 +1,13 @@
 import { Budget, MEBIBYTE } from '#base/budget'
 import { groupBy } from '#base/collections'
+import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { formatLocation } from '#database/client/regions/region-route'
 import type { MappedRegion } from '#database/model/mapped-region'
 import { peerOn } from '#database/model/region'
 import type { LockWait } from '#proto/sandbox/inspection_pb'
+import type { Coverage } from '../health/common/checks'
+import { failureReason } from '../health/failure-coverage'
 import { keyViewOf, type KeyView, type TableNames } from '../keys/key-view'
 
 const CALL_TIMEOUT_MS = 3_000
@@ -35,7 +38,7 @@ export async function readLockWaits(
   regions: readonly MappedRegion[],
   tableNames: TableNames,
   budget = createLockWaitBudget(),
-): Promise<ReadonlyMap<bigint, readonly LockWaiter[]> | undefined> {
+): Promise<{ readonly byHolder: ReadonlyMap<bigint, readonly LockWaiter[]> | undefined; readonly coverage: Coverage }> {
   const addressesByLeaderId = new Map<number, string>()
   for (const { entry, status } of regions) {
     const { lastLeaderId } = status
@@ -43,16 +46,18 @@ export async function readLockWaits(
     const address = formatLocation(peerOn(entry, lastLeaderId)?.serverLocation)
     if (address !== '') addressesByLeaderId.set(lastLeaderId, address)
   }
+  let coverage: Coverage = 'complete'
   const responses = await Promise.all(
     [...addressesByLeaderId.values()].map((address) =>
-      // Ignore errors: locks are useful without their waiters, and reading the locks reports a silent store.
       client.inspection
         .node(address)
         .lockWaits({ timeoutMs: CALL_TIMEOUT_MS, budget })
-        .catch(() => undefined),
+        .catch((thrown: unknown): undefined => {
+          coverage = failureReason(SandboxError.from(thrown))
+        }),
     ),
   )
-  if (responses.every((waits) => waits === undefined)) return undefined
+  if (responses.every((waits) => waits === undefined)) return { byHolder: undefined, coverage }
   const sortedWaits = responses.flatMap((waits) => waits ?? []).sort((one, other) => other.waitingMs - one.waitingMs)
   // Several stores can report the same two transactions.
   const waits = new Map<string, LockWait>()
@@ -68,7 +73,8 @@ export async function readLockWaits(
     isDeadlock: waitsFor(lockTs, startTs, waitsByWaiter),
   })
   const waitsByHolder = groupBy(waits.values(), ({ lockTs }) => lockTs)
-  return new Map([...waitsByHolder].map(([lockTs, holderWaits]) => [lockTs, holderWaits.map(waiterOf)]))
+  const byHolder = new Map([...waitsByHolder].map(([lockTs, holderWaits]) => [lockTs, holderWaits.map(waiterOf)]))
+  return { byHolder, coverage }
 }
 
 /** Returns whether the first transaction waits for the second, directly or through others in the wait-for graph. */

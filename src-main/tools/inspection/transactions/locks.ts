@@ -77,6 +77,8 @@ export interface BlockingTransaction {
 
 /** Each scanned region takes one call to a store. */
 const MAX_SCANNED_REGIONS = 1_000
+/** The number of locks that a search examines in one region, in 500 calls. */
+const MAX_SCANNED_LOCKS = 100_000
 const MAX_CONCURRENT_CALLS = 8
 const CALL_TIMEOUT_MS = 3_000
 /** The limit on one transaction's locks to resolve at once. Other clients resolve the rest when they meet them. */
@@ -135,7 +137,7 @@ export async function readLocks(
   const budget = createLockWaitBudget()
   const waits = readLockWaits(client, reader.regions, tableNames, budget)
   const { found, hasMore, failures } = await findLocks(reader, reader.regions.filter(isRegionSelected), limit)
-  const holders = await readHolders(client, reader, found, await waits, tableNames)
+  const holders = await readHolders(client, reader, found, (await waits).byHolder, tableNames)
   return { holders, hasMore: hasMore || budget.error !== undefined, failures }
 }
 
@@ -168,31 +170,35 @@ export async function readBlockingTransaction(
 }
 
 /**
- * Scans up to 1,000 regions for the locks that satisfy a predicate. `limit` caps both the locks returned and the locks
- * examined in each region.
+ * Scans regions for up to `limit` locks that satisfy a predicate. `hasMore` says that it may have missed some.
+ * @param mayContinue decides, from the number of regions scanned, whether to scan more; by default up to 1,000
  */
 export async function findLocks(
   reader: LockReader,
   regions: readonly MappedRegion[],
   limit: number,
-  isLockSelected: (lock: LockInfo) => boolean = () => true,
+  isLockSelected?: (lock: LockInfo) => boolean,
+  mayContinue = (regionCount: number) => regionCount < MAX_SCANNED_REGIONS,
 ) {
   const foundLocks: FoundLock[] = []
   const failures: RegionFailure[] = []
-  const scanCount = Math.min(regions.length, MAX_SCANNED_REGIONS)
-  let hasUnreadLocks = false
   let batchStart = 0
-  for (; batchStart < scanCount && foundLocks.length <= limit; batchStart += MAX_CONCURRENT_CALLS) {
-    const batch = regions.slice(batchStart, Math.min(batchStart + MAX_CONCURRENT_CALLS, scanCount))
-    const results = await Promise.all(batch.map((region) => reader.locksIn(region, region.entry.range, limit + 1)))
-    hasUnreadLocks ||= results.some((locksOrError) => Array.isArray(locksOrError) && locksOrError.length > limit)
+  for (
+    ;
+    batchStart < regions.length && mayContinue(batchStart) && foundLocks.length <= limit;
+    batchStart += MAX_CONCURRENT_CALLS
+  ) {
+    const batch = regions.slice(batchStart, batchStart + MAX_CONCURRENT_CALLS)
+    const results = await Promise.all(
+      batch.map((region) => reader.locksIn(region, region.entry.range, limit + 1, isLockSelected)),
+    )
     for (const [index, region] of batch.entries()) {
       const locksOrError = results[index] ?? []
       if (!Array.isArray(locksOrError)) failures.push({ regionId: region.entry.id, error: locksOrError.serialize() })
-      else for (const lock of locksOrError) if (isLockSelected(lock)) foundLocks.push({ lock, region })
+      else for (const lock of locksOrError) foundLocks.push({ lock, region })
     }
   }
-  const hasMore = hasUnreadLocks || foundLocks.length > limit || batchStart < regions.length
+  const hasMore = reader.hasUnreadLocks || foundLocks.length > limit || batchStart < regions.length
   return { found: foundLocks.slice(0, limit), hasMore, failures }
 }
 
@@ -200,6 +206,8 @@ export async function findLocks(
 export class LockReader {
   /** The regions with transactional keys, in key order. */
   readonly regions: readonly MappedRegion[]
+  /** Whether a region had more locks than a search examines. */
+  hasUnreadLocks = false
   readonly #client: ClusterClient
   readonly #breaker = new LeaderCircuitBreaker([undefined])
   /** The limit on concurrent calls. Stores serve few at a time, and queueing counts against a call's timeout. */
@@ -219,14 +227,32 @@ export class LockReader {
     return this.regions[lowerBound(this.regions, (region) => compareBytes(region.entry.range.end, key) <= 0)]
   }
 
-  /** Reads the locks in a range within one region. Returns the error if the region does not answer. */
-  locksIn({ entry, status }: MappedRegion, range: KeyRange, limit: number): Promise<LockInfo[] | SandboxError> {
+  /**
+   * Reads up to `limit` selected locks in a range within one region. Returns the error if the region does not answer.
+   * The stores could filter by age, but DingoDB logs each lock that it skips.
+   */
+  locksIn(
+    { entry, status }: MappedRegion,
+    range: KeyRange,
+    limit: number,
+    isSelected?: (lock: LockInfo) => boolean,
+  ): Promise<LockInfo[] | SandboxError> {
     const leader = status.lastLeaderId?.toString()
     return this.#semaphore.run(() =>
       this.#breaker.read(entry.id, leader, async () => {
         const locks: LockInfo[] = []
-        const options = { limit, timeoutMs: CALL_TIMEOUT_MS, budget: this.#budget }
-        for await (const lock of this.#client.transactionalReads.locks(range, options)) locks.push(lock)
+        const options = {
+          limit: isSelected ? MAX_SCANNED_LOCKS + 1 : limit,
+          timeoutMs: CALL_TIMEOUT_MS,
+          budget: this.#budget,
+        }
+        let scannedCount = 0
+        for await (const lock of this.#client.transactionalReads.locks(range, options)) {
+          scannedCount += 1
+          if (isSelected?.(lock) ?? true) locks.push(lock)
+          if (locks.length === limit) break
+        }
+        this.hasUnreadLocks ||= scannedCount > MAX_SCANNED_LOCKS
         return locks
       }),
     )
@@ -246,7 +272,7 @@ export async function readHolders(
   client: ClusterClient,
   reader: LockReader,
   foundLocks: readonly FoundLock[],
-  waitersByHolder: Awaited<ReturnType<typeof readLockWaits>>,
+  waitersByHolder: ReadonlyMap<bigint, readonly LockWaiter[]> | undefined,
   tableNames: TableNames,
 ): Promise<LockHolder[]> {
   if (foundLocks.length === 0) return []

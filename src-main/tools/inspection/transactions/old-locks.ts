@@ -1,6 +1,9 @@
 import type { ClusterClient } from '#database/client/cluster-client'
 import { LOGICAL_BITS, TIMESTAMP_EPOCH_MS, timestampWallMs } from '#database/model/keys/timestamp'
 import type { MappedRegion } from '#database/model/mapped-region'
+import { text } from '#locales/tools/text'
+import type { Coverage } from '../health/common/checks'
+import { failureCoverage, failureReason } from '../health/failure-coverage'
 import { SAFE_POINT_INTERVAL_MS, SAFE_POINT_STUCK_MS, ignoreCallFailure } from '../health/read-conditions'
 import type { TableNames } from '../keys/key-view'
 import { findLocks, LockReader, readHolders, type LockHolder } from './locks'
@@ -8,6 +11,7 @@ import { findLocks, LockReader, readHolders, type LockHolder } from './locks'
 /** The age from which a lock counts as old. No transaction should take this long. */
 const OLD_LOCK_AGE_MS = 10 * 60_000
 const MAX_LOCKS = 1_000
+const MAX_REQUESTED_SEARCH_MS = 60_000
 
 /** A transaction that has held locks for more than ten minutes. */
 export interface OldLockHolder extends LockHolder {
@@ -17,32 +21,43 @@ export interface OldLockHolder extends LockHolder {
 
 /**
  * Finds the transactions that have held locks for more than ten minutes, oldest first. Their clients may be gone, and
- * they block others. Scans at most 1,000 regions, and resolves no lock. Finds none in a saved cluster, or if the
- * coordinators do not know the time.
+ * they block others. Resolves no lock.
+ * @param isRequested whether the user has asked for it. It then scans for up to a minute, otherwise up to 1,000 regions.
  * @throws SandboxError CANCELLED, CLIENT_CLOSED
  */
 export async function readOldLocks(
   client: ClusterClient,
   regions: readonly MappedRegion[],
   tableNames: TableNames,
-): Promise<readonly OldLockHolder[]> {
+  isRequested: boolean,
+): Promise<{ readonly holders: readonly OldLockHolder[]; readonly coverage: Coverage }> {
   const reader = new LockReader(client, regions)
-  if (reader.regions.length === 0) return []
+  if (reader.regions.length === 0) return { holders: [], coverage: 'complete' }
   try {
     const nowMs = await client.transactionalReads.currentTimeMs()
     const cutoffTs = BigInt(nowMs - OLD_LOCK_AGE_MS) << LOGICAL_BITS
-    const { found } = await findLocks(reader, reader.regions, MAX_LOCKS, ({ lockTs }) => lockTs < cutoffTs)
+    const endMs = client.clock.monotonicMs() + MAX_REQUESTED_SEARCH_MS
+    const hasTimeLeft = isRequested ? () => client.clock.monotonicMs() < endMs : undefined
+    const { found, hasMore, failures } = await findLocks(
+      reader,
+      reader.regions,
+      MAX_LOCKS,
+      ({ lockTs }) => lockTs < cutoffTs,
+      hasTimeLeft,
+    )
     const holders = await readHolders(client, reader, found, undefined, tableNames)
+    // Without the safe point, the locks are still reported.
     const gcState = holders.length === 0 ? undefined : await client.inspection.safePoint().catch(ignoreCallFailure)
     const safePoints = gcState?.gcStop === false ? [gcState.safePoint, gcState.resolveLockSafePoint] : []
-    return holders.map((holder) => {
+    const oldHolders = holders.map((holder) => {
       const { startTs, startedAtMs } = holder
       const isOldEnough = nowMs + TIMESTAMP_EPOCH_MS - startedAtMs > SAFE_POINT_STUCK_MS
       const waits = (point: bigint) => point <= startTs && startedAtMs - timestampWallMs(point) < SAFE_POINT_INTERVAL_MS
       return { ...holder, holdsSafePoint: isOldEnough && safePoints.some(waits) }
     })
+    if (failures[0] !== undefined) return { holders: oldHolders, coverage: failureReason(failures[0].error) }
+    return { holders: oldHolders, coverage: hasMore ? text('overview.checks.tooManyLocks', {}) : 'complete' }
   } catch (thrown) {
-    ignoreCallFailure(thrown)
-    return []
+    return { holders: [], coverage: failureCoverage(thrown) }
   }
 }

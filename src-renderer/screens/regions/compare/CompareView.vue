@@ -64,6 +64,7 @@ const isComplete = computed(
     comparison.value.hasAllTables &&
     !comparison.value.regionsLeftOut &&
     !comparison.value.omitsStepped &&
+    typeof comparison.value.coverage.replicas === 'string' &&
     !comparison.value.uncountedIndexes,
 )
 const updatedAgo = useUpdatedAgo(() => comparison.value?.takenAtMs)

@@ -179,5 +179,5 @@ it('does not call a cluster healthy whose jobs cannot be read', async () => {
   const { run } = await withSplit(() => undefined)
   const jobs = vi.spyOn(InspectionClient.prototype, 'jobs').mockRejectedValue(dingoError(Errno.EINTERNAL, 'Busy.'))
   onTestFinished(() => jobs.mockRestore())
-  expect(await run('doctor')).toContain('did not answer some queries')
+  expect(await run('doctor')).toContain('1 check is incomplete: jobs')
 })

@@ -65,7 +65,7 @@ describe('a table that has lost a region', () => {
       const kinds = new Set<string>()
       for (let second = 0; second < seconds; second++) {
         const evidence = { overview: await overviews.read(), comparison: undefined, version: undefined }
-        for (const { kind } of verdictOf(evidence)) kinds.add(kind)
+        for (const { kind } of verdictOf(evidence).findings) kinds.add(kind)
         await client.clock.sleep(1_000)
       }
       return [...kinds]

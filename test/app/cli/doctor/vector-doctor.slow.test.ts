@@ -87,13 +87,17 @@ describe('a cluster of DingoDB with index nodes', () => {
     ['expired vectors', { stored: 10 }],
     ['no vectors', { stored: 0, indexed: 0, deleted: 0 }],
     ['a late report', { reported: 'dropped' }],
-    ['the index of the parent after a split', { state: 'shared' }],
     ['a failure on a former leader', { failedOn: [20_005] }],
   ])('has no problem with %s', async (_, given) => {
     const { run } = await clusterWith(given)
     expect(await run('doctor')).toMatch(
-      /^No problems found in \d+ regions on 3 stores and 3 index nodes. This command does not compare the rows of replicas.\n$/,
+      /^No problems found in \d+ regions on 3 stores and 3 index nodes. This command does not compare the rows of replicas/,
     )
+  })
+
+  it('cannot count the vectors of a region that still uses the index of its parent after a split', async () => {
+    const { run } = await clusterWith({ state: 'shared' })
+    expect(await run('doctor')).toContain('is incomplete. Not fully checked: vector indexes.')
   })
 
   it('has vanished vectors if a count exceeds its index, and doctor names the command that brings them back', async () => {
@@ -118,7 +122,7 @@ describe('a cluster of DingoDB with index nodes', () => {
         entries: [{ regionId: BigInt(VECTOR_REGION_ID), raftStatus: { lastIndex, knownAppliedIndex: lastIndex } }],
       }
     }
-    expect(await run('doctor')).toMatch(/^No problems found.*The vectors of 1 region were not counted/s)
+    expect(await run('doctor')).toMatch(/The vectors of 1 region were not counted.*is incomplete/s)
   })
 
   it('counts no vectors unless the user asks', async () => {

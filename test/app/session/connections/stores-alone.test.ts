@@ -33,7 +33,10 @@ async function connect(settings: Partial<RemoteConnection> = {}) {
   async function poll() {
     await world.run(remote.check())
     const overview = await world.run(overviews.read())
-    return [remote.view.state, ...verdictOf({ overview, version: remote.view.version }).map(({ kind }) => kind)]
+    return [
+      remote.view.state,
+      ...verdictOf({ overview, version: remote.view.version }).findings.map(({ kind }) => kind),
+    ]
   }
   return { remote, reader, overviews, poll, keys: new ClusterKeyspaceViews(reader) }
 }
@@ -68,6 +71,8 @@ describe('an open connection', () => {
     await world.run(world.host.startNode(COORDINATOR_ID))
     await world.until(async () => (await remote.check()) && remote.view.state === 'connected')
     expect(world.routes).toBe(routes)
+    // The coordinator knows the disks only after the stores' next reports.
+    await world.run(remote.client.clock.sleep(10_000))
     expect(await poll()).toEqual(['connected'])
     await world.run(keys.delete(row))
   })

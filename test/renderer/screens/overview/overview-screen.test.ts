@@ -15,6 +15,7 @@ import { FakeApi } from '#test/renderer/support/fake-api'
 import { someHourEvent } from '#test/renderer/support/hour-event'
 import { keyBytes, keyView } from '#test/renderer/support/key-views'
 import { remoteSession } from '#test/renderer/support/remote-session'
+import { comparisonCoverage, overviewCoverage } from '#test/support/coverage'
 import { createTranslator } from '#test/support/translator'
 import type { ComparisonView } from '#tools/inspection/comparison/comparison-view'
 import type { RemoteOverview } from '#tools/inspection/health/remote-overview'
@@ -66,6 +67,7 @@ const agreed: ComparisonView = {
   differenceCount: 0,
   unread: [],
   oldLocks: [],
+  coverage: comparisonCoverage,
 }
 
 const hour = {
@@ -212,10 +214,26 @@ describe('screen Overview', () => {
     expect(page.get('.tables').text()).toBe('ordersfails')
   })
 
+  it('says why a check is incomplete, and compares again soon', async () => {
+    const locks = { id: 'overview.checks.failed', parameters: { error: 'Refused.' } } as const
+    const results = [{ ...agreed, coverage: { ...comparisonCoverage, locks } }]
+    const { page } = await open(healthy, undefined, () => results.pop() ?? agreed)
+    expect(page.get('h2').text()).toMatch(/^One check is incomplete/)
+    expect(page.get('aside li').text()).toContain('Check of old locks: A call has failed. Refused.')
+    const store = useOverviewStore()
+    if (store.overview) store.receive({ ...store.overview, takenAtMs: store.overview.takenAtMs + 15_000 })
+    await flushPromises()
+    expect(page.get('h2').text()).toMatch(/^All/)
+  })
+
   it('lists deadlocks and different versions, as doctor does', async () => {
     const deadlocks = [5n, 6n].map((startTs) => ({ startTs, holder: 11n - startTs, key: keyView(keyBytes(100, 'a')) }))
     const versions = ['4.0.0', '3.1.0'].map((version) => ({ address: `${version}:1`, version }))
-    const { page } = await open(healthy, undefined, () => ({ ...agreed, deadlocks, versions }))
+    const { page } = await open(healthy, undefined, () => ({
+      ...agreed,
+      deadlocks,
+      versions: { nodes: versions, coverage: 'complete' },
+    }))
     expect(page.findAll('aside strong').map((title) => title.text())).toEqual([
       'Two transactions are in a deadlock',
       'The nodes run different versions',
@@ -446,9 +464,12 @@ describe('Overview of our own cluster', () => {
 
   it('does not call the cluster healthy if its state is unknown', async () => {
     const { api, page } = await openOwn()
-    useOverviewStore(api.pinia).receive({ ...someOverview([someTile(81)]), isStateUnknown: true })
+    useOverviewStore(api.pinia).receive({
+      ...someOverview([someTile(81)]),
+      coverage: { ...overviewCoverage, jobs: { id: 'overview.checks.failed', parameters: { error: 'Refused.' } } },
+    })
     await flushPromises()
-    expect(page.get('h2').text()).toContain('did not answer some queries')
+    expect(page.get('h2').text()).toContain('One check is incomplete')
   })
 
   it('lists all nodes with their addresses and menus, and the regions with their replicas', async () => {

@@ -21,6 +21,8 @@ import { readRegionFacts } from '#tools/inspection/regions/region-facts'
 async function watch(trouble: Trouble, wrap?: (channels: RpcChannels) => RpcChannels) {
   const { clock, cluster, reader, overviews, begin } = await troubledCluster(trouble, wrap)
   const api = new FakeApi()
+  // The tests compare when they need it.
+  api.answers.set('inspection.compare', () => new Promise(() => undefined))
   await api.router.push('/overview')
   ;(window as unknown as { happyDOM: { setViewport(size: object): void } }).happyDOM.setViewport({ width: 1440 })
   const page = mount(OverviewScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })

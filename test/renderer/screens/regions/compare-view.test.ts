@@ -5,6 +5,7 @@ import RegionTable from '#renderer/screens/regions/table/RegionTable.vue'
 import type { Language } from '#renderer/services/i18n/i18n'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { apiError, closedSession, FakeApi } from '#test/renderer/support/fake-api'
+import { comparisonCoverage } from '#test/support/coverage'
 import { groupDifferences, type RegionDifference } from '#tools/inspection/comparison/common/region-differences'
 import type { ComparisonView } from '#tools/inspection/comparison/comparison-view'
 import { somePage } from './some-regions'
@@ -40,6 +41,7 @@ const comparisonOf = (differences: RegionDifference[], more: Partial<ComparisonV
   differenceCount: differences.length,
   unread: [],
   oldLocks: [],
+  coverage: comparisonCoverage,
   ...more,
 })
 

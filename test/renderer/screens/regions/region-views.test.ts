@@ -7,6 +7,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { someSession } from '#test/renderer/support/cluster-scene'
 import { apiError, FakeApi } from '#test/renderer/support/fake-api'
+import { overviewCoverage } from '#test/support/coverage'
 import type { ClusterOverview } from '#tools/inspection/health/overview'
 import type { RegionDetail } from '#tools/inspection/regions/region-detail'
 import { someDetail, someFields } from './some-detail'
@@ -60,6 +61,7 @@ function overviewAt(takenAtMs: number, leaderStoreId = 20001): ClusterOverview {
     tiles: [{ ...tile, leaderStoreId, concerns: [] }],
     conditions: [],
     leaderless: undefined,
+    coverage: overviewCoverage,
     concerns: {
       'no-leader': 0,
       degraded: 0,

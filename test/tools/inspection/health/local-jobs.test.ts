@@ -13,7 +13,7 @@ it('reports a job that keeps failing in the overview of a local cluster, too', a
 it('says that the state of a local cluster is unknown while its jobs cannot be read', async () => {
   const { clock, client, cluster } = await troubledCluster('split-failing')
   const overviews = new OverviewReader(new ClusterReader(() => client, clock))
-  expect((await clock.finish(overviews.read())).isStateUnknown).toBeUndefined()
+  expect((await clock.finish(overviews.read())).coverage.jobs).toBe('complete')
   for (const { answers } of cluster.coordinators) answers['GetJobList'] = () => new Promise(() => undefined)
-  expect((await clock.finish(overviews.read())).isStateUnknown).toBe(true)
+  expect((await clock.finish(overviews.read())).coverage.jobs).toMatchObject({ id: 'overview.checks.failed' })
 })

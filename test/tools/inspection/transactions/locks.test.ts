@@ -81,13 +81,12 @@ describe('locks', () => {
     expect(ofRegion).toHaveLength(2)
   })
 
-  it('may be more if a search has not examined all those of a region', async () => {
+  it('are found after more locks than the limit, if those are not selected', async () => {
     const { cluster, reader } = await setUp()
     await addEndedTransactions(cluster, 20)
     const locks = new LockReader(reader.client(), (await reader.maps()).regions)
     const findLast = (limit: number) => findLocks(locks, locks.regions, limit, ({ lockTs }) => lockTs === 1019n)
-    expect(await findLast(10)).toMatchObject({ found: [], hasMore: true })
-    expect(await findLast(30)).toMatchObject({ found: [{ lock: { lockTs: 1019n } }], hasMore: false })
+    expect(await findLast(10)).toMatchObject({ found: [{ lock: { lockTs: 1019n } }], hasMore: false })
   })
 
   it('of other stores do not wait long for one that does not answer', async () => {

@@ -3,14 +3,19 @@ import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { conditionSeverity, type ClusterCondition } from '#database/client/common/cluster-conditions'
 import { namesCoordinators, outageOf, type CoordinatorOutage } from '#database/client/common/coordinator-outage'
 import { isIndexConcern, regionConcerns, type RegionConcern } from '#database/model/region-choices'
+import type { Text } from '#locales/text'
 import { compareBySeverity, type ConditionKind, type NodeProblem, type RegionProblem } from '#locales/tools/problems'
+import { text } from '#locales/tools/text'
 import type { DifferenceGroup } from '#tools/inspection/comparison/common/region-differences'
+import type { CheckName, ComparisonCheck, Coverage, CoverageOf, OverviewCheck } from './checks'
 
 /** The facts about a cluster from which {@link verdictOf} derives its problems. */
 export interface Evidence {
   readonly overview: OverviewEvidence
   /** The last comparison of the replicas; undefined if there was none. */
   readonly comparison?: ComparisonEvidence | undefined
+  /** The error of the last attempt to compare. `comparison` is then missing or out of date. */
+  readonly comparisonError?: { readonly message: string } | undefined
   /** Whether the comparison was made for this verdict. Otherwise it can be minutes old. */
   readonly isComparisonNew?: boolean
   /** Why the connection to the coordinators is lost; undefined if it is not. */
@@ -19,8 +24,14 @@ export interface Evidence {
   readonly epochsDifferForMs?: number
   /** The version of the coordinators, such as `DingoDB 4.0.0`; undefined if it is unknown. */
   readonly version: string | undefined
-  /** The version of each node that has reported one. */
-  readonly versions?: readonly NodeVersion[] | undefined
+  /** The versions of the nodes; undefined if they were not read. */
+  readonly versions?: NodeVersions | undefined
+}
+
+/** The version of each node that has reported one. */
+export interface NodeVersions {
+  readonly nodes: readonly NodeVersion[]
+  readonly coverage: Coverage
 }
 
 /** The version that a node runs. */
@@ -47,8 +58,7 @@ interface OverviewEvidence {
   readonly leaderless: { readonly regionId: number } | undefined
   readonly holes?: number | undefined
   readonly regionsLeftOut?: number | undefined
-  readonly areReportsLeftOut?: boolean | undefined
-  readonly isStateUnknown?: boolean | undefined
+  readonly coverage: CoverageOf<OverviewCheck>
 }
 
 interface StoreEvidence {
@@ -70,7 +80,7 @@ interface ComparisonEvidence {
   readonly hasAllTables: boolean
   readonly oldLocks: ReadonlyArray<{ readonly holdsSafePoint: boolean }>
   readonly deadlocks?: ReadonlyArray<{ readonly startTs: bigint }>
-  readonly waitsError?: object | undefined
+  readonly coverage: CoverageOf<ComparisonCheck>
 }
 
 /** The severity of a problem. An error means that requests fail, or may fail silently. */
@@ -90,7 +100,47 @@ export type FoundProblem = {
   /** A problem that only the comparison has found. */
   | { readonly about: 'difference'; readonly kind: RegionProblem; readonly group: DifferenceGroup }
   | { readonly about: 'cluster'; readonly kind: NodeProblem }
+  | { readonly about: 'checks'; readonly kind: 'not-checked'; readonly checks: readonly UnfinishedCheck[] }
 )
+
+interface UnfinishedCheck {
+  readonly name: CheckName
+  readonly reason: Text
+}
+
+/** Names a check, and says why it is incomplete. */
+export const describeUnfinishedCheck = ({ name, reason }: UnfinishedCheck): Text =>
+  text('overview.checks.line', { name: text(`overview.checks.names.${name}`, {}), reason })
+
+/** The result of one check. A check that has found a problem has a reason, too, if it may have missed others. */
+export type CheckResult = { readonly name: CheckName } & (
+  | { readonly result: 'clean' | 'unsupported'; readonly reason?: undefined }
+  | { readonly result: 'problem'; readonly reason: Text | undefined }
+  | { readonly result: 'not-checked'; readonly reason: Text }
+)
+
+/** The results of all checks of a cluster. */
+export interface Verdict {
+  /** The cluster is `healthy` only if every check that it supports is clean. */
+  readonly outcome: 'healthy' | 'problems' | 'incomplete'
+  readonly checks: readonly CheckResult[]
+  /** The problems and the warnings about missing evidence. Errors come first, and causes before their effects. */
+  readonly findings: readonly FoundProblem[]
+  /** The number of findings that are problems of the cluster. */
+  readonly problemCount: number
+}
+
+type FindingKind = FoundProblem['kind']
+
+/** The findings that only say that evidence is missing. They make a verdict incomplete. */
+const missingEvidenceKinds: ReadonlySet<FindingKind> = new Set([
+  'stores-alone',
+  'store-not-read',
+  'store-not-compared',
+  'leaders-unconfirmed',
+  'regions-left-out',
+  'tables-unreadable',
+] as const)
 
 /** The used fraction at which a disk counts as full. DingoDB refuses writes soon afterwards. */
 export const FULL_DISK_RATIO = 0.9
@@ -99,11 +149,92 @@ export const LOW_SPACE_BYTES = 64 * 1024 * 1024
 /** The time for which epochs may differ after a split or merge. DingoDB's stores report the new one by their third heartbeat. */
 const EPOCH_MISMATCH_GRACE_MS = 30_000
 
-/**
- * Returns a cluster's problems for the Overview screen, `doctor`, `status` and the assistant's tools. Errors come
- * first, and causes before their effects, so the first problem is the headline.
- */
-export function verdictOf(evidence: Evidence): readonly FoundProblem[] {
+/** Judges a cluster for the Overview screen, `doctor`, `status` and the assistant's tools. */
+export function verdictOf(evidence: Evidence): Verdict {
+  const findings = findProblems(evidence)
+  const problems = findings.filter(({ kind }) => !missingEvidenceKinds.has(kind))
+  const unexplained: UnfinishedCheck[] = []
+  const checks = (Object.entries(coverageOf(evidence)) as Array<[CheckName, Coverage]>).map(([name, coverage]) => {
+    const obstacle = findings.find(({ kind }) => NO_COORDINATORS.includes(kind) || obstacles[name]?.includes(kind))
+    if (obstacle === undefined && typeof coverage === 'object') unexplained.push({ name, reason: coverage })
+    const hasProblem = problems.some((problem) => checkOf(problem) === name)
+    return resultOf(name, hasProblem, obstacle ? text('overview.checks.explained', { kind: obstacle.kind }) : coverage)
+  })
+  // During an outage many calls fail, and a warning about them would distract from the cause.
+  if (unexplained.length > 0 && problems.every(({ severity }) => severity !== 'error')) {
+    findings.push({
+      about: 'checks',
+      kind: 'not-checked',
+      severity: 'warning',
+      count: unexplained.length,
+      checks: unexplained,
+    })
+  }
+  const isClean = checks.every(({ result }) => result === 'clean' || result === 'unsupported')
+  const outcome = problems.length > 0 ? 'problems' : isClean ? 'healthy' : 'incomplete'
+  return { outcome, checks, findings, problemCount: problems.length }
+}
+
+function resultOf(name: CheckName, hasProblem: boolean, coverage: Coverage): CheckResult {
+  const reason = coverage === 'skipped' ? text('overview.checks.skipped', {}) : coverage
+  if (typeof reason === 'object') return { name, result: hasProblem ? 'problem' : 'not-checked', reason }
+  if (hasProblem) return { name, result: 'problem', reason: undefined }
+  return { name, result: reason === 'complete' ? 'clean' : reason }
+}
+
+const coverageOf = ({ overview, comparison, comparisonError, versions }: Evidence): CoverageOf<CheckName> => ({
+  // Every node is probed, and a failed probe is a problem.
+  nodes: 'complete',
+  ...overview.coverage,
+  ...(comparison?.coverage ?? { replicas: 'skipped', indexes: 'skipped', locks: 'skipped', deadlocks: 'skipped' }),
+  ...(comparisonError && { replicas: text('overview.checks.failed', { error: comparisonError.message }) }),
+  versions: versions?.coverage ?? 'skipped',
+})
+
+/** The findings with which no check is complete. */
+const NO_COORDINATORS: readonly FindingKind[] = ['no-coordinator', 'coordinator-outage', 'stores-alone']
+const SILENT_STORES = ['store-offline', 'store-stopped', 'store-not-reached', 'other-node'] as const
+const SILENT_NODES = [...SILENT_STORES, 'coordinator-offline', 'coordinator-not-reached'] as const
+
+/** The other findings that keep a check from being complete, and that already explain why. */
+const obstacles: Partial<Record<CheckName, readonly FindingKind[]>> = {
+  regions: ['regions-left-out', 'leaders-unconfirmed', 'store-not-reached', 'other-node'],
+  tables: ['regions-left-out', 'tables-unreadable'],
+  replicas: ['regions-left-out', 'store-not-compared', ...SILENT_STORES],
+  indexes: ['regions-left-out'],
+  locks: ['regions-left-out'],
+  deadlocks: ['regions-left-out'],
+  switches: SILENT_NODES,
+  versions: SILENT_NODES,
+}
+
+const checkByKind: Partial<Record<FindingKind, CheckName>> = {
+  'read-only': 'writes',
+  'forced-read-only': 'writes',
+  'timestamps-stalled': 'timestamps',
+  'gc-stopped': 'gc',
+  'safe-point-stuck': 'gc',
+  'job-stuck': 'jobs',
+  'switched-off': 'switches',
+  'disk-full': 'disks',
+  'no-leader': 'regions',
+  hole: 'tables',
+  'under-replicated': 'tables',
+  'other-epoch': 'replicas',
+  'rows-differ': 'replicas',
+  'old-locks': 'locks',
+  'locks-hold-gc': 'locks',
+  deadlock: 'deadlocks',
+  'versions-differ': 'versions',
+}
+
+/** Returns the check that a problem belongs to. */
+function checkOf({ kind, about }: FoundProblem): CheckName {
+  if (isIndexConcern(kind)) return 'indexes'
+  return checkByKind[kind] ?? (about === 'concern' ? 'regions' : about === 'difference' ? 'replicas' : 'nodes')
+}
+
+function findProblems(evidence: Evidence): FoundProblem[] {
   const problems = [
     ...findConditionProblems(evidence),
     ...findCoordinatorProblems(evidence),
@@ -248,21 +379,15 @@ function findLockProblems({ comparison }: Evidence): FoundProblem[] {
   ]
 }
 
-function findVersionMismatch({ versions = [] }: Evidence): FoundProblem[] {
-  const { size } = new Set(versions.map(({ version }) => version))
+function findVersionMismatch({ versions }: Evidence): FoundProblem[] {
+  const { size } = new Set(versions?.nodes.map(({ version }) => version))
   return size > 1 ? clusterProblem('versions-differ', 'warning', size) : []
 }
 
 /** Reports the parts of a cluster that could not be read, so that it does not look healthy by mistake. */
-function findMissingEvidence(evidence: Evidence): FoundProblem[] {
-  const { overview, comparison } = evidence
-  // An unknown state is not reported separately if a problem of the coordinators explains it.
-  const isStateUnknown = overview.isStateUnknown === true && findCoordinatorProblems(evidence).length === 0
-  const areAnswersLeftOut = overview.areReportsLeftOut === true || comparison?.waitsError !== undefined
+function findMissingEvidence({ overview, comparison }: Evidence): FoundProblem[] {
   return [
     ...clusterProblem('regions-left-out', 'error', overview.regionsLeftOut ?? 0),
-    ...clusterProblem('state-unknown', 'warning', isStateUnknown ? 1 : 0),
-    ...clusterProblem('answers-left-out', 'warning', areAnswersLeftOut ? 1 : 0),
     ...clusterProblem('tables-unreadable', 'warning', comparison?.hasAllTables === false ? 1 : 0),
   ]
 }
