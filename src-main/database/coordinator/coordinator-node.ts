@@ -192,6 +192,8 @@ export class CoordinatorNode {
         roleChanged: ({ role }, term) => {
           this.#duties?.onRoleChanged(role === 'leader' ? term : 0)
         },
+        // A follower keeps the oracle's time, too, so that it can continue from there.
+        applied: () => void this.#serviceContext?.oracle.nowMs(),
         failed: (error) => {
           this.#onRaftFailure(error)
         },

@@ -13,7 +13,7 @@ import type { LockResolver } from './lock-resolver'
 import { PessimisticLocks } from './pessimistic-locks'
 import { releaseLocks, type PessimisticLock } from './remove-locks'
 import { TimestampReader } from './timestamp-reader'
-import { callRegion, physicalMs } from './transaction-calls'
+import { callRegion, newTimestamp, physicalMs } from './transaction-calls'
 import { keyExistsError } from './transaction-errors'
 import { TwoPhaseCommitter } from './two-phase-committer'
 
@@ -49,6 +49,8 @@ export class Transaction {
   readonly #snapshot: TimestampReader
   /** The ranges that the transaction has read at its start timestamp. */
   readonly #readRanges: KeyRange[] = []
+  /** The time that the coordinators' clock has skipped since the transaction began. */
+  #skippedMs = 0
   #heartbeatTimer: Timer | undefined
   #finished = Promise.resolve(true)
   #state: 'open' | 'committing' | 'committed' | 'rolled back' = 'open'
@@ -232,8 +234,13 @@ export class Transaction {
 
   /** The time until which others must leave the locks alone, in ms of the coordinators' clock. */
   get lockTtl(): bigint {
-    const elapsedMs = BigInt(Math.round(this.#core.clock.monotonicMs() - this.#startedAtMs))
-    return physicalMs(this.startTs) + elapsedMs + BigInt(this.#lockLifeMs)
+    return BigInt(this.#clusterNowMs + this.#lockLifeMs)
+  }
+
+  /** An estimate of the coordinators' time, in ms since the epoch of timestamps. */
+  get #clusterNowMs(): number {
+    const elapsedMs = Math.round(this.#core.clock.monotonicMs() - this.#startedAtMs)
+    return Number(physicalMs(this.startTs)) + elapsedMs + this.#skippedMs
   }
 
   get #lockLifeMs(): number {
@@ -274,7 +281,19 @@ export class Transaction {
     // Later locks must not restart the timer, or the first heartbeat might never come.
     this.#heartbeatTimer ??= this.#core.clock.setRepeatingTimer(intervalMs, () => {
       void this.#sendHeartbeat(primaryKey, intervalMs)
+      void this.#followClusterTime(primaryKey, intervalMs)
     })
+  }
+
+  /** Renews the lock at once if the coordinators' clock has jumped forward. Otherwise it would look expired from then on. */
+  async #followClusterTime(primaryKey: Uint8Array, intervalMs: number): Promise<void> {
+    const ask = async () => newTimestamp(this.#core, this.#core.deadline({ timeoutMs: intervalMs }))
+    // Without an answer, the estimate stays as it is.
+    const nowTs = await ask().catch(() => 0n)
+    const jumpMs = Number(physicalMs(nowTs)) - this.#clusterNowMs
+    if (jumpMs < intervalMs) return
+    this.#skippedMs += jumpMs
+    await this.#sendHeartbeat(primaryKey, intervalMs)
   }
 
   async #sendHeartbeat(primaryLock: Uint8Array, timeoutMs: number): Promise<void> {

@@ -9,6 +9,10 @@ import type { MetaControl } from './meta-control'
 const LOGICAL_LIMIT = 2 ** Number(LOGICAL_BITS)
 /** The span of timestamps that is reserved through Raft at once. */
 const RESERVE_MS = 3_000
+/** The least by which the bound grows, which matters only while a new leader's timestamps are ahead of the time. */
+const MIN_RESERVE_MS = 100
+/** The speed of the oracle's time while it is ahead of the wall clock. It is below 1, so that the wall clock catches up. */
+const RATE_WHILE_AHEAD = 0.9
 
 /** The first of several consecutive timestamps. */
 export interface TimestampRun {
@@ -34,13 +38,14 @@ export class TimestampOracle {
   /** Exclusive upper limit of the physical part in this term. */
   #bound = 0
   #pendingExtension: Promise<void> | undefined
-  /** The greatest physical part that {@link announce} has taken from the clock. */
-  #announcedMs = 0
+  /** The last result of {@link nowMs} before rounding, and the monotonic time of that call. */
+  #lastReading = { nowMs: 0, atMs: 0 }
 
   constructor(leadership: Leadership, control: MetaControl, clock: Clock) {
     this.#leadership = leadership
     this.#control = control
     this.#clock = clock
+    this.nowMs()
   }
 
   /**
@@ -58,7 +63,7 @@ export class TimestampOracle {
         await this.#extendBoundOnce(term)
         continue
       }
-      if (this.#bound - run.physical < RESERVE_MS / 2) {
+      if (this.#bound - this.nowMs() < RESERVE_MS / 2) {
         this.#extendBoundOnce(term).catch(() => {
           // Not awaited. If it fails, the first request that reaches the bound tries again and reports the error.
         })
@@ -75,16 +80,32 @@ export class TimestampOracle {
     const isCurrentTerm = this.#term !== 0 && this.#term === this.#leadership.ledTerm
     const storedBound = this.#control.state.get(timestampBounds, 0) ?? 0
     const nextReserved = isCurrentTerm ? this.#nextTimestamp : { physical: storedBound, logical: 0 }
-    this.#announcedMs = this.#physicalNowMs()
+    const nowMs = this.nowMs()
     // DingoDB's oracle catches up with the clock continuously, and one that lags counts as stalled.
-    const next = nextReserved.physical < this.#announcedMs ? { physical: this.#announcedMs, logical: 0 } : nextReserved
+    const next = nextReserved.physical < nowMs ? { physical: nowMs, logical: 0 } : nextReserved
     return { next, bound: isCurrentTerm ? this.#bound : storedBound }
+  }
+
+  /**
+   * Returns the oracle's time, in ms since {@link TIMESTAMP_EPOCH_MS}. It is the wall time, unless that has been set back
+   * or an earlier leader's clock was ahead. It then neither goes back nor stands still, because locks expire by it.
+   */
+  nowMs(): number {
+    const atMs = this.#clock.monotonicMs()
+    const nowMs = Math.max(
+      this.#clock.wallTimeMs() - TIMESTAMP_EPOCH_MS,
+      this.#lastReading.nowMs + RATE_WHILE_AHEAD * (atMs - this.#lastReading.atMs),
+      // Continuing at the bound itself would add a reserve with each election, and end living locks early.
+      (this.#control.state.get(timestampBounds, 0) ?? 0) - RESERVE_MS,
+    )
+    this.#lastReading = { nowMs, atMs }
+    return Math.floor(nowMs)
   }
 
   /** Allocates from the reserve of this term, or returns undefined if the reserve is too small. */
   #tryAllocate(term: number, count: number): TimestampRun | undefined {
     if (this.#term !== term) return undefined
-    const nowMs = this.#physicalNowMs()
+    const nowMs = this.nowMs()
     let { physical, logical } = this.#nextTimestamp
     if (nowMs > physical) {
       physical = nowMs
@@ -109,22 +130,16 @@ export class TimestampOracle {
   async #commitNewBound(term: number): Promise<void> {
     const { first, bound } = await this.#control.run((draft) => {
       const storedBound = draft.get(timestampBounds, 0) ?? 0
-      const hasReservedInTerm = this.#term === term
-      // The leader that stored the bound may have allocated everything below it.
-      const firstUnusedMs = hasReservedInTerm ? this.#nextTimestamp.physical + 1 : storedBound
-      const newBound = Math.max(firstUnusedMs, storedBound, this.#physicalNowMs()) + RESERVE_MS
+      const newBound = Math.max(storedBound + MIN_RESERVE_MS, this.nowMs() + RESERVE_MS)
       draft.put(timestampBounds, 0, newBound)
+      // The leader that stored the bound may have allocated everything below it.
       return { first: storedBound, bound: newBound }
     })
     if (this.#term !== term) {
       markCovered('a new leader continues above the timestamps of the last one')
-      this.#nextTimestamp = { physical: Math.max(first, this.#physicalNowMs()), logical: 0 }
+      this.#nextTimestamp = { physical: Math.max(first, this.nowMs()), logical: 0 }
     }
     this.#term = term
     this.#bound = bound
-  }
-
-  #physicalNowMs(): number {
-    return Math.max(this.#announcedMs, Math.floor(this.#clock.wallTimeMs()) - TIMESTAMP_EPOCH_MS)
   }
 }

@@ -1,7 +1,7 @@
 import { create, type MessageInitShape } from '@bufbuild/protobuf'
 import { bytesToHex } from '#base/bytes/hex'
 import { forEachInSlices } from '#base/env/time/in-slices'
-import { timestampAt } from '#database/model/keys/timestamp'
+import { TIMESTAMP_EPOCH_MS, timestampAt } from '#database/model/keys/timestamp'
 import { peerOn } from '#database/model/region'
 import type { ServiceHandlers } from '#database/rpc/call'
 import { dingoError, toErrorMessage } from '#database/rpc/errors/dingo-error'
@@ -30,7 +30,7 @@ import { Errno } from '#proto/dingodb/error_pb'
 import { ClusterFlagsSchema } from '#proto/sandbox/coordinator_meta_pb'
 import { handleStoreHeartbeat } from '../liveness/heartbeat'
 import type { MetaDraft } from '../meta/meta-state'
-import { clusterFlags, counterOf, jobs, regions, stores, type MetaView } from '../meta/meta-table'
+import { clusterFlags, counterOf, jobs, regions, stores, timestampBounds, type MetaView } from '../meta/meta-table'
 import { cleanStoreOperations } from '../model/plan-drop'
 import { joiningStore } from '../model/plan-peer-change'
 import { requireKnown } from '../model/request-checks'
@@ -241,7 +241,8 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
     getGCSafePoint() {
       const { control, context, settings, transactionSafePoint } = service()
       const { keepVersionsMs } = settings
-      const next = keepVersionsMs === 0 ? 0n : timestampAt(context.wallTimeMs() - keepVersionsMs)
+      const nowMs = Math.floor(context.wallTimeMs()) - TIMESTAMP_EPOCH_MS
+      const next = keepVersionsMs === 0 ? 0n : timestampAt(TIMESTAMP_EPOCH_MS + nowMs - keepVersionsMs)
       const shouldAdvance = (view: MetaView): boolean =>
         view.get(clusterFlags, 0)?.gcStop !== true && next > counterOf(view, IdEpochType.ID_GC_SAFE_POINT)
       const currentSafePoint = counterOf(control.state, IdEpochType.ID_GC_SAFE_POINT)
@@ -256,6 +257,8 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
       if (!shouldAdvance(control.state)) return control.read(responseOf)
       return control.run((draft) => {
         if (shouldAdvance(draft)) draft.setCounter(IdEpochType.ID_GC_SAFE_POINT, next)
+        // This clock may be set back, or be ahead of the next leader's. Timestamps must still be above the safe point.
+        if (nowMs > (draft.get(timestampBounds, 0) ?? 0)) draft.put(timestampBounds, 0, nowMs)
         return responseOf(draft)
       })
     },
