@@ -10,6 +10,8 @@ export const coveragePoints = [
   'a candidate waits for a change of members in its log',
   'a voter keeps its promise to the leader, and ignores a candidate',
   'a leader steps down because no majority answers',
+  'a node gives way because its disk hangs',
+  'a leader hands over to a follower that is better connected',
   'a leader searches for the last entry that a follower shares',
   'a snapshot does not arrive',
   'a member gets entries again after a snapshot',

@@ -10,58 +10,63 @@ export class ForwardingDisk implements Disk {
   }
 
   open(path: string, options: OpenOptions): Promise<DiskFile> {
-    return this.#getDisk().open(path, options)
+    return this.forward(path, (disk) => disk.open(path, options))
   }
 
   rename(from: string, to: string): Promise<void> {
-    return this.#getDisk().rename(from, to)
+    return this.forward(from, (disk) => disk.rename(from, to))
   }
 
   remove(path: string): Promise<void> {
-    return this.#getDisk().remove(path)
+    return this.forward(path, (disk) => disk.remove(path))
   }
 
   removeEmptyDirectory(path: string): Promise<void> {
-    return this.#getDisk().removeEmptyDirectory(path)
+    return this.forward(path, (disk) => disk.removeEmptyDirectory(path))
   }
 
   list(path: string): Promise<readonly DirectoryEntry[]> {
-    return this.#getDisk().list(path)
+    return this.forward(path, (disk) => disk.list(path))
   }
 
   makeDirectory(path: string): Promise<void> {
-    return this.#getDisk().makeDirectory(path)
+    return this.forward(path, (disk) => disk.makeDirectory(path))
   }
 
   isTrusted(directory: string): Promise<boolean> {
-    return this.#getDisk().isTrusted(directory)
+    return this.forward(directory, (disk) => disk.isTrusted(directory))
   }
 
   makePrivate(directory: string): Promise<void> {
-    return this.#getDisk().makePrivate(directory)
+    return this.forward(directory, (disk) => disk.makePrivate(directory))
   }
 
   status(path: string): Promise<FileStatus | undefined> {
-    return this.#getDisk().status(path)
+    return this.forward(path, (disk) => disk.status(path))
   }
 
   capacity(path: string): Promise<DiskCapacity | undefined> {
-    return this.#getDisk().capacity(path)
+    return this.forward(path, (disk) => disk.capacity(path))
   }
 
   syncDirectory(path: string): Promise<void> {
-    return this.#getDisk().syncDirectory(path)
+    return this.forward(path, (disk) => disk.syncDirectory(path))
   }
 
   readFile(path: string): Promise<Uint8Array> {
-    return this.#getDisk().readFile(path)
+    return this.forward(path, (disk) => disk.readFile(path))
   }
 
   replaceFile(path: string, bytes: Uint8Array): Promise<void> {
-    return this.#getDisk().replaceFile(path, bytes)
+    return this.forward(path, (disk) => disk.replaceFile(path, bytes))
   }
 
   lock(directory: string): Promise<DiskLock> {
-    return this.#getDisk().lock(directory)
+    return this.forward(directory, (disk) => disk.lock(directory))
+  }
+
+  /** Runs an operation on the target disk. All others go through this method, so a subclass can observe them here. */
+  protected forward<Result>(_path: string, operation: (disk: Disk) => Promise<Result>): Promise<Result> {
+    return operation(this.#getDisk())
   }
 }

@@ -100,6 +100,11 @@ export class CoordinatorNode {
     return new Map(knownStores.map((store) => [store.id, store]))
   }
 
+  /** Whether this coordinator leads, and a store has sent it no heartbeat for `limitMs`. */
+  missesContact(limitMs: number): boolean {
+    return this.#duties?.liveness.isAnySilentFor(limitMs) ?? false
+  }
+
   /** Registers the services of both ports. They answer ERAFT_NOTLEADER before {@link start} and on a follower. */
   registerServices({ server, raft }: { readonly server: ServiceRegistry; readonly raft: ServiceRegistry }): void {
     const serviceContext = (): CoordinatorServiceContext => {

@@ -2,8 +2,11 @@
 export const nodeFaultKinds = [
   'node-damaged',
   'node-failed',
+  'node-disk-hangs',
+  'node-cut-off',
   'node-lost-writes',
   'node-refuses-version',
+  'node-disk-slow',
   'node-errors',
   'node-restored',
   'node-recovered',

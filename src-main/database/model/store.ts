@@ -23,6 +23,8 @@ export interface Store {
   readonly leaderWeight: number
   /** The number of times that the coordinators have changed this record. DingoDB calls it `epoch`. */
   readonly changeCount: number
+  /** Set if the coordinators call the store OFFLINE, but `readStores` has found it running and changed its `state`. */
+  readonly isUnheard?: boolean
   /** The wall time at which the record was created, or 0 if it is unknown. */
   readonly createdAtMs: number
   /** The wall time of the store's last heartbeat, or 0 before the first. */

@@ -2,6 +2,7 @@ import type { DescMethod, DescService } from '@bufbuild/protobuf'
 import type { NodeSecret } from '#base/env'
 import type { SandboxError } from '#base/errors/sandbox-error'
 import { ConsistencyService } from '#proto/sandbox/consistency_pb'
+import { ContactService } from '#proto/sandbox/contact_pb'
 import { InspectionService } from '#proto/sandbox/inspection_pb'
 import { SchedulingService, SplitKeyService } from '#proto/sandbox/scheduling_pb'
 import { StepService } from '#proto/sandbox/step_pb'
@@ -41,6 +42,7 @@ const servicesWithoutSecret: ReadonlySet<string> = new Set([
   'dingodb.sandbox.peer.PeerService',
   SplitKeyService.typeName,
   ConsistencyService.typeName,
+  ContactService.typeName,
   SchedulingService.typeName,
 ])
 

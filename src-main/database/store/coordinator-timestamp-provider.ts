@@ -15,6 +15,8 @@ const MAX_BATCH_AGE_MS = 5_000
 /** The maximum time that a caller waits for a timestamp. */
 const TIMEOUT_MS = 3_000
 const RETRY_PAUSE_MS = 100
+/** The time for which a refusal is remembered, unless a later request gets timestamps. */
+const RECENT_REFUSAL_MS = 30_000
 
 interface Batch {
   next: bigint
@@ -42,6 +44,7 @@ export class CoordinatorTimestampProvider implements TimestampProvider {
   #lastTimestamp = 0n
   #handedOutCount = 0
   #refusedCount = 0
+  #refusedAtMs = -Infinity
   #fetchedBatchCount = 0
   #droppedBatchCount = 0
 
@@ -63,9 +66,13 @@ export class CoordinatorTimestampProvider implements TimestampProvider {
       this.#handedOutCount++
       return next
     } catch (failure) {
-      this.#refusedCount++
-      throw this.#unavailableError(0n, failure)
+      throw this.#refuse(0n, failure)
     }
+  }
+
+  /** Whether a caller has got no timestamp in the last 30 s, and the coordinators have returned none since. */
+  get hasRefusedRecently(): boolean {
+    return this.#clock.monotonicMs() - this.#refusedAtMs < RECENT_REFUSAL_MS
   }
 
   /** Returns the provider's counters; see TsProviderMetrics in debug.proto. */
@@ -134,8 +141,7 @@ export class CoordinatorTimestampProvider implements TimestampProvider {
       // If other callers used up the batch, fetch the next one at once. Otherwise back off.
       if (this.#handedOutCount === handedOutBefore) await this.#pause(Math.min(RETRY_PAUSE_MS, remainingMs))
     }
-    this.#refusedCount++
-    throw this.#unavailableError(afterTs, failure)
+    throw this.#refuse(afterTs, failure)
   }
 
   /** Fetches a batch, or joins the fetch in flight. Never rejects, but resolves with the error if the request failed. */
@@ -168,6 +174,7 @@ export class CoordinatorTimestampProvider implements TimestampProvider {
       const message = 'The coordinator returned no timestamps. Check its log.'
       throw dingoError(Errno.ETSO_NOT_AVAILABLE, message)
     }
+    this.#refusedAtMs = -Infinity
     const firstTs = (startTimestamp.physical << LOGICAL_BITS) + startTimestamp.logical
     return {
       next: firstTs,
@@ -187,7 +194,10 @@ export class CoordinatorTimestampProvider implements TimestampProvider {
     }
   }
 
-  #unavailableError(afterTs: bigint, failure: unknown): SandboxError {
+  /** Counts a refusal, and returns its error. */
+  #refuse(afterTs: bigint, failure: unknown): SandboxError {
+    this.#refusedCount++
+    this.#refusedAtMs = this.#clock.monotonicMs()
     const errno = errnoOf(failure)
     const reason = this.#closeController.signal.aborted
       ? text('storeErrors.stopping')

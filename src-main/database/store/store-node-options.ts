@@ -50,6 +50,8 @@ export interface StoreNodeOptions extends StoreIdentity {
   /** The channels to other stores. Without them, the store can neither restore lost replicas nor check consistency. */
   readonly stores?: RpcChannels | undefined
   readonly settings?: StoreSettings | undefined
+  /** Returns whether the store's disk hangs. It then sends no heartbeats. */
+  readonly diskHangs?: (() => boolean) | undefined
   /** Returns the machine's metrics for a heartbeat. By default, none are reported. */
   readonly hostMetrics?: (() => HostMetrics | Promise<HostMetrics>) | undefined
   /** Returns the faults that the node reports about itself. Default: none. */

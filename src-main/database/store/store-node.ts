@@ -156,6 +156,11 @@ export class StoreNode {
     return this.#heartbeat
   }
 
+  /** Whether the coordinators have accepted no heartbeat for `limitMs`, or a write has just got no timestamp. */
+  missesContact(limitMs: number): boolean {
+    return this.#heartbeat.unansweredMs > limitMs || this.#timestamps.hasRefusedRecently
+  }
+
   /** Returns the ids of the regions in an engine without Raft. This store leads them. */
   regionsWithoutRaft(): ReadonlySet<number> {
     const nonRaftRegions = this.meta.list().filter((region) => this.storage.leadsAlone(region))
@@ -319,7 +324,9 @@ export class StoreNode {
   }
 
   async #sendHeartbeat(scope: ReportScope, signal: AbortSignal): Promise<void> {
-    const { coordinators, hostMetrics, onWarning } = this.options
+    const { coordinators, hostMetrics, diskHangs, onWarning } = this.options
+    // Without heartbeats, the coordinators give this store no new replicas or leaders.
+    if (diskHangs?.() === true) throw new SandboxError('NODE_WRONG_STATE', text('dataErrors.diskHangs'))
     this.#regionStats.refreshGrown()
     if (this.options.env.clock.monotonicMs() >= this.#reclaimAtMs) this.#reclaimAgain()
     const request = this.#reporter.buildHeartbeat(scope, (await hostMetrics?.()) ?? {}, this.controller.commands)

@@ -194,6 +194,11 @@ export const problemsZhCN = {
     effect: '其他事务无法写入这些行，旧版本也无法清理。',
     advice: '如果其客户端已不存在，请结束该事务：{locks}。',
   },
+  'blocking-locks': {
+    title: '{count} 个事务已运行超过 25 秒，且仍锁定着行',
+    effect: '这些锁尚未过期，其他事务无法写入这些行。',
+    advice: '如果其客户端仍在工作，请等待；否则请结束该事务：{locks}。',
+  },
   'leaders-unconfirmed': {
     title: '{count} 个 Store 没有说明自己是哪些 Region 的 leader',
     effect: '无法确定这些 Region 能否正常读写。',

@@ -24,6 +24,7 @@ export type NodeProblem =
   | 'not-checked'
   | 'deadlock'
   | 'old-locks'
+  | 'blocking-locks'
   | 'locks-hold-gc'
 /** The problems of a whole cluster. Their texts are in `conditions`. */
 export type ConditionKind =
@@ -291,6 +292,12 @@ const en = {
     effect: 'Others cannot write these rows, and old versions of rows are not removed.',
     advice: 'If its client is gone, end the transaction: {locks}.',
   },
+  'blocking-locks': {
+    title:
+      '{count} transaction has run for more than 25 seconds, and locks rows | {count} transactions have run for more than 25 seconds, and lock rows',
+    effect: 'Others cannot write these rows, and the locks have not expired.',
+    advice: 'Wait if its client is still working. Otherwise, end the transaction: {locks}.',
+  },
   'leaders-unconfirmed': {
     title: '{count} store does not say which regions it leads | {count} stores do not say which regions they lead',
     effect: 'It is unknown whether reads and writes of these regions work.',
@@ -362,6 +369,8 @@ const severityOrder: readonly string[] = [
     'forced-read-only',
     'node-damaged',
     'node-failed',
+    'node-disk-hangs',
+    'node-cut-off',
     'node-lost-writes',
     'rows-differ',
     'node-refuses-version',
@@ -371,6 +380,7 @@ const severityOrder: readonly string[] = [
       'region-on-no-store': ['timestamps-stalled'],
       'other-state': ['job-stuck'],
       'old-locks': [
+        'node-disk-slow',
         'node-errors',
         'node-restored',
         'node-recovered',

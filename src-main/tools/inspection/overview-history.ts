@@ -51,6 +51,8 @@ export class OverviewHistory {
   #trackedStores = new Map<number, TrackedStore>()
   /** The times of the last heartbeats of stores that seemed to be down, by store id. */
   #downStoreHeartbeats = new Map<number, number>()
+  /** The wall time since which each running store has been OFFLINE, by store id. */
+  #unheardSinceMs: ReadonlyMap<number, number> = new Map()
   #leaderAddress: string | undefined
   #lostLeaderAddress: string | undefined
 
@@ -58,6 +60,14 @@ export class OverviewHistory {
   returnedStores(stores: readonly Store[]): ReadonlySet<number> {
     const hasReturned = ({ id, lastSeenAtMs }: Store) => lastSeenAtMs > (this.#downStoreHeartbeats.get(id) ?? Infinity)
     return new Set(stores.filter(hasReturned).map(({ id }) => id))
+  }
+
+  /** Returns the ids of the running stores that have been OFFLINE for longer than a change of the coordinators' leader explains. */
+  cutOffStores({ stores, takenAtMs }: Pick<ClusterFacts['maps'], 'stores' | 'takenAtMs'>): ReadonlySet<number> {
+    const sinceMs = (id: number) => this.#unheardSinceMs.get(id) ?? takenAtMs
+    const unheardIds = stores.flatMap(({ id, isUnheard }) => (isUnheard === true ? id : []))
+    this.#unheardSinceMs = new Map(unheardIds.map((id) => [id, sinceMs(id)]))
+    return new Set(unheardIds.filter((id) => takenAtMs - sinceMs(id) >= HEARTBEAT_LATE_MS))
   }
 
   /** Records an overview that was taken at the wall time `nowMs`, and returns how it relates to the earlier ones. */

@@ -13,6 +13,7 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount, formatDateTime, formatList, formatTime } from '#renderer/ui/format'
 import {
   describeUnfinishedCheck,
+  holdersOf,
   verdictOf,
   type FoundProblem,
   type Verdict,
@@ -138,8 +139,8 @@ export function useClusterProblems(): ComputedRef<readonly ClusterProblem[]> {
     const messages = headingOf(kind, count)
     const link = { label: t('overview.locks'), address: '/data/all?view=locks' }
     if (kind === 'deadlock') return { ...messages, link }
-    if (kind !== 'old-locks' && kind !== 'locks-hold-gc') return messages
-    const lockHolders = comparison.comparison?.oldLocks ?? []
+    const lockHolders = holdersOf(kind, comparison.comparison?.oldLocks ?? [])
+    if (lockHolders.length === 0) return messages
     const sinceText = t('overview.lockedSince', { time: dateTimeText(lockHolders[0]?.startedAtMs ?? 0) })
     const rows = lockHolders.flatMap((holder) => holder.rows.map(({ key }) => key.text))
     const rowNames = rows.slice(0, MAX_NAMED_ROWS).join(', ') + (rows.length > MAX_NAMED_ROWS ? ', …' : '.')
@@ -218,4 +219,4 @@ const isReportedBySession = ({ about, kind }: FoundProblem): boolean =>
   kind !== 'not-checked' &&
   about !== 'concern' &&
   about !== 'difference' &&
-  (about !== 'condition' || kind === 'node-failed' || kind === 'coordinator-outage')
+  (about !== 'condition' || kind === 'node-failed' || kind === 'node-cut-off' || kind === 'coordinator-outage')

@@ -54,6 +54,7 @@ it.each([1, NaN])('refuses %d as the limit of a batch', async (maxBatchOperation
 it('lets a node write a larger batch in parts that no read sees, and warn once', async () => {
   const warnings: string[] = []
   const { rawEngine: engine } = await openNodeEngine({
+    watch: (_path, write) => write,
     open: (_, options) => openModuleEngine(limitedEngine(limits), options),
     env: { disk: new SimulatedDisk({ random: new SeededRandom(1) }), clock: new SimulatedClock() },
     config: { role: 'store', engine: 'memory' } as NodeConfig,

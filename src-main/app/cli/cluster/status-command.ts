@@ -126,7 +126,7 @@ function storeStatus(store: Store, replicaCounts: CountsByStore, leaderCounts: C
   return {
     id: storeId,
     role: roleOfStore(store),
-    state: store.state.replace('STORE_', ''),
+    state: store.isUnheard === true ? 'OFFLINE' : store.state.replace('STORE_', ''),
     /** Whether the store is being drained, or has been drained if it has no regions. */
     leaving: store.inState === 'STORE_OUT',
     server: addressOf(store.serverLocation) ?? null,

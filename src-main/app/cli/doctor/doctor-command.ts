@@ -15,7 +15,7 @@ const statusByOutcome = { healthy: exitStatus.ok, problems: exitStatus.findings,
 export const doctorCommand: Command = {
   details: `Checks whether all nodes answer or report faults, and whether the cluster accepts writes, hands out timestamps and collects garbage.
 Compares what the coordinators and the stores say about every region. Also finds regions with too few replicas, jobs that keep failing or do not end,
-deadlocks, and transactions that have locked rows for more than ten minutes. Changes nothing.
+deadlocks, and transactions that have locked rows for more than ten minutes, or for 25 seconds with locks that have not expired. Changes nothing.
 Asks DingoDB's index nodes whether their vector indexes are ready, and have all stored vectors. For that, each counts
 the keys of at most 200 regions, and stops after two million vectors.
 Differences are checked again after ten seconds, because stores report changes late. "region compare" lists them one by one.

@@ -41,6 +41,7 @@ const keylessPatterns: Partial<Record<DoctorFinding['problem'], RegExp>> = {
   'index-not-ready': WHOLE_LINE,
   'index-incomplete': /^.*?, index \d+(?:; bad dimension)?/,
   'old-locks': LOCK_HOLDER,
+  'blocking-locks': LOCK_HOLDER,
   'locks-hold-gc': LOCK_HOLDER,
   'not-checked': /^[^.]*\./,
   deadlock: /^transaction \d+ waits for \d+/,

@@ -63,6 +63,9 @@ export const conditionSeverity: Readonly<Record<ClusterCondition['kind'], 'error
   'coordinator-outage': 'error',
   'node-damaged': 'error',
   'node-failed': 'error',
+  'node-disk-hangs': 'error',
+  'node-cut-off': 'error',
+  'node-disk-slow': 'warning',
   'node-refuses-version': 'error',
   'node-errors': 'warning',
   'node-restored': 'warning',
@@ -101,6 +104,9 @@ export function describeClusterCondition(condition: ClusterCondition, formats: C
   switch (condition.kind) {
     case 'node-damaged':
     case 'node-failed':
+    case 'node-disk-hangs':
+    case 'node-cut-off':
+    case 'node-disk-slow':
     case 'node-refuses-version':
     case 'node-errors':
     case 'node-restored':

@@ -33,7 +33,7 @@ export class NodeNetwork {
   readonly channels: RpcChannels
   /** The channel to the leading coordinator. */
   readonly coordinators: CoordinatorChannel
-  readonly transport: RaftTransport
+  readonly transport: PausableTransport
   readonly #streamTransport: StreamRaftTransport
   readonly #links: NodeLinks
 

@@ -3,6 +3,7 @@ import { SlowableDisk } from '#base/env/slowable-disk'
 import { FreezableClock } from '#base/env/time/freezable-clock'
 import { PausableClock } from '#base/env/time/pausable-clock'
 import { PauseGate } from '#base/env/time/pause-gate'
+import { WatchedDisk } from '#base/env/watched-disk'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { NodeLocation } from '#base/strings/host-port'
 import { nodeNameOf, shortNodeName } from '#database/model/node-number'
@@ -12,13 +13,16 @@ import { ServiceRegistry } from '#database/rpc/service-registry'
 import type { AgentCommand, AgentReport } from '#database/tracing/agent-messages'
 import { TraceAgent } from '#database/tracing/trace-agent'
 import { text } from '#locales/database/text'
+import { ContactService } from '#proto/sandbox/contact_pb'
 import { ControlService } from '#proto/sandbox/control_pb'
 import { StepService as StepServiceDescription } from '#proto/sandbox/step_pb'
 import { joinDiskPath } from '../workspace/disk-path'
 import { CleanupStack } from './cleanup-stack'
+import { ContactWatchdog } from './contact-watchdog'
 import type { LinkRule } from './containers/node-link'
 import { controlHandlers } from './control-service'
 import { DamageRepair, isDamage } from './damage-repair'
+import { DiskWatchdog } from './disk-watchdog'
 import { EventLoopDelayMeter } from './event-loop-delay-meter'
 import type { FileChecks } from './file-checks'
 import { serveInspection } from './inspection/serve-inspection'
@@ -46,6 +50,7 @@ interface NodeParts {
   network?: NodeNetwork
   raftManager?: RaftNodeManager
   role?: RoleNode
+  contactWatchdog?: ContactWatchdog
 }
 
 /** Assembles and runs one store or coordinator, with its raw engine, network, Raft groups and servers. */
@@ -53,6 +58,7 @@ export class NodeRuntime implements RunnableNode {
   /** The node's Env, whose clock stops while a debugger has paused the cluster. */
   readonly #env: Env
   readonly #disk: SlowableDisk
+  readonly #diskWatchdog = new DiskWatchdog(() => void this.#handOver())
   readonly #platform: NodePlatform
   readonly #gate = new PauseGate()
   readonly #traceAgent: TraceAgent
@@ -81,7 +87,7 @@ export class NodeRuntime implements RunnableNode {
     const nodeClock = new FreezableClock(new PausableClock(env.clock, this.#gate))
     // The disk uses the unfrozen clock, so that it keeps working while a debugger has paused time.
     this.#disk = new SlowableDisk(env.disk, env.clock, config.diskDelayMs ?? 0)
-    this.#env = { ...env, clock: nodeClock, disk: this.#disk }
+    this.#env = { ...env, clock: nodeClock, disk: new WatchedDisk(this.#disk, this.#diskWatchdog.watch) }
     const createAgent = (report: (report: AgentReport) => void) =>
       new TraceAgent({
         nodeId: config.nodeId,
@@ -123,7 +129,8 @@ export class NodeRuntime implements RunnableNode {
         if (!this.#isKilled) listener.onLeaderChanges(changes)
       },
     }
-    this.#faults = new KnownFaults(env, () => this.#parts.network?.otherVersion)
+    const watchedEnv = { ...env, disk: new WatchedDisk(env.disk, this.#diskWatchdog.watch) }
+    this.#faults = new KnownFaults(watchedEnv, () => this.#parts.network?.otherVersion)
     this.#repair = new DamageRepair({
       env: this.#env,
       config,
@@ -132,7 +139,13 @@ export class NodeRuntime implements RunnableNode {
       openNetwork: () => this.#openNetwork(),
     })
     const { onWarning } = this.#listener
-    this.#fileChecks = platform.checkFiles?.({ env, config, repair: this.#repair, cleanups: this.#cleanups, onWarning })
+    this.#fileChecks = platform.checkFiles?.({
+      env: watchedEnv,
+      config,
+      repair: this.#repair,
+      cleanups: this.#cleanups,
+      onWarning,
+    })
     this.#servers = new NodeServers({ platform, config, gate: this.#gate, cleanups: this.#cleanups, onWarning })
   }
 
@@ -246,6 +259,7 @@ export class NodeRuntime implements RunnableNode {
       config: this.#config,
       directory: dataDirectory,
       lostRanges: losses?.lostRanges,
+      watch: this.#diskWatchdog.watch,
       cleanups: this.#cleanups,
       listener: this.#listener,
     })
@@ -273,6 +287,8 @@ export class NodeRuntime implements RunnableNode {
       faults: this.#faults,
       files: this.#fileChecks,
       hasLostWrites: losses?.hasLostWrites ?? false,
+      diskWatchdog: this.#diskWatchdog,
+      contactFault: () => this.#parts.contactWatchdog?.fault,
       openUsedIds,
     })
     this.#parts.role = roleNode
@@ -280,6 +296,15 @@ export class NodeRuntime implements RunnableNode {
     const ports = { server: new ServiceRegistry(), raft: new ServiceRegistry() }
     roleNode.registerServices(ports)
     network.registerServices(ports.raft)
+    this.#parts.contactWatchdog = new ContactWatchdog({
+      clock: this.#env.clock,
+      config: this.#config,
+      network,
+      raftManager,
+      role: roleNode,
+      onWarning: this.#listener.onWarning,
+    })
+    ports.raft.add(ContactService, this.#parts.contactWatchdog.handlers)
     ports.server.add(ControlService, this.#controlHandlers())
     ports.server.addStream(StepServiceDescription.method.control, this.#stepService.handler)
     serveInspection(ports.server, this.#watches, {
@@ -333,6 +358,12 @@ export class NodeRuntime implements RunnableNode {
       instrument: this.#platform.hooks?.group,
       log: this.#platform.hooks?.log,
       beforeDeletion: this.#fileChecks?.beforeLogDeletion(rawEngine),
+      onTick: () => {
+        this.#diskWatchdog.tick(this.#config.settings.raft.tickMs)
+        transport.isSilent = this.#diskWatchdog.mustStaySilent
+        if (transport.isSilent) for (const node of this.#parts.raftManager?.nodes ?? []) node.abandonRequests()
+        else this.#parts.contactWatchdog?.tick()
+      },
       // The owner of each Raft node knows whether the failure is final.
       onFailure: () => undefined,
       onWarning: (_regionId, error) => {
@@ -363,11 +394,13 @@ export class NodeRuntime implements RunnableNode {
   async #stopGracefully({ handOver }: StopOptions): Promise<void> {
     // Closing half-opened parts would race with the start.
     if (!(await this.#waitForStart())) return
-    if (handOver) {
-      const groups = [...(this.#parts.raftManager?.nodes ?? [])]
-      await transferLeaderships(groups, this.#env.clock, this.#config.settings.stopGraceMs)
-    }
+    if (handOver) await this.#handOver()
     await this.#cleanups.unwind({ isOrderly: true })
+  }
+
+  #handOver(): Promise<void> {
+    const groups = this.#parts.raftManager?.nodes ?? []
+    return transferLeaderships(groups, this.#env.clock, this.#config.settings.stopGraceMs)
   }
 
   async #closeAfterKill(): Promise<void> {

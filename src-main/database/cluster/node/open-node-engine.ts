@@ -1,4 +1,5 @@
 import type { Env } from '#base/env'
+import type { WatchOperation } from '#base/env/watched-disk'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { shortNodeName } from '#database/model/node-number'
 import { CallFormatter } from '#database/raw-engines/calls/call-formatter'
@@ -21,6 +22,8 @@ export interface NodeEngineParts extends Pick<OpenRawEngineOptions, 'lostRanges'
   readonly config: NodeConfig
   /** The engine's folder, as a Disk path. */
   readonly directory: string
+  /** Watches the engine's writes. Native engines do not use `env.disk`. */
+  readonly watch: WatchOperation
   /** The stack that receives the steps to close the engine and its call log. */
   readonly cleanups: CleanupStack
   /** Gets a failure if a user's engine exits or hangs, and a warning if recording fails or a batch is split. */
@@ -53,6 +56,7 @@ export async function openNodeEngine(parts: NodeEngineParts): Promise<OpenedNode
   const engine: WatchedEngine = new WatchedEngine(
     await parts.open(config.engine, { disk, directory, columnFamilies, lostRanges, onBatchSplit }),
     clock,
+    (write) => parts.watch(directory, write),
   )
   if (typeof config.engine === 'object') startEngineWatchdog(clock, engine, listener.onFailure)
   const callLog =

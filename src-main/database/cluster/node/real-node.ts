@@ -17,5 +17,5 @@ export const createRealNode = (env: Env): CreateNode =>
     openRawEngine,
     claimFolder,
     checkFiles: (parts) => new FileChecks(parts, machineBootTimeMs()),
-    openUsedIds: (config, onWarning) => new UsedIdsFile(env.disk, usedIdsPathOf(config), onWarning),
+    openUsedIds: (disk, config, onWarning) => new UsedIdsFile(disk, usedIdsPathOf(config), onWarning),
   })

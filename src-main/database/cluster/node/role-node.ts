@@ -14,6 +14,7 @@ import type { StoreMetrics } from '#database/store/inspection/store-metrics'
 import type { LockWaits } from '#database/store/service/lock-waits'
 import { StoreNode } from '#database/store/store-node'
 import type { TraceProbe } from '#database/tracing/trace-probe'
+import type { DiskWatchdog } from './disk-watchdog'
 import type { FileChecks } from './file-checks'
 import { hostMetrics } from './host-metrics'
 import type { KnownFaults } from './known-faults'
@@ -32,6 +33,8 @@ export interface RoleNode {
   silence(): void
   /** Ends the calls that are waiting for something, which would delay the shutdown. */
   endWaitingCalls(): void
+  /** Whether the contact with the nodes of the other role is in doubt, such as after `limitMs` without a heartbeat. */
+  missesContact(limitMs: number): boolean
   /** Returns the ids of the regions whose engines have no Raft. A coordinator lacks this method. */
   regionsWithoutRaft?(): ReadonlySet<number>
   /** Returns the raw engine that stores this key. A coordinator has only one engine, and lacks this method. */
@@ -57,9 +60,13 @@ export interface RoleNodeParts {
   readonly listener: NodeListener
   readonly faults: KnownFaults
   readonly files?: FileChecks | undefined
+  readonly diskWatchdog: DiskWatchdog
+  readonly contactFault: () => NodeFault | undefined
   /** Whether the raw engine lacks writes that it had made durable. */
   readonly hasLostWrites?: boolean
-  readonly openUsedIds?: ((config: NodeConfig, onWarning: NodeListener['onWarning']) => UsedIdsFile) | undefined
+  readonly openUsedIds?:
+    | ((disk: Env['disk'], config: NodeConfig, onWarning: NodeListener['onWarning']) => UsedIdsFile)
+    | undefined
 }
 
 /** How often a store with an engine of its own has its changed regions checked, unless the settings say otherwise. */
@@ -110,6 +117,7 @@ function createStore(parts: RoleNodeParts): RoleNode {
       consistencyCheckMs: settings.consistencyCheckMs || (config.checksRows === true ? OWN_ENGINE_CHECK_MS : 0),
     },
     hostMetrics: () => hostMetrics(env, config.directory),
+    diskHangs: () => parts.diskWatchdog.hangs,
     probe,
     faults: () => currentFaults(parts),
     lostWrites: parts.hasLostWrites === true ? { loggedReplicas: () => raftManager.storedReplicas() } : undefined,
@@ -123,7 +131,14 @@ function createStore(parts: RoleNodeParts): RoleNode {
   return store
 }
 
-async function currentFaults({ rawEngine, faults, files }: RoleNodeParts): Promise<readonly NodeFault[]> {
+async function currentFaults(parts: RoleNodeParts): Promise<readonly NodeFault[]> {
+  const { diskWatchdog, contactFault } = parts
+  // The answer must not wait for the disk that it reports.
+  const others = diskWatchdog.isOverdue ? [] : [...(await storageFaults(parts)), contactFault()]
+  return [diskWatchdog.fault, ...others].filter((fault) => fault !== undefined)
+}
+
+async function storageFaults({ rawEngine, faults, files }: RoleNodeParts): Promise<readonly NodeFault[]> {
   await rawEngine.checkBackgroundWork().catch(() => {
     // The listener of the engine's errors has added it to the faults.
   })
@@ -155,7 +170,7 @@ function createCoordinator(parts: RoleNodeParts): RoleNode {
     channels: network.channels,
     resolveOldLocks: createOldLockResolver(env, config, network.channels),
     hasLostData: config.hasLostData,
-    usedIds: parts.openUsedIds?.(config, listener.onWarning),
+    usedIds: parts.openUsedIds?.(env.disk, config, listener.onWarning),
     faults: () => currentFaults(parts),
     probe,
     settings: {

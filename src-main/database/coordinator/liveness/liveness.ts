@@ -70,6 +70,11 @@ export class Liveness {
     return nowMs - (this.#lastHeartbeats.get(id)?.monotonicMs ?? nowMs)
   }
 
+  /** Whether the last heartbeat of any watched store is older than `limitMs`. */
+  isAnySilentFor(limitMs: number): boolean {
+    return [...this.#lastHeartbeats.keys()].some((id) => this.silentMs(id) > limitMs)
+  }
+
   /** Returns the wall time of the last heartbeat, or undefined if this leader has received none. */
   lastSeenMs(id: number): number | undefined {
     return this.#lastHeartbeats.get(id)?.wallTimeMs

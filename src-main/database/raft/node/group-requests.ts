@@ -33,7 +33,7 @@ export class GroupRequests<Result> {
     this.reads.leadershipLost(refusal)
   }
 
-  /** Fails all pending requests, because the node is stopping. */
+  /** Fails all pending requests, because the node is stopping or cannot apply entries. */
   end(refusal: Refused): void {
     this.proposals.end(refusal)
     this.reads.end(refusal)

@@ -53,6 +53,8 @@ export interface RaftNodeManagerOptions {
   readonly log?: Pick<StoreLogOptions, 'segmentBytes' | 'cacheBytes' | 'allEntriesBytes'> | undefined
   /** A hook that is awaited before the log of a stopped node is deleted. It must not reject. */
   readonly beforeDeletion?: (() => Promise<void>) | undefined
+  /** Called after each tick. Ticks stop while the process is paused, or too busy to read messages. */
+  readonly onTick?: () => void
   /** Receives the error that has stopped a node. The node stays listed, in STATE_ERROR, until it is removed. */
   readonly onFailure: (regionId: number, error: SandboxError) => void
   /** Reports a problem that does not stop the node. */
@@ -148,6 +150,7 @@ export class RaftNodeManager {
         // Keep all groups awake while a debugger shows their heartbeats.
         if (options.probe?.isOn === true) for (const node of this.#nodes.values()) node.wake()
         this.#heartbeats.collect(() => this.#tickSchedule.tick(tickNumber))
+        options.onTick?.()
       },
       drop: (count) => {
         this.#tickSchedule.drop(count)

@@ -324,6 +324,14 @@ export class RaftNode<Result> {
     return result
   }
 
+  /**
+   * Answers the requests that a former leader has kept until it applies their entries, which a hanging disk prevents.
+   * Reads are refused, and the outcome of writes is unknown.
+   */
+  abandonRequests(): void {
+    if (!this.isLeader) this.#parts.requests.end(notLeading(this.leader))
+  }
+
   /** Traces the snapshots for new members and the end of joint configurations from now on; undefined ends that. */
   traceMembership(trace: RequestTrace | undefined): void {
     this.#context.tracer.membershipTrace = trace

@@ -9,6 +9,8 @@ const MAX_WAITING_BYTES = 32 * 1024 * 1024
 
 /** Queues messages in both directions during a pause, and drops incoming ones above the limit. */
 export class PausableTransport implements RaftTransport {
+  /** While this is set, all messages are dropped, in both directions. */
+  isSilent = false
   readonly #transport: RaftTransport
   readonly #gate: PauseGate
   #isClosed = false
@@ -29,6 +31,7 @@ export class PausableTransport implements RaftTransport {
   }
 
   send(to: NodeId, message: PeerMessage): void {
+    if (this.isSilent) return
     if (!this.#gate.isClosed) this.#transport.send(to, message)
     else {
       this.#gate.runOrQueue(() => {
@@ -39,6 +42,7 @@ export class PausableTransport implements RaftTransport {
 
   listen(handler: PeerMessageHandler): void {
     this.#transport.listen((from, message) => {
+      if (this.isSilent) return
       if (!this.#gate.isClosed) handler(from, message)
       else this.#enqueueIncoming(from, message, handler)
     })

@@ -144,12 +144,15 @@ export class WatchedEngine extends WatchedReader implements RawEngine {
   /** Subscribes only to the calls that traced requests make. */
   readonly onTracedCall: WatchedEngine['onCall']
   readonly #engine: RawEngine
+  readonly #watchWrite: (write: Promise<void>) => Promise<void>
   readonly #innerSnapshots = new WeakMap<RawSnapshot, RawSnapshot>()
   #lastSnapshotId = 0
 
-  constructor(engine: RawEngine, clock: Pick<Clock, 'monotonicMs'>) {
+  /** Wraps an engine. `watchWrite` receives each write that should end soon, and returns it. */
+  constructor(engine: RawEngine, clock: Pick<Clock, 'monotonicMs'>, watchWrite = (write: Promise<void>) => write) {
     super(engine, new CallReporter(clock), 'now')
     this.#engine = engine
+    this.#watchWrite = watchWrite
     this.onCall = this.reporter.onCall
     this.onTracedCall = this.reporter.onTracedCall
     this.name = engine.name
@@ -178,7 +181,10 @@ export class WatchedEngine extends WatchedReader implements RawEngine {
   }
 
   write(batch: RawWriteBatch, options: WriteOptions = {}): Promise<void> {
-    const call = () => this.#engine.write(batch, options)
+    // An engine that deletes a range key by key may take any time.
+    const mayTakeLong = !this.supports.nativeDeleteRange && batch.operations.some(({ kind }) => kind === 'delete-range')
+    const write = () => this.#engine.write(batch, options)
+    const call = mayTakeLong ? write : () => this.#watchWrite(write())
     if (!this.reporter.shouldReport(options)) return call()
     const operation = { kind: 'write', changes: [...batch.operations], sync: options.sync ?? false } as const
     return this.reporter.runAndReport(operation, call, undefined, options)
@@ -195,7 +201,7 @@ export class WatchedEngine extends WatchedReader implements RawEngine {
   }
 
   sync(): Promise<void> {
-    return this.reporter.runAndReport(this.#operationToReport('sync'), () => this.#engine.sync())
+    return this.reporter.runAndReport(this.#operationToReport('sync'), () => this.#watchWrite(this.#engine.sync()))
   }
 
   flush(): Promise<void> {

@@ -30,6 +30,7 @@ export interface StoreHeartbeatOptions {
  */
 export class StoreHeartbeat {
   readonly #options: StoreHeartbeatOptions
+  readonly #createdAtMs: number
   readonly #stopController = new AbortController()
   /** The regions whose changes have not been reported yet. */
   readonly #changedRegionIds = new Set<number>()
@@ -49,6 +50,7 @@ export class StoreHeartbeat {
 
   constructor(options: StoreHeartbeatOptions) {
     this.#options = options
+    this.#createdAtMs = options.clock.monotonicMs()
   }
 
   /** The time between two regular reports, in ms. */
@@ -59,6 +61,11 @@ export class StoreHeartbeat {
   /** The time since the coordinators last accepted a report, in ms; undefined before the first one. */
   get ageMs(): number | undefined {
     return this.#acceptedAtMs === undefined ? undefined : this.#options.clock.monotonicMs() - this.#acceptedAtMs
+  }
+
+  /** The time since the coordinators last accepted a report or, before the first one, since the store was created. */
+  get unansweredMs(): number {
+    return this.ageMs ?? this.#options.clock.monotonicMs() - this.#createdAtMs
   }
 
   /** Sends a full report at once, and then periodic heartbeats. */

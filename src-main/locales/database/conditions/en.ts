@@ -15,6 +15,22 @@ export const en = {
     effect: 'The node still answers, but at least one of its replicas does not work.',
     advice: 'Remove the cause, then restart the node.',
   },
+  'node-disk-hangs': {
+    title: 'The disk of {nodes} hangs | The disks of {nodes} hang',
+    effect: 'The node takes no part in Raft until its disk answers. Other replicas continue where they are a majority.',
+    advice: "Check that disk and the system's log. The node rejoins by itself when the disk answers again.",
+  },
+  'node-disk-slow': {
+    title: 'The disk of {nodes} is slow | The disks of {nodes} are slow',
+    effect: 'Requests that need this node may time out.',
+    advice: 'Check that disk, and what else uses it. This warning clears 30 seconds after the last slow operation.',
+  },
+  'node-cut-off': {
+    title:
+      '{nodes} is running, but cut off from the coordinators | {nodes} are running, but cut off from the coordinators',
+    effect: 'Without timestamps from the coordinators, writes fail in the regions that such a store leads.',
+    advice: 'Check the network and the firewalls between the store and the leading coordinator, in both directions.',
+  },
   'node-refuses-version': {
     title: '{nodes} refuses a node of another version | {nodes} refuse nodes of another version',
     effect: 'Nodes of different versions exchange no Raft messages, so their replicas seem to be down.',

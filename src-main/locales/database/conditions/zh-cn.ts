@@ -17,6 +17,21 @@ export const zhCN: Texts<typeof en> = {
     effect: '节点仍有响应，但至少有一个副本无法工作。',
     advice: '请排除原因，然后重启该节点。',
   },
+  'node-disk-hangs': {
+    title: '{nodes} 的磁盘无响应',
+    effect: '磁盘恢复之前，该节点不参与 Raft。其余副本只要仍占多数，就会继续工作。',
+    advice: '请检查该磁盘和系统日志。磁盘恢复后，节点会自动重新加入。',
+  },
+  'node-disk-slow': {
+    title: '{nodes} 的磁盘很慢',
+    effect: '需要该节点的请求可能超时。',
+    advice: '请检查该磁盘，以及还有哪些程序在使用它。此警告会在最后一次慢操作的 30 秒后消失。',
+  },
+  'node-cut-off': {
+    title: '{nodes} 仍在运行，但与 Coordinator 失去了联系',
+    effect: '这样的 Store 无法从 Coordinator 获取时间戳，由它担任 leader 的 Region 无法写入。',
+    advice: '请检查该 Store 与 Coordinator leader 之间两个方向的网络和防火墙。',
+  },
   'node-refuses-version': {
     title: '{nodes} 拒绝了其他版本的节点',
     effect: '版本不同的节点之间不交换 Raft 消息，因此它们的副本看起来像是宕机了。',

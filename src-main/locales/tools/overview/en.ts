@@ -7,6 +7,7 @@ export const en = {
     how: '{title}: {how}',
     refused: 'its process has ended',
     timeout: 'it hangs, or its machine or network is down',
+    diskFirst: 'Repair the disk of store {store} first.',
     timeoutAdvice: 'Check its machine. If the process exists, it may be suspended or swapping: resume or restart it.',
     lastAnswer: 'It last answered at {time}.',
     led: 'It led {count} region: {regions}. | It led {count} regions: {regions}.',
@@ -42,6 +43,8 @@ export const en = {
     explained: 'The finding "{kind}" gives the reason.',
     failed: 'A call has failed. {error}',
     notSaved: 'The saved cluster does not contain this data.',
+    unheard:
+      'Store {store} is running, but the coordinators call it OFFLINE. It is cut off from them, unless that ends within seconds.',
     noDiskReport: 'Store {store} has not reported its disk space yet.',
     unreadableTables: 'Some entries in the list of tables are unreadable.',
     noReplicaState: 'Store {store} lists region {region}, but has not returned its state.',

@@ -10,6 +10,7 @@ export const zhCN: Texts<typeof en> = {
     how: '{title}：{how}',
     refused: '其进程已结束',
     timeout: '它已卡住，或其机器、网络出现故障',
+    diskFirst: '请先修复 Store {store} 的磁盘。',
     timeoutAdvice: '请检查它所在的机器。如果进程还在，可能被挂起或正在频繁换页：请恢复或重启它。',
     lastAnswer: '它最后一次应答是在 {time}。',
     led: '它当时是 {count} 个 Region 的 leader：{regions}。',
@@ -45,6 +46,8 @@ export const zhCN: Texts<typeof en> = {
     explained: '原因见问题“{kind}”。',
     failed: '调用失败。{error}',
     notSaved: '保存的集群不包含这些数据。',
+    unheard:
+      'Store {store} 仍在运行，但 Coordinator 将其标记为 OFFLINE。如果几秒内没有恢复，说明它与 Coordinator 失去了联系。',
     noDiskReport: 'Store {store} 尚未报告磁盘空间。',
     unreadableTables: '表清单中的部分条目无法读取。',
     noReplicaState: 'Store {store} 列出了 Region {region}，但没有返回它的状态。',

@@ -5,7 +5,7 @@ import { NodeNames } from '#database/model/node-names'
 import { ClusterReader } from '../cluster-reader'
 import { compareCluster, type ComparisonOptions } from '../comparison/compare-cluster'
 import { comparisonViewOf, readLockProblems, SKIPPED_LOCKS, type ComparisonView } from '../comparison/comparison-view'
-import { verdictOf } from '../health/common/verdict'
+import { storesWithFault, verdictOf } from '../health/common/verdict'
 import { explainOutage } from '../health/explain-outage'
 import { parseVersionTag, readVersions } from '../health/node-versions'
 import { OverviewReader } from '../health/overview-reader'
@@ -62,10 +62,13 @@ export async function examineCluster(
   if (reader.client().outage !== undefined) return quickCheckCluster(reader, signal)
   const overviewReader = new OverviewReader(reader)
   const awaitHeartbeats = async () => {
-    const { stores } = (await overviewReader.readNow(signal)).overview
+    const { stores, conditions } = (await overviewReader.readNow(signal)).overview
     const mayHaveDied = stores.some(({ answers, state }) => !answers && state === 'STORE_NORMAL')
-    if (!mayHaveDied || reader.isSaved) return
+    const mayBeCutOff =
+      stores.some(({ isUnheard }) => isUnheard === true) || storesWithFault(conditions, 'node-cut-off').length > 0
+    if (!(mayHaveDied || mayBeCutOff) || reader.isSaved) return
     // Until the next heartbeat is late, a dead store looks like one that cannot be reached from here.
+    // And a store seems to be cut off until it has found a new leader of the coordinators.
     await reader.clock.sleep(HEARTBEAT_LATE_MS, signal)
     // Invalidate the cache: maps that took long to read are cached for longer than the wait.
     reader.invalidateTables()

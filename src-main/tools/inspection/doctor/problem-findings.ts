@@ -5,12 +5,18 @@ import { pluralize } from '#base/strings/pluralize'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import type { NodeNames } from '#database/model/node-names'
 import { roleOfStore, storeRoleNouns } from '#database/model/store'
-import type { NodeProblem } from '#locales/tools/problems'
+import type { NodeProblem, RegionProblem } from '#locales/tools/problems'
 import { english, text } from '#locales/tools/text'
 import { withNamedStores } from '../comparison/common/region-differences'
 import { qualifiedTableNameOf } from '../comparison/compare-replicas'
 import type { ComparisonView } from '../comparison/comparison-view'
-import { describeUnfinishedCheck, type FoundProblem, type NodeVersion } from '../health/common/verdict'
+import {
+  describeUnfinishedCheck,
+  holdersOf,
+  storesWithFault,
+  type FoundProblem,
+  type NodeVersion,
+} from '../health/common/verdict'
 import type { ClusterOverview, StoreView } from '../health/overview'
 import { voterCountOf, votersOf, wantedReplicasOf, type ClusterFacts } from '../regions/region-facts'
 import {
@@ -127,6 +133,15 @@ const uniqueIds = (ids: ReadonlyArray<number | undefined>): readonly number[] =>
   ...new Set(ids.filter((id) => id !== undefined)),
 ]
 
+const effectsOfHangingDisk: readonly string[] = [
+  'no-leader',
+  'degraded',
+  'replication-lag',
+  'apply-lag',
+  'other-leader',
+  'other-epoch',
+] satisfies RegionProblem[]
+
 /** Describes a problem of regions. For regions without a leader, the advice depends on which stores of the first one answer. */
 function regionFinding(problem: ProblemAbout<'concern' | 'difference'>, evidence: ClusterEvidence): DoctorFinding {
   const { known, overview } = evidence
@@ -137,6 +152,9 @@ function regionFinding(problem: ProblemAbout<'concern' | 'difference'>, evidence
     storeIds: uniqueIds(lines.map(({ storeId }) => storeId)),
   })
   const region = known.facts.find(({ entry }) => entry.id === finding.regionIds[0])
+  const store = storesWithFault(overview.conditions, 'node-disk-hangs').find((id) => region?.storeIds.includes(id))
+  if (store !== undefined && effectsOfHangingDisk.includes(problem.kind))
+    return { ...finding, advice: english(text('overview.silent.diskFirst', { store: String(store) })) }
   if (problem.kind !== 'no-leader' || region === undefined) return finding
   const isAnswering = (id: number) => overview.stores.some((store) => store.storeId === id && store.answers)
   return { ...finding, advice: adviceForLeaderless(region.entry.id, votersOf(region, known.maps.stores, isAnswering)) }
@@ -185,8 +203,9 @@ function regionLines(
 
 function clusterFacts(kind: NodeProblem, { overview, known, versions, comparison }: ClusterEvidence): FindingFacts {
   const { names } = known.maps
-  const { oldLocks = [], deadlocks = [] } = comparison ?? {}
-  if (kind === 'old-locks' || kind === 'locks-hold-gc') {
+  const { deadlocks = [] } = comparison ?? {}
+  const oldLocks = holdersOf(kind, comparison?.oldLocks ?? [])
+  if (oldLocks.length > 0) {
     const lockToResolve = oldLocks.find(({ holdsSafePoint }) => holdsSafePoint) ?? oldLocks[0]
     return {
       details: oldLocks.flatMap(({ startTs, startedAtMs, rows }) =>

@@ -63,7 +63,7 @@ export class OverviewReader {
     let localJobs: Coverage = error === undefined ? 'complete' : 'skipped'
     const [known, checks, found, stuckJobs, holes] = await Promise.all([
       clusterFactsOf(maps, this.#reader.clock),
-      checkNodes(client, maps, isRemote, history.returnedStores(maps.stores), signal),
+      checkNodes(client, maps, isRemote, history, signal),
       isRemote ? readConditions(client, maps, hasOwnNodes, signal, history.switches) : undefined,
       // Jobs are checked here only for a local cluster. The session reports its unresponsive coordinators.
       isRemote || error !== undefined

@@ -4,6 +4,7 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterCondition } from '#database/client/common/cluster-conditions'
 import type { CoordinatorOutage } from '#database/client/common/coordinator-outage'
 import { formatLocation } from '#database/client/regions/region-route'
+import type { NodeFault } from '#database/model/node-fault'
 import { NodeNames } from '#database/model/node-names'
 import { storeNumber } from '#database/model/node-number'
 import type { RegionConcern } from '#database/model/region-choices'
@@ -16,7 +17,7 @@ import { RaftNodeState, type BRaftStatus } from '#proto/dingodb/common_pb'
 import type { RowDifference } from '#proto/sandbox/consistency_pb'
 import type { ClusterMaps } from '../cluster-reader'
 import { rowsDifferConditions } from '../comparison/differing-row'
-import type { LastResponse, HistoryFacts, SeenCondition } from '../overview-history'
+import type { LastResponse, HistoryFacts, OverviewHistory, SeenCondition } from '../overview-history'
 import { votersOf, type ClusterFacts } from '../regions/region-facts'
 import { regionTile, type RegionTile } from '../regions/region-row'
 import type { Coverage, CoverageOf, OverviewCheck, StateCheck } from './common/checks'
@@ -101,6 +102,8 @@ export interface StoreView {
   readonly type?: string
   /** Whether the store responded to this program within 800 ms. Remote nodes get longer. */
   readonly answers: boolean
+  /** Whether the coordinators call the store OFFLINE, although it is running. */
+  readonly isUnheard?: boolean
   /** Whether another node responds at the store's address. */
   readonly isOtherNode?: boolean
   /** Whether the coordinators name the store as a leader, but it has not confirmed which regions it leads. */
@@ -153,16 +156,17 @@ export const COORDINATOR_GROUP_ID = 0
 
 /**
  * Probes all nodes in parallel, and returns which ones respond and what faults they report. Never rejects.
- * @param returnedStoreIds the ids of the stores whose heartbeats have just resumed
  */
 export async function checkNodes(
   client: ClusterClient,
   maps: ClusterMaps,
   isRemote: boolean,
-  returnedStoreIds: ReadonlySet<number>,
+  history: Pick<OverviewHistory, 'returnedStores' | 'cutOffStores'>,
   signal?: AbortSignal,
 ): Promise<NodeChecks> {
   const { inspection } = client
+  const returnedStoreIds = history.returnedStores(maps.stores)
+  const cutOffStoreIds = history.cutOffStores(maps)
   const options = {
     timeoutMs: isRemote ? fanOutTimeoutMs(REMOTE_CHECK_TIMEOUT_MS, maps.stores.length) : CHECK_TIMEOUT_MS,
     budget: new Budget('node'),
@@ -178,8 +182,8 @@ export async function checkNodes(
   await Promise.allSettled([
     ...maps.coordinators.nodes.map(async ({ id, address }) => {
       const node = inspection.node(address)
-      // Ask the node for its id, which DingoDB's map lacks, and its faults, which the session knows only for local nodes.
-      const identity = id === 0 || isRemote ? await node.nodeInfo(options) : undefined
+      // Ask the node for its id, which DingoDB's map lacks, and its faults.
+      const identity = await node.nodeInfo(options)
       const nodeId = id || (identity?.id ?? 0)
       faultReports.push({ storeId: undefined, address, faults: identity?.faults })
       coordinators.set(address, { nodeId, raft: undefined })
@@ -200,16 +204,25 @@ export async function checkNodes(
         (identity) => {
           stores.add(id)
           if (isRemote && !isSameStore(store, identity)) otherNodes.add(id)
-          faultReports.push({ storeId: id, address, faults: identity?.faults })
+          // DingoDB's stores report no faults.
+          const inferred = cutOffStoreIds.has(id) ? [{ kind: 'node-cut-off', reason: '' } as const] : undefined
+          faultReports.push({ storeId: id, address, faults: identity?.faults ?? inferred })
           differences.push(identity?.rowDifferences ?? [])
         },
         (thrown: unknown) => unreachableStores.set(id, unreachableReasonOf(thrown)),
       )
     }),
   ])
-  const faults = [...faultConditions(faultReports), ...rowsDifferConditions(differences.flat(), maps.names)]
+  const { leaderAddress } = maps.coordinators
+  const leaderFaults = faultReports.find(({ address }) => address === leaderAddress)?.faults ?? []
+  const canLeaderServe = maps.outage === undefined && coordinators.has(leaderAddress) && !leaderFaults.some(isDiskFault)
+  // Otherwise no store gets timestamps, and their network is not to blame.
+  const nodeFaults = faultConditions(faultReports).filter(({ kind }) => kind !== 'node-cut-off' || canLeaderServe)
+  const faults = [...nodeFaults, ...rowsDifferConditions(differences.flat(), maps.names)]
   return { coordinators, stores, unreachableStores, otherNodes, faults }
 }
+
+const isDiskFault = ({ kind }: NodeFault): boolean => kind === 'node-disk-hangs' || kind === 'node-disk-slow'
 
 export interface OverviewSources {
   readonly known: ClusterFacts
@@ -355,6 +368,7 @@ function storeViews({ known, checks, hasOwnNodes, nowMs, remembered }: OverviewS
       state: store.state,
       ...(store.type !== 'NODE_TYPE_STORE' && { type: store.type }),
       answers: checks.stores.has(storeId),
+      ...(store.isUnheard === true && { isUnheard: true }),
       ...(checks.otherNodes?.has(storeId) === true && { isOtherNode: true }),
       ...(unconfirmedLeaderIds.has(storeId) && { hasUnconfirmedLeaders: true }),
       silence: checks.unreachableStores.get(storeId),

@@ -1,3 +1,4 @@
+import { maxOf } from '#base/collections'
 import type { ClusterClient, OperationOptions } from '#database/client/cluster-client'
 import { TIMESTAMP_EPOCH_MS } from '#database/model/keys/timestamp'
 import type { Store } from '#database/model/store'
@@ -10,7 +11,7 @@ const TIMEOUT_MS = 1_000
 
 /**
  * Reads the stores in the order of their ids, and corrects their states. DingoDB calls a dead store NORMAL for about a minute, and a
- * new leader of the coordinators calls running stores OFFLINE for some seconds.
+ * new leader of the coordinators calls running stores OFFLINE for some seconds. Such a store may also be cut off, so it is marked as `isUnheard`.
  *
  * @param nowMs wall time, or when the cluster was saved
  * @throws the errors of the client
@@ -21,12 +22,14 @@ export async function readStores(
   options: OperationOptions = {},
 ): Promise<Store[]> {
   const stores = await client.inspection.stores(options)
+  // The clock of this machine may be behind.
+  const latestMs = maxOf([nowMs, ...stores.map(({ lastSeenAtMs }) => lastSeenAtMs)])
   const probeOptions = { ...options, timeoutMs: TIMEOUT_MS }
   const correctedStates = new Map<Store, Store['state']>()
   const silentStores: Store[] = []
   await Promise.all(
     stores.map(async (store) => {
-      if (store.state !== 'STORE_OFFLINE' && !isLate(store, nowMs)) return
+      if (store.state !== 'STORE_OFFLINE' && !isLate(store, latestMs)) return
       await contactStore(client, store, probeOptions).then(
         () => correctedStates.set(store, 'STORE_NORMAL'),
         () => silentStores.push(store),
@@ -42,7 +45,10 @@ export async function readStores(
     for (const store of silentStores) if (isLate(store, clusterNowMs)) correctedStates.set(store, 'STORE_OFFLINE')
   }
   return stores
-    .map((store) => ({ ...store, state: correctedStates.get(store) ?? store.state }))
+    .map((store) => {
+      const state = correctedStates.get(store) ?? store.state
+      return { ...store, state, ...(store.state === 'STORE_OFFLINE' && state !== store.state && { isUnheard: true }) }
+    })
     .sort((left, right) => left.id - right.id)
 }
 

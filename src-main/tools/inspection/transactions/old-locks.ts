@@ -11,17 +11,23 @@ import { findLocks, LockReader, readHolders, type LockHolder } from './locks'
 /** The age from which a lock counts as old. No transaction should take this long. */
 const OLD_LOCK_AGE_MS = 10 * 60_000
 const MAX_LOCKS = 1_000
+/** The age from which a lock that has not expired is reported. It is between our client's TTL and an outage of 30 s. */
+const BLOCKING_LOCK_AGE_MS = 25_000
+/** A few such locks prove the problem. More could crowd out the old ones. */
+const MAX_BLOCKING_LOCKS = 100
 const MAX_REQUESTED_SEARCH_MS = 60_000
 
-/** A transaction that has held locks for more than ten minutes. */
+/** A transaction that has held locks for too long. */
 export interface OldLockHolder extends LockHolder {
   /** Whether the GC safe point has been stuck just before this transaction's start for an hour or more. */
   readonly holdsSafePoint: boolean
+  /** Whether it is younger than ten minutes, and only reported because its locks have not expired. */
+  readonly isRecent: boolean
 }
 
 /**
- * Finds the transactions that have held locks for more than ten minutes, oldest first. Their clients may be gone, and
- * they block others. Resolves no lock.
+ * Finds the transactions that have held locks for more than ten minutes, or for 25 s if these have not expired,
+ * oldest first. Resolves no lock.
  * @param isRequested whether the user has asked for it. It then scans for up to a minute, otherwise up to 1,000 regions.
  * @throws SandboxError CANCELLED, CLIENT_CLOSED
  */
@@ -36,13 +42,16 @@ export async function readOldLocks(
   try {
     const nowMs = await client.transactionalReads.currentTimeMs()
     const cutoffTs = BigInt(nowMs - OLD_LOCK_AGE_MS) << LOGICAL_BITS
+    const blockingTs = BigInt(nowMs - BLOCKING_LOCK_AGE_MS) << LOGICAL_BITS
+    let blockingCount = 0
     const endMs = client.clock.monotonicMs() + MAX_REQUESTED_SEARCH_MS
     const hasTimeLeft = isRequested ? () => client.clock.monotonicMs() < endMs : undefined
     const { found, hasMore, failures } = await findLocks(
       reader,
       reader.regions,
       MAX_LOCKS,
-      ({ lockTs }) => lockTs < cutoffTs,
+      ({ lockTs, lockTtl }) =>
+        lockTs < cutoffTs || (lockTs < blockingTs && lockTtl >= nowMs && ++blockingCount <= MAX_BLOCKING_LOCKS),
       hasTimeLeft,
     )
     const holders = await readHolders(client, reader, found, undefined, tableNames)
@@ -53,7 +62,7 @@ export async function readOldLocks(
       const { startTs, startedAtMs } = holder
       const isOldEnough = nowMs + TIMESTAMP_EPOCH_MS - startedAtMs > SAFE_POINT_STUCK_MS
       const waits = (point: bigint) => point <= startTs && startedAtMs - timestampWallMs(point) < SAFE_POINT_INTERVAL_MS
-      return { ...holder, holdsSafePoint: isOldEnough && safePoints.some(waits) }
+      return { ...holder, isRecent: startTs >= cutoffTs, holdsSafePoint: isOldEnough && safePoints.some(waits) }
     })
     if (failures[0] !== undefined) return { holders: oldHolders, coverage: failureReason(failures[0].error) }
     return { holders: oldHolders, coverage: hasMore ? text('overview.checks.tooManyLocks', {}) : 'complete' }

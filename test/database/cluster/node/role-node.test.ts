@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { simulatedEnv } from '#base/env/simulated'
+import { DiskWatchdog } from '#database/cluster/node/disk-watchdog'
 import { KnownFaults } from '#database/cluster/node/known-faults'
 import type { NodeConfig } from '#database/cluster/node/node-config'
 import { DEFAULT_NODE_SETTINGS } from '#database/cluster/node/node-settings'
@@ -41,6 +42,8 @@ async function settingsOfGroup(readMode: ReadMode) {
     probe: noProbe,
     network: { addresses: {} } as RoleNodeParts['network'],
     rawEngine: await RawMemEngine.open({ columnFamilies: COLUMN_FAMILIES.coordinator }),
+    diskWatchdog: new DiskWatchdog(() => undefined),
+    contactFault: () => undefined,
     faults: new KnownFaults(env),
     listener: { ...silentListener, onStoreRequest: () => Promise.reject(unreached) },
   })

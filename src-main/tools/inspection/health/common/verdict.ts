@@ -65,6 +65,7 @@ interface StoreEvidence {
   readonly storeId: number
   readonly state: string
   readonly answers: boolean
+  readonly isUnheard?: boolean
   readonly isOtherNode?: boolean
   readonly hasUnconfirmedLeaders?: boolean
   readonly lastAnswer: { readonly hasHeartbeats: boolean } | undefined
@@ -78,7 +79,7 @@ interface ComparisonEvidence {
   readonly differences: ReadonlyArray<Pick<DifferenceGroup, 'kind' | 'regionId'>>
   readonly unread: ReadonlyArray<{ readonly storeId: number; readonly error: { readonly code: string } }>
   readonly hasAllTables: boolean
-  readonly oldLocks: ReadonlyArray<{ readonly holdsSafePoint: boolean }>
+  readonly oldLocks: ReadonlyArray<{ readonly holdsSafePoint: boolean; readonly isRecent?: boolean }>
   readonly deadlocks?: ReadonlyArray<{ readonly startTs: bigint }>
   readonly coverage: CoverageOf<ComparisonCheck>
 }
@@ -183,13 +184,28 @@ function resultOf(name: CheckName, hasProblem: boolean, coverage: Coverage): Che
 }
 
 const coverageOf = ({ overview, comparison, comparisonError, versions }: Evidence): CoverageOf<CheckName> => ({
-  // Every node is probed, and a failed probe is a problem.
-  nodes: 'complete',
+  nodes: nodeCoverage(overview),
   ...overview.coverage,
   ...(comparison?.coverage ?? { replicas: 'skipped', indexes: 'skipped', locks: 'skipped', deadlocks: 'skipped' }),
   ...(comparisonError && { replicas: text('overview.checks.failed', { error: comparisonError.message }) }),
   versions: versions?.coverage ?? 'skipped',
 })
+
+/** Every node is probed, and a failed probe is a problem. But one reading cannot tell why a running store is OFFLINE. */
+function nodeCoverage({ stores, conditions }: OverviewEvidence): Coverage {
+  const explainedIds = storesWithFault(conditions, 'node-cut-off', 'node-disk-hangs')
+  const unheard = stores.find(({ isUnheard, storeId }) => isUnheard === true && !explainedIds.includes(storeId))
+  return unheard === undefined ? 'complete' : text('overview.checks.unheard', { store: String(unheard.storeId) })
+}
+
+/** Returns the ids of the stores that have one of these kinds of faults. */
+export const storesWithFault = (
+  conditions: readonly ClusterCondition[],
+  ...kinds: readonly ConditionKind[]
+): readonly number[] =>
+  conditions
+    .flatMap((each) => ('nodes' in each && kinds.includes(each.kind) ? each.nodes : []))
+    .flatMap(({ storeId }) => storeId ?? [])
 
 /** The findings with which no check is complete. */
 const NO_COORDINATORS: readonly FindingKind[] = ['no-coordinator', 'coordinator-outage', 'stores-alone']
@@ -223,6 +239,7 @@ const checkByKind: Partial<Record<FindingKind, CheckName>> = {
   'other-epoch': 'replicas',
   'rows-differ': 'replicas',
   'old-locks': 'locks',
+  'blocking-locks': 'locks',
   'locks-hold-gc': 'locks',
   deadlock: 'deadlocks',
   'versions-differ': 'versions',
@@ -369,13 +386,27 @@ function areLeaderlessOnNoStore({ overview, comparison }: Evidence): boolean {
   return isFirstLost && overview.concerns['no-leader'] <= lostRegions.length
 }
 
+/** Returns the transactions that a problem of this kind is about. There are none if it is not about old locks. */
+export function holdersOf<Holder extends { readonly isRecent?: boolean }>(
+  kind: NodeProblem,
+  holders: readonly Holder[],
+): readonly Holder[] {
+  if (kind === 'blocking-locks') return holders.filter(({ isRecent }) => isRecent === true)
+  return kind === 'old-locks' || kind === 'locks-hold-gc' ? holders.filter(({ isRecent }) => isRecent !== true) : []
+}
+
 function findLockProblems({ comparison }: Evidence): FoundProblem[] {
   const { oldLocks = [], deadlocks = [] } = comparison ?? {}
   const locksBlockingGc = oldLocks.filter(({ holdsSafePoint }) => holdsSafePoint)
   return [
     ...clusterProblem('deadlock', 'warning', new Set(deadlocks.map(({ startTs }) => startTs)).size),
     ...clusterProblem('locks-hold-gc', 'warning', locksBlockingGc.length),
-    ...clusterProblem('old-locks', 'warning', locksBlockingGc.length > 0 ? 0 : oldLocks.length),
+    ...clusterProblem('old-locks', 'warning', locksBlockingGc.length > 0 ? 0 : holdersOf('old-locks', oldLocks).length),
+    ...clusterProblem(
+      'blocking-locks',
+      'warning',
+      deadlocks.length > 0 ? 0 : holdersOf('blocking-locks', oldLocks).length,
+    ),
   ]
 }
 

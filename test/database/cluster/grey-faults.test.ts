@@ -1,0 +1,235 @@
+import { describe, expect, it } from 'vitest'
+import { ClusterClient } from '#database/client/cluster-client'
+import { physicalMs } from '#database/client/transactions/transaction-calls'
+import { TIMESTAMP_EPOCH_MS } from '#database/model/keys/timestamp'
+import { keyOf } from '#test/support/raft-region'
+import { TestCluster } from '#test/support/test-cluster'
+import { runDoctor } from '#tools/inspection/doctor/examine'
+
+const HOUR_MS = 3_600_000
+const value = Uint8Array.of(1)
+type Role = 'store' | 'coordinator'
+
+/** A cluster with one region. */
+class Cluster extends TestCluster {
+  static async withRegion(): Promise<Cluster> {
+    const cluster = await Cluster.start({ coordinators: 3, stores: 3 })
+    await cluster.createRegion()
+    await cluster.put('ada', 'London')
+    return cluster
+  }
+
+  idsOf(role: Role): readonly number[] {
+    return this.host.nodes().flatMap((node) => (node.role === role ? node.nodeId : []))
+  }
+
+  /** Returns the leader of the region or of the coordinators, and its term. */
+  async leader(role: Role) {
+    for (const { nodeId, serverAddress } of this.host.nodes().filter((node) => node.role === role)) {
+      const [entry] = await this.run(this.client.inspection.node(serverAddress).raftStatus(role === 'store' ? [] : [0]))
+      const status = entry?.raftStatus
+      if (status !== undefined && status.peerId === status.leaderPeerId) return { nodeId, term: status.term }
+    }
+    throw new Error(`No ${role} leads.`)
+  }
+
+  pass(ms: number): Promise<void> {
+    return this.run(this.env.clock.sleep(ms))
+  }
+
+  /** Writes once a second, and returns the time until the last write that failed or had to wait has ended. */
+  async writeFor(ms: number): Promise<number> {
+    const { clock } = this.env
+    const startMs = clock.monotonicMs()
+    let outageMs = 0
+    while (clock.monotonicMs() < startMs + ms) {
+      const beganMs = clock.monotonicMs()
+      const isWritten = await this.run(this.client.kv.put(keyOf('ada'), value, { timeoutMs: 60_000 })).then(
+        () => true,
+        () => false,
+      )
+      if (!isWritten || clock.monotonicMs() - beganMs > 1_000) outageMs = clock.monotonicMs() - startMs
+      await this.pass(1_000)
+    }
+    return outageMs
+  }
+
+  async disconnect(nodeIds: readonly number[], others: readonly number[]): Promise<void> {
+    for (const from of nodeIds) for (const to of others) await this.run(this.host.faults.disconnectLink(from, to))
+  }
+
+  doctor() {
+    return this.run(runDoctor(this.client, this.env.clock))
+  }
+
+  newClient(): ClusterClient {
+    const { coordinators } = this.host.addresses()
+    return new ClusterClient({ ...this.env, channels: this.simulated.createChannels(), coordinators })
+  }
+
+  /** Creates a table for transactions, and returns one of its keys. */
+  async lockableKey(): Promise<Uint8Array> {
+    const table = await this.run(this.client.tables.create({ name: 'accounts', namespace: 'x' }))
+    return this.client.tables.keys(table).encode(value)
+  }
+
+  async lock(key: Uint8Array, client = this.client) {
+    const transaction = await this.run(client.transactions.begin({ isPessimistic: true, lockLifeMs: 8_000 }))
+    await this.run(transaction.put(key, value))
+    return transaction
+  }
+
+  setClocksAhead(ms: number): void {
+    for (const { nodeId } of this.host.nodes()) this.simulated.machine(nodeId).clock.setWallOffset(ms)
+  }
+
+  async timestamp(): Promise<bigint> {
+    return (await this.run(this.client.transactions.begin())).startTs
+  }
+
+  async jumpAndReturn(ms: number): Promise<bigint> {
+    this.setClocksAhead(ms)
+    const ts = await this.timestamp()
+    this.setClocksAhead(0)
+    return ts
+  }
+
+  async replaceLeadingCoordinator(): Promise<void> {
+    const { nodeId } = await this.leader('coordinator')
+    await this.run(this.host.stopNode(nodeId))
+    await this.run(this.host.startNode(nodeId))
+  }
+}
+
+describe.each(['store', 'coordinator'] as const)('a leading %s', (role) => {
+  const otherRole = role === 'store' ? 'coordinator' : 'store'
+
+  it('gives way within 15 s if its disk hangs, and doctor names the file', async () => {
+    const cluster = await Cluster.withRegion()
+    const { nodeId } = await cluster.leader(role)
+    cluster.simulated.machine(nodeId).disk.faults.add({ fault: { kind: 'hang' } })
+    expect(await cluster.writeFor(25_000)).toBeLessThan(15_000)
+    const [first, ...others] = await cluster.doctor()
+    expect(first).toMatchObject({ problem: 'node-disk-hangs', severity: 'error' })
+    expect(first?.message).toContain(`/${role}-${nodeId % 10}`)
+    expect(others.map(({ advice }) => advice).join()).not.toMatch(/--address|Start|network/)
+  })
+
+  it('rejoins when its disk answers again', async () => {
+    const cluster = await Cluster.withRegion()
+    const { nodeId } = await cluster.leader(role)
+    const fault = { kind: 'delay', delayMs: 20_000 } as const
+    cluster.simulated.machine(nodeId).disk.faults.add({ fault, operations: ['sync', 'write'], count: 1 })
+    await cluster.writeFor(25_000)
+    expect((await cluster.leader(role)).nodeId).not.toBe(nodeId)
+    await cluster.pass(30_000)
+    expect(await cluster.doctor()).toEqual([])
+  })
+
+  it('keeps leading if its disk is only slow, and doctor warns of that', async () => {
+    const cluster = await Cluster.withRegion()
+    const leader = await cluster.leader(role)
+    await cluster.run(cluster.host.faults.slowDisk(leader.nodeId, 7_000))
+    await cluster.writeFor(30_000)
+    expect(await cluster.leader(role)).toEqual(leader)
+    expect((await cluster.doctor())[0]?.problem).toBe('node-disk-slow')
+  })
+
+  it('keeps leading if the laptop sleeps during a sync', async () => {
+    const cluster = await Cluster.withRegion()
+    const leader = await cluster.leader(role)
+    await cluster.pass(5_000)
+    await cluster.run(cluster.host.faults.slowDisk(leader.nodeId, 1_500))
+    const put = cluster.client.tables.create({ name: 'other' }).catch(() => undefined)
+    await cluster.pass(100)
+    for (const { nodeId } of cluster.host.nodes()) await cluster.run(cluster.host.pauseNode(nodeId))
+    await cluster.pass(600_000)
+    for (const { nodeId } of cluster.host.nodes()) await cluster.run(cluster.host.resumeNode(nodeId))
+    await cluster.run(put)
+    await cluster.pass(10_000)
+    expect(await cluster.leader(role)).toEqual(leader)
+  })
+
+  it(`hands over within 15 s if it is cut off from each ${otherRole}`, async () => {
+    const cluster = await Cluster.withRegion()
+    await cluster.disconnect([(await cluster.leader(role)).nodeId], cluster.idsOf(otherRole))
+    expect(await cluster.writeFor(25_000)).toBeLessThan(15_000)
+  })
+
+  it('keeps leading if its followers are cut off, too, and when the links return', async () => {
+    const cluster = await Cluster.withRegion()
+    const leader = await cluster.leader(role)
+    await cluster.disconnect(cluster.idsOf(role), cluster.idsOf(otherRole))
+    await cluster.pass(20_000)
+    await cluster.run(cluster.host.faults.reconnectAll())
+    await cluster.pass(10_000)
+    expect(await cluster.leader(role)).toEqual(leader)
+  })
+})
+
+it('names a store that is cut off from the coordinators', async () => {
+  const cluster = await Cluster.withRegion()
+  await cluster.disconnect([20002], cluster.idsOf('coordinator'))
+  await cluster.pass(15_000)
+  expect(await cluster.doctor()).toMatchObject([{ problem: 'node-cut-off', storeIds: [20002] }])
+})
+
+it('names a lock that blocks others for 30 s, but not one that has expired', async () => {
+  const cluster = await Cluster.withRegion()
+  const client = cluster.newClient()
+  await cluster.lock(await cluster.lockableKey(), client)
+  await cluster.pass(30_000)
+  expect(await cluster.doctor()).toMatchObject([
+    { problem: 'blocking-locks', details: [expect.stringContaining('accounts')] },
+  ])
+  await cluster.run(client.close())
+  await cluster.pass(10_000)
+  expect(await cluster.doctor()).toEqual([])
+})
+
+describe('after the clock was an hour ahead', () => {
+  it.each([false, true])('the lock of a dead client expires (new leader: %s)', async (changesLeader) => {
+    const cluster = await Cluster.withRegion()
+    const key = await cluster.lockableKey()
+    const aheadTs = await cluster.jumpAndReturn(HOUR_MS)
+    const dyingClient = cluster.newClient()
+    await cluster.lock(key, dyingClient)
+    await cluster.run(dyingClient.close())
+    if (changesLeader) await cluster.replaceLeadingCoordinator()
+    await cluster.pass(10_000)
+    expect(await cluster.run((await cluster.lock(key)).commit())).toBeGreaterThan(aheadTs)
+  })
+
+  it('elections do not make the time of locks run faster', async () => {
+    const cluster = await Cluster.withRegion()
+    const aheadTs = await cluster.jumpAndReturn(HOUR_MS)
+    const startMs = cluster.env.clock.monotonicMs()
+    for (let count = 0; count < 5; count += 1) {
+      await cluster.replaceLeadingCoordinator()
+      await cluster.timestamp()
+      await cluster.pass(4_000)
+    }
+    const passedMs = Number(physicalMs(await cluster.timestamp()) - physicalMs(aheadTs))
+    const rate = passedMs / (cluster.env.clock.monotonicMs() - startMs)
+    expect(rate).toBeLessThan(1)
+    expect(rate).toBeGreaterThan(0.8)
+  })
+
+  it('a transaction from before keeps its lock', async () => {
+    const cluster = await Cluster.withRegion()
+    const key = await cluster.lockableKey()
+    const transaction = await cluster.lock(key)
+    await cluster.jumpAndReturn(HOUR_MS)
+    await cluster.pass(2_500)
+    await expect(cluster.lock(key, cluster.newClient())).rejects.toThrow()
+    await cluster.run(transaction.commit())
+  })
+})
+
+it('lets the wall clock catch up with timestamps that are ahead', async () => {
+  const cluster = await Cluster.start({ coordinators: 1, stores: 1 })
+  await cluster.jumpAndReturn(10_000)
+  await cluster.pass(110_000)
+  const oracleMs = Number(physicalMs(await cluster.timestamp())) + TIMESTAMP_EPOCH_MS
+  expect(oracleMs).toBeCloseTo(cluster.env.clock.wallTimeMs(), -2)
+})
