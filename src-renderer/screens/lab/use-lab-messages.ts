@@ -38,6 +38,7 @@ const namedActions = [
     'network',
     'reseed',
     'schedulers',
+    'keep-faults',
     'eager-client',
     'pause-client',
     'suspend-client',

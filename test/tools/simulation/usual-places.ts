@@ -31,6 +31,8 @@ export const usualPlaces: readonly CoveragePoint[] = [
   'a leader reads old entries from its disk',
   'a store has a replica that it should not have',
   'a leader steps down because no majority answers',
+  'a node gives way because its disk hangs',
+  'a leader hands over to a follower that is better connected',
   'a new group begins again after a store has lost its disk',
   'a group leaves the joint configuration of two changes',
   'a command follows the leader to another store',

@@ -54,6 +54,7 @@ export const en = {
     network: 'change the delay and loss of messages',
     reseed: 'continue with other random numbers',
     schedulers: 'turn on all schedulers',
+    'keep-faults': 'keep the faults for the final check',
     'eager-client': 'add the extra client',
     'pause-client': 'let the next client pause during its request',
     'suspend-client': 'let the machine of the next client sleep during its request',

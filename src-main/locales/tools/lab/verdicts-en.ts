@@ -38,6 +38,8 @@ export const verdictsEn = {
     'node-failed': 'A node stops with an error',
     'no-exception': 'The program reports an unexpected error',
     recovery: 'The cluster did not recover in time',
+    progress: 'Writes fail although a majority is healthy',
+    doctor: 'The diagnosis does not fit the faults',
     liveness: 'A read fails although all faults are repaired',
     // These are more specific than the verdict of their check.
     'lost-write': 'A confirmed write is lost',

@@ -40,6 +40,8 @@ export const verdictsZhCN: Texts<typeof verdictsEn> = {
     'node-failed': '有节点因错误而停止',
     'no-exception': '程序报告了意外的错误',
     recovery: '集群没有及时恢复',
+    progress: '多数节点正常，写入却一直失败',
+    doctor: '诊断与实际故障不符',
     liveness: '故障都已修复，读取却失败了',
     'lost-write': '已确认的写入丢失了',
     'two-votes': '有节点在一个 term 中投了两次票',

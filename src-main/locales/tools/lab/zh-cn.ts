@@ -56,6 +56,7 @@ export const zhCN: Texts<typeof en> = {
     network: '调整消息的延迟和丢失率',
     reseed: '改用其他随机数继续',
     schedulers: '开启所有调度器',
+    'keep-faults': '保留故障，供最终检查使用',
     'eager-client': '添加额外的客户端',
     'pause-client': '让下一个客户端在请求中途暂停',
     'suspend-client': '让下一个客户端所在的机器在请求中途休眠',

@@ -122,6 +122,7 @@ export const en = {
     soundClock: 'The clock of {node} runs at normal speed.',
     clockAhead: 'The clock of {node} is {time} ahead.',
     reseed: 'From now on, messages have other random delays.',
+    keepFaults: 'The final check will first test writes while the faults last.',
     finish: 'The final check repairs everything, and tests the cluster.',
   },
   keeps: {

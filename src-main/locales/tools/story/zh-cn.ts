@@ -120,6 +120,7 @@ export const zhCN: Texts<typeof en> = {
     soundClock: '{node} 的时钟以正常速度运行。',
     clockAhead: '{node} 的时钟超前 {time}。',
     reseed: '此后，消息使用另一组随机延迟。',
+    keepFaults: '最终检查会先在故障持续期间测试写入。',
     finish: '最终检查：修复所有故障，然后检验集群。',
   },
   keeps: {

@@ -88,6 +88,14 @@ export const en = {
     '{client} was refused a read of {key} as of {timestamp}, although the coordinators still keep versions of that time.',
   tooLong: 'The history of key {key} needs too much memory to check.',
   noAnswer: 'No node answers a read of {key}, although there are no faults.',
+  noProgress: 'No write of {key} has succeeded for {seconds} s, although all nodes are healthy. {reason}',
+  noProgressWithout:
+    'No write of {key} has succeeded for {seconds} s, although all nodes except {nodes} are healthy. {reason}',
+  missedOutage: 'No write of {key} has succeeded for {seconds} s, but "doctor" finds no problem.',
+  missedCause:
+    'No write of {key} has succeeded for {seconds} s, but "doctor" does not name the node or lock that causes it. It says: {output}',
+  wrongAdvice: 'What "doctor" says about {node} does not fit its fault: {output}',
+  falseAlarm: 'The cluster is healthy, but "doctor" says: {output}',
   tornWrite: 'The transaction that appended {value} to {keys} took effect on a part of them.',
   repeatedWrite: 'The transaction that appended {value} to {keys} took effect {times} times.',
   lostWrite: 'The transaction that appended {value} to {keys} was committed, but is lost.',

@@ -30,7 +30,7 @@ const CHECKS_BY_RULE = {
   transactions: ['snapshot-isolation', 'no-needless-abort', 'timestamps-grow', 'reserved-timestamps', 'one-outcome'],
   regions: ['no-overlap', 'no-gap', 'epoch-grows', 'same-epoch', 'no-leftovers', 'writes-in-range', 'frozen-regions'],
   stores: ['node-failed', 'no-exception'],
-  recovery: ['recovery', 'liveness'],
+  recovery: ['recovery', 'liveness', 'progress', 'doctor'],
 } as const
 
 export type RuleName = keyof typeof CHECKS_BY_RULE

@@ -85,6 +85,8 @@ const risksByVerdict: Readonly<Record<VerdictName, keyof typeof verdictsEn.could
   'no-exception': undefined,
   recovery: undefined,
   liveness: undefined,
+  progress: undefined,
+  doctor: undefined,
   'lost-write': undefined,
   'two-votes': 'electTwo',
   'early-vote': 'electTwo',

@@ -212,6 +212,7 @@ function faultSentences(leaders: LeadersAtAction) {
     },
     'clock NODE ahead MS': (name, ms) => text('story.fault.clockAhead', { ...object(name), ...time(ms) }),
     'reseed WORD': () => text('story.fault.reseed'),
+    'keep-faults': () => text('story.fault.keepFaults'),
     finish: () => text('story.fault.finish'),
   } satisfies Partial<SentenceBuilders>
 }

@@ -28,7 +28,7 @@ const MAX_FAULTS = 500
 /** Matches the actions that only read or write rows. */
 const ROW_REQUEST_FORMS = /^(put|get|insert|delete|scan|batch|append|read|search)\b/
 /** Matches the actions that prepare a run, end it, or set a clock. */
-const SETUP_FORMS = /^(\S*table|schedulers|eager-client|clock|reseed|finish)\b/
+const SETUP_FORMS = /^(\S*table|schedulers|eager-client|clock|reseed|keep-faults|finish)\b/
 const REGION_CHANGE_FORMS = /^(split|merge|move|transfer)\b/
 /** The number of sentences that fit between setup and verdict in a window 800 px high, even if a few wrap. */
 const SENTENCES_ON_SCREEN = 24

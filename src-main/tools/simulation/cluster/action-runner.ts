@@ -38,6 +38,10 @@ export class ActionRunner {
   readonly applyDelaysMs = new Map<NodeId, number>()
   /** The longest delay of a read on each node. */
   readonly readDelaysMs = new Map<NodeId, number>()
+  /** Whether the final checks begin while the faults last. */
+  keepsFaults = false
+  /** The most that any wall clock has been ahead. */
+  maxClockAheadMs = 0
   network: NetworkSettings
   readonly #healthyNetwork: NetworkSettings
   readonly #cluster: SimulatedCluster
@@ -83,24 +87,57 @@ export class ActionRunner {
     }
   }
 
-  /** Ends all faults and starts all nodes. */
-  async repair(): Promise<void> {
+  /** Ends all faults and starts all nodes, except that the `outsiders` and their disconnected links stay as they are. */
+  async repair(outsiders: ReadonlySet<NodeId> = new Set()): Promise<void> {
     const host = this.#host
+    const repairedNodes = () => host.nodes().filter(({ nodeId }) => !outsiders.has(nodeId))
+    this.#endDelaysAndPlans()
+    // Kill nodes with a hanging disk first: while a node waits for its disk, nothing else can be changed.
+    for (const nodeId of this.#hangingDisks) if (!outsiders.has(nodeId)) await host.killNode(nodeId)
+    const innerLinks = host.faults.cutLinks.filter(({ from, to }) => !outsiders.has(from) && !outsiders.has(to))
+    if (outsiders.size === 0) await host.faults.reconnectAll()
+    else await Promise.all(innerLinks.map(({ from, to }) => host.faults.reconnectLink(from, to, 'one-way')))
+    for (const { nodeId, state } of repairedNodes()) {
+      this.#repairDisk(nodeId)
+      this.#cluster.machine(nodeId).disk.crashAt(undefined)
+      if (state === 'paused') await host.resumeNode(nodeId)
+    }
+    await Promise.all(repairedNodes().map(({ nodeId }) => this.#restart(nodeId)))
+  }
+
+  /** Ends the faults that only slow the cluster down, or are yet to come. Stopped nodes, hanging disks and disconnected links remain. */
+  endPassingFaults(): void {
+    const { faults } = this.#host
+    this.#endDelaysAndPlans()
+    // A node that is starting on a hanging disk would never confirm the change.
+    for (const { from, to } of faults.delayedLinks) faults.delayLink(from, to, 0, 'one-way').catch(this.#onError)
+    for (const { nodeId, name } of this.#host.nodes()) {
+      const hangs = this.#hangingDisks.has(nodeId)
+      this.#repairDisk(nodeId)
+      this.#cluster.machine(nodeId).disk.crashAt(undefined)
+      if (hangs) void this.#breakDisk(name, { fault: { kind: 'hang' } })
+    }
+  }
+
+  /** Returns the nodes with a fault: first those that are down or have a bad disk, then by their disconnected links. */
+  faultyNodes(): readonly NodeId[] {
+    const { cutLinks } = this.#host.faults
+    const weighted = this.#host.nodes().map(({ nodeId, state }) => {
+      const isBroken = state !== 'running' || this.#hangingDisks.has(nodeId)
+      const ownLinks = cutLinks.filter(({ from, to }) => from === nodeId || to === nodeId)
+      return { nodeId, weight: isBroken ? cutLinks.length + 1 : ownLinks.length }
+    })
+    weighted.sort((left, right) => right.weight - left.weight)
+    return weighted.flatMap(({ nodeId, weight }) => (weight > 0 ? nodeId : []))
+  }
+
+  #endDelaysAndPlans(): void {
     this.#setNetwork(this.#healthyNetwork)
     this.applyDelaysMs.clear()
     this.readDelaysMs.clear()
     this.#plannedMessageFaults.clear()
     this.#plannedPauses.clear()
     this.#workload.clients.resumeAll()
-    // Kill nodes with a hanging disk first: while a node waits for its disk, nothing else can be changed.
-    for (const nodeId of this.#hangingDisks) await host.killNode(nodeId)
-    await host.faults.reconnectAll()
-    for (const { nodeId, state } of host.nodes()) {
-      this.#repairDisk(nodeId)
-      this.#cluster.machine(nodeId).disk.crashAt(undefined)
-      if (state === 'paused') await host.resumeNode(nodeId)
-    }
-    await Promise.all(host.nodes().map(({ nodeId }) => this.#restart(nodeId)))
   }
 
   /** Returns and removes the fault that is planned for the next message on a link. */
@@ -210,6 +247,7 @@ export class ActionRunner {
       'clock NODE ahead MS': (name, ms) =>
         this.#withNodes([name], (nodeId) => {
           const machine = this.#cluster.machine(nodeId)
+          this.maxClockAheadMs = Math.max(this.maxClockAheadMs, ms)
           machine.setClockOptions({ ...machine.clockOptions, wallOffsetMs: ms })
           if (machine.isRunning) machine.clock.setWallOffset(ms)
         }),
@@ -244,6 +282,9 @@ export class ActionRunner {
             client.probe(regionId, nodeId).catch(this.#onError)
           })
         }
+      },
+      'keep-faults': () => {
+        this.keepsFaults = true
       },
       finish: () => undefined,
     } satisfies Partial<ActionHandlers>

@@ -120,6 +120,8 @@ export const actionForms = [
   'schedulers',
   /** Adds an `EagerClient`, which probes for stale reads after each change of a leader or range. */
   'eager-client',
+  /** Makes `finish` first check that clients write while the faults last, and what `doctor` says. */
+  'keep-faults',
   /** Repairs everything, then checks that the cluster recovers, agrees and has lost nothing. */
   'finish',
 ] as const

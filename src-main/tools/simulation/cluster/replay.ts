@@ -11,8 +11,10 @@ import type { ActionRunner } from './action-runner'
 import type { Action } from './actions'
 import type { ClusterViolation, ClusterMonitor } from './checks/cluster-monitor'
 import { checkData } from './checks/data-checks'
+import { DoctorCheck } from './checks/doctor-check'
 import { checkGarbage, findPartialSnapshot, findUncollectedRegion, reportUncollected } from './checks/garbage-checks'
 import type { MetadataChecks } from './checks/metadata-checks'
+import { ProgressCheck } from './checks/progress-check'
 import { checkRequests } from './checks/request-checks'
 import type { KeyReuseCounter } from './clients/key-reuse-counter'
 import type { Workload } from './clients/workload'
@@ -46,6 +48,7 @@ export interface KeyLeader {
 export class Replay {
   readonly cluster: SimulatedCluster
   readonly workload: Workload
+  readonly #parts: RunParts
   readonly #monitor: ClusterMonitor
   readonly #trace: RunTrace
   readonly #runner: ActionRunner
@@ -63,10 +66,9 @@ export class Replay {
   #onPaused: () => void = () => undefined
   #resume: () => void = () => undefined
 
-  private constructor(
-    { cluster, monitor, trace, workload, runner, checks, reuse, nodeSettings }: RunParts,
-    options: ReplayOptions,
-  ) {
+  private constructor(parts: RunParts, options: ReplayOptions) {
+    const { cluster, monitor, trace, workload, runner, checks, reuse, nodeSettings } = parts
+    this.#parts = parts
     this.cluster = cluster
     this.workload = workload
     this.#monitor = monitor
@@ -138,6 +140,12 @@ export class Replay {
     return regionId === undefined || store === undefined ? undefined : { regionId, store }
   }
 
+  /** Returns the names of all nodes, and once more those of the nodes that lead a Raft group. */
+  weightedNodes(): readonly string[] {
+    const leaderIds = new Set([...this.#monitor.groups.keys()].map((regionId) => this.#monitor.leaderOf(regionId)))
+    return this.cluster.host.nodes().flatMap(({ nodeId, name }) => (leaderIds.has(nodeId) ? [name, name] : name))
+  }
+
   /** Runs until a position, or until a violation if that comes first. @throws SandboxError CANCELLED */
   async runTo({ event, atMs = 0 }: Position): Promise<void> {
     const isReached = () => this.event >= event && (this.#clock.nextEventMs ?? Infinity) >= atMs
@@ -156,12 +164,16 @@ export class Replay {
 
   /**
    * Repairs everything, lets all machines lose power, and checks that the cluster recovers and has lost nothing.
+   * After the action `keep-faults`, it first runs a {@link ProgressCheck}, and asks `doctor` again at the end.
    *
    * @throws SandboxError CANCELLED
    */
   async finish(): Promise<void> {
     const { host } = this.cluster
     this.#keyReuse.end()
+    const { keepsFaults } = this.#runner
+    if (keepsFaults) await this.#runToCompletion(new ProgressCheck(this.#parts).run())
+    if (this.violation !== undefined) return
     if (!(await this.#awaitRecovery('repaired')) || !(await this.#awaitGarbageCollection())) return
     for (const { nodeId } of host.nodes()) {
       await this.#runToCompletion(this.cluster.losePower(nodeId, { writes: 'none', names: 'none' }))
@@ -176,6 +188,7 @@ export class Replay {
     this.workload.checkLinearizability()
     if (!this.workload.vectors.isUnused) await this.#runToCompletion(this.workload.vectors.searchAll())
     await this.#runToCompletion(this.workload.checkTransactions())
+    if (keepsFaults) await this.#runToCompletion(DoctorCheck.ask(this.#parts).then((doctor) => doctor.checkHealthy()))
   }
 
   /** Works like {@link finish} up to an event, and returns whether it has finished. Call it again to continue. */
@@ -230,8 +243,9 @@ export class Replay {
 
   /** Waits for garbage collection, checks that only needed data remains, and returns whether all went well. */
   async #awaitGarbageCollection(): Promise<boolean> {
-    const keepsAllVersions = this.#nodeSettings.keepVersionsMs === 0
     const limitMs = timeLimitsOf(this.#nodeSettings).collectionMs
+    // Versions with timestamps from a clock that was far ahead are kept until the wall clock gets there.
+    const keepsAllVersions = this.#nodeSettings.keepVersionsMs === 0 || this.#runner.maxClockAheadMs > limitMs / 10
     const isCollected = () =>
       this.event % EVENTS_BETWEEN_COMPARISONS === 0 &&
       (keepsAllVersions || findUncollectedRegion(this.#monitor) === undefined) &&

@@ -4,6 +4,7 @@ import { tablesNeededBy, type Action } from './actions'
 import type { ClusterViolation } from './checks/cluster-monitor'
 import { ActionGenerator } from './draw/draw-actions'
 import { RunWeights, type Focus } from './draw/draw-focus'
+import { drawLastingFaults } from './draw/draw-lasting-faults'
 import { drawSettings } from './draw/draw-settings'
 import { plantedBugs, type PlantedBug, type PlantedBugName } from './planted-bugs'
 import { Replay, type ReplayOptions } from './replay'
@@ -49,7 +50,7 @@ const IDLE_OVERRUN_FACTOR = 1.25
 export const programVersion = program.version
 
 /**
- * Simulates clients and faults for `events` events, then repairs everything and runs the final checks.
+ * Simulates clients and faults for `events` events, then adds faults that last, and runs the final checks.
  *
  * @throws SandboxError CANCELLED, CLUSTER_NOT_READY
  */
@@ -73,6 +74,9 @@ export async function simulateCluster(seed: string, events: number, options: Run
       yield { event: 0, ...generator.next(replay) }
       options.onProgress?.(replay.event)
     }
+    // A deliberate defect needs no lasting faults, which would only make its run harder to read.
+    const lastingFaults = bug === undefined ? drawLastingFaults(random.fork('lasting faults'), replay) : []
+    for (const drawn of lastingFaults) yield { event: 0, ...drawn }
     yield { event: 0, action: FINISH }
   }
   const { actions } = await executeActions(replay, generateActions())

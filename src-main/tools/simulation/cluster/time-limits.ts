@@ -2,6 +2,10 @@ import { DEFAULT_NODE_SETTINGS, type NodeSettings } from '#database/cluster/node
 
 /** The time limits of a run's final checks, in ms, rounded up to whole seconds. */
 export interface FinalCheckLimits {
+  /** The time without a successful write after which `doctor` must name the cause. */
+  readonly outageMs: number
+  /** The time limit for clients to write again, once each group has a healthy majority. */
+  readonly progressMs: number
   /** The time limit for a repaired cluster to recover. */
   readonly recoveryMs: number
   /** The time limit for old versions and abandoned locks to expire, and for stores to remove both. */
@@ -15,6 +19,8 @@ export function timeLimitsOf(settings: NodeSettings): FinalCheckLimits {
   const slowness = slownessOf(settings)
   const toRoundedMs = (seconds: number) => 1000 * Math.ceil(seconds)
   return {
+    outageMs: 30_000,
+    progressMs: toRoundedMs(30 * slowness),
     recoveryMs: toRoundedMs(120 * slowness),
     collectionMs: toRoundedMs(70 * slowness + (2 * settings.keepVersionsMs) / 1000),
     workMs: toRoundedMs(300 * slowness),

@@ -63,7 +63,7 @@ const meanings: Readonly<Record<string, Meaning>> = {
   ...Object.fromEntries(
     'reconnect merge move transfer finish add-store network reseed schedulers eager-client cancel-changes'
       .split(' ')
-      .concat('pause-client', 'suspend-client')
+      .concat('keep-faults', 'pause-client', 'suspend-client')
       .map((verb) => [verb, meaning(new RegExp(`^${verb}( |$)`))]),
   ),
 }

@@ -4,6 +4,7 @@ import type { NodeHooks, OpenNode } from '#database/cluster/node/node-platform'
 import { MetaStateMachine } from '#database/coordinator/meta/meta-state-machine'
 import { META_REGION_ID, regions } from '#database/coordinator/meta/meta-table'
 import { memberIdOf, nodeOfMember } from '#database/model/member-id'
+import { isMajority } from '#database/raft/core/model/membership'
 import type { Message } from '#database/raft/core/model/message'
 import type { NodeId } from '#database/raft/core/model/node-id'
 import type { RaftLogStore } from '#database/raft/log/raft-log-store'
@@ -202,6 +203,18 @@ export class ClusterMonitor {
           return lostMembers * 2 < voterSet.length
         }),
       )
+    })
+  }
+
+  /** Returns whether the coordinators, and each region that they know, can elect a leader without these nodes. */
+  hasMajoritiesWithout(outsiders: ReadonlySet<NodeId>): boolean {
+    return [...this.#groups].every(([regionId, { group }]) => {
+      const state = this.metadata?.state
+      if (regionId !== META_REGION_ID && state !== undefined && state.get(regions, regionId) === undefined) return true
+      const hasLostVote = (id: NodeId) =>
+        this.#diskLossTerms.has(`${regionId} ${id}`) && !this.#hasDurableState(regionId, id)
+      const canVote = (id: NodeId) => !outsiders.has(nodeOfMember(id)) && !hasLostVote(id)
+      return isMajority(group.membership, canVote)
     })
   }
 

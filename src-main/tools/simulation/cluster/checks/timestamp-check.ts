@@ -37,7 +37,8 @@ export class TimestampCheck {
     }
     const newestTsAtRequest = this.#newestTsByCall.get(call)
     const { startTimestamp, count } = fromBinary(TsoResponseSchema, bytes)
-    if (startTimestamp === undefined) return
+    // A query for the time allocates no timestamps.
+    if (startTimestamp === undefined || count === 0n) return
     const first = (startTimestamp.physical << LOGICAL_BITS) + startTimestamp.logical
     const last = first + count - 1n
     this.#onReturned?.(from, last)

@@ -68,12 +68,19 @@ const decoder = new TextDecoder()
 /** Runs list-append transactions, and records their history for checking. */
 export class TransactionWorkload {
   readonly history = new TransactionHistory()
+  /** The monotonic time until which a living client may keep locks on purpose. */
+  holdsLocksUntilMs = 0
   readonly #options: TransactionWorkloadOptions
   readonly #usedKeys = new Map<string, TransactionalKey>()
   #shapeCounter = 0
 
   constructor(options: TransactionWorkloadOptions) {
     this.#options = options
+  }
+
+  /** Returns whether a transaction has named the key at this path. */
+  uses(path: string): boolean {
+    return this.#usedKeys.has(path)
   }
 
   /** Appends a value to several lists. */
@@ -102,6 +109,7 @@ export class TransactionWorkload {
           else await transaction.delete(keyAfter(key))
           lists.set(path, list)
         }
+        this.holdsLocksUntilMs = Math.max(this.holdsLocksUntilMs, this.#options.clock.monotonicMs() + pauseMs)
         if (pauseMs > 0) await client.clock.sleep(pauseMs)
       },
     })

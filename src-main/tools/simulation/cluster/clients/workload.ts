@@ -238,6 +238,23 @@ export class Workload {
     return unansweredPaths
   }
 
+  /** Returns the path of one key in each region that clients have used: the one whose first use was last. */
+  onePathPerRegion(): readonly string[] {
+    const paths = [...this.#tables].flatMap(([name, table]) =>
+      [...(table?.used.keys() ?? [])].map((key) => `${name}/${key}`),
+    )
+    return [...new Map(paths.map((path) => [this.regionIdOf(path), path])).values()]
+  }
+
+  /** Puts a value, or appends it if the table is for transactions. Returns the error if that fails. */
+  async write(path: string, value: string): Promise<unknown> {
+    if (!this.transactions.uses(path)) return this.send(path, (key) => ({ kind: 'put', key, value }))
+    return this.append(value, [path]).catch((thrown: unknown) => {
+      if (SandboxError.is(thrown) && thrown.code !== 'INTERNAL') return thrown
+      throw thrown
+    })
+  }
+
   /** Appends a value to lists in one transaction. With `calls`, the client dies after that many calls. */
   async append(
     value: string,

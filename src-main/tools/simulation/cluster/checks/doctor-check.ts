@@ -1,0 +1,100 @@
+import { SandboxError } from '#base/errors/sandbox-error'
+import { rowLockedError } from '#database/client/transactions/transaction-errors'
+import type { NodeId } from '#database/raft/core/model/node-id'
+import type { Text } from '#locales/text'
+import { text } from '#locales/tools/text'
+import { runDoctor } from '#tools/inspection/doctor/examine'
+import type { DoctorFinding } from '#tools/inspection/doctor/findings'
+import type { RunParts } from '../run-parts'
+
+type Problem = DoctorFinding['problem']
+
+const lockProblems: readonly Problem[] = ['blocking-locks', 'old-locks', 'locks-hold-gc', 'deadlock']
+
+/** Compares the findings of one `doctor` with the faults that the run has injected. */
+export class DoctorCheck {
+  readonly #parts: RunParts
+  readonly #findings: readonly DoctorFinding[]
+  /** All that `doctor` has printed: its findings, or the error with which it has ended. */
+  readonly #output: string
+
+  private constructor(parts: RunParts, answer: readonly DoctorFinding[] | SandboxError) {
+    this.#parts = parts
+    this.#findings = SandboxError.is(answer) ? [] : answer
+    this.#output = SandboxError.is(answer) ? answer.message : answer.map(textOf).join(' ')
+  }
+
+  /** Runs `doctor` with a new client, as the command does. */
+  static async ask(parts: RunParts): Promise<DoctorCheck> {
+    const { client } = parts.workload.clients.create('doctor')
+    try {
+      return new DoctorCheck(parts, await runDoctor(client, client.clock))
+    } catch (thrown) {
+      if (!SandboxError.is(thrown) || thrown.code === 'INTERNAL') throw thrown
+      return new DoctorCheck(parts, thrown)
+    } finally {
+      await client.close()
+    }
+  }
+
+  /** Requires that `doctor` has reported nothing. */
+  checkHealthy(): void {
+    if (this.#output !== '') this.#report(text('violations.falseAlarm', { output: this.#output }))
+  }
+
+  /** Requires that `doctor` has named the cause of the error with which writes of a key have failed for `outageMs`. */
+  checkOutage(path: string, error: SandboxError, outageMs: number): void {
+    const { runner, workload, cluster } = this.#parts
+    const outage = { key: path, seconds: outageMs / 1000 }
+    const meetsLivingLock =
+      error.message.includes(rowLockedError().message) &&
+      workload.transactions.holdsLocksUntilMs > cluster.env.clock.monotonicMs()
+    const namesLock = this.#findings.some(({ problem }) => lockProblems.includes(problem))
+    const namesNode = runner.faultyNodes().some((nodeId) => this.#names(this.#output, nodeId))
+    if (namesLock || (namesNode && !meetsLivingLock)) return
+    if (this.#output === '') this.#report(text('violations.missedOutage', outage))
+    else this.#report(text('violations.missedCause', { ...outage, output: this.#output }))
+  }
+
+  /** Requires that each finding about a node, and so its advice, fits the fault of that node. */
+  checkAdvice(): void {
+    for (const finding of this.#findings) {
+      for (const { nodeId, name } of this.#parts.cluster.host.nodes()) {
+        if (!this.#names(finding.message, nodeId) || this.#fits(finding.problem, nodeId)) continue
+        this.#report(text('violations.wrongAdvice', { node: name, output: textOf(finding) }), nodeId)
+      }
+    }
+  }
+
+  #fits(problem: Problem, nodeId: NodeId): boolean {
+    const { runner, cluster } = this.#parts
+    const isDown = cluster.host.nodes().some((node) => node.nodeId === nodeId && node.state !== 'running')
+    const fits: Partial<Record<Problem, boolean>> = {
+      // These advise another address, but the clients of a run reach every node.
+      'store-not-reached': false,
+      'coordinator-not-reached': false,
+      'other-node': false,
+      // These advise starting the node.
+      'store-offline': isDown,
+      'store-stopped': isDown,
+      'coordinator-offline': isDown,
+      'node-disk-hangs': runner.faultyDisks.has(nodeId),
+      'node-disk-slow': runner.faultyDisks.has(nodeId),
+      'node-cut-off': cluster.host.faults.cutLinks.some(({ from, to }) => from === nodeId || to === nodeId),
+    }
+    return fits[problem] ?? true
+  }
+
+  #names(output: string, nodeId: NodeId): boolean {
+    const node = this.#parts.cluster.host.nodes().find((each) => each.nodeId === nodeId)
+    return (
+      node !== undefined && (output.includes(node.serverAddress) || new RegExp(`(?<![:\\d])${nodeId}\\b`).test(output))
+    )
+  }
+
+  #report(description: Text, nodeId = 0): void {
+    this.#parts.monitor.report('doctor', description, nodeId)
+  }
+}
+
+const textOf = ({ message, details, advice }: DoctorFinding): string => [message, ...details, advice].join(' ')
