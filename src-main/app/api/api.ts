@@ -1,5 +1,4 @@
 import { fetchRequestHandler } from '@trpc/server/adapters/fetch'
-import { SandboxError } from '#base/errors/sandbox-error'
 import { LinkedAbortController } from '#base/linked-abort-controller'
 import type { Sandbox } from '../session/open-sandbox'
 import { withPreferences, type Assets } from './assets'
@@ -124,7 +123,8 @@ export function createApi(options: ApiOptions): Api {
         response = await route(request)
       } catch (error) {
         report(error, `${request.method} ${new URL(request.url).pathname}`)
-        response = plainTextResponse(500, publicErrorMessage(error))
+        // The page's files need no token, and the error may name a path.
+        response = plainTextResponse(500, 'The program failed unexpectedly. See its log for details.')
       }
       for (const [name, value] of Object.entries(headers)) response.headers.set(name, value)
       return response
@@ -154,12 +154,6 @@ export function createApi(options: ApiOptions): Api {
 
 function plainTextResponse(status: number, message: string, headers: Record<string, string> = {}): Response {
   return new Response(`${message}\n`, { status, headers: { 'content-type': 'text/plain; charset=utf-8', ...headers } })
-}
-
-function publicErrorMessage(error: unknown): string {
-  return SandboxError.is(error) && error.code !== 'INTERNAL'
-    ? `${error.code}: ${error.message}`
-    : 'The program failed unexpectedly. See its log for details.'
 }
 
 /** How long a page waits before it reconnects. Browsers wait 3 s by default. */

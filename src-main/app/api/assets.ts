@@ -19,6 +19,8 @@ const contentTypes: Readonly<Record<string, string>> = {
 
 /** Matches a safe path segment. It rejects `..`, hidden files, drive letters and separators. */
 const SAFE_SEGMENT = /^[A-Za-z0-9_][A-Za-z0-9._-]*$/
+/** No built file has a longer path, and a much longer one makes the disk fail. */
+const MAX_PATH_LENGTH = 200
 
 /** Serves the built files under `root`, an absolute path in Disk's notation, and nothing outside it. */
 export function assetsOnDisk(disk: Pick<Disk, 'readFile'>, root: string): Assets {
@@ -42,6 +44,7 @@ export function assetsOnDisk(disk: Pick<Disk, 'readFile'>, root: string): Assets
 }
 
 function safeSegments(path: string): readonly string[] | undefined {
+  if (path.length > MAX_PATH_LENGTH) return undefined
   const segments = path.split('/').slice(1)
   return segments.length > 0 && segments.every((name) => SAFE_SEGMENT.test(name)) ? segments : undefined
 }

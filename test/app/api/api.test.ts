@@ -183,14 +183,17 @@ describe('errors', () => {
     expect(await call('system.info')).toMatchObject({ status, error: expect.anything() as unknown })
   })
 
-  it('answers with an error when a file of the page cannot be read', async () => {
-    const assets = () => Promise.reject(new Error('/home/me/secret.ts'))
-    api = createApi({ sandbox: world.sandbox, assets, report: (error) => reports.push(error) })
-    const response = await get('/')
-    expect(response.status).toBe(500)
-    expect(await response.text()).not.toContain('secret')
-    expect(reports).toHaveLength(1)
-  })
+  it.each([new Error('/home/me/secret.ts'), new SandboxError('DISK_IO', 'Cannot read /home/me/secret.ts')])(
+    'names no path when a file of the page cannot be read: %s',
+    async (failure) => {
+      const assets = () => Promise.reject(failure)
+      api = createApi({ sandbox: world.sandbox, assets, report: (error) => reports.push(error) })
+      const response = await get('/')
+      expect(response.status).toBe(500)
+      expect(await response.text()).not.toContain('secret')
+      expect(reports).toHaveLength(1)
+    },
+  )
 })
 
 describe('the event stream', () => {

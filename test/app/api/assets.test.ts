@@ -25,6 +25,12 @@ describe('assetsOnDisk', () => {
     expect((await assets('/index.html', ''))?.headers.get('cache-control')).toBe('no-cache')
   })
 
+  it('does not ask the disk for a path that is too long for it', async () => {
+    const failing = assetsOnDisk({ readFile: () => Promise.reject(new Error('ENAMETOOLONG')) }, '/program')
+    for (const path of [`/${'a'.repeat(300)}.js`, `${'/a'.repeat(3_000)}.js`])
+      expect(await failing(path, '')).toBeUndefined()
+  })
+
   it.each([
     '/../secret.js',
     '/assets/../../secret.js',
