@@ -18,6 +18,8 @@ export interface DifferingRow {
   readonly timestamp: string
   /** The replicas that were compared. A saved cluster has none. */
   readonly replicas: readonly DifferingReplica[]
+  /** Set if a second check did not find that the same replicas differ. */
+  readonly isUnconfirmed?: true
 }
 
 /** The version that one replica has stored at a key that differs. */
@@ -50,7 +52,7 @@ export function describeDifferingRows({ differences: [first, ...others] }: Pick<
       text('rowComparison.effect'),
       ...(others.length > 0 ? [text('rowComparison.others', { count: others.length })] : []),
     ],
-    advice: [repairAdvice, text('rowComparison.lasts')],
+    advice: first.isUnconfirmed ? [text('rowComparison.unconfirmed')] : [repairAdvice, text('rowComparison.lasts')],
   }
 }
 

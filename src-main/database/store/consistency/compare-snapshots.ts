@@ -10,6 +10,7 @@ import {
   type ComputeChecksumRequest,
   type ComputeChecksumResponse,
   type ReplicaVersion,
+  type RowDifference,
   type SkippedReplica,
   type VersionDigest,
 } from '#proto/sandbox/consistency_pb'
@@ -76,6 +77,19 @@ export async function compareSnapshots(
 export const areSameVersions = (versions: ReadonlyArray<Plain<VersionDigest> | undefined>): boolean =>
   areEqual(versions.map((version) => version?.key ?? noBytes)) &&
   areEqual(versions.map((version) => version?.checksum ?? noBytes))
+
+/** Returns whether two differences divide the same stores into the same groups. Their keys may differ, because writes continue. */
+export const doSameReplicasDiffer = (left: RowDifference, right: RowDifference): boolean =>
+  groupsOf(left) === groupsOf(right)
+
+/** Lists each store with the position of the first one that has the same version. */
+const groupsOf = ({ replicas }: RowDifference): string =>
+  replicas
+    .map(
+      ({ storeId, version }) =>
+        `${storeId}:${replicas.findIndex((other) => areSameVersions([version, other.version]))}`,
+    )
+    .join()
 
 const areEqual = ([first = noBytes, ...others]: readonly Uint8Array[]): boolean =>
   others.every((other) => compareBytes(first, other) === 0)

@@ -5,7 +5,8 @@
 // 2. When a replica applies that entry, it takes a snapshot of its raw engine, and continues with the next entry.
 // 3. The leader asks all replicas for the checksums of their snapshots, one page at a time. If those of a page differ, it asks
 //    for the page's versions, and finds the first key that differs.
-// 4. The leader sends the result to the replicas. They save it, and close their snapshots.
+// 4. After a difference, the leader repeats these steps, because one wrong read must not get a replica replaced.
+// 5. The replicas fetch the result from the leader, save it, and close their snapshots.
 //
 // The snapshots must be equal byte for byte, because only log entries change the stored rows: garbage collection and splits are
 // entries, too, and an expired value stays until it is collected. A replica without a snapshot at that entry is not compared.
@@ -32,7 +33,7 @@ import { storageContext } from '../storage'
 import type { StoreContext } from '../store-node-options'
 import { callPeer } from './call-peer'
 import { CheckSnapshot } from './check-snapshot'
-import { compareSnapshots } from './compare-snapshots'
+import { compareSnapshots, doSameReplicasDiffer } from './compare-snapshots'
 import { KnownDifferences } from './known-differences'
 import { digestOfVersion } from './snapshot-page'
 
@@ -41,7 +42,7 @@ const CATCH_UP_TIMEOUT_MS = 8_000
 const MAX_POLL_MS = 200
 const CALL_TIMEOUT_MS = CATCH_UP_TIMEOUT_MS + 4_000
 
-const { computeChecksum, finishCheck } = ConsistencyService.method
+const { computeChecksum, finishCheck, getCheckResult } = ConsistencyService.method
 
 /** Runs the consistency checks of the regions that a store leads, and takes part in checks led by other stores. */
 export class ConsistencyChecker {
@@ -52,6 +53,8 @@ export class ConsistencyChecker {
   readonly #context: StoreContext
   /** The newest snapshot of each region, by id. One is enough, because a leader runs one check of a region at a time. */
   readonly #snapshots = new Map<number, CheckSnapshot>()
+  /** The results that this store, as a leader, is announcing to the replicas, by region id. */
+  readonly #announcedResults = new Map<bigint, CheckResult>()
   readonly #checkQueue = new KeyedQueue<bigint>()
   readonly #stopController = new AbortController()
 
@@ -60,10 +63,11 @@ export class ConsistencyChecker {
       result: await this.#checkQueue.run(regionId, () => this.#runCheck(regionId, key, signal)),
     }),
     computeChecksum: (request) => this.#computeChecksum(request),
-    finishCheck: async ({ result }) => {
-      if (result !== undefined) await this.#finishCheck(result)
+    finishCheck: async ({ regionId, leaderStoreId }) => {
+      await this.#finishCheck(Number(regionId), Number(leaderStoreId))
       return {}
     },
+    getCheckResult: ({ regionId }) => ({ result: this.#announcedResults.get(regionId) }),
   }
 
   constructor(context: StoreContext) {
@@ -89,8 +93,28 @@ export class ConsistencyChecker {
     for (const regionId of this.#snapshots.keys()) this.#releaseSnapshot(regionId)
   }
 
-  /** Runs a check as the leader: appends its entry, compares the replicas' snapshots, and sends them the result. */
+  /** Runs a check as the leader, repeats it to confirm a difference, and announces the result to the replicas. */
   async #runCheck(regionId: bigint, key: Uint8Array, signal: AbortSignal): Promise<CheckResult> {
+    const first = await this.#compareReplicas(regionId, key, signal)
+    const { difference } = first.result
+    const { result, comparedPeers } =
+      difference === undefined ? first : await this.#compareReplicas(regionId, key, signal)
+    if (difference !== undefined) {
+      const isConfirmed = result.difference !== undefined && doSameReplicasDiffer(difference, result.difference)
+      result.difference = { ...(result.difference ?? difference), isUnconfirmed: !isConfirmed }
+    }
+    this.#resultEmitter.fire(result)
+    this.#announcedResults.set(regionId, result)
+    // If a replica misses the result, the others still report it, and its snapshot closes by itself.
+    const request = { regionId, leaderStoreId: this.#context.storeId }
+    const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#stopController.signal }
+    await Promise.allSettled(comparedPeers.map((peer) => callPeer(this.#context, peer, finishCheck, request, options)))
+    this.#announcedResults.delete(regionId)
+    return result
+  }
+
+  /** Appends the entry of a check, and compares the replicas' snapshots at that entry. */
+  async #compareReplicas(regionId: bigint, key: Uint8Array, signal: AbortSignal) {
     const context = this.#context
     const { logIndex, range, peers, columnFamilies } = await this.#beginCheck(regionId, key, signal)
     const peerOf = (storeId: number) => peers.find((peer) => peer.storeId === storeId) as Peer
@@ -113,13 +137,7 @@ export class ConsistencyChecker {
       range: wireRangeOf(range),
       difference: difference && { ...checkId, ...difference, foundAtMs: context.env.clock.wallTimeMs() },
     })
-    this.#resultEmitter.fire(result)
-    // If a replica misses the result, the others still report it, and its snapshot closes by itself.
-    const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#stopController.signal }
-    await Promise.allSettled(
-      outcome.comparedStoreIds.map((storeId) => callPeer(context, peerOf(storeId), finishCheck, { result }, options)),
-    )
-    return result
+    return { result, comparedPeers: outcome.comparedStoreIds.map(peerOf) }
   }
 
   /** Appends the entry of a check, and returns this replica's snapshot at that entry. */
@@ -169,11 +187,15 @@ export class ConsistencyChecker {
     }
   }
 
-  async #finishCheck(result: CheckResult): Promise<void> {
-    const regionId = Number(result.regionId)
+  /** Saves the result of the check in which this replica takes part. Any client can call this, so it asks its peer for the result. */
+  async #finishCheck(regionId: number, leaderStoreId: number): Promise<void> {
+    const leader = this.#snapshots.get(regionId)?.peers.find(({ storeId }) => storeId === leaderStoreId)
+    if (leader === undefined) return
+    const options = { timeoutMs: CALL_TIMEOUT_MS, signal: this.#stopController.signal }
+    const { result } = await callPeer(this.#context, leader, getCheckResult, { regionId }, options)
     const snapshot = this.#snapshots.get(regionId)
     // A late result must not replace that of a newer check.
-    if (snapshot?.logIndex !== Number(result.logIndex)) return
+    if (result === undefined || snapshot?.logIndex !== Number(result.logIndex)) return
     this.#releaseSnapshot(regionId)
     await this.differences.record(snapshot.range, result)
   }

@@ -16,6 +16,7 @@ export const en = {
   repair:
     'To repair the region, remove the replica with "dingo-sandbox region move {region} --from {store}" and add a new one with --to instead of --from.',
   noMajority: 'Find out which replica is right, and replace the others.',
+  unconfirmed: 'A second check did not confirm this difference. Compare the rows again before you replace a replica.',
   lasts: 'This error stays until then, or until you compare the rows again and they are equal.',
   firstKey: 'The first key that differs is {key}, at timestamp {timestamp} in the column family {family}.',
   keyNotSaved: 'The key that differs was not saved.',

@@ -14,6 +14,7 @@ export const zhCN: Texts<typeof en> = {
   repair:
     '要修复此 Region，请先移除该副本：“dingo-sandbox region move {region} --from {store}”。再把 --from 换成 --to 添加一个新副本。',
   noMajority: '请查明哪个副本是正确的，并替换其余副本。',
+  unconfirmed: '第二次检查未能确认此差异。请先再次对比各行，再决定是否替换副本。',
   lasts: '此错误会一直显示，直到完成修复，或再次对比时各行已经一致。',
   firstKey: '第一个不一致的 key 是 {key}，时间戳 {timestamp}，位于列族 {family}。',
   keyNotSaved: '没有保存不一致的 key。',

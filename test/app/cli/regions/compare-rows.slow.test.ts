@@ -7,6 +7,7 @@ import type { OpenNode } from '#database/cluster/node/node-platform'
 import type { NodeSettings } from '#database/cluster/node/node-settings'
 import { encodeVersionKey } from '#database/engine/mvcc/version-codec'
 import { RawWriteBatch, type RawWriteOperation } from '#database/raw-engines/raw-write-batch'
+import { ConsistencyService } from '#proto/sandbox/consistency_pb'
 import { keyOf } from '#test/support/raft-region'
 import { TestCluster } from '#test/support/test-cluster'
 import type { DoctorFinding } from '#tools/inspection/doctor/findings'
@@ -95,6 +96,38 @@ function beforePages(storeId: number, step: () => Promise<unknown>): void {
     return snapshot
   }
 }
+
+describe('the result of a check', () => {
+  it('cannot be forged or cut short by a client while the check runs', async () => {
+    await start()
+    const logIndex = BigInt(appliedIndex() + 1)
+    const key = encodeVersionKey(keyOf('ada'), 1n)
+    const replicas = [S1, S2, S3].map((id) => ({ storeId: BigInt(id), ...(id !== S3 && { version: { key } }) }))
+    const checkId = { regionId: BigInt(regionId), logIndex }
+    const forged = { ...checkId, result: { ...checkId, difference: { key, replicas } } }
+    const channel = cluster.simulated.createChannels().to(cluster.host.addresses().stores[1]!)
+    beforePages(S2, async () => {
+      for (const leader of [S1, S2, S3, 7])
+        await channel.unary(ConsistencyService.method.finishCheck, { ...forged, leaderStoreId: BigInt(leader) })
+    })
+    expect((await compare()).status).toBe(0)
+    expect(await isReported()).toBe(false)
+  })
+
+  it('leads to the advice to replace a replica only if a second check agrees', async () => {
+    await start()
+    const key = encodeVersionKey(keyOf('ghost'), 1n)
+    await cluster.run(engineOf(S3).write(new RawWriteBatch().put(key, key)))
+    beforePages(S3, () => engineOf(S3).write(new RawWriteBatch().delete(key)))
+    expect((await compare()).status).toBe(5)
+    const { stdout } = await run('doctor')
+    expect(stdout).toContain('A second check did not confirm')
+    expect(stdout).not.toContain('region move')
+    await withDefect(lose, () => cluster.put('bob', 'new'))
+    await compare()
+    expect((await run('doctor')).stdout).toContain('region move')
+  })
+})
 
 describe('region compare --rows', () => {
   it('finds equal replicas equal, and closes their snapshots', async () => {
