@@ -10,6 +10,13 @@ import { encodeInSlices } from './messages/encode-in-slices'
 import { MAX_UNCHECKED_BYTES } from './messages/list-limits'
 
 /**
+ * How deeply a request may nest messages and unknown groups. Log entries and responses wrap parts of requests in further
+ * messages, and must stay within the depth of 100 that decoders accept.
+ */
+export const MAX_REQUEST_DEPTH = 50
+const DECODE_OPTIONS = { recursionLimit: MAX_REQUEST_DEPTH }
+
+/**
  * Decodes a request, calls its handler and encodes the response. Only this class turns exceptions of handlers into the
  * response's `error` field.
  */
@@ -40,7 +47,7 @@ export class UnaryMethod {
    */
   async handle(request: Uint8Array, call: CallContext, clock: Pick<Clock, 'atEndOfTurn'>): Promise<Uint8Array> {
     const objectCount = this.#countObjects(request)
-    const requestMessage = this.#decodeOrRefuse(request, () => fromBinary(this.method.input, request))
+    const requestMessage = this.#decodeOrRefuse(request, () => fromBinary(this.method.input, request, DECODE_OPTIONS))
     this.#objectsInFlight += objectCount
     try {
       if (this.#handler === undefined) throw this.#unimplementedError()
