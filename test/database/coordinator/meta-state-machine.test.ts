@@ -1,9 +1,12 @@
+import { create } from '@bufbuild/protobuf'
+import { WireType } from '@bufbuild/protobuf/wire'
 import { describe, expect, it } from 'vitest'
-import { MetaDraft } from '#database/coordinator/meta/meta-state'
+import { MetaDraft, MetaState } from '#database/coordinator/meta/meta-state'
 import { MetaStateMachine } from '#database/coordinator/meta/meta-state-machine'
-import { idEpochs, metaKey, parseMetaKey, regions, schemas } from '#database/coordinator/meta/meta-table'
+import { clusterFlags, idEpochs, metaKey, parseMetaKey, regions, schemas } from '#database/coordinator/meta/meta-table'
 import { RawMemEngine } from '#database/raw-engines/memory/raw-mem-engine'
 import { IdEpochType } from '#proto/dingodb/coordinator_pb'
+import { ClusterFlagsSchema } from '#proto/sandbox/coordinator_meta_pb'
 
 const membership = { voters: [1, 2, 3], oldVoters: [], learners: [4] }
 const clock = { atEndOfTurn: (callback: () => void) => void setImmediate(callback) }
@@ -106,4 +109,17 @@ describe('a draft', () => {
     expect(outer.get(schemas, 1_001)).toBeUndefined()
     expect(machine.state.get(schemas, 1_001)).toBeDefined()
   })
+})
+
+it.each([
+  [
+    'cannot be decoded',
+    { $unknown: [{ no: 99, wireType: WireType.StartGroup, data: new Uint8Array() }] },
+    /cannot store/,
+  ],
+  ['would fill a response', { forceReadOnlyReason: 'a'.repeat(5_000_000) }, /store at most/],
+])('makes no log entry of a row that %s', async (_what, fields, message) => {
+  const draft = new MetaDraft(new MetaState())
+  draft.put(clusterFlags, 0, { ...create(ClusterFlagsSchema), ...fields })
+  await expect(draft.toIncrement(1, 0, clock)).rejects.toThrow(message)
 })

@@ -127,7 +127,7 @@ export class MetaControl {
       for (const { settle } of calls) settle()
     } catch (thrown) {
       if (errnoOf(thrown) === Errno.EILLEGAL_PARAMTETERS && calls.length > 1) {
-        // The batch is too large for one log entry, so retry each call alone.
+        // The batch is too large for one log entry, or has an invalid row, so retry each call alone.
         for (const call of calls) await this.#processBatch([call])
         return
       }
@@ -138,7 +138,7 @@ export class MetaControl {
   /**
    * Plans the calls on one draft, and proposes it as one log entry. Errors of the calls themselves are stored, not
    * thrown.
-   * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS if the changes exceed a log entry.
+   * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS if the changes exceed a log entry, or a row cannot be stored.
    */
   async #commit(calls: ReadonlyArray<Pick<QueuedCall, 'plan'>>, term: number): Promise<void> {
     const draft = new MetaDraft(this.#machine.state)
@@ -151,7 +151,8 @@ export class MetaControl {
     draft.bumpEpochs()
     const node = this.#leadership.node
     if (node === undefined) throw this.#leadership.notLeaderError()
-    const increment = await draft.toIncrement(term, this.#machine.lastIncrementIndex, this.#clock) // @stage coordinator.commitMeta
+    const { lastIncrementIndex, maxValueBytes } = this.#machine
+    const increment = await draft.toIncrement(term, lastIncrementIndex, this.#clock, maxValueBytes) // @stage coordinator.commitMeta
     const outcome = await node.propose(increment).catch((thrown: unknown) => {
       throw explainIfTooLarge(SandboxError.from(thrown))
     })

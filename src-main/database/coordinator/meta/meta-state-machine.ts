@@ -62,6 +62,11 @@ export class MetaStateMachine implements StateMachine<MetaResult> {
     return this.#lastIncrementIndex
   }
 
+  /** The size of the longest row that the raw engine can store. */
+  get maxValueBytes(): number {
+    return this.#engine.supports.limits.maxValueBytes
+  }
+
   /**
    * Applies committed entries, skipping increments that were planned on outdated state. Readers see the changes and the
    * applied index only after both are written.

@@ -2,8 +2,12 @@ import { toBinary } from '@bufbuild/protobuf'
 import { lowerBound, getOrInsert } from '#base/collections'
 import type { Clock } from '#base/env'
 import { forEachInSlices } from '#base/env/time/in-slices'
+import { SandboxError } from '#base/errors/sandbox-error'
+import { dingoError } from '#database/rpc/errors/dingo-error'
 import { messageOf, type PlainFields } from '#database/rpc/messages/plain'
+import { text } from '#locales/database/text'
 import type { IdEpochType } from '#proto/dingodb/coordinator_pb'
+import { Errno } from '#proto/dingodb/error_pb'
 import { MetaIncrementSchema, type MetaIncrement } from '#proto/sandbox/coordinator_meta_pb'
 import { counterOf, idEpochs, lastIdOf, metaTables, type MetaTable, type MetaView } from './meta-table'
 
@@ -171,11 +175,16 @@ export class MetaDraft implements MetaView {
     }
   }
 
-  /** Encodes the planned changes as one log entry. It yields between rows, so do not plan changes meanwhile. */
+  /**
+   * Encodes the planned changes as one log entry. It yields between rows, so do not plan changes meanwhile.
+   * @param maxValueBytes the limit of the raw engine
+   * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS if the entry could not be applied
+   */
   async toIncrement(
     term: number,
     baseIndex: number,
     clock: Pick<Clock, 'atEndOfTurn'>,
+    maxValueBytes = Infinity,
   ): Promise<Uint8Array<ArrayBuffer>> {
     type Change = NonNullable<PlainFields<MetaIncrement>['changes']>[number]
     const changes: Change[] = []
@@ -185,7 +194,7 @@ export class MetaDraft implements MetaView {
         const change =
           row === REMOVED
             ? ({ case: 'delete', value: true } as const)
-            : ({ case: 'put', value: table.encode(row) } as const)
+            : ({ case: 'put', value: encodeRow(table, row, Math.min(maxValueBytes, MAX_ROW_BYTES)) } as const)
         changes.push({ table: prefix, key, change })
       }
       await forEachInSlices([...(this.#changes.get(prefix) ?? [])], clock, encode, ROWS_PER_SLICE)
@@ -198,4 +207,23 @@ export class MetaDraft implements MetaView {
     this.#listCache.delete(prefix)
     return getOrInsert(this.#changes, prefix, () => new Map())
   }
+}
+
+/** Responses list many rows, so one row must not come near the limit of a message. */
+const MAX_ROW_BYTES = 4 * 1024 * 1024
+
+/** Encodes a row, and proves that it can be stored and decoded. Once it is committed, it can no longer be refused. */
+function encodeRow(table: MetaTable<unknown>, row: unknown, maxBytes: number): Uint8Array {
+  let bytes: Uint8Array
+  try {
+    bytes = table.encode(row)
+    table.decode(bytes)
+  } catch (thrown) {
+    const cause = SandboxError.from(thrown)
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.invalidRecord', { reason: cause.message }), {
+      cause,
+    })
+  }
+  if (bytes.length <= maxBytes) return bytes
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.longRecord', { bytes: bytes.length, most: maxBytes }))
 }

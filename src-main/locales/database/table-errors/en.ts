@@ -5,6 +5,9 @@ export const en = {
   tableIdInUse: 'The table id {table} is or was in use.',
   noTableName: 'A table needs a name.',
   longBoundary: 'A region cannot begin or end at a key of {bytes} bytes. Use at most {most}.',
+  longRecord:
+    'The change needs a record of {bytes} bytes, but the coordinators store at most {most}. Shorten the request.',
+  invalidRecord: 'The coordinators cannot store this change ({reason}). Check the fields of the request.',
   noPartitions: 'The table {table} has no partitions: define at least one.',
   tooManyPartitions: 'A table has {most} partitions at most, not {count}.',
   overlappingPartition: 'The range of partition {partition} overlaps another partition.',
