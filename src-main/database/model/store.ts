@@ -29,6 +29,8 @@ export interface Store {
   readonly createdAtMs: number
   /** The wall time of the store's last heartbeat, or 0 before the first. */
   readonly lastSeenAtMs: number
+  /** The limits of the store's raw engine, if they are lower than usual. */
+  readonly limits?: { readonly maxKeyBytes: number; readonly maxValueBytes: number }
 }
 
 /** A store that a client remembers, to find it again without the coordinators. */

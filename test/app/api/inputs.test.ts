@@ -1,15 +1,16 @@
 import { describe, expect, it } from 'vitest'
 import { keyBytes, keyInput } from '#app/api/procedures/inputs'
-import { MAX_KEY_BYTES } from '#database/store/service/request-checks'
+import { maxKeyLengthOf } from '#database/engine/cluster-limits'
+import { rawEngineLimits } from '#database/raw-engines/limits'
 
 describe('keys from a page', () => {
   it('accepts the longest key of a store, and the next key, where a next page begins', () => {
-    expect(keyBytes.safeParse(new Uint8Array(MAX_KEY_BYTES + 1)).success).toBe(true)
+    expect(keyBytes.safeParse(new Uint8Array(maxKeyLengthOf(rawEngineLimits) + 1)).success).toBe(true)
     expect(keyBytes.safeParse(new Uint8Array(1024 * 1024)).success).toBe(false)
   })
 
   it('accepts hex with spaces', () => {
-    const hex = '72 '.repeat(MAX_KEY_BYTES).trimEnd()
+    const hex = '72 '.repeat(maxKeyLengthOf(rawEngineLimits)).trimEnd()
     expect(keyInput.safeParse({ kind: 'raw', hex }).success).toBe(true)
     expect(keyInput.safeParse({ kind: 'raw', hex: '72'.repeat(1024 * 1024) }).success).toBe(false)
   })

@@ -19,12 +19,12 @@ describe('a change of the metadata that no log entry takes', () => {
   it('is refused in words, and those that came with it are carried out', async () => {
     cluster = new SimulatedCoordinators(1)
     await cluster.startAll()
-    cluster.raft.maxCommandBytes = 10_000
+    cluster.raft.maxCommandBytes = 2_000
     const leader = await cluster.leader()
     const answers = await cluster.settled(
       Promise.all([
         cluster.raw(leader, coordinator.createRegionId, { count: 2 }),
-        cluster.raw(leader, meta.createSchema, { schemaName: 'x'.repeat(20_000) }),
+        cluster.raw(leader, meta.createSchema, { schemaName: 'x'.repeat(4_000) }),
         cluster.raw(leader, coordinator.createRegionId, { count: 2 }),
         cluster.raw(leader, meta.createSchema, { schemaName: 'small' }),
       ]),

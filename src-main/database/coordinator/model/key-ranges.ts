@@ -1,12 +1,13 @@
 import { compareBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import { lowerBound, getOrInsert } from '#base/collections'
-import { isEmptyRange, MAX_KEY_LENGTH, type KeyRange } from '#database/model/key-range'
+import { checkBoundary, limitsOfStores } from '#database/engine/cluster-limits'
+import { isEmptyRange, type KeyRange } from '#database/model/key-range'
 import type { RegionEntry } from '#database/model/region'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
-import { regions, type MetaView } from '../meta/meta-table'
+import { regions, stores, type MetaView } from '../meta/meta-table'
 
 /** The first byte of every key: executor raw, executor transactional, client raw, client transactional. */
 const NAMESPACES: ReadonlySet<number> = new Set(['r', 't', 'w', 'x'].map((letter) => letter.charCodeAt(0)))
@@ -19,7 +20,7 @@ const MIN_KEY_BYTES = 8
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
  */
 export function requireFreeRange(view: MetaView, range: KeyRange | undefined): KeyRange {
-  const validRange = requireValidRange(range)
+  const validRange = requireValidRange(view, range)
   const [overlappingRegion] = regionsInRange(view, validRange.start, validRange.end, 1)
   if (overlappingRegion === undefined) return validRange
   const start = bytesToHex(validRange.start)
@@ -28,27 +29,14 @@ export function requireFreeRange(view: MetaView, range: KeyRange | undefined): K
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { advice: text('advice.freeRange') })
 }
 
-/**
- * Refuses a key for the start or end of a region if stores would refuse it in a scan.
- *
- * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
- */
-export function requireBoundary({ length }: Uint8Array): void {
-  if (length <= MAX_KEY_LENGTH) return
-  throw dingoError(
-    Errno.EILLEGAL_PARAMTETERS,
-    text('tableErrors.longBoundary', { bytes: length, most: MAX_KEY_LENGTH }),
-  )
-}
-
-function requireValidRange(range: KeyRange | undefined): KeyRange {
+function requireValidRange(view: MetaView, range: KeyRange | undefined): KeyRange {
   const illegalArgument = (message: string) => dingoError(Errno.EILLEGAL_PARAMTETERS, message)
   if (range === undefined) throw illegalArgument('The region has no range. Set a start key and an end key.')
   const { start, end } = range
   if (start.length < MIN_KEY_BYTES || end.length < MIN_KEY_BYTES) {
     throw illegalArgument(`The keys of a range need at least ${MIN_KEY_BYTES} bytes: a namespace and an id.`)
   }
-  for (const key of [start, end]) requireBoundary(key)
+  for (const key of [start, end]) checkBoundary(key, limitsOfStores(view.list(stores)))
   if (start[0] !== end[0] || !NAMESPACES.has(start[0] ?? 0)) {
     throw illegalArgument('Both keys of a range begin with the same namespace, one of r, t, w and x.')
   }

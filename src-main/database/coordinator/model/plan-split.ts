@@ -1,4 +1,5 @@
 import { compareBytes } from '#base/bytes/bytes'
+import { checkBoundary, limitsOfStores } from '#database/engine/cluster-limits'
 import { formatStoreKey } from '#database/model/keys/store-key'
 import { isIndexSplitKey } from '#database/model/keys/vector-key'
 import { usesRaft } from '#database/model/region'
@@ -7,8 +8,8 @@ import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { ControlContext } from '../coordinator-node-options'
 import type { MetaDraft } from '../meta/meta-state'
+import { stores } from '../meta/meta-table'
 import { planJob } from './jobs'
-import { requireBoundary } from './key-ranges'
 import { requireHealthy, requireNoPendingChange } from './region-checks'
 import { nextRegionId, requireRegion, requireRoomForRegions, requireWritable } from './regions'
 
@@ -30,7 +31,7 @@ export function planSplit(draft: MetaDraft, context: ControlContext, regionId: n
     const errno = key.length === 0 ? Errno.EILLEGAL_PARAMTETERS : Errno.EKEY_INVALID
     throw dingoError(errno, text('regionErrors.splitKey', { region: regionId, key: formatStoreKey(key) }))
   }
-  requireBoundary(key)
+  checkBoundary(key, limitsOfStores(draft.list(stores)))
   // DingoDB's coordinators accept such a key, and then repeat the job for ever.
   if (region.vectorIndex !== undefined && !isIndexSplitKey(key)) {
     throw dingoError(Errno.EKEY_INVALID, text('regionErrors.splitAtId', { region: regionId }))

@@ -1,3 +1,4 @@
+import { checkRegionSize, limitsOfStores } from '#database/engine/cluster-limits'
 import { checkOpenFileLimit } from '#database/engine/open-files'
 import { commandsOf } from '#database/model/job'
 import type { Region, RegionEntry, RegionStateName } from '#database/model/region'
@@ -46,7 +47,10 @@ export function requireRoomForRegions(view: MetaView, context: ControlContext, c
   throw dingoError(Errno.EREGION_COUNT_EXCEED_LIMIT, text('regionErrors.tooManyRegions', { count: MAX_REGIONS }))
 }
 
-/** Plans a region in state NEW with epoch 1-1, and the job that creates it on its stores. The caller has checked the definition. */
+/**
+ * Plans a region in state NEW with epoch 1-1, and the job that creates it on its stores. The caller has checked its range and peers.
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS if the definition is too large
+ */
 export function planRegion(
   draft: MetaDraft,
   context: ControlContext,
@@ -61,6 +65,7 @@ export function planRegion(
     createdAtMs: context.wallTimeMs(),
     deletedAtMs: 0,
   }
+  checkRegionSize(region, limitsOfStores(draft.list(stores)))
   draft.put(regions, region.id, region)
   const createCommand = { type: 'CMD_CREATE', regionId: region.id, region, isJoining: false } as const
   planJob(draft, context, 'CreateRegion', [region.peers.map(({ storeId }) => ({ ...createCommand, storeId }))])

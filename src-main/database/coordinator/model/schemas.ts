@@ -1,3 +1,4 @@
+import { checkName, limitsOfStores } from '#database/engine/cluster-limits'
 import type { Schema } from '#database/model/table'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
@@ -5,7 +6,7 @@ import { IdEpochType } from '#proto/dingodb/coordinator_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import { ReservedSchemaIds } from '#proto/dingodb/meta_pb'
 import { MAX_RESERVED_ID, type MetaDraft } from '../meta/meta-state'
-import { indexes, schemas, tables, type MetaView } from '../meta/meta-table'
+import { indexes, schemas, stores, tables, type MetaView } from '../meta/meta-table'
 
 const ROOT_ID: number = ReservedSchemaIds.ROOT_SCHEMA
 
@@ -67,6 +68,7 @@ export function createSchema(draft: MetaDraft, requestedSchema: Schema): Schema 
     )
   }
   if (name === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.noSchemaName'))
+  checkName(name, limitsOfStores(draft.list(stores)))
   if (listSchemas(draft, tenantId).some((schema) => schema.name === name)) {
     throw dingoError(Errno.ESCHEMA_EXISTS, text('tableErrors.schemaExists', { schema: name }))
   }

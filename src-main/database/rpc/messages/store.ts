@@ -1,8 +1,10 @@
 import type { Store } from '#database/model/store'
 import { StoreInState, StoreState, StoreType, type Store as StoreMessage } from '#proto/dingodb/common_pb'
+import { EngineLimitsSchema } from '#proto/sandbox/replica_report_pb'
 import { enumName, enumValue } from './enums'
 import { toNumber } from './int64'
 import { locationMessage, locationOf } from './location'
+import { messageOf, plainOf } from './plain'
 
 /**
  * Converts a protobuf message to a store.
@@ -22,6 +24,7 @@ export function storeOf(message: StoreMessage): Store {
     changeCount: Number(message.epoch),
     createdAtMs: Number(message.createTimestamp),
     lastSeenAtMs: Number(message.lastSeenTimestamp),
+    ...(message.sandbox && { limits: plainOf(message.sandbox) }),
   }
 }
 
@@ -41,5 +44,6 @@ export function storeMessage(store: Store): StoreMessage {
     epoch: BigInt(store.changeCount),
     createTimestamp: BigInt(store.createdAtMs),
     lastSeenTimestamp: BigInt(store.lastSeenAtMs),
+    ...(store.limits && { sandbox: messageOf(EngineLimitsSchema, store.limits) }),
   }
 }

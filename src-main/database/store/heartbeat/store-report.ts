@@ -3,6 +3,7 @@ import { maxOf } from '#base/collections'
 import { reportedRaftStatus } from '#database/engine/raft-status-message'
 import type { RegionCommand } from '#database/model/region-command'
 import type { Replica, ReplicaStateName } from '#database/model/replica'
+import { rawEngineLimits } from '#database/raw-engines/limits'
 import { messageOf } from '#database/rpc/messages/plain'
 import { replicaReportMessage, type ReplicaReport } from '#database/rpc/messages/replica-report'
 import {
@@ -45,7 +46,9 @@ export class StoreReporter {
 
   /** Builds a heartbeat request. `commands` are all region commands that the store remembers. */
   buildHeartbeat(scope: ReportScope, hostMetrics: HostMetrics, commands: readonly RegionCommand[]): HeartbeatRequest {
-    const { meta } = this.#context
+    const { meta, rawEngine } = this.#context
+    const { maxKeyBytes, maxValueBytes } = rawEngine.supports.limits
+    const hasLowLimits = maxKeyBytes < rawEngineLimits.maxKeyBytes || maxValueBytes < rawEngineLimits.maxValueBytes
     const { storeId, serverLocation, raftLocation } = meta.server.identity
     this.#hostMetrics = hostMetrics
     const id = BigInt(storeId)
@@ -60,6 +63,7 @@ export class StoreReporter {
         raftLocation,
         keyring: KEYRING,
         storeType: StoreType.NODE_TYPE_STORE,
+        ...(hasLowLimits && { sandbox: { maxKeyBytes, maxValueBytes } }),
       },
       storeMetrics: {
         id,

@@ -1,7 +1,9 @@
 import { fromBinary } from '@bufbuild/protobuf'
 import type { NodeLocation } from '#base/strings/host-port'
+import { limitsOfStores } from '#database/engine/cluster-limits'
 import type { Replica } from '#database/model/replica'
 import type { Store } from '#database/model/store'
+import { minLimits, rawEngineLimits, type RawEngineLimits } from '#database/raw-engines/limits'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { toNumber } from '#database/rpc/messages/int64'
 import { storeOf } from '#database/rpc/messages/store'
@@ -22,7 +24,7 @@ export class StoreMetaManager implements StoreReplicas {
 
   constructor(identity: StoreIdentity, rawEngine: RawEngine) {
     this.storage = new MetaStorage(rawEngine)
-    this.server = new StoreServerMeta(identity)
+    this.server = new StoreServerMeta(identity, rawEngine.supports.limits)
     this.regions = new StoreRegionMeta(this.storage, (storeId) => ({
       server: this.server.serverLocationOf(storeId),
       raft: this.server.raftLocationOf(storeId),
@@ -72,9 +74,18 @@ export class StoreServerMeta {
   #epoch = 0
   #stores: ReadonlyMap<number, Store> = new Map()
   #clusterState: ClusterState | undefined
+  readonly #ownLimits: RawEngineLimits
+  #limits: RawEngineLimits
 
-  constructor(identity: StoreIdentity) {
+  constructor(identity: StoreIdentity, ownLimits: RawEngineLimits = rawEngineLimits) {
     this.identity = identity
+    this.#ownLimits = ownLimits
+    this.#limits = ownLimits
+  }
+
+  /** The lowest limits among the raw engines of this store and those in the store map. */
+  get limits(): RawEngineLimits {
+    return this.#limits
   }
 
   get storeId(): number {
@@ -109,6 +120,7 @@ export class StoreServerMeta {
     const epoch = toNumber(storeMap.epoch, 'The epoch of the store map')
     if (epoch < this.#epoch) return
     this.#stores = new Map(storeMap.stores.map(storeOf).map((store) => [store.id, store]))
+    this.#limits = minLimits(this.#ownLimits, limitsOfStores([...this.#stores.values()]))
     this.#epoch = epoch
   }
 

@@ -106,8 +106,8 @@ export function writeHandlers(context: StoreServiceContext) {
     checkEpoch(region, request.context?.regionEpoch, server)
     let bytes = 0
     for (const { key, value } of entries) {
-      checkKey(key)
-      checkValue(value)
+      checkKey(key, server.limits)
+      checkValue(value, server.limits)
       bytes += key.length + value.length
     }
     if (expectedValues !== undefined && expectedValues.length !== entries.length) {
@@ -230,7 +230,7 @@ export function writeHandlers(context: StoreServiceContext) {
         const { region } = call
         const { keys } = request
         checkEpoch(region, request.context?.regionEpoch, server)
-        for (const key of keys) checkKey(key)
+        for (const key of keys) checkKey(key, server.limits)
         checkWriteBytes(
           keys.reduce((bytes, key) => bytes + key.length, 0),
           settings.maxWriteBytes,
@@ -252,7 +252,7 @@ export function writeHandlers(context: StoreServiceContext) {
         const { region } = call
         const requestedRange = plainRangeOf(request.range)
         checkEpoch(region, request.context?.regionEpoch, server)
-        if (!checkRange(requestedRange)) return {}
+        if (!checkRange(requestedRange, server.limits)) return {}
         checkRangeInRegion(region, requestedRange)
         checkState(region)
         const range = intersectRanges(requestedRange, region.range)

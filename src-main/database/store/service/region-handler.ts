@@ -33,7 +33,7 @@ export interface StoreServiceContext extends Pick<StoreNodeOptions, 'faults' | '
   readonly clock: Clock
   readonly regions: StoreReplicas
   readonly storage: Storage
-  readonly server: StoreLocations & Pick<StoreServerMeta, 'isClusterReadOnly'>
+  readonly server: StoreLocations & Pick<StoreServerMeta, 'isClusterReadOnly' | 'limits'>
   readonly report: Pick<StoreReporter, 'regionMetrics' | 'storeOwnMetrics'>
   readonly requests: RequestsInFlight
   readonly reads: ReadThrottle

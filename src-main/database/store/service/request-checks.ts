@@ -3,12 +3,13 @@ import { compareBytes, keyAfter, noBytes } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
 import type { Clock } from '#base/env/time/clock'
 import { pluralize } from '#base/strings/pluralize'
+import { maxKeyLengthOf } from '#database/engine/cluster-limits'
 import type { ReadMode } from '#database/engine/engine-context'
 import { formatEpoch } from '#database/model/epoch'
 import { isEmptyRange, prefixRange, rangeContains, type KeyRange } from '#database/model/key-range'
 import { formatStoreKey } from '#database/model/keys/store-key'
 import type { Replica, ReplicaStateName } from '#database/model/replica'
-import { rawEngineLimits } from '#database/raw-engines/limits'
+import { rawEngineLimits, type RawEngineLimits } from '#database/raw-engines/limits'
 import { DEFAULT_MAX_MESSAGE_BYTES } from '#database/rpc/errors/call-errors'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
@@ -35,19 +36,8 @@ export const defaultServiceSettings: Readonly<ServiceSettings> = {
   maxWriteBytes: 64 * 1024 * 1024,
 }
 
-/** The length of the timestamp that is appended to each stored key. */
-const TIMESTAMP_BYTES = 8
 /** The space for the expiry time and the flag that are appended to each stored value. */
 const VALUE_SUFFIX_BYTES = 16
-/** The size of the groups in which a key is encoded. A marker follows each group, and the last one is never full. */
-const KEY_GROUP_BYTES = 8
-
-/** The length of the longest key that the raw engines can store. */
-export const MAX_KEY_BYTES =
-  Math.floor((rawEngineLimits.maxKeyBytes - TIMESTAMP_BYTES) / (KEY_GROUP_BYTES + 1)) * KEY_GROUP_BYTES - 1
-
-/** The length of the longest value that the raw engines can store. */
-export const MAX_VALUE_BYTES = rawEngineLimits.maxValueBytes - VALUE_SUFFIX_BYTES
 
 /** A check of requests, as shown in traces. */
 export interface RequestCheck {
@@ -149,17 +139,18 @@ function isValidEpoch({ epoch, leaderStoreId }: Replica, requestEpoch: WireEpoch
 }
 
 /**
- * Checks that a key is neither empty nor too long.
+ * Checks that a key is neither empty nor too long. A write must pass the cluster's `limits`.
  * @throws SandboxError DINGODB_ERROR EKEY_EMPTY, EKEY_INVALID
  */
-export function checkKey(key: Uint8Array): void {
+export function checkKey(key: Uint8Array, limits: RawEngineLimits = rawEngineLimits): void {
   if (key.length === 0)
     throw dingoError(Errno.EKEY_EMPTY, text('requestErrors.emptyKey'), { advice: text('advice.oneByte') })
-  if (key.length <= MAX_KEY_BYTES) return
+  const maxBytes = maxKeyLengthOf(limits)
+  if (key.length <= maxBytes) return
   throw dingoError(
     Errno.EKEY_INVALID,
-    text('storeErrors.longKey', { key: describeBytes(key), bytes: key.length, most: MAX_KEY_BYTES }),
-    { details: { bytes: key.length, maxBytes: MAX_KEY_BYTES } },
+    text('storeErrors.longKey', { key: describeBytes(key), bytes: key.length, most: maxBytes }),
+    { details: { bytes: key.length, maxBytes } },
   )
 }
 
@@ -167,13 +158,12 @@ export function checkKey(key: Uint8Array): void {
  * Checks that a value is short enough to be stored.
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
  */
-export function checkValue(value: Uint8Array): void {
-  if (value.length <= MAX_VALUE_BYTES) return
-  throw dingoError(
-    Errno.EILLEGAL_PARAMTETERS,
-    text('storeErrors.longValue', { bytes: value.length, most: MAX_VALUE_BYTES }),
-    { details: { bytes: value.length, maxBytes: MAX_VALUE_BYTES } },
-  )
+export function checkValue(value: Uint8Array, limits: RawEngineLimits): void {
+  const maxBytes = limits.maxValueBytes - VALUE_SUFFIX_BYTES
+  if (value.length <= maxBytes) return
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('storeErrors.longValue', { bytes: value.length, most: maxBytes }), {
+    details: { bytes: value.length, maxBytes },
+  })
 }
 
 /**
@@ -283,13 +273,13 @@ function keyBehindPrefix(prefix: Uint8Array): Uint8Array {
  * Checks both ends of a range. For an empty or inverted range it returns false instead of throwing, as in DingoDB.
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EKEY_INVALID
  */
-export function checkRange(range: KeyRange): boolean {
+export function checkRange(range: KeyRange, limits?: RawEngineLimits): boolean {
   if (range.start.length === 0 || range.end.length === 0) {
     const message = `The range ${describeRange(range)} has an empty start or end. Set both to at least one byte.`
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
   }
-  checkKey(range.start)
-  checkKey(range.end)
+  checkKey(range.start, limits)
+  checkKey(range.end, limits)
   return !isEmptyRange(range)
 }
 

@@ -1,17 +1,21 @@
 import type { TransactionalRead } from '#database/engine/transactions/isolation'
+import { MAX_SHORT_VALUE_BYTES } from '#database/engine/transactions/key-states'
 import { MAX_TS } from '#database/engine/transactions/transaction-records'
 import { isEmptyRange, type KeyRange } from '#database/model/key-range'
 import { isTransactionalKey } from '#database/model/keys/store-key'
+import type { RawEngineLimits } from '#database/raw-engines/limits'
 import { dingoError } from '#database/rpc/errors/dingo-error'
+import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import {
   IsolationLevel,
   Op,
   type Context,
+  type Mutation,
   type TxnPessimisticLockRequest,
   type TxnPrewriteRequest,
 } from '#proto/dingodb/store_pb'
-import { checkKey, describeBytes, describeRange } from './request-checks'
+import { checkKey, checkValue, describeBytes, describeRange } from './request-checks'
 
 /** The maximum number of keys or mutations in a request. */
 export const MAX_REQUEST_KEYS = 4_096
@@ -20,6 +24,10 @@ const MAX_RESPONSE_ROWS = 40_960
 /** The approximate size limit of a response. */
 export const MAX_RESPONSE_BYTES = 60 * 1024 * 1024
 const MAX_EXTRA_DATA_BYTES = 8_192
+/** The space in a lock for its numbers and a short value. */
+const LOCK_OVERHEAD_BYTES = 128 + MAX_SHORT_VALUE_BYTES
+/** The space for the tag and the length of a key in a lock. */
+const KEY_HEADER_BYTES = 4
 
 // The checks below throw SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, unless noted.
 
@@ -73,22 +81,35 @@ export function checkCommitTs(startTs: bigint, commitTs: bigint): void {
  * Checks a lock's primary and secondary keys. Other clients resolve the lock through them, so an invalid one would
  * leave it in place forever.
  */
-function checkLockKeys(keys: readonly Uint8Array[]): void {
+function checkLockKeys(keys: readonly Uint8Array[], mutations: readonly Mutation[], limits: RawEngineLimits): void {
   for (const key of keys) {
-    checkKey(key)
+    checkKey(key, limits)
     if (isTransactionalKey(key)) continue
     throw illegalParameter(
       `The lock names the key ${describeBytes(key)}, which has no transactions. Use keys that begin with t or x.`,
     )
   }
+  const bytes = keys.reduce((sum, key) => sum + KEY_HEADER_BYTES + key.length, 0)
+  for (const { key } of mutations) checkLockPart(bytes + key.length, limits)
+}
+
+/** Keys and extra data each get half of a lock, because a prewrite can keep the data of an earlier request. */
+function checkLockPart(bytes: number, { maxValueBytes }: RawEngineLimits): void {
+  const most = Math.floor((maxValueBytes - LOCK_OVERHEAD_BYTES) / 2)
+  if (bytes > most) throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('storeErrors.longLock', { bytes, most }))
 }
 
 /**
- * Checks a prewrite's primary and secondary keys, and its number of pessimistic checks.
+ * Checks a prewrite's primary and secondary keys, the sizes of its values and locks, and its number of pessimistic checks.
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EKEY_INVALID
  */
-export function checkPrewrite({ mutations, pessimisticChecks, primaryLock, secondaries }: TxnPrewriteRequest): void {
-  checkLockKeys([primaryLock, ...secondaries])
+export function checkPrewrite(
+  { mutations, pessimisticChecks, primaryLock, secondaries, lockExtraDatas }: TxnPrewriteRequest,
+  limits: RawEngineLimits,
+): void {
+  checkLockKeys([primaryLock, ...secondaries], mutations, limits)
+  for (const { value } of mutations) checkValue(value, limits)
+  for (const { extraData } of lockExtraDatas) checkLockPart(extraData.length, limits)
   if (pessimisticChecks.length > 0 && pessimisticChecks.length !== mutations.length) {
     const counts = `${pessimisticChecks.length} pessimistic_checks and ${mutations.length} mutations`
     throw illegalParameter(`The request has ${counts}. Send one check for each mutation, or none.`)
@@ -99,10 +120,14 @@ export function checkPrewrite({ mutations, pessimisticChecks, primaryLock, secon
  * Checks the primary key and the mutations of a request for pessimistic locks.
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EKEY_INVALID
  */
-export function checkPessimisticLock({ mutations, primaryLock }: TxnPessimisticLockRequest): void {
-  checkLockKeys([primaryLock])
+export function checkPessimisticLock(
+  { mutations, primaryLock }: TxnPessimisticLockRequest,
+  limits: RawEngineLimits,
+): void {
+  checkLockKeys([primaryLock], mutations, limits)
   for (const { op, value } of mutations) {
     if (op !== Op.Lock) throw illegalParameter(`A mutation has the operation ${Op[op] ?? String(op)}. Use Lock.`)
+    checkLockPart(value.length, limits)
     if (value.length <= MAX_EXTRA_DATA_BYTES) continue
     throw illegalParameter(`The data of a lock has ${value.length} bytes. Use at most ${MAX_EXTRA_DATA_BYTES}.`)
   }

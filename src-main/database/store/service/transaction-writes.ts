@@ -13,7 +13,12 @@ import { dingoError } from '#database/rpc/errors/dingo-error'
 import { fatalRequestError } from '#database/rpc/fatal-requests'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
-import { TxnResolveLockRequestSchema, type Context, type Mutation } from '#proto/dingodb/store_pb'
+import {
+  TxnResolveLockRequestSchema,
+  type Context,
+  type Mutation,
+  type TxnPrewriteRequest,
+} from '#proto/dingodb/store_pb'
 import { regionHandler, type RegionRequestContext, type StoreServiceContext } from './region-handler'
 import {
   checkAnswerBytes,
@@ -45,6 +50,10 @@ type SimpleKind = Exclude<
 const keysOf = ({ keys }: { readonly keys: readonly Uint8Array[] }) => keys
 const keysOfMutations = ({ mutations }: { readonly mutations: readonly Mutation[] }) => mutations.map(({ key }) => key)
 
+/** Returns the size of the keys and values that a request writes. Each lock repeats the primary key. */
+const lockedBytesOf = ({ mutations, primaryLock }: Pick<TxnPrewriteRequest, 'mutations' | 'primaryLock'>): number =>
+  mutations.reduce((sum, { key, value }) => sum + key.length + value.length + primaryLock.length, 0)
+
 /**
  * Creates the handlers that change rows and locks of transactions. Conflicts with other transactions are returned in
  * `txn_result`; an error means that the region could not serve the request.
@@ -62,7 +71,7 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
     checkEpoch(region, requestContext?.regionEpoch, server)
     checkTransaction()
     checkWritable(server)
-    for (const key of keys) checkKey(key)
+    for (const key of keys) checkKey(key, server.limits)
     checkState(region)
     for (const key of keys) checkKeyInRange(region, key)
   }
@@ -102,9 +111,8 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
           checkCount(mutations.length, 'mutations')
           checkRequired({ primary_lock: primaryLock, start_ts: startTs })
           checkNotZero({ lock_ttl: lockTtl, txn_size: txnSize })
-          checkPrewrite(request)
-          const bytes = mutations.reduce((sum, { key, value }) => sum + key.length + value.length, 0)
-          checkWriteBytes(bytes, settings.maxWriteBytes)
+          checkPrewrite(request, server.limits)
+          checkWriteBytes(lockedBytesOf(request), settings.maxWriteBytes)
         })
         const response = await transact<'prewrite'>(call, { case: 'prewrite', value: request })
         if (response.error?.errcode !== undefined) throw dingoError(response.error.errcode, response.error.errmsg ?? '')
@@ -172,7 +180,8 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
         checkRequest(call, request, keysOfMutations(request), () => {
           checkCount(mutations.length, 'mutations')
           checkRequired({ primary_lock: primaryLock, start_ts: startTs, lock_ttl: lockTtl, for_update_ts: forUpdateTs })
-          checkPessimisticLock(request)
+          checkPessimisticLock(request, server.limits)
+          checkWriteBytes(lockedBytesOf(request), settings.maxWriteBytes)
         })
         const response = await transact<'pessimisticLock'>(call, { case: 'pessimisticLock', value: request })
         checkAnswerBytes(response.kvs ?? [])
@@ -228,7 +237,7 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
         const requestedRange = { start: request.startKey, end: request.endKey }
         checkRequest(call, request, [], () => {
           checkRangeOrder(requestedRange, Errno.ERANGE_INVALID)
-          if (checkRange(requestedRange)) checkRangeInRegion(call.region, requestedRange)
+          if (checkRange(requestedRange, server.limits)) checkRangeInRegion(call.region, requestedRange)
         })
         const range = intersectRanges(requestedRange, call.region.range)
         if (range === undefined) return {}

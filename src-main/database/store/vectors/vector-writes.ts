@@ -51,7 +51,7 @@ export function vectorWriteHandlers(context: StoreServiceContext) {
           return { key: vectorKeyIn(region, vector.id), value }
         })
         checkVectorBytes(entries.reduce((bytes, { value }) => bytes + value.length, 0))
-        for (const { value } of entries) checkValue(value)
+        for (const { value } of entries) checkValue(value, server.limits)
         checkWritable(server)
         for (const vector of vectors) checkScalarData(region, vector)
         checkState(region)

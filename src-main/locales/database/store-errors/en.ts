@@ -17,6 +17,7 @@ export const en = {
     'The write to region {region} does not fit: MemEngine can use at most {most} MiB on each store, for all its rows and their old versions. Delete a table on MemEngine, or use a table with another engine.',
   longKey: 'The key {key} has {bytes} bytes. Use at most {most}.',
   longValue: 'A value has {bytes} bytes. Use at most {most}.',
+  longLock: 'A lock would have {bytes} bytes of keys or extra data. Use at most {most}.',
   longAnswer: 'The answer would have {bytes} bytes of values, but the limit is {most}. Ask for fewer keys.',
   longWrite: 'The write has {bytes} bytes of keys and values, but this store accepts at most {most}. Split it.',
   state: 'Region {region} is {state} on this store and accepts no requests.',

@@ -5,6 +5,8 @@ export const en = {
   tableIdInUse: 'The table id {table} is or was in use.',
   noTableName: 'A table needs a name.',
   longBoundary: 'A region cannot begin or end at a key of {bytes} bytes. Use at most {most}.',
+  longName: 'The name is {count} byte too long. Shorten it. | The name is {count} bytes too long. Shorten it.',
+  longIndex: 'The index parameter has {bytes} bytes. Use at most {most}.',
   longRecord:
     'The change needs a record of {bytes} bytes, but the coordinators store at most {most}. Shorten the request.',
   invalidRecord: 'The coordinators cannot store this change ({reason}). Check the fields of the request.',

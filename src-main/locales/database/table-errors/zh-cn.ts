@@ -7,6 +7,8 @@ export const zhCN: Texts<typeof en> = {
   tableIdInUse: '表 ID {table} 正在使用或曾被使用。',
   noTableName: '表必须有名称。',
   longBoundary: 'Region 不能以 {bytes} 字节的 key 作为起点或终点。最多可用 {most} 字节。',
+  longName: '名称超出上限 {count} 字节。请缩短它。',
+  longIndex: '索引参数有 {bytes} 字节。最多可用 {most} 字节。',
   longRecord: '此变更需要一条 {bytes} 字节的记录，而 Coordinator 最多存储 {most} 字节。请缩短请求。',
   invalidRecord: 'Coordinator 无法存储此变更（{reason}）。请检查请求的各个字段。',
   noPartitions: '表 {table} 没有分区，请至少定义一个。',

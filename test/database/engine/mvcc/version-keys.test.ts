@@ -1,6 +1,7 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { compareBytes } from '#base/bytes/bytes'
+import { maxKeyLengthOf } from '#database/engine/cluster-limits'
 import {
   decodeKey,
   decodeVersionKey,
@@ -14,7 +15,6 @@ import {
 } from '#database/engine/mvcc/version-codec'
 import { rangeContains } from '#database/model/key-range'
 import { rawEngineLimits } from '#database/raw-engines/limits'
-import { MAX_KEY_BYTES } from '#database/store/service/request-checks'
 
 const MAX_TS = 2n ** 63n - 1n
 // Only few different bytes, and lengths around whole groups, so that prefixes and equal keys are frequent.
@@ -93,8 +93,8 @@ describe('encoded keys', () => {
   })
 
   it('fits the longest plain key into the limit of the raw engines', () => {
-    expect(encodedKeyLength(MAX_KEY_BYTES) + 8).toBeLessThanOrEqual(rawEngineLimits.maxKeyBytes)
-    expect(encodedKeyLength(MAX_KEY_BYTES + 1) + 8).toBeGreaterThan(rawEngineLimits.maxKeyBytes)
+    expect(encodedKeyLength(maxKeyLengthOf(rawEngineLimits)) + 8).toBeLessThanOrEqual(rawEngineLimits.maxKeyBytes)
+    expect(encodedKeyLength(maxKeyLengthOf(rawEngineLimits) + 1) + 8).toBeGreaterThan(rawEngineLimits.maxKeyBytes)
   })
 
   it('refuses to read a timestamp from a key that is too short to hold one', () => {

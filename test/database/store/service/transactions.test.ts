@@ -1,8 +1,7 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { beforeEach, describe, expect, it, vi } from 'vitest'
-import { PLACEHOLDER_RANGE } from '#database/model/key-range'
+import { MAX_KEY_LENGTH, PLACEHOLDER_RANGE } from '#database/model/key-range'
 import { timestampAt } from '#database/model/keys/timestamp'
-import { MAX_KEY_BYTES } from '#database/store/service/request-checks'
 import { IsolationLevel, Op, StoreService, type TxnPrewriteRequestSchema } from '#proto/dingodb/store_pb'
 import { errorName, REGION_ID, storeUnderTest, type StoreUnderTest } from './support/store-under-test'
 import { bytes, testRegion } from './support/test-region'
@@ -164,7 +163,7 @@ it.each([{ startTs: TOO_LARGE }, { forUpdateTs: TOO_LARGE }, { lockTtl: TOO_LARG
 )
 
 it.each([
-  ['is too long for any region', new Uint8Array(MAX_KEY_BYTES + 1), 'EKEY_INVALID'],
+  ['is too long for any region', new Uint8Array(MAX_KEY_LENGTH + 1), 'EKEY_INVALID'],
   ['has no transactions', bytes('wc'), 'EILLEGAL_PARAMTETERS'],
 ])('refuses a lock whose primary key %s: clients could not find its transaction', async (_name, primaryLock, error) => {
   const lock = { primaryLock, startTs: 1n, forUpdateTs: 1n, lockTtl: 1n, txnSize: 1n }

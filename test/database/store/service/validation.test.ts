@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { MAX_KEY_LENGTH } from '#database/model/key-range'
 import { dingoError } from '#database/rpc/errors/dingo-error'
-import { MAX_KEY_BYTES } from '#database/store/service/request-checks'
 import { Errno } from '#proto/dingodb/error_pb'
 import { StoreService } from '#proto/dingodb/store_pb'
 import { errorName, storeUnderTest, type StoreUnderTest } from './support/store-under-test'
@@ -114,15 +114,15 @@ describe('request checks of StoreService', () => {
     expect(errorName(await put('', { ttl: -1n }))).toBe('EKEY_EMPTY')
     expect(errorName(await get('', -1n))).toBe('EKEY_EMPTY')
     expect(errorName(await store.call(kvPut, { context: store.context() }))).toBe('EKEY_EMPTY')
-    const longest = new Uint8Array(MAX_KEY_BYTES).fill('w'.charCodeAt(0))
+    const longest = new Uint8Array(MAX_KEY_LENGTH).fill('w'.charCodeAt(0))
     expect(errorName(await put(longest))).toBe('OK')
     expect((await get(longest)).value).toEqual(bytes('v'))
-    expect(errorName(await put(new Uint8Array(MAX_KEY_BYTES + 1)))).toBe('EKEY_INVALID')
-    expect(errorName(await get(new Uint8Array(MAX_KEY_BYTES + 1)))).toBe('EKEY_INVALID')
+    expect(errorName(await put(new Uint8Array(MAX_KEY_LENGTH + 1)))).toBe('EKEY_INVALID')
+    expect(errorName(await get(new Uint8Array(MAX_KEY_LENGTH + 1)))).toBe('EKEY_INVALID')
   })
 
   it('row 4: shows the first 64 bytes of an oversized key, and counts the others', async () => {
-    const { error } = await put(new Uint8Array(MAX_KEY_BYTES + 1).fill(0x77))
+    const { error } = await put(new Uint8Array(MAX_KEY_LENGTH + 1).fill(0x77))
     expect(error?.errmsg).toMatch(/ (77){64}… \([\d,]+ bytes more\)/)
   })
 

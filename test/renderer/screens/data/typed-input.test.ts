@@ -1,8 +1,9 @@
 import fc from 'fast-check'
 import { describe, expect, it } from 'vitest'
 import { bytesToHex } from '#base/bytes/hex'
+import { maxKeyLengthOf } from '#database/engine/cluster-limits'
 import { MAX_KEY_LENGTH } from '#database/model/key-range'
-import { MAX_KEY_BYTES } from '#database/store/service/request-checks'
+import { rawEngineLimits } from '#database/raw-engines/limits'
 import { parseKey } from '#renderer/parts/tables/key-text'
 import { restoreLineBreaks, normalizeLineBreaks } from '#renderer/parts/tables/line-breaks'
 import { safeFileName } from '#renderer/screens/data/file-name'
@@ -31,11 +32,11 @@ describe('typed key', () => {
   })
 
   it('accepts keys up to the maximum length of stores', () => {
-    expect(MAX_KEY_LENGTH).toBe(MAX_KEY_BYTES)
-    expect(parseKey(text('k'.repeat(MAX_KEY_BYTES)), undefined).problem).toBeUndefined()
-    expect(parseKey(text('k'.repeat(MAX_KEY_BYTES + 1)), undefined).problem).toBe('tooLong')
-    expect(parseKey(text('k'.repeat(MAX_KEY_BYTES - 9)), 7).problem).toBeUndefined()
-    expect(parseKey(text('k'.repeat(MAX_KEY_BYTES - 8)), 7).problem).toBe('tooLong')
+    expect(MAX_KEY_LENGTH).toBe(maxKeyLengthOf(rawEngineLimits))
+    expect(parseKey(text('k'.repeat(maxKeyLengthOf(rawEngineLimits))), undefined).problem).toBeUndefined()
+    expect(parseKey(text('k'.repeat(maxKeyLengthOf(rawEngineLimits) + 1)), undefined).problem).toBe('tooLong')
+    expect(parseKey(text('k'.repeat(maxKeyLengthOf(rawEngineLimits) - 9)), 7).problem).toBeUndefined()
+    expect(parseKey(text('k'.repeat(maxKeyLengthOf(rawEngineLimits) - 8)), 7).problem).toBe('tooLong')
   })
 })
 

@@ -12,6 +12,7 @@ import type { Engine } from '#database/engine/engine'
 import type { EngineContext } from '#database/engine/engine-context'
 import { MemEngine } from '#database/engine/single-replica/mem-engine'
 import type { WriteTimings } from '#database/engine/write-data'
+import { rawEngineLimits } from '#database/raw-engines/limits'
 import { RawMemEngine } from '#database/raw-engines/memory/raw-mem-engine'
 import { ServiceRegistry } from '#database/rpc/service-registry'
 import { StoreMetrics } from '#database/store/inspection/store-metrics'
@@ -102,6 +103,7 @@ export async function storeUnderTest(
 
   const state = { isReadOnly: false }
   const server = {
+    limits: rawEngineLimits,
     storeId: STORE_ID,
     serverLocationOf: (id: number) => (id > 20_000 && id < 20_010 ? { host: '10.0.0.1', port: id } : undefined),
     raftLocationOf: (id: number) => (id > 20_000 && id < 20_010 ? { host: '10.0.0.1', port: id + 100 } : undefined),
