@@ -1,12 +1,17 @@
 import { haveSameItems } from '#base/collections'
+import { checkBoundary } from '#database/engine/cluster-limits'
 import type { EngineContext } from '#database/engine/engine-context'
 import type { RegionChange } from '#database/engine/region-change'
 import { isSameEpoch } from '#database/model/epoch'
+import { isPlaceholderRange, isSameRange } from '#database/model/key-range'
 import { membersOf } from '#database/model/peer'
+import { peerOn } from '#database/model/region'
 import type { RegionCommand, CommandOf } from '#database/model/region-command'
 import type { Replica } from '#database/model/replica'
 import { dingoError } from '#database/rpc/errors/dingo-error'
+import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
+import type { StoreReplicas } from '../meta/store-region-meta'
 import { requireReplica, type RegionCommandContext, type RegionCommandHandler } from './command-handler'
 
 // The handlers of commands for a region's leader. The coordinators repeat a command until the stores report its effect,
@@ -49,6 +54,44 @@ function changeContext(
   return { regionId: region.id, epoch: command.epoch ?? region.epoch, trace: context.traceOf(command) }
 }
 
+/**
+ * Proposes a split or a phase of a merge, unless applying it would stop the replicas or lose rows. The coordinators plan no
+ * such change, but every client can send a command.
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, and the errors of `Replication.changeRegion`
+ */
+async function proposeChange(
+  change: RegionChange,
+  region: Replica,
+  planned: EngineContext,
+  { meta, storage }: RegionCommandContext,
+): Promise<void> {
+  if (change.kind === 'split') checkBoundary(change.key, meta.server.limits)
+  // All replicas refuse an outdated change with EREGION_VERSION, which the coordinators rely on.
+  const isOutdated =
+    planned.epoch.version < region.epoch.version || planned.epoch.confVersion < region.epoch.confVersion
+  if (!isOutdated && !fitsReplicas(change, region, meta)) {
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('storeErrors.invalidChange', { region: region.id }))
+  }
+  await storage.replicationOf(region).changeRegion(planned, change)
+}
+
+/** Whether a split has an unused id for its child, or a merge describes a source that is frozen on the region's stores. */
+function fitsReplicas(change: RegionChange, region: Replica, replicas: StoreReplicas): boolean {
+  if (change.kind === 'split') {
+    const child = replicas.find(change.childId)
+    return change.childId > 0 && (child === undefined || isPlaceholderRange(child.range))
+  }
+  if (change.kind !== 'merge') return true
+  const source = replicas.find(change.sourceId)
+  const frozenFields = ['logIndex', 'maxAppliedTs', 'maxEndingTs', 'safePoint'] as const
+  return (
+    source?.epoch.version === change.sourceEpoch.version &&
+    isSameRange(source.range, change.sourceRange) &&
+    frozenFields.every((field) => source.frozen?.[field] === change.source[field]) &&
+    region.peers.every(({ storeId }) => peerOn(source, storeId) !== undefined)
+  )
+}
+
 /** Handles CMD_SPLIT: proposes the split through the Raft log, and reports both regions. */
 export const splitRegion: RegionCommandHandler<'CMD_SPLIT'> = {
   validate: requireChangeableReplica,
@@ -58,8 +101,7 @@ export const splitRegion: RegionCommandHandler<'CMD_SPLIT'> = {
     const { jobId, childId, key } = command
     const isAlreadyApplied = region.lastChangeJobId === command.jobId
     const change: RegionChange = { kind: 'split', jobId, childId, key }
-    if (!isAlreadyApplied)
-      await context.storage.replicationOf(region).changeRegion(changeContext(command, region, context), change)
+    if (!isAlreadyApplied) await proposeChange(change, region, changeContext(command, region, context), context)
     context.report(region.id)
     context.report(childId)
   },
@@ -73,8 +115,7 @@ export const mergeRegion: RegionCommandHandler<'CMD_MERGE'> = {
     const region = requireChangeableReplica(command, context) // @stage region.validateMerge
     const change = toMergeChange(command)
     const isAlreadyApplied = region.lastChangeJobId === command.jobId && isPhaseApplied(region, change)
-    if (!isAlreadyApplied)
-      await context.storage.replicationOf(region).changeRegion(changeContext(command, region, context), change)
+    if (!isAlreadyApplied) await proposeChange(change, region, changeContext(command, region, context), context)
     context.report(region.id)
   },
 }

@@ -9,6 +9,7 @@ import { shortageOf } from '#database/engine/engine-errors'
 import { membersOf } from '#database/model/peer'
 import type { RegionCommand, CommandType } from '#database/model/region-command'
 import { dingoError, errnoOf } from '#database/rpc/errors/dingo-error'
+import { checkNonNegativeInteger } from '#database/rpc/messages/int64'
 import { regionCommandMessage, regionCommandOf, requireArguments } from '#database/rpc/messages/region-command'
 import { peerOperation, type OperationName } from '#database/tracing/common/stages'
 import type { Tracer } from '#database/tracing/stage'
@@ -396,6 +397,8 @@ function parseCommand(message: RegionCmd): RegionCommand | SandboxError {
       const reason = `A region command needs an id and a region id above 0, not ${id} and ${regionId}.`
       return dingoError(Errno.EILLEGAL_PARAMTETERS, reason, { details: { commandId: id, regionId } })
     }
+    // The job id becomes part of a record's key, which must be readable at the next start.
+    checkNonNegativeInteger(command.jobId, 'The job id of a region command')
     requireArguments(message)
     return { ...command, status: 'STATUS_NONE' }
   } catch (thrown) {

@@ -4,6 +4,7 @@
 
 import { compareBytes } from '#base/bytes/bytes'
 import { markCovered } from '#base/coverage-points'
+import { checkBoundary } from '#database/engine/cluster-limits'
 import { checkOpenFileLimit } from '#database/engine/open-files'
 import { isPlaceholderRange, type KeyRange } from '#database/model/key-range'
 import type { Peer } from '#database/model/peer'
@@ -71,7 +72,7 @@ function validateCreate(command: CommandOf<'CMD_CREATE'>, { storeId, meta, stora
   if (ownPeer === undefined) {
     throw invalidDefinitionError(regionId, `does not have store ${storeId} as a peer`)
   }
-  const { replication } = storage.engineOf(definition)
+  const { replication, rawEngine } = storage.engineOf(definition)
   if (replication === undefined && definition.peers.length > 1) {
     throw invalidDefinitionError(regionId, `has ${definition.peers.length} peers, but its engine supports only one`)
   }
@@ -79,6 +80,7 @@ function validateCreate(command: CommandOf<'CMD_CREATE'>, { storeId, meta, stora
   if (epoch.confVersion < 1 || epoch.version < 1) {
     throw invalidDefinitionError(regionId, 'has no valid epoch: both parts must be at least 1')
   }
+  for (const key of [definition.range.start, definition.range.end]) checkBoundary(key, rawEngine.supports.limits)
   const { incarnation } = ownPeer
   const existingReplica = meta.find(regionId)
   if (existingReplica === undefined) meta.regions.checkAddable(regionId, requireValidRange(definition), incarnation)

@@ -18,6 +18,8 @@ export const en = {
   longKey: 'The key {key} has {bytes} bytes. Use at most {most}.',
   longValue: 'A value has {bytes} bytes. Use at most {most}.',
   longLock: 'A lock would have {bytes} bytes of keys or extra data. Use at most {most}.',
+  invalidChange:
+    'The split or merge of region {region} does not fit the regions on this store. Request it from the coordinators.',
   longAnswer: 'The answer would have {bytes} bytes of values, but the limit is {most}. Ask for fewer keys.',
   longWrite: 'The write has {bytes} bytes of keys and values, but this store accepts at most {most}. Split it.',
   state: 'Region {region} is {state} on this store and accepts no requests.',

@@ -17,6 +17,7 @@ export const zhCN: Texts<typeof en> = {
   longKey: 'key {key} 有 {bytes} 字节。最多可用 {most} 字节。',
   longValue: '有一个值有 {bytes} 字节。最多可用 {most} 字节。',
   longLock: '有一个锁将包含 {bytes} 字节的 key 或附加数据。最多可用 {most} 字节。',
+  invalidChange: 'Region {region} 的分裂或合并与此 Store 上的 Region 不符。请向 Coordinator 发起该请求。',
   longAnswer: '应答中的值将有 {bytes} 字节，而上限是 {most} 字节。请减少请求的 key。',
   longWrite: '此写入的 key 和值共 {bytes} 字节，而此 Store 最多接受 {most} 字节。请拆分它。',
   state: 'Region {region} 在此 Store 上的状态是 {state}，不接受请求。',
