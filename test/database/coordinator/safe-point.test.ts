@@ -62,3 +62,11 @@ it('is moved only by clients if all versions are kept', async () => {
   await cluster.call(updateGCSafePoint, { safePoint: 7n })
   expect(await safePoint()).toBe(7n)
 })
+
+it('is never set beyond the present, because it could not go back', async () => {
+  await start()
+  const future = 2n ** 63n - 1n
+  const answer = await cluster.call(updateGCSafePoint, { safePoint: future, resolveLockSafePoint: future })
+  expect(answer.newSafePoint).toBeLessThanOrEqual(timestampAt(nowMs()))
+  expect(answer.newResolveLockSafePoint).toBe(answer.newSafePoint)
+})

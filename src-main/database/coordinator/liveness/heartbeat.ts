@@ -1,5 +1,6 @@
 import { equals, type MessageInitShape } from '@bufbuild/protobuf'
 import { formatHostPort, isHostPort, type NodeLocation } from '#base/strings/host-port'
+import { nodeOfMember } from '#database/model/member-id'
 import type { Store } from '#database/model/store'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { messageOf, plainOf } from '#database/rpc/messages/plain'
@@ -73,11 +74,15 @@ export async function handleStoreHeartbeat(
 
 function requireSender(sender: StoreHeartbeatRequest['store']): Store {
   const store = sender && storeOf(sender)
-  if (store !== undefined && store.id > 0 && hasAddress(store.serverLocation) && hasAddress(store.raftLocation))
+  if (store !== undefined && isNodeId(store.id) && hasAddress(store.serverLocation) && hasAddress(store.raftLocation))
     return store
-  const message = 'A heartbeat needs the id of the store, and host and port of its server and Raft addresses.'
+  const message =
+    'A heartbeat needs the id of the store, below 2^32, and host and port of its server and Raft addresses.'
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
 }
+
+/** A greater id would be mistaken for a later replica on another store. */
+const isNodeId = (id: number): boolean => id > 0 && nodeOfMember(id) === id
 
 const hasAddress = (location: NodeLocation): boolean => isHostPort(formatHostPort(location))
 

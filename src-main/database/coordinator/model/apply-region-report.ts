@@ -104,9 +104,13 @@ export function mayLead(region: RegionEntry, storeId: number, reported: Region |
   return reported !== undefined && isNewer(reported, region) && peerOn(reported, storeId) !== undefined
 }
 
+/** No region changes this often between two reports. An epoch never goes back, so an absurd one would stay in the map. */
+const MAX_EPOCH_STEP = 1_000_000
+
 /** Both numbers of an epoch only grow. */
 function isNewer({ epoch }: Region, { epoch: known }: Region): boolean {
-  return epoch.confVersion >= known.confVersion && epoch.version >= known.version && !isSameEpoch(epoch, known)
+  const steps = [epoch.confVersion - known.confVersion, epoch.version - known.version]
+  return steps.every((step) => step >= 0 && step <= MAX_EPOCH_STEP) && !isSameEpoch(epoch, known)
 }
 
 /**

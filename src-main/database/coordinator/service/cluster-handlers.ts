@@ -1,5 +1,6 @@
 import { create, type MessageInitShape } from '@bufbuild/protobuf'
 import { bytesToHex } from '#base/bytes/hex'
+import { minBigInt } from '#base/collections'
 import { forEachInSlices } from '#base/env/time/in-slices'
 import { TIMESTAMP_EPOCH_MS, timestampAt } from '#database/model/keys/timestamp'
 import { peerOn } from '#database/model/region'
@@ -222,10 +223,13 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
 
     updateGCSafePoint(request) {
       requireKnown(UpdateGCSafePointRequest_GcFlagType, request.gcFlag, 'flag of garbage collection')
-      return service().control.run((draft) => {
-        raiseCounter(draft, IdEpochType.ID_GC_SAFE_POINT, request.safePoint)
+      const { control, context } = service()
+      // A safe point in the future would end long transactions, and the resolving of old locks, until that time.
+      const nowTs = timestampAt(context.wallTimeMs())
+      return control.run((draft) => {
+        raiseCounter(draft, IdEpochType.ID_GC_SAFE_POINT, minBigInt(request.safePoint, nowTs))
         // If the request omits this safe point, the coordinators resolve older locks first.
-        raiseCounter(draft, IdEpochType.ID_GC_RESOLVE_LOCK_SAFE_POINT, request.resolveLockSafePoint)
+        raiseCounter(draft, IdEpochType.ID_GC_RESOLVE_LOCK_SAFE_POINT, minBigInt(request.resolveLockSafePoint, nowTs))
         if (request.gcFlag !== UpdateGCSafePointRequest_GcFlagType.GC_NONE) {
           const gcStop = request.gcFlag === UpdateGCSafePointRequest_GcFlagType.GC_STOP
           draft.put(clusterFlags, 0, { ...flagsOf(draft), gcStop })
