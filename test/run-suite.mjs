@@ -4,6 +4,7 @@ import { runByName } from './support/run-typescript.mjs'
 
 await runByName('suite', {
   dingodb: { entry: 'test/dingodb/suite/cli.ts' },
+  'extreme-requests': { entry: 'test/database/extreme-requests/cli.ts' },
   histories: { entry: 'test/tools/simulation/linearizability/cli.ts' },
   planted: { entry: 'test/planted-defects/main.ts', prepare: buildWhenStale },
   'raft-transcripts': { entry: 'test/database/raft/scenarios/cli.ts' },

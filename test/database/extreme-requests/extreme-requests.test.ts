@@ -1,0 +1,97 @@
+// A sample of the cases. `npm run suite -- extreme-requests` runs all of them.
+import { create, type DescMethodUnary } from '@bufbuild/protobuf'
+import { expect, it, onTestFinished, vi } from 'vitest'
+import { errnoOf } from '#database/rpc/errors/dingo-error'
+import { needsSecret } from '#database/rpc/node-access'
+import { isReadOnlyMethod } from '#database/rpc/reading-methods'
+import { ServiceRegistry } from '#database/rpc/service-registry'
+import { Errno } from '#proto/dingodb/error_pb'
+import { HUGE } from './extreme-values'
+import { casesOf, sendCase, simulate } from './fuzz'
+import { validRequests } from './valid-requests'
+
+it('has a valid request for each method that changes something and needs no secret', async () => {
+  const add = vi.spyOn(ServiceRegistry.prototype, 'add')
+  onTestFinished(() => add.mockRestore())
+  const missing: string[] = []
+  await simulate(async (cluster) => {
+    const { coordinators, stores } = cluster.host.addresses()
+    const served = add.mock.calls.flatMap(([{ methods }, handlers]) =>
+      methods.filter(({ localName }) => localName in handlers),
+    )
+    for (const method of new Set(served as DescMethodUnary[])) {
+      const { parent, name, input } = method
+      if (needsSecret(parent) || isReadOnlyMethod(`${parent.typeName}/${name}`)) continue
+      if (validRequests.some((valid) => valid.method === method)) continue
+      const answers = [...coordinators, ...stores].map((to) => cluster.send(method, create(input), to).catch(errnoOf))
+      if (!(await Promise.all(answers)).includes(Errno.ENOT_SUPPORT)) missing.push(name)
+    }
+  })
+  // DropTable refuses every table, and the others only read.
+  expect(missing.sort()).toEqual(['ComputeChecksum', 'DropTable', 'GetCheckResult', 'VectorSearchDebug'])
+})
+
+it('restarts, writes and reads after a sample of extreme requests', async () => {
+  await simulate(async (cluster) => {
+    for (const [position, valid] of validRequests.filter((_, index) => index % 5 === 0).entries()) {
+      const cases = (await casesOf(cluster, valid)).filter(({ value }) => !value.startsWith(HUGE))
+      await sendCase(cluster, cases[(37 * position) % cases.length]!)
+    }
+    await cluster.expectWorking()
+  })
+})
+
+const COMMAND = '.storeOperation.regionCmds'
+
+it.each<[string, RegExp | undefined, Array<[name: string, field: string, value: string]>]>([
+  [
+    'the usual limits',
+    undefined,
+    [
+      ['TxnPrewrite', '.(unknown)', 'nested 100 deep'],
+      ['CreateTable', '.tableDefinition.(unknown)', 'nested 100 deep'],
+      ['CreateRegion', '.indexParameter.(unknown)', 'nested'],
+      ['(CMD_SPLIT)', `${COMMAND}.splitRequest.splitToRegionId`, '-1'],
+      ['(CMD_MERGE)', `${COMMAND}.mergeRequest.sourceRegionId`, '0'],
+      ['(CMD_MERGE)', `${COMMAND}.sandbox.merge.source.logIndex`, '0'],
+      ['(CMD_MERGE)', `${COMMAND}.sandbox.merge.sourceRange.startKey`, '0 bytes'],
+      ['(CMD_SNAPSHOT)', `${COMMAND}.jobId`, '-1'],
+      ['StoreHeartbeat', '.storeMetrics.regionMetricsMap.regionDefinition.epoch.version', String(2 ** 40)],
+      ['StoreHeartbeat', '.store.id', String(2 ** 40)],
+    ],
+  ],
+  [
+    'low limits on the coordinator and one store',
+    /coordinator|store-3/,
+    [
+      ['KvPut', '.kv.key', '439 bytes'],
+      ['KvPut', '.kv.key', '3000 bytes'],
+      ['KvPut', '.kv.value', '70000 bytes'],
+      ['KvBatchDelete', '.keys', '3000 bytes'],
+      ['KvDeleteRange', '.range.range.endKey', '3000 bytes'],
+      ['TxnCommit', '.keys', '3000 bytes'],
+      ['TxnPrewrite', '.mutations.value', '70000 bytes'],
+      ['TxnPrewrite', '.lockExtraDatas.extraData', '70000 bytes'],
+      ['TxnPrewrite(async)', '.secondaries', '4096 times'],
+      ['(CMD_SPLIT)', `${COMMAND}.splitRequest.splitWatershedKey`, '3000 bytes'],
+      ['CreateTable', '.tableDefinition.comment', '70000 bytes'],
+    ],
+  ],
+])('survives the requests that once ended a cluster with %s', async (_what, limitedNodes, cases) => {
+  await simulate(async (cluster) => {
+    for (const [name, field, value] of cases) await sendCase(cluster, { valid: requestNamed(name), field, value })
+    await cluster.expectWorking()
+  }, limitedNodes)
+})
+
+it('refuses long names and index parameters, which each region would repeat', async () => {
+  await simulate(async (cluster) => {
+    const refusalOf = async (name: string, field: string, value = '70000 bytes') =>
+      (await sendCase(cluster, { valid: requestNamed(name), field, value }))?.message
+    expect(await refusalOf('CreateSchema', '.schemaName')).toContain('65904 bytes too long')
+    expect(await refusalOf('CreateTable', '.tableDefinition.name')).toContain('too long')
+    expect(await refusalOf('CreateRegion', '.indexParameter.(unknown)', '1 MiB')).toContain('The index parameter has')
+  })
+})
+
+const requestNamed = (ending: string) => validRequests.find(({ name }) => name.endsWith(ending))!
