@@ -14,9 +14,19 @@ const KEY_GROUP_BYTES = 8
 const MAX_NAME_BYTES = 4_096
 const MAX_INDEX_PARAMETER_BYTES = 32_768
 
-/** Returns the limits that the raw engines of all these stores meet. */
-export const limitsOfStores = (stores: readonly Store[]): RawEngineLimits =>
-  stores.flatMap(({ limits }) => limits ?? []).reduce(minLimits, rawEngineLimits)
+/**
+ * Returns the limits that the raw engines of these stores meet. One that is offline counts only if it `sharesRegions`.
+ * Otherwise a single forged heartbeat could stop all writes for good.
+ */
+export const limitsOfStores = (
+  stores: readonly Store[],
+  sharesRegions?: (storeId: number) => boolean,
+): RawEngineLimits =>
+  stores
+    .flatMap(({ id, state, limits }) =>
+      limits && (state === 'STORE_NORMAL' || sharesRegions?.(id) === true) ? limits : [],
+    )
+    .reduce(minLimits, rawEngineLimits)
 
 /** Returns the length of the longest key that a request may have. One byte is left for the bound after the stored key. */
 export const maxKeyLengthOf = ({ maxKeyBytes }: RawEngineLimits): number =>

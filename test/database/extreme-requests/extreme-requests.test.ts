@@ -1,10 +1,11 @@
-// A sample of the cases. `npm run suite -- extreme-requests` runs all of them.
 import { create, type DescMethodUnary } from '@bufbuild/protobuf'
 import { expect, it, onTestFinished, vi } from 'vitest'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { needsSecret } from '#database/rpc/node-access'
 import { isReadOnlyMethod } from '#database/rpc/reading-methods'
 import { ServiceRegistry } from '#database/rpc/service-registry'
+// A sample of the cases. `npm run suite -- extreme-requests` runs all of them.
+import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import { HUGE } from './extreme-values'
 import { casesOf, sendCase, simulate } from './fuzz'
@@ -28,7 +29,14 @@ it('has a valid request for each method that changes something and needs no secr
     }
   })
   // DropTable refuses every table, and the others only read.
-  expect(missing.sort()).toEqual(['ComputeChecksum', 'DropTable', 'GetCheckResult', 'VectorSearchDebug'])
+  expect(missing.sort()).toEqual([
+    'CallBack',
+    'ComputeChecksum',
+    'CountContacts',
+    'DropTable',
+    'GetCheckResult',
+    'VectorSearchDebug',
+  ])
 })
 
 it('restarts, writes and reads after a sample of extreme requests', async () => {
@@ -92,6 +100,19 @@ it('refuses long names and index parameters, which each region would repeat', as
     expect(await refusalOf('CreateTable', '.tableDefinition.name')).toContain('too long')
     expect(await refusalOf('CreateRegion', '.indexParameter.(unknown)', '1 MiB')).toContain('The index parameter has')
   })
+})
+
+it('respects the limits of an offline store only if it has replicas', async () => {
+  await simulate(async (cluster) => {
+    const { key } = await cluster.newRegion()
+    const location = { host: '127.0.0.1', port: 1 }
+    const store = { id: 7, keyring: 'TO_BE_CONTINUED', serverLocation: location, raftLocation: location, sandbox: {} }
+    await cluster.call(CoordinatorService.method.storeHeartbeat, { store })
+    await cluster.host.stopNode(20003)
+    await cluster.clock.sleep(15_000)
+    await cluster.client.kv.put(key('a'), new Uint8Array(100))
+    await expect(cluster.client.kv.put(key('a'), new Uint8Array(10_000))).rejects.toThrow('at most 8176')
+  }, /store-3/)
 })
 
 const requestNamed = (ending: string) => validRequests.find(({ name }) => name.endsWith(ending))!

@@ -1,6 +1,7 @@
 import { fromBinary } from '@bufbuild/protobuf'
 import type { NodeLocation } from '#base/strings/host-port'
 import { limitsOfStores } from '#database/engine/cluster-limits'
+import { peerOn } from '#database/model/region'
 import type { Replica } from '#database/model/replica'
 import type { Store } from '#database/model/store'
 import { minLimits, rawEngineLimits, type RawEngineLimits } from '#database/raw-engines/limits'
@@ -24,7 +25,9 @@ export class StoreMetaManager implements StoreReplicas {
 
   constructor(identity: StoreIdentity, rawEngine: RawEngine) {
     this.storage = new MetaStorage(rawEngine)
-    this.server = new StoreServerMeta(identity, rawEngine.supports.limits)
+    this.server = new StoreServerMeta(identity, rawEngine.supports.limits, (storeId) =>
+      this.list().some((region) => peerOn(region, storeId) !== undefined),
+    )
     this.regions = new StoreRegionMeta(this.storage, (storeId) => ({
       server: this.server.serverLocationOf(storeId),
       raft: this.server.raftLocationOf(storeId),
@@ -75,9 +78,15 @@ export class StoreServerMeta {
   #stores: ReadonlyMap<number, Store> = new Map()
   #clusterState: ClusterState | undefined
   readonly #ownLimits: RawEngineLimits
+  readonly #sharesRegions: ((storeId: number) => boolean) | undefined
   #limits: RawEngineLimits
 
-  constructor(identity: StoreIdentity, ownLimits: RawEngineLimits = rawEngineLimits) {
+  constructor(
+    identity: StoreIdentity,
+    ownLimits: RawEngineLimits = rawEngineLimits,
+    sharesRegions?: (storeId: number) => boolean,
+  ) {
+    this.#sharesRegions = sharesRegions
     this.identity = identity
     this.#ownLimits = ownLimits
     this.#limits = ownLimits
@@ -120,7 +129,7 @@ export class StoreServerMeta {
     const epoch = toNumber(storeMap.epoch, 'The epoch of the store map')
     if (epoch < this.#epoch) return
     this.#stores = new Map(storeMap.stores.map(storeOf).map((store) => [store.id, store]))
-    this.#limits = minLimits(this.#ownLimits, limitsOfStores([...this.#stores.values()]))
+    this.#limits = minLimits(this.#ownLimits, limitsOfStores([...this.#stores.values()], this.#sharesRegions))
     this.#epoch = epoch
   }
 
