@@ -8,6 +8,7 @@ import { comparisonViewOf, readLockProblems, SKIPPED_LOCKS, type ComparisonView 
 import { storesWithFault, verdictOf } from '../health/common/verdict'
 import { explainOutage } from '../health/explain-outage'
 import { parseVersionTag, readVersions } from '../health/node-versions'
+import type { ClusterOverview, StoreView } from '../health/overview'
 import { OverviewReader } from '../health/overview-reader'
 import { HEARTBEAT_LATE_MS } from '../health/read-stores'
 import { outageFinding, type DoctorFinding } from './findings'
@@ -62,13 +63,7 @@ export async function examineCluster(
   if (reader.client().outage !== undefined) return quickCheckCluster(reader, signal)
   const overviewReader = new OverviewReader(reader)
   const awaitHeartbeats = async () => {
-    const { stores, conditions } = (await overviewReader.readNow(signal)).overview
-    const mayHaveDied = stores.some(({ answers, state }) => !answers && state === 'STORE_NORMAL')
-    const mayBeCutOff =
-      stores.some(({ isUnheard }) => isUnheard === true) || storesWithFault(conditions, 'node-cut-off').length > 0
-    if (!(mayHaveDied || mayBeCutOff) || reader.isSaved) return
-    // Until the next heartbeat is late, a dead store looks like one that cannot be reached from here.
-    // And a store seems to be cut off until it has found a new leader of the coordinators.
+    if (!needsHeartbeats((await overviewReader.readNow(signal)).overview) || reader.isSaved) return
     await reader.clock.sleep(HEARTBEAT_LATE_MS, signal)
     // Invalidate the cache: maps that took long to read are cached for longer than the wait.
     reader.invalidateTables()
@@ -81,6 +76,19 @@ export async function examineCluster(
   await reader.readPendingReports()
   // Read the overview again, so that the verdict describes the end of the examination.
   return diagnose(reader, await overviewReader.readNow(signal), comparisonViewOf(comparison, lockProblems), signal)
+}
+
+/** Whether only the next heartbeats can show what an overview means. */
+function needsHeartbeats({ stores, coordinators, conditions, coverage }: ClusterOverview): boolean {
+  // Until a heartbeat is late, a dead node looks like one that cannot be reached from here.
+  const mayHaveDied =
+    stores.some(({ answers, state }) => !answers && state === 'STORE_NORMAL') ||
+    coordinators.some(({ answers, isDown }) => !answers && !isDown)
+  // Until a store has found a new leader of the coordinators, it has no report there, and seems to be cut off.
+  const lacksReport = ({ answers, totalBytes }: StoreView) =>
+    answers && totalBytes === undefined && typeof coverage.disks === 'object'
+  const mayBeCutOff = stores.some((store) => store.isUnheard === true || lacksReport(store))
+  return mayHaveDied || mayBeCutOff || storesWithFault(conditions, 'node-cut-off').length > 0
 }
 
 /**
