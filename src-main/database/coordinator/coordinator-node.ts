@@ -197,8 +197,7 @@ export class CoordinatorNode {
         roleChanged: ({ role }, term) => {
           this.#duties?.onRoleChanged(role === 'leader' ? term : 0)
         },
-        // A follower keeps the oracle's time, too, so that it can continue from there.
-        applied: () => void this.#serviceContext?.oracle.nowMs(),
+        applied: () => this.#serviceContext?.oracle.followBound(),
         failed: (error) => {
           this.#onRaftFailure(error)
         },

@@ -38,14 +38,18 @@ export class TimestampOracle {
   /** Exclusive upper limit of the physical part in this term. */
   #bound = 0
   #pendingExtension: Promise<void> | undefined
-  /** The last result of {@link nowMs} before rounding, and the monotonic time of that call. */
+  /** The latest time that {@link announce} has returned. */
+  #announcedMs = 0
+  /** How long it took to commit the last bound. */
+  #lastCommitMs = 0
+  /** The oracle's time when it was last read, and the monotonic time of that reading. */
   #lastReading = { nowMs: 0, atMs: 0 }
 
   constructor(leadership: Leadership, control: MetaControl, clock: Clock) {
     this.#leadership = leadership
     this.#control = control
     this.#clock = clock
-    this.nowMs()
+    this.followBound()
   }
 
   /**
@@ -56,20 +60,19 @@ export class TimestampOracle {
    */
   async generate(count: number): Promise<TimestampRun> {
     requireCount(count, 'timestamps', LOGICAL_LIMIT - 1)
-    for (;;) {
-      const term = await this.#leadership.readBarrier()
-      const run = this.#tryAllocate(term, count)
-      if (run === undefined) {
-        await this.#extendBoundOnce(term)
-        continue
-      }
-      if (this.#bound - this.nowMs() < RESERVE_MS / 2) {
-        this.#extendBoundOnce(term).catch(() => {
-          // Not awaited. If it fails, the first request that reaches the bound tries again and reports the error.
-        })
-      }
-      return run
+    const term = await this.#leadership.readBarrier()
+    let run = this.#tryAllocate(term, count)
+    while (run === undefined) {
+      await this.#extendBoundOnce(term)
+      if (this.#leadership.ledTerm !== term) throw this.#leadership.notLeaderError()
+      run = this.#tryAllocate(term, count)
     }
+    if (this.#bound - this.#nowMs() < RESERVE_MS / 2) {
+      this.#extendBoundOnce(term).catch(() => {
+        // Not awaited. If it fails, the first request that reaches the bound tries again and reports the error.
+      })
+    }
+    return run
   }
 
   /**
@@ -80,20 +83,26 @@ export class TimestampOracle {
     const isCurrentTerm = this.#term !== 0 && this.#term === this.#leadership.ledTerm
     const storedBound = this.#control.state.get(timestampBounds, 0) ?? 0
     const nextReserved = isCurrentTerm ? this.#nextTimestamp : { physical: storedBound, logical: 0 }
-    const nowMs = this.nowMs()
+    const nowMs = this.#nowMs()
+    this.#announcedMs = nowMs
     // DingoDB's oracle catches up with the clock continuously, and one that lags counts as stalled.
     const next = nextReserved.physical < nowMs ? { physical: nowMs, logical: 0 } : nextReserved
     return { next, bound: isCurrentTerm ? this.#bound : storedBound }
+  }
+
+  /** Keeps the leader's time after an entry is applied, to continue from there. A follower's own wall clock does not count. */
+  followBound(): void {
+    this.#nowMs(0)
   }
 
   /**
    * Returns the oracle's time, in ms since {@link TIMESTAMP_EPOCH_MS}. It is the wall time, unless that has been set back
    * or an earlier leader's clock was ahead. It then neither goes back nor stands still, because locks expire by it.
    */
-  nowMs(): number {
+  #nowMs(wallTimeMs = this.#clock.wallTimeMs()): number {
     const atMs = this.#clock.monotonicMs()
     const nowMs = Math.max(
-      this.#clock.wallTimeMs() - TIMESTAMP_EPOCH_MS,
+      wallTimeMs - TIMESTAMP_EPOCH_MS,
       this.#lastReading.nowMs + RATE_WHILE_AHEAD * (atMs - this.#lastReading.atMs),
       // Continuing at the bound itself would add a reserve with each election, and end living locks early.
       (this.#control.state.get(timestampBounds, 0) ?? 0) - RESERVE_MS,
@@ -105,7 +114,9 @@ export class TimestampOracle {
   /** Allocates from the reserve of this term, or returns undefined if the reserve is too small. */
   #tryAllocate(term: number, count: number): TimestampRun | undefined {
     if (this.#term !== term) return undefined
-    const nowMs = this.nowMs()
+    const timeMs = this.#nowMs()
+    // If commits are slow, the time passes each bound before it is committed. So timestamps may lag by one commit.
+    const nowMs = Math.max(Math.min(timeMs, this.#bound - 1), timeMs - this.#lastCommitMs, this.#announcedMs)
     let { physical, logical } = this.#nextTimestamp
     if (nowMs > physical) {
       physical = nowMs
@@ -128,18 +139,20 @@ export class TimestampOracle {
   }
 
   async #commitNewBound(term: number): Promise<void> {
+    const beganMs = this.#clock.monotonicMs()
     const { first, bound } = await this.#control.run((draft) => {
       const storedBound = draft.get(timestampBounds, 0) ?? 0
-      const newBound = Math.max(storedBound + MIN_RESERVE_MS, this.nowMs() + RESERVE_MS)
+      const newBound = Math.max(storedBound + MIN_RESERVE_MS, this.#nowMs() + RESERVE_MS)
       draft.put(timestampBounds, 0, newBound)
       // The leader that stored the bound may have allocated everything below it.
       return { first: storedBound, bound: newBound }
     })
     if (this.#term !== term) {
       markCovered('a new leader continues above the timestamps of the last one')
-      this.#nextTimestamp = { physical: Math.max(first, this.nowMs()), logical: 0 }
+      this.#nextTimestamp = { physical: first, logical: 0 }
     }
     this.#term = term
     this.#bound = bound
+    this.#lastCommitMs = Math.floor(this.#clock.monotonicMs() - beganMs)
   }
 }
