@@ -13,6 +13,8 @@ const KEY_GROUP_BYTES = 8
 /** A table repeats its name and index parameter in each of up to 1,024 regions, and all regions must fit into one response. */
 const MAX_NAME_BYTES = 4_096
 const MAX_INDEX_PARAMETER_BYTES = 32_768
+/** The lowest limits that one store can impose on the others. Lower ones would refuse ordinary rows and tables. */
+const MIN_LIMITS = { maxKeyBytes: 64, maxValueBytes: 1_024 }
 
 /**
  * Returns the limits that the raw engines of these stores meet. One that is offline counts only if it `sharesRegions`.
@@ -25,6 +27,10 @@ export const limitsOfStores = (
   stores
     .flatMap(({ id, state, limits }) =>
       limits && (state === 'STORE_NORMAL' || sharesRegions?.(id) === true) ? limits : [],
+    )
+    .filter(
+      ({ maxKeyBytes, maxValueBytes }) =>
+        maxKeyBytes >= MIN_LIMITS.maxKeyBytes && maxValueBytes >= MIN_LIMITS.maxValueBytes,
     )
     .reduce(minLimits, rawEngineLimits)
 

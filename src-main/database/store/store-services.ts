@@ -83,7 +83,8 @@ function createPushService(controller: RegionController, server: StoreServerMeta
     },
 
     pushHeartbeat({ heartbeatResponse }) {
-      server.update(heartbeatResponse?.storemap, heartbeatResponse?.clusterState)
+      // Anyone can push, and a map with a high epoch would shut out the true ones. The next heartbeat fetches the map.
+      server.update(undefined, heartbeatResponse?.clusterState)
       return {}
     },
   }

@@ -7,6 +7,7 @@ import { ServiceRegistry } from '#database/rpc/service-registry'
 // A sample of the cases. `npm run suite -- extreme-requests` runs all of them.
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { Errno } from '#proto/dingodb/error_pb'
+import { PushService } from '#proto/dingodb/push_pb'
 import { HUGE } from './extreme-values'
 import { casesOf, sendCase, simulate } from './fuzz'
 import { validRequests } from './valid-requests'
@@ -106,13 +107,33 @@ it('respects the limits of an offline store only if it has replicas', async () =
   await simulate(async (cluster) => {
     const { key } = await cluster.newRegion()
     const location = { host: '127.0.0.1', port: 1 }
-    const store = { id: 7, keyring: 'TO_BE_CONTINUED', serverLocation: location, raftLocation: location, sandbox: {} }
+    const store = {
+      id: 7,
+      keyring: 'TO_BE_CONTINUED',
+      serverLocation: location,
+      raftLocation: location,
+      sandbox: { maxKeyBytes: 200, maxValueBytes: 2_000 },
+    }
     await cluster.call(CoordinatorService.method.storeHeartbeat, { store })
     await cluster.host.stopNode(20003)
     await cluster.clock.sleep(15_000)
-    await cluster.client.kv.put(key('a'), new Uint8Array(100))
+    await cluster.client.kv.put(key('a'), new Uint8Array(5_000))
     await expect(cluster.client.kv.put(key('a'), new Uint8Array(10_000))).rejects.toThrow('at most 8176')
   }, /store-3/)
+})
+
+it('believes no pushed store map, and no limits that leave no room for a row', async () => {
+  await simulate(async (cluster) => {
+    const { key, to, followerId = 0 } = await cluster.newRegion()
+    const location = { host: '127.0.0.1', port: 1 }
+    const store = { id: followerId, keyring: 'TO_BE_CONTINUED', serverLocation: location, raftLocation: location }
+    const storemap = { epoch: 1_000_000, stores: [{ ...store, sandbox: { maxKeyBytes: 200, maxValueBytes: 2_000 } }] }
+    await cluster.host.killNode(followerId)
+    await cluster.call(PushService.method.pushHeartbeat, { heartbeatResponse: { storemap } }, to)
+    await cluster.call(CoordinatorService.method.storeHeartbeat, { store: { ...store, sandbox: {} } })
+    await cluster.clock.sleep(5_000)
+    await cluster.client.kv.put(key('a'), new Uint8Array(5_000))
+  })
 })
 
 const requestNamed = (ending: string) => validRequests.find(({ name }) => name.endsWith(ending))!

@@ -79,14 +79,22 @@ export class FuzzedCluster {
     return { regionId, region, leaderId, followerId: follower?.storeId, to, context }
   }
 
-  /** Restarts all nodes. Then old and new regions must accept writes, and return them. */
+  /** Regions must accept writes and return them, both now and after a restart of all nodes. */
   async expectWorking(): Promise<void> {
     const { host, client } = this
     deepStrictEqual([...this.#defects], [])
+    await this.#writeAndRead()
     await host.stop()
     await host.start()
     await client.tables.create({ name: `after_${this.newId()}` })
     await client.regions.split((await this.newRegion('x')).key('m'))
+    await this.#writeAndRead()
+    await Promise.all([client.regions.list(), client.tables.list(), client.vectors.list()])
+    deepStrictEqual([...this.#defects], [])
+  }
+
+  async #writeAndRead(): Promise<void> {
+    const { client } = this
     const value = bytes(String(this.newId()))
     for (const key of this.witnesses) {
       const isRaw = key[0] === bytes('w')[0]
@@ -94,7 +102,5 @@ export class FuzzedCluster {
       const reader = isRaw ? client.kv : await client.transactions.begin()
       deepStrictEqual([...((await reader.get(key)) ?? [])], [...value])
     }
-    await Promise.all([client.regions.list(), client.tables.list(), client.vectors.list()])
-    deepStrictEqual([...this.#defects], [])
   }
 }
