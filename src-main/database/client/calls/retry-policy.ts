@@ -10,9 +10,10 @@ import { Errno } from '#proto/dingodb/error_pb'
  * - `moving`: the same, but a split or merge may leave the key without a region for a moment;
  * - `wait`: retry later;
  * - `unknown`: a write may have been committed;
+ * - `fail-here`: report the error, and look up the region for the next operation, because another store may take over;
  * - `fail`: report the error.
  */
-export type RetryAction = 'redirect' | 'replace' | 'look-up' | 'moving' | 'wait' | 'unknown' | 'fail'
+export type RetryAction = 'redirect' | 'replace' | 'look-up' | 'moving' | 'wait' | 'unknown' | 'fail-here' | 'fail'
 
 const retryActions: ReadonlyMap<Errno, RetryAction> = new Map([
   [Errno.ERAFT_NOTLEADER, 'redirect'],
@@ -41,6 +42,7 @@ const retryActions: ReadonlyMap<Errno, RetryAction> = new Map([
   [Errno.EVECTOR_INDEX_NOT_READY, 'wait'],
   [Errno.ETXN_MEMORY_LOCK_CONFLICT, 'wait'],
   [Errno.ERAFT_COMMITLOG, 'unknown'],
+  [Errno.ESYSTEM_DISK_CAPACITY_FULL, 'fail-here'],
 ])
 
 /** Returns how the client handles a region's error number. Numbers without a rule fail the operation. */

@@ -265,6 +265,9 @@ export class RegionCaller {
         retry.markOutcomeUnknown()
         await retry.backOff()
         return
+      case 'fail-here':
+        this.#router.cache.drop(route)
+        throw retry.finalError(retry.lastFailure)
       case 'fail':
         throw retry.finalError(retry.lastFailure)
     }
