@@ -62,6 +62,8 @@ export interface StoreNodeOptions extends StoreIdentity {
   readonly onReplicaLost?: ((region: Region) => void) | undefined
   /** Called when a request finds a stored key or value that cannot be decoded. */
   readonly onDataError?: ((error: SandboxError) => void) | undefined
+  /** Whether the raw engine refuses to read some keys. The store then refuses writes, because applying one may read them. */
+  readonly hasLostKeys?: boolean | undefined
   /** The probe that traces requests and commands. Default: no tracing. */
   readonly probe?: TraceProbe | undefined
   /** Called when a part of the node has failed until a restart. The error's details name the region. */

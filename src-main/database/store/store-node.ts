@@ -192,6 +192,7 @@ export class StoreNode {
       probe,
       faults: this.options.faults,
       onDataError: this.options.onDataError,
+      hasLostKeys: this.options.hasLostKeys,
       requests: this.#requests,
       reads: new ReadThrottle(clock),
       scans: this.#scans,

@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import type { ClusterOptions } from '#database/cluster/cluster-options'
 import { projectDirectory, requireCapabilityOfAll } from '#test/support/capabilities'
+import { keyOf } from '#test/support/raft-region'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { OverviewReader } from '#tools/inspection/health/overview-reader'
 import { temporaryDirectory } from '../raw-engines/support/fixtures'
@@ -137,6 +138,7 @@ describe('a damaged table file', () => {
   it('of LevelDB is reported and not read, also after a restart, until the user accepts the loss', async () => {
     const { cluster, restart, faults, filler, record } = await damageRow('level', 1)
     await expect(cluster.get('c')).rejects.toThrow('damaged block')
+    await expect(cluster.client.kv.delete(keyOf('c'))).rejects.toThrow('accepts no writes')
     await restart()
     await expect.poll(faults).toMatch(/^node-damaged: .*\.ldb is damaged/)
     expect(await cluster.get('e')).toBe(filler)

@@ -287,6 +287,7 @@ export class NodeRuntime implements RunnableNode {
       faults: this.#faults,
       files: this.#fileChecks,
       hasLostWrites: losses?.hasLostWrites ?? false,
+      hasLostKeys: losses !== undefined && losses.lostRanges.length > 0,
       diskWatchdog: this.#diskWatchdog,
       contactFault: () => this.#parts.contactWatchdog?.fault,
       openUsedIds,

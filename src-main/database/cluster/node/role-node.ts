@@ -64,6 +64,8 @@ export interface RoleNodeParts {
   readonly contactFault: () => NodeFault | undefined
   /** Whether the raw engine lacks writes that it had made durable. */
   readonly hasLostWrites?: boolean
+  /** Whether the raw engine refuses to read the keys of damaged blocks. */
+  readonly hasLostKeys?: boolean
   readonly openUsedIds?:
     | ((disk: Env['disk'], config: NodeConfig, onWarning: NodeListener['onWarning']) => UsedIdsFile)
     | undefined
@@ -121,6 +123,7 @@ function createStore(parts: RoleNodeParts): RoleNode {
     probe,
     faults: () => currentFaults(parts),
     lostWrites: parts.hasLostWrites === true ? { loggedReplicas: () => raftManager.storedReplicas() } : undefined,
+    hasLostKeys: parts.hasLostKeys,
     onReplicaLost: (region) => parts.files?.recordLostRegion(region),
     onDataError: (error) => {
       faults.recordError(error)

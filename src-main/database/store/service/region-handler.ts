@@ -29,7 +29,7 @@ import type { TransactionStreams } from './transaction-streams'
 import { usedKeysCounter } from './used-keys'
 
 /** The parts of a store that its services use. */
-export interface StoreServiceContext extends Pick<StoreNodeOptions, 'faults' | 'onDataError'> {
+export interface StoreServiceContext extends Pick<StoreNodeOptions, 'faults' | 'onDataError' | 'hasLostKeys'> {
   readonly clock: Clock
   readonly regions: StoreReplicas
   readonly storage: Storage
@@ -126,6 +126,7 @@ export function methodHandler<Method extends DescMethodUnary>(
       const { context: requestContext } = request as { context?: Context }
       region = requireRegion(regions, requestContext, server.storeId)
       checkKind(region)
+      if (kind === 'write' && context.hasLostKeys === true) checkNotLeadingWithLostKeys(region, server.storeId)
       if (isEmpty?.(request) === true) {
         const response = {} as Response<Method>
         if (serviceTrace !== undefined) await serviceTrace.respond(region, response, 0)
@@ -210,4 +211,12 @@ export function checkRegionUnchanged(
 ): void {
   checkEpoch(region, request.context?.regionEpoch, server)
   checkState(region)
+}
+
+/** A follower passes, because it redirects the client. @throws SandboxError DINGODB_ERROR ESYSTEM_CLUSTER_READ_ONLY */
+function checkNotLeadingWithLostKeys({ leaderStoreId }: Replica, storeId: number): void {
+  if (leaderStoreId !== storeId) return
+  throw dingoError(Errno.ESYSTEM_CLUSTER_READ_ONLY, text('dataErrors.noWritesWithLostKeys'), {
+    advice: text('advice.acceptLoss'),
+  })
 }

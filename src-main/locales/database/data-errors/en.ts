@@ -4,6 +4,7 @@ export const en = {
   setAside:
     'The data of {node} is damaged, so it is copied from other stores. {reason} The old files are in {directory}. You can delete them.',
   fileDamaged: 'The file {path} is damaged at offset {offset}.',
+  noWritesWithLostKeys: 'This store accepts no writes, because some of its rows were in a damaged block.',
   keysLost: 'LevelDB in {directory} cannot read these keys, because some of them were in a damaged block.',
   fileMissing: 'The file {path} is missing.',
   fileShort: 'The file {path} is truncated at offset {offset}.',

@@ -5,6 +5,7 @@ export const zhCN: Texts<typeof en> = {
   logDamaged: 'Raft 日志文件 {path} 在偏移 {offset} 处已损坏：{reason}。',
   setAside: '{node} 的数据已损坏，正在从其他 Store 复制。{reason}旧文件在 {directory} 中，可以删除。',
   fileDamaged: '文件 {path} 在偏移 {offset} 处已损坏。',
+  noWritesWithLostKeys: '此 Store 的部分行位于已损坏的数据块中，因此不接受写入。',
   keysLost: '{directory} 中的 LevelDB 无法读取这些 key，因为其中一部分位于已损坏的数据块中。',
   fileMissing: '文件 {path} 已丢失。',
   fileShort: '文件 {path} 在偏移 {offset} 处被截断。',
