@@ -52,7 +52,8 @@ export class ContactWatchdog {
 
   /** The handlers with which this node answers the tests of others. */
   readonly handlers: ServiceHandlers<typeof ContactService> = {
-    countContacts: async () => ({ count: await this.#countContacts() }),
+    // A follower gets less time than its leader, so that slow coordinators do not let chance decide.
+    countContacts: async () => ({ count: await this.#countContacts(CONTACT_TIMEOUT_MS / 4) }),
     callBack: async ({ coordinatorId }) => {
       const { config, network } = this.#parts
       const coordinator = config.coordinators.find(({ nodeId }) => nodeId === coordinatorId)
@@ -103,11 +104,11 @@ export class ContactWatchdog {
   }
 
   /** Returns how many stores reach this coordinator. A store returns 1 if it gets a timestamp, and otherwise 0. */
-  async #countContacts(): Promise<number> {
+  async #countContacts(timestampTimeoutMs = CONTACT_TIMEOUT_MS): Promise<number> {
     const { config, network } = this.#parts
     if (config.role === 'store') {
       const request = { opType: TsoOpType.OP_GEN_TSO, count: 1n }
-      const call = network.coordinators.call(MetaService.method.tsoService, request, { timeoutMs: CONTACT_TIMEOUT_MS })
+      const call = network.coordinators.call(MetaService.method.tsoService, request, { timeoutMs: timestampTimeoutMs })
       return (await call.catch(noAnswer)) === undefined ? 0 : 1
     }
     // The stores call back, because a firewall may block only the connections that they open.
