@@ -66,6 +66,8 @@ export function commandOutcome(
     if (errno === Errno.EREGION_EXIST) return 'done'
   }
   if (isAccepted) return 'done'
+  // The command has followed the leader to the very store that should lead.
+  if (command.type === 'CMD_TRANSFER_LEADER' && command.storeId === command.peer.storeId) return 'done'
   if (errno === Errno.ERAFT_NOTLEADER) return 'moved'
   if (!REGION_CHANGE_COMMANDS.has(type)) return 'failed'
   // Once a merge is decided, an earlier leader may still execute it, unless the epoch has changed.

@@ -69,6 +69,7 @@ export const en = {
   },
   noEffect:
     'Job {job} has ended, but the coordinators do not show its change of region {region}. Check the region before you try again.',
+  newLeaderHangs: 'Store {store} cannot lead region {region}, because its disk hangs. Choose another store.',
   newLeaderDown: 'Store {store} cannot lead region {region}, because it does not answer.',
   replicas: '{count} replica | {count} replicas',
   newReplicaLost: 'Store {store} has lost the new replica.',

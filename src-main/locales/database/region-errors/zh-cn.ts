@@ -66,6 +66,7 @@ export const zhCN: Texts<typeof en> = {
     stays: 'Region {region} 在 Store {to} 上的新副本得到的行与其他副本不同，而且尚未移除完毕。',
   },
   noEffect: '任务 {job} 已结束，但 Coordinator 上看不到它对 Region {region} 的更改。请先检查该 Region，再重试。',
+  newLeaderHangs: 'Store {store} 的磁盘无响应，不能成为 Region {region} 的 leader。请选择其他 Store。',
   newLeaderDown: 'Store {store} 没有应答，不能成为 Region {region} 的 leader。',
   replicas: '{count} 个副本',
   newReplicaLost: 'Store {store} 丢失了新副本。',

@@ -1,11 +1,12 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { isSandboxVersion } from '#database/client/inspection-client'
+import type { Store } from '#database/model/store'
 import { text } from '#locales/tools/text'
 import { countReplicas } from '../comparison/count-replicas'
 import { ignoreCallFailure } from '../health/read-conditions'
 import { readStores } from '../health/read-stores'
-import { contactStore } from '../health/store-identity'
+import { contactStore, identifyStore } from '../health/store-identity'
 import { requireEqualCounts, type RowCheckOptions } from './check-change'
 
 const PROBE_TIMEOUT_MS = 1_000
@@ -15,7 +16,7 @@ const PROBE_TIMEOUT_MS = 1_000
  * that the store has the region's rows.
  *
  * @param options.force overrides recent requests and a count that cannot finish, but not missing rows
- * @throws SandboxError RPC_UNAVAILABLE if the store is down; CLIENT_UNSAFE_MOVE; as RegionClient.planTransfer
+ * @throws SandboxError RPC_UNAVAILABLE if the store is down or its disk hangs; CLIENT_UNSAFE_MOVE; as RegionClient.planTransfer
  */
 export async function transferLeader(
   client: ClusterClient,
@@ -40,7 +41,7 @@ export async function transferLeader(
       // Other replicas may lack rows: a transfer away from one of them is a repair.
       const lackingStoreIds = result.lackingStoreIds.filter((id) => id === storeId)
       requireEqualCounts(regionId, { ...result, lackingStoreIds }, options)
-    }
+    } else if (store !== undefined) await requireWorkingDisk(client, store, regionId, signal)
     await client.regions.planTransfer(regionId, storeId, { signal, wait: true, force })
   } catch (thrown) {
     const isRefusal = SandboxError.is(thrown, 'DINGODB_ERROR') || SandboxError.is(thrown, 'CLIENT_UNSAFE_MOVE')
@@ -49,4 +50,17 @@ export async function transferLeader(
     const node = await contactStore(client, store, { signal, timeoutMs: PROBE_TIMEOUT_MS }).catch(ignoreCallFailure)
     throw node === undefined ? storeDownError(thrown) : thrown
   }
+}
+
+/** The coordinators notice a hanging disk only later, and each attempt to transfer would pause the region's writes. */
+async function requireWorkingDisk(
+  client: ClusterClient,
+  store: Store,
+  regionId: number,
+  signal?: AbortSignal,
+): Promise<void> {
+  // The transfer itself reports a store that does not answer.
+  const identity = await identifyStore(client, store, { signal, timeoutMs: PROBE_TIMEOUT_MS }).catch(ignoreCallFailure)
+  if (identity?.faults?.some(({ kind }) => kind === 'node-disk-hangs') !== true) return
+  throw new SandboxError('RPC_UNAVAILABLE', text('regionErrors.newLeaderHangs', { store: store.id, region: regionId }))
 }
