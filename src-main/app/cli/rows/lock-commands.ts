@@ -196,7 +196,7 @@ const keyText = ({ parts, bytes }: KeyView): string =>
 function formatLocks(holders: readonly LockHolder[], nowMs: number, isComplete: boolean): string {
   if (holders.length === 0)
     return isComplete ? 'There are no locks.' : 'No locks were found in the regions that were read.'
-  const rows = holders.flatMap(({ startTs, startedAtMs, state, executorId, rows: lockedRows }) =>
+  const rows = holders.flatMap(({ startTs, startedAtMs, ageMs, state, executorId, rows: lockedRows }) =>
     lockedRows.map(({ key, tableName, operation, expiresAtMs }) => [
       tableName ?? '',
       keyText(key),
@@ -204,7 +204,7 @@ function formatLocks(holders: readonly LockHolder[], nowMs: number, isComplete: 
       String(startTs),
       executorId ?? '',
       formatWallTime(startedAtMs),
-      formatLockAge(nowMs - startedAtMs),
+      formatLockAge(ageMs ?? nowMs - startedAtMs),
       state,
       expiresAtMs === undefined ? 'never' : formatWallTime(expiresAtMs),
     ]),

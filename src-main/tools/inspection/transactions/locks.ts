@@ -36,6 +36,8 @@ export interface LockHolder {
   /** The start timestamp, which identifies the transaction. */
   readonly startTs: bigint
   readonly startedAtMs: number
+  /** The age by the coordinators' timestamps, which can be ahead of every clock. It is missing if they did not answer. */
+  readonly ageMs?: number
   /**
    * The transaction's state, judged by its primary lock:
    * - `running`: its client still extends the primary lock.
@@ -289,6 +291,7 @@ export async function readHolders(
     return {
       startTs,
       startedAtMs: timestampWallMs(startTs),
+      ...(nowMs !== undefined && { ageMs: TIMESTAMP_EPOCH_MS + nowMs - timestampWallMs(startTs) }),
       ...stateOf(startTs, primaryLock, nowMs),
       primaryKey: keyViewOf(primaryKey, tableNames),
       executorId: executorOf(locks[0]?.lock.extraData ?? noBytes),
