@@ -74,6 +74,11 @@ export const problemsZhCN = {
     effect: '整个集群的旧版本都无法清理，其他事务也无法写入这些行。',
     advice: '如果其客户端已不存在，请结束该事务：{locks}。',
   },
+  'coordinator-cut-off': {
+    title: '{count} 个 Coordinator 仍在运行，但 leader 联系不上',
+    effect: '其余 Coordinator 只要仍占多数，就会继续工作。',
+    advice: '请检查各 Coordinator 的 Raft 地址之间两个方向的网络和防火墙。',
+  },
   'other-node': {
     title: '{count} 个 Store 的地址指向了其他节点',
     effect: '无法得知该 Store 的副本状态。',
@@ -195,7 +200,7 @@ export const problemsZhCN = {
     advice: '如果其客户端已不存在，请结束该事务：{locks}。',
   },
   'blocking-locks': {
-    title: '{count} 个事务已运行超过 25 秒，且仍锁定着行',
+    title: '{count} 个事务一直锁定着行',
     effect: '这些锁尚未过期，其他事务无法写入这些行。',
     advice: '如果其客户端仍在工作，请等待；否则请结束该事务：{locks}。',
   },

@@ -17,6 +17,7 @@ export type NodeProblem =
   | 'leaders-unconfirmed'
   | 'other-node'
   | 'coordinator-offline'
+  | 'coordinator-cut-off'
   | 'coordinator-not-reached'
   | 'versions-differ'
   | 'tables-unreadable'
@@ -123,6 +124,12 @@ const en = {
     title: '{count} coordinator does not answer | {count} coordinators do not answer',
     effect: 'The others continue, as long as they are a majority.',
     advice: 'Start what has stopped, and check the log for the reason.',
+  },
+  'coordinator-cut-off': {
+    title:
+      '{count} coordinator is running, but its leader does not reach it | {count} coordinators are running, but their leader does not reach them',
+    effect: 'The others continue, as long as they are a majority.',
+    advice: "Check the network and the firewalls between the coordinators' Raft addresses, in both directions.",
   },
   'other-node': {
     title: '{count} address of a store leads to another node | {count} addresses of stores lead to other nodes',
@@ -293,8 +300,7 @@ const en = {
     advice: 'If its client is gone, end the transaction: {locks}.',
   },
   'blocking-locks': {
-    title:
-      '{count} transaction has run for more than 25 seconds, and locks rows | {count} transactions have run for more than 25 seconds, and lock rows',
+    title: '{count} transaction keeps rows locked | {count} transactions keep rows locked',
     effect: 'Others cannot write these rows, and the locks have not expired.',
     advice: 'Wait if its client is still working. Otherwise, end the transaction: {locks}.',
   },
@@ -374,13 +380,13 @@ const severityOrder: readonly string[] = [
     'node-lost-writes',
     'rows-differ',
     'node-refuses-version',
+    'node-disk-slow',
   ] satisfies ConditionKind[]),
   ...Object.keys(en).flatMap((kind) => {
     const precedingConditions: Readonly<Partial<Record<string, readonly ConditionKind[]>>> = {
       'region-on-no-store': ['timestamps-stalled'],
       'other-state': ['job-stuck'],
       'old-locks': [
-        'node-disk-slow',
         'node-errors',
         'node-restored',
         'node-recovered',

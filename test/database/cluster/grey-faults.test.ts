@@ -4,6 +4,7 @@ import { physicalMs } from '#database/client/transactions/transaction-calls'
 import { TIMESTAMP_EPOCH_MS } from '#database/model/keys/timestamp'
 import { keyOf } from '#test/support/raft-region'
 import { TestCluster } from '#test/support/test-cluster'
+import { transferLeader } from '#tools/inspection/changes/transfer-leader'
 import { runDoctor } from '#tools/inspection/doctor/examine'
 
 const HOUR_MS = 3_600_000
@@ -172,6 +173,58 @@ it('names a store that is cut off from the coordinators', async () => {
   await cluster.disconnect([20002], cluster.idsOf('coordinator'))
   await cluster.pass(15_000)
   expect(await cluster.doctor()).toMatchObject([{ problem: 'node-cut-off', storeIds: [20002] }])
+})
+
+it('hands out timestamps although a commit takes longer than their reserve', async () => {
+  const cluster = await Cluster.withRegion()
+  await cluster.run(cluster.host.faults.slowDisk((await cluster.leader('coordinator')).nodeId, 3_500))
+  await cluster.pass(10_000)
+  await cluster.timestamp()
+  await cluster.put('ada', 'Rome')
+})
+
+it('names the disks if they take the majority of the coordinators', async () => {
+  const cluster = await Cluster.withRegion()
+  for (const nodeId of [22001, 22002]) cluster.simulated.machine(nodeId).disk.faults.add({ fault: { kind: 'hang' } })
+  await cluster.writeFor(20_000)
+  const [finding] = await cluster.doctor()
+  expect(finding?.message).toMatch(/disks of \S+22001, \S+22002 hang/)
+  expect(finding?.advice).toMatch(/^Check that disk/)
+})
+
+it('transfers leadership away from a hanging disk, but not to one', async () => {
+  const cluster = await Cluster.withRegion()
+  expect((await cluster.leader('store')).nodeId).toBe(20001)
+  cluster.simulated.machine(20001).disk.faults.add({ fault: { kind: 'hang' } })
+  await cluster.run(transferLeader(cluster.client, 1001, 20002, {}))
+  await expect(cluster.run(transferLeader(cluster.client, 1001, 20001, {}))).rejects.toThrow('its disk hangs')
+})
+
+it('names a coordinator that its leader does not reach', async () => {
+  const cluster = await Cluster.withRegion()
+  await cluster.disconnect([22003], [22001])
+  await cluster.pass(10_000)
+  const [finding] = await cluster.doctor()
+  expect(finding?.problem).toBe('coordinator-cut-off')
+  expect(finding?.message).toContain('22003')
+})
+
+it('finds the new leader after the disk of the old one is full', async () => {
+  const cluster = await Cluster.withRegion()
+  const { disk } = cluster.simulated.machine((await cluster.leader('store')).nodeId)
+  disk.faults.add({ fault: { kind: 'fail', code: 'DISK_FULL' }, operations: ['write'] })
+  expect(await cluster.writeFor(20_000)).toBeLessThan(15_000)
+})
+
+it("forgets a follower's clock that was ahead", async () => {
+  const cluster = await Cluster.withRegion()
+  const clocks = [22002, 22003].map((nodeId) => cluster.simulated.machine(nodeId).clock)
+  for (const clock of clocks) clock.setWallOffset(HOUR_MS)
+  await cluster.writeFor(8_000)
+  for (const clock of clocks) clock.setWallOffset(0)
+  const earlierTs = await cluster.timestamp()
+  await cluster.replaceLeadingCoordinator()
+  expect(physicalMs((await cluster.timestamp()) - earlierTs)).toBeLessThan(10_000)
 })
 
 it('names a lock that blocks others for 30 s, but not one that has expired', async () => {

@@ -25,6 +25,7 @@ const keylessPatterns: Partial<Record<DoctorFinding['problem'], RegExp>> = {
   'other-node': WHOLE_LINE,
   'coordinator-offline': WHOLE_LINE,
   'coordinator-not-reached': WHOLE_LINE,
+  'coordinator-cut-off': WHOLE_LINE,
   'versions-differ': WHOLE_LINE,
   degraded: WHOLE_LINE,
   'under-replicated': WHOLE_LINE,

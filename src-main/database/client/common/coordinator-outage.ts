@@ -8,6 +8,8 @@ export type CoordinatorOutage = Readonly<{
   kind: 'coordinator-outage'
   answering: readonly string[]
   silent: readonly string[]
+  /** The answering coordinators whose disks hang, if there are any. */
+  hanging?: readonly string[]
   /** Whether the list of coordinators is complete. DingoDB's followers do not name the others. */
   knowsAll: boolean
   /** The address of a coordinator that still claims to be the leader, although it reaches no majority. */
@@ -54,7 +56,7 @@ const addressParameters = (addresses: readonly string[]) => ({
 })
 
 /** Describes an outage: which coordinators respond, what fails as a result, and what to do. */
-export function describeOutage({ answering, silent, knowsAll, claimant, fromStores }: CoordinatorOutage) {
+export function describeOutage({ answering, silent, hanging, knowsAll, claimant, fromStores }: CoordinatorOutage) {
   const unknownState = fromStores ? [] : [text('conditions.outage.unknown')]
   const effect: Text[] = []
   if (answering.length > 0) effect.push(text('conditions.outage.answering', addressParameters(answering)))
@@ -70,6 +72,11 @@ export function describeOutage({ answering, silent, knowsAll, claimant, fromStor
   if (claimant !== undefined) effect.push(text('conditions.outage.claimant', { address: claimant }))
   effect.push(text('conditions.outage.effect'))
   if (claimant === undefined) pushAll(effect, [text('conditions.outage.noLookups'), ...unknownState])
+  if (hanging !== undefined) {
+    const startAdvice = silent.length > 0 ? [text('conditions.outage.start')] : []
+    const title = text('conditions.outage.hanging', addressParameters(hanging))
+    return { title, effect, advice: [text('conditions.node-disk-hangs.advice'), ...startAdvice] }
+  }
   const isMinority = claimant !== undefined || silent.length >= answering.length
   const advice = [text(silent.length > 0 ? 'conditions.outage.start' : 'conditions.outage.connect')]
   if (!knowsAll && silent.length === 0) advice.push(text('conditions.outage.nameAll'))

@@ -8,7 +8,7 @@ export const en = {
     title: '{nodes} has damaged files | {nodes} have damaged files',
     effect: 'Requests that need the damaged data fail there. A damaged node gives up its leaderships where it can.',
     advice:
-      'Check the disk. A store copies its data from the others by itself, as soon as each of its regions has a majority without it. For a coordinator, stop it, move its folder away and start it again, if two others are running. If the node has the only copy, export what is still readable, and restore its folder from a backup. Without a backup, import the exports into a new cluster. With LevelDB, you can instead accept that some rows are missing or have older values: delete known-damage.json in the folder of the node, and restart it.',
+      'Check the disk. A store copies its data from the others by itself, as soon as each of its regions has a majority without it. For a coordinator, stop it, move its folder away and start it again, if two others are running. If the node has the only copy, export the tables that are still readable, and restore its folder from a backup. Without a backup, import the exports into a new cluster. With LevelDB, you can instead accept that some rows are missing or have older values: delete known-damage.json in the folder of the node, and restart it.',
   },
   'node-failed': {
     title: 'A part of {nodes} has stopped | Parts of {nodes} have stopped',
@@ -28,7 +28,7 @@ export const en = {
   'node-cut-off': {
     title:
       '{nodes} is running, but cut off from the coordinators | {nodes} are running, but cut off from the coordinators',
-    effect: 'Without timestamps from the coordinators, writes fail in the regions that such a store leads.',
+    effect: 'Such a store gets no timestamps. Writes fail in any region that it leads and has not handed over.',
     advice: 'Check the network and the firewalls between the store and the leading coordinator, in both directions.',
   },
   'node-refuses-version': {
@@ -90,6 +90,8 @@ export const en = {
     connect: "For the full view, connect with a coordinator's address.",
   },
   outage: {
+    hanging:
+      'The coordinators cannot work, and the disk of {nodes} hangs | The coordinators cannot work, and the disks of {nodes} hang',
     noMajority: 'The coordinators have lost their majority',
     noLeader: 'The coordinators have no leader',
     noAnswer: 'No coordinator answers',

@@ -10,7 +10,7 @@ export const zhCN: Texts<typeof en> = {
     title: '{nodes} 的文件已损坏',
     effect: '需要这些数据的请求会在该节点上失败。文件损坏的节点会尽量交出 Leader 身份。',
     advice:
-      '请检查磁盘。只要每个 Region 在没有它时仍有多数派，Store 就会自动从其他 Store 复制数据。如果是 Coordinator，且另有两个正在运行，请停止它，移走其文件夹，再启动。如果该节点保存着唯一的副本，请导出仍可读取的数据，再从备份恢复其文件夹。如果没有备份，请把导出的数据导入新集群。使用 LevelDB 时，也可以接受部分行缺失或退回旧值：删除该节点文件夹中的 known-damage.json，然后重启节点。',
+      '请检查磁盘。只要每个 Region 在没有它时仍有多数派，Store 就会自动从其他 Store 复制数据。如果是 Coordinator，且另有两个正在运行，请停止它，移走其文件夹，再启动。如果该节点保存着唯一的副本，请导出仍可读取的表，再从备份恢复其文件夹。如果没有备份，请把导出的数据导入新集群。使用 LevelDB 时，也可以接受部分行缺失或退回旧值：删除该节点文件夹中的 known-damage.json，然后重启节点。',
   },
   'node-failed': {
     title: '{nodes} 的部分功能已停止',
@@ -29,7 +29,7 @@ export const zhCN: Texts<typeof en> = {
   },
   'node-cut-off': {
     title: '{nodes} 仍在运行，但与 Coordinator 失去了联系',
-    effect: '这样的 Store 无法从 Coordinator 获取时间戳，由它担任 leader 的 Region 无法写入。',
+    effect: '这样的 Store 无法从 Coordinator 获取时间戳，仍由它担任 leader、尚未交出的 Region 无法写入。',
     advice: '请检查该 Store 与 Coordinator leader 之间两个方向的网络和防火墙。',
   },
   'node-refuses-version': {
@@ -86,6 +86,7 @@ export const zhCN: Texts<typeof en> = {
     connect: '要查看完整信息，请使用 Coordinator 的地址连接。',
   },
   outage: {
+    hanging: 'Coordinator 无法工作，且 {nodes} 的磁盘无响应',
     noMajority: 'Coordinator 已失去多数派',
     noLeader: 'Coordinator 没有 leader',
     noAnswer: '没有任何 Coordinator 应答',

@@ -14,6 +14,8 @@ import { HEARTBEAT_LATE_MS } from '../health/read-stores'
 import { outageFinding, type DoctorFinding } from './findings'
 import { findingOf, type ClusterEvidence } from './problem-findings'
 
+const MAX_HEARTBEAT_WAITS = 3
+
 /** A note on what {@link quickCheckCluster} skips, so that a clean result is not mistaken for a healthy cluster. */
 export const QUICK_CHECK_NOTE =
   'Only "doctor" compares the metadata of replicas, counts the vectors in indexes, and looks for old locks.'
@@ -63,10 +65,15 @@ export async function examineCluster(
   if (reader.client().outage !== undefined) return quickCheckCluster(reader, signal)
   const overviewReader = new OverviewReader(reader)
   const awaitHeartbeats = async () => {
-    if (!needsHeartbeats((await overviewReader.readNow(signal)).overview) || reader.isSaved) return
-    await reader.clock.sleep(HEARTBEAT_LATE_MS, signal)
-    // Invalidate the cache: maps that took long to read are cached for longer than the wait.
-    reader.invalidateTables()
+    let last = await overviewReader.readNow(signal)
+    for (let count = 0; count < MAX_HEARTBEAT_WAITS && needsHeartbeats(last.overview) && !reader.isSaved; count += 1) {
+      await reader.clock.sleep(HEARTBEAT_LATE_MS, signal)
+      // Invalidate the cache: maps that took long to read are cached for longer than the wait.
+      reader.invalidateTables()
+      const earlier = last
+      last = await overviewReader.readNow(signal)
+      if (hasSettled(earlier, last)) return
+    }
   }
   const [comparison, lockProblems] = await Promise.all([
     compareCluster(reader, { withCounts: true, signal, onRepeat }),
@@ -78,12 +85,27 @@ export async function examineCluster(
   return diagnose(reader, await overviewReader.readNow(signal), comparisonViewOf(comparison, lockProblems), signal)
 }
 
+type Reading = Pick<ClusterEvidence, 'overview' | 'known'>
+
+/** Whether a wait has shown that the silent stores send heartbeats. A new leader of the coordinators only assumes that they do. */
+function hasSettled(earlier: Reading, later: Reading): boolean {
+  const leaderOf = ({ overview }: Reading) => overview.coordinators.find(({ isLeader }) => isLeader)?.nodeId
+  const heartbeatOf = ({ known }: Reading, storeId: number) =>
+    known.maps.stores.find(({ id }) => id === storeId)?.lastSeenAtMs
+  return later.overview.stores
+    .filter(({ answers, state }) => !answers && state === 'STORE_NORMAL')
+    .every(
+      ({ storeId }) =>
+        leaderOf(earlier) === leaderOf(later) && heartbeatOf(earlier, storeId) !== heartbeatOf(later, storeId),
+    )
+}
+
 /** Whether only the next heartbeats can show what an overview means. */
 function needsHeartbeats({ stores, coordinators, conditions, coverage }: ClusterOverview): boolean {
   // Until a heartbeat is late, a dead node looks like one that cannot be reached from here.
   const mayHaveDied =
     stores.some(({ answers, state }) => !answers && state === 'STORE_NORMAL') ||
-    coordinators.some(({ answers, isDown }) => !answers && !isDown)
+    coordinators.some(({ answers, isDown, isCutOff }) => (answers ? isCutOff : !isDown))
   // Until a store has found a new leader of the coordinators, it has no report there, and seems to be cut off.
   const lacksReport = ({ answers, totalBytes }: StoreView) =>
     answers && totalBytes === undefined && typeof coverage.disks === 'object'
@@ -107,7 +129,7 @@ export async function examineRegion(reader: ClusterReader, regionId: number, sig
 /** Reads the nodes' versions, and returns all evidence together with a finding for each problem. */
 async function diagnose(
   reader: ClusterReader,
-  { overview, known }: Pick<ClusterEvidence, 'overview' | 'known'>,
+  { overview, known }: Reading,
   comparison: ComparisonView | undefined,
   signal: AbortSignal | undefined,
 ) {

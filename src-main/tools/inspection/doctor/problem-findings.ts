@@ -133,7 +133,7 @@ const uniqueIds = (ids: ReadonlyArray<number | undefined>): readonly number[] =>
   ...new Set(ids.filter((id) => id !== undefined)),
 ]
 
-const effectsOfHangingDisk: readonly string[] = [
+const effectsOfBrokenStore: readonly string[] = [
   'no-leader',
   'degraded',
   'replication-lag',
@@ -152,9 +152,11 @@ function regionFinding(problem: ProblemAbout<'concern' | 'difference'>, evidence
     storeIds: uniqueIds(lines.map(({ storeId }) => storeId)),
   })
   const region = known.facts.find(({ entry }) => entry.id === finding.regionIds[0])
-  const store = storesWithFault(overview.conditions, 'node-disk-hangs').find((id) => region?.storeIds.includes(id))
-  if (store !== undefined && effectsOfHangingDisk.includes(problem.kind))
-    return { ...finding, advice: english(text('overview.silent.diskFirst', { store: String(store) })) }
+  const store = storesWithFault(overview.conditions, 'node-disk-hangs', 'node-damaged', 'node-failed').find((id) =>
+    region?.storeIds.includes(id),
+  )
+  if (store !== undefined && effectsOfBrokenStore.includes(problem.kind))
+    return { ...finding, advice: english(text('overview.silent.storeFirst', { store: String(store) })) }
   if (problem.kind !== 'no-leader' || region === undefined) return finding
   const isAnswering = (id: number) => overview.stores.some((store) => store.storeId === id && store.answers)
   return { ...finding, advice: adviceForLeaderless(region.entry.id, votersOf(region, known.maps.stores, isAnswering)) }

@@ -48,10 +48,12 @@ async function findOutage(
   // The configured addresses may be aliases of the announced ones, which this machine may be unable to reach.
   const knowsAll = memberAddresses.length > 0 && answering(memberProbes).length >= answering(configuredProbes).length
   const reportedProbes = knowsAll ? memberProbes : configuredProbes
+  const hanging = reportedProbes.flatMap(({ hangs, address }) => (hangs ? address : [])).sort()
   return {
     kind: 'coordinator-outage',
     answering: answering(reportedProbes).sort(),
     silent: reportedProbes.flatMap(({ answers, address }) => (answers ? [] : address)).sort(),
+    ...(hanging.length > 0 && { hanging }),
     knowsAll,
   }
 }
@@ -59,10 +61,14 @@ async function findOutage(
 async function probeCoordinator({ inspection }: ClusterClient, address: string, signal: AbortSignal | undefined) {
   const node = inspection.node(address)
   const options = { signal, timeoutMs: TIMEOUT_MS }
-  const [map, leaderMap] = await Promise.all([
+  const [map, leaderMap, identity] = await Promise.all([
     node.coordinatorMap(false, options).catch(ignoreCallFailure),
     node.coordinatorMap(true, options).catch(ignoreCallFailure),
+    node.nodeInfo(options).catch(ignoreCallFailure),
   ])
   const members = (map?.coordinatorLocations ?? []).flatMap((location) => addressOf(location) ?? [])
-  return { address, answers: map !== undefined, leads: leaderMap !== undefined, members }
+  const hangs =
+    identity?.role === 'COORDINATOR' && identity.faults?.some(({ kind }) => kind === 'node-disk-hangs') === true
+  // A sole coordinator keeps leading although its disk hangs.
+  return { address, answers: map !== undefined, leads: leaderMap !== undefined && !hangs, hangs, members }
 }

@@ -1,4 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import { addressOfPeer } from '#database/rpc/messages/peer-name'
 import type { Plain } from '#database/rpc/messages/plain'
 import { RaftNodeState, type BRaftStatus } from '#proto/dingodb/common_pb'
 
@@ -22,16 +23,18 @@ export function areAllDown(
   silentCount: number,
 ): boolean {
   const leader = statuses.find((status) => status?.raftState === RaftNodeState.STATE_LEADER)
-  return leader !== undefined && countFailingFollowers(leader) >= silentCount
+  return leader !== undefined && failingFollowers(leader).length >= silentCount
 }
 
-/** Counts the followers that a leader does not reach. */
-export function countFailingFollowers({
+/** Returns the Raft addresses of the followers that a leader does not reach. */
+export function failingFollowers({
   stableFollowers,
   unstableFollowers,
-}: BRaftStatus | Plain<BRaftStatus>): number {
-  const followers = Object.values({ ...stableFollowers, ...unstableFollowers })
-  return followers.filter(({ valid, consecutiveErrorTimes }) => !valid || consecutiveErrorTimes > 0).length
+}: BRaftStatus | Plain<BRaftStatus>): readonly string[] {
+  const followers = Object.entries({ ...stableFollowers, ...unstableFollowers })
+  return followers.flatMap(([peer, { valid, consecutiveErrorTimes }]) =>
+    !valid || consecutiveErrorTimes > 0 ? addressOfPeer(peer) : [],
+  )
 }
 
 /** The number of nodes that can be called at once, a little below the connection limit. */

@@ -25,7 +25,7 @@ import { failureReason } from './failure-coverage'
 import { faultConditions, type FaultsOfNode } from './node-faults'
 import {
   areAllDown,
-  countFailingFollowers,
+  failingFollowers,
   unreachableReasonOf,
   fanOutTimeoutMs,
   type UnreachableReason,
@@ -78,6 +78,8 @@ export interface CoordinatorView {
   readonly answers: boolean
   /** Whether the coordinator responds neither to this program nor to its leader. */
   readonly isDown: boolean
+  /** Set if the coordinator responds to this program, but not to its leader. */
+  readonly isCutOff?: boolean
   /** Whether the coordinator was the leader when it stopped responding to this program. */
   readonly wasLeader: boolean
   readonly term: number | undefined
@@ -303,6 +305,8 @@ function coordinatorViews({ known, checks, remembered }: OverviewSources): Coord
   const leaderId = leadingCoordinatorId(checks)
   const statuses = [...checks.coordinators.values()].map(({ raft }) => raft)
   const areSilentNodesDown = areAllDown(statuses, nodes.length - statuses.length)
+  const leaderStatus = [...checks.coordinators.values()].find(({ nodeId }) => nodeId === leaderId)?.raft
+  const unreached = leaderStatus === undefined ? [] : failingFollowers(leaderStatus)
   return nodes.map(({ id, address: serverAddress }, position) => {
     const checkedCoordinator = checks.coordinators.get(serverAddress)
     const { nodeId = id || position + 1, raft } = checkedCoordinator ?? {}
@@ -314,6 +318,7 @@ function coordinatorViews({ known, checks, remembered }: OverviewSources): Coord
       isLeader: leaderId === undefined ? answers && serverAddress === leaderAddress : leaderId === nodeId,
       answers,
       isDown: !answers && areSilentNodesDown,
+      ...(raft !== undefined && unreached.includes(addressOfPeer(raft.peerId)) && { isCutOff: true }),
       wasLeader: serverAddress === remembered?.lostLeader,
       term: raft?.term,
       committedIndex: raft?.committedIndex,
@@ -335,7 +340,7 @@ function findLeaderWithoutMajority(
   const raft = checks.coordinators.get(address)?.raft
   // The list of offline coordinators can be 15 s old, so ignore those that respond again.
   const offlineCount = offline.filter((offlineAddress) => !checks.coordinators.has(offlineAddress)).length
-  const unreachableCount = Math.max(offlineCount, raft === undefined ? 0 : countFailingFollowers(raft))
+  const unreachableCount = Math.max(offlineCount, raft === undefined ? 0 : failingFollowers(raft).length)
   return unreachableCount > 0 && 2 * unreachableCount >= views.length ? address : undefined
 }
 

@@ -42,16 +42,19 @@ export async function readOldLocks(
   try {
     const nowMs = await client.transactionalReads.currentTimeMs()
     const cutoffTs = BigInt(nowMs - OLD_LOCK_AGE_MS) << LOGICAL_BITS
-    const blockingTs = BigInt(nowMs - BLOCKING_LOCK_AGE_MS) << LOGICAL_BITS
+    const startMs = client.clock.monotonicMs()
+    // A lock with a timestamp from the future blocks its row, too.
+    const isNew = (ts: bigint) =>
+      Math.abs(nowMs + client.clock.monotonicMs() - startMs - Number(ts >> LOGICAL_BITS)) < BLOCKING_LOCK_AGE_MS
     let blockingCount = 0
-    const endMs = client.clock.monotonicMs() + MAX_REQUESTED_SEARCH_MS
+    const endMs = startMs + MAX_REQUESTED_SEARCH_MS
     const hasTimeLeft = isRequested ? () => client.clock.monotonicMs() < endMs : undefined
     const { found, hasMore, failures } = await findLocks(
       reader,
       reader.regions,
       MAX_LOCKS,
       ({ lockTs, lockTtl }) =>
-        lockTs < cutoffTs || (lockTs < blockingTs && lockTtl >= nowMs && ++blockingCount <= MAX_BLOCKING_LOCKS),
+        lockTs < cutoffTs || (!isNew(lockTs) && lockTtl >= nowMs && ++blockingCount <= MAX_BLOCKING_LOCKS),
       hasTimeLeft,
     )
     const holders = await readHolders(client, reader, found, undefined, tableNames)

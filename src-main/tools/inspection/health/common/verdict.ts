@@ -51,6 +51,7 @@ interface OverviewEvidence {
     readonly serverAddress: string
     readonly answers: boolean
     readonly isDown: boolean
+    readonly isCutOff?: boolean
   }>
   readonly stores: readonly StoreEvidence[]
   readonly conditions: readonly ClusterCondition[]
@@ -255,6 +256,7 @@ function findProblems(evidence: Evidence): FoundProblem[] {
   const problems = [
     ...findConditionProblems(evidence),
     ...findCoordinatorProblems(evidence),
+    ...findCutOffCoordinators(evidence),
     ...findStoreProblems(evidence),
     ...findFullDisks(evidence),
     ...findRegionProblems(evidence),
@@ -297,6 +299,20 @@ function findCoordinatorProblems({ overview, connectionError }: Evidence): Found
   const kind = silentCoordinators.every(({ isDown }) => isDown) ? 'coordinator-offline' : 'coordinator-not-reached'
   const addresses = silentCoordinators.map(({ serverAddress }) => serverAddress)
   return [{ about: 'coordinators', kind, severity: 'warning', count: silentCoordinators.length, addresses }]
+}
+
+/** Finds the running coordinators that their leader does not reach, unless a fault of their own explains that. */
+function findCutOffCoordinators({ overview: { coordinators, conditions } }: Evidence): FoundProblem[] {
+  const faultyNodes = conditions.flatMap((each) =>
+    'nodes' in each && conditionSeverity[each.kind] === 'error' ? each.nodes : [],
+  )
+  const addresses = coordinators
+    .flatMap(({ isCutOff, serverAddress }) => (isCutOff === true ? serverAddress : []))
+    .filter((address) => faultyNodes.every((node) => node.address !== address))
+  if (addresses.length === 0) return []
+  return [
+    { about: 'coordinators', kind: 'coordinator-cut-off', severity: 'warning', count: addresses.length, addresses },
+  ]
 }
 
 /** Describes the outage in which `claimant` leads without a majority. The claimant always counts as responding. */

@@ -46,12 +46,10 @@ export class DoctorCheck {
   checkOutage(path: string, error: SandboxError, outageMs: number): void {
     const { runner, workload, cluster } = this.#parts
     const outage = { key: path, seconds: outageMs / 1000 }
-    const meetsLivingLock =
-      error.message.includes(rowLockedError().message) &&
-      workload.transactions.holdsLocksUntilMs > cluster.env.clock.monotonicMs()
-    const namesLock = this.#findings.some(({ problem }) => lockProblems.includes(problem))
-    const namesNode = runner.faultyNodes().some((nodeId) => this.#names(this.#output, nodeId))
-    if (namesLock || (namesNode && !meetsLivingLock)) return
+    const meetsLock = error.code === 'CLIENT_CONFLICT' || error.message.includes(rowLockedError().message)
+    const isLockAlive = workload.transactions.holdsLocksUntilMs > cluster.env.clock.monotonicMs()
+    if (meetsLock && this.#findings.some(({ problem }) => lockProblems.includes(problem))) return
+    if (!(meetsLock && isLockAlive) && runner.faultyNodes().some((nodeId) => this.#blames(nodeId))) return
     if (this.#output === '') this.#report(text('violations.missedOutage', outage))
     else this.#report(text('violations.missedCause', { ...outage, output: this.#output }))
   }
@@ -66,9 +64,30 @@ export class DoctorCheck {
     }
   }
 
+  /** Whether a finding names a node, with advice for the fault that it has. Being listed among others is not enough. */
+  #blames(nodeId: NodeId): boolean {
+    // If no coordinator answers, there is only an error.
+    if (this.#findings.length === 0) return this.#isDown(nodeId) && this.#names(this.#output, nodeId)
+    return this.#findings.some(
+      (finding) =>
+        this.#names(textOf(finding), nodeId) &&
+        ((this.#isDown(nodeId) && /start|resume|process/i.test(finding.advice)) ||
+          (this.#hasCutLink(nodeId) && /network|reach each other|firewall/.test(finding.advice)) ||
+          (this.#parts.runner.faultyDisks.has(nodeId) && finding.advice.includes('disk'))),
+    )
+  }
+
+  #isDown(nodeId: NodeId): boolean {
+    return this.#parts.cluster.host.nodes().some((node) => node.nodeId === nodeId && node.state !== 'running')
+  }
+
+  #hasCutLink(nodeId: NodeId): boolean {
+    return this.#parts.cluster.host.faults.cutLinks.some(({ from, to }) => from === nodeId || to === nodeId)
+  }
+
   #fits(problem: Problem, nodeId: NodeId): boolean {
-    const { runner, cluster } = this.#parts
-    const isDown = cluster.host.nodes().some((node) => node.nodeId === nodeId && node.state !== 'running')
+    const { runner } = this.#parts
+    const isDown = this.#isDown(nodeId)
     const fits: Partial<Record<Problem, boolean>> = {
       // These advise another address, but the clients of a run reach every node.
       'store-not-reached': false,
@@ -80,7 +99,8 @@ export class DoctorCheck {
       'coordinator-offline': isDown,
       'node-disk-hangs': runner.faultyDisks.has(nodeId),
       'node-disk-slow': runner.faultyDisks.has(nodeId),
-      'node-cut-off': cluster.host.faults.cutLinks.some(({ from, to }) => from === nodeId || to === nodeId),
+      'node-cut-off': this.#hasCutLink(nodeId),
+      'coordinator-cut-off': this.#hasCutLink(nodeId),
     }
     return fits[problem] ?? true
   }

@@ -88,7 +88,7 @@ export class ProgressCheck {
 
   /** Writes a new value, and returns the error if that fails. */
   async #write(path: string): Promise<SandboxError | undefined> {
-    const result = await this.#parts.workload.write(path, `probe${++this.#writeCount}`)
+    const result = await this.#parts.workload.writeAndRead(path, `probe${++this.#writeCount}`)
     return SandboxError.is(result) ? result : undefined
   }
 }

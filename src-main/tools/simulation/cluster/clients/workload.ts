@@ -246,9 +246,12 @@ export class Workload {
     return [...new Map(paths.map((path) => [this.regionIdOf(path), path])).values()]
   }
 
-  /** Puts a value, or appends it if the table is for transactions. Returns the error if that fails. */
-  async write(path: string, value: string): Promise<unknown> {
-    if (!this.transactions.uses(path)) return this.send(path, (key) => ({ kind: 'put', key, value }))
+  /** Writes and reads a key, in a transaction if its table is for those. Returns the error if that fails. */
+  async writeAndRead(path: string, value: string): Promise<unknown> {
+    if (!this.transactions.uses(path)) {
+      const result = await this.send(path, (key) => ({ kind: 'put', key, value }))
+      return SandboxError.is(result) ? result : this.send(path, (key) => ({ kind: 'get', key }))
+    }
     return this.append(value, [path]).catch((thrown: unknown) => {
       if (SandboxError.is(thrown) && thrown.code !== 'INTERNAL') return thrown
       throw thrown
