@@ -263,7 +263,7 @@ describe('commands for tables', () => {
         "schemaId": "2",
       }
     `)
-    expect((await line.run('table', 'list')).stdout).toMatchInlineSnapshot(`""`)
+    expect((await line.run('table', 'list')).stdout).toMatch(/^1001 +DINGO +people +2 +3$/m)
     line.cluster.storeCount = 2
     expect((await line.run('table', 'create', 'FEW')).stderr).toBe(
       'The cluster has 2 stores, so each region gets 2 replicas instead of 3.',

@@ -4,6 +4,7 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import type { RangeDistribution } from '#proto/dingodb/meta_pb'
 import { MAX_REGIONS_PER_RESPONSE } from '#tools/inspection/cluster-reader'
 import { actualReplicasOf, type ActualReplicas } from '#tools/inspection/common/actual-replicas'
+import { ignoreCallFailure } from '#tools/inspection/health/read-conditions'
 import { voterCountOf } from '#tools/inspection/regions/region-facts'
 import { isIncomplete, ownTableIdOf, readRegionMap } from '#tools/inspection/regions/region-map'
 import type { CommandContext } from '../command'
@@ -24,16 +25,19 @@ export function replicasText(wanted: number, actual: ActualReplicas | undefined,
 
 /**
  * Reads the region map, and returns a function like {@link actualReplicasIn} for any table. The map of a large cluster
- * takes many seconds, so that gets a note instead.
- * @throws the errors of the client
+ * takes many seconds, so that gets a note instead, as does one whose map cannot be read.
+ * @throws SandboxError CANCELLED, CLIENT_CLOSED
  */
 export async function readActualReplicas(client: ClusterClient, { output, signal }: CommandContext) {
-  const isLarge = (await client.inspection.regionCount({ signal })) > MAX_REGIONS_PER_RESPONSE
-  if (isLarge)
+  const readSmallMap = async () =>
+    (await client.inspection.regionCount({ signal })) > MAX_REGIONS_PER_RESPONSE
+      ? undefined
+      : readRegionMap(client, { signal })
+  const regions = await readSmallMap().catch(ignoreCallFailure)
+  if (regions === undefined)
     output.note('These are the numbers of replicas that the tables ask for. "table show" counts the actual ones.')
-  const regions = isLarge ? [] : await readRegionMap(client, { signal })
   const byTable = groupBy(
-    regions.flatMap(({ entry }) => (isIncomplete(entry) ? [] : entry)),
+    (regions ?? []).flatMap(({ entry }) => (isIncomplete(entry) ? [] : entry)),
     ownTableIdOf,
   )
   return (tableId: number, wanted: number) => actualReplicasOf(wanted, (byTable.get(tableId) ?? []).map(voterCountOf))

@@ -1,3 +1,5 @@
+// The parts of the table commands for vector tables.
+
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import type { VectorTable, VectorTableDescription } from '#database/client/cluster-client'
@@ -18,7 +20,6 @@ import { refuseForVectors } from '../rows/vector-rows'
 import { readName, readReplicas } from './creation-options'
 import { fullName } from './find-table'
 import { distributionCells, distributionJson } from './table-regions'
-// The parts of the table commands for vector tables.
 import { actualReplicasIn, replicasText } from './table-replicas'
 
 const DISTANCE_METRICS = ['l2', 'inner-product', 'cosine', 'hamming'] as const
