@@ -45,7 +45,7 @@ describe.each(['0.8.0', '1.0.0', '4.0.0'] as const)('the command line with Dingo
   })
 
   it('finds no problems in a healthy cluster', async () => {
-    const { cluster, run } = await setUp({ release })
+    const { cluster, run } = await setUp({ release, moment: 'end' })
     expect(await run('doctor')).toEqual({
       status: 0,
       stdout: expect.stringMatching(
@@ -180,7 +180,12 @@ describe('command doctor', () => {
         region 1015 (MYSQL.DINGO_DDL_BACKFILL_HISTORY): 2 of 3 replicas
         What to do: Add a replica on a store that has none of this region: "dingo-sandbox region move 1015 --to STORE". If there is no such store, add one first.
 
-      7 problems found in 77 regions on 3 stores. Not fully checked: automatic work, the health of regions, the metadata of replicas, old locks, and versions.
+      Warning: 2 transactions keep rows locked. Others cannot write these rows, and the locks have not expired.
+        ACCOUNTS/102, by transaction 57649314947137536 since 2026-12-19 23:24:44.094 (UTC)
+        ACCOUNTS/103, by transaction 57649315378626560 since 2026-12-19 23:24:45.740 (UTC)
+        What to do: Wait if its client is still working. Otherwise, end the transaction: "lock resolve --hex 74000000000000046f8000006600000001".
+
+      8 problems found in 77 regions on 3 stores. Not fully checked: automatic work, the health of regions, the metadata of replicas, old locks, and versions.
       "
     `)
     const { findings } = (await json('doctor')) as { findings: Array<{ severity: string; problem: string }> }
@@ -192,6 +197,7 @@ describe('command doctor', () => {
       ['warning', 'other-epoch'],
       ['warning', 'extra-replica'],
       ['warning', 'under-replicated'],
+      ['warning', 'blocking-locks'],
     ])
   })
 

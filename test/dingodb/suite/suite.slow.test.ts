@@ -12,7 +12,7 @@ import { runSuite, type SuiteOptions } from './run-suite'
 
 describe('the suite for clusters of DingoDB', () => {
   it.each([
-    ['without problems', () => undefined, 'no problems'],
+    ['whose only problem is its recorded locks', () => undefined, 'no others: blocking-locks.'],
     ['with defects', addDefects, 'store-not-reached, no-leader, missing-replica'],
   ])('passes on a cluster %s, and changes nothing', async (_name, prepare, problems) => {
     const { clock, random } = simulatedEnv({ seed: 1 })
