@@ -5,7 +5,10 @@ import { TIMESTAMP_EPOCH_MS } from '#database/model/keys/timestamp'
 import { keyOf } from '#test/support/raft-region'
 import { TestCluster } from '#test/support/test-cluster'
 import { transferLeader } from '#tools/inspection/changes/transfer-leader'
+import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { runDoctor } from '#tools/inspection/doctor/examine'
+import { OverviewReader } from '#tools/inspection/health/overview-reader'
+import { findNodeFailures, UnresponsiveStoreTracker } from '#tools/inspection/last-hour/find-failures'
 
 const HOUR_MS = 3_600_000
 const value = Uint8Array.of(1)
@@ -173,6 +176,12 @@ it('names a store that is cut off from the coordinators', async () => {
   await cluster.disconnect([20002], cluster.idsOf('coordinator'))
   await cluster.pass(15_000)
   expect(await cluster.doctor()).toMatchObject([{ problem: 'node-cut-off', storeIds: [20002] }])
+  const overview = await cluster.run(
+    new OverviewReader(new ClusterReader(() => cluster.client, cluster.env.clock)).read(),
+  )
+  expect(findNodeFailures(overview, new UnresponsiveStoreTracker())).toMatchObject([
+    { kind: 'store-faulty', subject: '20002' },
+  ])
 })
 
 it('hands out timestamps although a commit takes longer than their reserve', async () => {

@@ -98,6 +98,8 @@ export const en = {
       'coordinator-outage': 'The coordinators have no majority',
       'store-down': 'Store {subject} does not answer',
       'coordinator-silent': 'Coordinator {subject} does not answer',
+      'store-faulty': 'Store {subject} has a fault',
+      'coordinator-faulty': 'Coordinator {subject} has a fault',
       'store-stopped': 'Store {subject} stopped answering',
       'store-unreachable': 'Store {subject} cannot be reached from here',
       'rows-differ': 'Replicas have different rows',

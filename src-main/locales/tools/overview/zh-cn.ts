@@ -96,6 +96,8 @@ export const zhCN: Texts<typeof en> = {
       'coordinator-outage': 'Coordinator 失去多数派',
       'store-down': 'Store {subject} 没有应答',
       'coordinator-silent': 'Coordinator {subject} 没有应答',
+      'store-faulty': 'Store {subject} 出现故障',
+      'coordinator-faulty': 'Coordinator {subject} 出现故障',
       'store-stopped': 'Store {subject} 停止了应答',
       'store-unreachable': '从这里无法访问 Store {subject}',
       'rows-differ': '各副本的行不一致',

@@ -1,4 +1,9 @@
-import { resourceOf, type ClusterCondition, type NodeFaultCondition } from '#database/client/common/cluster-conditions'
+import {
+  conditionSeverity,
+  resourceOf,
+  type ClusterCondition,
+  type NodeFaultCondition,
+} from '#database/client/common/cluster-conditions'
 import type { ClusterOverview, StoreView } from '../health/overview'
 import type { FailureKind, HourFinding } from './common/last-hour'
 
@@ -24,12 +29,14 @@ export const createFailure = (kind: FailureKind, overrides: Partial<FoundFailure
   ...overrides,
 })
 
-/** Returns a failure for each condition of the whole cluster and each node that does not answer. */
+/** Returns a failure for each condition of the whole cluster and each node that does not answer or has a fault. */
 export function findNodeFailures(overview: ClusterOverview, stores: UnresponsiveStoreTracker): readonly FoundFailure[] {
   const { conditions, coordinators, leaderWithoutMajority } = overview
   return [
     ...(leaderWithoutMajority === undefined ? [] : [createFailure('coordinator-outage')]),
-    ...conditions.flatMap((condition) => ('nodes' in condition ? [] : failureOfCondition(condition))),
+    ...conditions.flatMap((condition) =>
+      'nodes' in condition ? failuresOfNodes(condition) : failureOfCondition(condition),
+    ),
     ...stores.update(overview),
     ...coordinators
       .filter(({ answers }) => !answers && overview.outage === undefined)
@@ -84,6 +91,17 @@ export class UnresponsiveStoreTracker {
     if (isUnreachable || lastAnswer === undefined) return [createFailure('store-unreachable', { ...store, weight: 1 })]
     return [createFailure('store-stopped', store)]
   }
+}
+
+/** Returns a failure for each node that answers, but whose fault makes requests fail. */
+function failuresOfNodes({ kind, nodes }: NodeFaultCondition): readonly FoundFailure[] {
+  if (conditionSeverity[kind] !== 'error') return []
+  return nodes.map(({ storeId, address }) =>
+    createFailure(storeId === undefined ? 'coordinator-faulty' : 'store-faulty', {
+      key: `fault of ${address}`,
+      subject: String(storeId ?? address),
+    }),
+  )
 }
 
 function failureOfCondition(condition: Exclude<ClusterCondition, NodeFaultCondition>): FoundFailure {

@@ -15,6 +15,8 @@ export const failureKinds = [
   'no-leader',
   'store-down',
   'coordinator-silent',
+  'store-faulty',
+  'coordinator-faulty',
   'store-stopped',
   'store-unreachable',
   'job-stuck',
