@@ -1,8 +1,8 @@
 // Raft only requires a leader to reach its followers. But a store also needs the coordinators' timestamps to write, and the
-// leading coordinator needs the stores to reach it. A leader without that contact would lead forever, and serve nobody.
+// leading coordinator needs the stores to reach it. A leader without that contact would lead forever, while writes fail.
 //
 // So a node that misses its contact asks its followers to test theirs, and then tests its own again. It hands over only
-// to a follower with a better result. If all coordinators are down, or a store is, nobody is better off and nothing changes.
+// to a follower with a better result. If all coordinators are down, or a store is, no follower is better off and nothing changes.
 
 import { markCovered } from '#base/coverage-points'
 import type { Clock } from '#base/env'
@@ -128,5 +128,5 @@ export class ContactWatchdog {
   }
 }
 
-/** A failed call is the result of a test, whatever its reason. */
+/** A failed call is a result of the test. Its reason does not matter. */
 const noAnswer = (): undefined => undefined

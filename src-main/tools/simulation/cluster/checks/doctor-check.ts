@@ -48,7 +48,9 @@ export class DoctorCheck {
     const outage = { key: path, seconds: outageMs / 1000 }
     const meetsLock = error.code === 'CLIENT_CONFLICT' || error.message.includes(rowLockedError().message)
     const isLockAlive = workload.transactions.holdsLocksUntilMs > cluster.env.clock.monotonicMs()
-    if (meetsLock && this.#findings.some(({ problem }) => lockProblems.includes(problem))) return
+    // A write that waits for a lock can also time out in the middle of a call.
+    const mayMeetLock = meetsLock || (isLockAlive && workload.transactions.uses(path))
+    if (mayMeetLock && this.#findings.some(({ problem }) => lockProblems.includes(problem))) return
     if (!(meetsLock && isLockAlive) && runner.faultyNodes().some((nodeId) => this.#blames(nodeId))) return
     if (this.#output === '') this.#report(text('violations.missedOutage', outage))
     else this.#report(text('violations.missedCause', { ...outage, output: this.#output }))
