@@ -17,9 +17,16 @@ export class DoctorCheck {
   readonly #findings: readonly DoctorFinding[]
   /** All that `doctor` has printed: its findings, or the error with which it has ended. */
   readonly #output: string
+  /** The nodes that were down when `doctor` began or ended. A timed pause can end in between. */
+  readonly #downIds: readonly NodeId[]
 
-  private constructor(parts: RunParts, answer: readonly DoctorFinding[] | SandboxError) {
+  private constructor(
+    parts: RunParts,
+    earlierDownIds: readonly NodeId[],
+    answer: readonly DoctorFinding[] | SandboxError,
+  ) {
     this.#parts = parts
+    this.#downIds = [...earlierDownIds, ...downNodes(parts)]
     this.#findings = SandboxError.is(answer) ? [] : answer
     this.#output = SandboxError.is(answer) ? answer.message : answer.map(textOf).join(' ')
   }
@@ -27,11 +34,12 @@ export class DoctorCheck {
   /** Runs `doctor` with a new client, as the command does. */
   static async ask(parts: RunParts): Promise<DoctorCheck> {
     const { client } = parts.workload.clients.create('doctor')
+    const downIds = downNodes(parts)
     try {
-      return new DoctorCheck(parts, await runDoctor(client, client.clock))
+      return new DoctorCheck(parts, downIds, await runDoctor(client, client.clock))
     } catch (thrown) {
       if (!SandboxError.is(thrown) || thrown.code === 'INTERNAL') throw thrown
-      return new DoctorCheck(parts, thrown)
+      return new DoctorCheck(parts, downIds, thrown)
     } finally {
       await client.close()
     }
@@ -80,7 +88,7 @@ export class DoctorCheck {
   }
 
   #isDown(nodeId: NodeId): boolean {
-    return this.#parts.cluster.host.nodes().some((node) => node.nodeId === nodeId && node.state !== 'running')
+    return this.#downIds.includes(nodeId)
   }
 
   #hasCutLink(nodeId: NodeId): boolean {
@@ -120,3 +128,6 @@ export class DoctorCheck {
 }
 
 const textOf = ({ message, details, advice }: DoctorFinding): string => [message, ...details, advice].join(' ')
+
+const downNodes = ({ cluster }: RunParts): readonly NodeId[] =>
+  cluster.host.nodes().flatMap(({ nodeId, state }) => (state === 'running' ? [] : nodeId))
