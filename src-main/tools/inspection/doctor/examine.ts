@@ -15,6 +15,7 @@ import { outageFinding, type DoctorFinding } from './findings'
 import { findingOf, type ClusterEvidence } from './problem-findings'
 
 const MAX_HEARTBEAT_WAITS = 3
+const RETRY_PAUSE_MS = 2_000
 
 /** A note on what {@link quickCheckCluster} skips, so that a clean result is not mistaken for a healthy cluster. */
 export const QUICK_CHECK_NOTE =
@@ -76,13 +77,22 @@ export async function examineCluster(
     }
   }
   const [comparison, lockProblems] = await Promise.all([
-    compareCluster(reader, { withCounts: true, signal, onRepeat }),
+    compareWithRetry(reader, { withCounts: true, signal, onRepeat }),
     readLockProblems(reader),
     awaitHeartbeats(),
   ])
   await reader.readPendingReports()
   // Read the overview again, so that the verdict describes the end of the examination.
   return diagnose(reader, await overviewReader.readNow(signal), comparisonViewOf(comparison, lockProblems), signal)
+}
+
+/** Compares once more if a store answered without the state of a replica, as it does while that replica moves. */
+async function compareWithRetry(reader: ClusterReader, options: ComparisonOptions) {
+  const first = await compareCluster(reader, options)
+  if (typeof first.replicaCoverage !== 'object' || first.unread.length > 0 || reader.isSaved) return first
+  await reader.clock.sleep(RETRY_PAUSE_MS, options.signal)
+  reader.invalidateTables()
+  return compareCluster(reader, options)
 }
 
 type Reading = Pick<ClusterEvidence, 'overview' | 'known'>

@@ -66,6 +66,14 @@ describe('the verdict of doctor', () => {
     })
   })
 
+  it('is healthy if a store lacks the Raft state of its replicas only for a moment', async () => {
+    const { cluster, json } = await setUp()
+    const { answers } = cluster.store(20_001)
+    answers['GetRaftStatus'] = refuse(Errno.ERAFT_NOT_FOUND)
+    cluster.clock.setTimer(1_000, () => delete answers['GetRaftStatus'])
+    expect(await json('doctor')).toMatchObject({ verdict: 'healthy' })
+  })
+
   it('is incomplete if the stores have not reported their disks', async () => {
     const { cluster, json } = await setUp()
     for (const { answers } of cluster.coordinators) answers['GetStoreMetrics'] = () => ({})
