@@ -79,6 +79,7 @@ export function describeOutage({ answering, silent, hanging, knowsAll, claimant,
   }
   const isMinority = claimant !== undefined || silent.length >= answering.length
   const advice = [text(silent.length > 0 ? 'conditions.outage.start' : 'conditions.outage.connect')]
+  if (silent.length > 0 && !isMinority) advice.push(text('conditions.outage.connect'))
   if (!knowsAll && silent.length === 0) advice.push(text('conditions.outage.nameAll'))
   return { title: text(isMinority ? 'conditions.outage.noMajority' : 'conditions.outage.noLeader'), effect, advice }
 }

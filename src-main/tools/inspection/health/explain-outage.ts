@@ -67,8 +67,10 @@ async function probeCoordinator({ inspection }: ClusterClient, address: string, 
     node.nodeInfo(options).catch(ignoreCallFailure),
   ])
   const members = (map?.coordinatorLocations ?? []).flatMap((location) => addressOf(location) ?? [])
+  // A coordinator that has lost its data has no map until it has rejoined.
+  const answers = map !== undefined || identity?.role === 'COORDINATOR'
   const hangs =
     identity?.role === 'COORDINATOR' && identity.faults?.some(({ kind }) => kind === 'node-disk-hangs') === true
   // A sole coordinator keeps leading although its disk hangs.
-  return { address, answers: map !== undefined, leads: leaderMap !== undefined && !hangs, hangs, members }
+  return { address, answers, leads: leaderMap !== undefined && !hangs, hangs, members }
 }
