@@ -77,8 +77,18 @@ export async function examineCluster(
     }
   }
   const [comparison, lockProblems] = await Promise.all([
-    compareWithRetry(reader, { withCounts: true, signal, onRepeat }),
-    readLockProblems(reader),
+    withRetry(
+      reader,
+      signal,
+      () => compareCluster(reader, { withCounts: true, signal, onRepeat }),
+      ({ replicaCoverage, unread }) => typeof replicaCoverage === 'object' && unread.length === 0,
+    ),
+    withRetry(
+      reader,
+      signal,
+      () => readLockProblems(reader),
+      ({ coverage: { locks } }) => typeof locks === 'object' && locks.id === 'overview.checks.failed',
+    ),
     awaitHeartbeats(),
   ])
   await reader.readPendingReports()
@@ -86,13 +96,18 @@ export async function examineCluster(
   return diagnose(reader, await overviewReader.readNow(signal), comparisonViewOf(comparison, lockProblems), signal)
 }
 
-/** Compares once more if a store answered without the state of a replica, as it does while that replica moves. */
-async function compareWithRetry(reader: ClusterReader, options: ComparisonOptions) {
-  const first = await compareCluster(reader, options)
-  if (typeof first.replicaCoverage !== 'object' || first.unread.length > 0 || reader.isSaved) return first
-  await reader.clock.sleep(RETRY_PAUSE_MS, options.signal)
+/** Reads once more after a pause if the result has a gap, because a region may just have moved or changed its leader. */
+async function withRetry<Result>(
+  reader: ClusterReader,
+  signal: AbortSignal | undefined,
+  read: () => Promise<Result>,
+  hasGap: (result: Result) => boolean,
+): Promise<Result> {
+  const first = await read()
+  if (!hasGap(first) || reader.isSaved) return first
+  await reader.clock.sleep(RETRY_PAUSE_MS, signal)
   reader.invalidateTables()
-  return compareCluster(reader, options)
+  return read()
 }
 
 type Reading = Pick<ClusterEvidence, 'overview' | 'known'>
