@@ -65,9 +65,12 @@ export async function examineCluster(
 ) {
   if (reader.client().outage !== undefined) return quickCheckCluster(reader, signal)
   const overviewReader = new OverviewReader(reader)
+  let hasWaited = false
   const awaitHeartbeats = async () => {
+    if (hasWaited) return
     let last = await overviewReader.readNow(signal)
     for (let count = 0; count < MAX_HEARTBEAT_WAITS && needsHeartbeats(last.overview) && !reader.isSaved; count += 1) {
+      hasWaited = true
       await reader.clock.sleep(HEARTBEAT_LATE_MS, signal)
       // Invalidate the cache: maps that took long to read are cached for longer than the wait.
       reader.invalidateTables()
@@ -91,6 +94,8 @@ export async function examineCluster(
     ),
     awaitHeartbeats(),
   ])
+  // The coordinators may have changed their leader meanwhile.
+  await awaitHeartbeats()
   await reader.readPendingReports()
   // Read the overview again, so that the verdict describes the end of the examination.
   return diagnose(reader, await overviewReader.readNow(signal), comparisonViewOf(comparison, lockProblems), signal)
