@@ -97,7 +97,7 @@ export class TimestampOracle {
 
   /**
    * Returns the oracle's time, in ms since {@link TIMESTAMP_EPOCH_MS}. It is the wall time, unless that has been set back
-   * or an earlier leader's clock was ahead. It then neither goes back nor stands still, because locks expire by it.
+   * or an earlier leader's clock was ahead. It then keeps advancing from where it was, because locks expire by it.
    */
   #nowMs(wallTimeMs = this.#clock.wallTimeMs()): number {
     const atMs = this.#clock.monotonicMs()

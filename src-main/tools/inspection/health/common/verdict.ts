@@ -192,7 +192,7 @@ const coverageOf = ({ overview, comparison, comparisonError, versions }: Evidenc
   versions: versions?.coverage ?? 'skipped',
 })
 
-/** Every node is probed, and a failed probe is a problem. But one reading cannot tell why a running store is OFFLINE. */
+/** Every node is probed, and a failed probe is a problem. But one reading does not show why a running store is OFFLINE. */
 function nodeCoverage({ stores, conditions }: OverviewEvidence): Coverage {
   const explainedIds = storesWithFault(conditions, 'node-cut-off', 'node-disk-hangs')
   const unheard = stores.find(({ isUnheard, storeId }) => isUnheard === true && !explainedIds.includes(storeId))

@@ -59,7 +59,7 @@ export class ProgressCheck {
     monitor.report('progress', description, 0, workload.regionIdOf(failed.path))
   }
 
-  /** Returns the nodes that keep their faults: as many as leave each group a healthy majority. */
+  /** Returns the nodes that keep their faults. Each group has a healthy majority without them. */
   #chooseOutsiders(): ReadonlySet<NodeId> {
     const { monitor, runner } = this.#parts
     const outsiders = new Set<NodeId>()
