@@ -193,14 +193,10 @@ export class CoordinatorNode {
       }),
       lostBeforeTerm: this.#lostBeforeTerm,
       settings: { readMode: this.#settings.usesLeases ? 'lease' : 'safe' },
-      observer: {
-        roleChanged: ({ role }, term) => {
-          this.#duties?.onRoleChanged(role === 'leader' ? term : 0)
-        },
-        applied: () => this.#serviceContext?.oracle.followBound(),
-        failed: (error) => {
-          this.#onRaftFailure(error)
-        },
+      onEvent: (event) => {
+        if (event.kind === 'role-changed') this.#duties?.onRoleChanged(event.role === 'leader' ? event.term : 0)
+        else if (event.kind === 'applied') this.#serviceContext?.oracle.followBound()
+        else if (event.kind === 'failed') this.#onRaftFailure(event.error)
       },
     })
     this.#isRaftNodeOpen = true

@@ -110,14 +110,12 @@ export class RunRecorder implements RunObserver {
     this.#managers.set(nodeId, raftManager)
     this.#crashCountsAtStart.set(nodeId, this.#crashCountOf(nodeId))
     for (const track of this.#trackedReplicas.values()) if (track.storeId === nodeId) this.#recordRestart(track)
-    raftManager.onChange((regionId) => this.#changedReplicas.add(this.#getOrAddReplica(nodeId, regionId)))
-    raftManager.onEvent(({ regionId, event, status }) => {
-      if (this.#part === undefined || regionId === META_REGION_ID) return
+    raftManager.onEvent(({ regionId, event }) => {
       const trackedReplica = this.#getOrAddReplica(nodeId, regionId)
       this.#changedReplicas.add(trackedReplica)
-      this.#recordState(trackedReplica, status, event)
+      if (event.kind !== 'raft' || this.#part === undefined || regionId === META_REGION_ID) return
+      this.#recordState(trackedReplica, event.status, event.event)
     })
-    raftManager.onRemoved((regionId) => this.#changedReplicas.add(this.#getOrAddReplica(nodeId, regionId)))
   }
 
   ended(nodeId: NodeId): void {

@@ -4,7 +4,7 @@ import type { Message } from '#database/raft/core/model/message'
 import type { NodeId } from '#database/raft/core/model/node-id'
 import type { Role } from '#database/raft/core/model/status'
 import type { LogUpdate, RaftLogStore } from '#database/raft/log/raft-log-store'
-import type { RaftNodeObserver } from '#database/raft/node/raft-node-options'
+import type { RaftNodeEvent } from '#database/raft/node/raft-node-event'
 import type { AppliedState } from '#database/raft/node/state-machine'
 import type { AcknowledgedCommand, GroupChecker } from './checkers/group-checker'
 import { createGroupCheckers } from './checkers/group-checkers'
@@ -94,31 +94,14 @@ export class GroupMonitor {
     for (const listener of this.#listeners.answered) listener(node, command)
   }
 
-  /** Returns an observer for a started node. It ignores events once `isCurrent` returns false. */
-  observer(nodeId: NodeId, isCurrent: () => boolean): RaftNodeObserver {
+  /** Records and checks an event of a running node. */
+  nodeReported(nodeId: NodeId, event: RaftNodeEvent): void {
     const node = this.group.node(nodeId)
-    const whileCurrent =
-      <Parameters extends readonly unknown[]>(report: (...parameters: Parameters) => void) =>
-      (...parameters: Parameters): void => {
-        if (isCurrent()) report(...parameters)
-      }
-    return {
-      started: whileCurrent((appliedState) => {
-        this.#onNodeStarted(node, appliedState)
-      }),
-      roleChanged: whileCurrent(({ role }, term) => {
-        this.#onRoleChanged(node, role, term)
-      }),
-      membershipChanged: whileCurrent((membership) => {
-        this.#onMembershipChanged(node, membership)
-      }),
-      applied: whileCurrent((entries, results) => {
-        this.#onApplied(node, entries, results)
-      }),
-      snapshotInstalled: whileCurrent((lastEntry) => {
-        this.#onSnapshotInstalled(node, lastEntry)
-      }),
-    }
+    if (event.kind === 'started') this.#onNodeStarted(node, event.applied)
+    else if (event.kind === 'role-changed') this.#onRoleChanged(node, event.role, event.term)
+    else if (event.kind === 'membership-changed') this.#onMembershipChanged(node, event.membership)
+    else if (event.kind === 'applied') this.#onApplied(node, event.entries, event.results)
+    else if (event.kind === 'snapshot-installed') this.#onSnapshotInstalled(node, event.last)
   }
 
   #onNodeStarted(node: NodeRecord, appliedState: AppliedState): void {

@@ -58,12 +58,10 @@ export class RunWatch implements RunObserver {
       if (options.deleteFiles) deleting.add(regionId)
       return remove(regionId, options)
     }
-    raftManager.onChange((regionId) => {
-      const isClosed = this.#managers.get(nodeId) === raftManager && raftManager.find(regionId) === undefined
-      if (isClosed && deleting.delete(regionId)) this.#change(nodeId, regionId, { isBeingDeleted: true })
-    })
-    raftManager.onRemoved((regionId) => {
-      if (this.#managers.get(nodeId) === raftManager && this.#stateOf(nodeId) !== 'stopping')
+    raftManager.onEvent(({ regionId, event }) => {
+      if (this.#managers.get(nodeId) !== raftManager) return
+      if (event.kind === 'closed' && deleting.delete(regionId)) this.#change(nodeId, regionId, { isBeingDeleted: true })
+      if (event.kind === 'removed' && this.#stateOf(nodeId) !== 'stopping')
         this.#change(nodeId, regionId, { isDeleted: true })
     })
   }

@@ -13,7 +13,7 @@ export interface LeaderChange {
 
 /** Reports leader changes in one batch per event loop turn: when a store is lost, thousands of regions can elect at once. */
 export function reportLeaderChanges(
-  raftManager: Pick<RaftNodeManager, 'onEvent' | 'onRemoved'>,
+  raftManager: Pick<RaftNodeManager, 'onEvent'>,
   clock: Pick<Clock, 'atEndOfTurn'>,
   report: (changes: readonly LeaderChange[]) => void,
 ): void {
@@ -27,12 +27,11 @@ export function reportLeaderChanges(
       report(changes)
     })
   }
-  raftManager.onEvent(({ regionId, event, status }) => {
-    const kind = changeOf(event)
-    if (kind !== undefined) enqueue({ kind, regionId, term: status.term })
-  })
-  raftManager.onRemoved((regionId) => {
-    enqueue({ kind: 'region-removed', regionId, term: 0 })
+  raftManager.onEvent(({ regionId, event }) => {
+    if (event.kind === 'removed') enqueue({ kind: 'region-removed', regionId, term: 0 })
+    if (event.kind !== 'raft') return
+    const kind = changeOf(event.event)
+    if (kind !== undefined) enqueue({ kind, regionId, term: event.status.term })
   })
 }
 

@@ -72,7 +72,7 @@ export class LeaderDuties {
   }
 
   async #startAll(term: number): Promise<void> {
-    // The Raft node must not be called from its own observer.
+    // The Raft node must not be called from its own listener.
     await Promise.resolve()
     try {
       await this.#options.leadership.ready()

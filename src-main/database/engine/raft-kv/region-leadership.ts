@@ -2,7 +2,7 @@ import { Emitter, rethrow } from '#base/emitter'
 import type { Clock } from '#base/env'
 import { nodeOfMember } from '#database/model/member-id'
 import type { Entry } from '#database/raft/core/model/entry'
-import type { RoleState } from '#database/raft/node/raft-node-options'
+import type { RoleState } from '#database/raft/node/raft-node-event'
 import type { EngineListener } from '../engine-listener'
 
 export type LeadershipWaitResult = 'ready' | 'not-leader' | 'timeout'

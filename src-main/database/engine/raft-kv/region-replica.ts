@@ -145,7 +145,7 @@ export class RegionReplica {
     const machine = await RegionStateMachine.open({ region, store, records, listener, probe, clock })
     const leadership = new RegionLeadership(region.id, clock, listener)
     const failure: ReplicaFailure = { error: undefined, onFailure: undefined }
-    /** A holder for the replica, which the node's observer needs but which is created after the node. */
+    /** A holder for the replica, which the node's listener needs but which is created after the node. */
     const opened: { replica?: RegionReplica } = {}
     const node = await raftManager.open<ApplyResult>({
       regionId: region.id,
@@ -155,21 +155,19 @@ export class RegionReplica {
       ...(peers !== undefined && { initialMembers: toMembership(peers) }),
       lostBeforeTerm: region.lostBeforeTerm,
       settings: { readMode: readMode === 'lease' ? 'lease' : 'safe' },
-      observer: {
-        roleChanged: (state, term) => {
-          leadership.roleChanged(state, term)
-        },
-        applied: (entries) => {
+      onEvent: (event) => {
+        if (event.kind === 'role-changed') leadership.roleChanged(event, event.term)
+        else if (event.kind === 'applied') {
+          const { entries } = event
           const wasReady = leadership.isReady
           leadership.applied(entries)
           if (leadership.isReady && (!wasReady || entries[0]?.type !== 'command')) void opened.replica?.confirmRemoval()
-        },
-        failed: (error) => {
-          failure.error = error
+        } else if (event.kind === 'failed') {
+          failure.error = event.error
           leadership.end()
           failure.onFailure?.()
-          listener.failed?.(region.id, error)
-        },
+          listener.failed?.(region.id, event.error)
+        }
       },
     })
     const replica = new RegionReplica(options, machine, leadership, node, failure)
@@ -295,7 +293,7 @@ export class RegionReplica {
   }
 }
 
-/** The failure state that a replica shares with its node's observer, which is created first. */
+/** The failure state that a replica shares with its node's listener, which is created first. */
 interface ReplicaFailure {
   error: SandboxError | undefined
   onFailure: (() => void) | undefined

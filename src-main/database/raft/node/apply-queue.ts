@@ -94,14 +94,14 @@ export class ApplyQueue<Result> {
    * @throws SandboxError the errors of {@link createSnapshot}
    */
   restore(applied: AppliedState, state: AsyncIterable<Uint8Array>): Promise<void> {
-    const { stateMachine, inbox, observer } = this.#context
+    const { stateMachine, inbox, probe } = this.#context
     return this.#runExclusively(async () => {
       await stateMachine.restoreSnapshot(applied, state)
       if (inbox.isClosed) return
       this.#lastApplied = applied.last
       this.#applyingIndex = applied.last.index
       this.#membership = applied.membership
-      observer?.snapshotInstalled?.(applied.last)
+      probe.report({ kind: 'snapshot-installed', last: applied.last })
       this.#requests.reads.appliedTo(applied.last.index)
     })
   }
@@ -149,14 +149,14 @@ export class ApplyQueue<Result> {
   }
 
   async #applyBatch({ request, isDropped }: Batch): Promise<void> {
-    const { stateMachine, inbox, tracer, observer } = this.#context
+    const { stateMachine, inbox, probe } = this.#context
     const { entries } = request
     const lastEntry = entries.at(-1)
     if (isDropped || lastEntry === undefined) {
       inbox.put({ kind: 'applied', request })
       return
     }
-    const trace = tracer.entriesOf(entries)
+    const trace = probe.entriesOf(entries)
     const applyStage = trace && enterStage(trace, 'stateMachine.onApply', { entries })
     if (applyStage?.resumed !== undefined) {
       await applyStage.resumed
@@ -168,11 +168,11 @@ export class ApplyQueue<Result> {
     if (results.length !== entries.length) throw wrongResultCount(entries.length, results.length)
     if (inbox.isClosed) return
     applyStage?.leave()
-    if (tracer.isOn) tracer.applied(lastEntry.index)
+    if (probe.isOn) probe.applied(lastEntry.index)
     this.#lastApplied = { index: lastEntry.index, term: lastEntry.term }
     // Notify the core first: it must know that a membership change is applied before the owner proposes the next one.
     inbox.put({ kind: 'applied', request })
-    observer?.applied?.(entries, results)
+    probe.report({ kind: 'applied', entries, results })
     this.#requests.applied(entries, results, this.#membership)
   }
 }

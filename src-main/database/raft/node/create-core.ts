@@ -43,7 +43,7 @@ export function createCore<Result>(
         markCovered('a leader steps down because no majority answers')
       }
       if (event.kind === 'rare-case') markRareCase[event.name]()
-      else context.onEvent?.(event, core.status())
+      else context.probe.report({ kind: 'raft', event, status: core.status() })
     },
   }
   const core = context.createCore?.(options) ?? new RaftCore(options)

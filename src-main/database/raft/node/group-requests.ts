@@ -5,7 +5,6 @@ import type { RaftCore } from '../core/raft-core'
 import type { PendingRead } from '../core/roles/leader'
 import { notLeading, type Readable, type ReadResult, type Refused, type TransferResult } from './outcome'
 import { PendingProposals, type ProposalLimits } from './pending-proposals'
-import type { RaftNodeObserver } from './raft-node-options'
 
 /** The pending proposals, reads and leadership transfer of one Raft node. Each is answered exactly once. */
 export class GroupRequests<Result> {
@@ -13,8 +12,8 @@ export class GroupRequests<Result> {
   readonly reads = new ReadBarriers()
   readonly transfer = new LeadershipTransfer()
 
-  constructor(limits: ProposalLimits, observer: RaftNodeObserver<Result> | undefined) {
-    this.proposals = new PendingProposals(limits, observer)
+  constructor(limits: ProposalLimits) {
+    this.proposals = new PendingProposals(limits)
   }
 
   /** Answers the proposals and reads that waited for these entries to be applied. */

@@ -22,7 +22,7 @@ import type { StateMachine, StateMachineSnapshot } from './state-machine'
 
 type SnapshotContext = Pick<
   NodeContext<never>,
-  'regionId' | 'settings' | 'log' | 'inbox' | 'tracer' | 'observer' | 'onWarning' | 'fail'
+  'regionId' | 'settings' | 'log' | 'inbox' | 'probe' | 'onWarning' | 'fail'
 > & {
   readonly stateMachine: Pick<StateMachine<unknown>, 'persist' | 'snapshotsFrom' | 'acceptSnapshot' | 'declineSnapshot'>
 }
@@ -66,7 +66,7 @@ export class GroupSnapshots {
     this.#parts = parts
     this.#store = store
     this.#compactedIndex = Math.max(store.newest?.last.index ?? 0, context.log.mark.index)
-    const { regionId, settings, inbox, onWarning: warn, observer } = context
+    const { regionId, settings, inbox, onWarning: warn, probe } = context
     const { core, outbox } = parts
     const send = outbox.send.bind(outbox)
     this.#sender = new SnapshotSender(store, settings, {
@@ -85,7 +85,7 @@ export class GroupSnapshots {
       warn,
       isKnown: ({ snapshot }) => snapshot.index <= core.commitIndex,
       isInstalling: () => this.#installingSnapshot !== undefined,
-      received: ({ last }) => observer?.snapshotReceived?.(last),
+      received: ({ last }) => probe.report({ kind: 'snapshot-received', last }),
     })
   }
 
@@ -191,7 +191,7 @@ export class GroupSnapshots {
       newest.last.index >= Math.max(this.#context.log.mark.index, this.#context.stateMachine.snapshotsFrom ?? 0) &&
       isSameMembership(newest.membership, this.#parts.applyQueue.membership)
     if (isUsable) return toCoreSnapshot(newest)
-    void this.save(this.#context.tracer.membershipTrace)
+    void this.save(this.#context.probe.membershipTrace)
     return undefined
   }
 
@@ -302,7 +302,8 @@ export class GroupSnapshots {
     const storedSnapshot = await this.#writeSnapshotFile(state) // @stage snapshot.save
     if (storedSnapshot === undefined || this.#isStopped) return undefined
     const { index } = state.applied.last
-    if (storedSnapshot.last.index === index) this.#context.observer?.snapshotSaved?.(storedSnapshot.last)
+    if (storedSnapshot.last.index === index)
+      this.#context.probe.report({ kind: 'snapshot-saved', last: storedSnapshot.last })
     // The log may have entries that changed other regions, too, whose data is not in the snapshot.
     const { persist } = this.#context.stateMachine
     if (persist !== undefined && (await this.#persist()) === undefined) return storedSnapshot.last

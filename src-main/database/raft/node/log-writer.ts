@@ -4,9 +4,9 @@ import type { SaveRequest } from '../core/model/storage'
 import { recordBytes } from '../log/log-record'
 import type { LogUpdate } from '../log/raft-log-store'
 import type { NodeContext } from './raft-node-options'
-import type { EntriesTrace } from './replication-tracer'
+import type { EntriesTrace } from './replica-probe'
 
-type WriterContext = Pick<NodeContext<never>, 'log' | 'inbox' | 'tracer' | 'observer' | 'fail'>
+type WriterContext = Pick<NodeContext<never>, 'log' | 'inbox' | 'probe' | 'fail'>
 
 /** Writes the core's save requests to the log. Once they are durable, it reports them to the inbox, in order. */
 export class LogWriter {
@@ -37,14 +37,14 @@ export class LogWriter {
 
   /** Appends the waiting requests in order. It never rejects: an error stops the node. */
   async #writeQueued(): Promise<void> {
-    const { tracer, inbox, fail } = this.#context
+    const { probe, inbox, fail } = this.#context
     try {
       for (
         let request = this.#queuedRequests[0];
         request !== undefined && !inbox.isClosed;
         request = this.#queuedRequests[0]
       ) {
-        const trace = tracer.entriesOf(request.entries)
+        const trace = probe.entriesOf(request.entries)
         if (trace !== undefined) await this.#writeTraced(request, trace)
         else {
           this.#append(request)
@@ -58,12 +58,11 @@ export class LogWriter {
   }
 
   #append({ hardState, snapshot, entries }: SaveRequest): void {
-    const { log, inbox, observer } = this.#context
+    const { log, inbox } = this.#context
     if (inbox.isClosed) return
     const reset = snapshot && { index: snapshot.index, term: snapshot.term }
     const update: LogUpdate = { hardState, reset, entries: entries.length > 0 ? entries : undefined }
     log.append(update) // @stage log.append
-    observer?.appended?.(update)
   }
 
   /** Starts a sync if the request needs one, and returns it. Its error stops the node, so the caller need not handle it. */
@@ -76,13 +75,9 @@ export class LogWriter {
 
   /** Makes the log durable. This is where a put waits for the disk, on the leader and on each follower. */
   async #sync(): Promise<void> {
-    const { log, inbox, observer } = this.#context
-    const { lastIndex } = log
-    const onWritten = observer?.written
     this.#syncsInFlight += 1
-    await log.sync(onWritten && (() => onWritten(lastIndex))) // @stage log.sync
+    await this.#context.log.sync() // @stage log.sync
     this.#syncsInFlight -= 1
-    if (!inbox.isClosed) observer?.durable?.(lastIndex)
   }
 
   /** Reports a request to the inbox once it is synced and all earlier ones are reported. Never rejects. */
@@ -101,7 +96,7 @@ export class LogWriter {
 
   /** Appends and syncs as traced stages. Resolves when the sync has started, so that the next request can share it. */
   async #writeTraced(request: SaveRequest, trace: EntriesTrace): Promise<void> {
-    const { log, tracer } = this.#context
+    const { log, probe } = this.#context
     const { entries } = request
     const recordStage = await stage(trace, 'log.append', { entries }, async () => {
       const enteredStage = enterStage(trace, 'log.record', { entries, recordBytes })
@@ -116,7 +111,7 @@ export class LogWriter {
       () => {
         syncStage.leave()
         // Only a saved record can be read.
-        recordStage.leave(async ({ index }) => ({ after: await tracer.readRecord(index, log) }))
+        recordStage.leave(async ({ index }) => ({ after: await probe.readRecord(index, log) }))
       },
       (error: unknown) => {
         syncStage.leave(() => ({ error }))

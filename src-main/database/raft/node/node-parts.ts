@@ -40,7 +40,7 @@ export function createNodeParts<Result>(
   const catchUpReader = new CatchUpReader(context.log, () => context.inbox.runSoon(), context.fail)
   const storage = new LogStorage(context.log, catchUpReader, () => snapshots.newestForMembers())
   const core = createCore(context, storage, appliedState)
-  const requests = new GroupRequests(context.settings, context.observer)
+  const requests = new GroupRequests<Result>(context.settings)
   const outbox = new Outbox(context)
   const applyQueue = new ApplyQueue(context, core, requests, appliedState)
   const snapshots: GroupSnapshots = new GroupSnapshots(context, { core, applyQueue, outbox }, snapshotStore)

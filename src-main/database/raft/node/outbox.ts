@@ -22,18 +22,18 @@ export class Outbox {
     this.#delayedCommits = new DelayedCommits(context.env.clock, this.#sendNow)
   }
 
-  /** Whether heartbeats travel with those of other groups. They do not if a debugger or an observer must see them. */
+  /** Whether heartbeats travel with those of other groups. They do not if a debugger must see them. */
   get combinesHeartbeats(): boolean {
-    const { tracer, observer, heartbeats } = this.#context
-    return heartbeats !== undefined && !tracer.isOn && observer?.sent === undefined
+    const { probe, heartbeats } = this.#context
+    return heartbeats !== undefined && !probe.isOn
   }
 
   /** Sends a message of the core. It may delay one that carries only a commit index: see {@link DelayedCommits}. */
   sendRaft(message: Message): void {
-    const { tracer, regionId, heartbeats, env } = this.#context
+    const { probe, regionId, heartbeats, env } = this.#context
     if (message.type === 'Heartbeat' && message.mayQuiesce) this.#possiblyQuiescentMembers.add(message.to)
-    if (tracer.isOn || (message.type === 'InstallSnapshot' && tracer.membershipTrace !== undefined)) {
-      tracer.send({ kind: 'raft', regionId, message }, (tracedMessage) => {
+    if (probe.isOn || (message.type === 'InstallSnapshot' && probe.membershipTrace !== undefined)) {
+      probe.send({ kind: 'raft', regionId, message }, (tracedMessage) => {
         this.send(message.to, tracedMessage)
       })
     } else if (this.combinesHeartbeats && heartbeats?.tryAdd(regionId, message) === true) {
@@ -43,10 +43,9 @@ export class Outbox {
 
   /** Sends a message to a member at once, unless the node has stopped. */
   send(to: NodeId, message: PeerMessage): void {
-    const { env, inbox, observer, transport } = this.#context
+    const { env, inbox, transport } = this.#context
     if (inbox.isClosed) return
     this.contacts.recordSent(to, env.clock.wallTimeMs())
-    observer?.sent?.(to, message)
     transport.send(nodeOfMember(to), message)
   }
 

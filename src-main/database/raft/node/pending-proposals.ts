@@ -4,7 +4,6 @@ import type { Membership } from '../core/model/membership'
 import type { NodeId } from '../core/model/node-id'
 import type { RaftCore } from '../core/raft-core'
 import { refusalOfProposal, type ProposalResult, type Refused, type UnknownOutcome } from './outcome'
-import type { RaftNodeObserver } from './raft-node-options'
 
 const coreFailedOutcome: UnknownOutcome = {
   kind: 'unknown',
@@ -38,15 +37,13 @@ interface InFlightMembershipChange extends InFlightProposal<Membership> {
 /** The unanswered proposals of one node. Code that removes one must answer it, so each is answered exactly once. */
 export class PendingProposals<Result> {
   readonly #limits: ProposalLimits
-  readonly #observer: Pick<RaftNodeObserver<Result>, 'proposed'> | undefined
   #waitingCommands: Array<WaitingCommand<Result>> = []
   #waitingBytes = 0
   readonly #inFlightByIndex = new Map<number, InFlightProposal<Result>>()
   #membershipChange: InFlightMembershipChange | undefined
 
-  constructor(limits: ProposalLimits, observer: Pick<RaftNodeObserver<Result>, 'proposed'> | undefined) {
+  constructor(limits: ProposalLimits) {
     this.#limits = limits
-    this.#observer = observer
   }
 
   get count(): number {
@@ -102,7 +99,6 @@ export class PendingProposals<Result> {
       this.#inFlightByIndex.get(index)?.resolve(entryReplaced())
       this.#inFlightByIndex.set(index, { term, resolve })
     }
-    this.#observer?.proposed?.(firstEntry, batch.length)
   }
 
   /** Tracks a membership change that the core has appended, and resolves with its outcome. */

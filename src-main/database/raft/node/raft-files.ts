@@ -3,7 +3,7 @@ import { ignoreNotFound } from '#base/env/disk-error'
 import { readRecordAt } from '../log/log-inspection'
 import { StoreLog, type StoreLogOptions } from '../log/store-log'
 import { GROUP_START } from './node-recovery'
-import type { ReadRecord } from './replication-tracer'
+import type { ReadRecord } from './replica-probe'
 
 /** The files of all Raft nodes of a store: their common log in `raft`, and `snapshot/<region id>`. */
 export class RaftFiles {

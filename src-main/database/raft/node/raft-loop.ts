@@ -5,7 +5,8 @@ import type { Snapshot } from '../core/model/snapshot'
 import type { SaveRequest } from '../core/model/storage'
 import type { Completion } from './inbox'
 import type { NodeParts } from './node-parts'
-import type { NodeContext, RoleState } from './raft-node-options'
+import type { RoleState } from './raft-node-event'
+import type { NodeContext } from './raft-node-options'
 
 /**
  * The loop around the Raft core of one replica; see {@link run}. It never waits: the disk and the state machine work in
@@ -30,7 +31,7 @@ export class RaftLoop<Result> {
   /** Runs until the core has no more work. Never throws: an error stops the node. */
   readonly run = (): void => {
     const { core, requests, logWriter, applyQueue } = this.#parts
-    const { inbox, tickSoon, onChange, fail } = this.#context
+    const { inbox, probe, tickSoon, fail } = this.#context
     this.#isRunScheduled = false
     try {
       while (!inbox.isClosed) {
@@ -39,6 +40,7 @@ export class RaftLoop<Result> {
         if (!logWriter.isSyncing) requests.proposals.proposeBatch(core)
         this.#serveReads()
         const work = core.takeWork()
+        probe.report({ kind: 'changed', save: work?.save })
         this.#noteProgress(work?.save)
         if (work === undefined) break
         // Sending comes first, so that the followers' disks work at the same time as the leader's.
@@ -49,7 +51,6 @@ export class RaftLoop<Result> {
       // A node that has failed must not report a new role to its owner.
       if (!inbox.isClosed) this.#noteRole()
       tickSoon()
-      onChange?.()
     } catch (error) {
       fail(error)
     }
@@ -94,17 +95,16 @@ export class RaftLoop<Result> {
   /** Reports new entries, members and commits. A breakpoint on a commit pauses the apply queue. */
   #noteProgress(save: SaveRequest | undefined): void {
     const { core, applyQueue, commits } = this.#parts
-    const { tracer, observer } = this.#context
+    const { probe } = this.#context
     const { commitIndex, term, membership } = core
-    if (membership !== this.#membership) observer?.membershipChanged?.(membership)
+    if (membership !== this.#membership) probe.report({ kind: 'membership-changed', membership })
     this.#membership = membership
-    if (save !== undefined) tracer.traceAppend(save.entries)
+    if (save !== undefined) probe.traceAppend(save.entries)
     commits.update(core)
     if (commitIndex === this.#commitIndex) return
-    const breakpoint = core.isLeader ? tracer.traceCommit(this.#commitIndex + 1, commitIndex, term) : undefined
+    const breakpoint = core.isLeader ? probe.traceCommit(this.#commitIndex + 1, commitIndex, term) : undefined
     if (breakpoint !== undefined) applyQueue.waitFor(breakpoint)
     this.#commitIndex = commitIndex
-    observer?.committed?.(commitIndex, term)
   }
 
   #send(message: Message): void {
@@ -137,7 +137,7 @@ export class RaftLoop<Result> {
     const previousState = this.#roleState
     if (role === previousState.role && leader === previousState.leader) return
     this.#roleState = { role, leader }
-    this.#context.observer?.roleChanged?.(this.#roleState, core.term)
+    this.#context.probe.report({ kind: 'role-changed', role, leader, term: core.term })
     if (previousState.role === 'leader') this.#stopLeading()
     if (role === 'leader') outbox.contacts.restart()
     requests.transfer.onLeaderKnown(leader, core.id)

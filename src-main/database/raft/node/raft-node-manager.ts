@@ -3,11 +3,9 @@ import { markCovered } from '#base/coverage-points'
 import { Emitter } from '#base/emitter'
 import type { Env } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { noProbe, type TraceProbe } from '#database/tracing/trace-probe'
+import type { TraceProbe } from '#database/tracing/trace-probe'
 import { text } from '#locales/database/text'
-import type { RaftEvent } from '../core/model/event'
 import type { NodeId } from '../core/model/node-id'
-import type { RaftStatus } from '../core/model/status'
 import type { StoredReplica, StoreLogOptions } from '../log/store-log'
 import type { RaftTransport } from '../transport/raft-transport'
 import { CampaignThrottle } from './campaign-throttle'
@@ -15,8 +13,8 @@ import { HeartbeatBatcher } from './heartbeat-batcher'
 import { leaseLengthMs } from './lease-clock'
 import { RaftFiles } from './raft-files'
 import { RaftNode } from './raft-node'
+import type { RaftNodeEvent } from './raft-node-event'
 import type { RaftNodeOptions, RaftSettings } from './raft-node-options'
-import { ReplicationTracer } from './replication-tracer'
 import { TickSchedule, Ticker } from './ticks'
 
 export type { StoredReplica }
@@ -69,17 +67,16 @@ export type OnNodeStep = (step: NodeStep) => Promise<void> | void
 /** The options of one group for {@link RaftNodeManager.open}, which adds the shared ones. */
 export type RaftGroupOptions<Result> = Pick<
   RaftNodeOptions<Result>,
-  'regionId' | 'incarnation' | 'stateMachine' | 'initialMembers' | 'lostBeforeTerm' | 'observer' | 'settings'
+  'regionId' | 'incarnation' | 'stateMachine' | 'initialMembers' | 'lostBeforeTerm' | 'onEvent' | 'settings'
 > & { readonly onStep?: OnNodeStep | undefined }
 
 /** A Raft node as the manager lists it: without `propose`, whose result type only its owner knows. */
 export type ManagedNode = Omit<RaftNode<unknown>, 'propose'>
 
-/** An event of a region's Raft node, with the node's state right after it. */
+/** An event of a region's Raft node. */
 export interface GroupEvent {
   readonly regionId: number
-  readonly event: RaftEvent
-  readonly status: RaftStatus
+  readonly event: RaftNodeEvent
 }
 
 /** Runs all Raft nodes of one store (multi-Raft). They share a log, a timer and their heartbeat messages. */
@@ -95,18 +92,11 @@ export class RaftNodeManager {
   readonly #tickSchedule: TickSchedule
   readonly #heartbeats: HeartbeatBatcher
   readonly #campaigns = new CampaignThrottle()
-  readonly #onListenerError = (thrown: unknown, regionId: number): void => {
+  readonly #events = new Emitter<GroupEvent>((thrown, { regionId }) => {
     this.#options.onWarning(regionId, SandboxError.from(thrown))
-  }
-  readonly #events = new Emitter<GroupEvent>((thrown, { regionId }) => this.#onListenerError(thrown, regionId))
-  /** Fires for elections and other rare events of all groups. Listeners must not call nodes, and their errors become warnings. */
+  })
+  /** Fires with the events of all groups, several for each write. Listeners must not change nodes, and their errors become warnings. */
   readonly onEvent = this.#events.event
-  readonly #changes = new Emitter<number>(this.#onListenerError)
-  /** Fires with a region whenever the state of its node may have changed. The rules of {@link onEvent} apply. */
-  readonly onChange = this.#changes.event
-  readonly #removals = new Emitter<number>(this.#onListenerError)
-  /** Fires with a region that no longer has a node here and whose files are deleted. */
-  readonly onRemoved = this.#removals.event
   #closePromise: Promise<void> | undefined
 
   /** Starts to listen on the transport. */
@@ -191,7 +181,7 @@ export class RaftNodeManager {
     const { regionId, stateMachine } = group
     if (this.#nodes.has(regionId)) throw nodeExistsError(regionId)
     return this.#runExclusively(regionId, async () => {
-      const { env, transport, probe = noProbe, instrument, onFailure, onWarning } = this.#options
+      const { env, transport, probe, instrument, onFailure, onWarning } = this.#options
       const appliedIndex = stateMachine.applied.last.index
       const storeLog = await this.#files.openLog()
       const log = await storeLog.openRegion(regionId, appliedIndex)
@@ -204,7 +194,8 @@ export class RaftNodeManager {
         transport,
         log,
         snapshotDirectory: this.#files.snapshotDirectory(regionId),
-        tracer: new ReplicationTracer(probe, regionId, transport.nodeId, env.clock, this.#files.readRecord),
+        traceProbe: probe,
+        readRecord: this.#files.readRecord,
         settings: { ...this.#settings, mayOweLease, ...group.settings },
         heartbeats: this.#heartbeats,
         campaigns: this.#campaigns,
@@ -218,12 +209,9 @@ export class RaftNodeManager {
         onWarning: (error) => {
           onWarning(regionId, error)
         },
-        onEvent: (event, status) => {
-          this.#events.fire({ regionId, event, status })
-        },
-        onChange: () => {
-          // Called for every write, and usually there are no listeners.
-          if (this.#changes.hasListeners) this.#changes.fire(regionId)
+        onEvent: (event) => {
+          group.onEvent?.(event)
+          this.#events.fire({ regionId, event })
         },
       }
       const node = await RaftNode.open(instrument === undefined ? options : instrument(options)) // @stage raft.initPeer
@@ -240,7 +228,7 @@ export class RaftNodeManager {
       this.#nodes.set(regionId, node) // @stage raftManager.add
       this.#tickSchedule.add(node)
       if (storeLog.failure !== undefined) node.fail(storeLog.failure)
-      this.#changes.fire(regionId)
+      this.#events.fire({ regionId, event: { kind: 'opened' } })
       return node
     })
   }
@@ -266,12 +254,12 @@ export class RaftNodeManager {
       await node.stop().finally(() => {
         this.#nodes.delete(regionId)
         this.#tickSchedule.remove(node) // @stage raft.closePeer
-        this.#changes.fire(regionId)
+        this.#events.fire({ regionId, event: { kind: 'closed' } })
       })
       if (!options.deleteFiles) return
       if (this.#options.beforeDeletion !== undefined) await this.#options.beforeDeletion()
       await this.#files.remove(regionId)
-      this.#removals.fire(regionId)
+      this.#events.fire({ regionId, event: { kind: 'removed' } })
     })
   }
 

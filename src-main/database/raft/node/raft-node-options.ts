@@ -1,20 +1,15 @@
 import type { Env } from '#base/env'
 import type { SandboxError } from '#base/errors/sandbox-error'
-import type { Entry, EntryId } from '../core/model/entry'
-import type { RaftEvent } from '../core/model/event'
 import type { Membership } from '../core/model/membership'
-import type { NodeId } from '../core/model/node-id'
-import type { RaftStatus, Role } from '../core/model/status'
 import type { CoreOptions, CoreSettings } from '../core/options'
 import type { RaftCore } from '../core/raft-core'
-import type { RaftLogStore, LogUpdate } from '../log/raft-log-store'
-import type { PeerMessage } from '../transport/peer-message'
+import type { RaftLogStore } from '../log/raft-log-store'
 import type { RaftTransport } from '../transport/raft-transport'
 import type { CampaignThrottle } from './campaign-throttle'
 import type { HeartbeatBatcher } from './heartbeat-batcher'
 import type { Inbox } from './inbox'
-import type { ReplicationTracer } from './replication-tracer'
-import type { AppliedState, StateMachine } from './state-machine'
+import type { ReplicaProbe, ReplicaProbeOptions } from './replica-probe'
+import type { StateMachine } from './state-machine'
 import type { TickSchedule } from './ticks'
 
 /** The settings of a Raft group, which should be the same on all members. `DEFAULT_SETTINGS` has the defaults. */
@@ -67,8 +62,7 @@ export function resolveSettings(settings: Partial<RaftSettings> = {}): RaftSetti
   return { ...DEFAULT_SETTINGS, ...settings }
 }
 
-export interface RaftNodeOptions<Result> {
-  readonly regionId: number
+export interface RaftNodeOptions<Result> extends ReplicaProbeOptions {
   /** The incarnation of the replica on this node; see {@link memberIdOf}. Default: 0. */
   readonly incarnation?: number | undefined
   readonly env: Pick<Env, 'clock' | 'random' | 'disk'>
@@ -87,9 +81,6 @@ export interface RaftNodeOptions<Result> {
    */
   readonly lostBeforeTerm?: number | undefined
   readonly settings?: Partial<RaftSettings>
-  readonly observer?: RaftNodeObserver<Result>
-  /** The tracer of the group's replication. By default, nothing is traced. */
-  readonly tracer?: ReplicationTracer
   /** The batcher that coalesces the heartbeats of all groups. Without it, each heartbeat is a separate message. */
   readonly heartbeats?: Pick<HeartbeatBatcher, 'tryAdd' | 'silentTicks' | 'wake'>
   /** The limit on concurrent campaigns. Without it, the node campaigns whenever its election timeout has passed. */
@@ -104,54 +95,15 @@ export interface RaftNodeOptions<Result> {
   readonly onFailure: (error: SandboxError) => void
   /** Receives an error after which the node continues, such as a failure to save a snapshot. */
   readonly onWarning: (error: SandboxError) => void
-  /** Receives each event, with the state right after it. The rules of {@link RaftNodeObserver} apply. */
-  readonly onEvent?: (event: RaftEvent, status: RaftStatus) => void
-  /** Called whenever the state may have changed, so it must be cheap. The rules of {@link RaftNodeObserver} apply. */
-  readonly onChange?: () => void
 }
 
 /** The options and services that the parts of an open node share. */
-export interface NodeContext<Result> extends RaftNodeOptions<Result> {
+export interface NodeContext<Result> extends Omit<RaftNodeOptions<Result>, 'onEvent' | 'traceProbe' | 'readRecord'> {
   readonly settings: RaftSettings
-  readonly tracer: ReplicationTracer
+  readonly probe: ReplicaProbe
   readonly inbox: Inbox
   /** Asks the schedule for the next tick, because something may have become due. */
   readonly tickSoon: () => void
   /** Stops the node and closes its inbox. Does nothing if it has stopped already. */
   readonly fail: (thrown: unknown) => void
-}
-
-/** A member's role, and the leader that it knows, or 0. */
-export interface RoleState {
-  readonly role: Role
-  readonly leader: NodeId
-}
-
-/**
- * Synchronous callbacks for the owner of a node, which must not call the node. Owners track the leadership here, so an
- * error stops the node: to only watch it, use the events of RaftNodeManager. See docs/guide/04-raft.md for the steps.
- */
-export interface RaftNodeObserver<Result = unknown> {
-  /** Called when the node has started, with the state that its disk had. */
-  readonly started?: (applied: AppliedState) => void
-  readonly proposed?: (first: EntryId, count: number) => void
-  /** Called when an update has been appended in memory. A crash may still lose it. */
-  readonly appended?: (update: LogUpdate) => void
-  /** Called when the log up to this index is written, so that it survives the end of the process. */
-  readonly written?: (lastIndex: number) => void
-  /** Called when the log up to this index is synced, so that it survives a power loss. */
-  readonly durable?: (lastIndex: number) => void
-  readonly sent?: (to: NodeId, message: PeerMessage) => void
-  readonly received?: (from: NodeId, message: PeerMessage) => void
-  /** Called when this node learns that the log is committed up to this index. */
-  readonly committed?: (index: number, term: number) => void
-  readonly applied?: (entries: readonly Entry[], results: readonly Result[]) => void
-  readonly roleChanged?: (state: RoleState, term: number) => void
-  /** Called when an applied entry, or a snapshot that is about to be installed, has changed the members. */
-  readonly membershipChanged?: (membership: Membership) => void
-  readonly snapshotSaved?: (last: EntryId) => void
-  /** Called when a received snapshot is durable, before it is installed. */
-  readonly snapshotReceived?: (last: EntryId) => void
-  readonly snapshotInstalled?: (last: EntryId) => void
-  readonly failed?: (error: SandboxError) => void
 }

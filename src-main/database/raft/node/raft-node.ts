@@ -1,5 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
-import { noProbe, type RequestTrace } from '#database/tracing/trace-probe'
+import type { RequestTrace } from '#database/tracing/trace-probe'
 import { text } from '#locales/database/text'
 import { RaftError, type MessageRefusal } from '../core/errors'
 import type { EntryId } from '../core/model/entry'
@@ -28,7 +28,7 @@ import {
 import { RaftLoop } from './raft-loop'
 import { resolveSettings, type NodeContext, type RaftNodeOptions } from './raft-node-options'
 import { toRaftNodeStatus, type Lifecycle, type RaftNodeStatus } from './raft-node-status'
-import { ReplicationTracer } from './replication-tracer'
+import { ReplicaProbe } from './replica-probe'
 import { SnapshotStore } from './snapshot/snapshot-store'
 import type { AppliedState } from './state-machine'
 
@@ -55,11 +55,12 @@ export class RaftNode<Result> {
     this.#context = {
       ...options,
       settings: resolveSettings(options.settings),
-      tracer: options.tracer ?? new ReplicationTracer(noProbe, regionId, transport.nodeId, env.clock),
+      probe: new ReplicaProbe(transport.nodeId, env.clock, options),
       inbox: new Inbox(() => this.#loop.run()),
       tickSoon: () => ticks.wake(this),
       fail: (thrown) => this.fail(thrown),
     }
+    this.#context.probe.report({ kind: 'started', applied: appliedState })
     this.#parts = createNodeParts(this.#context, snapshotStore, appliedState)
     this.#core = this.#parts.core
     this.#loop = new RaftLoop(this.#context, this.#parts)
@@ -83,7 +84,6 @@ export class RaftNode<Result> {
       const mayOweLease = (options.settings?.mayOweLease ?? true) && !isNewFounder
       const appliedState = await recoverNode({ ...options, snapshots })
       log.releaseUpTo(appliedState.last.index)
-      options.observer?.started?.(appliedState)
       const settings = { ...options.settings, mayOweLease }
       return new RaftNode({ ...options, settings }, snapshots, appliedState)
     } catch (error) {
@@ -175,14 +175,13 @@ export class RaftNode<Result> {
   /** Handles a message from another member. Never throws. */
   receive(from: NodeId, message: PeerMessage): void {
     if (this.#lifecycle !== 'running') return
-    const { tracer, observer, catchUpTicks } = this.#context
+    const { probe, catchUpTicks } = this.#context
     this.#parts.outbox.contacts.recordReceived(from)
-    observer?.received?.(from, message)
     if (message.kind !== 'raft') {
       if (message.kind !== 'heartbeats') this.#parts.snapshots.receive(from, message)
-    } else if (message.traceMarks === undefined && !tracer.isOn) this.#deliverToCore(from, message.message)
+    } else if (message.traceMarks === undefined && !probe.isOn) this.#deliverToCore(from, message.message)
     else {
-      tracer.receive(from, message, () => {
+      probe.receive(from, message, () => {
         // A breakpoint may have delayed the message.
         catchUpTicks?.()
         this.#deliverToCore(from, message.message)
@@ -334,7 +333,7 @@ export class RaftNode<Result> {
 
   /** Traces the snapshots for new members and the end of joint configurations from now on; undefined ends that. */
   traceMembership(trace: RequestTrace | undefined): void {
-    this.#context.tracer.membershipTrace = trace
+    this.#context.probe.membershipTrace = trace
   }
 
   /** Starts an election without waiting for the election timeout, unless this member must stay out of elections. */
@@ -424,18 +423,18 @@ export class RaftNode<Result> {
     this.#closePromise = this.#close().catch((_consequence: unknown) => {
       // The original failure is reported.
     })
-    this.#context.observer?.failed?.(error)
+    this.#context.probe.report({ kind: 'failed', error })
     this.#context.onFailure(error)
   }
 
   async #close(): Promise<void> {
-    const { inbox, tracer, log } = this.#context
+    const { inbox, probe, log } = this.#context
     const { core, requests, outbox, applyQueue, snapshots, catchUpReader } = this.#parts
     inbox.close()
     requests.end(nodeStopped(this.leader))
     outbox.stop(core)
     // Paused stages would block the shutdown.
-    tracer.end()
+    probe.end()
     catchUpReader.clear()
     await Promise.all([snapshots.stop(), applyQueue.stop()])
     await log.close()

@@ -77,7 +77,7 @@ export class SimulatedCoordinators {
       directory: '/',
       timing: { tickMs: 100, electionTimeoutMs: 1_000, heartbeatMs: 200 },
       ...(this.raftSettings !== undefined && { settings: this.raftSettings }),
-      // The coordinator's own observer handles it.
+      // The coordinator's own listener handles it.
       onFailure: () => undefined,
       onWarning: (_regionId, error) => {
         this.warnings.push(error)

@@ -189,7 +189,9 @@ describe('a failed node', () => {
     const moments: string[] = []
     const group = await TestGroup.start([1], {
       wrapLog: (log) => new RefusingLog(log),
-      observer: () => ({ roleChanged: ({ role }) => moments.push(role), failed: () => moments.push('failed') }),
+      onEvent: ({ kind }) => {
+        moments.push(kind)
+      },
     })
     await group.until(() => group.member(1).node.hasFailed, 'it fails')
     await group.clock.settle()

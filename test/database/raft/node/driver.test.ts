@@ -67,7 +67,9 @@ describe('a node that hears from a second leader of its term', () => {
 describe('proposals of a node', () => {
   test('proposals that arrive during a sync are appended together afterwards', async () => {
     const updates: LogUpdate[] = []
-    const group = await TestGroup.start([1], { observer: () => ({ appended: (update) => updates.push(update) }) })
+    const group = await TestGroup.start([1], {
+      onEvent: (event) => event.kind === 'changed' && event.save?.needsSync && updates.push(event.save),
+    })
     const { node, machine } = await group.leader()
     await group.put('first', '0')
     updates.length = 0
@@ -90,7 +92,7 @@ describe('proposals of a node', () => {
     const updates: LogUpdate[] = []
     const group = await TestGroup.start([1], {
       settings: { maxBatchEntries: 40, maxBatchBytes: 1_000 },
-      observer: () => ({ appended: (update) => updates.push(update) }),
+      onEvent: (event) => event.kind === 'changed' && event.save?.needsSync && updates.push(event.save),
     })
     const { node } = await group.leader()
     await group.put('first', '0')
@@ -182,22 +184,24 @@ describe('the life of an entry', () => {
     expect(leader.node.status().savedIndex).toBe(index)
   })
 
-  test('the observer is called for each step of an entry', async () => {
+  test('a leader reports a new entry before it sends it, and again when it has applied it', async () => {
     const moments: string[] = []
-    const group = await TestGroup.start([1], {
-      observer: () => ({
-        proposed: ({ index }, count) => moments.push(`proposed ${index} x${count}`),
-        appended: ({ entries = [] }) => moments.push(...entries.map(({ index }) => `appended ${index}`)),
-        written: (index) => moments.push(`written ${index}`),
-        durable: (index) => moments.push(`durable ${index}`),
-        committed: (index) => moments.push(`committed ${index}`),
-        applied: (entries) => moments.push(...entries.map(({ index }) => `applied ${index}`)),
-      }),
+    const group = await TestGroup.start([1, 2], {
+      onEvent: (event, id) => {
+        if (event.kind === 'applied' || (event.kind === 'changed' && event.save?.entries.length === 1))
+          moments.push(`${id} ${event.kind}`)
+      },
     })
     await group.put('a', '1')
+    await group.converge()
+    const { id } = await group.leader()
+    group.network.trace = ({ kind, from, message }) => {
+      if (kind !== 'sent' || message.kind !== 'raft' || message.message.type !== 'AppendEntries') return
+      if (message.message.entries.length > 0) moments.push(`${from} sent`)
+    }
     moments.length = 0
     await group.put('b', '2')
-    expect(moments).toEqual(['proposed 4 x1', 'appended 4', 'written 4', 'durable 4', 'committed 4', 'applied 4'])
+    expect(moments.slice(0, 4)).toEqual([`${id} changed`, `${id} sent`, `${3 - id} changed`, `${id} applied`])
   })
 
   test('no promise is sent before it is durable', async () => {

@@ -34,11 +34,9 @@ test('a late vote from before a disk loss elects no leader that lacks entries co
   const group = await TestGroup.start([1, 2, 3, 4, 5], {
     // No member campaigns by itself.
     settings: { electionTicks: 300, checkQuorum: false, preVote: false },
-    observer: (id) => ({
-      roleChanged: ({ role }) => {
-        if (role === 'leader') whenLeading(id)
-      },
-    }),
+    onEvent: (event, id) => {
+      if (event.kind === 'role-changed' && event.role === 'leader') whenLeading(id)
+    },
   })
   const ids = [1, 2, 3, 4, 5] as const
   const [first, next, voter, rival, lost] = ids

@@ -5,10 +5,9 @@ import { NO_MEMBERS } from '#database/raft/core/model/membership'
 import { GroupSnapshots } from '#database/raft/node/group-snapshots'
 import { Inbox } from '#database/raft/node/inbox'
 import { resolveSettings } from '#database/raft/node/raft-node-options'
-import { ReplicationTracer } from '#database/raft/node/replication-tracer'
+import { ReplicaProbe } from '#database/raft/node/replica-probe'
 import { toCoreSnapshot, transferIdOf } from '#database/raft/node/snapshot/snapshot-file'
 import { SnapshotStore } from '#database/raft/node/snapshot/snapshot-store'
-import { noProbe } from '#database/tracing/trace-probe'
 import { MemoryRaftLogStore } from '../log/support/memory-raft-log-store'
 import { sampleInstallSnapshot } from '../support/sample-messages'
 
@@ -44,7 +43,7 @@ test('a snapshot being installed is not replaced by the next one', async () => {
         log: new MemoryRaftLogStore(),
         stateMachine: {},
         inbox: new Inbox(() => undefined),
-        tracer: new ReplicationTracer(noProbe, 1, 1, clock),
+        probe: new ReplicaProbe(1, clock, { regionId: 1 }),
         onWarning: () => undefined,
         fail: () => undefined,
       },

@@ -5,8 +5,7 @@ import type { HardState, SaveRequest } from '#database/raft/core/model/storage'
 import type { LogUpdate, RaftLogStore } from '#database/raft/log/raft-log-store'
 import { Inbox } from '#database/raft/node/inbox'
 import { LogWriter } from '#database/raft/node/log-writer'
-import { ReplicationTracer } from '#database/raft/node/replication-tracer'
-import { noProbe } from '#database/tracing/trace-probe'
+import { ReplicaProbe } from '#database/raft/node/replica-probe'
 
 /** A writer on a fake log with only a hard state. The test completes its syncs and installations. */
 function writerOverFakeLog() {
@@ -25,12 +24,12 @@ function writerOverFakeLog() {
     throw thrown
   }
   const { clock } = simulatedEnv({ seed: 1 })
-  const tracer = new ReplicationTracer(noProbe, 80001, 1, clock)
+  const probe = new ReplicaProbe(1, clock, { regionId: 80001 })
   const inbox: Inbox = new Inbox(() => {
     for (const completion of inbox.take()) if (completion.kind === 'saved') answered.push(completion.request)
   })
   const install = () => new Promise<void>((resolve) => installs.push(resolve))
-  const writer = new LogWriter({ log: log as unknown as RaftLogStore, inbox, tracer, fail }, install)
+  const writer = new LogWriter({ log: log as unknown as RaftLogStore, inbox, probe, fail }, install)
   const settled = async () => {
     for (let turn = 0; turn < 20; turn += 1) await Promise.resolve()
   }

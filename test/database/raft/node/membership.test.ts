@@ -25,11 +25,9 @@ describe('membership changes of a node', () => {
   test('a new learner gets a snapshot, because the log does not name the founding members', async () => {
     const installed: number[] = []
     const group = await TestGroup.start([1, 2, 3], {
-      observer: (id) => ({
-        snapshotInstalled: () => {
-          installed.push(id)
-        },
-      }),
+      onEvent: ({ kind }, id) => {
+        if (kind === 'snapshot-installed') installed.push(id)
+      },
     })
     for (let index = 0; index < 10; index += 1) await group.put(String(index), 'v')
     const learner = await group.join(4)
@@ -67,11 +65,9 @@ describe('membership changes of a node', () => {
   test('a change of several members enters a joint configuration and leaves it automatically', async () => {
     const seen: Membership[] = []
     const group = await TestGroup.start([1, 2, 3], {
-      observer: (id) => ({
-        membershipChanged: (membership) => {
-          if (id === 1) seen.push(membership)
-        },
-      }),
+      onEvent: (event, id) => {
+        if (event.kind === 'membership-changed' && id === 1) seen.push(event.membership)
+      },
     })
     await group.put('k', 'v')
     await group.join(4)

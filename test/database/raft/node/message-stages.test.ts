@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest'
 import { simulatedEnv } from '#base/env/simulated'
-import { ReplicationTracer } from '#database/raft/node/replication-tracer'
+import { ReplicaProbe } from '#database/raft/node/replica-probe'
 import type { RaftPeerMessage } from '#database/raft/transport/peer-message'
 import type { MessageAction } from '#database/tracing/breakpoint'
 import { noProbe, type StageOutcome } from '#database/tracing/trace-probe'
@@ -17,11 +17,11 @@ function heldMessage() {
   })
   const outcomes: StageOutcome[] = []
   const leave = (outcome?: () => StageOutcome) => outcomes.push(outcome?.() ?? {})
-  const probe = { ...noProbe, isOn: true, wantsMessage: () => true, enterMessage: () => ({ resumed, leave }) }
-  const tracer = new ReplicationTracer(probe, 7, 1, clock)
+  const traceProbe = { ...noProbe, isOn: true, wantsMessage: () => true, enterMessage: () => ({ resumed, leave }) }
+  const probe = new ReplicaProbe(1, clock, { regionId: 7, traceProbe })
   const passed = { sent: 0, delivered: 0 }
-  tracer.send(message, () => (passed.sent += 1))
-  tracer.receive(2, message, () => (passed.delivered += 1))
+  probe.send(message, () => (passed.sent += 1))
+  probe.receive(2, message, () => (passed.delivered += 1))
   return { clock, outcomes, passed, decide }
 }
 

@@ -75,16 +75,25 @@ describe('many groups on three stores', () => {
     expect(stores.flatMap(({ failures }) => failures)).toEqual([])
   })
 
+  test('reports the events of a node from its start to its removal', async () => {
+    const { stores } = newStores()
+    const { manager } = stores[0]!
+    const events: string[] = []
+    manager.onEvent(({ regionId, event: { kind } }) => {
+      if (kind !== 'changed') events.push(`${kind}, ${manager.find(regionId) === undefined ? 'unlisted' : 'listed'}`)
+    })
+    await openGroup(stores, 7)
+    await manager.remove(7, { deleteFiles: true })
+    expect(events).toEqual(['started, unlisted', 'opened, listed', 'closed, unlisted', 'removed, unlisted'])
+  })
+
   test('a listener that throws harms neither the leader nor its write', async () => {
     const { simulation, stores } = newStores()
     const nodes = await openGroup(stores, 7)
     const broken = () => {
       throw new Error('broken listener')
     }
-    for (const { manager } of stores) {
-      manager.onEvent(broken)
-      manager.onChange(broken)
-    }
+    for (const { manager } of stores) manager.onEvent(broken)
     await simulation.clock.runUntil(() => nodes.some(({ isLeader }) => isLeader), { timeMs: 30_000 })
     const answer = nodes.find(({ isLeader }) => isLeader)!.propose(put)
     await simulation.clock.advance(1_000)

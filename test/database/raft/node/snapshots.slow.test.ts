@@ -78,7 +78,9 @@ describe('saving snapshots', () => {
     const saved: number[] = []
     const group = await TestGroup.start([1], {
       settings: { snapshotLogGap: 10, keepLogEntries: 0 },
-      observer: () => ({ snapshotSaved: ({ index }) => saved.push(index) }),
+      onEvent: (event) => {
+        if (event.kind === 'snapshot-saved') saved.push(event.last.index)
+      },
     })
     for (let index = 0; index < 35; index += 1) await group.put('k', String(index))
     await group.clock.settle()
@@ -379,11 +381,9 @@ describe('a member that lacks removed entries', () => {
     let victim = 0
     const group = await TestGroup.start([1, 2, 3], {
       settings: { keepLogEntries: 0 },
-      observer: (id) => ({
-        snapshotReceived: () => {
-          if (id === victim) group.kill(id)
-        },
-      }),
+      onEvent: ({ kind }, id) => {
+        if (kind === 'snapshot-received' && id === victim) group.kill(id)
+      },
     })
     await group.put('first', VALUE)
     await group.converge()

@@ -226,7 +226,9 @@ export class SimulatedMember {
       lostBeforeTerm,
       ...(seams.core !== undefined && { createCore: seams.core }),
       settings: mix.settings,
-      observer: watch.observer(this.id, () => !run.isOver),
+      onEvent: (event) => {
+        if (!run.isOver) watch.nodeReported(this.id, event)
+      },
       onFailure: (error) => {
         this.#failed(run, error)
       },

@@ -52,7 +52,7 @@ class ReplicaWatch {
   readonly #node: WatchedNode
   readonly #regionId: number
   readonly #send: SendMoments
-  readonly #unsubscribes: ReadonlyArray<() => void>
+  readonly #unsubscribe: () => void
   readonly #sendQueue = new SerialQueue()
   #unsentMoments: Moment[] = []
   #timer: Timer | undefined
@@ -63,23 +63,18 @@ class ReplicaWatch {
     this.#node = node
     this.#regionId = regionId
     this.#send = send
-    const { raftManager } = node
-    const sendSoon = (changedRegionId: number) => {
-      if (changedRegionId === regionId && this.#timer === undefined) this.#sendAfter(STATE_INTERVAL_MS)
-    }
-    this.#unsubscribes = [
-      raftManager.onEvent((noticed) => {
-        if (noticed.regionId !== regionId) return
-        this.#sendEvent({ ...this.#momentOf(noticed.status), event: JSON.stringify(noticed.event, storeIdReplacer) })
-      }),
-      raftManager.onChange(sendSoon),
-    ]
+    this.#unsubscribe = node.raftManager.onEvent(({ regionId: changedRegionId, event }) => {
+      if (changedRegionId !== regionId) return
+      if (event.kind === 'raft')
+        this.#sendEvent({ ...this.#momentOf(event.status), event: JSON.stringify(event.event, storeIdReplacer) })
+      else if (this.#timer === undefined) this.#sendAfter(STATE_INTERVAL_MS)
+    })
     this.#sendAfter(0)
   }
 
   end(): void {
     this.#timer?.cancel()
-    for (const unsubscribe of this.#unsubscribes) unsubscribe()
+    this.#unsubscribe()
   }
 
   #sendEvent(moment: Moment): void {

@@ -10,7 +10,7 @@ import type { NodeId } from '#database/raft/core/model/node-id'
 import type { RaftLogStore } from '#database/raft/log/raft-log-store'
 import { unpackHeartbeats } from '#database/raft/node/heartbeat-batcher'
 import { GROUP_START } from '#database/raft/node/node-recovery'
-import type { RaftNodeObserver, RaftNodeOptions, RaftSettings } from '#database/raft/node/raft-node-options'
+import type { RaftNodeOptions, RaftSettings } from '#database/raft/node/raft-node-options'
 import type { StateMachine } from '#database/raft/node/state-machine'
 import type { PeerMessage, PeerMessageHandler } from '#database/raft/transport/peer-message'
 import type { TextValue } from '#locales/text'
@@ -147,9 +147,7 @@ export class ClusterMonitor {
         new FaultInjectingTransport(inner, { ...control, receivers: this.#receivers, onSent, onReceived }),
       group: (options) => {
         delayApplying(options.stateMachine, control)
-        const instrumentedOptions = this.#instrumentReplica(nodeId, options, isCurrent)
-        const { createCore, observer } = invariantHooks.group(instrumentedOptions)
-        return { ...instrumentedOptions, createCore, observer: chainObservers(observer, instrumentedOptions.observer) }
+        return invariantHooks.group(this.#instrumentReplica(nodeId, options, isCurrent))
       },
       opened: (node) => {
         // A store with a damaged log opens a second time without having ended.
@@ -275,7 +273,10 @@ export class ClusterMonitor {
       ...options,
       log,
       settings,
-      observer: chainObservers(monitor.observer(memberId, isCurrent), options.observer),
+      onEvent: (event) => {
+        if (isCurrent()) monitor.nodeReported(memberId, event)
+        options.onEvent?.(event)
+      },
     }
   }
 
@@ -348,22 +349,4 @@ function describeResult(result: unknown): string {
     if (value instanceof Uint8Array) return bytesToHex(value)
     return typeof value === 'bigint' ? String(value) : value
   })
-}
-
-/** Combines two observers into one that calls the first before the second. */
-function chainObservers<Result>(
-  first: RaftNodeObserver,
-  second: RaftNodeObserver<Result> | undefined,
-): RaftNodeObserver<Result> {
-  const combinedObserver: RaftNodeObserver<Result> = { ...second }
-  for (const [name, report] of Object.entries(first) as Array<[keyof RaftNodeObserver, (...values: never[]) => void]>) {
-    const secondCallback = second?.[name] as ((...values: never[]) => void) | undefined
-    Object.assign(combinedObserver, {
-      [name]: (...values: never[]) => {
-        report(...values)
-        secondCallback?.(...values)
-      },
-    })
-  }
-  return combinedObserver
 }

@@ -4,7 +4,7 @@ import { MetaStateMachine } from '#database/coordinator/meta/meta-state-machine'
 import { RegionStateMachine } from '#database/engine/raft-kv/region-state-machine'
 import { memberIdOf } from '#database/model/member-id'
 import type { NodeId } from '#database/raft/core/model/node-id'
-import type { RaftNodeObserver, RaftNodeOptions } from '#database/raft/node/raft-node-options'
+import type { InstrumentGroup } from '#database/raft/node/raft-node-manager'
 import { StoreNode } from '#database/store/store-node'
 import { AtomicCommitChecker } from './atomic-commit-checker'
 import { CoordinatorInvariants } from './coordinator-invariants'
@@ -27,10 +27,7 @@ export interface MonitoredNode {
 export interface InvariantHooks {
   /** Instruments a node that has opened. Call it before anything else changes the node. */
   opened(node: OpenNode): void
-  /** Instruments a Raft group, and returns the options to add to its own. */
-  group<Result>(
-    options: RaftNodeOptions<Result>,
-  ): Required<Pick<RaftNodeOptions<Result>, 'createCore'>> & { readonly observer: RaftNodeObserver }
+  readonly group: InstrumentGroup
 }
 
 /** Checks the `internalInvariants`. It only observes: it never waits, draws a random number or sends a message. */
@@ -81,14 +78,14 @@ export class InvariantMonitor {
         const leaseChecker = this.#leaseCheckers.get(regionId) ?? new LeaseChecker(regionId, this.#report)
         this.#leaseCheckers.set(regionId, leaseChecker)
         return {
+          ...options,
           createCore: (config) => leaseChecker.createCore(config, clock, isCurrent),
-          observer: {
-            roleChanged: ({ role }, term) => {
-              if (role === 'leader' && isCurrent()) leaseChecker.elected(memberIdOf(nodeId, incarnation), term)
-            },
-            applied: () => {
-              if (machine instanceof MetaStateMachine) coordinators.checkApplied(nodeId, machine)
-            },
+          onEvent: (event) => {
+            if (event.kind === 'role-changed' && event.role === 'leader' && isCurrent())
+              leaseChecker.elected(memberIdOf(nodeId, incarnation), event.term)
+            if (event.kind === 'applied' && machine instanceof MetaStateMachine)
+              coordinators.checkApplied(nodeId, machine)
+            options.onEvent?.(event)
           },
         }
       },

@@ -13,7 +13,8 @@ import type { NodeId } from '#database/raft/core/model/node-id'
 import type { RaftLogStore } from '#database/raft/log/raft-log-store'
 import type { ProposalResult } from '#database/raft/node/outcome'
 import { RaftNode } from '#database/raft/node/raft-node'
-import type { RaftNodeObserver, RaftSettings } from '#database/raft/node/raft-node-options'
+import type { RaftNodeEvent } from '#database/raft/node/raft-node-event'
+import type { RaftSettings } from '#database/raft/node/raft-node-options'
 import type { StateMachine } from '#database/raft/node/state-machine'
 import { TickSchedule } from '#database/raft/node/ticks'
 import { SingleLog, type SingleLogOptions } from '#test/database/raft/log/support/single-log'
@@ -43,7 +44,7 @@ export interface TestGroupOptions {
   readonly flushEveryEntries?: number
   /** Whether nodes may call `persist()` of their state machines. */
   readonly flushOnRequest?: boolean
-  readonly observer?: (id: NodeId) => RaftNodeObserver<KeyValueResult>
+  readonly onEvent?: (event: RaftNodeEvent, id: NodeId) => void
   /** Wraps a dependency before the node gets it. */
   readonly wrapClock?: (clock: Clock, id: NodeId) => Clock
   readonly wrapLog?: (log: RaftLogStore, id: NodeId) => RaftLogStore
@@ -130,7 +131,7 @@ export class TestGroup {
       flushEveryEntries = 1,
       flushOnRequest = false,
       settings,
-      observer,
+      onEvent,
       wrapClock,
       wrapLog,
       wrapStateMachine,
@@ -164,7 +165,7 @@ export class TestGroup {
         lostBeforeTerm === undefined && { initialMembers: members(...this.#founders) }),
       lostBeforeTerm,
       settings: { electionTicks: 10, heartbeatTicks: 1, ...settings },
-      ...(observer !== undefined && { observer: observer(id) }),
+      onEvent: (event) => onEvent?.(event, id),
       onFailure: (error) => failures.push(error),
       onWarning: (error) => warnings.push(error),
     })

@@ -5,7 +5,14 @@ import type { MessageAction, MessageFate } from '#database/tracing/breakpoint'
 import type { OperationName, StageName } from '#database/tracing/common/stages'
 import { commandDatum, describeEntry, entryData, bytesDatum } from '#database/tracing/stage-data'
 import type { StageDatum } from '#database/tracing/stage-event'
-import type { TraceProbe, OpenStage, RequestTrace, StageDescription, StageOutcome } from '#database/tracing/trace-probe'
+import {
+  noProbe,
+  type TraceProbe,
+  type OpenStage,
+  type RequestTrace,
+  type StageDescription,
+  type StageOutcome,
+} from '#database/tracing/trace-probe'
 import type { TracedEntry } from '#database/tracing/traced-entries'
 import { text } from '#locales/database/text'
 import type { Entry } from '../core/model/entry'
@@ -14,6 +21,7 @@ import type { NodeId } from '../core/model/node-id'
 import type { EntryLocation, LogReader } from '../log/raft-log-store'
 import type { TracedEntryMark, RaftPeerMessage } from '../transport/peer-message'
 import { OrderedLinks } from './ordered-links'
+import type { RaftNodeListener } from './raft-node-event'
 
 /** Reads the bytes of a log record, or returns undefined if it no longer exists. */
 export type ReadRecord = (location: EntryLocation) => Promise<Uint8Array | undefined>
@@ -40,13 +48,27 @@ const fateByAction: Readonly<Record<MessageAction['kind'], MessageFate | undefin
   drop: 'dropped',
 }
 
-/** Traces the replication of one group. Check {@link isOn} first: it is almost always false. */
-export class ReplicationTracer {
-  readonly #probe: TraceProbe
+export interface ReplicaProbeOptions {
+  readonly regionId: number
+  /**
+   * Receives the node's events. Owners track the leadership here, so an error stops the node. To only watch a node, use
+   * `RaftNodeManager.onEvent`.
+   */
+  readonly onEvent?: RaftNodeListener | undefined
+  /** Records and pauses the stages of traced requests. By default, nothing is traced. */
+  readonly traceProbe?: TraceProbe | undefined
+  readonly readRecord?: ReadRecord
+}
+
+/** The one object through which the parts of a Raft node report events and stages. A traced request can pause at a stage. */
+export class ReplicaProbe {
+  /** Reports an event to the node's owner. */
+  readonly report: RaftNodeListener
+  readonly #traceProbe: TraceProbe
   readonly #regionId: number
   readonly #nodeId: NodeId
   readonly #clock: Clock
-  readonly #readRecord: ReadRecord
+  readonly #readRecord: ReadRecord | undefined
   /** The index up to which acknowledgements have already been traced. */
   #acknowledgedIndex = 0
   #messageCount = 0
@@ -56,14 +78,9 @@ export class ReplicationTracer {
   /** The trace of the membership change in flight, if any. */
   membershipTrace: RequestTrace | undefined
 
-  constructor(
-    probe: TraceProbe,
-    regionId: number,
-    nodeId: NodeId,
-    clock: Clock,
-    readRecord: ReadRecord = () => Promise.resolve(undefined),
-  ) {
-    this.#probe = probe
+  constructor(nodeId: NodeId, clock: Clock, { regionId, onEvent, traceProbe, readRecord }: ReplicaProbeOptions) {
+    this.report = onEvent ?? (() => undefined)
+    this.#traceProbe = traceProbe ?? noProbe
     this.#clock = clock
     this.#regionId = regionId
     this.#nodeId = nodeId
@@ -71,7 +88,7 @@ export class ReplicationTracer {
   }
 
   get isOn(): boolean {
-    return this.#probe.isOn
+    return this.#traceProbe.isOn
   }
 
   /**
@@ -85,7 +102,7 @@ export class ReplicationTracer {
   #enterReceive(from: NodeId, { message, traceMarks, messageId }: RaftPeerMessage): OpenStage | undefined {
     if (traceMarks === undefined) return this.#enterUntracedMessage('raft.receive', message, from)
     const entries = traceMarks.map((mark) => this.#toEntry(mark))
-    this.#probe.follow(entries)
+    this.#traceProbe.follow(entries)
     // A truncated log acknowledges the same indexes again.
     this.#acknowledgedIndex = Math.min(this.#acknowledgedIndex, (entries[0]?.index ?? 0) - 1)
     const describe = () => ({
@@ -156,17 +173,17 @@ export class ReplicationTracer {
     const { type, term } = message
     const regionId = this.#regionId
     if (type === 'AppendEntries' && message.entries.length > 0) {
-      return this.#probe.entries(regionId, message.prevLogIndex + 1, message.prevLogIndex + message.entries.length)
+      return this.#traceProbe.entries(regionId, message.prevLogIndex + 1, message.prevLogIndex + message.entries.length)
     }
     if (type === 'TimeoutNow') {
       // A transfer of leadership ends with the first entry of the next term.
-      return this.#probe.entries(regionId, 0, Infinity).filter((entry) => entry.term === term + 1)
+      return this.#traceProbe.entries(regionId, 0, Infinity).filter((entry) => entry.term === term + 1)
     }
     if (type !== 'InstallSnapshot' || this.membershipTrace === undefined) return []
     const { snapshot } = message
     // A snapshot is traced through its last entry.
     this.membershipTrace.linkEntry({ regionId, index: snapshot.index, term: snapshot.term })
-    return this.#probe.entries(regionId, snapshot.index, snapshot.index)
+    return this.#traceProbe.entries(regionId, snapshot.index, snapshot.index)
   }
 
   /** Enters the stage `raft.ack` if the message is the first to acknowledge a traced entry. */
@@ -181,9 +198,9 @@ export class ReplicationTracer {
   /** Enters a stage for a message without traced entries, if a debugger wants to see its type. */
   #enterUntracedMessage(stage: 'raft.send' | 'raft.receive', message: Message, peer: NodeId): OpenStage | undefined {
     const { type } = message
-    if (!this.#probe.isOn || !this.#probe.wantsMessage(type)) return undefined
+    if (!this.#traceProbe.isOn || !this.#traceProbe.wantsMessage(type)) return undefined
     const describe = () => describeMessage(message, peer, text('causes.raft.message', { type, peer }))
-    return this.#probe.enterMessage(this.#regionId, stage, describe)
+    return this.#traceProbe.enterMessage(this.#regionId, stage, describe)
   }
 
   /** Returns the trace of some consecutive entries, or undefined if none of them is traced. */
@@ -194,15 +211,15 @@ export class ReplicationTracer {
 
   /** Returns the trace of the entries from `firstIndex` through `lastIndex`, or undefined if none of them is traced. */
   #entriesWithin(firstIndex: number, lastIndex: number): EntriesTrace | undefined {
-    if (!this.#probe.isOn) return undefined
-    const tracedEntries = this.#probe.entries(this.#regionId, firstIndex, lastIndex)
+    if (!this.#traceProbe.isOn) return undefined
+    const tracedEntries = this.#traceProbe.entries(this.#regionId, firstIndex, lastIndex)
     if (tracedEntries.length === 0) return undefined
     return { enter: (stage, describe) => this.#enterForEntries(tracedEntries, stage, describe) }
   }
 
   /** Notes new entries of the log, which may replace traced ones. */
   traceAppend(entries: readonly Entry[]): void {
-    if (this.isOn) for (const { index, term } of entries) this.#probe.appended(this.#regionId, index, term)
+    if (this.isOn) for (const { index, term } of entries) this.#traceProbe.appended(this.#regionId, index, term)
     // The core adds the entry that leaves a joint configuration by itself. It belongs to the change of members.
     const trace = this.membershipTrace
     if (trace === undefined) return
@@ -244,18 +261,18 @@ export class ReplicationTracer {
   async readRecord(index: number, log: LogReader): Promise<readonly StageDatum[]> {
     const isDurable = index >= log.firstIndex && index <= log.savedIndex
     const location = isDurable ? log.place(index) : undefined
-    const bytes = location === undefined ? undefined : await this.#readRecord(location)
+    const bytes = location === undefined ? undefined : await this.#readRecord?.(location)
     return location === undefined || bytes === undefined ? [] : [recordDatum(location, bytes)]
   }
 
   /** Ends the tracing of this group, and drops the messages that wait for a paused one. */
   end(): void {
     this.#links.clear()
-    this.#probe.endRegion(this.#regionId)
+    this.#traceProbe.endRegion(this.#regionId)
   }
 
   applied(index: number): void {
-    this.#probe.applied(this.#regionId, index)
+    this.#traceProbe.applied(this.#regionId, index)
   }
 
   #enterForEntries(
@@ -263,7 +280,7 @@ export class ReplicationTracer {
     stage: StageName,
     describe: (entry: TracedEntry) => StageDescription,
   ): OpenEntryStages {
-    const stages = traced.map((entry) => this.#probe.enterEntry(entry, stage, () => describe(entry)))
+    const stages = traced.map((entry) => this.#traceProbe.enterEntry(entry, stage, () => describe(entry)))
     return {
       resumed: strictestAction(stages),
       leave: (outcome) => {
