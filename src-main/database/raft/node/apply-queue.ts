@@ -168,7 +168,7 @@ export class ApplyQueue<Result> {
     if (results.length !== entries.length) throw wrongResultCount(entries.length, results.length)
     if (inbox.isClosed) return
     applyStage?.leave()
-    if (probe.isOn) probe.applied(lastEntry.index)
+    probe.applied(lastEntry.index)
     this.#lastApplied = { index: lastEntry.index, term: lastEntry.term }
     // Notify the core first: it must know that a membership change is applied before the owner proposes the next one.
     inbox.put({ kind: 'applied', request })

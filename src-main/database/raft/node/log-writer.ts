@@ -1,12 +1,15 @@
-import { enterStage, stage } from '#database/tracing/stage'
+import { enterStage } from '#database/tracing/stage'
 import type { Snapshot } from '../core/model/snapshot'
 import type { SaveRequest } from '../core/model/storage'
 import { recordBytes } from '../log/log-record'
 import type { LogUpdate } from '../log/raft-log-store'
 import type { NodeContext } from './raft-node-options'
-import type { EntriesTrace } from './replica-probe'
+import type { OpenEntryStages } from './replica-probe'
 
 type WriterContext = Pick<NodeContext<never>, 'log' | 'inbox' | 'probe' | 'fail'>
+
+/** The stages of a traced request that end with its sync. */
+type SyncStages = Readonly<Record<'recordStage' | 'syncStage', OpenEntryStages | undefined>>
 
 /** Writes the core's save requests to the log. Once they are durable, it reports them to the inbox, in order. */
 export class LogWriter {
@@ -35,24 +38,29 @@ export class LogWriter {
     if (this.#queuedRequests.length === 1) void this.#writeQueued()
   }
 
-  /** Appends the waiting requests in order. It never rejects: an error stops the node. */
+  /** Appends the waiting requests in order, and waits only at a breakpoint. It never rejects: an error stops the node. */
   async #writeQueued(): Promise<void> {
     const { probe, inbox, fail } = this.#context
+    let appendStage: OpenEntryStages | undefined
     try {
-      for (
-        let request = this.#queuedRequests[0];
-        request !== undefined && !inbox.isClosed;
-        request = this.#queuedRequests[0]
-      ) {
-        const trace = probe.entriesOf(request.entries)
-        if (trace !== undefined) await this.#writeTraced(request, trace)
-        else {
-          this.#append(request)
-          void this.#syncAndRespond(request)
-        }
+      for (let request = this.#queuedRequests[0]; request !== undefined; request = this.#queuedRequests[0]) {
+        const { entries } = request
+        const trace = probe.entriesOf(entries)
+        appendStage = trace && enterStage(trace, 'log.append', { entries })
+        if (appendStage?.resumed !== undefined) await appendStage.resumed
+        const recordStage = trace && enterStage(trace, 'log.record', { entries, recordBytes })
+        if (recordStage?.resumed !== undefined) await recordStage.resumed
+        this.#append(request)
+        appendStage?.leave()
+        if (inbox.isClosed) return
+        const syncStage = trace && enterStage(trace, 'log.sync', {})
+        if (syncStage?.resumed !== undefined) await syncStage.resumed
+        // The next request does not wait for this sync, so that it can share it.
+        this.#syncAndRespond(request, { recordStage, syncStage })
         this.#queuedRequests.shift()
       }
     } catch (error) {
+      appendStage?.leave(() => ({ error }))
       fail(error)
     }
   }
@@ -65,19 +73,27 @@ export class LogWriter {
     log.append(update) // @stage log.append
   }
 
-  /** Starts a sync if the request needs one, and returns it. Its error stops the node, so the caller need not handle it. */
-  #syncAndRespond(request: SaveRequest): Promise<void> | undefined {
-    if (!request.needsSync || this.#context.inbox.isClosed) return undefined
-    const syncPromise = this.#sync()
-    this.#lastResponse = this.#respond(request, syncPromise, this.#lastResponse)
-    return syncPromise
+  /** Starts a sync if the request needs one. Its error stops the node. */
+  #syncAndRespond(request: SaveRequest, stages: SyncStages): void {
+    if (!request.needsSync || this.#context.inbox.isClosed) return
+    this.#lastResponse = this.#respond(request, this.#sync(stages), this.#lastResponse)
   }
 
   /** Makes the log durable. This is where a put waits for the disk, on the leader and on each follower. */
-  async #sync(): Promise<void> {
+  async #sync({ recordStage, syncStage }: SyncStages): Promise<void> {
+    const { log, probe } = this.#context
     this.#syncsInFlight += 1
-    await this.#context.log.sync() // @stage log.sync
+    try {
+      await log.sync() // @stage log.sync
+    } catch (error) {
+      syncStage?.leave(() => ({ error }))
+      recordStage?.leave(() => ({ error }))
+      throw error
+    }
     this.#syncsInFlight -= 1
+    syncStage?.leave()
+    // Only a saved record can be read.
+    recordStage?.leave(async ({ index }) => ({ after: await probe.readRecord(index, log) }))
   }
 
   /** Reports a request to the inbox once it is synced and all earlier ones are reported. Never rejects. */
@@ -92,31 +108,5 @@ export class LogWriter {
     } catch (error) {
       fail(error)
     }
-  }
-
-  /** Appends and syncs as traced stages. Resolves when the sync has started, so that the next request can share it. */
-  async #writeTraced(request: SaveRequest, trace: EntriesTrace): Promise<void> {
-    const { log, probe } = this.#context
-    const { entries } = request
-    const recordStage = await stage(trace, 'log.append', { entries }, async () => {
-      const enteredStage = enterStage(trace, 'log.record', { entries, recordBytes })
-      if (enteredStage.resumed !== undefined) await enteredStage.resumed
-      this.#append(request)
-      return enteredStage
-    })
-    if (this.#context.inbox.isClosed) return
-    const syncStage = enterStage(trace, 'log.sync', {})
-    if (syncStage.resumed !== undefined) await syncStage.resumed
-    this.#syncAndRespond(request)?.then(
-      () => {
-        syncStage.leave()
-        // Only a saved record can be read.
-        recordStage.leave(async ({ index }) => ({ after: await probe.readRecord(index, log) }))
-      },
-      (error: unknown) => {
-        syncStage.leave(() => ({ error }))
-        recordStage.leave(() => ({ error }))
-      },
-    )
   }
 }

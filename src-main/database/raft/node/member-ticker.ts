@@ -101,7 +101,7 @@ export class MemberTicker<Result> {
 
   #tick(tickNumber: number): void {
     const { core, outbox, snapshots, dataLoss } = this.#parts
-    const { inbox, campaigns, fail } = this.#context
+    const { inbox, probe, heartbeats, campaigns, fail } = this.#context
     if (inbox.isClosed) return
     outbox.contacts.tick()
     // While a member waits for its turn to campaign, its election timeout does not advance.
@@ -109,7 +109,8 @@ export class MemberTicker<Result> {
     try {
       // Only leaders hold leases.
       const nowMs = core.isLeader ? this.leaseTimeMs() : 0
-      const tick = { number: tickNumber, nowMs, mayQuiesce: outbox.combinesHeartbeats }
+      // Quiescent groups rely on the batches of heartbeats, and would show a debugger none.
+      const tick = { number: tickNumber, nowMs, mayQuiesce: heartbeats !== undefined && !probe.isOn }
       // A member that lost its data gets no ticks, because they would make it campaign.
       if (!dataLoss.isActive && core.tick(tick)) inbox.runSoon()
       snapshots.tick()

@@ -6,6 +6,8 @@ type PassMessage = () => Promise<void> | undefined
 /** The limit for one link. Further messages are dropped, as on a congested link, and Raft sends them again. */
 const MAX_WAITING_MESSAGES = 1024
 
+const linkKeyOf = ({ from, to, term }: Message) => `${from} ${to} ${term}`
+
 /**
  * Keeps entries and their acknowledgements in order while a debugger pauses one of them, as a connection does.
  *
@@ -17,14 +19,14 @@ export class OrderedLinks {
   readonly #queuesByLink = new Map<string, PassMessage[]>()
 
   /** Calls `pass` at once, or after the earlier messages of the same link have passed. */
-  enqueue({ type, from, to, term }: Message, pass: PassMessage): void {
-    if (type !== 'AppendEntries' && type !== 'AppendEntriesReply') {
+  enqueue(message: Message, pass: PassMessage): void {
+    if (message.type !== 'AppendEntries' && message.type !== 'AppendEntriesReply') {
       void pass()
       return
     }
-    const linkKey = [from, to, term].join(' ')
-    const queue = this.#queuesByLink.get(linkKey)
-    if (queue === undefined) this.#drain(linkKey, [pass])
+    // Every write passes here, so the key is built only while a message is paused.
+    const queue = this.#queuesByLink.size === 0 ? undefined : this.#queuesByLink.get(linkKeyOf(message))
+    if (queue === undefined) this.#drain(message, [pass])
     else if (queue.length < MAX_WAITING_MESSAGES) queue.push(pass)
   }
 
@@ -33,14 +35,14 @@ export class OrderedLinks {
     for (const queue of this.#queuesByLink.values()) queue.length = 0
   }
 
-  #drain(linkKey: string, queue: PassMessage[]): void {
+  #drain(first: Message, queue: PassMessage[]): void {
     for (let pass = queue.shift(); pass !== undefined; pass = queue.shift()) {
       const resumePromise = pass()
       if (resumePromise === undefined) continue
-      this.#queuesByLink.set(linkKey, queue)
-      void resumePromise.then(() => this.#drain(linkKey, queue))
+      this.#queuesByLink.set(linkKeyOf(first), queue)
+      void resumePromise.then(() => this.#drain(first, queue))
       return
     }
-    this.#queuesByLink.delete(linkKey)
+    if (this.#queuesByLink.size > 0) this.#queuesByLink.delete(linkKeyOf(first))
   }
 }

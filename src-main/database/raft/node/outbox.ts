@@ -3,7 +3,7 @@ import { nodeOfMember } from '#database/model/member-id'
 import type { AppendEntries, Message } from '../core/model/message'
 import type { NodeId } from '../core/model/node-id'
 import type { RaftCore } from '../core/raft-core'
-import type { PeerMessage } from '../transport/peer-message'
+import type { PeerMessage, RaftPeerMessage } from '../transport/peer-message'
 import type { NodeContext } from './raft-node-options'
 import { PeerContacts } from './raft-node-status'
 
@@ -22,23 +22,20 @@ export class Outbox {
     this.#delayedCommits = new DelayedCommits(context.env.clock, this.#sendNow)
   }
 
-  /** Whether heartbeats travel with those of other groups. They do not if a debugger must see them. */
-  get combinesHeartbeats(): boolean {
-    const { probe, heartbeats } = this.#context
-    return heartbeats !== undefined && !probe.isOn
-  }
-
   /** Sends a message of the core. It may delay one that carries only a commit index: see {@link DelayedCommits}. */
   sendRaft(message: Message): void {
-    const { probe, regionId, heartbeats, env } = this.#context
+    const { probe, regionId } = this.#context
     if (message.type === 'Heartbeat' && message.mayQuiesce) this.#possiblyQuiescentMembers.add(message.to)
-    if (probe.isOn || (message.type === 'InstallSnapshot' && probe.membershipTrace !== undefined)) {
-      probe.send({ kind: 'raft', regionId, message }, (tracedMessage) => {
-        this.send(message.to, tracedMessage)
-      })
-    } else if (this.combinesHeartbeats && heartbeats?.tryAdd(regionId, message) === true) {
-      this.contacts.recordSent(message.to, env.clock.wallTimeMs())
-    } else if (!this.#delayedCommits.tryDelay(message)) this.#sendNow(message)
+    probe.send({ kind: 'raft', regionId, message }, this.#dispatch)
+  }
+
+  /** Sends a message that has passed the probe. A heartbeat that was paused there has missed its batch, and travels alone. */
+  readonly #dispatch = (outgoing: RaftPeerMessage): void => {
+    const { probe, heartbeats, env } = this.#context
+    const { regionId, message } = outgoing
+    if (heartbeats?.tryAdd(regionId, message) === true) this.contacts.recordSent(message.to, env.clock.wallTimeMs())
+    // A pause would stop the timer of a delayed commit index, and the followers would not reach their next stage.
+    else if (probe.mayPause || !this.#delayedCommits.tryDelay(message)) this.send(message.to, outgoing)
   }
 
   /** Sends a message to a member at once, unless the node has stopped. */

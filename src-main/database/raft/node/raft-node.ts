@@ -177,16 +177,13 @@ export class RaftNode<Result> {
     if (this.#lifecycle !== 'running') return
     const { probe, catchUpTicks } = this.#context
     this.#parts.outbox.contacts.recordReceived(from)
-    if (message.kind !== 'raft') {
-      if (message.kind !== 'heartbeats') this.#parts.snapshots.receive(from, message)
-    } else if (message.traceMarks === undefined && !probe.isOn) this.#deliverToCore(from, message.message)
-    else {
+    if (message.kind === 'raft') {
       probe.receive(from, message, () => {
         // A breakpoint may have delayed the message.
         catchUpTicks?.()
         this.#deliverToCore(from, message.message)
       })
-    }
+    } else if (message.kind !== 'heartbeats') this.#parts.snapshots.receive(from, message)
   }
 
   /** Returns when this leader committed a recent entry; undefined if that is unknown. */

@@ -91,6 +91,11 @@ export class ReplicaProbe {
     return this.#traceProbe.isOn
   }
 
+  /** Whether a request may pause on this node or another one, which can freeze this node's clock. */
+  get mayPause(): boolean {
+    return this.isOn || this.#traceProbe.isStepping
+  }
+
   /**
    * Traces an incoming message and delivers it. A breakpoint can delay, drop or repeat it, which Raft tolerates, so
    * `deliver` may run later, never or twice.

@@ -6,9 +6,10 @@ import type { LogUpdate, RaftLogStore } from '#database/raft/log/raft-log-store'
 import { Inbox } from '#database/raft/node/inbox'
 import { LogWriter } from '#database/raft/node/log-writer'
 import { ReplicaProbe } from '#database/raft/node/replica-probe'
+import { noProbe } from '#database/tracing/trace-probe'
 
 /** A writer on a fake log with only a hard state. The test completes its syncs and installations. */
-function writerOverFakeLog() {
+function writerOverFakeLog(traceProbe = noProbe) {
   const syncs: Array<() => void> = []
   const installs: Array<() => void> = []
   const answered: SaveRequest[] = []
@@ -24,7 +25,7 @@ function writerOverFakeLog() {
     throw thrown
   }
   const { clock } = simulatedEnv({ seed: 1 })
-  const probe = new ReplicaProbe(1, clock, { regionId: 80001 })
+  const probe = new ReplicaProbe(1, clock, { regionId: 80001, traceProbe })
   const inbox: Inbox = new Inbox(() => {
     for (const completion of inbox.take()) if (completion.kind === 'saved') answered.push(completion.request)
   })
@@ -70,6 +71,13 @@ describe('LogWriter', () => {
     syncs[0]?.()
     await settled()
     expect(answered).toEqual([first, second])
+  })
+
+  it('begins to sync a traced entry at once, like any other, if no breakpoint pauses it', () => {
+    const entry = { regionId: 80001, index: 1, term: 1, traceId: 'a', operation: 'KvPut', key: undefined } as const
+    const { writer, syncs } = writerOverFakeLog({ ...noProbe, isOn: true, entries: () => [entry] })
+    writer.save(request({ entries: ENTRIES }))
+    expect(syncs).toHaveLength(1)
   })
 
   it('installs a snapshot after the sync, and only then answers this request and later ones', async () => {

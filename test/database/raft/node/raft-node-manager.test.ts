@@ -3,6 +3,8 @@ import { simulatedEnv, type Simulation } from '#base/env/simulated'
 import type { SandboxError } from '#base/errors/sandbox-error'
 import type { RaftNode } from '#database/raft/node/raft-node'
 import { RaftNodeManager, STORE_TIMING, type RaftNodeManagerOptions } from '#database/raft/node/raft-node-manager'
+import type { MessageAction } from '#database/tracing/breakpoint'
+import { noProbe, type TraceProbe } from '#database/tracing/trace-probe'
 import {
   encodeCommand,
   KeyValueStateMachine,
@@ -100,6 +102,49 @@ describe('many groups on three stores', () => {
     expect(await answer).toMatchObject({ kind: 'applied' })
     expect(stores[0]?.failures[0]).toMatchObject([7, { message: expect.stringContaining('broken listener') as string }])
   })
+
+  test('combines heartbeats while it traces them, except for one that a breakpoint pauses', async () => {
+    const pauses: Array<Promise<MessageAction>> = []
+    const probe: TraceProbe = {
+      ...noProbe,
+      isOn: true,
+      wantsMessage: (type) => type === 'Heartbeat',
+      enterMessage: (_regionId, stage) => ({
+        resumed: stage === 'raft.send' ? pauses.pop() : undefined,
+        leave: () => undefined,
+      }),
+    }
+    const { simulation, network, stores } = newStores({ probe })
+    await openGroup(stores, 7)
+    await simulation.clock.advance(5_000)
+    const sentAlone: string[] = []
+    network.trace = ({ kind, message }) => {
+      if (kind === 'sent' && message.kind === 'raft') sentAlone.push(message.message.type)
+    }
+    pauses.push(simulation.clock.sleep(550).then(() => ({ kind: 'deliver' })))
+    await simulation.clock.advance(500)
+    expect(sentAlone).toEqual([])
+    await simulation.clock.advance(500)
+    expect(sentAlone).toEqual(['Heartbeat', 'HeartbeatReply'])
+  })
+
+  test.each(['isOn', 'isStepping'])(
+    'sends a commit index without a timer, which a pause would stop (%s)',
+    async (state) => {
+      const { simulation, network, stores } = newStores({ probe: { ...noProbe, [state]: true } })
+      const nodes = await openGroup(stores, 7)
+      await simulation.clock.advance(5_000)
+      const leader = nodes.find(({ isLeader }) => isLeader)!
+      let sentCommit = 0
+      network.trace = ({ kind, message }) => {
+        if (kind === 'sent' && message.kind === 'raft' && message.message.type === 'AppendEntries')
+          sentCommit = message.message.leaderCommit
+      }
+      const sentAtAnswer = leader.propose(put).then(() => sentCommit)
+      await simulation.clock.advance(1_000)
+      expect(await sentAtAnswer).toBe(leader.applied.index)
+    },
+  )
 
   test('leaders of all groups send their heartbeats at the same ticks', async () => {
     const timing = { tickMs: 100, electionTimeoutMs: 1_000, heartbeatMs: 300 }
