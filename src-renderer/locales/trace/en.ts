@@ -52,7 +52,7 @@ export const en = {
   stages: {
     about:
       'Each row is one stage of a request on one node, below the stage that caused it. Its bar shows when it ran. Select a row to see why it happens, its data and its code.',
-    filter: 'Filter 1 stage | Filter {count} stages',
+    filter: 'Filter stages',
     noMatch: 'No stage matches the filter.',
     legend: 'Filled: the answer waited for it · pauses are left out',
     withoutPauses: 'One step can have several stages · pauses are left out',

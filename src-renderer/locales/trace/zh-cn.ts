@@ -51,7 +51,7 @@ export const zhCN: Texts<typeof en> = {
   stages: {
     about:
       '每一行是请求在一个节点上的一个阶段，位于引起它的阶段之下。横条表示它工作的时间。选中一行，可以查看原因、数据和代码。',
-    filter: '筛选 {count} 个阶段',
+    filter: '筛选阶段',
     noMatch: '没有符合筛选条件的阶段。',
     legend: '实心：应答需等待此阶段 · 不含暂停时间',
     withoutPauses: '一步可以包含多个阶段 · 不含暂停时间',

@@ -113,11 +113,14 @@ function beginRequest({ detail: clicks }: MouseEvent): void {
         t('live.finish')
       }}</ActionButton>
     </template>
-    <template v-else-if="!lesson.onLive" #default>
-      <ActionButton v-if="lastVote" large @click="live.show(lastVote.id)">{{ t('live.watchVote') }}</ActionButton>
-      <ActionButton v-else-if="hasVectors" large @click="emit('search')">{{ t('indexState.search') }}</ActionButton>
-      <ActionButton v-else large @click="emit('own')">{{ t('tracing.own.title') }}</ActionButton>
-      <ActionButton large primary @click="emit('write')">{{ t('learn.write') }}</ActionButton>
+    <template v-else #default>
+      <StepButtons v-if="live.canGoBack" can-go-back :can-go-on="false" without-next @back="live.move(-1)" />
+      <template v-if="!lesson.onLive">
+        <ActionButton v-if="lastVote" large @click="live.show(lastVote.id)">{{ t('live.watchVote') }}</ActionButton>
+        <ActionButton v-else-if="hasVectors" large @click="emit('search')">{{ t('indexState.search') }}</ActionButton>
+        <ActionButton v-else large @click="emit('own')">{{ t('tracing.own.title') }}</ActionButton>
+        <ActionButton large primary @click="emit('write')">{{ t('learn.write') }}</ActionButton>
+      </template>
     </template>
   </StepHeader>
 </template>

@@ -4,7 +4,7 @@
 import { createReusableTemplate, useMediaQuery } from '@vueuse/core'
 import { computed, defineAsyncComponent, onActivated, onDeactivated, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useRoute, useRouter } from 'vue-router'
+import { RouterLink, useRoute, useRouter } from 'vue-router'
 import { isChangeOperation } from '#database/tracing/common/change-steps'
 import { shownPhasesOf } from '#database/tracing/common/request-phases'
 import { isRead } from '#database/tracing/common/request-steps'
@@ -43,7 +43,6 @@ import LessonRanges from './LessonRanges.vue'
 import { liveViews, useLiveView, type ExplanationTab } from './live-view'
 import LiveHeader from './LiveHeader.vue'
 import LiveTools from './LiveTools.vue'
-import MomentBar from './MomentBar.vue'
 import OwnRequestDialog from './own-request/OwnRequestDialog.vue'
 import PausedTime from './PausedTime.vue'
 import RequestAside from './RequestAside.vue'
@@ -305,7 +304,13 @@ provideCommands([
     <EmptyState v-if="isEmpty" :title="t('live.noTable')" :text="t('live.noTableText')">
       <ActionButton primary @click="rowActions.write">{{ t('learn.write') }}</ActionButton>
     </EmptyState>
-    <div v-else class="live" :class="{ 'in-lesson': lesson.onLive && live.isNow }" @keydown.esc="returnToNow">
+    <div
+      v-else
+      class="live"
+      :data-moment="live.shown?.id"
+      :class="{ 'in-lesson': lesson.onLive && live.isNow }"
+      @keydown.esc="returnToNow"
+    >
       <p v-if="region.goneRegionId.value && !job.view.value && !ranges" class="gone quiet" role="status">
         {{ t('live.regionGone', { region: String(region.goneRegionId.value), shown: region.name.value }) }}
       </p>
@@ -383,7 +388,12 @@ provideCommands([
         </template>
         <Tools />
       </LiveDiagram>
-      <MomentBar v-show="!showsCode" :text="headline.text.value" />
+      <RouterLink
+        v-if="live.regionId && !live.shown?.lesson && !showsCode"
+        class="history small medium accent"
+        :to="`/regions/${live.regionId}?view=history`"
+        >{{ t('live.seeHistory') }}</RouterLink
+      >
       <p v-if="shortExplanation" class="why quiet">{{ shortExplanation }}</p>
     </div>
     <OwnRequestDialog :tile="region.tile.value" :is-empty="region.isEmpty.value" @sent="rowActions.show" />
@@ -425,7 +435,7 @@ provideCommands([
   display: flex;
   flex-direction: column;
   container-type: inline-size;
-  min-height: max(100%, 602px);
+  min-height: max(100%, 576px);
   padding: 0 26px 14px 24px;
 }
 
@@ -447,6 +457,12 @@ provideCommands([
   padding: 7px 12px;
   border-radius: 8px;
   background: var(--color-hover);
+}
+
+.history {
+  align-self: end;
+  margin-top: 6px;
+  line-height: 24px;
 }
 
 .why {

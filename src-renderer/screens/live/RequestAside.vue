@@ -69,9 +69,6 @@ const engineNodes = computed(() => [
       </p>
     </template>
     <CodeTab v-else-if="stage" :stage />
-    <RouterLink v-if="view !== 'stages'" class="all" :to="{ query: { ...$route.query, view: 'stages' } }">{{
-      t('live.allStages', { count: request.stages.length }, request.stages.length)
-    }}</RouterLink>
   </div>
 </template>
 
@@ -88,9 +85,5 @@ const engineNodes = computed(() => [
 a {
   color: var(--color-accent);
   font-weight: 550;
-}
-
-.all {
-  margin-top: auto;
 }
 </style>

@@ -1,7 +1,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { isChangeOperation } from '#database/tracing/common/change-steps'
-import { stopCountOf, stopNumberOf } from '#database/tracing/common/inside-stops'
 import { stepPositionOf } from '#database/tracing/common/request-phases'
 import { hasLostLeader, isRead } from '#database/tracing/common/request-steps'
 import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
@@ -178,25 +177,13 @@ export function useLiveHeadline(region: LiveRegion) {
     return region.hasRaft.value && text.value !== '' && leaderIdIn(live.shown) === undefined
   })
 
-  /** Returns the request's name and step number. Lessons and a single store's view skip steps, so they get no number. */
+  /** Returns the request's name and step number, which is the same in all views. Lessons skip steps, and get no number. */
   function describeStepPosition(moment: Moment, request: RequestMoment): string {
-    const { summary, keeping = 'replicated', inside, step, stages, pausedIds } = request
+    const { summary, keeping = 'replicated', step, stages } = request
     const name = requestText(request)
-    const replicaCount = region.storeIds.value.length
-    if (step === undefined || moment.lesson !== undefined || inside?.isFollowing === false) return name
-    if (inside === undefined) {
-      const counted = stepPositionOf(step, summary.operation, keeping, replicaCount)
-      return counted === undefined || hasLostLeader(stages) ? name : t('live.aboutStep', { request: name, ...counted })
-    }
-    const number = stopNumberOf(stages, pausedIds)
-    const count = stopCountOf(summary.operation, keeping, replicaCount) ?? 0
-    const hasFault =
-      runningIn(moment).length < replicaCount ||
-      moment.cutLinks.length > 0 ||
-      stages.some(({ error, fate }) => error ?? fate)
-    return hasFault || number > count
-      ? t('live.aboutOpenStep', { request: name, number })
-      : t('live.aboutStep', { request: name, number, count })
+    if (step === undefined || moment.lesson !== undefined || hasLostLeader(stages)) return name
+    const position = stepPositionOf(step, summary.operation, keeping, region.storeIds.value.length)
+    return position === undefined ? name : t('live.aboutStep', { request: name, ...position })
   }
 
   /**

@@ -28,8 +28,6 @@ export interface InsideStop {
   readonly part: number
   /** Whether the stop is one stage on the shown store. Otherwise, it is the step of another node. */
   readonly isOneStage: boolean
-  /** Whether the view follows the request, and so stops on every store. */
-  readonly isFollowing: boolean
 }
 
 /** The progress of a traced request at one moment. */
@@ -106,7 +104,6 @@ export function requestMoment(
         stageId: firstPause.stageId,
         part: partOf(next.step, firstPause, previousMoment),
         isOneStage: isOnShownStore(firstPause, insideStops),
-        isFollowing: insideStops.storeId === undefined,
       },
     stage: next === undefined ? stages.at(-1) : stageById.get(firstPause?.stageId ?? ''),
     pausedIds: pausedOperations.map((pause) => pause.stageId),

@@ -21,8 +21,8 @@ const whyOfTableSteps = `
 export const onlyExplain = idsOf({
   'live.view': 'cluster inside stages',
   live: `
-    explanation you stage noTableText back readIt openInData next finish toNow moments clickMark vote
-    aboutOpenStep watchVote write read delete seeHistory tryIt splitHint slowMotion tools noData leftOut`,
+    explanation you stage noTableText back readIt openInData next finish toNow
+    watchVote write read delete seeHistory tryIt splitHint slowMotion tools noData leftOut`,
   'live.votePhase': 'silence ask vote lead',
   'live.phase': `
     check replicate apply read answer read-rows lock commit-rows unlock plan report

@@ -112,29 +112,22 @@ export function takeFirstSteps({ thePage, theLiveScreen }: Journey): void {
     await page.getByText('Cluster', { exact: true }).first().click()
   })
 
-  it('kills the leader, and lists that and the election', async (context) => {
+  it('kills the leader, and shows the next one', async (context) => {
     const live = await theLiveScreen(context)
     const killed = await live.killLeader()
     await live.page.getByRole('article').filter({ hasText: 'Killed' }).getByText(killed, { exact: true }).waitFor()
-    await live.events.getByText(`You killed ${killed}`).waitFor()
-    await live.events
-      .locator('div:last-child')
-      .getByText(/S\d was elected leader of term \d+/)
-      .waitFor()
     await live.headlineSays(/^S\d leads/)
     expect(await live.headline.innerText()).not.toContain(`${killed} leads`)
   })
 
   it('shows the votes of that election again', async (context) => {
     const live = await theLiveScreen(context)
-    const moments = live.page.getByRole('slider', { name: 'Moments' })
     const earlierHeadline = async () => {
-      // The report of a voter can arrive after that of the new leader, so the search begins again at the end.
-      await moments.press((await moments.getAttribute('aria-valuenow')) === '1' ? 'End' : 'ArrowLeft')
+      await live.page.getByRole('button', { name: 'Back', exact: true }).click()
       return await live.headline.innerText()
     }
     await expect.poll(earlierHeadline, { timeout: PATIENCE_MS }).toMatch(/^S\d votes for S\d/)
-    await moments.press('End')
+    await live.page.getByRole('button', { name: 'Return to now' }).click()
   })
 
   it('repairs everything', async (context) => {

@@ -5,7 +5,6 @@ export class LiveScreen {
   readonly page: Page
   /** One sentence that says what is happening. */
   readonly headline: Locator
-  readonly events: Locator
   /** A lesson, or the explanation of a step. */
   readonly aside: Locator
 
@@ -13,7 +12,6 @@ export class LiveScreen {
     this.page = page
     const screen = page.getByRole('region', { name: 'Live', exact: true })
     this.headline = screen.locator('h2').first()
-    this.events = screen.getByRole('slider', { name: 'Moments' })
     this.aside = screen.getByRole('complementary', { name: 'Explanation' })
   }
 

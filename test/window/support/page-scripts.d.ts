@@ -44,7 +44,7 @@ export function goToAddress(address: string): void
 export function focusOnBusyPage(element: unknown): void
 export function pretendLanguage(language: string): void
 export interface LiveFrame {
-  /** Of the mark that is chosen. */
+  /** The id of the shown moment. */
   readonly moment: string | undefined
   readonly isNewest: boolean
   readonly about: string

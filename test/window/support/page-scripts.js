@@ -232,11 +232,9 @@ export function followLive() {
   const read = () => {
     const live = document.querySelector('.live')
     if (live === null) return undefined
-    const marks = [...live.querySelectorAll('[data-moment]')]
-    const now = live.querySelector('[data-moment].now')
     return {
-      moment: now?.getAttribute('data-moment') ?? undefined,
-      isNewest: now === null || now === marks.at(-1),
+      moment: live.getAttribute('data-moment') ?? undefined,
+      isNewest: live.querySelector('.past') === null && document.querySelector('.live-frame span.slow') === null,
       about: text(live.querySelector('header p')),
       headline: text(live.querySelector('h2')),
       phase: text(live.querySelector('[aria-current=step]')),

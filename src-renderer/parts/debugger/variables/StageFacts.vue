@@ -17,7 +17,7 @@ import { formatStageMs, stageSpans } from '../stage-times'
 import TraceError from '../TraceError.vue'
 import { useBreakpointAt } from '../use-breakpoint'
 
-/** Shows why, where and when a stage ran, and offers a breakpoint at it. The slot takes a general explanation. */
+/** Shows why, where and when a stage ran, and offers a breakpoint at it. The slot replaces the stage's own explanation. */
 const { stage, request } = defineProps<{
   stage: StageEvent
   request: RequestMoment
@@ -52,10 +52,9 @@ const logEntryLink = computed(() => {
 <template>
   <section class="stage-facts stack">
     <h2 class="subheading">{{ title }}</h2>
-    <slot />
-    <p class="copyable breaks prose" :class="{ quiet: $slots['default'] }">
-      {{ translateText(t, nameNodes(stage.cause, nodeNameOf)) }}
-    </p>
+    <slot>
+      <p class="copyable breaks prose">{{ translateText(t, nameNodes(stage.cause, nodeNameOf)) }}</p>
+    </slot>
     <TraceError v-if="stage.error" :error="stage.error" />
     <dl v-if="!isBrief" class="stack">
       <dt>{{ t('live.fact.stage') }}</dt>

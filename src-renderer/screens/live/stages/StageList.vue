@@ -79,8 +79,8 @@ watch([shownId, list], () => list.value?.querySelector('[aria-selected=true]')?.
     <input
       v-model="filter"
       type="search"
-      :placeholder="t('tracing.stages.filter', { count: request.stages.length }, request.stages.length)"
-      :aria-label="t('tracing.stages.filter', { count: request.stages.length }, request.stages.length)"
+      :placeholder="t('tracing.stages.filter')"
+      :aria-label="t('tracing.stages.filter')"
     />
     <p class="small quiet">{{ t(hasCriticalPath ? 'tracing.stages.legend' : 'tracing.stages.withoutPauses') }}</p>
   </header>

@@ -56,7 +56,7 @@ const started: LiveClaim = ({ node }, truth) =>
   isIn(truth, node, 'starting', 'running') &&
   statesOf(truth, node).some((state) => ['killed', 'stopped', 'failed'].includes(state))
 
-/** Faults and repairs, in the headline and on the bar of moments. */
+/** Faults and repairs, in the headline. */
 export const faultClaims = ofLive({
   'history.node-killed.user': ({ node }, truth) => isIn(truth, node, 'killed') && byUser(truth, 'kill'),
   'history.node-killed.cluster': ({ node }, truth) =>

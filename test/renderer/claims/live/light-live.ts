@@ -1,14 +1,13 @@
-import { h, ref, type ComponentPublicInstance, type VNodeChild } from 'vue'
+import { h, type ComponentPublicInstance, type VNodeChild } from 'vue'
 import StoreCard from '#renderer/parts/diagram/StoreCard.vue'
 import ScreenFrame from '#renderer/parts/frame/ScreenFrame.vue'
 import AddStoreButton from '#renderer/parts/nodes/AddStoreButton.vue'
 import LessonRanges from '#renderer/screens/live/LessonRanges.vue'
-import MomentBar from '#renderer/screens/live/MomentBar.vue'
 import ContextMenu from '#renderer/ui/overlays/ContextMenu.vue'
 import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import type { Said } from '../claim'
-import { LightApp, nothing, stub } from '../light-app'
+import { LightApp, stub } from '../light-app'
 
 /** Vue's patch flag for a component that is drawn again only if a property has changed. */
 const FULL_PROPS = 16
@@ -26,8 +25,6 @@ const isLink = (type: unknown, key: unknown) => type === ContextMenu && /^\d+-\d
 /** Draws Live with all menus open. */
 export class LightLive {
   readonly light: LightApp
-  /** The bar of moments grows with each of them, so it is drawn only on request. */
-  readonly hasBar = ref(false)
   readonly #mounted = new Map<unknown, ComponentPublicInstance>()
   readonly #cards = new Map<unknown, { readonly json: string; readonly props: Said }>()
   #hasChanged = true
@@ -43,8 +40,7 @@ export class LightLive {
       ],
       replace: ([type, props, ...rest]) => {
         if (isLink(type, props?.key)) return [linkMenu, props, null, FULL_PROPS]
-        if (type === StoreCard) return [type, this.#sameIfEqual(props ?? {}), ...rest]
-        return type === MomentBar && !this.hasBar.value ? [nothing, props, ...rest] : undefined
+        return type === StoreCard ? [type, this.#sameIfEqual(props ?? {}), ...rest] : undefined
       },
     })
     const note = (instance: ComponentPublicInstance) => {

@@ -25,6 +25,8 @@ const notShown = [
     'ResolveLock',
   ].map((name) => `live.operation.Txn${name}`),
   ...['CreateRegion', 'DropRegion', 'VectorAdd', 'VectorDelete'].map((name) => `live.operation.${name}`),
+  // Only the job of another program lacks the name of its table.
+  ...['CreateTable', 'DropTable'].map((name) => `live.operation.${name}`),
   // A new leader of the coordinators, a store that refuses, and one that is suspended.
   ...['someLeader', 'progress.failed', 'suggest.resume'].map((name) => `jobPicture.${name}`),
   // Shown only if the other regions of a table pause after a step has ended, as on a busy machine.

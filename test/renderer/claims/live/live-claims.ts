@@ -11,7 +11,6 @@ import { insideClaims } from './inside-claims'
 import { jobPictureClaims } from './job-picture-claims'
 import type { Screen } from './live-page'
 import { LAG_MS, LiveTruth, MS } from './live-truth'
-import { barClaims } from './moment-bar'
 import type { ShownSentence } from './read-screen'
 import { requestClaims, transactionClaims } from './request-claims'
 import { stageClaims } from './stage-claims'
@@ -33,7 +32,6 @@ export const liveClaims: Claims = {
   ...jobPictureClaims,
   ...clientClaims,
   ...faultClaims,
-  ...barClaims,
 }
 
 const allClaims: Claims = { ...cardClaims, ...messageClaims, ...headlineClaims, ...liveClaims, ...insideClaims }

@@ -15,7 +15,6 @@ import { createTranslator } from '#test/support/translator'
 import type { LessonProgress } from '#tools/lessons/lesson'
 import { Sentences } from '../sentences'
 import { LightLive } from './light-live'
-import { readMomentBar } from './moment-bar'
 import type { ProgramProcess } from './program-process'
 import { isReported, readScreen, shownSpan, type LivePlace, type ShownSentence } from './read-screen'
 import type { PageCall, ProgramAnswer } from './simulated-program'
@@ -54,8 +53,6 @@ export class LivePage {
   readonly #calls: PageCall[] = []
   readonly #listeners = new Map<number, (answer: ProgramAnswer) => void>()
   readonly #screen = new LightLive(() => [h(LiveScreen), notice.value?.kind === 'reason' && notice.value.text])
-  /** By moment: the event at which the page has learned of it. */
-  readonly #learnedAt = new Map<number, number>()
   #isBusy = true
   #event = 0
 
@@ -169,21 +166,6 @@ export class LivePage {
     await this.#tick()
   }
 
-  /** Notes each text on the bar of moments as a screen of the time that it is about. Call it last. */
-  async lookAtBar(): Promise<void> {
-    this.#screen.hasBar.value = true
-    await flushPromises()
-    const { regionId = 0 } = this.live
-    for (const { sentence, momentId } of readMomentBar(
-      this.#screen.light.root.querySelector('.bar'),
-      this.#sentences,
-    )) {
-      const since = this.#learnedAt.get(momentId) ?? 0
-      const sentences = [{ sentence, place: { shownAt: this.#event, momentId } }]
-      this.screens.push({ since, until: since, past: undefined, regionId, sentences })
-    }
-  }
-
   async #tick(): Promise<void> {
     const maxMs = this.#isBusy ? TICK_MS.busy : TICK_MS.quiet
     const { event, answers } = await this.#program.call('pass', this.#calls.splice(0), maxMs)
@@ -198,8 +180,7 @@ export class LivePage {
     await flushPromises()
     const last = this.screens.at(-1)
     if (last !== undefined) last.until = this.#event
-    const { moments, regionId = 0 } = this.live
-    for (const { id } of moments) if (!this.#learnedAt.has(id)) this.#learnedAt.set(id, this.#event)
+    const { regionId = 0 } = this.live
     if (!this.#screen.takeChange()) return
     const { messages = [], ownIndex } = (this.#screen.propsOf(LiveDiagram) ?? {}) as StageProps
     this.screens.push({

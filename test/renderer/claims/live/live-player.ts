@@ -69,7 +69,6 @@ export class LivePlayer {
     try {
       await page.open(stores)
       const result = await use(page)
-      await page.lookAtBar()
       const truth = await this.#program.call('truth')
       const check = new LiveCheck()
       check.check(page.screens, truth, `"${name}" with ${stores} stores`)

@@ -236,7 +236,7 @@ export class ProgramWatch {
       pauses.map(({ stage, nodeId }) => ({ stage, nodeId })),
     )
     for (const { traceId, operation, durationMs, error, stageCount } of traces) {
-      const request = { traceId, operation, durationMs, stageCount, error: error?.code }
+      const request = { traceId, operation, durationMs, error: error?.code }
       if (traceId === lastId) this.#note(truth.request, request)
       else if (!truth.requests.has(traceId)) continue
       this.#note(historyIn(truth.requests, traceId), request)

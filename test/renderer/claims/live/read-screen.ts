@@ -33,8 +33,6 @@ export interface LivePlace extends Place {
   readonly isOutdated?: boolean
   /** Whether the text describes the code of a stage, which the request may have left. */
   readonly isAboutCode?: boolean
-  /** Of a text on the bar of moments. */
-  readonly momentId?: number
 }
 
 export interface ShownSentence {
@@ -122,8 +120,6 @@ export function readScreen(
   function read(element: Element, outer: LivePlace): void {
     // Lines and arrows have no texts.
     if (element.tagName.toLowerCase() === 'svg') return
-    // Marks and events are about other times than the shown one.
-    if (element.matches('.bar, .events')) return
     const hasPlace = PLACE_TAGS.has(element.tagName) || element.className.includes('message') || isNamed(element)
     const place = hasPlace ? { ...outer, ...placeOf(element) } : outer
     let text = element.getAttribute('aria-label') ?? element.getAttribute('title') ?? ''

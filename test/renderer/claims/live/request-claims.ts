@@ -241,10 +241,8 @@ export const requestClaims = ofLive({
     const isNamed = row === undefined || names.some((name) => isShortFor(request, name))
     const ofWrite = truth.voters.length === 1 ? 7 : 3 * truth.voters.length + 4
     const steps = !hasRaft(truth) ? 4 : String(request).startsWith('Read') ? 5 : ofWrite
-    const insideStore = String(request).startsWith('Read') ? 7 : hasRaft(truth) ? 7 * truth.voters.length + 8 : 9
-    return isNamed && (count === steps || count === insideStore) && Number(number) <= Number(count)
+    return isNamed && count === steps && Number(number) <= Number(count)
   },
-  'live.allStages': ({ count }, truth) => count === truth.request?.stageCount,
   'live.fact.entryText': ({ index, term }, truth) =>
     wasAppended(truth, index, term) ||
     // The leader may be killed before any log has the entry.

@@ -15,6 +15,8 @@ const scenesOfUser = {
   async 'a write and a read'(user: User) {
     await user.createTable()
     await user.put('ada', 'blue')
+    await user.stepTo('commit')
+    await user.selectStage()
     await user.stepTo()
     for (const row of ['ada', 'ben']) {
       await user.get(row)
@@ -96,6 +98,7 @@ const scenesOfUser = {
     expect(page.headline).toMatch(/commits an entry of its own term, and yours with it/)
     expect(page.texts('header').join()).not.toContain('of 13')
     expect(page.live.shown?.request?.phase).toBe('commit')
+    await user.selectStage()
     await user.stepTo()
     expect(page.headline).toMatch(/the next leader has committed your entry/)
   },

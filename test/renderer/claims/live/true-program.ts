@@ -35,7 +35,6 @@ export interface TrueRequest {
   /** Undefined until the client has its result. */
   readonly durationMs: number | undefined
   readonly error: string | undefined
-  readonly stageCount: number
 }
 
 /** Of a replica, from its store's own records. */

@@ -1,5 +1,6 @@
 import { numberedNodeId } from '#database/model/node-number'
 import type { OperationName } from '#database/tracing/common/stages'
+import { stageId } from '#database/tracing/common/trace-order'
 import { deleteRequest, getRequest, putRequest } from '#tools/stepping/common/composed-request'
 import type { LivePage } from './live-page'
 
@@ -105,6 +106,13 @@ export class User {
       await page.wait(LOOK_MS)
     }
     throw new Error(`The request does not end. Live says: ${page.headline}`)
+  }
+
+  /** Selects the stage of the shown step, so that Live explains that stage. */
+  async selectStage(): Promise<void> {
+    const { live, router } = this.page
+    const stage = live.shown?.request?.stage
+    await this.do(router.replace({ query: { ...router.currentRoute.value.query, stage: stage && stageId(stage) } }))
   }
 
   /** Until another store leads. Then it looks at each moment of the vote again. */

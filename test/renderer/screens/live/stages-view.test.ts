@@ -102,7 +102,9 @@ describe('Stages', () => {
   it('shows the stage of the moment, and why it happens', async () => {
     const screen = await open('', heldAt('raftNode.commit'))
     expect(variables(screen)).toContain('StageraftNode.commit')
-    expect(variables(screen)).toContain('The log takes the entry at index 10.')
+    expect(screen.findAll('.stage-facts p').map((paragraph) => paragraph.text())).toEqual([
+      'A majority of the stores has the entry on disk, so every later leader will have it, too.',
+    ])
     expect(screen.get('[aria-live=polite].unseen').text()).toBe(
       'S2 is paused at raftNode.commit. The log takes the entry at index 10. Until the next sync, a crash may lose it.',
     )
