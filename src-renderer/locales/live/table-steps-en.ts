@@ -47,6 +47,8 @@ export const tableSteps = {
     'count-deletion': '{node} counts the report from {store}: not enough yet',
     'count-majority': '{node} counts the report from {store}: the region is deleted',
     'count-late': '{node} learns that {store} has finished, too',
+    'repeat-create': '{stores} takes the same seven steps | {stores} take the same seven steps',
+    'repeat-drop': '{stores} deletes its replica in the same steps | {stores} delete their replicas in the same steps',
     'create-others': 'The stores create the other regions',
     'delete-others': 'The stores delete the other regions',
     'table-created': 'You get your answer: the table is ready',
@@ -169,6 +171,14 @@ export const tableSteps = {
     'count-late': {
       title: 'Did the deletion wait for this store?',
       text: 'No. The region already counted as deleted. The coordinator kept the command for this store pending, so that no rows are left behind.',
+    },
+    'repeat-create': {
+      title: 'Do the stores wait for each other?',
+      text: 'No. Without your pauses, they all work at the same time. They need each other only to elect a leader.',
+    },
+    'repeat-drop': {
+      title: 'Does the answer wait for every store?',
+      text: 'No. Without your pauses, the stores all work at the same time. You get your answer when more than half of them have reported, and the rest can finish later.',
     },
     'create-others': {
       title: 'What happens in the other regions?',

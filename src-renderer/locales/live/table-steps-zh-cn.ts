@@ -49,6 +49,8 @@ export const tableSteps: Texts<typeof en> = {
     'count-deletion': '{node} 计入 {store} 的上报：还不够',
     'count-majority': '{node} 计入 {store} 的上报：Region 已删除',
     'count-late': '{node} 得知 {store} 也完成了',
+    'repeat-create': '{stores} 执行同样的七步',
+    'repeat-drop': '{stores} 按同样的步骤删除副本',
     'create-others': '各 Store 创建其余的 Region',
     'delete-others': '各 Store 删除其余的 Region',
     'table-created': '你收到应答：表已可用',
@@ -171,6 +173,14 @@ export const tableSteps: Texts<typeof en> = {
     'count-late': {
       title: '删除时等待这个 Store 了吗？',
       text: '没有。Region 已经算作删除。Coordinator 一直保留着发给这个 Store 的命令，以免留下数据。',
+    },
+    'repeat-create': {
+      title: '各个 Store 会互相等待吗？',
+      text: '不会。如果你不暂停，它们会同时工作。只有选举 leader 时，它们才需要彼此。',
+    },
+    'repeat-drop': {
+      title: '应答要等所有 Store 吗？',
+      text: '不用。如果你不暂停，各个 Store 会同时工作。超过半数上报之后，你就会收到应答，其余的可以稍后完成。',
     },
     'create-others': {
       title: '其余的 Region 在做什么？',

@@ -101,7 +101,8 @@ export function useLiveMessages(names?: NodeNames) {
     }
   }
 
-  function stepText({ kind, nodeId, peerId = 0 }: RequestStep, request?: RequestMoment): string {
+  function stepText({ kind, nodeId, peerId = 0, storeIds }: RequestStep, request?: RequestMoment): string {
+    if (storeIds) return t(stepTextId(kind, request), { stores: listOf(storeIds.map(nameOf)) }, storeIds.length)
     // In a merge, the stage belongs to the target region, and only its cause names the source.
     const region = request?.stage?.cause.parameters['regionId'] ?? request?.stage?.regionId
     return t(stepTextId(kind, request), { node: nameOf(nodeId), store: nameOf(peerId), region })

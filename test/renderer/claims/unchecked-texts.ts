@@ -12,6 +12,7 @@ const whyOfTableSteps = `
     learn-ready.title check-drop.title set-deleting.title prepare-drop.title remove-peer.title close-peer.title
     set-deleted.title report-deleted.title count-deletion.title count-majority.title count-late.title
     create-others.title delete-others.title table-created.title table-deleted.title table-failed.title
+    repeat-create.title repeat-create.text repeat-drop.title repeat-drop.text
     ask-create.text ask-drop.text check-new-table.text find-table.text save-plan.text send-create.text
     send-drop.text check-create.text create-peer.text init-peer.text add-peer.text set-normal.text
     report-created.text check-drop.text set-deleting.text prepare-drop.text remove-peer.text close-peer.text

@@ -36,10 +36,10 @@ function look() {
   const next = nextStep(pauses, stages, { ...replicas, followedRegionId })
   const shown = stages.find((stage) => stageId(stage) === next?.paused[0]?.stageId)
   const pausedIds = pauses.map((pause) => pause.stageId)
-  const job = tableJobOf(stages, pausedIds, shown)
+  const job = tableJobOf(stages, pausedIds, shown, next?.step.storeIds)
   const region = job?.regions.find(({ regionId }) => regionId === followedRegionId) ?? job?.regions[0]
-  const name =
-    next && (next.step.storeStep === undefined ? next.step.kind : `${next.step.kind} on S${next.step.nodeId % 10}`)
+  const { kind, storeStep, nodeId = 0, storeIds = storeStep ? [nodeId] : [] } = next?.step ?? {}
+  const name = storeIds.length === 0 ? kind : `${kind} on ${storeIds.map((id) => `S${id % 10}`).join(' ')}`
   return { name, job, region, stages, state: summary.state }
 }
 const replicaOn = (storeId: number) => look().region?.replicas.find((replica) => replica.storeId === storeId)
@@ -76,7 +76,7 @@ const kill = (storeId: number) => cluster.run(cluster.host.killNode(storeId))
 const start = (storeId: number) => cluster.run(cluster.host.startNode(storeId))
 
 describe('creating a table step by step', () => {
-  it('takes the seven steps on one store after the other (statement 14)', async () => {
+  it('takes the seven steps on one store, and then on the others together (statement 14)', async () => {
     await create()
     expect(await stepTo()).toEqual([
       'ask-create',
@@ -85,8 +85,7 @@ describe('creating a table step by step', () => {
       'save-plan',
       'send-create',
       ...on('S1', createReplicaSteps),
-      ...on('S2', createReplicaSteps),
-      ...on('S3', createReplicaSteps),
+      'repeat-create on S2 S3',
       'learn-leader',
       'table-created',
     ])
@@ -106,9 +105,9 @@ describe('creating a table step by step', () => {
     await stepTo('set-normal on S1')
     expect(replicaOn(S1)).toMatchObject({ isSaved: true, recordEpoch: { before: 0, after: 1 } })
     expect(progressOn(S1)).toEqual(['done', 'done', 'done', 'done', 'done', 'now', 'ahead'])
-    await stepTo('check-create on S2')
+    await stepTo('repeat-create on S2 S3')
     expect(replicaOn(S1)).toMatchObject({ state: { before: 'NORMAL' }, recordEpoch: { before: 1, after: 1 } })
-    expect(progressOn(S3)).not.toContain('done')
+    expect([S2, S3].map((storeId) => progressOn(storeId)?.[0])).toEqual(['now', 'now'])
     await stepTo('learn-leader')
     expect(look().region?.state).toEqual({ before: 'REGION_NEW', after: 'REGION_NORMAL' })
   })
@@ -118,7 +117,7 @@ describe('creating a table step by step', () => {
     await stepTo('send-create')
     followedRegionId = look().job?.regions[2]?.regionId
     const steps = await stepTo()
-    expect(steps.filter((name) => name.endsWith('S2'))).toEqual(on('S2', createReplicaSteps))
+    expect(steps.filter((name) => name.endsWith('S1'))).toEqual(on('S1', createReplicaSteps))
     expect(steps.filter((name) => name === 'learn-leader')).toHaveLength(1)
     expect(look().job?.regions.map(({ isDone }) => isDone)).toEqual([true, true, true])
   })
@@ -193,7 +192,7 @@ describe('creating a table step by step', () => {
 })
 
 describe('deleting a table step by step', () => {
-  it('takes the seven steps on each store, and counts each report at once (statement 16)', async () => {
+  it('shows the seven steps once, and answers at the second of three stores (statements 16 and 17)', async () => {
     await drop()
     expect(await stepTo('set-deleted on S1')).toEqual([
       'ask-drop',
@@ -203,14 +202,28 @@ describe('deleting a table step by step', () => {
       ...on('S1', dropReplicaSteps.slice(0, 5)),
     ])
     expect(replicaOn(S1)).toMatchObject({ state: { before: 'DELETING', after: 'DELETED' }, recordEpoch: { after: 3 } })
-    expect(await stepTo()).toEqual([
+    expect(await stepTo('repeat-drop on S3')).toEqual([
       ...on('S1', dropReplicaSteps.slice(5)),
       'count-deletion',
-      ...on('S2', dropReplicaSteps),
+      'repeat-drop on S2',
       'count-majority',
-      ...on('S3', dropReplicaSteps),
-      'count-late',
       'table-deleted',
+    ])
+    expect(look().job?.client).toBe('answered')
+    expect(replicaOn(S3)?.state.before).toBe('NORMAL')
+    expect(await stepTo()).toEqual(['repeat-drop on S3', 'count-late'])
+    expect(progressOn(S3)).toEqual(allDone)
+  })
+
+  it('shows the seven steps on the next store if the first one is killed', async () => {
+    await drop()
+    await stepTo('prepare-drop on S1')
+    await kill(S1)
+    expect(await stepTo('table-deleted')).toEqual([
+      ...on('S2', dropReplicaSteps),
+      'count-deletion',
+      'repeat-drop on S3',
+      'count-majority',
     ])
   })
 
@@ -236,6 +249,6 @@ describe('deleting a table step by step', () => {
     await drop({ partitions: 3 })
     const steps = await stepTo()
     expect(steps.filter((name) => name.startsWith('count'))).toEqual(['count-deletion', 'count-majority', 'count-late'])
-    expect(steps.at(-1)).toBe('table-deleted')
+    expect(steps.slice(-3)).toEqual(['table-deleted', 'repeat-drop on S3', 'count-late'])
   })
 })

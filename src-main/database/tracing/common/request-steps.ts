@@ -87,6 +87,8 @@ export interface RequestStep {
   readonly peerId?: number | undefined
   /** The position, from 1, among the seven steps that a store takes when a table is created or deleted. */
   readonly storeStep?: number | undefined
+  /** The stores that repeat those seven steps together. */
+  readonly storeIds?: readonly number[] | undefined
 }
 
 /** The roles of the replicas that serve a request. */

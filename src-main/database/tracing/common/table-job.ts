@@ -103,6 +103,8 @@ interface JobStages {
   /** The stages that are not paused. */
   readonly passed: readonly TableJobStage[]
   readonly now: TableJobStage | undefined
+  /** The paused stages of the stores that take the present step together. */
+  readonly alsoNow: readonly TableJobStage[]
 }
 
 /**
@@ -110,17 +112,26 @@ interface JobStages {
  *
  * @param pausedIds the ids of the stages that are paused, which have not taken effect
  * @param shown the stage of the present step, such as `RequestMoment.stage`; by default the first one that is paused
+ * @param storeIds the stores that take the present step together
  */
 export function tableJobOf(
   stages: readonly TableJobStage[],
   pausedIds: readonly string[],
   shown?: Pick<TableJobStage, 'nodeId' | 'sequence'>,
+  storeIds: readonly number[] = [],
 ): TableJobView | undefined {
   const kind = tableJobKindOf(stages)
   if (kind === undefined) return undefined
   const paused = stages.filter((stage) => pausedIds.includes(stageId(stage)))
   const currentStage = shown === undefined ? paused[0] : paused.find((stage) => stageId(stage) === stageId(shown))
-  const job = { kind, all: stages, passed: stages.filter((stage) => !paused.includes(stage)), now: currentStage }
+  const alsoNow = paused.filter(({ nodeId }) => storeIds.includes(nodeId))
+  const job = {
+    kind,
+    all: stages,
+    passed: stages.filter((stage) => !paused.includes(stage)),
+    now: currentStage,
+    alsoNow,
+  }
   const requestStage = stages.find(({ stage }) => stage === 'client.askCoordinator')
   const table = readTableDatum(requestStage?.before ?? [], 'table')
   const client = requestStage && clientStateOf(job, requestStage)
@@ -261,8 +272,8 @@ function asDeleted(replica: TableJobReplica): TableJobReplica {
 }
 
 /** Returns the progress of a stage. If the store was killed or stopped while it was paused there, the stage is still ahead. */
-function progressOf({ now }: JobStages, stage: TableJobStage): StepProgress {
-  if (stage === now) return 'now'
+function progressOf({ now, alsoNow }: JobStages, stage: TableJobStage): StepProgress {
+  if (stage === now || alsoNow.includes(stage)) return 'now'
   if (stage.error !== undefined) return stage.error.code === 'CANCELLED' ? 'ahead' : 'failed'
   return readTableDatum(stage.after, 'record') === undefined ? 'ahead' : 'done'
 }

@@ -77,7 +77,10 @@ const createPhasesWithoutRaft = [
 const dropPhases = ['check-table', 'save-plan', 'delete-replicas', 'answer'] as const
 export type TablePhase = (typeof createPhases | typeof createPhasesWithoutRaft | typeof dropPhases)[number]
 
-/** The steps of the client and the coordinator. Among the paused steps, the one with the lowest rank comes next. */
+/** The rank that all steps of stores share. One store shows its seven steps, and the others repeat them in one. */
+const STORE_RANK = 7
+
+/** The steps other than a store's seven. Among the paused steps, the one with the lowest rank comes next. */
 const jobSteps = {
   'ask-create': { phase: 'check-table', rank: 1 },
   'ask-drop': { phase: 'check-table', rank: 1 },
@@ -93,15 +96,15 @@ const jobSteps = {
   'count-deletion': { phase: 'delete-replicas', rank: 6 },
   'count-majority': { phase: 'delete-replicas', rank: 6 },
   'count-late': { phase: 'delete-replicas', rank: 6 },
+  // The answer does not wait for the remaining stores.
+  'table-deleted': { phase: 'answer', rank: 6.5 },
+  'repeat-create': { phase: 'create-replicas', rank: STORE_RANK },
+  'repeat-drop': { phase: 'delete-replicas', rank: STORE_RANK },
   'create-others': { phase: 'create-replicas', rank: 8 },
   'delete-others': { phase: 'delete-replicas', rank: 8 },
   'table-created': { phase: 'answer', rank: 9 },
-  'table-deleted': { phase: 'answer', rank: 9 },
   'table-failed': { phase: 'answer', rank: 9 },
 } as const satisfies Readonly<Record<string, { readonly phase: TablePhase; readonly rank: number }>>
-
-/** The rank that all steps of stores share. The stores come one after the other, each with its seven steps. */
-const STORE_RANK = 7
 
 /** The kind of a step of a table job. A store whose engine has no Raft ends with `report-ready`. */
 export type TableStepKind = keyof typeof jobSteps | ReplicaStepKind | 'report-ready'
@@ -118,11 +121,14 @@ export interface TableStep {
   readonly peerId?: number | undefined
   /** The position of the step among a store's seven, from 1. */
   readonly storeStep?: number | undefined
+  /** The stores that repeat the seven steps together. */
+  readonly storeIds?: readonly number[] | undefined
 }
 
 /** The part of a StageEvent that decides its step. */
 export interface TableStepStage extends StepStage {
   readonly peerId?: number | undefined
+  readonly heldMs?: number
   readonly before?: StageData
   readonly after?: StageData
 }
@@ -175,7 +181,37 @@ export function tableStepsOf<Paused extends StepStage>(
       stage === pause.stage && nodeId === pause.nodeId && regionId === pause.regionId
     return { paused: pause, step: stepOf(stages.findLast(matchesPause) ?? pause, stages, followedRegionId) }
   })
-  return steps.sort((one, other) => one.step.number - other.step.number || one.step.nodeId - other.step.nodeId)
+  steps.sort((one, other) => one.step.number - other.step.number || one.step.nodeId - other.step.nodeId)
+  const waitingIds = steps.flatMap(({ step }) => (step.storeStep === undefined ? [] : step.nodeId))
+  const storeIds = repeatingStoresOf(waitingIds, stages, followedRegionId)
+  const kind = tableJobKindOf(stages) === 'create' ? 'repeat-create' : 'repeat-drop'
+  return steps.map(({ paused, step }) => ({
+    paused,
+    step: storeIds.includes(step.nodeId) ? { ...jobStep(kind, step.nodeId), storeIds } : step,
+  }))
+}
+
+/**
+ * Returns the paused stores that take all their steps at once, because the user has seen them on another store. In a
+ * deletion, those that complete the majority go first, so that the user sees the answer come before the others finish.
+ */
+function repeatingStoresOf(
+  waitingIds: readonly number[],
+  stages: readonly TableStepStage[],
+  regionId: number | undefined,
+): readonly number[] {
+  const finishedIds = storesAtLastStep(stages, regionId).filter((storeId) => !waitingIds.includes(storeId))
+  const hasShownSteps = stages.some(({ nodeId, heldMs = 0 }) => heldMs > 0 && finishedIds.includes(nodeId))
+  if (!hasShownSteps) return []
+  const replicaCount = plannedRegions(stages).find((region) => region.regionId === regionId)?.storeIds.length ?? 0
+  const missingCount = Math.floor(replicaCount / 2) + 1 - finishedIds.length
+  return tableJobKindOf(stages) === 'drop' && missingCount > 0 ? waitingIds.slice(0, missingCount) : waitingIds
+}
+
+/** Returns the stores that have reached or passed the last of their seven steps for a region. */
+export function storesAtLastStep(stages: readonly StepStage[], regionId: number | undefined): readonly number[] {
+  const reports = stages.filter(({ stage }) => stage === 'region.reportLeader' || stage === 'region.reportDeleted')
+  return [...new Set(reports.filter((report) => report.regionId === regionId).map(({ nodeId }) => nodeId))]
 }
 
 /** Whether a step belongs to the regions that the user does not follow. */

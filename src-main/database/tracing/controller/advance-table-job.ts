@@ -1,5 +1,11 @@
 import type { Clock } from '#base/env'
-import { isOfOtherRegions, tableStepsOf, type TableStep } from '../common/table-steps'
+import {
+  followedRegionOf,
+  isOfOtherRegions,
+  storesAtLastStep,
+  tableStepsOf,
+  type TableStep,
+} from '../common/table-steps'
 import type { TracingControl } from '../tracing-views'
 import { OTHERS_PAUSE_WITHIN_MS, REQUEST_PAUSES_WITHIN_MS, waitUntilSettled } from './advance-request'
 
@@ -25,14 +31,19 @@ export async function advanceTableJob(
   }
   const [firstStop] = pendingStops()
   if (firstStop === undefined) return
-  // One step sends the commands to all stores.
   const stopsToSkip = () =>
-    pendingStops().filter(({ step }) => isOfOtherRegions(step) || (isSending(step) && isSending(firstStop.step)))
+    pendingStops().filter(({ step }) => isOfOtherRegions(step) || isPartOf(firstStop.step, step))
+  const haveStoresFinished = () => {
+    const { stages } = control.trace(traceId)
+    const finishedIds = storesAtLastStep(stages, followedRegionOf(stages, regionId))
+    return (firstStop.step.storeIds ?? []).every((storeId) => finishedIds.includes(storeId))
+  }
   const hasReachedNextStep = () => {
-    if (tracePauses().some(({ pauseId }) => releasedPauseIds.has(pauseId))) return false
+    if (tracePauses().some(({ pauseId }) => releasedPauseIds.has(pauseId)) || !haveStoresFinished()) return false
     const [nextStop] = pendingStops()
     if (nextStop !== undefined) return isExpectedSuccessor(nextStop.step, firstStop.step)
-    return firstStop.step.storeStep === undefined && control.trace(traceId).summary.state !== 'running'
+    const isOnStores = (firstStop.step.storeStep ?? firstStop.step.storeIds) !== undefined
+    return !isOnStores && control.trace(traceId).summary.state !== 'running'
   }
   const quietMs = () => (hasReachedNextStep() ? OTHERS_PAUSE_WITHIN_MS : REQUEST_PAUSES_WITHIN_MS)
   for (let stopsToRelease = [firstStop]; stopsToRelease.length > 0; stopsToRelease = stopsToSkip()) {
@@ -48,12 +59,19 @@ export async function advanceTableJob(
 
 const isSending = ({ kind }: TableStep): boolean => kind === 'send-create' || kind === 'send-drop'
 
+/** Whether a pause belongs to the step being taken, which can send all commands or take all steps of several stores. */
+const isPartOf = (takenStep: TableStep, step: TableStep): boolean =>
+  isSending(takenStep) ? isSending(step) : takenStep.storeIds?.includes(step.nodeId) === true
+
 /**
  * Whether `nextStep` is the expected successor of the step just taken. The other stores are paused all the time, and must
  * not be chosen while this one only waits for its disk.
  */
 function isExpectedSuccessor(nextStep: TableStep, takenStep: TableStep): boolean {
   if (takenStep.kind === 'report-deleted') return nextStep.peerId === takenStep.nodeId
+  if (takenStep.kind === 'repeat-drop') return nextStep.peerId !== undefined
+  // The client learns of the majority only at its next poll.
+  if (takenStep.kind === 'count-majority') return nextStep.kind === 'table-deleted'
   const staysOnStore = takenStep.storeStep !== undefined && takenStep.storeStep < STEPS_PER_STORE
   return !staysOnStore || nextStep.nodeId === takenStep.nodeId
 }

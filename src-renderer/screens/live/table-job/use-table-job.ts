@@ -23,7 +23,7 @@ export function useTableJob(region: LiveRegion) {
 
   const job = computed(() => {
     const request = live.shown?.request
-    return request && tableJobOf(request.stages, request.pausedIds, request.stage)
+    return request && tableJobOf(request.stages, request.pausedIds, request.stage, request.step?.storeIds)
   })
   const followedRegion = computed(() => {
     const regions = job.value?.regions ?? []

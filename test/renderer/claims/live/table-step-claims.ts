@@ -1,8 +1,9 @@
 import { META_REGION_ID } from '#database/coordinator/meta/meta-table'
 import { numberedNodeId } from '#database/model/node-number'
+import { valueAt } from '../true-run'
 import { idOf } from '../truth'
-import { goneOn, hasRestarted, isGoneOnMost, mapOf, recordOn, storesOf } from './job-truth'
-import { ofLive, type LiveClaim, type LiveTruth } from './live-truth'
+import { goneOn, hasRestarted, holdersOf, isGoneOnMost, mapOf, recordOn, storesOf } from './job-truth'
+import { ofLive, storesIn, type LiveClaim, type LiveTruth } from './live-truth'
 
 // A step is shown while time is paused before it. These claims look at what is there, and at what follows.
 
@@ -57,6 +58,16 @@ const learns =
   (test: (truth: LiveTruth, store: unknown) => boolean): LiveClaim =>
   ({ node, store }, truth) =>
     truth.isPausedAt('coordinator.applyReport', nodeIdOf(node)) && test(truth, store)
+/** Another store has reached this state, and each named one is paused on its way there. */
+const repeats =
+  (state: string | undefined): LiveClaim =>
+  ({ stores }, truth) =>
+    holdersOf(truth).some((id) => !storesIn(stores).includes(id) && stateOn(truth, id) === state) &&
+    storesIn(stores).every(
+      (id) =>
+        valueAt(truth.program.pauses, truth.event)?.some(({ nodeId }) => nodeId === id) === true &&
+        truth.will((then) => stateOn(then, id) === state || !then.isRunning(id)),
+    )
 
 const claims: Readonly<Record<string, LiveClaim>> = {
   'tableJob.about.create': (_said, truth) => isCreating(truth),
@@ -109,6 +120,8 @@ const claims: Readonly<Record<string, LiveClaim>> = {
   'step.count-majority': learns((truth, store) => isGone(truth, store) && isGoneOnMost(truth)),
   'step.count-late': learns((truth, store) => isGone(truth, store) && isGoneOnMost(truth)),
 
+  'step.repeat-create': repeats('NORMAL'),
+  'step.repeat-drop': repeats(undefined),
   'step.create-others': (_said, truth) =>
     isCreating(truth) && truth.will((then) => countOnlyIn(then, truth.atRequest) > 1),
   'step.delete-others': (_said, truth) =>
