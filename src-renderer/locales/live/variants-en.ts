@@ -9,6 +9,27 @@ export const variants = {
       },
     },
   },
+  /** Compare-and-set and put-if-absent. A step is shown before the store has checked the condition. */
+  conditional: {
+    step: {
+      'leader-applies': '{node} checks the condition, and changes the row only if it is met',
+      'followers-apply': '{node} checks the condition, too, and gets the same result',
+    },
+    why: {
+      'leader-applies': {
+        title: 'Why check only now?',
+        text: 'The store checks and changes the row in one step, after all earlier writes. So no other write can come in between.',
+      },
+      'followers-apply': {
+        title: 'Why the same result?',
+        text: 'The entry contains the condition, and every store applies the same entries in the same order. So all of them change the row, or none does.',
+      },
+      answer: {
+        title: 'What does the answer say?',
+        text: 'Whether the condition was met. If it was not, the row stays as it was.',
+      },
+    },
+  },
   lostLeader: {
     step: {},
     why: {

@@ -11,6 +11,26 @@ export const variants: Texts<typeof en> = {
       },
     },
   },
+  conditional: {
+    step: {
+      'leader-applies': '{node} 检查条件，满足时才更改这一行',
+      'followers-apply': '{node} 也检查条件，并得到相同的结果',
+    },
+    why: {
+      'leader-applies': {
+        title: '为什么现在才检查？',
+        text: 'Store 在之前的所有写入完成之后，一步完成检查和更改，所以其他写入无法插到中间。',
+      },
+      'followers-apply': {
+        title: '为什么结果相同？',
+        text: '条件就在日志条目里，而每个 Store 都按相同的顺序应用相同的条目。所以它们要么都更改这一行，要么都不更改。',
+      },
+      answer: {
+        title: '应答里有什么？',
+        text: '条件是否满足。如果不满足，这一行保持原样。',
+      },
+    },
+  },
   lostLeader: {
     step: {},
     why: {

@@ -3,7 +3,7 @@ import type { TextId } from '#locales/text'
 import { variants } from '#renderer/locales/live/variants-en'
 import type { Messages } from '#renderer/locales/messages'
 import { hasEnded, type RequestMoment } from '#renderer/services/live/request-moment'
-import { isDeletion } from './traced-values'
+import { isConditional, isDeletion } from './traced-values'
 
 type Variant = keyof typeof variants
 
@@ -13,6 +13,7 @@ function variantsOf(request: RequestMoment): readonly Variant[] {
   const isReading = isRead(summary.operation) || step?.phase === 'read-rows'
   const matchingVariants: Variant[] = []
   if (request.stage?.cause.id === 'causes.raft.commitEarlier') matchingVariants.push('earlierTerm')
+  if (isConditional(summary.operation)) matchingVariants.push('conditional')
   if (hasLostLeader(request.stages)) matchingVariants.push('lostLeader')
   if (isUnconfirmed(request.stages)) matchingVariants.push('unconfirmed')
   if (isReading) matchingVariants.push('reading')

@@ -26,9 +26,13 @@ export function parseReadResult(result: StageDatum | undefined): ReadResult | un
   return { value: value ?? kvs.map((pair) => pair.value ?? '').join(', '), bytes }
 }
 
+/** Whether an operation changes a row only if the row is absent, or has an expected value. */
+export const isConditional = (operation: string | undefined): boolean =>
+  /(?:PutIfAbsent|CompareAndSet)$/.test(operation ?? '')
+
 /** Whether the response to a conditional write says that its condition was false for every row. */
 export function hasWrittenNothing({ summary, stages }: Pick<RequestMoment, 'summary' | 'stages'>): boolean {
-  if (!/(?:PutIfAbsent|CompareAndSet)$/.test(summary.operation ?? '')) return false
+  if (!isConditional(summary.operation)) return false
   const result = stages.findLast(({ stage }) => stage === 'client.result')?.before[0]
   if (result?.json === undefined) return result?.length === 0
   const response = JSON.parse(result.json) as { key_state?: boolean; key_states?: readonly unknown[] }

@@ -45,6 +45,7 @@ export const onlyExplain = idsOf({
     send-again.title send-again.text update-map.text ${whyOfTableSteps}`,
   'live.variant': `
     unconfirmed.why.refuse.title
+    conditional.why.leader-applies.title conditional.why.followers-apply.title conditional.why.answer.title
     earlierTerm.why.commit.title lostLeader.why.follower-confirms.title lostLeader.why.follower-confirms.text
     lostLeader.why.others-finish.title lostLeader.why.others-finish.text lostLeader.why.followers-apply.title
     reading.why.answer.title reading.why.no-answer.title readingFromLeader.why.find-leader.title

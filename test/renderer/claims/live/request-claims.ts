@@ -38,16 +38,21 @@ const hasRole = (truth: LiveTruth, node: unknown, leads: boolean) =>
   truth.actsAsLeader(node) === leads ||
   (!leads && (truth.replica(node)?.term ?? 0) > (truth.ownEntry?.term ?? Infinity))
 
+/** Whether the store has a committed entry to apply, or needs none. */
+function canApply(truth: LiveTruth, node: unknown, leads: boolean): boolean {
+  const { committed = 0, applied = 0 } = truth.replica(node) ?? {}
+  // A leader that is stopped applies the entry and hands over. Then the next leader applies it, too.
+  const isAfterLeader =
+    !leads && truth.stores.some((id) => truth.ever(id, (then) => then.role === 'leader' && then.applied > applied))
+  return !hasRaft(truth) || ((isAfterLeader || hasRole(truth, node, leads)) && committed > applied && isSafe(truth))
+}
+const hasCondition = (truth: LiveTruth) => /PutIfAbsent|CompareAndSet/.test(lastCall(truth)?.method ?? '')
+
 /** The store is about to apply the newest entry, and its engine will then have this. */
 const applies =
   (change: 'value' | 'lock', leads: boolean): LiveClaim =>
   ({ node }, truth) => {
-    const { committed = 0, applied = 0 } = truth.replica(node) ?? {}
-    // A leader that is stopped applies the entry and hands over. Then the next leader applies it, too.
-    const isAfterLeader =
-      !leads && truth.stores.some((id) => truth.ever(id, (then) => then.role === 'leader' && then.applied > applied))
-    if (hasRaft(truth) && (!(isAfterLeader || hasRole(truth, node, leads)) || committed <= applied || !isSafe(truth)))
-      return false
+    if (!canApply(truth, node, leads)) return false
     if (diesApplying(truth, node)) return true
     const differs = (then: LiveTruth, row: string) => then.row(row, node)[change] !== truth.row(row, node)[change]
     return truth.will((then) =>
@@ -192,6 +197,13 @@ export const requestClaims = ofLive({
   'live.step.leader-locks': locks(true),
   'live.step.followers-apply': applies('value', false),
   'live.step.followers-lock': locks(false),
+  'live.variant.conditional.step.leader-applies': ({ node }, truth) =>
+    hasCondition(truth) && canApply(truth, node, true),
+  'live.variant.conditional.step.followers-apply': ({ node }, truth) =>
+    hasCondition(truth) && canApply(truth, node, false),
+  'live.variant.conditional.why.leader-applies.text': (_said, truth) => hasCondition(truth),
+  'live.variant.conditional.why.followers-apply.text': (_said, truth) => hasCondition(truth),
+  'live.variant.conditional.why.answer.text': (_said, truth) => hasCondition(truth),
   'live.variant.deleting.step.leader-applies': deletes(true),
   'live.variant.deleting.step.followers-apply': deletes(false),
   'live.variant.deleting.step.leader-locks': locks(true),

@@ -187,12 +187,17 @@ const scenesOfUser = {
     await user.stepTo()
   },
 
-  async 'the result of a write whose row has changed'(user: User) {
+  async 'the steps of writes whose condition fails, or is met'(user: User) {
     await user.createTable()
     await user.put('ada', 'blue', false)
-    await user.send(replaceRequest({ key: await user.key('ada'), expected: bytesOf('red'), value: bytesOf('red') }))
-    await user.do(user.page.client.tracing.continueAll.mutate())
-    await user.stepTo()
+    for (const [expected, value] of [
+      [bytesOf('blue'), 'red'],
+      [bytesOf('blue'), 'green'],
+      [undefined, 'green'],
+    ] as const) {
+      await user.send(replaceRequest({ key: await user.key('ada'), expected, value: bytesOf(value) }))
+      await user.stepTo()
+    }
   },
 
   async 'a transaction that is rolled back'(user: User) {
