@@ -76,7 +76,7 @@ export const en = {
     message: 'Message',
   },
   datum: {
-    tree: 'Tree',
+    text: 'Text',
     bytes: 'Bytes',
     showAs: 'Show {name} as',
     bytesOf: 'Bytes of {name}',

@@ -75,7 +75,7 @@ export const zhCN: Texts<typeof en> = {
     message: '消息',
   },
   datum: {
-    tree: '树',
+    text: '文本',
     bytes: '字节',
     showAs: '{name} 的显示方式',
     bytesOf: '{name} 的字节',

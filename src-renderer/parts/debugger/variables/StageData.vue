@@ -5,6 +5,7 @@ import type { StageEvent } from '#database/tracing/stage-event'
 import { tracedKeyOf, writtenValueOf } from '#renderer/parts/diagram/traced-values'
 import { useTracedRows } from '#renderer/parts/diagram/use-traced-rows'
 import { parseJsonTree } from '#renderer/ui/values/json-tree'
+import { readableJsonOf } from './readable-data'
 import StageDatumView from './StageDatumView.vue'
 import { tracedKey } from './traced-key'
 import { useStageDetail } from './use-stage-detail'
@@ -21,7 +22,7 @@ const stageDetail = useStageDetail(() => stage)
 /** The request's key, which is highlighted in the data. */
 const requestKey = computed(() => tracedKey(stages))
 const rowFormatter = useTracedRows()
-/** The request's first row in readable form, because the data shows it only as bytes. */
+/** The request's first row, which the data of many stages does not contain. */
 const rowLabel = computed(() => {
   const rowKey = tracedKeyOf(stages)
   if (rowKey === undefined) return undefined
@@ -29,16 +30,16 @@ const rowLabel = computed(() => {
   const value = writtenValueOf(stages)
   return value === undefined ? keyText : t('logEntry.row', { key: keyText, value: rowFormatter.textOf(rowKey, value) })
 })
+function dataOf(id: 'before' | 'after') {
+  const event = stageDetail.value
+  const rowKey = tracedKeyOf(stages)
+  return event?.[id].map((datum) => ({ datum, json: readableJsonOf(datum, event, rowKey, rowFormatter) })) ?? []
+}
 const treesBefore = computed(() =>
-  (stageDetail.value?.before ?? []).flatMap(({ json }) => {
-    const tree = json === undefined ? undefined : parseJsonTree(json)
-    return tree === undefined ? [] : [tree]
-  }),
+  dataOf('before').flatMap(({ json }) => (json === undefined ? [] : (parseJsonTree(json) ?? []))),
 )
 const sections = computed(() =>
-  (['before', 'after'] as const)
-    .map((id) => ({ id, data: stageDetail.value?.[id] ?? [] }))
-    .filter(({ data }) => data.length > 0),
+  (['before', 'after'] as const).map((id) => ({ id, data: dataOf(id) })).filter(({ data }) => data.length > 0),
 )
 </script>
 
@@ -49,9 +50,10 @@ const sections = computed(() =>
     <div v-for="{ id, data } in sections" :key="id" class="shrinkable">
       <h3 class="small quiet">{{ t(`tracing.variables.${id}`, { count: data.length }) }}</h3>
       <StageDatumView
-        v-for="(datum, at) in data"
+        v-for="({ datum, json }, at) in data"
         :key="`${stage?.nodeId}.${stage?.sequence}-${id}-${at}`"
         :datum
+        :readable-json="json"
         :traced-key="requestKey"
         :before="id === 'after' ? treesBefore : []"
       />

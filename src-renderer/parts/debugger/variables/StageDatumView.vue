@@ -1,5 +1,5 @@
 <script setup lang="ts">
-// Shows one input or output of a stage, as a tree of fields or as bytes.
+// Shows one input or output of a stage, in readable form, or on request as bytes.
 
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
@@ -13,8 +13,10 @@ import { parseJsonTree, type JsonNode } from '#renderer/ui/values/json-tree'
 import ChangedTree from './ChangedTree.vue'
 import { findKeyMarks } from './key-marks'
 
-const { datum, tracedKey } = defineProps<{
+const { datum, readableJson, tracedKey } = defineProps<{
   datum: StageDatum
+  /** The datum with its keys and values as text, or undefined if it has only bytes. */
+  readableJson: string | undefined
   tracedKey: Uint8Array | undefined
   /** The earlier data against which changes are marked. If it is empty, nothing is marked. */
   before: readonly JsonNode[]
@@ -22,18 +24,19 @@ const { datum, tracedKey } = defineProps<{
 
 const { t, locale } = useI18n()
 const wanted = ref<'tree' | 'bytes'>('tree')
-const tree = computed(() => (datum.json === undefined ? undefined : parseJsonTree(datum.json)))
-const hasTree = computed(() => datum.json !== undefined)
+const json = computed(() => (wanted.value === 'tree' ? readableJson : datum.json))
+const tree = computed(() => (json.value === undefined ? undefined : parseJsonTree(json.value)))
+const hasTree = computed(() => readableJson !== undefined)
 const hasBytes = computed(() => datum.bytes.length > 0)
 const shown = computed(() => (wanted.value === 'tree' && hasTree.value ? 'tree' : hasBytes.value ? 'bytes' : 'tree'))
 const options = computed(() => [
-  { value: 'tree' as const, label: t('tracing.datum.tree') },
+  { value: 'tree' as const, label: t('tracing.datum.text') },
   { value: 'bytes' as const, label: t('tracing.datum.bytes') },
 ])
 const keyMarks = computed(() => findKeyMarks(datum.bytes, tracedKey))
 const shortTypeName = computed(() => datum.type.split('.').at(-1) ?? datum.type)
 const isScalar = computed(() => tree.value === undefined || tree.value.children === undefined)
-const text = computed(() => (shown.value === 'tree' ? (datum.json ?? '') : bytesToHex(datum.bytes)))
+const text = computed(() => (shown.value === 'tree' ? (json.value ?? '') : bytesToHex(datum.bytes)))
 </script>
 
 <template>
@@ -45,7 +48,7 @@ const text = computed(() => (shown.value === 'tree' ? (datum.json ?? '') : bytes
       <span v-if="keyMarks.length > 0" class="key">{{ t('tracing.datum.hasKey') }}</span>
       <span class="tools row at-end">
         <SegmentedControl
-          v-if="hasTree && hasBytes"
+          v-if="hasTree && (hasBytes || readableJson !== datum.json)"
           v-model="wanted"
           :label="t('tracing.datum.showAs', { name: datum.name })"
           :options
@@ -73,7 +76,7 @@ const text = computed(() => (shown.value === 'tree' ? (datum.json ?? '') : bytes
     <pre v-else-if="isScalar" class="mono scroll small breaks copyable" tabindex="0" :aria-label="datum.name">{{
       tree?.value ?? datum.json ?? '–'
     }}</pre>
-    <ChangedTree v-else-if="tree" :tree :before :label="datum.name" />
+    <ChangedTree v-else-if="tree" :tree :before="wanted === 'tree' ? before : []" :label="datum.name" />
   </article>
 </template>
 

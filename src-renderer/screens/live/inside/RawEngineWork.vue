@@ -5,10 +5,10 @@ import { useI18n } from 'vue-i18n'
 import { textOfBytes } from '#base/strings/visible-text'
 import { rowOfKeyText } from '#database/model/keys/store-key'
 import type { StageEvent } from '#database/tracing/stage-event'
+import { batchOfStage, type BatchOperation } from '#renderer/parts/debugger/variables/raw-batch'
 import { truncateValue } from '#renderer/parts/diagram/live-messages'
 import { tracedKeyOf } from '#renderer/parts/diagram/traced-values'
 import { useTracedRows } from '#renderer/parts/diagram/use-traced-rows'
-import { batchOfStage, type BatchOperation } from './raw-batch'
 import type { InsideView } from './use-inside-view'
 
 /** The batch that a raw engine writes for the request, or the row that it reads. */

@@ -47,9 +47,10 @@ export function batchOfStage({ before }: StageEvent): { operations: readonly Bat
 }
 
 /** Decodes the leading hex digits, ignoring the note that a trace appends to truncated bytes. */
-const decodeHexPrefix = (hex = '') => hexToBytes(/^[0-9a-f]*/.exec(hex)?.[0] ?? '') ?? new Uint8Array()
+export const decodeHexPrefix = (hex = '') => hexToBytes(/^[0-9a-f]*/.exec(hex)?.[0] ?? '') ?? new Uint8Array()
 
-function decodeOperation({ kind, columnFamily: family, ...hexFields }: TracedOperation): BatchOperation {
+/** Decodes one operation of a traced batch. */
+export function decodeOperation({ kind, columnFamily: family, ...hexFields }: TracedOperation): BatchOperation {
   if (kind !== 'put' && kind !== 'delete') return { family, kind: 'rangeRemoved', key: '' }
   const storedKey = decodeHexPrefix(hexFields.key)
   const value = decodeHexPrefix(hexFields.value)
