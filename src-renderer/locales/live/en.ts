@@ -59,6 +59,8 @@ export const en = {
   },
   seeHistory: 'Show history',
   changeDone: 'Done in {time}.',
+  splitDone: 'Split in {time}. The region’s keys before {key} went to the new region {child}.',
+  mergeDone: 'Merged in {time}. Region {target} has taken over the keys of region {source}.',
   sendsInTurn: '{node} sends the entry to {followers}, then to {later}',
   notWritten: 'Nothing was written, because the row was not as the request expected.',
   written: 'Written in {time}.',

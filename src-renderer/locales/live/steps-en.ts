@@ -26,7 +26,7 @@ export const steps = {
   },
   step: {
     ...tableSteps.step,
-    'find-leader': 'Your program looks up who leads the region',
+    'find-leader': '{method}: your program looks up who leads the region',
     'ask-lock': 'Your program asks the leader to lock the rows',
     'ask-commit': 'Your program asks the leader to commit the transaction',
     'ask-unlock': 'Your program asks the leader to remove the other locks',

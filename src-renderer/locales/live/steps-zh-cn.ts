@@ -27,7 +27,7 @@ export const steps: Texts<typeof en> = {
   },
   step: {
     ...tableSteps.step,
-    'find-leader': '你的程序查找此 Region 的 leader',
+    'find-leader': '{method}：你的程序查找此 Region 的 leader',
     'ask-lock': '你的程序请 leader 锁定这些行',
     'ask-commit': '你的程序请 leader 提交事务',
     'ask-unlock': '你的程序请 leader 清除其余的锁',

@@ -142,7 +142,7 @@ export const variants = {
   /** RocksEngine and MemEngine. */
   noRaft: {
     step: {
-      'find-leader': 'Your program looks up which store has the region',
+      'find-leader': '{method}: your program looks up which store has the region',
       'ask-lock': 'Your program asks the store to lock the rows',
       'ask-commit': 'Your program asks the store to commit the transaction',
       'ask-unlock': 'Your program asks the store to remove the other locks',
@@ -189,6 +189,57 @@ export const variants = {
       answer: {
         title: 'What does the answer promise?',
         text: 'Every later read sees the change, until the store restarts. Then the region is empty.',
+      },
+    },
+  },
+  // The rounds of a membership change.
+  addLearner: {
+    step: {
+      'replicate-change': '{node} proposes to add the new replica, without a vote',
+      members: 'The replicas record the new member, which has no vote yet',
+    },
+    why: {
+      'replicate-change': {
+        title: 'Why without a vote?',
+        text: 'The new replica is still empty. As a learner, it gets the data, but no write has to wait for it.',
+      },
+    },
+  },
+  changeVoters: {
+    step: {
+      'replicate-change': '{node} proposes the new voters: {voters}',
+      members: 'The replicas record the new voters',
+    },
+    why: {
+      'replicate-change': {
+        title: 'Who must agree?',
+        text: 'A majority of the new voters. If more than one vote changes, a transition begins, in which each entry also needs a majority of the old voters.',
+      },
+    },
+  },
+  leaveJoint: {
+    step: {
+      'replicate-change': '{node} sends the entry that ends the transition',
+      members: 'The replicas record that only the new voters count',
+    },
+    why: {},
+  },
+  removeMember: {
+    step: {
+      'replicate-change': '{node} proposes to remove a replica from the group',
+      members: 'The replicas record that a member leaves',
+    },
+    why: {},
+  },
+  confirmMembers: {
+    step: {
+      'replicate-change': '{node} confirms the members, so that the old replica can be deleted',
+      members: 'The replicas forget the removed member',
+    },
+    why: {
+      'replicate-change': {
+        title: 'Why one more entry?',
+        text: 'It changes no vote. A store that accepts it knows that the removal is committed, so the old replica will never be needed again.',
       },
     },
   },

@@ -126,7 +126,7 @@ export const variants: Texts<typeof en> = {
   },
   noRaft: {
     step: {
-      'find-leader': '你的程序查找此 Region 在哪个 Store 上',
+      'find-leader': '{method}：你的程序查找此 Region 在哪个 Store 上',
       'ask-lock': '你的程序请 Store 锁定这些行',
       'ask-commit': '你的程序请 Store 提交事务',
       'ask-unlock': '你的程序请 Store 清除其余的锁',
@@ -167,6 +167,56 @@ export const variants: Texts<typeof en> = {
       answer: {
         title: '应答保证了什么？',
         text: '在 Store 重启之前，每次读取都能看到这次更改。重启之后，Region 是空的。',
+      },
+    },
+  },
+  addLearner: {
+    step: {
+      'replicate-change': '{node} 提议加入新副本，暂不给它投票权',
+      members: '各副本记录新成员，它还没有投票权',
+    },
+    why: {
+      'replicate-change': {
+        title: '为什么没有投票权？',
+        text: '新副本还是空的。作为 learner，它会收到数据，但任何写入都不必等它。',
+      },
+    },
+  },
+  changeVoters: {
+    step: {
+      'replicate-change': '{node} 提议新的投票成员：{voters}',
+      members: '各副本记录新的投票成员',
+    },
+    why: {
+      'replicate-change': {
+        title: '需要谁同意？',
+        text: '新投票成员中的多数。如果不止一票发生变化，就会进入过渡期，其间每个条目还需要旧投票成员中的多数同意。',
+      },
+    },
+  },
+  leaveJoint: {
+    step: {
+      'replicate-change': '{node} 发送结束过渡的日志条目',
+      members: '各副本记录：从此只有新的投票成员算数',
+    },
+    why: {},
+  },
+  removeMember: {
+    step: {
+      'replicate-change': '{node} 提议从组中移除一个副本',
+      members: '各副本记录有一个成员离开',
+    },
+    why: {},
+  },
+  confirmMembers: {
+    step: {
+      'replicate-change': '{node} 确认成员，以便删除旧副本',
+      members: '各副本不再记录被移除的成员',
+    },
+    why: {
+      'replicate-change': {
+        title: '为什么还要一个条目？',
+        text: '它不改变投票权。接受它的 Store 就知道移除已经提交，所以再也不需要旧副本了。',
       },
     },
   },

@@ -60,6 +60,8 @@ export const zhCN: Texts<typeof en> = {
   },
   seeHistory: '查看历史',
   changeDone: '更改完成，用时 {time}。',
+  splitDone: '分裂完成，用时 {time}。新的 Region {child} 接管了原 Region 中 {key} 之前的 key。',
+  mergeDone: '合并完成，用时 {time}。Region {target} 接管了 Region {source} 的 key。',
   sendsInTurn: '{node} 先把日志条目发给 {followers}，再发给 {later}',
   notWritten: '没有写入任何数据，因为该行与请求所预期的不一致。',
   written: '写入完成，用时 {time}。',

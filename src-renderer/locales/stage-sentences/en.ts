@@ -12,8 +12,8 @@ export const en = {
   memory: 'its memory',
   of: {
     client: {
-      kvPut: 'finds the store and sends the write',
-      kvGet: 'finds the store and sends the read',
+      kvPut: 'finds the store and calls {method}',
+      kvGet: 'finds the store and calls {method}',
       txnGet: 'asks for a row',
       lockKeys: 'asks to reserve the rows',
       prewrite: 'asks to lock the rows',
@@ -56,7 +56,7 @@ export const en = {
       handOver: 'hands over its leadership',
       changeVoters: 'changes the voters',
       leaveJoint: 'ends the transition to the new voters',
-      removeLearner: 'removes a replica without a vote',
+      removeLearner: 'removes a replica from the group',
       confirmMembers: 'confirms the members',
     },
     stateMachine: { onApply: 'applies the committed entry' },
@@ -133,7 +133,6 @@ export const en = {
   },
   /** For stages that do something else in some requests. */
   instead: {
-    sendDelete: 'finds the store and sends the delete',
     passDelete: 'gives the delete to the engine',
     openReader: 'opens a reader',
     sendError: 'answers with an error',

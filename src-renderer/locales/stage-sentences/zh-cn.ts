@@ -8,8 +8,8 @@ export const zhCN: Texts<typeof en> = {
   memory: '内存',
   of: {
     client: {
-      kvPut: '找到 Store 并发送写入请求',
-      kvGet: '找到 Store 并发送读取请求',
+      kvPut: '找到 Store 并调用 {method}',
+      kvGet: '找到 Store 并调用 {method}',
       txnGet: '请求读取一行',
       lockKeys: '请求预先锁定这些行',
       prewrite: '请求锁定这些行',
@@ -52,7 +52,7 @@ export const zhCN: Texts<typeof en> = {
       handOver: '移交领导权',
       changeVoters: '更改有投票权的成员',
       leaveJoint: '结束新旧成员之间的过渡',
-      removeLearner: '移除一个没有投票权的副本',
+      removeLearner: '从组中移除一个副本',
       confirmMembers: '确认成员',
     },
     stateMachine: { onApply: '应用已提交的条目' },
@@ -124,7 +124,6 @@ export const zhCN: Texts<typeof en> = {
     },
   },
   instead: {
-    sendDelete: '找到 Store 并发送删除请求',
     passDelete: '把删除交给引擎',
     openReader: '打开读取器',
     sendError: '返回错误',

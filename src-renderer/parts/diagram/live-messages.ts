@@ -10,7 +10,8 @@ import { formatList, formatSeconds } from '#renderer/ui/format'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 import { useDecisionMessages } from '../regions/use-decision-messages'
 import { stepTextId } from './step-text-ids'
-import { isDeletion, tracedKeyOf, writtenValueOf } from './traced-values'
+import { proposedVotersOf } from './traced-changes'
+import { isDeletion, methodOf, tracedKeyOf, writtenValueOf } from './traced-values'
 import type { ElectionReason } from './use-election-reasons'
 import { useTracedRows } from './use-traced-rows'
 import { voteRefusalOf } from './vote-round'
@@ -105,7 +106,9 @@ export function useLiveMessages(names?: NodeNames) {
     if (storeIds) return t(stepTextId(kind, request), { stores: listOf(storeIds.map(nameOf)) }, storeIds.length)
     // In a merge, the stage belongs to the target region, and only its cause names the source.
     const region = request?.stage?.cause.parameters['regionId'] ?? request?.stage?.regionId
-    return t(stepTextId(kind, request), { node: nameOf(nodeId), store: nameOf(peerId), region })
+    const method = request?.stage ? methodOf(request.stage) : request?.summary.operation
+    const voters = request && listOf(proposedVotersOf(request).map(nameOf))
+    return t(stepTextId(kind, request), { node: nameOf(nodeId), store: nameOf(peerId), region, method, voters })
   }
 
   /** Returns the name of an operation such as a split, or an empty text for one that reads or writes a row. */

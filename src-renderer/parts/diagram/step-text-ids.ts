@@ -3,6 +3,7 @@ import type { TextId } from '#locales/text'
 import { variants } from '#renderer/locales/live/variants-en'
 import type { Messages } from '#renderer/locales/messages'
 import { hasEnded, type RequestMoment } from '#renderer/services/live/request-moment'
+import { memberRoundOf } from './traced-changes'
 import { isConditional, isDeletion } from './traced-values'
 
 type Variant = keyof typeof variants
@@ -11,7 +12,8 @@ type Variant = keyof typeof variants
 function variantsOf(request: RequestMoment): readonly Variant[] {
   const { summary, step, keeping } = request
   const isReading = isRead(summary.operation) || step?.phase === 'read-rows'
-  const matchingVariants: Variant[] = []
+  const round = memberRoundOf(request)
+  const matchingVariants: Variant[] = round === undefined ? [] : [round]
   if (request.stage?.cause.id === 'causes.raft.commitEarlier') matchingVariants.push('earlierTerm')
   if (isConditional(summary.operation)) matchingVariants.push('conditional')
   if (hasLostLeader(request.stages)) matchingVariants.push('lostLeader')

@@ -69,6 +69,10 @@ export function tracedKeyOf(stages: readonly StageEvent[]): string | undefined {
   return key ?? kv?.key ?? mutations?.[0]?.key
 }
 
+/** Returns the method that the client calls in a stage, such as `KvPut`. */
+export const methodOf = ({ before, operation }: StageEvent): string | undefined =>
+  /(\w+)Request$/.exec(before[0]?.type ?? '')?.[1] ?? operation
+
 /** Whether the request does nothing but delete rows. */
 export function isDeletion({ summary: { operation }, stages }: Pick<RequestMoment, 'summary' | 'stages'>): boolean {
   if (operation !== 'Transaction') return operation === 'KvBatchDelete' || operation === 'KvDeleteRange'

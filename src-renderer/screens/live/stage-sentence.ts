@@ -3,6 +3,7 @@ import { storageModeOf } from '#database/tracing/common/request-engine'
 import type { StageEvent } from '#database/tracing/stage-event'
 import type { TextId } from '#locales/text'
 import type { Messages } from '#renderer/locales/messages'
+import { methodOf } from '#renderer/parts/diagram/traced-values'
 import { useEngineName } from '#renderer/parts/nodes/engine-name'
 import { nodeLabel } from '#renderer/services/messages/node-label'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
@@ -41,9 +42,7 @@ function sentenceOverrideOf(event: StageEvent, stages: readonly StageEvent[]): S
   if (cause.id === 'causes.raft.send' && isRepeated(event, stages)) return 'sendAgain'
   if (cause.id === 'causes.raft.receive' && isRepeated(event, stages)) return 'receiveAgain'
   if (cause.id === 'causes.raft.message') return stage === 'raft.receive' ? 'receiveMessage' : 'sendMessage'
-  const isDelete = operation?.includes('Delete') === true
-  if (isDelete && stage === 'client.kvPut') return 'sendDelete'
-  if (isDelete && stage === 'engine.asyncWrite') return 'passDelete'
+  if (operation?.includes('Delete') === true && stage === 'engine.asyncWrite') return 'passDelete'
   return sentenceOfCause[cause.id]
 }
 
@@ -69,6 +68,7 @@ export function useStageSentence() {
     return t(other === undefined ? `stageSentence.of.${stage}` : `stageSentence.instead.${other}`, {
       peer: peerId === undefined ? '' : nameOf(peerId),
       rawEngine: stage.startsWith('rawEngine.') ? rawEngineOf(event, stages) : '',
+      method: methodOf(event),
       family: typeof family === 'string' ? family : '',
     })
   }

@@ -3,7 +3,8 @@ import { useI18n } from 'vue-i18n'
 import { isChangeOperation } from '#database/tracing/common/change-steps'
 import { stepPositionOf } from '#database/tracing/common/request-phases'
 import { hasLostLeader, isRead } from '#database/tracing/common/request-steps'
-import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
+import { truncateValue, useLiveMessages } from '#renderer/parts/diagram/live-messages'
+import { rangeCommandOf } from '#renderer/parts/diagram/traced-changes'
 import { hasWrittenNothing, isDeletion, readResultOf, tracedKeyOf } from '#renderer/parts/diagram/traced-values'
 import { isRunningIn, leaderIn } from '#renderer/parts/diagram/use-diagram'
 import { useElectionReasons } from '#renderer/parts/diagram/use-election-reasons'
@@ -98,7 +99,7 @@ export function useLiveHeadline(region: LiveRegion) {
       return t('live.requestFailed', { why: describeError(t, summary.error).what })
     }
     if (isReading) return readText(time, stages)
-    if (changeText(summary.operation) !== '') return tableJob.doneText(request, time) ?? t('live.changeDone', { time })
+    if (changeText(summary.operation) !== '') return tableJob.doneText(request, time) ?? changeDoneText(time, stages)
     if (transactionOf(request) !== undefined) return t('live.transaction.done', { time })
     if (hasWrittenNothing(request)) return t('live.notWritten')
     if (isDeletion(request)) return t('live.deleted', { time })
@@ -108,6 +109,14 @@ export function useLiveHeadline(region: LiveRegion) {
     // MemEngine may have lost the row since, in a restart that the page has not seen.
     if (holders.length === 0 || request.keeping === 'memory') return t('live.written', { time })
     return t('live.writeDone', { time, stores: listOf(holders.map(nameOf)) })
+  }
+
+  function changeDoneText(time: string, stages: RequestMoment['stages']): string {
+    const { split_request: split, merge_request: merge } = rangeCommandOf(stages)
+    if (merge) return t('live.mergeDone', { time, source: merge.source_region_id, target: merge.target_region_id })
+    if (split === undefined) return t('live.changeDone', { time })
+    const key = truncateValue(tracedRows.keyOf(split.split_watershed_key))
+    return t('live.splitDone', { time, key, child: split.split_to_region_id })
   }
 
   function readText(time: string, stages: RequestMoment['stages']): string {

@@ -45,6 +45,9 @@ export const onlyExplain = idsOf({
     send-again.title send-again.text update-map.text ${whyOfTableSteps}`,
   'live.variant': `
     unconfirmed.why.refuse.title
+    addLearner.why.replicate-change.title addLearner.why.replicate-change.text
+    changeVoters.why.replicate-change.title changeVoters.why.replicate-change.text
+    confirmMembers.why.replicate-change.title confirmMembers.why.replicate-change.text
     conditional.why.leader-applies.title conditional.why.followers-apply.title conditional.why.answer.title
     earlierTerm.why.commit.title lostLeader.why.follower-confirms.title lostLeader.why.follower-confirms.text
     lostLeader.why.others-finish.title lostLeader.why.others-finish.text lostLeader.why.followers-apply.title

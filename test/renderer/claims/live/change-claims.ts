@@ -1,9 +1,10 @@
 import { META_REGION_ID } from '#database/coordinator/meta/meta-table'
 import type { LogEntrySummaryKind } from '#tools/inspection/regions/log-entry'
+import type { Said } from '../claim'
 import { valueAt, type TrueReplica } from '../true-run'
 import { idOf } from '../truth'
 import { duringRequest, holdersOf, isDisturbed, storesOf } from './job-truth'
-import { ofLive, type LiveClaim, type LiveTruth } from './live-truth'
+import { areSame, ofLive, storesIn, type LiveClaim, type LiveTruth } from './live-truth'
 import type { TrueRegion } from './true-program'
 
 // A step is shown while time is paused before it, or in the middle of it. These claims look at what follows.
@@ -119,6 +120,21 @@ const rowsStay =
 const thaws: RecordTest = (after, before) => isFrozen(before, after) && after?.state === 'NORMAL'
 const fails: LiveClaim = (_said, truth) => truth.will((then) => then.request?.error !== undefined)
 
+/** Unless a fault prevents it, the request leads to such voters. */
+const leadsTo =
+  (test: (voters: readonly number[], earlierVoters: readonly number[], said: Said) => boolean): LiveClaim =>
+  (said, truth) =>
+    truth.atRequest.will((then) => test(then.voters, truth.atRequest.voters, said)) || isDisturbed(truth)
+const addsMember = leadsTo((voters, earlier) => voters.some((id) => !earlier.includes(id)))
+const removesMember = leadsTo((voters, earlier) => earlier.some((id) => !voters.includes(id)))
+const proposesMembers = orPrevented(/^(?:raft.send|log\.)/, replicates('membership'))
+
+/** The claims about the two steps that name a round of a membership change. */
+const roundClaims = (round: string, claim: LiveClaim): Record<string, LiveClaim> => ({
+  [`live.variant.${round}.step.replicate-change`]: (...given) => proposesMembers(...given) && claim(...given),
+  [`live.variant.${round}.step.members`]: (...given) => applies('membership')(...given) && claim(...given),
+})
+
 const operations = `
   TxnPrewrite TxnCommit TxnBatchRollback TxnPessimisticLock TxnPessimisticRollback TxnCheckTxnStatus TxnResolveLock
   CreateTable DropTable CreateRegion DropRegion SplitRegion MergeRegion AddPeer RemovePeer MigratePeer
@@ -172,6 +188,17 @@ export const changeClaims = ofLive({
   'live.step.unfreeze': applies('unfreeze'),
   'live.step.merge': ({ node }, truth) => willRecord(truth, node, getsOtherKeys),
   'live.step.members': applies('membership'),
+  ...roundClaims('addLearner', addsMember),
+  ...roundClaims(
+    'changeVoters',
+    leadsTo((voters, _earlier, said) => areSame(voters, storesIn(said['voters']))),
+  ),
+  ...roundClaims(
+    'leaveJoint',
+    leadsTo((voters, earlier) => !areSame(voters, earlier)),
+  ),
+  ...roundClaims('removeMember', removesMember),
+  ...roundClaims('confirmMembers', removesMember),
   'live.step.lead': applies('term-start'),
   'live.step.create-replica': ({ node }, truth) =>
     truth.will((then) => replicaOf(then, node, (_replica, there) => there.atRequest.replica(node) === undefined)),

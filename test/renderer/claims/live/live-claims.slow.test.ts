@@ -31,6 +31,8 @@ const notShown = [
   ...['someLeader', 'progress.failed', 'suggest.resume'].map((name) => `jobPicture.${name}`),
   // Shown only if the other regions of a table pause after a step has ended, as on a busy machine.
   ...['create-others', 'delete-others'].map((name) => `live.step.${name}`),
+  // A change of members whose proposal is not in the trace.
+  'live.step.members',
   // A rare order of messages in a vote.
   ...['event.electionLost', 'whyVote.lost.title', 'whyVote.lost.text'].map((name) => `live.${name}`),
   'live.ballot.already-voted',

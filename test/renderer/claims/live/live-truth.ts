@@ -220,6 +220,11 @@ export class LiveTruth extends Truth {
     return this.program.calls.find(({ at, traceId }) => at > this.event && traceId === this.request?.traceId)
   }
 
+  /** Whether the next call has this method. A request that is stopped makes none. */
+  callsNext(method: unknown): boolean {
+    return this.nextCall === undefined || this.nextCall.method === method
+  }
+
   get isFrozen(): boolean {
     return valueAt(this.program.isFrozen, this.event) === true
   }

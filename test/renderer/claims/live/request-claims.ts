@@ -3,6 +3,7 @@ import { Errno } from '#proto/dingodb/error_pb'
 import type { Said } from '../claim'
 import { isShortFor } from '../shortened'
 import { idOf } from '../truth'
+import { duringRequest, mapOf } from './job-truth'
 import { areSame, isAbout, LAG_MS, MS, ofLive, storesIn, type LiveClaim, type LiveTruth } from './live-truth'
 
 // A step is shown while time is paused before it. So it claims that the cluster is ready for just this.
@@ -161,12 +162,15 @@ const wasAppended = (truth: LiveTruth, index: unknown, term: unknown) =>
     ),
   )
 
+const isMapped = (truth: LiveTruth, region: unknown) => mapOf(truth)[Number(region)]?.state === 'REGION_NORMAL'
+
 const commitsInLaterTerm = (truth: LiveTruth) =>
   isSafe(truth) && (truth.leader?.term ?? 0) > ((truth.ownEntry ?? truth.atRequest.leader)?.term ?? 0)
 
 /** The steps of reads and writes, their explanations and their results. */
 export const requestClaims = ofLive({
-  'live.step.find-leader': (_said, truth) => !truth.isOver && truth.calls.every(({ end }) => end !== undefined),
+  'live.step.find-leader': ({ method }, truth) =>
+    truth.callsNext(method) && !truth.isOver && truth.calls.every(({ end }) => end !== undefined),
   'live.step.ask-lock': asks('TxnPrewrite', 'TxnPessimisticLock'),
   'live.step.ask-commit': asks('TxnCommit'),
   'live.step.ask-unlock': asks('TxnCommit'),
@@ -278,6 +282,13 @@ export const requestClaims = ofLive({
   'live.deleted': (said, truth) =>
     took(said, truth) && rowsOf(truth).every((row) => atAnswer(truth).read(row) === undefined),
   'live.changeDone': took,
+  'live.splitDone': (said, truth) =>
+    took(said, truth) &&
+    !isMapped(truth.atRequest, said['child']) &&
+    duringRequest(truth, (then) => isMapped(then, said['child'])),
+  'live.mergeDone': (said, truth) =>
+    took(said, truth) &&
+    duringRequest(truth, (then) => isMapped(then, said['target']) && !isMapped(then, said['source'])),
   'live.readAnswered': took,
   'live.readDone': (said, truth) => took(said, truth) && isShortFor(said['value'], lastCall(truth)?.end?.value),
   'live.readNothing': (said, truth) =>

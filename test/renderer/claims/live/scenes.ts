@@ -263,6 +263,7 @@ const scenesOfUser = {
     await user.createTable()
     const { regionId } = user
     await user.change({ kind: 'split', regionId, key: 'm' })
+    expect(page.headline).toContain(`keys before m went to the new region ${regionId + 1}.`)
     const { tiles } = await page.run(page.client.inspection.overview.query())
     const targetId = tiles.find((tile) => tile.regionId !== regionId)?.regionId ?? 0
     await user.change({ kind: 'merge', regionId, targetId })
@@ -293,6 +294,11 @@ const scenesOfUser = {
     const storeIds = user.storeIds.filter((id) => id !== leaving)
     await user.show(user.page.client.regions.step.mutate({ kind: 'stores', regionId: user.regionId, storeIds }))
     await user.page.until(() => user.page.click('changePicture.showLogs'))
+    for (const round of [/without a vote/, /new voters: S\d and S\d$/, /ends the transition/, /confirms the members/]) {
+      await user.stepTo('replicate-change')
+      expect(user.page.headline).toMatch(round)
+      await user.stepTo('members')
+    }
     await user.stepTo()
   },
 

@@ -67,7 +67,8 @@ export const variantClaims = ofLive({
   'live.variant.oneLog.why.answer.text': onlyLogHasSaved,
   'live.variant.oneLog.why.no-answer.text': hasOneLog,
 
-  'live.variant.noRaft.step.find-leader': hasNoRaft,
+  'live.variant.noRaft.step.find-leader': (said, truth, sentence) =>
+    hasNoRaft(said, truth, sentence) && truth.callsNext(said['method']),
   'live.variant.noRaft.step.ask-lock': hasNoRaft,
   'live.variant.noRaft.step.ask-commit': hasNoRaft,
   'live.variant.noRaft.step.ask-unlock': hasNoRaft,

@@ -161,7 +161,7 @@ describe('Stages', () => {
   it('indents each stage below its cause, and folds what the answer did not wait for', async () => {
     const screen = await openAnswered()
     expect(rowsOf(screen)).toEqual([
-      'You Finds the store and sends the write',
+      'You Finds the store and calls KvPut',
       '  S2 Checks the request',
       '  S2 Proposes a new log entry',
       '    S2 Sends the entry to S1',
