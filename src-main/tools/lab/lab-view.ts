@@ -98,7 +98,7 @@ export interface LabBranch {
   readonly actions: readonly LabAction[]
   /** The first violation. Later ones may be its consequences, so the branch ends there. */
   readonly violation: LabViolation | undefined
-  /** The account of how the violation came about, if there is one. */
+  /** The account of what happened, once the branch is done. It ends with the violation, if there is one. */
   readonly story?: readonly StorySentence[] | undefined
   /** The point at which the violation became inevitable, if there is one. */
   readonly cause: LabCause | undefined

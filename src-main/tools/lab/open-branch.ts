@@ -219,10 +219,9 @@ export function violationOfBranch(branch: OpenBranch, violation: LabViolation): 
   return { ...violation, isWriteLost: findWriteMissingOnLeader(violation, branch.requests, replicas) !== undefined }
 }
 
-/** Builds the story of a recorded branch. Returns undefined if the branch breaks no rule. */
+/** Builds the story of a recorded branch. */
 export function storyOfBranch(branch: OpenBranch, settings: RunSettings, journal: ActionJournal): LabBranch['story'] {
   const { actions, violation } = branch
-  if (violation === undefined) return undefined
   const { firstEvent, clusters } = recordingOf(branch)
   const regions = branch.regions.map(({ regionId }) => regionRecordingOf(branch, regionId))
   return tellStory({ settings, actions, journal, violation, firstEvent, clusters, regions })

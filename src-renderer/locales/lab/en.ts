@@ -3,7 +3,7 @@ import { en as shared } from '#locales/tools/lab/en'
 /** The messages of the Lab, including those that the program also uses. */
 export const en = {
   ...shared,
-  tools: 'Rules and experiments',
+  tools: 'Events and experiments',
   challenge: 'Challenge',
   hint: 'Hint',
   challenges: {
@@ -46,7 +46,6 @@ export const en = {
   waiting: 'This branch is not fully simulated yet',
   finding: 'Found by the search',
   ownRun: 'Your run',
-  copy: 'Copy run as text',
   copyLink: 'Copy link',
   otherRun: 'This is not the run from your link. {why} {next}',
   tooLong:
@@ -108,8 +107,7 @@ export const en = {
   shorten: 'Shorten this run',
   isLong: 'This run is too long to read.',
   beingShortened: 'This run is long, and is being shortened.',
-  intro: 'The Lab simulates a cluster and records each event. Watch this example, then change its past.',
-  replay: 'Play from the start',
+  intro: 'Play this recording of a simulated cluster, then change its past under “Break”.',
   unfold: 'Show setup and other steps',
   fold: 'Hide setup and other steps',
   time: 'Time',
@@ -123,7 +121,7 @@ export const en = {
   next: 'Forward',
   play: 'Play',
   pause: 'Pause',
-  changeHint: 'Change anything in the past to start a new branch',
+  timeline: 'Timeline',
   oldLeader: 'Old leader',
   noRole: 'Running',
   noReplica: 'No replica of this region',
@@ -156,7 +154,7 @@ export const en = {
   theLeader: 'the leader',
   deleted: '{node} deleted its replica of the region',
   added: '{node} added entry {index} to its log',
-  tab: { story: 'What happened', rules: 'Rules', break: 'Break', stop: 'Jump to', branches: 'Branches' },
+  tab: { story: 'What happened', break: 'Break' },
   answer: {
     waiting: 'waiting for the answer',
     failed: 'no answer: {reason}',
@@ -188,8 +186,6 @@ export const en = {
     stores: 'Stores do not fail on their own',
     recovery: 'A repaired cluster works again',
   },
-  details: 'Details',
-  brokenAt: 'Found at event {event}',
   findingCause: 'Searching for the cause …',
   goToCause: 'Go to the cause',
   causeText: 'The cause is the first event after which repairing all faults no longer helps.',
@@ -200,7 +196,6 @@ export const en = {
   allHold: 'All rules held in this run.',
   noneFound:
     'No broken rule was found. But only the final check reads all rows and verifies the answers that clients got.',
-  notChecked: 'not fully checked',
   finish: 'Run the final check',
   isDifferent:
     'This run was recorded by another version, or edited later. It now behaves differently, and may no longer show the same result.',
@@ -216,18 +211,7 @@ export const en = {
   anyAction: 'Other actions',
   statement: 'Action, as in the text of a run',
   doIt: 'Do it',
-  stop: {
-    action: 'You do something',
-    committed: 'An entry is committed',
-    candidate: 'A store asks for votes',
-    elected: 'A leader is elected',
-    refused: 'A vote is refused',
-    replaced: 'Entries are replaced',
-    lost: 'A message does not arrive',
-    broken: 'A rule is broken',
-  },
-  lastTime: 'Previous',
-  nextTime: 'Next',
+  branches: 'Branches',
   sound: 'no broken rule found',
   fromEvent: 'from event {event}',
   compare: 'Compare',
@@ -235,8 +219,6 @@ export const en = {
   removeBranch: 'Remove branch',
   removeOthers:
     '{count} branch starts in “{branch}”, and is removed with it. | {count} branches start in “{branch}”, and are removed with it.',
-  branchesText:
-    'Each change in the past starts a branch. If you remove a branch, those that start in it are removed, too.',
   comparing: 'Comparing “{one}” with “{other}”',
   inBoth: 'Both',
   endedBefore: '(ended)',

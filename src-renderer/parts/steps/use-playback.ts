@@ -38,11 +38,7 @@ export function usePlayback({ at, range, stops, goTo }: RunCursor) {
   /** Plays or pauses. At the end of the run, it plays the run again. */
   function toggle(): void {
     if (isActive.value) return pause()
-    if (nextStop() === undefined) replay()
-    else resume()
-  }
-  function replay(): void {
-    seek(range()?.firstEvent)
+    if (nextStop() === undefined) seek(range()?.firstEvent)
     resume()
   }
 
@@ -61,5 +57,5 @@ export function usePlayback({ at, range, stops, goTo }: RunCursor) {
     })
   }
 
-  return { isPlaying: isActive, toggle, replay, seek, nextStop, previousStop, onKey }
+  return { isPlaying: isActive, toggle, seek, nextStop, previousStop, onKey }
 }

@@ -38,7 +38,7 @@ const missedAnchorText = computed(() => {
   const what = kind && t(`lab.sight.${kind}`, { node: nameOf(Number(subject) || 0) })
   return what === undefined ? t('lab.maybeMissed') : t('lab.missed', { what })
 })
-/** The run whose warning the user has dismissed. The Rules tab still shows the warning. */
+/** The run whose warning the user has dismissed. */
 const dismissedRunId = ref<number>()
 const isDifferent = computed(() => lab.branch?.isDifferent === true && lab.view?.runId !== dismissedRunId.value)
 </script>

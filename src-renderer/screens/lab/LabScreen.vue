@@ -1,7 +1,7 @@
 <script setup lang="ts">
-import { Bug, Copy, Link, Search } from '@lucide/vue'
+import { Bug, ChevronDown, ChevronRight, Link, Search } from '@lucide/vue'
 import { useMediaQuery } from '@vueuse/core'
-import { computed, onActivated, onDeactivated, onMounted, onUnmounted, ref } from 'vue'
+import { computed, onActivated, onDeactivated, onMounted, onUnmounted, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { maxOf } from '#base/collections'
 import LiveDiagram from '#renderer/parts/diagram/LiveDiagram.vue'
@@ -12,7 +12,6 @@ import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import RunCommand from '#renderer/parts/notices/RunCommand.vue'
 import { usePlayback } from '#renderer/parts/steps/use-playback'
 import { runAction, runCommand } from '#renderer/services/commands/run-command'
-import { useCopyLoaded } from '#renderer/services/copy-loaded'
 import { openForLesson } from '#renderer/services/lessons'
 import { useLabStore } from '#renderer/services/stores/lab-store'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
@@ -30,13 +29,12 @@ import { useTimeView } from './requests/use-time-view'
 import RunMenu from './RunMenu.vue'
 import RunPanel from './RunPanel.vue'
 import SearchState from './SearchState.vue'
-import BranchesTab from './tabs/BranchesTab.vue'
+import BranchList from './tabs/BranchList.vue'
 import BreakTab from './tabs/BreakTab.vue'
-import RulesTab from './tabs/RulesTab.vue'
 import RunTabs from './tabs/RunTabs.vue'
-import StopTab from './tabs/StopTab.vue'
 import StoryTab from './tabs/StoryTab.vue'
 import { useLabTabs } from './tabs/use-lab-tabs'
+import { useStoryProgress } from './tabs/use-story-progress'
 import TimeBar from './TimeBar.vue'
 import { useComparison } from './use-comparison'
 import { useLabAddress } from './use-lab-address'
@@ -48,7 +46,6 @@ import { useLabScene } from './use-lab-scene'
 const { t, locale } = useI18n()
 const lab = useLabStore()
 const lesson = useLessonStore()
-const copyLoaded = useCopyLoaded()
 const { branchLabel } = useLabMessages()
 const isDrawerOpen = ref(false)
 const isOpenDialogShown = ref(false)
@@ -59,6 +56,7 @@ const {
   isSimulating,
   timeline,
   notableEvents,
+  startEvent,
   stopEvents,
   event,
   diagram,
@@ -66,6 +64,10 @@ const {
   violationDetails,
   plantedBugText,
 } = useLabScene()
+const { storyUntil, isUnplayed } = useStoryProgress(
+  () => startEvent.value,
+  () => stopEvents.value.at(-1) ?? 0,
+)
 const lastRecordedEvent = computed(() => (isSimulating.value ? branch.value?.fromEvent : branch.value?.lastEvent) ?? 0)
 const tracks = computed(() =>
   [...(timeline.value?.byStore ?? [])].map(([storeId, moments]) => ({
@@ -112,6 +114,13 @@ const timeView = useTimeView({
   },
   seek,
 })
+/** Whether the time bar also shows the clients and the stores. Findings and comparisons are read from these rows. */
+const isTimelineOpen = ref(false)
+watch(
+  [() => lab.view?.isFinding === true, () => lab.comparedBranch !== undefined],
+  ([isFinding, isComparing]) => (isTimelineOpen.value = isFinding || isComparing),
+  { immediate: true },
+)
 /** Whether a lesson is asking for a prediction, which the time bar would give away. */
 const isGuessing = computed(() => lesson.inLab !== undefined && lesson.isGuessing)
 
@@ -120,12 +129,11 @@ const subline = computed(() => {
   const needsSubline =
     plantedBugText.value !== undefined || lab.branches.some(({ violation }) => violation !== undefined)
   if (lesson.inLab !== undefined || !needsSubline) return undefined
+  if (isUnplayed.value) return ''
   return (lab.comparedBranch === undefined ? violationDetails.value : undefined) ?? plantedBugText.value ?? ''
 })
 const isNarrow = useMediaQuery(NARROW_WINDOW_QUERY)
-const isStoryHidden = computed(
-  () => isNarrow.value && !isDrawerOpen.value && branch.value?.story !== undefined && lesson.inLab === undefined,
-)
+const isStoryHidden = computed(() => isNarrow.value && !isDrawerOpen.value && lesson.inLab === undefined)
 function showStory(): void {
   tab.value = 'story'
   isDrawerOpen.value = true
@@ -201,21 +209,11 @@ const retry = () =>
       </span>
     </template>
     <template v-if="!search" #commands>
-      <RunMenu v-if="!lab.view?.search" :label="t('lab.search')" :items="searchItems">
-        <Search :size="14" aria-hidden="true" />{{ t('lab.search') }}
-      </RunMenu>
-      <RunMenu v-if="branch?.state === 'done'" :label="t('lab.look')" :items="inspectItems" />
       <RunCommand
         :label="t('lab.copyLink')"
         :icon="Link"
         :disabled="!lab.view?.run"
         @click="runCommand('view.copyLink')"
-      />
-      <RunCommand
-        :label="t('lab.copy')"
-        :icon="Copy"
-        :disabled="!lab.view?.run"
-        @click="copyLoaded(t('lab.copy'), lab.text)"
       />
     </template>
     <ErrorCard v-if="error" class="error" :error :retry />
@@ -238,7 +236,8 @@ const retry = () =>
       :subline
       :is-changing="isSimulating"
       :playback
-      :time-view="isGuessing ? undefined : timeView"
+      :is-play-primary="isUnplayed && !lesson.inLab"
+      :time-view="isTimelineOpen && !isGuessing ? timeView : undefined"
       @keydown="onKeyDown"
     >
       <template #notes><LabNotes /></template>
@@ -284,16 +283,22 @@ const retry = () =>
         <ActionButton v-if="lab.comparedBranch" quiet @click="seekNextDifference">
           {{ t('lab.nextDifference') }}<kbd>D</kbd>
         </ActionButton>
-        <span v-else class="hint quiet">{{ t('lab.changeHint') }}</span>
+        <ActionButton
+          v-else-if="!isGuessing"
+          quiet
+          :aria-expanded="isTimelineOpen"
+          @click="isTimelineOpen = !isTimelineOpen"
+        >
+          <component :is="isTimelineOpen ? ChevronDown : ChevronRight" :size="14" aria-hidden="true" />
+          {{ t('lab.timeline') }}
+        </ActionButton>
       </template>
       <template #time>
         <TimeBar
           :class="{ hidden: isGuessing }"
-          :view="timeView"
+          v-bind="isTimelineOpen ? { view: timeView, tracks, msAt } : { tracks: [] }"
           :branches="lab.branches"
           :shown="branch"
-          :tracks
-          :ms-at="msAt"
           :event
           :compared="
             lab.comparedBranch && {
@@ -314,12 +319,19 @@ const retry = () =>
     <template v-else-if="branch && timeline && !search" #aside>
       <RunTabs v-model="tab" :tabs>
         <template #above><ChallengeCard /></template>
-        <StoryTab v-if="tab === 'story'" :branch :event @seek="seek" @replay="playback.replay" />
-        <RulesTab v-else-if="tab === 'rules'" :branch :bug="lab.view?.run?.bug" @seek="seek" />
-        <BreakTab v-else-if="tab === 'break'" :stores="diagram.stores.value" :table-name="tableName" />
-        <StopTab v-else-if="tab === 'stop'" :notable-events :event @seek="seek" />
-        <BranchesTab
-          v-else
+        <template v-if="tab === 'story'">
+          <p v-if="isUnplayed" class="intro prose">{{ t('lab.intro') }}</p>
+          <StoryTab v-else :branch :event :until="storyUntil" @seek="seek">
+            <RunMenu v-if="!isSimulating" :label="t('lab.look')" :items="inspectItems" />
+          </StoryTab>
+        </template>
+        <BreakTab v-else-if="!lab.comparedBranch" :stores="diagram.stores.value" :table-name="tableName">
+          <RunMenu v-if="!lab.view?.search" class="at-end" :label="t('lab.search')" :items="searchItems">
+            <Search :size="14" aria-hidden="true" />{{ t('lab.search') }}
+          </RunMenu>
+        </BreakTab>
+        <BranchList
+          v-if="tab === 'break' && lab.branches.length > 1"
           :shown="branch.name"
           :compared="lab.comparedBranch?.name"
           :differences="comparison.differences.value"
@@ -353,6 +365,10 @@ const retry = () =>
 :deep(.stage .entry > .one-line) {
   max-height: 32px;
   white-space: normal;
+}
+
+.intro {
+  margin: 14px 12px 0 0;
 }
 
 .hidden {

@@ -2,7 +2,7 @@
 import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 
-/** A menu in the title row of the Lab. */
+/** A menu of the Lab with a quiet button. */
 defineProps<{ label: string; items: readonly MenuItem[] }>()
 </script>
 

@@ -16,7 +16,8 @@ defineProps<{
   /** Whether the headline keeps changing, so that screen readers should not announce it. */
   isChanging?: boolean
   playback: Playback
-  /** The view state of the time bar, or undefined while the bar is hidden. */
+  isPlayPrimary: boolean
+  /** The view state of the time bar, or undefined while the bar is hidden or folded. */
   timeView?: TimeView | undefined
 }>()
 
@@ -48,7 +49,7 @@ const isFitted = useMediaQuery(
         :size="16"
         @click="playback.seek(playback.previousStop())"
       />
-      <ActionButton @click="playback.toggle">
+      <ActionButton :primary="isPlayPrimary" @click="playback.toggle">
         <component :is="playback.isPlaying.value ? Pause : Play" :size="13" aria-hidden="true" />{{
           t(playback.isPlaying.value ? 'lab.pause' : 'lab.play')
         }}
@@ -121,25 +122,6 @@ header :deep(.menu-button) {
 
 .controls > :deep(.quiet) {
   margin-left: 8px;
-}
-
-/* It gives way to the buttons. */
-.controls > :deep(.hint) {
-  max-height: 32px;
-  overflow: hidden;
-  line-height: 16px;
-}
-
-@container (max-width: 620px) {
-  .controls > :deep(.hint) {
-    display: none;
-  }
-}
-
-@container (max-width: 760px) {
-  .controls:has(.time-tools > :not(.icon-button)) > :deep(.hint) {
-    display: none;
-  }
 }
 
 @media (max-width: 599px), (max-height: 479px) {

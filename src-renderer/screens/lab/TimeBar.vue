@@ -206,6 +206,7 @@ function drag(pointer: PointerEvent): void {
         type="button"
         :class="{ shown: branch.name === shown.name }"
         :aria-pressed="branch.name === shown.name"
+        :disabled="branches.length === 1"
         :title="branchLabel(branch.name)"
         @click="emit('choose', branch.name)"
       >

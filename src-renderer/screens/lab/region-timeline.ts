@@ -38,7 +38,7 @@ export const failingEventOf = ({
   story,
   violation,
 }: Pick<LabBranch, 'story'> & { readonly violation: { readonly event: number } | undefined }): number | undefined =>
-  story?.at(-1)?.event ?? violation?.event
+  violation && (story?.at(-1)?.event ?? violation.event)
 
 /** An index of a region's recording, which gives its state at any event without a request to the server. */
 export class RegionTimeline {
@@ -137,8 +137,6 @@ export interface NotableEvent {
   /** The state of the replica after the event, if the event has changed one. */
   readonly replica?: RecordedReplica | undefined
   readonly message?: RecordedMessage | undefined
-  /** Whether the message never arrives. */
-  readonly isLost?: boolean
   /** The store that has started or ended. */
   readonly storeId?: number
   /** The text of an action. */
@@ -172,11 +170,7 @@ export function notableEventsOf(
       if (kind !== undefined) notable.push({ event: replica.at, kind, replica })
     }
   }
-  for (const message of messages) {
-    // Messages sent at the last event are still in flight, not lost.
-    const isLost = message.arrivedAt === undefined && message.sentAt < branch.lastEvent
-    notable.push({ event: message.sentAt, kind: 'sent', message, isLost })
-  }
+  for (const message of messages) notable.push({ event: message.sentAt, kind: 'sent', message })
   // The first start of an added store is not a restart.
   const endedStoreIds = new Set<number>()
   for (const [index, { at: event, nodes }] of clusters.entries()) {

@@ -9,12 +9,9 @@ import { failingEventOf, type NotableEvent } from './region-timeline'
 /**
  * Places the cursor when a run opens, and records what the cursor shows for use in links.
  * @param notableEvents The current branch's events that have a headline.
- * @param firstLeaderEvent The event at which the region first has a leader. There is little to see before it.
+ * @param startEvent The event of the first action after the region has a leader. There is little to see before it.
  */
-export function useLabCursor(
-  notableEvents: () => readonly NotableEvent[],
-  firstLeaderEvent: () => number | undefined,
-): void {
+export function useLabCursor(notableEvents: () => readonly NotableEvent[], startEvent: () => number): void {
   const lab = useLabStore()
   const lesson = useLessonStore()
   const shownBranch = computed((): ShownBranch | undefined => {
@@ -27,12 +24,12 @@ export function useLabCursor(
     }
   })
 
-  /** Puts the cursor on the event at which the mistake happens, a challenge begins, or the region has a leader. */
+  /** Puts the cursor at the start of an example or challenge. Any other run opens at its mistake, if it has one. */
   function goToInitialEvent({ branch }: ShownBranch): void {
-    const { firstEvent } = branch
-    const openingEvent = openingEventOf(lab.view?.exampleId, branch) ?? firstLeaderEvent()
-    const lessonPosition = lesson.inLab?.lab === lab.view?.exampleId ? lesson.inLab?.position : undefined
-    lab.goTo(lessonPosition ?? { event: failingEventOf(branch) ?? openingEvent ?? firstEvent })
+    const { exampleId } = lab.view ?? {}
+    const openingEvent = exampleId === undefined ? failingEventOf(branch) : openingEventOf(exampleId, branch)
+    const lessonPosition = lesson.inLab?.lab === exampleId ? lesson.inLab?.position : undefined
+    lab.goTo(lessonPosition ?? { event: openingEvent ?? startEvent() })
   }
 
   /** Moves the cursor to a link's position, and records if this run no longer has what the link showed. */

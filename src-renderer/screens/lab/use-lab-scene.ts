@@ -83,15 +83,21 @@ export function useLabScene() {
     return bug && t('lab.planted', { bug: t(`lab.bug.${bug}`) })
   })
 
+  const startEvent = computed(() => {
+    const { actions = [], firstEvent = 0 } = branch.value ?? {}
+    const electedAt = notableEvents.value.find(({ replica }) => replica?.role === 'leader')?.event ?? firstEvent
+    return actions.find((action) => action.event >= electedAt)?.event ?? electedAt
+  })
   useLabCursor(
     () => describedEvents.value,
-    () => notableEvents.value.find(({ replica }) => replica?.role === 'leader')?.event,
+    () => startEvent.value,
   )
   return {
     branch,
     isSimulating,
     timeline,
     notableEvents,
+    startEvent,
     stopEvents,
     event,
     diagram,

@@ -23,6 +23,7 @@ export async function measureScrubbing(): Promise<Readonly<Record<string, Times>
     await page.evaluate(goToAddress, '/lab')
     const bar = page.getByRole('slider')
     await bar.waitFor({ timeout: SIMULATION_MS })
+    await page.getByRole('button', { name: 'Timeline' }).click()
     await page.waitForTimeout(SIMULATION_MS)
     const browser = page.context().browser()
     const place = await bar.boundingBox()

@@ -92,13 +92,13 @@ export const onlyExplain = idsOf({
     client coordinators service storage raft raftNodes stateMachine rocks memory ownRaw raw controller meta serverMeta
     regionMeta`,
   lab: `
-    tools challenge hint startAgain main branch resume ownRun copy copyLink save open openText openTextAbout run
-    leave look backToLab search searchAsIs stopSearch risk timeBar before next play pause changeHint cutPower
-    delayMessage slowDisk repairDisk details goToCause causeText leaveOut breakText stores repairLinks requests
-    key value anyAction statement doIt lastTime nextTime compare endCompare removeBranch branchesText
-    nextDifference whereDifferent finish shorten finding plantedMark intro replay unfold fold time timeHint
+    tools challenge hint startAgain main branch resume ownRun copyLink save open openText openTextAbout run
+    leave look backToLab search searchAsIs stopSearch risk timeBar before next play pause timeline cutPower
+    delayMessage slowDisk repairDisk goToCause causeText leaveOut breakText stores repairLinks requests
+    key value anyAction statement doIt compare endCompare removeBranch branches
+    nextDifference whereDifferent finish shorten finding plantedMark intro unfold fold time timeHint
     searchWithBug searchText`,
   'lab.challenges': 'lose-a-write.title save-a-write.title',
   'lab.bug': 'early-answers early-results long-leases double-writes',
-  'lab.tab': 'story rules break stop branches',
+  'lab.tab': 'story break',
 })

@@ -142,7 +142,7 @@ it('lists only the last actions of a long branch, also those of its parent, and 
   const reads = Array.from({ length: 40 }, (_, place) => `@0/${3_000 + 10 * place}ms get t/k\n`).join('')
   const lab = LabRun.open(`${twice + reads}@0/3500ms finish`)
   const main = await recorded(lab)
-  expect(main.story).toBeUndefined()
+  expect(main.story?.filter(({ broken }) => broken !== undefined)).toEqual([])
   const name = lab.act({ branch: 'main', event: main.actions.at(-1)!.event - 1 }, ['insert t/k 1'])
   const { story = [] } = await recorded(lab)
   const alone = parseRun(lab.branchText(name))

@@ -46,10 +46,6 @@ export const ruleNames = Object.keys(CHECKS_BY_RULE) as readonly RuleName[]
 export const ruleOf = ({ check }: { readonly check: string }): RuleName =>
   ruleNames.find((name) => (CHECKS_BY_RULE[name] as readonly string[]).includes(check)) ?? 'recovery'
 
-/** Whether a run can break this rule unnoticed until its final check, which reads all rows and judges all answers. */
-export const needsFinalCheck = (rule: RuleName): boolean =>
-  ['writes', 'reads', 'transactions', 'recovery'].includes(rule)
-
 /** Describes the result of applying a log entry, given the JSON that a check reports. */
 export function describeApplyResult(json: string): Text {
   const [, code] = /"name":"(E\w+)"/.exec(json) ?? []

@@ -37,13 +37,13 @@ const SENTENCES_OF_MESSAGE = 3
 /** The number of cluster events that a story keeps even if its actions fill the screen. */
 const MIN_CLUSTER_EVENTS = 3
 
-/** A recorded branch that breaks a rule. */
-export interface FailedRun {
+/** A recorded branch. */
+export interface RecordedRun {
   readonly settings: RunSettings
   /** The actions, with the events at which they happened. */
   readonly actions: readonly RunAction[]
   readonly journal: ActionJournal
-  readonly violation: LabViolation
+  readonly violation: LabViolation | undefined
   readonly firstEvent: number
   readonly clusters: readonly RecordedCluster[]
   readonly regions: readonly RegionRecording[]
@@ -55,19 +55,11 @@ interface NumberedAction extends RunAction {
   readonly end: ActionOutcome
 }
 
-/** Builds the story of a failed run: its settings, each action with its outcome, a few cluster events, and the verdict. */
-export function tellStory(run: FailedRun): readonly StorySentence[] {
-  const { settings, journal, violation, firstEvent, regions } = run
-  const requests = journal.requestsOf(run.actions)
-  const wrongRequest = ruleOf(violation) === 'reads' ? requests.find(({ mark }) => mark === 'wrong') : undefined
-  const mistakeAt = wrongRequest?.endedAt ?? violation.event
-  // The coordinators' Raft group is not recorded.
-  const { replicas = [] } = regions.find(({ regionId }) => regionId === violation.regionId) ?? {}
-  const explanation =
-    wrongRequest === undefined
-      ? explainViolation(violation, requests, replicas, settings.bug === 'double-writes')
-      : explainWrongResponse(wrongRequest, requests, replicas)
-  const involvedRequests = explanation?.requests ?? involvedTransactions(violation, requests)
+/** Builds the story of a run: its settings, each action with its outcome, a few cluster events, and any verdict. */
+export function tellStory(run: RecordedRun): readonly StorySentence[] {
+  const { settings, journal, violation, firstEvent } = run
+  const { wrongRequest, explanation, involvedRequests = [] } = explainMistake(run) ?? {}
+  const mistakeAt = wrongRequest?.endedAt ?? violation?.event ?? Infinity
   const reasonSteps = new Set(involvedRequests.map(({ step }) => step))
   const withoutAction = (explanation?.requests ?? [])
     .filter(({ step }) => step === undefined)
@@ -95,12 +87,16 @@ export function tellStory(run: FailedRun): readonly StorySentence[] {
   const resumeSentences = describeResumedNodes(run.clusters, finalChecksEventOf(run)).filter(
     ({ event }) => event <= (wrongRequest?.endedAt ?? 0),
   )
-  return [
+  const sentences = [
     ...opening.map((content) => {
       const isReason = content.id === 'story.setup.bug'
       return { event: firstEvent, text: content, isReason, isMinor: !isReason }
     }),
-    ...sortByEvent([...clusterEvents, ...steps, ...resumeSentences, ...withRegionOf(violation, reasons)]),
+    ...sortByEvent([...clusterEvents, ...steps, ...resumeSentences, ...withRegionOf(violation ?? {}, reasons)]),
+  ]
+  if (violation === undefined) return sentences
+  return [
+    ...sentences,
     {
       event: mistakeAt,
       regionId: violation.regionId,
@@ -109,6 +105,21 @@ export function tellStory(run: FailedRun): readonly StorySentence[] {
       why: explanation?.why,
     },
   ]
+}
+
+/** Finds the reasons for the violation of a run. Returns undefined if the run breaks no rule. */
+function explainMistake({ settings, actions, journal, violation, regions }: RecordedRun) {
+  if (violation === undefined) return undefined
+  const requests = journal.requestsOf(actions)
+  const wrongRequest = ruleOf(violation) === 'reads' ? requests.find(({ mark }) => mark === 'wrong') : undefined
+  // The coordinators' Raft group is not recorded.
+  const { replicas = [] } = regions.find(({ regionId }) => regionId === violation.regionId) ?? {}
+  const explanation =
+    wrongRequest === undefined
+      ? explainViolation(violation, requests, replicas, settings.bug === 'double-writes')
+      : explainWrongResponse(wrongRequest, requests, replicas)
+  const involvedRequests = explanation?.requests ?? involvedTransactions(violation, requests)
+  return { wrongRequest, explanation, involvedRequests }
 }
 
 /**
@@ -126,19 +137,21 @@ function chooseActions(
   return allActions.filter((numberedAction) => chosen.has(numberedAction) || reasonSteps.has(numberedAction.step))
 }
 
-const isOtherRegion = (regionId: number | undefined, violation: LabViolation): boolean =>
-  regionId !== undefined && regionId !== (violation.regionId ?? regionId)
+const isOtherRegion = (regionId: number | undefined, violation: LabViolation | undefined): boolean =>
+  regionId !== undefined && regionId !== (violation?.regionId ?? regionId)
 
 /** Returns whether an action is minor: a setting, a row request, a change of another region, or a needless resume. */
-function isMinorAction({ action, event }: RunAction, { journal, violation, clusters }: FailedRun): boolean {
+function isMinorAction({ action, event }: RunAction, { journal, violation, clusters }: RecordedRun): boolean {
   if (REGION_CHANGE_FORMS.test(action.form)) return isOtherRegion(journal.regionAt(action), violation)
-  if (action.form !== 'resume NODE') return SETUP_FORMS.test(action.form) || ROW_REQUEST_FORMS.test(action.form)
+  // Without a verdict, the answers to requests are the result of the run.
+  if (ROW_REQUEST_FORMS.test(action.form)) return violation !== undefined
+  if (action.form !== 'resume NODE') return SETUP_FORMS.test(action.form)
   const [node] = valuesOf(action, 'NODE')
   const clusterBefore = clusters.findLast(({ at }) => at < event)
   return clusterBefore?.nodes.find(({ name }) => name === node)?.state === 'running'
 }
 
-const finalChecksEventOf = ({ actions }: FailedRun): number =>
+const finalChecksEventOf = ({ actions }: RecordedRun): number =>
   actions.find(({ action }) => action.form === 'finish')?.event ?? Infinity
 
 const sortByEvent = (sentences: readonly StorySentence[]) => sentences.toSorted((one, right) => one.event - right.event)
@@ -167,9 +180,9 @@ function describeStep(
  * Describes the elections, delayed faults, long waits and region changes of a run, in order.
  * @param wrongAt the event of a wrong response; later events cannot explain it, and are left out
  */
-function describeClusterEvents(run: FailedRun, wrongAt: number | undefined): readonly StorySentence[] {
+function describeClusterEvents(run: RecordedRun, wrongAt: number | undefined): readonly StorySentence[] {
   const { actions, regions, violation, journal, clusters } = run
-  const affectedRegions = regions.filter(({ regionId }) => regionId === (violation.regionId ?? regionId))
+  const affectedRegions = regions.filter(({ regionId }) => regionId === (violation?.regionId ?? regionId))
   // The final check restarts all nodes, and their elections explain nothing else.
   const untilEvent = wrongAt ?? finalChecksEventOf(run)
   const earlierSentences = [

@@ -97,6 +97,7 @@ function runStatement(): void {
       <TextField v-model="lab.draft.statement" :label="t('lab.statement')" mono placeholder="clock S1 0.9" />
       <footer>
         <ActionButton @click="runStatement">{{ t('lab.doIt') }}</ActionButton>
+        <slot />
       </footer>
     </form>
   </div>
@@ -112,6 +113,7 @@ ul,
 footer {
   display: flex;
   flex-wrap: wrap;
+  align-items: center;
   gap: 8px;
   padding: 0;
   list-style: none;

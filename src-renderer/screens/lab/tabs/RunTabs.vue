@@ -18,13 +18,6 @@ const { t } = useI18n()
 </template>
 
 <style scoped>
-/* All five tabs fit into the narrow column. */
-@media (max-width: 1239px) {
-  :deep([role='tablist']) {
-    gap: 10px;
-  }
-}
-
 .tab {
   padding-top: 18px;
 }

@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { ChevronDown, ChevronRight, Play } from '@lucide/vue'
+import { ChevronDown, ChevronRight } from '@lucide/vue'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { runAction } from '#renderer/services/commands/run-command'
@@ -12,17 +12,27 @@ import type { LabBranch } from '#tools/lab/lab-view'
 import { useLabMessages } from '../use-lab-messages'
 import { foldStory } from './fold-story'
 
-/** The tab that narrates how a branch came to violate a rule. */
-const { branch, event } = defineProps<{ branch: LabBranch; event: number }>()
-const emit = defineEmits<{ seek: [event: number]; replay: [] }>()
+/** The tab that narrates a branch, and says whether it violates a rule. The slot follows its buttons. */
+const { branch, event, until } = defineProps<{
+  branch: LabBranch
+  event: number
+  /** The last event whose sentences are shown. With Infinity, the result of the branch follows them. */
+  until: number
+}>()
+const emit = defineEmits<{ seek: [event: number] }>()
 
 const { t } = useI18n()
 const lab = useLabStore()
 const { violationText } = useLabMessages()
 const story = computed(() => branch.story ?? [])
-const isLong = computed(() => story.value.filter(({ step }) => step !== undefined).length < branch.actions.length)
+const isLong = computed(
+  () =>
+    branch.violation !== undefined &&
+    story.value.filter(({ step }) => step !== undefined).length < branch.actions.length,
+)
 const isShrinking = computed(() => lab.view?.search?.opened !== undefined && !lab.view.search.isDone)
-const isExample = computed(() => lab.view?.exampleId !== undefined && lab.branches.length === 1)
+const isWhole = computed(() => until === Infinity && branch.state === 'done')
+const hasFinished = computed(() => branch.actions.some(({ text }) => text === 'finish'))
 
 const abridgedStory = computed(() => foldStory(story.value))
 /** Whether the run has been shrunk, so that every remaining action matters. */
@@ -31,7 +41,9 @@ const isShrunk = computed(
 )
 const wantsAll = ref<boolean>()
 const showsAll = computed(() => wantsAll.value ?? isShrunk.value)
-const listedSentences = computed(() => (showsAll.value ? story.value : abridgedStory.value))
+const listedSentences = computed(() =>
+  (showsAll.value ? story.value : abridgedStory.value).filter((each) => each.event <= until),
+)
 const sentences = computed(() =>
   listedSentences.value.map(({ event: sentenceEvent, step, text, broken, isReason = false }): ListedSentence => ({
     text: translateText(t, text),
@@ -46,6 +58,7 @@ const sentences = computed(() =>
 /** Whether to offer shrinking. It must not replace a running search, or the offer of a shorter run. */
 const canShrink = computed(() => lab.view?.search === undefined && (isLong.value || lab.view?.isFinding !== true))
 const shrinkRun = () => runAction(t('lab.shorten'), () => lab.shrink(branch.name))
+const runFinalCheck = () => runAction(t('lab.finish'), () => lab.act(['finish'], { event: branch.lastEvent }))
 
 function goToSentence(sentenceEvent: number, index: number): void {
   const regionId = listedSentences.value[index]?.regionId
@@ -56,12 +69,6 @@ function goToSentence(sentenceEvent: number, index: number): void {
 
 <template>
   <div class="story-tab column shrinkable-height" :class="{ folded: !showsAll }">
-    <div v-if="isExample" class="intro stack rigid gap-3">
-      <p>{{ t('lab.intro') }}</p>
-      <ActionButton primary @click="emit('replay')">
-        <Play :size="13" aria-hidden="true" />{{ t('lab.replay') }}
-      </ActionButton>
-    </div>
     <p v-if="isLong" class="long row rigid gap-2 spread quiet">
       {{ t(isShrinking ? 'lab.beingShortened' : 'lab.isLong') }}
       <ActionButton v-if="canShrink" primary @click="shrinkRun">{{ t('lab.shorten') }}</ActionButton>
@@ -77,18 +84,28 @@ function goToSentence(sentenceEvent: number, index: number): void {
       {{ t(showsAll ? 'lab.fold' : 'lab.unfold') }}
     </button>
     <SentenceList :sentences :position="event" :label="t('lab.tab.story')" @seek="goToSentence">
-      <ActionButton v-if="canShrink && !isLong" @click="shrinkRun">{{ t('lab.shorten') }}</ActionButton>
+      <template v-if="isWhole && branch.violation">
+        <ActionButton
+          class="result"
+          :title="t('lab.causeText')"
+          :disabled="branch.cause?.event === undefined"
+          @click="emit('seek', branch.cause?.event ?? event)"
+          >{{ t(branch.cause?.event === undefined ? 'lab.findingCause' : 'lab.goToCause') }}</ActionButton
+        >
+        <ActionButton v-if="canShrink && !isLong" @click="shrinkRun">{{ t('lab.shorten') }}</ActionButton>
+      </template>
+      <template v-else-if="isWhole">
+        <p class="result full-width quiet">{{ t(hasFinished ? 'lab.allHold' : 'lab.noneFound') }}</p>
+        <ActionButton v-if="!hasFinished" @click="runFinalCheck">{{ t('lab.finish') }}</ActionButton>
+      </template>
+      <slot />
     </SentenceList>
   </div>
 </template>
 
 <style scoped>
-.intro {
-  justify-items: start;
-  margin: 12px 12px 8px 0;
-  padding-bottom: 16px;
-  border-bottom: 1px solid var(--color-line);
-  line-height: 20px;
+p.result {
+  margin-top: 8px;
 }
 
 .fold {
@@ -111,17 +128,6 @@ function goToSentence(sentenceEvent: number, index: number): void {
 
   .folded :deep(.end) {
     row-gap: 16px;
-  }
-}
-
-/* The story needs the room. */
-@media (max-height: 759px) {
-  .intro {
-    grid-template-columns: minmax(0, 1fr);
-    gap: 6px;
-    margin-block: 4px;
-    padding-bottom: 8px;
-    line-height: 18px;
   }
 }
 

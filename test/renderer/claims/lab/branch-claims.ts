@@ -1,6 +1,6 @@
 import { formatDurationMs } from '#renderer/ui/format'
 import { valueAt } from '../true-run'
-import { happeningsOf, isDrawn, isRequestForVote, type Happening } from './happenings'
+import { happeningsOf, type Happening } from './happenings'
 import { inLab, type LabClaim, type LabTruth } from './lab-truth'
 import { hasLostWrite, requestsOf } from './rule-claims'
 import type { TrueBranch } from './true-branch'
@@ -44,14 +44,7 @@ function isCutOff(store: string, truth: LabTruth): boolean {
   return truth.replicas.every((other) => other.storeId === storeId || isCut(other.storeId))
 }
 
-const howOften = (kind: string, truth: LabTruth) => happeningsOf(truth).filter((each) => each.kind === kind).length
-const counts =
-  (kind: string): LabClaim =>
-  ({ count }, truth) =>
-    count === howOften(kind, truth)
-const messagesOf = ({ run, regionId }: LabTruth) => run.messages.filter((each) => each.regionId === regionId)
-
-/** The position, the tabs "Jump to" and "Branches", comparisons, and challenges. */
+/** The position, the list of branches, comparisons, and challenges. */
 export const branchClaims = inLab({
   'lab.at': ({ event, last, time }, truth) =>
     event === truth.event && last === truth.branch.lastEvent && time === formatDurationMs(truth.atMs, 'en'),
@@ -59,24 +52,6 @@ export const branchClaims = inLab({
   'lab.unnamedRegion': ({ region }, { run }) => run.replicas.has(Number(region)),
   'lab.started': (_said, truth) => truth.actions.length === 0 && truth.leader === undefined,
   'lab.doneHere': ({ count }, { branch, event }) => count === branch.statements.filter(({ at }) => at === event).length,
-
-  'lab.stop.action': counts('action'),
-  'lab.stop.committed': counts('committed'),
-  'lab.stop.candidate': counts('candidate'),
-  'lab.stop.elected': counts('elected'),
-  'lab.stop.replaced': counts('entries-replaced'),
-  'lab.stop.broken': counts('violation'),
-  // A store that hears from a leader refuses without an answer.
-  'lab.stop.refused': ({ count }, truth) => {
-    const arrived = messagesOf(truth).filter((each) => isRequestForVote(each) && each.arrivedAt < Infinity)
-    const mayBeTwice = /duplicate|twice/.test(actionsOf(truth.branch).join())
-    return Number(count) >= howOften('vote-refused', truth) && (mayBeTwice || Number(count) <= arrived.length)
-  },
-  'lab.stop.lost': ({ count }, truth) =>
-    count ===
-    messagesOf(truth).filter(
-      (each) => isDrawn(each) && each.arrivedAt === Infinity && each.sentAt < truth.branch.lastEvent,
-    ).length,
 
   'lab.fromEvent': ({ event }, { branch }) => event === branch.fromEvent,
   'lab.numbered': ({ number }, { scene, branch }) => {

@@ -26,16 +26,11 @@ const changes: Readonly<Record<string, Change>> = {
   saved: inOneLife((now, before) => now.durable > before.durable),
   elected: (now, before) => leads(now) && (!leads(before) || now.term > before.term),
   'stepped-down': inOneLife((now, before) => leads(before) && !leads(now)),
-  candidate: inOneLife((now, before) => now.votedFor === now.storeId && now.term > before.term),
 }
 
 const isAnswerToVote = ({ raft }: TrueMessage) => raft.type === 'RequestVoteReply' || raft.type === 'PreVoteReply'
 export const isRequestForVote = ({ raft }: TrueMessage): boolean =>
   raft.type === 'RequestVote' || raft.type === 'PreVote'
-
-/** Those that the Lab draws. */
-export const isDrawn = ({ raft: { type, entries } }: TrueMessage): boolean =>
-  type === 'AppendEntries' ? entries.length > 0 : type !== 'Heartbeat' && type !== 'HeartbeatReply'
 
 const isUp = (state: string | undefined) => state === 'running' || state === 'paused'
 

@@ -7,7 +7,7 @@ import StoreCard from '#renderer/parts/diagram/StoreCard.vue'
 import ScreenFrame from '#renderer/parts/frame/ScreenFrame.vue'
 import LabScreen from '#renderer/screens/lab/LabScreen.vue'
 import OpenRunDialog from '#renderer/screens/lab/OpenRunDialog.vue'
-import BranchesTab from '#renderer/screens/lab/tabs/BranchesTab.vue'
+import BranchList from '#renderer/screens/lab/tabs/BranchList.vue'
 import TimeBar from '#renderer/screens/lab/TimeBar.vue'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import TextField from '#renderer/ui/fields/TextField.vue'
@@ -129,7 +129,7 @@ export class LightLab {
         [ConfirmDialog, stub(({ text, open }) => open === true && h('dialog', String(text)))],
       ],
       replace: ([type, props, ...rest]) => {
-        if (type === LiveDiagram || type === TimeBar || type === BranchesTab) this.props.set(type, props ?? {})
+        if (type === LiveDiagram || type === TimeBar || type === BranchList) this.props.set(type, props ?? {})
         return type === TimeBar && !this.hasPanels.value ? [nothing, props, ...rest] : undefined
       },
     }

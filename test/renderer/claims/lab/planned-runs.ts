@@ -20,7 +20,7 @@ export interface RunPlan {
 const write = 'put people/ada Lovelace'
 const paris = 'put people/ada Paris'
 
-/** Right and wrong answers to the challenges. */
+/** Changes of the examples, mostly right and wrong answers to the challenges. */
 const tries: Readonly<Record<string, readonly Try[]>> = {
   '3-figure-8': [
     { at: paris, action: 'snapshot store-2' },
@@ -31,6 +31,8 @@ const tries: Readonly<Record<string, readonly Try[]>> = {
     { at: 'put people/ada London', action: 'kill store-1' },
     { at: paris, action: 'kill store-3' },
   ],
+  // The list of branches appears only with a second one.
+  '6-missing-rows': [{ at: 'put people/ben blue', action: 'kill store-2' }],
   '7-lose-a-write': [
     { at: write, action: 'power-loss store-1 keeps none' },
     { of: 1, at: write, action: 'power-loss store-3 keeps none' },

@@ -1,6 +1,6 @@
 import { flushPromises } from '@vue/test-utils'
 import { nextTick } from 'vue'
-import BranchesTab from '#renderer/screens/lab/tabs/BranchesTab.vue'
+import BranchList from '#renderer/screens/lab/tabs/BranchList.vue'
 import TimeBar from '#renderer/screens/lab/TimeBar.vue'
 import type { BranchDifference } from '#renderer/screens/lab/use-comparison'
 import type { TrueRun } from '../true-run'
@@ -28,9 +28,6 @@ export async function playLab(player: LabPlayer, run: SimulatedRun): Promise<voi
         // Without the name of the branch.
         player.check(header.textContent.replace(header.querySelector('strong')?.textContent ?? '', ''), truth)
         await checkStage(player, truth)
-      }
-      for (const row of (await player.openTab('stop')).querySelectorAll('li')) {
-        player.check(row, player.truth, { count: Number(row.querySelector('small')?.textContent) })
       }
     }
     await checkPanels(player)
@@ -80,25 +77,23 @@ function checkCard(player: LabPlayer, { text, tiles }: CardTexts, card: number, 
 /** What does not depend on the region. */
 async function checkPanels(player: LabPlayer): Promise<void> {
   const { branch } = player.truth
+  const story = await player.openTab('story')
   const regionIds = player.lab.recording!.regions.map(({ regionId }) => regionId)
   const brokenId = regionIds.find((id) => id === branch.violation?.regionId) ?? regionIds[0]
   const end = player.truth.at(branch.lastEvent, branch, brokenId)
   player.check(player.all('.challenge')[0], end)
   for (const [action, mark] of player.all('.time-bar circle.action').entries()) player.check(mark, end, { action })
 
-  if (branch.violation !== undefined) {
-    const story = await player.openTab('story')
-    story.querySelector<HTMLElement>('[aria-expanded=false]')?.click()
-    await nextTick()
-    for (const line of story.querySelectorAll<HTMLElement>('button.sentence-row')) {
-      const then = end.at(Number(player.sentences.in(line.title)[0]?.parameters['event']))
-      player.check(line.title + line.textContent, then)
-    }
+  story.querySelector<HTMLElement>('.fold[aria-expanded=false]')?.click()
+  await nextTick()
+  for (const line of story.querySelectorAll<HTMLElement>('button.sentence-row')) {
+    const then = end.at(Number(player.sentences.in(line.title)[0]?.parameters['event']))
+    player.check(line.title + line.textContent, then)
   }
-  for (const part of (await player.openTab('rules')).firstElementChild!.children) {
-    if (part.tagName === 'UL') {
-      for (const rule of part.children) player.check(rule, end, { mark: rule.matches('.open') ? 'open' : 'held' })
-    } else player.check(part, end, { mark: 'broken' })
+  for (const result of story.querySelectorAll('.end > :not(.sentence-row)')) player.check(result, end)
+  for (const event of [branch.lastEvent - 1, branch.lastEvent]) {
+    await player.goTo(event)
+    player.check(player.all('.subline')[0], end)
   }
 
   const last = branch.statements.at(-1)!.at
@@ -112,7 +107,7 @@ async function checkPanels(player: LabPlayer): Promise<void> {
 
 async function checkBranches(player: LabPlayer): Promise<void> {
   const { branches } = player.truth.scene
-  const rows = [...(await player.openTab('branches')).querySelectorAll('li')]
+  const rows = [...(await player.openTab('break')).querySelectorAll('.branches li')]
   const names = new Map<string, string>()
   for (const [place, branch] of branches.entries()) {
     const row = rows[place]!
@@ -135,9 +130,9 @@ async function checkBranches(player: LabPlayer): Promise<void> {
 async function compare(player: LabPlayer, older: TrueBranch, newer: TrueBranch, names: unknown): Promise<void> {
   const [regionId = 0] = older.run.replicas.keys()
   await player.show(older.name, regionId)
-  await player.openTab('branches')
+  await player.openTab('break')
   const tab = () =>
-    player.page.props.get(BranchesTab) as { onCompare(name: string): void; differences: BranchDifference[] }
+    player.page.props.get(BranchList) as { onCompare(name: string): void; differences: BranchDifference[] }
   tab().onCompare(newer.name)
   await flushPromises()
   const own = player.truth.branch

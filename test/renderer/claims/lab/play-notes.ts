@@ -46,15 +46,16 @@ export async function playNotes(player: LabPlayer, run: SimulatedRun): Promise<v
     await changed({ state: 'running' }, pausedAfter)
     await checkNotes()
     player.check(player.all('h2')[0], player.truth)
-    player.check((await player.openTab('branches')).querySelector('small'), player.truth)
+    player.check((await player.openTab('break')).querySelector('.branches small'), player.truth)
   }
   const search = { ...[...searches()][0]!, broken: 'linearizability', actions: 7, opened: 'shortest' } as const
-  const long = run.view.branches.map((each) => ({ ...each, story: [{ event: 500, step: 31, text: '' }] }))
+  const violation = { event: 500, check: search.broken, text: '', message: '', nodeId: 0, regionId: undefined }
+  const long = run.view.branches.map((each) => ({ ...each, violation, story: [{ event: 500, step: 31, text: '' }] }))
   await player.open(run, { runId, search, run: { ...run.view, branches: long } })
   player.check((await player.openTab('story')).querySelector('.long'), player.truth)
   await changed({ isDifferent: true })
   await follow(undefined)
-  for (const line of (await player.openTab('rules')).querySelectorAll('p.quiet')) player.check(line, player.truth)
+  await checkNotes()
 
   lab.linkError = new SandboxError('INVALID_ARGUMENT', 'No run.').serialize()
   player.api.answers.set('lab.address', () => '/lab?long=1')
@@ -89,7 +90,7 @@ export async function playMenus(player: LabPlayer): Promise<void> {
   api.answers.set('lab.search', () => undefined)
   page.menus.clear()
   await player.showPanels(false)
-  await player.showPanels(true)
+  await player.openTab('break')
   for (const item of [...page.menus.values()].flat()) {
     const [{ id } = { id: '' }] = player.sentences.in(item.label)
     if (id === 'lab.searchPlanted') item.run()

@@ -132,22 +132,22 @@ function applies(said: Said, truth: LabTruth): boolean {
 
 const answerAtEvent = ({ branch, event }: LabTruth) => requestsOf(branch).filter(({ end }) => end?.at === event)
 
-/** The tabs "Rules" and "What happened". Each sentence of a story is checked at its own event, in the region of the violation. */
+/** The tab "What happened". Each sentence of a story is checked at its own event, in the region of the violation. */
 export const ruleClaims = inLab({
-  ...claimsFor('lab.rule', ruleNames, (rule) => ({ mark, sight }, truth) => {
-    if (sight !== undefined) return brokenRule(truth) !== rule
-    if (mark === 'open') return !hasFinished(truth) && brokenRule(truth) !== rule
-    return mark === 'held' && holds(rule, truth)
-  }),
+  ...claimsFor(
+    'lab.rule',
+    ruleNames,
+    (rule) =>
+      ({ sight }, truth) =>
+        sight !== undefined && brokenRule(truth) !== rule,
+  ),
   ...claimsFor('lab.broken', Object.keys(en.lab.broken) as VerdictName[], verdictClaim),
   ...claimsFor('lab.could', Object.keys(en.lab.could), () => harmClaim),
   'lab.answer.wrong': (_said, truth) => isBroken('reads', truth),
   'lab.allHold': (_said, truth) => ruleNames.every((rule) => holds(rule, truth)),
   'lab.noneFound': (_said, truth) => brokenRule(truth) === undefined && !hasFinished(truth),
-  'lab.notChecked': (_said, truth) => !hasFinished(truth),
   'lab.sound': (_said, truth) => brokenRule(truth) === undefined,
   'lab.soon': (_said, { branch, event }) => branch.violation !== undefined && branch.lastEvent === event + 1,
-  'lab.brokenAt': ({ event }, { branch }) => branch.violation !== undefined && branch.lastEvent === event,
   'lab.cursor': ({ event }, truth) => event === truth.event && truth.event <= truth.branch.lastEvent,
   'lab.planted': (_said, { scene }, { parts }) => scene.runText.includes(`bug ${parts[0]?.id.replace('lab.bug.', '')}`),
 

@@ -62,7 +62,7 @@ beforeEach(() => {
   api = new FakeApi()
   view = {
     runId: 1,
-    exampleId: 'power-cut',
+    exampleId: undefined,
     title,
     previous: undefined,
     isFinding: false,
@@ -120,7 +120,39 @@ async function open(language: Language = 'en', address = '/lab') {
 const called = (name: string) => api.calls.filter(({ procedure }) => procedure === name).map(({ input }) => input)
 
 describe('lab screen', () => {
-  it('opens at the event at which a rule breaks, and leads to its cause', async () => {
+  it('opens an example at its start with one sentence, and lets its story grow', async () => {
+    const story = [
+      { event: 20, step: 1, text: 'Write.' },
+      { event: 30, step: 2, text: 'Power cut.' },
+      { event: 40, text: 'Lost.', broken: 'explained' as const },
+    ]
+    view = { ...view, exampleId: 'power-cut', run: { ...view.run!, branches: [{ ...main, story }] } }
+    const screen = await open()
+    const lab = useLabStore(api.pinia)
+    const texts = (selector: string) => screen.findAll(selector).map((each) => each.text())
+    expect(lab.position.event).toBe(20)
+    expect(texts('[role=tab], .tab button, button.primary')).toEqual(['Play', 'What happened', 'Break'])
+    const storyAt = async (event: number) => {
+      lab.goTo({ event })
+      await flushPromises()
+      return texts('.sentence, .result').join(' ')
+    }
+    expect(await storyAt(30)).toBe('Write. Power cut.')
+    expect(await storyAt(10)).toBe('Write. Power cut.')
+    expect(await storyAt(40)).toBe('Write. Power cut. Lost. Go to the cause')
+    lab.receive({ ...view, runId: 2 })
+    await flushPromises()
+    expect(texts('.tab')).toEqual([expect.stringMatching(/^Play this recording[^.]*\.$/)])
+  })
+
+  it('shows the stores in the timeline only on request', async () => {
+    const screen = await open()
+    expect(screen.find('.time-bar .badge, .time-tools').exists()).toBe(false)
+    await screen.get('.controls [aria-expanded=false]').trigger('click')
+    expect(screen.findAll('.time-bar .badge')).toHaveLength(3)
+  })
+
+  it('opens a run of the user at the event at which a rule breaks, and leads to its cause', async () => {
     const screen = await open()
     expect(screen.get('h2').text()).toBe('A confirmed write is lost')
     expect(screen.text()).toContain('event 40 of 40')
@@ -225,7 +257,7 @@ describe('lab screen', () => {
   it('does not offer to copy a run before one is open', async () => {
     api.answers.set('lab.get', () => new Promise(() => undefined))
     const copies = (await open()).findAll('button').filter((each) => each.text().startsWith('Copy'))
-    expect(copies.map(({ element }) => element.matches(':disabled, [aria-disabled=true]'))).toEqual([true, true])
+    expect(copies.map(({ element }) => element.matches(':disabled, [aria-disabled=true]'))).toEqual([true])
   })
 
   it('shows which entries are lost after a power cut', async () => {
@@ -484,7 +516,7 @@ describe('lab screen', () => {
     await flushPromises()
     expect(screen.get('h2').text()).toBe('Simulating the run … 40 events so far')
     expect(screen.get('.stage').attributes()).toHaveProperty('inert')
-    expect(screen.text()).not.toContain('Each term has at most one leader')
+    expect(screen.text()).not.toContain('No broken rule')
   })
 
   it('offers to leave an action out, except at the first event', async () => {

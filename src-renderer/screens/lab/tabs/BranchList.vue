@@ -13,7 +13,7 @@ import type { LabBranch } from '#tools/lab/lab-view'
 import type { BranchDifference } from '../use-comparison'
 import { useLabMessages } from '../use-lab-messages'
 
-/** The tab that lists the branches of a run, and lets the user switch, compare and remove them. */
+/** Lists the branches of a run, and lets the user switch, compare and remove them. */
 const { differences, atMs } = defineProps<{
   shown: string
   compared: string | undefined
@@ -52,7 +52,8 @@ function confirmAndRemove(name: string): void {
 </script>
 
 <template>
-  <div>
+  <div class="branches">
+    <h3 class="heavy">{{ t('lab.branches') }}</h3>
     <ul class="stack">
       <li v-for="branch in lab.branches" :key="branch.name" class="row gap-1" :class="{ shown: branch.name === shown }">
         <button type="button" :aria-pressed="branch.name === shown" @click="lab.goTo({ branch: branch.name })">
@@ -89,7 +90,6 @@ function confirmAndRemove(name: string): void {
         </li>
       </ol>
     </template>
-    <p v-else class="quiet">{{ t('lab.branchesText') }}</p>
     <ConfirmDialog
       v-model:open="isConfirmingRemoval"
       :title="t('lab.removeBranch')"
@@ -119,7 +119,6 @@ li {
 
 h3 {
   margin: 18px 0 6px;
-  font-size: var(--text-large);
 }
 
 li > button:first-child {

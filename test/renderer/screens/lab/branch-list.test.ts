@@ -1,7 +1,7 @@
 import { flushPromises, mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import type { LabView } from '#app/session/lab/lab-state'
-import BranchesTab from '#renderer/screens/lab/tabs/BranchesTab.vue'
+import BranchList from '#renderer/screens/lab/tabs/BranchList.vue'
 import type { Language } from '#renderer/services/i18n/i18n'
 import { useLabStore } from '#renderer/services/stores/lab-store'
 import { FakeApi } from '#test/renderer/support/fake-api'
@@ -24,7 +24,7 @@ const branch = (name: string, parent?: string): LabBranch => ({
 async function open(branches: readonly LabBranch[], language: Language = 'en') {
   const api = new FakeApi()
   const props = { shown: 'main', compared: undefined, differences: [], atMs: 0 }
-  const tab = mount(BranchesTab, { props, global: { plugins: [api.plugin(language)] } })
+  const tab = mount(BranchList, { props, global: { plugins: [api.plugin(language)] } })
   useLabStore(api.pinia).receive({
     runId: 1,
     exampleId: undefined,
