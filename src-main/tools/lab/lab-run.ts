@@ -42,6 +42,7 @@ import {
   timeAt,
   timelineOf,
   violationOfBranch,
+  writeOutcomeOf,
   type OpenBranch,
   type Timeline,
 } from './open-branch'
@@ -324,6 +325,7 @@ export class LabRun {
     branch.isDifferent = run.event <= MAX_RECORDED_EVENTS && differsFromRecording(branch)
     branch.coordinators = run.cluster.host.addresses().coordinators
     branch.story = storyOfBranch(branch, this.#run.settings, replay.journal)
+    branch.writeOutcome = writeOutcomeOf(branch, replay.journal)
     branch.isDone = true
     if (branch.violation !== undefined) branch.cause = { event: undefined, curve: [] }
     showProgress()

@@ -100,6 +100,8 @@ export interface LabBranch {
   readonly violation: LabViolation | undefined
   /** The account of what happened, once the branch is done. It ends with the violation, if there is one. */
   readonly story?: readonly StorySentence[] | undefined
+  /** The sentence about what became of the write. Only a fork with a write has it, once it is done. */
+  readonly writeOutcome?: TextValue | undefined
   /** The point at which the violation became inevitable, if there is one. */
   readonly cause: LabCause | undefined
   /** Whether the simulation's end or violation differs from what the run file records, as it can with another version. */

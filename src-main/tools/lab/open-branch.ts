@@ -13,6 +13,7 @@ import type { RecordedPart } from './run-recorder'
 import type { ActionJournal } from './story/action-journal'
 import { findWriteMissingOnLeader } from './story/explain-violation'
 import { tellStory } from './story/tell-story'
+import { describeWriteOutcome } from './story/write-outcome'
 
 /** The time for which a run continues after its last action, unless its text says when it ends. */
 export const SETTLE_MS = 5_000
@@ -44,6 +45,7 @@ export interface OpenBranch {
   traceHash: string
   violation: LabViolation | undefined
   story?: LabBranch['story']
+  writeOutcome?: LabBranch['writeOutcome']
   cause: LabCause | undefined
   isDifferent: boolean
   regions: readonly RecordedRegion[]
@@ -149,6 +151,7 @@ export function branchViewOf(branch: OpenBranch): LabBranch {
     }),
     violation,
     story: branch.story,
+    writeOutcome: branch.writeOutcome,
     cause: branch.cause,
     isDifferent: branch.isDifferent,
   }
@@ -225,6 +228,18 @@ export function storyOfBranch(branch: OpenBranch, settings: RunSettings, journal
   const { firstEvent, clusters } = recordingOf(branch)
   const regions = branch.regions.map(({ regionId }) => regionRecordingOf(branch, regionId))
   return tellStory({ settings, actions, journal, violation, firstEvent, clusters, regions })
+}
+
+/** Says what became of the write in a recorded fork. Returns undefined for the original run, or without a write. */
+export function writeOutcomeOf(branch: OpenBranch, journal: ActionJournal): LabBranch['writeOutcome'] {
+  const { parent, fromEvent, actions, violation } = branch
+  if (parent === undefined) return undefined
+  const requests = journal.requestsOf(actions)
+  const lostWrite =
+    violation?.isWriteLost === true && violation.regionId !== undefined
+      ? findWriteMissingOnLeader(violation, requests, regionRecordingOf(branch, violation.regionId).replicas)
+      : undefined
+  return describeWriteOutcome(requests, fromEvent, lostWrite)
 }
 
 /** Returns each region's state at an event: its replicas, and the messages that had not arrived, including lost ones. */

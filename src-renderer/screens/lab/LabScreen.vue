@@ -13,6 +13,7 @@ import RunCommand from '#renderer/parts/notices/RunCommand.vue'
 import { usePlayback } from '#renderer/parts/steps/use-playback'
 import { runAction, runCommand } from '#renderer/services/commands/run-command'
 import { openForLesson } from '#renderer/services/lessons'
+import { translateText } from '#renderer/services/messages/translate-text'
 import { useLabStore } from '#renderer/services/stores/lab-store'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
@@ -126,11 +127,10 @@ const isGuessing = computed(() => lesson.inLab !== undefined && lesson.isGuessin
 
 const subline = computed(() => {
   // A lesson explains the run itself, and must not give its answers away.
-  const needsSubline =
-    plantedBugText.value !== undefined || lab.branches.some(({ violation }) => violation !== undefined)
-  if (lesson.inLab !== undefined || !needsSubline) return undefined
-  if (isUnplayed.value) return ''
-  return (lab.comparedBranch === undefined ? violationDetails.value : undefined) ?? plantedBugText.value ?? ''
+  if (lesson.inLab !== undefined) return undefined
+  if (isUnplayed.value || lab.comparedBranch !== undefined) return ''
+  const outcome = branch.value?.writeOutcome
+  return violationDetails.value ?? (outcome === undefined ? (plantedBugText.value ?? '') : translateText(t, outcome))
 })
 const isNarrow = useMediaQuery(NARROW_WINDOW_QUERY)
 const isStoryHidden = computed(() => isNarrow.value && !isDrawerOpen.value && lesson.inLab === undefined)
@@ -234,6 +234,7 @@ const retry = () =>
       v-if="branch && timeline && !search"
       :headline="lab.comparedBranch ? differenceText : headline"
       :subline
+      :class="{ 'has-outcome': branch.writeOutcome }"
       :is-changing="isSimulating"
       :playback
       :is-play-primary="isUnplayed && !lesson.inLab"
@@ -365,6 +366,11 @@ const retry = () =>
 :deep(.stage .entry > .one-line) {
   max-height: 32px;
   white-space: normal;
+}
+
+.has-outcome :deep(.subline) {
+  color: var(--color-done-by-person);
+  font-weight: 550;
 }
 
 .intro {

@@ -79,6 +79,15 @@ export const en = {
     leads: '{node} leads without entry {index}.',
     told: '{node} learns that entry {index} is committed, but does not have it, so it stops.',
   },
+  outcome: {
+    lost: 'In this branch, the write {key} = {value} is confirmed, and then lost.',
+    done: 'the write {key} = {value} is confirmed',
+    refused: 'the write {key} = {value} fails',
+    unknown: 'the write {key} = {value} is never confirmed',
+    unread: 'In this branch, {answer}.',
+    read: 'In this branch, {answer}; a later read returns {value}.',
+    missing: 'In this branch, {answer}; a later read finds no such row.',
+  },
   result: {
     done: 'done',
     noEffect: 'no effect, because the row is not as expected',

@@ -81,6 +81,15 @@ export const zhCN: Texts<typeof en> = {
     leads: '{node} 是 leader，却没有条目 {index}。',
     told: '{node} 得知条目 {index} 已提交，自己却没有这个条目，于是停止运行。',
   },
+  outcome: {
+    lost: '在此分支中，写入 {key} = {value} 得到确认，随后却丢失了。',
+    done: '写入 {key} = {value} 得到确认',
+    refused: '写入 {key} = {value} 失败',
+    unknown: '写入 {key} = {value} 始终未得到确认',
+    unread: '在此分支中，{answer}。',
+    read: '在此分支中，{answer}；之后的一次读取返回 {value}。',
+    missing: '在此分支中，{answer}；之后的一次读取没有找到这一行。',
+  },
   result: {
     done: '完成',
     noEffect: '未生效，因为该行与预期不符',

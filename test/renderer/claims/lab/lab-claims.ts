@@ -5,6 +5,7 @@ import { messageClaims } from '../message-claims'
 import { actionClaims } from './action-claims'
 import { branchClaims } from './branch-claims'
 import { noteClaims } from './note-claims'
+import { outcomeClaims } from './outcome-claims'
 import { ruleClaims } from './rule-claims'
 import { voteClaims } from './vote-claims'
 
@@ -18,5 +19,6 @@ export const labClaims: Claims = {
   ...ruleClaims,
   ...branchClaims,
   ...noteClaims,
+  ...outcomeClaims,
   'arrow.answer': ({ card }, truth) => truth.node(card)?.state !== 'killed',
 }

@@ -49,13 +49,14 @@ const lacksCommitted = (end: LabTruth) =>
     }),
   )
 
-/** Whether the client got "done", and the last leader does not have the entry. */
-export const hasLostWrite = (truth: LabTruth): boolean =>
+/** Whether the client got "done", and the last leader does not have the entry. `row` asks for one key and value. */
+export const hasLostWrite = (truth: LabTruth, row?: Said): boolean =>
   truth.run.replicas.size === 1 &&
   inAnyRegion(truth, (end) => {
     const { leader, run } = end
     return requestsOf(end.branch).some(({ verb, path, value, end: answer }) => {
       if (leader === undefined || verb !== 'put' || answer?.output !== true) return false
+      if (row !== undefined && (row['key'] !== rowOf(path) || row['value'] !== value)) return false
       const own = run.appends.flatMap(({ entries }) =>
         entries.filter((each) => each.key === rowOf(path) && each.value === value),
       )
