@@ -25,6 +25,7 @@ import type { RunObserver } from '../simulation/cluster/run-observer'
 import type { LabResponse, LabFailure } from './lab-view'
 import type { RecordedCluster, RecordedMessage, RecordedReplica, RegionRecording } from './recording'
 import { summarizeResponse } from './summarize-response'
+import { tableNamesOf } from './table-names'
 
 const MAX_SHOWN_ENTRIES = 8
 
@@ -377,7 +378,7 @@ export class RunRecorder implements RunObserver {
 
   #summarizeEntry(entry: Entry): LogEntrySummary {
     return getOrInsert(this.#entrySummaries, entry, () =>
-      summarizeLogEntry(create(LogEntrySchema, describeEntry(entry, 0))),
+      summarizeLogEntry(create(LogEntrySchema, describeEntry(entry, 0)), tableNamesOf(this.#activeReplay)),
     )
   }
 }

@@ -77,6 +77,11 @@ it('a search that misses a vector has its answer in words, and is marked with th
   ])
 })
 
+it('names the entries of a vector table by their ids and numbers', async () => {
+  const entries = (await recordedReplicas(textOf('8-vectors.lab'))).flatMap((replica) => replica.entries)
+  expect(entries.find(({ kind }) => kind === 'put')).toMatchObject({ key: '1', value: '[10]' })
+})
+
 it('the power cut shows entries that are confirmed but only in memory, and what each message carries', async () => {
   const { actions, stateAt, messages } = await recordedRegion(textOf('1-power-cut.lab'))
   const write = actions.find(({ text }) => text === 'put people/ada Lovelace')!

@@ -1,6 +1,7 @@
 import { indexes, regions, tables } from '#database/coordinator/meta/meta-table'
 import { unpackHeartbeats } from '#database/raft/node/heartbeat-batcher'
 import type { PeerMessage } from '#database/raft/transport/peer-message'
+import { tableNamesOf } from '#tools/lab/table-names'
 import { action, type Action } from '#tools/simulation/cluster/actions'
 import { Replay } from '#tools/simulation/cluster/replay'
 import type { RunObserver } from '#tools/simulation/cluster/run-observer'
@@ -73,6 +74,7 @@ export class BranchWatch extends RunWatch {
 
   #attach(replay: Replay): void {
     this.#source = { replay, run: this.follow(replay) }
+    this.tables = tableNamesOf(replay)
     const act = replay.act.bind(replay)
     const finish = replay.finish.bind(replay)
     replay.act = (statement) => {
