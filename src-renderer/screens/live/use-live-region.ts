@@ -1,4 +1,4 @@
-import { computed, ref, shallowRef, watch, type ComputedRef } from 'vue'
+import { computed, reactive, ref, shallowRef, watch, type ComputedRef } from 'vue'
 import { useRoute } from 'vue-router'
 import { useRegionNames } from '#renderer/parts/regions/use-region-names'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
@@ -45,13 +45,26 @@ export function useLiveRegion(
   const lesson = useLessonStore()
   const jobs = useTableJobsStore()
 
-  // Hide the regions of a dropped table, which the overview lists until most of their stores have reported.
-  const tiles = computed(() =>
-    (overview.overview?.tiles ?? []).filter(
-      ({ state, tableId }) =>
-        mayBeAbsent() || (state !== 'REGION_DELETING' && !jobs.drops.some((job) => job.tableId === tableId)),
-    ),
+  /** The last region of a lesson. Lessons remove their own regions, so its disappearance needs no notice. */
+  const lessonRegionId = ref<number>()
+  watch(
+    () => lesson.onLive?.regionId,
+    (id) => (lessonRegionId.value = id ?? lessonRegionId.value),
+    { immediate: true },
   )
+  /** The tables that lessons have shown. A lesson deletes them when it ends, long before the next overview. */
+  const lessonTableIds = reactive(new Set<number | undefined>())
+  watch(
+    () => overview.overview?.tiles.find((each) => each.regionId === lessonRegionId.value)?.tableId,
+    (tableId) => tableId !== undefined && lessonTableIds.add(tableId),
+    { immediate: true },
+  )
+  const isDropped = ({ state, tableId }: RegionTile) =>
+    state === 'REGION_DELETING' ||
+    jobs.drops.some((job) => job.tableId === tableId) ||
+    (lesson.onLive === undefined && lessonTableIds.has(tableId))
+  // Hide the regions of a dropped table, which the overview lists until most of their stores have reported.
+  const tiles = computed(() => (overview.overview?.tiles ?? []).filter((each) => mayBeAbsent() || !isDropped(each)))
   const tileOf = (id: number | undefined) => tiles.value.find((candidate) => candidate.regionId === id)
   // Other screens also use the `region` parameter, so it counts only on the Live screen.
   const urlRegionId = computed(() => (route.name === 'live' ? parseIdParam(route.query['region']) : undefined))
@@ -90,13 +103,6 @@ export function useLiveRegion(
     return (successor ?? tiles.value.find(({ tableName }) => tableName === EXAMPLE_TABLE) ?? tiles.value[0])?.regionId
   })
 
-  /** The last region of a lesson. Lessons remove their own regions, so its disappearance needs no notice. */
-  const lessonRegionId = ref<number>()
-  watch(
-    () => lesson.onLive?.regionId,
-    (id) => (lessonRegionId.value = id ?? lessonRegionId.value),
-    { immediate: true },
-  )
   const goneRegionId = computed(() => {
     // The overview of a large cluster has only the first regions.
     const hasAll = overview.overview !== undefined && overview.overview.regionCount === overview.overview.tiles.length
