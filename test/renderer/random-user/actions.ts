@@ -1,4 +1,5 @@
 // The random user's actions. An action whose control is not on the screen does nothing, so any subset of a plan is valid.
+import { visitLab } from './lab-visit'
 import type { UserRun } from './user-run'
 import { fieldsOfRow, keyFieldCount, ROW_NUMBERS } from './user-table'
 
@@ -193,6 +194,10 @@ export const actions = {
     window.clicks.push(`wait ${seconds} s`)
     await window.wait(seconds * 1000)
   }),
+
+  // `drawPlan` adds these at the end of some plans.
+  lab: action('step', 0, visitLab),
+  lesson: action('fault', 0, (run, choice) => run.lessons.visit(run, choice)),
 }
 
 export type ActionName = keyof typeof actions

@@ -13,6 +13,7 @@ const queriesOf: Readonly<Record<string, RegExp>> = {
   regions: /^(?:inspection\.(?:region|raftLog)|keyspace\.countRows|scheduling\.|regions\.)/,
   storage: /^(?:inspection\.engine|keyspace\.line|tables\.detail)/,
   metrics: /^(?:inspection\.(?:metrics|heat|regionHistory)|scheduling\.)/,
+  lab: /^(?:lab\.|lessons\.list)/,
   panel: /^(?:inspection\.regionHistory|regions\.)/,
   search: /^(?:keyspace\.(?:find|value)|lessons\.list)/,
   dialog: /^(?:keyspace\.(?:resolve|encodeRow)|tables\.)/,

@@ -1,3 +1,4 @@
+import type { Random } from '#base/env'
 import { SeededRandom } from '#base/env/seeded-random'
 import { actions, type ActionKind, type ActionName } from './actions'
 import { rowKinds, type RowKind } from './user-table'
@@ -28,6 +29,7 @@ export interface RunPlan {
 }
 
 const MAX_ACTIONS = 24
+const VISIT_CHANCE = 1 / 6
 const sizes = [
   { width: 1440, height: 900 },
   { width: 1180, height: 780 },
@@ -69,7 +71,20 @@ export function drawPlan(seed: number): RunPlan {
     // Little is left to do without the table.
     if (drawn.some(({ name }) => name === 'drop') && random.chance(0.7)) break
   }
-  return { seed, setup, actions: [...drawn.slice(0, MAX_ACTIONS), { name: 'repair', choice: 0 }] }
+  return {
+    seed,
+    setup,
+    actions: [...drawn.slice(0, MAX_ACTIONS), { name: 'repair', choice: 0 }, ...drawVisits(random.fork('visits'))],
+  }
+}
+
+/** Draws the visits to the Lab and to a lesson. They come last, because the texts of a lesson assume a repaired cluster. */
+function drawVisits(random: Random): readonly PlannedAction[] {
+  const visits: PlannedAction[] = []
+  if (random.chance(VISIT_CHANCE)) visits.push({ name: 'lab', choice: random.integer(0, 839) })
+  if (random.chance(VISIT_CHANCE))
+    visits.push({ name: 'lesson', choice: random.integer(0, 839) }, { name: 'repair', choice: 0 })
+  return visits
 }
 
 /** Writes actions as the option `--actions` takes them, such as `write:3,step:5`. */

@@ -3,9 +3,11 @@ import { createApi } from '#app/api/api'
 import { transformer } from '#app/api/common/transformer'
 import { EventHub } from '#app/api/events/event-hub'
 import { apiRouter } from '#app/api/router'
+import type { Sandbox } from '#app/session/open-sandbox'
 import { openSimulatedSandbox } from '../claims/live/simulated-program'
 import { queryOfClosedPart } from './closed-parts'
 import type { Finding } from './finding'
+import { LockstepLab } from './lockstep-lab'
 import type { PageRequest, ResponsePart } from './page/lockstep'
 
 /** How long an answer travels to the page, in ms. Events during that time arrive with it. */
@@ -26,13 +28,14 @@ function isMutation(path: string): boolean {
 
 /** Opens the program on a simulated cluster, behind the same HTTP handler as in the window. */
 export async function openServedProgram(stores: number, seed: number, report: (finding: Finding) => void) {
-  const { simulation, watch, sandbox, served } = await openSimulatedSandbox(stores, seed, (opened) =>
+  const lab = new LockstepLab()
+  const serve = (opened: Sandbox) =>
     createApi({
       sandbox: opened,
       assets: () => Promise.resolve(undefined),
       report: (error, where) => report({ rule: `The program failed in ${where}`, detail: inspect(error) }),
-    }),
-  )
+    })
+  const { simulation, watch, sandbox, served } = await openSimulatedSandbox(stores, seed, serve, lab.start)
   const { clock } = simulation
   const parts: ResponsePart[] = []
   const open = new Map<number, AbortController>()
@@ -78,6 +81,7 @@ export async function openServedProgram(stores: number, seed: number, report: (f
   return {
     clock,
     sandbox,
+    lab,
     truth: watch.truth,
     /** Lets time pass without the page, until the work is done. @throws Error after a minute, or the errors of the work */
     finish: async <Result>(work: Promise<Result>): Promise<Result> => {

@@ -72,6 +72,7 @@ export class SimulatedWindow {
     const endMs = clock.wallTimeMs() + ms
     this.#requests = [...this.#requests, ...(await this.probe('takeTurn', 0, []))]
     for (let nowMs = clock.wallTimeMs(); nowMs < endMs && !isDone(); nowMs = clock.wallTimeMs()) {
+      await this.#program.lab.takeTurn()
       const parts = await this.#program.takeTurn(this.#requests, Math.min(TURN_MS, endMs - nowMs))
       this.#requests = await this.probe('takeTurn', clock.wallTimeMs() - nowMs, parts)
     }

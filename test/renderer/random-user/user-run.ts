@@ -3,6 +3,8 @@ import type { Screen } from '../claims/live/live-page'
 import { actions } from './actions'
 import { falseSentences } from './false-sentences'
 import type { Finding } from './finding'
+import { LabCheck } from './lab-visit'
+import { LessonVisits } from './lesson-visit'
 import type { PageHost } from './page-host'
 import type { PlannedAction, RunPlan, Setup } from './run-plan'
 import { openServedProgram, type ServedProgram } from './served-program'
@@ -30,7 +32,9 @@ export interface RunFinding extends Finding {
 export class UserRun {
   readonly setup: Setup
   window!: SimulatedWindow
+  lessons!: LessonVisits
   tableId = 0
+  readonly #labCheck = new LabCheck()
   readonly #findings = new Map<string, RunFinding>()
   readonly #screens: Array<Screen & Pick<RunFinding, 'actionCount' | 'clicks'>> = []
   /** The traces that were over, with nothing left paused. */
@@ -79,15 +83,18 @@ export class UserRun {
     const { window } = this
     const pauses = this.#pauses
     await window.wait(LOOK_MS)
-    const { address, live, textIds, fields, findings } = await window.probe('look')
+    const { address, live, lab, textIds, fields, findings } = await window.probe('look', this.lessons.place)
     const path = this.#picture?.(window.clicks.length)
     if (path !== undefined) await window.screenshot(path)
     for (const finding of findings) this.#report(finding)
+    if (lab) for (const finding of this.#labCheck.falseSentences(lab, this.#program)) this.#report(finding)
     const alarm = textIds.find((id) => ALARMS.test(id))
     if (alarm && !this.#hadFault) this.#report({ rule: `An alarm has no fault: ${alarm}`, detail: address })
     if (fields.some((text) => text.endsWith('\n'))) this.#report({ rule: 'Enter adds a line break', detail: address })
     const isPaused = pauses !== '' && pauses === this.#pauses
-    if (isPaused && !textIds.includes('live.next')) this.#report({ rule: 'A pause has no Next step', detail: address })
+    // A lesson resumes its own pauses.
+    if (isPaused && !textIds.includes('live.next') && !textIds.includes('live.lesson.end'))
+      this.#report({ rule: 'A pause has no Next step', detail: address })
     if (live === undefined) return
     const earlier = this.#steps.get(pauses + address)
     if (isPaused && live.step !== undefined) {
@@ -154,6 +161,7 @@ export class UserRun {
     const report = (finding: Finding) => this.#report(finding)
     const program = await openServedProgram(setup.stores, seed, report)
     this.#program = program
+    this.lessons = new LessonVisits(program, report)
     await program.finish(program.api.preferences.change({ language: setup.language }))
     this.tableId = await program.finish(createUserTable(program, setup))
     await program.finish(program.clock.sleep(setup.idleMs))
@@ -189,7 +197,7 @@ export class UserRun {
     const check = new LiveCheck()
     for (const screen of this.#screens)
       for (const finding of falseSentences(check, screen, truth)) this.#report(finding, screen)
-    return check.met
+    return new Set([...check.met, ...this.#labCheck.met, ...this.lessons.met])
   }
 
   get #tracing() {

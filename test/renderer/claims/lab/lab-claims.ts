@@ -1,9 +1,11 @@
 import { cardClaims } from '../card-claims'
-import type { Claims } from '../claim'
+import type { ClaimCheck, Claims, Said } from '../claim'
 import { headlineClaims } from '../headline-claims'
 import { messageClaims } from '../message-claims'
+import type { Sentence } from '../sentences'
 import { actionClaims } from './action-claims'
 import { branchClaims } from './branch-claims'
+import type { LabTruth } from './lab-truth'
 import { noteClaims } from './note-claims'
 import { outcomeClaims } from './outcome-claims'
 import { ruleClaims } from './rule-claims'
@@ -21,4 +23,27 @@ export const labClaims: Claims = {
   ...noteClaims,
   ...outcomeClaims,
   'arrow.answer': ({ card }, truth) => truth.node(card)?.state !== 'killed',
+}
+
+/** The claim of such a sentence checks the entries that it names, which are no actions and no envelopes. */
+const namesEntries = /^lab\.(story\.(applied|committed)|notOnDisk|perhapsOnDisk)/
+
+/** Checks a sentence of the Lab and its parts. @param source names the run */
+export function checkLabSentence(
+  check: ClaimCheck,
+  sentence: Sentence,
+  truth: LabTruth,
+  place: Said,
+  source: string,
+): void {
+  const { id, parameters, parts } = sentence
+  check.checkWithoutParts(sentence, place, truth, source)
+  const parent = id === 'lab.without' && truth.scene.branches.find(({ name }) => name === truth.branch.parent)
+  for (const part of parts) {
+    if (namesEntries.test(id) && !part.id.startsWith('lab.result.')) continue
+    // Names of branches are checked in their list.
+    if (id === 'lab.comparing' ? part.id !== 'lab.endedBefore' : id === 'lab.onlyIn' && part === parts[0]) continue
+    const inner = id === 'live.line.refuses' ? { ...place, ...parameters } : place
+    checkLabSentence(check, part, parent ? truth.at(parent.lastEvent, parent) : truth, inner, source)
+  }
 }

@@ -6,12 +6,10 @@ import { FakeApi } from '#test/renderer/support/fake-api'
 import { createTranslator } from '#test/support/translator'
 import type { ClaimCheck, Said } from '../claim'
 import { Sentences, type Sentence } from '../sentences'
+import { checkLabSentence } from './lab-claims'
 import { LabTruth, type LabScene } from './lab-truth'
 import { LightLab } from './light-lab'
 import type { SimulatedRun } from './simulate-runs'
-
-/** The claim of such a sentence checks the entries that it names, which are no actions and no envelopes. */
-const namesEntries = /^lab\.(story\.(applied|committed)|notOnDisk|perhapsOnDisk)/
 
 /** One screen of the Lab, which shows one simulated run after the other. */
 export class LabPlayer {
@@ -116,15 +114,6 @@ export class LabPlayer {
   }
 
   #check(sentence: Sentence, truth: LabTruth, place: Said): void {
-    const { id, parameters, parts } = sentence
-    this.#claims.checkWithoutParts(sentence, place, truth, this.run.name)
-    const parent = id === 'lab.without' && truth.scene.branches.find(({ name }) => name === truth.branch.parent)
-    for (const part of parts) {
-      if (namesEntries.test(id) && !part.id.startsWith('lab.result.')) continue
-      // Names of branches are checked in their list.
-      if (id === 'lab.comparing' ? part.id !== 'lab.endedBefore' : id === 'lab.onlyIn' && part === parts[0]) continue
-      const inner = id === 'live.line.refuses' ? { ...place, ...parameters } : place
-      this.#check(part, parent ? truth.at(parent.lastEvent, parent) : truth, inner)
-    }
+    checkLabSentence(this.#claims, sentence, truth, place, this.run.name)
   }
 }

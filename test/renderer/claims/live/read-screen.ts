@@ -100,14 +100,15 @@ export function readScreen(
     return voter === undefined ? {} : { voter: idOf(voter) }
   }
 
-  /** A missing entry has no number, but another log has the entry at the same place. */
+  /** The text of a missing entry has no index. Its tile may have one, or another log has the entry at the same place. */
   function indexOf(tile: Element): number {
     const own = (each: Element | undefined) =>
       sentences.in(each?.getAttribute('aria-label') ?? '')[0]?.parameters['index']
     const tilesOf = (log: Element | null) => [...(log?.children ?? [])].reverse()
     if (own(tile) !== undefined) return Number(own(tile))
     const place = tilesOf(tile.parentElement).indexOf(tile)
-    return Math.max(...[...root.querySelectorAll('.log')].map((log) => Number(own(tilesOf(log)[place]) ?? 0)))
+    const number = Number(tile.lastElementChild?.textContent) || 0
+    return Math.max(number, ...[...root.querySelectorAll('.log')].map((log) => Number(own(tilesOf(log)[place]) ?? 0)))
   }
 
   function candidateIn(table: Element): LivePlace {

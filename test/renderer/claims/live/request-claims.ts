@@ -378,7 +378,9 @@ export const transactionClaims = ofLive({
   'live.transaction.all': othersRead,
   // Transfers neither make nor lose money.
   'live.transaction.together': ({ sums }, truth) => {
-    const total = truth.rowNames.reduce((sum, row) => sum + Number(truth.read(row) ?? 0), 0)
+    // The store may also have rows of other tables, which no transaction has written.
+    const accounts = truth.rowNames.filter((row) => (truth.row(row).committedAtMs ?? truth.row(row).lock) !== undefined)
+    const total = accounts.reduce((sum, row) => sum + Number(truth.read(row) ?? 0), 0)
     return (sums as Array<{ sum: string }>).every(({ sum }) => sum === '' || Number(sum) === total)
   },
 })

@@ -121,7 +121,12 @@ export class SimulatedProgram {
  *
  * @param serve is called before the cluster opens, so that it misses no event
  */
-export async function openSimulatedSandbox<Served>(stores: number, seed: number, serve: (sandbox: Sandbox) => Served) {
+export async function openSimulatedSandbox<Served>(
+  stores: number,
+  seed: number,
+  serve: (sandbox: Sandbox) => Served,
+  startLabThread: Machine['startLabThread'] = () => absentPart(),
+) {
   const simulation = simulatedEnv({ seed })
   const watch = new ProgramWatch(simulation, () => cluster)
   const cluster: SimulatedCluster = await SimulatedCluster.open(simulation, {
@@ -129,7 +134,9 @@ export async function openSimulatedSandbox<Served>(stores: number, seed: number,
     hooks: (nodeId, isCurrent) => watch.hooks(nodeId, isCurrent),
     onEnd: (nodeId) => watch.ended(nodeId),
   })
-  const sandbox = await cluster.run(openSandbox(machineOf(cluster, watch), { userDataDirectory: '/home' }))
+  const sandbox = await cluster.run(
+    openSandbox(machineOf(cluster, watch, startLabThread), { userDataDirectory: '/home' }),
+  )
   watch.nameRowsBy(sandbox.reader.lastNames)
   const served = serve(sandbox)
   const where = { kind: 'directory', directory: '/cluster' } as const
@@ -140,7 +147,7 @@ export async function openSimulatedSandbox<Served>(stores: number, seed: number,
   return { simulation, watch, sandbox, served }
 }
 
-function machineOf(cluster: SimulatedCluster, watch: ProgramWatch): Machine {
+function machineOf(cluster: SimulatedCluster, watch: ProgramWatch, startLabThread: Machine['startLabThread']): Machine {
   const versions = { electron: null, chromium: null, node: '20.0.0', v8: '11.0' }
   return {
     host: 'headless',
@@ -155,7 +162,7 @@ function machineOf(cluster: SimulatedCluster, watch: ProgramWatch): Machine {
     openHost: () => Promise.resolve(cluster.host),
     engines: [{ name: 'memory', package: null, version: '1.0.0', load: () => Promise.resolve() }],
     hostMetrics: () => ({ residentBytes: 0, heapUsedBytes: 0, cpuMs: 0 }),
-    startLabThread: () => absentPart(),
+    startLabThread,
     createEngineRunner: () => absentPart(),
     watchCode: () => () => undefined,
     resources: {

@@ -3,7 +3,8 @@ import type { Pinia } from 'pinia'
 import type { App, ComponentPublicInstance } from 'vue'
 import type { DiagramMessageView } from '#renderer/parts/diagram/diagram-view'
 import type { useLiveStore } from '#renderer/services/live/live-store'
-import { readScreen, shownSpan } from '#test/renderer/claims/live/read-screen'
+import type { useLabStore } from '#renderer/services/stores/lab-store'
+import { readScreen, shownSpan, type LivePlace } from '#test/renderer/claims/live/read-screen'
 import { keysInHex, misplacedLabels, visibleTexts } from './label-checks'
 import { beginLockstep, realFrame, takeTurn, whileLoading } from './lockstep'
 import { UsedTexts, type Translate } from './used-texts'
@@ -21,25 +22,28 @@ const CONTROLS = 'button, a[href], label, summary, [role=menuitem], [role=option
 
 let texts: UsedTexts | undefined
 let live: ReturnType<typeof useLiveStore> | undefined
-let diagram: ComponentPublicInstance | undefined
+let lab: ReturnType<typeof useLabStore> | undefined
+/** Live and the Lab each have one, and keep it while another screen is shown. */
+const diagrams = new Set<ComponentPublicInstance>()
 
-/** Finds the translator, the store of Live and its diagram. `openPage` sends the event before it mounts the app. */
+/** Finds the translator, and the stores and diagrams of Live and the Lab. `openPage` sends the event before it mounts the app. */
 function watchApp(event: Event): void {
   const { app, translator } = (event as CustomEvent<{ app: App; translator: { global: { t: Translate } } }>).detail
   texts = new UsedTexts(translator.global)
   const pinia: Pinia = app.config.globalProperties.$pinia
   pinia.use(({ store }) => {
     if (store.$id === 'live') live = store as ReturnType<typeof useLiveStore>
+    if (store.$id === 'lab') lab = store as ReturnType<typeof useLabStore>
   })
   const noteDiagram = (component: ComponentPublicInstance): void => {
-    if ('messages' in component.$props && 'ownIndex' in component.$props) diagram = component
+    if ('messages' in component.$props && 'ownIndex' in component.$props) diagrams.add(component)
   }
   app.mixin({
     mounted(this: ComponentPublicInstance) {
       noteDiagram(this)
     },
     unmounted(this: ComponentPublicInstance) {
-      if (diagram === this) diagram = undefined
+      diagrams.delete(this)
     },
   })
 }
@@ -65,19 +69,30 @@ function find({ text, selector = CONTROLS, choice = 0 }: Target): HTMLElement | 
   return found[choice % found.length]
 }
 
-function readLive() {
+function shownDiagram(): { messages?: DiagramMessageView[]; ownIndex?: number } {
+  return [...diagrams].find(({ $el }) => ($el as Node).isConnected)?.$props ?? {}
+}
+
+/** Reads the texts of the Lab that are about its cursor. Those of a comparison are about two branches, and are left out. */
+function readLab() {
+  if (lab?.isLoaded !== true || lab.comparedBranch !== undefined) return undefined
+  const parts = [...document.querySelectorAll('.lab :is(.headline, .subline, .stage), .story-tab .result')]
+  const sentences = parts.flatMap((part) => readScreen(part, usedTexts(), shownDiagram().messages ?? [], {}))
+  return { runId: lab.view?.runId, ...lab.position, regionId: lab.region?.regionId ?? 0, sentences }
+}
+
+function readLive(place: LivePlace) {
   const frame = document.querySelector('.live-frame')
   if (frame === null) return undefined
   if (live === undefined) throw new Error('The probe has not found the store of Live.')
-  const props = diagram?.$props ?? {}
-  const { messages = [], ownIndex } = props as { messages?: DiagramMessageView[]; ownIndex?: number }
+  const { messages = [], ownIndex } = shownDiagram()
   return {
     regionId: live.regionId ?? 0,
     past: shownSpan(live),
     traceId: live.shown?.request?.summary.traceId,
     step: live.isNow ? live.shown?.request?.step?.kind : undefined,
     isStepping: live.shown?.request?.summary.state === 'held' && find({ text: 'live.next' }) === undefined,
-    sentences: readScreen(frame, usedTexts(), messages, { ownIndex }),
+    sentences: readScreen(frame, usedTexts(), messages, { ...place, ownIndex }),
   }
 }
 
@@ -109,12 +124,14 @@ const probe = {
     return true
   },
 
-  async look() {
+  /** @param place is added to the place of each text on Live */
+  async look(place: LivePlace = {}) {
     await realFrame()
     const words = visibleTexts(document.body).map(({ text }) => text)
     return {
       address: location.hash.slice(1),
-      live: readLive(),
+      live: readLive(place),
+      lab: readLab(),
       textIds: words.flatMap((text) => usedTexts().idsIn(text)),
       fields: [...document.querySelectorAll('textarea')].map(({ value }) => value),
       findings: [...misplacedLabels(), ...keysInHex()],
