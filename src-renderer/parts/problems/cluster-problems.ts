@@ -40,8 +40,7 @@ export function useVerdict(): ComputedRef<Verdict | undefined> {
       comparison: isLocal ? undefined : comparison.comparison,
       comparisonError: isLocal ? undefined : comparison.error,
       connectionError: session.remote?.error,
-      // The stores of a local cluster report a new epoch at once.
-      epochsDifferForMs: isLocal || session.neverChanges ? Infinity : differForMs,
+      epochsDifferForMs: session.neverChanges ? Infinity : differForMs,
       version: session.remote?.version,
       versions: comparison.comparison?.versions,
     })

@@ -100,10 +100,12 @@ describe('remote cluster in the frame', () => {
     expect(await shownAt(21_000, 0)).toEqual(['All stores answer', 0])
     expect(await shownAt(41_000, 1)).toEqual(['All stores answer', 0])
     expect(await shownAt(72_000, 1)).toEqual(['1 problem', 1])
-    // Local stores report a split at once.
+    // The new replica of a local region also has another epoch at first.
     useSessionStore(api.pinia).receive(someSession())
     await flushPromises()
-    expect(await shownAt(80_000, 1)).toEqual(['1 problem', 1])
+    await shownAt(79_000, 0)
+    expect(await shownAt(80_000, 1)).toEqual(['All stores running', 0])
+    expect(await shownAt(111_000, 1)).toEqual(['1 problem', 1])
   })
 
   it('offers no commands that control nodes or write', async () => {
