@@ -22,6 +22,7 @@ import { RaftNodeState } from '#proto/dingodb/common_pb'
 import { Errno, type Error as ErrorMessage } from '#proto/dingodb/error_pb'
 import { NodeService } from '#proto/dingodb/node_pb'
 import { StoreService, type ContextSchema } from '#proto/dingodb/store_pb'
+import type { RoutedCall } from '../calls/call-observer'
 import { describeLastError, type Deadline } from '../calls/deadline'
 import { retryActionFor, retryBackOffMs } from '../calls/retry-policy'
 import { addressOf, requestContextOf, type RegionRoute } from './region-route'
@@ -110,11 +111,11 @@ export class RegionCaller {
     const retry = new RetryState(call, deadline, this.#random, this.#retryUnknown)
     const { method, stage } = call
     const { observer } = deadline
+    let foundBy: RoutedCall['foundBy'] = 'cache'
     for (;;) {
       retry.checkCancelled()
       retry.checkDeadline()
-      const foundBy =
-        observer === undefined || this.#router.cache.find(call.key) !== undefined ? 'cache' : 'coordinators'
+      if (observer !== undefined && this.#router.cache.find(call.key) === undefined) foundBy = 'coordinators'
       const route = await retry.guard(() => this.#router.routeOf(call.key, deadline))
       if (route === undefined) {
         await retry.backOff()
@@ -124,7 +125,7 @@ export class RegionCaller {
       const address = route.leader
       if (address === undefined) {
         observer?.seeksLeader?.(route)
-        await this.#findLeader(route, retry)
+        await this.#findLeader(route, retry, () => (foundBy = 'coordinators'))
         continue
       }
       const request = call.request(requestContextOf(route), route)
@@ -132,6 +133,7 @@ export class RegionCaller {
         const sentCall = { method, stage, request: create(method.input, request) }
         const { failures, lastFailure } = retry
         await observer.routed({ ...sentCall, route, address, foundBy, attempt: failures + 1, lastFailure })
+        foundBy = 'cache'
         retry.checkCancelled()
       }
       const response = await this.#sendOnce(call, request, retry, route, address) // @stage client.kvPut client.kvGet
@@ -162,10 +164,10 @@ export class RegionCaller {
   }
 
   /** Puts the leader into the cache, if one is found within a second. */
-  async #findLeader(route: RegionRoute, retry: RetryState): Promise<void> {
+  async #findLeader(route: RegionRoute, retry: RetryState, onLookUp?: () => void): Promise<void> {
     const { remainingMs, signal } = retry.deadline
     const { leader, failure, isPermanentFailure } = await this.#leaderSearch.find(
-      this.#voterGroupOf(route),
+      this.#voterGroupOf(route, onLookUp),
       remainingMs,
       signal,
     )
@@ -181,7 +183,7 @@ export class RegionCaller {
     await retry.backOff()
   }
 
-  #voterGroupOf(route: RegionRoute): VoterGroup {
+  #voterGroupOf(route: RegionRoute, onLookUp?: () => void): VoterGroup {
     const { id, voters } = route
     const ask = async (voter: string, timeoutMs: number) => {
       const method = NodeService.method.getRaftStatus
@@ -193,7 +195,11 @@ export class RegionCaller {
       if (entries.some(({ raftStatus }) => raftStatus?.raftState === RaftNodeState.STATE_LEADER)) return voter
       throw dingoError(Errno.ERAFT_NOTLEADER, text('requestErrors.noRegionLeader', { region: String(id) }))
     }
-    return { id, voters, ask, onNoLeader: () => void this.#router.refresh(route) }
+    const onNoLeader = () => {
+      onLookUp?.()
+      void this.#router.refresh(route)
+    }
+    return { id, voters, ask, onNoLeader }
   }
 
   /** Sends one attempt. Returns the response, or undefined if another attempt is needed. */
