@@ -129,6 +129,7 @@ async function validate() {
 async function askToDelete(): Promise<void> {
   await resumePausedRequests()
   await dialogRoute.close()
+  unsavedInput.markSaved()
   tableForms.askToDelete()
 }
 
