@@ -40,7 +40,7 @@ const table = {
   tools: {
     inspection: {
       mayImport: ['rpc', 'raw-engines/operations', 'engine/(mvcc|transactions)', 'client'],
-      mayImportTypes: ['raft/core'],
+      mayImportTypes: ['raft/core', 'cluster/node'],
     },
     simulation: {
       mayImport: [

@@ -56,7 +56,7 @@ export async function openTestSandbox(entries: readonly RawEngineEntry[] = memor
     metrics: absentPart<ClusterMetricsRecorder>({ watch: () => () => undefined }),
     heat: absentPart(),
     history: absentPart(),
-    liveRegions: absentPart(),
+    liveLog: absentPart(),
     keepLeaders: () => () => undefined,
     overviewWatch: absentPart(),
     stepping: absentPart<SessionStepping>({ watch: () => () => undefined }),

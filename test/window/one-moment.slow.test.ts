@@ -3,6 +3,7 @@ import { SeededRandom } from '#base/env/seeded-random'
 import { nodeNameOf } from '#database/model/node-number'
 import { nextStep } from '#database/tracing/common/request-steps'
 import { en } from '#renderer/locales/en'
+import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 import { apiOfPage, type Api } from './support/api-of-page'
 import { reportPage } from './support/page-checks'
 import { followLive, goToAddress, takeLiveFrames, type LiveFrame } from './support/page-scripts.js'
@@ -29,10 +30,21 @@ interface Truth {
   readonly why: string | undefined
 }
 
+/** Returns the last report of each store that has not been killed since. */
+async function replicasOf(api: Api, regionId: number) {
+  const replicas = new Map<number, ReplicaMoment>()
+  for (const entry of (await api.inspection.liveLog.query({ regionId })).entries) {
+    if (entry.kind === 'cluster' && entry.fault?.kind === 'node-killed') replicas.delete(entry.fault.nodeId ?? 0)
+    const reports = entry.kind === 'replicas' ? entry.replicas : entry.kind === 'raft' ? [entry.replica] : []
+    for (const report of reports) if (report.regionId === regionId) replicas.set(report.storeId, report)
+  }
+  return [...replicas.values()]
+}
+
 /** Returns the cluster's own view of the region, in the words of the page. */
 async function truthOf(api: Api, regionId: number): Promise<Truth> {
   const [replicas, { nodes }, { pauses }] = await Promise.all([
-    api.inspection.watchRegion.query({ regionId }),
+    replicasOf(api, regionId),
     api.session.get.query(),
     api.tracing.state.query(),
   ])
@@ -155,7 +167,7 @@ it(
       forward: () => press('ArrowRight'),
       now: () => ifThere('Return to now'),
       'kill the leader': async () => {
-        const leader = (await api.inspection.watchRegion.query({ regionId })).find(({ role }) => role === 'leader')
+        const leader = (await replicasOf(api, regionId)).find(({ role }) => role === 'leader')
         if (leader !== undefined) await api.nodes.kill.mutate({ nodeId: leader.storeId })
       },
       'kill or start': async () => {

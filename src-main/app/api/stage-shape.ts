@@ -2,6 +2,7 @@ import type { StageDatum, StageEvent } from '#database/tracing/stage-event'
 import type { TraceView, TracingState } from '#database/tracing/tracing-views'
 import { NO_TABLES, type TableNames } from '#tools/inspection/keys/key-view'
 import { decodeForDisplay } from '#tools/inspection/plain-message'
+import type { LiveEntries } from '../session/live-entry'
 import { errorWithKeyNames, textWithKeyNames } from './error-shape'
 
 /** The size to which a stage's datum is truncated for the page. `tracing.stage` returns more. */
@@ -27,12 +28,23 @@ export function wholeStageForPage(event: StageEvent, tables: TableNames): StageE
 }
 
 /** Prepares a trace for the page by applying {@link stageForPage} to each stage. */
-export function traceForPage(trace: TraceView, tables = NO_TABLES): TraceView {
+export function traceForPage<Trace extends Pick<TraceView, 'summary' | 'stages'>>(
+  trace: Trace,
+  tables = NO_TABLES,
+): Trace {
   return {
     ...trace,
     summary: withNamedError(trace.summary, tables),
     stages: trace.stages.map((stage) => stageForPage(stage, tables)),
   }
+}
+
+/** Prepares the requests in Live's log for the page. */
+export function entriesForPage(log: LiveEntries, tables: TableNames): LiveEntries {
+  const entries = log.entries.map((entry) =>
+    entry.kind === 'request' ? { ...entry, request: traceForPage(entry.request, tables) } : entry,
+  )
+  return { ...log, entries }
 }
 
 /** Replaces the raw keys in the errors of all traces with readable names. */

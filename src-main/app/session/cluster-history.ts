@@ -1,14 +1,14 @@
 import { groupBy } from '#base/collections'
 import { Emitter } from '#base/emitter'
-import type { Clock } from '#base/env'
 import type {
-  ClusterEvent,
+  LoggedEvent,
   ClusterNodeInfo,
   ClusterNodeState,
   LinkState,
   SlowDisk,
 } from '#database/cluster/cluster-events'
 import type { LeaderChange } from '#database/cluster/node/leader-changes'
+import type { CausedEvent } from '#database/tracing/events/event-source'
 import type { Session } from './session'
 
 const MAX_EVENTS = 500
@@ -19,6 +19,7 @@ export type HistoryEventKind =
   | 'node-killed'
   | 'node-stopped'
   | 'node-started'
+  | 'node-added'
   | 'node-paused'
   | 'node-resumed'
   | 'node-failed'
@@ -59,12 +60,13 @@ type NewEvent = Pick<HistoryEvent, 'kind' | 'by' | 'nodeId'> & Partial<Pick<Hist
 
 /** Records the latest events of the open cluster: node states, injected faults and elections. */
 export class ClusterHistory {
-  readonly #clock: Clock
   readonly #events: HistoryEvent[] = []
   readonly #eventEmitter = new Emitter<HistoryEvent>()
   /** Fires for each new event, and again when more regions or links join it. */
   readonly onEvent = this.#eventEmitter.event
   #lastId = 0
+  /** The wall time of the latest event in the log. */
+  #atMs = 0
   /** The last known leader of each region. */
   readonly #leaders = new Map<number, { readonly nodeId: number; readonly term: number }>()
   readonly #nodeStates = new Map<number, ClusterNodeState>()
@@ -72,8 +74,7 @@ export class ClusterHistory {
   /** Whether the cluster has finished starting. Until then, the program starts the nodes, not the user. */
   #isReady = false
 
-  constructor(clock: Clock, session: Pick<Session, 'onChange' | 'onClusterEvent'>) {
-    this.#clock = clock
+  constructor(session: Pick<Session, 'onChange' | 'onClusterEvent'>) {
     session.onClusterEvent((event) => {
       this.#onClusterEvent(event)
     })
@@ -105,7 +106,8 @@ export class ClusterHistory {
     this.#isReady = false
   }
 
-  #onClusterEvent(event: ClusterEvent): void {
+  #onClusterEvent({ id, atMs, body: event }: CausedEvent<LoggedEvent>): void {
+    this.#atMs = Math.max(this.#atMs, Math.floor(atMs))
     switch (event.kind) {
       case 'progress':
         if (event.progress.phase === 'ready') this.#isReady = true
@@ -117,13 +119,12 @@ export class ClusterHistory {
         this.#onLinksChange(event.changed)
         break
       case 'leaders':
-        this.#onLeadersChange(event.nodeId, event.changes)
+        this.#onLeadersChange(id.nodeId, event.changes)
         break
       case 'disks':
         this.#onDisksChange(event.slow)
         break
-      case 'removed':
-      case 'warning':
+      default:
     }
   }
 
@@ -203,7 +204,7 @@ export class ClusterHistory {
     const mergeTarget = mergeIndex === undefined ? undefined : this.#events[mergeIndex]
     const event: HistoryEvent =
       mergeTarget === undefined
-        ? { id: ++this.#lastId, atMs: this.#clock.wallTimeMs(), ...fields, links, regions }
+        ? { id: ++this.#lastId, atMs: this.#atMs, ...fields, links, regions }
         : { ...mergeTarget, links: [...mergeTarget.links, ...links], regions: [...mergeTarget.regions, ...regions] }
     if (mergeIndex === undefined) this.#events.push(event)
     else this.#events[mergeIndex] = event
@@ -214,7 +215,7 @@ export class ClusterHistory {
   /** Returns the index of a recent event of the same kind to merge with, unless its links or regions have changed since. */
   #findMergeTarget({ kind, nodeId, links, regions }: Required<NewEvent>): number | undefined {
     const regionIds = new Set(regions.map(({ regionId }) => regionId))
-    const sinceMs = this.#clock.wallTimeMs() - MERGE_WINDOW_MS
+    const sinceMs = this.#atMs - MERGE_WINDOW_MS
     for (let index = this.#events.length - 1; index >= 0; index--) {
       const event = this.#events[index]
       if (event === undefined || event.atMs < sinceMs) return undefined
@@ -238,7 +239,7 @@ function nodeEventOf(state: ClusterNodeState, before: ClusterNodeState | undefin
     case 'paused':
       return 'node-paused'
     case 'starting':
-      return 'node-started'
+      return before === undefined ? 'node-added' : 'node-started'
     case 'running':
       return before === 'paused' ? 'node-resumed' : undefined
     case 'stopping':

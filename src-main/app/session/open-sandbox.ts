@@ -1,5 +1,4 @@
 import { join } from 'node:path'
-import type { DescMethodBiDiStreaming } from '@bufbuild/protobuf'
 import { onListenerError } from '#base/emitter'
 import type { Env } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
@@ -30,7 +29,7 @@ import { chooseFallbackEngine } from './fallback-engine'
 import { FileOpener } from './file-opener'
 import { createChallengeJudge } from './lab/challenge-judge'
 import { Lab } from './lab/lab'
-import { LiveRegions } from './live-regions'
+import { LiveLog } from './live-log'
 import type { Machine } from './machine'
 import { OverviewPoller } from './overview-poller'
 import { hasOwnNodes } from './own-nodes'
@@ -89,7 +88,7 @@ export interface Sandbox {
   readonly metrics: ClusterMetricsRecorder
   readonly heat: ClusterHeat
   readonly history: ClusterHistory
-  readonly liveRegions: LiveRegions
+  readonly liveLog: LiveLog
   /** Suspends leader balancing, except in a remote cluster, until the returned function is called. */
   readonly keepLeaders: () => () => void
   readonly overviewWatch: OverviewPoller
@@ -208,17 +207,22 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     for (const service of [reader, regionRows, tables]) service.clearCache()
   })
   const metrics = new ClusterMetricsRecorder({ clock, session, hostMetrics: machine.hostMetrics })
+  const history = new ClusterHistory(session)
+  const liveLog = new LiveLog({ clock, random: random.fork('live'), session, history, tables: reader.lastNames })
   const stepping = new SessionStepping({
     session,
-    startTracing: ({ host, createChannels }) =>
-      new ClusterStepping({
+    startTracing: ({ host, createChannels }) => {
+      const cluster = new ClusterStepping({
         clock,
         random: random.fork('stepping'),
         nodes: host,
         coordinators: host.addresses().coordinators,
         createChannels,
         describeKey: (key) => keyViewOf(key, reader.lastNames).text,
-      }),
+      })
+      liveLog.follow({ host, controller: cluster.controller })
+      return cluster
+    },
   })
   const writeLoad = new WriteLoad({
     clock,
@@ -250,9 +254,13 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
       }
     },
   })
-  const streamOpenerFor = (method: DescMethodBiDiStreaming) => async (address: string) =>
-    rpc.openStream(address, method, MAX_WATCH_RESPONSE_BYTES, await secrets.find(address))
-  const openCalls = streamOpenerFor(InspectionService.method.watchEngineCalls)
+  const openCalls = async (address: string) =>
+    rpc.openStream(
+      address,
+      InspectionService.method.watchEngineCalls,
+      MAX_WATCH_RESPONSE_BYTES,
+      await secrets.find(address),
+    )
   const preferences = await openPreferences(env.disk, joinDiskPath(userDataPath, 'preferences.json'))
   if (preferences.damage !== undefined) session.warn(preferences.damage)
   const onError = (thrown: unknown) => {
@@ -260,6 +268,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
   }
   const finish = (id: string) => void preferences.finishLesson(id).catch(onError)
   lessons.onProgress((progress) => {
+    liveLog.addLesson(progress)
     if (progress?.state === 'done') finish(progress.lessonId)
   })
   lab.onChange(createChallengeJudge({ act: (position, texts) => lab.act(position, texts), onSolved: finish, onError }))
@@ -311,13 +320,8 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     vectors: new ClusterVectors(reader, writer, () => reader.isRemote && !hasOwnNodes(session.view)),
     metrics,
     heat: new ClusterHeat({ reader, metrics, lastHour }),
-    history: new ClusterHistory(clock, session),
-    liveRegions: new LiveRegions({
-      clock,
-      session,
-      tables: reader.lastNames,
-      openStream: streamOpenerFor(InspectionService.method.watchReplica),
-    }),
+    history,
+    liveLog,
     keepLeaders: () =>
       suspendLeaderBalancing(clock, () => {
         const { phase, remote } = session.view

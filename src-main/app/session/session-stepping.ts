@@ -1,6 +1,6 @@
 import { Emitter } from '#base/emitter'
 import { SandboxError } from '#base/errors/sandbox-error'
-import type { TracingState, TraceUpdate } from '#database/tracing/tracing-views'
+import type { TracingState } from '#database/tracing/tracing-views'
 import { text } from '#locales/app/text'
 import type { ClusterStepping } from '#tools/stepping/cluster-stepping'
 import { steppedRegionIds } from '#tools/stepping/stepped-regions'
@@ -23,8 +23,6 @@ export class SessionStepping {
   readonly #unsubscribeFromSession: () => void
   readonly #states = new Emitter<TracingState>()
   readonly onState = this.#states.event
-  readonly #stages = new Emitter<TraceUpdate>()
-  readonly onStages = this.#stages.event
   #watcherCount = 0
   #currentCluster: SteppedCluster | undefined
 
@@ -88,7 +86,6 @@ export class SessionStepping {
     if (cluster === undefined) return
     const stepping = startTracing(cluster)
     stepping.controller.onState((state) => this.#states.fire(state))
-    stepping.controller.onStages((update) => this.#stages.fire(update))
     const stopWatching = this.#watcherCount > 0 ? stepping.controller.watch() : undefined
     this.#currentCluster = { host: cluster.host, stepping, stopWatching }
   }

@@ -99,6 +99,8 @@ export interface OpenRequest {
   /** The numbers of coordinators and stores. Default: as in the workspace, or three of each. */
   readonly topology: Partial<ClusterTopology> | undefined
   readonly engine: RawEngineName | undefined
+  /** Where the nodes run. Default: as the session or ClusterHost chooses. */
+  readonly isolation?: NodeIsolation | undefined
   /** Whether a new cluster gets the table `people`, soon after its first start. Default false. */
   readonly exampleTable?: boolean | undefined
   /**

@@ -3,7 +3,7 @@ import type { Clock, Disk, Random } from '#base/env'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { ClusterClient } from '#database/client/cluster-client'
 import type { ClusterControl } from '#database/cluster/cluster-control'
-import type { ClusterEvent } from '#database/cluster/cluster-events'
+import type { ClusterEvent, LoggedEvent } from '#database/cluster/cluster-events'
 import type { ClusterHost } from '#database/cluster/cluster-host'
 import type { ClusterOptions } from '#database/cluster/cluster-options'
 import { rawEngineTitle } from '#database/cluster/engines/user-engine'
@@ -12,6 +12,7 @@ import { deleteWorkspace } from '#database/cluster/workspace/delete-workspace'
 import { watchWorkspace } from '#database/cluster/workspace/workspace-watch'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
 import { withScreenReads } from '#database/rpc/screen-reads'
+import type { CausedEvent } from '#database/tracing/events/event-source'
 import { text } from '#locales/app/text'
 import type { ExternalCluster } from './connections/connection'
 import { alreadyOpenError, notRunningError, sessionViewOf, type OpenCluster } from './open-cluster'
@@ -54,7 +55,7 @@ const MAX_WARNINGS = 100
 export class Session {
   readonly #parts: SessionParts
   readonly #changes = new Emitter<void>()
-  readonly #clusterEvents = new Emitter<ClusterEvent>()
+  readonly #clusterEvents = new Emitter<CausedEvent<LoggedEvent>>()
   /** Fires for every event of the open cluster, until it closes. */
   readonly onClusterEvent = this.#clusterEvents.event
   #openCluster: OpenCluster | undefined
@@ -133,6 +134,9 @@ export class Session {
       const host = await this.#openHost(cluster, request)
       host.subscribe((event) => {
         this.#onEvent(cluster, event)
+      })
+      host.log.onEvent((event) => {
+        if (cluster.ending === undefined) this.#clusterEvents.fire(event)
       })
       // `#startNodes` reports failures through the view.
       void this.#startNodes(cluster, host)
@@ -259,7 +263,7 @@ export class Session {
       ...options,
       settings,
       schedulers: 'on',
-      isolation: this.#parts.isolation,
+      isolation: request.isolation ?? this.#parts.isolation,
     })
     // From here on, `#closeOnce` also closes the host.
     cluster.host = host
@@ -359,15 +363,12 @@ export class Session {
   }
 
   #onEvent(cluster: OpenCluster, event: ClusterEvent): void {
-    if (cluster.ending === undefined) this.#clusterEvents.fire(event)
     switch (event.kind) {
       case 'progress':
         cluster.progress = event.progress
         break
       case 'warning':
         this.#addWarning(cluster, event.nodeId, event.warning)
-        return
-      case 'leaders':
         return
       case 'node':
       case 'removed':

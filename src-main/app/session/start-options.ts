@@ -2,7 +2,8 @@ import { resolve } from 'node:path'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { MAX_BASE_PORT } from '#database/cluster/cluster-ports'
 import { TOPOLOGY_LIMITS } from '#database/cluster/cluster-topology'
-import { rawEngineNames, type RawEngineName } from '#database/cluster/engines/raw-engine-registry'
+import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
+import { nodeIsolations } from '#database/cluster/node/containers/node-handle'
 import { parseKeepVersions } from '#database/cluster/node/keep-versions'
 import { defaultWorkspaceDirectory, namedWorkspaceDirectory } from '#database/cluster/workspace/workspace'
 import { text } from '#locales/app/text'
@@ -30,6 +31,7 @@ export const startOptionTypes = {
   coordinators: { type: 'string' },
   stores: { type: 'string' },
   engine: { type: 'string' },
+  isolation: { type: 'string' },
   'base-port': { type: 'string' },
   'keep-versions': { type: 'string' },
 } as const
@@ -49,6 +51,12 @@ export function readStartOptions(values: Readonly<Record<string, unknown>>, item
     if (/^\d{1,6}$/.test(value) && Number(value) >= min && Number(value) <= max) return Number(value)
     throw usageError(`--${name} is a whole number from ${min} to ${max}, not "${value}"`)
   }
+  const choiceOption = <Choice extends string>(name: keyof typeof startOptionTypes, choices: readonly Choice[]) => {
+    const value = textOption(name)
+    const choice = choices.find((each) => each === value)
+    if (choice === value) return choice
+    throw usageError(`--${name} is one of ${choices.join(', ')}, not "${value}"`)
+  }
   const workspace = textOption('workspace')
   const isEphemeral = values['ephemeral'] === true
   if (isEphemeral && workspace !== undefined) throw usageError('--ephemeral cannot be combined with --workspace')
@@ -64,17 +72,11 @@ export function readStartOptions(values: Readonly<Record<string, unknown>>, item
       ...(coordinators === undefined ? {} : { coordinators }),
       ...(stores === undefined ? {} : { stores }),
     },
-    engine: parseEngineName(textOption('engine')),
+    engine: choiceOption('engine', rawEngineNames),
+    isolation: choiceOption('isolation', nodeIsolations),
     basePort: integerOption('base-port', 0, MAX_BASE_PORT),
     keepVersionsMs: keepVersions === undefined ? undefined : parseKeepVersions(keepVersions),
   }
-}
-
-function parseEngineName(name: string | undefined): RawEngineName | undefined {
-  if (name === undefined) return undefined
-  const engine = rawEngineNames.find((engineName) => engineName === name)
-  if (engine !== undefined) return engine
-  throw usageError(`--engine is one of ${rawEngineNames.join(', ')}, not "${name}"`)
 }
 
 function usageError(problem: string): SandboxError {
@@ -98,10 +100,10 @@ export const resolveItem = ({ workingDirectory }: Pick<StartContext, 'workingDir
  */
 export async function buildOpenRequest(
   session: Session,
-  { workspace, isEphemeral, topology, engine, basePort, keepVersionsMs }: StartOptions,
+  { workspace, isEphemeral, topology, engine, isolation, basePort, keepVersionsMs }: StartOptions,
   { environment, workingDirectory, userDataDirectory }: StartContext,
 ): Promise<OpenRequest> {
-  const clusterOptions = { topology, engine, basePort, keepVersionsMs, exampleTable: true }
+  const clusterOptions = { topology, engine, isolation, basePort, keepVersionsMs, exampleTable: true }
   if (isEphemeral) return { where: { kind: 'ephemeral' }, ...clusterOptions }
   const directory =
     namedWorkspaceDirectory({ option: workspace, environment, workingDirectory }) ??

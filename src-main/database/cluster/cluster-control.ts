@@ -19,4 +19,6 @@ export type ClusterControl = Pick<
   | 'addStore'
   | 'removeStore'
   | 'followTraces'
+  | 'log'
+  | 'watchRegions'
 >

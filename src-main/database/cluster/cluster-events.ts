@@ -1,8 +1,8 @@
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { NodeId } from '../raft/core/model/node-id'
 import type { NodeIsolation } from './node/containers/node-handle'
-import type { LeaderChange } from './node/leader-changes'
 import type { NodeRole } from './node/node-config'
+import type { NodeEvent } from './node/node-events'
 
 /** The state of a node. `killed` is a requested crash; for `failed`, see {@link ClusterNodeInfo.lastError}. */
 export type ClusterNodeState = 'stopped' | 'starting' | 'running' | 'paused' | 'stopping' | 'killed' | 'failed'
@@ -65,11 +65,13 @@ export type ClusterEvent =
   /** The store is no longer part of the cluster. */
   | { readonly kind: 'removed'; readonly nodeId: NodeId }
   | { readonly kind: 'links'; readonly changed: readonly LinkState[] }
-  | { readonly kind: 'leaders'; readonly nodeId: NodeId; readonly changes: readonly LeaderChange[] }
   /** A disk became slow or normal. `slow` lists all disks that are slow now. */
   | { readonly kind: 'disks'; readonly slow: readonly SlowDisk[] }
   | { readonly kind: 'progress'; readonly progress: ClusterProgress }
   | { readonly kind: 'warning'; readonly nodeId: NodeId | undefined; readonly warning: SerializedSandboxError }
+
+/** An event in the log of a cluster; see docs/contributing/event-log.md. */
+export type LoggedEvent = ClusterEvent | NodeEvent
 
 /** The addresses of a cluster. */
 export interface ClusterAddresses {

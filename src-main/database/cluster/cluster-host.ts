@@ -6,6 +6,7 @@ import { text } from '#locales/database/text'
 import { shortNodeName } from '../model/node-number'
 import type { NodeId } from '../raft/core/model/node-id'
 import type { RpcChannels } from '../rpc/rpc-channel'
+import { EventLog } from '../tracing/events/event-log'
 import type {
   ClusterAddresses,
   ClusterEvent,
@@ -13,6 +14,7 @@ import type {
   ClusterNodeState,
   ClusterProgress,
   ClusterStartReport,
+  LoggedEvent,
 } from './cluster-events'
 import { ClusterFaults } from './cluster-faults'
 import { ClusterNode } from './cluster-node'
@@ -38,14 +40,19 @@ const STOP_TIMEOUT_MS = 10_000
  * {@link addresses}.
  */
 export class ClusterHost implements TraceableNodes {
+  /** The events of all nodes and the user's faults, in causal order. */
+  readonly log: EventLog<LoggedEvent>
   readonly #clock: Clock
   readonly #workspace: ClusterWorkspace
   readonly #parts: ClusterParts
   readonly #nodes = new Map<NodeId, ClusterNode>()
+  /** The removed stores that are still stopping. */
+  readonly #leavingNodes = new Set<ClusterNode>()
   readonly #events = new Emitter<ClusterEvent>()
   readonly faults = new ClusterFaults(
     (nodeId) => this.#requireNode(nodeId),
     (event) => {
+      this.log.announce(event)
       this.#events.fire(event)
     },
   )
@@ -56,6 +63,7 @@ export class ClusterHost implements TraceableNodes {
   readonly #options: ClusterOptions
   readonly #stores: ClusterStores
   readonly #isolation: NodeIsolation
+  #watchedRegionIds: readonly number[] = []
   #channels: RpcChannels | undefined
   #closePromise: Promise<void> | undefined
 
@@ -63,6 +71,17 @@ export class ClusterHost implements TraceableNodes {
     // One listener per node is not a leak.
     setMaxListeners(0, this.#closeController.signal)
     this.#clock = options.env.clock
+    this.log = new EventLog({
+      clock: this.#clock,
+      program: {
+        key: options.env.random.fork('events').uint32(),
+        nodeId: 0,
+        incarnation: Math.floor(this.#clock.wallTimeMs()),
+      },
+      askForMarks: (causes) => {
+        for (const node of [...this.#nodes.values(), ...this.#leavingNodes]) void node.trace({ kind: 'mark', causes })
+      },
+    })
     this.#workspace = workspace
     this.#parts = parts
     this.#options = options
@@ -151,6 +170,7 @@ export class ClusterHost implements TraceableNodes {
       stop: () => this.stop(),
       onEvent: (event) => {
         this.#events.fire(event)
+        if (event.kind === 'progress') this.log.program.reportNow(event)
         if (event.kind === 'progress') onProgress(event.progress)
       },
     })
@@ -253,6 +273,12 @@ export class ClusterHost implements TraceableNodes {
     return this.#traceListeners.add(listener)
   }
 
+  /** Lets the replicas of these regions, and of no others, report each change to the {@link log}. */
+  watchRegions(regionIds: readonly number[]): void {
+    this.#watchedRegionIds = regionIds
+    for (const node of this.#nodes.values()) void node.trace({ kind: 'watch', regionIds })
+  }
+
   /** Stops all stores and then the coordinators. The workspace stays locked, and {@link start} may follow. */
   async stop(): Promise<void> {
     const stopAll = (role: NodeRole) =>
@@ -319,12 +345,9 @@ export class ClusterHost implements TraceableNodes {
         await this.removeStore(request.storeId, request)
         return undefined
       },
-      onTrace: (report) => {
-        this.#traceListeners.report(nodeId, report)
-      },
-      onLeaderChanges: (changes) => {
-        this.#events.fire({ kind: 'leaders', nodeId, changes })
-      },
+      log: this.log,
+      watchedRegionIds: () => this.#watchedRegionIds,
+      onPauses: (hasPauses) => this.#traceListeners.setHasPauses(nodeId, hasPauses),
       onWarning: (error) => {
         this.#warn(nodeId, error)
       },
@@ -347,11 +370,14 @@ export class ClusterHost implements TraceableNodes {
     const { nodeId } = node.info
     // Remove the node first, so that it cannot be started again.
     this.#nodes.delete(nodeId)
+    this.#leavingNodes.add(node)
     this.faults.forget(nodeId)
     this.#reconcileNodes()
+    this.log.announce({ kind: 'removed', nodeId })
     this.#events.fire({ kind: 'removed', nodeId })
     await node.stop(STOP_TIMEOUT_MS, { handOver: true })
     await node.settled()
+    this.#leavingNodes.delete(node)
   }
 
   async #hasLostData({ nodeId, name, directory }: NodeConfig): Promise<boolean> {

@@ -5,13 +5,13 @@ import { SerialQueue } from '#base/queues'
 import { formatHostPort } from '#base/strings/host-port'
 import { text } from '#locales/database/text'
 import { shortNodeName } from '../model/node-number'
-import type { AgentCommand, AgentReport } from '../tracing/agent-messages'
-import type { ClusterNodeInfo, ClusterNodeState } from './cluster-events'
+import type { EventChannel, EventLog } from '../tracing/events/event-log'
+import type { ClusterNodeInfo, ClusterNodeState, LoggedEvent } from './cluster-events'
 import { shortEngineTitle } from './engines/user-engine'
 import type { NodeHandle, NodeIsolation, NodeHandleListener } from './node/containers/node-handle'
 import type { LinkRule } from './node/containers/node-link'
-import type { LeaderChange } from './node/leader-changes'
 import type { NodeConfig } from './node/node-config'
+import type { NodeCommand } from './node/node-events'
 import type { NodeExit, NodeStatus } from './node/node-status'
 import { needsRestart, type StopOptions } from './node/runnable-node'
 import type { OnStoreRequest } from './node/store-request'
@@ -34,8 +34,10 @@ export interface ClusterNodeParts {
   readonly onChange: (info: ClusterNodeInfo) => void
   readonly onWarning: (error: SandboxError) => void
   readonly onStoreRequest: OnStoreRequest
-  readonly onTrace: (report: AgentReport) => void
-  readonly onLeaderChanges: (changes: readonly LeaderChange[]) => void
+  readonly log: EventLog<LoggedEvent>
+  readonly watchedRegionIds: () => readonly number[]
+  /** Receives whether any stage is paused on the node. */
+  readonly onPauses: (hasPauses: boolean) => void
 }
 
 type NodeChange = (handle: NodeHandle) => Promise<void>
@@ -43,6 +45,7 @@ type NodeChange = (handle: NodeHandle) => Promise<void>
 /** One run of the node, until everything is closed. */
 interface NodeRun {
   readonly handle: NodeHandle
+  readonly channel: EventChannel<LoggedEvent>
   readonly whenExited: Promise<void>
   readonly markExited: () => void
   /** The desired state. If the node exits while this is `running`, it has failed. */
@@ -62,6 +65,9 @@ export class ClusterNode {
   readonly #queue = new SerialQueue()
   #config: NodeConfig
   #state: ClusterNodeState = 'stopped'
+  /** The state as the log has it. A kill and a resume are logged earlier, because they must precede their effects. */
+  #loggedState: ClusterNodeState = 'stopped'
+  #incarnation = 0
   #currentRun: NodeRun | undefined
   /** The changes to make when the node is resumed. */
   #missedChanges: NodeChange[] = []
@@ -113,7 +119,9 @@ export class ClusterNode {
     const run = this.#currentRun
     if (run === undefined) return
     run.desiredState = 'killed'
+    this.#logState('killed')
     await run.handle.kill()
+    run.channel.close()
     if (this.#currentRun === run) this.#setState('killed')
   }
 
@@ -134,6 +142,7 @@ export class ClusterNode {
       if (this.#state === 'paused') return
       const run = this.#requireRunning('clusterErrors.notPaused')
       await run.handle.pause()
+      run.channel.setAnswering(false)
       if (this.#currentRun === run && run.desiredState === 'running') this.#setState('paused')
     })
   }
@@ -164,8 +173,8 @@ export class ClusterNode {
   }
 
   /** Sends a tracing command, and never rejects. It does not wait for a paused node, which handles the command on resume. */
-  async trace(command: AgentCommand): Promise<void> {
-    if (!this.isUp) return
+  async trace(command: NodeCommand): Promise<void> {
+    if (this.#currentRun?.desiredState === 'killed') return
     const delivery = this.#currentRun?.handle.trace(command).catch((thrown: unknown) => {
       // NODE_FAILED needs no warning: a node that has ended has no paused requests.
       if (!SandboxError.is(thrown, 'NODE_FAILED')) this.#parts.onWarning(SandboxError.from(thrown))
@@ -203,11 +212,14 @@ export class ClusterNode {
     await this.#awaitPreviousExit()
     const hasLostData = await this.#parts.hasLostData(this.#config)
     this.#missedChanges = []
+    this.#lastError = undefined
+    this.#logState('starting')
     const run = this.#newRun()
     this.#currentRun = run
-    this.#lastError = undefined
     this.#setState('starting')
-    const config = { ...this.#config, startsWithAll, hasLostData, damage, diskDelayMs: this.#parts.diskDelayMs() }
+    const { log, watchedRegionIds, diskDelayMs } = this.#parts
+    const events = { incarnation: this.#incarnation, causes: log.program.causes(), regionIds: watchedRegionIds() }
+    const config = { ...this.#config, startsWithAll, hasLostData, damage, events, diskDelayMs: diskDelayMs() }
     await run.handle.start(config, this.#parts.links()).catch((thrown: unknown) => {
       // The handle cleans up after a failed start, so the run has already ended.
       run.markExited()
@@ -270,15 +282,29 @@ export class ClusterNode {
   async #resumeNow(): Promise<void> {
     const run = this.#currentRun
     if (run === undefined) return
+    // A resumed process may run its timers before it reads the announcement, so that must be in the log by then.
+    this.#logState('running')
+    await this.#parts.log.catchUp()
+    if (this.#currentRun !== run || run.desiredState === 'killed') return
+    run.channel.setAnswering(true)
     await run.handle.resume()
     for (const change of this.#missedChanges.splice(0)) await change(run.handle)
     if (this.#currentRun === run && run.desiredState === 'running') this.#setState('running')
   }
 
   #newRun(): NodeRun {
+    this.#incarnation = Math.max(this.#incarnation + 1, Math.floor(this.#parts.clock.wallTimeMs()))
+    const channel = this.#parts.log.openChannel({
+      nodeId: this.#config.nodeId,
+      incarnation: this.#incarnation,
+      sequence: 0,
+    })
     let markExited: () => void = () => undefined
     const whenExited = new Promise<void>((resolve) => {
-      markExited = resolve
+      markExited = () => {
+        channel.close()
+        resolve()
+      }
     })
     const handle = this.#parts.createHandle({
       onExit: (exit) => {
@@ -293,12 +319,10 @@ export class ClusterNode {
       },
       onWarning: this.#parts.onWarning,
       onStoreRequest: this.#parts.onStoreRequest,
-      onTrace: this.#parts.onTrace,
-      onLeaderChanges: (changes) => {
-        if (this.#currentRun === run) this.#parts.onLeaderChanges(changes)
-      },
+      onReport: (report) =>
+        report.kind === 'events' ? channel.receive(report.events) : this.#parts.onPauses(report.hasPauses),
     })
-    const run: NodeRun = { handle, whenExited, markExited, desiredState: 'running' }
+    const run: NodeRun = { handle, channel, whenExited, markExited, desiredState: 'running' }
     return run
   }
 
@@ -334,7 +358,16 @@ export class ClusterNode {
 
   #setState(state: ClusterNodeState): void {
     this.#state = state
+    this.#logState(state)
     this.#parts.onChange(this.info)
+  }
+
+  #logState(state: ClusterNodeState): void {
+    if (state === this.#loggedState) return
+    this.#loggedState = state
+    // The log must also wait for the last events of a node that is killed.
+    if (this.#state === 'running' || state === 'killed') this.#currentRun?.channel.setAnswering(true)
+    this.#parts.log.announce({ kind: 'node', node: { ...this.info, state } })
   }
 }
 
@@ -343,4 +376,5 @@ async function killFailed(run: NodeRun): Promise<void> {
   if (run.desiredState !== 'running') return
   run.desiredState = 'killed'
   await run.handle.kill()
+  run.channel.close()
 }

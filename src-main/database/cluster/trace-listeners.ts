@@ -1,10 +1,9 @@
 import { reportListenerError } from '#base/emitter'
 import type { NodeId } from '../raft/core/model/node-id'
-import type { AgentReport } from '../tracing/agent-messages'
 import type { ClusterNode } from './cluster-node'
 import type { TraceableNodesListener } from './traceable-nodes'
 
-/** Attaches tracing listeners to nodes that start, and forwards reports. */
+/** Attaches tracing listeners to nodes that start, and forwards their signals. */
 export class TraceListeners {
   readonly #nodes: ReadonlyMap<NodeId, ClusterNode>
   readonly #listeners = new Set<TraceableNodesListener>()
@@ -36,8 +35,8 @@ export class TraceListeners {
     })
   }
 
-  report(nodeId: NodeId, report: AgentReport): void {
-    this.#notify((listener) => listener.report(nodeId, report))
+  setHasPauses(nodeId: NodeId, hasPauses: boolean): void {
+    this.#notify((listener) => listener.setHasPauses(nodeId, hasPauses))
   }
 
   /** Removes all listeners. It resumes no requests, because the nodes are shutting down. */

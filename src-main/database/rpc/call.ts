@@ -15,6 +15,10 @@ export interface CallContext {
   readonly remainingMs: number | undefined
   /** The id of the call's trace, or undefined if it is not traced. */
   readonly traceId: string | undefined
+  /** The events that happened before the request, if the caller has sent them; see causes.ts. */
+  readonly causes?: readonly number[] | undefined
+  /** The causes to send with the response. They are set only if the request had some. */
+  responseCauses?: readonly number[] | undefined
   /** The wall time at which the written values expire, if the caller has sent it; see expiry.ts. */
   readonly expiresAtMs?: number | undefined
   /** Whether the caller may be DingoDB's C++ SDK, or its Python SDK, which wraps it. Some valid responses crash them. */

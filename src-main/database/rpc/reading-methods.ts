@@ -157,7 +157,7 @@ const servicePolicies: Readonly<Record<string, MethodPolicy>> = {
   'dingodb.sandbox.scheduling.SchedulingService': { reads: ['GetScheduling'] },
   'dingodb.sandbox.inspection.v2.InspectionService': {
     reads: splitNames(`
-      GetRaftState ReadRaftLog ReadRaftLogEntry WatchReplica WatchEngineCalls ListCallFiles ReadCallFile
+      GetRaftState ReadRaftLog ReadRaftLogEntry WatchEngineCalls ListCallFiles ReadCallFile
       GetRegionRecord GetStoreContents GetHeldRanges CountRows GetEngine LocateKey GetLockWaits GetMetrics`),
   },
 }

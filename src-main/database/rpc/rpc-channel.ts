@@ -1,6 +1,14 @@
 import type { DescMessage, DescMethodUnary, Message, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
 import type { DecodeLimits } from './messages/decode-message'
 
+/** The vector clock of a caller or a node; see docs/contributing/event-log.md. */
+export interface CauseCarrier {
+  /** Returns the causes of an outgoing message. */
+  causes(): readonly number[]
+  /** Takes the causes of an incoming message. Returns false if they belong to another log. */
+  observe(causes: readonly number[]): boolean
+}
+
 /** The options of a single call. The decoding limits apply to its response. */
 export interface CallOptions extends DecodeLimits {
   /** The timeout of the call. Default: the channel's timeout. */
@@ -9,6 +17,8 @@ export interface CallOptions extends DecodeLimits {
   readonly untimed?: boolean | undefined
   /** The id of the trace that the call belongs to; see trace-id.ts. */
   readonly traceId?: string | undefined
+  /** The caller's events. With them, the request and its response carry their causes. */
+  readonly events?: CauseCarrier | undefined
   /** The wall time at which the values that the call writes expire; see expiry.ts. */
   readonly expiresAtMs?: number | undefined
   /** A signal that fails the call with CANCELLED. */

@@ -2,6 +2,7 @@ import type { DescMethodBiDiStreaming, DescMethodUnary, DescService } from '@buf
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { StreamHandler } from './byte-stream'
 import type { ServiceHandlers, UnaryHandler } from './call'
+import type { CauseCarrier } from './rpc-channel'
 import { UnaryMethod } from './unary-method'
 
 /** A method with streams in both directions. Its handler gets the messages as bytes. */
@@ -17,6 +18,12 @@ export class ServiceRegistry {
   readonly #services = new Map<string, DescService>()
   readonly #unaryMethods = new Map<string, UnaryMethod>()
   readonly #streamMethods = new Map<string, StreamMethod>()
+  readonly #events: CauseCarrier | undefined
+
+  /** Creates an empty registry. With the node's `events`, its calls pass on their causes. */
+  constructor(events?: CauseCarrier) {
+    this.#events = events
+  }
 
   /**
    * Registers the unary methods of a service. Methods without a handler return ENOT_SUPPORT.
@@ -26,7 +33,7 @@ export class ServiceRegistry {
     const handlersByName = handlers as Readonly<Record<string, UnaryHandler<DescMethodUnary> | undefined>>
     const methods = service.methods.filter((method): method is DescMethodUnary => method.methodKind === 'unary')
     for (const method of methods) {
-      const unaryMethod = new UnaryMethod(method, handlersByName[method.localName])
+      const unaryMethod = new UnaryMethod(method, handlersByName[method.localName], this.#events)
       if (this.#unaryMethods.has(unaryMethod.path)) throw duplicateHandlerError(unaryMethod.path)
       this.#unaryMethods.set(unaryMethod.path, unaryMethod)
     }

@@ -8,6 +8,7 @@ import { callRefused, grpcStatusOf } from './errors/grpc-status'
 import { ElementCounter, MAX_OBJECTS } from './messages/decode-message'
 import { encodeInSlices } from './messages/encode-in-slices'
 import { MAX_UNCHECKED_BYTES } from './messages/list-limits'
+import type { CauseCarrier } from './rpc-channel'
 
 /**
  * How deeply a request may nest messages and unknown groups. Log entries and responses wrap parts of requests in further
@@ -28,10 +29,12 @@ export class UnaryMethod {
   readonly name: string
   readonly #handler: UnaryHandler<DescMethodUnary> | undefined
   readonly #hasErrorField: boolean
+  readonly #events: CauseCarrier | undefined
   #objectsInFlight = 0
 
-  constructor(method: DescMethodUnary, handler: UnaryHandler<DescMethodUnary> | undefined) {
+  constructor(method: DescMethodUnary, handler: UnaryHandler<DescMethodUnary> | undefined, events?: CauseCarrier) {
     this.method = method
+    this.#events = events
     this.name = `${method.parent.typeName}/${method.name}`
     this.path = `/${this.name}`
     this.#handler = handler
@@ -49,6 +52,8 @@ export class UnaryMethod {
     const objectCount = this.#countObjects(request)
     const requestMessage = this.#decodeOrRefuse(request, () => fromBinary(this.method.input, request, DECODE_OPTIONS))
     this.#objectsInFlight += objectCount
+    const { causes } = call
+    const hasCauses = causes !== undefined && this.#events?.observe(causes) === true
     try {
       if (this.#handler === undefined) throw this.#unimplementedError()
       const response = create(this.method.output, await this.#handler(requestMessage, call))
@@ -59,6 +64,7 @@ export class UnaryMethod {
       return this.#encodeError(error)
     } finally {
       this.#objectsInFlight -= objectCount
+      if (hasCauses) call.responseCauses = this.#events?.causes()
     }
   }
 

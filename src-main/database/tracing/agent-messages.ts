@@ -1,3 +1,4 @@
+import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { Breakpoint, MessageAction, StopMode, TraceRule } from './breakpoint'
 import type { StageEvent } from './stage-event'
 
@@ -51,14 +52,28 @@ export interface PausedStage {
   readonly event: StageEvent
 }
 
-/** A report from the tracing agent of a node to the debugger's controller. */
-export type AgentReport =
-  /** Reports at most 256 stages. `lost` says how many were dropped. */
-  | { readonly kind: 'stages'; readonly events: readonly StageEvent[]; readonly lost: number }
+/** An event of a traced operation. */
+export type TracingEvent =
+  /** A stage has ended. */
+  | { readonly kind: 'stage'; readonly stage: StageEvent }
   | { readonly kind: 'held'; readonly held: PausedStage }
   | { readonly kind: 'released'; readonly pauseId: string }
-  /** How often each breakpoint was hit since the last report. */
+  /** How often each breakpoint was hit since the last such event. */
   | { readonly kind: 'hits'; readonly hits: ReadonlyArray<readonly [breakpointId: string, count: number]> }
+  /** The program's own client has the result of a request. */
+  | { readonly kind: 'ended'; readonly traceId: string; readonly error: SerializedSandboxError | undefined }
+
+const tracingEventKinds: ReadonlySet<string> = new Set<TracingEvent['kind']>([
+  'stage',
+  'held',
+  'released',
+  'hits',
+  'ended',
+])
+
+/** Whether an event of the log belongs to the debugger. */
+export const isTracingEvent = (body: { readonly kind: string }): body is TracingEvent =>
+  tracingEventKinds.has(body.kind)
 
 /** The controller's connection to a node. */
 export interface AgentConnection {

@@ -18,6 +18,16 @@ export interface QueuedStage {
 /** A node's paused stages. An operation's later stages queue up, so that a user can step through them in order. */
 export class PausedStages {
   readonly #queues = new Map<string, QueuedStage[]>()
+  readonly #onEmpty: () => void
+
+  /** Creates an empty set. It calls `onEmpty` when the last paused stage has resumed. */
+  constructor(onEmpty: () => void) {
+    this.#onEmpty = onEmpty
+  }
+
+  get hasAny(): boolean {
+    return this.#queues.size > 0
+  }
 
   isPaused(traceId: string): boolean {
     return this.#queues.has(traceId)
@@ -51,6 +61,7 @@ export class PausedStages {
     const queues = [...this.#queues.values()]
     this.#queues.clear()
     for (const stage of queues.flat()) stage.onReleased({ kind: 'deliver' })
+    if (queues.length > 0) this.#onEmpty()
   }
 
   /** Releases all stages of a region with the action `drop`. */
@@ -76,5 +87,6 @@ export class PausedStages {
       stage.onReleased({ kind: 'deliver' })
     }
     this.#queues.delete(queueKey)
+    if (!this.hasAny) this.#onEmpty()
   }
 }

@@ -32,6 +32,8 @@ export const MAX_DATUM_BYTES = 64 * 1024
 export interface StageEvent {
   /** The number of the stage, which increases on each node; see `stageId`. */
   readonly sequence: number
+  /** The Lamport timestamp of the stage's beginning, which is higher than those of its causes on all nodes. */
+  readonly logicalTime: number
   /** The node on which the stage ran, or 0 for the client. */
   readonly nodeId: number
   readonly stage: StageName

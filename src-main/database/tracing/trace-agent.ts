@@ -1,15 +1,15 @@
-import type { Clock, Random, Timer } from '#base/env'
+import type { Clock, Random } from '#base/env'
 import type { Freezer } from '#base/env/time/freezable-clock'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { isUnanswered, remainingStops, type AgentCommand, type AgentReport, type StepTarget } from './agent-messages'
+import { isUnanswered, remainingStops, type AgentCommand, type TracingEvent, type StepTarget } from './agent-messages'
 import type { MessageAction, StopMode, TraceRule } from './breakpoint'
 import { BreakpointMatcher, keyMatches } from './breakpoint-matcher'
 import type { StageName } from './common/stages'
 import { stageId, partStages } from './common/trace-order'
+import type { EventReporter } from './events/event-source'
 import { PausedStages } from './paused-stages'
 import type { EntryIdentity, StageEvent } from './stage-event'
 import {
-  RESUMED_TRACE_ID,
   type OpenStage,
   type RequestTrace,
   type StageDescription,
@@ -28,13 +28,10 @@ export interface TraceAgentOptions {
   readonly random: Random
   /** The node's clock, which all-stop mode pauses while any operation is paused. */
   readonly nodeClock: Freezer & Pick<Clock, 'monotonicMs'>
-  readonly report: (report: AgentReport) => void
+  readonly events: EventReporter<TracingEvent>
+  /** Called at each pause, and when the last paused stage of the node has resumed. */
+  readonly onPauses: (hasPauses: boolean) => void
 }
-
-/** The window within which stages are batched into one report. */
-const REPORT_INTERVAL_MS = 20
-const MAX_REPORT_STAGES = 256
-const MAX_UNREPORTED_STAGES = 8192
 
 const NO_RULE: TraceRule = { oneIn: 0, regionId: undefined, keys: undefined, operation: undefined }
 const messageStages: ReadonlySet<StageName> = new Set<StageName>(['raft.send', 'raft.receive', 'raft.ack'])
@@ -56,10 +53,8 @@ interface StageSubject {
 export class TraceAgent implements TraceProbe {
   readonly #options: TraceAgentOptions
   readonly #breakpoints: BreakpointMatcher
-  /** The wall time at monotonic time 0. It gives sub-millisecond times, to order the stages of nodes on one machine. */
-  readonly #wallOriginMs: number
   readonly #tracedEntries = new TracedEntries()
-  readonly #pauses = new PausedStages()
+  readonly #pauses = new PausedStages(() => this.#options.onPauses(false))
   /** The entries of replicas that have been closed. Breakpoints ignore them, so that they cannot block the shutdown. */
   readonly #endedEntries = new WeakSet<TracedOperation>()
   /** How long each traced request and each traced log entry has been paused. */
@@ -70,21 +65,14 @@ export class TraceAgent implements TraceProbe {
   #stopsAll = false
   #ruleMatchCount = 0
   #sequence = 0
-  #unreportedStages: StageEvent[] = []
-  /** The stages of commands that the store resumed before a controller attached. Undefined once they have been reported. */
-  #earlyStages: StageEvent[] | undefined = []
-  #lostStageCount = 0
-  #reportTimer: Timer | undefined
 
   constructor(options: TraceAgentOptions) {
     this.#options = options
     this.#breakpoints = new BreakpointMatcher(options.nodeId)
-    this.#wallOriginMs = options.clock.wallTimeMs() - options.clock.monotonicMs()
   }
 
-  /** The wall time with fractions of a millisecond, as stages record it. */
-  get wallTimeMs(): number {
-    return this.#wallOriginMs + this.#options.clock.monotonicMs()
+  get hasPauses(): boolean {
+    return this.#pauses.hasAny
   }
 
   get isOn(): boolean {
@@ -107,7 +95,6 @@ export class TraceAgent implements TraceProbe {
         this.#mode = command.mode
         this.#stepTargets = command.stops
         this.#stopsAll = command.stopsAll
-        this.#reportEarlyStages()
         break
       case 'release':
         this.#pauses.release(command.pauseId, command.action)
@@ -119,18 +106,6 @@ export class TraceAgent implements TraceProbe {
         if (command.isFrozen) this.#options.nodeClock.freeze()
         else this.#options.nodeClock.thaw()
         break
-    }
-  }
-
-  flush(): void {
-    this.#reportTimer?.cancel()
-    this.#reportTimer = undefined
-    const hits = this.#breakpoints.takeHits()
-    if (hits.length > 0) this.#options.report({ kind: 'hits', hits })
-    while (this.#unreportedStages.length > 0 || this.#lostStageCount > 0) {
-      const events = this.#unreportedStages.splice(0, MAX_REPORT_STAGES)
-      this.#options.report({ kind: 'stages', events, lost: this.#lostStageCount })
-      this.#lostStageCount = 0
     }
   }
 
@@ -217,13 +192,15 @@ export class TraceAgent implements TraceProbe {
   /** Opens a stage, and pauses it at a breakpoint or step target. The stage is reported when the caller leaves it. */
   #enter(subject: StageSubject, stage: StageName, describe: () => StageDescription): OpenStage {
     const description = describe()
-    const { clock, nodeId } = this.#options
+    const { clock, nodeId, events } = this.#options
     this.#sequence += 1
     const monotonicStartMs = clock.monotonicMs()
-    const startedAtMs = this.#wallOriginMs + monotonicStartMs
+    const startedAtMs = events.wallTimeMs
+    const logicalTime = events.nextLogicalTime()
     let heldMs = 0
     const buildEvent = (endedAtMs: number, outcome: StageOutcome): StageEvent => ({
       sequence,
+      logicalTime,
       nodeId,
       stage,
       traceId: subject.operation?.traceId,
@@ -265,7 +242,7 @@ export class TraceAgent implements TraceProbe {
         hasLeft = true
         const endedAtMs = startedAtMs + (clock.monotonicMs() - monotonicStartMs)
         const emit = (result: StageOutcome) => {
-          this.#emit(buildEvent(endedAtMs, result))
+          events.report({ kind: 'stage', stage: buildEvent(endedAtMs, result) })
         }
         const result = outcome?.() ?? {}
         if (!(result instanceof Promise)) emit(result)
@@ -303,6 +280,8 @@ export class TraceAgent implements TraceProbe {
       messageType,
       peerName: peerId === undefined ? undefined : nameOf(peerId),
     })
+    const hits = this.#breakpoints.takeHits()
+    if (hits.length > 0) this.#options.events.report({ kind: 'hits', hits })
     if (breakpoint !== undefined) return breakpoint.breakpointId
     if (operation === undefined) return undefined
     if (this.#stopsAll && !partStageNames.has(stage)) return ''
@@ -324,36 +303,18 @@ export class TraceAgent implements TraceProbe {
       const onPaused = (hitBreakpointId: string | undefined) => {
         // The controller pauses the other nodes.
         if (this.#mode === 'all-stop') this.#options.nodeClock.freeze()
-        this.flush()
-        this.#options.report({ kind: 'held', held: { pauseId, breakpointId: hitBreakpointId, isMessage, event } })
+        this.#options.onPauses(true)
+        this.#options.events.reportNow({
+          kind: 'held',
+          held: { pauseId, breakpointId: hitBreakpointId, isMessage, event },
+        })
       }
       const onReleased = (action: MessageAction) => {
-        this.#options.report({ kind: 'released', pauseId })
+        this.#options.events.reportNow({ kind: 'released', pauseId })
         resolve(action)
       }
       this.#pauses.add({ pauseId, traceId, regionId: event.regionId, stopAt, onPaused, onReleased }, breakpointId)
     })
-  }
-
-  #reportEarlyStages(): void {
-    const events = this.#earlyStages ?? []
-    this.#earlyStages = undefined
-    for (const event of events) this.#emit(event)
-  }
-
-  #emit(event: StageEvent): void {
-    if (event.traceId === RESUMED_TRACE_ID && this.#earlyStages !== undefined) {
-      if (this.#earlyStages.length < MAX_REPORT_STAGES) this.#earlyStages.push(event)
-      return
-    }
-    if (this.#unreportedStages.length >= MAX_UNREPORTED_STAGES) this.#lostStageCount += 1
-    else this.#unreportedStages.push(event)
-    if (this.#unreportedStages.length >= MAX_REPORT_STAGES) this.flush()
-    else {
-      this.#reportTimer ??= this.#options.clock.setTimer(REPORT_INTERVAL_MS, () => {
-        this.flush()
-      })
-    }
   }
 }
 

@@ -65,8 +65,6 @@ export interface TraceView {
   readonly stages: readonly StageEvent[]
   /** The ids of the stages that the response waited for, in order. */
   readonly criticalPath: readonly string[]
-  /** The stages that are predicted to follow. */
-  readonly ahead: ReadonlyArray<{ readonly stage: StageName; readonly nodeId: number }>
   readonly replicas: StepReplicas
 }
 
@@ -80,16 +78,27 @@ export interface ComposedRequest {
   readonly expected?: Uint8Array | undefined
 }
 
-/** An update of a trace, with its new or changed stages. */
-export type TraceUpdate = Pick<TraceView, 'summary' | 'stages' | 'ahead' | 'replicas'>
+/** The user's choices that decide which paused stages make up the next step; see {@link TracingControl.advance}. */
+export interface StepChoices {
+  readonly keptIds: readonly string[]
+  readonly regionId: number | undefined
+  readonly inside: InsideStops | undefined
+}
+
+/** The state of a request as of the last event in the log. */
+export interface RequestProgress extends Pick<TraceView, 'summary' | 'stages' | 'replicas'> {
+  readonly pauses: readonly PausedOperation[]
+  /** Whether the request is between two steps. */
+  readonly isMoving: boolean
+  /** The choices with which the user has last advanced the request. */
+  readonly choices: StepChoices | undefined
+}
 
 /** The debugger's API for the page and the command line. */
 export interface TracingControl {
   readonly state: TracingState
   /** Subscribes to changes of the state, and returns a function that unsubscribes. */
   onState(listener: (state: TracingState) => void): () => void
-  /** Subscribes to the new stages of all traces, and returns a function that unsubscribes. */
-  onStages(listener: (update: TraceUpdate) => void): () => void
   /**
    * Returns a trace with its stages in causal order.
    * @throws SandboxError TRACE_NOT_FOUND

@@ -2,8 +2,8 @@ import { create } from '@bufbuild/protobuf'
 import { getOrInsert } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { describeEntry } from '#database/cluster/node/inspection/raft-inspection'
-import { replicaState, storeIdReplacer } from '#database/cluster/node/inspection/replica-state'
 import type { OpenNode } from '#database/cluster/node/node-platform'
+import { replicaState, withStoreIds } from '#database/cluster/node/replica-reporter'
 import { META_REGION_ID } from '#database/coordinator/meta/meta-table'
 import { nodeOfMember } from '#database/model/member-id'
 import type { Entry } from '#database/raft/core/model/entry'
@@ -15,7 +15,6 @@ import type { LogUpdate, RaftLogStore } from '#database/raft/log/raft-log-store'
 import type { RaftNodeManager } from '#database/raft/node/raft-node-manager'
 import type { PeerMessage } from '#database/raft/transport/peer-message'
 import { LogEntrySchema } from '#proto/sandbox/inspection_pb'
-import type { ReplicaEvent } from '../inspection/regions/live-region'
 import { summarizeLogEntry, type LogEntrySummary } from '../inspection/regions/log-entry'
 import type { Action } from '../simulation/cluster/actions'
 import type { KeyValueResponse } from '../simulation/cluster/clients/key-value-workload'
@@ -289,7 +288,7 @@ export class RunRecorder implements RunObserver {
       storeId,
       at: this.#event,
       atMs: this.#activeReplay.atMs,
-      event: event && (JSON.parse(JSON.stringify(event, storeIdReplacer)) as ReplicaEvent),
+      event: event && withStoreIds(event),
       silentMs: 0,
       entries: track.entries
         .filter(({ index }) => index <= state.lastIndex)

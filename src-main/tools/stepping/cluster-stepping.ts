@@ -15,9 +15,11 @@ import {
   storageEngineAliases,
 } from '#database/model/rows/table-description'
 import type { VectorRow } from '#database/model/vector-row'
+import { withCauses } from '#database/rpc/causes'
 import { withClockTimeouts } from '#database/rpc/clocked-channels'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
 import { withScreenReads } from '#database/rpc/screen-reads'
+import { isTracingEvent } from '#database/tracing/agent-messages'
 import type { OperationName } from '#database/tracing/common/stages'
 import type { RequestedTable } from '#database/tracing/common/table-stages'
 import { TraceController, type TraceControllerOptions } from '#database/tracing/controller/trace-controller'
@@ -28,7 +30,6 @@ import { text } from '#locales/tools/text'
 import { VectorAddResponseSchema } from '#proto/dingodb/index_pb'
 import { runComposed, type ComposedOperation } from './composed-operation'
 import { parseComposedOperation } from './parse-composed-operation'
-import { RegionLocations } from './region-locations'
 import { tracedTransfer, type Transfer } from './transfers'
 
 type OnRouted = Parameters<TraceControllerOptions['execute']>[2]
@@ -57,12 +58,15 @@ export class ClusterStepping {
   /** A clock that stops whenever the clocks of the nodes stop. */
   readonly nodeClock: FreezableClock
   readonly #describeKey: ClusterSteppingOptions['describeKey']
-  readonly #regionLocations: RegionLocations
+  readonly #nodes: TraceableNodes
   readonly #disposers: ReadonlyArray<() => void>
   #closePromise: Promise<void> | undefined
 
   constructor(options: ClusterSteppingOptions) {
-    const { clock, random, nodes, coordinators, createChannels } = options
+    const { clock, random, nodes, coordinators } = options
+    const { log } = nodes
+    // A table job also waits with calls that are not traced.
+    const createChannels = () => withCauses(options.createChannels(), log.program, () => this.controller.isStepping)
     const clientClock = new FreezableClock(clock)
     this.nodeClock = new FreezableClock(clock)
     this.#openClient = (clientOptions) =>
@@ -75,22 +79,22 @@ export class ClusterStepping {
     const channels = withScreenReads(withClockTimeouts(createChannels(), clientClock))
     this.client = new ClusterClient({ clock: clientClock, coordinators, channels, random })
     this.#describeKey = options.describeKey
-    const nodeIdAt = (address: string) => nodes.nodes().find(({ serverAddress }) => serverAddress === address)?.nodeId
-    this.#regionLocations = new RegionLocations(this.client, clock, nodeIdAt)
+    this.#nodes = nodes
     this.controller = new TraceController({
       clock,
       random,
       clientClock,
+      log,
       execute: (request, trace, onRouted) => this.#executeRequest(request, trace, onRouted),
-      followersOf: (regionId, leaderId) =>
-        this.#regionLocations.get(regionId)?.voterIds.filter((nodeId) => nodeId !== leaderId) ?? [],
-      leaderOf: (regionId) => this.#regionLocations.get(regionId)?.leaderId,
     })
     this.#disposers = [
+      log.onEvent(({ body, ...event }) => {
+        if (isTracingEvent(body) || body.kind === 'closed') this.controller.receive({ ...event, body })
+      }),
       nodes.followTraces(this.controller),
       this.controller.onState(({ pauses, isFrozen }) => {
         // In non-stop mode the nodes' clocks keep running, but the client's must stop, or paused requests would time out.
-        if (pauses.length > 0) clientClock.freeze()
+        if (isFrozen || pauses.length > 0) clientClock.freeze()
         else clientClock.thaw()
         if (isFrozen) this.nodeClock.freeze()
         else this.nodeClock.thaw()
@@ -198,11 +202,11 @@ export class ClusterStepping {
 
   /** Runs a traced operation on rows, and reports its key and region as each becomes known. */
   async #runRowOperation(operation: ComposedOperation, trace: RequestTrace, onRouted: OnRouted): Promise<void> {
-    const reportRoute = (regionId?: number) => onRouted({ regionId, key: this.#describeKey(operation.firstKey) })
-    reportRoute()
-    await runComposed(this.client, operation, trace, (route) => {
-      this.#regionLocations.updateFromRoute(route)
-      reportRoute(route.id)
+    const key = () => this.#describeKey(operation.firstKey)
+    onRouted({ regionId: undefined, key: key() })
+    await runComposed(this.client, operation, trace, ({ id: regionId, leader }) => {
+      const leaderId = this.#nodes.nodes().find(({ serverAddress }) => serverAddress === leader)?.nodeId
+      onRouted({ regionId, key: key(), leaderId })
     })
   }
 }

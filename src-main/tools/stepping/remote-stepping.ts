@@ -2,7 +2,8 @@ import { create, fromBinary, toBinary, type MessageInitShape } from '@bufbuild/p
 import type { Env } from '#base/env'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { ClientChannels } from '#database/client/client-channels'
-import type { ClusterNodeInfo } from '#database/cluster/cluster-events'
+import type { ClusterNodeInfo, LoggedEvent } from '#database/cluster/cluster-events'
+import type { NodeCommand, NodeReport } from '#database/cluster/node/node-events'
 import { fromStepJson, toStepJson } from '#database/cluster/node/step/step-json'
 import { STEP_PROTOCOL_VERSION } from '#database/cluster/node/step/step-service'
 import type { TraceableNodes, TraceableNodesListener } from '#database/cluster/traceable-nodes'
@@ -10,7 +11,8 @@ import { shortNodeName } from '#database/model/node-number'
 import { AddressMap } from '#database/rpc/address-map'
 import type { ByteStream } from '#database/rpc/byte-stream'
 import type { RpcTransport } from '#database/rpc/rpc-transport'
-import type { AgentCommand, AgentConnection, AgentReport } from '#database/tracing/agent-messages'
+import type { AgentConnection } from '#database/tracing/agent-messages'
+import { EventLog, type EventChannel } from '#database/tracing/events/event-log'
 import { text } from '#locales/tools/text'
 import { StepService, ControlRequestSchema, ControlResponseSchema } from '#proto/sandbox/step_pb'
 import { ClusterStepping } from './cluster-stepping'
@@ -20,17 +22,31 @@ const MAX_MESSAGE_BYTES = 64 * 1024 * 1024
 
 /** The maximum number of traced nodes. Each needs a connection, and a remote cluster can announce any number. */
 const MAX_TRACED_NODES = 64
+/** The node id of this program's events. The program that runs the cluster has 0. */
+const GUEST_ID = 2 ** 32
 
 /** The tracing connections to the nodes of a cluster that another program runs. */
 export class RemoteTraceableNodes implements TraceableNodes {
+  readonly log: EventLog<LoggedEvent>
   readonly #listeners = new Set<TraceableNodesListener>()
   readonly #nodes = new Map<number, RemoteNode>()
   readonly #addresses: readonly RemoteNodeAddress[]
   readonly #openStream: (node: RemoteNodeAddress) => Promise<ByteStream>
 
-  constructor(addresses: readonly RemoteNodeAddress[], openStream: (node: RemoteNodeAddress) => Promise<ByteStream>) {
+  constructor(
+    clock: Env['clock'],
+    addresses: readonly RemoteNodeAddress[],
+    openStream: (node: RemoteNodeAddress) => Promise<ByteStream>,
+  ) {
     this.#addresses = addresses
     this.#openStream = openStream
+    this.log = new EventLog({
+      clock,
+      program: { key: 0, nodeId: GUEST_ID, incarnation: Math.floor(clock.wallTimeMs()) },
+      askForMarks: (causes) => {
+        for (const node of this.#nodes.values()) void node.send({ kind: 'mark', causes })
+      },
+    })
   }
 
   /** Returns all nodes, including those that do not answer. */
@@ -70,11 +86,20 @@ export class RemoteTraceableNodes implements TraceableNodes {
   }
 
   async #openNode(address: RemoteNodeAddress): Promise<void> {
+    let channel: EventChannel<LoggedEvent> | undefined
     const node = new RemoteNode(address, await this.#openStream(address), {
       report: (nodeId, report) => {
-        for (const listener of this.#listeners) listener.report(nodeId, report)
+        if (report.kind === 'paused') {
+          for (const listener of this.#listeners) listener.setHasPauses(nodeId, report.hasPauses)
+          return
+        }
+        this.log.program.key ||= report.key
+        const firstId = report.events[0]?.id
+        channel ??= firstId && this.log.openChannel({ ...firstId, sequence: firstId.sequence - 1 })
+        channel?.receive(report.events)
       },
       ended: (nodeId) => {
+        channel?.close()
         if (!this.#nodes.delete(nodeId)) return
         for (const listener of this.#listeners) listener.detach(nodeId)
       },
@@ -108,7 +133,7 @@ export async function openRemoteStepping(
   rpc: Pick<RpcTransport, 'createChannels' | 'openStream'>,
   { coordinators, nodes: addresses, addressMap = new AddressMap(), describeKey }: RemoteSteppingOptions,
 ): Promise<RemoteStepping> {
-  const nodes = new RemoteTraceableNodes(addresses, async ({ serverAddress, secret }) => {
+  const nodes = new RemoteTraceableNodes(env.clock, addresses, async ({ serverAddress, secret }) => {
     const address = await addressMap.resolve(serverAddress)
     // Look the secret up by the address that is dialed, because a remote node can announce any address.
     const nodeSecret = secret ?? (await env.secrets?.find(address))
@@ -142,7 +167,7 @@ export interface RemoteNodeAddress extends Pick<ClusterNodeInfo, 'nodeId' | 'nam
 
 /** Receives the trace reports of a {@link RemoteNode}, and the end of its stream. */
 export interface RemoteNodeListener {
-  report(nodeId: number, report: AgentReport): void
+  report(nodeId: number, report: NodeReport): void
   ended(nodeId: number, error: SandboxError | undefined): void
 }
 
@@ -184,7 +209,7 @@ export class RemoteNode implements AgentConnection {
     })
   }
 
-  send(command: AgentCommand): Promise<void> {
+  send(command: NodeCommand): Promise<void> {
     if (this.#hasEnded) return Promise.resolve()
     this.#lastCommandNumber += 1n
     const number = this.#lastCommandNumber
@@ -212,7 +237,7 @@ export class RemoteNode implements AgentConnection {
         break
       case 'report':
         // The cast is safe because both ends speak the same protocol version.
-        this.#listener.report(this.nodeId, fromStepJson(frame.value) as AgentReport)
+        this.#listener.report(this.nodeId, fromStepJson(frame.value) as NodeReport)
         break
       case 'refusal':
         this.#handleStreamEnd(SandboxError.deserialize(fromStepJson(frame.value) as SerializedSandboxError))

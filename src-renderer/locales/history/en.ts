@@ -2,6 +2,7 @@ export const en = {
   others: 'the others',
   'node-killed': { user: 'You killed {node}', cluster: '{node} was killed' },
   'node-stopped': { user: 'You stopped {node}', cluster: '{node} stopped' },
+  'node-added': { user: 'You added {node}' },
   'node-started': { user: 'You started {node}', cluster: '{node} started' },
   'node-paused': { user: 'You paused {node}', cluster: '{node} was paused' },
   'node-resumed': { user: 'You resumed {node}', cluster: '{node} was resumed' },

@@ -5,6 +5,7 @@ export const zhCN: Texts<typeof en> = {
   others: '其他节点',
   'node-killed': { user: '你终止了 {node}', cluster: '{node} 被终止' },
   'node-stopped': { user: '你停止了 {node}', cluster: '{node} 已停止' },
+  'node-added': { user: '你添加了 {node}' },
   'node-started': { user: '你启动了 {node}', cluster: '{node} 已启动' },
   'node-paused': { user: '你暂停了 {node}', cluster: '{node} 被暂停' },
   'node-resumed': { user: '你恢复了 {node}', cluster: '{node} 已恢复运行' },

@@ -125,6 +125,7 @@ export const en = {
   mark: {
     'node-killed': '{node} killed',
     'node-stopped': '{node} stopped',
+    'node-added': '{node} added',
     'node-started': '{node} back',
     'node-paused': '{node} paused',
     'node-resumed': '{node} resumed',

@@ -114,6 +114,7 @@ export const zhCN: Texts<typeof en> = {
   mark: {
     'node-killed': '{node} 被终止',
     'node-stopped': '{node} 停止',
+    'node-added': '{node} 加入',
     'node-started': '{node} 恢复',
     'node-paused': '{node} 暂停',
     'node-resumed': '{node} 继续',

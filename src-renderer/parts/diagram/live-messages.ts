@@ -4,6 +4,7 @@ import type { NodeNames } from '#database/model/node-names'
 import { isRead, type RequestStep } from '#database/tracing/common/request-steps'
 import type { OperationName } from '#database/tracing/common/stages'
 import type { RequestMoment } from '#renderer/services/live/request-moment'
+import { voteRefusalOf } from '#renderer/services/live/scene'
 import { nodeLabel } from '#renderer/services/messages/node-label'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { formatList, formatSeconds } from '#renderer/ui/format'
@@ -14,7 +15,6 @@ import { proposedVotersOf } from './traced-changes'
 import { isDeletion, methodOf, tracedKeyOf, writtenValueOf } from './traced-values'
 import type { ElectionReason } from './use-election-reasons'
 import { useTracedRows } from './use-traced-rows'
-import { voteRefusalOf } from './vote-round'
 
 type RowOperation = Extract<OperationName, `Kv${string}` | 'Transaction' | 'TxnGet'>
 type NamedOperation = Exclude<OperationName, RowOperation>

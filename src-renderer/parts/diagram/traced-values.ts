@@ -1,7 +1,5 @@
-import { rowOfKeyText } from '#database/model/keys/store-key'
 import type { StageDatum, StageEvent } from '#database/tracing/stage-event'
 import type { RequestMoment } from '#renderer/services/live/request-moment'
-import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 
 interface ReadResult {
   /**
@@ -77,27 +75,4 @@ export const methodOf = ({ before, operation }: StageEvent): string | undefined 
 export function isDeletion({ summary: { operation }, stages }: Pick<RequestMoment, 'summary' | 'stages'>): boolean {
   if (operation !== 'Transaction') return operation === 'KvBatchDelete' || operation === 'KvDeleteRange'
   return firstRequest(stages, 'client.prewrite').mutations?.every(({ op }) => op === 'Delete') === true
-}
-
-/** The length at which stores truncate the values in their reports of log entries. */
-const MAX_ENTRY_VALUE_LENGTH = 48
-
-/**
- * Adds the entry of the user's request to a replica that has not reported it yet. A leader reports an entry only once
- * it is on disk, so until then its content comes from the request.
- */
-export function withPendingEntry(
-  replica: ReplicaMoment,
-  { summary, stages, entry }: RequestMoment,
-  formatValue: (key: string | undefined, value: string) => string,
-): ReplicaMoment {
-  const last = replica.entries.at(-1)?.index ?? 0
-  const writtenValue = summary.operation === 'Transaction' ? undefined : writtenValueOf(stages)
-  if (writtenValue === undefined || entry === undefined || entry.index <= last || entry.index > replica.lastIndex)
-    return replica
-  const { index, term } = entry
-  const value = formatValue(tracedKeyOf(stages), writtenValue)
-  const truncatedValue = value.length > MAX_ENTRY_VALUE_LENGTH ? `${value.slice(0, MAX_ENTRY_VALUE_LENGTH)}…` : value
-  const pendingEntry = { index, term, kind: 'put', key: rowOfKeyText(summary.key), value: truncatedValue } as const
-  return { ...replica, entries: [...replica.entries, pendingEntry] }
 }

@@ -3,6 +3,7 @@ import { useI18n } from 'vue-i18n'
 import { maxOf } from '#base/collections'
 import type { ClusterNodeState, DelayedLink, DisconnectedLink, SlowDisk } from '#database/cluster/cluster-events'
 import { ownNodeNames } from '#database/model/node-names'
+import { isRunningIn, leaderIn, type VoteRound } from '#renderer/services/live/scene'
 import { hasRow, useEntryMessages } from '#renderer/services/messages/entry-messages'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
@@ -11,7 +12,6 @@ import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 import type { BrokenDisk } from '#tools/lab/recording'
 import type { DiagramLink, DiagramMessageView, DiagramStore } from './diagram-view'
 import type { StoreLine } from './StoreCard.vue'
-import type { VoteRound } from './vote-round'
 
 /** The state of a region and its network at one moment, on the Live screen or in the Lab. */
 export interface DiagramScene {
@@ -30,19 +30,6 @@ const MAX_STORES_WITH_ALL_LINKS = 3
 
 /** Whether a replica votes. One with an empty log does not: it learns only from its first snapshot that it is a learner. */
 const hasVote = (replica: ReplicaMoment | undefined) => replica?.role !== 'learner' && replica?.lastIndex !== 0
-
-/** Whether a store runs in a scene. A store with an unknown state counts as running. */
-export const isRunningIn = ({ nodes }: Pick<DiagramScene, 'nodes'>, storeId: number): boolean =>
-  (nodes.get(storeId) ?? 'running') === 'running'
-
-/** Returns the running leader with the highest term. A partitioned store may still believe that it leads an older one. */
-export function leaderIn(scene: Pick<DiagramScene, 'storeIds' | 'replicas' | 'nodes'>): ReplicaMoment | undefined {
-  return scene.storeIds
-    .flatMap((storeId) => scene.replicas.get(storeId) ?? [])
-    .filter(({ role, storeId }) => role === 'leader' && isRunningIn(scene, storeId))
-    .sort((left, right) => right.term - left.term)
-    .at(0)
-}
 
 /** The parts of the diagram that each screen supplies itself. */
 interface DiagramOptions {

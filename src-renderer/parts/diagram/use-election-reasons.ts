@@ -1,6 +1,7 @@
 import type { DecisionView } from '#database/model/decision-view'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import type { MomentEvent } from '#renderer/services/live/moment'
+import { useTracingStore } from '#renderer/services/stores/tracing-store'
 import { useRegionDecisions } from '../regions/use-region-decisions'
 
 /** Why a store was elected. `leader` means that the previous leader handed over, and nothing else is known. */
@@ -16,12 +17,13 @@ const MAX_TRANSFER_MS = 30_000
 /** Returns a function that explains why the leader of the shown region has changed. */
 export function useElectionReasons(regionId: () => number | undefined) {
   const live = useLiveStore()
+  const { runningMs } = useTracingStore()
   const raftEvents = () => live.moments.flatMap(({ trigger }) => (trigger?.kind === 'raft' ? trigger.replica : []))
   const lastElectionKey = () => String(raftEvents().findLast(({ event }) => event?.kind === 'elected')?.atMs)
   const decisions = useRegionDecisions(regionId, lastElectionKey)
 
   /** Returns the reason for an election, or undefined if it is not known, as for the first leader of a region. */
-  return ({ replica, leaderlessMs }: Extract<MomentEvent, { kind: 'raft' }>): ElectionReason | undefined => {
+  return ({ replica, leaderlessSinceMs }: Extract<MomentEvent, { kind: 'raft' }>): ElectionReason | undefined => {
     if (replica.event?.kind !== 'elected') return undefined
     const earlierEvents = raftEvents().slice(0, raftEvents().indexOf(replica))
     const since = earlierEvents.slice(earlierEvents.findLastIndex(({ event }) => event?.kind === 'elected') + 1)
@@ -30,6 +32,7 @@ export function useElectionReasons(regionId: () => number | undefined) {
         storeId === replica.storeId && (event?.kind === 'election-timeout' || event?.kind === 'asked-to-lead'),
     )
     if (cause?.event?.kind === 'election-timeout') {
+      const leaderlessMs = leaderlessSinceMs === undefined ? undefined : runningMs(leaderlessSinceMs, replica.atMs)
       // A store that knows no leader does not know when the last one was lost.
       const silentMs = leaderlessMs ?? (cause.leaderId === 0 ? undefined : cause.silentMs)
       return silentMs === undefined ? undefined : { kind: 'silence', silentMs }

@@ -22,6 +22,7 @@ import type { ListedEvent } from './list-events'
 const iconByKind: Readonly<Record<HistoryEventKind | RegionHistoryEvent['kind'], Component>> = {
   'node-killed': Power,
   'node-stopped': Power,
+  'node-added': Play,
   'node-started': Play,
   'node-paused': Pause,
   'node-resumed': Play,

@@ -1,12 +1,16 @@
 import type { ClusterNodeState } from '#database/cluster/cluster-events'
+import { EMPTY_SCENE, sceneAfter, type Scene, type SceneChange } from '#renderer/services/live/scene'
 import type { LabResponse, LabBranch } from '#tools/lab/lab-view'
 import type { RecordedCluster, RecordedMessage, RecordedReplica, RegionRecording } from '#tools/lab/recording'
 
 /** The number of events for which a message in flight is shown. One that takes longer was probably lost. */
 const MAX_EVENTS_IN_FLIGHT = 2_000
 
-/** The replicas of a region and its messages in flight at one event of a run. */
-export interface RegionFrame {
+/** The number of changes between two scenes that are kept, so that a jump replays only a few. */
+const CHECKPOINT_CHANGES = 64
+
+/** The scene at one event of a run, with the messages in flight. */
+export interface RegionFrame extends Scene, Partial<Pick<RecordedCluster, 'brokenDisks'>> {
   /** The replicas by store, without the stores that have deleted theirs. */
   readonly replicas: ReadonlyMap<number, RecordedReplica>
   readonly messages: readonly RecordedMessage[]
@@ -44,8 +48,13 @@ export const failingEventOf = ({
 export class RegionTimeline {
   readonly byStore: ReadonlyMap<number, readonly RecordedReplica[]>
   readonly #messages: readonly RecordedMessage[]
+  /** The recording as a log, like that of Live. */
+  readonly #changes: ReadonlyArray<SceneChange & { readonly at: number }>
+  readonly #checkpoints: Scene[] = [EMPTY_SCENE]
 
-  constructor({ replicas, messages }: RegionRecording) {
+  constructor({ replicas, messages }: RegionRecording, clusters: readonly RecordedCluster[] = []) {
+    const clusterChanges = clusters.map((cluster) => ({ kind: 'cluster', cluster, at: cluster.at, atMs: 0 }) as const)
+    this.#changes = [...replicas.map(changeOf), ...clusterChanges].sort((one, other) => one.at - other.at)
     const byStore = new Map<number, RecordedReplica[]>()
     for (const replica of replicas) {
       const storeStates = byStore.get(replica.storeId)
@@ -58,18 +67,25 @@ export class RegionTimeline {
 
   /** Returns the state of the region at an event. */
   at(event: number): RegionFrame {
-    const replicas = new Map<number, RecordedReplica>()
-    for (const [storeId, states] of this.byStore) {
-      const latestState = lastAt(states, event)
-      if (latestState !== undefined && !latestState.isGone) replicas.set(storeId, latestState)
-    }
     const messages: RecordedMessage[] = []
     for (let index = upperBound(this.#messages, event, ({ sentAt }) => sentAt) - 1; index >= 0; index -= 1) {
       const message = this.#messages[index]
       if (message === undefined || message.sentAt < event - MAX_EVENTS_IN_FLIGHT) break
       if (event < (message.arrivedAt ?? message.sentAt + 1)) messages.push(message)
     }
-    return { replicas, messages }
+    const scene = this.#sceneAfter(upperBound(this.#changes, event, ({ at }) => at))
+    // A scene keeps the replicas and the cluster that it is given, with their recorded fields.
+    return { ...scene, replicas: scene.replicas as RegionFrame['replicas'], messages }
+  }
+
+  #sceneAfter(changeCount: number): Scene {
+    const checkpoint = Math.min(Math.floor(changeCount / CHECKPOINT_CHANGES), this.#checkpoints.length - 1)
+    let scene = this.#checkpoints[checkpoint] ?? EMPTY_SCENE
+    for (const [at, change] of this.#changes.slice(checkpoint * CHECKPOINT_CHANGES, changeCount).entries()) {
+      scene = sceneAfter(scene, change)
+      if ((at + 1) % CHECKPOINT_CHANGES === 0) this.#checkpoints.push(scene)
+    }
+    return scene
   }
 
   /** Whether a message is the first that its sender sends to its receiver at that event. */
@@ -80,6 +96,12 @@ export class RegionTimeline {
       if (candidate === undefined || (candidate.from === from && candidate.to === to)) return candidate === message
     }
   }
+}
+
+function changeOf(replica: RecordedReplica): SceneChange & { readonly at: number } {
+  const { at, atMs, storeId, isGone, event } = replica
+  if (isGone) return { kind: 'unknown', storeId, at, atMs }
+  return event === undefined ? { kind: 'replicas', replicas: [replica], at, atMs } : { kind: 'raft', replica, at, atMs }
 }
 
 /** The state of a node as its track in the time bar shows it. */
@@ -149,7 +171,7 @@ export interface NotableEvent {
 /** The kinds of notable event, the most important first. */
 const kindsByImportance = [
   ...(['violation', 'action', 'ended', 'restarted', 'answer', 'raft', 'lost', 'gone'] as const),
-  ...(['committed', 'added', 'saved', 'sent'] as const),
+  ...(['committed', 'saved', 'added', 'sent'] as const),
 ] as const
 
 /** Lists the notable events of a branch in order. Among those at the same event number, the most important comes first. */
@@ -170,7 +192,8 @@ export function notableEventsOf(
       if (kind !== undefined) notable.push({ event: replica.at, kind, replica })
     }
   }
-  for (const message of messages) notable.push({ event: message.sentAt, kind: 'sent', message })
+  for (const message of withoutRepeatedConfirmations(messages))
+    notable.push({ event: message.sentAt, kind: 'sent', message })
   // The first start of an added store is not a restart.
   const endedStoreIds = new Set<number>()
   for (const [index, { at: event, nodes }] of clusters.entries()) {
@@ -185,10 +208,25 @@ export function notableEventsOf(
         notable.push({ event, kind: 'restarted', storeId })
     }
   }
-  return notable.sort(
-    (left, right) =>
-      left.event - right.event || kindsByImportance.indexOf(left.kind) - kindsByImportance.indexOf(right.kind),
-  )
+  return notable.sort((left, right) => left.event - right.event || rankOf(left) - rankOf(right))
+}
+
+const isConfirmation = (message: RecordedMessage | undefined) => message?.kind === 'saved' && !message.isRefusal
+
+/** A store with a planted bug confirms an entry as it adds it. The commit that follows needs that confirmation as its cause. */
+const rankOf = ({ kind, message }: NotableEvent): number =>
+  isConfirmation(message) ? kindsByImportance.indexOf('added') - 0.5 : kindsByImportance.indexOf(kind)
+
+/** A follower confirms an entry once more when it hears of the commit. That would look as if the commit had come first. */
+function withoutRepeatedConfirmations(messages: readonly RecordedMessage[]): readonly RecordedMessage[] {
+  const delivered = new Set<string>()
+  return messages.filter((message) => {
+    const key = [message.from, message.term, message.index].join()
+    if (!isConfirmation(message)) return true
+    if (delivered.has(key)) return false
+    if (message.arrivedAt !== undefined) delivered.add(key)
+    return true
+  })
 }
 
 function changeBetween(before: RecordedReplica | undefined, now: RecordedReplica): NotableEvent['kind'] | undefined {

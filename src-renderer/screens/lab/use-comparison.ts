@@ -43,7 +43,9 @@ export function useComparison(shown: () => ShownBranch) {
   const { describeLabEvent } = useLabMessages()
   const comparedData = computed(() => lab.comparedBranch)
   const comparedBranch = computed(() => lab.branches.find(({ name }) => name === comparedData.value?.name))
-  const timeline = computed(() => comparedData.value && new RegionTimeline(comparedData.value.region))
+  const timeline = computed(
+    () => comparedData.value && new RegionTimeline(comparedData.value.region, comparedData.value.recording.clusters),
+  )
   const timeOf = (recording: BranchRecording | undefined, event: number) =>
     recording?.timesMs[event - recording.firstEvent] ?? 0
   const eventAt = (recording: BranchRecording | undefined, atMs: number) =>

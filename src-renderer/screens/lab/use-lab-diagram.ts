@@ -6,9 +6,9 @@ import { nodeNameOf, storeNumber } from '#database/model/node-number'
 import type { DiagramCall, DiagramMessageView, DiagramRequest } from '#renderer/parts/diagram/diagram-view'
 import { linkDelays } from '#renderer/parts/diagram/link-delays'
 import type { StoreLine } from '#renderer/parts/diagram/StoreCard.vue'
-import { isRunningIn, leaderIn, useDiagram } from '#renderer/parts/diagram/use-diagram'
-import { lastVoteRound } from '#renderer/parts/diagram/vote-round'
+import { useDiagram } from '#renderer/parts/diagram/use-diagram'
 import { runAction } from '#renderer/services/commands/run-command'
+import { isRunningIn, leaderIn, EMPTY_SCENE } from '#renderer/services/live/scene'
 import { describeError } from '#renderer/services/messages/describe-error'
 import { useEntryMessages } from '#renderer/services/messages/entry-messages'
 import { translateText } from '#renderer/services/messages/translate-text'
@@ -19,7 +19,7 @@ import type { LabAction } from '#tools/lab/lab-view'
 import type { RecordedCluster, RecordedMessage, RecordedReplica } from '#tools/lab/recording'
 import type { LoggedRequest } from '#tools/simulation/cluster/clients/request-log'
 import { splitWords } from '#tools/simulation/common/statements'
-import { lastAt, upperBound, type RegionTimeline } from './region-timeline'
+import { type RegionFrame, upperBound, type RegionTimeline } from './region-timeline'
 import { describeRequest, describeResult } from './requests/request-chart'
 import { useLabMessages } from './use-lab-messages'
 
@@ -47,23 +47,14 @@ export function useLabDiagram(source: () => DiagramSource) {
   const { actionLabel } = useLabMessages()
 
   const event = computed(() => source().event)
-  const regionState = computed(
-    () => source().timeline?.at(event.value) ?? { replicas: new Map<number, RecordedReplica>(), messages: [] },
-  )
   const scene = computed(() => {
-    const {
-      nodes = [],
-      cutLinks = [],
-      delayedLinks = [],
-      slowDisks = [],
-      brokenDisks = [],
-    } = lastAt(source().clusters, event.value) ?? {}
-    const states = new Map(nodes.map(({ nodeId, state }) => [nodeId, state]))
+    const { timeline } = source()
+    const frame: RegionFrame = timeline?.at(event.value) ?? { ...EMPTY_SCENE, replicas: new Map(), messages: [] }
+    const { nodes, replicas, brokenDisks = [] } = frame
     // Stores can be added or removed during the run.
-    const storeIds = [...(source().timeline?.byStore.keys() ?? [])].filter((id) => states.size === 0 || states.has(id))
-    const { replicas } = regionState.value
+    const storeIds = [...(timeline?.byStore.keys() ?? [])].filter((id) => nodes.size === 0 || nodes.has(id))
     const voterIds = storeIds.filter((id) => !['learner', undefined].includes(replicas.get(id)?.role))
-    return { storeIds, voterIds, replicas, nodes: states, cutLinks, delayedLinks, slowDisks, brokenDisks }
+    return { ...frame, storeIds, voterIds, brokenDisks }
   })
   const actions = computed(() => source().actions)
   const powerActions = computed(() => actions.value.filter(({ text }) => /^(power-loss|start|kill|stop) /.test(text)))
@@ -184,7 +175,7 @@ export function useLabDiagram(source: () => DiagramSource) {
   const messages = computed<readonly DiagramMessageView[]>(() => {
     // A store can send several messages of one kind at an event.
     const countByKey = new Map<string, number>()
-    return regionState.value.messages.map((message) => {
+    return scene.value.messages.map((message) => {
       const { from, to, kind, sentAt, arrivedAt = sentAt + 1 } = message
       const messageKey = `${from}-${to}-${kind}-${sentAt}`
       const count = countByKey.get(messageKey) ?? 0
@@ -285,13 +276,9 @@ export function useLabDiagram(source: () => DiagramSource) {
   })
 
   /** The current election; undefined once a store leads. */
-  const vote = computed(() => {
-    if (leaderIn(scene.value) !== undefined) return undefined
-    const recordedReplicas = [...(source().timeline?.byStore.values() ?? [])].flat()
-    const events = recordedReplicas.filter((replica) => replica.event !== undefined && replica.at <= event.value)
-    events.sort((left, right) => left.at - right.at)
-    return lastVoteRound(events.slice(events.findLastIndex((each) => each.event?.kind === 'elected') + 1))
-  })
+  const vote = computed(() =>
+    leaderIn(scene.value) !== undefined || scene.value.vote?.isWon === true ? undefined : scene.value.vote,
+  )
 
   const sceneWithoutLostEntries = computed(() => ({
     ...scene.value,
@@ -306,7 +293,7 @@ export function useLabDiagram(source: () => DiagramSource) {
     storeActions: storeActionsOf,
     linkActions,
     card: (storeId) => {
-      const replica = regionState.value.replicas.get(storeId)
+      const replica = scene.value.replicas.get(storeId)
       return {
         ordinal: storeNumber(storeId),
         reason: statusOverrideOf(storeId, replica),

@@ -17,7 +17,7 @@ export function useLabScene() {
   const branch = computed(() => lab.branch)
   /** Whether the branch is still being simulated. Meanwhile, the diagram shows the previous branch. */
   const isSimulating = computed(() => branch.value?.state === 'running')
-  const timeline = computed(() => lab.region && new RegionTimeline(lab.region))
+  const timeline = computed(() => lab.region && new RegionTimeline(lab.region, lab.recording?.clusters))
   const notableEvents = computed(() =>
     branch.value === undefined || timeline.value === undefined
       ? []

@@ -27,7 +27,6 @@ import { useLiveStore } from '#renderer/services/live/live-store'
 import { isAfterRequest } from '#renderer/services/live/moment'
 import { hasEnded } from '#renderer/services/live/request-moment'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
-import { useTracingStore } from '#renderer/services/stores/tracing-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import EmptyState from '#renderer/ui/EmptyState.vue'
 import SegmentedControl from '#renderer/ui/fields/SegmentedControl.vue'
@@ -72,7 +71,6 @@ const route = useRoute()
 const router = useRouter()
 const live = useLiveStore()
 const lesson = useLessonStore()
-const tracing = useTracingStore()
 const { view: viewMode, storeId: chosenStoreId } = useLiveView()
 const viewOptions = computed(() => liveViews.map((value) => ({ value, label: t(`live.view.${value}`) })))
 const { stage, selected } = useSelectedStage()
@@ -99,13 +97,13 @@ const liveRequest = useLiveRequest(
 const shownRequest = computed(() => live.shown?.request)
 /** The request's region. A transaction can span regions, so it uses the region of its first row. */
 const regionOfRequest = computed(() => {
-  const { summary, stages = [] } = tracing.traces.get(traceId.value ?? '') ?? {}
+  const { summary, stages = [] } = live.requests.get(traceId.value ?? '') ?? {}
   if (tableJobKindOf(stages) !== undefined) return followedRegionOf(stages)
   const firstValidation =
     summary?.operation === 'Transaction' ? stages.find(({ stage }) => stage === 'service.validate') : undefined
   return firstValidation?.regionId ?? summary?.regionId
 })
-const isTableJob = computed(() => tableJobKindOf(tracing.traces.get(traceId.value ?? '')?.stages ?? []) !== undefined)
+const isTableJob = computed(() => tableJobKindOf(live.requests.get(traceId.value ?? '')?.stages ?? []) !== undefined)
 const region = useLiveRegion(
   () => lesson.onLive?.regionId ?? (route.query['region'] === undefined ? regionOfRequest.value : undefined),
   // The form for the next request needs a region that exists.
@@ -128,14 +126,13 @@ const faults = computed(
 
 /** Whether this screen is active. The region is watched only then. */
 const isScreenActive = ref(true)
-watch(region.regionId, (id) => isScreenActive.value && live.watchRegion(id), { immediate: true })
-onActivated(() => {
-  isScreenActive.value = true
-  live.watchRegion(region.regionId.value)
-})
+const look = () =>
+  live.look(isScreenActive.value ? { regionId: region.regionId.value, traceId: traceId.value } : undefined)
+watch([region.regionId, traceId, isScreenActive], look, { immediate: true })
+onActivated(() => (isScreenActive.value = true))
 onDeactivated(() => {
   isScreenActive.value = false
-  live.watchRegion(undefined)
+  look()
 })
 
 const knownRanges = useKnownRanges(
@@ -301,8 +298,8 @@ provideCommands([
       <span v-if="!live.isNow && live.isFollowing" class="slow">{{ t('live.slowMotion') }}</span>
       <SegmentedControl v-model="viewMode" class="views" :label="t('ui.showAs')" :options="viewOptions" />
     </template>
-    <EmptyState v-if="isEmpty" :title="t('live.noTable')" :text="t('live.noTableText')">
-      <ActionButton primary @click="rowActions.write">{{ t('learn.write') }}</ActionButton>
+    <EmptyState v-if="isEmpty" :title="t('live.noTable')" :text="shownLesson ? '' : t('live.noTableText')">
+      <ActionButton v-if="!shownLesson" primary @click="rowActions.write">{{ t('learn.write') }}</ActionButton>
     </EmptyState>
     <div
       v-else
@@ -397,7 +394,7 @@ provideCommands([
       <p v-if="shortExplanation" class="why quiet">{{ shortExplanation }}</p>
     </div>
     <OwnRequestDialog :tile="region.tile.value" :is-empty="region.isEmpty.value" @sent="rowActions.show" />
-    <template v-if="!isEmpty" #aside>
+    <template v-if="!isEmpty || shownLesson" #aside>
       <PartAside v-if="insideStore.selected" :part="insideStore.selected" />
       <LessonAside v-else-if="shownLesson" :progress="shownLesson" :can-continue="live.isNow">
         <IdleAside v-if="openedStep.explanation.value" v-bind="openedStep.explanation.value" :suggestions="[]" />

@@ -9,11 +9,11 @@ import type { StageEvent } from '#database/tracing/stage-event'
 import type { DiagramCall, DiagramRequest } from '#renderer/parts/diagram/diagram-view'
 import { truncateValue, useLiveMessages } from '#renderer/parts/diagram/live-messages'
 import { tracedKeyOf, parseReadResult } from '#renderer/parts/diagram/traced-values'
-import { isRunningIn } from '#renderer/parts/diagram/use-diagram'
 import { useTracedRows } from '#renderer/parts/diagram/use-traced-rows'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { isAfterRequest } from '#renderer/services/live/moment'
 import { clientStateOf, hasEnded, type RequestMoment } from '#renderer/services/live/request-moment'
+import { isRunningIn } from '#renderer/services/live/scene'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 
 type Call = RequestCall<StageEvent>

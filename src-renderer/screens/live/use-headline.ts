@@ -6,13 +6,13 @@ import { hasLostLeader, isRead } from '#database/tracing/common/request-steps'
 import { truncateValue, useLiveMessages } from '#renderer/parts/diagram/live-messages'
 import { rangeCommandOf } from '#renderer/parts/diagram/traced-changes'
 import { hasWrittenNothing, isDeletion, readResultOf, tracedKeyOf } from '#renderer/parts/diagram/traced-values'
-import { isRunningIn, leaderIn } from '#renderer/parts/diagram/use-diagram'
 import { useElectionReasons } from '#renderer/parts/diagram/use-election-reasons'
 import { useTracedRows } from '#renderer/parts/diagram/use-traced-rows'
 import { useMsSince } from '#renderer/services/host-age'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import type { Moment } from '#renderer/services/live/moment'
 import type { RequestMoment } from '#renderer/services/live/request-moment'
+import { isRunningIn, leaderIn } from '#renderer/services/live/scene'
 import { describeError } from '#renderer/services/messages/describe-error'
 import { useHistoryMessages } from '#renderer/services/messages/history-messages'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -106,8 +106,9 @@ export function useLiveHeadline(region: LiveRegion) {
     // Name only the stores that have saved the entry, because a disconnected one gets it later.
     const runningStoreIds = runningIn(moment)
     const holders = runningStoreIds.filter((id) => (moment.replicas.get(id)?.savedIndex ?? 0) >= (entry?.index ?? 0))
+    const isOtherRegion = entry !== undefined && entry.regionId !== region.regionId.value
     // MemEngine may have lost the row since, in a restart that the page has not seen.
-    if (holders.length === 0 || request.keeping === 'memory') return t('live.written', { time })
+    if (holders.length === 0 || isOtherRegion || request.keeping === 'memory') return t('live.written', { time })
     return t('live.writeDone', { time, stores: listOf(holders.map(nameOf)) })
   }
 

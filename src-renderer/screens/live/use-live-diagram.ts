@@ -5,16 +5,14 @@ import type { DiagramHeartbeat, DiagramMessageView, DiagramStore } from '#render
 import { linkDelays } from '#renderer/parts/diagram/link-delays'
 import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
 import type { StoreLine } from '#renderer/parts/diagram/StoreCard.vue'
-import { withPendingEntry } from '#renderer/parts/diagram/traced-values'
-import { isRunningIn, leaderIn, useDiagram } from '#renderer/parts/diagram/use-diagram'
-import { useTracedRows } from '#renderer/parts/diagram/use-traced-rows'
+import { useDiagram } from '#renderer/parts/diagram/use-diagram'
 import { useRemoveStore } from '#renderer/parts/nodes/use-remove-store'
 import { runAction } from '#renderer/services/commands/run-command'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { useHostNowMs } from '#renderer/services/host-age'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import type { RequestControls } from '#renderer/services/live/request-controls'
-import type { RequestMoment } from '#renderer/services/live/request-moment'
+import { EMPTY_SCENE } from '#renderer/services/live/scene'
 import { useNodeControlStore } from '#renderer/services/stores/node-control-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { formatCount } from '#renderer/ui/format'
@@ -25,8 +23,6 @@ import { useClientView } from './use-client-view'
 import type { LiveRegion } from './use-live-region'
 import type { LiveVote } from './use-vote'
 
-const EMPTY_SCENE = { replicas: new Map(), nodes: new Map(), cutLinks: [], delayedLinks: [], slowDisks: [] }
-
 /** Builds the Live screen's diagram for the shown moment. Its actions are available only at the latest moment. */
 export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls, 'act' | 'keep'>, vote: LiveVote) {
   const { t, locale } = useI18n()
@@ -34,7 +30,6 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
   const live = useLiveStore()
   const nowMs = useHostNowMs()
   const overview = useOverviewStore()
-  const tracedRows = useTracedRows()
   const control = useNodeControlStore()
   const showItem = useShowStoreItem()
   const { nameOf } = useLiveMessages()
@@ -187,26 +182,6 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
     }),
   ])
 
-  /** Returns the request that a replica proposed as leader. A store that is down keeps its last write. */
-  function requestProposedBy({ storeId, term }: ReplicaMoment): RequestMoment | undefined {
-    const { shown, moments } = live
-    if (request.value?.replicas.leaderId === storeId && request.value.entry !== undefined) return request.value
-    if (shown === undefined || isRunningIn(shown, storeId)) return undefined
-    return moments.findLast(
-      ({ id, request: earlierRequest }) =>
-        id <= shown.id && earlierRequest?.replicas.leaderId === storeId && earlierRequest.entry?.term === term,
-    )?.request
-  }
-
-  const replicas = computed<ReadonlyMap<number, ReplicaMoment>>(() => {
-    const reportedReplicas = live.shown?.replicas ?? EMPTY_SCENE.replicas
-    return new Map(
-      [...reportedReplicas].map(([storeId, replica]) => {
-        const proposed = requestProposedBy(replica)
-        return [storeId, proposed === undefined ? replica : withPendingEntry(replica, proposed, tracedRows.textOf)]
-      }),
-    )
-  })
   const lessonStoreIds = computed(() => live.shown?.lesson?.scene?.storeIds ?? [])
   /** The stores that have removed their replica. During a merge, the coordinators still list those replicas. */
   const emptiedStoreIds = computed(() => {
@@ -215,16 +190,10 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
     const removals = stages.filter((each) => each.stage === 'region.removeSource' && !pausedIds.includes(stageId(each)))
     return removals.map(({ nodeId }) => nodeId)
   })
-  /** The stores with a replica. In a lesson that moves one, the leader knows them before the coordinators do. */
-  const storeIds = computed(() => {
-    const leader = live.shown && leaderIn({ ...live.shown, storeIds: lessonStoreIds.value })
-    if (leader === undefined) return region.storeIds.value.filter((id) => !emptiedStoreIds.value.includes(id))
-    return [leader, ...leader.followers].map(({ storeId }) => storeId).sort((one, other) => one - other)
-  })
+  const storeIds = computed(() => region.storeIds.value.filter((id) => !emptiedStoreIds.value.includes(id)))
   const scene = () => ({
     ...(live.shown ?? EMPTY_SCENE),
     storeIds: storeIds.value,
-    replicas: replicas.value,
   })
 
   const diagram = useDiagram(scene, {
@@ -274,9 +243,9 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
       storeIds.value.every(diagram.isRunning) &&
       followers.every((each) => each.isQuiescent === true)
     return followers.flatMap(({ storeId: to }) => {
-      const lastHeartbeat = live.heartbeats.get(to)
-      if (lastHeartbeat === undefined || !diagram.isRunning(to) || !diagram.isRunning(lastHeartbeat.from)) return []
-      return isCut(lastHeartbeat.from, to) ? [] : [{ ...lastHeartbeat, to, isQuiescent }]
+      const { leaderId: from = 0, heartbeats: count = 0 } = live.latestReplicas.get(to) ?? {}
+      const isHeard = from !== 0 && diagram.isRunning(to) && diagram.isRunning(from) && !isCut(from, to)
+      return isHeard ? [{ from, to, count, isQuiescent }] : []
     })
   })
 

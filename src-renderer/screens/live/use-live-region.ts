@@ -1,6 +1,8 @@
 import { computed, reactive, ref, shallowRef, watch, type ComputedRef } from 'vue'
 import { useRoute } from 'vue-router'
 import { useRegionNames } from '#renderer/parts/regions/use-region-names'
+import { useLiveStore } from '#renderer/services/live/live-store'
+import { membersIn } from '#renderer/services/live/scene'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useTableJobsStore } from '#renderer/services/stores/table-jobs-store'
@@ -21,7 +23,7 @@ export interface LiveRegion {
   /** The region's entry in the overview, or undefined while it has none. */
   readonly tile: ComputedRef<RegionTile | undefined>
   readonly tableId: ComputedRef<number | undefined>
-  /** The stores that have a replica, in ascending order. */
+  /** The stores that have a replica at the shown moment, in ascending order. */
   readonly storeIds: ComputedRef<number[]>
   readonly hasRaft: ComputedRef<boolean>
   readonly name: ComputedRef<string>
@@ -43,6 +45,7 @@ export function useLiveRegion(
   const route = useRoute()
   const overview = useOverviewStore()
   const lesson = useLessonStore()
+  const live = useLiveStore()
   const jobs = useTableJobsStore()
 
   /** The last region of a lesson. Lessons remove their own regions, so its disappearance needs no notice. */
@@ -120,7 +123,11 @@ export function useLiveRegion(
     goneRegionId,
     tile,
     tableId: computed(() => tile.value?.tableId),
-    storeIds: computed(() => [...(tile.value?.storeIds ?? [])].sort((one, other) => one - other)),
+    storeIds: computed((last) => {
+      const known = tile.value && ((live.shown && membersIn(live.shown)) ?? tile.value.storeIds)
+      const storeIds = [...new Set(known)].sort((one, other) => one - other)
+      return last?.join() === storeIds.join() ? last : storeIds
+    }),
     hasRaft: computed(() => tile.value?.hasRaft !== false),
     name: computed(() => (tile.value === undefined ? '' : titleOf(tile.value))),
     choices,

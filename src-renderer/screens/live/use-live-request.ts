@@ -1,16 +1,12 @@
-import { computed, inject, watch } from 'vue'
+import { computed, watch, watchEffect } from 'vue'
 import { useRoute } from 'vue-router'
 import type { InsideStops } from '#database/tracing/common/inside-stops'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { useRequestControls, useStepChoicesStore, type RequestControls } from '#renderer/services/live/request-controls'
-import { requestMoment, type RequestMoment } from '#renderer/services/live/request-moment'
-import { screenInViewKey } from '#renderer/services/screen-in-view'
-import { useOverviewStore } from '#renderer/services/stores/overview-store'
-import { useTracingStore } from '#renderer/services/stores/tracing-store'
 import { parseIdParam } from '#renderer/services/url-params'
 
 /**
- * Reports the progress of a request to the live store, and takes it from step to step.
+ * Takes a request from step to step, and passes the user's choices for these steps to the live store.
  *
  * @param inside returns undefined unless the view "Inside a store" is shown
  */
@@ -18,13 +14,10 @@ export function useLiveRequest(
   traceId: () => string | undefined,
   inside: () => InsideStops | undefined = () => undefined,
 ): RequestControls {
-  const tracing = useTracingStore()
   const live = useLiveStore()
   const route = useRoute()
   const stepChoices = useStepChoicesStore()
   const controls = useRequestControls(traceId, inside)
-  const { paused, isStepping, followedRegionId } = controls
-  const isInView = inject(screenInViewKey, undefined)
   watch(traceId, () => (stepChoices.keptIds = []), { immediate: true })
   watch(
     () => ({ traceId: traceId(), regionId: route.name === 'live' ? parseIdParam(route.query['region']) : undefined }),
@@ -32,42 +25,14 @@ export function useLiveRequest(
     { immediate: true, flush: 'sync' },
   )
 
-  const overview = useOverviewStore()
-  const region = computed(() => {
-    const { regionId } = tracing.state?.traces.find((each) => each.traceId === traceId()) ?? {}
-    return overview.overview?.tiles.find((tile) => tile.regionId === regionId)
-  })
-
-  let lastMoment: RequestMoment | undefined
-  watch(
+  watchEffect(
     () =>
-      [
-        tracing.traces.get(traceId() ?? ''),
-        paused.value,
-        stepChoices.keptIds,
-        isStepping.value,
-        followedRegionId.value,
-        region.value,
-        inside(),
-        isInView?.value,
-      ] as const,
-    ([trace, pauses, keptPauseIds, isAdvancing, regionId]) => {
-      // While another screen is open, the replicas are not watched, so a moment would show old logs.
-      if (isInView?.value === false) return
-      const summary = tracing.state?.traces.find((each) => each.traceId === traceId()) ?? trace?.summary
-      const isSameTrace = lastMoment?.summary.traceId === traceId()
-      if (!isAdvancing) {
-        const followed = trace && { ...trace, replicas: { ...trace.replicas, followedRegionId: regionId } }
-        const context = { region: region.value, inside: inside() }
-        lastMoment =
-          followed &&
-          summary &&
-          requestMoment({ ...followed, summary }, pauses, keptPauseIds, isSameTrace ? lastMoment : undefined, context)
-      }
-      live.receiveRequest(lastMoment, isAdvancing)
-    },
-    { immediate: true },
+      (live.choices = { keptIds: stepChoices.keptIds, regionId: controls.followedRegionId.value, inside: inside() }),
   )
 
-  return controls
+  return {
+    ...controls,
+    isStepping: computed(() => controls.isStepping.value || live.isMoving),
+    isPaused: computed(() => controls.isPaused.value || live.isMoving),
+  }
 }

@@ -2,11 +2,11 @@ import { computed, type ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { timestampWallMs } from '#database/model/keys/timestamp'
 import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
-import { leaderIn } from '#renderer/parts/diagram/use-diagram'
 import { useTracedRows } from '#renderer/parts/diagram/use-traced-rows'
 import { useRegionNames } from '#renderer/parts/regions/use-region-names'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { hasEnded, type RequestMoment } from '#renderer/services/live/request-moment'
+import { leaderIn } from '#renderer/services/live/scene'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { formatMoment } from '#renderer/ui/format'
@@ -112,7 +112,9 @@ export function useTransaction(region: Pick<LiveRegion, 'storeIds'>): ComputedRe
       rows.value.flatMap(({ key, before, after, state }) => {
         const value = values.get(key)
         const isOther = value !== undefined && !matchesLoggedValue(value, before) && !matchesLoggedValue(value, after)
-        return before !== undefined && state === 'open' && isOther ? [[key, value] as const] : []
+        return before !== undefined && (state === 'open' || state === 'undone') && isOther
+          ? [[key, value] as const]
+          : []
       }),
     )
   })

@@ -1,10 +1,9 @@
 import { computed, type ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
-import { isRunningIn } from '#renderer/parts/diagram/use-diagram'
 import { votePhaseOf } from '#renderer/parts/diagram/vote-phases'
-import { voteRoundAt, type VoteRound } from '#renderer/parts/diagram/vote-round'
 import { useLiveStore } from '#renderer/services/live/live-store'
+import { isRunningIn, type VoteRound } from '#renderer/services/live/scene'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import type { ReplicaEvent } from '#tools/inspection/regions/live-region'
 import type { LiveRegion } from './use-live-region'
@@ -45,23 +44,23 @@ export function useVote(region: Pick<LiveRegion, 'storeIds'>): LiveVote {
   const live = useLiveStore()
   const overview = useOverviewStore()
   const { nameOf } = useLiveMessages()
-  const round = computed(() => voteRoundAt(live.moments, live.shown))
+  const round = computed(() => {
+    const { trigger, vote } = live.shown ?? {}
+    return trigger?.kind === 'raft' && votePhaseOf(trigger.replica) !== undefined ? vote : undefined
+  })
 
   const ballots = computed(() => {
     const { trigger } = live.shown ?? {}
     return region.storeIds.value.map((storeId) => {
       const ballot = round.value?.ballots.get(storeId)
       const isRunning = live.shown === undefined || isRunningIn(live.shown, storeId)
-      // A store that has just started can vote before the Live screen watches it again. Its reason is then unknown.
-      const { votedFor, term } = live.shown?.replicas.get(storeId) ?? {}
-      const isBallotUnobserved = ballot === undefined && round.value?.isPreVote === false && term === round.value.term
       return {
         storeId,
         name: nameOf(storeId),
         ordinal: overview.storesById.get(storeId)?.ordinal ?? 0,
         isRunning,
-        isGranted: isBallotUnobserved && votedFor === round.value.candidate.storeId ? true : ballot?.isGranted,
-        reason: isBallotUnobserved ? '' : t(`live.ballot.${ballot?.reason ?? (isRunning ? 'open' : 'down')}`),
+        isGranted: ballot?.isGranted,
+        reason: t(`live.ballot.${ballot?.reason ?? (isRunning ? 'open' : 'down')}`),
         isNewest: trigger?.kind === 'raft' && trigger.replica.storeId === storeId,
       }
     })

@@ -63,12 +63,8 @@ export function useEventReceivers(onStop: () => void): EventReceivers {
     fastMetrics: metrics.receive,
     tableJob: tableJobs.receive,
     tracing: tracing.receive,
-    traceStages: tracing.receiveStages,
     lesson: lesson.receive,
-    history: (data) => {
-      history.receive(data)
-      live.receiveHistory(data)
-    },
+    history: history.receive,
     live: live.receive,
     workbench: workbench.receive,
     engineCalls: engineCalls.receive,
@@ -84,7 +80,7 @@ export function useEventReceivers(onStop: () => void): EventReceivers {
       preferences.receive(system.info.preferences)
     }
     if (session.isRunning) {
-      void tracing.reload()
+      void tracing.load()
       void lesson.load()
       void live.load()
     } else {

@@ -23,7 +23,6 @@ export function useWantedEvents(): WantedEvents {
     overview: () => true,
     metrics: () => !metrics.isDrawn,
     fastMetrics: () => metrics.isDrawn,
-    live: () => live.regionId !== undefined,
     engineCalls: () => engineCalls.nodeId !== undefined,
   }
   /** Whether a remote cluster's last hour is being recorded, which must continue while the page is hidden. */
@@ -37,7 +36,7 @@ export function useWantedEvents(): WantedEvents {
     })
     return {
       topics,
-      ...(live.regionId === undefined || !topics.includes('live') ? {} : { liveRegionId: live.regionId }),
+      ...(live.regionId === undefined || !isVisible ? {} : { liveRegionId: live.regionId }),
       ...(engineCalls.nodeId === undefined || !topics.includes('engineCalls')
         ? {}
         : { callsNodeId: engineCalls.nodeId }),

@@ -1,13 +1,13 @@
 import type { HistoryEvent } from '#app/session/cluster-history'
-import type { ClusterNodeState, DelayedLink, DisconnectedLink, SlowDisk } from '#database/cluster/cluster-events'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 import type { LessonProgress } from '#tools/lessons/lesson'
 import { hasEnded, type RequestMoment } from './request-moment'
+import type { Scene } from './scene'
 
 /** The event that a moment is about. */
 export type MomentEvent =
-  /** An event of the Raft group. For a new leader, `leaderlessMs` is how long the region had none. */
-  | { readonly kind: 'raft'; readonly replica: ReplicaMoment; readonly leaderlessMs: number | undefined }
+  /** An event of the Raft group. `leaderlessSinceMs` is that of the scene before it. */
+  | { readonly kind: 'raft'; readonly replica: ReplicaMoment; readonly leaderlessSinceMs: number | undefined }
   /** A fault or repair of nodes, links or disks, mostly caused by the user. */
   | { readonly kind: 'fault'; readonly event: HistoryEvent }
   /** The shown request waits for its next step. */
@@ -16,38 +16,23 @@ export type MomentEvent =
   | { readonly kind: 'result' }
 
 /** A snapshot of a region, its stores and the user's request, taken when something happened. */
-export interface Moment {
-  /** An id that increases with each moment. */
+export interface Moment extends Scene {
+  /** The position in the log at which the moment began. */
   readonly id: number
   /** The wall time of the moment. */
   readonly atMs: number
   /** The event that caused the moment, or undefined if nothing has happened for a while. */
   readonly trigger: MomentEvent | undefined
-  /** The last report of each store, even if the store is down. */
-  readonly replicas: ReadonlyMap<number, ReplicaMoment>
-  readonly nodes: ReadonlyMap<number, ClusterNodeState>
-  readonly cutLinks: readonly DisconnectedLink[]
-  readonly delayedLinks: readonly DelayedLink[]
-  readonly slowDisks: readonly SlowDisk[]
   /** The request that the screen shows. */
   readonly request: RequestMoment | undefined
   readonly lesson: LessonProgress | undefined
-  /** The wall time at which the region lost its leader, if it still has none. */
-  readonly leaderlessSinceMs: number | undefined
 }
 
 /** The state that a moment captures, without its id, time and event. */
 export type MomentState = Omit<Moment, 'id' | 'atMs' | 'trigger'>
 
-/** A heartbeat that a follower has received. */
-export interface ShownHeartbeat {
-  readonly from: number
-  /** The number of heartbeats that the follower has received so far. */
-  readonly count: number
-}
-
 /** Whether two reports of a replica differ only by a heartbeat. */
-export function isOnlyHeartbeat(before: ReplicaMoment, after: ReplicaMoment): boolean {
+export function isOnlyHeartbeat(before: ReplicaMoment | undefined, after: ReplicaMoment): boolean {
   const { atMs, silentMs, heartbeats } = after
   return JSON.stringify({ ...before, atMs, silentMs, heartbeats, event: undefined }) === JSON.stringify(after)
 }
@@ -60,19 +45,6 @@ export const endOfMoment = (moments: readonly Moment[], momentId: number): numbe
 /** Whether something else has happened since the request of this moment ended. */
 export const isAfterRequest = (moment: Moment | undefined): boolean =>
   hasEnded(moment?.request) && moment?.trigger?.kind !== 'result'
-
-/** Whether a replica times out or starts a pre-vote although another leader still reaches a majority. */
-export function isLedByOther({ storeId, term, event, role }: ReplicaMoment, state: MomentState): boolean {
-  if (event?.kind !== 'election-timeout' && role !== 'pre-candidate') return false
-  const storeIds = [...state.replicas.keys()]
-  const runs = (id: number) => (state.nodes.get(id) ?? 'running') === 'running'
-  const isCut = (nodeId: number, replica: number) =>
-    state.cutLinks.some(({ from, to }) => (from === nodeId && to === replica) || (from === replica && to === nodeId))
-  return [...state.replicas.values()].some((other) => {
-    if (other.role !== 'leader' || other.storeId === storeId || other.term < term || !runs(other.storeId)) return false
-    return storeIds.filter((id) => runs(id) && !isCut(other.storeId, id)).length * 2 > storeIds.length
-  })
-}
 
 /** Whether a replica's event deserves its own moment. The other events merely follow from these. */
 export function isNotableEvent({ storeId, event }: ReplicaMoment): boolean {
@@ -87,23 +59,4 @@ export function isNotableEvent({ storeId, event }: ReplicaMoment): boolean {
     default:
       return true
   }
-}
-
-/** The order for events of the same millisecond: causes come first. */
-const CAUSAL_ORDER: ReadonlyArray<NonNullable<ReplicaMoment['event']>['kind']> = [
-  'election-timeout',
-  'asked-to-lead',
-  'votes-requested',
-  'vote-granted',
-  'vote-refused',
-  'vote-received',
-  'election-lost',
-  'elected',
-  'entries-replaced',
-]
-
-/** Compares two reports by millisecond, then by term, then with causes before their effects. */
-export function compareCausally(left: ReplicaMoment, right: ReplicaMoment): number {
-  const placeOf = ({ event }: ReplicaMoment) => CAUSAL_ORDER.indexOf(event?.kind ?? 'entries-replaced')
-  return Math.floor(left.atMs) - Math.floor(right.atMs) || left.term - right.term || placeOf(left) - placeOf(right)
 }

@@ -1,5 +1,5 @@
 import { defineStore } from 'pinia'
-import { computed, onScopeDispose, ref, shallowRef, watch, type ComputedRef, type Ref } from 'vue'
+import { computed, ref, shallowRef, watch, type ComputedRef, type Ref } from 'vue'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { MessageAction } from '#database/tracing/breakpoint'
 import type { InsideStops } from '#database/tracing/common/inside-stops'
@@ -21,7 +21,7 @@ export interface RequestControls {
   readonly followedRegionId: ComputedRef<number | undefined>
   readonly error: Ref<SerializedSandboxError | undefined>
   /** Whether a call of these controls is in flight. */
-  readonly isStepping: Ref<boolean>
+  readonly isStepping: Readonly<Ref<boolean>>
   /** Whether there is a next step. */
   readonly isPaused: ComputedRef<boolean>
   /** Runs the request to its next step. */
@@ -35,7 +35,7 @@ export interface RequestControls {
 }
 
 /**
- * Keeps a request's trace open, and provides the controls for stepping through it.
+ * Provides the controls for stepping through a request.
  * @param inside Returns undefined unless the view "Inside a store" is shown.
  */
 export function useRequestControls(
@@ -54,24 +54,7 @@ export function useRequestControls(
     choices.followed?.traceId === traceId() ? choices.followed?.regionId : undefined,
   )
 
-  watch(
-    traceId,
-    (id, previousId) => {
-      if (previousId !== undefined) tracing.closeTrace(previousId)
-      error.value = undefined
-      if (id === undefined) return
-      tracing.openTrace(id).catch((thrown: unknown) => {
-        const reason = toApiError(thrown)
-        // A missing trace is no error, because the URL may name one of an earlier cluster.
-        if (id === traceId() && reason.code !== 'TRACE_NOT_FOUND') error.value = reason
-      })
-    },
-    { immediate: true },
-  )
-  onScopeDispose(() => {
-    const id = traceId()
-    if (id !== undefined) tracing.closeTrace(id)
-  })
+  watch(traceId, () => (error.value = undefined))
 
   let queue = Promise.resolve()
   let inFlightCount = 0

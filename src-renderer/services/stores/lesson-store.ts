@@ -11,6 +11,10 @@ interface LessonGuess {
   readonly answer: LessonQuestion['answers'][number]
 }
 
+/** Whether a lesson plays on Live, and not on Stores or in the Lab. */
+export const isOnLive = (progress: LessonProgress | undefined): boolean =>
+  progress?.picture !== 'storage' && progress?.lab === undefined
+
 /** The list of lessons, the running lesson's progress, and the user's guess. */
 export const useLessonStore = defineStore('lesson', () => {
   const client = useApiClient()
@@ -21,7 +25,7 @@ export const useLessonStore = defineStore('lesson', () => {
   /** The progress if the lesson plays on the Stores screen. Each lesson belongs to one of three screens. */
   const onStorage = computed(() => (progress.value?.picture === 'storage' ? progress.value : undefined))
   const inLab = computed(() => (progress.value?.lab === undefined ? undefined : progress.value))
-  const onLive = computed(() => ((onStorage.value ?? inLab.value) ? undefined : progress.value))
+  const onLive = computed(() => (isOnLive(progress.value) ? progress.value : undefined))
   /** Whether the user has yet to guess, so that the screen must hide the answer. */
   const isGuessing = computed(() => ['see', 'guess'].includes(progress.value?.part ?? ''))
 

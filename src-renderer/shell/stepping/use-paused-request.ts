@@ -1,4 +1,5 @@
-import { computed, ref, shallowRef, watch } from 'vue'
+import { computed, ref, watch } from 'vue'
+import { useLiveStore } from '#renderer/services/live/live-store'
 import { useRequestControls, useStepChoicesStore } from '#renderer/services/live/request-controls'
 import { requestMoment, type RequestMoment } from '#renderer/services/live/request-moment'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
@@ -10,6 +11,7 @@ import { useTracingStore } from '#renderer/services/stores/tracing-store'
  */
 export function usePausedRequest(isEnabled: () => boolean) {
   const tracing = useTracingStore()
+  const live = useLiveStore()
   const overview = useOverviewStore()
   const choices = useStepChoicesStore()
   const traceId = ref<string>()
@@ -28,22 +30,13 @@ export function usePausedRequest(isEnabled: () => boolean) {
     { immediate: true },
   )
 
-  const trace = computed(() => tracing.traces.get(traceId.value ?? ''))
   const region = computed(() => overview.overview?.tiles.find(({ regionId }) => regionId === summary.value?.regionId))
-  const moment = shallowRef<RequestMoment>()
-  watch(
-    [trace, controls.paused, controls.isStepping, region],
-    ([currentTrace, pauses, isStepping]) => {
-      if (isStepping) return
-      const followed = currentTrace && {
-        ...currentTrace,
-        summary: summary.value ?? currentTrace.summary,
-        replicas: { ...currentTrace.replicas, followedRegionId: controls.followedRegionId.value },
-      }
-      moment.value = followed && requestMoment(followed, pauses, choices.keptIds, undefined, { region: region.value })
-    },
-    { immediate: true },
-  )
+  const moment = computed<RequestMoment | undefined>((last) => {
+    const request = live.requests.get(traceId.value ?? '')
+    if (request === undefined || request.isMoving) return last?.summary.traceId === traceId.value ? last : undefined
+    const trace = { ...request, replicas: { ...request.replicas, followedRegionId: controls.followedRegionId.value } }
+    return requestMoment(trace, request.pauses, choices.keptIds, undefined, { region: region.value })
+  })
 
   async function finish(): Promise<void> {
     await controls.finish()

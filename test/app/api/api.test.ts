@@ -6,7 +6,7 @@ import { createApi, type Api } from '#app/api/api'
 import { assetsOnDisk } from '#app/api/assets'
 import { transformer } from '#app/api/common/transformer'
 import { contentSecurityPolicy } from '#app/api/security-headers'
-import type { LiveRegions } from '#app/session/live-regions'
+import type { LiveLog } from '#app/session/live-log'
 import type { Sandbox } from '#app/session/open-sandbox'
 import type { EngineCalls } from '#app/session/workbench/engine-calls'
 import { SandboxError } from '#base/errors/sandbox-error'
@@ -291,7 +291,7 @@ describe('the event stream', () => {
     }
     const keptLeaders = 0
     await open({
-      liveRegions: absentPart<LiveRegions>({ subscribe }),
+      liveLog: absentPart<LiveLog>({ subscribe }),
       engineCalls: absentPart<EngineCalls>({ subscribe }),
       keepLeaders: () => subscribe(keptLeaders),
     })

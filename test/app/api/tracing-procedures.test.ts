@@ -49,7 +49,6 @@ beforeEach(async () => {
   const stepping = absentPart<SessionStepping>({
     watch: () => () => undefined,
     onState: () => () => undefined,
-    onStages: () => () => undefined,
     running: () => ({ run: heard('run'), controller }) as unknown as ClusterStepping,
   })
   api = createApi({

@@ -2,9 +2,9 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { ClusterHistory, type HistoryEvent } from '#app/session/cluster-history'
 import type { SessionView } from '#app/session/session-view'
 import { Emitter } from '#base/emitter'
-import { simulatedEnv } from '#base/env/simulated'
-import type { ClusterEvent, ClusterNodeInfo } from '#database/cluster/cluster-events'
+import type { LoggedEvent, ClusterNodeInfo } from '#database/cluster/cluster-events'
 import type { LeaderChange } from '#database/cluster/node/leader-changes'
+import type { CausedEvent } from '#database/tracing/events/event-source'
 import { WatchedCluster } from './watched-cluster'
 
 describe('ClusterHistory of a cluster', () => {
@@ -34,11 +34,12 @@ describe('ClusterHistory of a cluster', () => {
 
   it('reports no lost leader for a region that was deleted before', async () => {
     const { leaderId, regionId } = cluster
-    await cluster.run(cluster.client.regions.drop(regionId))
-    await cluster.until(async () => {
-      const view = await cluster.live.watch(regionId)
-      return view.length === 0
+    let isRemoved = false
+    cluster.host.log.onEvent(({ id, body }) => {
+      isRemoved ||= id.nodeId === leaderId && body.kind === 'leaders' && body.changes.at(-1)?.kind === 'region-removed'
     })
+    await cluster.run(cluster.client.regions.drop(regionId))
+    await cluster.until(() => isRemoved)
     await cluster.run(cluster.host.killNode(leaderId))
     expect(since()).toMatchObject([{ kind: 'node-killed' }])
   })
@@ -57,30 +58,31 @@ describe('ClusterHistory of a cluster', () => {
 })
 
 describe('ClusterHistory', () => {
-  const clusterEvents = new Emitter<ClusterEvent>()
+  const clusterEvents = new Emitter<CausedEvent<LoggedEvent>>()
+  const log = (body: LoggedEvent, nodeId = 0) =>
+    clusterEvents.fire({ id: { nodeId, incarnation: 1, sequence: 1 }, causes: [], atMs: 1, body })
   const views = new Emitter<SessionView>()
   let reports: HistoryEvent[]
   let history: ClusterHistory
   beforeEach(() => {
     clusterEvents.clear()
     reports = []
-    const { clock } = simulatedEnv({ seed: 1 })
-    history = new ClusterHistory(clock, { onClusterEvent: clusterEvents.event, onChange: views.event })
+    history = new ClusterHistory({ onClusterEvent: clusterEvents.event, onChange: views.event })
     history.onEvent((event) => reports.push(event))
-    clusterEvents.fire({ kind: 'progress', progress: { phase: 'ready', done: 1, total: 1, elapsedMs: 1 } })
+    log({ kind: 'progress', progress: { phase: 'ready', done: 1, total: 1, elapsedMs: 1 } })
   })
 
   const changes = (nodeId: number, kind: LeaderChange['kind'], regionIds: readonly number[], term: number) => {
-    clusterEvents.fire({ kind: 'leaders', nodeId, changes: regionIds.map((regionId) => ({ kind, regionId, term })) })
+    log({ kind: 'leaders', changes: regionIds.map((regionId) => ({ kind, regionId, term })) }, nodeId)
   }
   const enters = (nodeId: number, state: ClusterNodeInfo['state']) => {
-    clusterEvents.fire({ kind: 'node', node: { nodeId, state } as ClusterNodeInfo })
+    log({ kind: 'node', node: { nodeId, state } as ClusterNodeInfo })
   }
   const summary = () => history.list({}).map((event) => [event.kind, event.nodeId, event.regions.length])
 
   it('reports each disk that the user slows down, and when it is fast again', () => {
     const slow = (...disks: ReadonlyArray<readonly [nodeId: number, delayMs: number]>) =>
-      clusterEvents.fire({ kind: 'disks', slow: disks.map(([nodeId, delayMs]) => ({ nodeId, delayMs })) })
+      log({ kind: 'disks', slow: disks.map(([nodeId, delayMs]) => ({ nodeId, delayMs })) })
     slow([1, 500])
     slow([1, 500], [2, 500])
     slow([1, 50], [2, 500])

@@ -64,7 +64,7 @@ describe('the program with a remote cluster', () => {
 
   it('refuses everything that needs control of the nodes, or changes data', async () => {
     expect(() => sandbox.stepping.running()).toThrow(expect.objectContaining({ code: 'CLUSTER_IS_REMOTE' }))
-    await expect(sandbox.liveRegions.watch(1)).resolves.toEqual([])
+    expect(sandbox.liveLog.read(undefined).entries).toEqual([])
     expect(sandbox.metrics.history()).toEqual([])
     const [region] = cluster.regions.values()
     const key = { kind: 'raw', hex: bytesToHex(region?.range.start ?? noBytes) } as const

@@ -1,18 +1,21 @@
 import { ClusterHistory } from '#app/session/cluster-history'
-import { LiveRegions } from '#app/session/live-regions'
-import type { Session } from '#app/session/session'
-import type { SessionView } from '#app/session/session-view'
+import type { LiveEntry } from '#app/session/live-entry'
+import { LiveLog } from '#app/session/live-log'
 import { simulatedEnv } from '#base/env/simulated'
-import { InspectionService } from '#proto/sandbox/inspection_pb'
+import { DelayedEvents } from '#test/support/delayed-events'
 import { TestCluster } from '#test/support/test-cluster'
 import { NO_TABLES } from '#tools/inspection/keys/key-view'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
+import { ClusterStepping } from '#tools/stepping/cluster-stepping'
 
 /** A simulated cluster with a region, whose replicas are watched. */
 export class WatchedCluster extends TestCluster {
   readonly history: ClusterHistory
-  readonly live: LiveRegions
+  readonly live: LiveLog
+  readonly stepping: ClusterStepping
+  readonly delays: DelayedEvents
+  readonly entries: LiveEntry[] = []
   readonly moments: ReplicaMoment[] = []
   regionId = 0
   /** Ends the watching. */
@@ -20,36 +23,37 @@ export class WatchedCluster extends TestCluster {
 
   constructor(simulated: SimulatedCluster) {
     super(simulated)
-    const { host, network, env } = simulated
-    const viewOf = () => ({ phase: 'running', nodes: host.nodes() }) as unknown as SessionView
-    const session: Pick<Session, 'view' | 'onChange' | 'onClusterEvent'> = {
-      get view() {
-        return viewOf()
-      },
-      onChange: (listener) => host.subscribe(() => listener(viewOf())),
-      onClusterEvent: host.subscribe,
-    }
-    this.history = new ClusterHistory(env.clock, session)
-    const transport = network.transport('host')
-    this.live = new LiveRegions({
-      tables: NO_TABLES,
-      clock: env.clock,
-      session,
-      openStream: (address) =>
-        Promise.resolve(transport.openStream(address, InspectionService.method.watchReplica, 1024 * 1024)),
+    const { host, env } = simulated
+    const session = { onChange: () => () => undefined, onClusterEvent: host.log.onEvent }
+    this.delays = new DelayedEvents(host, env.clock)
+    this.history = new ClusterHistory(session)
+    this.live = new LiveLog({ ...env, session, history: this.history, tables: NO_TABLES })
+    this.stepping = new ClusterStepping({
+      ...env,
+      nodes: host,
+      coordinators: host.addresses().coordinators,
+      createChannels: () => simulated.createChannels(),
+      describeKey: String,
     })
-    this.live.onMoment((moment) => this.moments.push(moment))
+    this.stepping.controller.watch()
+    this.live.follow({ host, controller: this.stepping.controller })
+    this.live.onEntries(({ entries }) => {
+      for (const entry of entries) {
+        this.entries.push(entry)
+        if (entry.kind === 'raft') this.moments.push(entry.replica)
+        if (entry.kind === 'replicas') for (const replica of entry.replicas) this.moments.push(replica)
+      }
+    })
   }
 
-  static async withRegion(): Promise<WatchedCluster> {
+  static async withRegion(seed = 1): Promise<WatchedCluster> {
     const topology = { coordinators: 1, stores: 3 }
-    const simulated = await SimulatedCluster.open(simulatedEnv({ seed: 1 }), { topology })
+    const simulated = await SimulatedCluster.open(simulatedEnv({ seed }), { topology })
     const cluster = new WatchedCluster(simulated)
     await simulated.run(simulated.host.start())
     cluster.regionId = await cluster.createRegion()
     await cluster.put('ada', '1')
     cluster.unfollow = cluster.live.subscribe(cluster.regionId)
-    await cluster.run(cluster.live.watch(cluster.regionId))
     await cluster.until(() => cluster.stores.every((storeId) => cluster.now(storeId)?.leaderId === cluster.leaderId))
     return cluster
   }
@@ -75,8 +79,6 @@ export class WatchedCluster extends TestCluster {
 
   /** Events of all replicas, in order, such as `{ storeId: 30001, kind: 'elected' }`. */
   get events() {
-    return this.moments
-      .toSorted((left, right) => left.atMs - right.atMs)
-      .flatMap(({ storeId, event }) => (event === undefined ? [] : { storeId, ...event }))
+    return this.moments.flatMap(({ storeId, event }) => (event === undefined ? [] : { storeId, ...event }))
   }
 }

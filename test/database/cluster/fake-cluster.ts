@@ -1,18 +1,20 @@
 import type { Env } from '#base/env'
 import { simulatedEnv, type SimulatedClock } from '#base/env/simulated'
+import { FreezableClock } from '#base/env/time/freezable-clock'
 import { ClusterHost } from '#database/cluster/cluster-host'
 import type { ClusterOptions } from '#database/cluster/cluster-options'
 import type { ClusterParts } from '#database/cluster/cluster-parts'
 import type { NodeHandle, NodeHandleListener, NodeCapabilities } from '#database/cluster/node/containers/node-handle'
 import type { LinkRule } from '#database/cluster/node/containers/node-link'
 import type { NodeConfig } from '#database/cluster/node/node-config'
+import type { NodeCommand } from '#database/cluster/node/node-events'
+import { NodeProbe } from '#database/cluster/node/node-probe'
 import type { NodeExit, NodeStatus } from '#database/cluster/node/node-status'
 import type { StopOptions } from '#database/cluster/node/runnable-node'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { LocalNetwork } from '#database/rpc/local/local-network'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
 import { ServiceRegistry } from '#database/rpc/service-registry'
-import type { AgentCommand } from '#database/tracing/agent-messages'
 import { StoreState } from '#proto/dingodb/common_pb'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { Errno } from '#proto/dingodb/error_pb'
@@ -25,6 +27,8 @@ export class FakeHandle implements NodeHandle {
   readonly rules: LinkRule[] = []
   readonly listener: NodeHandleListener
   config: NodeConfig | undefined
+  /** Answers the announcements of the log. */
+  probe: NodeProbe | undefined
   /** Awaited by the start. */
   starting: Promise<unknown> = Promise.resolve()
   /** Awaited by a graceful stop. */
@@ -50,8 +54,8 @@ export class FakeHandle implements NodeHandle {
     await this.write(config)
   }
 
-  trace(command: AgentCommand): Promise<void> {
-    this.calls.push(`trace ${command.kind}`)
+  trace(command: NodeCommand): Promise<void> {
+    if (command.kind === 'mark') this.probe?.lock.command(command)
     return Promise.resolve()
   }
 
@@ -154,6 +158,7 @@ export class FakeCluster {
         handle.start = (config, links) => {
           const lives = this.lives.get(config.name) ?? []
           this.lives.set(config.name, [...lives, handle])
+          handle.probe = new NodeProbe(this.env, new FreezableClock(this.env.clock), config, listener.onReport)
           this.prepare(config.name, handle)
           return start(config, links)
         }

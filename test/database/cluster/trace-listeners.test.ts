@@ -3,7 +3,6 @@ import { onListenerError } from '#base/emitter'
 import type { ClusterNode } from '#database/cluster/cluster-node'
 import { TraceListeners } from '#database/cluster/trace-listeners'
 import type { NodeId } from '#database/raft/core/model/node-id'
-import type { AgentReport } from '#database/tracing/agent-messages'
 
 it('logs the errors of a listener, and keeps them from the nodes and the other listeners', () => {
   const nodeId: NodeId = 1
@@ -16,13 +15,13 @@ it('logs the errors of a listener, and keeps them from the nodes and the other l
     throw new Error('defect')
   }
   const hear = (name: string) => () => void heard.push(name)
-  listeners.add({ attach: fail, report: fail, detach: fail })
-  listeners.add({ attach: hear('attach'), report: hear('report'), detach: hear('detach') })
+  listeners.add({ attach: fail, setHasPauses: fail, detach: fail })
+  listeners.add({ attach: hear('attach'), setHasPauses: hear('setHasPauses'), detach: hear('detach') })
   node.isUp = true
   listeners.onNodeChanged(nodeId)
-  listeners.report(nodeId, {} as AgentReport)
+  listeners.setHasPauses(nodeId, true)
   node.isUp = false
   listeners.onNodeChanged(nodeId)
-  expect(heard).toEqual(['attach', 'report', 'detach'])
+  expect(heard).toEqual(['attach', 'setHasPauses', 'detach'])
   expect(logged).toHaveLength(3)
 })

@@ -104,21 +104,6 @@ it('runs a transaction over two regions in two phases, as one trace', async () =
   for (const { traceId } of controller.state.traces) expectKnownStages(controller.trace(traceId).stages)
 })
 
-it('ends a step only when the request pauses again, also on a busy machine', async () => {
-  const cluster = await SteppedCluster.withRegion()
-  const { controller } = cluster
-  const report = controller.report.bind(controller)
-  controller.report = (nodeId, reported) => {
-    const deliver = () => {
-      report(nodeId, reported)
-    }
-    if (reported.kind === 'held' || reported.kind === 'released') cluster.env.clock.setTimer(300, deliver)
-    else deliver()
-  }
-  const steps = await stepsOf(cluster)
-  expect(steps.slice(0, 3)).toEqual(['1 find-leader client', '2 check leader', '3 append-entry leader'])
-})
-
 it('ends a step if the node of the request was paused meanwhile, so that other commands are not blocked', async () => {
   const cluster = await SteppedCluster.withRegion()
   const { controller, leaderId } = cluster

@@ -3,7 +3,7 @@ import { nextStep } from '#database/tracing/common/request-steps'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 
-const replicas = { leaderId: 1, followerIds: [2, 3] }
+const replicas = { leaderId: 1 }
 
 it('lets one follower confirm before the other one begins', () => {
   const sent = { stage: 'raft.send', nodeId: 1 }

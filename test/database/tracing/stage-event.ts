@@ -5,6 +5,7 @@ import { text } from '#locales/database/text'
 export function stageEvent(given: Partial<StageEvent> = {}): StageEvent {
   return {
     sequence: 1,
+    logicalTime: given.startedAtMs ?? 1,
     nodeId: 1,
     stage: 'log.append',
     traceId: 'a1',

@@ -31,7 +31,7 @@ describe('traced entries', () => {
 
 describe('paused stages of a removed region', () => {
   it('removing a region drops its paused stages and resumes those of other regions behind them', () => {
-    const pauses = new PausedStages()
+    const pauses = new PausedStages(() => undefined)
     const told: Array<[string, MessageAction['kind']]> = []
     const pause = (pauseId: string, regionId: number) => {
       const stage = {

@@ -1,7 +1,10 @@
 import { simulatedEnv, type Simulation } from '#base/env/simulated'
 import { FreezableClock } from '#base/env/time/freezable-clock'
+import { isTracingEvent, type TracingEvent } from '#database/tracing/agent-messages'
 import type { Breakpoint, MessageAction } from '#database/tracing/breakpoint'
 import { TraceController, type TraceControllerOptions } from '#database/tracing/controller/trace-controller'
+import { EventLog, type LogEvent } from '#database/tracing/events/event-log'
+import { EventSource } from '#database/tracing/events/event-source'
 import type { StageDatum } from '#database/tracing/stage-event'
 import { TraceAgent } from '#database/tracing/trace-agent'
 import type { StageDescription } from '#database/tracing/trace-probe'
@@ -35,6 +38,8 @@ export function newBreakpoint(fields: Partial<Breakpoint> = {}): Omit<Breakpoint
 export interface TestNode {
   readonly agent: TraceAgent
   readonly clock: FreezableClock
+  readonly events: EventSource<TracingEvent | LogEvent>
+  readonly kill: () => void
 }
 
 /** A controller with a client and simulated nodes, on virtual time. */
@@ -43,6 +48,17 @@ export class TracingHarness {
   readonly env = this.simulation.addNode('host').env
   readonly clientClock = new FreezableClock(this.env.clock)
   readonly nodes = new Map<number, TestNode>()
+  readonly log = new EventLog<TracingEvent>({
+    clock: this.env.clock,
+    program: { key: 0, nodeId: 0, incarnation: 1 },
+    askForMarks: (causes) => {
+      for (const { events } of this.nodes.values()) {
+        events.observe(causes)
+        events.reportNow({ kind: 'mark' })
+      }
+    },
+  })
+  #incarnation = 0
   readonly controller: TraceController
   /** Runs composed requests. */
   execute: TraceControllerOptions['execute'] = () => Promise.resolve()
@@ -54,15 +70,25 @@ export class TracingHarness {
       random,
       clientClock: this.clientClock,
       execute: (request, trace, onRouted) => this.execute(request, trace, onRouted),
-      followersOf: (_regionId, leaderId) => [...this.nodes.keys()].filter((nodeId) => nodeId !== leaderId),
-      leaderOf: () => 1,
+      log: this.log,
       ...options,
+    })
+    this.log.onEvent(({ body, ...event }) => {
+      if (isTracingEvent(body) || body.kind === 'closed') this.controller.receive({ ...event, body })
     })
   }
 
   addNode(nodeId: number): TestNode {
     const { clock, random } = this.env
     const nodeClock = new FreezableClock(clock)
+    const run = { nodeId, incarnation: (this.#incarnation += 1) }
+    const channel = this.log.openChannel({ ...run, sequence: 0 })
+    const events: TestNode['events'] = new EventSource({ ...run, key: 0, clock, send: channel.receive })
+    const kill = () => {
+      events.close()
+      channel.close()
+      this.controller.detach(nodeId)
+    }
     const agent = new TraceAgent({
       nodeId,
       nodeName: `store-${nodeId}`,
@@ -70,9 +96,10 @@ export class TracingHarness {
       clock,
       random,
       nodeClock,
-      report: (report) => this.controller.report(nodeId, report),
+      events,
+      onPauses: (hasPauses) => this.controller.setHasPauses(nodeId, hasPauses),
     })
-    const node = { agent, clock: nodeClock }
+    const node = { agent, clock: nodeClock, events, kill }
     this.nodes.set(nodeId, node)
     this.controller.attach({
       nodeId,

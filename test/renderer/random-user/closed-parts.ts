@@ -2,16 +2,16 @@ import type { Finding } from './finding'
 
 /** The window needs these on every screen: for the sidebar, for names, and for a pause. */
 const OF_WINDOW =
-  /^(?:events|session|system|connections|tracing)\.|^(?:inspection\.(?:overview|history)|tables\.(?:tree|jobs)|keyspace\.rowText|lessons\.progress|regions\.change)$/
+  /^(?:events|session|system|connections|tracing)\.|^(?:inspection\.(?:overview|history|liveLog)|tables\.(?:tree|jobs)|keyspace\.rowText|lessons\.progress|regions\.change)$/
 
 /** The queries that each part may make while it is open. */
 const queriesOf: Readonly<Record<string, RegExp>> = {
   learn: /^lessons\./,
-  live: /^(?:inspection\.(?:watchRegion|regionHistory|storeContents)|keyspace\.(?:line|resolve)|regions\.knownRanges|tables\.detail|scheduling\.)/,
+  live: /^(?:inspection\.(?:regionHistory|storeContents)|keyspace\.(?:line|resolve)|regions\.knownRanges|tables\.detail|scheduling\.)/,
   overview: /^(?:inspection\.(?:remoteOverview|lastHour|metrics)|scheduling\.)/,
   data: /^(?:keyspace\.(?!find)|inspection\.locate|tables\.)/,
   regions: /^(?:inspection\.(?:region|raftLog)|keyspace\.countRows|scheduling\.|regions\.)/,
-  storage: /^(?:inspection\.engine|keyspace\.line|tables\.detail)/,
+  stores: /^(?:inspection\.(?:engine|store(?:Server|Records|Commands))|keyspace\.line|tables\.detail)/,
   metrics: /^(?:inspection\.(?:metrics|heat|regionHistory)|scheduling\.)/,
   lab: /^(?:lab\.|lessons\.list)/,
   panel: /^(?:inspection\.regionHistory|regions\.)/,

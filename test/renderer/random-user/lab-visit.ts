@@ -33,7 +33,12 @@ export async function visitLab(run: UserRun, choice: number): Promise<void> {
     const change = random.pick([
       [any('.stage article .menu-button'), any('[role=menuitem]')],
       [any('.stage .menu-button'), any('[role=menuitem]')],
-      [{ text: 'lab.tab.break' }, { ...any('.tab button'), text: '(live.write|lab.repairLinks|lab.leaveOut)' }],
+      // In a narrow window, the first click opens the tabs.
+      [
+        { text: 'lab.tab.story' },
+        { text: 'lab.tab.break' },
+        { ...any('.tab button'), text: '(live.write|lab.repairLinks|lab.leaveOut)' },
+      ],
     ])
     await window.click(...change)
     await run.closeDialogs()

@@ -35,7 +35,7 @@ export async function openServedProgram(stores: number, seed: number, report: (f
       assets: () => Promise.resolve(undefined),
       report: (error, where) => report({ rule: `The program failed in ${where}`, detail: inspect(error) }),
     })
-  const { simulation, watch, sandbox, served } = await openSimulatedSandbox(stores, seed, serve, lab.start)
+  const { simulation, watch, sandbox, served, delays } = await openSimulatedSandbox(stores, seed, serve, lab.start)
   const { clock } = simulation
   const parts: ResponsePart[] = []
   const open = new Map<number, AbortController>()
@@ -45,8 +45,7 @@ export async function openServedProgram(stores: number, seed: number, report: (f
     const inputs = JSON.parse(request.init?.body ?? '{}') as Record<number, string | undefined>
     for (const [at, path] of proceduresOf(request).entries()) {
       const input = inputs[at] === undefined ? undefined : transformer.deserialize(inputs[at])
-      // A click comes after the look that precedes it, even if no time has passed.
-      if (isMutation(path)) watch.truth.commands.push({ at: clock.nowUs + 1, path, input })
+      if (isMutation(path)) watch.truth.commands.push({ at: clock.nowUs - 1, path, input })
       else if (clock.monotonicMs() > answeredAtMs + FOLLOW_UP_MS) {
         const finding = queryOfClosedPart(path, request.openParts ?? [])
         if (finding) report(finding)
@@ -65,11 +64,14 @@ export async function openServedProgram(stores: number, seed: number, report: (f
     send({ id, head: { status, headers: { 'content-type': headers.get('content-type') ?? '' } } })
     if (/keyspace\.(?:compareAndSet|page)/.test(url)) answeredAtMs = clock.monotonicMs()
     const decoder = new TextDecoder()
+    let isPing = false
     for await (const bytes of body as unknown as AsyncIterable<Uint8Array>) {
       const text = decoder.decode(bytes, { stream: true })
       if (status >= 400) report({ rule: `The status is ${status}`, detail: `${url}: ${text}` })
-      // Pings come in real time.
-      if (!text.startsWith('event: ping')) send({ id, text })
+      // Pings come in real time, each in three pieces.
+      isPing ||= text.startsWith('event: ping')
+      if (!isPing) send({ id, text })
+      isPing &&= text !== '\n\n'
     }
     send({ id })
   }
@@ -82,6 +84,7 @@ export async function openServedProgram(stores: number, seed: number, report: (f
     clock,
     sandbox,
     lab,
+    delays,
     truth: watch.truth,
     /** Lets time pass without the page, until the work is done. @throws Error after a minute, or the errors of the work */
     finish: async <Result>(work: Promise<Result>): Promise<Result> => {
@@ -96,6 +99,8 @@ export async function openServedProgram(stores: number, seed: number, report: (f
 
     /** Begins the requests, and lets time pass until there is something for the page, or for `maxMs`. */
     async takeTurn(requests: readonly PageRequest[], maxMs: number): Promise<readonly ResponsePart[]> {
+      // A click comes after the look that precedes it, and before its effects.
+      if (requests.flatMap(proceduresOf).some(isMutation)) await runUntil(() => false, 0.002)
       for (const request of requests) void answer(request)
       if (await runUntil(() => parts.length > 0, maxMs)) await runUntil(() => false, TRAVEL_MS)
       return parts.splice(0)

@@ -1,5 +1,7 @@
+import { SeededRandom } from '#base/env/seeded-random'
 import { LiveCheck } from '../claims/live/live-claims'
 import type { Screen } from '../claims/live/live-page'
+import { earlierBy } from '../claims/live/live-truth'
 import { actions } from './actions'
 import { falseSentences } from './false-sentences'
 import type { Finding } from './finding'
@@ -13,6 +15,8 @@ import { createUserTable, ROW_NUMBERS, writeRow } from './user-table'
 
 /** How long the user waits before looking, in ms. */
 const LOOK_MS = 350
+/** The share of each node's reports that is delayed on its way into the log. That hits about every second step. */
+const DELAYED_SHARE = 0.02
 /** A repaired cluster must work again within this time, in ms. */
 const RECOVERY_MS = 90_000
 
@@ -82,7 +86,27 @@ export class UserRun {
   async look(): Promise<void> {
     const { window } = this
     const pauses = this.#pauses
+    const since = this.#program.clock.nowUs
     await window.wait(LOOK_MS)
+    // The screen must be true while it lags behind, and complete once it has caught up.
+    if (!this.#hasHad(LOOK_MS, since)) await this.#check('')
+    await this.#waitUndelayed(LOOK_MS, since)
+    await this.#check(pauses)
+  }
+
+  /** Whether so much time without delays has passed since an event. */
+  #hasHad(ms: number, since: number): boolean {
+    const { truth, clock } = this.#program
+    return earlierBy(truth, clock.nowUs, ms - 1) >= since
+  }
+
+  async #waitUndelayed(ms: number, since = this.#program.clock.nowUs): Promise<void> {
+    if (!this.#hasHad(ms, since)) await this.window.wait(Infinity, () => this.#hasHad(ms, since))
+  }
+
+  /** @param pauses what was paused when the user began to look */
+  async #check(pauses: string): Promise<void> {
+    const { window } = this
     const { address, live, lab, textIds, fields, findings } = await window.probe('look', this.lessons.place)
     const path = this.#picture?.(window.clicks.length)
     if (path !== undefined) await window.screenshot(path)
@@ -110,7 +134,7 @@ export class UserRun {
   async finish(): Promise<void> {
     if (this.#pauses === '') return
     await this.window.press('Alt+F5')
-    await this.window.wait(1_000)
+    await this.#waitUndelayed(1_000)
     if (this.#pauses !== '') this.#report({ rule: 'F5 does not finish', detail: this.#pauses })
   }
 
@@ -129,7 +153,7 @@ export class UserRun {
     const { clock } = this.#program
     let trouble: string | undefined
     for (const endMs = clock.wallTimeMs() + RECOVERY_MS; clock.wallTimeMs() < endMs;) {
-      await this.window.wait(2_000)
+      await this.#waitUndelayed(2_000)
       if (this.#pauses !== '' && this.#ended.has(this.#tracing.pauses[0]?.traceId)) {
         this.#report({ rule: 'A request pauses again after its end', detail: this.#pauses })
       }
@@ -166,6 +190,7 @@ export class UserRun {
     this.tableId = await program.finish(createUserTable(program, setup))
     await program.finish(program.clock.sleep(setup.idleMs))
     this.window = await SimulatedWindow.open(host, program, setup, report)
+    program.delays.drawDelays(new SeededRandom(seed).fork('delays'), DELAYED_SHARE)
   }
 
   async #perform({ name, choice }: PlannedAction): Promise<void> {

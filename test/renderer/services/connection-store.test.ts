@@ -42,7 +42,7 @@ const always = [
   'session',
   'tableJob',
   'tracing',
-  'traceStages',
+  'live',
   'lesson',
   'openedItem',
   'history',
@@ -86,13 +86,12 @@ describe('event stream', () => {
   })
 
   it('names the region that the page shows, also after a change', async () => {
-    door.answers.set('inspection.watchRegion', () => [])
+    door.answers.set('inspection.liveLog', () => ({ logId: 'log', after: 0, entries: [] }))
     await connected()
     for (const regionId of [80_001, 80_002, undefined]) {
-      useLiveStore().watchRegion(regionId)
+      useLiveStore().look(regionId === undefined ? undefined : { regionId, traceId: undefined })
       await flushPromises()
       expect(door.stream.input.liveRegionId).toBe(regionId)
-      expect(door.stream.input.topics.includes('live')).toBe(regionId !== undefined)
     }
   })
 
@@ -194,7 +193,7 @@ describe('hidden page', () => {
 
   it('reloads the overview when the page becomes visible', async () => {
     door.session = { ...closedSession, phase: 'running' }
-    const picture = { takenAtMs: 1, stores: [] }
+    const picture = { takenAtMs: 1, stores: [], tiles: [] }
     door.answers.set('inspection.overview', () => picture)
     door.answers.set('tracing.state', () => undefined)
     await connected()

@@ -15,7 +15,7 @@ const trace = (...stages: readonly object[]) =>
   ({
     summary: { traceId: 'a', operation: 'KvPut', regionId: 1 },
     stages,
-    replicas: { leaderId: 1, followerIds: [2, 3] },
+    replicas: { leaderId: 1 },
   }) as unknown as TraceView
 const paused = (name: string, nodeId: number, sequence: number) =>
   ({

@@ -8,6 +8,7 @@ import PauseBar from '#renderer/shell/stepping/PauseBar.vue'
 import StepAnnouncer from '#renderer/shell/stepping/StepAnnouncer.vue'
 import { someSession } from '../support/cluster-scene'
 import { FakeApi } from '../support/fake-api'
+import { FakeLiveLog } from '../support/fake-live-log'
 import { FOLLOWERS, LEADER, someHold, someSummary, SomeTrace, someTracing, TRACE_ID } from '../support/some-trace'
 
 /** Shows Overview while a write is paused on three stores. */
@@ -15,8 +16,7 @@ async function pausedWrite() {
   const api = new FakeApi()
   const trace = new SomeTrace()
   const stages = [trace.pass('log.append', LEADER), ...FOLLOWERS.map((id) => trace.pass('raft.receive', id))]
-  const replicas = { leaderId: LEADER, followerIds: FOLLOWERS }
-  api.answers.set('tracing.trace', () => ({ summary: someSummary(), stages, replicas, ahead: [], criticalPath: [] }))
+  const replicas = { leaderId: LEADER }
   for (const name of ['advance', 'continueAll', 'step']) api.answers.set(`tracing.${name}`, () => undefined)
   await api.router.push('/overview')
   const page = mount(() => h('div', [h(StepAnnouncer), h(PauseBar)]), { global: { plugins: [api.plugin()] } })
@@ -26,6 +26,15 @@ async function pausedWrite() {
   tracing.receive(
     someTracing({ isFrozen: true, pauses: stages.map((each) => someHold(each)), traces: [someSummary()] }),
   )
+  const request = {
+    summary: someSummary(),
+    stages,
+    replicas,
+    pauses: tracing.pauses,
+    isMoving: false,
+    choices: undefined,
+  }
+  new FakeLiveLog(api).add({ kind: 'request', request })
   await flushPromises()
   const sent = () => api.calls.map(({ procedure }) => procedure).filter((name) => /advance|continueAll|step/.test(name))
   return { api, page, tracing, sent }
@@ -48,13 +57,12 @@ it('takes the same step with F10 as with its button, and finishes with one F5', 
   expect(sent()).toEqual(['tracing.advance', 'tracing.continueAll', 'tracing.advance', 'tracing.continueAll'])
 })
 
-it('appears on Live only for another request, and leaves Live its trace', async () => {
-  const { api, page, tracing } = await pausedWrite()
+it('appears on Live only for another request', async () => {
+  const { api, page } = await pausedWrite()
   await api.router.push('/live?trace=earlier')
   await flushPromises()
   expect(page.find('.pause-bar').exists()).toBe(true)
-  await tracing.openTrace(TRACE_ID)
   await api.router.push(`/live?trace=${TRACE_ID}`)
   await flushPromises()
-  expect([page.find('.pause-bar').exists(), tracing.traces.has(TRACE_ID)]).toEqual([false, true])
+  expect(page.find('.pause-bar').exists()).toBe(false)
 })

@@ -42,8 +42,7 @@ export class SomeTrace {
       summary: someSummary(),
       stages: this.stages,
       criticalPath: [],
-      ahead: [],
-      replicas: { leaderId: undefined, followerIds: [] },
+      replicas: { leaderId: undefined },
       ...given,
     }
   }

@@ -48,7 +48,6 @@ describe('a traced put', () => {
     }
     expectKnownStages(stages)
     expect(summaryOf(traceId)).toMatchObject({ state: 'done', regionId: cluster.regionId, key: 'r-test--a' })
-    expect(cluster.controller.trace(traceId).ahead).toEqual([])
   })
 
   it('shows whether the client knows the region from the coordinators or its cache, and the bytes of the request', async () => {
@@ -124,21 +123,6 @@ describe('a traced get', () => {
     const { stages } = await cluster.traceWith(traceId, 'service.respond', 1)
     expect(stages.map(({ stage }) => stage)).toEqual([...getStages])
     expectKnownStages(stages)
-  })
-})
-
-describe('predicted stages', () => {
-  it('names the new follower after a replica has moved, although the client remembers the old one', async () => {
-    await cluster.isOver(await cluster.tracePut('a', '1'))
-    const { leaderId, followers, host, client, regionId } = cluster
-    await cluster.run(host.addStore())
-    const storeIds = [leaderId, followers[0]!, cluster.followers.at(-1)!]
-    await cluster.run(client.regions.setStores(regionId, storeIds, { wait: true }))
-    const traceId = await cluster.tracePut('a', '2', true)
-    await cluster.nextPause(traceId)
-    await cluster.simulated.simulation.clock.advance(100)
-    const predicted = cluster.controller.trace(traceId).ahead.map(({ nodeId }) => nodeId)
-    expect(new Set(predicted)).toEqual(new Set([0, ...storeIds]))
   })
 })
 

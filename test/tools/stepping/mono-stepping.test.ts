@@ -43,10 +43,9 @@ describe('tracing a region with a single replica', () => {
   it('traces a put on an unreplicated region, without Raft stages', async () => {
     const traceId = await cluster.tracePut('key', 'value')
     await isOver(traceId)
-    const { summary, stages, ahead } = traceOf(traceId)
+    const { summary, stages } = traceOf(traceId)
     expect(summary).toMatchObject({ state: 'done', regionId, key: 'r-test--key' })
     expect(wayOf(traceId)).toEqual(WAY_OF_A_PUT)
-    expect(ahead).toEqual([])
     expect(stages.every(({ endedAtMs }) => endedAtMs > 0)).toBe(true)
     const families = stages.filter(({ stage }) => stage === 'rawEngine.columnFamily')
     expect(families.map(({ cause }) => cause.parameters['family'])).toEqual(['default', 'meta'])
@@ -72,14 +71,11 @@ describe('tracing a region with a single replica', () => {
     expect(reader?.cause.id).toBe('causes.engine.newReader.only-replica')
   })
 
-  it('steps through an unreplicated put, and predicts no Raft stages', async () => {
+  it('steps through an unreplicated put', async () => {
     const traceId = await cluster.tracePut('walk', 'value', true)
     const walked: string[] = []
     for (let pause; (pause = await cluster.nextStage(traceId)) !== undefined; await cluster.step(pause, 'over')) {
       walked.push(pause.stage)
-      if (pause.stage === 'engine.asyncWrite') {
-        expect(traceOf(traceId).ahead.map(({ stage }) => stage)).toEqual(WAY_OF_A_PUT.slice(4))
-      }
     }
     expect(walked).toEqual(WAY_OF_A_PUT)
     expect(cluster.controller.state.isFrozen).toBe(false)

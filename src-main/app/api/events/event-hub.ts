@@ -25,10 +25,8 @@ export interface CursoredBatch extends EventBatch {
   readonly cursor: string
 }
 
-const MAX_SUBJECTS = 100
-
-/** The number of `traceStages` events kept, which is low because they are large. Older ones count as missed. */
-const MAX_STAGE_EVENTS = 256
+const MAX_LIVE_EVENTS = 200
+const MAX_SUBJECTS = 100 + MAX_LIVE_EVENTS
 
 /** Returns the subject under which an event replaces earlier ones, or undefined if it replaces none. */
 function subjectOf(event: ApiEvent): string | undefined {
@@ -49,15 +47,16 @@ function subjectOf(event: ApiEvent): string | undefined {
     case 'history':
       return `history ${event.data.id}`
     case 'live':
-      // A replica's state replaces its previous state, but every event of the replica is delivered.
-      return event.data.event === undefined ? `live ${event.data.regionId} ${event.data.storeId}` : undefined
+      // These events are large and frequent. A page notices a gap, and reads the log itself.
+      return `live ${event.data.after % MAX_LIVE_EVENTS}`
     default:
       return undefined
   }
 }
 
 /** Whether the user is waiting for the event, so that it must not be delayed to fill a batch. */
-const isUrgent = ({ topic }: ApiEvent) => topic === 'tracing'
+const isUrgent = ({ topic, data }: ApiEvent) =>
+  topic === 'tracing' || (topic === 'live' && data.entries.some(({ kind }) => kind === 'request'))
 
 /**
  * Distributes events to the subscribed pages in batches, and buffers them for pages that reconnect. A cursor contains
@@ -71,9 +70,6 @@ export class EventHub {
   readonly #batchSize: number
   /** The sequence number of the newest event about each subject. */
   readonly #newestBySubject = new LRUCache<string, number>({ max: MAX_SUBJECTS })
-  /** The sequence numbers of the `traceStages` events in the ring, oldest first. */
-  readonly #stageSequences: number[] = []
-  #lastDroppedStage = 0
   readonly #idleWaiters = new Set<() => void>()
   /** The wake-up callbacks of subscribers that wait between two batches. An urgent event ends the wait early. */
   readonly #batchWaiters = new Set<() => void>()
@@ -100,7 +96,6 @@ export class EventHub {
   publish(event: ApiEvent): void {
     this.#ring.push(event)
     this.#dropReplacedEvent(event)
-    if (event.topic === 'traceStages') this.#dropOldStages()
     for (const wake of [...this.#idleWaiters]) wake()
     if (!isUrgent(event)) return
     this.#lastUrgentSequence = this.#ring.last
@@ -148,7 +143,6 @@ export class EventHub {
         missed = true
         position = this.#ring.oldest - 1
       }
-      if (position < this.#lastDroppedStage && wantedTopics.has('traceStages')) missed = true
       const events: ApiEvent[] = []
       while (position < this.#ring.last && events.length < this.#batchSize) {
         position += 1
@@ -168,13 +162,6 @@ export class EventHub {
     if (subject === undefined) return
     this.#ring.forget(this.#newestBySubject.get(subject) ?? 0)
     this.#newestBySubject.set(subject, this.#ring.last)
-  }
-
-  #dropOldStages(): void {
-    this.#stageSequences.push(this.#ring.last)
-    if (this.#stageSequences.length <= MAX_STAGE_EVENTS) return
-    this.#lastDroppedStage = this.#stageSequences.shift() ?? 0
-    this.#ring.forget(this.#lastDroppedStage)
   }
 
   #countSubscriber(topic: Topic, delta: 1 | -1): void {

@@ -1,5 +1,5 @@
 import type { Sandbox } from '#app/session/open-sandbox'
-import { stageForPage, tracingStateForPage } from '../stage-shape'
+import { entriesForPage, tracingStateForPage } from '../stage-shape'
 import type { EventHub } from './event-hub'
 import type { Topic } from './topics'
 
@@ -7,7 +7,7 @@ import type { Topic } from './topics'
  * Publishes the events of the sandbox's services on the hub, and returns a function that stops publishing.
  *
  * Some topics have an effect while a page subscribes to them: `overview` reads overviews, `fastMetrics` samples metrics
- * more often, `live` suspends leader balancing, and `tracing` lets breakpoints pause requests.
+ * more often, and `tracing` lets breakpoints pause requests.
  */
 export function publishSandbox(sandbox: Sandbox, hub: EventHub): () => void {
   const { preferences, session, stepping, lessons, reader } = sandbox
@@ -17,7 +17,6 @@ export function publishSandbox(sandbox: Sandbox, hub: EventHub): () => void {
       new OnDemandTask(() => sandbox.overviewWatch.onOverview((data) => hub.publish({ topic: 'overview', data }))),
     ],
     ['fastMetrics', new OnDemandTask(() => sandbox.metrics.watch())],
-    ['live', new OnDemandTask(() => sandbox.keepLeaders())],
     ['tracing', new OnDemandTask(() => stepping.watch())],
   ]
   for (const [topic, task] of onDemandTasks) task.setRunning(hub.hasSubscribers(topic))
@@ -30,16 +29,12 @@ export function publishSandbox(sandbox: Sandbox, hub: EventHub): () => void {
       hub.publish({ topic: 'fastMetrics', data })
     }),
     sandbox.lastHour.onHour((data) => hub.publish({ topic: 'lastHour', data })),
-    sandbox.liveRegions.onMoment((data) => hub.publish({ topic: 'live', data })),
+    sandbox.liveLog.onEntries((entries) =>
+      hub.publish({ topic: 'live', data: entriesForPage(entries, reader.lastNames) }),
+    ),
     sandbox.history.onEvent((data) => hub.publish({ topic: 'history', data })),
     sandbox.tables.onJob((data) => hub.publish({ topic: 'tableJob', data })),
     stepping.onState((state) => hub.publish({ topic: 'tracing', data: tracingStateForPage(state, reader.lastNames) })),
-    stepping.onStages((update) => {
-      hub.publish({
-        topic: 'traceStages',
-        data: { ...update, stages: update.stages.map((stage) => stageForPage(stage, reader.lastNames)) },
-      })
-    }),
     lessons.onProgress((data) => hub.publish({ topic: 'lesson', data })),
     sandbox.workbench.onChange((data) => hub.publish({ topic: 'workbench', data })),
     sandbox.engineCalls.onCalls((data) => hub.publish({ topic: 'engineCalls', data })),

@@ -1,16 +1,16 @@
 import type { HistoryEvent } from '#app/session/cluster-history'
 import type { OpenedItem } from '#app/session/file-opener'
 import type { LabView } from '#app/session/lab/lab-state'
+import type { LiveEntries } from '#app/session/live-entry'
 import type { Preferences } from '#app/session/preferences'
 import type { SessionView } from '#app/session/session-view'
 import type { RecordingView } from '#app/session/workbench/call-recorder'
 import type { EngineCallBatch } from '#app/session/workbench/engine-calls'
 import type { WorkbenchView } from '#app/session/workbench/workbench-view'
-import type { TracingState, TraceUpdate } from '#database/tracing/tracing-views'
+import type { TracingState } from '#database/tracing/tracing-views'
 import type { ClusterOverview } from '#tools/inspection/health/overview'
 import type { LastHour } from '#tools/inspection/last-hour/common/last-hour'
 import type { MetricsSample } from '#tools/inspection/metrics/metrics'
-import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 import type { TableJob } from '#tools/inspection/tables/tables'
 import type { LessonProgress } from '#tools/lessons/lesson'
 
@@ -27,8 +27,8 @@ export interface TopicData {
   readonly overview: ClusterOverview
   /** The last hour of a remote cluster. It is sent with each overview, and while the coordinators do not answer. */
   readonly lastHour: LastHour
-  /** An update from a region named in `inspection.watchRegion`. Regions are watched only while this topic has subscribers. */
-  readonly live: ReplicaMoment
+  /** A new entry of Live's log. A page that lacks earlier ones reads them with `inspection.liveLog`. */
+  readonly live: LiveEntries
   /** An event of the cluster's history. It replaces an earlier event with the same id. */
   readonly history: HistoryEvent
   /** A sample of the open cluster's metrics, sent every 2 s, or every 10 s while the stores are idle. */
@@ -38,8 +38,6 @@ export interface TopicData {
   readonly tableJob: TableJob
   /** The state of the debugger. Breakpoints pause requests only while this topic has subscribers. */
   readonly tracing: TracingState
-  /** New and changed stages, with data as in `tracing.trace`. */
-  readonly traceStages: TraceUpdate
   /** The progress of the current lesson, or undefined when the lesson has ended. */
   readonly lesson: LessonProgress | undefined
   /** The state of the engine workbench, sent at each percent of a run's progress. */
@@ -66,7 +64,6 @@ export const topics = [
   'fastMetrics',
   'tableJob',
   'tracing',
-  'traceStages',
   'lesson',
   'workbench',
   'engineCalls',

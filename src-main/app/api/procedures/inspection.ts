@@ -23,6 +23,7 @@ import { readStoreServer } from '#tools/inspection/stores/store-server'
 import { storeSource } from '#tools/inspection/stores/store-source'
 import { endTransaction, planEndTransaction } from '#tools/inspection/transactions/end-transaction'
 import { readSelectedLocks } from '#tools/inspection/transactions/locks'
+import { entriesForPage } from '../stage-shape'
 import { procedure, router } from '../trpc'
 import { id, keyInput, traceId } from './inputs'
 
@@ -107,10 +108,25 @@ export const inspectionRouter = router({
       z.strictObject({ regionId: id.optional(), onlyMap: z.boolean().optional(), withCounts: z.boolean().optional() }),
     )
     .query(({ ctx, input }) => readComparison(ctx.reader, input)),
-  /** Returns the current state of a region's reachable replicas. The topic `live` sends updates. */
-  watchRegion: procedure
-    .input(z.strictObject({ regionId: id }))
-    .query(({ ctx, input }) => ctx.liveRegions.watch(input.regionId)),
+  /**
+   * Returns the entries of Live's log that follow `known`. The topic `live` sends later ones. The log also follows the
+   * given region and request from now on. `isChosen` says that the user has just chosen that request.
+   */
+  liveLog: procedure
+    .input(
+      z.strictObject({
+        regionId: id.optional(),
+        traceId: traceId.optional(),
+        isChosen: z.boolean().optional(),
+        known: z.strictObject({ logId: z.string().max(16), after: z.int().min(0) }).optional(),
+      }),
+    )
+    .query(({ ctx: { liveLog, reader }, input }) => {
+      // The watch lingers long enough for the page to subscribe itself.
+      if (input.regionId !== undefined) liveLog.subscribe(input.regionId)()
+      if (input.traceId !== undefined) liveLog.openRequest(input.traceId, input.isChosen ?? false)
+      return entriesForPage(liveLog.read(input.known), reader.lastNames)
+    }),
   /** Returns the events, oldest first. The topic `history` sends later events. */
   history: procedure
     .input(z.strictObject({ regionId: z.int().min(0).optional(), sinceMs: z.number().optional() }))

@@ -113,7 +113,7 @@ export const eventsRouter = router({
     const unsubscribers = abortSignal.aborted
       ? []
       : [
-          ...(liveRegionId === undefined ? [] : [ctx.liveRegions.subscribe(liveRegionId)]),
+          ...(liveRegionId === undefined ? [] : [ctx.liveLog.subscribe(liveRegionId), ctx.keepLeaders()]),
           ...(callsNodeId === undefined ? [] : [ctx.engineCalls.subscribe(callsNodeId)]),
         ]
     for (const unsubscribe of unsubscribers) abortSignal.addEventListener('abort', unsubscribe, { once: true })

@@ -62,7 +62,7 @@ const samplingRule = z.strictObject({
   operation: operation.optional(),
 })
 
-/** The procedures of the debugger: traces, breakpoints and stepping. The topics `tracing` and `traceStages` report changes. */
+/** The procedures of the debugger: traces, breakpoints and stepping. The topics `tracing` and `live` report changes. */
 export const tracingRouter = router({
   state: procedure.query(({ ctx }) =>
     tracingStateForPage(ctx.stepping.running().controller.state, ctx.reader.lastNames),

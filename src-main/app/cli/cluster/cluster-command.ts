@@ -21,7 +21,7 @@ import { shortNodeName } from '#database/model/node-number'
 import { schedulerModes } from '#database/model/scheduling'
 import { remotePermissions } from '#database/rpc/node-access'
 import { formatError, exitStatus, jsonLine, type Command, type CommandContext } from '../command'
-import { keepVersionsOption, basePortOption } from '../common/start-options-usage'
+import { isolationOption, keepVersionsOption, basePortOption } from '../common/start-options-usage'
 import { DEFAULT_COORDINATORS } from '../connection'
 import { usageError } from '../options'
 import { parseRawEngine, refuseUnusedSettings, resolveStoreEngine } from './engine-option'
@@ -88,11 +88,7 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`
       placeholder: schedulerModes.join('|'),
       help: 'whether a new cluster splits, merges and moves regions automatically (default: on); to change it later, use "schedulers"',
     },
-    {
-      name: 'isolation',
-      placeholder: nodeIsolations.join('|'),
-      help: 'run the nodes in worker threads, in one process each, or inline in the main thread (default: worker)',
-    },
+    isolationOption,
     {
       name: 'threads',
       placeholder: 'N',

@@ -7,6 +7,13 @@ export const basePortOption: OptionHelp = {
   help: 'coordinators listen above this port, stores 200 above them, Raft 100 above each; 0 for free ports (default: the ports of DingoDB)',
 }
 
+/** The option `--isolation`, which the command `cluster` also has. */
+export const isolationOption: OptionHelp = {
+  name: 'isolation',
+  placeholder: 'inline|worker|process',
+  help: 'run the nodes in worker threads, in one process each, or inline in the main thread (default: worker)',
+}
+
 /** The option `--keep-versions`, which the command `cluster` also has. */
 export const keepVersionsOption: OptionHelp = {
   name: 'keep-versions',
@@ -31,6 +38,7 @@ export const startOptionsUsage: readonly OptionHelp[] = [
   { name: 'engine', placeholder: 'rocksdb|level|memory', help: 'the raw engine of a new cluster (default: rocksdb)' },
   basePortOption,
   keepVersionsOption,
+  isolationOption,
 ]
 
 /** The options that matter when a browser shows the screens. In the window, users choose their code in a file dialog. */

@@ -102,16 +102,15 @@ export function waitForCompleteTrace(
       resolve()
     }
     const check = () => {
-      const { summary, stages, ahead } = tracing.trace(traceId)
+      const { summary, stages } = tracing.trace(traceId)
       if (summary.state === 'running' || summary.state === 'held') return
       timer ??= clock.setTimer(FOLLOWER_TIMEOUT_MS, finish)
-      // The controller predicts stages only while the operation runs, so count the stages to see if any are still due.
       const countStages = (stage: string) => stages.filter((event) => event.stage === stage).length
       // `log.record` comes later, when the record is durable.
       const isRecorded = countStages('log.record') === countStages('log.append')
       const isApplied = isRecorded && countStages('rawEngine.write') > countStages('raft.send')
       const isRead = countStages('rawEngine.get') > 0 && countStages('service.respond') > 0
-      if (ahead.length === 0 && (isApplied || isRead)) finish()
+      if (isApplied || isRead) finish()
     }
     const unsubscribe = tracing.onState(check)
     signal.addEventListener('abort', finish)

@@ -5,7 +5,6 @@ import { SerialQueue } from '#base/queues'
 import type { ByteStream } from '#database/rpc/byte-stream'
 import { engineCallView, decodeEngineCalls, type EngineCallView } from '#tools/inspection/engines/engine-call'
 import { NO_TABLES, type TableNames } from '#tools/inspection/keys/key-view'
-import { NodeSubscriptions } from '../node-subscriptions'
 import { NodeWatch } from '../node-watch'
 import type { Session } from '../session'
 
@@ -21,6 +20,10 @@ export interface EngineCallBatch {
   readonly last: number
 }
 
+/** How long a stream outlives its last subscriber. Pages reconnect regularly, and must miss nothing meanwhile. */
+const LINGER_MS = 10_000
+const RETRY_MS = 1_000
+
 export interface EngineCallsParts {
   readonly clock: Clock
   readonly session: Pick<Session, 'view' | 'onChange'>
@@ -33,32 +36,58 @@ export interface EngineCallsParts {
 export class EngineCalls {
   readonly #batches = new Emitter<EngineCallBatch>()
   readonly onCalls = this.#batches.event
-  /** Watches a node for one page. Returns a function that unsubscribes, which must be called only once. */
-  readonly subscribe: (nodeId: number) => () => void
-  readonly #tableNames: EngineCallsParts['tableNames']
+  readonly #parts: EngineCallsParts
+  /** The number of pages that watch each node. */
+  readonly #subscriberCounts = new Map<number, number>()
+  readonly #watches = new Map<number, NodeWatch>()
   readonly #frameQueue = new SerialQueue()
   readonly #callCountsByNode = new Map<number, number>()
 
   constructor(parts: EngineCallsParts) {
-    this.#tableNames = parts.tableNames
-    const subscriptions = new NodeSubscriptions({
-      ...parts,
-      concerns: (watchedNodeId, { nodeId }) => nodeId === watchedNodeId,
-      open: (nodeId, { serverAddress }, ended) =>
-        new NodeWatch(parts.openStream(serverAddress), noBytes, {
-          frame: (bytes) => {
-            void this.#frameQueue.run(() => this.#reportFrame(nodeId, bytes))
-          },
-          ended,
-        }),
-    })
-    this.subscribe = (nodeId) => subscriptions.subscribe(nodeId)
+    this.#parts = parts
+    parts.session.onChange(() => this.#reconcile())
+  }
+
+  /** Watches a node for one page. Returns a function that unsubscribes, which must be called only once. */
+  subscribe(nodeId: number): () => void {
+    const count = (delta: 1 | -1) => {
+      this.#subscriberCounts.set(nodeId, (this.#subscriberCounts.get(nodeId) ?? 0) + delta)
+      if (this.#subscriberCounts.get(nodeId) === 0) this.#subscriberCounts.delete(nodeId)
+      this.#reconcile()
+    }
+    count(1)
+    return () => void this.#parts.clock.setTimer(LINGER_MS, () => count(-1))
+  }
+
+  /** Opens and closes streams, so that there is one from each running node that a page watches. */
+  #reconcile(): void {
+    const { session, openStream, clock } = this.#parts
+    const { phase, nodes } = session.view
+    const wantedNodes = nodes.filter(
+      ({ nodeId, state }) => phase === 'running' && state === 'running' && this.#subscriberCounts.has(nodeId),
+    )
+    for (const [nodeId, watch] of this.#watches) {
+      if (wantedNodes.some((node) => node.nodeId === nodeId)) continue
+      this.#watches.delete(nodeId)
+      watch.close()
+    }
+    for (const { nodeId, serverAddress } of wantedNodes.filter((node) => !this.#watches.has(node.nodeId))) {
+      const watch = new NodeWatch(openStream(serverAddress), noBytes, {
+        frame: (bytes) => void this.#frameQueue.run(() => this.#reportFrame(nodeId, bytes)),
+        ended: () => {
+          if (this.#watches.get(nodeId) !== watch) return
+          this.#watches.delete(nodeId)
+          clock.setTimer(RETRY_MS, () => this.#reconcile())
+        },
+      })
+      this.#watches.set(nodeId, watch)
+    }
   }
 
   async #reportFrame(nodeId: number, bytes: Uint8Array): Promise<void> {
     const { calls, missed } = decodeEngineCalls(bytes)
     if (calls.length === 0) return
-    const names = await this.#tableNames().catch(() => NO_TABLES)
+    const names = await this.#parts.tableNames().catch(() => NO_TABLES)
     const last = (this.#callCountsByNode.get(nodeId) ?? 0) + calls.length + missed
     this.#callCountsByNode.set(nodeId, last)
     this.#batches.fire({

@@ -11,7 +11,10 @@ export interface LeaderChange {
   readonly term: number
 }
 
-/** Reports leader changes in one batch per event loop turn: when a store is lost, thousands of regions can elect at once. */
+/** The changes per turn of the event loop that are reported at once. When a store is lost, thousands of regions can elect. */
+const MAX_SINGLE_CHANGES = 8
+
+/** Reports leader changes before the messages that follow from them, or in one batch per turn if there are many. */
 export function reportLeaderChanges(
   raftManager: Pick<RaftNodeManager, 'onEvent'>,
   clock: Pick<Clock, 'atEndOfTurn'>,
@@ -20,11 +23,12 @@ export function reportLeaderChanges(
   let pendingChanges: LeaderChange[] = []
   const enqueue = (change: LeaderChange) => {
     pendingChanges.push(change)
+    if (pendingChanges.length <= MAX_SINGLE_CHANGES) report([change])
     if (pendingChanges.length > 1) return
     clock.atEndOfTurn(() => {
-      const changes = pendingChanges
+      const changes = pendingChanges.slice(MAX_SINGLE_CHANGES)
       pendingChanges = []
-      report(changes)
+      if (changes.length > 0) report(changes)
     })
   }
   raftManager.onEvent(({ regionId, event }) => {

@@ -66,6 +66,12 @@ export interface NodeConfig {
   readonly recording?: { readonly path: string; readonly hidesValues: boolean }
   /** The delay that is added to each sync, by default 0; see {@link RunnableNode.slowDisk}. */
   readonly diskDelayMs?: number
+  /** The beginning of this run in the log of its host: its incarnation, the causes of its start, and the watched regions. */
+  readonly events?: {
+    readonly incarnation: number
+    readonly causes: readonly number[]
+    readonly regionIds: readonly number[]
+  }
 }
 
 /** The prefix of the names of files that record used ids. */

@@ -5,6 +5,7 @@ import { formatHostPort } from '#base/strings/host-port'
 import { PausableTransport } from '#database/raft/transport/pausable-transport'
 import type { RaftTransport } from '#database/raft/transport/raft-transport'
 import { StreamRaftTransport } from '#database/raft/transport/stream-raft-transport'
+import { withCauses } from '#database/rpc/causes'
 import { CoordinatorChannel } from '#database/rpc/coordinator-channel'
 import { NodeLinks, withLinks } from '#database/rpc/links'
 import { withPauses } from '#database/rpc/pausable-channels'
@@ -14,10 +15,12 @@ import type { ServiceRegistry } from '#database/rpc/service-registry'
 import { AddressBook } from './address-book'
 import type { LinkRule } from './containers/node-link'
 import type { NodeConfig } from './node-config'
+import type { NodeProbe } from './node-probe'
 
 export interface NodeNetworkOptions {
   readonly env: Env
   readonly rpc: RpcTransport
+  readonly probe: Pick<NodeProbe, 'events' | 'isWatched'>
   /** A wrapper with which a simulation intercepts the node's Raft messages. */
   readonly wrapTransport: ((transport: RaftTransport) => RaftTransport) | undefined
   readonly config: NodeConfig
@@ -37,14 +40,14 @@ export class NodeNetwork {
   readonly #streamTransport: StreamRaftTransport
   readonly #links: NodeLinks
 
-  constructor({ env, rpc, wrapTransport, config, links, gate, onWarning }: NodeNetworkOptions) {
+  constructor({ env, rpc, probe, wrapTransport, config, links, gate, onWarning }: NodeNetworkOptions) {
     const { maxMessageBytes } = config.settings
     this.addresses = new AddressBook(config)
     this.#links = new NodeLinks(env.clock)
     for (const rule of links) this.setLink(rule)
     const nodeIdOf = (address: string) => this.addresses.nodeIdOf(address)
     const channels = withLinks(rpc.createChannels({ env, maxMessageBytes }), this.#links, nodeIdOf)
-    this.channels = withPauses(channels, gate)
+    this.channels = withPauses(withCauses(channels, probe.events, probe.isWatched), gate)
     this.coordinators = new CoordinatorChannel({
       channels: this.channels,
       addresses: config.coordinators.map(({ server }) => formatHostPort(server)),

@@ -6,12 +6,11 @@ import { PauseGate } from '#base/env/time/pause-gate'
 import { WatchedDisk } from '#base/env/watched-disk'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { NodeLocation } from '#base/strings/host-port'
-import { nodeNameOf, shortNodeName } from '#database/model/node-number'
+import { shortNodeName } from '#database/model/node-number'
 import { RaftNodeManager } from '#database/raft/node/raft-node-manager'
+import { causalTransport } from '#database/raft/transport/causal-transport'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { ServiceRegistry } from '#database/rpc/service-registry'
-import type { AgentCommand, AgentReport } from '#database/tracing/agent-messages'
-import { TraceAgent } from '#database/tracing/trace-agent'
 import { text } from '#locales/database/text'
 import { ContactService } from '#proto/sandbox/contact_pb'
 import { ControlService } from '#proto/sandbox/control_pb'
@@ -28,17 +27,17 @@ import type { FileChecks } from './file-checks'
 import { serveInspection } from './inspection/serve-inspection'
 import { WatchStreams } from './inspection/watch-streams'
 import { KnownFaults } from './known-faults'
-import { reportLeaderChanges } from './leader-changes'
 import type { NodeConfig } from './node-config'
+import type { NodeCommand } from './node-events'
 import { NodeNetwork } from './node-network'
 import type { NodePlatform } from './node-platform'
+import { NodeProbe } from './node-probe'
 import { NodeServers } from './node-servers'
 import type { NodeStatus } from './node-status'
 import { openNodeEngine } from './open-node-engine'
 import { createRoleNode, regionsWithoutRaft, type RoleNode } from './role-node'
 import type { CreateNode, RunnableNode, NodeListener, StopOptions } from './runnable-node'
 import { StepService } from './step/step-service'
-import { TracingLock } from './step/tracing-lock'
 import { transferLeaderships } from './transfer-leaderships'
 
 /** Returns a factory for nodes that run on the given platform. */
@@ -61,8 +60,7 @@ export class NodeRuntime implements RunnableNode {
   readonly #diskWatchdog = new DiskWatchdog(() => void this.#handOver())
   readonly #platform: NodePlatform
   readonly #gate = new PauseGate()
-  readonly #traceAgent: TraceAgent
-  readonly #tracingLock: TracingLock
+  readonly #probe: NodeProbe
   readonly #stepService: StepService
   readonly #config: NodeConfig
   readonly #initialLinks: readonly LinkRule[]
@@ -88,19 +86,8 @@ export class NodeRuntime implements RunnableNode {
     // The disk uses the unfrozen clock, so that it keeps working while a debugger has paused time.
     this.#disk = new SlowableDisk(env.disk, env.clock, config.diskDelayMs ?? 0)
     this.#env = { ...env, clock: nodeClock, disk: new WatchedDisk(this.#disk, this.#diskWatchdog.watch) }
-    const createAgent = (report: (report: AgentReport) => void) =>
-      new TraceAgent({
-        nodeId: config.nodeId,
-        nodeName: config.name,
-        nameOf: nodeNameOf,
-        clock: env.clock,
-        random: env.random,
-        nodeClock,
-        report,
-      })
-    this.#tracingLock = new TracingLock(createAgent, listener.onTrace)
-    this.#traceAgent = this.#tracingLock.agent
-    this.#stepService = new StepService(this.#tracingLock)
+    this.#probe = new NodeProbe(env, nodeClock, config, listener.onReport)
+    this.#stepService = new StepService(this.#probe.lock)
     this.#config = config
     this.#initialLinks = links
     this.#eventLoopMeter = new EventLoopDelayMeter(env.clock)
@@ -124,10 +111,7 @@ export class NodeRuntime implements RunnableNode {
       },
       onShutdown: listener.onShutdown,
       onStoreRequest: listener.onStoreRequest,
-      onTrace: listener.onTrace,
-      onLeaderChanges: (changes) => {
-        if (!this.#isKilled) listener.onLeaderChanges(changes)
-      },
+      onReport: listener.onReport,
     }
     const watchedEnv = { ...env, disk: new WatchedDisk(env.disk, this.#diskWatchdog.watch) }
     this.#faults = new KnownFaults(watchedEnv, () => this.#parts.network?.otherVersion)
@@ -193,9 +177,8 @@ export class NodeRuntime implements RunnableNode {
     if (this.#stopPromise === undefined) this.#disk.slowDown(delayMs)
   }
 
-  trace(command: AgentCommand): void {
-    // A stopping node ignores tracing commands, which could pause its requests again.
-    if (this.#stopPromise === undefined && !this.#isKilled) this.#tracingLock.command(command)
+  trace(command: NodeCommand): void {
+    this.#probe.lock.command(command)
   }
 
   status(): Promise<NodeStatus> {
@@ -274,7 +257,7 @@ export class NodeRuntime implements RunnableNode {
     this.#cleanups.push(() => network.close())
     const raftManager = this.#createRaftManager(network, rawEngine)
     this.#parts.raftManager = raftManager
-    reportLeaderChanges(raftManager, this.#platform.env.clock, this.#listener.onLeaderChanges)
+    this.#probe.follow(raftManager)
     this.#cleanups.push(() => raftManager.close())
     const roleNode = createRoleNode({
       env: this.#env,
@@ -282,7 +265,7 @@ export class NodeRuntime implements RunnableNode {
       rawEngine,
       raftManager,
       network,
-      probe: this.#traceAgent,
+      probe: this.#probe.agent,
       listener: this.#listener,
       faults: this.#faults,
       files: this.#fileChecks,
@@ -294,7 +277,7 @@ export class NodeRuntime implements RunnableNode {
     })
     this.#parts.role = roleNode
     this.#platform.hooks?.opened({ role: roleNode, rawEngine, raftManager })
-    const ports = { server: new ServiceRegistry(), raft: new ServiceRegistry() }
+    const ports = { server: new ServiceRegistry(this.#probe.events), raft: new ServiceRegistry(this.#probe.events) }
     roleNode.registerServices(ports)
     network.registerServices(ports.raft)
     this.#parts.contactWatchdog = new ContactWatchdog({
@@ -339,6 +322,7 @@ export class NodeRuntime implements RunnableNode {
     return new NodeNetwork({
       env: this.#env,
       rpc: this.#platform.rpc,
+      probe: this.#probe,
       wrapTransport: this.#platform.hooks?.transport,
       config: this.#config,
       // Links may have changed while a store with a damaged log was asking the others.
@@ -351,11 +335,11 @@ export class NodeRuntime implements RunnableNode {
   #createRaftManager({ transport }: NodeNetwork, rawEngine: RawEngine): RaftNodeManager {
     return new RaftNodeManager({
       env: this.#env,
-      transport,
+      transport: causalTransport(transport, this.#probe.events, this.#probe.isWatched),
       directory: this.#config.directory,
       timing: this.#config.settings.raft,
       startsWithAll: this.#config.startsWithAll ?? false,
-      probe: this.#traceAgent,
+      probe: this.#probe.agent,
       instrument: this.#platform.hooks?.group,
       log: this.#platform.hooks?.log,
       beforeDeletion: this.#fileChecks?.beforeLogDeletion(rawEngine),
@@ -421,6 +405,7 @@ export class NodeRuntime implements RunnableNode {
 
   #silence(): void {
     const { network, role } = this.#parts
+    this.#probe.events.close()
     this.#servers.closeNow()
     void network?.close()
     role?.silence()
@@ -434,7 +419,7 @@ export class NodeRuntime implements RunnableNode {
     this.#repair.stop()
     this.#parts.role?.endWaitingCalls()
     this.#stepService.close()
-    this.#traceAgent.detach()
+    this.#probe.stopPausing()
   }
 
   #throwIfKilled(): void {

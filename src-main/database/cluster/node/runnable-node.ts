@@ -1,8 +1,7 @@
 import type { SandboxError } from '#base/errors/sandbox-error'
-import type { AgentCommand, AgentReport } from '#database/tracing/agent-messages'
 import type { LinkRule } from './containers/node-link'
-import type { LeaderChange } from './leader-changes'
 import type { NodeConfig } from './node-config'
+import type { NodeCommand, NodeReport } from './node-events'
 import type { NodeStatus } from './node-status'
 import type { OnStoreRequest } from './store-request'
 
@@ -13,8 +12,7 @@ export interface NodeListener {
   /** Reports a shutdown request over gRPC. The owner must then stop the node. */
   readonly onShutdown: () => void
   readonly onStoreRequest: OnStoreRequest
-  readonly onTrace: (report: AgentReport) => void
-  readonly onLeaderChanges: (changes: readonly LeaderChange[]) => void
+  readonly onReport: (report: NodeReport) => void
 }
 
 /** Whether a node with this failure asks its owner to start it again, with the failure as `NodeConfig.damage`. */
@@ -43,7 +41,7 @@ export interface RunnableNode {
    * write their own files.
    */
   slowDisk(delayMs: number): void
-  trace(command: AgentCommand): void
+  trace(command: NodeCommand): void
   status(): Promise<NodeStatus>
 }
 

@@ -32,6 +32,11 @@ export class LogWriter {
     return this.#syncsInFlight > 0 || this.#queuedRequests.length > 0
   }
 
+  /** The requests that a breakpoint keeps from the log, oldest first. */
+  get waitingSaves(): readonly SaveRequest[] {
+    return this.#queuedRequests
+  }
+
   /** Appends a request to the log, after all earlier ones, and syncs it in the background if it needs that. */
   save(request: SaveRequest): void {
     this.#queuedRequests.push(request)

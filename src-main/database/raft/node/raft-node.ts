@@ -8,6 +8,7 @@ import type { MembershipChange } from '../core/model/membership-change'
 import type { Message } from '../core/model/message'
 import type { NodeId } from '../core/model/node-id'
 import type { RaftStatus } from '../core/model/status'
+import type { SaveRequest } from '../core/model/storage'
 import type { RaftCore } from '../core/raft-core'
 import { MAX_PAYLOAD_BYTES } from '../log/log-record'
 import type { LogReader } from '../log/raft-log-store'
@@ -376,6 +377,11 @@ export class RaftNode<Result> {
       savedIndex: this.#context.log.savedIndex,
       contacts: this.#parts.outbox.contacts,
     })
+  }
+
+  /** The writes that a breakpoint keeps from {@link log}, oldest first. */
+  get waitingSaves(): readonly SaveRequest[] {
+    return this.#parts.logWriter.waitingSaves
   }
 
   get log(): LogReader {

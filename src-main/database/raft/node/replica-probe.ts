@@ -160,16 +160,17 @@ export class ReplicaProbe {
 
   /** Delivers a message at once or, after a pause at a breakpoint, as the user chose: delayed, dropped or duplicated. */
   #deliverAfterPause(stage: OpenStage | undefined, deliver: () => void): Promise<void> | undefined {
+    // The stage ends first, so that it is among the causes of the message.
     if (stage?.resumed === undefined) {
-      deliver()
       stage?.leave()
+      deliver()
       return undefined
     }
     return stage.resumed.then((action) => {
+      stage.leave(() => ({ fate: fateByAction[action.kind] }))
       if (action.kind === 'delay') this.#clock.setTimer(action.delayMs, deliver)
       else if (action.kind !== 'drop') deliver()
       if (action.kind === 'duplicate') deliver()
-      stage.leave(() => ({ fate: fateByAction[action.kind] }))
     })
   }
 

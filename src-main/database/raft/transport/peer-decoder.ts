@@ -65,6 +65,7 @@ function readPeerMessage(reader: WireReader, isLongFrame: boolean): PeerMessage 
   let content: PeerMessage | undefined
   let traceMarks: TracedEntryMark[] | undefined
   let messageId = ''
+  let causes: number[] | undefined
   for (let field = reader.field(); field !== 0; field = reader.field()) {
     if (field === 1) regionId = reader.number()
     else if (field === 9) {
@@ -75,6 +76,7 @@ function readPeerMessage(reader: WireReader, isLongFrame: boolean): PeerMessage 
       traceMarks ??= []
       traceMarks.push(reader.message(readTraceMark))
     } else if (field === 6) messageId = decodeText(reader.data())
+    else if (field === 12) reader.numbers((causes ??= []))
     else if (field === 10 || field === 11) {
       content = { kind: 'heartbeats', areReplies: field === 11, regionId: 0, ...reader.message(readHeartbeats) }
     } else reader.skip()
@@ -82,6 +84,7 @@ function readPeerMessage(reader: WireReader, isLongFrame: boolean): PeerMessage 
   if (content === undefined) {
     throw malformedDataError('a message has an unknown kind; run the same version on all nodes')
   }
+  if (causes !== undefined) content = { ...content, causes }
   if (traceMarks !== undefined && content.kind === 'raft') return { ...content, regionId, traceMarks, messageId }
   if (content.kind === 'heartbeats') return content
   return content.regionId === regionId ? content : { ...content, regionId }

@@ -60,7 +60,8 @@ function helloSize({ clusterId, fromNodeId, toNodeId, protocolVersion }: PeerHel
 }
 
 function peerMessageSize(message: PeerMessage, contentBytes: number): number {
-  const untracedSize = numberFieldSize(message.regionId) + bytesFieldSize(contentBytes)
+  const causesSize = message.causes === undefined ? 0 : listFieldSize(message.causes)
+  const untracedSize = numberFieldSize(message.regionId) + causesSize + bytesFieldSize(contentBytes)
   if (message.kind !== 'raft' || message.traceMarks === undefined) return untracedSize
   let traceSize = dataFieldSize(encodeText(message.messageId ?? ''))
   for (const mark of message.traceMarks) traceSize += bytesFieldSize(traceMarkSize(mark))
@@ -117,6 +118,7 @@ function contentSize(message: PeerMessage): number {
 function writePeerMessage(writer: ProtobufWriter, message: PeerMessage, contentBytes: number): void {
   writer.begin(2, peerMessageSize(message, contentBytes))
   writer.number(1, message.regionId)
+  if (message.causes !== undefined) writer.packed(12, message.causes)
   switch (message.kind) {
     case 'raft':
       writer.begin(9, contentBytes)

@@ -71,7 +71,10 @@ export interface HeartbeatsMessage {
 }
 
 /** Any message between two nodes. It must not be changed after it is sent. */
-export type PeerMessage = RaftPeerMessage | SnapshotChunkMessage | SnapshotProgressMessage | HeartbeatsMessage
+export type PeerMessage = (RaftPeerMessage | SnapshotChunkMessage | SnapshotProgressMessage | HeartbeatsMessage) & {
+  /** The events that happened before this message; see causal-transport.ts. */
+  readonly causes?: readonly number[]
+}
 
 /** Handles a message from a peer. It must not throw. */
 export type PeerMessageHandler = (from: NodeId, message: PeerMessage) => void

@@ -1,4 +1,5 @@
 import { Metadata } from '@grpc/grpc-js'
+import { CAUSES_HEADER, formatCauses } from '../causes'
 import { EXPIRY_HEADER } from '../expiry'
 import { SECRET_HEADER } from '../node-access'
 import type { CallOptions } from '../rpc-channel'
@@ -8,14 +9,17 @@ import { checkTraceId, TRACE_ID_HEADER } from '../trace-id'
 const noMetadata = new Metadata()
 
 /**
- * Builds the gRPC metadata that carries a call's trace id, expiry time and secret.
+ * Builds the gRPC metadata that carries a call's trace id, causes, expiry time and secret.
  * @throws SandboxError INVALID_ARGUMENT for an invalid trace id
  */
 export function callMetadata(
-  fields: Pick<CallOptions, 'traceId' | 'expiresAtMs'> & { readonly secret?: string | undefined },
+  fields: Pick<CallOptions, 'traceId' | 'expiresAtMs'> & {
+    readonly secret?: string | undefined
+    readonly causes?: readonly number[] | undefined
+  },
 ) {
-  const { traceId, expiresAtMs, secret } = fields
-  if (traceId === undefined && expiresAtMs === undefined && secret === undefined) return noMetadata
+  const { traceId, expiresAtMs, secret, causes } = fields
+  if ((traceId ?? expiresAtMs ?? secret ?? causes) === undefined) return noMetadata
   const metadata = new Metadata()
   if (traceId !== undefined) {
     checkTraceId(traceId)
@@ -23,5 +27,6 @@ export function callMetadata(
   }
   if (expiresAtMs !== undefined) metadata.set(EXPIRY_HEADER, String(expiresAtMs))
   if (secret !== undefined) metadata.set(SECRET_HEADER, secret)
+  if (causes !== undefined) metadata.set(CAUSES_HEADER, formatCauses(causes))
   return metadata
 }

@@ -13,6 +13,7 @@ import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { parseVia } from '#base/strings/host-port'
 import { text } from '#locales/database/text'
+import { CAUSES_HEADER, readCauses } from '../causes'
 import {
   callCancelled,
   deadlineExceeded,
@@ -133,7 +134,7 @@ class GrpcChannel implements LimitedChannel {
     secret?: string,
   ): Promise<MessageShape<Output>> {
     return new Promise((resolve, reject) => {
-      const { timeoutMs = this.#timeoutMs, untimed = false, traceId, expiresAtMs, signal } = options
+      const { timeoutMs = this.#timeoutMs, untimed = false, traceId, expiresAtMs, signal, events } = options
       const rpcName = methodName(method)
       const requestBytes = toBinary(method.input, create(method.input, request))
       if (this.#isClosed) throw nodeUnavailable(this.address, rpcName, false, 'the channels are closed')
@@ -152,7 +153,7 @@ class GrpcChannel implements LimitedChannel {
           asBuffer,
           asBytes,
           requestBytes,
-          callMetadata({ traceId, expiresAtMs, secret }),
+          callMetadata({ traceId, expiresAtMs, secret, causes: events?.causes() }),
           { deadline },
           (error, response) => {
             this.#callsInFlight.delete(call)
@@ -178,6 +179,9 @@ class GrpcChannel implements LimitedChannel {
         const onAbort = (): void => {
           call.cancel()
         }
+        // The library reports the status in the same task as the response, so before the caller continues.
+        if (events !== undefined)
+          call.on('status', ({ metadata }) => events.observe(readCauses(metadata.get(CAUSES_HEADER)[0]) ?? []))
         this.#callsInFlight.add(call)
         signal?.addEventListener('abort', onAbort, { once: true })
       }

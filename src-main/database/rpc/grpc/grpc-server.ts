@@ -8,6 +8,7 @@ import type { UnaryMethod } from '../unary-method'
 import { createAccessInterceptor } from './access-control'
 import { asBuffer, asBytes } from './byte-view'
 import { CallDispatcher } from './call-dispatcher'
+import { callMetadata } from './call-metadata'
 import { GrpcConnections } from './grpc-connections'
 import { createIdleConnectionLimiter } from './idle-connections'
 import { addInspectionServices } from './inspection-services'
@@ -155,8 +156,10 @@ export class GrpcServer implements RpcServer {
 
 function createUnaryHandler(method: UnaryMethod, dispatcher: CallDispatcher) {
   return (call: ServerUnaryCall<Uint8Array, Uint8Array>, respond: sendUnaryData<Uint8Array>): void => {
-    dispatcher.dispatch(method, call.request, new ServerCallContext(method.name, call, dispatcher.clock), (outcome) => {
-      if (outcome instanceof Uint8Array) respond(null, outcome)
+    const context = new ServerCallContext(method.name, call, dispatcher.clock)
+    dispatcher.dispatch(method, call.request, context, (outcome) => {
+      const { responseCauses: causes } = context
+      if (outcome instanceof Uint8Array) respond(null, outcome, causes && callMetadata({ causes }))
       else respond({ code: grpcStatusCodes[grpcStatusOf(outcome)], details: toStatusText(outcome.message) })
     })
   }

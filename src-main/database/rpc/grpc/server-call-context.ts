@@ -1,12 +1,14 @@
 import type { ServerUnaryCall } from '@grpc/grpc-js'
 import type { Clock } from '#base/env'
 import type { CallContext } from '../call'
+import { CAUSES_HEADER, readCauses } from '../causes'
 import { EXPIRY_HEADER, readExpiry } from '../expiry'
 import { readTraceId, TRACE_ID_HEADER } from '../trace-id'
 
 /** The context of an incoming gRPC call. It computes its properties on demand. */
 export class ServerCallContext implements CallContext {
   readonly method: string
+  responseCauses: readonly number[] | undefined
   readonly #call: ServerUnaryCall<Uint8Array, Uint8Array>
   readonly #clock: Clock
   #abortController: AbortController | undefined
@@ -47,6 +49,10 @@ export class ServerCallContext implements CallContext {
 
   get traceId(): string | undefined {
     return readTraceId(this.#call.metadata.get(TRACE_ID_HEADER)[0])
+  }
+
+  get causes(): readonly number[] | undefined {
+    return readCauses(this.#call.metadata.get(CAUSES_HEADER)[0])
   }
 
   get isCppSdk(): boolean {

@@ -20,6 +20,7 @@ export interface LocalCallOptions {
   /** The timeout of the call, or Infinity for none. */
   readonly timeoutMs: number
   readonly traceId: string | undefined
+  readonly causes: readonly number[] | undefined
   readonly expiresAtMs: number | undefined
   readonly signal: AbortSignal | undefined
   readonly maxMessageBytes: number
@@ -40,6 +41,7 @@ export interface LocalCallOptions {
  * whose caller no longer waits is still handled.
  */
 export class LocalCall implements CallContext {
+  responseCauses: readonly number[] | undefined
   readonly #options: LocalCallOptions
   readonly #method: string
   /** The timers for the deadline and for the arrival of the response. */
@@ -77,6 +79,10 @@ export class LocalCall implements CallContext {
 
   get traceId(): string | undefined {
     return this.#options.traceId
+  }
+
+  get causes(): readonly number[] | undefined {
+    return this.#options.causes
   }
 
   get expiresAtMs(): number | undefined {

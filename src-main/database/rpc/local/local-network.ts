@@ -211,6 +211,7 @@ class LocalChannel implements RpcChannel {
         request: toBinary(method.input, create(method.input, request)),
         timeoutMs: untimed ? Infinity : timeoutMs,
         traceId,
+        causes: options.events?.causes(),
         expiresAtMs,
         signal,
         maxMessageBytes: this.#owner.maxMessageBytes,
@@ -224,6 +225,7 @@ class LocalChannel implements RpcChannel {
           try {
             if (response === undefined)
               throw error ?? nodeUnavailable(this.address, fullMethodName, true, 'there was no response')
+            options.events?.observe(call.responseCauses ?? [])
             resolve(decodeMessage(method.output, response, options))
           } catch (thrown) {
             reject(SandboxError.from(thrown))

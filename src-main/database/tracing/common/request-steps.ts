@@ -95,8 +95,6 @@ export interface RequestStep {
 export interface StepReplicas {
   /** The leader's store, or undefined if it is unknown. */
   readonly leaderId: number | undefined
-  /** The followers' stores, or an empty list if they are unknown. */
-  readonly followerIds: readonly number[]
   /** While a table is created or deleted, the region that the user follows; by default its first one. */
   readonly followedRegionId?: number | undefined
 }

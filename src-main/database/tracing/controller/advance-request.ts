@@ -1,18 +1,13 @@
-import type { Clock } from '#base/env'
 import { isOnShownStore, type InsideStops } from '../common/inside-stops'
 import { nextStep } from '../common/request-steps'
 import { parentOfPart } from '../common/trace-order'
 import type { PausedOperation, TracingControl } from '../tracing-views'
-
-/** The time to wait for further nodes to pause, if they pause at all. */
-export const OTHERS_PAUSE_WITHIN_MS = 40
-/** The time to wait for a running request to pause again, which can take a while on a busy machine. */
-export const REQUEST_PAUSES_WITHIN_MS = 1000
+import { OTHERS_PAUSE_WITHIN_MS, REQUEST_PAUSES_WITHIN_MS, type Settle } from './trace-moves'
 
 /** Resumes the paused stages of a request until it reaches its next step; see {@link TracingControl.advance}. */
 export async function advanceRequest(
-  control: Pick<TracingControl, 'state' | 'trace' | 'release' | 'onState'>,
-  clock: Clock,
+  control: Pick<TracingControl, 'state' | 'trace' | 'release'>,
+  settle: Settle,
   traceId: string,
   keptPauseIds: ReadonlySet<string>,
   insideStops: InsideStops | undefined,
@@ -55,29 +50,6 @@ export async function advanceRequest(
       const isPaused = control.state.pauses.some((pause) => pause.pauseId === pauseId)
       if (isPaused) await control.release(pauseId, { kind: 'deliver' })
     }
-    await waitUntilSettled(control, clock, quietMs, () => isSameStop(findNextStop()))
+    await settle(quietMs, () => isSameStop(findNextStop()))
   }
-}
-
-/** Resolves when the tracing state has not changed for `quietMs`, or as soon as the predicate is true. */
-export async function waitUntilSettled(
-  control: Pick<TracingControl, 'onState'>,
-  clock: Clock,
-  quietMs: () => number,
-  isDone: () => boolean,
-): Promise<void> {
-  if (isDone()) return
-  await new Promise<void>((resolve) => {
-    const finish = () => {
-      timer.cancel()
-      unsubscribe()
-      resolve()
-    }
-    let timer = clock.setTimer(quietMs(), finish)
-    const unsubscribe = control.onState(() => {
-      timer.cancel()
-      if (isDone()) finish()
-      else timer = clock.setTimer(quietMs(), finish)
-    })
-  })
 }

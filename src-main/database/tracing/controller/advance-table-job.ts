@@ -1,4 +1,3 @@
-import type { Clock } from '#base/env'
 import {
   followedRegionOf,
   isOfOtherRegions,
@@ -7,7 +6,7 @@ import {
   type TableStep,
 } from '../common/table-steps'
 import type { TracingControl } from '../tracing-views'
-import { OTHERS_PAUSE_WITHIN_MS, REQUEST_PAUSES_WITHIN_MS, waitUntilSettled } from './advance-request'
+import { OTHERS_PAUSE_WITHIN_MS, REQUEST_PAUSES_WITHIN_MS, type Settle } from './trace-moves'
 
 const STEPS_PER_STORE = 7
 
@@ -17,8 +16,8 @@ const STEPS_PER_STORE = 7
  * @param regionId the region that the user follows; by default the first one
  */
 export async function advanceTableJob(
-  control: Pick<TracingControl, 'state' | 'trace' | 'release' | 'onState'>,
-  clock: Clock,
+  control: Pick<TracingControl, 'state' | 'trace' | 'release'>,
+  settle: Settle,
   traceId: string,
   regionId: number | undefined,
 ): Promise<void> {
@@ -53,7 +52,7 @@ export async function advanceTableJob(
       const isPaused = tracePauses().some(({ pauseId }) => pauseId === paused.pauseId)
       if (isPaused) await control.release(paused.pauseId, { kind: 'deliver' })
     }
-    await waitUntilSettled(control, clock, quietMs, () => stopsToSkip().length > 0)
+    await settle(quietMs, () => stopsToSkip().length > 0)
   }
 }
 

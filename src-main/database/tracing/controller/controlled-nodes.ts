@@ -6,18 +6,17 @@ import type { MessageAction } from '../breakpoint'
 import { stageId } from '../common/trace-order'
 import type { FrozenTime, PausedOperation } from '../tracing-views'
 
-interface ControlledNode {
-  readonly connection: AgentConnection
-  readonly pauses: Map<string, PausedStage>
-}
-
 /** The maximum number of remembered periods in which the clocks were paused. It covers the steps of several requests. */
 const MAX_FROZEN_TIMES = 100
 
 /** The nodes that are attached to the debugger, each with its connection and its paused stages. */
 export class ControlledNodes {
   readonly #clock: Pick<Clock, 'wallTimeMs'>
-  readonly #nodes = new Map<number, ControlledNode>()
+  readonly #connections = new Map<number, AgentConnection>()
+  /** The paused stages as of the last event in the log, by their pause ids. */
+  readonly #pauses = new Map<string, PausedStage>()
+  /** The nodes that have paused stages now, which the log may not show yet. */
+  readonly #pausedNodeIds = new Set<number>()
   #frozenTimes: readonly FrozenTime[] = []
 
   constructor(clock: Pick<Clock, 'wallTimeMs'>) {
@@ -34,11 +33,11 @@ export class ControlledNodes {
   }
 
   get hasPauses(): boolean {
-    return [...this.#nodes.values()].some(({ pauses }) => pauses.size > 0)
+    return this.#pausedNodeIds.size > 0
   }
 
-  *pauses(): Generator<PausedStage> {
-    for (const { pauses } of this.#nodes.values()) yield* pauses.values()
+  pauses(): Iterable<PausedStage> {
+    return this.#pauses.values()
   }
 
   /** The paused operations of all nodes, the longest paused first. */
@@ -51,44 +50,47 @@ export class ControlledNodes {
    * @throws SandboxError PAUSED_REQUEST_NOT_FOUND
    */
   requirePause(pauseId: string): PausedStage {
-    for (const pausedStage of this.pauses()) if (pausedStage.pauseId === pauseId) return pausedStage
+    const pausedStage = this.#pauses.get(pauseId)
+    if (pausedStage !== undefined) return pausedStage
     throw new SandboxError('PAUSED_REQUEST_NOT_FOUND', text('traceErrors.notPaused'), { details: { pauseId } })
   }
 
-  has(nodeId: number): boolean {
-    return this.#nodes.has(nodeId)
-  }
-
   nameOf(nodeId: number): string {
-    return this.#nodes.get(nodeId)?.connection.name ?? `node ${nodeId}`
+    return this.#connections.get(nodeId)?.name ?? `node ${nodeId}`
   }
 
-  /** Registers a node and sends it the configuration. Stages that it had paused before a restart are forgotten. */
+  /** Registers a node and sends it the configuration. */
   attach(connection: AgentConnection, configuration: AgentCommand): void {
-    this.#nodes.set(connection.nodeId, { connection, pauses: new Map() })
+    this.#connections.set(connection.nodeId, connection)
     void connection.send(configuration)
     if (this.isFrozen) void connection.send({ kind: 'freeze', isFrozen: true })
   }
 
   detach(nodeId: number): void {
-    this.#nodes.delete(nodeId)
+    this.#connections.delete(nodeId)
+    this.#pausedNodeIds.delete(nodeId)
   }
 
-  addPause(nodeId: number, pausedStage: PausedStage): void {
-    this.#nodes.get(nodeId)?.pauses.set(pausedStage.pauseId, pausedStage)
+  setHasPauses(nodeId: number, hasPauses: boolean): void {
+    if (hasPauses && this.#connections.has(nodeId)) this.#pausedNodeIds.add(nodeId)
+    else this.#pausedNodeIds.delete(nodeId)
   }
 
-  removePause(nodeId: number, pauseId: string): void {
-    this.#nodes.get(nodeId)?.pauses.delete(pauseId)
+  addPause(pausedStage: PausedStage): void {
+    this.#pauses.set(pausedStage.pauseId, pausedStage)
+  }
+
+  removePause(pauseId: string): void {
+    this.#pauses.delete(pauseId)
   }
 
   async broadcast(command: AgentCommand): Promise<void> {
-    await Promise.all([...this.#nodes.values()].map(({ connection }) => connection.send(command)))
+    await Promise.all([...this.#connections.values()].map((connection) => connection.send(command)))
   }
 
   /** Resumes a paused stage on its node. */
   async release({ pauseId, event }: PausedStage, action: MessageAction): Promise<void> {
-    await this.#nodes.get(event.nodeId)?.connection.send({ kind: 'release', pauseId, action })
+    await this.#connections.get(event.nodeId)?.send({ kind: 'release', pauseId, action })
   }
 
   /** Pauses or resumes the clocks of all nodes, and records the period. */

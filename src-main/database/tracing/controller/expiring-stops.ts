@@ -1,5 +1,5 @@
 import type { Clock, Timer } from '#base/env'
-import { REQUEST_PAUSES_WITHIN_MS } from './advance-request'
+import { REQUEST_PAUSES_WITHIN_MS } from './trace-moves'
 import type { Trace } from './trace-store'
 
 /** The time to wait for a new leader. It is enough for an election whose first round has no winner. */

@@ -14,8 +14,8 @@ export class RestartedNodes {
     this.#store = store
   }
 
-  /** Records that a node has started, and now numbers its stages from the beginning. */
-  recordStart(nodeId: number): void {
+  /** Records that a node has ended. Its next run numbers its stages from the beginning. */
+  recordEnd(nodeId: number): void {
     this.#sequenceOffsets.set(nodeId, this.#highestSequences.get(nodeId) ?? 0)
   }
 

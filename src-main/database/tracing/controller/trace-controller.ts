@@ -1,4 +1,5 @@
-import type { Clock, Random } from '#base/env'
+import { Emitter } from '#base/emitter'
+import type { Clock, Random, Timer } from '#base/env'
 import type { Freezer } from '#base/env/time/freezable-clock'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
@@ -6,7 +7,8 @@ import {
   remainingStops,
   type AgentCommand,
   type AgentConnection,
-  type AgentReport,
+  type TracingEvent,
+  type PausedStage,
   type StepTarget,
 } from '../agent-messages'
 import type { Breakpoint, BreakpointView, MessageAction, StepKind, StopMode, TraceRule } from '../breakpoint'
@@ -14,39 +16,45 @@ import type { InsideStops } from '../common/inside-stops'
 import type { OperationName } from '../common/stages'
 import { tableJobKindOf } from '../common/table-steps'
 import { sortCausally, criticalPath } from '../common/trace-order'
+import type { CausedEvent, EventReporter } from '../events/event-source'
 import type { StageEvent } from '../stage-event'
 import { newTraceId, TraceAgent } from '../trace-agent'
 import type { RequestTrace } from '../trace-probe'
-import type { ComposedRequest, TracingControl, TracingState, TraceView, TraceUpdate } from '../tracing-views'
+import type { ComposedRequest, RequestProgress, TracingControl, TracingState, TraceView } from '../tracing-views'
 import { advanceRequest } from './advance-request'
 import { advanceTableJob } from './advance-table-job'
 import { AttachedDebuggers } from './attached-debuggers'
 import { BreakpointList } from './breakpoint-list'
 import { ControlledNodes } from './controlled-nodes'
 import { ExpiringStops } from './expiring-stops'
-import { predictStages, stepTargetsFor } from './next-stages'
 import { RestartedNodes } from './restarted-nodes'
-import { TracePublisher } from './trace-publisher'
+import { stepTargetsFor } from './step-targets'
+import { TraceMoves } from './trace-moves'
 import { observedLeaderOf, summaryOf, TraceStore, type Trace, type TraceLimits } from './trace-store'
 
 /** A callback that receives the region and the decoded key of a request once they are known. */
-export type OnRouted = (route: { readonly regionId: number | undefined; readonly key: string }) => void
+export type OnRouted = (route: {
+  readonly regionId: number | undefined
+  readonly key: string
+  readonly leaderId?: number | undefined
+}) => void
 
 export interface TraceControllerOptions {
   /** The controller's clock, which keeps running while the nodes' clocks are paused. */
   readonly clock: Clock
   readonly random: Random
+  /** The log of events, to which the client reports. Its owner passes the events on to `receive`. */
+  readonly log: { readonly program: EventReporter<TracingEvent>; catchUp(): Promise<void> }
   /** The client's clock, which is paused with the nodes' clocks so that requests do not time out. */
   readonly clientClock: Freezer & Pick<Clock, 'monotonicMs'>
   /** Sends a traced request to the cluster, and calls `onRouted` once its region and key are known. */
   readonly execute: (request: ComposedRequest, trace: RequestTrace, onRouted: OnRouted) => Promise<void>
-  /** Returns the followers of a region, which are needed to predict the next stages. */
-  readonly followersOf: (regionId: number, leaderId: number) => readonly number[]
-  readonly leaderOf: (regionId: number) => number | undefined
   readonly limits?: Partial<TraceLimits>
 }
 
 const CLIENT_ID = 0
+/** The window within which changes of the state are batched into one update. */
+const PUBLISH_DELAY_MS = 30
 
 /**
  * Controls breakpoints, paused operations and traces for all nodes. Breakpoints pause requests only while a debugger
@@ -61,9 +69,13 @@ export class TraceController implements TracingControl {
   readonly #restartedNodes: RestartedNodes
   readonly #expiringStops: ExpiringStops
   readonly #clientAgent: TraceAgent
-  readonly #publisher: TracePublisher
-  readonly onState: TracingControl['onState']
-  readonly onStages: TracingControl['onStages']
+  readonly #moves: TraceMoves
+  readonly #progress = new Emitter<{ readonly traceId: string; readonly isMove: boolean }>()
+  /** Fires at once when a trace has changed. `isMove` says that it has begun or ended a step. */
+  readonly onProgress = this.#progress.event
+  readonly #states = new Emitter<TracingState>()
+  readonly onState = this.#states.event
+  #publishTimer: Timer | undefined
   #mode: StopMode = 'all-stop'
   #rule: TraceRule = { oneIn: 0, regionId: undefined, keys: undefined, operation: undefined }
   #stepTargets: readonly StepTarget[] = []
@@ -78,16 +90,12 @@ export class TraceController implements TracingControl {
     this.#options = options
     this.#traceStore = new TraceStore(options.limits)
     this.#restartedNodes = new RestartedNodes(this.#traceStore)
-    const { clock, random, clientClock } = options
-    this.#publisher = new TracePublisher(clock, {
-      state: () => this.state,
-      updateOf: (traceId) => {
-        const trace = this.#traceStore.find(traceId)
-        return trace && this.#updateOf(trace)
-      },
-    })
-    this.onState = this.#publisher.onState
-    this.onStages = this.#publisher.onStages
+    const { clock, random, clientClock, log } = options
+    this.#moves = new TraceMoves(
+      clock,
+      () => log.catchUp(),
+      (traceId) => this.#progress.fire({ traceId, isMove: true }),
+    )
     this.#debuggers = new AttachedDebuggers(
       clock,
       (hasAny) => void (hasAny ? this.#broadcastConfiguration() : this.continueAll()),
@@ -104,9 +112,8 @@ export class TraceController implements TracingControl {
       clock,
       random,
       nodeClock: clientClock,
-      report: (report) => {
-        this.report(CLIENT_ID, report)
-      },
+      events: log.program,
+      onPauses: (hasPauses) => this.setHasPauses(CLIENT_ID, hasPauses),
     })
     this.attach({
       nodeId: CLIENT_ID,
@@ -130,55 +137,69 @@ export class TraceController implements TracingControl {
     }
   }
 
+  /** Whether a breakpoint is set, or a request pauses at its stages. */
+  get isStepping(): boolean {
+    return this.#clientAgent.isStepping
+  }
+
   attach(connection: AgentConnection): void {
     this.#expiringStops.expireAll()
-    this.#restartedNodes.recordStart(connection.nodeId)
     this.#nodes.attach(connection, this.#buildConfiguration())
-    this.#publisher.schedulePublish()
+    this.#schedulePublish()
   }
 
   detach(nodeId: number): void {
-    this.#recordResumed(nodeId)
-    for (const event of this.#traceStore.unreportedPauses(nodeId)) this.#addStage(event)
     this.#nodes.detach(nodeId)
-    for (const trace of this.#traceStore.traces) {
-      if (trace.endDetector !== undefined && observedLeaderOf(trace) === nodeId) this.#orphanedTraces.add(trace)
-    }
-    this.#announceFinishedRequests()
-    this.#resumeClocksIfNothingIsPaused()
-    this.#publisher.schedulePublish()
+    this.#updateClocks()
   }
 
-  report(nodeId: number, report: AgentReport): void {
-    if (!this.#nodes.has(nodeId) || this.#isClosed) return
-    switch (report.kind) {
-      case 'stages':
-        for (const event of report.events) this.#addStage(this.#restartedNodes.renumber(event))
-        this.#announceFinishedRequests()
+  /** Takes a node's signal that it has paused stages, or no longer has any. */
+  setHasPauses(nodeId: number, hasPauses: boolean): void {
+    this.#nodes.setHasPauses(nodeId, hasPauses)
+    this.#updateClocks()
+  }
+
+  /** Takes the next event of the log. */
+  receive({ id, atMs, body }: CausedEvent<TracingEvent | { readonly kind: 'closed' }>): void {
+    if (this.#isClosed) return
+    switch (body.kind) {
+      case 'stage':
+        this.#addStage(this.#restartedNodes.renumber(body.stage))
         break
-      case 'held': {
-        const event = this.#restartedNodes.renumber(report.held.event)
-        this.#addStage(event, { isPaused: true })
-        this.#nodes.addPause(nodeId, { ...report.held, event })
-        // The first node that reaches a stop uses it up for all.
-        this.#stepTargets = remainingStops(this.#stepTargets, event.traceId)
-        this.#watchIdleStops()
-        if (this.#mode === 'all-stop') this.#nodes.setFrozen(true)
-        // Publish at once, because a user is waiting for this pause.
-        this.#publisher.publish()
-        return
-      }
+      case 'held':
+        this.#addPause({ ...body.held, event: this.#restartedNodes.renumber(body.held.event) })
+        break
       case 'released':
-        this.#recordResumed(nodeId, report.pauseId)
-        this.#nodes.removePause(nodeId, report.pauseId)
-        this.#watchIdleStops()
-        this.#resumeClocksIfNothingIsPaused()
+        this.#endPauses(({ pauseId }) => pauseId === body.pauseId, atMs)
         break
       case 'hits':
-        this.#breakpoints.addHits(report.hits)
+        this.#breakpoints.addHits(body.hits)
         break
+      case 'ended':
+        this.#endTrace(body, atMs)
+        break
+      case 'closed':
+        this.#forgetRun(id.nodeId, atMs)
     }
-    this.#publisher.schedulePublish()
+    this.#announceFinishedRequests()
+    // A user is waiting for each pause.
+    if (body.kind === 'held') this.#publish()
+    else this.#schedulePublish()
+  }
+
+  /** Returns the state of a request, with its stages in no particular order; undefined if its trace is not kept. */
+  progressOf(traceId: string): RequestProgress | undefined {
+    const trace = this.#traceStore.find(traceId)
+    if (trace === undefined) return undefined
+    const pauses = this.#nodes.pausedOperations.filter((pause) => pause.traceId === traceId)
+    return {
+      summary: summaryOf(trace, pauses.length > 0),
+      stages: [...trace.stages.values()],
+      replicas: { leaderId: observedLeaderOf(trace) ?? trace.routedLeaderId },
+      pauses,
+      isMoving: this.#moves.isMoving(traceId),
+      choices: trace.choices,
+    }
   }
 
   /** Attaches a debugger, and returns a function that detaches it. */
@@ -189,7 +210,13 @@ export class TraceController implements TracingControl {
   trace(traceId: string): TraceView {
     const trace = this.#traceStore.get(traceId)
     const stages = sortCausally(trace.stages.values())
-    return { ...this.#updateOf(trace), stages, criticalPath: criticalPath(stages) }
+    const summary = summaryOf(trace, this.#isPaused(traceId))
+    return {
+      summary,
+      replicas: { leaderId: observedLeaderOf(trace) ?? trace.routedLeaderId },
+      stages,
+      criticalPath: criticalPath(stages),
+    }
   }
 
   /** Returns the traces that are paused, or were within the last `ms` milliseconds. */
@@ -209,10 +236,13 @@ export class TraceController implements TracingControl {
       this.#stepTargets = [...otherTargets, { traceId, at: 'each', nodeId: undefined }]
       await this.#nodes.broadcast(this.#buildConfiguration())
     }
-    const { clock } = this.#options
     const isTableJob = tableJobKindOf(this.trace(traceId).stages) !== undefined
-    if (isTableJob) await advanceTableJob(this, clock, traceId, regionId)
-    else await advanceRequest(this, clock, traceId, new Set(keptIds), inside)
+    this.#traceStore.get(traceId).choices = { keptIds, regionId, inside }
+    await this.#moves.move(traceId, (settle) =>
+      isTableJob
+        ? advanceTableJob(this, settle, traceId, regionId)
+        : advanceRequest(this, settle, traceId, new Set(keptIds), inside),
+    )
   }
 
   stage(traceId: string, id: string): StageEvent {
@@ -250,7 +280,8 @@ export class TraceController implements TracingControl {
     step: boolean | 'each',
     execute: (trace: RequestTrace, onRouted: OnRouted) => Promise<void>,
   ): Promise<{ readonly traceId: string }> {
-    const startedAtMs = this.#clientAgent.wallTimeMs
+    const { program } = this.#options.log
+    const startedAtMs = program.wallTimeMs
     const traceId = newTraceId(this.#options.random)
     const mark = { traceId }
     const requestTrace = this.#clientAgent.begin({ operation, regionId: undefined, key: undefined, mark })
@@ -263,32 +294,28 @@ export class TraceController implements TracingControl {
       this.#stepTargets = [...otherTargets, { traceId, at: step === 'each' ? 'each' : 'stage', nodeId: undefined }]
       await this.#broadcastConfiguration()
     }
-    const onEnded = (error: unknown) => {
-      // A finished trace must have all client stages.
-      this.#clientAgent.flush()
-      trace.endedAtMs = this.#clientAgent.wallTimeMs
-      trace.error = error === undefined ? undefined : SandboxError.from(error).serialize()
-      // The stops stay for a moment, because the followers may still be at work.
-      this.#announceFinishedRequests()
-      this.#publisher.schedulePublish()
+    const onEnded = (thrown: unknown) => {
+      const error = thrown === undefined ? undefined : SandboxError.from(thrown).serialize()
+      program.reportNow({ kind: 'ended', traceId, error })
     }
-    const onRouted: OnRouted = ({ regionId, key }) => {
+    const onRouted: OnRouted = ({ regionId, key, leaderId }) => {
+      trace.routedLeaderId = leaderId
       trace.regionId = regionId
       trace.key = key
-      this.#publisher.schedulePublish()
+      this.#progress.fire({ traceId, isMove: false })
+      this.#schedulePublish()
     }
     void execute(requestTrace, onRouted).then(() => {
       onEnded(undefined)
     }, onEnded)
-    this.#publisher.schedulePublish()
+    this.#schedulePublish()
     return { traceId }
   }
 
   async setMode(mode: StopMode): Promise<void> {
     this.#mode = mode
     await this.#broadcastConfiguration()
-    if (mode === 'non-stop') this.#nodes.setFrozen(false)
-    else if (this.#nodes.hasPauses) this.#nodes.setFrozen(true)
+    this.#updateClocks()
   }
 
   async setRule(rule: TraceRule): Promise<void> {
@@ -352,8 +379,6 @@ export class TraceController implements TracingControl {
     this.#watchIdleStops()
     await this.#broadcastConfiguration()
     await this.#nodes.broadcast({ kind: 'release-all' })
-    // Resumed operations may already be at the next breakpoint.
-    this.#resumeClocksIfNothingIsPaused()
   }
 
   async close(): Promise<void> {
@@ -365,12 +390,58 @@ export class TraceController implements TracingControl {
     this.#debuggers.close()
     this.#clientAgent.detach()
     this.#traceStore.clear()
-    this.#publisher.close()
+    this.#publishTimer?.cancel()
+    this.#states.clear()
   }
 
   #addStage(event: StageEvent, pause?: { readonly isPaused: boolean }): void {
     const trace = this.#traceStore.add(event, pause)
-    if (trace !== undefined) this.#publisher.addStage(trace.traceId, event)
+    if (trace === undefined) return
+    this.#progress.fire({ traceId: trace.traceId, isMove: false })
+  }
+
+  #addPause(pausedStage: PausedStage): void {
+    const { event } = pausedStage
+    this.#moves.change(event.traceId, () => {
+      this.#addStage(event, { isPaused: true })
+      this.#nodes.addPause(pausedStage)
+    })
+    // The user may have removed the breakpoint while this event was on its way.
+    const { breakpointId } = pausedStage
+    if (breakpointId !== undefined && this.#breakpoints.all.every((each) => each.breakpointId !== breakpointId))
+      queueMicrotask(() => void this.#nodes.release(pausedStage, { kind: 'deliver' }))
+    // The first node that reaches a stop uses it up for all.
+    this.#stepTargets = remainingStops(this.#stepTargets, event.traceId)
+  }
+
+  /** Removes some pauses, and records in the traces that they have ended at the wall time `atMs`. */
+  #endPauses(hasEnded: (pausedStage: PausedStage) => boolean, atMs: number): void {
+    for (const { event, pauseId } of [...this.#nodes.pauses()].filter(hasEnded)) {
+      this.#moves.change(event.traceId, () => this.#nodes.removePause(pauseId))
+      this.#traceStore.recordPause(event, atMs, { stopsAll: this.#mode === 'all-stop' })
+      const trace = this.#traceStore.find(event.traceId ?? '')
+      if (trace !== undefined) trace.resumedAtMs = this.#options.clock.monotonicMs()
+    }
+  }
+
+  #endTrace({ traceId, error }: Extract<TracingEvent, { kind: 'ended' }>, atMs: number): void {
+    const trace = this.#traceStore.find(traceId)
+    if (trace === undefined) return
+    // Only a request that has paused may pause again, on its followers.
+    this.#moves.change(trace.resumedAtMs === undefined ? undefined : traceId, () => {
+      trace.endedAtMs = atMs
+      trace.error = error
+    })
+    this.#progress.fire({ traceId, isMove: false })
+  }
+
+  #forgetRun(nodeId: number, atMs: number): void {
+    this.#endPauses(({ event }) => event.nodeId === nodeId, atMs)
+    for (const event of this.#traceStore.unreportedPauses(nodeId)) this.#addStage(event)
+    this.#restartedNodes.recordEnd(nodeId)
+    for (const trace of this.#traceStore.traces) {
+      if (trace.endDetector !== undefined && observedLeaderOf(trace) === nodeId) this.#orphanedTraces.add(trace)
+    }
   }
 
   #buildConfiguration(): AgentCommand {
@@ -391,7 +462,7 @@ export class TraceController implements TracingControl {
   }
 
   async #broadcastConfiguration(): Promise<void> {
-    this.#publisher.schedulePublish()
+    this.#schedulePublish()
     await this.#nodes.broadcast(this.#buildConfiguration())
   }
 
@@ -403,23 +474,14 @@ export class TraceController implements TracingControl {
     this.#watchIdleStops()
   }
 
-  /** Records the end of a node's pause in its trace, or of all its pauses if `endedId` is undefined. */
-  #recordResumed(nodeId: number, endedId?: string): void {
-    for (const { event, pauseId } of this.#nodes.pauses()) {
-      if (event.nodeId !== nodeId || pauseId !== (endedId ?? pauseId)) continue
-      this.#traceStore.recordPause(event, this.#clientAgent.wallTimeMs, { stopsAll: this.#nodes.isFrozen })
-      const trace = this.#traceStore.find(event.traceId ?? '')
-      if (trace !== undefined) trace.resumedAtMs = this.#options.clock.monotonicMs()
-    }
-  }
-
   #watchIdleStops(): void {
     const idleTargets = this.#stepTargets.filter(({ traceId }) => !this.#isRunning(traceId) && !this.#isPaused(traceId))
     this.#expiringStops.update(idleTargets.flatMap(({ traceId }) => this.#traceStore.find(traceId) ?? []))
   }
 
-  #resumeClocksIfNothingIsPaused(): void {
-    if (!this.#nodes.hasPauses) this.#nodes.setFrozen(false)
+  #updateClocks(): void {
+    this.#nodes.setFrozen(this.#mode === 'all-stop' && this.#nodes.hasPauses && !this.#isClosed)
+    this.#schedulePublish()
   }
 
   #isRunning(traceId: string): boolean {
@@ -431,23 +493,13 @@ export class TraceController implements TracingControl {
     return [...this.#nodes.pauses()].some(({ event }) => event.traceId === traceId)
   }
 
-  #replicasOf(trace: Trace): TraceView['replicas'] {
-    const { leaderOf, followersOf } = this.#options
-    const { regionId } = trace
-    const leaderId = observedLeaderOf(trace) ?? (regionId === undefined ? undefined : leaderOf(regionId))
-    return {
-      leaderId,
-      followerIds: leaderId === undefined || regionId === undefined ? [] : followersOf(regionId, leaderId),
-    }
+  #schedulePublish(): void {
+    if (!this.#isClosed) this.#publishTimer ??= this.#options.clock.setTimer(PUBLISH_DELAY_MS, () => this.#publish())
   }
 
-  #updateOf(trace: Trace): Omit<TraceUpdate, 'stages'> {
-    const replicas = this.#replicasOf(trace)
-    const isOver = trace.endedAtMs !== undefined
-    return {
-      summary: summaryOf(trace, this.#isPaused(trace.traceId)),
-      ahead: isOver ? [] : predictStages(trace.operation, replicas, trace.stages.values()),
-      replicas,
-    }
+  #publish(): void {
+    this.#publishTimer?.cancel()
+    this.#publishTimer = undefined
+    if (this.#states.hasListeners) this.#states.fire(this.state)
   }
 }

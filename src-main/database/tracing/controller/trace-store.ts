@@ -5,7 +5,7 @@ import { tableOperations, type OperationName, type StageName } from '../common/s
 import { stageId } from '../common/trace-order'
 import { activeMsBetween, idleSpansOf, type WallSpan } from '../common/trace-pauses'
 import type { StageEvent } from '../stage-event'
-import type { TraceSummary } from '../tracing-views'
+import type { StepChoices, TraceSummary } from '../tracing-views'
 
 /** The limits above which old traces are evicted, or further stages dropped. */
 export interface TraceLimits {
@@ -39,6 +39,10 @@ export interface Trace {
   bytes: number
   /** The time at which a stage of the trace was last resumed, on the controller's monotonic clock. */
   resumedAtMs?: number
+  /** The store that the client takes for the leader. */
+  routedLeaderId?: number | undefined
+  /** The choices with which the user has last advanced the request. */
+  choices?: StepChoices
   /** The detector of the operation's end. Requests composed here have none, because their client reports the end. */
   readonly endDetector: TraceEndDetector | undefined
 }

@@ -226,25 +226,14 @@ describe('EventHub cursors', () => {
   })
 })
 
-describe('EventHub stage events', () => {
-  const stages = (traceId: string) =>
-    ({ topic: 'traceStages', data: { summary: { traceId }, stages: [], ahead: [] } }) as unknown as ApiEvent
-  const idsIn = (batches: readonly CursoredBatch[]) =>
-    batches.flatMap(({ events }) => events.map((each) => (each.data as { traceId: string }).traceId))
-
-  it('keeps only recent stage events, and reports missed ones to a follower that was away for longer', async () => {
-    const { hub, clock } = newHub()
-    const first = hub.cursor
-    const second = (hub.publish(stages('0')), hub.cursor)
-    for (let number = 1; number <= 256; number++) hub.publish(stages(String(number)))
-    const late = follow(hub, first, ['traceStages'])
-    const inTime = follow(hub, second, ['traceStages'])
-    const other = follow(hub, first)
-    await clock.settle()
-    expect(late.batches[0]?.missed).toBe(true)
-    expect(inTime.batches.map(({ missed }) => missed)).toEqual([false])
-    expect(idsIn(inTime.batches)).toHaveLength(256)
-    expect(other.batches).toEqual([])
-    for (const each of [late, inTime, other]) await each.end()
-  })
+it("keeps only the newest entries of Live's log, which a page can read again", async () => {
+  const { hub, clock } = newHub()
+  const { cursor } = hub
+  for (let after = 0; after < 300; after++) hub.publish({ topic: 'live', data: { logId: 'a', after, entries: [] } })
+  const late = follow(hub, cursor, ['live'])
+  await clock.settle()
+  expect(late.batches.flatMap(({ events }) => events)).toMatchObject(
+    Array.from({ length: 200 }, (_, at) => ({ data: { after: 100 + at } })),
+  )
+  await late.end()
 })

@@ -64,8 +64,7 @@ beforeEach(() => {
     onFailure: (error) => failures.push(error),
     onWarning: () => undefined,
     onStoreRequest: () => Promise.resolve(undefined),
-    onTrace: () => undefined,
-    onLeaderChanges: () => undefined,
+    onReport: () => undefined,
   })
 })
 

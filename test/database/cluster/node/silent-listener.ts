@@ -6,6 +6,5 @@ export const silentListener = {
   onWarning: () => undefined,
   onShutdown: () => undefined,
   onStoreRequest: () => Promise.resolve(undefined),
-  onTrace: () => undefined,
-  onLeaderChanges: () => undefined,
+  onReport: () => undefined,
 } satisfies NodeListener

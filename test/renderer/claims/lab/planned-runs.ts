@@ -31,7 +31,6 @@ const tries: Readonly<Record<string, readonly Try[]>> = {
     { at: 'put people/ada London', action: 'kill store-1' },
     { at: paris, action: 'kill store-3' },
   ],
-  '1-power-cut': [{ at: 'disconnect store-2', action: 'disconnect store-3' }],
   // The list of branches appears only with a second one.
   '6-missing-rows': [{ at: 'put people/ben blue', action: 'kill store-2' }],
   '7-lose-a-write': [
@@ -71,8 +70,11 @@ export const plannedRuns = (): Readonly<Record<string, RunPlan>> => ({
       { at: write, action: 'slow-reads store-2 5' },
       { of: 2, at: paris, action: 'kill store-3' },
       { at: 'get people/ada', action: 'put people/ada Byron' },
-      { at: paris, action: 'put people/ada Byron if Rome' },
     ],
+  },
+  'refused-write': {
+    text: run('seed 1, cluster 1+3', '3000ms table people', '5000ms get people/bob', '6000ms get people/ada'),
+    tries: [{ at: 'get people/bob', action: `${write} if Byron` }],
   },
   'refused-while-led': {
     text: run(

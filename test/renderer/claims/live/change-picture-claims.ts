@@ -1,4 +1,4 @@
-import { REQUEST_PAUSES_WITHIN_MS } from '#database/tracing/controller/advance-request'
+import { REQUEST_PAUSES_WITHIN_MS } from '#database/tracing/controller/trace-moves'
 import { valueAt } from '../true-run'
 import { areSame, LiveTruth, MS, ofLive, storesIn, type LiveClaim } from './live-truth'
 

@@ -63,6 +63,10 @@ export const faultClaims = ofLive({
     isIn(truth, node, 'killed') && truth.command('nodes.kill')?.input['nodeId'] !== idOf(node),
   'history.node-stopped.user': ({ node }, truth) =>
     isIn(truth, node, 'stopping', 'stopped') && byUser(truth, 'stop', 'restart'),
+  'history.node-added.user': ({ node }, truth) =>
+    isIn(truth, node, 'starting', 'running') &&
+    truth.at(0).node(node) === undefined &&
+    (truth.node(node)?.life ?? 0) <= 1,
   'history.node-started.user': (said, truth, sentence) =>
     started(said, truth, sentence) && byUser(truth, 'start', 'restart', 'repairAll'),
   'history.node-paused.user': ({ node }, truth) => isIn(truth, node, 'paused') && byUser(truth, 'pause'),

@@ -159,7 +159,8 @@ export const insideClaims = ofLive({
   'inside.rawNote.library': () => false,
   'inside.rawNote.own': () => false,
   'inside.calls': () => false,
-  'inside.refused': ({ error }, truth) => truth.will((then) => then.calls.some(({ end }) => end?.refusal === error)),
+  'inside.refused': ({ error }, truth) =>
+    truth.will((then) => then.calls.some(({ end, storeRefusal }) => (end?.refusal ?? storeRefusal) === error)),
 
   'inside.did.checked': hasCurrentEpoch,
   'inside.did.checkedRow': (said, truth, sentence) =>

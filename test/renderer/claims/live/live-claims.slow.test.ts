@@ -9,6 +9,7 @@ const onLive = lessons.filter(({ picture }) => picture === 'stores' || picture =
 const inLab = lessons.filter(({ picture }) => picture === 'lab')
 const withFive: readonly SceneName[] = [
   'a write and a read',
+  'the steps of a deletion on all stores',
   'a leader that is cut off, and votes with a longer but older log',
 ]
 
@@ -27,6 +28,7 @@ const notShown = [
   ...['CreateRegion', 'DropRegion', 'VectorAdd', 'VectorDelete'].map((name) => `live.operation.${name}`),
   // Only the job of another program lacks the name of its table.
   ...['CreateTable', 'DropTable'].map((name) => `live.operation.${name}`),
+  'jobPicture.client.other',
   // A new leader of the coordinators, a store that refuses, and one that is suspended.
   ...['someLeader', 'progress.failed', 'suggest.resume'].map((name) => `jobPicture.${name}`),
   // Shown only if the other regions of a table pause after a step has ended, as on a busy machine.

@@ -1,4 +1,4 @@
-import { REQUEST_PAUSES_WITHIN_MS } from '#database/tracing/controller/advance-request'
+import { REQUEST_PAUSES_WITHIN_MS } from '#database/tracing/controller/trace-moves'
 import { cardClaims } from '../card-claims'
 import { ClaimCheck, type Claims } from '../claim'
 import { headlineClaims } from '../headline-claims'
@@ -10,7 +10,7 @@ import { faultClaims } from './fault-claims'
 import { insideClaims } from './inside-claims'
 import { jobPictureClaims } from './job-picture-claims'
 import type { Screen } from './live-page'
-import { LAG_MS, LiveTruth, MS } from './live-truth'
+import { earlierBy, LAG_MS, LiveTruth, MS } from './live-truth'
 import type { ShownSentence } from './read-screen'
 import { requestClaims, transactionClaims } from './request-claims'
 import { stageClaims } from './stage-claims'
@@ -61,8 +61,8 @@ export class LiveCheck {
         const isIn = (other: number) => sets[other]?.has(keys[number]?.[at] ?? '') === true
         const ends = [...(isIn(number - 1) ? [] : [since]), ...(isIn(number + 1) ? [] : [until])]
         const spans = past
-          ? [[eventOf(past[0] - REPORT_MS), Math.min(since, eventOf(past[1] + 1))]]
-          : ends.map((end) => [(isStepping ? stepStart(program, end) : end) - LAG_MS * MS, end])
+          ? [[earlierBy(program, eventOf(past[0]), REPORT_MS), Math.min(since, eventOf(past[1] + 1))]]
+          : ends.map((end) => [earlierBy(program, isStepping ? stepStart(program, end) : end, LAG_MS), end])
         for (const [from = 0, to = 0] of spans) {
           this.#from.event = from
           const where = past ? { ...place, shownAt: since } : place
@@ -74,9 +74,9 @@ export class LiveCheck {
 }
 
 /** A step keeps its picture while it is taken, until the request pauses again or has had the time to do so. */
-function stepStart({ commands }: TrueProgram, event: number): number {
-  const clickedAt = commands.findLast(({ at, path }) => at <= event && path === 'tracing.advance')?.at ?? event
-  return event - clickedAt <= (REQUEST_PAUSES_WITHIN_MS + LAG_MS) * MS ? clickedAt : event
+function stepStart(program: TrueProgram, event: number): number {
+  const clickedAt = program.commands.findLast(({ at, path }) => at <= event && path === 'tracing.advance')?.at ?? event
+  return clickedAt >= earlierBy(program, event, REQUEST_PAUSES_WITHIN_MS + LAG_MS) ? clickedAt : event
 }
 
 function inSpan(claims: Claims, from: { readonly event: number }): Claims {

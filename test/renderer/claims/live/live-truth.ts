@@ -17,6 +17,21 @@ export const MS = 1000
 /** The page shows a change at most so much later, in ms. */
 export const LAG_MS = 300
 
+/** Returns the event that is `ms` before another one. Time in which the test has delayed the log does not count. */
+export function earlierBy({ delays, epochMs }: TrueProgram, event: number, ms: number): number {
+  let atMs = epochMs + event / MS
+  let leftMs = ms
+  let delayedMs = 0
+  for (const { fromMs, toMs } of delays.toSorted((one, other) => other.toMs - one.toMs)) {
+    if (fromMs >= atMs) continue
+    if (atMs - toMs > leftMs) break
+    leftMs -= Math.max(0, atMs - toMs)
+    delayedMs += Math.min(atMs, toMs) - fromMs
+    atMs = fromMs
+  }
+  return event - Math.ceil((ms + delayedMs) * MS)
+}
+
 const changesOf = new WeakMap<TrueProgram, readonly number[]>()
 const timesOf = (history: History<unknown>) => history.map(({ at }) => at)
 

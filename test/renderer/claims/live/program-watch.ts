@@ -12,6 +12,8 @@ import { storeIdsOf, usesRaft } from '#database/model/region'
 import { unpackHeartbeats } from '#database/raft/node/heartbeat-batcher'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import type { PutOperation, RawWriteOperation } from '#database/raw-engines/raw-write-batch'
+import type { CallContext } from '#database/rpc/call'
+import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { wrapChannels, type RpcChannels } from '#database/rpc/rpc-channel'
 import { StoreNode } from '#database/store/store-node'
 import type { TraceController } from '#database/tracing/controller/trace-controller'
@@ -79,6 +81,7 @@ export class ProgramWatch {
       ...run,
       ...histories,
       epochMs: clock.epochMs,
+      delays: [],
       requests: new Map(),
       stages: new Map(),
       rows: new Map(),
@@ -113,7 +116,10 @@ export class ProgramWatch {
       durableNames: (directory: string) => this.#cluster().machine(nodeId).disk.durableNames(directory),
     }
     return this.#nodes.hooks(nodeId, isCurrent, control, (node) => {
-      if (node.role instanceof StoreNode) this.#watchRows(nodeId, node.role, isCurrent)
+      if (!(node.role instanceof StoreNode)) return
+      this.#watchRows(nodeId, node.role, isCurrent)
+      this.#watchRefusals(nodeId, node.role)
+      node.raftManager.onEvent(({ event }) => event.kind === 'changed' && isCurrent() && this.settled())
     })
   }
 
@@ -183,6 +189,8 @@ export class ProgramWatch {
   /** Notes the state of all stores. */
   look(): void {
     this.#raft.settled()
+    for (const byStore of [this.truth.nodes, ...this.truth.replicas.values()])
+      for (const history of byStore.values()) separateLastStates(history)
     const map = this.#nodes.metadata?.state.list(regionTable).map((entry) => {
       const { id, state, epoch, range } = entry
       return [id, { state, epoch: formatEpoch(epoch), range: rangeInHex(range), storeIds: storeIdsOf(entry) }] as const
@@ -225,6 +233,17 @@ export class ProgramWatch {
     controller.run = (...given) => noteLast(run(...given))
     controller.runWork = (...given) => noteLast(runWork(...given))
     controller.onState(note)
+    controller.onProgress(note)
+    // The controller hears of the end only through the log, which may be delayed.
+    this.#cluster().host.log.onEvent(({ body, atMs }) => {
+      if (body.kind !== 'ended') return
+      for (const history of [this.truth.request, this.truth.requests.get(body.traceId) ?? []]) {
+        const earlier = history.at(-2)
+        const last = history.at(-1)
+        const at = Math.max(earlier?.at ?? 0, Math.round((atMs - this.truth.epochMs) * 1000))
+        if (last?.value?.traceId === body.traceId) history.splice(-1, 1, { ...last, at: Math.min(at, last.at) })
+      }
+    })
   }
 
   #debuggerChanged(controller: TraceController, lastId: string | undefined): void {
@@ -252,6 +271,32 @@ export class ProgramWatch {
 
   #note<Value>(history: History<Value>, value: Value, at = this.#now): void {
     if (JSON.stringify(value) !== JSON.stringify(history.at(-1)?.value)) history.push({ at, value })
+  }
+
+  #watchRefusals(storeId: number, store: StoreNode): void {
+    type Handler = (request: unknown, context: CallContext) => unknown
+    const watched =
+      (handler: Handler): Handler =>
+      (request, context) => {
+        const call = this.truth.calls.findLast((each) => each.traceId === context.traceId && each.storeId === storeId)
+        const response = handler(request, context)
+        const note = (errno: Errno | undefined) => call && errno && (call.storeRefusal = Errno[errno])
+        Promise.resolve(response).then(
+          (message) => note((message as StoreMessage).error?.errcode),
+          (thrown: unknown) => note(errnoOf(thrown)),
+        )
+        return response
+      }
+    const registerServices = store.registerServices.bind(store)
+    store.registerServices = (ports) => {
+      const add = ports.server.add.bind(ports.server)
+      ports.server.add = (service, handlers) => {
+        if (service.typeName !== StoreService.typeName) return add(service, handlers)
+        const entries = Object.entries(handlers).map(([name, handler]) => [name, watched(handler as Handler)])
+        return add(service, Object.fromEntries(entries) as typeof handlers)
+      }
+      registerServices(ports)
+    }
   }
 
   /** It follows the writes of each engine, and reads all rows again after a start, a snapshot or a removal. */
@@ -296,6 +341,15 @@ export class ProgramWatch {
       if (engine === 'STORE_ENG_MEMORY') this.#note(historyIn(this.truth.rowsWithoutRaft, Number(regionId)), {})
     }
   }
+}
+
+/** A node or a replica can pass several states within one event, which Live shows. Each gets a time, so that claims see it. */
+function separateLastStates(history: History<unknown>): void {
+  const older = history.at(-3)
+  const earlier = history.at(-2)
+  const last = history.at(-1)
+  if (earlier === undefined || earlier.at !== last?.at) return
+  history.splice(-2, 1, { ...earlier, at: (Math.max(older?.at ?? 0, last.at - 1) + last.at) / 2 })
 }
 
 const removesVersions = ({ kind, columnFamily }: RawWriteOperation) =>

@@ -12,6 +12,12 @@ const NEWS_MS = 8_500
 const scenesOfUser = {
   ...tableScenes,
 
+  async 'a store that is added'(user: User) {
+    await user.createTable()
+    await user.do(user.page.client.nodes.addStore.mutate())
+    expect(user.page.headline).toBe('You added S4')
+  },
+
   async 'a write and a read'(user: User) {
     await user.createTable()
     await user.put('ada', 'blue')

@@ -9,6 +9,7 @@ import { openSandbox, type Sandbox } from '#app/session/open-sandbox'
 import { simulatedEnv, type Simulation } from '#base/env/simulated'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { absentPart } from '#test/support/absent-part'
+import { DelayedEvents } from '#test/support/delayed-events'
 import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
 import { lessonFiles } from './lesson-files'
 import { ProgramWatch } from './program-watch'
@@ -134,6 +135,8 @@ export async function openSimulatedSandbox<Served>(
     hooks: (nodeId, isCurrent) => watch.hooks(nodeId, isCurrent),
     onEnd: (nodeId) => watch.ended(nodeId),
   })
+  const delays = new DelayedEvents(cluster.host, cluster.env.clock)
+  watch.truth.delays = delays.spans
   const sandbox = await cluster.run(
     openSandbox(machineOf(cluster, watch, startLabThread), { userDataDirectory: '/home' }),
   )
@@ -144,7 +147,7 @@ export async function openSimulatedSandbox<Served>(
   await simulation.clock.runUntil(() => sandbox.session.view.phase === 'running')
   sandbox.session.onChange(() => watch.look())
   watch.followRequests(sandbox.stepping.running().controller)
-  return { simulation, watch, sandbox, served }
+  return { simulation, watch, sandbox, served, delays }
 }
 
 function machineOf(cluster: SimulatedCluster, watch: ProgramWatch, startLabThread: Machine['startLabThread']): Machine {

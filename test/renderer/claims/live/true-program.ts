@@ -24,6 +24,8 @@ export interface TrueCall {
   readonly version: number
   /** The rows that it names, with the values that it writes. */
   readonly rows: Readonly<Record<string, string | undefined>>
+  /** The error code with which the store has answered, even if the answer was lost. */
+  storeRefusal?: string
   /** `refusal` is DingoDB's error code, or `conflict`. */
   end?: { readonly at: number; readonly isAnswered: boolean; readonly refusal?: string; readonly value?: string }
 }
@@ -63,6 +65,8 @@ export interface TruePause {
 export interface TrueProgram extends TrueRun {
   /** Wall time of event 0. */
   readonly epochMs: number
+  /** The wall times between which a test has kept the events of a node from the log, in the order of their beginnings. */
+  delays: ReadonlyArray<{ readonly fromMs: number; readonly toMs: number }>
   /** By store. */
   readonly rows: Map<number, History<Readonly<Record<string, TrueRow>>>>
   /** By region, because a store can have rows of the same name on each engine. */

@@ -26,7 +26,12 @@ export class UsedTexts {
       // A number alone could be anything.
       if (!/\p{L}/u.test(text)) return text
       const values = Object.entries(typeof given === 'object' ? given : {})
-      const inner = values.map(([, value]) => (typeof value === 'string' ? this.#byText.get(value)?.[0] : undefined))
+      // A guess comes from the file of a lesson, even if it reads like a vote. A store's state can read like a region's.
+      const inner = values.map(([name, value]) =>
+        typeof value === 'string' && name !== 'guess' && id !== 'inside.server'
+          ? this.#byText.get(value)?.[0]
+          : undefined,
+      )
       const read = () => {
         const parts = inner.map((part) => part?.read())
         const parameters = Object.fromEntries(

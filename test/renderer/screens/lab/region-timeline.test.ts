@@ -47,6 +47,20 @@ describe('RegionTimeline', () => {
     expect(lastIndexes(30)).toEqual([[20_002, 2]])
   })
 
+  it('gives the same scene in any order of jumps, also across its checkpoints', () => {
+    // Each store reports only once, so a change that a jump skips is missing from the scene.
+    const replicas = Array.from({ length: 300 }, (_, at) => replica(at + 1, { storeId: at + 1 }))
+    const events = [1, 63, 64, 65, 127, 128, 200, 256, 300]
+    for (const jumps of [events, events.toReversed(), [65, 64, 200, 1, 128, 127, 300, 63, 256]]) {
+      const timeline = new RegionTimeline({ regionId: 1001, replicas, messages: [] }, [cluster(150, 'killed')])
+      for (const event of jumps) {
+        const scene = timeline.at(event)
+        expect([...scene.replicas.values()]).toEqual(replicas.slice(0, event))
+        expect(scene.nodes.get(20_001)).toBe(event < 150 ? undefined : 'killed')
+      }
+    }
+  })
+
   it('has messages from their sending until their arrival, and lost ones only at first', () => {
     const messages = [message(10, 14), message(11, undefined)]
     const timeline = new RegionTimeline({ regionId: 1001, replicas: [], messages })
@@ -101,4 +115,16 @@ it('lists what happened by event, the most important first', () => {
   expect(news.map(({ event, kind }) => `${event} ${kind}`)).toEqual([
     ...['20 action', '20 added', '20 sent', '22 saved', '24 ended', '25 violation', '25 committed'],
   ])
+})
+
+it('names a confirmation before the commit that it causes, and not again afterwards', () => {
+  const confirmation = (sentAt: number) => ({ ...message(sentAt, sentAt + 1), kind: 'saved' }) as const
+  const messages = [confirmation(20), confirmation(24)]
+  const timeline = new RegionTimeline({
+    regionId: 1001,
+    replicas: [replica(10), replica(20, { lastIndex: 3 })],
+    messages,
+  })
+  const news = notableEventsOf({ actions: [] } as unknown as LabBranch, timeline, messages, [])
+  expect(news.map(({ event, kind }) => `${event} ${kind}`)).toEqual(['20 sent', '20 added'])
 })

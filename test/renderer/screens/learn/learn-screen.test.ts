@@ -12,7 +12,7 @@ import { usePreferencesStore } from '#renderer/services/stores/preferences-store
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useSystemStore } from '#renderer/services/stores/system-store'
 import { FakeApi, closedSession, someInfo } from '#test/renderer/support/fake-api'
-import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
+import { FakeLiveLog } from '#test/renderer/support/fake-live-log'
 import { parseLinkAddress } from '#tools/lab/common/links'
 
 const lesson = {
@@ -207,10 +207,9 @@ describe('"Kill the leader" on the first screen', () => {
   }
 
   async function drawLeader() {
-    const live = useLiveStore(api.pinia)
-    live.watchRegion(80_001)
-    live.receive({ regionId: 80_001, storeId: 20_001, atMs: 1, role: 'leader' } as ReplicaMoment)
-    await vi.waitUntil(() => live.shown?.replicas.size === 1, { interval: 5 })
+    const log = new FakeLiveLog(api)
+    useLiveStore(api.pinia).look({ regionId: 80_001, traceId: undefined })
+    log.replica({ storeId: 20_001, role: 'leader' })
     await flushPromises()
   }
 

@@ -4,11 +4,13 @@ import { nextTick, ref } from 'vue'
 import type { ClusterNodeState } from '#database/cluster/cluster-events'
 import { useLiveHeadline } from '#renderer/screens/live/use-headline'
 import { useLiveStore } from '#renderer/services/live/live-store'
-import type { RequestMoment } from '#renderer/services/live/request-moment'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
+import { useTracingStore } from '#renderer/services/stores/tracing-store'
 import { someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
+import { FakeLiveLog, pausedAt } from '#test/renderer/support/fake-live-log'
+import { someTracing } from '#test/renderer/support/some-trace'
 import type { ReplicaEvent, ReplicaMoment } from '#tools/inspection/regions/live-region'
 
 const REGION = 80_001
@@ -22,8 +24,9 @@ const region = {
 
 let decisions: readonly object[] = []
 let headline: ReturnType<typeof useLiveHeadline>
+let log: FakeLiveLog
 let live: ReturnType<typeof useLiveStore>
-beforeEach(() => {
+beforeEach(async () => {
   decisions = []
   vi.useFakeTimers()
   region.hasRaft.value = true
@@ -34,11 +37,12 @@ beforeEach(() => {
   }
   const api = new FakeApi()
   api.answers.set('scheduling.decisions', () => decisions)
-  api.answers.set('inspection.watchRegion', () => [])
+  log = new FakeLiveLog(api)
   mount({ setup }, { global: { plugins: [api.plugin()] } })
   useOverviewStore().receive(someOverview([someTile(REGION)]))
   live = useLiveStore()
-  live.watchRegion(REGION)
+  live.look({ regionId: REGION, traceId: 'a' })
+  await vi.advanceTimersByTimeAsync(0)
 })
 afterEach(() => {
   vi.useRealTimers()
@@ -53,7 +57,7 @@ let lastMs = takenAtMs
 const report = (storeId: number, event?: object, given: Partial<ReplicaMoment> = {}) => {
   lastMs += 1
   const replica = { regionId: REGION, storeId, atMs: lastMs, event: event as ReplicaEvent, role: 'follower', term: 3 }
-  live.receive({ ...replica, silentMs: 1200, votes: [], savedIndex: 9, ...given } as never)
+  log.replica({ ...replica, silentMs: 1200, votes: [], savedIndex: 9, ...given })
 }
 const answer = (leaderId?: number, storeIds: readonly number[] = region.storeIds.value) => {
   for (const id of storeIds) report(id, undefined, { role: id === leaderId ? 'leader' : 'follower' })
@@ -61,12 +65,11 @@ const answer = (leaderId?: number, storeIds: readonly number[] = region.storeIds
 const nodes = (states: Readonly<Record<number, ClusterNodeState>>, cutOff?: number) => {
   const others = region.storeIds.value.filter((id) => id !== cutOff)
   const cutLinks = cutOff === undefined ? [] : others.map((to) => ({ from: cutOff, to }))
-  useSessionStore().receive({ ...someSession(states), cutLinks })
+  log.cluster({ ...someSession(states), cutLinks })
 }
-const ended = (summary: object, given: object = {}) => {
-  const request = { summary: { traceId: 'a', key: 'people/ada', durationMs: 41, ...summary }, stages: [], replicas: {} }
-  live.receiveRequest({ ...request, messages: [], ...given } as unknown as RequestMoment, false)
-}
+const request: FakeLiveLog['request'] = (summary, ...rest) =>
+  log.request({ traceId: 'a', key: 'people/ada', durationMs: 41, ...summary }, ...rest)
+const appended = { stage: 'log.append', entry: { regionId: REGION, index: 7, term: 3 } }
 
 it('says nothing before the stores have answered', async () => {
   expect([headline.text.value, headline.about.value]).toEqual(['', 'people'])
@@ -115,9 +118,7 @@ it('does not ask a closing cluster why a store was elected', async () => {
 it('counts the time without a leader, and names the same time when there is one', async () => {
   answer(20_001)
   await settle()
-  const regions = [{ regionId: REGION, term: 3 }]
-  const lost = { id: 1, by: 'cluster', kind: 'leader-lost', nodeId: 20_001, links: [], regions } as const
-  live.receiveHistory({ ...lost, atMs: takenAtMs + 900 })
+  log.kill(20_001, takenAtMs + 900)
   await vi.advanceTimersByTimeAsync(60)
   for (const time of ['0.0', '0.7', '1.4']) {
     expect(headline.about.value).toBe(`people · no leader for ${time} s`)
@@ -132,16 +133,31 @@ it('counts the time without a leader, and names the same time when there is one'
   ])
 })
 
+it('does not count time without a leader while the clocks of the nodes were stopped', async () => {
+  const frozenTimes = [
+    { fromMs: 200, toMs: 9_200 },
+    { fromMs: 9_400, toMs: 9_500 },
+    { fromMs: 11_400, toMs: undefined },
+  ]
+  useTracingStore().receive(someTracing({ frozenTimes }))
+  answer(20_001)
+  log.kill(20_001, 1_000)
+  report(20_002, { kind: 'election-timeout' }, { atMs: 11_200 })
+  report(20_002, { kind: 'elected' }, { atMs: 11_300, role: 'leader' })
+  await settle()
+  expect(headline.text.value).toBe('S2 leads term 3, after 2.0 s without a leader')
+})
+
 it('says who has the only copy of a region without Raft', async () => {
   region.hasRaft.value = false
   region.storeIds.value = [20_002]
   nodes({})
   await settle()
   expect([headline.text.value, headline.about.value]).toEqual(['S2 has the only copy of this region', 'people'])
-  ended({ state: 'done' })
+  request({ state: 'done' })
   await settle()
   expect(headline.text.value).toBe('Written in 41.0 ms. The row is on S2.')
-  live.receiveRequest(undefined, false)
+  live.look({ regionId: REGION, traceId: undefined })
   nodes({ 20_002: 'killed' })
   await settle()
   expect(headline.text.value).toBe('S2 is not running. It has the only copy of this region.')
@@ -159,8 +175,9 @@ it('calls no store up to date whose card says that it is behind', async () => {
 })
 
 it('shows no step and no envelope in a vote that happens after the step was taken', async () => {
-  ended({ operation: 'KvPut', state: 'held' }, { step: { kind: 'follower-confirms' }, messages: [{}] })
-  live.receiveRequest(live.shown?.request, true)
+  const stages = [pausedAt('raft.ack', 20_002, { peerId: 20_001 })]
+  for (const isMoving of [false, true]) request({ state: 'held' }, stages, { isMoving })
+  expect(live.shown?.request?.messages).toHaveLength(1)
   report(20_002, { kind: 'elected' }, { role: 'leader' })
   await settle()
   expect(live.shown).toMatchObject({ trigger: { kind: 'raft' }, request: { step: undefined, messages: [] } })
@@ -168,7 +185,8 @@ it('shows no step and no envelope in a vote that happens after the step was take
 
 it('does not promise that a row in memory is still there', async () => {
   region.hasRaft.value = false
-  ended({ state: 'done' }, { keeping: 'memory' })
+  useOverviewStore().receive(someOverview([someTile(REGION, { hasRaft: false, isInMemory: true })]))
+  request({ state: 'done' })
   await settle()
   expect(headline.text.value).toBe('Written in 41.0 ms.')
 })
@@ -180,10 +198,9 @@ it.each([
   ['KvBatchPutIfAbsent', '{"key_states":[false,true]}', /^Written/],
   ['KvCompareAndSet', '{"key_state":true}', /^Written/],
 ])('says whether %s has written if its response is %s', async (operation, json, expected) => {
-  ended(
-    { operation, state: 'done' },
-    { stages: [{ stage: 'client.result', before: [{ json, length: json?.length ?? 0 }], after: [] }] },
-  )
+  request({ operation, state: 'done' }, [
+    { stage: 'client.result', before: [{ json, length: json?.length ?? 0 }], after: [] },
+  ])
   await settle()
   expect(headline.text.value).toMatch(expected)
 })
@@ -191,20 +208,20 @@ it.each([
 it('names only the stores that have a written row', async () => {
   answer(20_001)
   report(20_003, undefined, { savedIndex: 6 })
-  ended({ state: 'done' }, { entry: { index: 7, term: 3 } })
+  request({ state: 'done' }, [appended])
   await settle()
   expect(headline.text.value).toBe('Written in 41.0 ms. The row is on S1 and S2.')
 })
 
 it.each(['people/2024/ada', 'r/60002/2024/ada'])('names the whole row of the key %s', async (key) => {
-  ended({ operation: 'KvGet', state: 'held', key }, { step: { kind: 'find-leader', nodeId: 0, number: 1 } })
+  request({ operation: 'KvGet', state: 'held', key }, [pausedAt('client.kvGet', 0)])
   await settle()
   expect(headline.about.value).toBe('Read 2024/ada · step 1 of 5')
 })
 
 it('names no store for a written row if none is known to have it', async () => {
   region.storeIds.value = []
-  ended({ state: 'done' }, { entry: { index: 7, term: 3 } })
+  request({ state: 'done' }, [appended])
   await settle()
   expect(headline.text.value).toBe('Written in 41.0 ms.')
 })
@@ -221,15 +238,14 @@ it.each([
     const fourth = { ...overview.stores[0]!, storeId: 20_004, ordinal: 4, name: 'S4' }
     useOverviewStore().receive({ ...overview, stores: [...overview.stores, fourth] })
     region.storeIds.value = [20_001, 20_003, 20_004]
-    ended(
+    request(
       { operation: 'KvPut', state: 'held' },
-      {
-        step: { kind: 'send-entry', nodeId: 20_001, number: 4 },
-        // The client has not heard that the replica of S2 has moved.
-        replicas: { leaderId: 20_001, followerIds: [20_002, 20_003] },
-        stages: sent.map((peerId) => ({ stage: 'raft.send', peerId })),
-        messages: receivers.map((to) => ({ from: 20_001, to, isAnswer: false })),
-      },
+      [
+        ...sent.map((peerId) => ({ stage: 'raft.send', nodeId: 20_001, peerId })),
+        ...(receivers.length > 0 ? receivers : [undefined]).map((peerId) => pausedAt('raft.send', 20_001, { peerId })),
+      ],
+      // The client has not heard that the replica of S2 has moved.
+      { replicas: { leaderId: 20_001 } },
     )
     await settle()
     expect(headline.text.value).toBe(`S1 sends the entry to ${names}`)
@@ -238,10 +254,10 @@ it.each([
 
 it('shows the result of a request, until something else happens', async () => {
   answer(20_001)
-  ended({ state: 'unknown' })
+  request({ state: 'unknown' })
   await settle()
   expect(headline.text.value).toMatch(/was not confirmed/)
-  live.receiveHistory({ id: 2, atMs: 1, by: 'user', kind: 'node-killed', nodeId: 20_003, links: [], regions: [] })
+  log.kill(20_003)
   await nextTick()
   expect(headline.text.value).toBe('You killed S3')
   // The earlier moment keeps its text.
@@ -254,7 +270,7 @@ it('shows the result of a change although members have changed since it began', 
   answer(20_001)
   report(20_002, { kind: 'snapshot-installed', index: 5 })
   await settle()
-  ended({ operation: 'MigratePeer', state: 'done' })
+  request({ operation: 'MigratePeer', state: 'done' })
   await settle()
   expect([headline.about.value, headline.text.value]).toEqual(['Move a replica', 'Done in 41.0 ms.'])
 })
@@ -265,7 +281,8 @@ it('says that a store is cut off, once it has asked for votes', async () => {
   report(20_002, { kind: 'election-timeout' })
   await vi.advanceTimersByTimeAsync(100)
   expect(headline.text.value).toMatch(/^S2 has not heard from a leader/)
-  await vi.advanceTimersByTimeAsync(9_000)
+  log.add({ kind: 'quiet', upTo: log.stored.lastPosition })
+  await settle()
   expect(headline.text.value).toBe('S2 is cut off. S1 leads, and writes continue.')
 })
 
@@ -277,18 +294,18 @@ it.each([
 ])('shows %s', async (_what, response, length, text) => {
   answer(20_001)
   const datum = { length, json: response && JSON.stringify(response) }
-  ended({ operation: 'KvGet', state: 'done' }, { stages: [{ stage: 'client.result', before: [datum] }] })
+  request({ operation: 'KvGet', state: 'done' }, [{ stage: 'client.result', before: [datum] }])
   await settle()
   expect(headline.text.value).toMatch(text)
 })
 
 it('does not say that a deleted row is on the stores', async () => {
   answer(20_001)
-  ended({ operation: 'KvBatchDelete', state: 'held' }, { step: { kind: 'leader-applies', nodeId: 20_001, number: 9 } })
+  request({ operation: 'KvBatchDelete', state: 'held' }, [pausedAt('rawEngine.write')])
   await settle()
   expect(headline.text.value).toBe('S1 marks the row as deleted in its raw engine')
   expect(headline.about.value).toMatch(/^Delete ada/)
-  ended({ operation: 'KvBatchDelete', state: 'done' })
+  request({ operation: 'KvBatchDelete', state: 'done' })
   await settle()
   expect(headline.text.value).toMatch(/^Deleted in 41\.0.ms\.$/)
 })

@@ -2,8 +2,8 @@ import { flushPromises, mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import { useInsideStore } from '#renderer/screens/live/inside/inside-store'
 import { useLiveStore } from '#renderer/services/live/live-store'
-import type { Moment } from '#renderer/services/live/moment'
 import { FakeApi } from '#test/renderer/support/fake-api'
+import { FakeLiveLog } from '#test/renderer/support/fake-live-log'
 
 const STORE = 20_001
 
@@ -17,13 +17,13 @@ it('shows no answer of a store that is newer than the end of an earlier moment',
   await flushPromises()
   const inside = useInsideStore()
   const live = useLiveStore()
-  const votes = [100, 200].map((atMs, at) => ({ id: at + 1, atMs, trigger: { kind: 'raft', replica: {} } }) as Moment)
-  live.moments = votes.slice(0, 1)
+  const log = new FakeLiveLog(api)
+  log.kill(20_002, 100)
   for (const atMs of [150, 210]) {
     api.answers.set('inspection.storeContents', () => ({ atMs }))
     await inside.record(STORE, () => false)
   }
-  live.moments = votes
+  log.kill(20_003, 200)
 
   live.show(1)
   expect(inside.shownSampleOf(STORE)?.contents).toEqual({ atMs: 150 })

@@ -4,7 +4,7 @@ import { ref } from 'vue'
 import type { TracingState } from '#database/tracing/tracing-views'
 import { useLiveRequest } from '#renderer/screens/live/use-live-request'
 import { useTracingStore } from '#renderer/services/stores/tracing-store'
-import { apiError, FakeApi } from '#test/renderer/support/fake-api'
+import { FakeApi } from '#test/renderer/support/fake-api'
 
 let api: FakeApi
 let request: ReturnType<typeof useLiveRequest>
@@ -13,9 +13,6 @@ const traceId = ref<string>()
 beforeEach(() => {
   api = new FakeApi()
   traceId.value = 'a1'
-  api.answers.set('tracing.trace', () => {
-    throw apiError({ code: 'TRACE_NOT_FOUND', message: 'There is no trace a1.', details: {} })
-  })
   const setup = () => {
     request = useLiveRequest(() => traceId.value)
     return () => null
@@ -30,11 +27,6 @@ const pause = (...pauseIds: readonly string[]) => {
 const advances = () => api.calls.filter(({ procedure }) => procedure === 'tracing.advance').map(({ input }) => input)
 
 describe('the request on Live', () => {
-  it('ignores the trace of an earlier cluster', async () => {
-    await flushPromises()
-    expect(request.error.value).toBeUndefined()
-  })
-
   it('delivers a kept message when nothing else is left to do', async () => {
     api.answers.set('tracing.advance', () => undefined)
     pause('one', 'two')

@@ -7,7 +7,6 @@ import ScreenFrame from '#renderer/parts/frame/ScreenFrame.vue'
 import LiveScreen from '#renderer/screens/live/LiveScreen.vue'
 import RequestAside from '#renderer/screens/live/RequestAside.vue'
 import { useLiveStore } from '#renderer/services/live/live-store'
-import type { RequestMoment } from '#renderer/services/live/request-moment'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -15,14 +14,17 @@ import { useTracingStore } from '#renderer/services/stores/tracing-store'
 import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import { someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
+import { FakeLiveLog, pausedAt, someProgress } from '#test/renderer/support/fake-live-log'
 import type { ClusterOverview } from '#tools/inspection/health/overview'
 import type { LessonProgress } from '#tools/lessons/lesson'
+
+const atCommit = pausedAt('raftNode.commit')
 
 async function mountScreen(overview = someOverview([someTile(80_001)])) {
   // Other files have changed it.
   ;(window as unknown as HappyWindow).happyDOM.setViewport({ width: 1024 })
   const api = new FakeApi()
-  api.answers.set('inspection.watchRegion', () => [])
+  const log = new FakeLiveLog(api)
   api.answers.set('lessons.list', () => [])
   await api.router.push('/live')
   const install = (app: App) => {
@@ -32,7 +34,15 @@ async function mountScreen(overview = someOverview([someTile(80_001)])) {
       useOverviewStore().receive(overview)
     })
   }
-  return { api, screen: mount(LiveScreen, { global: { plugins: [{ install }] }, attachTo: document.body }) }
+  const screen = mount(LiveScreen, { global: { plugins: [{ install }] }, attachTo: document.body })
+  async function showRequest(given: object, ...stages: readonly object[]): Promise<void> {
+    const summary = { traceId: 'a1', key: 'people/ada', ...given }
+    const request = someProgress(summary, stages)
+    await api.router.push({ query: { ...api.router.currentRoute.value.query, trace: summary.traceId } })
+    log.add({ kind: 'request', request })
+    await flushPromises()
+  }
+  return { api, log, screen, showRequest }
 }
 
 it('shows the paused request if the address names none', async () => {
@@ -81,59 +91,38 @@ it('moves the focus to the next step also if the request was paused before the r
 })
 
 it('shows the first sentence of the explanation in a narrow window, in which the right column is closed', async () => {
-  const { screen } = await mountScreen()
-  const summary = { traceId: 'a1', operation: 'KvPut', key: 'people/ada', state: 'held' }
-  const step = { number: 9, phase: 'commit', kind: 'commit', nodeId: 20_001 }
-  const request = {
-    summary,
-    step,
-    phase: 'commit',
-    stages: [],
-    messages: [],
-    pausedIds: [],
-    replicas: { followerIds: [] },
-  }
-  useLiveStore().receiveRequest(request as unknown as RequestMoment, false)
-  await flushPromises()
+  const { screen, showRequest } = await mountScreen()
+  await showRequest({ state: 'held' }, atCommit)
   expect(screen.get('.why').text()).toMatch(/^[^.]+\.$/)
 })
 
-function showRequest(summary: object, step?: string, stages: readonly object[] = []): Promise<unknown> {
-  const request = {
-    summary: { traceId: 'a1', operation: 'KvPut', key: 'people/ada', ...summary },
-    step: step && { number: 10, phase: 'answer', kind: step, nodeId: 0 },
-    stages,
-    messages: [],
-    pausedIds: [],
-    replicas: { leaderId: 20_001, followerIds: [] },
-  }
-  useLiveStore().receiveRequest(request as unknown as RequestMoment, false)
-  return flushPromises()
-}
-
 it('agrees with each step about the answer', async () => {
-  const { screen } = await mountScreen()
-  for (const [step, summary, state] of [
-    ['commit', {}, 'waiting for the answer'],
-    ['answer', {}, 'gets its answer'],
-    ['no-answer', {}, 'stops waiting'],
-    ['fail', {}, 'gets an error'],
-    ['others-finish', { durationMs: 4 }, 'has its answer'],
-    ['followers-apply', { durationMs: 4, error: { code: 'CLIENT_OUTCOME_UNKNOWN' } }, 'got no answer'],
+  const { screen, showRequest } = await mountScreen()
+  for (const [stage, summary, state] of [
+    [atCommit, {}, 'waiting for the answer'],
+    [pausedAt('client.result', 0), {}, 'gets its answer'],
+    [pausedAt('client.result', 0, { cause: { id: 'causes.client.unknown', parameters: {} } }), {}, 'stops waiting'],
+    [pausedAt('client.result', 0, { cause: { id: 'causes.client.failed', parameters: {} } }), {}, 'gets an error'],
+    [pausedAt('log.append', 20_003), { durationMs: 4 }, 'has its answer'],
+    [
+      pausedAt('rawEngine.write', 20_003),
+      { durationMs: 4, error: { code: 'CLIENT_OUTCOME_UNKNOWN' } },
+      'got no answer',
+    ],
   ] as const) {
-    await showRequest({ state: 'held', ...summary }, step)
+    await showRequest({ state: 'held', ...summary }, stage)
     expect(screen.get('.you small').text()).toBe(state)
   }
 })
 
 it('finds the written row again although its name is not its key, as in a table with columns', async () => {
-  const { api, screen } = await mountScreen()
+  const { api, screen, showRequest } = await mountScreen()
   api.answers.set('tables.tree', () => [{ tables: [{ tableId: 7, name: 'orders' }] }])
   api.answers.set('keyspace.resolve', () => ({ bytes: new TextEncoder().encode('7') }))
   screen.findComponent(ScreenFrame).vm.$emit('update:drawer', true)
   const hex = '72000000000000ea620180000007'
   const put = { stage: 'client.kvPut', before: [{ json: JSON.stringify({ kv: { key: `\\x${hex}` } }) }], after: [] }
-  await showRequest({ key: 'orders/7', state: 'done', durationMs: 4 }, undefined, [put])
+  await showRequest({ key: 'orders/7', state: 'done', durationMs: 4 }, put)
   const suggestions = screen.getComponent(RequestAside).props('suggestions')
   suggestions.find(({ id }) => id === 'data')?.run()
   await flushPromises()
@@ -141,13 +130,13 @@ it('finds the written row again although its name is not its key, as in a table 
 })
 
 it('stops explaining a request that has ended when something else happens', async () => {
-  const { screen } = await mountScreen()
+  const { screen, log, showRequest } = await mountScreen()
   const isAboutRequest = () => [screen.findComponent(RequestAside).exists(), screen.find('path.request').exists()]
   screen.findComponent(ScreenFrame).vm.$emit('update:drawer', true)
   await showRequest({ state: 'done', durationMs: 4 })
   expect(isAboutRequest()).toEqual([true, true])
   const live = useLiveStore()
-  live.receiveHistory({ id: 2, atMs: 1, by: 'user', kind: 'node-killed', nodeId: 20_001, links: [], regions: [] })
+  log.kill(20_001)
   await flushPromises()
   expect(isAboutRequest()).toEqual([false, false])
   live.move(-1)
@@ -183,6 +172,15 @@ it('stops showing the table of a lesson when the lesson ends, which deletes it',
   expect(useLiveStore().regionId).toBe(80_001)
 })
 
+it('shows a lesson in a cluster that has no table', async () => {
+  const { screen } = await mountScreen(someOverview([]))
+  const text = { en: 'You create a table.', zh: '' }
+  useLessonStore().receive({ lessonId: 'a', part: 'see', title: text, say: text } as LessonProgress)
+  await flushPromises()
+  expect(screen.text()).toContain(text.en)
+  expect(screen.text()).not.toContain('Write a row')
+})
+
 const parts = [
   someTile(80_001, { keys: { from: '', to: 'g' } }),
   someTile(80_002, { keys: { from: 'g', to: 'k' } }),
@@ -190,9 +188,9 @@ const parts = [
 ]
 
 it('follows the keys of a region that is merged, says so, and drops the request that it had', async () => {
-  const { api, screen } = await mountScreen(someOverview(parts))
+  const { log, api, screen } = await mountScreen(someOverview(parts))
   const summary = { traceId: 'a1', operation: 'KvPut', key: 'users/hedy', state: 'done', regionId: 80_002 }
-  api.answers.set('tracing.trace', () => ({ summary, stages: [], ahead: [], replicas: { followerIds: [] } }))
+  log.request(summary, [])
   useTracingStore().receive({ pauses: [], traces: [summary], breakpoints: [] } as unknown as TracingState)
   await api.router.push('/live?trace=a1')
   await flushPromises()
@@ -205,7 +203,7 @@ it('follows the keys of a region that is merged, says so, and drops the request 
 })
 
 it('keeps the region of a deleted table, until the form for another request needs one that exists', async () => {
-  const { api } = await mountScreen()
+  const { log, api } = await mountScreen()
   const regions = [{ regionId: 80_009, storeIds: [20_001], storeEngine: 'STORE_ENG_RAFT_STORE', deletedOn: [] }]
   const stage = {
     stage: 'coordinator.validateDrop',
@@ -218,7 +216,7 @@ it('keeps the region of a deleted table, until the form for another request need
   }
   const summary = { traceId: 'a1', operation: 'DropTable', key: 'books', state: 'done' }
   api.answers.set('inspection.overview', () => someOverview([someTile(80_001)]))
-  api.answers.set('tracing.trace', () => ({ summary, stages: [stage], replicas: { followerIds: [] } }))
+  log.request(summary, [stage])
   await api.router.push('/live?trace=a1')
   await flushPromises()
   expect(useLiveStore().regionId).toBe(80_009)
@@ -296,37 +294,29 @@ async function mountWithAside() {
 }
 
 it('suggests only what no button on the screen offers', async () => {
-  const { api, screen } = await mountWithAside()
+  const { api, screen, showRequest } = await mountWithAside()
   const suggested = () => screen.findAll('aside li').map((each) => each.text())
   expect(screen.text()).not.toContain('Try it now')
-  await showRequest({ state: 'held' }, 'commit')
+  await showRequest({ state: 'held' }, atCommit)
   expect(suggested()).toEqual([])
   await api.router.push('/live?view=stages')
-  await showRequest({ state: 'held' }, 'commit')
+  await showRequest({ state: 'held' }, atCommit)
   expect(suggested()).toEqual(['Cut S1 off from the others'])
 })
 
 it('gives the button for a request the same name before and after one', async () => {
-  const { screen } = await mountScreen()
+  const { screen, showRequest } = await mountScreen()
   expect(screen.get('.buttons').text()).toContain('Your own request')
   await showRequest({ state: 'done', durationMs: 4 })
   expect(screen.get('.buttons').text()).toContain('Your own request')
 })
 
 it('keeps the selected tab through a fault and the next request', async () => {
-  const { screen } = await mountWithAside()
+  const { screen, log, showRequest } = await mountWithAside()
   await showRequest({ state: 'done', durationMs: 4 })
   await screen.get('[role=tab]:last-child').trigger('click')
-  useLiveStore().receiveHistory({
-    id: 2,
-    atMs: 1,
-    by: 'user',
-    kind: 'node-killed',
-    nodeId: 20_001,
-    links: [],
-    regions: [],
-  })
+  log.kill(20_001)
   await flushPromises()
-  await showRequest({ traceId: 'b2', state: 'held' }, 'commit')
+  await showRequest({ traceId: 'b2', state: 'held' }, atCommit)
   expect(screen.get('[role=tab][aria-selected=true]').text()).toBe('Code')
 })

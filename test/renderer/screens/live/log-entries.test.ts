@@ -2,8 +2,6 @@ import { mount } from '@vue/test-utils'
 import { describe, expect, it } from 'vitest'
 import { logColumns } from '#renderer/parts/diagram/log-columns'
 import LogEntries from '#renderer/parts/diagram/LogEntries.vue'
-import { withPendingEntry } from '#renderer/parts/diagram/traced-values'
-import type { RequestMoment } from '#renderer/services/live/request-moment'
 import { FakeApi } from '#test/renderer/support/fake-api'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 import type { LogEntrySummary } from '#tools/inspection/regions/log-entry'
@@ -90,14 +88,9 @@ describe('the log of a store', () => {
   })
 
   it('shows the write of the user in the log of the leader before it is on disk', () => {
-    const stages = [{ stage: 'client.kvPut', before: [{ json: '{"kv":{"value":"green"}}' }] }]
-    const entry = { regionId: 1, index: 8, term: 2 }
-    const request = { summary: { operation: 'KvPut', key: 'people/ada' }, stages, entry } as unknown as RequestMoment
-    const leader = replicaOf(log, { lastIndex: 8 })
+    const leader = replicaOf([...log, row(8, 'ada', 'green')], { savedIndex: 7, committedIndex: 7 })
     const own = '8 | ada = green | saving own | Entry 8: ada = green, not on disk yet'
-    expect(tilesOf([withPendingEntry(leader, request, (_key, value) => value)], { ownIndex: 8 }).at(-1)).toBe(own)
-    const before = replicaOf(log)
-    expect(withPendingEntry(before, request, (_key, value) => value)).toBe(before)
+    expect(tilesOf([leader], { ownIndex: 8 }).at(-1)).toBe(own)
   })
 
   it('leaves room for entries that this store lacks, and shows the one that it is saving', () => {

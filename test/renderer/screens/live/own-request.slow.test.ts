@@ -27,7 +27,7 @@ async function open(kind: string, namespace: 'r' | 'x', columns?: readonly objec
   const segments = tiles.map((tile, at) => ({ ...tile, startKey: borders[at], endKey: borders[at + 1] }))
   const pairs = [...rows].reverse().map(([name, value]) => ({ key: { bytes: keyOf(name) }, value: encode(value) }))
   const answers = {
-    'inspection.watchRegion': () => [],
+    'inspection.liveLog': () => ({ logId: 'log', after: 0, entries: [] }),
     'lessons.list': () => [],
     'keyspace.line': () => ({ segments }),
     'tables.detail': () => ({ table: { rowFormat: columns ? 'columns' : 'key-value' }, columns }),

@@ -10,16 +10,17 @@ import { useLiveRegion } from '#renderer/screens/live/use-live-region'
 import { useTransaction } from '#renderer/screens/live/use-transaction'
 import { useVote } from '#renderer/screens/live/use-vote'
 import { useLiveStore } from '#renderer/services/live/live-store'
-import { requestMoment } from '#renderer/services/live/request-moment'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
+import { FakeLiveLog } from '#test/renderer/support/fake-live-log'
 import { SteppedCluster } from '#test/support/stepped-cluster'
 import { Classroom } from '#test/tools/lessons/classroom'
 import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
 
+let log: FakeLiveLog
 beforeEach(() => {
   // The cluster passes signals to Node, which accepts only its own.
   vi.stubGlobal('AbortController', transferableAbortController().constructor)
@@ -31,14 +32,19 @@ afterEach(() => {
 
 function mountStage(regionId: number, storeIds: readonly number[]) {
   const api = new FakeApi()
-  api.answers.set('inspection.watchRegion', () => [])
-  let parts!: { view: ReturnType<typeof useLiveDiagram>; transaction: ReturnType<typeof useTransaction> }
+  log = new FakeLiveLog(api)
+  let parts!: {
+    vote: ReturnType<typeof useVote>
+    view: ReturnType<typeof useLiveDiagram>
+    transaction: ReturnType<typeof useTransaction>
+  }
   const setup = () => {
     useSessionStore().receive(someSession())
     useOverviewStore().receive(someOverview([someTile(regionId, { storeIds: [...storeIds] })]))
     const region = useLiveRegion(() => regionId)
-    const view = useLiveDiagram(region, { act: () => Promise.resolve(), keep: () => undefined }, useVote(region))
-    parts = { view, transaction: useTransaction(region) }
+    const vote = useVote(region)
+    const view = useLiveDiagram(region, { act: () => Promise.resolve(), keep: () => undefined }, vote)
+    parts = { vote, view, transaction: useTransaction(region) }
     return () =>
       h(LiveDiagram, {
         stores: view.stores.value,
@@ -52,14 +58,20 @@ function mountStage(regionId: number, storeIds: readonly number[]) {
       })
   }
   const stage = mount({ setup }, { global: { plugins: [api.plugin()] } })
-  useLiveStore().watchRegion(regionId)
+  useLiveStore().look({ regionId, traceId: undefined })
+  log.cluster(someSession())
   return { ...parts, stage, textsOf: (selector: string) => stage.findAll(selector).map((each) => each.text()) }
 }
 
-async function showTrace({ controller, host }: SteppedCluster, traceId: string | undefined): Promise<void> {
+async function showTrace(cluster: SteppedCluster, traceId: string | undefined): Promise<void> {
+  const { controller, host } = cluster
+  await cluster.until(() => controller.progressOf(traceId ?? '')?.isMoving !== true)
   useSessionStore().receive({ ...someSession(), nodes: host.nodes() })
-  const trace = traceId === undefined ? undefined : traceForPage(controller.trace(traceId))
-  useLiveStore().receiveRequest(trace && requestMoment(trace, controller.state.pauses, [], undefined), false)
+  log.cluster({ ...someSession(), nodes: host.nodes() })
+  const live = useLiveStore()
+  live.look({ regionId: live.regionId, traceId })
+  const request = controller.progressOf(traceId ?? '')
+  if (request !== undefined) log.add({ kind: 'request', request: traceForPage(request), isReopened: true })
   await flushPromises()
 }
 
@@ -76,10 +88,8 @@ async function play<Seen>(lessonId: string, look: (page: ReturnType<typeof mount
     // Stages are reported with a delay.
     await room.cluster.simulated.simulation.clock.advance(200)
     useLessonStore().receive(progress)
-    useLiveStore().receiveRequest(undefined, false)
+    log.add({ kind: 'lesson', lesson: progress })
     await showTrace(room.cluster, progress.traceId)
-    await vi.waitUntil(() => useLiveStore().shown?.lesson?.say === useLessonStore().onLive?.say)
-    await nextTick()
     seen.push(look(page))
     room.runner.next()
   }
@@ -153,50 +163,56 @@ describe('after a fault', () => {
     page = mountStage(regionId, [first, second, third])
   })
   async function report(storeId: number, more: object) {
-    const log = { entries: [], firstIndex: 1, lastIndex: 1, savedIndex: 1, committedIndex: 1 }
-    const replica = { regionId, storeId, atMs: 1, term: 2, role: 'follower', votes: [], followers: [], ...log }
-    useLiveStore().receive({ ...replica, ...more } as never)
+    const indexes = { entries: [], firstIndex: 1, lastIndex: 1, savedIndex: 1, committedIndex: 1 }
+    const replica = { regionId, storeId, atMs: 1, term: 2, role: 'follower', votes: [], followers: [], ...indexes }
+    log.replica({ ...replica, ...more })
     await vi.advanceTimersByTimeAsync(100)
   }
 
   it('draws no request for a vote on a link that is cut', async () => {
-    useSessionStore().receive({ ...someSession(), cutLinks: [{ from: first, to: second }] })
+    log.cluster({ ...someSession(), cutLinks: [{ from: first, to: second }] })
     await report(first, { role: 'candidate', event: { kind: 'votes-requested', term: 2, isPreVote: false } })
     expect(page.view.messages.value.map(({ to }) => to)).toEqual([third])
   })
 
+  it('shows no round of voting once the election is no longer news', async () => {
+    await report(first, { role: 'candidate', event: { kind: 'votes-requested', term: 2, isPreVote: true } })
+    expect(page.vote.round.value?.term).toBe(2)
+    log.add({ kind: 'quiet', upTo: log.stored.lastPosition })
+    expect(page.vote.round.value).toBeUndefined()
+  })
+
   it("draws no answer to a lesson's request from a store that is down", async () => {
     const scene = { read: { storeId: first, row: 'ada', value: 'old' } }
-    useLessonStore().receive({ picture: 'stores', scene } as never)
+    log.add({ kind: 'lesson', lesson: { picture: 'stores', scene } as never })
     await report(first, { role: 'leader' })
     expect(page.view.request.value?.calls).toMatchObject([{ storeId: first }])
-    useSessionStore().receive(someSession({ [first]: 'killed' }))
+    log.cluster(someSession({ [first]: 'killed' }))
     await vi.advanceTimersByTimeAsync(100)
     expect(page.view.request.value?.calls).toEqual([])
   })
 
   it('keeps the entry that only the killed leader had, and does not mark its replacement', async () => {
-    const ended = (traceId: string, more: object) => {
-      const request = { summary: { traceId, state: 'unknown', key: 'lesson/ada' }, stages: [], replicas: {} }
-      useLiveStore().receiveRequest({ ...request, messages: [], pausedIds: [], ...more } as never, false)
+    const ended = (traceId: string, stages: readonly object[]) => {
+      useLiveStore().look({ regionId, traceId })
+      log.request({ traceId, state: 'unknown', key: 'lesson/ada' }, stages)
       return vi.advanceTimersByTimeAsync(100)
     }
-    await report(first, { role: 'leader', savedIndex: 0, committedIndex: 0 })
-    useSessionStore().receive(someSession({ [first]: 'killed' }))
+    const entries = [{ index: 1, term: 2, kind: 'put', key: 'ada', value: 'green' }]
+    await report(first, { role: 'leader', entries, savedIndex: 0, committedIndex: 0 })
+    log.cluster(someSession({ [first]: 'killed' }))
     await report(second, { role: 'leader', term: 3, entries: [{ index: 1, term: 3, kind: 'term-start' }] })
-    const stages = [{ stage: 'client.kvPut', before: [{ json: '{"kv":{"value":"green"}}' }], after: [] }]
-    await ended('write', { stages, entry: { index: 1, term: 2 }, replicas: { leaderId: first } })
+    await ended('write', [{ stage: 'log.append', nodeId: first, entry: { regionId, index: 1, term: 2 } }])
     expect(page.textsOf('.entry.own')).toEqual(['ada = green'])
-    await ended('read', {})
+    await ended('read', [])
     expect(page.textsOf('.down .entry')).toEqual(['ada = green'])
   })
 })
 
 it('no longer draws the answers of an earlier request once a store was killed', async () => {
-  const kill = { id: 1, atMs: 1, by: 'user', kind: 'node-killed', nodeId: 20_001, links: [], regions: [] } as const
   const seen = await play('stale-epochs', ({ view }) => {
     const before = view.request.value?.calls.length
-    useLiveStore().receiveHistory({ ...kill, id: useLiveStore().moments.length })
+    log.kill(20_001)
     return [before, view.request.value?.calls.length]
   })
   expect(seen.at(-1)).toEqual([1, 0])
@@ -216,7 +232,7 @@ it('draws a heartbeat only when one arrives, and keeps no animation running', as
   const live = useLiveStore()
   async function report(storeId: number, more: Partial<ReplicaMoment>, thenMs = 750) {
     const replica = { regionId, storeId, leaderId, atMs: 1, role: 'follower', votes: [], followers: [], entries: [] }
-    live.receive({ ...replica, ...more } as ReplicaMoment)
+    log.replica({ ...replica, ...more })
     await nextTick()
     await vi.advanceTimersByTimeAsync(thenMs)
   }
@@ -239,7 +255,7 @@ it('draws a heartbeat only when one arrives, and keeps no animation running', as
   // Its silence now has other reasons.
   const cutOff = { ...someSession(), cutLinks: [{ from: leaderId, to: followerId }] }
   for (const session of [cutOff, someSession({ [leaderId]: 'killed' })]) {
-    useSessionStore().receive(session)
+    log.cluster(session)
     await vi.advanceTimersByTimeAsync(100)
     expect(textsOf('.asleep')).toEqual([])
   }

@@ -14,6 +14,7 @@ import KeptScreen from '#renderer/shell/KeptScreen.vue'
 import StepAnnouncer from '#renderer/shell/stepping/StepAnnouncer.vue'
 import { someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
+import { FakeLiveLog } from '#test/renderer/support/fake-live-log'
 import {
   FOLLOWERS,
   LEADER,
@@ -26,6 +27,7 @@ import {
 } from '#test/renderer/support/some-trace'
 
 let door: FakeApi
+let log: FakeLiveLog
 let scene: SomeTrace
 let view: TraceView
 
@@ -33,9 +35,8 @@ beforeEach(() => {
   door = new FakeApi()
   scene = replicatedPut()
   view = scene.view({ summary: someSummary() })
-  door.answers.set('inspection.watchRegion', () => [])
+  log = new FakeLiveLog(door)
   door.answers.set('lessons.list', () => [])
-  door.answers.set('tracing.trace', () => view)
   door.answers.set('tracing.stage', ({ stageId }: { stageId: string }) =>
     scene.stages.find(({ nodeId, sequence }) => `${nodeId}.${sequence}` === stageId),
   )
@@ -46,6 +47,12 @@ beforeEach(() => {
 
 const shell = defineComponent({ render: () => h('div', [h(StepAnnouncer), h(LiveScreen)]) })
 
+/** Sends the debugger's state to the page, and logs the request with these pauses. */
+function report(state: TracingState): void {
+  useTracingStore().receive(state)
+  log.add({ kind: 'request', request: { ...view, pauses: state.pauses, isMoving: false, choices: undefined } })
+}
+
 async function open(query: string, state: TracingState): Promise<VueWrapper> {
   await door.router.push(`/live?view=stages&${query}`)
   const screen = mount(shell, {
@@ -54,7 +61,7 @@ async function open(query: string, state: TracingState): Promise<VueWrapper> {
   })
   useSessionStore().receive(someSession())
   useOverviewStore().receive(someOverview([someTile(80_001, { leaderStoreId: LEADER })]))
-  useTracingStore().receive(state)
+  report(state)
   await flushPromises()
   // The right column is closed in narrow windows. Other tests of this process may have widened this one.
   const closed = screen.find('header > [aria-expanded=false]')
@@ -133,7 +140,7 @@ describe('Stages', () => {
     await screen.get('[role=treeitem]').trigger('click')
     await flushPromises()
     expect(variables(screen)).toContain('client.kvPut')
-    useTracingStore().receive(heldAt('raftNode.commit'))
+    report(heldAt('raftNode.commit'))
     await expect.poll(() => query()['stage']).toBeUndefined()
     expect(variables(screen)).toContain('StageraftNode.commit')
   })
@@ -147,11 +154,11 @@ describe('Stages', () => {
     mount(() => h(KeepAlive, () => (isShown.value ? live() : undefined)), { global: { plugins: [door.plugin()] } })
     useSessionStore().receive(someSession())
     useOverviewStore().receive(someOverview([someTile(80_001, { leaderStoreId: LEADER })]))
-    useTracingStore().receive(heldAt('raft.ack'))
+    report(heldAt('raft.ack'))
     await flushPromises()
     isShown.value = false
     await door.router.push('/metrics')
-    useTracingStore().receive(heldAt('raftNode.commit'))
+    report(heldAt('raftNode.commit'))
     await flushPromises()
     expect(door.router.currentRoute.value.fullPath).toBe('/metrics')
     isShown.value = true
@@ -214,7 +221,7 @@ describe('Stages', () => {
   it('shows the request at a breakpoint, and resumes everything with one button or its key', async () => {
     const screen = await open('trace=earlier', someTracing())
     const state = heldAt('raftNode.commit')
-    useTracingStore().receive({ ...state, pauses: state.pauses.map((each) => ({ ...each, breakpointId: 'g1' })) })
+    report({ ...state, pauses: state.pauses.map((each) => ({ ...each, breakpointId: 'g1' })) })
     await expect.poll(() => query()['trace']).toBe(TRACE_ID)
     await flushPromises()
     expect(screen.get('.live > header').text()).toContain('Breakpoint: S2 is paused at raftNode.commit')
@@ -236,7 +243,7 @@ describe('Stages', () => {
   it('offers to drop, delay or duplicate only messages', async () => {
     await open('', heldAt('raftNode.commit'))
     expect(findCommand('tracing.message.drop')?.unavailable?.()).toContain('not paused at a message')
-    useTracingStore().receive(heldAt('raft.send', true))
+    report(heldAt('raft.send', true))
     expect(await runCommand('tracing.message.drop')).toBe(true)
     expect(callsOf('tracing.release')).toMatchObject([{ action: { kind: 'drop' } }])
   })
@@ -257,7 +264,7 @@ describe('Stages', () => {
     const [breakpoint] = callsOf('tracing.addBreakpoint')
     expect(breakpoint).toMatchObject({ stage: 'raftNode.commit', nodeId: LEADER, isEnabled: true })
     const added = { ...(breakpoint as TracingState['breakpoints'][number]), breakpointId: 'g1', hits: 0 }
-    useTracingStore().receive({ ...heldAt('raftNode.commit'), breakpoints: [added] })
+    report({ ...heldAt('raftNode.commit'), breakpoints: [added] })
     await flushPromises()
     expect(screen.get('.stage-facts [aria-pressed]').attributes('aria-pressed')).toBe('true')
     await runCommand('tracing.breakpoint')

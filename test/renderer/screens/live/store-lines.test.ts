@@ -1,7 +1,7 @@
 import { mount } from '@vue/test-utils'
 import { expect, it } from 'vitest'
 import { useDiagram } from '#renderer/parts/diagram/use-diagram'
-import type { VoteRound } from '#renderer/parts/diagram/vote-round'
+import type { VoteRound } from '#renderer/services/live/scene'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { someOverview, someTile } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'

@@ -3,12 +3,11 @@ import { afterEach, beforeEach, expect, it, vi } from 'vitest'
 import { computed, nextTick } from 'vue'
 import { useTransaction } from '#renderer/screens/live/use-transaction'
 import { useLiveStore } from '#renderer/services/live/live-store'
-import type { RequestMoment } from '#renderer/services/live/request-moment'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { someOverview, someTile } from '#test/renderer/support/cluster-scene'
 import { FakeApi } from '#test/renderer/support/fake-api'
-import type { ReplicaMoment } from '#tools/inspection/regions/live-region'
+import { FakeLiveLog, pausedAt } from '#test/renderer/support/fake-live-log'
 import type { LessonProgress } from '#tools/lessons/lesson'
 
 const REGION = 80_001
@@ -33,20 +32,18 @@ const mutations = [
 const locks = call('TxnPrewrite', { mutations, primary_lock: 'anna' })
 const commitOf = (key: string) => call('TxnCommit', { keys: [key], commit_ts: '42' })
 
-let live: ReturnType<typeof useLiveStore>
+let log: FakeLiveLog
 let transaction: ReturnType<typeof useTransaction>
 beforeEach(() => {
   vi.useFakeTimers()
   const api = new FakeApi()
-  api.answers.set('inspection.watchRegion', () => [])
+  log = new FakeLiveLog(api)
   const setup = () => {
     transaction = useTransaction({ storeIds: computed(() => [LEADER]) })
     return () => null
   }
   mount({ setup }, { global: { plugins: [api.plugin()] } })
   useOverviewStore().receive(someOverview([someTile(REGION)]))
-  live = useLiveStore()
-  live.watchRegion(REGION)
 })
 afterEach(() => {
   vi.useRealTimers()
@@ -55,9 +52,9 @@ afterEach(() => {
 let number = 0
 async function show(stages: readonly object[], operation = 'Transaction') {
   number += 1
-  const step = { kind: 'check', phase: 'lock', number, nodeId: 0 }
-  const request = { summary: { traceId: 'a', operation, state: 'held' }, stages, step, messages: [], replicas: {} }
-  live.receiveRequest(request as unknown as RequestMoment, false)
+  const traceId = `a${number}`
+  useLiveStore().look({ regionId: REGION, traceId })
+  log.request({ traceId, operation }, [...stages, pausedAt('raftManager.route')])
   await nextTick()
   const { title, cards = [], columns = [] } = transaction.value ?? {}
   const now = columns.find(({ isNow }) => isNow)
@@ -98,9 +95,8 @@ function commitOther(value: string): void {
     key: 'anna',
     value: written,
   })
-  const log = { lastIndex: 2, committedIndex: 2, entries: [entry(1, 'prewrite', value), entry(2, 'commit')] }
-  const leader = { regionId: REGION, storeId: LEADER, atMs: 1, role: 'leader', term: 1, votes: [], ...log }
-  live.receive(leader as unknown as ReplicaMoment)
+  const entries = [entry(1, 'prewrite', value), entry(2, 'commit')]
+  log.replica({ storeId: LEADER, role: 'leader', term: 1, votes: [], lastIndex: 2, committedIndex: 2, entries })
 }
 
 it('shows what another client has written since the transaction has read the row', async () => {
@@ -113,7 +109,9 @@ it('shows what another client has written since the transaction has read the row
 
 it('adds the other rows of a lesson, so that the sum stays the same', async () => {
   commitOther('40')
-  useLessonStore().receive({ values: { anna: '40', ben: '50', cleo: '60' } } as unknown as LessonProgress)
+  const lesson = { values: { anna: '40', ben: '50', cleo: '60' } } as unknown as LessonProgress
+  useLessonStore().receive(lesson)
+  log.add({ kind: 'lesson', lesson })
   expect((await show(reads)).others).toBe('Before 40 50 60 150')
   expect(transaction.value?.keys).toEqual(['anna', 'ben', 'cleo'])
 })

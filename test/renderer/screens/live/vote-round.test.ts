@@ -1,6 +1,5 @@
 import { expect, it } from 'vitest'
-import { voteRoundAt } from '#renderer/parts/diagram/vote-round'
-import type { Moment } from '#renderer/services/live/moment'
+import { EMPTY_SCENE, sceneAfter } from '#renderer/services/live/scene'
 import type { ReplicaEvent, ReplicaMoment } from '#tools/inspection/regions/live-region'
 
 const S2 = 20_002
@@ -22,14 +21,16 @@ const refuses = (candidate: number): ReplicaEvent => ({
 })
 
 /** @param events with the store and the end of its log */
-function momentsOf(events: ReadonlyArray<readonly [storeId: number, lastIndex: number, event: ReplicaEvent]>) {
-  return events.map(([storeId, lastIndex, event], id) => {
+function roundsOf(events: ReadonlyArray<readonly [storeId: number, lastIndex: number, event: ReplicaEvent]>) {
+  let scene = EMPTY_SCENE
+  return events.map(([storeId, lastIndex, event]) => {
     const replica = { storeId, lastIndex, event, entries: [] } as unknown as ReplicaMoment
-    return { id, trigger: { kind: 'raft', replica, leaderlessMs: undefined } } as Moment
+    scene = sceneAfter(scene, { kind: 'raft', replica, atMs: 1 })
+    return scene.vote
   })
 }
 
-const election = momentsOf([
+const election = roundsOf([
   [S2, 6, { kind: 'election-timeout' }],
   [S2, 6, asks(3, true)],
   [S3, 6, grants(S2, true)],
@@ -39,8 +40,8 @@ const election = momentsOf([
   [S2, 6, { kind: 'elected' }],
   [S3, 6, { kind: 'election-timeout' }],
 ])
-const answersAt = (id: number) => {
-  const round = voteRoundAt(election, election[id])
+const answersAt = (id: number, rounds = election) => {
+  const round = rounds[id]
   return round && [...round.ballots].map(([storeId, { isGranted, reason }]) => `${storeId} ${isGranted} ${reason}`)
 }
 
@@ -53,8 +54,29 @@ it('has the answers that have come until the shown moment', () => {
 })
 
 it('separates a vote from the question before it, and from the next one', () => {
-  expect(voteRoundAt(election, election[2])).toMatchObject({ isPreVote: true, term: 3 })
+  expect(election[2]).toMatchObject({ isPreVote: true, term: 3 })
   expect(answersAt(2)).toEqual([`${S2} true own`, `${S3} true equal`])
   expect([answersAt(0), answersAt(7)]).toEqual([undefined, undefined])
-  expect(voteRoundAt(election, { ...election[6], trigger: undefined } as Moment)).toBeUndefined()
+})
+
+it('keeps a separate tally for each of two candidates that campaign at once', () => {
+  const rounds = roundsOf([
+    [S2, 6, asks(3)],
+    [S3, 5, asks(3)],
+    [S4, 6, grants(S2)],
+    [S4, 6, refuses(S3)],
+    [S2, 6, { kind: 'elected' }],
+  ])
+  expect(answersAt(3, rounds)).toEqual([`${S3} true own`, `${S4} false log-behind`])
+  expect(answersAt(4, rounds)).toEqual([`${S2} true own`, `${S4} true equal`])
+})
+
+it('does not count a late answer to the pre-vote as a vote', () => {
+  const rounds = roundsOf([
+    [S2, 6, asks(3, true)],
+    [S2, 6, asks(3)],
+    [S3, 6, grants(S2, true)],
+    [S4, 6, grants(S2)],
+  ])
+  expect(answersAt(3, rounds)).toEqual([`${S2} true own`, `${S4} true equal`])
 })

@@ -1,7 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
-import type { AgentCommand } from '#database/tracing/agent-messages'
 import { text } from '#locales/database/text'
 import type { NodeConfig } from '../node-config'
+import type { NodeCommand } from '../node-events'
 import type { NodeExit, NodeStatus } from '../node-status'
 import type { CreateNode, RunnableNode, StopOptions } from '../runnable-node'
 import type { NodeHandle, NodeHandleListener, NodeCapabilities } from './node-handle'
@@ -18,7 +18,7 @@ export class InlineNodeHandle implements NodeHandle {
   #exitPromise: Promise<void> | undefined
   #isKilled = false
   /** The commands to handle when the node is resumed; undefined while it is not paused. */
-  #pendingCommands: AgentCommand[] | undefined
+  #pendingCommands: NodeCommand[] | undefined
 
   constructor(createNode: CreateNode, listener: NodeHandleListener) {
     this.#createNode = createNode
@@ -26,11 +26,11 @@ export class InlineNodeHandle implements NodeHandle {
   }
 
   async start(config: NodeConfig, links: readonly LinkRule[]): Promise<void> {
-    const { onFailure, onWarning, onStoreRequest, onTrace, onLeaderChanges } = this.#listener
+    const { onFailure, onWarning, onStoreRequest, onReport } = this.#listener
     const onShutdown = () => {
       void this.stop({ handOver: true })
     }
-    const listener = { onFailure, onWarning, onShutdown, onStoreRequest, onTrace, onLeaderChanges }
+    const listener = { onFailure, onWarning, onShutdown, onStoreRequest, onReport }
     this.#node = this.#createNode(config, links, listener)
     await this.#node.start()
     this.#hasStarted = true
@@ -70,7 +70,7 @@ export class InlineNodeHandle implements NodeHandle {
     this.#requireRunningNode().slowDisk(delayMs)
   }
 
-  async trace(command: AgentCommand): Promise<void> {
+  async trace(command: NodeCommand): Promise<void> {
     const node = this.#requireRunningNode()
     if (this.#pendingCommands === undefined) node.trace(command)
     else this.#pendingCommands.push(command)

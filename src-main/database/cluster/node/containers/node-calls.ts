@@ -1,6 +1,6 @@
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
-import type { AgentCommand } from '#database/tracing/agent-messages'
 import type { NodeConfig } from '../node-config'
+import type { NodeCommand } from '../node-events'
 import type { NodeStatus } from '../node-status'
 import type { NodeListener, StopOptions } from '../runnable-node'
 import type { LinkRule } from './node-link'
@@ -16,12 +16,12 @@ export interface NodeCalls {
   resume(): void
   setLink(rule: LinkRule): Promise<void>
   slowDisk(delayMs: number): Promise<void>
-  trace(command: AgentCommand): Promise<void>
+  trace(command: NodeCommand): Promise<void>
   status(): Promise<NodeStatus>
 }
 
 /** The functions that such a node can call on its host. */
-export interface HostCalls extends Pick<NodeListener, 'onTrace' | 'onLeaderChanges' | 'onStoreRequest'> {
+export interface HostCalls extends Pick<NodeListener, 'onReport' | 'onStoreRequest'> {
   onFailure(error: SerializedSandboxError): void
   onWarning(error: SerializedSandboxError): void
   /** Reports that a killed node no longer sends anything. */

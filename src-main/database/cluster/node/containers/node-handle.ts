@@ -1,8 +1,7 @@
 import type { SandboxError } from '#base/errors/sandbox-error'
-import type { AgentCommand, AgentReport } from '#database/tracing/agent-messages'
 import type { Text } from '#locales/text'
-import type { LeaderChange } from '../leader-changes'
 import type { NodeConfig } from '../node-config'
+import type { NodeCommand, NodeReport } from '../node-events'
 import type { NodeExit, NodeStatus } from '../node-status'
 import type { StopOptions } from '../runnable-node'
 import type { OnStoreRequest } from '../store-request'
@@ -27,8 +26,7 @@ export interface NodeHandleListener {
   readonly onWarning: (error: SandboxError) => void
   /** Handles a client's request to add or remove a store. */
   readonly onStoreRequest: OnStoreRequest
-  readonly onTrace: (report: AgentReport) => void
-  readonly onLeaderChanges: (changes: readonly LeaderChange[]) => void
+  readonly onReport: (report: NodeReport) => void
 }
 
 /** Controls one run of a node, until {@link NodeHandleListener.onExit} is called. */
@@ -68,7 +66,7 @@ export interface NodeHandle {
    * Sends a tracing command, and resolves when the node has accepted it.
    * @throws SandboxError NODE_FAILED
    */
-  trace(command: AgentCommand): Promise<void>
+  trace(command: NodeCommand): Promise<void>
   /**
    * Asks the node for its status.
    * @throws SandboxError NODE_FAILED

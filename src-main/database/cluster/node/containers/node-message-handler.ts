@@ -63,8 +63,7 @@ export class NodeMessageHandler {
       onWarning: (error) => this.#host.notify('onWarning', error.serialize()),
       onShutdown: () => void this.stop({ handOver: true }),
       onStoreRequest: (request) => this.#host.call('onStoreRequest', request).finally(() => this.#gate.whenOpen()),
-      onTrace: (report) => this.#host.notify('onTrace', report),
-      onLeaderChanges: (changes) => this.#host.notify('onLeaderChanges', changes),
+      onReport: (report) => this.#host.notify('onReport', report),
     })
     return this.#node.start().finally(() => (this.#isEnding ? noReply() : undefined))
   }

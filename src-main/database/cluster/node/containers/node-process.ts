@@ -61,8 +61,7 @@ export async function runNode(
     onWarning,
     onShutdown: () => void stop(),
     onStoreRequest: () => Promise.reject(noHostError()),
-    onTrace: () => undefined,
-    onLeaderChanges: () => undefined,
+    onReport: () => undefined,
   }
   const createNode = createRealNode(env)
   let node = createNode(config, [], listener)

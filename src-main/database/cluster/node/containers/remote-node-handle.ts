@@ -3,9 +3,9 @@ import { endsWithin } from '#base/env/ends-within'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { RemoteCalls } from '#base/remote-calls'
 import { shortNodeName } from '#database/model/node-number'
-import type { AgentCommand } from '#database/tracing/agent-messages'
 import { text } from '#locales/database/text'
 import type { NodeConfig } from '../node-config'
+import type { NodeCommand } from '../node-events'
 import type { NodeExit, NodeStatus } from '../node-status'
 import type { StopOptions } from '../runnable-node'
 import type { HostCalls, NodeCalls } from './node-calls'
@@ -42,8 +42,7 @@ export class RemoteNodeHandle implements NodeHandle {
     const calls: HostCalls = {
       onFailure: (error) => listener.onFailure(SandboxError.deserialize(error)),
       onWarning: (error) => listener.onWarning(SandboxError.deserialize(error)),
-      onTrace: listener.onTrace,
-      onLeaderChanges: listener.onLeaderChanges,
+      onReport: listener.onReport,
       onStoreRequest: listener.onStoreRequest,
       onSilent: () => this.#resolveSilent(),
       onClosed: (error) => this.#onClosed(error),
@@ -122,7 +121,7 @@ export class RemoteNodeHandle implements NodeHandle {
     return this.#call('slowDisk', delayMs)
   }
 
-  trace(command: AgentCommand): Promise<void> {
+  trace(command: NodeCommand): Promise<void> {
     return this.#call('trace', command)
   }
 

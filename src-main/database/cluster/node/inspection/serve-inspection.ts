@@ -11,7 +11,6 @@ import { regionsWithoutRaft } from '../role-node'
 import { watchEngineCalls } from './engine-call-watch'
 import { inspectionHandlers } from './inspection-service'
 import { NodeMetrics } from './node-metrics'
-import { watchReplica } from './replica-watch'
 import { TracedCalls } from './traced-calls'
 import type { WatchStreams } from './watch-streams'
 
@@ -33,7 +32,6 @@ export function serveInspection(registry: ServiceRegistry, watches: WatchStreams
   const heapUsedBytes = () => env.memory().heapUsedBytes
   const metrics = new NodeMetrics({ ...sharedParts, clock, calls: role.metrics, eventLoopDelay, heapUsedBytes })
   const engineWatchParts = { clock, nodeClock: env.clock, engine: rawEngine, nodeName: config.name }
-  const replicaWatchParts = { clock, raftManager, tickMs: config.settings.raft.tickMs }
   registry.add(
     InspectionService,
     inspectionHandlers({
@@ -48,10 +46,6 @@ export function serveInspection(registry: ServiceRegistry, watches: WatchStreams
       lockWaits: role.lockWaits,
       store: role instanceof StoreNode ? role : undefined,
     }),
-  )
-  registry.addStream(
-    InspectionService.method.watchReplica,
-    watches.handler((request, stream) => watchReplica(replicaWatchParts, request, stream)),
   )
   registry.addStream(
     InspectionService.method.watchEngineCalls,

@@ -1,6 +1,6 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { PlainData } from '#database/cluster/plain-data'
-import type { AgentCommand, StepTarget } from '#database/tracing/agent-messages'
+import type { StepTarget } from '#database/tracing/agent-messages'
 import {
   stopModes,
   type Breakpoint,
@@ -10,9 +10,10 @@ import {
 } from '#database/tracing/breakpoint'
 import { operationNames, stageNames } from '#database/tracing/common/stages'
 import { parseCondition } from '#database/tracing/condition'
+import type { NodeCommand } from '../node-events'
 import { fromStepJson } from './step-json'
 
-const commandKinds = ['configure', 'release', 'release-all', 'freeze'] as const
+const commandKinds = ['configure', 'release', 'release-all', 'freeze', 'mark'] as const
 const stopPlaces = ['stage', 'part', 'commit', 'apply', 'response'] as const
 const actionKinds = ['deliver', 'drop', 'duplicate', 'delay'] as const
 
@@ -20,7 +21,7 @@ const actionKinds = ['deliver', 'drop', 'duplicate', 'delay'] as const
  * Parses and validates a tracing command from a remote client.
  * @throws SandboxError INVALID_ARGUMENT, BREAKPOINT_CONDITION_INVALID
  */
-export function readCommand(json: string): AgentCommand {
+export function readCommand(json: string): NodeCommand {
   const data = new PlainData(parseJson(json), 'the tracing command')
   const kind = data.field('kind').oneOf(commandKinds)
   switch (kind) {
@@ -37,6 +38,14 @@ export function readCommand(json: string): AgentCommand {
       return { kind, pauseId: data.field('pauseId').text(), action: readAction(data.field('action')) }
     case 'release-all':
       return { kind }
+    case 'mark':
+      return {
+        kind,
+        causes: data
+          .field('causes')
+          .list()
+          .map((number) => number.integer(0)),
+      }
     case 'freeze':
       return { kind, isFrozen: data.field('isFrozen').boolean() }
   }

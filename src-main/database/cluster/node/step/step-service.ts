@@ -11,7 +11,7 @@ import type { RemoteTracer, TracingLock } from './tracing-lock'
  * The version of the step protocol, which must match at both ends. Raise it when the names of Raft messages, stages or
  * the parameters of causes change.
  */
-export const STEP_PROTOCOL_VERSION = 3
+export const STEP_PROTOCOL_VERSION = 4
 
 /** Lets a remote client trace the node over a gRPC stream. When the stream ends, paused requests are resumed. */
 export class StepService {

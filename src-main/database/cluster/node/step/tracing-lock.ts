@@ -1,15 +1,23 @@
 import { SandboxError } from '#base/errors/sandbox-error'
-import { isUnanswered, type AgentCommand, type AgentReport } from '#database/tracing/agent-messages'
+import { isTracingEvent, isUnanswered, type AgentCommand } from '#database/tracing/agent-messages'
 import type { TraceAgent } from '#database/tracing/trace-agent'
 import { text } from '#locales/database/text'
+import type { NodeCommand, NodeReport } from '../node-events'
 
 type Configuration = Extract<AgentCommand, { readonly kind: 'configure' }>
 
 /** A remote client that traces the node. */
 export interface RemoteTracer {
-  command(command: AgentCommand): void
+  command(command: NodeCommand): void
   /** Releases the tracing lock and resumes paused requests. It is safe to call twice. */
   release(): void
+}
+
+interface TracingLockParts {
+  readonly agent: TraceAgent
+  /** Carries out a command on the node. */
+  readonly execute: (command: NodeCommand) => void
+  readonly reportToHost: (report: NodeReport) => void
 }
 
 /**
@@ -17,33 +25,40 @@ export interface RemoteTracer {
  * while the program itself neither traces nor pauses anything.
  */
 export class TracingLock {
-  readonly agent: TraceAgent
-  #reportToClient: ((report: AgentReport) => void) | undefined
+  readonly #parts: TracingLockParts
+  #reportToClient: ((report: NodeReport) => void) | undefined
   #hostConfiguration: Configuration | undefined
   #isFrozenByHost = false
-  readonly #pausedIds = new Set<string>()
 
-  /** Creates the lock and its agent. `host` receives the reports while no client is connected. */
-  constructor(createAgent: (report: (report: AgentReport) => void) => TraceAgent, host: (report: AgentReport) => void) {
-    this.agent = createAgent((report) => {
-      if (report.kind === 'held') this.#pausedIds.add(report.held.pauseId)
-      if (report.kind === 'released') this.#pausedIds.delete(report.pauseId)
-      ;(this.#reportToClient ?? host)(report)
-    })
+  constructor(parts: TracingLockParts) {
+    this.#parts = parts
+  }
+
+  /** Passes on a report. The host's log needs every event as a cause, so it gets marks in place of a client's stages. */
+  report(report: NodeReport): void {
+    const { reportToHost } = this.#parts
+    if (this.#reportToClient === undefined) return reportToHost(report)
+    this.#reportToClient(report)
+    if (report.kind !== 'events') return
+    const events = report.events.map((event) =>
+      isTracingEvent(event.body) ? { ...event, body: { kind: 'mark' } as const } : event,
+    )
+    reportToHost({ ...report, events })
   }
 
   /** Takes a command from the program that runs the node. */
-  command(command: AgentCommand): void {
+  command(command: NodeCommand): void {
     if (command.kind === 'configure') this.#hostConfiguration = command
     if (command.kind === 'freeze') this.#isFrozenByHost = command.isFrozen
-    if (this.#reportToClient === undefined) this.agent.receive(command)
+    const needsLock = command.kind !== 'mark' && command.kind !== 'watch'
+    if (this.#reportToClient === undefined || !needsLock) this.#parts.execute(command)
   }
 
   /**
    * Gives a remote client control of tracing.
    * @throws SandboxError TRACING_BUSY if another client or the host is tracing.
    */
-  acquire(report: (report: AgentReport) => void): RemoteTracer {
+  acquire(report: (report: NodeReport) => void): RemoteTracer {
     if (this.#reportToClient !== undefined) {
       throw new SandboxError('TRACING_BUSY', text('clusterErrors.alreadyTracing'), {
         advice: text('advice.waitUntilFinished'),
@@ -57,22 +72,24 @@ export class TracingLock {
       })
     }
     this.#reportToClient = report
+    // The first event shows the client where its part of the log begins.
+    this.#parts.execute({ kind: 'mark', causes: [] })
     return {
       command: (command) => {
-        if (this.#reportToClient === report) this.agent.receive(command)
+        if (this.#reportToClient === report) this.#parts.execute(command)
       },
       release: () => {
         if (this.#reportToClient !== report) return
-        this.agent.detach()
+        this.#parts.agent.detach()
         this.#reportToClient = undefined
-        if (this.#hostConfiguration !== undefined) this.agent.receive(this.#hostConfiguration)
-        if (this.#isFrozenByHost) this.agent.receive({ kind: 'freeze', isFrozen: true })
+        if (this.#hostConfiguration !== undefined) this.#parts.execute(this.#hostConfiguration)
+        if (this.#isFrozenByHost) this.#parts.execute({ kind: 'freeze', isFrozen: true })
       },
     }
   }
 
   get #isHostStepping(): boolean {
-    if (this.#isFrozenByHost || this.#pausedIds.size > 0) return true
+    if (this.#isFrozenByHost || this.#parts.agent.hasPauses) return true
     if (this.#hostConfiguration === undefined) return false
     const { breakpoints, rule, stops, stopsAll } = this.#hostConfiguration
     return breakpoints.some(({ isEnabled }) => isEnabled) || rule.oneIn > 0 || stops.some(isUnanswered) || stopsAll

@@ -1,5 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest'
-import { keyOf } from '#test/support/raft-region'
+import { nextStep } from '#database/tracing/common/request-steps'
+import { newBreakpoint } from '#test/database/tracing/tracing-harness'
+import { keyOf, putJson } from '#test/support/raft-region'
 import { WatchedCluster } from './watched-cluster'
 
 let cluster: WatchedCluster
@@ -7,11 +9,11 @@ beforeEach(async () => {
   cluster = await WatchedCluster.withRegion()
 })
 
-describe('LiveRegions', () => {
+describe('LiveLog', () => {
   it('returns the present state of all replicas, with the keys of their last entries', async () => {
     const { leaderId, followers, regionId } = cluster
     await cluster.until(() => followers.every((storeId) => (cluster.now(storeId)?.appliedIndex ?? 0) > 2))
-    const moments = await cluster.run(cluster.live.watch(regionId))
+    const moments = cluster.stores.flatMap((storeId) => cluster.now(storeId) ?? [])
     expect(moments.map(({ storeId }) => storeId).sort()).toEqual(cluster.stores)
     const leader = moments.find(({ storeId }) => storeId === leaderId)
     expect(leader).toMatchObject({ regionId, role: 'leader', silentMs: 0, votes: [] })
@@ -142,7 +144,6 @@ describe('LiveRegions', () => {
     const others = Array.from({ length: 6 }, (_none, at) => cluster.regionId + 1 + at)
     for (const regionId of others) {
       cluster.live.subscribe(regionId)
-      await cluster.run(cluster.live.watch(regionId))
     }
     await cluster.put('grace', '2')
     const [storeId = 0] = cluster.stores
@@ -157,4 +158,35 @@ describe('LiveRegions', () => {
     await cluster.simulated.simulation.clock.advance(1_000)
     expect(cluster.moments).toEqual([])
   })
+})
+
+it('resumes a request whose breakpoint was removed before the log had its pause', async () => {
+  const { controller } = cluster.stepping
+  const { breakpointId } = await controller.addBreakpoint(newBreakpoint({ stage: 'service.validate' }))
+  cluster.delays.delayMs = () => 300
+  await cluster.stepping.run({ operation: 'KvPut', json: putJson('ada', '2') }, { step: false })
+  await cluster.until(() => controller.state.isFrozen)
+  await controller.removeBreakpoint(breakpointId)
+  await cluster.until(() => controller.state.traces[0]?.state === 'done')
+})
+
+it('takes the thirteen steps of a write, also if each report of a node takes two seconds', async () => {
+  const { controller } = cluster.stepping
+  cluster.delays.delayMs = () => 2_000
+  const { traceId } = await cluster.stepping.run({ operation: 'KvPut', json: putJson('ada', '2') }, { step: 'each' })
+  await cluster.until(() => controller.state.pauses.length > 0)
+  const numbers = []
+  for (let trace; (trace = controller.trace(traceId)).summary.state === 'held';) {
+    numbers.push(nextStep(controller.state.pauses, trace.stages, trace.replicas)?.step.number)
+    await cluster.run(controller.advance(traceId, []))
+  }
+  expect(numbers).toEqual(Array.from({ length: 13 }, (_none, at) => at + 1))
+})
+
+it('does not wait for a store that is being removed', async () => {
+  const { nodeId } = await cluster.run(cluster.host.addStore())
+  const kinds: string[] = []
+  cluster.host.log.onEvent(({ body }) => /removed|closed/.test(body.kind) && kinds.push(body.kind))
+  await cluster.run(cluster.host.removeStore(nodeId))
+  expect(kinds).toEqual(['removed', 'closed'])
 })
