@@ -104,8 +104,7 @@ function contradiction({ headline, stores, phase, about }: LiveFrame): string | 
   return undefined
 }
 
-const partsOf = ({ headline, phase, stores, messages, why }: LiveFrame) =>
-  JSON.stringify({ headline, phase, stores, messages, why })
+const partsOf = ({ headline, phase, messages, why }: LiveFrame) => JSON.stringify({ headline, phase, messages, why })
 
 it(
   'shows one moment and nothing but the truth, regardless of what the user does',
@@ -124,6 +123,8 @@ it(
     const random = new SeededRandom('one-moment')
     /** The states that the page showed while a moment was the newest. */
     const seen = new Map<string, Set<string>>()
+    /** The last reports of a moment can arrive together with the next one, so its cards are final only once it is past. */
+    const pastCards = new Map<LiveFrame['moment'], string>()
     const done: string[] = []
     let shown: LiveFrame | undefined
 
@@ -189,6 +190,10 @@ it(
             const frame = await look()
             if (frame === undefined) return 'The page shows nothing.'
             if (frame.isNewest) return lie(frame, await truthOf(api, regionId))
+            const cards = JSON.stringify(frame.stores)
+            const earlierCards = pastCards.get(frame.moment) ?? cards
+            if (cards !== earlierCards) return `Other cards than before: ${cards}\n${earlierCards}`
+            pastCards.set(frame.moment, cards)
             const before = seen.get(frame.moment ?? '')
             if (before === undefined || before.has(partsOf(frame))) return undefined
             return `Another picture than before: ${[partsOf(frame), ...before].join('\n')}`
