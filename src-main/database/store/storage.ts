@@ -48,8 +48,8 @@ export class Storage {
     for (const engine of engines) this.#engines.set(engine.kind, engine)
   }
 
-  /** Passes a put, or any other write of keys, to the region's engine. See {@link Engine.asyncWrite} for the errors. */
-  async kvPut(context: StorageContext, datum: WriteDatum): Promise<WriteResult> {
+  /** Passes a put, a delete or a conditional write to the region's engine. See {@link Engine.asyncWrite} for the errors. */
+  async write(context: StorageContext, datum: WriteDatum): Promise<WriteResult> {
     const { region, trace } = context
     this.#changed.add(region.id)
     const engine = this.engineOf(region) // @stage storage.kvPut

@@ -87,7 +87,7 @@ export async function timedWrite(
 ): Promise<WriteResult> {
   call.writeStartedMs = clock.monotonicMs()
   call.serviceTrace?.endValidation(call.region)
-  const result = await storage.kvPut(call, datum)
+  const result = await storage.write(call, datum)
   call.times.write = result.moments
   return result
 }

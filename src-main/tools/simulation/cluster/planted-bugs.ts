@@ -38,8 +38,8 @@ export const plantedBugs = {
     plant: ({ role }) => {
       if (!(role instanceof StoreNode)) return
       const { storage } = role
-      const originalWrite = storage.kvPut.bind(storage)
-      storage.kvPut = (context, datum) => {
+      const originalWrite = storage.write.bind(storage)
+      storage.write = (context, datum) => {
         originalWrite(context, datum).catch(() => undefined)
         return Promise.resolve({ ts: 0n, keyStates: [true] })
       }

@@ -100,7 +100,7 @@ export const invariantMutants: readonly ClusterMutant[] = [
     caughtBy: ['writes-in-range'],
     actions: requestsDuringChanges,
     plant: inStore(({ storage, options: { env } }) => {
-      replaceMethod(storage, 'kvPut', (write) => async (context, datum) => {
+      replaceMethod(storage, 'write', (write) => async (context, datum) => {
         await env.clock.sleep(WAIT_MS)
         return write({ ...context, epoch: context.region.epoch }, datum)
       })

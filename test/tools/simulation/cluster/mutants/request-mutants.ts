@@ -114,7 +114,7 @@ export const requestMutants: readonly ClusterMutant[] = [
     caughtBy: ['no-exception'],
     actions: putAndDelete,
     plant: inStore(({ storage }) => {
-      replaceMethod(storage, 'kvPut', (write) => (context, datum) => {
+      replaceMethod(storage, 'write', (write) => (context, datum) => {
         if (datum.kind === 'delete-batch') throw new TypeError('The key is undefined.')
         return write(context, datum)
       })
