@@ -86,7 +86,7 @@ export interface WriteResult {
   /** The log entry that carried the write, or undefined for an engine without a log. */
   readonly entry?: { readonly index: number; readonly term: number } | undefined
   /** The timings of the write, or undefined for an engine without a log. */
-  readonly moments?: WriteTimings | undefined
+  readonly timings?: WriteTimings | undefined
 }
 
 /** The monotonic times at which a write reached each of its steps. */

@@ -87,9 +87,9 @@ export type ApplyResult =
       /** The outcome for each key, which becomes `WriteResult.keyStates`. */
       readonly keyStates: readonly boolean[]
       /** The timings of the batch, or undefined if they are not measured. */
-      readonly moments?: Readonly<ApplyTimings> | undefined
+      readonly timings?: Readonly<ApplyTimings> | undefined
     }
-  | { readonly kind: 'answered'; readonly answer: TransactionResponse; readonly moments?: Readonly<ApplyTimings> }
+  | { readonly kind: 'answered'; readonly answer: TransactionResponse; readonly timings?: Readonly<ApplyTimings> }
   /** Every replica has refused the command, and changed nothing. */
   | { readonly kind: 'refused'; readonly error: SandboxError }
   /** The entry writes no data: it is a leader's first entry, a membership change, or a consistency check. */
@@ -109,7 +109,7 @@ export interface AppliedCommands {
  * that the region's state or epoch no longer allows.
  * @param commands the command of each entry, or undefined for an entry without one
  * @param bounds the version bounds before the first command
- * @param moments the timings to include in the results
+ * @param timings the timings to include in the results
  * @param terms the term of each entry, or undefined without a log
  */
 export async function applyCommands(
@@ -117,7 +117,7 @@ export async function applyCommands(
   region: Replica,
   store: MvccStore,
   bounds: VersionBounds,
-  moments?: ApplyTimings,
+  timings?: ApplyTimings,
   terms?: readonly number[],
 ): Promise<AppliedCommands> {
   const changesRegion = commands.some((command) => command?.change !== undefined)
@@ -136,9 +136,9 @@ export async function applyCommands(
     }
     if (command.transaction !== undefined) {
       const outcome = applyTransaction(command.transaction, keyStates, changes, region, terms?.[position])
-      return outcome.kind === 'answered' && moments !== undefined ? { ...outcome, moments } : outcome
+      return outcome.kind === 'answered' && timings !== undefined ? { ...outcome, timings } : outcome
     }
-    const result = applyCommand(command, changes, moments)
+    const result = applyCommand(command, changes, timings)
     if (result.kind === 'applied' && result.ts > maxAppliedTs) maxAppliedTs = result.ts
     return result
   })
@@ -181,7 +181,7 @@ function applyTransaction(
 function applyCommand(
   { requests }: RaftCommand,
   changes: PendingChanges,
-  moments: ApplyTimings | undefined,
+  timings: ApplyTimings | undefined,
 ): ApplyResult {
   let ts = 0n
   let keyStates: readonly boolean[] = []
@@ -195,7 +195,7 @@ function applyCommand(
     keyStates = keyStates.length === 0 ? result : [...keyStates, ...result]
   }
   changes.commit()
-  return { kind: 'applied', ts, keyStates, moments }
+  return { kind: 'applied', ts, keyStates, timings }
 }
 
 function keysReadBy(commands: ReadonlyArray<RaftCommand | undefined>): readonly Uint8Array[] {

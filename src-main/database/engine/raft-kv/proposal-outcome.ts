@@ -17,7 +17,7 @@ export function writeTimingsOf(
   proposedAtMs: number,
   node: Pick<RaftNode<ApplyResult>, 'commitTimeOf'>,
 ): WriteTimings | undefined {
-  const timings = outcome.kind === 'applied' && 'moments' in outcome.result ? outcome.result.moments : undefined
+  const timings = outcome.kind === 'applied' && 'timings' in outcome.result ? outcome.result.timings : undefined
   if (outcome.kind !== 'applied' || timings === undefined) return undefined
   const { applyBeganMs, storeWriteMs, appliedMs } = timings
   return {
@@ -42,7 +42,7 @@ export function toWriteResult(
   const { result, index, term } = requireApplied(regionId, outcome, failure)
   if (result.kind !== 'applied') return { ts: 0n, keyStates: [], entry: { index, term } }
   const { ts, keyStates } = result
-  return { ts, keyStates, entry: { index, term }, moments: timings }
+  return { ts, keyStates, entry: { index, term }, timings }
 }
 
 /**

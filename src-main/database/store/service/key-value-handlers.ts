@@ -88,7 +88,7 @@ export async function timedWrite(
   call.writeStartedMs = clock.monotonicMs()
   call.serviceTrace?.endValidation(call.region)
   const result = await storage.write(call, datum)
-  call.times.write = result.moments
+  call.times.write = result.timings
   return result
 }
 

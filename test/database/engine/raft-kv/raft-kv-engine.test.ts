@@ -41,8 +41,8 @@ describe('RaftKvEngine', () => {
     await fixture.until(() => events.length > 0)
     expect(fixture.nowMs() - begun).toBeLessThan(100)
     expect(events).toEqual(['20002 leads 1 in 2'])
-    const { moments } = await fixture.settle(fixture.engine(20002).asyncWrite(context, datums))
-    const { proposedMs = 0, applyBeganMs = 0, storeWriteMs = 0, appliedMs = 0 } = moments ?? {}
+    const { timings } = await fixture.settle(fixture.engine(20002).asyncWrite(context, datums))
+    const { proposedMs = 0, applyBeganMs = 0, storeWriteMs = 0, appliedMs = 0 } = timings ?? {}
     // The entry was written and acknowledged by a follower in between.
     expect(applyBeganMs).toBeGreaterThan(proposedMs)
     expect([applyBeganMs, storeWriteMs, appliedMs]).toEqual(

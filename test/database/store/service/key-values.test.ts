@@ -215,7 +215,7 @@ describe('the key-value calls of StoreService', () => {
 
   it('a write response includes the times to propose, commit and apply it', async () => {
     const atMs = store.clock.monotonicMs()
-    store.fault.moments = {
+    store.fault.timings = {
       proposedMs: atMs + 1,
       applyBeganMs: atMs + 5,
       storeWriteMs: atMs + 5.5,

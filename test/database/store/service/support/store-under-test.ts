@@ -41,7 +41,7 @@ interface EngineFault {
   /** Called after transactions were read. */
   afterTransactionRead?: () => void
   /** The times that a write returns. */
-  moments?: WriteTimings
+  timings?: WriteTimings
   /** Awaited before a write completes. */
   beforeWrite?: () => void | Promise<void>
 }
@@ -78,7 +78,7 @@ export async function storeUnderTest(
       value: async (...args: Parameters<Engine['asyncWrite']>) => {
         await fault.beforeWrite?.()
         if (fault.write !== undefined) throw fault.write
-        return { ...(await engine.asyncWrite(...args)), moments: fault.moments }
+        return { ...(await engine.asyncWrite(...args)), timings: fault.timings }
       },
     },
     newReader: {
