@@ -24,8 +24,8 @@ export interface EngineContext {
   readonly epoch: Epoch
   /** The read mode, by default the engine's setting. */
   readonly readMode?: ReadMode | undefined
-  /** A signal that cancels the request. A write that is already proposed continues. */
-  readonly signal?: { readonly aborted: boolean } | undefined
+  /** The RPC that brought the request. If it is aborted, a write continues only if it is already proposed. */
+  readonly rpc?: { readonly aborted: boolean } | undefined
   /** The trace of the request, or undefined if it is not traced. */
   readonly trace?: RequestTrace | undefined
   /** An object in which the engine records its timings. */

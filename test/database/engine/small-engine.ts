@@ -57,9 +57,9 @@ export class SmallEngine implements Engine {
     this.#store = new MvccStore(options.rawEngine)
   }
 
-  asyncWrite({ regionId, epoch, signal }: EngineContext, datums: readonly WriteDatum[]): Promise<WriteResult> {
+  asyncWrite({ regionId, epoch, rpc }: EngineContext, datums: readonly WriteDatum[]): Promise<WriteResult> {
     return this.#queue.run(async () => {
-      if (signal?.aborted === true) throw requestCancelled(regionId)
+      if (rpc?.aborted === true) throw requestCancelled(regionId)
       const ts = await this.#options.timestamps.next(this.#region(regionId).record.maxAppliedTs)
       const result = await this.#apply(regionId, encodeCommand({ regionId, epoch, ts, datums }))
       assert(result?.kind === 'applied', 'a write is applied or refused')

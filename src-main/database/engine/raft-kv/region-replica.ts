@@ -198,12 +198,9 @@ export class RegionReplica {
     return term
   }
 
-  async #proposeTransaction(
-    { trace, signal, times }: EngineContext,
-    command: Uint8Array,
-  ): Promise<TransactionResponse> {
+  async #proposeTransaction({ trace, rpc, times }: EngineContext, command: Uint8Array): Promise<TransactionResponse> {
     const throwIfCancelled = () => {
-      if (signal?.aborted === true) throw requestCancelled(this.regionId)
+      if (rpc?.aborted === true) throw requestCancelled(this.regionId)
     }
     return this.writes.proposeCommand(trace, command, throwIfCancelled, (outcome, timings) => {
       if (times !== undefined) times.write = timings

@@ -69,7 +69,7 @@ export class WriteQueue {
   }
 
   /** Waits for its turn and its timestamp, encodes the write as a command, and proposes it. See `Engine.asyncWrite`. */
-  async write({ epoch, trace, signal }: EngineContext, datums: readonly WriteDatum[]): Promise<WriteResult> {
+  async write({ epoch, trace, rpc }: EngineContext, datums: readonly WriteDatum[]): Promise<WriteResult> {
     const { regionId, failure } = this.#options
     let permit: WritePermit | undefined
     try {
@@ -79,7 +79,7 @@ export class WriteQueue {
           this.#waitingWrites.push({ grant, refuse })
           if (!this.#isDraining) void this.#drain()
         })
-        if (signal?.aborted === true) throw requestCancelled(regionId)
+        if (rpc?.aborted === true) throw requestCancelled(regionId)
         return encodeCommand({ regionId, epoch, ts: permit.ts, datums }) // @stage engine.asyncWrite
       })
       return await this.proposeCommand(

@@ -158,7 +158,7 @@ export class RegionWriter {
   async #assignTimestamps(batch: readonly QueuedWrite[]): Promise<readonly TimestampedWrite[]> {
     const timestampedWrites: TimestampedWrite[] = []
     for (const write of batch) {
-      if (write.context.signal?.aborted === true) {
+      if (write.context.rpc?.aborted === true) {
         write.reject(requestCancelled(this.region.id))
         continue
       }

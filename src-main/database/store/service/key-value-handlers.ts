@@ -98,7 +98,7 @@ export function writeHandlers(context: StoreServiceContext) {
 
   /** Validates a request that writes pairs, in the same order as DingoDB. Returns the time at which they expire, if any. */
   function checkPutRequest(
-    { region, signal }: RegionRequestContext,
+    { region, rpc }: RegionRequestContext,
     request: SetRequest,
     entries: readonly KeyValue[],
     expectedValues?: readonly Uint8Array[],
@@ -117,7 +117,7 @@ export function writeHandlers(context: StoreServiceContext) {
     for (const value of expectedValues ?? []) bytes += value.length
     checkWriteBytes(bytes, settings.maxWriteBytes)
     checkNotNegative(request.ttl, 'ttl')
-    const expiry = (request.ttl > 0n ? signal.expiresAtMs : undefined) ?? expiresAtMs(clock, request.ttl)
+    const expiry = (request.ttl > 0n ? rpc.expiresAtMs : undefined) ?? expiresAtMs(clock, request.ttl)
     checkState(region)
     for (const { key } of entries) checkKeyInRange(region, key)
     return expiry

@@ -48,8 +48,8 @@ export interface StoreServiceContext extends Pick<StoreNodeOptions, 'faults' | '
 
 /** The context of a request to a region. It keeps the checked epoch, so that later steps fail after a split. */
 export interface RegionRequestContext extends StorageContext {
-  /** The RPC's abort signal, expiry header and kind of client. */
-  readonly signal: Pick<CallContext, 'aborted' | 'signal' | 'expiresAtMs' | 'isCppSdk'>
+  /** The RPC that brought the request. */
+  readonly rpc: CallContext
   /** The request's trace, or undefined if it is not traced. */
   readonly serviceTrace: ServiceTrace | undefined
   /** When the write began, on the monotonic clock; undefined for reads. */
@@ -114,9 +114,9 @@ export function methodHandler<Method extends DescMethodUnary>(
   const methodMetrics = context.metrics.method(method.localName)
   const countKeys = usedKeysCounter(method.localName, context.metrics.keyLoads[kind])
 
-  return async function handle(request: Request<Method>, signal: CallContext): Promise<Response<Method>> {
-    const isTraced = probe.isOn || signal.traceId !== undefined
-    const serviceTrace = isTraced ? beginRequestTrace(probe, method, request, signal, checks) : undefined
+  return async function handle(request: Request<Method>, rpc: CallContext): Promise<Response<Method>> {
+    const isTraced = probe.isOn || rpc.traceId !== undefined
+    const serviceTrace = isTraced ? beginRequestTrace(probe, method, request, rpc, checks) : undefined
     const arrivedMs = clock.monotonicMs()
     if (kind === 'read') await reads.acquire()
     const startedMs = kind === 'read' ? clock.monotonicMs() : arrivedMs
@@ -140,7 +140,7 @@ export function methodHandler<Method extends DescMethodUnary>(
           regionId: region.id,
           epoch: region.epoch,
           readMode: kind === 'read' ? settings.readMode : undefined,
-          signal,
+          rpc,
           trace: serviceTrace?.trace,
           serviceTrace,
           writeStartedMs: undefined,

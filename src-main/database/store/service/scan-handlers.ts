@@ -43,7 +43,7 @@ export function scanHandlers(context: StoreServiceContext) {
   async function fetchPage(call: RegionRequestContext, session: ScanSession, id: ScanId, maxRows: bigint) {
     const page = await session.fetch(maxRows < 0n ? Infinity : Number(maxRows))
     // A cancelled call never delivers these rows. End the scan, because continuing it would skip them.
-    if (call.signal.aborted) scans.discard(id, session)
+    if (call.rpc.aborted) scans.discard(id, session)
     return page
   }
 

@@ -38,7 +38,7 @@ export async function* scanVectors(
   request: VectorRead,
   { start, end, costPerRow = 1 }: ScanOptions = {},
 ): AsyncGenerator<readonly StoredVector[], void> {
-  const { region, signal } = call
+  const { region, rpc } = call
   const { ts = 0n } = request
   checkNotNegative(ts, 'ts')
   checkState(region)
@@ -57,7 +57,7 @@ export async function* scanVectors(
       if (rows.length === 0) return
       yield rows.map(({ key, value }) => ({ id: vectorIdOf(key), value }))
       await endOfTurn(context.clock)
-      if (signal.aborted) throw new SandboxError('CANCELLED', 'The read of vectors was cancelled.')
+      if (rpc.aborted) throw new SandboxError('CANCELLED', 'The read of vectors was cancelled.')
     }
   } finally {
     await scan.close()

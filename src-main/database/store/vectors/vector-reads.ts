@@ -37,7 +37,7 @@ export function vectorReadHandlers(context: StoreServiceContext) {
         const reader = await storage.newReader(call)
         const values = await reader.kvBatchGet(keysOfIds(call, ids), readTimestampOf(ts))
         checkRegionUnchanged(context, call, request)
-        const convert = createVectorConverter(indexDefinitionOf(region), request, call.signal)
+        const convert = createVectorConverter(indexDefinitionOf(region), request, call.rpc)
         // The SDKs need an empty message in the place of a missing vector.
         return { vectors: ids.map((id, i) => (values[i] === undefined ? {} : convert({ id, value: values[i] }))) }
       },
@@ -117,7 +117,7 @@ async function listVectors(context: StoreServiceContext, call: RegionRequestCont
   const matches = equalScalarsFilter(request.scalarForFilter)
   const passes = (vector: StoredVector) =>
     !request.useScalarFilter || matches(readDetails(definition, vector, ['scalarData'], request).scalarData)
-  const convert = createVectorConverter(definition, request, call.signal)
+  const convert = createVectorConverter(definition, request, call.rpc)
   const maxCount = Number(request.maxScanCount)
   const pages = scanVectors(context, call, request, { start, end })
   if (isReverseScan) {

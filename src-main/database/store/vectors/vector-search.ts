@@ -84,7 +84,7 @@ async function search(
       }
     }
   }
-  const convert = createVectorConverter(definition, parameter, call.signal)
+  const convert = createVectorConverter(definition, parameter, call.rpc)
   const metricType = metricTypeOf(definition.metric)
   return queries.map(({ nearest }) => ({
     vectorWithDistances: nearest.results().map(({ vector, distance }) => ({

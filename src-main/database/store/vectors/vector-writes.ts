@@ -39,13 +39,13 @@ export function vectorWriteHandlers(context: StoreServiceContext) {
           vectors.map(({ id }) => id),
         ),
       async execute(request, call) {
-        const { region, signal } = call
+        const { region, rpc } = call
         const { vectors, ttl } = request
         const definition = indexDefinitionOf(region)
         checkEpoch(region, request.context?.regionEpoch, server)
         checkVectorList('vectors', vectors, Errno.EVECTOR_EMPTY)
         checkNotNegative(ttl, 'ttl')
-        const expiry = (ttl > 0n ? signal.expiresAtMs : undefined) ?? expiresAtMs(clock, ttl)
+        const expiry = (ttl > 0n ? rpc.expiresAtMs : undefined) ?? expiresAtMs(clock, ttl)
         const entries = vectors.map((vector) => {
           const value = encodeVector(requireNewVector(definition, vector), vector, expiry)
           return { key: vectorKeyIn(region, vector.id), value }

@@ -82,9 +82,9 @@ export function describeRegions(test: ConformanceTest): void {
 
     test('refuses a write that its caller has cancelled', async (context) => {
       const region = await context.addRegion()
-      const signal = AbortSignal.abort()
+      const rpc = { aborted: true }
       const engine = context.engine(context.leader(region))
-      const given = engine.asyncWrite(context.contextOf(region, { signal }), [put({ b: '1' })])
+      const given = engine.asyncWrite(context.contextOf(region, { rpc }), [put({ b: '1' })])
       await expect(context.fixture.settle(given)).rejects.toMatchObject({ code: 'CANCELLED' })
       expect(await context.pairs(region)).toEqual([])
     })
