@@ -50,12 +50,14 @@ export class Storage {
 
   /** Passes a put, a delete or a conditional write to the region's engine. See {@link Engine.asyncWrite} for the errors. */
   async write(context: StorageContext, datum: WriteDatum): Promise<WriteResult> {
-    const { region, trace } = context
+    const { region, trace, times } = context
     this.#changed.add(region.id)
     const engine = this.engineOf(region) // @stage storage.kvPut
     await stage(trace, 'storage.kvPut', { engine, datum })
     const pendingWrite = engine.asyncWrite(context, [datum])
-    return stageAfter(trace, 'storage.writeCallback', pendingWrite) // @stage storage.writeCallback
+    const result = await stageAfter(trace, 'storage.writeCallback', pendingWrite) // @stage storage.writeCallback
+    if (times !== undefined) times.write = result.timings
+    return result
   }
 
   /**

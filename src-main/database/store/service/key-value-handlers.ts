@@ -1,12 +1,13 @@
 import { noBytes, type KeyValue } from '#base/bytes/bytes'
 import { pluralize } from '#base/strings/pluralize'
 import type { EngineReader } from '#database/engine/engine-reader'
-import type { WriteDatum, WriteResult } from '#database/engine/write-data'
+import type { WriteResult } from '#database/engine/write-data'
 import { intersectRanges } from '#database/model/key-range'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { Context } from '#proto/dingodb/store_pb'
 import {
+  endWriteChecks,
   regionHandler,
   type RegionRequestContext,
   type StoreServiceContext,
@@ -38,7 +39,7 @@ interface SetRequest {
 export function readHandlers(context: StoreServiceContext) {
   const { storage, server } = context
 
-  async function newReader(
+  function newReader(
     call: RegionRequestContext,
     request: { readonly context?: Context | undefined; readonly ts: bigint },
     keys: readonly Uint8Array[],
@@ -79,22 +80,9 @@ export function readHandlers(context: StoreServiceContext) {
   }
 }
 
-/** Executes a validated write, and records its timings for the response. */
-export async function timedWrite(
-  { storage, clock }: StoreServiceContext,
-  call: RegionRequestContext,
-  datum: WriteDatum,
-): Promise<WriteResult> {
-  call.writeStartedMs = clock.monotonicMs()
-  call.serviceTrace?.endValidation(call.region)
-  const result = await storage.write(call, datum)
-  call.times.write = result.timings
-  return result
-}
-
 /** Creates the gRPC handlers of KvPut and the other non-transactional writes: put-if-absent, compare-and-set and delete. */
 export function writeHandlers(context: StoreServiceContext) {
-  const { server, settings, clock } = context
+  const { storage, server, settings, clock } = context
 
   /** Validates a request that writes pairs, in the same order as DingoDB. Returns the time at which they expire, if any. */
   function checkPutRequest(
@@ -123,7 +111,7 @@ export function writeHandlers(context: StoreServiceContext) {
     return expiry
   }
 
-  async function putIfAbsent(
+  function putIfAbsent(
     call: RegionRequestContext,
     request: SetRequest,
     entries: readonly KeyValue[],
@@ -132,14 +120,15 @@ export function writeHandlers(context: StoreServiceContext) {
     const expiresAtMs = checkPutRequest(call, request, entries)
     checkWritable(server)
     const decidedAtMs = clock.wallTimeMs()
-    return timedWrite(context, call, { kind: 'put-if-absent', entries, isAtomic, expiresAtMs, decidedAtMs })
+    endWriteChecks(context, call)
+    return storage.write(call, { kind: 'put-if-absent', entries, isAtomic, expiresAtMs, decidedAtMs })
   }
 
   /**
    * Writes the pairs whose current values are as expected. As in DingoDB, it fails with EKEY_NOT_FOUND if a value is
    * expected but the key is missing.
    */
-  async function compareAndSet(
+  function compareAndSet(
     call: RegionRequestContext,
     request: SetRequest,
     entries: readonly KeyValue[],
@@ -148,7 +137,8 @@ export function writeHandlers(context: StoreServiceContext) {
   ): Promise<WriteResult> {
     const expiresAtMs = checkPutRequest(call, request, entries, expectedValues)
     const decidedAtMs = clock.wallTimeMs()
-    return timedWrite(context, call, {
+    endWriteChecks(context, call)
+    return storage.write(call, {
       kind: 'compare-and-set',
       entries,
       expectedValues,
@@ -165,7 +155,8 @@ export function writeHandlers(context: StoreServiceContext) {
         const entries = [request.kv ?? absentKeyValue]
         const expiresAtMs = checkPutRequest(call, request, entries)
         checkWritable(server)
-        const { ts } = await timedWrite(context, call, { kind: 'put', entries, expiresAtMs })
+        endWriteChecks(context, call)
+        const { ts } = await storage.write(call, { kind: 'put', entries, expiresAtMs })
         return { ts }
       },
     }),
@@ -176,7 +167,8 @@ export function writeHandlers(context: StoreServiceContext) {
       async execute(request, call) {
         const expiresAtMs = checkPutRequest(call, request, request.kvs)
         checkWritable(server)
-        const { ts } = await timedWrite(context, call, { kind: 'put', entries: request.kvs, expiresAtMs })
+        endWriteChecks(context, call)
+        const { ts } = await storage.write(call, { kind: 'put', entries: request.kvs, expiresAtMs })
         return { ts }
       },
     }),
@@ -237,7 +229,8 @@ export function writeHandlers(context: StoreServiceContext) {
         )
         checkState(region)
         for (const key of keys) checkKeyInRange(region, key)
-        const { ts, keyStates } = await timedWrite(context, call, {
+        endWriteChecks(context, call)
+        const { ts, keyStates } = await storage.write(call, {
           kind: 'delete-batch',
           keys,
           decidedAtMs: clock.wallTimeMs(),
@@ -256,7 +249,9 @@ export function writeHandlers(context: StoreServiceContext) {
         checkRangeInRegion(region, requestedRange)
         checkState(region)
         const range = intersectRanges(requestedRange, region.range)
-        if (range !== undefined) await timedWrite(context, call, { kind: 'delete-range', ranges: [range] })
+        if (range === undefined) return {}
+        endWriteChecks(context, call)
+        await storage.write(call, { kind: 'delete-range', ranges: [range] })
         // Like DingoDB, return no number: ranges are deleted without reading them.
         return {}
       },

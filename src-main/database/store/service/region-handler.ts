@@ -1,4 +1,4 @@
-import type { DescMethodUnary, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
+import type { DescMethodUnary, Message, MessageInitShape, MessageShape } from '@bufbuild/protobuf'
 import type { Clock } from '#base/env/time/clock'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { EngineTimes } from '#database/engine/engine-context'
@@ -10,6 +10,7 @@ import type { CallContext, UnaryHandler } from '#database/rpc/call'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import type { TraceProbe } from '#database/tracing/trace-probe'
 import { text } from '#locales/database/text'
+import type { TimeInfoSchema } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import { StoreService, type Context } from '#proto/dingodb/store_pb'
 import type { StoreReporter } from '../heartbeat/store-report'
@@ -24,7 +25,6 @@ import { requireRegion, type RequestCheck, type ServiceSettings, checkEpoch, che
 import type { ReadThrottle, RequestKind, RequestsInFlight } from './requests-in-flight'
 import type { ScanSessions } from './scan-sessions'
 import { beginRequestTrace, type ServiceTrace } from './service-trace'
-import { timeInfoOf } from './time-info'
 import type { TransactionStreams } from './transaction-streams'
 import { usedKeysCounter } from './used-keys'
 
@@ -46,12 +46,19 @@ export interface StoreServiceContext extends Pick<StoreNodeOptions, 'faults' | '
   readonly settings: ServiceSettings
 }
 
-/** The context of a request to a region. It keeps the checked epoch, so that later steps fail after a split. */
-export interface RegionRequestContext extends StorageContext {
+/** The context of a request until its region is found. Its times are on the monotonic clock. */
+interface RequestContext {
   /** The RPC that brought the request. */
   readonly rpc: CallContext
   /** The request's trace, or undefined if it is not traced. */
   readonly serviceTrace: ServiceTrace | undefined
+  readonly arrivedMs: number
+  /** When the request left the queue of reads, or `arrivedMs` if it did not wait. */
+  startedMs: number
+}
+
+/** The context of a request to a region. It keeps the checked epoch, so that later steps fail after a split. */
+export interface RegionRequestContext extends RequestContext, Omit<StorageContext, 'rpc'> {
   /** When the write began, on the monotonic clock; undefined for reads. */
   writeStartedMs: number | undefined
   readonly times: EngineTimes
@@ -100,77 +107,174 @@ export function regionHandler<Name extends RegionMethodName>(
 }
 
 /**
- * Creates the handler of one method: finds the region, limits requests in flight, records metrics, and adds hints for
- * clients to errors.
+ * Creates the handler of one method. Its `execute` checks the request, calls Storage and answers. The wrappers that are
+ * listed here do everything else: a request passes them from first to last, and its response in reverse.
  * @param checkKind throws if the method does not suit the region's kind of data
  */
 export function methodHandler<Method extends DescMethodUnary>(
   method: Method,
-  context: StoreServiceContext,
-  { kind, isEmpty, execute, checks, usedKeys }: RegionHandlerOptions<Method>,
+  store: StoreServiceContext,
+  options: RegionHandlerOptions<Method>,
   checkKind: (region: Replica) => void,
 ): UnaryHandler<Method> {
-  const { regions, server, clock, requests, reads, settings, probe, lockWaits } = context
-  const methodMetrics = context.metrics.method(method.localName)
-  const countKeys = usedKeysCounter(method.localName, context.metrics.keyLoads[kind])
+  const storeWrappers = [withReadThrottle, withMetrics, withTracing]
+  const regionWrappers = [withErrorHints, withRegionChecks, withRequestLimit, withTimeInfo, withKeyCounts]
 
-  return async function handle(request: Request<Method>, rpc: CallContext): Promise<Response<Method>> {
+  // The wrappers use only the fields that the messages of all methods share.
+  const served = { ...options, name: method.localName, checkKind } as unknown as ServedMethod
+  const handleInRegion = regionWrappers.reduceRight((next, wrap) => wrap(next, store, served), served.execute)
+  const findRegion = withRegion(handleInRegion, store, served)
+  const handleInStore = storeWrappers.reduceRight((next, wrap) => wrap(next, store, served), findRegion)
+
+  const { probe, clock } = store
+  return function handle(request, rpc) {
     const isTraced = probe.isOn || rpc.traceId !== undefined
-    const serviceTrace = isTraced ? beginRequestTrace(probe, method, request, rpc, checks) : undefined
+    const serviceTrace = isTraced ? beginRequestTrace(probe, method, request, rpc, options.checks) : undefined
     const arrivedMs = clock.monotonicMs()
-    if (kind === 'read') await reads.acquire()
-    const startedMs = kind === 'read' ? clock.monotonicMs() : arrivedMs
-    let region: Replica | undefined
+    return handleInStore(request, { rpc, serviceTrace, arrivedMs, startedMs: arrivedMs }) as Promise<Response<Method>>
+  }
+}
+
+type Handler<Call> = (request: Message & { context?: Context }, call: Call) => Promise<{ responseInfo?: object }>
+type Wrapper<Call, NextCall = Call> = (
+  next: Handler<NextCall>,
+  store: StoreServiceContext,
+  method: ServedMethod,
+) => Handler<Call>
+
+interface ServedMethod extends Omit<RegionHandlerOptions<DescMethodUnary>, 'execute'> {
+  readonly name: string
+  readonly execute: Handler<RegionRequestContext>
+  readonly checkKind: (region: Replica) => void
+}
+
+/** Delays a read if enough others have begun in this turn of the event loop. */
+const withReadThrottle: Wrapper<RequestContext> = (next, { reads, clock }, { kind }) => {
+  if (kind === 'write') return next
+  return function throttleRead(request, call) {
+    const admitted = reads.acquire()
+    if (admitted === undefined) return next(request, call)
+    return admitted.then(() => {
+      call.startedMs = clock.monotonicMs()
+      return next(request, call)
+    })
+  }
+}
+
+/** Records the method's latency and errors, and reports damaged data to the node. */
+const withMetrics: Wrapper<RequestContext> = (next, { metrics, clock, onDataError }, { name }) => {
+  const methodMetrics = metrics.method(name)
+  return async function recordMetrics(request, call) {
     try {
-      if (serviceTrace !== undefined) await serviceTrace.beginValidation()
-      const { context: requestContext } = request as { context?: Context }
-      region = requireRegion(regions, requestContext, server.storeId)
-      checkKind(region)
-      if (kind === 'write' && context.hasLostKeys === true) checkNotLeadingWithLostKeys(region, server.storeId)
-      if (isEmpty?.(request) === true) {
-        const response = {} as Response<Method>
-        if (serviceTrace !== undefined) await serviceTrace.respond(region, response, 0)
-        return response
-      }
-      const { range } = region
-      requests.enter(region.id, kind, settings.maxPendingRequests)
-      try {
-        const call: RegionRequestContext = {
-          region,
-          regionId: region.id,
-          epoch: region.epoch,
-          readMode: kind === 'read' ? settings.readMode : undefined,
-          rpc,
-          trace: serviceTrace?.trace,
-          serviceTrace,
-          writeStartedMs: undefined,
-          times: { write: undefined },
-        }
-        const response = await execute(request, call)
-        lockWaits.recordResponse(request, response)
-        countKeys(range, request, response, usedKeys?.(call, request, response))
-        const endedMs = clock.monotonicMs()
-        const timings = { arrivedMs, startedMs, writeStartedMs: call.writeStartedMs, endedMs }
-        const responseInfo = {
-          ...(response as { responseInfo?: object }).responseInfo,
-          timeInfo: timeInfoOf(timings, call.times.write),
-        }
-        Object.assign(response, { responseInfo }) // @stage service.respond
-        if (serviceTrace !== undefined) await serviceTrace.respond(region, response, clock.monotonicMs() - startedMs)
-        return response
-      } finally {
-        requests.leave(region.id, kind)
-      }
+      return await next(request, call)
     } catch (thrown) {
       methodMetrics.errors++
-      if (SandboxError.is(thrown, 'ENGINE_CORRUPTION')) context.onDataError?.(thrown)
-      const error = region === undefined ? thrown : withHints(thrown, region, server) // @stage service.respond:respondError
-      if (serviceTrace !== undefined) await serviceTrace.respondError(region, error, clock.monotonicMs() - startedMs)
-      throw error
+      if (SandboxError.is(thrown, 'ENGINE_CORRUPTION')) onDataError?.(thrown)
+      throw thrown
     } finally {
-      methodMetrics.latency.record(clock.monotonicMs() - startedMs - (serviceTrace?.pausedMs ?? 0))
+      methodMetrics.latency.record(clock.monotonicMs() - call.startedMs - (call.serviceTrace?.pausedMs ?? 0))
     }
   }
+}
+
+/** Gives a traced request its first and last stage, at which breakpoints can pause it. */
+const withTracing: Wrapper<RequestContext> = (next, { regions, clock }) => {
+  return function traceRequest(request, call) {
+    const { serviceTrace, startedMs } = call
+    if (serviceTrace === undefined) return next(request, call)
+    return serviceTrace.beginValidation().then(async () => {
+      const region = regions.find(Number(request.context?.regionId ?? 0n))
+      try {
+        const response = await next(request, call)
+        await serviceTrace.respond(region, response, clock.monotonicMs() - startedMs)
+        return response
+      } catch (thrown) {
+        await serviceTrace.respondError(region, thrown, clock.monotonicMs() - startedMs)
+        throw thrown
+      }
+    })
+  }
+}
+
+/** Finds the region that the request names, and adds it to the context. */
+const withRegion: Wrapper<RequestContext, RegionRequestContext> = (next, { regions, server, settings }, { kind }) => {
+  return function findRegion(request, { rpc, serviceTrace, arrivedMs, startedMs }) {
+    const region = requireRegion(regions, request.context, server.storeId)
+    return next(request, {
+      region,
+      regionId: region.id,
+      epoch: region.epoch,
+      readMode: kind === 'read' ? settings.readMode : undefined,
+      rpc,
+      trace: serviceTrace?.trace,
+      serviceTrace,
+      arrivedMs,
+      startedMs,
+      writeStartedMs: undefined,
+      times: { write: undefined },
+    })
+  }
+}
+
+/** Adds the leader's address or the current region to an error, so that the client knows where to retry. */
+const withErrorHints: Wrapper<RegionRequestContext> = (next, { server }) => {
+  return async function addErrorHints(request, call) {
+    try {
+      return await next(request, call)
+    } catch (thrown) {
+      throw withHints(thrown, call.region, server) // @stage service.respond:respondError
+    }
+  }
+}
+
+/** Refuses a method that the region cannot serve, and answers an empty request at once. */
+const withRegionChecks: Wrapper<RegionRequestContext> = (next, store, { kind, checkKind, isEmpty }) => {
+  return function checkRegion(request, call) {
+    checkKind(call.region)
+    if (kind === 'write' && store.hasLostKeys === true) checkNotLeadingWithLostKeys(call.region, store.server.storeId)
+    return isEmpty?.(request) === true ? Promise.resolve({}) : next(request, call)
+  }
+}
+
+/** Refuses a request if its region has too many in flight. */
+const withRequestLimit: Wrapper<RegionRequestContext> = (next, { requests, settings }, { kind }) => {
+  return async function limitRequests(request, call) {
+    requests.enter(call.regionId, kind, settings.maxPendingRequests)
+    try {
+      return await next(request, call)
+    } finally {
+      requests.leave(call.regionId, kind)
+    }
+  }
+}
+
+/** Adds to the response how long each part of the request took. */
+const withTimeInfo: Wrapper<RegionRequestContext> = (next, { clock }) => {
+  return async function addTimeInfo(request, call) {
+    const response = await next(request, call)
+    const timeInfo = timeInfoOf(call, clock.monotonicMs())
+    response.responseInfo = { ...response.responseInfo, timeInfo } // @stage service.respond
+    return response
+  }
+}
+
+/** Counts the keys that a request has used, for the heat map, and records the locks that it has met. */
+const withKeyCounts: Wrapper<RegionRequestContext> = (next, { metrics, lockWaits }, { name, kind, usedKeys }) => {
+  const countUsedKeys = usedKeysCounter(name, metrics.keyLoads[kind])
+  return async function countKeys(request, call) {
+    // A split can change the range while the request runs.
+    const { range } = call.region
+    const response = await next(request, call)
+    lockWaits.recordResponse(request, response)
+    countUsedKeys(range, request, response, usedKeys?.(call, request, response))
+    return response
+  }
+}
+
+/** Notes that a write has passed its checks, for its trace and its timings. Call it just before Storage. */
+export function endWriteChecks({ clock }: StoreServiceContext, call: RegionRequestContext): void {
+  call.writeStartedMs = clock.monotonicMs()
+  call.serviceTrace?.endValidation(call.region)
 }
 
 /**
@@ -220,3 +324,36 @@ function checkNotLeadingWithLostKeys({ leaderStoreId }: Replica, storeId: number
     advice: text('advice.acceptLoss'),
   })
 }
+
+/**
+ * Builds the field `time_info` of a response, with the meanings of DingoDB's common/tracker.h. Without a Raft log, the
+ * whole write counts as store write time.
+ */
+function timeInfoOf(
+  { arrivedMs, startedMs, writeStartedMs, times: { write } }: RegionRequestContext,
+  endedMs: number,
+): MessageInitShape<typeof TimeInfoSchema> {
+  const totalRpcTimeNs = toNanoseconds(endedMs - arrivedMs)
+  if (writeStartedMs === undefined) {
+    return { totalRpcTimeNs, serviceQueueWaitTimeNs: toNanoseconds(startedMs - arrivedMs) }
+  }
+  if (write === undefined) {
+    return {
+      totalRpcTimeNs,
+      prepairCommitTimeNs: toNanoseconds(writeStartedMs - startedMs),
+      storeWriteTimeNs: toNanoseconds(endedMs - writeStartedMs),
+    }
+  }
+  const { proposedMs, applyBeganMs, storeWriteMs, appliedMs } = write
+  const committedMs = write.committedMs ?? applyBeganMs
+  return {
+    totalRpcTimeNs,
+    prepairCommitTimeNs: toNanoseconds(proposedMs - startedMs),
+    raftCommitTimeNs: toNanoseconds(committedMs - proposedMs),
+    raftQueueWaitTimeNs: toNanoseconds(applyBeganMs - committedMs),
+    raftApplyTimeNs: toNanoseconds(appliedMs - applyBeganMs),
+    storeWriteTimeNs: toNanoseconds(appliedMs - storeWriteMs),
+  }
+}
+
+const toNanoseconds = (ms: number): bigint => (ms === 0 ? 0n : BigInt(Math.round(ms * 1e6)))

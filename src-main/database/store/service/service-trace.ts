@@ -27,13 +27,13 @@ export function beginRequestTrace(
   probe: TraceProbe,
   method: DescMethodUnary,
   request: Message,
-  call: CallContext,
+  rpc: CallContext,
   checks?: readonly RequestCheck[],
 ): ServiceTrace | undefined {
   const operation = operationNames.find((name) => name === method.name)
   if (operation === undefined) return undefined
   const tracedRequest = request as TracedRequest
-  const { traceId } = call
+  const { traceId } = rpc
   const trace = probe.begin({
     operation,
     regionId: Number(tracedRequest.context?.regionId ?? 0n),
@@ -88,7 +88,11 @@ export class ServiceTrace {
   }
 
   /** Traces a successful response, and resolves when it may be sent. */
-  async respond(region: Replica, response: Readonly<Record<string, unknown>>, totalMs: number): Promise<void> {
+  async respond(
+    region: Replica | undefined,
+    response: Readonly<Record<string, unknown>>,
+    totalMs: number,
+  ): Promise<void> {
     // An empty request skips the handler, which would otherwise have ended the validation.
     this.endValidation(region)
     await this.#traceRespondStage(response, totalMs)

@@ -19,7 +19,7 @@ import {
   type Mutation,
   type TxnPrewriteRequest,
 } from '#proto/dingodb/store_pb'
-import { regionHandler, type RegionRequestContext, type StoreServiceContext } from './region-handler'
+import { endWriteChecks, regionHandler, type RegionRequestContext, type StoreServiceContext } from './region-handler'
 import {
   checkAnswerBytes,
   checkEpoch,
@@ -80,8 +80,7 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
     call: RegionRequestContext,
     request: TransactionRequestOf<Kind>,
   ): Promise<TransactionResponses[Kind]> {
-    call.serviceTrace?.endValidation(call.region)
-    call.writeStartedMs = context.clock.monotonicMs()
+    endWriteChecks(context, call)
     return storage.transact(call, request)
   }
 

@@ -3,8 +3,7 @@ import { dingoError } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { IndexService } from '#proto/dingodb/index_pb'
-import { timedWrite } from '../service/key-value-handlers'
-import type { StoreServiceContext } from '../service/region-handler'
+import { endWriteChecks, type StoreServiceContext } from '../service/region-handler'
 import {
   checkWritable,
   checkEpoch,
@@ -28,7 +27,7 @@ import { keysOfIds, vectorHandler } from './vector-handler'
 
 /** Creates the handlers of VectorAdd and VectorDelete, which put and delete rows. A refused request has written nothing. */
 export function vectorWriteHandlers(context: StoreServiceContext) {
-  const { server, clock } = context
+  const { storage, server, clock } = context
   return {
     vectorAdd: vectorHandler(IndexService.method.vectorAdd, context, {
       kind: 'write',
@@ -60,7 +59,8 @@ export function vectorWriteHandlers(context: StoreServiceContext) {
         // DingoDB's other indexes accept repeated ids, and keep the last vector.
         if (definition.type.endsWith('flat')) checkNoRepeatedId(ids)
         for (const { vector } of vectors) checkVectorValues(definition, vector)
-        const { ts } = await timedWrite(context, call, { kind: 'put', entries, expiresAtMs: expiry })
+        endWriteChecks(context, call)
+        const { ts } = await storage.write(call, { kind: 'put', entries, expiresAtMs: expiry })
         return { ts, keyStates: ids.map(() => true) }
       },
     }),
@@ -76,7 +76,8 @@ export function vectorWriteHandlers(context: StoreServiceContext) {
         checkState(region)
         checkIdsInRegion(region, request.ids)
         const keys = keysOfIds(call, request.ids)
-        const { ts, keyStates } = await timedWrite(context, call, {
+        endWriteChecks(context, call)
+        const { ts, keyStates } = await storage.write(call, {
           kind: 'delete-batch',
           keys,
           decidedAtMs: clock.wallTimeMs(),
