@@ -53,7 +53,7 @@ export class Storage {
     const { region, trace, times } = context
     this.#changed.add(region.id)
     const engine = this.engineOf(region) // @stage storage.kvPut
-    await stage(trace, 'storage.kvPut', { engine, datum })
+    if (trace !== undefined) await stage(trace, 'storage.kvPut', { engine, datum })
     const pendingWrite = engine.asyncWrite(context, [datum])
     const result = await stageAfter(trace, 'storage.writeCallback', pendingWrite) // @stage storage.writeCallback
     if (times !== undefined) times.write = result.timings
@@ -69,7 +69,7 @@ export class Storage {
   async newReader(context: StorageContext): Promise<EngineReader> {
     const { region, epoch, trace } = context
     const engine = this.engineOf(region) // @stage storage.kvGet
-    await stage(trace, 'storage.kvGet', { engine })
+    if (trace !== undefined) await stage(trace, 'storage.kvGet', { engine })
     const reader = await engine.newReader(context)
     // After a split, the key may belong to another group, whose data may be outdated on this store.
     if (region.epoch.version !== epoch.version) {

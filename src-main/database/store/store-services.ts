@@ -111,15 +111,15 @@ export class ServiceGuard {
   wrap<Service extends DescService>(handlers: ServiceHandlers<Service>): ServiceHandlers<Service> {
     const guardedHandlers: Record<string, AnyHandler> = {}
     for (const [name, handler] of Object.entries(handlers as Readonly<Record<string, AnyHandler | undefined>>)) {
-      if (handler !== undefined) guardedHandlers[name] = (request, call) => this.#handle(() => handler(request, call))
+      if (handler !== undefined) guardedHandlers[name] = (request, call) => this.#handle(handler, request, call)
     }
     return guardedHandlers as ServiceHandlers<Service>
   }
 
-  #handle(handle: () => unknown): unknown {
+  #handle(handler: AnyHandler, request: unknown, call: unknown): unknown {
     if (this.#state === 'silent') return neverSettle()
     if (this.#state !== 'open') throw storeClosedError()
-    const response = handle()
+    const response = handler(request, call)
     if (!(response instanceof Promise)) return response
     return response.then(
       (value: unknown) => (this.#state === 'silent' ? neverSettle() : value),

@@ -74,15 +74,16 @@ async function runStage<Result>(
 }
 
 /** Returns the result of `pendingResult`. A traced request passes through the stage when that result or its error arrives. */
-export async function stageAfter<Result>(
+export function stageAfter<Result>(
   trace: Tracer | undefined,
   key: 'storage.writeCallback',
   pendingResult: Promise<Result>,
 ): Promise<Result> {
   if (trace === undefined) return pendingResult
-  const [outcome] = await Promise.allSettled([pendingResult])
-  const result = outcome.status === 'fulfilled' ? outcome.value : undefined
-  return stage(trace, key, { result }, () => pendingResult)
+  return Promise.allSettled([pendingResult]).then(([outcome]) => {
+    const result = outcome.status === 'fulfilled' ? outcome.value : undefined
+    return stage(trace, key, { result }, () => pendingResult)
+  })
 }
 
 /** The callback with which a Raft node reports that a proposal has become a log entry. */
