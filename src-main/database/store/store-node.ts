@@ -25,7 +25,6 @@ import { RegionChangeFinisher } from './region/finish-region-change'
 import { FirstElection } from './region/first-election'
 import { LostReplicas } from './region/lost-replicas'
 import { ReplicaSupervisor } from './region/replica-supervisor'
-import { reportRegionEvents } from './region/report-region-events'
 import { withRestoreCheck } from './region/restore-check'
 import { LockWaits } from './service/lock-waits'
 import { defaultServiceSettings } from './service/request-checks'
@@ -341,5 +340,35 @@ export class StoreNode {
       // The heartbeat itself succeeded.
       onWarning(SandboxError.from(thrown))
     })
+  }
+}
+
+interface RegionEventHandlers {
+  readonly report: (regionId: number) => void
+  readonly onChanged: NonNullable<EngineListener['regionsChanged']>
+  readonly onFailed: (regionId: number, error: SandboxError) => void
+}
+
+/** Creates the engine listener that records each region's leader, and reports new leaders and failures to the coordinators. */
+function reportRegionEvents(
+  { server, regions }: StoreMetaManager,
+  { report, onChanged, onFailed }: RegionEventHandlers,
+): EngineListener {
+  return {
+    leaderStarted(regionId) {
+      regions.setLeader(regionId, server.storeId)
+      report(regionId)
+    },
+    leaderStopped(regionId) {
+      if (regions.find(regionId)?.leaderStoreId === server.storeId) regions.setLeader(regionId, 0)
+    },
+    leaderChanged(regionId, leaderStoreId) {
+      regions.setLeader(regionId, leaderStoreId)
+    },
+    regionsChanged: onChanged,
+    failed(regionId, error) {
+      report(regionId)
+      onFailed(regionId, SandboxError.from(error))
+    },
   }
 }

@@ -12,6 +12,7 @@ import { SplitKeyService } from '#proto/sandbox/scheduling_pb'
 import type { ServiceHandlers } from '../rpc/call'
 import { dingoError, toErrorMessage } from '../rpc/errors/dingo-error'
 import { withFatalRequestGuard } from '../rpc/fatal-requests'
+import { plainOf } from '../rpc/messages/plain'
 import type { ServiceRegistry } from '../rpc/service-registry'
 import type { ConsistencyChecker } from './consistency/consistency-checker'
 import type { RegionController } from './controller/region-controller'
@@ -19,10 +20,12 @@ import { createDebugService, type InspectionContext } from './inspection/debug-s
 import { createNodeService } from './inspection/node-service'
 import type { StoreServerMeta } from './meta/store-meta-manager'
 import type { StoreServiceContext } from './service/region-handler'
-import { createSplitKeyService } from './service/split-key-service'
-import { createStoreService } from './service/store-service'
-import { createIndexService } from './vectors/index-service'
+import { createStoreService, helloHandlers } from './service/store-service'
+import { storageContext } from './storage'
 import { createUtilService } from './vectors/util-service'
+import { vectorReadHandlers } from './vectors/vector-reads'
+import { vectorSearchHandlers } from './vectors/vector-search'
+import { vectorWriteHandlers } from './vectors/vector-writes'
 
 /** The service registries of a store's two ports: one for clients and coordinators, and one for Raft. */
 export interface StorePorts {
@@ -58,6 +61,42 @@ export function registerStoreServices(
     .add(ConsistencyService, guard.wrap<typeof ConsistencyService>(context.consistency.service))
     .add(PushService, guard.wrap<typeof PushService>(createPushService(context.controller, context.server)))
   ports.raft.add(NodeService, nodeService)
+}
+
+/** Creates the handlers of index.proto. Every store serves vectors here; DingoDB has separate index nodes. */
+function createIndexService(context: StoreServiceContext): ServiceHandlers<typeof IndexService> {
+  const transactionMethods = Object.keys(IndexService.method).filter((name) => name.startsWith('txn'))
+  return {
+    ...Object.fromEntries(transactionMethods.map((name) => [name, refuseTransaction])),
+    ...helloHandlers(context),
+    ...vectorWriteHandlers(context),
+    ...vectorReadHandlers(context),
+    ...vectorSearchHandlers(context),
+  }
+}
+
+function refuseTransaction(): never {
+  throw dingoError(Errno.ENOT_SUPPORT, text('vectorTables.noTransactions'))
+}
+
+/** Creates the handler that finds the key at which a region can be split. */
+function createSplitKeyService({
+  regions,
+  storage,
+  server,
+}: Pick<StoreServiceContext, 'regions' | 'storage' | 'server'>): ServiceHandlers<typeof SplitKeyService> {
+  return {
+    async findSplitKey(request) {
+      const { regionId, ...splitPosition } = plainOf(request)
+      const region = regions.find(regionId)
+      if (region?.leaderStoreId !== server.storeId) {
+        throw dingoError(Errno.ERAFT_NOTLEADER, `This store does not lead region ${regionId}.`)
+      }
+      const reader = await storage.newReader(storageContext(region, 'local'))
+      const key = await reader.findSplitKey(region.range, splitPosition)
+      return key === undefined ? {} : { key }
+    },
+  }
 }
 
 /** Creates the handlers for the coordinators' calls to a store (push.proto). An accepted command is on disk, but not finished. */

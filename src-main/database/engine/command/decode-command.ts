@@ -1,6 +1,6 @@
 import { fromBinary } from '@bufbuild/protobuf'
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire'
-import type { KeyValue } from '#base/bytes/bytes'
+import { noBytes, type KeyValue } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { Epoch } from '#database/model/epoch'
 import type { KeyRange } from '#database/model/key-range'
@@ -12,7 +12,6 @@ import { RegionChangeCommandSchema } from '#proto/sandbox/region_change_pb'
 import type { RegionChange } from '../region-change'
 import { BodyField, CommandField, EpochField, HeaderField, RequestField, TxnField } from './command-fields'
 import { CONSISTENCY_CHECK_FIELD } from './consistency-check-command'
-import { messageEnd, readBytesPair } from './read-fields'
 import { decodeRegionChange, regionChangeTypes } from './region-change-codec'
 import { decodeTransaction, type LoggedTransaction } from './transaction-command'
 
@@ -212,4 +211,24 @@ function unknownCommand(type: number): SandboxError {
     advice: text('advice.sameProgram'),
     details: { command: type, name },
   })
+}
+
+/** Reads the length of a message, and returns the position after it. */
+function messageEnd(reader: BinaryReader): number {
+  const length = reader.uint32()
+  return reader.pos + length
+}
+
+/** Reads a KeyValue, a Range or a map entry, all of which have bytes in their first two fields. */
+function readBytesPair(reader: BinaryReader): KeyValue {
+  let key: Uint8Array = noBytes
+  let value: Uint8Array = noBytes
+  const end = messageEnd(reader)
+  while (reader.pos < end) {
+    const [field, wireType] = reader.tag()
+    if (field === 1) key = reader.bytes()
+    else if (field === 2) value = reader.bytes()
+    else reader.skip(wireType, field)
+  }
+  return { key, value }
 }
