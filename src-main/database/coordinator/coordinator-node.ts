@@ -192,7 +192,7 @@ export class CoordinatorNode {
         },
       }),
       lostBeforeTerm: this.#lostBeforeTerm,
-      settings: { readMode: this.#settings.usesLeases ? 'lease' : 'safe' },
+      settings: { readMode: this.#settings.usesLeases ? 'lease' : 'read-index' },
       onEvent: (event) => {
         if (event.kind === 'role-changed') this.#duties?.onRoleChanged(event.role === 'leader' ? event.term : 0)
         else if (event.kind === 'applied') this.#serviceContext?.oracle.followBound()

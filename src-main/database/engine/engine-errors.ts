@@ -2,6 +2,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { nodeOfMember } from '../model/member-id'
+import type { Refused } from '../raft/node/outcome'
 import type { ShortageCode } from '../raw-engines/native-errors'
 import { dingoError } from '../rpc/errors/dingo-error'
 
@@ -92,4 +93,47 @@ export function shortageOf(thrown: unknown): ShortageCode | undefined {
 export function replicaStopped(regionId: number, failure: SandboxError | undefined): SandboxError {
   const shortage = shortageOf(failure)
   return shortage === undefined ? replicaNotFound(regionId) : writesRefused(regionId, shortage, failure)
+}
+
+/** Converts a refusal by the Raft node to the DingoDB error that the client gets. */
+export function refusalError(
+  regionId: number,
+  { code, leader }: Refused,
+  failure: SandboxError | undefined,
+): SandboxError {
+  switch (code) {
+    case 'UNCOMMITTED_LIMIT':
+      return dingoError(Errno.EREQUEST_FULL, text('storeErrors.full', { region: regionId }), {
+        advice: text('advice.soon'),
+        details: { regionId },
+      })
+    case 'NOT_READY':
+      return dingoError(Errno.ERAFT_NOTLEADER, text('storeErrors.applying', { region: regionId }), {
+        advice: text('advice.soon'),
+        details: { regionId },
+      })
+    case 'NODE_STOPPED':
+      return replicaStopped(regionId, failure)
+    default:
+      return notLeader(regionId, leader)
+  }
+}
+
+/** Returns the error for a region that is busy with another split, merge or membership change. */
+export function changeRefused(regionId: number): SandboxError {
+  return dingoError(Errno.EREGION_PEER_CHANGEING, text('storeErrors.changing', { region: regionId }), {
+    advice: text('advice.soon'),
+    details: { regionId },
+  })
+}
+
+/** Creates the ERAFT_COMMITLOG error for a write that another leader may still commit. */
+export function outcomeUnknown(regionId: number, failure: SandboxError | undefined): SandboxError {
+  const shortage = shortageOf(failure)
+  const reason = shortage === undefined ? failure?.fullText : text(`storeErrors.${shortage}`, { region: regionId })
+  const message = text('storeErrors.outcomeUnknown', { region: regionId })
+  return dingoError(Errno.ERAFT_COMMITLOG, reason === undefined ? message : [message, reason], {
+    advice: text('advice.readKey'),
+    details: { regionId },
+  })
 }

@@ -85,8 +85,6 @@ export interface WriteResult {
   readonly keyStates: readonly boolean[]
   /** The log entry that carried the write, or undefined for an engine without a log. */
   readonly entry?: { readonly index: number; readonly term: number } | undefined
-  /** The timings of the write, or undefined for an engine without a log. */
-  readonly timings?: WriteTimings | undefined
 }
 
 /** The monotonic times at which a write reached each of its steps. */

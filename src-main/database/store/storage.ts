@@ -50,14 +50,12 @@ export class Storage {
 
   /** Passes a put, a delete or a conditional write to the region's engine. See {@link Engine.asyncWrite} for the errors. */
   async write(context: StorageContext, datum: WriteDatum): Promise<WriteResult> {
-    const { region, trace, times } = context
+    const { region, trace } = context
     this.#changed.add(region.id)
     const engine = this.engineOf(region) // @stage storage.kvPut
     if (trace !== undefined) await stage(trace, 'storage.kvPut', { engine, datum })
     const pendingWrite = engine.asyncWrite(context, [datum])
-    const result = await stageAfter(trace, 'storage.writeCallback', pendingWrite) // @stage storage.writeCallback
-    if (times !== undefined) times.write = result.timings
-    return result
+    return await stageAfter(trace, 'storage.writeCallback', pendingWrite) // @stage storage.writeCallback
   }
 
   /**

@@ -37,7 +37,7 @@ const writeStages = {
   },
   'engine.asyncWrite': {
     enter: describeWrite,
-    leave: (command: Uint8Array) => ({ after: [commandDatum(command)] }),
+    leave: ({ data }: { data: Uint8Array }) => ({ after: [commandDatum(data)] }),
   },
   'engine.asyncWrite:only-replica': { enter: describeWrite },
   'raftManager.route': {

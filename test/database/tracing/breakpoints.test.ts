@@ -89,7 +89,7 @@ describe('breakpoints in a cluster', () => {
     expect(cluster.term).toBe(term)
   })
 
-  it('later writes wait for a paused one, so that their timestamps stay in order', async () => {
+  it('a paused write that another has overtaken gets a newer timestamp', async () => {
     const traceId = cluster.newTraceId()
     const { breakpointId } = await cluster.controller.addBreakpoint(
       newBreakpoint({ stage: 'raftNode.propose', operation: 'KvCompareAndSet' }),
@@ -106,12 +106,10 @@ describe('breakpoints in a cluster', () => {
       { traceId, untimed: true },
     )
     await cluster.nextPause(traceId)
-    const behind = cluster.client.kv.put(keyOf('ordered'), bytes('put'))
-    await cluster.simulated.simulation.clock.advance(1_000)
+    await cluster.run(cluster.client.kv.put(keyOf('ordered'), bytes('put')))
     await cluster.controller.removeBreakpoint(breakpointId)
-    await cluster.run(behind)
-    // If the put had overtaken it, the comparison would succeed, and the put's newer version would hide it.
-    expect((await cluster.run(held)).keyState).toBe(false)
-    expect(await cluster.get('ordered')).toBe('put')
+    expect((await cluster.run(held)).keyState).toBe(true)
+    // With its first timestamp, the put's version would hide it.
+    expect(await cluster.get('ordered')).toBe('compared')
   })
 })

@@ -170,7 +170,9 @@ export class MetaControl {
       const advice = text('advice.checkFirst')
       throw dingoError(Errno.ERAFT_COMMITLOG, text('regionErrors.leadershipLost'), { advice, leaderLocation })
     }
-    if (outcome.code === 'UNCOMMITTED_LIMIT') throw dingoError(Errno.ERETRY_LATER, outcome.message)
+    if (outcome.code === 'UNCOMMITTED_LIMIT') {
+      throw dingoError(Errno.ERETRY_LATER, text('regionErrors.tooManyChanges'), { advice: text('advice.soon') })
+    }
     throw this.#leadership.notLeaderError()
   }
 

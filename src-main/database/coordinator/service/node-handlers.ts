@@ -76,7 +76,12 @@ export function raftControlHandler(
         throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
       }
       const result = await raftNode.transferLeadership(target.id)
-      if (result.kind === 'refused') throw dingoError(Errno.ERAFT_TRANSFER_LEADER, result.message)
+      if (result.kind === 'refused') {
+        throw dingoError(
+          Errno.ERAFT_TRANSFER_LEADER,
+          text('regionErrors.coordinatorNotTransferred', { address: newLeader }),
+        )
+      }
       return { leader: leaderName() }
     },
   }

@@ -42,7 +42,7 @@
 //    Asserted in pending-changes.ts: "a command reads only keys that were prefetched".
 //    Asserted in apply-commands.ts: "a split or merge is applied alone".
 // 3. A refused command writes nothing (`PendingChanges.rollBack`), but it has a result like any other.
-//    Asserted in pending-proposals.ts: "there is a result for every entry".
+//    Asserted in raft-loop.ts: "there is a result for every entry".
 // 4. Data and applied index change together (`RegionStateMachine`), so each entry takes effect exactly once.
 // 5. No entry is skipped. If `decodeCommand` cannot read one, the replica stops with RAFT_STATE_MACHINE_FAILED.
 //

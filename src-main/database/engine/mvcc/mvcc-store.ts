@@ -40,7 +40,7 @@
 //
 // 1. A later write to a region has a greater timestamp, even under a new leader. Otherwise an older version would hide
 //    it. Each replica keeps its `maxAppliedTs` for that.
-//    Asserted in write-queue.ts: "timestamps grow".
+//    Asserted in raft-loop.ts: "timestamps grow".
 // 2. Garbage collection changes no read at or above the safe point.
 //    Asserted in region-collector.ts: "versions above the safe point stay".
 // 3. A tombstone is never removed before the versions that it hides, or bob would be green again. `removableRun` puts

@@ -2,18 +2,17 @@ import { noBytes } from '#base/bytes/bytes'
 import { markCovered } from '#base/coverage-points'
 import type { Clock } from '#base/env'
 import type { SandboxError } from '#base/errors/sandbox-error'
+import { nodeOfMember } from '#database/model/member-id'
 import type { Members } from '#database/model/peer'
 import type { MemberChange } from '#database/raft/core/model/membership-change'
 import type { NodeId } from '#database/raft/core/model/node-id'
+import type { TransferResult } from '#database/raft/node/outcome'
 import type { RaftNode } from '#database/raft/node/raft-node'
 import { enterStage, stageOfEntry, type OnAppended } from '#database/tracing/stage'
 import type { OpenStage, RequestTrace } from '#database/tracing/trace-probe'
-import { notLeader } from '../engine-errors'
+import { changeRefused, notLeader, refusalError } from '../engine-errors'
 import type { PeerChangeOptions } from '../replication'
 import { peerChangeContext } from './peers'
-import { changeRefused, refusalError } from './proposal-outcome'
-import type { RegionLeadership } from './region-leadership'
-import { transferLeadershipTraced } from './transfer-leadership'
 
 /** The number of entries by which a member may lag when it becomes a voter or the leader, as in DingoDB. */
 const MAX_LAG_ENTRIES = 16
@@ -24,6 +23,7 @@ interface ChangingReplica {
   readonly node: Pick<
     RaftNode<unknown>,
     | 'id'
+    | 'isReady'
     | 'regionId'
     | 'traceMembership'
     | 'membership'
@@ -31,10 +31,10 @@ interface ChangingReplica {
     | 'proposeMembershipChange'
     | 'transferLeadership'
   >
-  readonly leadership: Pick<RegionLeadership, 'isReady' | 'leader'>
   readonly failure: SandboxError | undefined
   readonly lastChangeJobId: number
   readonly hasRecordedMembers: boolean
+  notLeaderError(): SandboxError
 }
 
 /**
@@ -75,9 +75,9 @@ export class PeerChange {
 
   /** Takes the next step towards the target, and returns whether more steps are needed. */
   async #step(): Promise<boolean> {
-    const { regionId, node, leadership } = this.#replica
+    const { regionId, node } = this.#replica
     if (!this.#options.mayContinue()) throw changeRefused(regionId)
-    if (!leadership.isReady) throw notLeader(regionId, leadership.leader)
+    if (!node.isReady) throw this.#replica.notLeaderError()
     const { voters, oldVoters, learners } = node.membership
     // The group leaves a joint configuration by itself.
     if (oldVoters.length > 0) return this.#waitBeforeRetry()
@@ -105,7 +105,7 @@ export class PeerChange {
     const surplusLearner = learners.find((id) => !target.learners.includes(id))
     if (surplusLearner !== undefined) return this.#proposeRole('removed', [surplusLearner]) // @stage raft.removeLearner
     const { lastChangeJobId, hasRecordedMembers } = this.#replica
-    // Wait for `RegionReplica.confirmRemoval`, which runs on its own.
+    // Wait for the replica to confirm the removal, which it does on its own.
     if (!hasRecordedMembers) return this.#waitBeforeRetry()
     if (lastChangeJobId >= this.#options.jobId) return false
     // Record the job although the members stay the same: stores may still have commands of earlier jobs, which must
@@ -138,7 +138,7 @@ export class PeerChange {
    * @throws SandboxError DINGODB_ERROR ERAFT_NOTLEADER once this replica no longer leads
    */
   async #transferLeadership(): Promise<boolean> {
-    const { regionId, node, leadership } = this.#replica
+    const { regionId, node } = this.#replica
     const { voters } = node.membership
     const candidates = this.#targetMembers.voters.filter((id) => voters.includes(id) && this.#hasCaughtUp(id))
     const successor = candidates.find((id) => !this.#failedSuccessors.has(id))
@@ -153,7 +153,7 @@ export class PeerChange {
     }
     markCovered('a voter does not take over the leadership')
     this.#failedSuccessors.add(successor)
-    if (!leadership.isReady) throw notLeader(regionId, leadership.leader)
+    if (!node.isReady) throw this.#replica.notLeaderError()
     return this.#waitBeforeRetry()
   }
 
@@ -189,6 +189,16 @@ export function confirmMembers(
   const change = { members: [{ id: node.id, becomes: 'voter' }], context: noBytes } as const // @stage raft.confirmMembers
   const propose = (onAppended?: OnAppended) => node.proposeMembershipChange(change, onAppended)
   return stageOfEntry(trace, 'raft.confirmMembers', node, propose)
+}
+
+/** Transfers leadership to `target` as a stage of the trace, which then also covers the new leader's first entry. */
+export function transferLeadershipTraced(
+  trace: RequestTrace | undefined,
+  node: Pick<RaftNode<unknown>, 'regionId' | 'transferLeadership'>,
+  target: NodeId,
+): Promise<TransferResult> {
+  const transfer = (onAppended?: OnAppended) => node.transferLeadership(target, onAppended)
+  return stageOfEntry(trace, 'raft.handOver', { regionId: node.regionId, storeId: nodeOfMember(target) }, transfer)
 }
 
 /** Returns the trace stage of a membership change. A learner is always added or removed in a change of its own. */

@@ -11,10 +11,9 @@ import type { RequestTrace } from '#database/tracing/trace-probe'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { deleteRegionData } from '../apply/raft-record'
-import { encodeConsistencyCheck } from '../command/consistency-check-command'
 import type { Engine } from '../engine'
 import type { EngineContext, ReadMode } from '../engine-context'
-import { engineClosed, notLeader, regionExists, replicaNotFound } from '../engine-errors'
+import { engineClosed, refusalError, regionExists, replicaNotFound } from '../engine-errors'
 import type { EngineReader } from '../engine-reader'
 import { MvccReader } from '../mvcc/mvcc-reader'
 import { MvccStore } from '../mvcc/mvcc-store'
@@ -26,9 +25,8 @@ import { readSnapshot } from '../transactions/read-snapshot'
 import type { TransactionReader } from '../transactions/transaction-reader'
 import type { TransactionRequestOf, TransactionResponses, TransactionKind } from '../transactions/transaction-request'
 import type { WriteDatum, WriteResult } from '../write-data'
-import { requireApplied, refusalError } from './proposal-outcome'
+import { transferLeadershipTraced } from './peer-change'
 import { RegionReplica, type RaftKvEngineOptions } from './region-replica'
-import { transferLeadershipTraced } from './transfer-leadership'
 
 /** The replicated engine (RaftStoreEngine in dingo-store): one Raft group per region, all on one raw engine. */
 export class RaftKvEngine implements Engine, Replication {
@@ -87,7 +85,7 @@ export class RaftKvEngine implements Engine, Replication {
   }
 
   asyncWrite(context: EngineContext, datums: readonly WriteDatum[]): Promise<WriteResult> {
-    return this.#requireReplica(context.regionId).writes.write(context, datums)
+    return this.#requireReplica(context.regionId).write(context, datums)
   }
 
   transact<Kind extends TransactionKind>(
@@ -129,7 +127,7 @@ export class RaftKvEngine implements Engine, Replication {
 
   collector(regionId: number): Collector | undefined {
     const replica = this.#replicas.get(regionId)
-    return replica?.leadership.isReady === true ? replica.collector : undefined
+    return replica?.node.isReady === true ? replica.collector : undefined
   }
 
   status(regionId: number): RaftNodeStatus | undefined {
@@ -144,10 +142,8 @@ export class RaftKvEngine implements Engine, Replication {
     await this.#requireReplica(regionId).changePeers(peers, options)
   }
 
-  async beginConsistencyCheck({ regionId, epoch }: EngineContext): Promise<number> {
-    const replica = this.#requireReplica(regionId)
-    const outcome = await replica.node.propose(encodeConsistencyCheck(regionId, epoch))
-    return requireApplied(regionId, outcome, replica.failure).index
+  async beginConsistencyCheck(context: EngineContext): Promise<number> {
+    return this.#requireReplica(context.regionId).beginConsistencyCheck(context)
   }
 
   async transferLeader(regionId: number, targetStoreId: number, trace?: RequestTrace): Promise<void> {
@@ -218,7 +214,7 @@ export class RaftKvEngine implements Engine, Replication {
 
   /** Confirms that the replica may serve a read. Returns how leadership was proven, or undefined if the mode needs no proof. */
   async #proveReadable(replica: RegionReplica, mode: ReadMode): Promise<'lease' | 'quorum' | undefined> {
-    const { regionId, node, leadership } = replica
+    const { regionId, node } = replica
     if (mode === 'local') {
       if (!replica.machine.isBeingReplaced) return undefined // @stage engine.newReader:local
       throw dingoError(Errno.ERAFT_NOT_CONSISTENT_READ, text('storeErrors.receiving', { region: regionId }), {
@@ -226,9 +222,9 @@ export class RaftKvEngine implements Engine, Replication {
         details: { regionId },
       })
     }
-    if (!node.isLeader) throw notLeader(regionId, replica.failure === undefined ? node.leader : 0)
+    if (!node.isLeader) throw replica.notLeaderError()
     if (mode === 'leader') {
-      if (leadership.isReady) return undefined // @stage engine.newReader:leader
+      if (node.isReady) return undefined // @stage engine.newReader:leader
       throw dingoError(Errno.ERAFT_NOT_CONSISTENT_READ, text('storeErrors.applying', { region: regionId }), {
         advice: text('advice.soon'),
         details: { regionId },

@@ -1,19 +1,37 @@
-import type { Clock, Env } from '#base/env'
-import type { SandboxError } from '#base/errors/sandbox-error'
+import { maxBigInt } from '#base/collections'
+import { markCovered } from '#base/coverage-points'
+import type { Env } from '#base/env'
+import { assert } from '#base/errors/assert'
+import { SandboxError } from '#base/errors/sandbox-error'
 import { isSameRange, type KeyRange } from '#database/model/key-range'
+import { nodeOfMember } from '#database/model/member-id'
 import { membersOf, type Members } from '#database/model/peer'
 import type { Replica } from '#database/model/replica'
+import type { ProposalResult } from '#database/raft/node/outcome'
+import type { StampedCommand } from '#database/raft/node/raft-loop'
 import type { RaftNode } from '#database/raft/node/raft-node'
+import type { RaftNodeEvent } from '#database/raft/node/raft-node-event'
 import type { OnNodeStep, RaftNodeManager } from '#database/raft/node/raft-node-manager'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
-import { stageOfEntry, type OnAppended } from '#database/tracing/stage'
+import { dingoError } from '#database/rpc/errors/dingo-error'
+import { stage, stageOfEntry, type OnAppended } from '#database/tracing/stage'
 import type { RequestTrace, TraceProbe } from '#database/tracing/trace-probe'
+import { Errno } from '#proto/dingodb/error_pb'
 import type { ApplyResult } from '../apply/apply-commands'
+import { encodeConsistencyCheck } from '../command/consistency-check-command'
+import { encodeCommand } from '../command/encode-command'
 import { encodeRegionChange } from '../command/region-change-codec'
 import { createCollector } from '../create-collector'
 import type { TimestampProvider } from '../engine'
 import type { EngineContext, ReadMode } from '../engine-context'
-import { requestCancelled, notLeader, replicaStopped } from '../engine-errors'
+import {
+  changeRefused,
+  notLeader,
+  outcomeUnknown,
+  refusalError,
+  replicaStopped,
+  requestCancelled,
+} from '../engine-errors'
 import type { EngineListener } from '../engine-listener'
 import type { MvccStore } from '../mvcc/mvcc-store'
 import type { Collector } from '../mvcc/region-collector'
@@ -22,14 +40,10 @@ import type { ReplicaRecords } from '../replica-records'
 import type { PeerChangeOptions } from '../replication'
 import type { TransactionResponse } from '../transactions/decide-transaction'
 import { RegionTransactions } from '../transactions/region-transactions'
+import type { WriteDatum, WriteResult } from '../write-data'
 import { confirmMembers, MEMBERSHIP_POLL_MS, PeerChange } from './peer-change'
 import { peersOf, samePeers, toMembership } from './peers'
-import { changeRefused, toTransactionResponse, toWriteResult } from './proposal-outcome'
-import { RegionLeadership } from './region-leadership'
 import { RegionStateMachine } from './region-state-machine'
-import { WriteQueue } from './write-queue'
-
-const DEFAULT_LEADER_WAIT_MS = 3000
 
 /** The dependencies and settings of a `RaftKvEngine`. The owner closes the dependencies after the engine. */
 export interface RaftKvEngineOptions {
@@ -43,8 +57,6 @@ export interface RaftKvEngineOptions {
   readonly readMode?: ReadMode
   readonly listener?: EngineListener
   readonly probe?: TraceProbe
-  /** How long a write waits for a new leader to become ready. Default: 3000. */
-  readonly leaderWaitMs?: number
 }
 
 export interface RegionReplicaOptions extends RaftKvEngineOptions {
@@ -55,83 +67,31 @@ export interface RegionReplicaOptions extends RaftKvEngineOptions {
   readonly store: MvccStore
 }
 
-/** One replica of a region: its Raft node, state machine and write queue. */
+/** One replica of a region. It turns requests into commands for its Raft node, and their outcomes into results or errors. */
 export class RegionReplica {
   readonly regionId: number
-  readonly leadership: RegionLeadership
-  readonly writes: WriteQueue
   readonly transactions: RegionTransactions
-  readonly node: RaftNode<ApplyResult>
   readonly machine: RegionStateMachine
-  readonly #raftManager: RaftNodeManager
-  readonly #failure: ReplicaFailure
-  readonly #region: Replica
-  readonly #rawEngine: RawEngine
-  readonly #clock: Clock
+  readonly #options: RegionReplicaOptions
+  /** The Raft node, which already reports events while it is being opened. */
+  #node: RaftNode<ApplyResult> | undefined
+  #failure: SandboxError | undefined
+  /** The leadership as the listener knows it. */
+  readonly #reported = { leaderStoreId: 0, isLeading: false }
   #isChanging = false
   #isConfirmingRemoval = false
   /** The trace of the change of peers that is in flight. */
   #changeTrace: RequestTrace | undefined
   #cachedCollector: { readonly range: KeyRange; readonly collector: Collector } | undefined
 
-  private constructor(
-    options: RegionReplicaOptions,
-    machine: RegionStateMachine,
-    leadership: RegionLeadership,
-    node: RaftNode<ApplyResult>,
-    failure: ReplicaFailure,
-  ) {
-    const { region, env, store, raftManager, timestamps, leaderWaitMs = DEFAULT_LEADER_WAIT_MS } = options
-    this.regionId = region.id
-    this.leadership = leadership
-    this.node = node
-    this.#raftManager = raftManager
+  private constructor(options: RegionReplicaOptions, machine: RegionStateMachine) {
+    this.regionId = options.region.id
     this.machine = machine
-    this.#failure = failure
-    this.#region = region
-    this.#rawEngine = store.rawEngine
-    this.#clock = env.clock
-    this.writes = new WriteQueue({
-      regionId: region.id,
-      clock: env.clock,
-      route: () => this.#requireNode(),
-      leadership,
-      timestamps,
-      machine,
-      failure: () => this.failure,
-      leaderWaitMs,
-    })
+    this.#options = options
     this.transactions = new RegionTransactions({
-      timestamps,
-      term: () => this.#termOfReadyLeader(leaderWaitMs),
+      timestamps: options.timestamps,
+      term: () => this.#termOfReadyLeader(),
       propose: (context, command) => this.#proposeTransaction(context, command),
-    })
-    failure.onFailure = () => {
-      this.#closeWriteQueue()
-    }
-    // The node may have failed right after opening.
-    if (failure.error !== undefined) this.#closeWriteQueue()
-  }
-
-  /**
-   * The garbage collector of the current range. It is replaced when the range changes: a joining replica learns its
-   * range late, and a merge brings keys with old versions.
-   */
-  get collector(): Collector {
-    const { range } = this.#region
-    if (this.#cachedCollector === undefined || !isSameRange(this.#cachedCollector.range, range)) {
-      this.#cachedCollector = { range, collector: this.#newCollector(range) }
-    }
-    return this.#cachedCollector.collector
-  }
-
-  #newCollector(range: KeyRange): Collector {
-    const { machine, transactions } = this
-    return createCollector(this.#rawEngine, range, {
-      bounds: () => machine.bounds,
-      appliedIndex: () => machine.applied.last.index,
-      write: (context, datums) => this.writes.write(context, datums),
-      transactions,
     })
   }
 
@@ -140,107 +100,115 @@ export class RegionReplica {
    * @throws SandboxError the errors of the raw engine and of {@link RaftNodeManager.open}
    */
   static async open(options: RegionReplicaOptions): Promise<RegionReplica> {
-    const { region, peers, store, raftManager, records, listener = {}, probe, readMode, onStep } = options
-    const { clock } = options.env
-    const machine = await RegionStateMachine.open({ region, store, records, listener, probe, clock })
-    const leadership = new RegionLeadership(region.id, clock, listener)
-    const failure: ReplicaFailure = { error: undefined, onFailure: undefined }
-    /** A holder for the replica, which the node's listener needs but which is created after the node. */
-    const opened: { replica?: RegionReplica } = {}
-    const node = await raftManager.open<ApplyResult>({
+    const { region, peers, raftManager, timestamps, readMode, onStep } = options
+    const machine = await RegionStateMachine.open({ ...options, clock: options.env.clock })
+    const replica = new RegionReplica(options, machine)
+    replica.#node = await raftManager.open<ApplyResult>({
       regionId: region.id,
       incarnation: region.incarnation,
       stateMachine: machine,
+      nextTimestamp: (after) => timestamps.next(maxBigInt(after, machine.maxAppliedTs)),
       onStep,
       ...(peers !== undefined && { initialMembers: toMembership(peers) }),
       lostBeforeTerm: region.lostBeforeTerm,
-      settings: { readMode: readMode === 'lease' ? 'lease' : 'safe' },
-      onEvent: (event) => {
-        if (event.kind === 'role-changed') leadership.roleChanged(event, event.term)
-        else if (event.kind === 'applied') {
-          const { entries } = event
-          const wasReady = leadership.isReady
-          leadership.applied(entries)
-          if (leadership.isReady && (!wasReady || entries[0]?.type !== 'command')) void opened.replica?.confirmRemoval()
-        } else if (event.kind === 'failed') {
-          failure.error = event.error
-          leadership.end()
-          failure.onFailure?.()
-          listener.failed?.(region.id, event.error)
-        }
-      },
+      settings: { readMode: readMode === 'lease' ? 'lease' : 'read-index' },
+      onEvent: (event) => replica.#onNodeEvent(event),
     })
-    const replica = new RegionReplica(options, machine, leadership, node, failure)
-    opened.replica = replica
-    void replica.confirmRemoval()
+    void replica.#confirmRemoval()
     return replica
   }
 
-  /**
-   * Proposes a change of regions. Changes run one at a time, because each must see the result of the previous one.
-   * @throws SandboxError the errors of `Replication.changeRegion`
-   */
-  async changeRegion({ epoch, trace }: EngineContext, change: RegionChange): Promise<void> {
-    await this.#runExclusiveChange(async () => {
-      const command = encodeRegionChange(this.regionId, epoch, change)
-      const propose = (onAppended?: OnAppended) => this.node.propose(command, onAppended)
-      const outcome = await stageOfEntry(trace, 'raftNode.propose', { regionId: this.regionId, command }, propose)
-      toWriteResult(this.regionId, outcome, this.failure)
+  /** Encodes a write with a new timestamp, proposes it, and returns its result. It implements `Engine.asyncWrite`. */
+  async write(context: EngineContext, datums: readonly WriteDatum[]): Promise<WriteResult> {
+    const { regionId, epoch, trace } = context
+    const command = await stage(trace, 'engine.asyncWrite', { regionId, datums }, async () => {
+      const stamped = await this.node.stamp((ts) => encodeCommand({ regionId, epoch, ts, datums })) // @stage engine.asyncWrite
+      if (stamped.kind === 'refused') throw refusalError(regionId, stamped, this.failure)
+      return stamped
     })
+    const { result, index, term } = await this.#propose(context, command)
+    assert(result.kind === 'applied', 'a write has a timestamp')
+    return { ts: result.ts, keyStates: result.keyStates, entry: { index, term } }
   }
 
-  async #termOfReadyLeader(waitMs: number): Promise<number> {
-    const { leadership } = this
-    const waitResult = await leadership.untilReady(waitMs)
-    const { term, leader } = leadership
-    // The leadership may have ended right after the wait.
-    if (waitResult !== 'ready' || term === 0) throw notLeader(this.regionId, leader)
-    return term
-  }
-
-  async #proposeTransaction({ trace, rpc, times }: EngineContext, command: Uint8Array): Promise<TransactionResponse> {
-    const throwIfCancelled = () => {
-      if (rpc?.aborted === true) throw requestCancelled(this.regionId)
-    }
-    return this.writes.proposeCommand(trace, command, throwIfCancelled, (outcome, timings) => {
-      if (times !== undefined) times.write = timings
-      return toTransactionResponse(this.regionId, outcome, this.failure)
+  /** Hands a command to the Raft node, and waits until it is applied. raft/node/raft-loop.ts has all that happens meanwhile. */
+  async #propose({ regionId, trace, rpc, times }: EngineContext, command: Uint8Array | StampedCommand) {
+    const node = await stage(trace, 'raftManager.route', { regionId }, () => this.#route())
+    const data = 'ts' in command ? command.data : command
+    let proposedMs = 0
+    const outcome = await stageOfEntry(trace, 'raftNode.propose', { regionId, command: data }, (onAppended) => {
+      if (rpc?.aborted === true) throw requestCancelled(regionId)
+      proposedMs = this.#options.env.clock.monotonicMs()
+      return node.propose(command, onAppended)
+    }).catch((thrown: unknown) => {
+      throw proposalError(regionId, thrown)
     })
+    if (outcome.kind !== 'applied') return this.#requireEffect(outcome)
+    const { result, committedMs } = outcome
+    const applyTimings = 'timings' in result ? result.timings : undefined
+    if (times !== undefined) times.write = applyTimings && { proposedMs, committedMs, ...applyTimings }
+    return stage(trace, 'closure.run', {}, () => this.#requireEffect(outcome))
   }
 
-  #requireNode(): RaftNode<ApplyResult> {
+  #route(): RaftNode<ApplyResult> {
+    const { regionId, node } = this
     // A failed node may have been replaced.
-    if (this.#raftManager.find(this.regionId) !== this.node) throw replicaStopped(this.regionId, this.failure) // @stage raftManager.route
-    return this.node
+    if (this.#options.raftManager.find(regionId) !== node) throw replicaStopped(regionId, this.failure) // @stage raftManager.route
+    return node
   }
 
-  /** Changes the group's members to `peers`. @throws SandboxError the errors of `Replication.changePeers` */
+  /**
+   * Returns the outcome of a command that has taken effect.
+   * @throws SandboxError DINGODB_ERROR if the Raft node or the state machine has refused it, or its outcome is unknown
+   */
+  #requireEffect(outcome: ProposalResult<ApplyResult>) {
+    if (outcome.kind === 'refused') throw refusalError(this.regionId, outcome, this.failure)
+    if (outcome.kind === 'unknown') {
+      markCovered('a leader does not learn whether its entry was committed')
+      throw outcomeUnknown(this.regionId, this.failure)
+    }
+    if (outcome.result.kind === 'refused') throw outcome.result.error
+    return outcome
+  }
+
+  async #proposeTransaction(context: EngineContext, command: Uint8Array): Promise<TransactionResponse> {
+    const { result } = await this.#propose(context, command)
+    assert(result.kind === 'answered', 'a transaction has an answer')
+    return result.answer
+  }
+
+  async #termOfReadyLeader(): Promise<number> {
+    await this.node.untilReady()
+    if (!this.node.isReady) throw this.notLeaderError()
+    return this.node.term
+  }
+
+  /** Proposes a consistency check, and returns its index. It implements `Replication.beginConsistencyCheck`. */
+  async beginConsistencyCheck({ regionId, epoch }: EngineContext): Promise<number> {
+    return this.#requireEffect(await this.node.propose(encodeConsistencyCheck(regionId, epoch))).index
+  }
+
+  /** Proposes a split or a step of a merge. It implements `Replication.changeRegion`. */
+  async changeRegion({ regionId, epoch, trace }: EngineContext, change: RegionChange): Promise<void> {
+    await this.#runExclusiveChange(async () => {
+      const command = encodeRegionChange(regionId, epoch, change)
+      const propose = (onAppended?: OnAppended) => this.node.propose(command, onAppended)
+      this.#requireEffect(await stageOfEntry(trace, 'raftNode.propose', { regionId, command }, propose))
+    })
+  }
+
+  /** Changes the group's members to `peers`. It implements `Replication.changePeers`. */
   async changePeers(peers: Members, options: PeerChangeOptions): Promise<void> {
     await this.#runExclusiveChange(async () => {
       this.#changeTrace = options.trace
-      await new PeerChange(this, this.#clock, peers, options).run().finally(() => (this.#changeTrace = undefined))
+      const change = new PeerChange(this, this.#options.env.clock, peers, options)
+      await change.run().finally(() => (this.#changeTrace = undefined))
     })
   }
 
-  /** Repeats {@link confirmMembers} while this replica leads and its record lists removed members. Never rejects. */
-  async confirmRemoval(): Promise<void> {
-    if (this.#isConfirmingRemoval) return
-    this.#isConfirmingRemoval = true
-    while (this.leadership.isReady && !this.hasRecordedMembers) {
-      const { kind } = await confirmMembers(this.node, this.#changeTrace)
-      // Another change may be pending.
-      if (kind !== 'applied') await this.#clock.sleep(MEMBERSHIP_POLL_MS)
-    }
-    this.#isConfirmingRemoval = false
-  }
-
-  /**
-   * Runs a change of the region, unless another is running or this replica is not a ready leader. A ready leader has
-   * applied all changes of its predecessors.
-   */
+  /** Runs a change of the region, alone and only on a ready leader, because it must see the results of all earlier changes. */
   async #runExclusiveChange(work: () => Promise<void>): Promise<void> {
-    const { isReady, leader } = this.leadership
-    if (!isReady) throw notLeader(this.regionId, leader)
+    if (!this.node.isReady) throw this.notLeaderError()
     if (this.#isChanging) throw changeRefused(this.regionId)
     this.#isChanging = true
     try {
@@ -250,48 +218,108 @@ export class RegionReplica {
     }
   }
 
-  /** Whether the region's record has exactly the group's members. */
-  get hasRecordedMembers(): boolean {
-    return samePeers(membersOf(this.#region), peersOf(this.node.membership))
+  /** Repeats {@link confirmMembers} while this replica leads and its record lists removed members. It never rejects. */
+  async #confirmRemoval(): Promise<void> {
+    if (this.#isConfirmingRemoval) return
+    this.#isConfirmingRemoval = true
+    while (this.#node?.isReady === true && !this.hasRecordedMembers) {
+      const { kind } = await confirmMembers(this.node, this.#changeTrace)
+      // Another change may be pending.
+      if (kind !== 'applied') await this.#options.env.clock.sleep(MEMBERSHIP_POLL_MS)
+    }
+    this.#isConfirmingRemoval = false
   }
 
-  get lastChangeJobId(): number {
-    return this.#region.lastChangeJobId
-  }
-
-  get failure(): SandboxError | undefined {
-    return this.#failure.error
-  }
-
-  /**
-   * Stops the replica and refuses its waiting writes. With `deleteFiles`, it also deletes the log and snapshots.
-   * @throws SandboxError the errors of {@link RaftNodeManager.remove}
-   */
-  async stop({
-    deleteFiles,
-    onStep,
-  }: {
-    readonly deleteFiles: boolean
-    readonly onStep?: OnNodeStep | undefined
-  }): Promise<void> {
-    this.leadership.end()
-    this.#closeWriteQueue()
-    // A failed replica may already have been replaced.
-    if (this.#raftManager.find(this.regionId) === this.node) {
-      await this.#raftManager.remove(this.regionId, { deleteFiles, onStep })
-    } else if (deleteFiles) {
-      await onStep?.('raft.closePeer')
-      await this.#raftManager.removeFiles(this.regionId)
+  #onNodeEvent(event: RaftNodeEvent): void {
+    const { listener } = this.#options
+    if (event.kind === 'role-changed') {
+      this.#reportNotLeading()
+      const leaderStoreId = nodeOfMember(event.leader)
+      if (leaderStoreId === this.#reported.leaderStoreId) return
+      this.#reported.leaderStoreId = leaderStoreId
+      listener?.leaderChanged?.(this.regionId, leaderStoreId)
+    } else if (event.kind === 'leader-ready') {
+      this.#reported.isLeading = true
+      listener?.leaderStarted?.(this.regionId, event.term)
+      void this.#confirmRemoval()
+    } else if (event.kind === 'applied') {
+      if (event.entries[0]?.type === 'membership') void this.#confirmRemoval()
+    } else if (event.kind === 'failed') {
+      this.#failure = event.error
+      this.#reportNotLeading()
+      listener?.failed?.(this.regionId, event.error)
     }
   }
 
-  #closeWriteQueue(): void {
-    this.writes.close(() => replicaStopped(this.regionId, this.failure))
+  #reportNotLeading(): void {
+    if (!this.#reported.isLeading) return
+    this.#reported.isLeading = false
+    this.#options.listener?.leaderStopped?.(this.regionId)
+  }
+
+  /** Creates the error ERAFT_NOTLEADER. A stopped node names no leader, because it may have been the leader itself. */
+  notLeaderError(): SandboxError {
+    return notLeader(this.regionId, this.node.isRunning ? this.node.leader : 0)
+  }
+
+  get node(): RaftNode<ApplyResult> {
+    assert(this.#node !== undefined, 'a replica is used only after it was opened')
+    return this.#node
+  }
+
+  /** The error that has stopped the replica, if any. */
+  get failure(): SandboxError | undefined {
+    return this.#failure
+  }
+
+  /** Whether the region's record has exactly the group's members. */
+  get hasRecordedMembers(): boolean {
+    return samePeers(membersOf(this.#options.region), peersOf(this.node.membership))
+  }
+
+  get lastChangeJobId(): number {
+    return this.#options.region.lastChangeJobId
+  }
+
+  /**
+   * The garbage collector of the current range. It is replaced when the range changes: a joining replica learns its
+   * range late, and a merge brings keys with old versions.
+   */
+  get collector(): Collector {
+    const { range } = this.#options.region
+    if (this.#cachedCollector === undefined || !isSameRange(this.#cachedCollector.range, range)) {
+      const collector = createCollector(this.#options.store.rawEngine, range, {
+        bounds: () => this.machine.bounds,
+        appliedIndex: () => this.machine.applied.last.index,
+        write: (context, datums) => this.write(context, datums),
+        transactions: this.transactions,
+      })
+      this.#cachedCollector = { range, collector }
+    }
+    return this.#cachedCollector.collector
+  }
+
+  /**
+   * Stops the replica, which answers its waiting writes. With `deleteFiles`, it also deletes the log and snapshots.
+   * @throws SandboxError the errors of {@link RaftNodeManager.remove}
+   */
+  async stop(options: { readonly deleteFiles: boolean; readonly onStep?: OnNodeStep | undefined }): Promise<void> {
+    const { raftManager } = this.#options
+    this.#reportNotLeading()
+    // A failed replica may already have been replaced.
+    if (raftManager.find(this.regionId) === this.node) {
+      // The node can still win an election while a debugger pauses its removal.
+      await raftManager.remove(this.regionId, options).finally(() => this.#reportNotLeading())
+    } else if (options.deleteFiles) {
+      await options.onStep?.('raft.closePeer')
+      await raftManager.removeFiles(this.regionId)
+    }
   }
 }
 
-/** The failure state that a replica shares with its node's listener, which is created first. */
-interface ReplicaFailure {
-  error: SandboxError | undefined
-  onFailure: (() => void) | undefined
+/** Converts an error of `RaftNode.propose`: a command that is too long is EILLEGAL_PARAMTETERS. */
+export function proposalError(regionId: number, thrown: unknown): SandboxError {
+  const error = SandboxError.from(thrown)
+  if (error.code !== 'INVALID_ARGUMENT') return error
+  return dingoError(Errno.EILLEGAL_PARAMTETERS, error.fullText, { details: { regionId }, cause: error })
 }

@@ -132,8 +132,8 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
   }
 
   /**
-   * Writes the effects of committed entries to the raw engine. The Raft node's `ApplyQueue` calls it on every replica, in the
-   * order of the log. On the leader, each result then resolves the `RaftNode.propose` of its entry.
+   * Writes the effects of committed entries to the raw engine. `RaftLoop` calls it on every replica, in the order of the log.
+   * On the leader, each result then answers the write that proposed its entry.
    */
   async onApply({ entries, membership, changeContext }: ApplyRequest): Promise<readonly ApplyResult[]> {
     const commands = entries.map(({ type, data }) =>

@@ -45,7 +45,7 @@
 // Leaders
 //   send heartbeats                                roles/leader.ts             sendHeartbeats
 //   append a client's command                      roles/leader.ts             propose
-//   respond when it is applied                     ../node/group-requests.ts   applied
+//   respond when it is applied                     ../node/raft-loop.ts        answer
 //   send entries from nextIndex on                 roles/replication.ts        sendWhatIsMissing
 //   after a success, update both indexes           roles/replication.ts        onSuccess
 //   after a failure, lower nextIndex               roles/replication.ts        onFailure

@@ -1,44 +1,9 @@
-import type { Entry } from '../core/model/entry'
-import type { Membership } from '../core/model/membership'
+// The requests to a Raft node that have no entry in its log: transfers of leadership, and reads.
+
 import type { NodeId } from '../core/model/node-id'
 import type { RaftCore } from '../core/raft-core'
 import type { PendingRead } from '../core/roles/leader'
-import { notLeading, type Readable, type ReadResult, type Refused, type TransferResult } from './outcome'
-import { PendingProposals, type ProposalLimits } from './pending-proposals'
-
-/** The pending proposals, reads and leadership transfer of one Raft node. Each is answered exactly once. */
-export class GroupRequests<Result> {
-  readonly proposals: PendingProposals<Result>
-  readonly reads = new ReadBarriers()
-  readonly transfer = new LeadershipTransfer()
-
-  constructor(limits: ProposalLimits) {
-    this.proposals = new PendingProposals(limits)
-  }
-
-  /** Answers the proposals and reads that waited for these entries to be applied. */
-  applied(entries: readonly Entry[], results: readonly Result[], membership: Membership): void {
-    this.proposals.resolveApplied(entries, results)
-    const lastEntry = entries.at(-1)
-    if (lastEntry === undefined) return
-    if (lastEntry.type !== 'command') this.proposals.resolveMembershipChange(lastEntry, membership)
-    this.reads.appliedTo(lastEntry.index)
-  }
-
-  /** Fails the requests that need a leader. Committed proposals keep waiting, because they will be applied here. */
-  leadershipLost(committedIndex: number, leader: NodeId): void {
-    const refusal = notLeading(leader)
-    this.proposals.leadershipLost(committedIndex, refusal)
-    this.reads.leadershipLost(refusal)
-  }
-
-  /** Fails all pending requests, because the node is stopping or cannot apply entries. */
-  end(refusal: Refused): void {
-    this.proposals.end(refusal)
-    this.reads.end(refusal)
-    this.transfer.end(refusal)
-  }
-}
+import { refused, type Readable, type ReadResult, type Refused, type TransferResult } from './outcome'
 
 interface PendingTransfer {
   readonly target: NodeId
@@ -56,7 +21,7 @@ export class LeadershipTransfer {
 
   /** Waits for `target` to become the leader. An earlier pending transfer fails. */
   begin(target: NodeId, timeoutTicks: number, leader: NodeId): Promise<TransferResult> {
-    this.#pendingTransfer?.resolve(transferFailed('A newer request transfers leadership to another node.', leader))
+    this.#pendingTransfer?.resolve(refused('TRANSFER_FAILED', leader))
     return new Promise((resolve) => {
       // Wait one tick longer than the core, whose last message may still be in flight.
       this.#pendingTransfer = { target, resolve, ticksLeft: timeoutTicks + 1 }
@@ -68,11 +33,7 @@ export class LeadershipTransfer {
     const transfer = this.#pendingTransfer
     if (transfer === undefined || leader === 0 || (leader === self && transfer.target !== self)) return
     this.#pendingTransfer = undefined
-    transfer.resolve(
-      leader === transfer.target
-        ? { kind: 'transferred', leader }
-        : transferFailed(`Node ${leader} was elected instead. Try again if needed.`, leader),
-    )
+    transfer.resolve(leader === transfer.target ? { kind: 'transferred', leader } : refused('TRANSFER_FAILED', leader))
   }
 
   /** Counts one tick, and fails the pending transfer when its time is up. */
@@ -82,22 +43,13 @@ export class LeadershipTransfer {
     transfer.ticksLeft -= 1
     if (transfer.ticksLeft > 0) return
     this.#pendingTransfer = undefined
-    transfer.resolve(
-      transferFailed(
-        `Node ${transfer.target} did not take over leadership in time. Check that it is running, then try again.`,
-        leader,
-      ),
-    )
+    transfer.resolve(refused('TRANSFER_FAILED', leader))
   }
 
   end(refusal: Refused): void {
     this.#pendingTransfer?.resolve(refusal)
     this.#pendingTransfer = undefined
   }
-}
-
-function transferFailed(message: string, leader: NodeId): Refused {
-  return { kind: 'refused', code: 'TRANSFER_FAILED', message, leader }
 }
 
 type ResolveRead = (result: ReadResult) => void

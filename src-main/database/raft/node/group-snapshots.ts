@@ -10,7 +10,6 @@ import type { NodeId } from '../core/model/node-id'
 import type { Snapshot } from '../core/model/snapshot'
 import type { RaftCore } from '../core/raft-core'
 import type { SnapshotChunkMessage, SnapshotProgressMessage } from '../transport/peer-message'
-import type { ApplyQueue } from './apply-queue'
 import { GROUP_START } from './node-recovery'
 import type { Outbox } from './outbox'
 import type { NodeContext } from './raft-node-options'
@@ -18,18 +17,15 @@ import { matchesSnapshot, toCoreSnapshot, type StoredSnapshot } from './snapshot
 import { SnapshotReceiver } from './snapshot/snapshot-receiver'
 import { SnapshotSender } from './snapshot/snapshot-sender'
 import type { SnapshotStore } from './snapshot/snapshot-store'
-import type { StateMachine, StateMachineSnapshot } from './state-machine'
+import type { StateMachineSnapshot } from './state-machine'
 
 type SnapshotContext = Pick<
-  NodeContext<never>,
-  'regionId' | 'settings' | 'log' | 'inbox' | 'probe' | 'onWarning' | 'fail'
-> & {
-  readonly stateMachine: Pick<StateMachine<unknown>, 'persist' | 'snapshotsFrom' | 'acceptSnapshot' | 'declineSnapshot'>
-}
+  NodeContext<unknown>,
+  'regionId' | 'settings' | 'log' | 'stateMachine' | 'loop' | 'probe' | 'onWarning'
+>
 
 interface SnapshotParts {
-  readonly core: Pick<RaftCore, 'commitIndex' | 'lastApplied'>
-  readonly applyQueue: Pick<ApplyQueue<unknown>, 'membership' | 'createSnapshot' | 'restore'>
+  readonly core: Pick<RaftCore, 'commitIndex' | 'lastApplied' | 'snapshotEnded'>
   readonly outbox: Pick<Outbox, 'send' | 'sendRaft'>
 }
 
@@ -66,7 +62,7 @@ export class GroupSnapshots {
     this.#parts = parts
     this.#store = store
     this.#compactedIndex = Math.max(store.newest?.last.index ?? 0, context.log.mark.index)
-    const { regionId, settings, inbox, onWarning: warn, probe } = context
+    const { regionId, settings, loop, onWarning: warn, probe } = context
     const { core, outbox } = parts
     const send = outbox.send.bind(outbox)
     this.#sender = new SnapshotSender(store, settings, {
@@ -76,7 +72,8 @@ export class GroupSnapshots {
       warn,
       reportSnapshot: (to, hasArrived) => {
         if (!hasArrived) markCovered('a snapshot does not arrive')
-        inbox.put({ kind: 'snapshot-ended', to })
+        core.snapshotEnded(to)
+        loop.runSoon()
       },
     })
     this.#receiver = new SnapshotReceiver(store, {
@@ -84,13 +81,18 @@ export class GroupSnapshots {
       send,
       warn,
       isKnown: ({ snapshot }) => snapshot.index <= core.commitIndex,
-      isInstalling: () => this.#installingSnapshot !== undefined,
+      isInstalling: () => this.isInstalling,
       received: ({ last }) => probe.report({ kind: 'snapshot-received', last }),
     })
   }
 
   get #isStopped(): boolean {
-    return this.#context.inbox.isClosed
+    return !this.#context.loop.isRunning
+  }
+
+  /** Whether a snapshot has replaced the log, but not yet the state. */
+  get isInstalling(): boolean {
+    return this.#installingSnapshot !== undefined
   }
 
   get isSending(): boolean {
@@ -164,7 +166,14 @@ export class GroupSnapshots {
     const { index, term, membership } = snapshot
     const storedSnapshot = this.#store.newest
     assert(matchesSnapshot(storedSnapshot, snapshot), 'a snapshot stays while it is being installed', { index })
-    await this.#parts.applyQueue.restore({ last: { index, term }, membership }, this.#store.read(storedSnapshot))
+    const { loop, stateMachine } = this.#context
+    const applied = { last: { index, term }, membership }
+    await loop.callStateMachine(async () => {
+      await stateMachine.restoreSnapshot(applied, this.#store.read(storedSnapshot))
+      if (loop.isRunning) loop.continueAfterSnapshot(applied)
+    })
+    if (this.#isStopped) return
+    // A later snapshot cannot have begun, because `mayDeliver` refuses it until now.
     this.#installingSnapshot = undefined
     this.#acceptedSnapshot = undefined
     this.#compactedIndex = Math.max(this.#compactedIndex, index)
@@ -189,7 +198,7 @@ export class GroupSnapshots {
     const isUsable =
       newest !== undefined &&
       newest.last.index >= Math.max(this.#context.log.mark.index, this.#context.stateMachine.snapshotsFrom ?? 0) &&
-      isSameMembership(newest.membership, this.#parts.applyQueue.membership)
+      isSameMembership(newest.membership, this.#context.loop.membership)
     if (isUsable) return toCoreSnapshot(newest)
     void this.save(this.#context.probe.membershipTrace)
     return undefined
@@ -291,13 +300,8 @@ export class GroupSnapshots {
   }
 
   async #saveAndCompact(): Promise<EntryId | undefined> {
-    // Let the core finish its current step.
-    await Promise.resolve()
-    if (this.#isStopped) return undefined
-    const state = await this.#parts.applyQueue.createSnapshot().catch((_stopped: unknown) => {
-      // The node has stopped, or the queue has reported the failure.
-      return undefined
-    })
+    const { loop, stateMachine } = this.#context
+    const state = await loop.callStateMachine(() => stateMachine.createSnapshot())
     if (state === undefined) return undefined
     const storedSnapshot = await this.#writeSnapshotFile(state) // @stage snapshot.save
     if (storedSnapshot === undefined || this.#isStopped) return undefined
@@ -305,8 +309,7 @@ export class GroupSnapshots {
     if (storedSnapshot.last.index === index)
       this.#context.probe.report({ kind: 'snapshot-saved', last: storedSnapshot.last })
     // The log may have entries that changed other regions, too, whose data is not in the snapshot.
-    const { persist } = this.#context.stateMachine
-    if (persist !== undefined && (await this.#persist()) === undefined) return storedSnapshot.last
+    if (stateMachine.persist !== undefined && (await this.#persist()) === undefined) return storedSnapshot.last
     // A received snapshot may be ahead of this node's log.
     await this.#compactLog(Math.min(index, storedSnapshot.last.index))
     return storedSnapshot.last
@@ -319,7 +322,7 @@ export class GroupSnapshots {
     // has the data, saves one at the log's start.
     const isFounder =
       state.applied.last.index === 0 && mark.index === GROUP_START.index && this.#installingSnapshot === undefined
-    const applied = isFounder ? { last: mark, membership: this.#parts.applyQueue.membership } : state.applied
+    const applied = isFounder ? { last: mark, membership: this.#context.loop.membership } : state.applied
     this.#compactedIndex = Math.max(this.#compactedIndex, applied.last.index)
     try {
       if (applied.last.index === 0) return undefined
@@ -348,7 +351,7 @@ export class GroupSnapshots {
     // The core may not have heard yet that the newest entries are applied.
     const lastIndexToDrop = Math.min(keepAfterIndex, index, this.#parts.core.lastApplied)
     if (lastIndexToDrop <= log.mark.index) return
-    await log.compact(lastIndexToDrop).catch(this.#context.fail)
+    await log.compact(lastIndexToDrop).catch((error: unknown) => this.#context.loop.fail(error))
   }
 
   /** Reports an error as a warning, unless the node has stopped: then errors are only a consequence of that. */

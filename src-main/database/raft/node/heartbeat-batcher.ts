@@ -18,7 +18,7 @@ export interface HeartbeatReceiver {
   readonly isQuiescent: boolean
   receive(from: NodeId, message: PeerMessage): void
   /** Does the work that is waiting, such as sending a reply, before it returns. */
-  workNow(): void
+  runIfDue(): void
   /**
    * Reports that another node has restarted, or has been silent for almost an election timeout. It is repeated at each
    * tick of silence.
@@ -170,7 +170,7 @@ export class HeartbeatBatcher {
       // A member that has not started yet, has stopped or was replaced does not answer.
       if (receiver?.id !== peerMessage.message.to) continue
       receiver.receive(nodeId, peerMessage)
-      receiver.workNow()
+      receiver.runIfDue()
     }
     this.#replyBatch = undefined
     if (replies.length > 0) this.#send(nodeId, replies, true)

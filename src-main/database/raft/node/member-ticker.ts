@@ -1,19 +1,17 @@
 import { nodeOfMember } from '#database/model/member-id'
 import type { NodeId } from '../core/model/node-id'
 import type { RaftCore } from '../core/raft-core'
-import type { ApplyQueue } from './apply-queue'
-import type { GroupRequests } from './group-requests'
+import type { LeadershipTransfer } from './group-requests'
 import type { GroupSnapshots } from './group-snapshots'
 import { LeaseClock } from './lease-clock'
 import type { DataLossGuard } from './node-recovery'
 import type { Outbox } from './outbox'
 import type { NodeContext } from './raft-node-options'
 
-interface TickerParts<Result> {
+interface TickerParts {
   readonly core: RaftCore
-  readonly requests: GroupRequests<Result>
+  readonly transfer: LeadershipTransfer
   readonly outbox: Outbox
-  readonly applyQueue: ApplyQueue<Result>
   readonly snapshots: GroupSnapshots
   readonly dataLoss: DataLossGuard
 }
@@ -22,15 +20,15 @@ interface TickerParts<Result> {
  * Advances one member's time: its ticks, its quiescence and its lease. The schedule ticks a member only when something
  * is due, so the member first catches up on missed ticks whenever it needs the time.
  */
-export class MemberTicker<Result> {
-  readonly #context: NodeContext<Result>
-  readonly #parts: TickerParts<Result>
+export class MemberTicker {
+  readonly #context: NodeContext<unknown>
+  readonly #parts: TickerParts
   /** The clock for leases, or undefined without lease reads. */
   readonly #leaseClock: LeaseClock | undefined
   /** The schedule's `countedTicks` up to which this member has caught up. */
   #countedTicks: number
 
-  constructor(context: NodeContext<Result>, parts: TickerParts<Result>) {
+  constructor(context: NodeContext<unknown>, parts: TickerParts) {
     this.#context = context
     this.#parts = parts
     this.#leaseClock = context.settings.readMode === 'lease' ? new LeaseClock(context.env.clock) : undefined
@@ -44,16 +42,11 @@ export class MemberTicker<Result> {
     this.#countedTicks = this.#context.ticks.countedTicks
   }
 
-  /** Whether {@link wake} has anything to do. */
-  get isBehind(): boolean {
-    return this.#parts.core.isQuiescent || this.#countedTicks < this.#context.ticks.countedTicks
-  }
-
   /** The ticks until this member needs a punctual tick: at least 1, and Infinity if only another event can make it need one. */
   get ticksUntilUrgent(): number {
-    const { core, requests, snapshots, dataLoss } = this.#parts
-    if (requests.transfer.isPending) return 1
-    if (this.#context.inbox.isClosed || core.isQuiescent) return Infinity
+    const { core, transfer, snapshots, dataLoss } = this.#parts
+    if (transfer.isPending) return 1
+    if (!this.#context.loop.isRunning || core.isQuiescent) return Infinity
     if (snapshots.isSending) return 1
     return dataLoss.isActive ? Infinity : core.ticksUntilElection
   }
@@ -78,7 +71,7 @@ export class MemberTicker<Result> {
     this.catchUp()
     if (!core.isQuiescent) return
     core.wake()
-    this.#context.tickSoon()
+    this.#context.loop.tickSoon()
   }
 
   /**
@@ -86,8 +79,8 @@ export class MemberTicker<Result> {
    * follower waits for its random timeout, so that only some groups hold elections at the same time.
    */
   suspectNode(nodeId: NodeId, hasRestarted: boolean): void {
-    const { core, applyQueue } = this.#parts
-    const { voters, learners } = applyQueue.membership
+    const { core } = this.#parts
+    const { voters, learners } = this.#context.loop.membership
     const watchedMemberIds = core.isLeader ? [...voters, ...learners] : [core.leader]
     if (!watchedMemberIds.some((id) => nodeOfMember(id) === nodeId)) return
     this.catchUp()
@@ -101,8 +94,8 @@ export class MemberTicker<Result> {
 
   #tick(tickNumber: number): void {
     const { core, outbox, snapshots, dataLoss } = this.#parts
-    const { inbox, probe, heartbeats, campaigns, fail } = this.#context
-    if (inbox.isClosed) return
+    const { loop, probe, heartbeats, campaigns } = this.#context
+    if (!loop.isRunning) return
     outbox.contacts.tick()
     // While a member waits for its turn to campaign, its election timeout does not advance.
     if (core.ticksUntilElection === 1 && campaigns?.tryBegin(core, tickNumber) === false) return
@@ -112,10 +105,10 @@ export class MemberTicker<Result> {
       // Quiescent groups rely on the batches of heartbeats, and would show a debugger none.
       const tick = { number: tickNumber, nowMs, mayQuiesce: heartbeats !== undefined && !probe.isOn }
       // A member that lost its data gets no ticks, because they would make it campaign.
-      if (!dataLoss.isActive && core.tick(tick)) inbox.runSoon()
+      if (!dataLoss.isActive && core.tick(tick)) loop.runSoon()
       snapshots.tick()
     } catch (error) {
-      fail(error)
+      loop.fail(error)
     }
   }
 }

@@ -61,11 +61,9 @@ export function hasNeverRun({ log, stateMachine }: Pick<RecoverySources, 'log' |
 /** Returns the initial state of a founding member, which has applied nothing and whose log still has all entries. */
 function founderState({ regionId, initialMembers }: RecoverySources): AppliedState {
   if (initialMembers !== undefined) return { last: GROUP_START, membership: initialMembers }
-  throw new SandboxError(
-    'INVALID_ARGUMENT',
-    `The Raft node of region ${regionId} has not applied any entry yet. Open it with its initial members again.`,
-    { details: { regionId } },
-  )
+  throw new SandboxError('INVALID_ARGUMENT', text('dataErrors.needsFounders', { region: regionId }), {
+    details: { regionId },
+  })
 }
 
 /**

@@ -40,8 +40,8 @@ export class Outbox {
 
   /** Sends a message to a member at once, unless the node has stopped. */
   send(to: NodeId, message: PeerMessage): void {
-    const { env, inbox, transport } = this.#context
-    if (inbox.isClosed) return
+    const { env, loop, transport } = this.#context
+    if (!loop.isRunning) return
     this.contacts.recordSent(to, env.clock.wallTimeMs())
     transport.send(nodeOfMember(to), message)
   }

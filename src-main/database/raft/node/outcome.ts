@@ -7,6 +7,8 @@ import type { NodeId } from '../core/model/node-id'
 export type NodeRefusalCode =
   | ProposalRefusal
   | 'NO_LEADER'
+  /** A new leader has not applied the entries of its predecessors in time. */
+  | 'NOT_READY'
   /** The target of a transfer is not a voter. */
   | 'NOT_A_MEMBER'
   /** The node is stopping, stopped or failed. */
@@ -17,7 +19,6 @@ export type NodeRefusalCode =
 export interface Refused {
   readonly kind: 'refused'
   readonly code: NodeRefusalCode
-  readonly message: string
   /** The current leader, or 0 if it is unknown. */
   readonly leader: NodeId
 }
@@ -25,7 +26,6 @@ export interface Refused {
 /** The outcome of a request that may or may not take effect, because the node lost leadership, failed or stopped. */
 export interface UnknownOutcome {
   readonly kind: 'unknown'
-  readonly message: string
   readonly leader: NodeId
 }
 
@@ -35,6 +35,8 @@ export interface Applied<Result> {
   readonly index: number
   readonly term: number
   readonly result: Result
+  /** The monotonic time from which the entry could be applied, or undefined if another leader has committed it. */
+  readonly committedMs: number | undefined
 }
 
 export type ProposalResult<Result> = Applied<Result> | Refused | UnknownOutcome
@@ -57,35 +59,16 @@ export interface Transferred {
 
 export type TransferResult = Transferred | Refused
 
-/** Returns the refusal of a node that does not lead, naming the leader if one is known. */
-export function notLeading(leader: NodeId): Refused {
-  return leader === 0
-    ? { kind: 'refused', code: 'NO_LEADER', message: 'No leader is known. Try again soon.', leader }
-    : {
-        kind: 'refused',
-        code: 'NOT_LEADER',
-        message: `This node is not the leader. Ask node ${leader}.`,
-        leader,
-      }
+/** Returns a refusal. NOT_LEADER becomes NO_LEADER if it can name none. */
+export function refused(code: NodeRefusalCode, leader: NodeId): Refused {
+  return { kind: 'refused', code: code === 'NOT_LEADER' && leader === 0 ? 'NO_LEADER' : code, leader }
 }
 
-const refusalMessages: Readonly<Record<Exclude<ProposalRefusal, 'NOT_LEADER'>, string>> = {
-  TRANSFER_IN_PROGRESS: 'The leader is handing over to another member. Try again soon.',
-  UNCOMMITTED_LIMIT: 'Too many commands are waiting. Try again soon.',
-  INDEX_EXHAUSTED: 'The Raft log has reached the highest possible index. Copy the data to a new table.',
-  MEMBERSHIP_CHANGE_REFUSED:
-    'The membership change was refused: another change may be in progress, it names no member, or it would remove the last voter.',
-}
-
-/** Returns the refusal for a proposal that the core did not append. */
-export function refusalOfProposal(code: ProposalRefusal, leader: NodeId): Refused {
-  return code === 'NOT_LEADER' ? notLeading(leader) : { kind: 'refused', code, message: refusalMessages[code], leader }
-}
-
-/** Returns the refusal of a node that has stopped. */
-export function nodeStopped(leader: NodeId): Refused {
-  const message = 'This Raft node is stopped. Ask another member.'
-  return { kind: 'refused', code: 'NODE_STOPPED', message, leader }
+/** Converts anything that a state machine has thrown to the SandboxError with which its node fails. */
+export function toStateMachineError(thrown: unknown): SandboxError {
+  if (thrown instanceof SandboxError) return thrown
+  const message = text('dataErrors.stateMachineFailed', { reason: SandboxError.from(thrown).message })
+  return new SandboxError('RAFT_STATE_MACHINE_FAILED', message, { cause: thrown })
 }
 
 /** Converts anything that a Raft node has thrown to the SandboxError with which it fails. */
@@ -93,8 +76,7 @@ export function toNodeError(thrown: unknown, regionId: number): SandboxError {
   if (thrown instanceof SandboxError) return thrown
   const details = { regionId }
   if (!(thrown instanceof RaftError)) {
-    const reason = thrown instanceof Error ? thrown.message : String(thrown)
-    const message = `The Raft node of region ${regionId} failed: ${reason}`
+    const message = text('dataErrors.nodeFailed', { region: regionId, reason: SandboxError.from(thrown).message })
     return new SandboxError('INTERNAL', message, { details, cause: thrown })
   }
   const stopMessage = text('dataErrors.coreStopped', { region: regionId, reason: thrown.message })

@@ -24,6 +24,8 @@ export type RaftNodeEvent =
   /** The state may have changed. Each round of the loop reports this before it sends its messages and writes `save`. */
   | { readonly kind: 'changed'; readonly save?: SaveRequest | undefined }
   | ({ readonly kind: 'role-changed'; readonly term: number } & RoleState)
+  /** A new leader has applied the entries of its predecessors, and accepts writes. */
+  | { readonly kind: 'leader-ready'; readonly term: number }
   /** An applied entry, or a snapshot that is about to be installed, has changed the members. */
   | { readonly kind: 'membership-changed'; readonly membership: Membership }
   | { readonly kind: 'applied'; readonly entries: readonly Entry[]; readonly results: readonly unknown[] }

@@ -67,7 +67,14 @@ export type OnNodeStep = (step: NodeStep) => Promise<void> | void
 /** The options of one group for {@link RaftNodeManager.open}, which adds the shared ones. */
 export type RaftGroupOptions<Result> = Pick<
   RaftNodeOptions<Result>,
-  'regionId' | 'incarnation' | 'stateMachine' | 'initialMembers' | 'lostBeforeTerm' | 'onEvent' | 'settings'
+  | 'regionId'
+  | 'incarnation'
+  | 'stateMachine'
+  | 'nextTimestamp'
+  | 'initialMembers'
+  | 'lostBeforeTerm'
+  | 'onEvent'
+  | 'settings'
 > & { readonly onStep?: OnNodeStep | undefined }
 
 /** A Raft node as the manager lists it: without `propose`, whose result type only its owner knows. */

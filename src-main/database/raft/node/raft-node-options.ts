@@ -7,15 +7,16 @@ import type { RaftLogStore } from '../log/raft-log-store'
 import type { RaftTransport } from '../transport/raft-transport'
 import type { CampaignThrottle } from './campaign-throttle'
 import type { HeartbeatBatcher } from './heartbeat-batcher'
-import type { Inbox } from './inbox'
 import type { ReplicaProbe, ReplicaProbeOptions } from './replica-probe'
-import type { StateMachine } from './state-machine'
+import type { AppliedState, StateMachine } from './state-machine'
 import type { TickSchedule } from './ticks'
 
 /** The settings of a Raft group, which should be the same on all members. `DEFAULT_SETTINGS` has the defaults. */
 export interface RaftSettings extends CoreSettings {
-  /** How reads are confirmed. With `safe`, each read asks a majority (ReadIndex), and `leaseMs` is ignored. */
-  readonly readMode: 'safe' | 'lease'
+  /** How reads are confirmed. With `read-index`, each read asks a majority, and `leaseMs` is ignored. */
+  readonly readMode: 'read-index' | 'lease'
+  /** How long a write waits for a new leader to apply the entries of its predecessors. */
+  readonly leaderWaitMs: number
   readonly maxBatchEntries: number
   /** The maximum size of one batch of proposals. A single command may be larger. */
   readonly maxBatchBytes: number
@@ -37,11 +38,12 @@ const DEFAULT_SETTINGS: RaftSettings = {
   electionTicks: 30,
   heartbeatTicks: 3,
   quiesceAfterHeartbeats: 8,
-  readMode: 'safe',
+  readMode: 'read-index',
   leaseMs: 0,
   mayOweLease: true,
   preVote: true,
   checkQuorum: true,
+  leaderWaitMs: 3000,
   maxBatchEntries: 1024,
   maxBatchBytes: 1024 * 1024,
   maxWaitingBytes: 64 * 1024 * 1024,
@@ -72,6 +74,8 @@ export interface RaftNodeOptions<Result> extends ReplicaProbeOptions {
   readonly log: RaftLogStore
   /** The replicated state. The owner closes it after the node. */
   readonly stateMachine: StateMachine<Result>
+  /** Returns a timestamp above `after`, and above all that the state machine has applied. Only `RaftLoop.stamp` needs it. */
+  readonly nextTimestamp?: (after: bigint) => bigint | Promise<bigint>
   readonly snapshotDirectory: string
   /** The founding members, which a founder needs at every start. Later nodes omit them and get them from a snapshot. */
   readonly initialMembers?: Membership
@@ -101,9 +105,16 @@ export interface RaftNodeOptions<Result> extends ReplicaProbeOptions {
 export interface NodeContext<Result> extends Omit<RaftNodeOptions<Result>, 'onEvent' | 'traceProbe' | 'readRecord'> {
   readonly settings: RaftSettings
   readonly probe: ReplicaProbe
-  readonly inbox: Inbox
-  /** Asks the schedule for the next tick, because something may have become due. */
-  readonly tickSoon: () => void
-  /** Stops the node and closes its inbox. Does nothing if it has stopped already. */
-  readonly fail: (thrown: unknown) => void
+  readonly loop: NodeLoop
+}
+
+/** The members of `RaftLoop` that the other parts of a node use. */
+export interface NodeLoop {
+  readonly isRunning: boolean
+  readonly membership: Membership
+  runSoon(): void
+  tickSoon(): void
+  fail(thrown: unknown): void
+  callStateMachine<Value>(call: () => Promise<Value>): Promise<Value | undefined>
+  continueAfterSnapshot(restored: AppliedState): void
 }

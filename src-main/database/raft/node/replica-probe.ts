@@ -3,6 +3,7 @@ import type { Clock } from '#base/env'
 import { nodeOfMember } from '#database/model/member-id'
 import type { MessageAction, MessageFate } from '#database/tracing/breakpoint'
 import type { OperationName, StageName } from '#database/tracing/common/stages'
+import { enterStage } from '#database/tracing/stage'
 import { commandDatum, describeEntry, entryData, bytesDatum } from '#database/tracing/stage-data'
 import type { StageDatum } from '#database/tracing/stage-event'
 import {
@@ -18,6 +19,8 @@ import { text } from '#locales/database/text'
 import type { Entry } from '../core/model/entry'
 import type { Message } from '../core/model/message'
 import type { NodeId } from '../core/model/node-id'
+import type { SaveRequest } from '../core/model/storage'
+import { recordBytes } from '../log/log-record'
 import type { EntryLocation, LogReader } from '../log/raft-log-store'
 import type { TracedEntryMark, RaftPeerMessage } from '../transport/peer-message'
 import { OrderedLinks } from './ordered-links'
@@ -50,6 +53,7 @@ const fateByAction: Readonly<Record<MessageAction['kind'], MessageFate | undefin
 
 export interface ReplicaProbeOptions {
   readonly regionId: number
+  readonly log: LogReader
   /**
    * Receives the node's events. Owners track the leadership here, so an error stops the node. To only watch a node, use
    * `RaftNodeManager.onEvent`.
@@ -68,6 +72,7 @@ export class ReplicaProbe {
   readonly #regionId: number
   readonly #nodeId: NodeId
   readonly #clock: Clock
+  readonly #log: LogReader
   readonly #readRecord: ReadRecord | undefined
   /** The index up to which acknowledgements have already been traced. */
   #acknowledgedIndex = 0
@@ -75,13 +80,16 @@ export class ReplicaProbe {
   readonly #links = new OrderedLinks()
   /** The commits that are paused, oldest first, by the commit index before them. */
   readonly #pausedCommits = new Map<number, Promise<void>>()
+  /** The saves that have not begun their sync, oldest first. All but the first wait for their function to be called. */
+  readonly #waitingSaves = new Map<SaveRequest, (() => void) | undefined>()
   /** The trace of the membership change in flight, if any. */
   membershipTrace: RequestTrace | undefined
 
-  constructor(nodeId: NodeId, clock: Clock, { regionId, onEvent, traceProbe, readRecord }: ReplicaProbeOptions) {
+  constructor(nodeId: NodeId, clock: Clock, { regionId, log, onEvent, traceProbe, readRecord }: ReplicaProbeOptions) {
     this.report = onEvent ?? (() => undefined)
     this.#traceProbe = traceProbe ?? noProbe
     this.#clock = clock
+    this.#log = log
     this.#regionId = regionId
     this.#nodeId = nodeId
     this.#readRecord = readRecord
@@ -242,6 +250,50 @@ export class ReplicaProbe {
     }
   }
 
+  /**
+   * Appends and syncs as stages of the request's traced entries, and resolves after the sync. Both begin at once, unless a
+   * breakpoint pauses this save or an earlier one. It never rejects: an error stops the node.
+   */
+  async save(
+    request: SaveRequest,
+    node: { readonly isRunning: boolean; fail(thrown: unknown): void },
+    steps: { append(): void; sync(): Promise<void> | undefined },
+  ): Promise<void> {
+    const { entries } = request
+    if (this.#waitingSaves.size === 0) this.#waitingSaves.set(request, undefined)
+    else await new Promise<void>((resume) => this.#waitingSaves.set(request, resume))
+    if (!node.isRunning) return
+    let appendStage, recordStage, syncStage
+    try {
+      const trace = this.entriesOf(entries)
+      appendStage = trace && enterStage(trace, 'log.append', { entries })
+      if (appendStage?.resumed !== undefined) await appendStage.resumed
+      recordStage = trace && enterStage(trace, 'log.record', { entries, recordBytes })
+      if (recordStage?.resumed !== undefined) await recordStage.resumed
+      if (node.isRunning) steps.append()
+      appendStage?.leave()
+      if (!node.isRunning) return
+      syncStage = trace && enterStage(trace, 'log.sync', {})
+      if (syncStage?.resumed !== undefined) await syncStage.resumed
+      if (!node.isRunning) return
+      // The next save does not wait for this sync, so that it can share it.
+      this.#waitingSaves.delete(request)
+      this.#waitingSaves.values().next().value?.()
+      await steps.sync()
+      syncStage?.leave()
+      // Only a saved record can be read.
+      recordStage?.leave(async ({ index }) => ({ after: await this.#recordData(index) }))
+    } catch (error) {
+      for (const stage of [syncStage, recordStage, appendStage]) stage?.leave(() => ({ error }))
+      node.fail(error)
+    }
+  }
+
+  /** The saves that a breakpoint keeps from the log, oldest first. */
+  get waitingSaves(): readonly SaveRequest[] {
+    return [...this.#waitingSaves.keys()]
+  }
+
   /** Traces the commit of the entries from `firstIndex` through `lastIndex`. Returns a promise if a breakpoint pauses it. */
   traceCommit(firstIndex: number, lastIndex: number, ownTerm: number): Promise<void> | undefined {
     const commitStage = this.#entriesWithin(firstIndex, lastIndex)?.enter('raftNode.commit', ({ index, term }) => ({
@@ -264,7 +316,8 @@ export class ReplicaProbe {
   }
 
   /** Returns an entry's log record as trace data, or an empty list if the record is not durable. */
-  async readRecord(index: number, log: LogReader): Promise<readonly StageDatum[]> {
+  async #recordData(index: number): Promise<readonly StageDatum[]> {
+    const log = this.#log
     const isDurable = index >= log.firstIndex && index <= log.savedIndex
     const location = isDurable ? log.place(index) : undefined
     const bytes = location === undefined ? undefined : await this.#readRecord?.(location)

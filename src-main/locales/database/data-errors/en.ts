@@ -32,6 +32,10 @@ export const en = {
   entryNewer: 'A newer version of this program wrote a log entry that this one cannot apply: {what}.',
   stateMachineFailed:
     'The state machine failed: {reason} The replica stopped, because it must not skip a committed entry.',
+  wrongResultCount: 'The state machine returned {found} results for {expected} entries, so the replica stopped.',
+  nodeFailed: 'The Raft node of region {region} failed: {reason}',
+  needsFounders:
+    'The Raft node of region {region} has not applied any entry yet. Open it with its initial members again.',
   coreStopped: 'The Raft core of region {region} has stopped: {reason}',
   droppedMessage:
     'Region {region} has dropped a message of type {type} from node {node}, because it breaks the rules of Raft. Check that the sender belongs to the cluster and has its own folder.',

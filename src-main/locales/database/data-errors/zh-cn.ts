@@ -30,6 +30,9 @@ export const zhCN: Texts<typeof en> = {
   entryDamaged: '某个日志条目已损坏，或由其他程序写入：{reason}。',
   entryNewer: '更新版本的程序写入了本程序无法应用的日志条目：{what}。',
   stateMachineFailed: '状态机出错：{reason} 该副本已停止，因为它不能跳过已提交的条目。',
+  wrongResultCount: '状态机为 {expected} 个条目返回了 {found} 个结果，因此该副本已停止。',
+  nodeFailed: 'Region {region} 的 Raft 节点出错：{reason}',
+  needsFounders: 'Region {region} 的 Raft 节点尚未应用任何条目。请带上初始成员重新打开它。',
   coreStopped: 'Region {region} 的 Raft 核心已停止：{reason}',
   droppedMessage:
     'Region {region} 丢弃了来自节点 {node} 的 {type} 消息，因为它违反了 Raft 的规则。请确认该节点属于本集群，且使用的是它自己的文件夹。',

@@ -95,6 +95,9 @@ export const en = {
   mayRemove: 'a store may already be removing the replica',
   votes: 'the new replica already votes',
 
+  tooManyChanges: 'Too many changes of the metadata are waiting.',
+  coordinatorNotTransferred:
+    'The coordinator at {address} has not taken over the leadership. Check that it is running, then try again.',
   metadataChanged: 'The metadata changed during this call.',
   leadershipLost: 'This coordinator lost its leadership during the change, which may have been made.',
   regionsUnknown: 'This coordinator does not know the regions of all stores yet.',

@@ -91,6 +91,8 @@ export const zhCN: Texts<typeof en> = {
   mayRemove: 'Store 可能已经在移除该副本',
   votes: '新副本已有投票权',
 
+  tooManyChanges: '等待中的元数据更改过多。',
+  coordinatorNotTransferred: '位于 {address} 的 Coordinator 没有接管 leader 身份。请确认它正在运行，然后重试。',
   metadataChanged: '处理此请求期间，元数据发生了变化。',
   leadershipLost: '更改过程中，此 Coordinator 失去了 leader 身份；更改可能已生效。',
   regionsUnknown: '此 Coordinator 尚未得知所有 Store 的 Region。',

@@ -54,8 +54,8 @@ async function settingsOfGroup(readMode: ReadMode) {
 describe('reads of the coordinators', () => {
   it.each([
     ['lease', 'lease'],
-    ['read-index', 'safe'],
-    ['leader', 'safe'],
+    ['read-index', 'read-index'],
+    ['leader', 'read-index'],
   ] as const)('with the read mode %s of the cluster, coordinators use the mode %s', async (readMode, expected) => {
     expect((await settingsOfGroup(readMode))?.readMode).toBe(expected)
   })

@@ -15,6 +15,7 @@ it('proposes a change of members again if Raft has refused it', async () => {
     })
   const node = {
     id: 1,
+    isReady: true,
     regionId: 7,
     membership,
     proposeMembershipChange,
@@ -22,8 +23,14 @@ it('proposes a change of members again if Raft has refused it', async () => {
     coreStatus: vi.fn(),
     transferLeadership: vi.fn(),
   }
-  const leadership = { isReady: true, leader: 1 }
-  const replica = { regionId: 7, node, leadership, failure: undefined, lastChangeJobId: 5, hasRecordedMembers: true }
+  const replica = {
+    regionId: 7,
+    node,
+    notLeaderError: vi.fn(),
+    failure: undefined,
+    lastChangeJobId: 5,
+    hasRecordedMembers: true,
+  }
   const change = new PeerChange(replica, clock, { voters: [1], learners: [2] }, { jobId: 5, mayContinue: () => true })
   await new SimulatedTime(clock).settle(change.run())
   expect(membership.learners).toEqual([2])

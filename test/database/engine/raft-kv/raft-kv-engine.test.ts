@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest'
+import type { EngineTimes } from '#database/engine/engine-context'
 import { TransactionCollector } from '#database/engine/transactions/transaction-collector'
 import type { Replica } from '#database/model/replica'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
@@ -41,12 +42,13 @@ describe('RaftKvEngine', () => {
     await fixture.until(() => events.length > 0)
     expect(fixture.nowMs() - begun).toBeLessThan(100)
     expect(events).toEqual(['20002 leads 1 in 2'])
-    const { timings } = await fixture.settle(fixture.engine(20002).asyncWrite(context, datums))
-    const { proposedMs = 0, applyBeganMs = 0, storeWriteMs = 0, appliedMs = 0 } = timings ?? {}
+    const times: EngineTimes = { write: undefined }
+    await fixture.settle(fixture.engine(20002).asyncWrite({ ...context, times }, datums))
+    const { proposedMs = 0, committedMs = 0, applyBeganMs = 0, storeWriteMs = 0, appliedMs = 0 } = times.write ?? {}
     // The entry was written and acknowledged by a follower in between.
-    expect(applyBeganMs).toBeGreaterThan(proposedMs)
-    expect([applyBeganMs, storeWriteMs, appliedMs]).toEqual(
-      [applyBeganMs, storeWriteMs, appliedMs].sort((a, b) => a - b),
+    expect(committedMs).toBeGreaterThan(proposedMs)
+    expect([committedMs, applyBeganMs, storeWriteMs, appliedMs]).toEqual(
+      [committedMs, applyBeganMs, storeWriteMs, appliedMs].sort((a, b) => a - b),
     )
     fixture.cutOff(20002)
     await fixture.until(() => events.length > 2)
@@ -56,7 +58,7 @@ describe('RaftKvEngine', () => {
   })
 
   it('makes a write wait for a new leader to become ready, up to the configured time', async () => {
-    const fixture = await replicatedFixture({ leaderWaitMs: 300 })
+    const fixture = await replicatedFixture({ settings: { leaderWaitMs: 300 } })
     const peers = { voters: fixture.storeIds, learners: [] }
     await fixture.settle(
       Promise.all(fixture.storeIds.map((storeId) => fixture.engine(storeId).addRegion(...withMembers(region, peers)))),

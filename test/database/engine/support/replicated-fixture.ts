@@ -18,7 +18,6 @@ export interface ReplicatedFixtureOptions {
   readonly readMode?: ReadMode
   readonly seed?: number
   readonly listener?: (storeId: number) => EngineListener
-  readonly leaderWaitMs?: number
   readonly settings?: Partial<RaftSettings>
 }
 
@@ -38,7 +37,7 @@ export interface ReplicatedFixture extends EngineFixture {
 }
 
 export async function replicatedFixture(options: ReplicatedFixtureOptions = {}): Promise<ReplicatedFixture> {
-  const { storeIds = [20001, 20002, 20003], readMode, seed = 1, listener, leaderWaitMs, settings } = options
+  const { storeIds = [20001, 20002, 20003], readMode, seed = 1, listener, settings } = options
   const simulation = simulatedEnv({ seed })
   const time = new SimulatedTime(simulation.clock)
   const network = new InProcessNetwork(simulation.clock, simulation.random.fork('network'))
@@ -67,7 +66,6 @@ export async function replicatedFixture(options: ReplicatedFixtureOptions = {}):
       timestamps,
       ...(readMode !== undefined && { readMode }),
       ...(listener !== undefined && { listener: listener(storeId) }),
-      ...(leaderWaitMs !== undefined && { leaderWaitMs }),
     })
     stores.set(storeId, { env, engine, manager, rawEngine, timestamps })
   }

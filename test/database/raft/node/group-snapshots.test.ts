@@ -1,9 +1,8 @@
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { SeededRandom } from '#base/env'
 import { SimulatedClock, SimulatedDisk } from '#base/env/simulated'
 import { NO_MEMBERS } from '#database/raft/core/model/membership'
 import { GroupSnapshots } from '#database/raft/node/group-snapshots'
-import { Inbox } from '#database/raft/node/inbox'
 import { resolveSettings } from '#database/raft/node/raft-node-options'
 import { ReplicaProbe } from '#database/raft/node/replica-probe'
 import { toCoreSnapshot, transferIdOf } from '#database/raft/node/snapshot/snapshot-file'
@@ -35,25 +34,33 @@ test('a snapshot being installed is not replaced by the next one', async () => {
   for (let turns = 0; turns < 100; turns += 1) {
     const store = await openStore(newDisk())
     const first = toCoreSnapshot(await stored(store, 64))
+    const log = new MemoryRaftLogStore()
     let answers = 0
     const snapshots = new GroupSnapshots(
       {
         regionId: 1,
         settings: resolveSettings(undefined),
-        log: new MemoryRaftLogStore(),
-        stateMachine: {},
-        inbox: new Inbox(() => undefined),
-        probe: new ReplicaProbe(1, clock, { regionId: 1 }),
+        log,
+        stateMachine: {
+          applied: { last: first, membership },
+          onApply: vi.fn(),
+          createSnapshot: vi.fn(),
+          restoreSnapshot: vi.fn(),
+        },
+        loop: {
+          isRunning: true,
+          membership,
+          runSoon: vi.fn(),
+          tickSoon: vi.fn(),
+          fail: vi.fn(),
+          callStateMachine: (call) => call(),
+          continueAfterSnapshot: vi.fn(),
+        },
+        probe: new ReplicaProbe(1, clock, { regionId: 1, log }),
         onWarning: () => undefined,
-        fail: () => undefined,
       },
       {
-        core: { commitIndex: 10, lastApplied: 10 },
-        applyQueue: {
-          membership,
-          createSnapshot: () => Promise.reject(new Error('This test saves no snapshot.')),
-          restore: () => Promise.resolve(),
-        },
+        core: { commitIndex: 10, lastApplied: 10, snapshotEnded: vi.fn() },
         outbox: {
           sendRaft: () => undefined,
           send: () => {

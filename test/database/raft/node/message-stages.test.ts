@@ -4,6 +4,7 @@ import { ReplicaProbe } from '#database/raft/node/replica-probe'
 import type { RaftPeerMessage } from '#database/raft/transport/peer-message'
 import type { MessageAction } from '#database/tracing/breakpoint'
 import { noProbe, type StageOutcome } from '#database/tracing/trace-probe'
+import { MemoryRaftLogStore } from '../log/support/memory-raft-log-store'
 import { sampleHeartbeat } from '../support/sample-messages'
 
 const message: RaftPeerMessage = { kind: 'raft', regionId: 7, message: sampleHeartbeat() }
@@ -18,7 +19,7 @@ function heldMessage() {
   const outcomes: StageOutcome[] = []
   const leave = (outcome?: () => StageOutcome) => outcomes.push(outcome?.() ?? {})
   const traceProbe = { ...noProbe, isOn: true, wantsMessage: () => true, enterMessage: () => ({ resumed, leave }) }
-  const probe = new ReplicaProbe(1, clock, { regionId: 7, traceProbe })
+  const probe = new ReplicaProbe(1, clock, { regionId: 7, log: new MemoryRaftLogStore(), traceProbe })
   const passed = { sent: 0, delivered: 0 }
   probe.send(message, () => (passed.sent += 1))
   probe.receive(2, message, () => (passed.delivered += 1))

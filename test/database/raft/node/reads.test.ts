@@ -131,7 +131,7 @@ describe('reads of a node', () => {
   })
 
   test('a restarted voter waits for an election timeout even without lease reads, because its leader may use them', async () => {
-    const group = await TestGroup.start([1, 2, 3], { settings: { readMode: 'safe' } })
+    const group = await TestGroup.start([1, 2, 3], { settings: { readMode: 'read-index' } })
     await group.put('k', 'v')
     for (const id of [1, 2, 3]) await group.stop(id)
     // The last messages are lost meanwhile.

@@ -142,7 +142,7 @@ function drawSettings(random: Random): Partial<RaftSettings> & Pick<RaftSettings
     heartbeatTicks: random.integer(1, 3),
     preVote: random.chance(0.8),
     checkQuorum: usesLease || random.chance(0.8),
-    readMode: usesLease ? 'lease' : 'safe',
+    readMode: usesLease ? 'lease' : 'read-index',
     snapshotLogGap: random.pick([20, 100, 500, Number.POSITIVE_INFINITY]),
     keepLogEntries: random.pick([0, 5, 50]),
     maxMessageBytes: random.pick([64, 1024, 1024 * 1024]),

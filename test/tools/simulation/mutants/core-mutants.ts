@@ -131,7 +131,7 @@ export const coreMutants: readonly Mutant[] = [
     ReadsWithoutAsking,
     (mix) => ({
       ...withDeposedLeaders(mix),
-      settings: { ...mix.settings, electionTicks: 10, checkQuorum: false, preVote: false, readMode: 'safe' },
+      settings: { ...mix.settings, electionTicks: 10, checkQuorum: false, preVote: false, readMode: 'read-index' },
     }),
   ),
   withCore("a leader's clock is too slow for its lease", ['linearizability'], CountsLeaseSlowly, (mix) =>

@@ -78,7 +78,9 @@ export async function storeUnderTest(
       value: async (...args: Parameters<Engine['asyncWrite']>) => {
         await fault.beforeWrite?.()
         if (fault.write !== undefined) throw fault.write
-        return { ...(await engine.asyncWrite(...args)), timings: fault.timings }
+        const [{ times }] = args
+        if (times !== undefined) times.write = fault.timings
+        return engine.asyncWrite(...args)
       },
     },
     newReader: {

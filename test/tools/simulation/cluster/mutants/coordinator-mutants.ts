@@ -3,13 +3,14 @@ import type { OpenNode } from '#database/cluster/node/node-platform'
 import { MetaStateMachine, type MetaResult } from '#database/coordinator/meta/meta-state-machine'
 import { jobs, regions, tables, timestampBounds } from '#database/coordinator/meta/meta-table'
 import type { RaftNode } from '#database/raft/node/raft-node'
+import type { OnAppended } from '#database/tracing/stage'
 import { RegionState } from '#proto/dingodb/common_pb'
 import { RegionInternalSchema } from '#proto/dingodb/coordinator_internal_pb'
 import { JobSchema } from '#proto/dingodb/coordinator_pb'
 import { MetaIncrementSchema, type MetaIncrement } from '#proto/sandbox/coordinator_meta_pb'
 import { inCoordinator, inStore, replaceMethod, withStateMachines, type ClusterMutant } from './mutant'
 
-type Propose = RaftNode<unknown>['propose']
+type Propose = (data: Uint8Array, onAppended?: OnAppended) => ReturnType<RaftNode<unknown>['propose']>
 
 /** Changes how the coordinator proposes increments. */
 function withProposals({ raftManager }: OpenNode, replacement: (propose: Propose) => Propose): void {
