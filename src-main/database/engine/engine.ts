@@ -60,7 +60,7 @@ export interface Engine {
    * ETSO_NOT_AVAILABLE, EKEY_NOT_FOUND (atomic compare-and-set), ESYSTEM_DISK_CAPACITY_FULL,
    * ESYSTEM_MEMORY_CAPACITY_FULL
    */
-  asyncWrite(context: EngineContext, datums: readonly WriteDatum[]): Promise<WriteResult>
+  asyncWrite(context: EngineContext, datum: WriteDatum): Promise<WriteResult>
   /**
    * Returns a reader, after proving that the replica is as up to date as the read mode requires.
    *

@@ -58,17 +58,11 @@ export interface DeleteVersionsDatum {
   readonly safePoint: bigint
   /** The encoded keys of the versions, including their timestamps. */
   readonly keys: readonly Uint8Array[]
-}
-
-/** A write that removes ranges of versions, each of one key. It always accompanies a {@link DeleteVersionsDatum}. */
-export interface DeleteVersionRangesDatum {
-  readonly kind: 'delete-version-ranges'
-  readonly safePoint: bigint
-  /** Ranges of encoded keys, including their timestamps. */
+  /** The longer runs of versions, each of one key. Their bounds are encoded in the same way. */
   readonly ranges: readonly KeyRange[]
 }
 
-/** One operation of a non-transactional write to a region. */
+/** A non-transactional write to a region. */
 export type WriteDatum =
   | PutDatum
   | PutIfAbsentDatum
@@ -76,7 +70,6 @@ export type WriteDatum =
   | DeleteBatchDatum
   | DeleteRangeDatum
   | DeleteVersionsDatum
-  | DeleteVersionRangesDatum
 
 export interface WriteResult {
   /** The timestamp of the written versions. */

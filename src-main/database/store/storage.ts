@@ -54,7 +54,7 @@ export class Storage {
     this.#changed.add(region.id)
     const engine = this.engineOf(region) // @stage storage.kvPut
     if (trace !== undefined) await stage(trace, 'storage.kvPut', { engine, datum })
-    const pendingWrite = engine.asyncWrite(context, [datum])
+    const pendingWrite = engine.asyncWrite(context, datum)
     return await stageAfter(trace, 'storage.writeCallback', pendingWrite) // @stage storage.writeCallback
   }
 

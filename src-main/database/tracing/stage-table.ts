@@ -33,7 +33,7 @@ const writeStages = {
       before: [jsonDatum(kind, 'storage-request', request)],
       cause: text('causes.storage.write', { engine: classOfEngine[engine.kind] }),
     }),
-    leave: (_result: unknown, { datum }: StorageWrite) => ({ after: [writeDatum([datum])] }),
+    leave: (_result: unknown, { datum }: StorageWrite) => ({ after: [writeDatum(datum)] }),
   },
   'engine.asyncWrite': {
     enter: describeWrite,
@@ -233,8 +233,8 @@ function because(cause: Text, before: readonly StageDatum[] = []): StageDescript
   return { before, cause }
 }
 
-function describeWrite({ regionId, datums }: InRegion & { datums: readonly object[] }): StageDescription {
-  return because(text('causes.engine.asyncWrite', { regionId }), [writeDatum(datums)])
+function describeWrite({ regionId, datum }: InRegion & { datum: object }): StageDescription {
+  return because(text('causes.engine.asyncWrite', { regionId }), [writeDatum(datum)])
 }
 
 function describeGet({ keys, ts, encodeKey }: RawRead): StageDescription {
@@ -258,7 +258,7 @@ function regionChange<Change>(causeOf: (change: Change) => Text) {
   }
 }
 
-const writeDatum = (datums: readonly object[]) => jsonDatum('write data', 'write-data', { datums })
+const writeDatum = (datum: object) => jsonDatum('write data', 'write-data', { datum })
 const batchDatum = ({ operations }: RawWrite['batch']) => jsonDatum('batch', 'write-batch', operations)
 const membersDatum = (members: object) => jsonDatum('members', 'meta', members)
 const resultData = (result: unknown) => (result === undefined ? [] : [jsonDatum('result', 'write-result', result)])

@@ -31,7 +31,7 @@ const compareAndSet = (expected: readonly string[], values: readonly string[], i
 async function valueAfter(log: readonly Conditional[]): Promise<string | undefined> {
   const store = new MvccStore(await RawMemEngine.open({ columnFamilies: ['default'] }))
   const commands = log.map((datum, index) =>
-    decodeCommand(encodeCommand({ regionId: 1, epoch, ts: BigInt(index + 1), datums: [datum] })),
+    decodeCommand(encodeCommand({ regionId: 1, epoch, ts: BigInt(index + 1), datum })),
   )
   const applied = await applyCommands(commands, region, store, bounds)
   await store.write(applied.batch)

@@ -57,11 +57,11 @@ export class SmallEngine implements Engine {
     this.#store = new MvccStore(options.rawEngine)
   }
 
-  asyncWrite({ regionId, epoch, rpc }: EngineContext, datums: readonly WriteDatum[]): Promise<WriteResult> {
+  asyncWrite({ regionId, epoch, rpc }: EngineContext, datum: WriteDatum): Promise<WriteResult> {
     return this.#queue.run(async () => {
       if (rpc?.aborted === true) throw requestCancelled(regionId)
       const ts = await this.#options.timestamps.next(this.#region(regionId).record.maxAppliedTs)
-      const result = await this.#apply(regionId, encodeCommand({ regionId, epoch, ts, datums }))
+      const result = await this.#apply(regionId, encodeCommand({ regionId, epoch, ts, datum }))
       assert(result?.kind === 'applied', 'a write is applied or refused')
       return { ts, keyStates: result.keyStates }
     })
@@ -114,7 +114,7 @@ export class SmallEngine implements Engine {
       transactions,
       bounds: () => this.#region(id).record,
       appliedIndex: () => this.#region(id).record.applied.last.index,
-      write: (context, datums) => this.asyncWrite(context, datums),
+      write: (context, datum) => this.asyncWrite(context, datum),
     })
     this.#regions.set(id, { replica, record, transactions, collector })
     listener?.leaderChanged?.(id, storeId)

@@ -19,8 +19,7 @@ const put = (key: string, value: string) => ({
   kind: 'put' as const,
   entries: [{ key: bytes(key), value: bytes(value) }],
 })
-const command = (ts: bigint, ...datums: WriteDatum[]) =>
-  decodeCommand(encodeCommand({ regionId: 1, epoch, ts, datums }))
+const command = (ts: bigint, datum: WriteDatum) => decodeCommand(encodeCommand({ regionId: 1, epoch, ts, datum }))
 
 async function openRegion() {
   const store = new MvccStore(await RawMemEngine.open())
@@ -36,7 +35,7 @@ async function openRegion() {
     rawEngine: store.rawEngine,
     range: () => encodeRange(region.range),
     bounds: () => bounds,
-    write: (_context, datums) => apply(command(0n, ...datums)),
+    write: (_context, datum) => apply(command(0n, datum)),
   })
   return {
     apply,

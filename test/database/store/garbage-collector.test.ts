@@ -29,7 +29,7 @@ afterEach(async () => {
   for (const store of running) await stores.stopOne(store)
 })
 
-const write = (...datums: readonly WriteDatum[]) => stores.settle(leader.engine.asyncWrite(context, datums))
+const write = (datum: WriteDatum) => stores.settle(leader.engine.asyncWrite(context, datum))
 const advance = (ms: number) => stores.simulation.clock.advance(ms)
 const askedCount = () => coordinators.calls.filter((name) => name === 'GetGCSafePoint').length
 const allowAll = () => {

@@ -22,7 +22,7 @@ export interface CollectedReplica {
   /** Returns the region's range, with encoded bounds. */
   range(): KeyRange
   bounds(): VersionBounds
-  write(context: EngineContext, datums: readonly WriteDatum[]): Promise<unknown>
+  write(context: EngineContext, datum: WriteDatum): Promise<unknown>
 }
 
 /** The amount of garbage that one batch has removed. */
@@ -88,8 +88,8 @@ export class RegionCollector implements Collector {
     const deadVersions = new DeadVersionFinder(this.#lastWalk, bounds.maxEndingTs, safePoint)
     let removableAt: bigint | undefined
     for (let slice = await walk.next(); slice !== undefined; slice = await walk.next()) {
-      const { datums, removed } = await this.#planRemoval(slice, safePoint, deadVersions)
-      if (datums.length > 0) await this.#replica.write(context, datums)
+      const { datum, removed } = await this.#planRemoval(slice, safePoint, deadVersions)
+      if (datum !== undefined) await this.#replica.write(context, datum)
       for (const { coversMoreAt, oldestAbove } of slice.keys) {
         const mayBeDeadAt = oldestAbove !== undefined && oldestAbove <= bounds.maxEndingTs ? oldestAbove : undefined
         removableAt = minDefined(removableAt, minDefined(coversMoreAt, mayBeDeadAt))
@@ -101,7 +101,7 @@ export class RegionCollector implements Collector {
     this.#lastWalk = { safePoint, maxAppliedTs: bounds.maxAppliedTs, removableAt, expiryAt }
   }
 
-  /** Builds the writes that remove a slice's garbage: short runs key by key, long or large ones as ranges. */
+  /** Builds the write that removes a slice's garbage: short runs key by key, long or large ones as ranges. */
   async #planRemoval(slice: VersionSlice, safePoint: bigint, deadVersions: DeadVersionFinder): Promise<Removal> {
     const { rawEngine } = this.#replica
     const candidates = slice.keys.filter(({ base }) => base !== undefined && deadVersions.mayBeDead(base))
@@ -128,9 +128,8 @@ export class RegionCollector implements Collector {
       }
     }
     if (versions === 0) return NO_REMOVAL
-    const datums: WriteDatum[] = [{ kind: 'delete-versions', safePoint, keys }]
-    if (ranges.length > 0) datums.push({ kind: 'delete-version-ranges', safePoint, ranges })
-    return { datums, removed: { versions, bytes: Math.round(bytes) } }
+    const datum: WriteDatum = { kind: 'delete-versions', safePoint, keys, ranges }
+    return { datum, removed: { versions, bytes: Math.round(bytes) } }
   }
 
   /** Returns the keys whose base version is a tombstone or has expired. */
@@ -199,11 +198,11 @@ class DeadVersionFinder {
 }
 
 interface Removal {
-  readonly datums: readonly WriteDatum[]
+  readonly datum: WriteDatum | undefined
   readonly removed: RemovedVersions
 }
 
-const NO_REMOVAL: Removal = { datums: [], removed: { versions: 0, bytes: 0 } }
+const NO_REMOVAL: Removal = { datum: undefined, removed: { versions: 0, bytes: 0 } }
 
 function removableRun({ base, covered }: KeyVersions, isBaseDead: boolean): VersionRun | undefined {
   if (base === undefined || !isBaseDead) return covered

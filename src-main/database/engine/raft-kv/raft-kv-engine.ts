@@ -84,8 +84,8 @@ export class RaftKvEngine implements Engine, Replication {
     await this.#runExclusively(region.id, () => deleteRegionData(this.#store, region))
   }
 
-  asyncWrite(context: EngineContext, datums: readonly WriteDatum[]): Promise<WriteResult> {
-    return this.#requireReplica(context.regionId).write(context, datums)
+  asyncWrite(context: EngineContext, datum: WriteDatum): Promise<WriteResult> {
+    return this.#requireReplica(context.regionId).write(context, datum)
   }
 
   transact<Kind extends TransactionKind>(

@@ -119,10 +119,10 @@ export class RegionReplica {
   }
 
   /** Encodes a write with a new timestamp, proposes it, and returns its result. It implements `Engine.asyncWrite`. */
-  async write(context: EngineContext, datums: readonly WriteDatum[]): Promise<WriteResult> {
+  async write(context: EngineContext, datum: WriteDatum): Promise<WriteResult> {
     const { regionId, epoch, trace } = context
-    const command = await stage(trace, 'engine.asyncWrite', { regionId, datums }, async () => {
-      const stamped = await this.node.stamp((ts) => encodeCommand({ regionId, epoch, ts, datums })) // @stage engine.asyncWrite
+    const command = await stage(trace, 'engine.asyncWrite', { regionId, datum }, async () => {
+      const stamped = await this.node.stamp((ts) => encodeCommand({ regionId, epoch, ts, datum })) // @stage engine.asyncWrite
       if (stamped.kind === 'refused') throw refusalError(regionId, stamped, this.failure)
       return stamped
     })
@@ -291,7 +291,7 @@ export class RegionReplica {
       const collector = createCollector(this.#options.store.rawEngine, range, {
         bounds: () => this.machine.bounds,
         appliedIndex: () => this.machine.applied.last.index,
-        write: (context, datums) => this.write(context, datums),
+        write: (context, datum) => this.write(context, datum),
         transactions: this.transactions,
       })
       this.#cachedCollector = { range, collector }

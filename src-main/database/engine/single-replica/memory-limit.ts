@@ -32,13 +32,9 @@ export class MemoryLimit {
 }
 
 /** Estimates the memory for the rows that a write adds. Deletions count as 0, so that a full engine can be emptied. */
-export function bytesAddedByDatums(datums: readonly WriteDatum[]): number {
-  let bytes = 0
-  for (const datum of datums) {
-    if (datum.kind === 'compare-and-set') bytes += bytesOf(datum.entries.filter(({ value }) => value.length > 0))
-    else if ('entries' in datum) bytes += bytesOf(datum.entries)
-  }
-  return bytes
+export function bytesAddedByDatum(datum: WriteDatum): number {
+  if (datum.kind === 'compare-and-set') return bytesOf(datum.entries.filter(({ value }) => value.length > 0))
+  return 'entries' in datum ? bytesOf(datum.entries) : 0
 }
 
 /**

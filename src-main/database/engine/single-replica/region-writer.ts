@@ -16,14 +16,14 @@ import type { MvccStore } from '../mvcc/mvcc-store'
 import type { Collector } from '../mvcc/region-collector'
 import { RegionTransactions } from '../transactions/region-transactions'
 import type { WriteDatum, WriteResult } from '../write-data'
-import { bytesAddedByDatums, bytesAddedByTransaction, memoryFull, type MemoryLimit } from './memory-limit'
+import { bytesAddedByDatum, bytesAddedByTransaction, memoryFull, type MemoryLimit } from './memory-limit'
 
 type AppliedResult = Exclude<ApplyResult, { readonly kind: 'refused' | 'nothing' }>
 
 interface QueuedWrite {
   readonly context: EngineContext
   /** The data of a raw write, which still needs a timestamp, or the encoded command of a transaction, which has its own. */
-  readonly work: readonly WriteDatum[] | Uint8Array
+  readonly work: WriteDatum | Uint8Array
   readonly resolve: (result: AppliedResult) => void
   readonly reject: (reason: unknown) => void
 }
@@ -83,7 +83,7 @@ export class RegionWriter {
       transactions: this.transactions,
       appliedIndex: () => this.appliedIndex,
       bounds: () => this.bounds,
-      write: (context, datums) => this.write(context, datums),
+      write: (context, datum) => this.write(context, datum),
     })
   }
 
@@ -104,11 +104,11 @@ export class RegionWriter {
   }
 
   /** Queues a raw write, and resolves once it is applied. It implements `Engine.asyncWrite`. */
-  async write(context: EngineContext, datums: readonly WriteDatum[]): Promise<WriteResult> {
+  async write(context: EngineContext, datum: WriteDatum): Promise<WriteResult> {
     const { regionId, trace } = context
     // The stage ends when the write is queued, so its work must not return the bare promise.
-    const enqueue = () => ({ applied: this.#enqueue(context, datums) })
-    const queuedWrite = await stage(trace, 'engine.asyncWrite:only-replica', { regionId, datums }, enqueue)
+    const enqueue = () => ({ applied: this.#enqueue(context, datum) })
+    const queuedWrite = await stage(trace, 'engine.asyncWrite:only-replica', { regionId, datum }, enqueue)
     const applyResult = await queuedWrite.applied
     assert(applyResult.kind === 'applied', 'a write has a timestamp')
     const { ts, keyStates } = applyResult
@@ -170,7 +170,7 @@ export class RegionWriter {
       const tsOrPromise = this.#timestamps.next(this.#record.maxAppliedTs)
       const ts = typeof tsOrPromise === 'bigint' ? tsOrPromise : await tsOrPromise
       const { epoch } = write.context
-      const command = decodeCommand(encodeCommand({ regionId: this.region.id, epoch, ts, datums: work }))
+      const command = decodeCommand(encodeCommand({ regionId: this.region.id, epoch, ts, datum: work }))
       timestampedWrites.push({ ...write, command })
     }
     return timestampedWrites
@@ -231,7 +231,7 @@ export class RegionWriter {
 }
 
 function addedBytes({ work, command }: TimestampedWrite): number {
-  if (!(work instanceof Uint8Array)) return bytesAddedByDatums(work)
+  if (!(work instanceof Uint8Array)) return bytesAddedByDatum(work)
   assert(command.transaction !== undefined, 'an encoded command belongs to a transaction')
   return bytesAddedByTransaction(command.transaction.request)
 }

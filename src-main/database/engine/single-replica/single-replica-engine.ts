@@ -95,8 +95,8 @@ export abstract class SingleReplicaEngine implements Engine {
     await deleteRegionData(this.#store, region)
   }
 
-  asyncWrite(context: EngineContext, datums: readonly WriteDatum[]): Promise<WriteResult> {
-    return this.#requireWriter(context.regionId).write(context, datums)
+  asyncWrite(context: EngineContext, datum: WriteDatum): Promise<WriteResult> {
+    return this.#requireWriter(context.regionId).write(context, datum)
   }
 
   transact<Kind extends TransactionKind>(

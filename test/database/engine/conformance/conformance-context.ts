@@ -98,12 +98,12 @@ export class ConformanceContext {
   }
 
   /** Writes on the leader. */
-  write(region: TestRegion, ...datums: readonly WriteDatum[]): Promise<WriteResult> {
-    return this.writeOn(this.leader(region), region, ...datums)
+  write(region: TestRegion, datum: WriteDatum): Promise<WriteResult> {
+    return this.writeOn(this.leader(region), region, datum)
   }
 
-  writeOn(storeId: number, region: TestRegion, ...datums: readonly WriteDatum[]): Promise<WriteResult> {
-    const write = async () => this.engine(storeId).asyncWrite(this.contextOf(region), datums)
+  writeOn(storeId: number, region: TestRegion, datum: WriteDatum): Promise<WriteResult> {
+    const write = async () => this.engine(storeId).asyncWrite(this.contextOf(region), datum)
     return this.#fixture.settle(write())
   }
 

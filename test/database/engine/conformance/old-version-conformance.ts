@@ -35,9 +35,11 @@ export function describeOldVersions(test: ConformanceTest, isReplicated: boolean
       const region = await context.addRegion()
       const expiresAtMs = context.fixture.nowMs() + 1000
       await context.write(region, put({ b: '1', c: '1' }))
-      await context.write(region, put({ b: '2' }), deleteKeys('c'))
+      await context.write(region, put({ b: '2' }))
+      await context.write(region, deleteKeys('c'))
       await context.write(region, deleteKeys('b', 'never-there'))
-      await context.write(region, put({ d: '1' }, expiresAtMs), put({ e: '1' }, expiresAtMs + 10 * HISTORY_MS))
+      await context.write(region, put({ d: '1' }, expiresAtMs))
+      await context.write(region, put({ e: '1' }, expiresAtMs + 10 * HISTORY_MS))
       expect(await collect(context, region, now(context)), 'd has not expired').toBe(6)
       expect(await versions(context, region)).toEqual(['d=1', 'e=1'])
       await context.fixture.advance(HISTORY_MS)
@@ -74,7 +76,8 @@ export function describeOldVersions(test: ConformanceTest, isReplicated: boolean
       const { ts: old } = await context.write(region, put({ b: '1', c: '1', d: '1', e: '1' }))
       const scan = (await context.reader(region)).scan({ range: region.range, ts: old })
       expect((await scan.next(1, 1024)).map(({ value }) => text(value))).toEqual(['1'])
-      await context.write(region, put({ b: '2', c: '2' }), deleteKeys('d', 'e'))
+      await context.write(region, put({ b: '2', c: '2' }))
+      await context.write(region, deleteKeys('d', 'e'))
       expect(await collect(context, region, now(context))).toBe(6)
       expect((await scan.next(9, 1024)).map(({ key, value }) => `${text(key) ?? ''}=${text(value) ?? ''}`)).toEqual([
         'c=1',
@@ -87,7 +90,7 @@ export function describeOldVersions(test: ConformanceTest, isReplicated: boolean
     test('removes many versions of one key as a range', async (context) => {
       const region = await context.addRegion()
       for (let round = 0; round < 60; round += 1) {
-        await context.write(region, ...Array.from({ length: 50 }, (_, step) => put({ b: `${round}.${step}` })))
+        await context.write(region, put({ b: `${round}.0` }))
         await context.write(region, put({ b: String(round), [`c${round}`]: 'x' }))
       }
       const before = (await versions(context, region)).length

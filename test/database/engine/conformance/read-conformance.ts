@@ -1,13 +1,13 @@
 import { describe, expect } from 'vitest'
 import { compareBytes } from '#base/bytes/bytes'
-import { bytes, deleteKeys, put, text, type ConformanceTest } from './conformance-context'
+import { bytes, compareAndSet, deleteKeys, put, text, type ConformanceTest } from './conformance-context'
 
 export function describeReads(test: ConformanceTest): void {
   describe('reads', () => {
     test('reads the version that was newest at a timestamp', async (context) => {
       const region = await context.addRegion()
       const first = await context.write(region, put({ b: '1', c: '1' }))
-      const second = await context.write(region, put({ b: '2' }), deleteKeys('c'))
+      const second = await context.write(region, compareAndSet({ b: ['1', '2'], c: ['1', ''] }, true))
       expect(await context.get(region, 'b', first.ts)).toBe('1')
       expect(await context.get(region, 'b', second.ts)).toBe('2')
       expect(await context.get(region, 'b', first.ts - 1n)).toBeUndefined()

@@ -30,7 +30,7 @@ export function describeRegions(test: ConformanceTest): void {
       for (const storeId of storeIds) await context.fixture.settle(context.engine(storeId).removeRegion(1))
       for (const storeId of storeIds) {
         const engine = context.engine(storeId)
-        const write = async () => engine.asyncWrite(context.contextOf(region), [put({ b: '1' })])
+        const write = async () => engine.asyncWrite(context.contextOf(region), put({ b: '1' }))
         await expectErrno(write(), Errno.ERAFT_NOT_FOUND)
         await expectErrno(engine.newReader(context.contextOf(region)), Errno.ERAFT_NOT_FOUND)
         // Also completes an interrupted removal.
@@ -47,7 +47,7 @@ export function describeRegions(test: ConformanceTest): void {
     test('settles writes in flight when their region is removed', async (context) => {
       const region = await context.addRegion()
       const leader = context.engine(context.leader(region))
-      const writes = Array.from({ length: 20 }, () => leader.asyncWrite(context.contextOf(region), [put({ b: '1' })]))
+      const writes = Array.from({ length: 20 }, () => leader.asyncWrite(context.contextOf(region), put({ b: '1' })))
       const outcomes = Promise.allSettled(writes)
       await context.fixture.settle(leader.removeRegion(1))
       expect(await context.fixture.settle(outcomes)).toHaveLength(20)
@@ -84,7 +84,7 @@ export function describeRegions(test: ConformanceTest): void {
       const region = await context.addRegion()
       const rpc = { aborted: true }
       const engine = context.engine(context.leader(region))
-      const given = engine.asyncWrite(context.contextOf(region, { rpc }), [put({ b: '1' })])
+      const given = engine.asyncWrite(context.contextOf(region, { rpc }), put({ b: '1' }))
       await expect(context.fixture.settle(given)).rejects.toMatchObject({ code: 'CANCELLED' })
       expect(await context.pairs(region)).toEqual([])
     })

@@ -16,7 +16,8 @@ export function describeReplication(test: ConformanceTest): void {
   describe('replication', () => {
     test('replicates every write to every store', async (context) => {
       const region = await context.addRegion()
-      await context.write(region, put({ b: '1' }), compareAndSet({ b: ['1', '2'] }, true))
+      await context.write(region, put({ b: '1' }))
+      await context.write(region, compareAndSet({ b: ['1', '2'] }, true))
       await sameEverywhere(context, region)
       for (const storeId of context.fixture.storeIds) expect(await context.getLocal(storeId, region, 'b')).toBe('2')
     })
@@ -50,7 +51,7 @@ export function describeReplication(test: ConformanceTest): void {
       const region = await context.addRegion()
       await context.write(region, put({ a: 'first' }))
       const old = context.leader(region)
-      const lost = context.engine(old).asyncWrite(context.contextOf(region), [put({ b: 'lost' })])
+      const lost = context.engine(old).asyncWrite(context.contextOf(region), put({ b: 'lost' }))
       context.fixture.cutOff(old)
       await expectErrno(context.fixture.settle(lost), Errno.ERAFT_COMMITLOG)
       await context.fixture.until(() => (context.leaderOf(region) ?? old) !== old)

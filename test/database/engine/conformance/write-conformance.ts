@@ -30,7 +30,7 @@ export function describeWrites(test: ConformanceTest): void {
 
     test('accepts a write without changes', async (context) => {
       const region = await context.addRegion()
-      expect(await context.write(region)).toMatchObject({ keyStates: [] })
+      expect(await context.write(region, put({}))).toMatchObject({ keyStates: [] })
     })
 
     test('sets only missing keys in a put-if-absent', async (context) => {
@@ -52,7 +52,8 @@ export function describeWrites(test: ConformanceTest): void {
 
     test('treats deleted and expired keys as missing in a put-if-absent', async (context) => {
       const region = await context.addRegion()
-      await context.write(region, put({ b: 'old' }), put({ c: 'old' }, context.fixture.nowMs() + 1000))
+      await context.write(region, put({ b: 'old' }))
+      await context.write(region, put({ c: 'old' }, context.fixture.nowMs() + 1000))
       await context.write(region, deleteKeys('b'))
       expect((await context.write(region, putIfAbsent({ c: 'new' }, false))).keyStates).toEqual([false])
       await context.fixture.advance(1001)
@@ -85,7 +86,7 @@ export function describeWrites(test: ConformanceTest): void {
       const region = await context.addRegion()
       await context.write(region, put({ b: '1' }))
       const missing = compareAndSet({ b: ['1', '2'], c: ['x', '2'] }, true)
-      await expectErrno(context.write(region, put({ a: 'along' }), missing), Errno.EKEY_NOT_FOUND)
+      await expectErrno(context.write(region, missing), Errno.EKEY_NOT_FOUND)
       expect(await context.pairs(region)).toEqual(['b=1'])
       await context.write(region, put({ c: '1' }))
       expect(await context.pairs(region)).toEqual(['b=1', 'c=1'])
@@ -102,7 +103,8 @@ export function describeWrites(test: ConformanceTest): void {
     test('removes all versions of the keys in a delete range', async (context) => {
       const region = await context.addRegion()
       const { ts } = await context.write(region, put({ b: '1', c: '1', d: '1' }))
-      await context.write(region, put({ c: '2' }), deleteKeys('d'))
+      await context.write(region, put({ c: '2' }))
+      await context.write(region, deleteKeys('d'))
       await context.write(region, deleteRange('b', 'c~'))
       expect(await context.pairs(region)).toEqual([])
       expect(await context.pairs(region, region.range, ts)).toEqual(['d=1'])
@@ -110,17 +112,17 @@ export function describeWrites(test: ConformanceTest): void {
       expect(versions.map(({ kind }) => kind)).toEqual(['delete', 'put'])
     })
 
-    test('applies the changes of one write atomically and in order', async (context) => {
+    test('applies concurrent writes of different kinds in order', async (context) => {
       const region = await context.addRegion()
-      const { keyStates } = await context.write(
-        region,
+      const writes = [
         put({ b: '1' }),
         putIfAbsent({ b: '2', c: '2' }, false),
         compareAndSet({ c: ['2', '3'] }, false),
         deleteKeys('b'),
         deleteRange('x', 'y'),
-      )
-      expect(keyStates).toEqual([false, true, true, true])
+      ]
+      const results = await Promise.all(writes.map((datum) => context.write(region, datum)))
+      expect(results.flatMap(({ keyStates }) => keyStates)).toEqual([false, true, true, true])
       expect(await context.pairs(region)).toEqual(['c=3'])
     })
 

@@ -40,9 +40,9 @@ async function openRegion(namespace: 'w' | 'x') {
     /** @returns the numbers that existed already */
     async putIfAbsent(some: readonly number[]) {
       const entries = some.map((number) => ({ key: keyOf(number), value }))
-      const datums = [{ kind: 'put-if-absent', entries, isAtomic: false } as const]
+      const datum = { kind: 'put-if-absent', entries, isAtomic: false } as const
       ts += 1n
-      const result = await apply(encodeCommand({ regionId: 1, epoch, ts, datums }))
+      const result = await apply(encodeCommand({ regionId: 1, epoch, ts, datum }))
       return some.filter((_, at) => result?.kind !== 'applied' || result.keyStates[at] !== true)
     },
     async insert(some: readonly number[], tryOnePc: boolean) {

@@ -30,7 +30,7 @@ const at = (second: number) => timestampAt(START_MS + second * 1000)
 /** A region in an in-memory engine, with one write per second. */
 class TestReplica {
   readonly store: MvccStore
-  readonly datums: WriteDatum[] = []
+  readonly removals: WriteDatum[] = []
   bounds: VersionBounds = { maxAppliedTs: 0n, maxEndingTs: 0n, safePoint: 0n }
 
   constructor(rawEngine: RawEngine) {
@@ -46,15 +46,15 @@ class TestReplica {
       rawEngine,
       range: () => encodeRange(region.range),
       bounds: () => this.bounds,
-      write: async (_context, datums) => {
-        this.datums.push(...datums)
-        await this.write(0n, ...datums)
+      write: async (_context, datum) => {
+        this.removals.push(datum)
+        await this.write(0n, datum)
       },
     })
   }
 
-  async write(ts: bigint, ...datums: readonly WriteDatum[]): Promise<void> {
-    const command = decodeCommand(encodeCommand({ regionId: 1, epoch, ts, datums }))
+  async write(ts: bigint, datum: WriteDatum): Promise<void> {
+    const command = decodeCommand(encodeCommand({ regionId: 1, epoch, ts, datum }))
     const { batch, bounds } = await applyCommands([command], region, this.store, this.bounds)
     this.bounds = bounds
     await this.store.write(batch)
@@ -203,7 +203,7 @@ describe('RegionCollector', () => {
       await replica.write(at(second), { kind: 'put', entries: [{ key: bytes('b'), value: bytes('x') }] })
     }
     expect(await collect(replica.collector(), at(2000))).toBe(1999)
-    expect(replica.datums).toMatchObject([{ kind: 'delete-versions', keys: [] }, { ranges: [{}] }])
+    expect(replica.removals).toMatchObject([{ kind: 'delete-versions', keys: [], ranges: [{}] }])
     expect(await replica.versions()).toHaveLength(2)
     expect(replica.store.timestampCache.find(toMapKey(encodeKey(bytes('c'))))).toBe(at(1))
   })

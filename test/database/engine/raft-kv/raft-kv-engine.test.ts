@@ -15,7 +15,7 @@ const region = testReplica({
   range: { start: bytes('a'), end: bytes('z') },
 })
 const context = { regionId: 1, epoch: region.epoch }
-const datums = [{ kind: 'put' as const, entries: [{ key: bytes('b'), value: bytes('1') }] }]
+const datum = { kind: 'put' as const, entries: [{ key: bytes('b'), value: bytes('1') }] }
 const errnoOfWork = (work: Promise<unknown>) =>
   work.then(
     () => Errno.OK,
@@ -43,7 +43,7 @@ describe('RaftKvEngine', () => {
     expect(fixture.nowMs() - begun).toBeLessThan(100)
     expect(events).toEqual(['20002 leads 1 in 2'])
     const times: EngineTimes = { write: undefined }
-    await fixture.settle(fixture.engine(20002).asyncWrite({ ...context, times }, datums))
+    await fixture.settle(fixture.engine(20002).asyncWrite({ ...context, times }, datum))
     const { proposedMs = 0, committedMs = 0, applyBeganMs = 0, storeWriteMs = 0, appliedMs = 0 } = times.write ?? {}
     // The entry was written and acknowledged by a follower in between.
     expect(committedMs).toBeGreaterThan(proposedMs)
@@ -67,7 +67,7 @@ describe('RaftKvEngine', () => {
     await fixture.until(() => fixture.engine(20001).status(1)?.raftState === 'STATE_LEADER')
     fixture.cutOff(20001)
     const begun = fixture.nowMs()
-    const waiting = [1, 2, 3].map(() => errnoOfWork(fixture.engine(20001).asyncWrite(context, datums)))
+    const waiting = [1, 2, 3].map(() => errnoOfWork(fixture.engine(20001).asyncWrite(context, datum)))
     const believed = fixture.engine(20001).newReader({ ...context, readMode: 'leader' })
     expect(await errnoOfWork(believed)).toBe(Errno.ERAFT_NOT_CONSISTENT_READ)
     expect(await fixture.settle(Promise.all(waiting))).toEqual(waiting.map(() => Errno.ERAFT_NOTLEADER))
@@ -84,7 +84,7 @@ describe('RaftKvEngine', () => {
     await fixture.restart(20001, 'crash')
     await fixture.settle(fixture.engine(20001).addRegion(...withMembers(region, peers)))
     await fixture.until(() => fixture.engine(20001).status(1)?.raftState === 'STATE_LEADER')
-    const { entry } = await fixture.settle(fixture.engine(20001).asyncWrite(context, datums))
+    const { entry } = await fixture.settle(fixture.engine(20001).asyncWrite(context, datum))
     expect(entry?.index).toBeGreaterThan(1)
     await fixture.dispose()
   })
@@ -95,7 +95,7 @@ describe('RaftKvEngine', () => {
     const joining: { -readonly [Name in keyof Replica]: Replica[Name] } = { ...region }
     await fixture.settle(engine.addRegion(...withMembers(joining, { voters: [20001], learners: [] })))
     await fixture.until(() => engine.status(1)?.raftState === 'STATE_LEADER')
-    await fixture.settle(engine.asyncWrite(context, datums))
+    await fixture.settle(engine.asyncWrite(context, datum))
     const before = engine.collector(1)
     expect(engine.collector(1)).toBe(before)
     joining.range = { start: bytes('x'), end: bytes('y') }
@@ -113,7 +113,7 @@ describe('RaftKvEngine', () => {
     await fixture.until(() => engine.status(1)?.raftState === 'STATE_LEADER')
     fixture.cutOff(20001)
     // No entry of its term is applied, so the writes wait.
-    const waiting = [1, 2, 3].map(() => errnoOfWork(engine.asyncWrite(context, datums)))
+    const waiting = [1, 2, 3].map(() => errnoOfWork(engine.asyncWrite(context, datum)))
     await fixture.settle(engine.removeRegion(1))
     expect(await fixture.settle(Promise.all(waiting))).toEqual(waiting.map(() => Errno.ERAFT_NOT_FOUND))
     await fixture.dispose()
@@ -124,8 +124,8 @@ describe('RaftKvEngine', () => {
     const engine = fixture.engine(20001)
     await fixture.settle(engine.addRegion(...withMembers(region, { voters: [20001], learners: [] })))
     await fixture.until(() => engine.status(1)?.raftState === 'STATE_LEADER')
-    await fixture.settle(engine.asyncWrite(context, datums))
-    const writes = Array.from({ length: 20 }, () => errnoOfWork(engine.asyncWrite(context, datums)))
+    await fixture.settle(engine.asyncWrite(context, datum))
+    const writes = Array.from({ length: 20 }, () => errnoOfWork(engine.asyncWrite(context, datum)))
     const outcomes = await fixture.settle(Promise.all(writes))
     expect(outcomes[0]).toBe(Errno.OK)
     expect(new Set(outcomes)).toEqual(new Set([Errno.OK, Errno.EREQUEST_FULL]))
@@ -138,21 +138,21 @@ describe('RaftKvEngine', () => {
     const peers = { voters: [20001], learners: [] }
     await fixture.settle(engine.addRegion(...withMembers(region, peers)))
     await fixture.until(() => engine.status(1)?.raftState === 'STATE_LEADER')
-    await fixture.settle(engine.asyncWrite(context, datums))
+    await fixture.settle(engine.asyncWrite(context, datum))
     const full = fixture.disk(20001).faults.add({ fault: { kind: 'fail', code: 'DISK_FULL' }, operations: ['write'] })
     // The entry may be in the log.
-    expect(await fixture.settle(errnoOfWork(engine.asyncWrite(context, datums)))).toBe(Errno.ERAFT_COMMITLOG)
-    expect(await errnoOfWork(engine.asyncWrite(context, datums))).toBe(Errno.ESYSTEM_DISK_CAPACITY_FULL)
+    expect(await fixture.settle(errnoOfWork(engine.asyncWrite(context, datum)))).toBe(Errno.ERAFT_COMMITLOG)
+    expect(await errnoOfWork(engine.asyncWrite(context, datum))).toBe(Errno.ESYSTEM_DISK_CAPACITY_FULL)
     expect(await errnoOfWork(engine.newReader(context))).toBe(Errno.ERAFT_NOTLEADER)
     expect(await fixture.settle(errnoOfWork(engine.addRegion(...withMembers(region, peers))))).toBe(Errno.ERAFT_INIT)
-    expect(await errnoOfWork(engine.asyncWrite(context, datums))).toBe(Errno.ESYSTEM_DISK_CAPACITY_FULL)
+    expect(await errnoOfWork(engine.asyncWrite(context, datum))).toBe(Errno.ESYSTEM_DISK_CAPACITY_FULL)
     full.remove()
     await fixture.settle(engine.addRegion(...withMembers(region, peers)))
     expect(await errnoOfWork(engine.addRegion(...withMembers(region, peers)))).toBe(Errno.EREGION_EXIST)
     await fixture.until(() => engine.status(1)?.raftState === 'STATE_LEADER')
     const reader = await fixture.settle(engine.newReader(context))
     expect(await reader.kvGet(bytes('b'))).toEqual(bytes('1'))
-    await fixture.settle(engine.asyncWrite(context, datums))
+    await fixture.settle(engine.asyncWrite(context, datum))
     await fixture.dispose()
   })
 

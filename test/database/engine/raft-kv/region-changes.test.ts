@@ -25,8 +25,8 @@ function regionOf(id: number, start: string, end: string, version = 1): Replica 
 }
 
 function put(index: number, key: string, version = 1): Entry {
-  const datums = [{ kind: 'put' as const, entries: [{ key: bytes(key), value: bytes(String(index)) }] }]
-  const data = encodeCommand({ regionId: 1, epoch: at(version), ts: BigInt(index), datums })
+  const datum = { kind: 'put' as const, entries: [{ key: bytes(key), value: bytes(String(index)) }] }
+  const data = encodeCommand({ regionId: 1, epoch: at(version), ts: BigInt(index), datum })
   return { index, term: 1, type: 'command', data }
 }
 

@@ -17,7 +17,7 @@ const context: EngineContext = { regionId: 1, epoch: region.epoch }
 let fixture: ReplicatedFixture
 
 const put = (value: string, ownContext = context, storeId = FIRST) =>
-  fixture.engine(storeId).asyncWrite(ownContext, [{ kind: 'put', entries: [{ key: bytes('k'), value: bytes(value) }] }])
+  fixture.engine(storeId).asyncWrite(ownContext, { kind: 'put', entries: [{ key: bytes('k'), value: bytes(value) }] })
 
 const transfer = (from: number, to: number) => fixture.settle(fixture.store(from).engine.transferLeader(1, to))
 

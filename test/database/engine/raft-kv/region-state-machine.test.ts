@@ -38,7 +38,7 @@ function putEntry(index: number, key: string, value: string | Uint8Array, confVe
     regionId: 1,
     epoch: { ...epoch, confVersion },
     ts: BigInt(index),
-    datums: [{ kind: 'put', entries: [entry] }],
+    datum: { kind: 'put', entries: [entry] },
   })
   return { index, term: 1, type: 'command', data }
 }
@@ -133,8 +133,8 @@ describe('RegionStateMachine', () => {
   it('includes data, greatest timestamp and safe point in a snapshot, but no data of other regions', async () => {
     const from = new MvccStore(await RawMemEngine.open({ columnFamilies }))
     const source = await openMachine(regionOf(), from)
-    const removal = [{ kind: 'delete-versions' as const, safePoint: 2n, keys: [] }]
-    const data = encodeCommand({ regionId: 1, epoch, ts: 9n, datums: removal })
+    const removal = { kind: 'delete-versions' as const, safePoint: 2n, keys: [], ranges: [] }
+    const data = encodeCommand({ regionId: 1, epoch, ts: 9n, datum: removal })
     const removed: Entry = { index: 4, term: 1, type: 'command', data }
     await source.onApply({ entries: [putEntry(2, 'b', '1'), putEntry(3, 'c', '1'), removed], membership })
     const snapshot = await source.createSnapshot()

@@ -58,15 +58,15 @@ async function setUp() {
       return region
     },
     async deleteKey({ id, epoch }: TestRegion, key: string) {
-      const datums = [{ kind: 'delete-batch', keys: [bytes(key)] }] as const
-      await engine.asyncWrite({ regionId: id, epoch, readMode: 'local' }, datums)
+      const datum = { kind: 'delete-batch', keys: [bytes(key)] } as const
+      await engine.asyncWrite({ regionId: id, epoch, readMode: 'local' }, datum)
     },
     async put({ id, epoch }: TestRegion, prefix: string, count: number, valueBytes: number) {
       const entries = Array.from({ length: count }, (_, at) => ({
         key: bytes(`${prefix}${String(at).padStart(8, '0')}`),
         value: new Uint8Array(valueBytes),
       }))
-      await engine.asyncWrite({ regionId: id, epoch, readMode: 'local' }, [{ kind: 'put', entries }])
+      await engine.asyncWrite({ regionId: id, epoch, readMode: 'local' }, { kind: 'put', entries })
     },
   }
 }

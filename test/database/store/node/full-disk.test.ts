@@ -23,7 +23,7 @@ const keyOf = (name: string) => new Uint8Array([...rangeOf(1).startKey, ...bytes
 async function put({ engine }: RaftStore, name: string): Promise<Errno> {
   const entries = [{ key: keyOf(name), value: bytes(name) }]
   return stores.settle(
-    engine.asyncWrite(context, [{ kind: 'put', entries }]).then(
+    engine.asyncWrite(context, { kind: 'put', entries }).then(
       () => Errno.OK,
       (thrown: unknown) => errnoOf(thrown) ?? Errno.EINTERNAL,
     ),

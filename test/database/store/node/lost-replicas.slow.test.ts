@@ -83,7 +83,7 @@ let world: World
 async function write({ leader, settle, until }: World, index: number): Promise<void> {
   await until(() => leader() !== undefined)
   const entries = [{ key: keyOf(index), value: Uint8Array.of(index) }]
-  await settle(leader()?.engine.asyncWrite(context, [{ kind: 'put', entries }]) ?? Promise.reject(new Error('none')))
+  await settle(leader()?.engine.asyncWrite(context, { kind: 'put', entries }) ?? Promise.reject(new Error('none')))
 }
 
 test.each([

@@ -67,7 +67,7 @@ test('a replica that is still being created misses no committed entries of its g
   await until(() => leader.node.regions.find(1)?.leaderStoreId === leader.storeId)
   const context: EngineContext = { regionId: 1, epoch: { confVersion: 1, version: 1 } }
   const { startKey: key } = rangeOf(1)
-  await settle(leader.engine.asyncWrite(context, [{ kind: 'put', entries: [{ key, value: key }] }]))
+  await settle(leader.engine.asyncWrite(context, { kind: 'put', entries: [{ key, value: key }] }))
   await until(() => late.engine.status(1)?.appliedIndex === leader.engine.status(1)?.lastIndex)
   expect(late.node.regions.find(1)?.state).toBe('NEW')
   goOn()

@@ -7,12 +7,11 @@ import { decodeCommands } from '#tools/inspection/regions/raft-log'
 it('describes the removal of old versions by the first key and the number of others', () => {
   const key = new TextEncoder().encode('wuser')
   const versions = [3n, 2n, 1n].map((ts) => encodeVersionKey(key, ts))
-  const datums = [
-    { kind: 'delete-versions' as const, safePoint: 4n, keys: versions },
-    { kind: 'delete-versions' as const, safePoint: 4n, keys: [] },
-  ]
-  const data = encodeCommand({ regionId: 1, epoch: { confVersion: 1, version: 1 }, ts: 9n, datums })
-  const { commands } = decodeCommands(data, NO_TABLES)
+  const commands = [versions, []].flatMap((keys) => {
+    const datum = { kind: 'delete-versions' as const, safePoint: 4n, keys, ranges: [] }
+    const data = encodeCommand({ regionId: 1, epoch: { confVersion: 1, version: 1 }, ts: 9n, datum })
+    return decodeCommands(data, NO_TABLES).commands
+  })
   expect(commands).toEqual([
     { type: 'TXN', summary: expect.stringMatching(/^default: delete .*wuser.* \+2$/) as string },
     { type: 'TXN', summary: '' },

@@ -110,7 +110,7 @@ ${Array.from({ length: 30 }, (_, put) => `@0/${5_000 + put * 20}ms  put t/a ${pu
         collector.collect = async (context, safePoint, pause) => {
           const range = storedRangeOf(store.regions.find(regionId)!)
           for await (const { key } of rawEngine.iterate({ range, limit: 1 })) {
-            await engine.asyncWrite(context, [{ kind: 'delete-versions', safePoint, keys: [key] }])
+            await engine.asyncWrite(context, { kind: 'delete-versions', safePoint, keys: [key], ranges: [] })
           }
           await collect(context, safePoint, pause)
         }
