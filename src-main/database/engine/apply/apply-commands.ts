@@ -41,7 +41,8 @@
 //    and the region's range stays the same throughout.
 //    Asserted in pending-changes.ts: "a command reads only keys that were prefetched".
 //    Asserted in apply-commands.ts: "a split or merge is applied alone".
-// 3. A refused command writes nothing (`PendingChanges.rollBack`), but it has a result like any other.
+// 3. A refused command writes nothing, but it has a result like any other.
+//    Asserted in apply-commands.ts: "a refused command has changed nothing".
 //    Asserted in raft-loop.ts: "there is a result for every entry".
 // 4. Data and applied index change together (`RegionStateMachine`), so each entry takes effect exactly once.
 // 5. No entry is skipped. If `decodeCommand` cannot read one, the replica stops with RAFT_STATE_MACHINE_FAILED.
@@ -183,18 +184,18 @@ function applyCommand(
   changes: PendingChanges,
   timings: ApplyTimings | undefined,
 ): ApplyResult {
+  const lengthBefore = changes.batch.length
   let ts = 0n
   let keyStates: readonly boolean[] = []
   for (const request of requests) {
     const result = applyRequest(request, changes)
     if ('refusedWith' in result) {
-      changes.rollBack()
+      assert(changes.batch.length === lengthBefore, 'a refused command has changed nothing')
       return { kind: 'refused', error: result.refusedWith }
     }
     if (request.ts > ts) ts = request.ts
     keyStates = keyStates.length === 0 ? result : [...keyStates, ...result]
   }
-  changes.commit()
   return { kind: 'applied', ts, keyStates, timings }
 }
 

@@ -18,7 +18,7 @@ export function keysRead({ kind, entries, keys }: CommandRequest): readonly Uint
 }
 
 /**
- * Stages the changes of a request. They must depend only on the request and the previous state, so that they are the same on
+ * Adds the changes of a request. They must depend only on the request and the previous state, so that they are the same on
  * all replicas. As in DingoDB, all conditions refer to the state before the request, even if it repeats a key.
  */
 export function applyRequest(request: CommandRequest, changes: PendingChanges): RequestResult {

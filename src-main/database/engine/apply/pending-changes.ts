@@ -17,17 +17,12 @@ import {
   visibleValue,
 } from '../mvcc/version-codec'
 
-/**
- * Collects the changes of several commands for one write. Later commands see the changes of earlier ones. A command's
- * changes are staged until {@link commit}.
- */
+/** Collects the changes of several commands for one write. Later commands see the changes of earlier ones. */
 export class PendingChanges {
   readonly batch = new RawWriteBatch()
   readonly #newestValues: Map<string, Uint8Array | undefined>
   /** The cached map key of each key array. Requests reuse their arrays, and a lookup is cheaper than encoding again. */
   readonly #mapKeys: ReadonlyMap<Uint8Array, string>
-  #stagedWrites: Array<() => void> = []
-  readonly #stagedValues = new Map<string, Uint8Array | undefined>()
   /** The {@link VersionBounds} field of the same name, updated with all commands so far. */
   maxEndingTs: bigint
   safePoint: bigint
@@ -75,37 +70,37 @@ export class PendingChanges {
   valueOf(plainKey: Uint8Array, nowMs: number): Uint8Array | undefined {
     const mapKey = this.#mapKeys.get(plainKey) ?? toMapKey(encodeKey(plainKey))
     assert(this.#newestValues.has(mapKey), 'a command reads only keys that were prefetched')
-    const storedValue = this.#stagedValues.has(mapKey) ? this.#stagedValues.get(mapKey) : this.#newestValues.get(mapKey)
+    const storedValue = this.#newestValues.get(mapKey)
     // A value that expired before the safe point may already be removed. Both cases must give the same result.
     const removedBeforeMs = this.safePoint === 0n ? 0 : timestampWallMs(this.safePoint)
     return storedValue && visibleValue(storedValue, Math.max(nowMs, removedBeforeMs))
   }
 
-  /** Stages an MVCC version whose key and value are already encoded. Passing the cached map key saves encoding it. */
+  /** Adds an MVCC version whose key and value are already encoded. Passing the cached map key saves encoding it. */
   putVersion(key: Uint8Array, value: Uint8Array, cachedMapKey?: string): void {
-    this.#stagedWrites.push(() => this.batch.put(key, value))
+    this.batch.put(key, value)
     if (isTombstoneOrExpiring(value)) {
       const ts = versionTimestamp(key)
       if (ts > this.maxEndingTs) this.maxEndingTs = ts
     }
     if (this.#newestValues.size === 0) return
     const mapKey = cachedMapKey ?? toMapKey(key, key.length - TIMESTAMP_BYTES)
-    if (this.#newestValues.has(mapKey)) this.#stagedValues.set(mapKey, value)
+    if (this.#newestValues.has(mapKey)) this.#newestValues.set(mapKey, value)
   }
 
-  /** Stages a new version of a plain key, with the request's timestamp and expiry. */
+  /** Adds a new version of a plain key, with the request's timestamp and expiry. */
   put(plainKey: Uint8Array, value: Uint8Array, { ts, expiresAtMs }: CommandRequest): void {
     this.putVersion(encodeVersionKey(plainKey, ts), encodeValue(value, expiresAtMs), this.#mapKeys.get(plainKey))
   }
 
-  /** Stages a tombstone for a plain key, at the request's timestamp. */
+  /** Adds a tombstone for a plain key, at the request's timestamp. */
   delete(plainKey: Uint8Array, { ts }: CommandRequest): void {
     this.putVersion(encodeVersionKey(plainKey, ts), TOMBSTONE)
   }
 
   /** Removes a version that no read at or after the safe point needs. */
   deleteVersion(key: Uint8Array): void {
-    this.#stagedWrites.push(() => this.batch.delete(key))
+    this.batch.delete(key)
   }
 
   /** Raises the safe point, up to which old versions are removed. It never goes back. */
@@ -113,27 +108,12 @@ export class PendingChanges {
     if (ts > this.safePoint) this.safePoint = ts
   }
 
-  /** Stages the deletion of an encoded range. */
+  /** Deletes an encoded range. */
   deleteRange(range: KeyRange): void {
-    this.#stagedWrites.push(() => this.batch.deleteRange(range))
+    this.batch.deleteRange(range)
     const start = toMapKey(range.start)
     const end = toMapKey(range.end)
     for (const mapKey of this.#newestValues.keys())
-      if (mapKey >= start && mapKey < end) this.#stagedValues.set(mapKey, undefined)
-  }
-
-  /** Adds the staged changes of the current command to the batch. */
-  commit(): void {
-    for (const change of this.#stagedWrites) change()
-    this.#stagedWrites = []
-    if (this.#stagedValues.size === 0) return
-    for (const [mapKey, storedValue] of this.#stagedValues) this.#newestValues.set(mapKey, storedValue)
-    this.#stagedValues.clear()
-  }
-
-  /** Discards the staged changes of the current command. */
-  rollBack(): void {
-    this.#stagedWrites = []
-    this.#stagedValues.clear()
+      if (mapKey >= start && mapKey < end) this.#newestValues.set(mapKey, undefined)
   }
 }
