@@ -187,7 +187,7 @@ export class RaftCore {
     if (request.type === 'AppendEntries') follower.onAppendEntries(request)
     else if (request.type === 'Heartbeat') follower.onHeartbeat(request)
     else if (request.type === 'InstallSnapshot') follower.onInstallSnapshot(request)
-    else if (this.#server.mayCampaign()) {
+    else if (this.#server.prepareCampaign()) {
       this.#server.report({ kind: 'asked-to-lead', leader: request.from })
       this.#convertToCandidate('transfer')
     }
@@ -243,7 +243,7 @@ export class RaftCore {
   campaign(): void {
     const server = this.#server
     this.wake()
-    if (this.isLeader || server.timer.isBoundByPromise || !server.mayCampaign()) return
+    if (this.isLeader || server.timer.isBoundByPromise || !server.prepareCampaign()) return
     this.#convertToCandidate(server.settings.preVote ? 'pre-vote' : 'election')
   }
 

@@ -7,7 +7,7 @@
 // In the paper, a membership counts as soon as it is in the log. Here it counts when it is applied. Two rules ensure
 // that a leader and a candidate who could win are still at most one change apart:
 // - A leader appends a change only after it has applied all earlier ones: `Leader.proposeMembershipChange`.
-// - A member campaigns only after it has applied all changes that it knows to be committed: `ServerState.mayCampaign`.
+// - A member campaigns only after it has applied all changes that it knows to be committed: `ServerState.prepareCampaign`.
 
 import type { NodeId } from './node-id'
 

@@ -70,10 +70,10 @@ export class ServerState {
   }
 
   /**
-   * Returns whether this member is a voter, and its membership is recent enough to count votes; see `membership.ts`.
-   * It may raise the commit index.
+   * Commits the membership changes that the log proves to be committed. Then it returns whether this member can campaign: it
+   * is a voter, and its membership is recent enough to count votes; see `membership.ts`.
    */
-  mayCampaign(): boolean {
+  prepareCampaign(): boolean {
     const { log } = this
     const changes = log.unappliedChanges()
     // A change in the log proves that the one before it is committed, even if a crash has lost that commit index.
