@@ -1,6 +1,5 @@
 import { beforeEach, expect, it } from 'vitest'
-import { stageId } from '#database/tracing/common/trace-order'
-import type { TraceView, TracingState } from '#database/tracing/tracing-views'
+import type { TracingState } from '#database/tracing/tracing-views'
 import { SimulatedProgram, type PageCall } from '#test/renderer/claims/live/simulated-program'
 import type { ComparisonView } from '#tools/inspection/comparison/comparison-view'
 import type { ClusterOverview } from '#tools/inspection/health/overview'
@@ -92,11 +91,7 @@ it.each(names)('a stepped %s causes no problem, and looking at its rows changes 
       ] as const
       await program.pass(reads, 1)
       await pass(READING_MS)
-      const { stages } = await call<TraceView>('query', 'tracing.trace', { traceId })
-      // A saved snapshot waits for the next heartbeat, and a read sends one. Its message then pauses, too.
-      const snapshotIds = stages.filter(({ cause }) => cause.id === 'causes.raft.sendSnapshot').map(stageId)
-      const isNewSnapshot = (id: string) => snapshotIds.includes(id) && pauses.every((pause) => pause.stageId !== id)
-      expect.soft((await tracing()).pauses.filter((pause) => !isNewSnapshot(pause.stageId))).toEqual(pauses)
+      expect.soft((await tracing()).pauses).toEqual(pauses)
     }
     expect.soft(await problems(), `at ${pauses[0]?.stage ?? 'no stage'}`).toEqual([])
     await mutate('tracing.advance', { traceId, keptIds: [] })

@@ -191,17 +191,25 @@ export class GroupSnapshots {
 
   /**
    * Returns the newest snapshot if it reaches the log and suits the current members. Otherwise it returns undefined and
-   * starts to save one.
+   * starts to save one, after which the core asks again.
    */
   newestForMembers(): Snapshot | undefined {
+    const snapshot = this.#usableSnapshot()
+    if (snapshot !== undefined) return snapshot
+    void this.save(this.#context.probe.membershipTrace).then(() => {
+      // After a failure, the next attempt waits for a heartbeat.
+      if (!this.#isStopped && this.#usableSnapshot() !== undefined) this.#context.loop.runSoon()
+    })
+    return undefined
+  }
+
+  #usableSnapshot(): Snapshot | undefined {
     const { newest } = this.#store
     const isUsable =
       newest !== undefined &&
       newest.last.index >= Math.max(this.#context.log.mark.index, this.#context.stateMachine.snapshotsFrom ?? 0) &&
       isSameMembership(newest.membership, this.#context.loop.membership)
-    if (isUsable) return toCoreSnapshot(newest)
-    void this.save(this.#context.probe.membershipTrace)
-    return undefined
+    return isUsable ? toCoreSnapshot(newest) : undefined
   }
 
   /** Compacts the log if enough entries have been applied since the last time. `index` is the applied index. */
