@@ -16,6 +16,7 @@ export interface ByteStream {
   listen(listener: ByteStreamListener): void
   /**
    * Sends a frame. Returns false if the buffer is full; the caller should then wait for `onWritten`.
+   * @param bytes must never change afterwards, because the other end may keep them without a copy
    * @param onWritten called when the transport has accepted the bytes; not called if the stream ends first
    */
   write(bytes: Uint8Array, onWritten?: () => void): boolean

@@ -7,6 +7,7 @@
 //   --isolation KIND  where nodes run: inline, worker or process (default: worker)
 //   --threads N       worker threads that the nodes share
 //   --leaders N       1: all load on one region; 3: a third on each store (default: 1)
+//   --sockets         also measure a cluster whose Raft messages use sockets, as those of etcd do
 //   --transactions    measure transactions instead; takes no other option
 //   --json            print JSON instead of text
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
@@ -60,6 +61,7 @@ export async function main(args: readonly string[]): Promise<number> {
       isolation: { type: 'string', default: 'worker' },
       threads: { type: 'string' },
       leaders: { type: 'string', default: '1' },
+      sockets: { type: 'boolean', default: false },
       json: { type: 'boolean', default: false },
     },
   })
@@ -70,6 +72,7 @@ export async function main(args: readonly string[]): Promise<number> {
       measureMs: Number(values['measure-ms']),
       idleMs: Number(values['idle-ms']),
       leaders: Number(values.leaders),
+      withSockets: values.sockets,
       args: ['--isolation', values.isolation, ...(values.threads === undefined ? [] : ['--threads', values.threads])],
     })
     if (values.json) console.log(JSON.stringify(report, null, 2))
@@ -86,6 +89,7 @@ interface Options {
   readonly idleMs: number
   /** Stores with load, each as leader of one region. */
   readonly leaders: number
+  readonly withSockets: boolean
   /** Of `dingo-sandbox cluster`. */
   readonly args: readonly string[]
 }
@@ -94,13 +98,12 @@ async function measure(directory: string, options: Options): Promise<Report> {
   const { rounds, measureMs, args } = options
   let dingo = await startDingo(join(directory, 'dingo'), args)
   let etcd: EtcdCluster | undefined
+  let socketDingo: DingoCluster | undefined
   const empty = await startEmptyServer.start()
   const program = LoadProgram.start()
   try {
-    const regionIds = await createRegions(
-      dingo.client,
-      Array.from({ length: REGION_COUNT }, (_, number) => number),
-    )
+    const regionNumbers = Array.from({ length: REGION_COUNT }, (_, number) => number)
+    const regionIds = await createRegions(dingo.client, regionNumbers)
     const footprint = options.idleMs === 0 ? undefined : await measureFootprint(dingo, options.idleMs)
     await dingo.stop()
     dingo = await startDingo(join(directory, 'dingo'), args)
@@ -113,6 +116,13 @@ async function measure(directory: string, options: Options): Promise<Report> {
     }
     const regions = await ledByDifferentStores(dingo, regionIds, options.leaders)
     const subjects = subjectsOf(regions, etcd, empty.address)
+    if (options.withSockets) {
+      // Streams skip the socket only if the host is an IP address.
+      socketDingo = await startDingo(join(directory, 'sockets'), [...args, '--host', 'localhost', '--base-port', '0'])
+      const socketRegionIds = await createRegions(socketDingo.client, regionNumbers)
+      const places = await ledByDifferentStores(socketDingo, socketRegionIds, options.leaders)
+      subjects.push({ name: 'sandbox with sockets', order: { dialect: 'dingo', places } })
+    }
     const common = { warmUpMs: WARM_UP_MS, measureMs, keyCount: KEY_COUNT, valueBytes: VALUE_BYTES }
     const measure = (order: LoadOrder) => program.run(order)
     for (const { name, order } of subjects.filter((subject) => subject.name !== EMPTY_HANDLER)) {
@@ -142,6 +152,7 @@ async function measure(directory: string, options: Options): Promise<Report> {
   } finally {
     program.stop()
     await etcd?.stop()
+    await socketDingo?.stop()
     empty.stop()
     await dingo.stop()
   }

@@ -5,11 +5,13 @@ import type { SandboxError } from '#base/errors/sandbox-error'
 import type { PeerMessage } from '#database/raft/transport/peer-message'
 import { StreamRaftTransport, type StreamRaftTransportOptions } from '#database/raft/transport/stream-raft-transport'
 import type { ByteStream } from '#database/rpc/byte-stream'
-import { GrpcServer } from '#database/rpc/grpc/grpc-server'
-import { openGrpcStream } from '#database/rpc/grpc/grpc-stream'
+import { grpcTransport } from '#database/rpc/grpc/grpc-transport'
+import { withInThreadStreams } from '#database/rpc/in-thread-streams'
 import { NodeLinks } from '#database/rpc/links'
+import type { RpcTransport } from '#database/rpc/rpc-transport'
 import { ServiceRegistry } from '#database/rpc/service-registry'
 import { PeerService } from '#proto/sandbox/peer_pb'
+import { freePorts } from '#test/support/free-ports'
 import { sampleAppendEntries, sampleHeartbeat } from '../support/sample-messages'
 
 const env = realEnv()
@@ -34,6 +36,11 @@ interface TestNode {
 /** Nodes that know each other's addresses, including those of stopped nodes. */
 class TestNodes {
   readonly addresses = new Map<number, string>()
+  readonly #rpc: RpcTransport
+
+  constructor(rpc: RpcTransport) {
+    this.#rpc = rpc
+  }
 
   async start(id: number, options: Partial<StreamRaftTransportOptions> & { port?: number } = {}): Promise<TestNode> {
     const links = new NodeLinks(env.clock)
@@ -47,7 +54,7 @@ class TestNodes {
       links,
       addressOf: (nodeId) => this.addresses.get(nodeId),
       onWarning: (error) => warnings.push(error),
-      openStream: openGrpcStream,
+      openStream: (...target) => this.#rpc.openStream(...target),
       ...options,
     })
     transport.listen((from, message) => {
@@ -56,14 +63,15 @@ class TestNodes {
     })
     const registry = new ServiceRegistry()
     transport.registerServices(registry)
-    const server = await GrpcServer.start({ registry, env, port: options.port ?? 0 })
-    this.addresses.set(id, server.address)
+    const port = options.port ?? (await freePorts(1))[0]!
+    const server = await this.#rpc.serve({ registry, env, port })
+    this.addresses.set(id, `127.0.0.1:${port}`)
     const stop = async () => {
       await transport.close()
       await server.closeNow()
     }
     closers.push(stop)
-    return { id, transport, links, received, bytes, warnings, port: server.port, stop }
+    return { id, transport, links, received, bytes, warnings, port, stop }
   }
 }
 
@@ -103,9 +111,12 @@ async function sendUntil(send: () => void, holds: () => boolean): Promise<void> 
     .toBe(true)
 }
 
-describe('StreamRaftTransport', () => {
+describe.each([
+  ['over gRPC', grpcTransport],
+  ['within a thread', withInThreadStreams(grpcTransport)],
+])('StreamRaftTransport %s', (_way, rpc) => {
   test('delivers messages in order in both directions, never within the call', async () => {
-    const nodes = new TestNodes()
+    const nodes = new TestNodes(rpc)
     const one = await nodes.start(1)
     const two = await nodes.start(2)
     for (const number of range(1_000)) {
@@ -119,7 +130,7 @@ describe('StreamRaftTransport', () => {
   })
 
   test('sends the messages of one event-loop turn in one frame', async () => {
-    const nodes = new TestNodes()
+    const nodes = new TestNodes(rpc)
     const one = await nodes.start(1)
     const two = await nodes.start(2)
     for (const number of range(500)) one.transport.send(2, numbered(number))
@@ -133,7 +144,7 @@ describe('StreamRaftTransport', () => {
   })
 
   test('reconnects to a peer that has restarted, also at another address', async () => {
-    const nodes = new TestNodes()
+    const nodes = new TestNodes(rpc)
     const one = await nodes.start(1)
     const two = await nodes.start(2)
     one.transport.send(2, numbered(1))
@@ -159,7 +170,7 @@ describe('StreamRaftTransport', () => {
   })
 
   test('ends the back-off when the unreachable peer calls', async () => {
-    const nodes = new TestNodes()
+    const nodes = new TestNodes(rpc)
     const one = await nodes.start(1)
     const two = await nodes.start(2)
     await two.stop()
@@ -203,7 +214,7 @@ describe('StreamRaftTransport', () => {
   })
 
   test('cuts and reconnects each direction of a link separately', async () => {
-    const nodes = new TestNodes()
+    const nodes = new TestNodes(rpc)
     const one = await nodes.start(1)
     const two = await nodes.start(2)
     one.transport.send(2, numbered(1))
@@ -227,7 +238,7 @@ describe('StreamRaftTransport', () => {
   })
 
   test('keeps the order of delayed messages, and drops those in flight when the link is cut', async () => {
-    const nodes = new TestNodes()
+    const nodes = new TestNodes(rpc)
     const one = await nodes.start(1)
     const two = await nodes.start(2)
     one.links.change(2, 'outgoing', { delayMs: 30 })
@@ -245,13 +256,13 @@ describe('StreamRaftTransport', () => {
   })
 
   test('drops and counts messages to a peer whose address is unknown', async () => {
-    const one = await new TestNodes().start(1)
+    const one = await new TestNodes(rpc).start(1)
     one.transport.send(9, numbered(1))
     await expect.poll(() => one.transport.counters.dropped['unknown-peer']).toBe(1)
   })
 
   test('drops a message above the size limit with a warning, and delivers the largest one allowed', async () => {
-    const nodes = new TestNodes()
+    const nodes = new TestNodes(rpc)
     const one = await nodes.start(1)
     const two = await nodes.start(2)
     one.transport.send(2, chunk(1, MAX_BYTES))
@@ -265,7 +276,7 @@ describe('StreamRaftTransport', () => {
   })
 
   test('delivers the longest command that a leader may accept', async () => {
-    const nodes = new TestNodes()
+    const nodes = new TestNodes(rpc)
     const one = await nodes.start(1)
     const two = await nodes.start(2)
     const { maxCommandBytes } = one.transport
@@ -286,7 +297,7 @@ describe('StreamRaftTransport', () => {
   })
 
   test('drops repeated messages first when the queue is full, then the newest', async () => {
-    const nodes = new TestNodes()
+    const nodes = new TestNodes(rpc)
     const one = await nodes.start(1, { maxQueueBytes: 10_000 })
     const two = await nodes.start(2)
     for (const number of range(10)) one.transport.send(2, heartbeat(number))
@@ -297,7 +308,7 @@ describe('StreamRaftTransport', () => {
   })
 
   test('drops a message that cannot be encoded, and sends the others', async () => {
-    const nodes = new TestNodes()
+    const nodes = new TestNodes(rpc)
     const one = await nodes.start(1)
     const two = await nodes.start(2)
     for (const number of [1, -1, 2]) one.transport.send(2, numbered(number))
@@ -311,10 +322,10 @@ describe('StreamRaftTransport', () => {
     ['of another cluster', { clusterId: 8 }, /cluster 8 called node 2 of cluster 7/],
     ['with the id of the receiver', { nodeId: 2 }, /each node needs a unique id/],
   ])('refuses a node %s with an explanation', async (_name, options, sentence) => {
-    const nodes = new TestNodes()
+    const nodes = new TestNodes(rpc)
     const two = await nodes.start(2)
     const address = nodes.addresses.get(2)
-    const stranger = await new TestNodes().start(1, { addressOf: () => address, ...options })
+    const stranger = await new TestNodes(rpc).start(1, { addressOf: () => address, ...options })
     stranger.transport.send(2, numbered(1))
     await expect.poll(() => stranger.warnings.map(({ message }) => message).join()).toMatch(sentence)
     expect(two.transport.counters.refusedStreams).toBe(1)
@@ -322,7 +333,7 @@ describe('StreamRaftTransport', () => {
   })
 
   test('refuses a node that calls the address of another one, with an explanation', async () => {
-    const nodes = new TestNodes()
+    const nodes = new TestNodes(rpc)
     const one = await nodes.start(1)
     await nodes.start(2)
     nodes.addresses.set(3, nodes.addresses.get(2) ?? '')
@@ -333,12 +344,12 @@ describe('StreamRaftTransport', () => {
   })
 
   test('closes a stream with invalid data and keeps the others', async () => {
-    const nodes = new TestNodes()
+    const nodes = new TestNodes(rpc)
     const one = await nodes.start(1)
     const two = await nodes.start(2)
     one.transport.send(2, numbered(1))
     await expect.poll(() => two.received).toEqual(['1>2 1'])
-    const stream = openGrpcStream(nodes.addresses.get(2) ?? '', PeerService.method.exchange, MAX_BYTES)
+    const stream = rpc.openStream(nodes.addresses.get(2) ?? '', PeerService.method.exchange, MAX_BYTES)
     const ended = new Promise<SandboxError | undefined>((resolve) => {
       stream.listen({ frame: () => undefined, ended: resolve })
     })
@@ -349,7 +360,7 @@ describe('StreamRaftTransport', () => {
   })
 
   test('neither sends nor receives after the transport was closed', async () => {
-    const nodes = new TestNodes()
+    const nodes = new TestNodes(rpc)
     const one = await nodes.start(1)
     const two = await nodes.start(2)
     one.transport.send(2, numbered(1))
