@@ -9,6 +9,7 @@
 //   --leaders N       1: all load on one region; 3: a third on each store (default: 1)
 //   --sockets         also measure a cluster whose Raft messages use sockets, as those of etcd do
 //   --transactions    measure transactions instead; takes no other option
+//   --start [DIR...]  measure the start of a new cluster instead, beside the programs that are built in these folders
 //   --json            print JSON instead of text
 import { mkdir, mkdtemp, rm } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
@@ -24,6 +25,7 @@ import { hasLightLoad, lightLoad } from './light-load'
 import type { LoadOrder, LoadPlace } from './load'
 import { LoadProgram } from './load-program'
 import { show, type Report } from './report'
+import { starts } from './start'
 import { transactions } from './transactions'
 
 // Compares a cluster of 3 + 3 nodes over gRPC with a three-member etcd, an empty gRPC handler, the raw engine and the
@@ -52,6 +54,7 @@ export async function main(args: readonly string[]): Promise<number> {
   }
   if (args[0] === 'empty-server') return startEmptyServer.serve()
   if (args[0] === '--transactions') return transactions()
+  if (args[0] === '--start') return starts(args.slice(1))
   const { values } = parseArgs({
     args: [...args],
     options: {

@@ -1,8 +1,11 @@
+import { once } from 'node:events'
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { Client, credentials } from '@grpc/grpc-js'
 import { loadSync } from '@grpc/proto-loader'
-import { expect, test } from 'vitest'
+import { ReflectionService } from '@grpc/reflection'
+import { service as healthService } from 'grpc-health-check'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { realEnv } from '#base/env/real'
 import { GrpcServer } from '#database/rpc/grpc/grpc-server'
 import { echoRegistry } from './support/echo-service'
@@ -16,6 +19,7 @@ interface StreamingDefinition {
 test.each(['v1', 'v1alpha'])(
   'lists services and returns their files with imports through reflection (%s)',
   async (version) => {
+    const build = vi.spyOn(ReflectionService.prototype, 'addToServer')
     const server = await GrpcServer.start({ registry: echoRegistry(), env: realEnv(), port: 0 })
     const client = new Client(server.address, credentials.createInsecure())
     try {
@@ -35,6 +39,7 @@ test.each(['v1', 'v1alpha'])(
           stream.write(request)
           stream.end()
         })
+      expect(build, 'reflection must not delay the start').not.toHaveBeenCalled()
       const list = await ask({ listServices: '*' })
       expect(JSON.stringify(list)).toContain('dingodb.pb.store.StoreService')
       const file = await ask({ fileContainingSymbol: 'dingodb.pb.store.StoreService' })
@@ -42,9 +47,27 @@ test.each(['v1', 'v1alpha'])(
       expect(fileDescriptorProto.length).toBeGreaterThan(2)
       expect(JSON.stringify(list)).toContain('grpc.health.v1.Health')
       expect(await ask({ fileContainingSymbol: 'grpc.health.v1.Health' })).toHaveProperty('fileDescriptorResponse')
+      expect(build).toHaveBeenCalledOnce()
     } finally {
+      build.mockRestore()
       client.close()
       await server.closeNow()
     }
   },
 )
+
+test.each(Object.entries(healthService))('reports its health through %s', async (name, method) => {
+  const server = await GrpcServer.start({ registry: echoRegistry(), env: realEnv(), port: 0 })
+  const client = new Client(server.address, credentials.createInsecure())
+  onTestFinished(async () => {
+    client.close()
+    await server.closeNow()
+  })
+  const responses = client.makeServerStreamRequest(method.path, method.requestSerialize, method.responseDeserialize, {})
+  // A watch fails when the server closes.
+  responses.on('error', () => undefined)
+  expect(JSON.stringify(await once(responses, 'data'))).toContain('"SERVING"')
+  if (name !== 'Watch') return
+  void server.close()
+  expect(await once(responses, 'data')).toEqual([{ status: 'NOT_SERVING' }])
+})

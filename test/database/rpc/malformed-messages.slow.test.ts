@@ -51,6 +51,7 @@ it('keeps all nodes running when each of their methods gets malformed messages',
     }
   }
 
+  expect(reached).toContain('/grpc.reflection.v1.ServerReflection/ServerReflectionInfo')
   expect(reached).toContain('/grpc.health.v1.Health/Check')
   expect(reached).toContain('/dingodb.pb.store.StoreService/KvPut')
   await cluster.createRegion('rocks')
