@@ -10,6 +10,7 @@ import type { CoordinatorChannel } from '../rpc/coordinator-channel'
 import { LeaderSearch } from '../rpc/leader-search'
 import { messageOf, type PlainFields } from '../rpc/messages/plain'
 import type { CallOptions, RpcChannels } from '../rpc/rpc-channel'
+import { SharedTimestampCalls } from '../rpc/shared-timestamp-calls'
 import { Deadline, describeLastError, type OperationOptions } from './calls/deadline'
 import { explainRefusal } from './calls/dingodb-refusals'
 import { retryBackOffMs } from './calls/retry-policy'
@@ -61,6 +62,7 @@ export class ClientCore {
   readonly random: Random
   readonly channels: RpcChannels
   readonly coordinators: CoordinatorChannel
+  readonly timestampCalls: SharedTimestampCalls
   readonly caller: RegionCaller
   /** The rate-limited caller, for reads that must not overload a remote cluster. */
   readonly throttledCaller: RegionCaller
@@ -82,6 +84,7 @@ export class ClientCore {
     this.random = options.random
     this.channels = options.channels
     this.coordinators = options.coordinators
+    this.timestampCalls = new SharedTimestampCalls(options.clock)
     this.#timeoutMs = options.timeoutMs ?? DEFAULT_TIMEOUT_MS
     this.#mapTimeoutMs = options.timeoutMs ?? MAP_TIMEOUT_MS
     this.#router = new RegionRouter(options.coordinators)

@@ -4,10 +4,12 @@ import type { Clock } from '#base/env/time/clock'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
-import { MetaService, TsoOpType } from '#proto/dingodb/meta_pb'
+import { MetaService, TsoOpType, type TsoResponse } from '#proto/dingodb/meta_pb'
 import type { TimestampProvider } from '../engine/engine'
 import { LOGICAL_BITS } from '../model/keys/timestamp'
 import { dingoError, errnoOf } from '../rpc/errors/dingo-error'
+import { lastTimestampOf } from '../rpc/messages/timestamps'
+import { SharedTimestampCalls } from '../rpc/shared-timestamp-calls'
 import type { CoordinatorCalls } from './store-node-options'
 
 /** The age at which unused timestamps are dropped, to stay close to wall time. */
@@ -36,6 +38,7 @@ export class CoordinatorTimestampProvider implements TimestampProvider {
   readonly #coordinators: Pick<CoordinatorCalls, 'call'>
   readonly #clock: Clock
   readonly #batchSize: number
+  readonly #sharedCalls: SharedTimestampCalls
   readonly #closeController = new AbortController()
   #currentBatch: Batch | undefined
   #nextBatch: Batch | undefined
@@ -52,6 +55,7 @@ export class CoordinatorTimestampProvider implements TimestampProvider {
     this.#coordinators = coordinators
     this.#clock = clock
     this.#batchSize = batchSize
+    this.#sharedCalls = new SharedTimestampCalls(clock)
     // Each call in flight listens to this signal, so Node would warn of a leak.
     setMaxListeners(0, this.#closeController.signal)
   }
@@ -62,9 +66,10 @@ export class CoordinatorTimestampProvider implements TimestampProvider {
 
   async fresh(): Promise<bigint> {
     try {
-      const { next } = await this.#requestFromTso(1)
+      const limits = { remainingMs: TIMEOUT_MS, signal: this.#closeController.signal }
+      const ts = await this.#sharedCalls.allocate(1n, limits, (count) => this.#requestFromTso(count))
       this.#handedOutCount++
-      return next
+      return ts
     } catch (failure) {
       throw this.#refuse(0n, failure)
     }
@@ -158,24 +163,30 @@ export class CoordinatorTimestampProvider implements TimestampProvider {
   }
 
   async #fetchAndCacheBatch(): Promise<void> {
-    const batch = await this.#requestFromTso(this.#batchSize)
+    const batch = await this.#requestBatch()
     if (this.#closeController.signal.aborted) return
     this.#fetchedBatchCount++
     if (this.#currentBatch === undefined) this.#currentBatch = batch
     else this.#nextBatch = batch
   }
 
-  async #requestFromTso(requestedCount: number): Promise<Batch> {
-    const startedAtMs = this.#clock.monotonicMs()
-    const request = { opType: TsoOpType.OP_GEN_TSO, count: BigInt(requestedCount) }
+  async #requestFromTso(count: bigint): Promise<TsoResponse> {
+    const request = { opType: TsoOpType.OP_GEN_TSO, count }
     const options = { timeoutMs: TIMEOUT_MS, signal: this.#closeController.signal }
-    const { startTimestamp, count } = await this.#coordinators.call(MetaService.method.tsoService, request, options)
-    if (startTimestamp === undefined || count <= 0n) {
+    const response = await this.#coordinators.call(MetaService.method.tsoService, request, options)
+    if (response.startTimestamp === undefined || response.count <= 0n) {
       const message = 'The coordinator returned no timestamps. Check its log.'
       throw dingoError(Errno.ETSO_NOT_AVAILABLE, message)
     }
     this.#refusedAtMs = -Infinity
-    const firstTs = (startTimestamp.physical << LOGICAL_BITS) + startTimestamp.logical
+    return response
+  }
+
+  async #requestBatch(): Promise<Batch> {
+    const startedAtMs = this.#clock.monotonicMs()
+    const response = await this.#requestFromTso(BigInt(this.#batchSize))
+    const { count } = response
+    const firstTs = lastTimestampOf(response) + 1n - count
     return {
       next: firstTs,
       end: firstTs + count,

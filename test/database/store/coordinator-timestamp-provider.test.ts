@@ -66,10 +66,23 @@ describe('CoordinatorTimestampProvider', () => {
     const note = (warning: Error) => warnings.push(warning)
     process.on('warning', note)
     const timestamps = provider()
-    await take(Promise.all(Array.from({ length: 20 }, () => timestamps.fresh())))
+    const commits = []
+    for (let turn = 0; turn < 20; turn += 1) {
+      commits.push(timestamps.fresh())
+      await clock.advance(0)
+    }
+    await take(Promise.all(commits))
     await new Promise((resolve) => setImmediate(resolve))
     process.off('warning', note)
     expect(warnings).toEqual([])
+  })
+
+  it('shares a call for fresh timestamps only among callers that asked before it began', async () => {
+    const timestamps = provider()
+    const early = [timestamps.fresh(), timestamps.fresh()]
+    await clock.advance(1)
+    expect(await take(Promise.all([...early, timestamps.fresh()]))).toEqual([1000n, 1001n, 1002n])
+    expect(oracle.fetches).toBe(2)
   })
 
   it('fetches nothing before it is asked, and hands out at once from then on', async () => {

@@ -17,9 +17,12 @@ import { serviceOf } from '../transactional-reads'
  * @throws SandboxError as {@link ClientCore.callCoordinator}
  */
 export async function newTimestamp(core: ClientCore, deadline: Deadline, count = 1n): Promise<bigint> {
-  return lastTimestampOf(
-    await core.callCoordinator(MetaService.method.tsoService, { opType: TsoOpType.OP_GEN_TSO, count }, deadline),
-  )
+  const request = (totalCount: bigint) =>
+    core.callCoordinator(MetaService.method.tsoService, { opType: TsoOpType.OP_GEN_TSO, count: totalCount }, deadline)
+  // A breakpoint or a used-up budget must not affect other operations, so these do not share their call.
+  const { traceId, budget } = deadline.callOptions()
+  if (traceId !== undefined || budget !== undefined) return lastTimestampOf(await request(count))
+  return core.timestampCalls.allocate(count, deadline, request)
 }
 
 /** Returns the physical part of a TSO timestamp, in ms. */
