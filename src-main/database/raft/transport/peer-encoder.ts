@@ -3,8 +3,7 @@
 import { bytesFieldSize, numberFieldSize, ProtobufWriter } from '#base/bytes/protobuf-writer'
 import { assert } from '#base/errors/assert'
 import type { TracedEntryMark, PeerMessage, SnapshotTransferId } from './peer-message'
-import { raftMessageSize, writeRaftMessage } from './raft-message-codec'
-import { dataFieldSize, listFieldSize, writeData } from './wire-fields'
+import { dataFieldSize, listFieldSize, raftMessageSize, writeData, writeRaftMessage } from './raft-message-codec'
 
 /**
  * The version of the protocol between nodes. Raise it if a message, a log entry or a snapshot changes.

@@ -2,12 +2,11 @@
 // its own, which travel as one packed list.
 
 import { noBytes } from '#base/bytes/bytes'
-import { bytesFieldSize, numberFieldSize, type ProtobufWriter } from '#base/bytes/protobuf-writer'
+import { bytesFieldSize, numberFieldSize, packedSize, type ProtobufWriter } from '#base/bytes/protobuf-writer'
 import { raftMessageTypes } from '#database/model/raft-message-types'
 import type { Entry } from '../core/model/entry'
 import type { Message, MessageType, VoteRequest } from '../core/model/message'
 import type { Snapshot } from '../core/model/snapshot'
-import { dataFieldSize, listFieldSize, writeData } from './wire-fields'
 import { malformedDataError, type WireReader } from './wire-reader'
 
 /** The message types, indexed by their number in the enum RaftMessageType. */
@@ -208,4 +207,19 @@ function readSnapshot(reader: WireReader): Snapshot {
     else reader.skip()
   }
   return snapshot
+}
+
+/** Writes a field of bytes, unless it is empty. */
+export function writeData(writer: ProtobufWriter, field: number, data: Uint8Array): void {
+  if (data.length > 0) writer.data(field, data)
+}
+
+/** Returns the number of bytes that {@link writeData} writes. */
+export function dataFieldSize(data: Uint8Array): number {
+  return data.length === 0 ? 0 : bytesFieldSize(data.length)
+}
+
+/** Returns the number of bytes in a field of packed numbers. An empty one is left out. */
+export function listFieldSize(numbers: readonly number[]): number {
+  return numbers.length === 0 ? 0 : bytesFieldSize(packedSize(numbers))
 }
