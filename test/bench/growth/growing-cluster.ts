@@ -99,6 +99,10 @@ export class GrowingCluster {
     return this.#running.client
   }
 
+  get pid(): number {
+    return this.#running.process.pid
+  }
+
   /** Adds plain rows with KvBatchPut until there are `size`. */
   async fill(size: number): Promise<void> {
     // A repeated put of the same row does no harm.
@@ -128,7 +132,7 @@ export class GrowingCluster {
 
   /** The most resident memory since {@link forgetEarlierPeaks}, or since the start of the process that ran then. */
   async peakMiB(): Promise<number> {
-    const status = await readFile(`/proc/${this.#running.process.pid}/status`, 'utf8')
+    const status = await readFile(`/proc/${this.pid}/status`, 'utf8')
     return Math.max(this.#earlierPeakMiB, Number(/VmHWM:\s+(\d+)/.exec(status)?.[1]) / 1024)
   }
 
