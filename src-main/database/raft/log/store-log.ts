@@ -109,6 +109,8 @@ const DEFAULT_MAX_COPY_BYTES = 64 * 1024 * 1024
 const MAX_UNSYNCED_COPY_BYTES = 4 * 1024 * 1024
 /** The slack of an idle log. A log shorter than twice this never ends a segment early in order to shrink. */
 const IDLE_RESERVE_BYTES = 1024 * 1024
+/** The most that a start or a stop waits to have copied. Copying a byte takes several times as long as checking it. */
+const MAX_QUICK_COPY_BYTES = 8 * 1024 * 1024
 
 /** The state of a replica's log that is available without opening it. */
 export type StoredReplica = Pick<ReplicaLogState, 'regionId' | 'hardState' | 'positions'>
@@ -140,6 +142,7 @@ export class StoreLog implements SharedLog {
   /** The segments whose removal failed. It is retried when the next segments are removed. */
   #undeletedSegments: readonly Segment[] = []
   #mayBeTooLong = true
+  #hasChangedSinceShrink = true
   #isShrinkWaiting = false
   #cleaningTask: Promise<void> | undefined
   #closePromise: Promise<void> | undefined
@@ -182,8 +185,7 @@ export class StoreLog implements SharedLog {
     const recoveredLog = await recoverLog(disk, directory)
     if (!recoveredLog.hasDurableData) await makeDurableDirectory(disk, directory)
     const log = new StoreLog(options, recoveredLog)
-    log.#shrinkIfWorthIt()
-    await log.#cleaningTask
+    await log.shrinkIfQuick()
     return log
   }
 
@@ -225,6 +227,21 @@ export class StoreLog implements SharedLog {
   }
 
   /**
+   * Rewrites a log that is mostly obsolete, so that the next start has little to check. Call it when the store is idle:
+   * under load, the log keeps two segments of slack, which saves copies. Errors go to `onWarning` or `onFailure`.
+   */
+  async shrink(): Promise<void> {
+    if (this.#hasChangedSinceShrink && this.failure === undefined) this.#shrinkIfWorthIt()
+    this.#hasChangedSinceShrink = false
+    while (this.#cleaningTask !== undefined) await this.#cleaningTask
+  }
+
+  /** Works like {@link shrink}, but only if there is little to copy. */
+  async shrinkIfQuick(): Promise<void> {
+    if (this.#entryBytes <= MAX_QUICK_COPY_BYTES) await this.shrink()
+  }
+
+  /**
    * Closes this log and the logs of the regions.
    * @throws SandboxError RAFT_LOG_FAILED
    */
@@ -259,6 +276,7 @@ export class StoreLog implements SharedLog {
 
   encoderFor(log: RegionLog): SegmentEncoder {
     this.#changedLogs.add(log)
+    this.#hasChangedSinceShrink = true
     return this.#rotateIfFull()
   }
 
@@ -292,6 +310,13 @@ export class StoreLog implements SharedLog {
   onRegionClosed(replica: ReplicaLogState, log: RegionLog): void {
     this.#cacheSizes.delete(log)
     if (this.#openLogs.get(replica) === log) this.#openLogs.delete(replica)
+  }
+
+  /** The size of the entries that the replicas have not compacted. */
+  get #entryBytes(): number {
+    let bytes = 0
+    for (const { positions } of this.#replicas.values()) bytes += positions.byteLength
+    return bytes
   }
 
   get #oldestSequence(): number {
@@ -348,9 +373,7 @@ export class StoreLog implements SharedLog {
    */
   #reportOldEntries(): void {
     const { allEntriesBytes = DEFAULT_ALL_ENTRIES_BYTES, onOldEntries } = this.#options
-    let bytes = 0
-    for (const { positions } of this.#replicas.values()) bytes += positions.byteLength
-    if (bytes <= allEntriesBytes) return
+    if (this.#entryBytes <= allEntriesBytes) return
     for (const { regionId, positions } of this.#replicas.values()) {
       const lastIndex = positions.lastIndexBefore(this.#encoder.segment.sequence - 1)
       if (lastIndex > positions.mark.index) onOldEntries?.(regionId, lastIndex)
@@ -407,10 +430,8 @@ export class StoreLog implements SharedLog {
     let bytes = 0
     for (const { encodedBytes } of this.#segments.values()) bytes += encodedBytes
     if (this.#closePromise !== undefined) return false
-    let liveBytes = reserveBytes
-    for (const { positions } of this.#replicas.values())
-      liveBytes += RECORD_HEADER_BYTES + REPLICA_HEADER_BYTES + positions.byteLength
-    return bytes > 2 * liveBytes
+    const headerBytes = this.#replicas.size * (RECORD_HEADER_BYTES + REPLICA_HEADER_BYTES)
+    return bytes > 2 * (reserveBytes + headerBytes + this.#entryBytes)
   }
 
   /**

@@ -34,6 +34,8 @@ interface SnapshotParts {
  * need the next one at once.
  */
 const LOG_LIMIT_FACTOR_AFTER_SNAPSHOT = 10
+/** The share of `snapshotLogBytes` that a quiescent group keeps. No member needs these entries, but users look at them. */
+const QUIESCENT_LOG_SHARE = 1 / 64
 
 /**
  * Saves, sends, receives and installs the snapshots of one replica. After enough entries, it compacts the log up to the
@@ -54,7 +56,7 @@ export class GroupSnapshots {
   #persistTask: Promise<void> | undefined
   /** The index of the last snapshot or compaction, or of the last attempt at one. */
   #compactedIndex: number
-  /** The index up to which the store has asked for the log to be compacted. */
+  /** The index up to which the log is to be compacted, without regard for slow followers. */
   #requestedCompactIndex = 0
 
   constructor(context: SnapshotContext, parts: SnapshotParts, store: SnapshotStore) {
@@ -265,27 +267,35 @@ export class GroupSnapshots {
   }
 
   /**
-   * Deletes the snapshot files. Call it while the group is quiescent: all members then have all entries, so the files
-   * only take space.
+   * Deletes the snapshot files, and most of a long log. Call it while the group is quiescent: all members then have all
+   * entries, so both only take space, and the next start would have to check the log.
    */
   discardUnneeded(): void {
+    const { log, settings, stateMachine } = this.#context
     const { newest, hasIncoming } = this.#store
     if (hasIncoming) this.#store.discardIncoming().catch(this.#warn)
     const isBusy = this.#saveTask !== undefined || this.#persistTask !== undefined
-    if (newest === undefined || isBusy || this.#context.stateMachine.persist === undefined) return
-    this.#persistTask = this.#persistAndDiscard(newest.last.index).finally(() => {
+    if (isBusy || stateMachine.persist === undefined) return
+    const keptBytes = settings.snapshotLogBytes * QUIESCENT_LOG_SHARE
+    // A flush pays off only if at least half of the log goes.
+    const isLogLong = log.startOfNewest(2 * keptBytes, log.lastIndex) > log.mark.index
+    if (isLogLong) this.#requestedCompactIndex = log.startOfNewest(keptBytes, log.lastIndex)
+    else if (newest === undefined) return
+    this.#persistTask = this.#persistAndDiscard(newest, isLogLong).finally(() => {
       this.#persistTask = undefined
     })
   }
 
-  /** Makes the state durable, and then deletes the snapshots up to `index` unless they are in use. Never rejects. */
-  async #persistAndDiscard(index: number): Promise<void> {
-    const lastDurableEntry = await this.#persist()
+  /** Makes the state durable. Unless a snapshot is in use, it then deletes `snapshot` and compacts a long log. Never rejects. */
+  async #persistAndDiscard(snapshot: StoredSnapshot | undefined, isLogLong: boolean): Promise<void> {
+    const durable = await this.#persist()
     // The group may have woken up.
     const isUnneeded =
       this.#sender.isIdle && this.#acceptedSnapshot === undefined && this.#installingSnapshot === undefined
-    if (lastDurableEntry === undefined || lastDurableEntry.index < index || !isUnneeded || this.#isStopped) return
-    await this.#store.discardBefore(index + 1).catch(this.#warn)
+    if (durable === undefined || !isUnneeded || this.#isStopped) return
+    if (snapshot !== undefined && snapshot.last.index <= durable.index)
+      await this.#store.discardBefore(snapshot.last.index + 1).catch(this.#warn)
+    if (isLogLong && !this.#isStopped) await this.#compactLog(Math.min(durable.index, this.#requestedCompactIndex))
   }
 
   /** Whether the entries in `(start, last]` are within `factor` times the log's limits on count and size. */

@@ -68,10 +68,20 @@ export class RaftFiles {
     await disk.syncDirectory(this.#snapshotsDirectory)
   }
 
-  /** Closes the log. If the log could not be opened or written, its replicas have already reported the error. */
+  /** Shrinks the log if it is open; see {@link StoreLog.shrink}. Never rejects. */
+  async shrinkLog(): Promise<void> {
+    // The caller of `openLog` gets this error.
+    const log = await this.#logPromise?.catch(() => undefined)
+    await log?.shrink()
+  }
+
+  /** Shrinks and closes the log. If the log could not be opened or written, its replicas have already reported the error. */
   async close(): Promise<void> {
     const log = await this.#logPromise?.catch(() => undefined)
-    if (log !== undefined) await (log.failure === undefined ? log.close() : closeFailedLog(log))
+    if (log === undefined) return
+    if (log.failure !== undefined) return closeFailedLog(log)
+    await log.shrinkIfQuick()
+    await log.close()
   }
 }
 

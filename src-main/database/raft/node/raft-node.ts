@@ -106,8 +106,9 @@ export class RaftNode<Result> extends RaftLoop<Result> {
   /** Processes the ticks up to the schedule's current one. Never throws. */
   tick(): void {
     this.parts.transfer.tick(this.leader)
+    if (!this.isQuiescent) this.parts.ticker.catchUp()
+    // A group with one member quiesces during a tick, and gets no further one.
     if (this.isQuiescent) this.parts.snapshots.discardUnneeded()
-    else this.parts.ticker.catchUp()
     this.runIfDue()
   }
 

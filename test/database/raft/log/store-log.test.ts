@@ -130,6 +130,21 @@ describe('the log of a store', () => {
     expect((await idleAgain.readEntries(1, 4, Infinity)).map(({ data }) => data[0])).toEqual([1, 2, 3])
   })
 
+  test('leaves a large copy for an idle moment, so that it does not delay a start', async () => {
+    const disk = newDisk()
+    const fileNames = async () => (await disk.list('/raft')).map(({ name }) => name)
+    const store = await openStore(disk)
+    const log = await store.openRegion(1)
+    await put(log, 7, 3 * 1024 * 1024)
+    await log.compact(4)
+    await store.close()
+    const again = await openStore(disk)
+    expect(await fileNames()).toEqual(['log_0000000000000001'])
+    await again.shrink()
+    expect(await fileNames()).toEqual(['log_0000000000000002'])
+    await again.close()
+  })
+
   test('keeps growing if nothing can be removed', async () => {
     const disk = newDisk()
     const store = await openStore(disk, { segmentBytes: 2_000 })

@@ -1,0 +1,84 @@
+import { expect, onTestFinished, test } from 'vitest'
+import { simulatedEnv } from '#base/env/simulated'
+import { RaftNodeManager } from '#database/raft/node/raft-node-manager'
+import type { RaftSettings } from '#database/raft/node/raft-node-options'
+import { KeyValueStateMachine, encodeCommand } from '#test/tools/simulation/group/key-value-state-machine'
+import { InProcessNetwork } from '../support/in-process-transport'
+import { members } from './support/test-group'
+
+const VALUE_BYTES = 100_000
+const IDLE_MS = 10_000
+
+/** Starts one group on the stores `running`, and waits for its leader. */
+async function startGroup(voters: number[], running = voters, settings: Partial<RaftSettings> = {}) {
+  const simulation = simulatedEnv({ seed: 1 })
+  const { clock } = simulation
+  const network = new InProcessNetwork(clock, simulation.random)
+  const errors: unknown[] = []
+  onTestFinished(() => {
+    for (const node of simulation.nodes) node.kill()
+    expect(errors).toEqual([])
+  })
+  const startStore = async (id: number) => {
+    const { env } = simulation.addNode(String(id))
+    const { disk } = env
+    const manager = new RaftNodeManager({
+      env,
+      settings,
+      transport: network.join(id),
+      directory: '/store',
+      timing: { tickMs: 100, electionTimeoutMs: 1_000, heartbeatMs: 300 },
+      onFailure: (_regionId, error) => errors.push(error),
+      onWarning: (_regionId, error) => errors.push(error),
+    })
+    const persistence = { disk, path: '/state', onRequest: true, flushEveryEntries: Infinity }
+    const stateMachine = await KeyValueStateMachine.open(persistence)
+    const node = await manager.open({ regionId: 1, stateMachine, initialMembers: members(...voters) })
+    const logBytes = async () => {
+      let bytes = 0
+      for (const { name } of await disk.list('/store/raft')) bytes += (await disk.status(`/store/raft/${name}`))!.size
+      return bytes
+    }
+    return { manager, node, logBytes }
+  }
+  const stores = await clock.finish(Promise.all(running.map(startStore)))
+  await clock.advance(IDLE_MS)
+  const leader = stores.find(({ node }) => node.isLeader)!
+  const put = async (count: number) => {
+    const command = encodeCommand({ kind: 'put', key: 'k', value: 'v'.repeat(VALUE_BYTES) })
+    for (let done = 0; done < count; done += 1) await clock.finish(leader.node.propose(command))
+  }
+  return { clock, stores, leader, put }
+}
+
+test.each([[[1]], [[1, 2, 3]]])('the idle stores %j keep only the newest entries on disk', async (voters) => {
+  const { clock, stores, put } = await startGroup(voters)
+  await put(30)
+  await clock.advance(IDLE_MS)
+  for (const { node, logBytes } of stores) {
+    expect(node.log.lastIndex - node.log.firstIndex + 1).toBe(2)
+    expect(await logBytes()).toBeLessThan(3 * VALUE_BYTES)
+  }
+})
+
+test('an idle group keeps all of a short log', async () => {
+  const { clock, leader, put } = await startGroup([1])
+  await put(5)
+  await clock.advance(IDLE_MS)
+  expect(leader.node.log.firstIndex).toBe(2)
+})
+
+test('an idle group keeps the entries that a stopped member lacks', async () => {
+  const { clock, stores, put } = await startGroup([1, 2, 3], [1, 2])
+  await put(10)
+  await clock.advance(IDLE_MS)
+  expect(stores.map(({ node }) => node.log.firstIndex)).toEqual([2, 2])
+})
+
+test('a busy store removes compacted entries from its disk when it stops', async () => {
+  const { clock, leader, put } = await startGroup([1], [1], { snapshotLogGap: 5, keepLogEntries: 0 })
+  await put(40)
+  expect(await leader.logBytes()).toBeGreaterThan(40 * VALUE_BYTES)
+  await clock.finish(leader.manager.close())
+  expect(await leader.logBytes()).toBeLessThan(10 * VALUE_BYTES)
+})
