@@ -1,5 +1,4 @@
 import type { KeyBounds } from '../model/key-range'
-import type { RawWriteOperation } from './raw-write-batch'
 
 // Export and ingest copy the data of a region between nodes, also between different engines.
 //
@@ -25,14 +24,7 @@ export interface RangeSelection {
 /** Opens the stream of an exported range. An ingest calls it twice: to check the stream, and to apply it. */
 export type RangeSource = () => AsyncIterable<Uint8Array>
 
-/** Observes a write that an ingest makes. It must call `write` once, and pass on its outcome. */
-export type IngestWriteObserver = (
-  operations: readonly RawWriteOperation[],
-  write: () => Promise<void>,
-) => Promise<void>
-
 export interface IngestOptions {
-  readonly observeWrite?: IngestWriteObserver | undefined
   /** The keys that the ingest may replace. A stream that reaches beyond them is refused with INVALID_ARGUMENT. */
   readonly within?: KeyBounds | undefined
 }

@@ -1,7 +1,9 @@
 import type { KeyValue } from '#base/bytes/bytes'
+import type { Clock } from '#base/env'
 import type { SandboxError } from '#base/errors/sandbox-error'
 import type { KeyBounds } from '../model/key-range'
 import type { RawEngineLimits } from './limits'
+import type { EngineOperation } from './operations/operation'
 import type { IngestOptions, IngestResult, IncompleteIngest, RangeSource, RangeSelection } from './range-transfer'
 import type { KeyPosition, RawEngineProperties, RocksInspection } from './raw-engine-properties'
 import type { RawWriteBatch } from './raw-write-batch'
@@ -33,6 +35,16 @@ export interface RawEngineSupport {
 export interface CallCause {
   /** The ids of the traced requests that need the call. */
   readonly traceIds?: readonly string[] | undefined
+}
+
+/** A completed call of a raw engine. */
+export interface EngineCall extends CallCause {
+  readonly operation: EngineOperation
+  /** The monotonic time at which the call began. */
+  readonly beganMs: number
+  readonly endedMs: number
+  /** The values of a get, the number of entries of a scan, or why the call failed. */
+  readonly result: ReadonlyArray<Uint8Array | undefined> | number | Error | undefined
 }
 
 export interface ReadOptions extends CallCause {
@@ -126,8 +138,7 @@ export interface RawSnapshot extends RawReader {
  * - Do not change passed arrays until the call settles. Returned arrays belong to the caller.
  * - After {@link close}, new calls fail with ENGINE_CLOSED, and running calls still complete.
  *
- * On a node, a call passes through `WatchedEngine` (calls/), which observes it, and `ManagedRawEngine` (core/), which checks it.
- * A driver such as `RocksDriver` (rocks/) then calls the library.
+ * `ManagedRawEngine` (core/) checks and reports each call. A driver such as `RocksDriver` (rocks/) then calls the library.
  */
 export interface RawEngine extends RawReader {
   /** The engine's name, for display only. Branch on {@link supports} instead. */
@@ -140,6 +151,19 @@ export interface RawEngine extends RawReader {
    * unsubscribes. The caller still gets the error. Invalid input is not reported.
    */
   readonly onError: (listener: (error: SandboxError) => void) => () => void
+  /** Reports the calls that reach the storage library, for recordings and traces. */
+  readonly calls: {
+    /** Subscribes to all completed calls, and returns a function that unsubscribes. */
+    onCall(listener: (call: EngineCall) => void): () => void
+    /** Subscribes only to the calls that traced requests make. */
+    onTracedCall(listener: (call: EngineCall) => void): () => void
+  }
+
+  /**
+   * Connects the engine to its node. `clock` times the {@link calls}. `watchWrite` receives each write that should end
+   * soon, and returns it.
+   */
+  attach(clock: Pick<Clock, 'monotonicMs'>, watchWrite: (write: Promise<void>) => Promise<void>): void
 
   /**
    * Applies a batch atomically.
@@ -169,7 +193,7 @@ export interface RawEngine extends RawReader {
   /** Returns the ingests that were interrupted, whose ranges have only part of their data. */
   incompleteIngests(): Promise<readonly IncompleteIngest[]>
   /** Deletes the ingest's range and record atomically. */
-  discardIncompleteIngest(ingest: IncompleteIngest, options?: Pick<IngestOptions, 'observeWrite'>): Promise<void>
+  discardIncompleteIngest(ingest: IncompleteIngest): Promise<void>
 
   /**
    * Fails if a flush or compaction in the background has stopped the engine since the last check. Otherwise only the next

@@ -3,7 +3,6 @@ import { RealClock, SeededRandom } from '#base/env'
 import { SimulatedDisk } from '#base/env/simulated'
 import { CallFormatter } from '#database/raw-engines/calls/call-formatter'
 import { CallLog, type CallLogOptions } from '#database/raw-engines/calls/call-log'
-import { WatchedEngine } from '#database/raw-engines/calls/watched-engine'
 import { isColumnFamilyName } from '#database/raw-engines/column-family'
 import { RawMemEngine } from '#database/raw-engines/memory/raw-mem-engine'
 import { formatOperation, parseOperations } from '#database/raw-engines/operations/operation-text'
@@ -20,7 +19,8 @@ beforeEach(() => {
 
 async function startNode(options: Partial<CallLogOptions> = {}) {
   const clock = new RealClock()
-  const engine = new WatchedEngine(await RawMemEngine.open({ columnFamilies: ['meta'] }), clock)
+  const engine = await RawMemEngine.open({ columnFamilies: ['meta'] })
+  engine.attach(clock, (write) => write)
   const formatter = new CallFormatter({ clock, engine, nodeName: 'store-1', hidesValues: false })
   const log = new CallLog({
     disk,
@@ -32,7 +32,7 @@ async function startNode(options: Partial<CallLogOptions> = {}) {
     onFailure: () => undefined,
     ...options,
   })
-  engine.onCall((call) => log.add(call))
+  engine.calls.onCall((call) => log.add(call))
   const put = (key: string, value = 'x', family = 'default') =>
     engine.write(new RawWriteBatch().put(bytes(key), bytes(value), family))
   async function find(key: string, maxWeight?: number) {

@@ -4,7 +4,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { shortNodeName } from '#database/model/node-number'
 import { CallFormatter } from '#database/raw-engines/calls/call-formatter'
 import { CallLog } from '#database/raw-engines/calls/call-log'
-import { WatchedEngine } from '#database/raw-engines/calls/watched-engine'
+import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { text } from '#locales/database/text'
 import type { openRawEngine, OpenRawEngineOptions } from '../engines/open-raw-engine'
 import { joinDiskPath } from '../workspace/disk-path'
@@ -32,7 +32,7 @@ export interface NodeEngineParts extends Pick<OpenRawEngineOptions, 'lostRanges'
 
 /** The raw engine of a node, and the log of its calls if they are recorded. */
 export interface OpenedNodeEngine {
-  readonly rawEngine: WatchedEngine
+  readonly rawEngine: RawEngine
   readonly callLog: CallLog | undefined
 }
 
@@ -53,11 +53,8 @@ export async function openNodeEngine(parts: NodeEngineParts): Promise<OpenedNode
     hasWarned = true
     listener.onWarning(new SandboxError('ENGINE_NOT_SUPPORTED', text('engineErrors.batchSplit', { name: engine.name })))
   }
-  const engine: WatchedEngine = new WatchedEngine(
-    await parts.open(config.engine, { disk, directory, columnFamilies, lostRanges, onBatchSplit }),
-    clock,
-    (write) => parts.watch(directory, write),
-  )
+  const engine = await parts.open(config.engine, { disk, directory, columnFamilies, lostRanges, onBatchSplit })
+  engine.attach(clock, (write) => parts.watch(directory, write))
   if (typeof config.engine === 'object') startEngineWatchdog(clock, engine, listener.onFailure)
   const callLog =
     recording &&
@@ -76,7 +73,7 @@ export async function openNodeEngine(parts: NodeEngineParts): Promise<OpenedNode
       },
     })
   if (callLog !== undefined) {
-    engine.onCall((call) => {
+    engine.calls.onCall((call) => {
       callLog.add(call)
     })
     cleanups.push(() => callLog.close())

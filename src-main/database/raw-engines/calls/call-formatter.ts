@@ -3,8 +3,8 @@ import type { Clock } from '#base/env'
 import { defaultColumnFamily } from '../column-family'
 import type { EngineOperation } from '../operations/operation'
 import { bytesLiteral, formatOperation, formatOperations } from '../operations/operation-text'
+import type { EngineCall, RawEngine } from '../raw-engine'
 import type { RawWriteOperation } from '../raw-write-batch'
-import type { EngineCall, WatchedEngine } from './watched-engine'
 
 /** The size in bytes up to which a written value is recorded in full. A longer one keeps only its length and a checksum. */
 const MAX_RECORDED_VALUE_LENGTH = 4096
@@ -13,7 +13,7 @@ const MAX_RECORDED_RESULT_LENGTH = 100
 
 export interface CallFormatterOptions {
   readonly clock: Pick<Clock, 'monotonicMs'>
-  readonly engine: Pick<WatchedEngine, 'name' | 'columnFamilies'>
+  readonly engine: Pick<RawEngine, 'name' | 'columnFamilies'>
   /** The name of the node, such as `store-1`. */
   readonly nodeName: string
   /** Whether to record only the lengths and checksums of values. */

@@ -3,8 +3,8 @@ import { makeDurableDirectory, parentPath, type Clock, type Disk, type DiskFile 
 import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
 import { formatCallFileOrigin, isWriteLine, parseCallFileOrigin } from '../operations/call-file'
+import type { EngineCall } from '../raw-engine'
 import type { CallFormatter } from './call-formatter'
-import type { EngineCall } from './watched-engine'
 
 const FLUSH_INTERVAL_MS = 1_000
 const BUFFER_BYTES = 256 * 1024

@@ -29,6 +29,8 @@ export interface HandleOwner {
 export class ManagedIterator implements RawIterator {
   readonly #owner: HandleOwner
   readonly #cursor: RawCursor
+  readonly #onEnd: ((entryCount: number) => void) | undefined
+  #entryCount = 0
   #page = noEntries
   #position = 0
   #pendingRead: Promise<readonly KeyValue[]> | undefined
@@ -38,9 +40,11 @@ export class ManagedIterator implements RawIterator {
   #isClosed = false
   #closePromise: Promise<void> | undefined
 
-  constructor(owner: HandleOwner, cursor: RawCursor) {
+  /** Creates an iterator. When it is exhausted or closed, `onEnd` receives the number of entries that it has returned. */
+  constructor(owner: HandleOwner, cursor: RawCursor, onEnd?: (entryCount: number) => void) {
     this.#owner = owner
     this.#cursor = cursor
+    this.#onEnd = onEnd
     owner.handles.add(this)
   }
 
@@ -50,18 +54,21 @@ export class ManagedIterator implements RawIterator {
       this.#page = await this.#readPage()
       this.#position = 0
     }
-    return this.#page[this.#position++]
+    const entry = this.#page[this.#position++]
+    if (entry !== undefined) this.#entryCount += 1
+    return entry
   }
 
   async nextPage(): Promise<readonly KeyValue[]> {
     this.#assertUsable()
     const page = this.#position >= this.#page.length ? await this.#readPage() : this.#page.slice(this.#position)
-    this.#page = noEntries
-    this.#position = 0
-    if (page.length < 2 || pageBytes(page) <= MAX_PAGE_BYTES) return page
     // Only the last entry of a driver's page can be large, so it becomes a page of its own.
-    this.#page = page.slice(-1)
-    return page.slice(0, -1)
+    const isTooLarge = page.length > 1 && pageBytes(page) > MAX_PAGE_BYTES
+    const entries = isTooLarge ? page.slice(0, -1) : page
+    this.#page = isTooLarge ? page.slice(-1) : noEntries
+    this.#position = 0
+    this.#entryCount += entries.length
+    return entries
   }
 
   seek(key: Uint8Array): void {
@@ -125,6 +132,7 @@ export class ManagedIterator implements RawIterator {
   }
 
   async #closeCursor(): Promise<void> {
+    this.#onEnd?.(this.#entryCount)
     try {
       // A failure of the pending read is ignored here, because the caller of that read gets the error.
       await this.#pendingRead?.catch(() => noEntries)

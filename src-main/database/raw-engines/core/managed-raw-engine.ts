@@ -1,11 +1,14 @@
 import type { KeyValue } from '#base/bytes/bytes'
 import { pushAll } from '#base/collections'
 import { Emitter } from '#base/emitter'
+import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { KeyBounds } from '#database/model/key-range'
 import { text } from '#locales/database/text'
-import { visibleFamilies } from '../column-family'
+import { CallReporter } from '../calls/call-reporter'
+import { systemColumnFamily, visibleFamilies } from '../column-family'
 import { checkKey, checkRange, checkValue, copyRange, rawEngineLimits, type RawEngineLimits } from '../limits'
+import type { EngineOperation } from '../operations/operation'
 import { encodeRangeStream, type RangeStreamHeader } from '../range-stream/format'
 import { RangeIngester } from '../range-stream/range-ingester'
 import type { RangeSelection, RangeSource, IncompleteIngest, IngestOptions, IngestResult } from '../range-transfer'
@@ -23,9 +26,12 @@ import type { RawWriteBatch, RawWriteOperation } from '../raw-write-batch'
 import { ManagedReader, ManagedSnapshot } from './managed-reader'
 import type { RawDriver } from './raw-driver'
 
+/** The name that recordings use for the system column family, to which a replay may not write. */
+const INGEST_NOTES_FAMILY = 'ingest-notes'
+
 /**
  * Turns a driver into a raw engine. It adds what all engines share: input checks, refusing calls after close, waiting
- * for calls in flight, export and ingest.
+ * for calls in flight, reporting calls, export and ingest.
  */
 export class ManagedRawEngine<TSnapshot> extends ManagedReader<TSnapshot> implements RawEngine {
   readonly name: string
@@ -34,11 +40,13 @@ export class ManagedRawEngine<TSnapshot> extends ManagedReader<TSnapshot> implem
   readonly #errorEmitter = new Emitter<SandboxError>()
   readonly onError = this.#errorEmitter.event
   readonly #ingester: RangeIngester
+  #watchWrite = (write: Promise<void>) => write
+  #lastSnapshotId = 0
   #closePromise: Promise<void> | undefined
 
   /** Wraps a driver. Ranges larger than `atomicBytes` (default `atomicIngestBytes`) are ingested in steps. */
   constructor(name: string, supports: RawEngineSupport, driver: RawDriver<TSnapshot>, atomicBytes?: number) {
-    super(driver, supports.limits, undefined)
+    super(driver, supports.limits, new CallReporter())
     this.name = name
     this.supports = supports
     this.columnFamilies = visibleFamilies(driver.columnFamilies)
@@ -46,40 +54,49 @@ export class ManagedRawEngine<TSnapshot> extends ManagedReader<TSnapshot> implem
       limits: supports.limits,
       atomicBytes,
       checkFamily: (family) => this.checkFamily(family),
-      write: (operations) => this.callDriver(() => driver.write(operations, false)),
+      write: (operations) => this.#writeForIngest(operations),
       readAll: (family, range) => this.callDriver(() => readAll(driver, family, range)),
     })
   }
 
+  attach(clock: Pick<Clock, 'monotonicMs'>, watchWrite: (write: Promise<void>) => Promise<void>): void {
+    this.calls.clock = clock
+    this.#watchWrite = watchWrite
+  }
+
   snapshot(): RawSnapshot {
     this.assertUsable()
-    return new ManagedSnapshot(this, this.driver, this.limits)
+    this.#lastSnapshotId += 1
+    return new ManagedSnapshot(this, this.driver, this.limits, this.#lastSnapshotId)
   }
 
-  async write(batch: RawWriteBatch, { sync = false }: WriteOptions = {}): Promise<void> {
-    this.assertUsable()
-    if (sync && !this.supports.syncWrites) throw this.#notSupportedError('syncWrites', 'flushInstead')
-    let lastCheckedFamily: string | undefined
-    for (const operation of batch.operations) {
-      // The batch has already checked the common limits, so only an engine's own limits need a check here.
-      if (this.limits !== rawEngineLimits) checkOperation(operation, this.limits)
-      if (operation.columnFamily !== lastCheckedFamily) lastCheckedFamily = this.checkFamily(operation.columnFamily)
-    }
-    if (batch.length > 0) await this.callDriver(() => this.driver.write(batch.operations, sync))
-    else if (sync) await this.sync()
+  async write(batch: RawWriteBatch, options: WriteOptions = {}): Promise<void> {
+    const { operations } = batch
+    const { sync = false } = options
+    this.#checkWrite(operations, sync)
+    if (operations.length === 0) return sync ? this.sync() : undefined
+    const write = () => this.callDriver(() => this.driver.write(operations, sync))
+    const writing = this.calls.shouldReport(options)
+      ? this.calls.runAndReport({ kind: 'write', changes: [...operations], sync }, write, undefined, options)
+      : write()
+    // An engine that deletes a range key by key may take any time.
+    const mayTakeLong = batch.deletesRanges && !this.supports.nativeDeleteRange
+    await (mayTakeLong ? writing : this.#watchWrite(writing))
   }
 
-  async sync(): Promise<void> {
-    await this.callDriver(() => this.driver.sync?.() ?? this.driver.flush())
+  sync(): Promise<void> {
+    const sync = () => this.callDriver(() => this.driver.sync?.() ?? this.driver.flush())
+    return this.#watchWrite(this.calls.runAndReport(this.operationToReport('sync'), sync))
   }
 
-  async flush(): Promise<void> {
-    await this.callDriver(() => this.driver.flush())
+  flush(): Promise<void> {
+    return this.calls.runAndReport(this.operationToReport('flush'), () => this.callDriver(() => this.driver.flush()))
   }
 
   async compact({ range = {}, columnFamily }: { readonly range?: KeyBounds | undefined } & ReadOptions = {}) {
     const { family, start, end } = this.#checkedRange(range, columnFamily)
-    await this.callDriver(() => this.driver.compact(family, start, end))
+    const compact = () => this.callDriver(() => this.driver.compact(family, start, end))
+    await this.calls.runAndReport({ kind: 'compact' }, compact)
   }
 
   async approximateSize(range: KeyBounds, { columnFamily }: ReadOptions = {}): Promise<number> {
@@ -113,9 +130,9 @@ export class ManagedRawEngine<TSnapshot> extends ManagedReader<TSnapshot> implem
     return this.#ingester.listIncomplete()
   }
 
-  async discardIncompleteIngest(ingest: IncompleteIngest, options?: IngestOptions): Promise<void> {
+  async discardIncompleteIngest(ingest: IncompleteIngest): Promise<void> {
     this.assertUsable()
-    await this.#ingester.discard(ingest, options)
+    await this.#ingester.discard(ingest)
   }
 
   async checkBackgroundWork(): Promise<void> {
@@ -173,6 +190,31 @@ export class ManagedRawEngine<TSnapshot> extends ManagedReader<TSnapshot> implem
 
   reportError(error: SandboxError): void {
     this.#errorEmitter.fire(error)
+  }
+
+  /** Returns the call that the library really gets, so that a replay makes the same number of writes. */
+  protected operationToReport(_method: 'sync' | 'flush'): EngineOperation {
+    return { kind: 'flush' }
+  }
+
+  #checkWrite(operations: readonly RawWriteOperation[], sync: boolean): void {
+    this.assertUsable()
+    if (sync && !this.supports.syncWrites) throw this.#notSupportedError('syncWrites', 'flushInstead')
+    let lastCheckedFamily: string | undefined
+    for (const operation of operations) {
+      // The batch has already checked the common limits, so only an engine's own limits need a check here.
+      if (this.limits !== rawEngineLimits) checkOperation(operation, this.limits)
+      if (operation.columnFamily !== lastCheckedFamily) lastCheckedFamily = this.checkFamily(operation.columnFamily)
+    }
+  }
+
+  #writeForIngest(operations: readonly RawWriteOperation[]): Promise<void> {
+    const write = () => this.callDriver(() => this.driver.write(operations, false))
+    if (!this.calls.shouldReport()) return write()
+    const changes = operations.map((change) =>
+      change.columnFamily === systemColumnFamily ? { ...change, columnFamily: INGEST_NOTES_FAMILY } : change,
+    )
+    return this.calls.runAndReport({ kind: 'write', changes, sync: false }, write)
   }
 
   #checkedRange(range: KeyBounds, columnFamily: string | undefined): KeyBounds & { readonly family: string } {

@@ -6,6 +6,7 @@ import { capabilityFlags, capabilityLimits, unknownNames } from '../common/capab
 import { ManagedRawEngine } from '../core/managed-raw-engine'
 import { rawEngineLimits, type RawEngineLimits } from '../limits'
 import { fromUserEngineOpenError } from '../native-errors'
+import type { EngineOperation } from '../operations/operation'
 import type { RawEngineOptions, RawEngineSupport } from '../raw-engine'
 import { EngineDirectory } from './engine-directory'
 import type { EngineWatcher } from './engine-watcher'
@@ -47,6 +48,11 @@ export class ModuleRawEngine extends ManagedRawEngine<ModuleSnapshot> {
     this.missingMethods = optionalMethods.filter((method) => engine[method] === undefined)
     this.#engine = engine
     this.#driver = driver
+  }
+
+  protected override operationToReport(method: 'sync' | 'flush'): EngineOperation {
+    const isEmulatedByWrite = this.missingMethods.includes('flush') || (method === 'sync' && this.supports.syncWrites)
+    return isEmulatedByWrite ? { kind: 'write', changes: [], sync: true } : { kind: 'flush' }
   }
 
   /** Returns how many calls began inside the engine while it ran a write, since it was opened. */

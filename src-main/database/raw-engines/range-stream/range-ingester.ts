@@ -52,11 +52,10 @@ export class RangeIngester {
   /** Verifies a stream, and then replaces its range with its entries. */
   async ingest(source: RangeSource, options: IngestOptions): Promise<IngestResult> {
     const stream = await this.#verifyStream(source, options)
-    const write = this.#observedWriter(options)
     return this.#runExclusively(stream, async () => {
       const atomic = stream.bytes <= (this.#target.atomicBytes ?? atomicIngestBytes)
-      if (atomic) await this.#applyAtomically(source, stream, write)
-      else await this.#applyInSteps(source, stream, write)
+      if (atomic) await this.#applyAtomically(source, stream)
+      else await this.#applyInSteps(source, stream)
       const { range, columnFamilies, entries, bytes } = stream
       return { range, columnFamilies, entries, bytes, atomic }
     })
@@ -78,7 +77,7 @@ export class RangeIngester {
   }
 
   /** Deletes the partial data and the marker of an interrupted ingest. */
-  async discard({ id }: IncompleteIngest, options: IngestOptions = {}): Promise<void> {
+  async discard({ id }: IncompleteIngest): Promise<void> {
     // Read the marker again: if the ingest has been repeated since, discarding it would delete a complete range.
     const marker = (await this.listIncomplete()).find((candidate) => candidate.id === id)
     if (marker === undefined) {
@@ -87,12 +86,7 @@ export class RangeIngester {
         `There is no incomplete ingest ${id}: it was repeated or discarded, or is still running.`,
       )
     }
-    const write = this.#observedWriter(options)
-    await this.#runExclusively(marker, () => write([...clearRange(marker), deleteMarker(id)]))
-  }
-
-  #observedWriter({ observeWrite = (_operations, write) => write() }: IngestOptions): IngestTarget['write'] {
-    return (operations) => observeWrite(operations, () => this.#target.write(operations))
+    await this.#runExclusively(marker, () => this.#target.write([...clearRange(marker), deleteMarker(id)]))
   }
 
   /** Checks the whole stream before anything changes. */
@@ -120,23 +114,23 @@ export class RangeIngester {
     throw new SandboxError('INTERNAL', 'A range stream ended without a footer.')
   }
 
-  async #applyAtomically(source: RangeSource, stream: CheckedStream, write: IngestTarget['write']): Promise<void> {
+  async #applyAtomically(source: RangeSource, stream: CheckedStream): Promise<void> {
     const operations = [...clearRange(stream), ...(await this.#findSupersededIds(stream)).map(deleteMarker)]
     await this.#secondPass(source, stream, async (puts) => {
       for (const put of puts) operations.push(put)
     })
-    await write(operations)
+    await this.#target.write(operations)
   }
 
-  async #applyInSteps(source: RangeSource, stream: CheckedStream, write: IngestTarget['write']): Promise<void> {
+  async #applyInSteps(source: RangeSource, stream: CheckedStream): Promise<void> {
     const supersededIds = await this.#findSupersededIds(stream)
     const id = (++this.#lastIngestNumber).toString(16).padStart(16, '0')
     this.#runningIds.add(id)
     this.#mayHaveMarkers = true
     try {
-      await write([...supersededIds.map(deleteMarker), putMarker(id, stream), ...clearRange(stream)])
-      await this.#secondPass(source, stream, (puts) => write(puts))
-      await write([deleteMarker(id)])
+      await this.#target.write([...supersededIds.map(deleteMarker), putMarker(id, stream), ...clearRange(stream)])
+      await this.#secondPass(source, stream, (puts) => this.#target.write(puts))
+      await this.#target.write([deleteMarker(id)])
     } finally {
       this.#runningIds.delete(id)
     }

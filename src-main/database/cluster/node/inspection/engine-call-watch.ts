@@ -1,8 +1,8 @@
 import { create, toBinary, type MessageInitShape } from '@bufbuild/protobuf'
 import type { Clock, Timer } from '#base/env'
 import { CallFormatter } from '#database/raw-engines/calls/call-formatter'
-import type { EngineCall, WatchedEngine } from '#database/raw-engines/calls/watched-engine'
 import type { EngineOperation } from '#database/raw-engines/operations/operation'
+import type { EngineCall, RawEngine } from '#database/raw-engines/raw-engine'
 import type { RawWriteOperation } from '#database/raw-engines/raw-write-batch'
 import type { ByteStream } from '#database/rpc/byte-stream'
 import {
@@ -24,7 +24,7 @@ export interface WatchedEngineParts {
   readonly clock: Clock
   /** The node's own clock, which times the calls, so that a pause of the node does not count. */
   readonly nodeClock: Pick<Clock, 'monotonicMs'>
-  readonly engine: WatchedEngine
+  readonly engine: RawEngine
   readonly nodeName: string
 }
 
@@ -50,7 +50,7 @@ export function watchEngineCalls(parts: WatchedEngineParts, stream: Pick<ByteStr
     if (!isStreamFull && calls.length > 0) timer ??= clock.setTimer(SEND_INTERVAL_MS, send)
   }
   send(formatter.head)
-  const unsubscribe = engine.onCall((call) => {
+  const unsubscribe = engine.calls.onCall((call) => {
     if (calls.length < MAX_BUFFERED_CALLS) calls.push(callMessage(call, formatter, clock.wallTimeMs()))
     else missed += 1
     sendSoon()

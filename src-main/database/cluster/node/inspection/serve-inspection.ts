@@ -1,6 +1,6 @@
 import type { Clock, Env } from '#base/env'
 import type { CallLog } from '#database/raw-engines/calls/call-log'
-import type { WatchedEngine } from '#database/raw-engines/calls/watched-engine'
+import type { RawEngine } from '#database/raw-engines/raw-engine'
 import type { ServiceRegistry } from '#database/rpc/service-registry'
 import { StoreNode } from '#database/store/store-node'
 import { InspectionService } from '#proto/sandbox/inspection_pb'
@@ -15,7 +15,7 @@ import { TracedCalls } from './traced-calls'
 import type { WatchStreams } from './watch-streams'
 
 export interface ServedNode extends Omit<OpenNode, 'rawEngine'> {
-  readonly rawEngine: WatchedEngine
+  readonly rawEngine: RawEngine
   readonly callLog: CallLog | undefined
   /** The node's own environment, whose clock stops while a debugger has paused the cluster. */
   readonly env: Env

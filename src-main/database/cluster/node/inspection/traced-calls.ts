@@ -10,7 +10,7 @@ export class TracedCalls {
 
   constructor({ clock, nodeClock, engine, nodeName }: WatchedEngineParts) {
     const formatter = new CallFormatter({ clock: nodeClock, engine, nodeName, hidesValues: false })
-    engine.onTracedCall((call) => {
+    engine.calls.onTracedCall((call) => {
       const { line = '', ...message } = callMessage(call, formatter, clock.wallTimeMs())
       this.#calls.push({ ...message, line: line.slice(0, MAX_LINE_CHARACTERS) })
       if (this.#calls.length > MAX_KEPT_CALLS) this.#calls.shift()

@@ -3,17 +3,17 @@ import { SeededRandom, RealClock } from '#base/env'
 import { SimulatedDisk } from '#base/env/simulated'
 import { CallFormatter } from '#database/raw-engines/calls/call-formatter'
 import { CallLog } from '#database/raw-engines/calls/call-log'
-import { WatchedEngine } from '#database/raw-engines/calls/watched-engine'
 import { RawMemEngine } from '#database/raw-engines/memory/raw-mem-engine'
 import { formatOperation, parseOperations } from '#database/raw-engines/operations/operation-text'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 
 const bytes = (text: string) => new TextEncoder().encode(text)
 
-async function record(hidesValues: boolean, use: (engine: WatchedEngine) => Promise<void>): Promise<string> {
+async function record(hidesValues: boolean, use: (engine: RawMemEngine) => Promise<void>): Promise<string> {
   const disk = new SimulatedDisk({ random: new SeededRandom(1) })
   const clock = new RealClock()
-  const engine = new WatchedEngine(await RawMemEngine.open({ columnFamilies: ['meta'] }), clock)
+  const engine = await RawMemEngine.open({ columnFamilies: ['meta'] })
+  engine.attach(clock, (write) => write)
   const log = new CallLog({
     disk,
     clock,
@@ -25,7 +25,7 @@ async function record(hidesValues: boolean, use: (engine: WatchedEngine) => Prom
       throw thrown
     },
   })
-  engine.onCall((call) => {
+  engine.calls.onCall((call) => {
     log.add(call)
   })
   await use(engine)
@@ -54,6 +54,28 @@ it('records calls as operations that can be replayed', async () => {
   // Calls that ran at the same time could have been answered in another order.
   expect(expected?.size).toBe(0)
   expect(text).toMatch(/^get @1 default 'a' {2}# at \d+ ms, \d+ us: 'x'$/m)
+})
+
+it('reports a scan once, with the number of entries that its caller took', async () => {
+  const engine = await RawMemEngine.open({})
+  await engine.write(new RawWriteBatch().put(bytes('a'), bytes('x')).put(bytes('b'), bytes('y')))
+  const results: unknown[] = []
+  engine.calls.onCall(({ result }) => results.push(result))
+  const iterator = engine.iterate()
+  await iterator.next()
+  await iterator.close()
+  for await (const { value } of engine.iterate()) expect(value).toHaveLength(1)
+  expect(results).toEqual([1, 2])
+})
+
+it('reports nothing about a snapshot that is older than the listener', async () => {
+  const engine = await RawMemEngine.open({})
+  const snapshot = engine.snapshot()
+  const calls: unknown[] = []
+  engine.calls.onCall((call) => calls.push(call))
+  await snapshot.get(bytes('a'))
+  await snapshot.close()
+  expect(calls).toEqual([])
 })
 
 it('hides values, but keeps their lengths and differences', async () => {
