@@ -245,6 +245,7 @@ export class RegionLog implements RaftLogStore {
       markCovered('a follower replaces entries of an earlier leader')
       this.#truncateInMemory(entry.index - 1)
     }
+    assert(entry.index === this.lastIndex + 1, 'an entry follows the last one')
     const encoder = this.#encoder()
     const offset = encoder.addEntry(this.#replica.number, entry)
     const { sequence, encodedBytes } = encoder.segment

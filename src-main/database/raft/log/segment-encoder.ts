@@ -135,7 +135,13 @@ export class SegmentEncoder {
     if (lastPart?.segment === this.#segment) return lastPart
     const buffer = this.#spareBuffer ?? new Uint8Array(INITIAL_BUFFER_BYTES)
     this.#spareBuffer = undefined
-    const part: SegmentPart = { segment: this.#segment, buffer, length: 0, isLast: false }
+    const part: SegmentPart = {
+      segment: this.#segment,
+      offset: this.#segment.encodedBytes,
+      buffer,
+      length: 0,
+      isLast: false,
+    }
     this.#parts.push(part)
     return part
   }

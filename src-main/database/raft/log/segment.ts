@@ -26,6 +26,8 @@ export interface Segment {
 /** A buffer of encoded records that are waiting to be written to one segment. */
 export interface SegmentPart {
   readonly segment: Segment
+  /** The position of the first record in the segment, in bytes. */
+  readonly offset: number
   buffer: Uint8Array
   length: number
   /** Whether this part ends with the last record of its segment. */

@@ -36,7 +36,7 @@
 // INVARIANTS
 //
 // 1. `sync` resolves only when all earlier records would survive a power loss.
-//    Asserted in segment-writer.ts: "a batch is durable before it is acknowledged".
+//    Asserted in store-log.ts: "a batch is durable before it is acknowledged".
 // 2. `savedIndex` never passes the end of the log, even if a new leader truncates the log during a sync.
 //    Asserted in region-log.ts: "durable entries are in the log".
 // 3. A copy replaces all earlier records of its replica. So it is complete, and a crash cannot keep half of it.
@@ -58,21 +58,21 @@
 import { LRUCache } from 'lru-cache'
 import { minOf } from '#base/collections'
 import { markCovered } from '#base/coverage-points'
-import type { Disk } from '#base/env'
+import type { Disk, DiskFile } from '#base/env'
 import { makeDurableDirectory } from '#base/env/durable-directory'
 import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/database/text'
 import type { Entry } from '../core/model/entry'
 import { MAX_PAYLOAD_BYTES, RECORD_HEADER_BYTES, recordBytes } from './log-record'
 import { recoverLog, type RecoveredLog } from './log-recovery'
 import { RegionLog, type SharedLog } from './region-log'
 import { newReplicaLogState, type ReplicaLogState } from './replica-log-state'
 import { REPLICA_HEADER_BYTES } from './replica-record'
-import type { Segment } from './segment'
+import type { Segment, SegmentPart } from './segment'
 import { SegmentEncoder, newSegment } from './segment-encoder'
 import { readStoredEntries, type EntryReadRequest } from './segment-reader'
-import { DEFAULT_PREALLOCATE_BYTES, SpareSegment } from './segment-space'
-import { SegmentWriter, type BatchInProgress } from './segment-writer'
+import { DEFAULT_PREALLOCATE_BYTES, Preallocator, SpareSegment } from './segment-space'
 
 export interface StoreLogOptions {
   readonly disk: Disk
@@ -115,6 +115,13 @@ const MAX_QUICK_COPY_BYTES = 8 * 1024 * 1024
 /** The state of a replica's log that is available without opening it. */
 export type StoredReplica = Pick<ReplicaLogState, 'regionId' | 'hardState' | 'positions'>
 
+/** A caller of {@link StoreLog.sync}. */
+interface SyncWaiter {
+  readonly onWritten: (() => void) | undefined
+  readonly resolve: () => void
+  readonly reject: (error: SandboxError) => void
+}
+
 /**
  * The write-ahead log (WAL) of a node: the Raft logs of all its replicas, in shared segment files. Durable bytes never
  * change; see docs/reference/raft-log-files.md. The caller must lock the directory.
@@ -134,7 +141,11 @@ export class StoreLog implements SharedLog {
   readonly #segments = new Map<number, Segment>()
   readonly #encoder: SegmentEncoder
   readonly #spare: SpareSegment
-  readonly #writer: SegmentWriter
+  readonly #preallocator: Preallocator
+  /** The callers that wait for the next batch. */
+  #waiters: SyncWaiter[] = []
+  #isWriting = false
+  #failure: SandboxError | undefined
   /** The logs that have changed since the last batch began. */
   #changedLogs = new Set<RegionLog>()
   /** The segments to remove after the next batch. */
@@ -148,7 +159,7 @@ export class StoreLog implements SharedLog {
   #closePromise: Promise<void> | undefined
 
   private constructor(options: StoreLogOptions, { replay, segments, obsolete, tornWrite }: RecoveredLog) {
-    const { disk, directory, preallocateBytes = DEFAULT_PREALLOCATE_BYTES, onFailure } = options
+    const { disk, directory, preallocateBytes = DEFAULT_PREALLOCATE_BYTES } = options
     this.directory = directory
     this.recovered = tornWrite
     this.#options = options
@@ -168,12 +179,7 @@ export class StoreLog implements SharedLog {
     this.#encoder = new SegmentEncoder([...this.#segments.values()].at(-1) as Segment)
     if (last === undefined) this.#encoder.addHeader(0)
     this.#spare = new SpareSegment(disk, directory, this.#segmentBytes / 2)
-    const parts = { disk, directory, preallocateBytes, encoder: this.#encoder, spare: this.#spare }
-    this.#writer = new SegmentWriter({
-      ...parts,
-      beginBatch: () => this.#beginBatch(),
-      onFailure: (error) => onFailure?.(error),
-    })
+    this.#preallocator = new Preallocator(preallocateBytes)
   }
 
   /**
@@ -191,7 +197,7 @@ export class StoreLog implements SharedLog {
 
   /** The error of a failed write or sync. The state on disk is then unknown, and changes fail until the log reopens. */
   get failure(): SandboxError | undefined {
-    return this.#writer.failure
+    return this.#failure
   }
 
   get replicas(): Iterable<StoredReplica> {
@@ -261,7 +267,7 @@ export class StoreLog implements SharedLog {
       // The trailer proves that all earlier records are durable, so recovery can tell damage from a torn write.
       this.#encoder.addTrailer()
       await this.sync()
-      await this.#writer.end()
+      await this.#freeUnusedSpace()
     } finally {
       for (const segment of this.#segments.values()) {
         await segment.file?.close()
@@ -270,9 +276,172 @@ export class StoreLog implements SharedLog {
     }
   }
 
-  sync(onWritten?: () => void): Promise<void> {
-    return this.#writer.sync(onWritten)
+  async #freeUnusedSpace(): Promise<void> {
+    const { segment } = this.#encoder
+    if (this.#failure !== undefined || segment.file === undefined) return
+    try {
+      await this.#preallocator.trim(segment)
+      await segment.file.sync()
+      await this.#spare.remove()
+    } catch (thrown) {
+      throw this.#fail(thrown, [])
+    }
   }
+
+  // Group commit
+
+  sync(onWritten?: () => void): Promise<void> {
+    if (this.#failure !== undefined) return Promise.reject(this.#failure)
+    return new Promise((resolve, reject) => {
+      this.#waiters.push({ onWritten, resolve, reject })
+      if (!this.#isWriting) void this.#writeBatches()
+    })
+  }
+
+  /** Writes batches until no caller waits. It never rejects: the waiting callers get the errors. */
+  async #writeBatches(): Promise<void> {
+    this.#isWriting = true
+    while (this.#waiters.length > 0) {
+      await this.#collectWaiters()
+      const waiters = this.#waiters
+      this.#waiters = []
+      try {
+        await this.#writeBatch(waiters)
+        for (const waiter of waiters) waiter.resolve()
+      } catch (thrown) {
+        this.#fail(thrown, waiters)
+      }
+    }
+    this.#isWriting = false
+  }
+
+  /** Yields until no more callers arrive. Callers that were resolved together call again one by one, and should share a sync. */
+  async #collectWaiters(): Promise<void> {
+    let previousCount: number
+    do {
+      previousCount = this.#waiters.length
+      await Promise.resolve()
+    } while (this.#waiters.length > previousCount)
+  }
+
+  /** Makes all records durable that are encoded by now. Later ones belong to the next batch. */
+  async #writeBatch(waiters: readonly SyncWaiter[]): Promise<void> {
+    assert(this.#failure === undefined, 'nothing is written after a failure')
+    const parts = this.#encoder.take()
+    const changedLogs = this.#changedLogs
+    const obsoleteSegments = this.#obsoleteSegments
+    this.#changedLogs = new Set()
+    this.#obsoleteSegments = []
+    for (const log of changedLogs) log.batchBegins()
+
+    // Write and sync in one call, unless a caller needs to know when the data is written.
+    const durably = waiters.every(({ onWritten }) => onWritten === undefined)
+    // A batch has one part, unless it fills a segment.
+    for (const part of parts) {
+      if (part.segment.writtenBytes === 0) await this.#writeFirstPart(part, durably)
+      else await this.#writePart(part, durably)
+      if (part.isLast) await this.#finishSegment(part.segment)
+    }
+    for (const waiter of waiters) waiter.onWritten?.()
+    const lastPart = parts.at(-1)
+    if (lastPart !== undefined && !durably) await makeDurable(lastPart.segment)
+    this.#preallocator.throwIfFailed()
+    const isDurable = parts.every(({ segment }) => segment.durableBytes === segment.writtenBytes)
+    assert(isDurable, 'a batch is durable before it is acknowledged')
+    for (const log of changedLogs) log.batchDone()
+
+    this.#cleanIfDue()
+    if (lastPart !== undefined) this.#preallocator.extend(lastPart.segment, lastPart.length)
+    if (obsoleteSegments.length > 0) await this.#discardSegments(obsoleteSegments)
+  }
+
+  /** Appends records to their segment's file. This is where a put waits for the disk. */
+  async #writePart({ segment, offset, buffer, length }: SegmentPart, durably: boolean): Promise<void> {
+    assert(offset === segment.writtenBytes, 'records are written where their positions say')
+    assert(offset === segment.durableBytes, 'a write begins when all earlier ones are durable')
+    const file = (segment.file ??= await this.#openFile(segment))
+    await this.#preallocator.waitUntilWritable(segment, length)
+    const bytes = buffer.subarray(0, length)
+    await (durably ? file.writeDurably(offset, bytes) : file.write(offset, bytes))
+    this.#encoder.recycle(buffer)
+    segment.writtenBytes += length
+    if (durably) segment.durableBytes = segment.writtenBytes
+  }
+
+  #fail(thrown: unknown, waiters: readonly SyncWaiter[]): SandboxError {
+    const { directory } = this
+    const reason = SandboxError.from(thrown).fullText
+    const failure = new SandboxError('RAFT_LOG_FAILED', text('dataErrors.logFailed', { directory, reason }), {
+      advice: text('advice.restartNode'),
+      details: { directory },
+      cause: thrown,
+    })
+    this.#failure = failure
+    for (const waiter of [...waiters, ...this.#waiters]) waiter.reject(failure)
+    this.#waiters = []
+    this.#options.onFailure?.(failure)
+    return failure
+  }
+
+  // The files of segments
+
+  #openFile({ name }: Segment): Promise<DiskFile> {
+    return this.#options.disk.open(`${this.directory}/${name}`, { mode: 'open-or-create' })
+  }
+
+  /** Creates a segment's file with its first records, and makes its name durable. */
+  async #writeFirstPart(part: SegmentPart, durably: boolean): Promise<void> {
+    const { segment } = part
+    if (segment.reusedBytes > 0) return this.#writeFirstPartToSpare(part)
+    segment.file = await this.#openFile(segment)
+    // A crash may have left a file with this name.
+    await segment.file.truncate(0)
+    // Both can run at once, because recovery removes a file whose name became durable before its first record.
+    await Promise.all([this.#writePart(part, durably), this.#options.disk.syncDirectory(this.directory)])
+  }
+
+  /** Reuses the spare file, which gets the segment's name only when its first records are durable. */
+  async #writeFirstPartToSpare(part: SegmentPart): Promise<void> {
+    const { disk } = this.#options
+    const { segment } = part
+    segment.preallocatedBytes = segment.reusedBytes
+    // A crash must not restore the old name of the file with its new content.
+    await disk.syncDirectory(this.directory)
+    const spareFile = await this.#spare.open()
+    segment.file = spareFile
+    await this.#writePart(part, true)
+    segment.file = await this.#spare.renameTo(segment)
+    await spareFile.close()
+    await disk.syncDirectory(this.directory)
+  }
+
+  /** Makes a full segment durable before the next is written, or a crash could lose only this one and leave a gap. */
+  async #finishSegment(segment: Segment): Promise<void> {
+    assert(segment.writtenBytes === segment.encodedBytes, 'a finished segment has all its records')
+    await this.#preallocator.trim(segment)
+    await makeDurable(segment)
+    // Readers open the file themselves from now on.
+    const { file } = segment
+    segment.file = undefined
+    await file?.close()
+  }
+
+  /** Removes files in order, so that a gap after a crash shows which ones were being removed. */
+  async #discardSegments(segments: readonly Segment[]): Promise<void> {
+    for (const [position, segment] of segments.entries()) {
+      assert(!this.#segments.has(segment.sequence), 'a file is removed only after it has left the log')
+      try {
+        await this.#spare.discard(segment)
+      } catch (thrown) {
+        if (SandboxError.is(thrown, 'DISK_NOT_FOUND')) continue
+        // Another program may be reading the file. The next removal tries again.
+        this.#undeletedSegments = segments.slice(position)
+        return
+      }
+    }
+  }
+
+  // Records of the regions
 
   encoderFor(log: RegionLog): SegmentEncoder {
     this.#changedLogs.add(log)
@@ -346,25 +515,12 @@ export class StoreLog implements SharedLog {
     this.#mayBeTooLong = true
   }
 
-  #beginBatch(): BatchInProgress {
-    const changedLogs = this.#changedLogs
-    this.#changedLogs = new Set()
-    for (const log of changedLogs) log.batchBegins()
-    const obsolete = this.#obsoleteSegments
-    this.#obsoleteSegments = []
-    return {
-      obsolete,
-      notRemoved: (segments) => {
-        this.#undeletedSegments = segments
-      },
-      done: () => {
-        for (const log of changedLogs) log.batchDone()
-        if (this.#mayBeTooLong && this.#cleaningTask === undefined) {
-          this.#reportOldEntries()
-          this.#beginCleaning(this.#cleanOldestSegments())
-        }
-      },
-    }
+  // Cleaning
+
+  #cleanIfDue(): void {
+    if (!this.#mayBeTooLong || this.#cleaningTask !== undefined) return
+    this.#reportOldEntries()
+    this.#beginCleaning(this.#cleanOldestSegments())
   }
 
   /**
@@ -484,4 +640,11 @@ export class StoreLog implements SharedLog {
     const { encodedBytes, writtenBytes } = this.#encoder.segment
     if (encodedBytes - writtenBytes > MAX_UNSYNCED_COPY_BYTES) await this.sync()
   }
+}
+
+async function makeDurable(segment: Segment): Promise<void> {
+  const { file, writtenBytes } = segment
+  assert(file !== undefined, 'a segment is open until it is durable')
+  await file.sync()
+  segment.durableBytes = writtenBytes
 }

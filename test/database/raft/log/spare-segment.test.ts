@@ -176,8 +176,8 @@ describe('reuse of an obsolete segment file', () => {
         'rename log_spare',
         `open ${segment}`,
         'close log_spare',
-        ...(apart ? [`sync ${segment}`] : []),
         'sync-directory ',
+        ...(apart ? [`sync ${segment}`] : []),
       ])
       await log.close()
     },
