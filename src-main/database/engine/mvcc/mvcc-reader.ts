@@ -1,6 +1,7 @@
-import { largerKey, smallerKey } from '#base/bytes/bytes'
+import { largerKey, noBytes, smallerKey, type KeyValue } from '#base/bytes/bytes'
+import type { ExpiringPair } from '#database/model/expiring-pair'
 import type { KeyBounds, KeyRange } from '#database/model/key-range'
-import type { CallCause, RawReader } from '#database/raw-engines/raw-engine'
+import type { CallCause, RawIterator, RawReader } from '#database/raw-engines/raw-engine'
 import { stage } from '#database/tracing/stage'
 import type { RequestTrace } from '#database/tracing/trace-probe'
 import { versionsRemoved } from '../engine-errors'
@@ -15,10 +16,18 @@ import type {
 } from '../engine-reader'
 import { findSplitKey } from './find-split-key'
 import { measureRange } from './measure-range'
-import { MvccScan } from './mvcc-scan'
 import { readNewestValues, type MvccStore } from './mvcc-store'
 import { toMapKey } from './newest-timestamp-cache'
-import { decodeValue, decodeVersionKey, encodeKey, encodeRange, versionTimestamp, visibleValue } from './version-codec'
+import { NewestVersions } from './newest-versions'
+import {
+  decodeValue,
+  decodeVersionKey,
+  encodeKey,
+  encodeRange,
+  isTombstoneOrExpiring,
+  versionTimestamp,
+  visibleValue,
+} from './version-codec'
 
 /** Reads the newest version up to a timestamp, like DingoDB's KvReader. */
 export class MvccReader implements EngineReader {
@@ -145,4 +154,46 @@ async function storedKeyAt(reader: RawReader, range: KeyBounds, position: number
     await iterator.close()
   }
   return undefined
+}
+
+/** Scans the rows that are visible at a timestamp: the newest version of each key, unless it is deleted or expired. */
+class MvccScan implements EngineScan {
+  readonly #iterator: RawIterator
+  readonly #versions: NewestVersions
+  readonly #keysOnly: boolean
+  readonly #nowMs: number
+  #page: readonly KeyValue[] = []
+  #position = 0
+
+  constructor(iterator: RawIterator, ts: bigint | undefined, keysOnly: boolean, nowMs: number) {
+    this.#iterator = iterator
+    this.#versions = new NewestVersions(iterator, ts)
+    this.#keysOnly = keysOnly
+    this.#nowMs = nowMs
+  }
+
+  async next(maxCount: number, maxBytes: number): Promise<readonly ExpiringPair[]> {
+    const rows: ExpiringPair[] = []
+    let bytes = 0
+    while (rows.length < maxCount && (rows.length === 0 || bytes < maxBytes)) {
+      if (this.#position === this.#page.length) {
+        this.#page = await this.#versions.nextPage()
+        this.#position = 0
+        if (this.#page.length === 0) break
+      }
+      const version = this.#page[this.#position++] as KeyValue
+      const value = this.#versions.isNewest(version) ? visibleValue(version.value, this.#nowMs) : undefined
+      if (value === undefined) continue
+      const row = { key: decodeVersionKey(version.key), value: this.#keysOnly ? noBytes : value }
+      rows.push(
+        isTombstoneOrExpiring(version.value) ? { ...row, expiresAtMs: decodeValue(version.value).expiresAtMs } : row,
+      )
+      bytes += row.key.length + row.value.length
+    }
+    return rows
+  }
+
+  close(): Promise<void> {
+    return this.#iterator.close()
+  }
 }

@@ -36,7 +36,7 @@ export const RecordType = {
   prefixCut: 7,
   /** The last record of a segment that was closed properly. */
   trailer: 8,
-  /** The complete state of a replica, which replaces its earlier records; see replica-record.ts. */
+  /** The complete state of a replica, which replaces its earlier records; see segment.ts. */
   replica: 9,
   /** The removal of a replica from the store. */
   removed: 10,

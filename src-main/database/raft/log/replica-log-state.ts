@@ -10,7 +10,7 @@ import {
   recordTypeName,
   type RecordHeader,
 } from './log-record'
-import { REPLICA_HEADER_BYTES, decodeReplicaHeader } from './replica-record'
+import { REPLICA_HEADER_BYTES, decodeReplicaHeader } from './segment'
 
 /** The state of one replica in the store's log. */
 export interface ReplicaLogState {

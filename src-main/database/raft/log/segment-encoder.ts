@@ -9,8 +9,15 @@ import {
   writeUint64,
   type RecordTypeNumber,
 } from './log-record'
-import { encodeReplicaHeader, REPLICA_HEADER_BYTES, type ReplicaHeader } from './replica-record'
-import { encodeSegmentHeader, segmentName, type Segment, type SegmentPart } from './segment'
+import {
+  encodeReplicaHeader,
+  encodeSegmentHeader,
+  REPLICA_HEADER_BYTES,
+  segmentName,
+  type ReplicaHeader,
+  type Segment,
+  type SegmentPart,
+} from './segment'
 
 const entryRecordTypes = {
   command: RecordType.entryNormal,

@@ -1,4 +1,6 @@
 import type { DiskFile } from '#base/env'
+import type { EntryId } from '../core/model/entry'
+import type { HardState } from '../core/model/storage'
 import { readUint64, writeUint64 } from './log-record'
 
 /** One file of the log. Only the log's writer changes it. */
@@ -77,15 +79,39 @@ export function decodeSegmentHeader(payload: Uint8Array): SegmentHeader | undefi
   return { sequence, previousChecksum, reusedBytes }
 }
 
+/** The beginning of a `replica` record. The entries follow, each encoded as a record. */
+export interface ReplicaHeader {
+  readonly regionId: number
+  readonly mark: EntryId
+  readonly hardState: HardState
+}
+
+const REPLICA_FIELD_COUNT = 6
+export const REPLICA_HEADER_BYTES = REPLICA_FIELD_COUNT * 8
+
+/** Writes the header at the start of `target`. */
+export function encodeReplicaHeader({ regionId, mark, hardState }: ReplicaHeader, target: Uint8Array): void {
+  const { term, vote, commit } = hardState
+  target.set(encodeUint64s([regionId, mark.index, mark.term, term, vote, commit]))
+}
+
+/** Decodes the start of a `replica` record's payload, or returns undefined if it is invalid. */
+export function decodeReplicaHeader(payload: Uint8Array): ReplicaHeader | undefined {
+  const fields = decodeUint64s(payload, REPLICA_FIELD_COUNT)
+  if (fields === undefined) return undefined
+  const [regionId, index, markTerm, term, vote, commit] = fields as [number, number, number, number, number, number]
+  return { regionId, mark: { index, term: markTerm }, hardState: { term, vote, commit } }
+}
+
 /** Encodes numbers as consecutive little-endian 64-bit integers. */
-export function encodeUint64s(fields: readonly number[]): Uint8Array {
+function encodeUint64s(fields: readonly number[]): Uint8Array {
   const bytes = new Uint8Array(fields.length * 8)
   for (const [position, field] of fields.entries()) writeUint64(bytes, position * 8, field)
   return bytes
 }
 
 /** Decodes `count` 64-bit integers. Returns undefined if the bytes are too short or a number is not a safe integer. */
-export function decodeUint64s(bytes: Uint8Array, count: number): readonly number[] | undefined {
+function decodeUint64s(bytes: Uint8Array, count: number): readonly number[] | undefined {
   if (bytes.length < count * 8) return undefined
   const fields = Array.from({ length: count }, (_, position) => readUint64(bytes, position * 8))
   return fields.every((field) => Number.isSafeInteger(field)) ? fields : undefined
