@@ -6,7 +6,7 @@ import { lastTimestampOf } from './messages/timestamps'
 
 /** The limit for a shared call. It is far below the 2^18 timestamps that the TSO has for one physical time. */
 const MAX_TIMESTAMPS_PER_CALL = 4096n
-/** The part of its remaining time that a caller may lose by joining a call with an earlier deadline. */
+/** The part of its remaining time by which a caller's deadline may be later than that of the call that it joins. */
 const DEADLINE_TOLERANCE = 0.01
 
 /** The limits of a caller's wait. */
@@ -52,7 +52,14 @@ export class SharedTimestampCalls {
     }
     call.count += count
     const countSoFar = call.count
-    const response = await call.response
+    let response
+    try {
+      response = await call.response
+    } catch (error) {
+      // The deadline of the first caller must not end the wait of another.
+      if (call.limits.remainingMs > 0 || limits.remainingMs <= 0) throw error
+      return lastTimestampOf(await request(count))
+    }
     // DingoDB and our coordinators return the requested count. Dividing a smaller one would hand out duplicates.
     if (call.count > count && response.count < call.count) return lastTimestampOf(await request(count))
     const countOfLaterCallers = call.count - countSoFar

@@ -12,7 +12,8 @@ function setUp() {
   const clock = new SimulatedClock()
   const calls: Array<{ count: bigint; deadline: Deadline; answer(firstTs: bigint, count?: bigint): void }> = []
   const callCoordinator = (_method: unknown, request: TsoRequest, deadline: Deadline) =>
-    new Promise((resolve) => {
+    new Promise((resolve, reject) => {
+      if (deadline.remainingMs < Infinity) clock.setTimer(deadline.remainingMs, () => reject(new Error('too late')))
       const answer = (logical: bigint, count = request.count) =>
         resolve(create(TsoResponseSchema, { startTimestamp: { logical }, count }))
       calls.push({ count: request.count, deadline, answer })
@@ -20,7 +21,7 @@ function setUp() {
   const core = { callCoordinator, timestampCalls: new SharedTimestampCalls(clock) } as unknown as ClientCore
   const ask = (count: bigint, options: OperationOptions = {}) =>
     newTimestamp(core, new Deadline(clock, options.timeoutMs ?? 1_000, options), count)
-  return { calls, ask, endTurn: () => clock.advance(0) }
+  return { clock, calls, ask, endTurn: () => clock.advance(0) }
 }
 
 it('gives each caller of a turn the last timestamp of its own part of one call', async () => {
@@ -73,4 +74,12 @@ it('lets each caller ask alone if the TSO returns too few timestamps', async () 
   calls[1]?.answer(101n)
   calls[2]?.answer(102n)
   expect(await timestamps).toEqual([101n, 102n])
+})
+
+it('lets a caller continue until its own deadline after that of the shared call', async () => {
+  const { clock, calls, ask } = setUp()
+  const outcomes = Promise.allSettled([ask(1n), ask(1n, { timeoutMs: 1_005 })])
+  await clock.advance(1_002)
+  calls[1]?.answer(100n)
+  expect(await outcomes).toMatchObject([{ status: 'rejected' }, { value: 100n }])
 })
