@@ -124,9 +124,8 @@ export async function applyCommands(
   const changesRegion = commands.some((command) => command?.change !== undefined)
   assert(!changesRegion, 'a split or merge is applied alone')
   const changes = await PendingChanges.open(store, region.range, keysReadBy(commands), bounds)
-  const wanted = commands.flatMap((command) => (command?.transaction ? keysToLoad(command.transaction.request) : []))
-  const isNewKey = store.newKeyPredicate(region.range, wanted.length)
-  const keyStates = await KeyStates.open(store.rawEngine, wanted, changes.batch, isNewKey)
+  const hasTransactions = commands.some((command) => command?.transaction !== undefined)
+  const keyStates = hasTransactions ? await loadKeyStates(commands, region, store, changes) : undefined
   let { maxAppliedTs } = bounds
   const results = commands.map((command, position): ApplyResult => {
     if (command === undefined) return { kind: 'nothing' }
@@ -136,6 +135,7 @@ export async function applyCommands(
       return { kind: 'refused', error }
     }
     if (command.transaction !== undefined) {
+      assert(keyStates !== undefined, 'the keys of a transaction were prefetched')
       const outcome = applyTransaction(command.transaction, keyStates, changes, region, terms?.[position])
       return outcome.kind === 'answered' && timings !== undefined ? { ...outcome, timings } : outcome
     }
@@ -145,6 +145,17 @@ export async function applyCommands(
   })
   const { batch, maxEndingTs, safePoint } = changes
   return { batch, results, bounds: { maxAppliedTs, maxEndingTs, safePoint } }
+}
+
+/** Prefetches the locks and commit records that the commands of transactions will read. */
+function loadKeyStates(
+  commands: ReadonlyArray<RaftCommand | undefined>,
+  { range }: Replica,
+  store: MvccStore,
+  { batch }: PendingChanges,
+): Promise<KeyStates> {
+  const keys = commands.flatMap((command) => (command?.transaction ? keysToLoad(command.transaction.request) : []))
+  return KeyStates.open(store.rawEngine, keys, batch, store.newKeyPredicate(range, keys.length))
 }
 
 function applyTransaction(
