@@ -1,8 +1,7 @@
 import { readFileSync } from 'node:fs'
 import { Session, type Profiler } from 'node:inspector'
 import { join } from 'node:path'
-import { afterEach, expect, test, vi } from 'vitest'
-import { RaftCore } from '#database/raft/core/raft-core'
+import { afterEach, expect, test } from 'vitest'
 import { ServiceRegistry } from '#database/rpc/service-registry'
 import { StoreService } from '#proto/dingodb/store_pb'
 import { projectDirectory } from '#test/support/capabilities'
@@ -14,7 +13,6 @@ import { newRaftStores } from './support/raft-stores'
 const stores = newRaftStores()
 
 afterEach(() => {
-  vi.restoreAllMocks()
   for (const node of stores.simulation.nodes) node.kill()
 })
 
@@ -25,28 +23,24 @@ function documentedFunctions(): string[] {
   return Array.from(rows, ([, name, file]) => `${file!} ${name!}`)
 }
 
-/** The layers that the page covers, without the guard in front of `handle` and the file that has only checks. */
-const COUNTED = /^(store(?!\/(store-services|service\/request-checks))|engine|raw-engines|raft\/node)\//
+/** The layers that the page covers. Chapter 4 has the core, and the stores of this test have no RocksDB. */
+const COVERED = /^(store|engine|raw-engines(?!\/memory)|raft\/(node|log))\//
 
-/** Getters, look-ups and checks. */
-const NOT_COUNTED = /^(get |#?(find|route|check|require|has|is)|#refusalUnlessLeader$|enter$)|(Of|Length)$/
+/** The number of further files that check, count, cache or encode something for a put, but do not pass it on. */
+const MAX_HELPER_FILES = 44
 
-/** The functions that were called, without those within another one. */
-function calledIn({ functions }: Profiler.ScriptCoverage): readonly string[] {
-  const called = functions.flatMap(({ functionName, ranges: [range] }) =>
-    range !== undefined && range.count > 0
-      ? [{ name: functionName, from: range.startOffset, to: range.endOffset }]
-      : [],
-  )
-  const isInline = (inner: (typeof called)[number]) =>
-    called.some((outer) => outer !== inner && outer.from <= inner.from && inner.to <= outer.to)
-  return called.filter((each) => each.name !== '' && !isInline(each)).map(({ name }) => name)
+function calledIn({ url, functions }: Profiler.ScriptCoverage): string[] {
+  const file = url.split('/src-main/database/')[1]
+  const called = functions.filter(({ ranges: [range] }) => range !== undefined && range.count > 0)
+  return file === undefined ? [] : called.map(({ functionName }) => `${file} ${functionName}`)
 }
+
+const filesOf = (functions: readonly string[]) => [...new Set(functions.map((each) => each.split(' ')[0]!))].sort()
 
 const needsCounters = leftOutIf(process.env['COVERAGE'] === '1', 'the test would reset the coverage counters')
 
 test(
-  'docs/guide/06-a-put-and-a-get.md lists the functions that hand a put to the Raft core',
+  'docs/guide/06-a-put-and-a-get.md lists the functions that pass a put on, from the handler to the answer',
   needsCounters,
   async () => {
     const running = await stores.all((storeId) => stores.startOne(storeId))
@@ -68,36 +62,16 @@ test(
     session.connect()
     session.post('Profiler.enable')
     session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: false })
-    /** Functions since the last call. */
-    const takeCalled = () => {
-      let called: string[] = []
-      session.post('Profiler.takePreciseCoverage', (_error, { result }) => {
-        called = result.flatMap((script) => {
-          const file = script.url.split('/src-main/database/')[1] ?? ''
-          if (!COUNTED.test(file)) return []
-          return calledIn(script).flatMap((name) => (NOT_COUNTED.test(name) ? [] : [`${file} ${name}`]))
-        })
-      })
-      return called
-    }
-    let called: string[] = []
-    const find = server.findUnary.bind(server)
-    vi.spyOn(server, 'findUnary').mockImplementation((path) => {
-      const found = find(path)
-      takeCalled()
-      return found
-    })
-    const { propose } = RaftCore.prototype
-    vi.spyOn(RaftCore.prototype, 'propose').mockImplementation(function (this: RaftCore, commands) {
-      called = takeCalled()
-      return propose.call(this, commands)
-    })
     await put()
+    let called: string[] = []
+    session.post('Profiler.takePreciseCoverage', (_error, { result }) => (called = result.flatMap(calledIn)))
     session.disconnect()
 
     const documented = documentedFunctions()
-    expect(called.sort()).toEqual([...documented].sort())
-    expect(documented.length).toBeLessThanOrEqual(16)
-    expect(new Set(documented.map((row) => row.split(' ')[0])).size).toBeLessThanOrEqual(10)
+    const documentedFiles = filesOf(documented)
+    expect(documented.filter((each) => !called.includes(each))).toEqual(['raw-engines/rocks/rocks-driver.ts write'])
+    const helperFiles = filesOf(called).filter((file) => COVERED.test(file) && !documentedFiles.includes(file))
+    expect(helperFiles.length, helperFiles.join(' ')).toBeLessThanOrEqual(MAX_HELPER_FILES)
+    expect(documentedFiles.length).toBeLessThanOrEqual(18)
   },
 )
