@@ -1,3 +1,4 @@
+import { text } from '#locales/base/text'
 import { SandboxError } from './errors/sandbox-error'
 
 /** Runs one task at a time, in the order of the calls. */
@@ -107,7 +108,7 @@ export class Semaphore {
       }
       const onAbort = (): void => {
         this.#waiters = this.#waiters.filter((each) => each !== grantPermit)
-        reject(new SandboxError('CANCELLED', 'The wait was cancelled by its caller.', { cause: signal?.reason }))
+        reject(new SandboxError('CANCELLED', text('argumentErrors.waitCancelled'), { cause: signal?.reason }))
       }
       this.#waiters.push(grantPermit)
       if (signal?.aborted === true) onAbort()

@@ -1,4 +1,5 @@
 import { createBirpc, type BirpcReturn } from 'birpc'
+import { text } from '#locales/base/text'
 import { SandboxError, type SerializedSandboxError } from './errors/sandbox-error'
 
 /** Hands a message to the other side of a {@link RemoteCalls}. Only birpc reads it. */
@@ -25,7 +26,8 @@ export class RemoteCalls<Remote extends Functions<Remote>> {
     const run = async (name: PropertyKey, args: unknown[]) => {
       if (this.isClosed) return undefined
       const called = functions.get(name)
-      if (called === undefined) throw new SandboxError('INTERNAL', `There is no remote function ${String(name)}.`)
+      if (called === undefined)
+        throw new SandboxError('INTERNAL', text('argumentErrors.noRemoteFunction', { name: String(name) }))
       return called(...args)
     }
     const dispatcher: Dispatcher = {

@@ -45,7 +45,12 @@ export interface Text {
   readonly parameters: Readonly<Record<string, TextValue>>
 }
 
-type Values<Catalogue, Id extends string> = Readonly<Record<ParametersIn<MessageAt<Catalogue, Id> & string>, TextValue>>
+/** A message with a plural needs `count`, even if it does not show it. */
+type CountIn<Message> = Message extends `${string} | ${string}` ? 'count' : never
+
+type Values<Catalogue, Id extends string> = Readonly<
+  Record<ParametersIn<MessageAt<Catalogue, Id> & string> | CountIn<MessageAt<Catalogue, Id>>, TextValue>
+>
 
 type TextFunction<Catalogue> = <const Id extends IdsIn<Catalogue>>(
   id: Id,

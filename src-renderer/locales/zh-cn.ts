@@ -1,18 +1,24 @@
+import { zhCN as commandErrors } from '#locales/app/command-errors/zh-cn'
 import { zhCN as indexState } from '#locales/app/index-state/zh-cn'
+import { zhCN as programErrors } from '#locales/app/program-errors/zh-cn'
 import { zhCN as addressErrors } from '#locales/base/address-errors/zh-cn'
 import { zhCN as advice } from '#locales/base/advice/zh-cn'
+import { zhCN as argumentErrors } from '#locales/base/argument-errors/zh-cn'
 import { zhCN as diskErrors } from '#locales/base/disk-errors/zh-cn'
 import { zhCN as inputErrors } from '#locales/base/input-errors/zh-cn'
 import { zhCN as causes } from '#locales/database/causes/zh-cn'
 import { zhCN as clusterErrors } from '#locales/database/cluster-errors/zh-cn'
 import { zhCN as conditions } from '#locales/database/conditions/zh-cn'
+import { zhCN as coordinatorRequests } from '#locales/database/coordinator-requests/zh-cn'
 import { zhCN as dataErrors } from '#locales/database/data-errors/zh-cn'
 import { zhCN as engineErrors } from '#locales/database/engine-errors/zh-cn'
 import { zhCN as indexSummary } from '#locales/database/index-summary/zh-cn'
+import { zhCN as nodeErrors } from '#locales/database/node-errors/zh-cn'
 import { zhCN as regionErrors } from '#locales/database/region-errors/zh-cn'
 import { zhCN as requestErrors } from '#locales/database/request-errors/zh-cn'
 import { zhCN as rowComparison } from '#locales/database/row-comparison/zh-cn'
 import { zhCN as storeErrors } from '#locales/database/store-errors/zh-cn'
+import { zhCN as storeRequests } from '#locales/database/store-requests/zh-cn'
 import { zhCN as syntaxErrors } from '#locales/database/syntax-errors/zh-cn'
 import { zhCN as tableErrors } from '#locales/database/table-errors/zh-cn'
 import { zhCN as traceErrors } from '#locales/database/trace-errors/zh-cn'
@@ -27,6 +33,7 @@ import { zhCN as rowFiles } from '#locales/tools/row-files/zh-cn'
 import { zhCN as sessionErrors } from '#locales/tools/session-errors/zh-cn'
 import { zhCN as storeView } from '#locales/tools/store-view/zh-cn'
 import { zhCN as story } from '#locales/tools/story/zh-cn'
+import { zhCN as toolErrors } from '#locales/tools/tool-errors/zh-cn'
 import { zhCN as violations } from '#locales/tools/violations/zh-cn'
 import { zhCN as changePicture } from './change-picture/zh-cn'
 import { zhCN as cluster } from './cluster/zh-cn'
@@ -140,6 +147,13 @@ export const zhCN: Messages = {
   rowFiles,
   labErrors,
   traceErrors,
+  toolErrors,
+  storeRequests,
+  coordinatorRequests,
+  nodeErrors,
+  argumentErrors,
+  commandErrors,
+  programErrors,
   engines,
   error,
   learn,

@@ -2,6 +2,7 @@ import type { TRPCError } from '@trpc/server'
 import { ZodError } from 'zod'
 import type { ErrorCode } from '#base/errors/error-codes'
 import { SandboxError, type ErrorDetails, type SerializedSandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/app/text'
 import type { Sentences, Text, TextValue } from '#locales/text'
 import { NO_TABLES, withKeyNames, type TableNames } from '#tools/inspection/keys/key-view'
 import { transformer } from './common/transformer'
@@ -67,25 +68,24 @@ function toSandboxError(error: TRPCError, procedure: string | undefined): Sandbo
   const where = procedure ?? 'an unnamed procedure'
   const { cause } = error
   if (SandboxError.is(cause) && cause.code !== 'INTERNAL') return cause
-  const failure = (code: ErrorCode, message: string, details: ErrorDetails = {}) =>
+  const failure = (code: ErrorCode, message: Text, details: ErrorDetails = {}) =>
     new SandboxError(code, message, { details: { procedure: where, ...details } })
   if (cause instanceof ZodError) {
     const issues = cause.issues.map((issue) => ({ path: issue.path.map(String).join('.'), problem: issue.message }))
-    return failure('INVALID_ARGUMENT', `The input of ${where} is invalid. See the details.`, { issues })
+    return failure('INVALID_ARGUMENT', text('programErrors.invalidInput', { where }), { issues })
   }
   switch (error.code) {
     case 'NOT_FOUND': {
-      const message = `The program has no procedure ${where}, because the page is from another version. Reload the page.`
-      return failure('API_UNKNOWN_PROCEDURE', message)
+      return failure('API_UNKNOWN_PROCEDURE', text('programErrors.noProcedure', { where }))
     }
     case 'BAD_REQUEST':
     case 'PARSE_ERROR':
     case 'METHOD_NOT_SUPPORTED':
     case 'UNSUPPORTED_MEDIA_TYPE':
-      return failure('INVALID_ARGUMENT', `The request to ${where} cannot be read. Reload the page.`, {
+      return failure('INVALID_ARGUMENT', text('programErrors.unreadableRequest', { where }), {
         reason: error.code,
       })
     default:
-      return failure('INTERNAL', `The program failed unexpectedly in ${where}. Please report the details in its log.`)
+      return failure('INTERNAL', text('programErrors.unexpected', { where }))
   }
 }

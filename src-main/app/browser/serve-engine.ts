@@ -6,6 +6,7 @@ import { rawEngineTitle, type UserEngine } from '#database/cluster/engines/user-
 import { importEngineModule } from '#database/raw-engines/module/import-engine-module'
 import { openModuleEngine } from '#database/raw-engines/module/open-module-engine'
 import type { EngineModule } from '#database/raw-engines/module/storage-engine'
+import { text } from '#locales/app/text'
 import { executeJob, type JobEnvironment } from '#tools/workbench/process/execute-job'
 import { resourcesRun } from '#tools/workbench/runs/resources'
 import type { Runs } from '#tools/workbench/runs/run'
@@ -36,7 +37,8 @@ export async function serveEngine(port: MessagePort, createScriptUrl: (code: str
   async function actAsProcess(run: typeof job.run): Promise<void> {
     let modulePromise: Promise<EngineModule> | undefined
     const loadUserEngine = (engine: UserEngine) => {
-      if (code === undefined || !('module' in engine)) throw new SandboxError('INTERNAL', 'not here')
+      if (code === undefined || !('module' in engine))
+        throw new SandboxError('INTERNAL', text('programErrors.notInBrowser'))
       // The sourceURL comment makes errors name the line in the user's file.
       const scriptUrl = createScriptUrl(`${code}\n//# sourceURL=file://${engine.module}`)
       const name = rawEngineTitle(engine)
@@ -56,11 +58,11 @@ export async function serveEngine(port: MessagePort, createScriptUrl: (code: str
         typeof engine === 'string'
           ? openMemoryEngine(engine, options)
           : openModuleEngine(await loadUserEngine(engine), { ...options, settings: engine.settings }),
-      recordEngine: () => Promise.reject(new SandboxError('INTERNAL', 'not here')),
+      recordEngine: () => Promise.reject(new SandboxError('INTERNAL', text('programErrors.notInBrowser'))),
       traceEngine: () => {
-        throw new SandboxError('INTERNAL', 'not here')
+        throw new SandboxError('INTERNAL', text('programErrors.notInBrowser'))
       },
-      answerTracedRequests: () => Promise.reject(new SandboxError('INTERNAL', 'not here')),
+      answerTracedRequests: () => Promise.reject(new SandboxError('INTERNAL', text('programErrors.notInBrowser'))),
       post: (event) => post({ kind: 'event', event }),
       untilProceed: () => new Promise<void>((resolve) => (proceed = resolve)),
     }

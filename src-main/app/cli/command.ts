@@ -4,6 +4,8 @@ import { SandboxError, type ErrorDetail } from '#base/errors/sandbox-error'
 import { jsonText } from '#base/strings/exact-json'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { AddressMap } from '#database/rpc/address-map'
+import { text } from '#locales/app/text'
+import type { Sentences } from '#locales/text'
 import type { SavedClusterEnv } from '#tools/inspection/saved-cluster/open-saved-cluster'
 import type { StartLabThread } from '#tools/lab/lab-thread'
 import type { RemoteStepping, RemoteSteppingOptions } from '#tools/stepping/remote-stepping'
@@ -162,7 +164,7 @@ export async function printResult(
 }
 
 /** Returns the error for Ctrl+C when there are no details to report. */
-export const commandInterrupted = (): SandboxError => new SandboxError('CANCELLED', 'The command was interrupted.')
+export const commandInterrupted = (): SandboxError => new SandboxError('CANCELLED', text('commandErrors.interrupted'))
 
 /**
  * Awaits work that cannot be cancelled, but gives up when the signal aborts.
@@ -176,7 +178,7 @@ export function unlessInterrupted<Result>(work: Promise<Result>, signal: AbortSi
 }
 
 /** Awaits long work, and replaces the message of a CANCELLED error with `describe()`, which says how far it got. */
-export async function reportInterruption<Result>(work: Promise<Result>, describe: () => string): Promise<Result> {
+export async function reportInterruption<Result>(work: Promise<Result>, describe: () => Sentences): Promise<Result> {
   try {
     return await work
   } catch (thrown) {

@@ -7,6 +7,7 @@ import { outageOf, namesCoordinators } from '#database/client/common/coordinator
 import { isSandboxVersion } from '#database/client/inspection-client'
 import { AddressMap, canBeMapped } from '#database/rpc/address-map'
 import { english, text } from '#locales/app/text'
+import type { Sentences } from '#locales/text'
 import { ClusterReader } from '#tools/inspection/cluster-reader'
 import { explainOutage } from '#tools/inspection/health/explain-outage'
 import { parseVersionTag } from '#tools/inspection/health/node-versions'
@@ -26,7 +27,6 @@ import { readNamedTable } from './tables/named-table'
 
 const COORDINATORS_VARIABLE = 'DINGO_SANDBOX_COORDINATORS'
 export const DEFAULT_COORDINATORS = '127.0.0.1:22001'
-const STORE_HINT = 'To inspect the stores without them, give the address of one with --node HOST:PORT.'
 /** The time after which a command says what it is waiting for. */
 const WAIT_NOTICE_AFTER_MS = 1_000
 /** The time after which a command reads the list of coordinators. Shorter commands save that call. */
@@ -51,7 +51,7 @@ function connectionOptions(
   const coordinators = knownConnection?.coordinators ?? splitList(given).map((address) => checkAddress(address))
   const rules = options.texts('address').map((pair) => {
     const [from = '', to = '', ...extraParts] = pair.split('=')
-    if (extraParts.length > 0) throw usageError(`--address takes one pair of addresses, not "${pair}"`)
+    if (extraParts.length > 0) throw usageError(text('commandErrors.addressPair', { pair }))
     return { from, to }
   })
   const allRules = [...rules, ...(knownConnection?.addressRules ?? [])]
@@ -218,10 +218,8 @@ async function explainDiagnosticFailure(
   if (outageOf(error) === undefined)
     return explainConnectionFailure(await explainOutage(client, error, client.knownCoordinators, signal))
   const { code, message, details } = SandboxError.from(explainConnectionFailure(error))
-  return new SandboxError(code, `${message} ${english(text('conditions.outage.ifDown'))} ${STORE_HINT}`, {
-    details,
-    cause: error,
-  })
+  const description = text('commandErrors.inspectStores', { message, ifDown: text('conditions.outage.ifDown') })
+  return new SandboxError(code, description, { details, cause: error })
 }
 
 /** Whether an error only names the call or wait that was cancelled. Other errors say what may have changed. */
@@ -247,7 +245,10 @@ async function findSavedConnection(
   const match = connections.find((connection) => connection.name === name)
   if (match !== undefined) return match
   const names = connections.map((connection) => `"${connection.name}"`).join(', ')
-  throw usageError(`No connection "${name}" is saved`, `Saved connections: ${names || 'none'}`)
+  throw usageError(
+    text('commandErrors.noConnection', { name }),
+    text('commandErrors.noConnectionAdvice', { names: names || text('commandErrors.none') }),
+  )
 }
 
 /**
@@ -262,16 +263,10 @@ async function checkFingerprint({ inspection }: ClusterClient, { name, fingerpri
 
 function checkAddress(address: string): string {
   if (isHostPort(address)) return address
-  throw usageError(
-    `"${address}" is not an address`,
-    'Give HOST:PORT, such as 127.0.0.1:22001. Put an IPv6 address in brackets: [fd00::1]:22001',
-  )
+  throw usageError(text('commandErrors.invalidAddress', { address }), text('commandErrors.invalidAddressAdvice'))
 }
 
 const coordinatorMethod = /^dingodb\.pb\.(?:coordinator|meta)\./
-
-const onlyForOwnClusters =
-  'This command works only with clusters that this program runs: DingoDB does not have what it needs.'
 
 /**
  * Checks that this program runs the cluster.
@@ -279,7 +274,7 @@ const onlyForOwnClusters =
  */
 export async function requireOwnCluster(client: ClusterClient, signal: AbortSignal): Promise<void> {
   if (isSandboxVersion(await client.inspection.versionTag({ signal }))) return
-  throw new SandboxError('RPC_FAILED', onlyForOwnClusters)
+  throw new SandboxError('RPC_FAILED', text('commandErrors.onlyOwnClusters'))
 }
 
 /** Adds the option or command that helps to errors about coordinators and unfinished changes. Returns others unchanged. */
@@ -288,33 +283,31 @@ export function explainConnectionFailure(thrown: unknown): unknown {
   const { code, message, details } = thrown
   const { address, addresses, method, grpcCode } = details
   const isCoordinatorCall = typeof method === 'string' && coordinatorMethod.test(method)
-  const withMessage = (sentence: string) => new SandboxError(code, sentence, { details, cause: thrown })
-  if (details['isUnderWay'] === true) return withMessage(`${message} See its progress with: dingo-sandbox jobs`)
+  const withMessage = (description: Sentences) => new SandboxError(code, description, { details, cause: thrown })
+  if (details['isUnderWay'] === true) return withMessage(text('commandErrors.seeProgress', { message }))
   const { regionId, storeToRemove, storeToEmpty, blockingJobId } = details
-  if (typeof blockingJobId === 'number')
-    return withMessage(`${message} To cancel it: dingo-sandbox jobs cancel ${blockingJobId}`)
+  if (typeof blockingJobId === 'number') return withMessage(text('commandErrors.cancelJob', { message, blockingJobId }))
   if (typeof storeToRemove === 'number' && typeof regionId === 'number')
-    return withMessage(`${message} Use: dingo-sandbox region move ${regionId} --from ${storeToRemove}`)
-  if (typeof storeToEmpty === 'number')
-    return withMessage(`${message} Use: dingo-sandbox region move REGION --from ${storeToEmpty} --to STORE`)
-  if (details['needsForce'] === true) return withMessage(`${message} To do so, add --force.`)
+    return withMessage(text('commandErrors.removeReplica', { message, regionId, storeToRemove }))
+  if (typeof storeToEmpty === 'number') return withMessage(text('commandErrors.emptyStore', { message, storeToEmpty }))
+  if (details['needsForce'] === true) return withMessage(text('commandErrors.addForce', { message }))
   if (code === 'COORDINATOR_NOT_REACHED') {
     const needsSsh = ['unknown-name', 'unreachable', 'no-answer', 'ssh'].includes(String(details['reason']))
-    return withMessage(`${message} ${needsSsh ? 'For SSH, use --ssh HOST.' : 'Use --coordinators HOST:PORT.'}`)
+    return withMessage([message, needsSsh ? text('commandErrors.useSsh') : text('commandErrors.useCoordinators')])
   }
   // The message names all coordinators.
   if (code === 'RPC_UNAVAILABLE' && Array.isArray(addresses)) {
-    return withMessage(`${message} Name others with --coordinators HOST:PORT,...`)
+    return withMessage(text('commandErrors.otherCoordinators', { message }))
   }
   const leader = unreachedLeaderOf(thrown)
-  if (leader !== undefined) return withMessage(`${message} ${adviceForLeader(leader)}`)
+  if (leader !== undefined) return withMessage([message, adviceForLeader(leader)])
   if (grpcCode === 'UNIMPLEMENTED' && String(method).startsWith('dingodb.sandbox.')) {
-    return withMessage(`${onlyForOwnClusters} If another version of this program runs the cluster, use that version.`)
+    return withMessage([text('commandErrors.onlyOwnClusters'), text('commandErrors.useThatVersion')])
   }
   if (grpcCode === 'UNIMPLEMENTED' && isCoordinatorCall) {
-    return withMessage(`${String(address)} is not a coordinator. Name the coordinators with --coordinators.`)
+    return withMessage(text('commandErrors.notCoordinator', { address: String(address) }))
   }
-  if (code === 'RPC_UNAUTHENTICATED') return withMessage(`${message} Pass the copy with --secret-file FILE.`)
+  if (code === 'RPC_UNAUTHENTICATED') return withMessage(text('commandErrors.passSecret', { message }))
   return thrown
 }
 
@@ -324,7 +317,7 @@ function unreachedLeaderOf(thrown: unknown): string | undefined {
   return typeof leader === 'string' ? leader : unreachedLeaderOf(thrown.cause)
 }
 
-function adviceForLeader(leader: string): string {
-  if (!canBeMapped(leader)) return `That is not a valid address. ${english(text('advice.configureNode'))}`
-  return `If it is running, give the address at which it can be reached: --address ${shellQuote(`${leader}=HOST:PORT`)}`
+function adviceForLeader(leader: string): Sentences {
+  if (!canBeMapped(leader)) return [text('commandErrors.invalidLeaderAddress'), text('advice.configureNode')]
+  return text('commandErrors.mapLeader', { pair: shellQuote(`${leader}=HOST:PORT`) })
 }

@@ -1,5 +1,7 @@
 import { parseArgs } from 'node:util'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/app/text'
+import type { Sentences } from '#locales/text'
 import type { OptionHelp } from './common/help-layout'
 
 /** The definition of a command-line option. */
@@ -103,12 +105,14 @@ export class ParsedOptions {
       if (option === undefined) throw unknownOptionError(token.rawName, names, takesPositionals)
       const optionValues = values.get(option.name) ?? []
       values.set(option.name, optionValues)
-      if (optionValues.length > 0 && option.repeatable !== true) throw usageError(`--${option.name} was given twice`)
+      if (optionValues.length > 0 && option.repeatable !== true)
+        throw usageError(text('commandErrors.repeatedOption', { option: option.name }))
       if (option.placeholder === undefined) {
-        if (token.value !== undefined) throw usageError(`--${option.name} takes no value`)
+        if (token.value !== undefined) throw usageError(text('commandErrors.takesNoValue', { option: option.name }))
         optionValues.push('')
       } else {
-        if (token.value === undefined) throw usageError(`--${option.name} needs a value: ${option.placeholder}`)
+        if (token.value === undefined)
+          throw usageError(text('commandErrors.needsValue', { option: option.name, placeholder: option.placeholder }))
         optionValues.push(token.value)
       }
     }
@@ -143,9 +147,10 @@ export class ParsedOptions {
    * @throws SandboxError INVALID_ARGUMENT if a value is not one of `choices`.
    */
   choices<Text extends string>(name: string, choices: readonly Text[]): readonly Text[] {
-    return this.texts(name).map((text) => {
-      const choice = choices.find((each) => each === text)
-      if (choice === undefined) throw usageError(`--${name} is ${formatAlternatives(choices)}, not "${text}"`)
+    return this.texts(name).map((given) => {
+      const choice = choices.find((each) => each === given)
+      if (choice === undefined)
+        throw usageError(text('commandErrors.invalidChoice', { name, choices: formatAlternatives(choices), given }))
       return choice
     })
   }
@@ -155,11 +160,11 @@ export class ParsedOptions {
    * @throws SandboxError INVALID_ARGUMENT unless the value is a whole number from `min` to `max`.
    */
   wholeNumber(name: string, min: number, max: number): number | undefined {
-    const text = this.text(name)
-    if (text === undefined) return undefined
-    const number = Number(text)
-    if (!/^\d+$/.test(text) || number < min || number > max) {
-      throw usageError(`--${name} is a whole number from ${min} to ${max}, not "${text}"`)
+    const given = this.text(name)
+    if (given === undefined) return undefined
+    const number = Number(given)
+    if (!/^\d+$/.test(given) || number < min || number > max) {
+      throw usageError(text('commandErrors.invalidInteger', { name, min, max, given }))
     }
     return number
   }
@@ -174,7 +179,8 @@ export class ParsedOptions {
   /** Throws INVALID_ARGUMENT if the option `name` was given together with one of `otherNames`. */
   refuseTogether(name: string, otherNames: readonly string[]): void {
     const other = otherNames.find((each) => this.flag(each))
-    if (this.flag(name) && other !== undefined) throw usageError(`--${name} cannot be combined with --${other}`)
+    if (this.flag(name) && other !== undefined)
+      throw usageError(text('commandErrors.notCombined', { option: name, other }))
   }
 
   /**
@@ -183,26 +189,29 @@ export class ParsedOptions {
    */
   expectPositionals(...names: readonly string[]): readonly string[] {
     const missingName = names[this.positionals.length]
-    if (missingName !== undefined) throw usageError(`${missingName} is missing`)
+    if (missingName !== undefined) throw usageError(text('commandErrors.missing', { name: missingName }))
     const extraArgument = this.positionals[names.length]
     if (extraArgument !== undefined)
-      throw usageError(`"${extraArgument}" is one argument too many: the command takes ${names.join(' ') || 'none'}`)
+      throw usageError(
+        text('commandErrors.extraArgument', { extraArgument, names: names.join(' ') || text('commandErrors.none') }),
+      )
     return this.positionals
   }
 }
 
-/** Creates the INVALID_ARGUMENT error for wrong usage. Both sentences are given without their full stop. */
-export function usageError(problem: string, advice = 'See --help'): SandboxError {
-  return new SandboxError('INVALID_ARGUMENT', `${problem}. ${advice}.`)
+/** Creates the INVALID_ARGUMENT error for wrong usage. */
+export function usageError(problem: Sentences, advice: Sentences = text('commandErrors.seeHelp')): SandboxError {
+  return new SandboxError('INVALID_ARGUMENT', problem, { advice })
 }
 
 function unknownOptionError(typedOption: string, names: readonly string[], takesPositionals: boolean): SandboxError {
   const suggestion = nearestName(typedOption.replace(/^-+/, ''), names)
-  const advice = suggestion === undefined ? 'See --help' : `Did you mean --${suggestion}? See --help`
-  const dashAdvice = takesPositionals
-    ? '. If it is not an option but an argument that starts with a dash, put -- before it'
-    : ''
-  return usageError(`Unknown option ${typedOption}`, `${advice}${dashAdvice}`)
+  const advice =
+    suggestion === undefined ? text('commandErrors.seeHelp') : text('commandErrors.didYouMeanOption', { suggestion })
+  return usageError(
+    text('commandErrors.unknownOption', { typedOption }),
+    takesPositionals ? [advice, text('commandErrors.dashArgument')] : advice,
+  )
 }
 
 const formatAlternatives = (choices: readonly string[]): string =>

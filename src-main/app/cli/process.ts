@@ -8,6 +8,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { InputDecoder } from '#base/strings/input-text'
 import { printableLine } from '#base/strings/visible-text'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
+import { text } from '#locales/app/text'
 import { MAX_FILE_BYTES } from '#tools/inspection/saved-cluster/file-limit'
 import { PROGRESS_DELAY_MS, exitStatus, type Output } from './command'
 import { KeySplitter } from './key-splitter'
@@ -109,14 +110,12 @@ export async function readToEnd(input: Readable, signal: AbortSignal, maxBytes =
   for await (const chunk of chunksOf(input, signal)) {
     chunks.push(chunk)
     totalBytes += chunk.length
-    if (totalBytes > maxBytes) throw tooLongError('input', `${maxBytes} bytes`)
+    if (totalBytes > maxBytes)
+      throw new SandboxError('INVALID_ARGUMENT', text('commandErrors.longInput', { max: maxBytes }))
   }
-  if (signal.aborted) throw new SandboxError('CANCELLED', 'Reading the input was cancelled.')
+  if (signal.aborted) throw new SandboxError('CANCELLED', text('commandErrors.inputCancelled'))
   return Buffer.concat(chunks)
 }
-
-const tooLongError = (part: string, limit: string): SandboxError =>
-  new SandboxError('INVALID_ARGUMENT', `The ${part} has more than ${limit}. Shorten it.`)
 
 /** Yields each line as soon as it is complete. Invalid bytes are marked as in {@link InputDecoder}. */
 export async function* readLines(input: Readable, signal: AbortSignal): AsyncGenerator<string, void, undefined> {
@@ -125,7 +124,8 @@ export async function* readLines(input: Readable, signal: AbortSignal): AsyncGen
   for await (const chunk of chunksOf(input, signal)) {
     const lines = (unfinishedLine + decoder.decode(chunk)).split(/\r?\n/)
     unfinishedLine = lines.pop() ?? ''
-    if (unfinishedLine.length > MAX_LINE_CHARACTERS) throw tooLongError('line', `${MAX_LINE_CHARACTERS} characters`)
+    if (unfinishedLine.length > MAX_LINE_CHARACTERS)
+      throw new SandboxError('INVALID_ARGUMENT', text('commandErrors.longLine', { max: MAX_LINE_CHARACTERS }))
     yield* lines
   }
   unfinishedLine += decoder.end()

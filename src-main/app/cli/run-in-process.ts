@@ -7,6 +7,7 @@ import { escapeOutput, watchCode } from '#base/env/real'
 import { markReplaced } from '#base/strings/input-text'
 import { hostEnv, userDataPath } from '#database/cluster/host-env'
 import { joinDiskPath, toDiskPath } from '#database/cluster/workspace/disk-path'
+import { text } from '#locales/app/text'
 import { startNodeThread } from '#tools/lab/start-node-thread'
 import { COMPLETE_COMMAND, exitStatus, type CommandContext } from './command'
 import { createSignalHandler } from './common/signal-handler'
@@ -48,11 +49,13 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     terminalColumns: () =>
       process.stdout.isTTY && process.stderr.isTTY ? process.stdout.columns || undefined : undefined,
     clock: hostEnv().clock,
-    readFile: (path) => withReadableError(`read ${path}`, readToEnd(createReadStream(path), signal)),
+    readFile: (path) =>
+      withReadableError(text('commandErrors.readFile', { path }), readToEnd(createReadStream(path), signal)),
     // Only the owner may read the file, because values and traces may be confidential.
-    writeFile: (path, bytes) => withReadableError(`write ${path}`, writeFile(path, bytes, { mode: 0o600 })),
+    writeFile: (path, bytes) =>
+      withReadableError(text('commandErrors.writeFile', { path }), writeFile(path, bytes, { mode: 0o600 })),
     replaceFile: (path, bytes) => replaceFile(hostEnv().disk, path, bytes),
-    createFile: (path, bytes) => withReadableError(`create ${path}`, createFile(path, bytes)),
+    createFile: (path, bytes) => withReadableError(text('commandErrors.createFile', { path }), createFile(path, bytes)),
     replaceFolder: async (path, tree) =>
       (await import('#tools/workbench/recording/file-tree')).writeTree(hostEnv().disk, toDiskPath(resolve(path)), tree),
     listFolder: (path) => readdir(path).catch(() => []),

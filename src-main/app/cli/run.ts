@@ -1,5 +1,6 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { isWellFormed } from '#base/strings/well-formed-text'
+import { text } from '#locales/app/text'
 import { pageOfError } from '../session/common/error-pages'
 import { COMPLETE_COMMAND, formatError, exitStatus, exitStatusOf, type Command, type CommandContext } from './command'
 import { matchCommand, commands, type ListedCommand } from './command-list'
@@ -67,8 +68,8 @@ export async function parseCommand(
   const malformedIndex = args.findIndex((word) => !isWellFormed(word))
   if (malformedIndex >= 0) {
     throw usageError(
-      `Word ${malformedIndex + 1} of the command is not valid UTF-8, or has the replacement character U+FFFD`,
-      'Convert it to UTF-8. For keys and values with other bytes, use --hex, --key-file or --value-file',
+      text('commandErrors.invalidUtf8', { position: malformedIndex + 1 }),
+      text('commandErrors.invalidUtf8Advice'),
     )
   }
   const listed = findCommand(args)
@@ -85,23 +86,31 @@ function findCommand(args: readonly string[]): ListedCommand {
   const command = matchCommand(args)
   if (command !== undefined) return command
   const [commandName] = args
-  if (commandName === undefined) throw usageError('No command was given')
+  if (commandName === undefined) throw usageError(text('commandErrors.noCommand'))
   const subcommands = subcommandsOf(commandName)
   if (subcommands.length > 0) {
-    const problem = args[1] === undefined || args[1].startsWith('-') ? 'needs another word' : `has no "${args[1]}"`
+    const problem =
+      args[1] === undefined || args[1].startsWith('-')
+        ? text('commandErrors.needsSubcommand', { command: commandName })
+        : text('commandErrors.noSubcommand', { command: commandName, word: args[1] })
     const nearestSubcommand = nearestName(
       args[1] ?? '-',
       subcommands.map(({ path }) => path[1] ?? ''),
     )
-    const suggestion = nearestSubcommand === undefined ? '' : `Did you mean "${commandName} ${nearestSubcommand}"? `
-    throw usageError(
-      `"${commandName}" ${problem}`,
-      `${suggestion}Use one of: ${subcommands.map(({ path }) => path.join(' ')).join(', ')}`,
-    )
+    const suggestion =
+      nearestSubcommand === undefined
+        ? []
+        : [text('commandErrors.didYouMean', { command: `${commandName} ${nearestSubcommand}` })]
+    throw usageError(problem, [
+      ...suggestion,
+      text('commandErrors.useOneOf', { commands: subcommands.map(({ path }) => path.join(' ')).join(', ') }),
+    ])
   }
   const nearestCommand = nearestName(commandName, [...new Set(commands.map(({ path }) => path[0] ?? ''))])
   throw usageError(
-    `Unknown command "${commandName}"`,
-    nearestCommand === undefined ? 'See --help' : `Did you mean "${nearestCommand}"? See --help`,
+    text('commandErrors.unknownCommand', { command: commandName }),
+    nearestCommand === undefined
+      ? text('commandErrors.seeHelp')
+      : [text('commandErrors.didYouMean', { command: nearestCommand }), text('commandErrors.seeHelp')],
   )
 }

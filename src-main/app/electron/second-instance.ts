@@ -6,6 +6,7 @@ import { existsSync, readFileSync, rmSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
+import { text } from '#locales/app/text'
 import type { Sandbox } from '../session/open-sandbox'
 import { openForSecondInstance, type PrimaryInstance } from '../session/second-instance'
 import { parseWindowCommandLine } from './window-command-line'
@@ -78,7 +79,7 @@ export function parseStartMessage(data: unknown): StartMessage {
   ) {
     return { id, args, workingDirectory }
   }
-  throw new SandboxError('INVALID_ARGUMENT', 'A second start of this program has sent an invalid message.')
+  throw new SandboxError('INVALID_ARGUMENT', text('programErrors.secondStart'))
 }
 
 /** Returns the path of the response file in the user data folder, which both instances share and only this account can write. */

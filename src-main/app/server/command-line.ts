@@ -1,6 +1,8 @@
 import { parseArgs } from 'node:util'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { parseUserEngine, type UserEngine } from '#database/cluster/engines/user-engine'
+import { text } from '#locales/app/text'
+import type { Sentences } from '#locales/text'
 import { optionsHelp, wrapHelp } from '../cli/common/help-layout'
 import { serverOptionsUsage, startOptionsUsage } from '../cli/common/start-options-usage'
 import { readStartOptions, startOptionTypes, type StartOptions } from '../session/start-options'
@@ -48,8 +50,10 @@ export function parseCommandLine(args: readonly string[]): HeadlessCommand {
   const [name, item, ...extraArgs] = positionals
   if (name !== 'serve' || extraArgs.length > 0) {
     throw usageError(
-      positionals.length === 0 ? 'No command was given' : `Unknown command "${positionals.join(' ')}"`,
-      'The only command is "serve"',
+      positionals.length === 0
+        ? text('commandErrors.noCommand')
+        : text('commandErrors.unknownCommand', { command: positionals.join(' ') }),
+      text('commandErrors.onlyServe'),
     )
   }
   return {
@@ -82,18 +86,21 @@ function parseServeArgs(args: readonly string[]) {
       },
     })
   } catch (cause) {
-    throw usageError(SandboxError.from(cause).message.replace(/\.$/, ''), 'See --help')
+    throw usageError([SandboxError.from(cause).message.replace(/\.?$/, '.')], text('commandErrors.seeHelp'))
   }
 }
 
-function parsePort(text: string | undefined): number {
-  const port = text === undefined ? 0 : Number(text)
-  if (text?.trim() === '' || !Number.isInteger(port) || port < 0 || port > 65_535) {
-    throw usageError(`"${text}" is not a port`, 'Give a whole number from 0 to 65535')
+function parsePort(given: string | undefined): number {
+  const port = given === undefined ? 0 : Number(given)
+  if (given?.trim() === '' || !Number.isInteger(port) || port < 0 || port > 65_535) {
+    throw usageError(
+      text('commandErrors.invalidPort', { given: String(given) }),
+      text('commandErrors.invalidPortAdvice'),
+    )
   }
   return port
 }
 
-function usageError(problem: string, advice: string): SandboxError {
-  return new SandboxError('INVALID_ARGUMENT', `${problem}. ${advice}.`)
+function usageError(problem: Sentences, advice: Sentences): SandboxError {
+  return new SandboxError('INVALID_ARGUMENT', problem, { advice })
 }

@@ -7,6 +7,8 @@ import type { ReadableStream as NodeReadableStream } from 'node:stream/web'
 import { listenError } from '#base/env/listen-error'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { isLoopback } from '#base/strings/host-port'
+import { text } from '#locales/app/text'
+import type { Text } from '#locales/text'
 import { isProcedurePath, type Api } from '../api/api'
 import { unauthorizedBody } from '../api/error-shape'
 import { securityHeaders } from '../api/security-headers'
@@ -220,16 +222,16 @@ export function createAccessControl({
     },
     check({ method, target, host, origin, authorization }: RequestHead): AccessDecision {
       if (host === undefined || !isOwnHost(host, bindHost, port)) {
-        return refuse(`The Host header ${quote(host)} does not name this server.`)
+        return refuse(text('programErrors.otherHost', { host: quote(host) }))
       }
       if (origin !== undefined && origin !== `http://${host}`) {
-        return refuse(`Requests from ${quote(origin)} are not answered.`)
+        return refuse(text('programErrors.otherOrigin', { origin: quote(origin) }))
       }
       if (method !== 'GET' && method !== 'HEAD' && origin === undefined) {
-        return refuse(`A ${method} request needs an Origin header.`)
+        return refuse(text('programErrors.noOrigin', { method }))
       }
       // Reject absolute URLs. `//x` is a path here, not another host.
-      if (!target.startsWith('/')) return refuse(`${quote(target)} is not a path.`)
+      if (!target.startsWith('/')) return refuse(text('programErrors.invalidPath', { target: quote(target) }))
 
       // Parse with a fixed host, because an invalid Host header would throw.
       const { pathname } = new URL(`http://localhost${target}`)
@@ -237,9 +239,7 @@ export function createAccessControl({
         return isCode(authorization) ? { kind: 'valid-code', useCode: () => useCode(authorization) } : codeAlreadyUsed()
       }
       if (isProcedurePath(pathname) && !equalInConstantTime(authorization, `Bearer ${token}`)) {
-        return unauthorized(
-          'The page has no valid token: the program was restarted, or this browser has never opened its address.',
-        )
+        return unauthorized(text('programErrors.noToken'))
       }
       return { kind: 'admitted' }
     },
@@ -248,22 +248,22 @@ export function createAccessControl({
 
 const newSecret = () => randomBytes(32).toString('base64url')
 
-const refuse = (message: string): AccessDecision => ({
+const refuse = (message: Text): AccessDecision => ({
   kind: 'refused',
   error: new SandboxError('API_ACCESS_DENIED', message),
 })
 
-const codeAlreadyUsed = () => unauthorized('This address has already been used.')
+const codeAlreadyUsed = () => unauthorized(text('programErrors.addressUsed'))
 
 function wrongAccount(): Unauthorized {
-  const message =
-    'This address works only in a browser of the account that started the program. For another browser, start the program with --headless.'
-  return { kind: 'unauthorized', error: new SandboxError('API_ACCESS_DENIED', message) }
+  return { kind: 'unauthorized', error: new SandboxError('API_ACCESS_DENIED', text('programErrors.otherAccount')) }
 }
 
-function unauthorized(reason: string): Unauthorized {
-  const message = `${reason} Open the address that the program printed last.`
-  return { kind: 'unauthorized', error: new SandboxError('API_ACCESS_DENIED', message) }
+function unauthorized(reason: Text): Unauthorized {
+  return {
+    kind: 'unauthorized',
+    error: new SandboxError('API_ACCESS_DENIED', text('programErrors.openLastAddress', { reason })),
+  }
 }
 
 /**

@@ -1,6 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { UserEngine } from '#database/cluster/engines/user-engine'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
+import { text } from '#locales/app/text'
 import { createApi, type Api } from '../api/api'
 import { assetsOnDisk } from '../api/assets'
 import type { Machine } from '../session/machine'
@@ -76,7 +77,7 @@ export async function serve(machine: Machine, options: ServeOptions, stopSignal:
   try {
     await openAtStart(sandbox, start, startContext, stopSignal)
     httpServer = await listenHttp(api, options)
-    if (stopSignal.aborted) throw new SandboxError('CANCELLED', 'The program was stopped before it served its page.')
+    if (stopSignal.aborted) throw new SandboxError('CANCELLED', text('programErrors.stoppedEarly'))
   } catch (error) {
     api.close()
     await httpServer?.close()

@@ -7,6 +7,7 @@ import { nodeIsolations } from '#database/cluster/node/containers/node-handle'
 import { parseKeepVersions } from '#database/cluster/node/keep-versions'
 import { defaultWorkspaceDirectory, namedWorkspaceDirectory } from '#database/cluster/workspace/workspace'
 import { text } from '#locales/app/text'
+import type { Text } from '#locales/text'
 import { isLabLink, isLink, parseLinkAddress, OPERATIONS_ADDRESS } from '#tools/lab/common/links'
 import type { Sandbox } from './open-sandbox'
 import type { Session } from './session'
@@ -49,17 +50,18 @@ export function readStartOptions(values: Readonly<Record<string, unknown>>, item
     const value = textOption(name)
     if (value === undefined) return undefined
     if (/^\d{1,6}$/.test(value) && Number(value) >= min && Number(value) <= max) return Number(value)
-    throw usageError(`--${name} is a whole number from ${min} to ${max}, not "${value}"`)
+    throw usageError(text('commandErrors.invalidInteger', { name, min, max, given: value }))
   }
   const choiceOption = <Choice extends string>(name: keyof typeof startOptionTypes, choices: readonly Choice[]) => {
     const value = textOption(name)
     const choice = choices.find((each) => each === value)
     if (choice === value) return choice
-    throw usageError(`--${name} is one of ${choices.join(', ')}, not "${value}"`)
+    throw usageError(text('commandErrors.notOneOf', { name, choices: choices.join(', '), value: String(value) }))
   }
   const workspace = textOption('workspace')
   const isEphemeral = values['ephemeral'] === true
-  if (isEphemeral && workspace !== undefined) throw usageError('--ephemeral cannot be combined with --workspace')
+  if (isEphemeral && workspace !== undefined)
+    throw usageError(text('commandErrors.notCombined', { option: 'ephemeral', other: 'workspace' }))
   const coordinators = integerOption('coordinators', 1, TOPOLOGY_LIMITS.coordinators)
   const stores = integerOption('stores', 1, TOPOLOGY_LIMITS.stores)
   const keepVersions = textOption('keep-versions')
@@ -79,8 +81,8 @@ export function readStartOptions(values: Readonly<Record<string, unknown>>, item
   }
 }
 
-function usageError(problem: string): SandboxError {
-  return new SandboxError('INVALID_ARGUMENT', `${problem}. See --help.`)
+function usageError(problem: Text): SandboxError {
+  return new SandboxError('INVALID_ARGUMENT', problem, { advice: text('commandErrors.seeHelp') })
 }
 
 /** The environment in which the program was started. Its directories are absolute, in the system's notation. */

@@ -1,3 +1,4 @@
+import { text } from '#locales/base/text'
 import { SandboxError } from '../errors/sandbox-error'
 
 const VARINT = 0
@@ -91,8 +92,9 @@ export class ProtobufWriter {
   number(field: number, value: number): void {
     if (value === 0) return
     if (!Number.isSafeInteger(value) || value < 0) {
-      const message = `A number in a message must be a whole number from 0, not ${value}.`
-      throw new SandboxError('INVALID_ARGUMENT', message, { details: { field, value } })
+      throw new SandboxError('INVALID_ARGUMENT', text('argumentErrors.messageNumber', { value }), {
+        details: { field, value },
+      })
     }
     this.varint((field << 3) | VARINT)
     this.varint(value)

@@ -48,11 +48,9 @@ export function diskError(
  */
 export function checkByteCount(value: number, label: string, path: string): void {
   if (Number.isSafeInteger(value) && value >= 0) return
-  throw new SandboxError(
-    'INVALID_ARGUMENT',
-    `The ${label} in ${path} must be a whole number of bytes from 0, not ${value}.`,
-    { details: { path } },
-  )
+  throw new SandboxError('INVALID_ARGUMENT', text('argumentErrors.byteCount', { label, path, value }), {
+    details: { path },
+  })
 }
 
 /**
@@ -61,7 +59,7 @@ export function checkByteCount(value: number, label: string, path: string): void
  */
 export function checkWritable(readOnly: boolean, operation: DiskOperation, path: string): void {
   if (!readOnly) return
-  throw new SandboxError('INVALID_ARGUMENT', `Cannot ${operation} ${path}: it was opened read-only.`, {
+  throw new SandboxError('INVALID_ARGUMENT', text('argumentErrors.readOnlyFile', { operation, path }), {
     details: { operation, path },
   })
 }
@@ -72,8 +70,7 @@ export function checkWritable(readOnly: boolean, operation: DiskOperation, path:
  */
 export function checkOpenOptions({ mode, readOnly }: OpenOptions, path: string): void {
   if (readOnly !== true || mode === 'open') return
-  const message = `Cannot open ${path}: a read-only open needs the mode "open".`
-  throw new SandboxError('INVALID_ARGUMENT', message, { details: { path } })
+  throw new SandboxError('INVALID_ARGUMENT', text('argumentErrors.readOnlyMode', { path }), { details: { path } })
 }
 
 /** Turns DISK_NOT_FOUND into undefined, for use in `catch`. It rethrows any other error. */

@@ -1,3 +1,5 @@
+import { text } from '#locales/base/text'
+import type { Text } from '#locales/text'
 import { SandboxError } from '../errors/sandbox-error'
 
 /** Matches the root of an absolute path: `/`, `C:/`, or the two slashes of `//server/share`. */
@@ -15,14 +17,14 @@ const ALREADY_NORMALIZED = /^(?:\/[\w-][\w.-]*)+$/
 export function normalizePath(path: string): string {
   if (ALREADY_NORMALIZED.test(path)) return path
   const root = ROOT.exec(path)?.[0]
-  if (root === undefined) throw invalidPath(path, 'it must be absolute, with "/" as separator')
-  if (path.includes('\0') || path.includes('\\')) throw invalidPath(path, 'it contains a zero byte or a backslash')
+  if (root === undefined) throw invalidPath(path, text('argumentErrors.relativePath'))
+  if (path.includes('\0') || path.includes('\\')) throw invalidPath(path, text('argumentErrors.pathCharacter'))
   const segments = path
     .slice(root.length)
     .split('/')
     .filter((segment) => segment !== '')
   if (segments.some((segment) => segment === '.' || segment === '..')) {
-    throw invalidPath(path, 'it contains "." or ".."')
+    throw invalidPath(path, text('argumentErrors.pathDots'))
   }
   return root + segments.join('/')
 }
@@ -66,6 +68,6 @@ function codeUnitRank(unit: number): number {
   return unit < 0xe000 ? unit + 0x2000 : unit - 0x800
 }
 
-function invalidPath(path: string, reason: string): SandboxError {
-  return new SandboxError('INVALID_ARGUMENT', `Invalid path "${path}": ${reason}.`, { details: { path } })
+function invalidPath(path: string, reason: Text): SandboxError {
+  return new SandboxError('INVALID_ARGUMENT', text('argumentErrors.path', { path, reason }), { details: { path } })
 }

@@ -1,3 +1,4 @@
+import { text } from '#locales/base/text'
 import { SandboxError } from '../errors/sandbox-error'
 import type { Random } from './random'
 
@@ -17,10 +18,7 @@ export abstract class RandomBase implements Random {
 
   integer(low: number, high: number): number {
     if (!Number.isSafeInteger(low) || !Number.isSafeInteger(high) || low > high) {
-      throw new SandboxError(
-        'INVALID_ARGUMENT',
-        `The bounds of a random integer must be safe integers in ascending order, not ${low} and ${high}.`,
-      )
+      throw new SandboxError('INVALID_ARGUMENT', text('argumentErrors.randomBounds', { low, high }))
     }
     const count = high - low + 1
     if (count <= TWO_TO_32) return low + this.#integerBelow(count)
@@ -29,17 +27,14 @@ export abstract class RandomBase implements Random {
 
   chance(probability: number): boolean {
     if (!(probability >= 0 && probability <= 1)) {
-      throw new SandboxError('INVALID_ARGUMENT', `A probability must be from 0 to 1, not ${probability}.`)
+      throw new SandboxError('INVALID_ARGUMENT', text('argumentErrors.probability', { probability }))
     }
     return this.fraction() < probability
   }
 
   bytes(length: number): Uint8Array {
     if (!Number.isSafeInteger(length) || length < 0) {
-      throw new SandboxError(
-        'INVALID_ARGUMENT',
-        `The number of random bytes must be a whole number from 0, not ${length}.`,
-      )
+      throw new SandboxError('INVALID_ARGUMENT', text('argumentErrors.randomBytes', { length }))
     }
     const bytes = new Uint8Array(length)
     let word = 0
@@ -51,7 +46,7 @@ export abstract class RandomBase implements Random {
   }
 
   pick<T>(items: readonly T[]): T {
-    if (items.length === 0) throw new SandboxError('INVALID_ARGUMENT', 'Cannot pick from an empty list.')
+    if (items.length === 0) throw new SandboxError('INVALID_ARGUMENT', text('argumentErrors.emptyList'))
     return items[this.#integerBelow(items.length)] as T
   }
 

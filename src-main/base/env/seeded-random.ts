@@ -1,3 +1,4 @@
+import { text } from '#locales/base/text'
 import { murmurHash } from '../bytes/murmur-hash'
 import { SandboxError } from '../errors/sandbox-error'
 import { RandomBase } from './random-base'
@@ -66,7 +67,7 @@ export class SeededRandom extends RandomBase {
 function seedBytes(seed: RandomSeed): Uint8Array {
   if (typeof seed === 'number') {
     if (!Number.isFinite(seed)) {
-      throw new SandboxError('INVALID_ARGUMENT', `A random seed must be a finite number, not ${seed}.`)
+      throw new SandboxError('INVALID_ARGUMENT', text('argumentErrors.seed', { seed }))
     }
     const bytes = new Uint8Array(9)
     bytes[0] = SEED_KIND.number

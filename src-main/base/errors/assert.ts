@@ -1,3 +1,4 @@
+import { text } from '#locales/base/text'
 import { SandboxError, type ErrorDetails } from './sandbox-error'
 
 /** Throws if an invariant is broken, in every build. @throws SandboxError INTERNAL */
@@ -5,7 +6,7 @@ export function assert(condition: boolean, invariant: string, details?: ErrorDet
   if (condition) return
   throw new SandboxError(
     'INTERNAL',
-    `The invariant "${invariant}" does not hold. Please report it.`,
+    text('argumentErrors.invariant', { invariant }),
     details === undefined ? {} : { details },
   )
 }

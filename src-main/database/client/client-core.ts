@@ -113,7 +113,7 @@ export class ClientCore {
     options.budget?.check()
     const timeoutMs = options.timeoutMs ?? defaultTimeoutMs
     if (!(timeoutMs >= 0)) {
-      throw new SandboxError('INVALID_ARGUMENT', `Invalid timeout: ${timeoutMs}. Use 0 ms or more.`)
+      throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.invalidTimeout', { timeoutMs }))
     }
     return new Deadline(this.clock, timeoutMs, options)
   }

@@ -1,4 +1,5 @@
 import { create, type Message } from '@bufbuild/protobuf'
+import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { ContextSchema } from '#proto/dingodb/store_pb'
@@ -24,7 +25,7 @@ export class ComposedClient {
   async run(call: ComposedCall, options: OperationOptions & Pick<KvWriteOptions, 'expiresAtMs'>): Promise<Message> {
     const { method, effect, keys, request } = call
     const [key] = keys
-    if (key === undefined) throw new SandboxError('INTERNAL', 'A composed call has no key.')
+    assert(key !== undefined, 'a composed call has a key')
     let attemptCount = 0
     const { response } = await this.#core.caller.call(
       {

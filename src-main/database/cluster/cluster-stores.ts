@@ -1,5 +1,6 @@
 import type { Env, Random } from '#base/env'
 import { endsWithin } from '#base/env/ends-within'
+import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
 import { text } from '#locales/database/text'
@@ -66,7 +67,7 @@ export class ClusterStores {
       const storeId = await workspace.addStore(engine)
       createNodes()
       const node = findNode(storeId)
-      if (node === undefined) throw new SandboxError('INTERNAL', `Store ${storeId} was not created.`)
+      assert(node !== undefined, 'an added store exists', { storeId })
       await (engine === undefined ? node.start() : this.#startOrDiscard(node))
       await awaitReadiness({
         clock: env.clock,

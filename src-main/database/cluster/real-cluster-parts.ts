@@ -1,6 +1,7 @@
 import { availableParallelism } from 'node:os'
 import { lockHolder } from '#base/env/real'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/database/text'
 import { GrpcChannels } from '../rpc/grpc/grpc-channels'
 import { ClusterHost } from './cluster-host'
 import type { ClusterOptions, NodeEntries } from './cluster-options'
@@ -32,8 +33,9 @@ export function realClusterParts({
   threads: threadCount = defaultThreads(),
 }: ClusterOptions): ClusterParts {
   if (!Number.isInteger(threadCount) || threadCount < 1) {
-    const message = `Nodes cannot run in ${threadCount} threads. Give a whole number from 1.`
-    throw new SandboxError('INVALID_ARGUMENT', message, { details: { threads: threadCount } })
+    throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.threadCount', { threadCount }), {
+      details: { threads: threadCount },
+    })
   }
   const threads = new Map<number, NodeThread>()
   const threadOf = (nodeIndex: number): NodeThread => {
@@ -44,7 +46,7 @@ export function realClusterParts({
   }
   const entryOf = (kind: keyof NodeEntries): string => {
     if (entries !== undefined) return entries[kind]
-    throw new SandboxError('INVALID_ARGUMENT', `Nodes of kind "${kind}" need the path of their bundled program.`)
+    throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.noProgramPath', { kind }))
   }
   return {
     createHandle(kind: NodeIsolation, nodeIndex, listener) {

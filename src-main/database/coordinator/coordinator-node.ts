@@ -1,6 +1,7 @@
 import { backOffMs } from '#base/back-off'
 import type { Random, Timer } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/database/text'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { MetaService } from '#proto/dingodb/meta_pb'
 import { NodeService } from '#proto/dingodb/node_pb'
@@ -141,7 +142,7 @@ export class CoordinatorNode {
    */
   async start(): Promise<void> {
     if (this.#lifecycle !== 'new') {
-      throw new SandboxError('INVALID_ARGUMENT', 'A CoordinatorNode can start only once. Create a new one.')
+      throw new SandboxError('INVALID_ARGUMENT', text('coordinatorRequests.startedTwice'))
     }
     this.#lifecycle = 'started'
     const lostBeforeTerm = await this.#lostMember.readTerm()

@@ -44,9 +44,7 @@ export function indexProblemOf({ state }: IndexSummary): IndexConcern | undefine
 
 /** Returns the message that names the vectors that keep DingoDB from building a complete index. */
 export function invalidVectorsText(ids: readonly string[]): Text {
-  const { id, parameters } = text('indexSummary.invalidVectors', { ids: ids.join(', ') })
-  // The parameter `count` selects the plural form.
-  return { id, parameters: { ...parameters, count: ids.length } }
+  return text('indexSummary.invalidVectors', { ids: ids.join(', '), count: ids.length })
 }
 
 type FormatCount = (count: number) => string
@@ -55,9 +53,7 @@ const formatEnglishCount: FormatCount = (count) => count.toLocaleString('en')
 
 /** Returns a message such as `139 vectors`. */
 export function vectorCountText(count: number, format = formatEnglishCount): Text {
-  const { id, parameters } = text('indexSummary.vectors', { number: format(count) })
-  // The parameter `count` selects the plural form.
-  return { id, parameters: { ...parameters, count } }
+  return text('indexSummary.vectors', { number: format(count), count })
 }
 
 /** Describes an index, as in `ready, 139 vectors` or `not ready: searches fail`. */

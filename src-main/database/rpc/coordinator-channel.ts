@@ -9,6 +9,7 @@ import { backOffMs } from '#base/back-off'
 import type { Clock, Random } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { formatHostPort, isHostPort } from '#base/strings/host-port'
+import { text } from '#locales/database/text'
 import {
   CoordinatorService,
   GetCoordinatorMapResponseSchema,
@@ -77,7 +78,7 @@ export class CoordinatorChannel {
    */
   constructor(options: CoordinatorChannelOptions) {
     if (options.addresses.length === 0) {
-      throw new SandboxError('INVALID_ARGUMENT', 'At least one coordinator address is needed.')
+      throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.noCoordinatorAddress'))
     }
     this.#channels = options.channels
     this.#addresses = options.addresses

@@ -1,5 +1,6 @@
 import { Emitter } from '#base/emitter'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/database/text'
 
 /** The faults that are injected into one direction of a link. */
 export interface LinkFaults {
@@ -38,10 +39,7 @@ export class DirectedLink implements LinkFaults {
   change(faults: Partial<LinkFaults>): void {
     const delayMs = faults.delayMs ?? this.#delayMs
     if (!(delayMs >= 0 && delayMs < Infinity)) {
-      throw new SandboxError(
-        'INVALID_ARGUMENT',
-        `The delay of a link must be a finite number of ms from 0, not ${delayMs} ms.`,
-      )
+      throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.linkDelay', { delayMs }))
     }
     const wasCut = this.#isCut
     this.#isCut = faults.isCut ?? wasCut

@@ -1,6 +1,7 @@
 import type { DescMethod, DescService } from '@bufbuild/protobuf'
 import type { NodeSecret } from '#base/env'
 import type { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/database/text'
 import { ConsistencyService } from '#proto/sandbox/consistency_pb'
 import { ContactService } from '#proto/sandbox/contact_pb'
 import { InspectionService } from '#proto/sandbox/inspection_pb'
@@ -59,16 +60,14 @@ export function findAccessError(
 ): SandboxError | undefined {
   const { typeName } = method.parent
   if (secret?.matches(caller.secret) !== true) {
-    const message = `${typeName} needs this node's secret as metadata ${SECRET_HEADER}. It is the second word of the file "${SECRET_FILE}" in the node's folder.`
+    const message = text('nodeErrors.needsSecret', { typeName, secretHeader: SECRET_HEADER, secretFile: SECRET_FILE })
     return callRefused('UNAUTHENTICATED', message)
   }
   const permission = requiredPermissionOf(method)
   if (caller.isOnSameMachine || (permission !== undefined && remoteAccess.includes(permission))) return undefined
   const remedy =
-    permission === undefined
-      ? 'Call it there'
-      : `To allow others, add "${permission}" to "remoteAccess" in its configuration, or start its cluster with --remote-access ${permission}`
-  const message = `This node accepts ${typeName}.${method.name} only from its own machine. ${remedy}.`
+    permission === undefined ? text('nodeErrors.callLocally') : text('nodeErrors.allowRemote', { permission })
+  const message = text('nodeErrors.onlyLocal', { typeName, method: method.name, remedy })
   return callRefused('PERMISSION_DENIED', message)
 }
 

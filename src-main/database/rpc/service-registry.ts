@@ -1,5 +1,6 @@
 import type { DescMethodBiDiStreaming, DescMethodUnary, DescService } from '@bufbuild/protobuf'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/database/text'
 import type { StreamHandler } from './byte-stream'
 import type { ServiceHandlers, UnaryHandler } from './call'
 import type { CauseCarrier } from './rpc-channel'
@@ -78,7 +79,7 @@ export class ServiceRegistry {
 }
 
 function duplicateHandlerError(path: string): SandboxError {
-  return new SandboxError('INVALID_ARGUMENT', `${path} already has a handler: add each service once.`, {
+  return new SandboxError('INVALID_ARGUMENT', text('nodeErrors.handlerExists', { path }), {
     details: { path },
   })
 }

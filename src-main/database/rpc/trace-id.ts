@@ -1,4 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/database/text'
 
 /** The gRPC metadata key that carries the trace id of a call. */
 export const TRACE_ID_HEADER = 'x-dingo-trace-id'
@@ -17,6 +18,7 @@ export function readTraceId(value: unknown): string | undefined {
  */
 export function checkTraceId(traceId: string): void {
   if (traceIdPattern.test(traceId)) return
-  const message = `Invalid trace id "${traceId.slice(0, 80)}": it must have 1 to 64 of the digits 0 to 9 and a to f.`
-  throw new SandboxError('INVALID_ARGUMENT', message, { details: { field: 'traceId' } })
+  throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.invalidTraceId', { traceId: traceId.slice(0, 80) }), {
+    details: { field: 'traceId' },
+  })
 }

@@ -1,6 +1,7 @@
 import { create, fromBinary, toBinary, type DescMethodUnary } from '@bufbuild/protobuf'
 import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/database/text'
 import { Errno, ErrorSchema } from '#proto/dingodb/error_pb'
 import type { CallContext, UnaryHandler } from './call'
 import { dingoError, dingoErrorHints, toErrorMessage } from './errors/dingo-error'
@@ -77,14 +78,19 @@ export class UnaryMethod {
       counter.accept()
     })
     const { objects } = counter
-    const tooMany = `more than ${MAX_OBJECTS} elements`
     if (objects > MAX_OBJECTS) {
-      const message = `The request of ${this.name} has ${tooMany}. Send fewer in one request.`
-      throw callRefused('INVALID_ARGUMENT', message, { method: this.name })
+      throw callRefused(
+        'INVALID_ARGUMENT',
+        text('nodeErrors.tooManyElements', { method: this.name, max: MAX_OBJECTS }),
+        { method: this.name },
+      )
     }
     if (this.#objectsInFlight + objects > MAX_OBJECTS) {
-      const message = `The requests of ${this.name} in flight would have ${tooMany}. Try again when they are answered.`
-      throw callRefused('RESOURCE_EXHAUSTED', message, { method: this.name })
+      throw callRefused(
+        'RESOURCE_EXHAUSTED',
+        text('nodeErrors.tooManyInFlight', { method: this.name, max: MAX_OBJECTS }),
+        { method: this.name },
+      )
     }
     return objects
   }
@@ -93,10 +99,15 @@ export class UnaryMethod {
     try {
       return decode()
     } catch (thrown) {
-      const reason = thrown instanceof Error ? thrown.message : 'unknown reason'
+      const reason = thrown instanceof Error ? thrown.message : text('nodeErrors.unknownReason')
       throw callRefused(
         'INVALID_ARGUMENT',
-        `Cannot decode the request of ${this.name} (${request.length} bytes) as ${this.method.input.typeName}: ${reason}.`,
+        text('nodeErrors.invalidRequest', {
+          name: this.name,
+          bytes: request.length,
+          typeName: this.method.input.typeName,
+          reason,
+        }),
         { method: this.name },
       )
     }
@@ -112,7 +123,7 @@ export class UnaryMethod {
   }
 
   #unimplementedError(): SandboxError {
-    const message = `This node does not serve ${this.name}.`
+    const message = text('nodeErrors.notServed', { name: this.name })
     return this.#hasErrorField
       ? dingoError(Errno.ENOT_SUPPORT, message, { details: { method: this.name } })
       : callRefused('UNIMPLEMENTED', message, { method: this.name })
@@ -124,7 +135,7 @@ function asSandboxError(thrown: unknown, method: string): SandboxError {
   try {
     return SandboxError.from(thrown)
   } catch (conversionError) {
-    return new SandboxError('INTERNAL', `The handler of ${method} threw a value that cannot be converted to text.`, {
+    return new SandboxError('INTERNAL', text('nodeErrors.unprintableError', { method }), {
       cause: conversionError,
     })
   }

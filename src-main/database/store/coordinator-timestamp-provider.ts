@@ -175,8 +175,7 @@ export class CoordinatorTimestampProvider implements TimestampProvider {
     const options = { timeoutMs: TIMEOUT_MS, signal: this.#closeController.signal }
     const response = await this.#coordinators.call(MetaService.method.tsoService, request, options)
     if (response.startTimestamp === undefined || response.count <= 0n) {
-      const message = 'The coordinator returned no timestamps. Check its log.'
-      throw dingoError(Errno.ETSO_NOT_AVAILABLE, message)
+      throw dingoError(Errno.ETSO_NOT_AVAILABLE, text('storeRequests.noTimestamps'))
     }
     this.#refusedAtMs = -Infinity
     return response

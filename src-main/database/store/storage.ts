@@ -71,8 +71,9 @@ export class Storage {
     const reader = await engine.newReader(context)
     // After a split, the key may belong to another group, whose data may be outdated on this store.
     if (region.epoch.version !== epoch.version) {
-      const message = `Region ${region.id} was split or merged during the read. Look up the region again and retry.`
-      throw dingoError(Errno.EREGION_VERSION, message, { details: { regionId: region.id } })
+      throw dingoError(Errno.EREGION_VERSION, text('storeRequests.changedDuringRead', { regionId: region.id }), {
+        details: { regionId: region.id },
+      })
     }
     return reader
   }
@@ -96,8 +97,9 @@ export class Storage {
     const name = region.storeEngine
     const servedEngines = Object.entries(engineKinds).filter(([, kind]) => this.#engines.has(kind))
     const names = servedEngines.map(([storeEngine]) => storeEngine).join(' and ')
-    const message = `Region ${region.id} needs the engine ${name}, but this store only has ${names}. Create the region with one of these.`
-    throw dingoError(Errno.EENGINE_NOT_FOUND, message, { details: { regionId: region.id, storeEngine: name } })
+    throw dingoError(Errno.EENGINE_NOT_FOUND, text('storeRequests.noEngine', { regionId: region.id, name, names }), {
+      details: { regionId: region.id, storeEngine: name },
+    })
   }
 
   /**

@@ -90,7 +90,7 @@ function createSplitKeyService({
       const { regionId, ...splitPosition } = plainOf(request)
       const region = regions.find(regionId)
       if (region?.leaderStoreId !== server.storeId) {
-        throw dingoError(Errno.ERAFT_NOTLEADER, `This store does not lead region ${regionId}.`)
+        throw dingoError(Errno.ERAFT_NOTLEADER, text('storeRequests.notLeader', { regionId }))
       }
       const reader = await storage.newReader(storageContext(region, 'local'))
       const key = await reader.findSplitKey(region.range, splitPosition)
@@ -104,11 +104,14 @@ function createPushService(controller: RegionController, server: StoreServerMeta
   return {
     async pushStoreOperation({ storeOperation }, { traceId }) {
       if (storeOperation === undefined) {
-        throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The push to this store has no store operation. Add one.')
+        throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('storeRequests.emptyPush'))
       }
       const { storeId, regionCmds } = storeOperation
       if (storeId !== 0n && storeId !== BigInt(server.storeId)) {
-        const message = `The pushed operation is for store ${storeId}, but this is store ${server.storeId}.`
+        const message = text('storeRequests.pushForOtherStore', {
+          storeId: String(storeId),
+          ownStoreId: server.storeId,
+        })
         throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { storeId: server.storeId } })
       }
       const responses = await controller.submit(regionCmds, traceId)

@@ -1,6 +1,8 @@
 import { loadTexts, type IdsIn } from '../text'
 import { toolsTexts } from '../tools/text'
+import { en as commandErrors } from './command-errors/en'
 import { en as indexState } from './index-state/en'
+import { en as programErrors } from './program-errors/en'
 
 export { english } from '../text'
 
@@ -8,6 +10,8 @@ export { english } from '../text'
 export const appTexts = {
   ...toolsTexts,
   indexState,
+  programErrors,
+  commandErrors,
 }
 
 /** Creates a translatable text from a message id and its parameters. The compiler checks both. */

@@ -1,6 +1,7 @@
 import { loadTexts, type IdsIn } from '../text'
 import { en as addressErrors } from './address-errors/en'
 import { en as advice } from './advice/en'
+import { en as argumentErrors } from './argument-errors/en'
 import { en as diskErrors } from './disk-errors/en'
 import { en as inputErrors } from './input-errors/en'
 
@@ -13,6 +14,7 @@ export const baseTexts = {
   diskErrors,
   addressErrors,
   inputErrors,
+  argumentErrors,
 }
 
 /** Creates a translatable text from a message id and its parameters. The compiler checks both. */

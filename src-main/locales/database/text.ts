@@ -3,13 +3,16 @@ import { loadTexts, type IdsIn } from '../text'
 import { en as causes } from './causes/en'
 import { en as clusterErrors } from './cluster-errors/en'
 import { en as conditions } from './conditions/en'
+import { en as coordinatorRequests } from './coordinator-requests/en'
 import { en as dataErrors } from './data-errors/en'
 import { en as engineErrors } from './engine-errors/en'
 import { en as indexSummary } from './index-summary/en'
+import { en as nodeErrors } from './node-errors/en'
 import { en as regionErrors } from './region-errors/en'
 import { en as requestErrors } from './request-errors/en'
 import { en as rowComparison } from './row-comparison/en'
 import { en as storeErrors } from './store-errors/en'
+import { en as storeRequests } from './store-requests/en'
 import { en as syntaxErrors } from './syntax-errors/en'
 import { en as tableErrors } from './table-errors/en'
 import { en as traceErrors } from './trace-errors/en'
@@ -36,6 +39,9 @@ export const databaseTexts = {
   syntaxErrors,
   indexSummary,
   rowComparison,
+  nodeErrors,
+  coordinatorRequests,
+  storeRequests,
 }
 
 /** Creates a translatable text from a message id and its parameters. The compiler checks both. */

@@ -11,6 +11,7 @@ import { en as rowFiles } from './row-files/en'
 import { en as sessionErrors } from './session-errors/en'
 import { en as storeView } from './store-view/en'
 import { en as story } from './story/en'
+import { en as toolErrors } from './tool-errors/en'
 import { en as violations } from './violations/en'
 
 export { english, readSentences } from '../text'
@@ -30,6 +31,7 @@ export const toolsTexts = {
   labRequests,
   story,
   logEntry: logEntryMessages.en,
+  toolErrors,
 }
 
 /** Creates a translatable text from a message id and its parameters. The compiler checks both. */

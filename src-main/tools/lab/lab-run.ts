@@ -203,7 +203,7 @@ export class LabRun {
   /** Removes a branch, and all branches that start in it. @throws SandboxError INVALID_ARGUMENT */
   remove(name: string): void {
     const branch = this.#requireBranch(name)
-    if (branch.parent === undefined) throw new SandboxError('INVALID_ARGUMENT', 'The run itself cannot be removed.')
+    if (branch.parent === undefined) throw new SandboxError('INVALID_ARGUMENT', text('toolErrors.removeRun'))
     const isRemoved = (candidate: OpenBranch | undefined): boolean =>
       candidate !== undefined && (candidate === branch || isRemoved(candidate.parent))
     this.#branches = this.#branches.filter((candidate) => !isRemoved(candidate))
@@ -232,7 +232,7 @@ export class LabRun {
   }
 
   async #replayTo(actions: readonly RunAction[], event: number): Promise<LabReplay> {
-    if (this.#closeController.signal.aborted) throw new SandboxError('CANCELLED', 'The run was closed.')
+    if (this.#closeController.signal.aborted) throw new SandboxError('CANCELLED', text('toolErrors.runClosed'))
     const replay = this.#cache.take(actions, event) ?? (await this.#startReplay())
     await replay.runTo(actions, event)
     return replay
@@ -343,7 +343,7 @@ export class LabRun {
       const sharedActions = actionsUpTo(branch, event)
       return this.#queue.runInBackground(async () => {
         if (this.#closeController.signal.aborted || !this.#branches.includes(branch))
-          throw new SandboxError('CANCELLED', 'The branch was removed.')
+          throw new SandboxError('CANCELLED', text('toolErrors.branchRemoved'))
         // Start from scratch, because the cached replays are reserved for the user.
         const replay = await this.#startReplay()
         await replay.runTo(sharedActions, event)

@@ -1,6 +1,7 @@
 import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { RemoteCalls } from '#base/remote-calls'
+import { text } from '#locales/tools/text'
 import type { LabCalls, LabHostCalls } from './lab-calls'
 
 type CallResult<Name extends keyof LabCalls> = Awaited<ReturnType<LabCalls[Name]>>
@@ -24,7 +25,7 @@ export interface LabThreadListener extends Partial<Omit<LabHostCalls, 'attempt'>
 }
 
 /** Creates the error for calls that are pending or made after the Lab was closed. */
-export const labClosedError = () => new SandboxError('CANCELLED', 'The Lab was closed.')
+export const labClosedError = () => new SandboxError('CANCELLED', text('toolErrors.labClosed'))
 
 /** Calls functions in a thread of the Lab, which starts with the first call. */
 export class LabThread {

@@ -1,15 +1,13 @@
 import { parentPort } from 'node:worker_threads'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/tools/text'
 import { serveLab } from './serve-lab'
 
 // The entry point of the Lab's worker thread, bundled as `lab-worker.cjs`.
 
 const port = parentPort
 if (port === null) {
-  throw new SandboxError(
-    'INVALID_ARGUMENT',
-    'lab-worker.cjs cannot be started as a program. It runs as a worker thread.',
-  )
+  throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.onlyWorker', { file: 'lab-worker.cjs' }))
 }
 port.on(
   'message',

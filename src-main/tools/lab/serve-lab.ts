@@ -102,7 +102,7 @@ export function serveLab(post: PostMessage): PostMessage {
   async function ask({ position, address, service, method, request, timeoutMs }: LabNodeRequest): Promise<Uint8Array> {
     const methodDescriptor = serviceRegistry.getService(service)?.method[method]
     if (methodDescriptor?.methodKind !== 'unary') {
-      throw new SandboxError('INVALID_ARGUMENT', `The nodes of the Lab have no method ${service}.${method}.`)
+      throw new SandboxError('INVALID_ARGUMENT', text('toolErrors.noLabMethod', { service, method }))
     }
     const response = await requireRun().inspect(position, (channels) =>
       channels.to(address).unary(methodDescriptor as DescMethodUnary, fromBinary(methodDescriptor.input, request), {

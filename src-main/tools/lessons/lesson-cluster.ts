@@ -8,6 +8,7 @@ import { storeNumber } from '#database/model/node-number'
 import { storeIdsOf } from '#database/model/region'
 import type { StorageEngineName } from '#database/model/rows/table-description'
 import { PAUSE_UNTIL_SETTING } from '#database/model/scheduling'
+import { text } from '#locales/tools/text'
 import type { Transfer } from '../stepping/transfers'
 import { LESSON_TABLE_COMMENT } from './common/lesson-table'
 import { lessonFailed, type LessonFailure } from './lesson-failure'
@@ -176,7 +177,7 @@ export class LessonCluster {
 
   /** Returns the full store key of a row in the lesson's table. */
   keyOf(row: string): Uint8Array {
-    if (this.#table === undefined) throw new SandboxError('INTERNAL', 'The lesson has not chosen its table yet.')
+    assert(this.#table !== undefined, 'the lesson has chosen its table')
     return this.#parts.client.tables.keys(this.#table).encode(new TextEncoder().encode(row))
   }
 
@@ -240,7 +241,7 @@ export class LessonCluster {
   /** Returns the node id of the store that has a role. */
   nodeOf(role: LessonStoreRole): number {
     const nodeId = role === 'free' ? this.#spareStoreId : this.#replicaStoreIds[lessonStoreRoles.indexOf(role)]
-    if (nodeId === undefined) throw new SandboxError('INTERNAL', `The region of this lesson has no store "${role}".`)
+    if (nodeId === undefined) throw new SandboxError('INTERNAL', text('toolErrors.noLessonStore', { role }))
     return nodeId
   }
 

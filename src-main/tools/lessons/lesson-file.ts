@@ -1,5 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { stageNames } from '#database/tracing/common/stages'
+import type { Sentences } from '#locales/text'
+import { text } from '#locales/tools/text'
 import { parseStatement, type ArgumentRule, type Statement } from '../simulation/common/statements'
 import { lessonChapters, type LessonChapter } from './common/lesson-chapters'
 import {
@@ -136,10 +138,10 @@ export function parseLesson(lessonId: string, source: string): Lesson {
     line += 1
     const content = rawLine.trim()
     if (content === '' || content.startsWith('#')) continue
-    const [, name, language, text = ''] = TEXT_LINE_PATTERN.exec(content) ?? []
+    const [, name, language, words = ''] = TEXT_LINE_PATTERN.exec(content) ?? []
     if (english !== undefined && (name !== english.name || language !== 'zh')) throw untranslated(english.name)
     if (name !== undefined) {
-      addText(name as TextName, language, text)
+      addText(name as TextName, language, words)
       continue
     }
     const [, setting, value] = NUMBER_LINE_PATTERN.exec(content) ?? []
@@ -154,11 +156,11 @@ export function parseLesson(lessonId: string, source: string): Lesson {
       picture = 'lab'
     } else if (declaredPicture !== undefined) picture = declaredPicture
     else if (partHeading !== undefined) currentPart = partHeading
-    else if (currentPart === undefined) throw syntaxError('statements belong to a part; start one with "see"')
+    else if (currentPart === undefined) throw syntaxError(text('toolErrors.statementOutsidePart'))
     else steps[currentPart].push({ kind: 'statement', statement: readStatement(content) })
   }
   if (english !== undefined) throw untranslated(english.name)
-  if (chapter === undefined) throw syntaxError('"chapter" is missing; add a line such as "chapter store"')
+  if (chapter === undefined) throw syntaxError(text('toolErrors.noChapter'))
   return {
     lessonId,
     number: requireNumber('number'),
@@ -179,23 +181,28 @@ export function parseLesson(lessonId: string, source: string): Lesson {
   }
 
   /** Handles a line of text. An English line waits for the Chinese one that must follow, and both are stored together. */
-  function addText(name: TextName, language: string | undefined, text: string): void {
-    if (lab !== undefined && /\{\w*\}/.test(text)) {
-      throw syntaxError('in the Lab, every run is the same; write S1 instead of {leader}')
+  function addText(name: TextName, language: string | undefined, words: string): void {
+    if (lab !== undefined && /\{\w*\}/.test(words)) {
+      throw syntaxError(text('toolErrors.placeholderInLab', { placeholder: '{leader}' }))
     }
-    const unknownPlaceholder = Array.from(text.matchAll(/\{(\w*)\}/g)).find(([, word = '']) => !placeholders.has(word))
+    const unknownPlaceholder = Array.from(words.matchAll(/\{(\w*)\}/g)).find(([, word = '']) => !placeholders.has(word))
     if (unknownPlaceholder !== undefined)
-      throw syntaxError(`${unknownPlaceholder[0]} is unknown; write one of ${[...placeholders].join(', ')}`)
+      throw syntaxError(
+        text('toolErrors.unknownPlaceholder', {
+          placeholder: unknownPlaceholder[0],
+          known: [...placeholders].join(', '),
+        }),
+      )
     if (english === undefined) {
-      if (language === 'zh') throw syntaxError(`the English text comes first; write "${name} en: …" before it`)
-      english = { name, text }
+      if (language === 'zh') throw syntaxError(text('toolErrors.englishFirst', { name }))
+      english = { name, text: words }
       return
     }
-    const bilingualText = { en: english.text, zh: text }
+    const bilingualText = { en: english.text, zh: words }
     english = undefined
     if (name === 'right' || name === 'wrong') answers.push({ text: bilingualText, isRight: name === 'right' })
     else if (name !== 'say' && name !== 'action') texts.set(name, bilingualText)
-    else if (currentPart === undefined) throw syntaxError(`"${name}" belongs to a part; start one with "see"`)
+    else if (currentPart === undefined) throw syntaxError(text('toolErrors.textOutsidePart', { name }))
     else steps[currentPart].push({ kind: name, text: bilingualText })
   }
 
@@ -204,39 +211,40 @@ export function parseLesson(lessonId: string, source: string): Lesson {
       const rules = argumentRules
       return lab === undefined ? parseStatement(clusterForms, rules, content) : parseStatement(labForms, rules, content)
     } catch (thrown) {
-      throw syntaxError(SandboxError.from(thrown).message)
+      throw syntaxError(SandboxError.from(thrown).fullText)
     }
   }
 
   function requireNumber(name: string): number {
     const value = numericSettings.get(name)
-    if (value === undefined) throw syntaxError(`"${name}" is missing; add a line such as "${name} 3"`)
+    if (value === undefined) throw syntaxError(text('toolErrors.noNumber', { name }))
     return value
   }
 
   function requireText(name: TextName): LessonText {
-    const text = texts.get(name)
-    if (text === undefined) throw syntaxError(`"${name}" is missing; add "${name} en: …" and "${name} zh: …"`)
-    return text
+    const found = texts.get(name)
+    if (found === undefined) throw syntaxError(text('toolErrors.noText', { name }))
+    return found
   }
 
   function checkedAnswers(): typeof answers {
     if (answers.length > 1 && answers.filter(({ isRight }) => isRight).length === 1) return answers
-    throw syntaxError('the question needs one right answer and at least one wrong one')
+    throw syntaxError(text('toolErrors.answers'))
   }
 
   function requirePart(name: LessonPart): Lesson['parts'][LessonPart] {
     const [firstStep, ...laterSteps] = steps[name]
     if (firstStep?.kind === 'say') return { say: firstStep.text, steps: laterSteps }
-    throw syntaxError(`the part "${name}" must begin with "say en: …" and "say zh: …"`)
+    throw syntaxError(text('toolErrors.partStart', { name }))
   }
 
   function untranslated(name: TextName): SandboxError {
-    return syntaxError(`"${name} en: …" must be followed by "${name} zh: …"`)
+    return syntaxError(text('toolErrors.untranslated', { name }))
   }
 
-  function syntaxError(problem: string): SandboxError {
-    const message = `Line ${line} of the lesson ${lessonId} is invalid: ${problem}`
-    return new SandboxError('LESSON_SYNTAX', message, { details: { lessonId, line } })
+  function syntaxError(problem: Sentences | string): SandboxError {
+    return new SandboxError('LESSON_SYNTAX', text('toolErrors.lessonLine', { line, lessonId, problem }), {
+      details: { lessonId, line },
+    })
   }
 }

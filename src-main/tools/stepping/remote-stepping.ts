@@ -60,7 +60,7 @@ export class RemoteTraceableNodes implements TraceableNodes {
    */
   async open(): Promise<void> {
     if (this.#addresses.length > MAX_TRACED_NODES) {
-      const message = `The cluster has ${this.#addresses.length} nodes. Requests can be traced on at most ${MAX_TRACED_NODES}.`
+      const message = text('toolErrors.tooManyNodes', { nodes: this.#addresses.length, max: MAX_TRACED_NODES })
       throw new SandboxError('INVALID_ARGUMENT', message)
     }
     const outcomes = await Promise.allSettled(this.#addresses.map((address) => this.#openNode(address)))

@@ -1,5 +1,5 @@
 import { compareBytes } from '#base/bytes/bytes'
-import { SandboxError } from '#base/errors/sandbox-error'
+import { assert } from '#base/errors/assert'
 import type { TableDescription } from '#database/model/rows/table-description'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { useHostNowMs } from '#renderer/services/host-age'
@@ -69,6 +69,6 @@ export function useStepRequests() {
 }
 
 function traceIdOf({ traceId }: TableJob): string {
-  if (traceId === undefined) throw new SandboxError('INTERNAL', 'A job that runs step by step has no trace.')
+  assert(traceId !== undefined, 'a job that runs step by step has a trace')
   return traceId
 }

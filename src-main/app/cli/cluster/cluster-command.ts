@@ -20,6 +20,7 @@ import { ownNodeNames } from '#database/model/node-names'
 import { shortNodeName } from '#database/model/node-number'
 import { schedulerModes } from '#database/model/scheduling'
 import { remotePermissions } from '#database/rpc/node-access'
+import { text } from '#locales/app/text'
 import { formatError, exitStatus, jsonLine, type Command, type CommandContext } from '../command'
 import { isolationOption, keepVersionsOption, basePortOption } from '../common/start-options-usage'
 import { DEFAULT_COORDINATORS } from '../connection'
@@ -100,7 +101,7 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`
     options.expectPositionals()
     const dataDirectory = options.text('data-dir')
     if (options.flag('ephemeral') && dataDirectory !== undefined)
-      throw usageError('--ephemeral cannot be combined with --data-dir')
+      throw usageError(text('commandErrors.notCombined', { option: 'ephemeral', other: 'data-dir' }))
     const coordinators = options.wholeNumber('coordinators', 1, 5)
     const stores = options.wholeNumber('stores', 1, 9)
     const keepVersions = options.text('keep-versions')
@@ -113,11 +114,11 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`
     refuseUnusedSettings(options, [engine, ...storeEngines])
     const isolation = options.choice('isolation', nodeIsolations)
     if (options.flag('threads') && (isolation ?? 'worker') !== 'worker')
-      throw usageError('--threads needs --isolation worker')
+      throw usageError(text('commandErrors.needsOption', { option: 'threads', other: 'isolation worker' }))
     const record = options.text('record')
     const hidesValues = options.flag('hide-values')
     const basePort = options.wholeNumber('base-port', 0, MAX_BASE_PORT)
-    if (hidesValues && record === undefined) throw usageError('--hide-values is only for --record')
+    if (hidesValues && record === undefined) throw usageError(text('commandErrors.hideValues'))
     const directory = options.flag('ephemeral') ? undefined : resolve(dataDirectory ?? DEFAULT_DIRECTORY)
     const host = await openHost({
       env,
@@ -169,7 +170,7 @@ async function openHost(options: Parameters<typeof ClusterHost.open>[0]): Promis
   } catch (thrown) {
     if (!(thrown instanceof SandboxError) || !folderErrorCodes.has(thrown.code)) throw thrown
     const { code, message, details } = thrown
-    throw new SandboxError(code, `${message} Use --data-dir DIR.`, { details, cause: thrown })
+    throw new SandboxError(code, text('commandErrors.useDataDir', { message }), { details, cause: thrown })
   }
 }
 
@@ -220,9 +221,12 @@ function rejectWhenAllNodesEnd(host: ClusterHost, stopSignal: AbortSignal): Prom
       if (stopSignal.aborted || nodes.some(({ state }) => !endedStates.has(state))) return
       const failed = nodes.filter(({ state }) => state === 'failed').map(({ name }) => name)
       const cause =
-        failed.length === 0 ? 'All were stopped.' : `These nodes failed: ${failed.map(shortNodeName).join(', ')}.`
-      const message = `No node of the cluster is running any more. ${cause} Start the cluster again.`
-      reject(new SandboxError('CLUSTER_NOT_READY', message, { details: { failed } }))
+        failed.length === 0
+          ? text('commandErrors.allStopped')
+          : text('commandErrors.nodesFailed', { failed: failed.map(shortNodeName).join(', ') })
+      reject(
+        new SandboxError('CLUSTER_NOT_READY', text('commandErrors.noNodeRuns', { cause }), { details: { failed } }),
+      )
     }
     host.subscribe(check)
     check()
@@ -300,14 +304,11 @@ export function nodeCommand(role: NodeRole): Command {
     async run(options, { output, signal }) {
       options.expectPositionals()
       const file = options.text('config')
-      if (file === undefined) throw usageError('--config is missing')
+      if (file === undefined) throw usageError(text('commandErrors.missing', { name: '--config' }))
       const env = hostEnv()
       const config = await readNodeConfigFile(env, file)
       if (config.role !== role) {
-        throw new SandboxError(
-          'INVALID_ARGUMENT',
-          `${file} configures a ${config.role}. Use it with the command "${config.role}".`,
-        )
+        throw new SandboxError('INVALID_ARGUMENT', text('commandErrors.otherRole', { file, role: config.role }))
       }
       const printError = (error: SandboxError): void => {
         output.note(formatError(error, options.flag('json')))

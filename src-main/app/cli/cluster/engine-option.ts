@@ -3,6 +3,7 @@ import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
 import { EXECUTABLE_PREFIX, parseUserEngine, type RawEngineSpec } from '#database/cluster/engines/user-engine'
 import { hostEnv } from '#database/cluster/host-env'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
+import { text } from '#locales/app/text'
 import { usageError, type Option, type ParsedOptions } from '../options'
 
 /** The option `--exec`, which names an engine that is an executable. */
@@ -31,7 +32,7 @@ export function readRawEngineOption(options: ParsedOptions): string {
   const command = options.text(execOption.name)
   const engine = command === undefined ? options.text('engine') : `${EXECUTABLE_PREFIX}${command}`
   if (engine !== undefined) return engine
-  throw usageError('--engine is missing', 'Name the engine: --engine ./my-engine.ts, or --exec ./my-engine')
+  throw usageError(text('commandErrors.missing', { name: '--engine' }), text('commandErrors.nameEngine'))
 }
 
 /**
@@ -39,17 +40,17 @@ export function readRawEngineOption(options: ParsedOptions): string {
  * @param settings the settings of a user's engine, each as `NAME=VALUE`
  * @throws SandboxError INVALID_ARGUMENT
  */
-export function parseRawEngine(text: string, settings: readonly string[]): RawEngineSpec {
-  const builtInName = rawEngineNames.find((name) => name === text)
+export function parseRawEngine(given: string, settings: readonly string[]): RawEngineSpec {
+  const builtInName = rawEngineNames.find((name) => name === given)
   if (builtInName !== undefined) return builtInName
   // A misspelt name must not become a path.
-  if (!text.startsWith(EXECUTABLE_PREFIX) && !/[/\\.]/.test(text)) {
+  if (!given.startsWith(EXECUTABLE_PREFIX) && !/[/\\.]/.test(given)) {
     throw usageError(
-      `There is no engine "${text}"`,
-      `Use ${rawEngineNames.join(', ')}, or a path such as ./my-engine.ts`,
+      text('commandErrors.noEngine', { given }),
+      text('commandErrors.noEngineAdvice', { rawEngineNames: rawEngineNames.join(', ') }),
     )
   }
-  return { ...parseUserEngine(text), settings: parseEngineSettings(settings) }
+  return { ...parseUserEngine(given), settings: parseEngineSettings(settings) }
 }
 
 /**
@@ -57,15 +58,18 @@ export function parseRawEngine(text: string, settings: readonly string[]): RawEn
  * the cluster may run in another working directory.
  * @throws SandboxError INVALID_ARGUMENT, also if a module does not exist
  */
-export async function resolveStoreEngine(text: string, settings: readonly string[]): Promise<RawEngineSpec> {
-  const engine = parseRawEngine(text, settings)
+export async function resolveStoreEngine(given: string, settings: readonly string[]): Promise<RawEngineSpec> {
+  const engine = parseRawEngine(given, settings)
   if (typeof engine === 'string') return engine
   const { disk } = hostEnv()
   const isFile = async (path: string) =>
     (await disk.status(toDiskPath(resolve(path))).catch(() => undefined))?.kind === 'file'
   if ('module' in engine) {
     if (await isFile(engine.module)) return engine
-    throw usageError(`There is no file ${engine.module}`, 'Check the path of the engine')
+    throw usageError(
+      text('commandErrors.noEngineFile', { file: engine.module }),
+      text('commandErrors.noEngineFileAdvice'),
+    )
   }
   const resolvedArguments = engine.command.map(async (argument, index) => {
     const isPath = index === 0 ? /[/\\]/.test(argument) : /[/\\.]/.test(argument) && (await isFile(argument))
@@ -77,7 +81,7 @@ export async function resolveStoreEngine(text: string, settings: readonly string
 /** Refuses `--set` if none of the engines is the user's own. @throws SandboxError INVALID_ARGUMENT */
 export function refuseUnusedSettings(options: ParsedOptions, engines: ReadonlyArray<RawEngineSpec | undefined>): void {
   if (options.flag('set') && !engines.some((engine) => typeof engine === 'object')) {
-    throw usageError('--set needs an engine of your own', 'Omit it, or name an engine such as ./my-engine.ts')
+    throw usageError(text('commandErrors.setNeedsEngine'), text('commandErrors.setNeedsEngineAdvice'))
   }
 }
 
@@ -88,7 +92,7 @@ export function refuseUnusedSettings(options: ParsedOptions, engines: ReadonlyAr
 function parseEngineSettings(settings: readonly string[]): Readonly<Record<string, string>> {
   const pairs = settings.map((setting) => {
     const equalsIndex = setting.indexOf('=')
-    if (equalsIndex < 1) throw usageError(`--set is NAME=VALUE, not "${setting}"`)
+    if (equalsIndex < 1) throw usageError(text('commandErrors.invalidSet', { setting }))
     return [setting.slice(0, equalsIndex), setting.slice(equalsIndex + 1)]
   })
   return Object.fromEntries(pairs) as Record<string, string>

@@ -1,6 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { ownNodeNames } from '#database/model/node-names'
 import { parseNodeName, shortNodeName } from '#database/model/node-number'
+import { text } from '#locales/app/text'
 import { printResult, type Command } from '../command'
 import { withClient } from '../connection'
 import { usageError, writingOptions } from '../options'
@@ -69,16 +70,18 @@ export const explainUnknownStore =
   (storeId: number) =>
   (thrown: unknown): never => {
     if (!SandboxError.is(thrown, 'NODE_NOT_FOUND')) throw thrown
-    const message = `The cluster has no store ${storeId}. See "status" for its stores.`
-    throw new SandboxError('NODE_NOT_FOUND', message, { details: thrown.details, cause: thrown })
+    throw new SandboxError('NODE_NOT_FOUND', text('commandErrors.noStore', { storeId }), {
+      details: thrown.details,
+      cause: thrown,
+    })
   }
 
 /**
  * Parses `S4`, `store-4` or `20004` into a store id.
  * @throws SandboxError INVALID_ARGUMENT
  */
-export function parseStore(text: string): number {
-  const storeId = /^c/i.test(text) ? undefined : parseNodeName(text)
+export function parseStore(given: string): number {
+  const storeId = /^c/i.test(given) ? undefined : parseNodeName(given)
   if (storeId !== undefined) return storeId
-  throw usageError(`"${text}" is not a store`, 'Write its name or id, such as S4 or 20004; see "status"')
+  throw usageError(text('commandErrors.invalidStore', { given }), text('commandErrors.invalidStoreAdvice'))
 }

@@ -63,8 +63,7 @@ Earlier states are listed newest first. The status "from the log" means that the
 function storeIdAt(address: string, stores: readonly Store[]): number {
   const store = stores.find(({ serverLocation }) => formatLocation(serverLocation) === address)
   if (store !== undefined) return store.id
-  const message = `No known store announces the address ${printableLine(address)}. See "status" for the stores.`
-  throw new SandboxError('CLIENT_NOT_FOUND', message)
+  throw new SandboxError('CLIENT_NOT_FOUND', text('commandErrors.noStoreAt', { address: printableLine(address) }))
 }
 
 const nameOf = ({ reader, store }: StoreSource): string => reader.nodeNames.inText(`Store ${store.id}`)

@@ -1,7 +1,7 @@
 import { hexToBytes } from '#base/bytes/hex'
 import { pluralize } from '#base/strings/pluralize'
 import { shellQuote } from '#base/strings/shell-words'
-import { english } from '#locales/app/text'
+import { english, text } from '#locales/app/text'
 import type { KeyCall } from '#tools/inspection/engines/key-call-search'
 import { readKeyCalls } from '#tools/inspection/engines/key-calls'
 import { parseStore } from '../cluster/store-commands'
@@ -32,7 +32,7 @@ A store records its calls if its engine differs from that of the cluster, or wit
     const nodeId = parseStore(store)
     const key = hexToBytes(hex)
     if (key === undefined || key.length === 0)
-      throw usageError(`"${hex}" is not a key in hex`, 'Copy it from "region compare --rows"')
+      throw usageError(text('commandErrors.invalidHexKey', { hex }), text('commandErrors.invalidHexKeyAdvice'))
     const columnFamily = options.text('column-family') ?? 'default'
     return withClient(context, options, 'reads', async (_client, { reader }) => {
       context.output.progress('Searching the recorded calls')

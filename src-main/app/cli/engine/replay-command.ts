@@ -1,7 +1,7 @@
 import { exactTextOfFile } from '#app/session/common/file-kind'
 import { pluralize } from '#base/strings/pluralize'
 import { shellQuote } from '#base/strings/shell-words'
-import { english } from '#locales/app/text'
+import { english, text } from '#locales/app/text'
 import { failsUnderStrace } from '#tools/workbench/common/fails-under-strace'
 import { fileSystemOf, replayFileTask, hasOperations, readFoundBy } from '#tools/workbench/finding-file'
 import type { EngineTask } from '#tools/workbench/process/engine-job'
@@ -77,30 +77,30 @@ async function planReplay(options: ParsedOptions, context: CommandContext) {
   options.refuseTogether('wait', ['json'])
   const waits = options.flag('wait')
   const isOwn = typeof engine.spec !== 'string'
-  if (waits && !isOwn) throw usageError(`--wait needs an engine of your own, not ${name}`)
-  const text = exactTextOfFile(await context.readFile(file))
-  const found = readFoundBy(text)
+  if (waits && !isOwn) throw usageError(text('commandErrors.waitNeedsEngine', { name }))
+  const fileText = exactTextOfFile(await context.readFile(file))
+  const found = readFoundBy(fileText)
   // A finding without operations can only be repeated by the test that found it, so --step shows that test's recorded steps.
-  const usesRecordedSteps = options.flag('step') && found !== undefined && !hasOperations(text)
+  const usesRecordedSteps = options.flag('step') && found !== undefined && !hasOperations(fileText)
   const stepping = options.flag('step') && !usesRecordedSteps
-  const run: EngineTask = stepping ? { kind: 'replay', operations: text, stepping } : replayFileTask(text).run
+  const run: EngineTask = stepping ? { kind: 'replay', operations: fileText, stepping } : replayFileTask(fileText).run
   // The expected behaviour under a fault depends on the engine's capabilities.
   const observed =
     run.kind === 'repeat' ? await context.observeEngine({ engine: engine.spec, onEvent: () => undefined }) : undefined
-  return { file, text, found, engine, isOwn, run, observed, stepping, usesRecordedSteps, waits }
+  return { file, fileText, found, engine, isOwn, run, observed, stepping, usesRecordedSteps, waits }
 }
 
 function checkTestHasRun(file: string, { findings, checks, skipped, gaps = [] }: RunResult): void {
   if (skipped === undefined && checks + findings.length + gaps.length > 0) return
-  throw usageError(`${file} cannot be repeated: ${english(skipped ?? 'this version of the program has no such test')}`)
+  throw usageError(text('commandErrors.notRepeatable', { file, reason: skipped ?? text('commandErrors.noSuchTest') }))
 }
 
 function describeReplay(context: CommandContext, plan: ReplayPlan, result: RunResult): string {
-  const { file, text, engine } = plan
+  const { file, fileText, engine } = plan
   const repeat = programCommand(context, `engine replay ${shellQuote(file)} --engine ${engine.words}`)
   const [finding] = result.findings
   if (finding !== undefined) return formatFinding(finding) + describeFailedReplay(plan, repeat)
-  const strictOption = fileSystemOf(text) === 'strict' ? ' --file-system strict' : ''
+  const strictOption = fileSystemOf(fileText) === 'strict' ? ' --file-system strict' : ''
   const test = programCommand(context, `engine test ${engine.words}${strictOption}`)
   return [...result.notes.map(english), describePassedReplay(plan, result, { test, repeat })].join('\n')
 }
@@ -114,7 +114,7 @@ function describeFailedReplay({ found, run, observed, isOwn, stepping, waits }: 
 }
 
 function describePassedReplay(
-  { text, found, stepping }: ReplayPlan,
+  { fileText, found, stepping }: ReplayPlan,
   result: RunResult,
   { test, repeat }: { readonly test: string; readonly repeat: string },
 ): string {
@@ -126,12 +126,12 @@ function describePassedReplay(
     return `The defect no longer shows: perhaps it is fixed. Run all tests:\n${test}\n`
   const right = `All answers to ${pluralize(checks, 'operation')} were right, in ${(tookMs / 1000).toFixed(1)} s.\n`
   if (found !== undefined) {
-    const needsFaults = replayFileTask(text).run.kind === 'repeat'
+    const needsFaults = replayFileTask(fileText).run.kind === 'repeat'
     const reason = needsFaults
       ? 'The defect needs more than these operations'
       : 'One attempt does not show that the defect is fixed'
     return `${right}${reason}. Repeat it without --step:\n${repeat}\n`
   }
-  const compareCommand = /^# Repeat it: (.*)$/m.exec(text)?.[1]
+  const compareCommand = /^# Repeat it: (.*)$/m.exec(fileText)?.[1]
   return compareCommand === undefined ? right : `${right}To compare the two engines again:\n${compareCommand}\n`
 }

@@ -1,7 +1,7 @@
 import { exactTextOfFile } from '#app/session/common/file-kind'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
-import { english } from '#locales/app/text'
+import { english, text } from '#locales/app/text'
 import { attemptsToReproduce, readFailureRate } from '#tools/workbench/common/failure-rate'
 import { fileSystemOf, replayFileTask, hasOperations, readFoundBy } from '#tools/workbench/finding-file'
 import { countOperations, withFinalScans } from '#tools/workbench/operations/operations-text'
@@ -28,18 +28,22 @@ export const shrinkCommand: Command = {
       const fileText = exactTextOfFile(await context.readFile(file))
       const operationCount = countOperations(fileText)
       if (!hasOperations(fileText))
-        throw usageError(`${file} has no operations to shorten`, 'Repeat it with "engine replay"')
+        throw usageError(text('commandErrors.nothingToShrink', { file }), text('commandErrors.nothingToShrinkAdvice'))
       const run = readFoundBy(fileText)?.run ?? 'differential'
       const { shortestFinding, result } = await shrink(context, engine, run, fileText)
       const { output } = context
       output.progress(undefined)
-      if (result?.skipped !== undefined) throw usageError(`${file} cannot be repeated: ${english(result.skipped)}`)
+      if (result?.skipped !== undefined)
+        throw usageError(text('commandErrors.notRepeatable', { file, reason: result.skipped }))
       const other = result?.findings.find(({ shortened }) => shortened === undefined)
       if (shortestFinding === undefined) {
-        const attempts = pluralize(attemptsToReproduce(readFoundBy(fileText) && readFailureRate(fileText)), 'attempt')
+        const attempts = attemptsToReproduce(readFoundBy(fileText) && readFailureRate(fileText))
         if (other === undefined)
-          throw usageError(`${file} shows no defect of this engine in ${attempts}`, 'The defect may already be fixed')
-        throw usageError(`${file} cannot be shortened: ${english(other.title)}`)
+          throw usageError(
+            text('commandErrors.noDefect', { file, count: attempts.toLocaleString('en') }),
+            text('commandErrors.noDefectAdvice'),
+          )
+        throw usageError(text('commandErrors.notShrinkable', { file, title: other.title }))
       }
       if (result === undefined) output.note('Interrupted. This is the shortest list so far.')
       if (other !== undefined) output.note(`Another defect ended the search early: ${english(other.title)}`)

@@ -2,7 +2,8 @@ import { fileSystems, type FileSystem } from '#base/env/common/file-systems'
 import { pluralize } from '#base/strings/pluralize'
 import { shellQuote } from '#base/strings/shell-words'
 import { codeFilesOf } from '#database/cluster/engines/user-engine'
-import { english } from '#locales/app/text'
+import { english, text } from '#locales/app/text'
+import type { Text } from '#locales/text'
 import { failsUnderStrace } from '#tools/workbench/common/fails-under-strace'
 import { runVerdict } from '#tools/workbench/common/run-verdict'
 import { EngineTests, type TestEvent, type TestResult } from '#tools/workbench/engine-tests'
@@ -80,7 +81,7 @@ export const testCommand: Command = engineCommand({
     const seed = options.wholeNumber('seed', 0, Number.MAX_SAFE_INTEGER)
     const timeMs = readTimeLimitMs(options)
     if (seed !== undefined && timeMs !== undefined) {
-      throw usageError('--time has no effect on a single seed', 'Omit --time or --seed')
+      throw usageError(text('commandErrors.timeWithSeed'), text('commandErrors.timeWithSeedAdvice'))
     }
     const fileSystem = options.choice('file-system', fileSystems)
     const runner = new ConsoleTestRunner(context, {
@@ -94,7 +95,7 @@ export const testCommand: Command = engineCommand({
     })
     const test = (signal?: AbortSignal) => runner.run(signal)
     if (!options.flag('watch')) return test()
-    if (typeof engine.spec === 'string') throw usageError(`--watch needs an engine of your own, not ${engine.spec}`)
+    if (typeof engine.spec === 'string') throw usageError(text('commandErrors.watchNeedsEngine', { spec: engine.spec }))
     await watchAndTest(context, { files: codeFilesOf(engine.spec), json: options.flag('json') }, test)
     return exitStatus.ok
   },
@@ -105,11 +106,15 @@ function readSelectedRuns(options: ParsedOptions): readonly RunName[] {
     const optionValue = options.text(option)
     const names = optionValue === undefined ? undefined : splitList(optionValue)
     const unknown = names?.find((name) => !runNames.some((run) => run === name))
-    if (unknown !== undefined) throw usageError(`There is no run "${unknown}"`, `Use some of: ${runNames.join(', ')}`)
+    if (unknown !== undefined)
+      throw usageError(
+        text('commandErrors.noRun', { unknown }),
+        text('commandErrors.noRunAdvice', { runNames: runNames.join(', ') }),
+      )
     return names
   })
   const runs = runNames.filter((run) => only?.includes(run) !== false && skip?.includes(run) !== true)
-  if (runs.length === 0) throw usageError('No run is left to test', 'Change --only or --skip')
+  if (runs.length === 0) throw usageError(text('commandErrors.noRunLeft'), text('commandErrors.noRunLeftAdvice'))
   return runs
 }
 
@@ -156,11 +161,14 @@ class ConsoleTestRunner {
     return incompleteRuns(results).length > 0 ? exitStatus.incomplete : exitStatus.ok
   }
 
-  #interruptedText(): string {
+  #interruptedText(): Text {
     const { runs } = this.#options
     const unfinishedRuns = runs.filter((run) => !this.#endedRuns.has(run))
-    const progressText = `${runs.length - unfinishedRuns.length} of ${pluralize(runs.length, 'run')}`
-    return `The test was interrupted after ${progressText}. Not finished: ${unfinishedRuns.join(', ')}.`
+    return text('commandErrors.testInterrupted', {
+      done: runs.length - unfinishedRuns.length,
+      count: runs.length,
+      runs: unfinishedRuns.join(', '),
+    })
   }
 
   #save(run: RunName, finding: Finding): Promise<SavedFinding> {

@@ -1,6 +1,7 @@
 import { join, normalize } from 'node:path'
 import { executableName, pythonCommand } from '#base/strings/platform'
 import { shellQuote } from '#base/strings/shell-words'
+import { text } from '#locales/app/text'
 import type { CommandContext } from '../command'
 import { usageError } from '../options'
 import { buildAndTestCommands, createWithProtocol, protocolFiles, type EngineBuildCommands } from './write-example'
@@ -58,8 +59,8 @@ export async function writeAdapter(
   const adapter = adapters().get(id)
   if (adapter === undefined) {
     throw usageError(
-      `There is no adapter for "${name}"`,
-      `Use ${adapterNames.join(', ')}, or write one: start with "engine new my-engine.rs", or .go, .py or .cpp`,
+      text('commandErrors.noAdapter', { name }),
+      text('commandErrors.noAdapterAdvice', { adapterNames: adapterNames.join(', ') }),
     )
   }
   const files = new Map<string, Uint8Array>()
@@ -84,8 +85,5 @@ async function findSolution(context: CommandContext, folder: string): Promise<st
   for (const crate of [join(folder, 'mini-lsm-starter'), normalize(folder)]) {
     if ((await context.listFolder(join(crate, 'src'))).includes('lsm_storage.rs')) return crate
   }
-  throw usageError(
-    `The folder "${folder}" contains no solution of mini-lsm`,
-    'Pass the course folder, which contains mini-lsm-starter',
-  )
+  throw usageError(text('commandErrors.noMiniLsm', { folder }), text('commandErrors.noMiniLsmAdvice'))
 }

@@ -3,6 +3,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { isTypeScript } from '#base/strings/is-typescript'
 import { executableName, isWindows, pythonCommand } from '#base/strings/platform'
 import { execLine, shellQuote, shellJoin } from '#base/strings/shell-words'
+import { text } from '#locales/app/text'
 import { ENGINE_TYPES_FILE } from '#tools/workbench/common/engine-types-file'
 import { programCommand, type CommandContext } from '../command'
 import { usageError } from '../options'
@@ -67,7 +68,7 @@ export const exampleExtensions = ['.ts', '.mts', '.mjs', ...Object.keys(language
 export async function writeExample(context: CommandContext, file: string): Promise<readonly string[]> {
   const extension = extname(file)
   if (!exampleExtensions.includes(extension))
-    throw usageError(`"${file}" must end with ${exampleExtensions.join(', ')}`)
+    throw usageError(text('commandErrors.wrongExtension', { file, exampleExtensions: exampleExtensions.join(', ') }))
   if (isTypeScript(file)) return createTypedExample(context, file)
   const example = await context.readExampleEngine(`my-engine${extension}`)
   const language = languages[extension]
@@ -80,7 +81,7 @@ export async function writeExample(context: CommandContext, file: string): Promi
   }
 
   if (protocolFiles(language.protocol).includes(basename(file).toLowerCase()))
-    throw usageError(`${basename(file)} is the name of the protocol file`, 'Choose another name')
+    throw usageError(text('commandErrors.protocolFileName', { file: basename(file) }), text('commandErrors.otherName'))
   await createWithProtocol(context, dirname(file), new Map([[basename(file), example]]), language.protocol)
   const folder = /[/\\]/.test(file) ? file.slice(0, -basename(file).length) : './'
   const commands = language.commands({
@@ -121,14 +122,18 @@ export async function createWithProtocol(
 ): Promise<void> {
   const existingNames = await context.listFolder(folder)
   const taken = existingNames.find((name) => files.has(name))
-  if (taken !== undefined) throw usageError(`${join(folder, taken)} exists already`, 'Choose another name or folder')
+  if (taken !== undefined)
+    throw usageError(
+      text('commandErrors.fileExists', { file: join(folder, taken) }),
+      text('commandErrors.otherNameOrFolder'),
+    )
   const missing = new Map<string, Uint8Array>()
   for (const name of protocolFiles(protocolName)) {
     const path = join(folder, name)
     const protocol = await context.readExampleEngine(name)
     if (!existingNames.includes(name)) missing.set(name, protocol)
     else if (Buffer.compare(await context.readFile(path), protocol) !== 0)
-      throw usageError(`${path} exists already, with other content`, 'Choose another folder')
+      throw usageError(text('commandErrors.otherContent', { path }), text('commandErrors.otherFolder'))
   }
   for (const [name, bytes] of [...missing, ...files]) await createExample(context, join(folder, name), bytes)
 }
@@ -159,7 +164,7 @@ export async function createExample(context: CommandContext, file: string, bytes
     await context.createFile(file, bytes)
   } catch (thrown) {
     if (!SandboxError.is(thrown, 'DISK_ALREADY_EXISTS')) throw thrown
-    throw usageError(`${file} exists already`, 'Choose another name')
+    throw usageError(text('commandErrors.fileExists', { file }), text('commandErrors.otherName'))
   }
   return /[/\\]/.test(file) ? file : `./${file}`
 }
@@ -170,12 +175,12 @@ export async function createExample(context: CommandContext, file: string, bytes
  */
 async function createTypedExample(context: CommandContext, file: string): Promise<readonly string[]> {
   if (/\.d\.m?ts$/i.test(file))
-    throw usageError(`${basename(file)} is a name for types, not for code`, 'Choose another name')
+    throw usageError(text('commandErrors.typesFileName', { file: basename(file) }), text('commandErrors.otherName'))
   const typesPath = join(dirname(file), ENGINE_TYPES_FILE)
   const types = await context.readExampleEngine(ENGINE_TYPES_FILE)
   const hasTypes = (await context.listFolder(dirname(file))).includes(ENGINE_TYPES_FILE)
   if (hasTypes && Buffer.compare(await context.readFile(typesPath), types) !== 0)
-    throw usageError(`${typesPath} exists already, with other content`, 'Remove it to get the types of this version')
+    throw usageError(text('commandErrors.otherContent', { path: typesPath }), text('commandErrors.removeTypes'))
   const engineFile = await createExample(context, file, await context.readExampleEngine('my-engine.ts'))
   if (!hasTypes) await createExample(context, typesPath, types)
   return [

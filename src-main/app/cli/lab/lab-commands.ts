@@ -3,6 +3,8 @@ import { exactTextOfFile } from '#app/session/common/file-kind'
 import { coveragePoints } from '#base/coverage-points'
 import { pluralize } from '#base/strings/pluralize'
 import { ownNodeNames } from '#database/model/node-names'
+import { text } from '#locales/app/text'
+import type { Text } from '#locales/text'
 import { isLabLink, parseLinkAddress, parseLabLink, runNotInLinkError } from '#tools/lab/common/links'
 import { storyLines } from '#tools/lab/story-lines'
 import { addCoverage, formatCoverage, noCoverage, type Coverage } from '#tools/simulation/cluster/coverage'
@@ -196,15 +198,18 @@ export const labCommands = {
   shrink: withLabExitStatus(shrinkCommand),
 }
 
-function describeInterruption(hasFailedBySeed: ReadonlyMap<number, boolean>, firstSeed: number, seeds: number): string {
-  const progressText = `The search was interrupted after ${hasFailedBySeed.size} of ${pluralize(seeds, 'seed')}.`
+function describeInterruption(hasFailedBySeed: ReadonlyMap<number, boolean>, firstSeed: number, seeds: number): Text {
+  const progressText = text('commandErrors.searchInterrupted', {
+    done: hasFailedBySeed.size,
+    count: seeds.toLocaleString('en'),
+  })
   if (hasFailedBySeed.size === 0) return progressText
   const [failedSeed] = [...hasFailedBySeed].find(([, hasFailed]) => hasFailed) ?? []
-  if (failedSeed !== undefined) return `${progressText} A check failed: to get that run, use --seed ${failedSeed}.`
+  if (failedSeed !== undefined) return text('commandErrors.seedFailed', { progressText, failedSeed })
   // Threads finish their seeds in any order.
   let nextSeed = firstSeed
   while (hasFailedBySeed.has(nextSeed)) nextSeed += 1
-  return `${progressText} No check failed in them. To continue, use --seed ${nextSeed}.`
+  return text('commandErrors.noSeedFailed', { progressText, nextSeed })
 }
 
 function describeCoverage(coverage: Coverage): string {
@@ -217,8 +222,10 @@ function limitsOf(options: ParsedOptions, { signal }: CommandContext): ReplayOpt
   const maxEvents = options.wholeNumber(limitOption.name, 1, Number.MAX_SAFE_INTEGER) ?? EVENTS_WITHOUT_CONSENT
   const onTurn = (event: number) => {
     if (event < maxEvents) return
-    const advice = `To simulate more, repeat the command with --max-events ${10 * maxEvents}`
-    throw usageError(`The run has not ended after ${event} events`, advice)
+    throw usageError(
+      text('commandErrors.tooManyEvents', { event }),
+      text('commandErrors.tooManyEventsAdvice', { maxEvents: 10 * maxEvents }),
+    )
   }
   return { signal, onTurn }
 }

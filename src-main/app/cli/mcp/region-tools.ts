@@ -8,6 +8,7 @@ import type { NodeNames } from '#database/model/node-names'
 import { isIndexConcern } from '#database/model/region-choices'
 import { roleOfReplicas, roleOfStore, storeRoleNouns, storeRoles } from '#database/model/store'
 import { isUnknownMethod } from '#database/rpc/errors/dingo-error'
+import { text } from '#locales/app/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { examineRegion, quickCheckCluster, QUICK_CHECK_NOTE } from '#tools/inspection/doctor/examine'
 import { readLogPage, type RaftLogEntryView } from '#tools/inspection/regions/raft-log'
@@ -190,7 +191,7 @@ async function nodeAndTableLines(
 async function readDetail(reader: ClusterReader, regionId: number): Promise<RegionDetail> {
   const { regions } = await reader.maps()
   if (regions.some(({ entry }) => entry.id === regionId)) return readRegionDetail(reader, regionId)
-  throw usageError(`The coordinators have no region ${regionId}`, 'The overview tool lists the ids')
+  throw usageError(text('commandErrors.unlistedRegion', { regionId }), text('commandErrors.unlistedRegionAdvice'))
 }
 
 /** Returns the word for a region's nodes: `store`, `index node` or `document node`. */
@@ -334,8 +335,10 @@ export const regionLogTool = ({ options, showsRows }: McpSettings) =>
         const fromIndex = Math.max(raft.firstIndex, from ?? raft.lastIndex - limit + 1, 1)
         const page = await readLogPage(reader, { regionId, storeId, fromIndex, limit }).catch((thrown: unknown) => {
           if (!isUnknownMethod(thrown) && !SandboxError.is(thrown, 'NOT_SAVED')) throw thrown
-          const reason = reader.isSaved ? 'This saved cluster has no' : 'DingoDB stores do not expose their'
-          throw usageError(`${reason} log entries`, 'The compare_replicas tool shows the log positions')
+          throw usageError(
+            reader.isSaved ? text('commandErrors.noSavedEntries') : text('commandErrors.hiddenEntries'),
+            text('commandErrors.seeLogPositions'),
+          )
         })
         const { firstIndex, lastIndex, committedIndex, appliedIndex } = page
         const content = ({ key, value }: RaftLogEntryView) => (showsRows ? [nameText(key), nameText(value)] : [])
@@ -362,7 +365,7 @@ export const regionLogTool = ({ options, showsRows }: McpSettings) =>
  */
 function replicaWithLog({ row, replicas }: RegionDetail, wantedStoreId: number | undefined, nodes: NodeNames) {
   const name = `region ${row.regionId}`
-  if (!row.hasRaft) throw usageError(`There is no log, because ${name} does not use Raft`, 'Choose another region')
+  if (!row.hasRaft) throw usageError(text('commandErrors.noLog', { name }), text('commandErrors.noLogAdvice'))
   const reachableReplicas = replicas.flatMap(({ storeId, raft }) => (raft === undefined ? [] : { storeId, raft }))
   const replica =
     wantedStoreId === undefined
@@ -371,7 +374,7 @@ function replicaWithLog({ row, replicas }: RegionDetail, wantedStoreId: number |
   if (replica !== undefined) return replica
   const reachableStores = reachableReplicas.map(({ storeId }) => nodes.short(storeId)).join(', ')
   throw usageError(
-    `The replica of ${name} does not answer, or does not exist`,
-    `Stores that answer: ${reachableStores || 'none'}`,
+    text('commandErrors.silentReplica', { name }),
+    text('commandErrors.silentReplicaAdvice', { reachableStores: reachableStores || text('commandErrors.none') }),
   )
 }

@@ -3,7 +3,7 @@ import { printableLine } from '#base/strings/visible-text'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import { NodeNames } from '#database/model/node-names'
 import { isUnknownMethod } from '#database/rpc/errors/dingo-error'
-import { english } from '#locales/app/text'
+import { text } from '#locales/app/text'
 import { cancelJob, planCancel } from '#tools/inspection/changes/cancel-job'
 import { readStores } from '#tools/inspection/health/read-stores'
 import { awaitedStores, jobDetail, missingStores, type JobDetail } from '#tools/inspection/regions/region-jobs'
@@ -50,24 +50,29 @@ DingoDB undoes nothing. If something would be left behind, the command says what
     const [jobIdText = ''] = options.expectPositionals('JOB')
     const jobId = Number(jobIdText)
     if (!/^[1-9]\d*$/.test(jobIdText) || !Number.isSafeInteger(jobId)) {
-      throw usageError(`"${jobIdText}" is not the id of a job`, 'Give a whole number above 0; see "jobs"')
+      throw usageError(text('commandErrors.invalidJobId', { job: jobIdText }), text('commandErrors.invalidJobIdAdvice'))
     }
     const { signal } = context
     return withClient(context, options, 'writes', async (client, { reader }) => {
       const [job] = await client.inspection.jobs({ jobId, signal })
       if (job === undefined || job.finishedAtMs !== undefined) {
-        const problem = job === undefined ? `The cluster has no job ${jobIdText}` : `Job ${jobIdText} has ended`
-        throw new SandboxError('CLIENT_NOT_FOUND', `${problem}. See "jobs".`, { details: { jobId } })
+        throw new SandboxError(
+          'CLIENT_NOT_FOUND',
+          job === undefined
+            ? text('commandErrors.noJob', { job: jobIdText })
+            : text('commandErrors.jobEnded', { job: jobIdText }),
+          { details: { jobId } },
+        )
       }
       const { remains, orphanId } = await planCancel(client, job, { signal })
       const droppedRegionId = options.flag('clean-up') ? orphanId : undefined
       if (remains !== undefined && droppedRegionId === undefined && !options.flag('force')) {
-        const advice =
-          orphanId === undefined
-            ? 'To cancel it anyway, add --force, and then run "doctor".'
-            : 'Add --clean-up to drop that region too, or --force to leave it.'
-        const message = `Job ${jobIdText} was not cancelled. ${english(remains)} ${advice}`
-        throw new SandboxError('INVALID_ARGUMENT', message, { details: { jobId } })
+        const advice = orphanId === undefined ? text('commandErrors.forceCancel') : text('commandErrors.cleanUpOrForce')
+        throw new SandboxError(
+          'INVALID_ARGUMENT',
+          text('commandErrors.jobNotCancelled', { job: jobIdText, remains, advice }),
+          { details: { jobId } },
+        )
       }
       await cancelJob(client, reader.clock, { jobId, orphanId: droppedRegionId, signal })
       const orphanIdText = String(orphanId)
@@ -75,8 +80,8 @@ DingoDB undoes nothing. If something would be left behind, the command says what
         droppedRegionId === undefined
           ? ` Region ${orphanIdText} is left; see "region show ${orphanIdText}".`
           : ` Dropped region ${orphanIdText}.`
-      const text = `Cancelled job ${jobIdText} (${printableLine(job.name)}).${orphanId === undefined ? '' : orphanNote}`
-      return printResult(context, options, { jobId, cancelled: true, droppedRegionId }, () => text)
+      const summary = `Cancelled job ${jobIdText} (${printableLine(job.name)}).${orphanId === undefined ? '' : orphanNote}`
+      return printResult(context, options, { jobId, cancelled: true, droppedRegionId }, () => summary)
     })
   },
 }
@@ -85,9 +90,7 @@ DingoDB undoes nothing. If something would be left behind, the command says what
 export const jobCommands = { list: listCommand, cancel: cancelCommand }
 
 function unreadableJobsError(cause: unknown): SandboxError {
-  const message =
-    'This cluster runs DingoDB 1.0 or older, and its jobs have another format. Read them with "dingodb_cli GetTaskList".'
-  return new SandboxError('RPC_FAILED', message, { cause })
+  return new SandboxError('RPC_FAILED', text('commandErrors.oldJobs'), { cause })
 }
 
 type ListedJob = JobDetail & Readonly<Record<'awaitedStoreIds' | 'missingStoreIds', readonly number[]>>

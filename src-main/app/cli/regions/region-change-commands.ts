@@ -7,7 +7,7 @@ import { NodeNames } from '#database/model/node-names'
 import { storeIdsOf, type RegionEntry } from '#database/model/region'
 import { roleOfReplicas, roleOfStore, storeRoleNouns } from '#database/model/store'
 import { dingoError } from '#database/rpc/errors/dingo-error'
-import { english } from '#locales/app/text'
+import { english, text } from '#locales/app/text'
 import type { Text } from '#locales/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { changeReplicas } from '#tools/inspection/changes/change-replicas'
@@ -66,8 +66,7 @@ A region with vectors or documents can only be split at an id, even with --force
     options.refuseTogether('middle', ['table', 'schema', 'hex'])
     const middleOption = options.text('middle')
     const regionId = middleOption === undefined ? undefined : parseRegionId(middleOption)
-    if (regionId !== undefined && options.positionals.length > 0)
-      throw usageError('Give either KEY or --middle, not both')
+    if (regionId !== undefined && options.positionals.length > 0) throw usageError(text('commandErrors.keyOrMiddle'))
     const keysOf = regionId === undefined ? await readKeyArguments(options, context) : undefined
     return withClient(context, options, 'writes', async (client, { reader }) => {
       const { signal } = context
@@ -88,10 +87,13 @@ A region with vectors or documents can only be split at an id, even with --force
         const [word = ''] = options.positionals
         if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || options.text('table') !== undefined || !/^\d+$/.test(word))
           throw thrown
-        throw usageError(`No region contains the key ${word}`, `To split region ${word}, write --middle ${word}`)
+        throw usageError(
+          text('commandErrors.noRegionToSplit', { word }),
+          text('commandErrors.noRegionToSplitAdvice', { word }),
+        )
       })
-      const text = `${chooseTense(options, 'Split', 'Splitting')} the region at ${keyViewOf(key, names).text}. Region ${newRegionId} gets the keys before it.`
-      return progress.checkAndPrint({ key: bytesJson(key), newRegionId }, text)
+      const summary = `${chooseTense(options, 'Split', 'Splitting')} the region at ${keyViewOf(key, names).text}. Region ${newRegionId} gets the keys before it.`
+      return progress.checkAndPrint({ key: bytesJson(key), newRegionId }, summary)
     })
   },
 }
@@ -137,7 +139,7 @@ again if that lacks rows, so it waits for the copy even with --no-wait.`,
     const regionId = parseRegionId(regionText)
     const fromText = options.text('from')
     const toText = options.text('to')
-    if (fromText === undefined && toText === undefined) throw usageError('Give --from, --to or both')
+    if (fromText === undefined && toText === undefined) throw usageError(text('commandErrors.fromOrTo'))
     const [from, to] = [fromText, toText].map((text) => (text === undefined ? undefined : parseStore(text)))
     return withClient(context, options, 'writes', async (client, { reader }) => {
       const { entry: region } = await findRegion(client, regionId, context.signal)
@@ -175,11 +177,16 @@ In DingoDB, the command first counts the rows of the replicas, and refuses one t
       const nodes = await client.inspection.nodeNames({ signal: context.signal })
       const storeName = nodes.phrase(leaderStoreId)
       if (!storeIdsOf(entry).includes(leaderStoreId)) {
-        const replicasHint = `The replicas of region ${regionText} are on ${nodes.list(storeIdsOf(entry))}`
+        const replicasHint = text('commandErrors.replicasOfRegion', {
+          region: regionText,
+          stores: nodes.list(storeIdsOf(entry)),
+        })
         const isKnown = (await storesForRegion(client, entry, leaderStoreId, context.signal)).includes(leaderStoreId)
-        if (!isKnown) throw usageError(`The cluster has no ${storeName}`, replicasHint)
-        const advice = `${replicasHint}. To get one there, see "region move"`
-        throw usageError(`${capitalize(storeName)} has no replica of region ${regionText}`, advice)
+        if (!isKnown) throw usageError(text('commandErrors.noNamedStore', { store: storeName }), replicasHint)
+        throw usageError(
+          text('commandErrors.noReplicaToLead', { store: capitalize(storeName), region: regionText }),
+          text('commandErrors.noReplicaToLeadAdvice', { replicasHint }),
+        )
       }
       const rowCheck = rowCheckOf(options, context)
       // The transfer runs as a job, so that it appears in the region's history.
@@ -189,12 +196,12 @@ In DingoDB, the command first counts the rows of the replicas, and refuses one t
       } else if (!(await isLeaderConfirmed(client, reader, { entry, status }, context.signal))) {
         throw dingoError(
           Errno.ERAFT_TRANSFER_LEADER,
-          `The coordinators name ${storeName} as the leader of region ${regionText}, but the stores do not confirm it. Try again, or run "doctor" to find the cause.`,
+          text('commandErrors.leaderNotConfirmed', { store: storeName, region: regionText }),
           { details: { regionId, storeId: leaderStoreId } },
         )
       }
-      const text = `${capitalize(storeName)} leads region ${regionText}.`
-      return printResult(context, options, { regionId, leaderStoreId, ...rowCheck.json() }, () => text)
+      const summary = `${capitalize(storeName)} leads region ${regionText}.`
+      return printResult(context, options, { regionId, leaderStoreId, ...rowCheck.json() }, () => summary)
     })
   },
 }
@@ -350,8 +357,8 @@ async function storesForRegion(
   const actualRole = roleOfStore(wantedNode)
   const actualName = `${actualRole === 'index' ? 'an' : 'a'} ${storeRoleNouns[actualRole]}`
   throw usageError(
-    `Node ${wantedId} is ${actualName}, but region ${region.id} can only be on ${storeRoleNouns[role]}s`,
-    'See "status" for the nodes of each role',
+    text('commandErrors.wrongNodeRole', { wantedId, actualName, regionId: region.id, role: storeRoleNouns[role] }),
+    text('commandErrors.wrongNodeRoleAdvice'),
   )
 }
 
@@ -363,10 +370,7 @@ async function findMergeTarget(client: ClusterClient, regionId: number, signal: 
   )
   const neighbour = right ?? left
   if (neighbour !== undefined) return neighbour
-  throw usageError(
-    `Region ${regionId} has no neighbour in its partition, so it cannot be merged`,
-    'Only parts of a region that was split can be merged',
-  )
+  throw usageError(text('commandErrors.noNeighbour', { regionId }), text('commandErrors.noNeighbourAdvice'))
 }
 
 /**
@@ -384,26 +388,26 @@ async function checkMove(
   const regionName = `region ${region.id}`
   if (from !== undefined && !present.includes(from)) {
     throw usageError(
-      `${capitalize(nodes.phrase(from))} has no replica of ${regionName}`,
-      `Its replicas are on ${nodes.list(present)}`,
+      text('commandErrors.noReplicaToMove', { store: capitalize(nodes.phrase(from)), region: regionName }),
+      text('commandErrors.noReplicaToMoveAdvice', { stores: nodes.list(present) }),
     )
   }
   if (to === undefined) {
     if (present.length > 1) return
     throw usageError(
-      `${capitalize(nodes.list(present))} has the only replica of ${regionName}`,
-      'Add another one first, with --to',
+      text('commandErrors.onlyReplica', { stores: capitalize(nodes.list(present)), region: regionName }),
+      text('commandErrors.onlyReplicaAdvice'),
     )
   }
   const free = (await storesForRegion(client, region, to, signal)).filter((storeId) => !present.includes(storeId))
   if (free.includes(to)) return
   const reason = present.includes(to)
-    ? `${capitalize(nodes.phrase(to))} already has a replica of ${regionName}`
-    : `The cluster has no ${nodes.phrase(to)}`
+    ? text('commandErrors.hasReplica', { store: capitalize(nodes.phrase(to)), region: regionName })
+    : text('commandErrors.noNamedStore', { store: nodes.phrase(to) })
   throw usageError(
     reason,
     free.length === 0
-      ? 'No other store is free. Add one with: dingo-sandbox store add'
-      : `${capitalize(nodes.list(free))} ${free.length === 1 ? 'has' : 'have'} no replica of it yet`,
+      ? text('commandErrors.noFreeStore')
+      : text('commandErrors.freeStores', { stores: capitalize(nodes.list(free)), count: free.length }),
   )
 }

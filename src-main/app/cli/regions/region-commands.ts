@@ -209,16 +209,16 @@ async function expectNoTable(reader: ClusterReader, region: RegionEntry): Promis
   const table = listedOwnerOf(names, region)
   if (table !== undefined) {
     const isForeign = table.tenant !== undefined || table.isDocumentIndex === true
-    const ownTool = isForeign ? 'the program that created it' : '"table drop"'
+    const ownTool = isForeign ? text('commandErrors.creatingProgram') : '"table drop"'
     const tool = table.source === 'coordinator' ? ownTool : 'SQL'
     throw usageError(
-      `Region ${region.id} belongs to the table ${fullName(table)}, which could no longer store keys in that range`,
-      `Drop the whole table with ${tool}, or add --force`,
+      text('commandErrors.regionOfTable', { regionId: region.id, table: fullName(table) }),
+      text('commandErrors.regionOfTableAdvice', { tool }),
     )
   }
   const owner = describeUnknownOwner(names, region)
   if (owner === undefined) return
-  throw new SandboxError('INVALID_ARGUMENT', `${english(owner)} To drop the region with its data, add --force.`)
+  throw new SandboxError('INVALID_ARGUMENT', text('commandErrors.forceDrop', { owner }))
 }
 
 /** The option of the commands that call {@link expectChangeableRegions}. */
@@ -259,7 +259,9 @@ export async function findRegion(client: ClusterClient, regionId: number, signal
 
 /** Creates the CLIENT_NOT_FOUND error for a region, with a hint on how to list the regions. */
 export function regionNotFound({ outage }: ClusterClient, regionId: number, cause?: SandboxError): SandboxError {
-  const message = `${outage ? 'The stores that were read have' : 'The cluster has'} no region ${regionId}. See "region list".`
+  const message = outage
+    ? text('commandErrors.noRegionOnStores', { regionId })
+    : text('commandErrors.noRegion', { regionId })
   return new SandboxError('CLIENT_NOT_FOUND', message, { details: { regionId }, cause })
 }
 
@@ -270,7 +272,7 @@ export function regionNotFound({ outage }: ClusterClient, regionId: number, caus
 export function parseRegionId(idText: string): number {
   const regionId = Number(idText)
   if (/^\d+$/.test(idText) && Number.isSafeInteger(regionId) && regionId > 0) return regionId
-  throw usageError(`"${idText}" is not a region id`, 'Give a whole number above 0; see "region list"')
+  throw usageError(text('commandErrors.invalidRegionId', { idText }), text('commandErrors.invalidRegionIdAdvice'))
 }
 
 /** Returns the start and end of a region as texts. For a vector region, these are ids. */

@@ -6,7 +6,8 @@ import { formatWallTime } from '#database/model/keys/timestamp'
 import { ownNodeNames } from '#database/model/node-names'
 import { limitPresetNames, schedulerModes, schedulingSettings } from '#database/model/scheduling'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
-import { interpolate } from '#locales/text'
+import { text } from '#locales/app/text'
+import { interpolate, type Text } from '#locales/text'
 import { describeDecision, decisionMessages, needsStore } from '#locales/tools/decisions'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { Decision } from '#proto/sandbox/scheduling_pb'
@@ -50,8 +51,9 @@ DingoDB cannot drain a store: use "region move" there.`,
         const left = pluralize(replicas, 'replica')
         const obstacle = stuckReason(decision)
         if (obstacle !== undefined) {
-          const message = `${store} still has ${left}, because ${obstacle}. To stop: dingo-sandbox drain ${word} --undo`
-          throw new SandboxError('STORE_IN_USE', message, { details: { nodeId: storeId, replicas } })
+          throw new SandboxError('STORE_IN_USE', text('commandErrors.drainStuck', { store, left, obstacle, word }), {
+            details: { nodeId: storeId, replicas },
+          })
         }
         const reason = await waitingReason(scheduling, decision, signal)
         const line = `${left} left on ${store}${reason === undefined ? '' : `: ${reason}`}`
@@ -60,8 +62,8 @@ DingoDB cannot drain a store: use "region move" there.`,
         lastLine = line
         await clock.sleep(POLL_INTERVAL_MS, signal)
       }
-      const text = `${store} is empty. To remove it: dingo-sandbox store remove ${word}`
-      return printResult(context, options, { storeId, leaving: true, replicas: 0 }, () => text)
+      const summary = `${store} is empty. To remove it: dingo-sandbox store remove ${word}`
+      return printResult(context, options, { storeId, leaving: true, replicas: 0 }, () => summary)
     })
   },
 }
@@ -83,7 +85,10 @@ const schedulersCommand: Command = {
     const [modeText] = options.positionals.length > 0 ? options.expectPositionals(schedulerModes.join(' or ')) : []
     const mode = schedulerModes.find((each) => each === modeText)
     if (modeText !== undefined && mode === undefined)
-      throw usageError(`"${modeText}" is no mode of the schedulers`, `Write ${schedulerModes.join(', ')}`)
+      throw usageError(
+        text('commandErrors.invalidMode', { modeText }),
+        text('commandErrors.invalidModeAdvice', { schedulerModes: schedulerModes.join(', ') }),
+      )
     const region = options.text('region')
     const regionId = region === undefined ? undefined : parseRegionId(region)
     const explicitSettings = Object.fromEntries(options.texts('set').map(parseSetting))
@@ -130,13 +135,12 @@ async function nextMove(scheduling: SchedulingClient, signal: AbortSignal): Prom
 }
 
 /** Returns why no replica can move until the user acts, or undefined if the drain is not stuck. */
-function stuckReason(decision: Decision): string | undefined {
+function stuckReason(decision: Decision): Text | undefined {
   const { reason, rejections } = decision
-  if (needsStore(decision))
-    return 'no other running store can take a replica. Start one that is offline, or add one: dingo-sandbox store add'
+  if (needsStore(decision)) return text('commandErrors.noStoreForReplica')
   if (reason !== 'no-region-ready' || rejections.some((each) => each.reason !== 'not-replicated')) return undefined
   const regions = rejections.map(({ regionId }) => `region ${regionId}`)
-  return `regions without a Raft group cannot move: ${regions.join(', ')}. To drop one with its data: dingo-sandbox region drop ID`
+  return text('commandErrors.unmovableRegions', { regions: regions.join(', ') })
 }
 
 /** Returns why the scheduler is waiting, or undefined while replicas move. */
@@ -155,9 +159,10 @@ async function waitingReason(
   return interpolate(texts[rejection.reason] ?? rejection.reason, { region: String(rejection.regionId) })
 }
 
-function parseSetting(text: string): readonly [string, string] {
-  const [, name, value] = /^(\w+)=(.+)$/.exec(text) ?? []
-  if (name === undefined || value === undefined) throw usageError(`"${text}" is no setting`, 'Write NAME=VALUE')
+function parseSetting(given: string): readonly [string, string] {
+  const [, name, value] = /^(\w+)=(.+)$/.exec(given) ?? []
+  if (name === undefined || value === undefined)
+    throw usageError(text('commandErrors.invalidSetting', { given }), text('commandErrors.invalidSettingAdvice'))
   return [name, value]
 }
 

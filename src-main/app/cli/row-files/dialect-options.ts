@@ -1,4 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/app/text'
 import {
   DELIMITERS,
   dialectFromFileName,
@@ -23,7 +24,7 @@ export const dialectOptions: readonly Option[] = [
 export function refuseSqlFile(path: string, options: ParsedOptions): void {
   const format = options.text('format')
   if (format === undefined ? /\.sql$/i.test(path) : format === 'sql')
-    throw usageError('Rows cannot be exported or imported as SQL', 'Use a .csv or .jsonl file')
+    throw usageError(text('commandErrors.sqlFile'), text('commandErrors.sqlFileAdvice'))
 }
 
 /** Reads {@link dialectOptions} and `--header`. @throws SandboxError INVALID_ARGUMENT */
@@ -35,7 +36,8 @@ export function readDialectOptions(path: string, options: ParsedOptions): Dialec
   const isNpy = /\.np[yz]$/i.test(name)
   const { format, delimiter } = dialectFromFileName(name)
   const csvOption = ['delimiter', 'header', 'no-header', 'no-quotes'].find((option) => options.flag(option))
-  if (csvOption !== undefined && (isNpy || format === 'json')) throw usageError(`--${csvOption} needs a CSV file`)
+  if (csvOption !== undefined && (isNpy || format === 'json'))
+    throw usageError(text('commandErrors.needsCsv', { csvOption }))
   if (isNpy) return 'npy'
   return {
     format: csvOption === undefined ? format : 'csv',
@@ -51,7 +53,7 @@ function readDelimiter(options: ParsedOptions): string | undefined {
   const delimiter = options.text('delimiter')
   if (delimiter === 'tab' || delimiter === '\\t') return DELIMITERS.tab
   if (delimiter === undefined || /^[^"\r\n\ufeff]$/.test(delimiter)) return delimiter
-  throw usageError(`--delimiter must be "tab" or one character other than a quote, not "${delimiter}"`)
+  throw usageError(text('commandErrors.invalidDelimiter', { delimiter }))
 }
 
 /** Returns `--no-header` and `--no-quotes` if `--create` has detected them. A later import must pass them. */
@@ -64,7 +66,7 @@ export const detectedDialectArguments = (dialect: Dialect | undefined, options: 
 export function withEncodingHint(error: SandboxError): SandboxError {
   const { code, message, details } = error
   if (details['encoding'] === undefined) return error
-  return new SandboxError(code, `${message} For example, add --encoding latin1 or --encoding gbk.`, {
+  return new SandboxError(code, text('commandErrors.addEncoding', { message }), {
     details,
     cause: error,
   })

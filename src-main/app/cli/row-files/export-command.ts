@@ -1,5 +1,6 @@
 import { noBytes } from '#base/bytes/bytes'
 import { expectNoDocuments } from '#database/client/document-indexes'
+import { text } from '#locales/app/text'
 import { formatOfFile, rowFileFormats, type RowFileFormat } from '#tools/inspection/row-files/common/file-table'
 import { expectDefinition, rangesOfTables } from '#tools/inspection/tables/catalogue'
 import type { Command, CommandContext } from '../command'
@@ -39,7 +40,7 @@ Vectors are exported as JSON lines.`,
     const printsJson = path === undefined && options.flag('json')
     const format = options.choice('format', rowFileFormats) ?? formatOfFile(path ?? '') ?? (printsJson ? 'json' : 'csv')
     if (printsJson && format !== 'json') {
-      throw usageError(`--format ${format} cannot be combined with --json`, 'Omit one of them, or add --output FILE')
+      throw usageError(text('commandErrors.formatWithJson', { format }), text('commandErrors.formatWithJsonAdvice'))
     }
     let exportPromise: Promise<number> | undefined
     try {

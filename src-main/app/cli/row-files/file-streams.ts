@@ -3,6 +3,8 @@ import { open, realpath, rename, rm, stat } from 'node:fs/promises'
 import { addAbortSignal } from 'node:stream'
 import type { ErrorCode } from '#base/errors/error-codes'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/app/text'
+import type { Text } from '#locales/text'
 
 /** A file that is written in chunks. Every method can throw SandboxError DISK_IO. */
 export interface FileWriter {
@@ -22,8 +24,8 @@ export async function* readChunks(path: string, signal: AbortSignal): AsyncGener
   try {
     for await (const chunk of addAbortSignal(signal, input)) yield chunk as Uint8Array
   } catch (thrown) {
-    if (signal.aborted) throw new SandboxError('CANCELLED', 'Reading the file was interrupted.', { cause: thrown })
-    throw readableError(`read ${path}`, thrown)
+    if (signal.aborted) throw new SandboxError('CANCELLED', text('commandErrors.readInterrupted'), { cause: thrown })
+    throw readableError(text('commandErrors.readFile', { path }), thrown)
   }
 }
 
@@ -44,7 +46,7 @@ export async function regularFileSize(path: string): Promise<number | undefined>
  * @throws SandboxError DISK_NOT_FOUND for a missing folder, DISK_IO
  */
 export async function openWriter(path: string): Promise<FileWriter> {
-  const action = `write ${path}`
+  const action = text('commandErrors.writeFile', { path })
   const stats = await stat(path).catch(() => undefined)
   const isFile = stats?.isFile() ?? false
   const finalPath = isFile ? await withReadableError(action, realpath(path)) : path
@@ -82,7 +84,7 @@ const codes: Readonly<Record<string, ErrorCode>> = { ENOENT: 'DISK_NOT_FOUND', E
  * Awaits a file operation, and converts its error into one that reads like `Cannot write rows.csv: …`.
  * @throws SandboxError DISK_NOT_FOUND, DISK_ALREADY_EXISTS, DISK_IO
  */
-export async function withReadableError<Result>(action: string, work: Promise<Result>): Promise<Result> {
+export async function withReadableError<Result>(action: Text, work: Promise<Result>): Promise<Result> {
   try {
     return await work
   } catch (thrown) {
@@ -90,9 +92,11 @@ export async function withReadableError<Result>(action: string, work: Promise<Re
   }
 }
 
-function readableError(action: string, thrown: unknown): SandboxError {
+function readableError(action: Text, thrown: unknown): SandboxError {
   if (SandboxError.is(thrown)) return thrown
   const { code = '', message } = thrown as NodeJS.ErrnoException
-  const reason = code === 'ENOENT' ? 'there is no such file or folder' : message
-  return new SandboxError(codes[code] ?? 'DISK_IO', `Cannot ${action}: ${reason}.`, { cause: thrown })
+  const reason = code === 'ENOENT' ? text('commandErrors.noSuchFile') : message
+  return new SandboxError(codes[code] ?? 'DISK_IO', text('commandErrors.fileFailed', { action, reason }), {
+    cause: thrown,
+  })
 }

@@ -34,8 +34,7 @@ export async function planNewTable(
   options: ParsedOptions,
   context: CommandContext,
 ) {
-  if (given === 'npy')
-    throw usageError('--create cannot create a vector table', 'First run: table create NAME --vector N')
+  if (given === 'npy') throw usageError(text('commandErrors.createVectors'), text('commandErrors.createVectorsAdvice'))
   const { output } = context
   const isJson = options.flag('json')
   const tableOptions = readTableOptions(name, options, output)
@@ -111,9 +110,15 @@ export async function createPlannedTable(
     if (!SandboxError.is(thrown) || thrown.details['name'] !== 'ETABLE_EXISTS') throw thrown
     const { code, message, details } = thrown
     const needed = detectedDialectArguments(dialect, options).join(' ')
-    throw new SandboxError(code, `${message} To add the rows to it, omit --create${needed && `, and add ${needed}`}.`, {
-      details,
-      cause: thrown,
-    })
+    throw new SandboxError(
+      code,
+      needed === ''
+        ? text('commandErrors.omitCreate', { message })
+        : text('commandErrors.replaceCreate', { message, needed }),
+      {
+        details,
+        cause: thrown,
+      },
+    )
   }
 }

@@ -5,6 +5,7 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import type { ExpiringPair } from '#database/model/expiring-pair'
 import { USER_KEY_OFFSET } from '#database/model/keys/store-key'
 import { isUnreadable } from '#database/model/rows/cells'
+import { text } from '#locales/app/text'
 import type { RegionFailure } from '#tools/inspection/regions/leader-circuit-breaker'
 import type { ExtraColumn } from '#tools/inspection/row-files/common/extra-columns'
 import type { RowFileFormat } from '#tools/inspection/row-files/common/file-table'
@@ -79,8 +80,4 @@ async function findExtraColumns(scan: TableScan, hasColumns: boolean): Promise<r
   return [...extras]
 }
 
-const missingExtraColumnsError = () =>
-  new SandboxError(
-    'CLIENT_INCOMPLETE_READ',
-    'Expiring or binary rows were added during the export, and the file has no column to mark them. Export again, or use --format json.',
-  )
+const missingExtraColumnsError = () => new SandboxError('CLIENT_INCOMPLETE_READ', text('commandErrors.unmarkedRows'))

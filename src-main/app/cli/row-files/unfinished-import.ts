@@ -1,7 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
-import { pluralize } from '#base/strings/pluralize'
 import { shellJoin } from '#base/strings/shell-words'
 import { english, text } from '#locales/app/text'
+import type { Sentences } from '#locales/text'
 import type { BatchImportResult } from '#tools/inspection/row-files/common/import-batches'
 import { markPartlyDone, type CommandContext } from '../command'
 import type { ParsedOptions } from '../options'
@@ -20,21 +20,34 @@ export function unfinishedImportError(
 ): SandboxError {
   const fromLine = doneLine + 1
   // Remove the advice to read the key, which suits only a single write.
-  const lines = [error.message.replaceAll(` ${english(text('advice.readKey'))}`, '')]
+  const reason = error.message.replaceAll(` ${english(text('advice.readKey'))}`, '')
+  const lines: Sentences[] = []
   if (accepted + refused > 0) {
-    const done = `Wrote ${pluralize(accepted, 'row')}${refused > 0 ? `, ${pluralize(refused, 'row')} refused` : ''}.`
-    const progressClause = `Every row up to line ${doneLine} is written${refused > 0 ? ' or refused' : ''}`
-    lines.push(`${done} ${progressClause}${sentLine > doneLine ? '' : ', and no later one'}.`)
-  } else if (sentLine === doneLine) lines.push('No row was written.')
+    const rows = (count: number) => text('commandErrors.rowCount', { count: count.toLocaleString('en') })
+    const done =
+      refused > 0
+        ? text('commandErrors.writtenOrRefused', { written: rows(accepted), refused: rows(refused), doneLine })
+        : text('commandErrors.written', { written: rows(accepted), doneLine })
+    lines.push(
+      sentLine > doneLine ? text('commandErrors.doneAtLeast', { done }) : text('commandErrors.doneExactly', { done }),
+    )
+  } else if (sentLine === doneLine) lines.push(text('commandErrors.noRowWritten'))
   if (sentLine > doneLine) {
-    const lineRange = `${fromLine} to ${sentLine}`
-    const resumeEffect = options.flag('replace') ? 'writes them again' : 'refuses them as duplicates'
-    lines.push(`Some rows in lines ${lineRange} may have been written. Continuing ${resumeEffect}.`)
+    const resumeEffect = options.flag('replace')
+      ? text('commandErrors.writesAgain')
+      : text('commandErrors.refusesAgain')
+    lines.push([text('commandErrors.maybeWritten', { fromLine, sentLine }), resumeEffect])
   }
-  const how = options.positionals[1] === '-' ? 'pass the same input to' : 'run'
-  lines.push(`To continue, ${how}: ${context.program} ${shellJoin(resumeArguments(fromLine, resumeOptions, options))}`)
+  const command = `${context.program} ${shellJoin(resumeArguments(fromLine, resumeOptions, options))}`
+  lines.push(
+    options.positionals[1] === '-'
+      ? text('commandErrors.continueWithInput', { command })
+      : text('commandErrors.continueImport', { command }),
+  )
+  const description = [reason, ...lines]
+  const message = description.map(english).join('\n')
   const details = { ...error.details, written: accepted, refused, fromLine, sentLine }
-  return markPartlyDone(new SandboxError(error.code, lines.join('\n'), { details, cause: error }))
+  return markPartlyDone(new SandboxError(error.code, description, { message, details, cause: error }))
 }
 
 function resumeArguments(fromLine: number, repeated: readonly string[], options: ParsedOptions): readonly string[] {

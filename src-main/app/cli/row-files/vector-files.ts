@@ -3,6 +3,7 @@
 import { printableLine } from '#base/strings/visible-text'
 import type { VectorTable } from '#database/client/cluster-client'
 import { maxVectorRowBytes } from '#database/model/vector-row'
+import { text } from '#locales/app/text'
 import type { Dialect } from '#tools/inspection/row-files/common/dialect'
 import { formatOfFile } from '#tools/inspection/row-files/common/file-table'
 import type { PeekableFile } from '#tools/inspection/row-files/common/file-text'
@@ -44,7 +45,7 @@ export async function exportVectors(
   const path = options.text('output')
   const format = options.text('format') ?? (/\.npy$/i.test(path ?? '') ? 'npy' : formatOfFile(path ?? ''))
   if ((format ?? 'json') !== 'json')
-    throw usageError('Vectors are exported as JSON lines', 'Name a file such as rows.jsonl')
+    throw usageError(text('commandErrors.vectorFormat'), text('commandErrors.vectorFormatAdvice'))
   if (table.withTableData !== true) {
     context.output.note(
       'The export has no ttl and no table_data. DingoDB does not return the ttl, and reading table_data can crash a node.',

@@ -6,6 +6,7 @@ import { encodeExactly } from '#base/strings/well-formed-text'
 import type { ClusterClient, TableKeys } from '#database/client/cluster-client'
 import { expectNoDocuments } from '#database/client/document-indexes'
 import { formatStoreKey } from '#database/model/keys/store-key'
+import { text } from '#locales/app/text'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
 import type { CommandContext, Output } from '../command'
 import { schemaOption, usageError, type Option, type ParsedOptions } from '../options'
@@ -28,7 +29,7 @@ export async function readByteArguments(
   const fileByName = new Map(names.map((name) => [name, options.text(fileOptions[name])]))
   const nameWithFile = names.find((name) => fileByName.get(name) !== undefined)
   if (nameWithFile !== undefined && options.positionals.length === names.length) {
-    throw usageError(`${nameWithFile} was given twice, as a word and as a file`)
+    throw usageError(text('commandErrors.wordAndFile', { nameWithFile }))
   }
   const positionals = [...options.expectPositionals(...names.filter((name) => fileByName.get(name) === undefined))]
   const sources = names.map((name) => {
@@ -37,7 +38,7 @@ export async function readByteArguments(
   })
   // Standard input can be read only once.
   if (sources.filter(({ text }) => text === '-').length > 1) {
-    throw usageError(`${names.join(' and ')} cannot both be standard input`)
+    throw usageError(text('commandErrors.inputTwice', { names: names.join(' and ') }))
   }
   const values: Uint8Array[] = []
   for (const { name, file, text } of sources) {
@@ -68,7 +69,10 @@ export function parseBytesArgument(
   }
   const bytes = hexToBytes(argument)
   if (bytes === undefined) {
-    throw usageError(`${argumentName} "${argument}" is not hex`, 'Hex needs two digits per byte, for instance 72000a')
+    throw usageError(
+      text('commandErrors.invalidHex', { argumentName, argument }),
+      text('commandErrors.invalidHexAdvice'),
+    )
   }
   return bytes
 }
@@ -104,7 +108,8 @@ export async function resolveKeyCodec(
   lookUpTable = findWritableTable,
 ): Promise<UserKeyCodec> {
   const name = options.text('table')
-  if (name === undefined && options.text('schema') !== undefined) throw usageError('--schema needs --table')
+  if (name === undefined && options.text('schema') !== undefined)
+    throw usageError(text('commandErrors.needsOption', { option: 'schema', other: 'table' }))
   const table = name === undefined ? undefined : await lookUpTable(reader, name, options.text('schema'), signal)
   return keyCodecOf(reader.client(), table)
 }
@@ -125,8 +130,7 @@ export function explainMissingRegion(thrown: unknown, options: ParsedOptions): u
   if (!SandboxError.is(thrown, 'CLIENT_NO_REGION') || options.text('table') !== undefined) return thrown
   const { code, details } = thrown
   const key = formatStoreKey(Buffer.from(String(details['key']), 'hex'))
-  const message = `No region contains the key ${key}. If it is a key of a table, add --table NAME. Otherwise create a region for it first.`
-  return new SandboxError(code, message, { details, cause: thrown })
+  return new SandboxError(code, text('commandErrors.noRegionForKey', { key }), { details, cause: thrown })
 }
 
 /** Formats bytes as text on one line, truncated to `maxBytes`. */

@@ -5,6 +5,7 @@ import { textOfBytes } from '#base/strings/visible-text'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { PARTITION_PREFIX_LENGTH } from '#database/client/table-description'
 import { rangeContains } from '#database/model/key-range'
+import { text } from '#locales/app/text'
 import { checkMayChange } from '#tools/inspection/keys/changeable-key'
 import { firstExistingKey, readValue } from '#tools/inspection/keys/scan-pairs'
 import { deletePair, readKeyExpiry, writePair } from '#tools/inspection/keys/write-pair'
@@ -96,7 +97,8 @@ If the columns are unknown, as without coordinators, KEY is tried as text, INTEG
   ],
   async run(options, context) {
     const file = options.text('output')
-    if (file === '-' && options.flag('json')) throw usageError('--output - cannot be combined with --json')
+    if (file === '-' && options.flag('json'))
+      throw usageError(text('commandErrors.notCombined', { option: 'output -', other: 'json' }))
     const keysOf = await readKeyArguments(options, context)
     return withTable(context, options, 'reads', async (client, { tables }) => {
       const vectorTable = await findVectorTableToRead(tables, options.text('table'), 'printed', options, context)
@@ -207,8 +209,7 @@ async function searchAllPartitions(
     }
   }
   if (failures.length > 0) throw failures[0]
-  const message = `The key was not found, but it may exist: the columns and partitions of ${name} are unknown. List the keys with "scan --hex", and give one with --hex.`
-  throw new SandboxError('CLIENT_INCOMPLETE_READ', message)
+  throw new SandboxError('CLIENT_INCOMPLETE_READ', text('commandErrors.keyMayExist', { name }))
 }
 
 const deleteCommand: Command = {

@@ -5,6 +5,7 @@ import { isTransactionalKey } from '#database/model/keys/store-key'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import type { MappedRegion } from '#database/model/mapped-region'
 import type { NodeNames } from '#database/model/node-names'
+import { text } from '#locales/app/text'
 import { interpolate } from '#locales/text'
 import { lockMessages } from '#locales/tools/locks'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
@@ -60,7 +61,7 @@ deadlock, transactions wait for each other until one of their clients reaches it
         ({ entry }) => !lacksKeys(entry),
       )
       if (regionId !== undefined && regions.every(({ entry }) => entry.id !== regionId)) {
-        throw new SandboxError('CLIENT_NOT_FOUND', `The cluster has no region ${regionId}. See "region list".`)
+        throw new SandboxError('CLIENT_NOT_FOUND', text('commandErrors.noRegion', { regionId }))
       }
       const isSelectedRegion = ({ entry }: MappedRegion): boolean => {
         const isOfTable = table === undefined || entry.tableId === table.tableId

@@ -6,6 +6,7 @@ import type { ClusterSnapshot } from '#database/client/cluster-snapshot'
 import type { RegionRoute } from '#database/client/regions/region-route'
 import type { ExpiringPair } from '#database/model/expiring-pair'
 import { intersectRanges, type KeyRange } from '#database/model/key-range'
+import { text } from '#locales/app/text'
 import { scanPairs } from '#tools/inspection/keys/scan-pairs'
 import { LeaderCircuitBreaker, type RegionFailure } from '#tools/inspection/regions/leader-circuit-breaker'
 import type { Catalogue } from '#tools/inspection/tables/catalogue'
@@ -112,7 +113,10 @@ async function splitByRegion(
 export function incompleteResultError(failures: readonly RegionFailure[]): SandboxError {
   const [{ code, message } = { code: 'INTERNAL', message: '' } as const] = failures.map(({ error }) => error)
   const regionIds = failures.map(({ regionId }) => regionId)
-  const regions = `${regionIds.length === 1 ? 'region' : 'the regions'} ${regionIds.join(', ')}`
-  const text = `The result is incomplete, because ${regions} could not be read. ${message}`
-  return new SandboxError(code, text, { details: { regionIds } })
+  const description = text('commandErrors.incomplete', {
+    regions: regionIds.join(', '),
+    count: regionIds.length,
+    message,
+  })
+  return new SandboxError(code, description, { details: { regionIds } })
 }

@@ -5,6 +5,7 @@ import { expectWellFormed } from '#base/strings/well-formed-text'
 import { decodeRow } from '#database/model/rows/decode-row'
 import type { RowFormat } from '#database/model/rows/row-columns'
 import { guessRowKeys } from '#database/model/rows/table-rows'
+import { text } from '#locales/app/text'
 import { cellsOfJson, rowJsonAdvice } from '#tools/inspection/row-files/common/row-json'
 import { pairOfRow, type RowPair } from '#tools/inspection/row-files/row-files'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
@@ -71,15 +72,16 @@ export async function readPairArguments(
   const row = rowArgument ?? (await readRowArgument(options, context))
   if (row !== undefined) {
     return ({ table }) => {
-      if (table?.rows === undefined) throw usageError('VALUE is missing')
+      if (table?.rows === undefined) throw usageError(text('commandErrors.missing', { name: 'VALUE' }))
       return pairOfJson(table, table.rows, row)
     }
   }
   const [key = noBytes, value = noBytes] = await readByteArguments(options, context, 'KEY', 'VALUE')
   return ({ table }) => {
     if (table?.rows === undefined || decodeRow(table.rows, key, value) !== undefined) return { keys: [key], value }
-    const message = `${fullName(table)} has columns, so it needs a row instead of KEY and VALUE.`
-    throw new SandboxError('INVALID_ARGUMENT', message, { advice: rowJsonAdvice(table.rows) })
+    throw new SandboxError('INVALID_ARGUMENT', text('commandErrors.needsRow', { table: fullName(table) }), {
+      advice: rowJsonAdvice(table.rows),
+    })
   }
 }
 

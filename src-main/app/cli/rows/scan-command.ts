@@ -8,6 +8,7 @@ import { codecForNewRows } from '#database/client/table-description'
 import type { ExpiringPair } from '#database/model/expiring-pair'
 import type { KeyRange } from '#database/model/key-range'
 import { possibleKeyPrefixes } from '#database/model/rows/possible-keys'
+import { text } from '#locales/app/text'
 import type { RegionFailure } from '#tools/inspection/regions/leader-circuit-breaker'
 import { expiryJson } from '#tools/inspection/row-files/common/extra-columns'
 import { bytesJson } from '#tools/inspection/row-files/common/row-json'
@@ -155,12 +156,15 @@ async function mappedRanges({ regions }: ClusterClient, signal: AbortSignal): Pr
 /** Returns the ranges to scan, one for each partition of a table. */
 function scanRanges(options: ParsedOptions, { keys, table }: UserKeyCodec, output: Output): readonly KeyRange[] {
   const [startArgument, endArgument, surplus] = options.positionals
-  if (surplus !== undefined) throw usageError(`"${surplus}" is one argument too many: the command takes START and END`)
+  if (surplus !== undefined) throw usageError(text('commandErrors.extraScanArgument', { surplus }))
   const prefixArgument = options.text('prefix')
   if (prefixArgument !== undefined && startArgument !== undefined)
-    throw usageError('--prefix cannot be combined with START and END')
+    throw usageError(text('commandErrors.prefixWithRange'))
   if (table?.source === 'regions' && !options.flag('hex') && (startArgument ?? prefixArgument) !== undefined)
-    throw usageError(`The key type of ${table.name} is unknown`, 'Give the range as bytes with --hex, or omit it')
+    throw usageError(
+      text('commandErrors.unknownKeyType', { table: table.name }),
+      text('commandErrors.unknownKeyTypeAdvice'),
+    )
   const rowFormat = options.flag('hex') ? undefined : table?.rows
   if (prefixArgument !== undefined) {
     const starts =
@@ -192,7 +196,7 @@ function rangesBetween(
   return [{ start, end: end ?? endOfKeys }]
 }
 
-const missingRangeError = () => usageError('The range is missing', 'Give START and END, --prefix or --table')
+const missingRangeError = () => usageError(text('commandErrors.noRange'), text('commandErrors.noRangeAdvice'))
 
 function pairLine(key: Uint8Array, value: Uint8Array | undefined, expiry: object, options: ParsedOptions): string {
   if (options.flag('json')) {

@@ -7,6 +7,7 @@ import { isSandboxVersion } from '#database/client/inspection-client'
 import { MAX_NEAREST } from '#database/client/vectors/vector-reads'
 import { declaredScalarType, isExactIndex } from '#database/model/vector-index'
 import type { ScalarCells, VectorRow } from '#database/model/vector-row'
+import { text } from '#locales/app/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { ignoreCallFailure } from '#tools/inspection/health/read-conditions'
 import { readRegionFacts } from '#tools/inspection/regions/region-facts'
@@ -44,7 +45,7 @@ export const searchCommand: Command = {
     const [tableName = ''] = options.expectPositionals('TABLE')
     const likeOption = options.text('like')
     const list = options.text('vector')
-    if ((likeOption === undefined) === (list === undefined)) throw usageError('Give either --like ID or --vector LIST')
+    if ((likeOption === undefined) === (list === undefined)) throw usageError(text('commandErrors.likeOrVector'))
     const likeId = likeOption === undefined ? undefined : parseVectorId(likeOption)
     const vectorText = list === '-' ? new TextDecoder().decode(await context.readStandardInput()) : (list ?? '')
     const limit = options.wholeNumber('limit', 1, MAX_NEAREST - 1) ?? 10
@@ -58,7 +59,10 @@ export const searchCommand: Command = {
       )
       if (table === undefined) {
         const other = await findTable(reader, tableName, options.text('schema'), signal)
-        throw usageError(`${shortName(other)} is not a vector table`, 'Create one with "table create NAME --vector N"')
+        throw usageError(
+          text('commandErrors.notVectorTable', { table: shortName(other) }),
+          text('commandErrors.notVectorTableAdvice'),
+        )
       }
       const row = likeId === undefined ? undefined : await getVectorOrThrow(client, table, likeId, signal)
       const values = row?.values ?? parseVectorValues(table.index, vectorText)
@@ -100,8 +104,13 @@ async function getVectorOrThrow(
 ): Promise<VectorRow> {
   const [row] = await client.vectors.get(table, [id], { signal })
   if (row !== undefined) return row
-  const message = `${shortName(table)} has no vector ${id}. Find its ids with "scan".`
-  throw new SandboxError('CLIENT_NOT_FOUND', message, { details: { id: String(id) } })
+  throw new SandboxError(
+    'CLIENT_NOT_FOUND',
+    text('commandErrors.noVector', { table: shortName(table), id: String(id) }),
+    {
+      details: { id: String(id) },
+    },
+  )
 }
 
 /**
@@ -114,14 +123,19 @@ async function expectFilledIndexes(reader: ClusterReader, table: VectorTable): P
   const emptied = facts.find(({ entry, index }) => entry.indexId === table.indexId && index?.state === 'incomplete')
   if (emptied === undefined) return
   const regionId = emptied.entry.id
-  const message = `Region ${regionId} of ${shortName(table)} has vectors, but its index is empty, so searches find none. Run "region rebuild-index ${regionId}".`
-  throw new SandboxError('DINGODB_ERROR', message, { details: { regionId } })
+  throw new SandboxError('DINGODB_ERROR', text('commandErrors.emptyIndex', { regionId, table: shortName(table) }), {
+    details: { regionId },
+  })
 }
 
 function readFilter({ index }: VectorTable, options: ParsedOptions): ScalarCells {
   const cells = options.texts('where').map((given) => {
     const [, key, valueText = ''] = /^([^=]+)=(.*)$/s.exec(given) ?? []
-    if (key === undefined) throw usageError(`--where "${given}" has no value`, 'Give NAME=VALUE, such as colour=red')
+    if (key === undefined)
+      throw usageError(
+        text('commandErrors.whereWithoutValue', { given }),
+        text('commandErrors.whereWithoutValueAdvice'),
+      )
     return [
       key,
       /^"(.*)"$/s.exec(valueText)?.[1] ??
@@ -129,7 +143,7 @@ function readFilter({ index }: VectorTable, options: ParsedOptions): ScalarCells
     ] as const
   })
   const filter = Object.fromEntries(cells)
-  if (Object.keys(filter).length < cells.length) throw usageError('--where names a scalar value twice')
+  if (Object.keys(filter).length < cells.length) throw usageError(text('commandErrors.repeatedWhere'))
   return filter
 }
 

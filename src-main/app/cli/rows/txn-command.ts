@@ -8,6 +8,7 @@ import { splitCommandLine } from '#base/strings/split-command-line'
 import type { Transaction } from '#database/client/transactions/transaction'
 import { stillLockedError } from '#database/client/transactions/transaction-errors'
 import { isTransactionalKey } from '#database/model/keys/store-key'
+import { english, text } from '#locales/app/text'
 import { checkMayChange } from '#tools/inspection/keys/changeable-key'
 import { bytesJson } from '#tools/inspection/row-files/common/row-json'
 import { truncateForQuote } from '#tools/inspection/row-files/common/truncate-for-quote'
@@ -74,8 +75,10 @@ export const txnCommand: Command = {
     return withTable(context, options, 'writes', async (_client, { tables }) => {
       const codec = await resolveKeyCodec(tables, options, context.signal)
       if (codec.table !== undefined && !isTransactionalKey(codec.encode(noBytes))) {
-        const advice = 'Create one that is: dingo-sandbox table create NAME --namespace x'
-        throw usageError(`The table ${codec.table.name} is not for transactions`, advice)
+        throw usageError(
+          text('commandErrors.notTransactional', { table: codec.table.name }),
+          text('commandErrors.notTransactionalAdvice'),
+        )
       }
       const session = new TransactionSession(tables, codec, options, context)
       let status: number = exitStatus.ok
@@ -124,7 +127,10 @@ function tokenizeStatement(line: string): readonly string[] {
   const isUnchanged = (word: string) => line.includes(word) || line.includes(JSON.stringify(word))
   const mangledJson = tokens.find((word) => /^[{[]/.test(word) && !isUnchanged(word))
   if (mangledJson === undefined) return tokens
-  throw usageError(`This JSON would be stored as ${truncateForQuote(mangledJson)}`, 'Put it in single quotes')
+  throw usageError(
+    text('commandErrors.mangledJson', { mangledJson: truncateForQuote(mangledJson) }),
+    text('commandErrors.mangledJsonAdvice'),
+  )
 }
 
 class TransactionSession {
@@ -170,11 +176,10 @@ class TransactionSession {
     await Promise.all(this.#lockCleanups)
     const openCount = rollbackResults.length
     if (openCount === 0) return 0
-    const [subject, possessive] = openCount === 1 ? ['this transaction', 'Its'] : ['these transactions', 'Their']
-    const lockNote = rollbackResults.includes(false) ? ` ${possessive} rows stay locked for some seconds.` : ''
-    const message = `The lines ended before "commit". Nothing of ${subject} was written.${lockNote}`
+    const lockNote = rollbackResults.includes(false) ? [text('commandErrors.staysLocked', { count: openCount })] : []
+    const message = [text('commandErrors.noCommit', { count: openCount }), ...lockNote]
     this.#context.output.note(
-      this.#options.flag('json') ? formatError(new SandboxError('INVALID_ARGUMENT', message), true) : message,
+      this.#options.flag('json') ? formatError(new SandboxError('INVALID_ARGUMENT', message), true) : english(message),
     )
     return openCount
   }
@@ -183,7 +188,7 @@ class TransactionSession {
     const [keyArgument = '', valueArgument = ''] = values
     if (form === 'begin' || form === 'begin pessimistic') {
       if (this.#openTransactions.has(name))
-        throw usageError('The transaction has begun already', 'Write commit or rollback first')
+        throw usageError(text('commandErrors.alreadyBegun'), text('commandErrors.alreadyBegunAdvice'))
       const isPessimistic = form === 'begin pessimistic'
       this.#openTransactions.set(
         name,
@@ -199,7 +204,8 @@ class TransactionSession {
       await checkMayChange(this.#tables, key, { signal: this.#context.signal })
     }
     const transaction = this.#openTransactions.get(name)
-    if (transaction === undefined) throw usageError('No transaction has begun', 'Write begin first')
+    if (transaction === undefined)
+      throw usageError(text('commandErrors.notBegun'), text('commandErrors.notBegunAdvice'))
     switch (form) {
       case 'get KEY':
       case 'lock KEY': {
@@ -221,10 +227,7 @@ class TransactionSession {
         this.#openTransactions.delete(name)
         if (this.#failedTransactions.has(name)) {
           await transaction.rollback()
-          throw usageError(
-            'The transaction is rolled back, because one of its lines failed',
-            'Correct the line and run it again',
-          )
+          throw usageError(text('commandErrors.rolledBack'), text('commandErrors.rolledBackAdvice'))
         }
         await this.#commit(transaction)
         return { outcome: 'committed' }
@@ -253,7 +256,7 @@ class TransactionSession {
 
   async #scan(transaction: Transaction): Promise<readonly KeyValue[]> {
     const ranges = this.#codec.keys?.ranges(noBytes, undefined)
-    if (ranges === undefined) throw usageError('A scan needs --table')
+    if (ranges === undefined) throw usageError(text('commandErrors.scanNeedsTable'))
     const requiredRanges = this.#codec.table?.partitions.map(({ range }) => range)
     const rows: KeyValue[] = []
     const budget = new Budget('rows', { entries: MAX_SCAN_ROWS })

@@ -1,6 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { quoteForPosix, tokenizeLine } from '#base/strings/shell-words'
 import { encodeExactly } from '#base/strings/well-formed-text'
+import { text } from '#locales/app/text'
 import type { CommandContext } from '../command'
 import { usageError } from '../options'
 import { expandAlias } from './aliases'
@@ -17,7 +18,7 @@ export function beginStatement(words: readonly string[]): string {
   const kind = words.join(' ').toLowerCase()
   if (kind === 'pessimistic') return 'begin pessimistic'
   if (['', 'transaction', 'work'].includes(kind)) return 'begin'
-  throw usageError('Type "begin" or "begin pessimistic"', 'For options, start with txn, such as: txn --table NAME')
+  throw usageError(text('commandErrors.invalidBegin'), text('commandErrors.invalidBeginAdvice'))
 }
 
 /**
@@ -54,11 +55,11 @@ export function commandInput(
   const readLines = () => readUntilEnd(() => readLine('', signal))
   const readStandardInput = async () => {
     if (terminal === undefined)
-      throw usageError('The shell is reading its commands from standard input', 'Name a file instead of -')
+      throw usageError(text('commandErrors.inputInUse'), text('commandErrors.inputInUseAdvice'))
     context.output.note('Type or paste the input. End it with Ctrl+D on an empty line.')
     const lines: string[] = []
     for await (const line of readLines()) lines.push(line)
-    if (signal.aborted) throw new SandboxError('CANCELLED', 'Reading the input was cancelled.')
+    if (signal.aborted) throw new SandboxError('CANCELLED', text('commandErrors.inputCancelled'))
     return encodeExactly(lines.join('\n'))
   }
   return {

@@ -3,6 +3,7 @@ import { untilAborted } from '#base/env/until-aborted'
 import { LinkedAbortController } from '#base/linked-abort-controller'
 import { tokenizeLine } from '#base/strings/shell-words'
 import { printableLine } from '#base/strings/visible-text'
+import { text } from '#locales/app/text'
 import {
   formatError,
   exitStatus,
@@ -193,10 +194,9 @@ export class ShellSession {
       const { words, isUnfinished, operator } = tokenizeLine(translateLine(line), {
         home: this.#context.environment['HOME'],
       })
-      if (isUnfinished) throw usageError('A quotation mark is not closed', 'Close it, or put a backslash before it')
+      if (isUnfinished) throw usageError(text('commandErrors.openQuote'), text('commandErrors.openQuoteAdvice'))
       if (operator !== undefined) {
-        const advice = `If ${operator} is part of a word, quote the word. Otherwise, run the command outside this shell`
-        throw usageError('The shell runs one command per line, without pipes or redirections', advice)
+        throw usageError(text('commandErrors.noPipes'), text('commandErrors.noPipesAdvice', { operator }))
       }
       const command = words[0] === 'dingo-sandbox' ? words.slice(1) : words
       return command.length === 0 ? exitStatus.ok : expandAlias(command)
@@ -222,7 +222,8 @@ export class ShellSession {
     }
     if (name === 'begin') {
       const begin = beginStatement(rest)
-      if (this.#table === undefined) throw usageError('A transaction needs a table', 'Select one with: use TABLE')
+      if (this.#table === undefined)
+        throw usageError(text('commandErrors.transactionNeedsTable'), text('commandErrors.transactionNeedsTableAdvice'))
       return this.#parseAndRun(['txn'], context, undefined, begin)
     }
     const pagedOutput = this.#terminal && new PagedOutput(context.output, this.#terminal, abort)
@@ -246,8 +247,10 @@ export class ShellSession {
     if (!commandNames.includes(first)) {
       const suggestion = nearestName(first, [...commandNames, ...shellCommandNames])
       throw usageError(
-        `Unknown command "${first}"`,
-        `${suggestion === undefined ? '' : `Did you mean "${suggestion}"? `}See help`,
+        text('commandErrors.unknownCommand', { command: first }),
+        suggestion === undefined
+          ? text('commandErrors.seeShellHelp')
+          : [text('commandErrors.didYouMean', { command: suggestion }), text('commandErrors.seeShellHelp')],
       )
     }
     const typed = await parseCommand(words)
@@ -272,7 +275,10 @@ export class ShellSession {
     const { path } = parsedCommand.listed
     if (parsedCommand.options.flag('help')) return run(words, context)
     if (EXCLUDED_COMMANDS.test(path.join(' ')))
-      throw usageError(`${commandName} cannot run in the shell`, 'Run it in another terminal')
+      throw usageError(
+        text('commandErrors.notInShell', { command: commandName }),
+        text('commandErrors.notInShellAdvice'),
+      )
     // Only commands that read are paged: the others report as they work, and quitting the pager would cancel a write.
     if (!onlyReadsCluster(parsedCommand.command)) pagedOutput?.stopPaging()
     if (commandName === 'cluster') return this.#startCluster(words, context)
@@ -302,7 +308,8 @@ export class ShellSession {
   }
 
   async #useTable([name, extraArgument]: Words, context: CommandContext): Promise<number> {
-    if (extraArgument !== undefined) throw usageError('use takes one table', 'Usage: use TABLE')
+    if (extraArgument !== undefined)
+      throw usageError(text('commandErrors.invalidUse'), text('commandErrors.invalidUseAdvice'))
     const connectedContext = await this.#withConnection(context, this.#options)
     const resolveTableName = (tableName: string) =>
       withClient(connectedContext, this.#options, 'reads', async (_client, { tables }) => {
@@ -319,11 +326,13 @@ export class ShellSession {
     const words = args.slice(option === '' ? 0 : option.split(' ').length)
     const seconds = Number(secondsText)
     if (!(seconds >= 0.1 && seconds <= 86_400))
-      throw usageError(`-n is 0.1 to 86400 seconds, not "${secondsText}"`, 'See help')
-    if (words.length === 0) throw usageError('The command is missing', 'Usage: watch [-n SECONDS] COMMAND')
+      throw usageError(text('commandErrors.invalidInterval', { secondsText }), text('commandErrors.seeShellHelp'))
+    if (words.length === 0)
+      throw usageError(text('commandErrors.nothingToWatch'), text('commandErrors.nothingToWatchAdvice'))
     const commandWords = expandAlias(words)
     const [name = ''] = commandWords
-    if (shellCommandNames.includes(name)) throw usageError(`${name} cannot be repeated`, 'See help')
+    if (shellCommandNames.includes(name))
+      throw usageError(text('commandErrors.notWatchable', { name }), text('commandErrors.seeShellHelp'))
     const writeErrors: unknown[] = []
     const recordWriteError = (thrown: unknown): never => {
       writeErrors.push(thrown)
@@ -355,7 +364,8 @@ export class ShellSession {
   }
 
   async #startCluster(words: Words, context: CommandContext): Promise<number> {
-    if (this.#cluster !== undefined) throw usageError('This shell already runs a cluster', 'It stops when you leave')
+    if (this.#cluster !== undefined)
+      throw usageError(text('commandErrors.shellHasCluster'), text('commandErrors.shellHasClusterAdvice'))
     const started = await startShellCluster(words, { ...this.#context, ...context })
     if (typeof started === 'number') return started
     this.#cluster = started

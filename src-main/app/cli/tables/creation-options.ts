@@ -1,6 +1,7 @@
 import { pluralize } from '#base/strings/pluralize'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { storageEngineNames, type StorageEngineName } from '#database/model/rows/table-description'
+import { text } from '#locales/app/text'
 import type { CommandContext } from '../command'
 import { usageError, type Option, type ParsedOptions } from '../options'
 
@@ -23,7 +24,7 @@ export const engineOption: Option = {
  * @throws SandboxError INVALID_ARGUMENT if it is empty.
  */
 export function readName(name: string): string {
-  if (name === '') throw usageError('NAME is empty')
+  if (name === '') throw usageError(text('commandErrors.emptyName'))
   return name
 }
 
@@ -36,8 +37,8 @@ export function readReplicas(options: ParsedOptions): number | undefined {
   const engine = readEngineOption(options) ?? 'raft'
   if (replicas !== undefined && replicas !== 1 && engine !== 'raft') {
     throw usageError(
-      `--engine ${engine} has a single replica, not ${replicas}`,
-      'Omit --replicas, or use --engine raft',
+      text('commandErrors.singleReplica', { engine, replicas }),
+      text('commandErrors.singleReplicaAdvice'),
     )
   }
   return replicas

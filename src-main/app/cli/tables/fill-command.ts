@@ -1,5 +1,6 @@
 import { pluralize } from '#base/strings/pluralize'
 import { expectNoDocuments } from '#database/client/document-indexes'
+import { text } from '#locales/app/text'
 import { writePair } from '#tools/inspection/keys/write-pair'
 import { printResult, type Command } from '../command'
 import { withClient } from '../connection'
@@ -27,7 +28,7 @@ existing rows with these keys are replaced. Each row is a request of its own, so
       const table = await findWritableTable(tables, name, options.text('schema'), signal)
       expectNoDocuments(table)
       if (table.rows !== undefined || table.vectors !== undefined) {
-        throw usageError(`The table ${name} has columns or vectors`, 'Create one without them: "table create NAME"')
+        throw usageError(text('commandErrors.notFillable', { name }), text('commandErrors.notFillableAdvice'))
       }
       const keys = client.tables.keys(table)
       let startedRowCount = 0

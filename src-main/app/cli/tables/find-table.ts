@@ -2,6 +2,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { printableLine } from '#base/strings/visible-text'
 import type { VectorTable } from '#database/client/cluster-client'
 import { DEFAULT_SCHEMA } from '#database/model/rows/table-description'
+import { text } from '#locales/app/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { assertTableWritable, type CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { unlessInterrupted, type Output } from '../command'
@@ -125,7 +126,7 @@ async function matchTables(...[reader, name, schema, signal]: TableQuery) {
   const wanted = schema === undefined ? name : `${schema}.${name}`
   const exact = all.find(isNamed(name, schema))
   if (exact === undefined && catalogue.vectorTables.some(isNamed(name, schema))) {
-    throw usageError(`This command does not work with vector tables, such as ${wanted}`, 'Use put, get, scan or search')
+    throw usageError(text('commandErrors.notForVectors', { wanted }), text('commandErrors.notForVectorsAdvice'))
   }
   const findByName = (normalize: (text: string) => string) =>
     all.filter((table) => {
@@ -136,7 +137,7 @@ async function matchTables(...[reader, name, schema, signal]: TableQuery) {
     })
   const sameCaseMatches = findByName((text) => text)
   const similar = sameCaseMatches.length > 0 ? sameCaseMatches : findByName((text) => text.toUpperCase())
-  let advice = 'See "table list".'
+  let advice = text('commandErrors.seeTables')
   const suggestions = [
     ...similar,
     // Regions name only the id of their schema.
@@ -146,14 +147,20 @@ async function matchTables(...[reader, name, schema, signal]: TableQuery) {
     ...(similar.length > 0 ? [] : all.filter((table) => table.tenant !== undefined && endsWithName(table, wanted))),
     ...catalogue.vectorTables.filter((table) => table.name.toUpperCase() === name.toUpperCase()),
   ]
-  if (suggestions.length > 0) advice = `Did you mean ${suggestions.map(shortName).join(' or ')}?`
+  if (suggestions.length > 0)
+    advice = text('commandErrors.didYouMeanTable', { suggestions: suggestions.map(shortName).join(' or ') })
   else if (catalogue.sqlError !== undefined) {
-    advice = `The SQL layer's list of tables could not be read: ${catalogue.sqlError.message}`
+    advice = text('commandErrors.unreadSqlTables', { message: catalogue.sqlError.message })
   }
   const details = { table: name, ...(schema !== undefined && { schema }) }
   const missing = new SandboxError(
     'CLIENT_NOT_FOUND',
-    `${reader.client().outage ? 'The stores that were read have' : 'There is'} no table ${wanted}. ${advice}`,
+    [
+      reader.client().outage
+        ? text('commandErrors.noTableOnStores', { table: wanted })
+        : text('commandErrors.noTable', { table: wanted }),
+      advice,
+    ],
     { details },
   )
   return { exact, similar, missing, hasSqlTables: all.some(({ source }) => source !== 'coordinator') }

@@ -8,6 +8,7 @@ import type {
 import type { CreateTableOptions } from '#database/client/table-client'
 import { DEFAULT_SCHEMA, type TableDescription } from '#database/model/rows/table-description'
 import { partitionBoundary } from '#database/model/rows/table-rows'
+import { text } from '#locales/app/text'
 import type { CommandContext, Output } from '../command'
 import { schemaOption, readTimeoutMs, usageError, type Option, type ParsedOptions } from '../options'
 import { parseBytesArgument, hexOption } from '../rows/byte-arguments'
@@ -104,15 +105,18 @@ export async function prepareVectorTable(
 /** Rejects a name that a table of the other kind has. Coordinators allow it, but commands could not name both tables. */
 function expectFreeName(otherTables: ReadonlyArray<Pick<DefinedTable, 'schema' | 'name'>>, name: string): void {
   const taken = otherTables.find((table) => table.name === name)
-  if (taken !== undefined) throw usageError(`There is already a table ${shortName(taken)}`, 'Choose another name')
+  if (taken !== undefined)
+    throw usageError(text('commandErrors.tableExists', { table: shortName(taken) }), text('commandErrors.otherName'))
 }
 
 /** Reads the options for a table without vectors. @throws SandboxError INVALID_ARGUMENT */
 export function readTableOptions(name: string, options: ParsedOptions, output: Output) {
   const splitKeys = options.texts('split-at')
   const count = options.wholeNumber('partitions', 1, 1_024)
-  if (splitKeys.length > 0 && count !== undefined) throw usageError('--split-at cannot be combined with --partitions')
-  if (splitKeys.length === 0 && options.flag('hex')) throw usageError('--hex needs --split-at')
+  if (splitKeys.length > 0 && count !== undefined)
+    throw usageError(text('commandErrors.notCombined', { option: 'split-at', other: 'partitions' }))
+  if (splitKeys.length === 0 && options.flag('hex'))
+    throw usageError(text('commandErrors.needsOption', { option: 'hex', other: 'split-at' }))
   const columns = readColumnOptions(options)
   const keyColumns = options.text('key')?.split(',')
   expectNoDuplicates('--key', keyColumns ?? [])
@@ -136,9 +140,13 @@ export function readTableOptions(name: string, options: ParsedOptions, output: O
 
 /** Reads `--column`. @throws SandboxError INVALID_ARGUMENT */
 export function readColumnOptions(options: ParsedOptions) {
-  const columns = options.texts('column').map((text) => {
-    const [, column = '', sqlType = ''] = /^([^:]+):(.+)$/.exec(text) ?? []
-    if (column === '') throw usageError(`--column "${text}" has no type`, 'Give NAME:TYPE, such as id:BIGINT')
+  const columns = options.texts('column').map((given) => {
+    const [, column = '', sqlType = ''] = /^([^:]+):(.+)$/.exec(given) ?? []
+    if (column === '')
+      throw usageError(
+        text('commandErrors.columnWithoutType', { given }),
+        text('commandErrors.columnWithoutTypeAdvice'),
+      )
     return { name: column, sqlType }
   })
   expectNoDuplicates(
@@ -150,7 +158,7 @@ export function readColumnOptions(options: ParsedOptions) {
 
 function expectNoDuplicates(option: string, names: readonly string[]): void {
   const duplicate = names.find((name, index) => names.indexOf(name) !== index)
-  if (duplicate !== undefined) throw usageError(`${option} names the column "${duplicate}" twice`)
+  if (duplicate !== undefined) throw usageError(text('commandErrors.repeatedColumn', { option, duplicate }))
 }
 
 /** Returns the options with which a command waits for the regions of a new table, and shows their progress. */

@@ -1,6 +1,7 @@
 import type { VectorTable } from '#database/client/cluster-client'
 import { isSandboxVersion } from '#database/client/inspection-client'
 import { areScalarsSafe, neverExpires } from '#database/client/vectors/vector-reads'
+import { english, text } from '#locales/app/text'
 import type { CommandContext } from '../command'
 import { usageError, type Option, type ParsedOptions } from '../options'
 import { findSqlVectors, findVectorTable, type TableReader } from './find-table'
@@ -11,8 +12,8 @@ export const scalarsOption: Option = {
   help: 'read the scalar values of vectors from DingoDB, even though that can crash a node',
 }
 
-const CRASH_WARNING = 'a DingoDB 4.0 node crashes when it reads them for a vector that has a ttl but no scalar values'
-const SCALARS_ADVICE = 'If the table has no such vectors, add --scalars'
+const CRASH_WARNING = text('commandErrors.scalarsCrash')
+const SCALARS_ADVICE = text('commandErrors.needsScalarsAdvice')
 
 /**
  * Works like `findVectorTable`, but also finds the vector indexes of the SQL layer, and leaves out scalar values and
@@ -33,13 +34,14 @@ export async function findVectorTableToRead(
   }
   const table = name === undefined ? undefined : await find(name)
   if (table === undefined && options.flag('scalars'))
-    throw usageError('--scalars needs a vector table', 'See "table list"')
+    throw usageError(text('commandErrors.scalarsNeedVectors'), text('commandErrors.seeTables'))
   if (table === undefined || scalarUse === 'unused') return table
   if (neverExpires(table) || isSandboxVersion(await reader.client().inspection.versionTag({ signal }))) {
     return { ...table, withTableData: true }
   }
   if (options.flag('scalars') || areScalarsSafe(table)) return table
-  if (scalarUse === 'needed') throw usageError(`This needs the scalar values, and ${CRASH_WARNING}`, SCALARS_ADVICE)
-  output.note(`Scalar values are left out: ${CRASH_WARNING}. ${SCALARS_ADVICE}.`)
+  if (scalarUse === 'needed')
+    throw usageError(text('commandErrors.needsScalars', { crashWarning: CRASH_WARNING }), SCALARS_ADVICE)
+  output.note(`Scalar values are left out: ${english(CRASH_WARNING)}. ${english(SCALARS_ADVICE)}`)
   return { ...table, withoutScalars: true }
 }

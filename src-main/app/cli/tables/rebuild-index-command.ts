@@ -33,10 +33,11 @@ The command waits up to ten minutes, then counts the vectors. The exit status is
       const { facts, maps } = await readRegion(reader, regionId)
       const name = `region ${regionId}`
       if (facts.index === undefined) {
-        throw usageError(`Region ${regionId} has no vector index`, 'Only the vector tables of DingoDB have one')
+        throw usageError(text('commandErrors.noVectorIndex', { regionId }), text('commandErrors.noVectorIndexAdvice'))
       }
       const node = leaderNodeOf(client, facts, maps)
-      if (node === undefined) throw usageError(`No store leads ${name}, and only a leader has an index`, 'Run "doctor"')
+      if (node === undefined)
+        throw usageError(text('commandErrors.noIndexLeader', { name }), text('commandErrors.noIndexLeaderAdvice'))
       await expectChangeableRegions(reader, [regionId], options, signal)
       const pollBuild = await watchBuilds(node, facts, signal)
       await node.rebuildIndex(regionId, { signal })
@@ -100,8 +101,7 @@ async function awaitBuild(
     if (await pollBuild()) return undefined
     const { facts } = await readRegion(reader, initialFacts.entry.id)
     if (facts.leaderStoreId !== initialFacts.leaderStoreId) {
-      const message = `During the build, ${store} stopped leading region ${regionId}. Check the index with "region show ${regionId}".`
-      throw new SandboxError('CLIENT_OUTCOME_UNKNOWN', message)
+      throw new SandboxError('CLIENT_OUTCOME_UNKNOWN', text('commandErrors.leaderLostInBuild', { store, regionId }))
     }
     // DingoDB shows a failure only in the region's report, where an earlier build's failure also remains.
     if (hasFailed(facts.index) && !hasFailed(initialFacts.index)) return facts.index
@@ -109,7 +109,7 @@ async function awaitBuild(
     await clock.sleep(POLL_INTERVAL_MS, signal)
   }
   const timeoutText = pluralize(Math.ceil(timeoutMs / 1_000), 'second')
-  const message = `After ${timeoutText}, ${store} has no new index for region ${regionId}. It may still be building: see its log, and "region show ${regionId}".`
+  const message = text('commandErrors.buildTimedOut', { timeoutText, store, regionId })
   throw new SandboxError('CLIENT_TIMED_OUT', message)
 }
 

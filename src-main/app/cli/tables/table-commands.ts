@@ -5,6 +5,7 @@ import { storageEngineName, type DefinedTable, type VectorTableDescription } fro
 import { breaksSqlLayer } from '#database/model/rows/row-columns'
 import { describedRowFormat } from '#database/model/rows/table-rows'
 import { keyRangeOf } from '#database/rpc/messages/region'
+import { text } from '#locales/app/text'
 import { PartitionStrategy, type RangeDistribution } from '#proto/dingodb/meta_pb'
 import type { Catalogue, CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { printResult, type Command, type CommandContext } from '../command'
@@ -108,7 +109,7 @@ const listCommand: Command = {
       const catalogue = await reader.catalogue()
       const schema = options.text('schema')
       if (schema !== undefined && !catalogue.schemas.some(({ name }) => name === schema)) {
-        throw new SandboxError('CLIENT_NOT_FOUND', `The cluster has no schema ${schema}.`, { details: { schema } })
+        throw new SandboxError('CLIENT_NOT_FOUND', text('commandErrors.noSchema', { schema }), { details: { schema } })
       }
       const tables = catalogue.tables.filter((table) => schema === undefined || table.schema === schema)
       const { sqlError, unreadableEntries } = catalogue

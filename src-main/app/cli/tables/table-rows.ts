@@ -6,6 +6,7 @@ import { decodeRowKey } from '#database/model/rows/decode-row'
 import { encodeKeyPrefix } from '#database/model/rows/encode-row'
 import { possibleRowKeys } from '#database/model/rows/possible-keys'
 import { isVisibleColumn, isSortedAsText, type RowFormat } from '#database/model/rows/row-columns'
+import { text } from '#locales/app/text'
 import { rowView } from '#tools/inspection/keys/row-view'
 import { cellJson } from '#tools/inspection/row-files/common/row-json'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
@@ -25,7 +26,10 @@ export type NamedCells = ReadonlyArray<readonly [column: string, cell: Cell]>
 export function rowKeys(table: CatalogueTable, rowFormat: RowFormat, values: readonly string[]): readonly Uint8Array[] {
   const keyColumnNames = rowFormat.keyColumns.map((columnIndex) => rowFormat.columns[columnIndex]?.name ?? '')
   if (values.length !== keyColumnNames.length) {
-    throw usageError(`The key of ${fullName(table)} is ${keyColumnNames.join(', ')}`, 'Give one value for each column')
+    throw usageError(
+      text('commandErrors.keyColumns', { table: fullName(table), keyColumnNames: keyColumnNames.join(', ') }),
+      text('commandErrors.keyColumnsAdvice'),
+    )
   }
   const cells: Cell[] = []
   for (const [keyPosition, index] of rowFormat.keyColumns.entries()) cells[index] = values[keyPosition] ?? null

@@ -136,7 +136,7 @@ export class Lab {
    */
   async openExample(exampleId: string): Promise<void> {
     if (!/^[a-z0-9-]+$/.test(exampleId)) {
-      throw new SandboxError('INVALID_ARGUMENT', 'There is no such example run. Choose one from the list.')
+      throw new SandboxError('INVALID_ARGUMENT', words('programErrors.noExample'))
     }
     await this.#openQueue.run(async () =>
       this.#replaceRun(await this.#readExample(exampleId + RUN_FILE_EXTENSION), { exampleId }),

@@ -4,6 +4,7 @@ import type { Disk } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { isTypeScript } from '#base/strings/is-typescript'
 import { joinDiskPath } from '#database/cluster/workspace/disk-path'
+import { text } from '#locales/app/text'
 import { ENGINE_TYPES_FILE } from '#tools/workbench/common/engine-types-file'
 
 export interface ExampleCopyParts {
@@ -48,7 +49,7 @@ export class ExampleCopy {
    */
   async replaceCode(code: string | undefined): Promise<void> {
     const { isInTab, readExample, exampleCopy } = this.#parts
-    if (!isInTab) throw new SandboxError('INVALID_ARGUMENT', 'A page must not change code that runs on this machine.')
+    if (!isInTab) throw new SandboxError('INVALID_ARGUMENT', text('programErrors.pageChangesCode'))
     await this.#write(code === undefined ? await readExample(basename(exampleCopy)) : new TextEncoder().encode(code))
   }
 

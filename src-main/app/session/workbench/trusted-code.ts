@@ -3,6 +3,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
 import { readRawEngineSpec, type UserEngine } from '#database/cluster/engines/user-engine'
 import { PlainData } from '#database/cluster/plain-data'
+import { text } from '#locales/app/text'
 
 export interface TrustedCodeParts {
   readonly disk: Pick<Disk, 'readFile' | 'replaceFile'>
@@ -70,11 +71,11 @@ const identityOf = (engine: UserEngine): string =>
   JSON.stringify(['command' in engine ? engine.command : engine.module, Object.entries(engine.settings ?? {}).sort()])
 
 async function readTrustedEngines({ disk, path }: TrustedCodeParts): Promise<readonly UserEngine[]> {
-  const text = new TextDecoder().decode(await disk.readFile(path))
-  const engines = PlainData.parse(text, 'engines.json').field('engines').list()
+  const json = new TextDecoder().decode(await disk.readFile(path))
+  const engines = PlainData.parse(json, 'engines.json').field('engines').list()
   return engines.map((engine) => {
     const spec = readRawEngineSpec(engine)
     if (typeof spec === 'object') return spec
-    throw new SandboxError('INVALID_ARGUMENT', `${spec} is no engine of the user.`)
+    throw new SandboxError('INVALID_ARGUMENT', text('programErrors.notUserEngine', { spec }))
   })
 }

@@ -1,6 +1,7 @@
 import { constants } from 'node:fs'
 import * as fs from 'node:fs/promises'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/base/text'
 import type { DirectoryEntry, Disk, DiskCapacity, DiskFile, DiskLock, FileStatus, OpenOptions } from '../disk'
 import { checkOpenOptions, diskError, type DiskOperation } from '../disk-error'
 import { compareNames, isAtOrBelow, normalizePath } from '../disk-path'
@@ -46,7 +47,7 @@ export class RealDisk implements Disk {
       if (sourceStatus === undefined) throw diskError('DISK_NOT_FOUND', 'rename', source)
       if (source === target) return
       if (isAtOrBelow(target, source)) {
-        throw new SandboxError('INVALID_ARGUMENT', `The directory ${source} cannot be moved into itself (${target}).`, {
+        throw new SandboxError('INVALID_ARGUMENT', text('argumentErrors.moveIntoItself', { source, target }), {
           details: { from: source, to: target },
         })
       }

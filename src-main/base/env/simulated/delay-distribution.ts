@@ -1,4 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/base/text'
 import type { Random } from '../random'
 
 /** A simulated delay in ms. Exponential delays are added to the minimum. */
@@ -17,10 +18,7 @@ export function checkDelayDistribution(distribution: DelayDistribution): void {
       ? [distribution, distribution]
       : [distribution.minMs, distribution.kind === 'uniform' ? distribution.maxMs : distribution.meanMs]
   if (low >= 0 && high >= low && high < Infinity) return
-  throw new SandboxError(
-    'INVALID_ARGUMENT',
-    `The bounds of a delay distribution must be finite, from 0 ms and in ascending order, not ${low} ms and ${high} ms.`,
-  )
+  throw new SandboxError('INVALID_ARGUMENT', text('argumentErrors.delayBounds', { low, high }))
 }
 
 /** Draws a delay from the distribution. A constant delay does not advance the generator. */

@@ -1,4 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/base/text'
 import type { DirectoryEntry, Disk, DiskCapacity, DiskFile, DiskLock, FileStatus, OpenOptions } from '../disk'
 import { checkOpenOptions, diskError, type DiskOperation } from '../disk-error'
 import { compareNames, isAtOrBelow, normalizePath, pathSegments } from '../disk-path'
@@ -386,7 +387,7 @@ async function readOutOfBand<T>({ start, finish }: OperationSteps<T>): Promise<T
 
 function checkNotInside(source: string, target: string): void {
   if (!isAtOrBelow(target, source)) return
-  throw new SandboxError('INVALID_ARGUMENT', `The directory ${source} cannot be moved into itself (${target}).`, {
+  throw new SandboxError('INVALID_ARGUMENT', text('argumentErrors.moveIntoItself', { source, target }), {
     details: { from: source, to: target },
   })
 }

@@ -1,4 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/base/text'
 import type { Random } from '../random'
 import { SeededRandom, type RandomSeed } from '../seeded-random'
 import type { DiskLatency } from './disk-device'
@@ -57,7 +58,7 @@ export class Simulation {
    */
   addNode(name: string, clockOptions: NodeClockOptions = {}): SimulatedNode {
     if (this.#nodes.has(name)) {
-      throw new SandboxError('INVALID_ARGUMENT', `The simulation already has a node ${name}: choose another name.`)
+      throw new SandboxError('INVALID_ARGUMENT', text('argumentErrors.nodeExists', { name }))
     }
     const { trace, diskLatency } = this.#options
     const disk = new SimulatedDisk({
@@ -83,7 +84,7 @@ export class Simulation {
   node(name: string): SimulatedNode {
     const node = this.#nodes.get(name)
     if (node !== undefined) return node
-    throw new SandboxError('INVALID_ARGUMENT', `The simulation has no node ${name}.`)
+    throw new SandboxError('INVALID_ARGUMENT', text('argumentErrors.noNode', { name }))
   }
 }
 

@@ -1,4 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/base/text'
 import type { Clock, Timer } from '../time/clock'
 import { checkDelay, checkPeriod } from '../time/delay'
 import { sleepOn } from '../time/sleep'
@@ -84,7 +85,7 @@ export class SimulatedNodeClock implements Clock {
    */
   setRate(rate: number): void {
     if (!(rate > 0 && rate < Infinity)) {
-      throw new SandboxError('INVALID_ARGUMENT', `The rate of a clock must be above 0, not ${rate}.`)
+      throw new SandboxError('INVALID_ARGUMENT', text('argumentErrors.clockRate', { rate }))
     }
     this.#moveOriginToNow()
     this.#rate = rate

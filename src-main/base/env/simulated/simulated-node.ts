@@ -1,4 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/base/text'
 import type { Disk } from '../disk'
 import type { Env, MemoryUsage } from '../env'
 import type { Network } from '../network'
@@ -83,10 +84,7 @@ export class SimulatedNode {
    */
   start(): Env {
     if (this.#currentRun !== undefined) {
-      throw new SandboxError(
-        'INVALID_ARGUMENT',
-        `The simulated node ${this.name} is already running: kill or crash it first.`,
-      )
+      throw new SandboxError('INVALID_ARGUMENT', text('argumentErrors.nodeRuns', { name: this.name }))
     }
     this.#runCount++
     const clock = new SimulatedNodeClock(this.#parts.clock, this.#clockOptions)
@@ -147,6 +145,6 @@ export class SimulatedNode {
 
   #requireRun(): ProcessRun {
     if (this.#currentRun !== undefined) return this.#currentRun
-    throw new SandboxError('INVALID_ARGUMENT', `The simulated node ${this.name} is not running: start it first.`)
+    throw new SandboxError('INVALID_ARGUMENT', text('argumentErrors.nodeStopped', { name: this.name }))
   }
 }

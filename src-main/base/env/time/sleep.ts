@@ -1,4 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/base/text'
 import type { Clock } from './clock'
 
 /** Implements {@link Clock.sleep}. */
@@ -9,7 +10,7 @@ export function sleepOn(clock: Pick<Clock, 'setTimer'>, delayMs: number, signal?
       return
     }
     const cancelledError = (): SandboxError =>
-      new SandboxError('CANCELLED', 'The wait was cancelled by its caller.', { cause: signal.reason })
+      new SandboxError('CANCELLED', text('argumentErrors.waitCancelled'), { cause: signal.reason })
     if (signal.aborted) {
       reject(cancelledError())
       return

@@ -4,6 +4,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { ServiceHandlers } from '#database/rpc/call'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { toNumber } from '#database/rpc/messages/int64'
+import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { ControlService, GetStatusResponseSchema, Link } from '#proto/sandbox/control_pb'
 import * as control from '#proto/sandbox/control_pb'
@@ -80,11 +81,13 @@ async function changeStores(node: ControlledNode, request: StoreRequest): Promis
 
 function toLinkRule(link: Link | undefined): LinkRule {
   if (link === undefined || link.direction === control.LinkDirection.UNSPECIFIED) {
-    const message = 'SetLink needs a link with a direction. Give LINK_DIRECTION_OUTGOING or LINK_DIRECTION_INCOMING.'
-    throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('nodeErrors.noLinkDirection'))
   }
   if (link.delayMs < 0n) {
-    throw dingoError(Errno.EILLEGAL_PARAMTETERS, `SetLink does not accept delay_ms ${link.delayMs}. Give 0 or more.`)
+    throw dingoError(
+      Errno.EILLEGAL_PARAMTETERS,
+      text('nodeErrors.negativeLinkDelay', { delayMs: String(link.delayMs) }),
+    )
   }
   return {
     peer: toNumber(link.peerNodeId, 'peer_node_id'),

@@ -221,8 +221,7 @@ function checkOptions({ directory, topology, basePort, host, isolation, entries 
   }
   if (directory === '') throw new SandboxError('INVALID_ARGUMENT', text('clusterErrors.noFolderName'))
   if (isolation !== 'inline' && entries === undefined) {
-    const message = `Nodes in ${isolation === 'process' ? 'child processes' : 'worker threads'} need the paths of their bundled programs.`
-    throw new SandboxError('INVALID_ARGUMENT', message)
+    throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.noProgramPath', { kind: String(isolation) }))
   }
 }
 

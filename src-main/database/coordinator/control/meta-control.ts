@@ -197,6 +197,9 @@ export class MetaControl {
 
 function explainIfTooLarge(error: SandboxError): SandboxError {
   if (error.code !== 'INVALID_ARGUMENT') return error
-  const message = `The change is too large for a log entry. Split the request. ${error.message}`
-  return dingoError(Errno.EILLEGAL_PARAMTETERS, message, { cause: error })
+  return dingoError(
+    Errno.EILLEGAL_PARAMTETERS,
+    text('coordinatorRequests.changeTooLarge', { message: error.message }),
+    { cause: error },
+  )
 }

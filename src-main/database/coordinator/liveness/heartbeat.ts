@@ -6,6 +6,7 @@ import { dingoError } from '#database/rpc/errors/dingo-error'
 import { messageOf, plainOf } from '#database/rpc/messages/plain'
 import { replicaReportOf } from '#database/rpc/messages/replica-report'
 import { storeMessage, storeOf } from '#database/rpc/messages/store'
+import { text } from '#locales/database/text'
 import { StoreSchema } from '#proto/dingodb/common_pb'
 import {
   IdEpochType,
@@ -76,9 +77,7 @@ function requireSender(sender: StoreHeartbeatRequest['store']): Store {
   const store = sender && storeOf(sender)
   if (store !== undefined && isNodeId(store.id) && hasAddress(store.serverLocation) && hasAddress(store.raftLocation))
     return store
-  const message =
-    'A heartbeat needs the id of the store, below 2^32, and host and port of its server and Raft addresses.'
-  throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.invalidHeartbeat'))
 }
 
 /** A greater id would be mistaken for a later replica on another store. */
@@ -95,14 +94,14 @@ function registerStore(draft: MetaDraft, wallTimeMs: number, sender: Store, mapE
   // A late heartbeat must not bring back a removed store. But a store with a greater epoch than ours may register,
   // because that means the metadata was lost.
   if (knownStore === undefined && mapEpoch > 0n && mapEpoch <= counterOf(draft, IdEpochType.EPOCH_STORE)) {
-    throw dingoError(Errno.ESTORE_NOT_FOUND, `Store ${sender.id} was removed. Restart it to add it again.`)
+    throw dingoError(Errno.ESTORE_NOT_FOUND, text('coordinatorRequests.storeRemoved', { storeId: sender.id }))
   }
   if (sender.keyring !== OPEN_KEYRING && knownStore === undefined) {
-    const message = `The cluster has no store ${sender.id}. Create it, or register it with the keyring ${OPEN_KEYRING}.`
+    const message = text('coordinatorRequests.noStore', { storeId: sender.id, openKeyring: OPEN_KEYRING })
     throw dingoError(Errno.ESTORE_NOT_FOUND, message)
   }
   if (sender.keyring !== OPEN_KEYRING && knownStore?.keyring !== sender.keyring) {
-    throw dingoError(Errno.EKEYRING_ILLEGAL, `Wrong keyring for store ${sender.id}.`)
+    throw dingoError(Errno.EKEYRING_ILLEGAL, text('coordinatorRequests.wrongKeyring', { storeId: sender.id }))
   }
   const store: Store = {
     ...sender,

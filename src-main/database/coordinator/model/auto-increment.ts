@@ -39,7 +39,11 @@ export function createAutoIncrement(draft: MetaDraft, tableId: number, start: bi
 export function updateAutoIncrement(draft: MetaDraft, tableId: number, nextValue: bigint, isForced: boolean): void {
   const currentValue = requireAutoIncrement(draft, tableId)
   if (!isForced && nextValue <= currentValue) {
-    const message = `The next value of table ${tableId} is ${currentValue}. Set it to a greater value, or force the change to ${nextValue}.`
+    const message = text('coordinatorRequests.valueDecreases', {
+      tableId,
+      currentValue: String(currentValue),
+      nextValue: String(nextValue),
+    })
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
   }
   draft.put(autoIncrements, tableId, { id: tableId, value: nextValue })
@@ -80,5 +84,5 @@ function firstValueFrom(start: bigint, increment: bigint, offset: bigint): bigin
 
 function requireStep(value: number, field: string): bigint {
   if (value >= 1 && value <= MAX_STEP) return BigInt(value)
-  throw dingoError(Errno.EILLEGAL_PARAMTETERS, `The ${field} is ${value}. Use 1 to ${MAX_STEP}.`)
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.invalidStep', { field, value, max: MAX_STEP }))
 }

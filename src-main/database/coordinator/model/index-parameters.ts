@@ -22,7 +22,7 @@ const MAX_LINKS = 4_096
 /** The memory that DingoDB's shipped settings allow for the graph of one region. */
 const MAX_GRAPH_BYTES = 2 ** 31
 
-export const illegalParameters = (reason: Text | string) => dingoError(Errno.EILLEGAL_PARAMTETERS, reason)
+export const illegalParameters = (reason: Text) => dingoError(Errno.EILLEGAL_PARAMTETERS, reason)
 
 /** Creates the ENOT_SUPPORT error for a full-text index. */
 export const documentsNotSupported = (): SandboxError =>
@@ -40,7 +40,7 @@ export function requireIndexParameter(requestedParameter: IndexParameter | undef
   const vectorParameter = parameter?.vectorIndexParameter
   const type = vectorParameter && vectorIndexKindOf(vectorParameter.vectorIndexType)
   if (parameter?.indexType !== IndexType.VECTOR || vectorParameter === undefined || type === undefined) {
-    throw illegalParameters('The request needs the parameters of a vector index, with its type.')
+    throw illegalParameters(text('coordinatorRequests.noIndexType'))
   }
   if (type === 'diskann') throw dingoError(Errno.ENOT_SUPPORT, text('vectorTables.noDiskAnn'))
   if (vectorParameter.enableScalarSpeedUpWithDocument) throw documentsNotSupported()
@@ -49,7 +49,7 @@ export function requireIndexParameter(requestedParameter: IndexParameter | undef
     requireVectors(variant.value.dimension, vectorMetricOf(variant.value.metricType), isBinaryIndex({ type }))
   }
   if (vectorIndexOf(parameter) === undefined)
-    throw illegalParameters(`The request lacks the parameters of the index ${type}.`)
+    throw illegalParameters(text('coordinatorRequests.noIndexParameters', { type }))
   if (variant.case === 'hnswParameter') completeHnswParameters(variant.value)
   requireScalarSchema(vectorParameter.scalarSchema?.fields ?? [])
   return parameter
@@ -91,6 +91,5 @@ export function requireVectorRange({ start, end }: KeyRange, partitionId: number
   const endPartitionId = partitionId + (end.length === USER_KEY_OFFSET ? 1 : 0)
   const isOfPartition = partitionId > 0 && partitionIdOf(start) === partitionId && partitionIdOf(end) === endPartitionId
   if (isVectorBoundary(start) && isVectorBoundary(end) && isOfPartition && vectorIdOf(start) >= 0n) return
-  const message = `A region with vectors needs a positive partition id, and keys of 9 or 17 bytes in that partition. Its id is ${partitionId}.`
-  throw dingoError(Errno.EREGION_UNAVAILABLE, message)
+  throw dingoError(Errno.EREGION_UNAVAILABLE, text('coordinatorRequests.vectorRange', { partitionId }))
 }

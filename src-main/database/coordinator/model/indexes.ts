@@ -78,7 +78,7 @@ export function createIndex(
   if (vectorTablesOf(draft, schema).some((index) => index.definition.name === name)) {
     throw dingoError(Errno.EINDEX_EXISTS, text('tableErrors.tableExists', { schema: schema.name, table: name }))
   }
-  if (id <= 0) throw illegalParameters('The request has no index id. Get one from CreateTableIds or GenerateTableIds.')
+  if (id <= 0) throw illegalParameters(text('coordinatorRequests.noIndexId'))
   if (isUsedTableId(draft, id)) throw illegalParameters(text('tableErrors.tableIdInUse', { table: id }))
   requireWritable(draft)
   requireRoomForRegions(draft, context, partitions.length)
@@ -139,10 +139,10 @@ export function updateIndex(
   const indexParameter = definition.indexParameter && clone(IndexParameterSchema, definition.indexParameter)
   const graph = indexParameter?.vectorIndexParameter?.vectorIndexParameter
   if (maxElements === undefined || graph?.case !== 'hnswParameter') {
-    throw dingoError(Errno.EVECTOR_NOT_SUPPORT, 'Only max_elements of an HNSW index can be changed.')
+    throw dingoError(Errno.EVECTOR_NOT_SUPPORT, text('coordinatorRequests.onlyMaxElements'))
   }
   if (maxElements <= graph.value.maxElements) {
-    throw illegalParameters(`max_elements can only grow. Use more than ${graph.value.maxElements}.`)
+    throw illegalParameters(text('coordinatorRequests.maxElementsShrinks', { maxElements: graph.value.maxElements }))
   }
   graph.value.maxElements = maxElements
   draft.put(indexes, index.id, { ...index, definition: { ...definition, indexParameter } })
@@ -161,15 +161,15 @@ function requireIndexPartitions({
   const partitions = indexPartition?.partitions ?? []
   const { length: count } = partitions
   if (count === 0) throw illegalParameters(text('tableErrors.noPartitions', { table: name }))
-  const refused = (reason: Text | string) => dingoError(Errno.ETABLE_DEFINITION_ILLEGAL, reason)
+  const refused = (reason: Text) => dingoError(Errno.ETABLE_DEFINITION_ILLEGAL, reason)
   if (count > MAX_PARTITIONS) throw refused(text('tableErrors.tooManyPartitions', { most: MAX_PARTITIONS, count }))
   const byId = partitions
     .map(({ id, range }) => {
       const partitionId = toNumber(id?.entityId ?? 0n, 'The partition id')
-      if (partitionId <= 0 || range === undefined) throw refused('A partition needs a positive id and a range.')
+      if (partitionId <= 0 || range === undefined) throw refused(text('coordinatorRequests.invalidIndexPartition'))
       return { partitionId, range: keyRangeOf(range) }
     })
     .sort((left, right) => left.partitionId - right.partitionId)
   if (byId.every(({ partitionId }, position) => partitionId === (byId[0]?.partitionId ?? 0) + position)) return byId
-  throw refused('The ids of the partitions must be consecutive, as CreateTableIds returns them.')
+  throw refused(text('coordinatorRequests.indexPartitionIds'))
 }

@@ -6,6 +6,7 @@ import { isEmptyRange, type KeyRange } from '#database/model/key-range'
 import type { RegionEntry } from '#database/model/region'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { regions, stores, type MetaView } from '../meta/meta-table'
 
@@ -30,17 +31,17 @@ export function requireFreeRange(view: MetaView, range: KeyRange | undefined): K
 }
 
 function requireValidRange(view: MetaView, range: KeyRange | undefined): KeyRange {
-  const illegalArgument = (message: string) => dingoError(Errno.EILLEGAL_PARAMTETERS, message)
-  if (range === undefined) throw illegalArgument('The region has no range. Set a start key and an end key.')
+  const illegalArgument = (message: Text) => dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+  if (range === undefined) throw illegalArgument(text('coordinatorRequests.noRange'))
   const { start, end } = range
   if (start.length < MIN_KEY_BYTES || end.length < MIN_KEY_BYTES) {
-    throw illegalArgument(`The keys of a range need at least ${MIN_KEY_BYTES} bytes: a namespace and an id.`)
+    throw illegalArgument(text('coordinatorRequests.shortRangeKeys', { min: MIN_KEY_BYTES }))
   }
   for (const key of [start, end]) checkBoundary(key, limitsOfStores(view.list(stores)))
   if (start[0] !== end[0] || !NAMESPACES.has(start[0] ?? 0)) {
-    throw illegalArgument('Both keys of a range begin with the same namespace, one of r, t, w and x.')
+    throw illegalArgument(text('coordinatorRequests.rangeNamespace'))
   }
-  if (isEmptyRange(range)) throw illegalArgument('The start key of a range must be less than its end key.')
+  if (isEmptyRange(range)) throw illegalArgument(text('coordinatorRequests.emptyRange'))
   return range
 }
 

@@ -91,8 +91,7 @@ export function takeRegionId(draft: MetaDraft, { reports }: ControlContext, want
   if (wantedId <= 0) return nextRegionId(draft)
   const isOnStore = draft.list(stores).some(({ id }) => reports.replicaOn(id, wantedId) !== undefined)
   if (!isOnStore && !isKnownRegion(draft, wantedId) && !isChildOfSplit(draft, wantedId)) return wantedId
-  const message = `The region id ${wantedId} is or was in use. Get a new one from CreateRegionId.`
-  throw dingoError(Errno.EREGION_UNAVAILABLE, message)
+  throw dingoError(Errno.EREGION_UNAVAILABLE, text('coordinatorRequests.regionIdUsed', { wantedId }))
 }
 
 /** Whether a running split will create the region. */

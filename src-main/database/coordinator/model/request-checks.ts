@@ -1,5 +1,6 @@
 import type { SandboxError } from '#base/errors/sandbox-error'
 import { dingoError } from '#database/rpc/errors/dingo-error'
+import { text } from '#locales/database/text'
 import { StorageEngine } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 
@@ -17,8 +18,7 @@ export function requireKnown(names: Readonly<Record<number, string | undefined>>
 
 /** Creates the EILLEGAL_PARAMTETERS error for a number that is not in its enum. */
 export function unknownValue(fieldName: string, value: number): SandboxError {
-  const message = `This coordinator does not know the ${fieldName} ${value}. See the enum in DingoDB's protocol.`
-  return dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+  return dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.unknownEnum', { fieldName, value }))
 }
 
 /**
@@ -27,8 +27,7 @@ export function unknownValue(fieldName: string, value: number): SandboxError {
  */
 export function requireCount(count: number, pluralNoun: string, max = MAX_COUNT): number {
   if (count >= 1 && count <= max) return count
-  const message = `Cannot allocate ${count} ${pluralNoun} at once. Request 1 to ${max}.`
-  throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.invalidCount', { count, pluralNoun, max }))
 }
 
 /**
@@ -38,6 +37,6 @@ export function requireCount(count: number, pluralNoun: string, max = MAX_COUNT)
 export function replicaCount(engine: StorageEngine, requestedCount: number): number {
   if (engine === StorageEngine.STORE_ENG_RAFT_STORE) return requestedCount < 1 ? DEFAULT_REPLICAS : requestedCount
   if (requestedCount <= 1) return 1
-  const message = `A region with the engine ${StorageEngine[engine]} has one replica, not ${requestedCount}. Request one, or use STORE_ENG_RAFT_STORE.`
+  const message = text('coordinatorRequests.singleReplica', { engine: StorageEngine[engine], requestedCount })
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { replicas: requestedCount } })
 }

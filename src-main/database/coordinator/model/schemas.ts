@@ -49,7 +49,7 @@ export function requireTableSchema(view: MetaView, schemaId: number): Schema {
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, ESCHEMA_NOT_FOUND
  */
 export function requireSchemaByName(view: MetaView, tenantId: number, name: string): Schema {
-  if (name === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request names no schema.')
+  if (name === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.noSchemaNamed'))
   const schema = listSchemas(view, tenantId).find((candidate) => candidate.name === name)
   if (schema !== undefined) return schema
   throw dingoError(Errno.ESCHEMA_NOT_FOUND, text('tableErrors.noSchemaNamed', { schema: name }))
@@ -62,10 +62,7 @@ export function requireSchemaByName(view: MetaView, tenantId: number, name: stri
 export function createSchema(draft: MetaDraft, requestedSchema: Schema): Schema {
   const { name, tenantId } = requestedSchema
   if (tenantId !== 0) {
-    throw dingoError(
-      Errno.EILLEGAL_PARAMTETERS,
-      `There is no tenant ${tenantId}. The sandbox has only the default tenant, 0.`,
-    )
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.noTenant', { tenantId }))
   }
   if (name === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.noSchemaName'))
   checkName(name, limitsOfStores(draft.list(stores)))
@@ -101,9 +98,9 @@ function chooseSchemaId(draft: MetaDraft, requestedId: number): number {
     return schemaId
   }
   if (requestedId <= MAX_RESERVED_ID) {
-    const message = `The schema id ${requestedId} is reserved. Use an id above ${MAX_RESERVED_ID}, or 0 for the next free one.`
+    const message = text('coordinatorRequests.schemaIdReserved', { requestedId, max: MAX_RESERVED_ID })
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
   }
   if (draft.get(schemas, requestedId) === undefined) return requestedId
-  throw dingoError(Errno.ESCHEMA_EXISTS, `A schema with the id ${requestedId} already exists.`)
+  throw dingoError(Errno.ESCHEMA_EXISTS, text('coordinatorRequests.schemaIdUsed', { requestedId }))
 }

@@ -61,8 +61,10 @@ export function selectStores(
         replicasLeft - replicasRight || leadersLeft - leadersRight || left.id - right.id,
     )
   if (storeIds.length > 0 && storeIds.length !== count) {
-    const message = `The number of store_ids, ${storeIds.length}, differs from the number of replicas, ${count}. Name one store for each replica.`
-    throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+    throw dingoError(
+      Errno.EILLEGAL_PARAMTETERS,
+      text('coordinatorRequests.storeCount', { stores: storeIds.length, count }),
+    )
   }
   if (candidates.length < count) {
     const neededStores = text('regionErrors.stores', { count })

@@ -140,16 +140,16 @@ function requireNewTable(view: MetaView, schema: Schema, tableId: number, name: 
 }
 
 function requireDefinition(definition: TableDefinition | undefined): TableDefinition {
-  if (definition === undefined) throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request has no table definition.')
+  if (definition === undefined) throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.noDefinition'))
   requireKnown(StorageEngine, definition.storeEngine, 'engine')
   if (definition.indexParameter?.indexType === IndexType.DOCUMENT) throw documentsNotSupported()
   if (definition.indexParameter?.indexType === IndexType.VECTOR) {
-    throw dingoError(Errno.ENOT_SUPPORT, 'A table cannot have a vector index in its definition. Call CreateIndex.')
+    throw dingoError(Errno.ENOT_SUPPORT, text('coordinatorRequests.indexInTable'))
   }
   const autoIncrementCount = definition.columns.filter(({ isAutoIncrement }) => isAutoIncrement).length
-  if (autoIncrementCount > 1) throw illegalDefinition('A table can have only one column with is_auto_increment.')
+  if (autoIncrementCount > 1) throw illegalDefinition(text('coordinatorRequests.autoIncrementTwice'))
   if (autoIncrementCount === 1 && definition.autoIncrement < 1n) {
-    throw illegalDefinition('The column with is_auto_increment has no first value. Set auto_increment to 1 or more.')
+    throw illegalDefinition(text('coordinatorRequests.noFirstValue'))
   }
   return definition
 }
@@ -169,9 +169,9 @@ function requirePartitions(view: MetaView, definition: TableDefinition): readonl
   }
   const plannedPartitions = partitions.map(({ id, range }): PlannedPartition => {
     const partitionId = toNumber(id?.entityId ?? 0n, 'The partition id')
-    if (partitionId <= 0) throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'A partition needs a positive id.')
+    if (partitionId <= 0) throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.noPartitionId'))
     if (range === undefined || range.startKey.length === 0 || range.endKey.length === 0) {
-      throw illegalDefinition('A partition needs a start key and an end key.')
+      throw illegalDefinition(text('coordinatorRequests.noPartitionRange'))
     }
     return { partitionId, range: requireFreeRange(view, keyRangeOf(range)) }
   })
@@ -186,7 +186,7 @@ function requirePartitions(view: MetaView, definition: TableDefinition): readonl
   }
   const byId = plannedPartitions.toSorted((left, right) => left.partitionId - right.partitionId)
   if (byId.some(({ partitionId }, position) => partitionId !== (byId[0]?.partitionId ?? 0) + position)) {
-    throw illegalDefinition('The ids of the partitions must be consecutive, as GenerateTableIds returns them.')
+    throw illegalDefinition(text('coordinatorRequests.tablePartitionIds'))
   }
   return byId
 }
@@ -197,6 +197,6 @@ export function rawEngineOf(engine: Engine): Region['rawEngine'] {
   return isBTree ? 'RAW_ENG_BDB' : 'RAW_ENG_ROCKSDB'
 }
 
-function illegalDefinition(reason: Text | string): Error {
+function illegalDefinition(reason: Text): Error {
   return dingoError(Errno.ETABLE_DEFINITION_ILLEGAL, reason)
 }

@@ -11,6 +11,7 @@ import { VERSION_TAG } from '#database/rpc/messages/node-identity'
 import { messageOf } from '#database/rpc/messages/plain'
 import { replicaReportMessage } from '#database/rpc/messages/replica-report'
 import { storeOf } from '#database/rpc/messages/store'
+import { text } from '#locales/database/text'
 import {
   CoordinatorMapSchema,
   CoordinatorState,
@@ -133,8 +134,7 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
           draft.list(jobs).some((job) => joiningStore(job) === storeId) ||
           draft.list(regions).some((region) => peerOn(region, storeId) !== undefined)
         if (isUsed || (store.inState === 'STORE_IN' && store.state === 'STORE_NORMAL')) {
-          const message = `Store ${storeId} is in use. Set it to STORE_OUT with UpdateStore and remove its regions first.`
-          throw dingoError(Errno.ESTORE_IN_USE, message)
+          throw dingoError(Errno.ESTORE_IN_USE, text('coordinatorRequests.storeInUse', { storeId }))
         }
         draft.delete(stores, storeId)
         cleanStoreOperations(draft, context, storeId)
@@ -160,10 +160,7 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
       const { control, reports, clock } = service()
       const { storeId, regionId } = requestFields(request)
       if (regionId > 0 && storeId === 0) {
-        throw dingoError(
-          Errno.EILLEGAL_PARAMTETERS,
-          'A request for the metrics of a region on a store also needs the id of the store.',
-        )
+        throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.metricsNeedStore'))
       }
       const { epoch, reported } = await control.read((state) => ({
         epoch: counterOf(state, IdEpochType.EPOCH_STORE),
@@ -281,5 +278,5 @@ function flagsOf(draft: MetaDraft) {
 function requireStoreWithKeyring(draft: MetaDraft, storeId: number, keyring: string) {
   const store = requireStore(draft, storeId)
   if (store.keyring === keyring) return store
-  throw dingoError(Errno.EKEYRING_ILLEGAL, `Wrong keyring for store ${storeId}.`)
+  throw dingoError(Errno.EKEYRING_ILLEGAL, text('coordinatorRequests.wrongKeyring', { storeId }))
 }

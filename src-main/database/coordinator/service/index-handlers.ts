@@ -66,7 +66,7 @@ export function indexHandlers(service: GetServiceContext): ServiceHandlers<typeo
 
     getIndexByName: ({ schemaId, indexName }, call) =>
       service().control.read((state) => {
-        if (indexName === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request names no index.')
+        if (indexName === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.noIndexNamed'))
         const index = indexesInSchema(state, schemaId).find(({ definition }) => definition.name === indexName)
         if (index !== undefined) return { indexDefinitionWithId: indexMessage(index, call) }
         throw dingoError(Errno.EINDEX_NOT_FOUND, text('vectorTables.noTable', { table: indexName }))
@@ -143,7 +143,7 @@ export function indexHandlers(service: GetServiceContext): ServiceHandlers<typeo
         const schema = requireIndexSchema(draft, schemaId)
         const index = requireVectorTable(draft, id)
         if (index.schemaId !== schema.id) {
-          const message = `The index ${id} is not in the schema ${schemaId}, but in ${index.schemaId}.`
+          const message = text('coordinatorRequests.otherSchema', { id, schemaId, actualSchemaId: index.schemaId })
           throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
         }
         dropIndex(draft, context, index)

@@ -8,6 +8,7 @@ import { enumName } from '#database/rpc/messages/enums'
 import { toNumber } from '#database/rpc/messages/int64'
 import { jobMessage } from '#database/rpc/messages/job'
 import { commandErrorOf, regionCommandMessage } from '#database/rpc/messages/region-command'
+import { text } from '#locales/database/text'
 import { RegionCmdStatus, type CoordinatorService } from '#proto/dingodb/coordinator_pb'
 import { Errno, ErrorSchema } from '#proto/dingodb/error_pb'
 import { archivedJobs, jobs, type MetaView } from '../meta/meta-table'
@@ -92,15 +93,16 @@ export function jobHandlers(service: GetServiceContext): ServiceHandlers<typeof 
       const error = request.error && commandErrorOf(request.error)
       return control.run((draft) => {
         if (status !== 'STATUS_DONE' && status !== 'STATUS_FAIL') {
-          const message = `Invalid status ${request.status} of a region command: a store reports STATUS_DONE or STATUS_FAIL.`
-          throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+          throw dingoError(
+            Errno.EILLEGAL_PARAMTETERS,
+            text('coordinatorRequests.invalidStatus', { status: request.status }),
+          )
         }
         const hasFailed = status === 'STATUS_FAIL'
         const job = draft.get(jobs, jobId) ?? (hasFailed ? reopenJob(draft, jobId, commandId) : undefined)
         const command = job && commandsOf(job).find(({ id }) => id === commandId)
         if (job === undefined || command === undefined) {
-          const message = `There is no open job ${jobId} with the command ${commandId}.`
-          throw dingoError(Errno.EREGION_CMD_NOT_FOUND, message)
+          throw dingoError(Errno.EREGION_CMD_NOT_FOUND, text('coordinatorRequests.noOpenJob', { jobId, commandId }))
         }
         if (hasFailed) {
           applyCommandResults(draft, context, [{ command, error: failureOf(error) }])

@@ -5,6 +5,7 @@ import { dingoError } from '#database/rpc/errors/dingo-error'
 import { toNumber } from '#database/rpc/messages/int64'
 import { messageOf } from '#database/rpc/messages/plain'
 import { tableDefinitionMessage, type TableEntry } from '#database/rpc/messages/table'
+import { text } from '#locales/database/text'
 import { IdEpochType } from '#proto/dingodb/coordinator_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import {
@@ -104,11 +105,12 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
 
     getTableByName(request) {
       return service().control.read((state) => {
-        if (request.tableName === '') throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request names no table.')
+        if (request.tableName === '')
+          throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.noTableNamed'))
         const schema = requireSchema(state, requireSchemaId(request.schemaId))
         const table = tablesOf(state, schema).find(({ name }) => name === request.tableName)
         if (table !== undefined) return { tableDefinitionWithId: tableMessage(table) }
-        const message = `The schema ${schema.name} has no table named ${request.tableName}.`
+        const message = text('coordinatorRequests.noTable', { schema: schema.name, tableName: request.tableName })
         throw dingoError(Errno.ETABLE_NOT_FOUND, message)
       })
     },
@@ -160,7 +162,7 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
         const schema = requireSchema(draft, requireSchemaId(request.schemaId), Errno.EILLEGAL_PARAMTETERS)
         const { hasTable, tablePartCount, indexCount, indexPartCount } = requireField(request.count, 'count')
         if (indexPartCount.length !== indexCount) {
-          throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request needs a number of partitions for each index.')
+          throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.noPartitionCount'))
         }
         const partCounts = [...(hasTable ? [tablePartCount] : []), ...indexPartCount]
         if (partCounts.length === 0) return {}
@@ -208,7 +210,7 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
     dropTable(request) {
       return service().control.read((state) => {
         const { name } = requestedTable(state, request.tableId)
-        throw dingoError(Errno.EILLEGAL_PARAMTETERS, `As in DingoDB, DropTable cannot drop ${name}. Call DropTables.`)
+        throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.useDropTables', { name }))
       })
     },
 
@@ -248,13 +250,13 @@ function tablesOfRequestedSchema(view: MetaView, id: DingoCommonId | undefined):
 function requireTableOrIndexId(id: DingoCommonId | undefined): DingoCommonId {
   requireTableId(id)
   if (id?.entityType === EntityType.TABLE || id?.entityType === EntityType.INDEX) return id
-  throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The table id needs the entity_type of a table or an index.')
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.entityType'))
 }
 
 function requireOneTable(definitions: readonly TableDefinitionWithId[]): readonly TableDefinitionWithId[] {
   const ofTables = definitions.filter(({ tableId: id }) => requireTableOrIndexId(id).entityType === EntityType.TABLE)
   if (definitions.length > 0 && ofTables.length <= 1) return definitions
-  throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'CreateTables takes one table and its indexes. Call it for each table.')
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.severalTables'))
 }
 
 function createRequestedTable(

@@ -61,7 +61,7 @@ export function raftControlHandler(
       }
       if (opType === RaftControlOp.GetLeader) return { leader: leaderName() }
       if (opType !== RaftControlOp.TransferLeader) {
-        const message = `RaftControl does not support ${RaftControlOp[opType] ?? String(opType)}, only GetLeader and TransferLeader.`
+        const message = text('coordinatorRequests.raftControl', { opType: RaftControlOp[opType] ?? String(opType) })
         throw dingoError(Errno.ENOT_SUPPORT, message)
       }
       const raftNode = leadership.node
@@ -72,8 +72,7 @@ export function raftControlHandler(
       })
       if (target === undefined) {
         const known = node.coordinators.map(({ raftLocation }) => formatHostPort(raftLocation)).join(', ')
-        const message = `No coordinator has the Raft address "${newLeader}". Set new_leader to one of ${known}.`
-        throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+        throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.noRaftAddress', { newLeader, known }))
       }
       const result = await raftNode.transferLeadership(target.id)
       if (result.kind === 'refused') {

@@ -76,7 +76,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
     scanRegions({ key, rangeEnd, limit }) {
       const { control, messages } = service()
       if (key.length === 0) {
-        throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'A scan of regions needs a start key.')
+        throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.noScanStart'))
       }
       // Some clients send 2^63-1 to ask for all, which needs no exact conversion.
       const maxRegions = Math.max(0, Number(limit))
@@ -162,8 +162,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
         splitWatershedKey,
       } = requireField(splitRequest, 'split_request')
       if (childId > 0) {
-        const message = `No region ${childId} was created for this split. Leave out split_to_region_id.`
-        throw dingoError(Errno.EREGION_NOT_FOUND, message)
+        throw dingoError(Errno.EREGION_NOT_FOUND, text('coordinatorRequests.noSplitRegion', { childId }))
       }
       const { splitRegion: method } = CoordinatorService.method
       await tracer.run({ operation: 'SplitRegion', regionId, method, request, call }, (draft) =>
@@ -196,15 +195,12 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
       const operation = peerOperation(currentPeers.length, storeIds.length)
       await tracer.run({ operation, regionId, method, request, call }, (draft) => {
         if (!request.sandbox && requireRegion(draft, regionId).peers.length === storeIds.length) {
-          const message = 'As in DingoDB, ChangePeerRegion adds or removes one replica. Call it twice to move one.'
-          throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+          throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.severalPeers'))
         }
         const jobId = planPeerChange(draft, context, regionId, storeIds)
         const removesLeader = !storeIds.includes(context.reports.leaderOf(regionId))
         if (!request.sandbox && removesLeader && storeIds.length < MIN_REPLICAS_WITHOUT_LEADER) {
-          const message =
-            'As in DingoDB, the leader is only removed if three replicas remain. Transfer the leadership first.'
-          throw dingoError(Errno.ECHANGE_PEER_UNABLE_TO_REMOVE_LEADER, message)
+          throw dingoError(Errno.ECHANGE_PEER_UNABLE_TO_REMOVE_LEADER, text('coordinatorRequests.removesLeader'))
         }
         return jobId
       })
@@ -249,8 +245,7 @@ async function buildRegionMap(
 
 function createRegion(draft: MetaDraft, context: ControlContext, request: CreateRegionRequest): number {
   if (request.splitFromRegionId !== 0n) {
-    const message = 'A region cannot be created for a split. Call SplitRegion, which creates the new region itself.'
-    throw dingoError(Errno.ENOT_SUPPORT, message)
+    throw dingoError(Errno.ENOT_SUPPORT, text('coordinatorRequests.createdForSplit'))
   }
   const fields = requestFields({ ...request, indexParameter: undefined })
   const range = requireFreeRange(draft, request.range && keyRangeOf(request.range))
@@ -287,7 +282,7 @@ function indexParameterFor({ regionType, indexParameter }: CreateRegionRequest):
   if (regionType === RegionType.DOCUMENT_REGION) throw documentsNotSupported()
   if (regionType === RegionType.INDEX_REGION) return requireIndexParameter(indexParameter)
   if (indexParameter?.indexType !== IndexType.VECTOR) return indexParameter
-  throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'A region with a vector index needs the type INDEX_REGION.')
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.needsIndexType'))
 }
 
 /** Forgets a region that all its stores have deleted. A store that still has it needs the record. */

@@ -1,6 +1,7 @@
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { toNumber } from '#database/rpc/messages/int64'
 import { messageOf, plainOf, type Plain } from '#database/rpc/messages/plain'
+import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { DingoCommonIdSchema, type DingoCommonId, type EntityType } from '#proto/dingodb/meta_pb'
 
@@ -19,7 +20,7 @@ export function requestFields<Request extends object>(request: Request): Omit<Pl
  */
 export function requireSchemaId(id: DingoCommonId | undefined): number {
   if (id !== undefined && id.entityId >= 0n) return toNumber(id.entityId, 'The schema id')
-  throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request names no schema.')
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.noSchemaNamed'))
 }
 
 /**
@@ -29,10 +30,7 @@ export function requireSchemaId(id: DingoCommonId | undefined): number {
 export function requireTableId(id: DingoCommonId | undefined): number {
   const tableId = toNumber(id?.entityId ?? 0n, 'The table id')
   if (tableId > 0) return tableId
-  throw dingoError(
-    Errno.EILLEGAL_PARAMTETERS,
-    'The request has no table id. Get one from CreateTableId or GenerateTableIds.',
-  )
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.noTableId'))
 }
 
 /**
@@ -42,7 +40,7 @@ export function requireTableId(id: DingoCommonId | undefined): number {
  */
 export function requireField<Value extends object | number>(value: Value | undefined, field: string): Value {
   if (value !== undefined && (typeof value !== 'number' || value > 0)) return value
-  throw dingoError(Errno.EILLEGAL_PARAMTETERS, `The request needs a valid ${field}.`)
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.invalidField', { field }))
 }
 
 /** Creates DingoDB's id of a schema, table, index or partition, which also names its parent. */

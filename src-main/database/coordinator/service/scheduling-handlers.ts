@@ -2,6 +2,7 @@ import { schedulerNames, type SchedulerName } from '#database/model/scheduling'
 import type { ServiceHandlers } from '#database/rpc/call'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { messageOf } from '#database/rpc/messages/plain'
+import { text } from '#locales/database/text'
 import {
   BalanceLeaderResponseSchema,
   BalanceRegionResponseSchema,
@@ -37,7 +38,10 @@ export function schedulingHandlers(service: GetServiceContext): ServiceHandlers<
     async runScheduler({ scheduler: requestedName, dryRun }) {
       const name = schedulerNames.find((known) => known === requestedName)
       if (name !== undefined) return { decision: messageOf(DecisionSchema, await run(service, name, dryRun)) }
-      const message = `There is no scheduler "${requestedName}", only ${schedulerNames.join(', ')}.`
+      const message = text('coordinatorRequests.noScheduler', {
+        requestedName,
+        schedulerNames: schedulerNames.join(', '),
+      })
       throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
     },
   }

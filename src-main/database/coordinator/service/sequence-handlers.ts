@@ -3,6 +3,7 @@ import type { ServiceHandlers } from '#database/rpc/call'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { toNumber } from '#database/rpc/messages/int64'
 import { messageOf } from '#database/rpc/messages/plain'
+import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { TsoOpType, TsoResponseSchema, type MetaService, type TsoRequest } from '#proto/dingodb/meta_pb'
 import { autoIncrements } from '../meta/meta-table'
@@ -28,7 +29,7 @@ export function sequenceHandlers(service: GetServiceContext): ServiceHandlers<ty
         case TsoOpType.OP_NONE:
         case TsoOpType.OP_RESET_TSO:
         case TsoOpType.OP_UPDATE_TSO: {
-          const message = `${TsoOpType[request.opType]} is not supported: only the coordinators advance timestamps.`
+          const message = text('coordinatorRequests.tsoOperation', { opType: TsoOpType[request.opType] })
           throw dingoError(Errno.ENOT_SUPPORT, message)
         }
         default:

@@ -1,6 +1,7 @@
 import type { DescService } from '@bufbuild/protobuf'
 import type { ServiceHandlers } from '#database/rpc/call'
 import { dingoError } from '#database/rpc/errors/dingo-error'
+import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 
 /** Matches the methods that only the SQL layer needs: executors and their users, tenants, watches, ids, and all of VersionService. */
@@ -10,8 +11,13 @@ const SQL_LAYER_METHOD = /Executor|Tenant|Watch$|\.CreateIds$|\.VersionService\.
 export function sqlLayerRefusals<Service extends DescService>(service: Service): ServiceHandlers<Service> {
   const methods = service.methods.filter(({ name }) => SQL_LAYER_METHOD.test(`${service.typeName}.${name}`))
   const handlers = methods.map(({ name, localName }) => {
-    const message = `The sandbox does not serve ${service.name}.${name}, which belongs to DingoDB's SQL layer. Use a real DingoDB for SQL.`
-    return [localName, () => Promise.reject(dingoError(Errno.ENOT_SUPPORT, message))]
+    return [
+      localName,
+      () =>
+        Promise.reject(
+          dingoError(Errno.ENOT_SUPPORT, text('coordinatorRequests.sqlLayer', { service: service.name, name })),
+        ),
+    ]
   })
   return Object.fromEntries(handlers) as ServiceHandlers<Service>
 }

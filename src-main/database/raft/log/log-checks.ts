@@ -26,8 +26,7 @@ export function outOfRangeError(index: number, lastIndex: number): SandboxError 
  */
 export function checkIndexRange(low: number, high: number, firstIndex: number, lastIndex: number): void {
   if (low > high) {
-    const message = `Invalid range of entries: it starts at ${low} and ends at ${high}.`
-    throw new SandboxError('INVALID_ARGUMENT', message, { details: { low, high } })
+    throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.entryRange', { low, high }), { details: { low, high } })
   }
   if (low < firstIndex) throw compactedError(low, firstIndex)
   if (high > lastIndex + 1) throw outOfRangeError(high - 1, lastIndex)
@@ -39,10 +38,7 @@ export function checkIndexRange(low: number, high: number, firstIndex: number, l
  */
 export function checkCompaction(lastIndexToDrop: number, lastIndex: number): void {
   if (!Number.isSafeInteger(lastIndexToDrop)) {
-    throw new SandboxError(
-      'INVALID_ARGUMENT',
-      `Cannot delete the entries up to ${lastIndexToDrop}: an index must be a safe integer.`,
-    )
+    throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.compactionIndex', { lastIndexToDrop }))
   }
   if (lastIndexToDrop > lastIndex) throw outOfRangeError(lastIndexToDrop, lastIndex)
 }
@@ -58,7 +54,7 @@ export function limitBytes(entries: readonly Entry[], maxBytes: number): readonl
 }
 
 const invalidUpdate = (reason: string, details: ErrorDetails): SandboxError =>
-  new SandboxError('INVALID_ARGUMENT', `Invalid update of the Raft log: ${reason}. Nothing was changed.`, {
+  new SandboxError('INVALID_ARGUMENT', text('nodeErrors.logUpdate', { reason }), {
     details,
   })
 

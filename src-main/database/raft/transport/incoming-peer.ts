@@ -68,7 +68,7 @@ export class IncomingPeer {
       for (const message of messages) this.#linkFilter?.offer(message)
     } catch (thrown) {
       const reason = thrown instanceof Error ? thrown.message : String(thrown)
-      const error = callRefused('INVALID_ARGUMENT', `${reason} It came from ${this.#stream.peer}.`)
+      const error = callRefused('INVALID_ARGUMENT', text('nodeErrors.fromPeer', { reason, peer: this.#stream.peer }))
       this.#refuse({ reason, error })
     }
   }

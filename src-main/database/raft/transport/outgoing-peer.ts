@@ -95,7 +95,7 @@ export class OutgoingPeer {
     this.#outbox.clear()
     const stream = this.#stream
     this.#stream = undefined
-    stream?.close(new SandboxError('CANCELLED', 'The transport is closed.'))
+    stream?.close(new SandboxError('CANCELLED', text('nodeErrors.transportClosed')))
   }
 
   #enqueue(message: PeerMessage): void {
@@ -108,7 +108,12 @@ export class OutgoingPeer {
     const bytes = encodedSize(message)
     if (bytes > maxMessageBytes) {
       counters.drop('too-large')
-      const sentence = `A message of ${bytes} bytes of region ${message.regionId} to node ${hello.toNodeId} exceeds the limit of ${maxMessageBytes} bytes: use smaller entries or snapshot chunks.`
+      const sentence = text('nodeErrors.raftMessageTooLarge', {
+        bytes,
+        regionId: message.regionId,
+        toNodeId: hello.toNodeId,
+        maxMessageBytes,
+      })
       onWarning(
         new SandboxError('NETWORK_MESSAGE_TOO_LARGE', sentence, {
           details: { regionId: message.regionId, to: hello.toNodeId, bytes, maxMessageBytes },

@@ -1,4 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/database/text'
 
 const VARINT = 0
 const FIXED64 = 1
@@ -124,5 +125,5 @@ export class WireReader {
 
 /** Returns the error for invalid data from another node. */
 export function malformedDataError(reason: string): SandboxError {
-  return new SandboxError('INVALID_ARGUMENT', `Invalid data from another node: ${reason}.`)
+  return new SandboxError('INVALID_ARGUMENT', text('nodeErrors.invalidPeerData', { reason }))
 }

@@ -1,6 +1,7 @@
 import type { Iterator as LevelIterator, Snapshot } from 'classic-level'
 import { noBytes, type KeyValue } from '#base/bytes/bytes'
 import type { Disk } from '#base/env'
+import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { rangeContains, rangesOverlap, type KeyBounds, type KeyRange } from '#database/model/key-range'
 import {
@@ -225,8 +226,7 @@ export class LevelDriver implements RawDriver<Snapshot> {
 
   #familyNumber(columnFamily: string): number {
     const familyNumber = this.#familyNumbers.get(columnFamily)
-    if (familyNumber === undefined)
-      throw new SandboxError('INTERNAL', `LevelDB has no number for the column family ${columnFamily}.`)
+    assert(familyNumber !== undefined, 'LevelDB has a number for each column family', { columnFamily })
     return familyNumber
   }
 }

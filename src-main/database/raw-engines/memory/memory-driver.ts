@@ -1,5 +1,5 @@
 import { copyBytes, keyAfter, noBytes, type KeyValue } from '#base/bytes/bytes'
-import { SandboxError } from '#base/errors/sandbox-error'
+import { assert } from '#base/errors/assert'
 import type { CursorRequest, DriverProperties, RawCursor, RawDriver } from '../core/raw-driver'
 import { LARGE_VALUE_BYTES } from '../limits'
 import type { RawWriteOperation } from '../raw-write-batch'
@@ -115,8 +115,7 @@ export class MemoryDriver implements RawDriver<MemorySnapshot> {
 
   #tree(columnFamily: string): SortedTree {
     const tree = this.#trees.get(columnFamily)
-    if (tree === undefined)
-      throw new SandboxError('INTERNAL', `There is no tree for the column family ${columnFamily}.`)
+    assert(tree !== undefined, 'each column family has a tree', { columnFamily })
     return tree
   }
 }

@@ -70,8 +70,9 @@ export function decodeHeaderPayload(payload: Uint8Array): RangeStreamHeader {
   }
   const version = reader.uint(2)
   if (version !== rangeStreamVersion) {
-    const message = `The exported range has version ${version}, but this program reads version ${rangeStreamVersion}: export it with this program.`
-    throw new SandboxError('INVALID_ARGUMENT', message, { details: { version, expected: rangeStreamVersion } })
+    throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.rangeVersion', { version, rangeStreamVersion }), {
+      details: { version, expected: rangeStreamVersion },
+    })
   }
   const boundFlags = reader.uint(1)
   const start = boundFlags & 1 ? copyBytes(reader.bytes(reader.uint(4))) : undefined

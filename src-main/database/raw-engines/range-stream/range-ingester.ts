@@ -4,6 +4,7 @@
 // shows that the range has only part of its data.
 
 import type { KeyValue } from '#base/bytes/bytes'
+import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { prefixRange, rangeCovers, rangesOverlap, type KeyBounds } from '#database/model/key-range'
 import { text } from '#locales/database/text'
@@ -81,10 +82,7 @@ export class RangeIngester {
     // Read the marker again: if the ingest has been repeated since, discarding it would delete a complete range.
     const marker = (await this.listIncomplete()).find((candidate) => candidate.id === id)
     if (marker === undefined) {
-      throw new SandboxError(
-        'INVALID_ARGUMENT',
-        `There is no incomplete ingest ${id}: it was repeated or discarded, or is still running.`,
-      )
+      throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.noIngest', { id }))
     }
     await this.#runExclusively(marker, () => this.#target.write([...clearRange(marker), deleteMarker(id)]))
   }
@@ -99,7 +97,7 @@ export class RangeIngester {
         checkRange(header.range, limits)
         for (const family of header.columnFamilies) this.#target.checkFamily(family)
         if (options.within !== undefined && !rangeCovers(options.within, header.range)) {
-          throw new SandboxError('INVALID_ARGUMENT', 'The exported range is outside the range that may be replaced.')
+          throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.ingestOutside'))
         }
       } else if (part.kind === 'entries') {
         for (const { key, value } of part.entries) {
@@ -111,7 +109,7 @@ export class RangeIngester {
         return { range, columnFamilies, entries: part.entries, bytes: part.bytes }
       }
     }
-    throw new SandboxError('INTERNAL', 'A range stream ended without a footer.')
+    assert(false, 'a range stream ends with a footer')
   }
 
   async #applyAtomically(source: RangeSource, stream: CheckedStream): Promise<void> {
@@ -177,7 +175,7 @@ export class RangeIngester {
     for (const runningRange of this.#runningRanges) {
       const sharesFamily = runningRange.columnFamilies.some((name) => selection.columnFamilies.includes(name))
       if (!sharesFamily || !rangesOverlap(runningRange.range, selection.range)) continue
-      throw new SandboxError('INVALID_ARGUMENT', 'Another ingest into an overlapping range is running: await it first.')
+      throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.ingestOverlaps'))
     }
     this.#runningRanges.add(selection)
     try {

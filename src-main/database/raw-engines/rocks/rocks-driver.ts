@@ -1,6 +1,6 @@
 import type RocksDB from 'rocksdb-native'
 import type { Disk } from '#base/env'
-import { SandboxError } from '#base/errors/sandbox-error'
+import { assert } from '#base/errors/assert'
 import { BatchingQueue, SerialQueue } from '#base/queues'
 import {
   directoryBytes,
@@ -287,8 +287,7 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
   #sessionFor(columnFamily: string, snapshot: RocksSnapshot | undefined): RocksDB {
     const existingSession = (snapshot?.sessions ?? this.#sessions).get(columnFamily)
     if (existingSession !== undefined) return existingSession
-    if (snapshot === undefined)
-      throw new SandboxError('INTERNAL', `RocksDB has no session for the column family ${columnFamily}.`)
+    assert(snapshot !== undefined, 'RocksDB has a session for each column family', { columnFamily })
     const session = snapshot.root.session({ columnFamily, snapshot: true })
     snapshot.sessions.set(columnFamily, session)
     return session

@@ -100,12 +100,16 @@ export function noCoordinatorLeader(lastError: SandboxError): SandboxError {
   })
 }
 
-/** Returns the error for a message above the size limit. `what` is "request" or "response". */
-export function messageTooLarge(what: string, method: string, bytes: number, maxMessageBytes: number): SandboxError {
+/** Returns the error for a message above the size limit. */
+export function messageTooLarge(
+  what: 'request' | 'response',
+  method: string,
+  bytes: number,
+  maxMessageBytes: number,
+): SandboxError {
   return callRefused(
     'RESOURCE_EXHAUSTED',
-    `The ${what} of ${method} has ${bytes} bytes, but the limit is ${maxMessageBytes}: ` +
-      'request less data, or raise the limit on both sides.',
+    text(`nodeErrors.tooLarge.${what}`, { method, bytes, max: maxMessageBytes }),
     { method, bytes, maxMessageBytes },
   )
 }

@@ -1,6 +1,6 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { SandboxError, type ErrorDetails } from '#base/errors/sandbox-error'
-import { readSentences } from '#locales/database/text'
+import { readSentences, text } from '#locales/database/text'
 import type { Sentences } from '#locales/text'
 import type { LocationSchema } from '#proto/dingodb/common_pb'
 import {
@@ -27,7 +27,7 @@ interface DingoErrorOptions extends DingoErrorHints {
   readonly details?: ErrorDetails
   readonly cause?: unknown
   readonly advice?: Sentences | undefined
-  readonly message?: string
+  readonly message?: string | undefined
 }
 
 /**
@@ -87,12 +87,15 @@ const MAX_MESSAGE_LENGTH = 20_000
 
 /** Converts the `Error` message of a response, job or command to a SandboxError. The message can come from any program. */
 export function fromErrorMessage(error: ErrorMessage): SandboxError {
-  const message =
-    error.errmsg === '' ? `The node returned the error ${Errno[error.errcode]}.` : truncateMessage(error.errmsg)
-  const { text, advice } = parseLocalizedError(error.sandbox)
-  return dingoError(error.errcode, readSentences(text) ?? message, {
+  const message = error.errmsg === '' ? undefined : truncateMessage(error.errmsg)
+  const localized = parseLocalizedError(error.sandbox)
+  const description =
+    readSentences(localized.text) ??
+    message ??
+    text('nodeErrors.onlyErrno', { errno: Errno[error.errcode] ?? error.errcode })
+  return dingoError(error.errcode, description, {
     message,
-    advice: readSentences(advice),
+    advice: readSentences(localized.advice),
     leaderLocation: error.leaderLocation,
     storeRegionInfo: error.storeRegionInfo,
     storeId: error.storeId === 0n ? undefined : Number(error.storeId),

@@ -50,8 +50,10 @@ export function toCallError(error: ServiceError, call: FailedCall): SandboxError
       return secretNeeded(address, method, error)
     case status.INTERNAL:
       if (details.startsWith(FLOW_CONTROL_ERROR)) {
-        const message = `The answer of ${address} to ${method} is too large for this connection. Request less data.`
-        return callRefused('RESOURCE_EXHAUSTED', message, { address, method })
+        return callRefused('RESOURCE_EXHAUSTED', text('nodeErrors.answerTooLarge', { address, method }), {
+          address,
+          method,
+        })
       }
       // A broken connection appears as a reset of the stream.
       if (details.startsWith('Received RST_STREAM')) {

@@ -297,7 +297,13 @@ class GrpcChannel implements LimitedChannel {
 }
 
 function decodeError(method: DescMethodUnary, response: Uint8Array, address: string, thrown: unknown): SandboxError {
-  const reason = thrown instanceof Error ? thrown.message : 'unknown reason'
-  const message = `Cannot decode the response of ${address} to ${methodName(method)} (${response.length} bytes) as ${method.output.typeName}: ${reason}.`
+  const reason = thrown instanceof Error ? thrown.message : text('nodeErrors.unknownReason')
+  const message = text('nodeErrors.invalidResponse', {
+    address,
+    method: methodName(method),
+    bytes: response.length,
+    typeName: method.output.typeName,
+    reason,
+  })
   return callRefused('INTERNAL', message, { address, method: methodName(method) })
 }

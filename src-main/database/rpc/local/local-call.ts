@@ -146,7 +146,7 @@ export class LocalCall implements CallContext {
       this.#respond(messageTooLarge('request', this.#method, request.length, maxMessageBytes), undefined)
     } else if (method === undefined) {
       this.#respond(
-        callRefused('UNIMPLEMENTED', `The node has no method ${path}.`, { method: this.#method }),
+        callRefused('UNIMPLEMENTED', text('nodeErrors.noMethod', { path }), { method: this.#method }),
         undefined,
       )
     } else {

@@ -1,3 +1,4 @@
+import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { dingoError } from '../errors/dingo-error'
 
@@ -9,8 +10,7 @@ import { dingoError } from '../errors/dingo-error'
 export function toNumber(value: bigint, fieldName: string): number {
   const number = Number(value)
   if (Number.isSafeInteger(number)) return number
-  const message = `${fieldName} is ${value}, but this program supports only 53 bits.`
-  throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('nodeErrors.numberTooLarge', { fieldName, value: String(value) }))
 }
 
 /**
@@ -21,5 +21,5 @@ export function toNumber(value: bigint, fieldName: string): number {
  */
 export function checkNonNegativeInteger(value: number, field: string): number {
   if (Number.isSafeInteger(value) && value >= 0) return value
-  throw dingoError(Errno.EILLEGAL_PARAMTETERS, `${field} is ${value}. Give a whole number, 0 or more.`)
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('nodeErrors.invalidNumber', { field, value }))
 }

@@ -6,6 +6,7 @@ import type {
   MergeSource,
   RegionCommand,
 } from '#database/model/region-command'
+import { text } from '#locales/database/text'
 import { PeerSchema } from '#proto/dingodb/common_pb'
 import {
   MergeRequestSchema,
@@ -116,7 +117,13 @@ export function requireArguments({ id, regionId, regionCmdType, Request }: Regio
   const type = enumName(RegionCmdType, regionCmdType)
   const requiredCase = REQUEST_OF_TYPE[type]
   if (requiredCase === undefined || Request.case === requiredCase) return
-  const message = `${type} ${id} for region ${regionId} has ${Request.case ?? 'no request'} instead of ${requiredCase}.`
+  const message = text('nodeErrors.otherCommandRequest', {
+    type,
+    id: String(id),
+    regionId: String(regionId),
+    request: Request.case ?? text('nodeErrors.noRequest'),
+    requiredCase,
+  })
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { commandId: Number(id) } })
 }
 

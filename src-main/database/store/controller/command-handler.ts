@@ -3,6 +3,7 @@ import type { Replica } from '#database/model/replica'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import type { StageName } from '#database/tracing/common/stages'
 import type { RequestTrace } from '#database/tracing/trace-probe'
+import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { FirstElection } from '../region/first-election'
 import type { RequestsInFlight } from '../service/requests-in-flight'
@@ -58,6 +59,11 @@ export interface RegionCommandHandler<Type extends CommandType = CommandType> {
 export function requireReplica(command: RegionCommand, context: RegionCommandContext): Replica {
   const region = context.meta.find(command.regionId)
   if (region !== undefined) return region
-  const message = `Store ${context.storeId} has no region ${command.regionId} for ${command.type} ${command.id}.`
+  const message = text('storeRequests.noRegionForCommand', {
+    storeId: context.storeId,
+    regionId: command.regionId,
+    type: command.type,
+    commandId: command.id,
+  })
   throw dingoError(Errno.EREGION_NOT_FOUND, message, { details: { regionId: command.regionId } })
 }

@@ -26,19 +26,25 @@ function requireChangeableReplica(command: RegionCommand, context: RegionCommand
   const { id: regionId, leaderStoreId } = region
   const commandType = command.type
   if (context.storage.engineOf(region).replication === undefined) {
-    const message = `Region ${regionId} does not support ${commandType}, because its engine works without Raft.`
-    throw dingoError(Errno.ENOT_SUPPORT, message, { details: { regionId } })
+    throw dingoError(Errno.ENOT_SUPPORT, text('storeRequests.needsRaft', { regionId, commandType }), {
+      details: { regionId },
+    })
   }
   if (region.isChangeDisabled) {
-    const message = `Region ${regionId} does not accept ${commandType}: changes are switched off for it.`
-    throw dingoError(Errno.EREGION_DISABLE_CHANGE, message, { details: { regionId } })
+    throw dingoError(Errno.EREGION_DISABLE_CHANGE, text('storeRequests.changesOff', { regionId, commandType }), {
+      details: { regionId },
+    })
   }
   if (command.jobId < region.lastChangeJobId) {
-    const message = `Job ${command.jobId} comes too late for region ${regionId}: job ${region.lastChangeJobId} has changed it since.`
+    const message = text('storeRequests.lateJob', {
+      jobId: command.jobId,
+      regionId,
+      lastChangeJobId: region.lastChangeJobId,
+    })
     throw dingoError(Errno.EREGION_VERSION, message, { details: { regionId, jobId: command.jobId } })
   }
   if (leaderStoreId === context.storeId) return region
-  const message = `Store ${context.storeId} does not lead region ${regionId}: send ${commandType} to its leader.`
+  const message = text('storeRequests.changeNeedsLeader', { storeId: context.storeId, regionId, commandType })
   throw dingoError(Errno.ERAFT_NOTLEADER, message, {
     details: { regionId },
     ...(leaderStoreId !== 0 && { storeId: leaderStoreId }),
@@ -125,7 +131,7 @@ function toMergeChange(command: CommandOf<'CMD_MERGE'>): RegionChange {
   if (phase === 'FREEZE') return { kind: 'freeze', jobId, targetId }
   if (phase === 'ROLLBACK') return { kind: 'unfreeze', jobId }
   if (source === undefined) {
-    const message = `${command.type} ${command.id} does not say what the source has.`
+    const message = text('storeRequests.noMergeSource', { type: command.type, commandId: command.id })
     throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { commandId: command.id } })
   }
   return { kind: 'merge', jobId, sourceId, sourceEpoch: source.epoch, sourceRange: source.range, source: source.frozen }
@@ -144,8 +150,9 @@ export const changePeers: RegionCommandHandler<'CMD_CHANGE_PEER'> = {
     const region = requireChangeableReplica(command, context) // @stage region.validatePeers
     const peers = membersOf(command.region)
     if (peers.voters.length === 0) {
-      const message = `Region ${region.id} needs at least one voter.`
-      throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { regionId: region.id } })
+      throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('storeRequests.noVoter', { regionId: region.id }), {
+        details: { regionId: region.id },
+      })
     }
     const { epoch, trace } = changeContext(command, region, context)
     const isAtPlannedEpoch = isSameEpoch(epoch, region.epoch)
@@ -154,8 +161,9 @@ export const changePeers: RegionCommandHandler<'CMD_CHANGE_PEER'> = {
     // A cancelled job may have added a learner, which must be removed. If it is a voter by now, that job is complete.
     const keepsVoters = haveSameItems(peers.voters, membersOf(region).voters)
     if (!isAtPlannedEpoch && !continuesSameJob && !keepsVoters) {
-      const message = `Region ${region.id} has changed since its new peers were planned.`
-      throw dingoError(Errno.EREGION_VERSION, message, { details: { regionId: region.id } })
+      throw dingoError(Errno.EREGION_VERSION, text('storeRequests.peersOutdated', { regionId: region.id }), {
+        details: { regionId: region.id },
+      })
     }
     // A new member can take long to catch up. Yield to later commands for the region: the coordinators resend this one.
     const mayContinue = () => context.isLast(command)

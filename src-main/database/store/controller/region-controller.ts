@@ -239,23 +239,25 @@ export class RegionController {
     const { storeId, report } = this.#context
     const { id, regionId } = command
     if (command.storeId !== 0 && command.storeId !== storeId) {
-      const reason = `Region command ${id} is for store ${command.storeId}, but this is store ${storeId}.`
+      const reason = text('storeRequests.commandForOtherStore', { id, targetStoreId: command.storeId, storeId })
       throw dingoError(Errno.EILLEGAL_PARAMTETERS, reason, { details: { commandId: id } })
     }
     const finishedCommand = this.#journal.finished.get(id)
     const hasFailed = finishedCommand?.status === 'STATUS_FAIL'
     if (hasFailed && !command.isRetry) {
       const { errno = Errno.EINTERNAL, message = '' } = finishedCommand.error ?? {}
-      const reason = `Region command ${id} for region ${regionId} has failed: ${message}`
-      throw dingoError(errno, reason, { details: { commandId: id, regionId } })
+      throw dingoError(errno, text('storeRequests.commandFailed', { id, regionId, message }), {
+        details: { commandId: id, regionId },
+      })
     }
     const isFinished = finishedCommand !== undefined && !hasFailed
     // A repeated command means that its sender missed the result, for example in a crash, so report it again.
     if (isFinished) report(regionId)
     if (this.#pendingCommands.has(id) || isFinished) {
       markCovered('a command of the coordinators arrives twice')
-      const reason = `Region command ${id} for region ${regionId} was already accepted.`
-      throw dingoError(Errno.EREGION_REPEAT_COMMAND, reason, { details: { commandId: id, regionId } })
+      throw dingoError(Errno.EREGION_REPEAT_COMMAND, text('storeRequests.commandRepeated', { id, regionId }), {
+        details: { commandId: id, regionId },
+      })
     }
     handlerOf(command).validate(command, this.#context)
   }
@@ -352,7 +354,7 @@ export class RegionController {
       if (resumePromise !== undefined) await Promise.race([resumePromise, this.#whenStopped])
     }
     if (!signal.aborted) return
-    throw new SandboxError('CANCELLED', 'The store is stopping. The region command continues after the next start.')
+    throw new SandboxError('CANCELLED', text('storeRequests.stopping'))
   }
 
   #leaveStage({ command, tracedStage }: PendingCommand, error?: SandboxError): void {
@@ -394,8 +396,9 @@ function parseCommand(message: RegionCmd): RegionCommand | SandboxError {
     const command = regionCommandOf(message)
     const { id, regionId } = command
     if (id <= 0 || regionId <= 0) {
-      const reason = `A region command needs an id and a region id above 0, not ${id} and ${regionId}.`
-      return dingoError(Errno.EILLEGAL_PARAMTETERS, reason, { details: { commandId: id, regionId } })
+      return dingoError(Errno.EILLEGAL_PARAMTETERS, text('storeRequests.commandIds', { id, regionId }), {
+        details: { commandId: id, regionId },
+      })
     }
     // The job id becomes part of a record's key, which must be readable at the next start.
     checkNonNegativeInteger(command.jobId, 'The job id of a region command')

@@ -12,6 +12,8 @@ import { peerOn, type Region } from '#database/model/region'
 import type { RegionCommand, CommandOf, CommandType } from '#database/model/region-command'
 import { foundingMembers, removableStates, replicaStateTransitions, type Replica } from '#database/model/replica'
 import { dingoError, errnoOf } from '#database/rpc/errors/dingo-error'
+import { text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { requireReplica, type RegionCommandContext, type RegionCommandHandler } from './command-handler'
 import { changePeers, mergeRegion, splitRegion } from './propose-region-change'
@@ -23,8 +25,7 @@ const createRegion: RegionCommandHandler<'CMD_CREATE'> = {
   validate(command, context) {
     const { regionId } = command
     if (context.isPending(regionId, 'CMD_CREATE')) {
-      const message = `Region ${regionId} is already being created on this store.`
-      throw dingoError(Errno.EREGION_EXIST, message, { details: { regionId } })
+      throw dingoError(Errno.EREGION_EXIST, text('storeRequests.beingCreated', { regionId }), { details: { regionId } })
     }
     validateCreate(command, context)
     checkOpenFileLimit(context.env)
@@ -64,28 +65,28 @@ const createRegion: RegionCommandHandler<'CMD_CREATE'> = {
 /** Checks the definition of a region, which must be unknown here or still NEW. Returns this store's peer in it. */
 function validateCreate(command: CommandOf<'CMD_CREATE'>, { storeId, meta, storage }: RegionCommandContext): Peer {
   const { regionId, region: definition } = command
-  if (definition.id === 0) throw invalidDefinitionError(regionId, 'has no definition')
+  if (definition.id === 0) throw invalidDefinitionError(regionId, text('storeRequests.noDefinition'))
   if (definition.id !== regionId) {
-    throw invalidDefinitionError(regionId, `has the definition of region ${definition.id}`)
+    throw invalidDefinitionError(regionId, text('storeRequests.otherDefinition', { definitionId: definition.id }))
   }
   const ownPeer = peerOn(definition, storeId)
   if (ownPeer === undefined) {
-    throw invalidDefinitionError(regionId, `does not have store ${storeId} as a peer`)
+    throw invalidDefinitionError(regionId, text('storeRequests.notPeer', { storeId }))
   }
   const { replication, rawEngine } = storage.engineOf(definition)
   if (replication === undefined && definition.peers.length > 1) {
-    throw invalidDefinitionError(regionId, `has ${definition.peers.length} peers, but its engine supports only one`)
+    throw invalidDefinitionError(regionId, text('storeRequests.tooManyPeers', { peers: definition.peers.length }))
   }
   const { epoch } = definition
   if (epoch.confVersion < 1 || epoch.version < 1) {
-    throw invalidDefinitionError(regionId, 'has no valid epoch: both parts must be at least 1')
+    throw invalidDefinitionError(regionId, text('storeRequests.invalidEpoch'))
   }
   for (const key of [definition.range.start, definition.range.end]) checkBoundary(key, rawEngine.supports.limits)
   const { incarnation } = ownPeer
   const existingReplica = meta.find(regionId)
   if (existingReplica === undefined) meta.regions.checkAddable(regionId, requireValidRange(definition), incarnation)
   else if (existingReplica.state !== 'NEW') {
-    const message = `Region ${regionId} already exists on store ${storeId} in state ${existingReplica.state}.`
+    const message = text('storeRequests.existsInState', { regionId, storeId, state: existingReplica.state })
     throw dingoError(Errno.EREGION_EXIST, message, { details: { regionId } })
   }
   return ownPeer
@@ -94,23 +95,28 @@ function validateCreate(command: CommandOf<'CMD_CREATE'>, { storeId, meta, stora
 function requireValidRange({ id, range }: Region): KeyRange {
   const { start, end } = range
   if (start.length === 0 || end.length === 0 || compareBytes(start, end) >= 0) {
-    const message = `Invalid range of region ${id}: it needs a start key and a greater end key.`
-    throw dingoError(Errno.ERANGE_INVALID, message, { details: { regionId: id } })
+    throw dingoError(Errno.ERANGE_INVALID, text('storeRequests.invalidRegionRange', { id }), {
+      details: { regionId: id },
+    })
   }
   return range
 }
 
-function invalidDefinitionError(regionId: number, problem: string): Error {
-  const message = `Cannot create region ${regionId}: it ${problem}.`
-  return dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { regionId } })
+function invalidDefinitionError(regionId: number, problem: Text): Error {
+  return dingoError(Errno.EILLEGAL_PARAMTETERS, text('storeRequests.cannotCreate', { regionId, problem }), {
+    details: { regionId },
+  })
 }
 
 const deleteRegion: RegionCommandHandler = {
   validate(command, context) {
     const { regionId } = command
     if (context.isPending(regionId, 'CMD_DELETE', 'CMD_PURGE')) {
-      const message = `Region ${regionId} is already being deleted on store ${context.storeId}.`
-      throw dingoError(Errno.EREGION_DELETING, message, { details: { regionId } })
+      throw dingoError(
+        Errno.EREGION_DELETING,
+        text('storeRequests.beingDeleted', { regionId, storeId: context.storeId }),
+        { details: { regionId } },
+      )
     }
     // A pending creation runs first. After "not found", the coordinator would consider the region deleted.
     if (!context.isPending(regionId, 'CMD_CREATE')) validateDestroy(command, requireReplica(command, context))
@@ -123,7 +129,7 @@ const purgeRegion: RegionCommandHandler = {
   validate(command, context) {
     const region = requireReplica(command, context)
     if (removableStates.has(region.state)) return
-    const message = `Region ${region.id} is ${region.state}, but only regions in state NEW, DELETED, ORPHAN or TOMBSTONE can be purged. Delete it instead.`
+    const message = text('storeRequests.cannotPurge', { regionId: region.id, state: region.state })
     throw dingoError(Errno.EREGION_STATE, message, { details: { regionId: region.id } })
   },
   run: destroyRegion,
@@ -174,8 +180,9 @@ async function destroyRegion(command: RegionCommand, context: RegionCommandConte
  */
 function validateDestroy({ jobId }: RegionCommand, { id, state, lastChangeJobId }: Replica): void {
   if (state !== 'SPLITTING' && (state !== 'MERGING' || jobId > lastChangeJobId)) return
-  const message = `Region ${id} is ${state}: wait until that has ended, then delete it.`
-  throw dingoError(Errno.EREGION_STATE, message, { details: { regionId: id } })
+  throw dingoError(Errno.EREGION_STATE, text('storeRequests.cannotDelete', { id, state }), {
+    details: { regionId: id },
+  })
 }
 
 /** Closes a region's scans and waits for its requests, but only for a grace period: writes without a quorum never finish. */
@@ -196,12 +203,12 @@ const transferLeader: RegionCommandHandler<'CMD_TRANSFER_LEADER'> = {
     const target = command.peer.storeId
     const regionId = region.id
     if (target === context.storeId || peerOn(region, target) === undefined) {
-      const advice = region.peers.length > 1 ? 'choose another of its peers' : 'it has only one replica'
-      const message = `Cannot transfer the leadership of region ${regionId} from store ${context.storeId} to store ${target}: ${advice}.`
+      const advice = region.peers.length > 1 ? text('storeRequests.chooseOtherPeer') : text('storeRequests.onlyReplica')
+      const message = text('storeRequests.cannotTransfer', { regionId, storeId: context.storeId, target, advice })
       throw dingoError(Errno.ERAFT_TRANSFER_LEADER, message, { details: { regionId, target } })
     }
     if (region.leaderStoreId === context.storeId) return
-    const message = `Store ${context.storeId} does not lead region ${regionId}: send the command to its leader.`
+    const message = text('storeRequests.commandNeedsLeader', { storeId: context.storeId, regionId })
     throw dingoError(Errno.ERAFT_NOTLEADER, message, {
       details: { regionId },
       ...(region.leaderStoreId !== 0 && { storeId: region.leaderStoreId }),
@@ -242,7 +249,7 @@ const stopRegion: RegionCommandHandler = {
 function validateStop(command: RegionCommand, context: RegionCommandContext): void {
   const region = requireReplica(command, context)
   if (region.state === 'ORPHAN') return
-  const message = `Region ${region.id} is ${region.state}: only the replica of an ORPHAN can be stopped, because its group does not need it.`
+  const message = text('storeRequests.cannotStop', { regionId: region.id, state: region.state })
   throw dingoError(Errno.EREGION_STATE, message, { details: { regionId: region.id } })
 }
 
@@ -275,6 +282,7 @@ export function handlerOf(command: RegionCommand): RegionCommandHandler {
   const handler = handlers[command.type]
   if (handler !== undefined) return handler
   const type = command.type.startsWith('CMD_') ? command.type : `region command ${command.type}`
-  const message = `This store does not support ${type} (region ${command.regionId}).`
-  throw dingoError(Errno.ENOT_SUPPORT, message, { details: { commandId: command.id, type } })
+  throw dingoError(Errno.ENOT_SUPPORT, text('storeRequests.unknownCommand', { type, regionId: command.regionId }), {
+    details: { commandId: command.id, type },
+  })
 }

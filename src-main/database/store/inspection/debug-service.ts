@@ -9,6 +9,7 @@ import { toNumber } from '#database/rpc/messages/int64'
 import { messageOf, type PlainFields } from '#database/rpc/messages/plain'
 import { definitionMessage } from '#database/rpc/messages/region'
 import { regionCommandMessage } from '#database/rpc/messages/region-command'
+import { text } from '#locales/database/text'
 import { StoreRegionState, type RegionMetrics } from '#proto/dingodb/common_pb'
 import {
   DebugResponseSchema,
@@ -62,7 +63,7 @@ export function createDebugService(context: InspectionContext): ServiceHandlers<
       if (handler !== undefined) return messageOf(DebugResponseSchema, await handler(request))
       const name = DebugType[request.type] ?? String(request.type)
       const supportedTypes = DebugTypeSchema.values.filter(({ number }) => number in handlers).map(({ name }) => name)
-      const message = `This store does not support the debug type ${name}: use one of ${supportedTypes.join(', ')}.`
+      const message = text('storeRequests.debugType', { name, supportedTypes: supportedTypes.join(', ') })
       throw dingoError(Errno.ENOT_SUPPORT, message, { details: { type: name } })
     },
 
@@ -89,7 +90,7 @@ export function createDebugService(context: InspectionContext): ServiceHandlers<
     async compact({ cfName }) {
       const { columnFamilies } = rawEngine
       if (cfName !== '' && !columnFamilies.includes(cfName)) {
-        const message = `The store has no column family "${cfName}", only ${columnFamilies.join(', ')}. Omit it to compact all.`
+        const message = text('storeRequests.noColumnFamily', { cfName, columnFamilies: columnFamilies.join(', ') })
         throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
       }
       for (const columnFamily of cfName === '' ? columnFamilies : [cfName]) await rawEngine.compact({ columnFamily })
@@ -246,8 +247,7 @@ async function dumpRegion(
   const offset = toNumber(request.offset, 'The offset')
   const requestedLimit = toNumber(request.limit, 'The limit')
   if (offset < 0 || requestedLimit < 0) {
-    const message = `The offset ${offset} and the limit ${requestedLimit} of a dump must be 0 or more.`
-    throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('storeRequests.dumpBounds', { offset, requestedLimit }))
   }
   const { startKey = noBytes, endKey = noBytes } = request.range ?? {}
   // Without a range, the dump covers all keys of the region.

@@ -47,8 +47,9 @@ export function createNodeService({
       // bootstrap its group a second time (LostReplicas).
       const creating = regionIds.map(Number).find((id) => regions.find(id) === undefined && controller.isCreating(id))
       if (creating !== undefined) {
-        const message = `This store is still creating region ${creating}. Try again soon.`
-        throw dingoError(Errno.EREGION_UNAVAILABLE, message, { details: { regionId: creating } })
+        throw dingoError(Errno.EREGION_UNAVAILABLE, text('storeRequests.stillCreating', { creating }), {
+          details: { regionId: creating },
+        })
       }
       return {
         entries: selectRegions(regions, regionIds).flatMap((region) => {

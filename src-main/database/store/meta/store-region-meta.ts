@@ -11,6 +11,7 @@ import {
   type ReplicaStateName,
 } from '#database/model/replica'
 import { dingoError } from '#database/rpc/errors/dingo-error'
+import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { withReplicaChange, withState, type LocatePeer } from './changed-replica'
 import { damagedRecord, decodeRecord, regionIdOf, storeMetaKey, type MetaStorage } from './meta-storage'
@@ -125,16 +126,14 @@ export class StoreRegionMeta implements StoreReplicas, ReplicaRecords {
    */
   checkAddable(regionId: number, range: KeyRange, incarnation = 0): void {
     if ((this.#deletedIncarnations.get(regionId) ?? -1) >= incarnation) {
-      const message = `Region ${regionId} was deleted on this store and cannot be created again: use another id.`
-      throw dingoError(Errno.EREGION_DELETED, message, { details: { regionId } })
+      throw dingoError(Errno.EREGION_DELETED, text('storeRequests.wasDeleted', { regionId }), { details: { regionId } })
     }
     if (this.#replicas.has(regionId) || this.#creatingIds.has(regionId)) {
-      const message = `Region ${regionId} already exists on this store.`
-      throw dingoError(Errno.EREGION_EXIST, message, { details: { regionId } })
+      throw dingoError(Errno.EREGION_EXIST, text('storeRequests.regionExists', { regionId }), { details: { regionId } })
     }
     const conflictsWith = this.#ranges.overlapping(range)[0]?.regionId ?? this.regionsIn(range, regionId)[0]?.id
     if (conflictsWith === undefined) return
-    const message = `The range of region ${regionId} overlaps with region ${conflictsWith} on this store: delete that region first, or choose another range.`
+    const message = text('storeRequests.overlaps', { regionId, conflictsWith })
     throw dingoError(Errno.EREGION_RANGE_CONFLICT, message, { details: { regionId, conflictsWith } })
   }
 
@@ -243,8 +242,9 @@ export class StoreRegionMeta implements StoreReplicas, ReplicaRecords {
       const replica = this.#requireReplica(regionId)
       const { state, range, incarnation } = replica
       if (!removableStates.has(state)) {
-        const message = `Region ${regionId} is ${state}: delete it before removing it.`
-        throw dingoError(Errno.EREGION_STATE, message, { details: { regionId, state } })
+        throw dingoError(Errno.EREGION_STATE, text('storeRequests.cannotRemove', { regionId, state }), {
+          details: { regionId, state },
+        })
       }
       await this.#storage.write([
         ...(['region', 'raft', 'lost'] as const).map((kind) => ({ key: storeMetaKey(kind, regionId) })),
@@ -317,8 +317,7 @@ export class StoreRegionMeta implements StoreReplicas, ReplicaRecords {
   #requireReplica(regionId: number): Replica {
     const replica = this.#replicas.get(regionId)
     if (replica !== undefined) return replica
-    const message = `This store has no region ${regionId}.`
-    throw dingoError(Errno.EREGION_NOT_FOUND, message, { details: { regionId } })
+    throw dingoError(Errno.EREGION_NOT_FOUND, text('storeRequests.noRegion', { regionId }), { details: { regionId } })
   }
 }
 
@@ -334,6 +333,11 @@ const recordOf = (replica: Replica): KeyValue => ({
 function checkTransition({ id: regionId, state: from }: Replica, to: ReplicaStateName): void {
   if (replicaStateTransitions[from].includes(to)) return
   const allowedStates = replicaStateTransitions[from].join(', ')
-  const message = `Region ${regionId} cannot change from ${from} to ${to}, only to ${allowedStates === '' ? 'no other state' : allowedStates}.`
+  const message = text('storeRequests.stateChange', {
+    regionId,
+    from,
+    to,
+    allowedStates: allowedStates === '' ? text('storeRequests.noOtherState') : allowedStates,
+  })
   throw dingoError(Errno.EREGION_STATE, message, { details: { regionId, from, to } })
 }

@@ -396,13 +396,15 @@ const isMergeTarget = ({ id }: Region, commands: readonly OpenCommand[], regions
   )
 
 function pendingMergeError(regionId: number): SandboxError {
-  const message = `Region ${regionId} is restored on this store as soon as it is merged with its neighbour.`
-  return dingoError(Errno.ERETRY_LATER, message, { details: { regionId } })
+  return dingoError(Errno.ERETRY_LATER, text('storeRequests.restoredAfterMerge', { regionId }), {
+    details: { regionId },
+  })
 }
 
 function pendingSplitError(regionId: number): SandboxError {
-  const message = `Region ${regionId} is restored on this store as soon as the store has replayed its split.`
-  return dingoError(Errno.ERETRY_LATER, message, { details: { regionId } })
+  return dingoError(Errno.ERETRY_LATER, text('storeRequests.restoredAfterSplit', { regionId }), {
+    details: { regionId },
+  })
 }
 
 const decodeLost = (bytes: Uint8Array) =>

@@ -1,9 +1,9 @@
 import { noBytes, type KeyValue } from '#base/bytes/bytes'
-import { pluralize } from '#base/strings/pluralize'
 import type { EngineReader } from '#database/engine/engine-reader'
 import type { WriteResult } from '#database/engine/write-data'
 import { intersectRanges } from '#database/model/key-range'
 import { dingoError } from '#database/rpc/errors/dingo-error'
+import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { Context } from '#proto/dingodb/store_pb'
 import {
@@ -99,7 +99,10 @@ export function writeHandlers(context: StoreServiceContext) {
       bytes += key.length + value.length
     }
     if (expectedValues !== undefined && expectedValues.length !== entries.length) {
-      const message = `The request has ${pluralize(entries.length, 'key')} but ${pluralize(expectedValues.length, 'expected value')}. Send one per key; an empty one matches a missing key.`
+      const message = text('storeRequests.expectedValues', {
+        keys: text('storeRequests.keyCount', { count: entries.length }),
+        values: text('storeRequests.expectedValueCount', { count: expectedValues.length }),
+      })
       throw dingoError(Errno.EKEY_EMPTY, message)
     }
     for (const value of expectedValues ?? []) bytes += value.length

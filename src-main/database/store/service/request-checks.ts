@@ -196,8 +196,7 @@ export function checkAnswerBytes(pairs: ReadonlyArray<{ readonly value?: Uint8Ar
  */
 export function checkNotNegative(value: bigint, fieldName: string): void {
   if (value >= 0n) return
-  const message = `The request has a negative ${fieldName}: ${value}. Use 0 or more.`
-  throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('storeRequests.negativeField', { fieldName, value: String(value) }))
 }
 
 /**
@@ -275,8 +274,7 @@ function keyBehindPrefix(prefix: Uint8Array): Uint8Array {
  */
 export function checkRange(range: KeyRange, limits?: RawEngineLimits): boolean {
   if (range.start.length === 0 || range.end.length === 0) {
-    const message = `The range ${describeRange(range)} has an empty start or end. Set both to at least one byte.`
-    throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('storeRequests.openRange', { range: describeRange(range) }))
   }
   checkKey(range.start, limits)
   checkKey(range.end, limits)
@@ -331,8 +329,7 @@ export function expiresAtMs(clock: Clock, ttlMs: bigint): number | undefined {
   if (ttlMs === 0n) return undefined
   const expiry = clock.wallTimeMs() + Number(ttlMs)
   if (Number.isSafeInteger(expiry)) return expiry
-  const message = `The ttl of ${ttlMs} ms is too large. Use 0 for entries that never expire.`
-  throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('storeRequests.ttlTooLarge', { ttlMs: String(ttlMs) }))
 }
 
 /** Formats a range for an error message. The UI recognises keys in this form, and shows table and row names instead. */
@@ -364,7 +361,5 @@ export function checkNoCoprocessor<Desc extends DescMessage>(
   coprocessor: MessageShape<Desc> | undefined,
 ): void {
   if (coprocessor === undefined || toBinary(schema, coprocessor).length === 0) return
-  const message =
-    'The sandbox does not filter or aggregate the rows of a scan. Scan without a coprocessor, and do that in the client.'
-  throw dingoError(Errno.ENOT_SUPPORT, message)
+  throw dingoError(Errno.ENOT_SUPPORT, text('storeRequests.coprocessor'))
 }

@@ -1,5 +1,6 @@
 import { intersectRanges, type KeyRange } from '#database/model/key-range'
 import { dingoError } from '#database/rpc/errors/dingo-error'
+import { text } from '#locales/database/text'
 import { CoprocessorV2Schema, type RangeWithOptions } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import { CoprocessorSchema, type Context } from '#proto/dingodb/store_pb'
@@ -154,7 +155,7 @@ export function scanHandlers(context: StoreServiceContext) {
  */
 function checkScanId(id: ScanId): void {
   if (typeof id === 'bigint' || id.length > 0) return
-  throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'The request has no scan_id. Use the one from KvScanBegin.')
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('storeRequests.noScanId'))
 }
 
 /**
@@ -162,7 +163,7 @@ function checkScanId(id: ScanId): void {
  * @throws SandboxError DINGODB_ERROR EKEY_EMPTY, as DingoDB does
  */
 function checkFetchCount(count: bigint): void {
-  if (count === 0n) throw dingoError(Errno.EKEY_EMPTY, 'The request has max_fetch_cnt 0. Request at least one row.')
+  if (count === 0n) throw dingoError(Errno.EKEY_EMPTY, text('storeRequests.noFetchCount'))
 }
 
 const expiriesOf = (kvs: ScanPage['kvs']): bigint[] =>

@@ -5,6 +5,8 @@ import type { EngineScan } from '#database/engine/engine-reader'
 import type { ExpiringPair } from '#database/model/expiring-pair'
 import type { Replica } from '#database/model/replica'
 import { dingoError } from '#database/rpc/errors/dingo-error'
+import { text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 import { Errno } from '#proto/dingodb/error_pb'
 
 /** The default limits of scans. They are DingoDB's, except for `maxSessions`. */
@@ -26,7 +28,7 @@ const EVICTABLE_AFTER_MS = 30_000
 export type ScanId = Uint8Array | bigint
 
 const SERVER_ID_BYTES = 16
-const UNKNOWN_SCAN_REASON = 'it was released, idle for too long, cancelled, or never started'
+const UNKNOWN_SCAN_REASON = text('storeRequests.unknownScan')
 
 /** A store's open scans. One ends when it is released or idle too long, or its region is removed, split or merged. */
 export class ScanSessions {
@@ -67,12 +69,10 @@ export class ScanSessions {
   open(id: ScanId, options: Omit<ScanSessionOptions, 'limits'>): ScanSession {
     const key = sessionKeyOf(id)
     if (this.#sessions.has(key)) {
-      const message = `The store already has a scan ${formatScanId(id)}. Choose another id.`
-      throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+      throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('storeRequests.scanExists', { id: formatScanId(id) }))
     }
     if (this.#isClosed || !this.#tryMakeRoom()) {
-      const message = `The store already has ${this.#sessions.size} open scans, its limit. Release some, then try again.`
-      throw dingoError(Errno.EREQUEST_FULL, message)
+      throw dingoError(Errno.EREQUEST_FULL, text('storeRequests.tooManyScans', { scans: this.#sessions.size }))
     }
     const session = new ScanSession({ ...options, limits: this.limits })
     session.lastUsedMs = this.#clock.monotonicMs()
@@ -92,7 +92,7 @@ export class ScanSessions {
     const session = this.#requireSession(regionId, id)
     if (session.version !== epoch.version) {
       this.discard(id, session)
-      throw scanNotFoundError(regionId, id, 'the region has changed since the scan began')
+      throw scanNotFoundError(regionId, id, text('storeRequests.changedDuringScan'))
     }
     session.lastUsedMs = this.#clock.monotonicMs()
     return session
@@ -133,7 +133,7 @@ export class ScanSessions {
     if (session?.regionId !== regionId) throw scanNotFoundError(regionId, id, UNKNOWN_SCAN_REASON)
     if (!session.isReleased) return session
     this.discard(id, session)
-    throw dingoError(Errno.EINTERNAL, `The scan ${formatScanId(id)} was already released. Start a new scan.`)
+    throw dingoError(Errno.EINTERNAL, text('storeRequests.scanReleased', { id: formatScanId(id) }))
   }
 
   /** Returns whether another session fits. At the limit, it first evicts released and finished scans, then idle ones. */
@@ -176,9 +176,10 @@ function formatScanId(id: ScanId): string {
   return typeof id === 'bigint' ? String(id) : bytesToHex(id)
 }
 
-function scanNotFoundError(regionId: number, id: ScanId, reason: string): Error {
-  const message = `Region ${regionId} has no scan ${formatScanId(id)}: ${reason}. Start a new scan.`
-  return dingoError(Errno.ESCAN_NOTFOUND, message, { details: { regionId } })
+function scanNotFoundError(regionId: number, id: ScanId, reason: Text): Error {
+  return dingoError(Errno.ESCAN_NOTFOUND, text('storeRequests.noScan', { regionId, id: formatScanId(id), reason }), {
+    details: { regionId },
+  })
 }
 
 export interface ScanSessionOptions {
@@ -242,8 +243,7 @@ export class ScanSession {
    */
   async fetch(maxRows: number): Promise<ScanPage> {
     if (this.#isFetching) {
-      const message = `The scan of region ${this.regionId} is still fetching rows. Wait for the response before the next request.`
-      throw dingoError(Errno.EREQUEST_FULL, message)
+      throw dingoError(Errno.EREQUEST_FULL, text('storeRequests.scanBusy', { regionId: this.regionId }))
     }
     this.#isFetching = true
     try {
@@ -278,8 +278,7 @@ export class ScanSession {
 
   #checkOpen(): void {
     if (!this.#isClosed) return
-    const message = `The scan of region ${this.regionId} was released, or its last fetch failed. Start a new scan.`
-    throw dingoError(Errno.ESCAN_NOTFOUND, message)
+    throw dingoError(Errno.ESCAN_NOTFOUND, text('storeRequests.scanEnded', { regionId: this.regionId }))
   }
 
   #closeEngineScan(): Promise<void> {

@@ -6,6 +6,7 @@ import { isTransactionalKey } from '#database/model/keys/store-key'
 import type { RawEngineLimits } from '#database/raw-engines/limits'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import {
   IsolationLevel,
@@ -35,17 +36,17 @@ const KEY_HEADER_BYTES = 4
 export function checkRequired(fields: Readonly<Record<string, bigint | Uint8Array>>): void {
   for (const [name, value] of Object.entries(fields)) {
     const isSet = typeof value === 'bigint' ? value > 0n : value.length > 0
-    if (!isSet) throw illegalParameter(`The request has no ${name}.`)
+    if (!isSet) throw illegalParameter(text('storeRequests.missingField', { name }))
     // Some requests have unsigned fields, but a lock stores them as signed.
     if (typeof value !== 'bigint' || value <= MAX_TS) continue
-    throw illegalParameter(`The ${name} ${value} is too large. Use at most ${MAX_TS}.`)
+    throw illegalParameter(text('storeRequests.timestampTooLarge', { name, value: String(value), max: String(MAX_TS) }))
   }
 }
 
 /** Checks that required numbers are not 0. As in DingoDB, they may be negative. */
 export function checkNotZero(fields: Readonly<Record<string, bigint>>): void {
   for (const [name, value] of Object.entries(fields))
-    if (value === 0n) throw illegalParameter(`The request has no ${name}.`)
+    if (value === 0n) throw illegalParameter(text('storeRequests.missingField', { name }))
 }
 
 /**
@@ -54,27 +55,26 @@ export function checkNotZero(fields: Readonly<Record<string, bigint>>): void {
  */
 export function checkRangeOrder(range: KeyRange, errno: Errno): void {
   checkRequired({ start_key: range.start, end_key: range.end })
-  if (isEmptyRange(range))
-    throw dingoError(errno, `The range ${describeRange(range)} is empty. Use an end after its start.`)
+  if (isEmptyRange(range)) throw dingoError(errno, text('storeRequests.emptyRange', { range: describeRange(range) }))
 }
 
 /** Checks that a request has at least one key or mutation, and not too many. */
 export function checkCount(count: number, fieldName: string): void {
-  if (count === 0) throw illegalParameter(`The request has no ${fieldName}.`)
+  if (count === 0) throw illegalParameter(text('storeRequests.missingField', { name: fieldName }))
   if (count > MAX_REQUEST_KEYS)
-    throw illegalParameter(`The request has ${count} ${fieldName}. Use at most ${MAX_REQUEST_KEYS}.`)
+    throw illegalParameter(text('storeRequests.tooManyKeys', { count, fieldName, max: MAX_REQUEST_KEYS }))
 }
 
 /** Checks the row limits of a scan, and returns the one that applies: the stream's, if it is set. */
 export function checkRowLimit(limit: number, streamLimit = 0): number {
   const effectiveLimit = streamLimit > 0 ? streamLimit : limit
   if (effectiveLimit > 0 && limit <= MAX_RESPONSE_ROWS && streamLimit <= MAX_RESPONSE_ROWS) return effectiveLimit
-  throw illegalParameter(`The request has the limit ${effectiveLimit}. Use 1 to ${MAX_RESPONSE_ROWS}.`)
+  throw illegalParameter(text('storeRequests.invalidLimit', { effectiveLimit, max: MAX_RESPONSE_ROWS }))
 }
 
 export function checkCommitTs(startTs: bigint, commitTs: bigint): void {
   if (commitTs > startTs) return
-  throw illegalParameter(`The commit_ts ${commitTs} is not greater than the start_ts ${startTs}.`)
+  throw illegalParameter(text('storeRequests.earlyCommit', { commitTs: String(commitTs), startTs: String(startTs) }))
 }
 
 /**
@@ -85,9 +85,7 @@ function checkLockKeys(keys: readonly Uint8Array[], mutations: readonly Mutation
   for (const key of keys) {
     checkKey(key, limits)
     if (isTransactionalKey(key)) continue
-    throw illegalParameter(
-      `The lock names the key ${describeBytes(key)}, which has no transactions. Use keys that begin with t or x.`,
-    )
+    throw illegalParameter(text('storeRequests.rawKeyInLock', { key: describeBytes(key) }))
   }
   const bytes = keys.reduce((sum, key) => sum + KEY_HEADER_BYTES + key.length, 0)
   for (const { key } of mutations) checkLockPart(bytes + key.length, limits)
@@ -111,8 +109,9 @@ export function checkPrewrite(
   for (const { value } of mutations) checkValue(value, limits)
   for (const { extraData } of lockExtraDatas) checkLockPart(extraData.length, limits)
   if (pessimisticChecks.length > 0 && pessimisticChecks.length !== mutations.length) {
-    const counts = `${pessimisticChecks.length} pessimistic_checks and ${mutations.length} mutations`
-    throw illegalParameter(`The request has ${counts}. Send one check for each mutation, or none.`)
+    throw illegalParameter(
+      text('storeRequests.checkCount', { checks: pessimisticChecks.length, mutations: mutations.length }),
+    )
   }
 }
 
@@ -126,10 +125,10 @@ export function checkPessimisticLock(
 ): void {
   checkLockKeys([primaryLock], mutations, limits)
   for (const { op, value } of mutations) {
-    if (op !== Op.Lock) throw illegalParameter(`A mutation has the operation ${Op[op] ?? String(op)}. Use Lock.`)
+    if (op !== Op.Lock) throw illegalParameter(text('storeRequests.notLock', { op: Op[op] ?? String(op) }))
     checkLockPart(value.length, limits)
     if (value.length <= MAX_EXTRA_DATA_BYTES) continue
-    throw illegalParameter(`The data of a lock has ${value.length} bytes. Use at most ${MAX_EXTRA_DATA_BYTES}.`)
+    throw illegalParameter(text('storeRequests.longLockData', { bytes: value.length, max: MAX_EXTRA_DATA_BYTES }))
   }
 }
 
@@ -137,10 +136,10 @@ export function checkPessimisticLock(
 export function readOptionsOf(context: Context | undefined, startTs: bigint): TransactionalRead {
   const level = context?.isolationLevel
   if (level !== IsolationLevel.SnapshotIsolation && level !== IsolationLevel.ReadCommitted) {
-    throw illegalParameter('The request has no isolation_level. Use SnapshotIsolation or ReadCommitted.')
+    throw illegalParameter(text('storeRequests.noIsolation'))
   }
   const isolation = level === IsolationLevel.SnapshotIsolation ? 'snapshot' : 'read-committed'
   return { startTs, isolation, resolvedLocks: new Set(context?.resolvedLocks) }
 }
 
-const illegalParameter = (message: string): Error => dingoError(Errno.EILLEGAL_PARAMTETERS, message)
+const illegalParameter = (message: Text): Error => dingoError(Errno.EILLEGAL_PARAMTETERS, message)

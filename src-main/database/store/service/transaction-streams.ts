@@ -139,6 +139,7 @@ function positionAfter(
 }
 
 function streamExpiredError(streamId: string, regionId: number): Error {
-  const message = `The stream ${streamId} of region ${regionId} has ended. Start a new one after the last key that you received.`
-  return dingoError(Errno.ESTREAM_EXPIRED, message, { details: { regionId } })
+  return dingoError(Errno.ESTREAM_EXPIRED, text('storeRequests.streamEnded', { streamId, regionId }), {
+    details: { regionId },
+  })
 }

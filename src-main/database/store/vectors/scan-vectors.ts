@@ -2,6 +2,7 @@ import { endOfTurn } from '#base/env/time/end-of-turn'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { intersectRanges } from '#database/model/key-range'
 import { vectorIdOf, vectorKeyIn } from '#database/model/keys/vector-key'
+import { text } from '#locales/database/text'
 import type { Context } from '#proto/dingodb/store_pb'
 import { checkRegionUnchanged, type RegionRequestContext, type StoreServiceContext } from '../service/region-handler'
 import { checkNotNegative, checkState, readTimestampOf } from '../service/request-checks'
@@ -57,7 +58,7 @@ export async function* scanVectors(
       if (rows.length === 0) return
       yield rows.map(({ key, value }) => ({ id: vectorIdOf(key), value }))
       await endOfTurn(context.clock)
-      if (rpc.aborted) throw new SandboxError('CANCELLED', 'The read of vectors was cancelled.')
+      if (rpc.aborted) throw new SandboxError('CANCELLED', text('storeRequests.vectorReadCancelled'))
     }
   } finally {
     await scan.close()

@@ -54,7 +54,7 @@ export function searchFilterOf(
     return { allowsId, matches: equalScalarsFilter(firstQueryScalars) }
   }
   if (parameter.vectorFilterType !== VectorFilterType.QUERY_PRE) return { allowsId, matches: undefined }
-  throw dingoError(Errno.EILLEGAL_PARAMTETERS, 'vector_with_ids[0].scalar_data() empty not support')
+  throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('storeRequests.noScalarData'))
 }
 
 /** Returns a filter for the vectors that have each of the given scalar values, with the same type. */

@@ -1,6 +1,7 @@
 import { Emitter } from '#base/emitter'
 import type { Clock, Random, Timer } from '#base/env'
 import type { Freezer } from '#base/env/time/freezable-clock'
+import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import {
@@ -285,7 +286,7 @@ export class TraceController implements TracingControl {
     const traceId = newTraceId(this.#options.random)
     const mark = { traceId }
     const requestTrace = this.#clientAgent.begin({ operation, regionId: undefined, key: undefined, mark })
-    if (requestTrace === undefined) throw new SandboxError('INTERNAL', 'A request with a trace id was not traced.')
+    assert(requestTrace !== undefined, 'a request with a trace id is traced')
     const traceStart = { operation, regionId: undefined, key: '', startedAtMs }
     const trace = this.#traceStore.begin(traceId, traceStart, { isComposed: true })
     if (step !== false) {

@@ -174,7 +174,7 @@ const byNumber = (left: number, right: number) => left - right
 const unreadRange = ({ start, end }: KeyRange) => create(SavedRangeSchema, { startKey: start, endKey: end })
 
 function throwIfCancelled(signal: AbortSignal | undefined): void {
-  if (signal?.aborted === true) throw new SandboxError('CANCELLED', 'Saving the cluster was cancelled.')
+  if (signal?.aborted === true) throw new SandboxError('CANCELLED', text('toolErrors.saveCancelled'))
 }
 
 /** Makes every coordinator call that screens and commands make, so that its response is recorded. */

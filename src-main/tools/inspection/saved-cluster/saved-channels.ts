@@ -84,7 +84,7 @@ export class SavedChannels implements RpcChannels {
     }
     const response = await this.#unpacker.unpack(method.output, answer, options)
     if (ids.length > 0 && !filterListsById(response, new Set(ids)) && method.parent === NodeService) {
-      throw dingoError(Errno.EREGION_NOT_FOUND, `${address} did not have region ${ids.join(', ')}.`)
+      throw dingoError(Errno.EREGION_NOT_FOUND, text('toolErrors.regionNotOnNode', { address, ids: ids.join(', ') }))
     }
     return response
   }
@@ -111,7 +111,7 @@ export class SavedChannels implements RpcChannels {
   async #queryRegion({ regionId }: QueryRegionRequest) {
     const region = (await this.#readRegions()).find(({ entry }) => entry.id === Number(regionId))
     if (region !== undefined) return { region: mappedRegionMessage(region) }
-    throw dingoError(Errno.EREGION_NOT_FOUND, `The saved cluster has no region ${regionId}.`)
+    throw dingoError(Errno.EREGION_NOT_FOUND, text('toolErrors.noSavedRegion', { regionId: String(regionId) }))
   }
 
   async #scanRegions({ key, rangeEnd, limit }: ScanRegionsRequest) {

@@ -331,7 +331,7 @@ export class Replay {
         new RealClock().atEndOfTurn(resolve)
       })
       await onTurn?.(this.event)
-      if (signal?.aborted === true) throw new SandboxError('CANCELLED', 'The run was interrupted.')
+      if (signal?.aborted === true) throw new SandboxError('CANCELLED', text('toolErrors.runInterrupted'))
     }
   }
 

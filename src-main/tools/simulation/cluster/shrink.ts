@@ -9,6 +9,7 @@
 // 3. If the run has become short, its details are simplified: default settings, simpler actions and shorter gaps.
 
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/tools/text'
 import { Shrinker } from '../common/shrinker'
 import { action, requiredTopology, type Action } from './actions'
 import { formatRun, type RunAction, type SimulationRun } from './run-file'
@@ -79,8 +80,7 @@ export interface ShrinkRunOptions {
 export async function shrinkRun(run: SimulationRun, options: ShrinkRunOptions): Promise<SimulationRun> {
   const firstAttempt = await options.attempt(run, 0)
   if (firstAttempt.violation === undefined) {
-    const message = 'No check fails in this run, so it cannot be shortened. Use a run that "lab search" has found.'
-    throw new SandboxError('INVALID_ARGUMENT', message)
+    throw new SandboxError('INVALID_ARGUMENT', text('toolErrors.nothingToShrink'))
   }
   return new RunShrinker(run, firstAttempt, options).shrink()
 }

@@ -1,5 +1,6 @@
 import { groupBy } from '#base/collections'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/tools/text'
 import type { ModelValue, SequentialModel } from './model'
 import type { ClientOperation } from './operation'
 import { searchPartition, type LimitCheck, type SearchLimit } from './search'
@@ -90,12 +91,9 @@ function validateOperation(operation: ClientOperation<unknown, unknown>): void {
   const { client, calledAt } = operation
   const returnedAt = operation.outcome === 'known' ? operation.returnedAt : calledAt
   if (Number.isFinite(calledAt) && Number.isFinite(returnedAt) && calledAt <= returnedAt) return
-  throw new SandboxError(
-    'INVALID_ARGUMENT',
-    `An operation of client ${client} is called at ${calledAt} and returns at ${returnedAt}. ` +
-      'Both must be finite and in order. An operation without a return needs the outcome "unknown".',
-    { details: { client, calledAt, returnedAt } },
-  )
+  throw new SandboxError('INVALID_ARGUMENT', text('toolErrors.operationTimes', { client, calledAt, returnedAt }), {
+    details: { client, calledAt, returnedAt },
+  })
 }
 
 function partitionsOf<Input, Output>(

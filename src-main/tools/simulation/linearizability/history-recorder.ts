@@ -1,4 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/tools/text'
 import type { ClientOperation } from './operation'
 
 /**
@@ -53,10 +54,8 @@ export class HistoryRecorder<Input, Output> {
   private requirePending(operationNumber: number): ClientOperation<Input, Output> {
     const operation = this.operations[operationNumber]
     if (operation?.outcome === 'unknown') return operation
-    throw new SandboxError(
-      'INVALID_ARGUMENT',
-      `Operation ${operationNumber} has already ended or was never called. End each operation once.`,
-      { details: { operation: operationNumber } },
-    )
+    throw new SandboxError('INVALID_ARGUMENT', text('toolErrors.operationEnded', { operationNumber }), {
+      details: { operation: operationNumber },
+    })
   }
 }

@@ -12,8 +12,6 @@ import { needsRestart, type NodeListener } from '../runnable-node'
 import { withFolderLock } from './leftover-process'
 import { NodeMessageHandler } from './node-message-handler'
 
-const USAGE = 'Usage: node-process.cjs --config FILE'
-
 export interface RunningNode {
   /** Stops the node gracefully. It is safe to call twice. */
   stop(): Promise<void>
@@ -104,7 +102,7 @@ export async function runStandaloneProcess(args: readonly string[]): Promise<voi
   try {
     const [option, file] = args
     if (option !== '--config' || file === undefined || args.length !== 2) {
-      throw new SandboxError('INVALID_ARGUMENT', USAGE)
+      throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.processUsage'))
     }
     const env = hostEnv()
     const config = await readNodeConfigFile(env, file)

@@ -1,6 +1,7 @@
 import { parentPort } from 'node:worker_threads'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { hostEnv } from '#database/cluster/host-env'
+import { text } from '#locales/database/text'
 import { createRealNode } from '../real-node'
 import { NodeMessageHandler } from './node-message-handler'
 import type { AddNodeMessage } from './node-thread'
@@ -9,10 +10,7 @@ import type { AddNodeMessage } from './node-thread'
 
 const host = parentPort
 if (host === null)
-  throw new SandboxError(
-    'INVALID_ARGUMENT',
-    'node-worker.cjs cannot be started as a program. It runs as a worker thread.',
-  )
+  throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.onlyWorker', { file: 'node-worker.cjs' }))
 
 const createNode = createRealNode(hostEnv())
 const nodes = new Set<NodeMessageHandler>()

@@ -10,6 +10,7 @@ import { checkNonNegativeInteger } from '#database/rpc/messages/int64'
 import type { GarbageCollector } from '#database/store/garbage-collector'
 import { storeMetaKey, metaColumnFamily, metaKeyText } from '#database/store/meta/meta-storage'
 import type { LockWait, LockWaits } from '#database/store/service/lock-waits'
+import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { InspectionService } from '#proto/sandbox/inspection_pb'
 import { inspectEngine } from './engine-inspection'
@@ -59,8 +60,7 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
       const key = storeMetaKey('region', checkNonNegativeInteger(regionId, 'region_id'))
       const record = await rawEngine.get(key, { columnFamily: metaColumnFamily })
       if (record !== undefined) return { key: metaKeyText(key), record }
-      const message = `This node has no record ${metaKeyText(key)}: the region has no replica here.`
-      throw dingoError(Errno.EREGION_NOT_FOUND, message)
+      throw dingoError(Errno.EREGION_NOT_FOUND, text('nodeErrors.noRecord', { key: metaKeyText(key) }))
     },
 
     getStoreContents: (request) => inspectStore(requireStore(node), node, request),
@@ -79,7 +79,7 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
     async compact({ columnFamily }) {
       const { columnFamilies } = rawEngine
       if (columnFamily !== '' && !columnFamilies.includes(columnFamily)) {
-        const message = `This node has no column family "${columnFamily}". Name one of ${columnFamilies.join(', ')}, or none for all of them.`
+        const message = text('nodeErrors.noColumnFamily', { columnFamily, columnFamilies: columnFamilies.join(', ') })
         throw dingoError(Errno.EILLEGAL_PARAMTETERS, message)
       }
       for (const family of columnFamily === '' ? columnFamilies : [columnFamily]) {
@@ -120,7 +120,7 @@ export function inspectionHandlers(node: InspectedNode): ServiceHandlers<typeof 
 
 function requireStore({ store }: InspectedNode): InspectedStore {
   if (store !== undefined) return store
-  throw dingoError(Errno.ENOT_SUPPORT, 'This node is a coordinator, which has no regions. Ask a store.')
+  throw dingoError(Errno.ENOT_SUPPORT, text('nodeErrors.notStore'))
 }
 
 /** Returns a lock wait as a message, or undefined if the lock is gone, which its client will notice at its next retry. */

@@ -101,8 +101,9 @@ export class RaftInspection {
     const exists = index >= firstIndex && index <= lastIndex
     const [entry] = exists ? await readExistingEntries(node, index, index + 1, MAX_ENTRY_BYTES) : []
     if (entry === undefined) {
-      const message = `The log has no entry ${index}. Give an index from ${firstIndex} to ${lastIndex}.`
-      throw dingoError(Errno.EILLEGAL_PARAMTETERS, message, { details: { firstIndex, lastIndex } })
+      throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('nodeErrors.noEntry', { index, firstIndex, lastIndex }), {
+        details: { firstIndex, lastIndex },
+      })
     }
     const record = await this.#readRecord(node, index)
     return { entry: entryMessage(node, entry, MAX_ENTRY_BYTES), record: record ?? noBytes }

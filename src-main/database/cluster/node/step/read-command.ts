@@ -10,6 +10,7 @@ import {
 } from '#database/tracing/breakpoint'
 import { operationNames, stageNames } from '#database/tracing/common/stages'
 import { parseCondition } from '#database/tracing/condition'
+import { text } from '#locales/database/text'
 import type { NodeCommand } from '../node-events'
 import { fromStepJson } from './step-json'
 
@@ -55,7 +56,7 @@ function parseJson(json: string): unknown {
   try {
     return fromStepJson(json)
   } catch (cause) {
-    throw new SandboxError('INVALID_ARGUMENT', 'The tracing command is not valid JSON.', { cause })
+    throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.invalidTraceCommand'), { cause })
   }
 }
 

@@ -76,7 +76,7 @@ export class StepService {
         writeFrame(stream, { case: 'taken', value: frame.value.number })
         return
       default:
-        throw new SandboxError('INVALID_ARGUMENT', 'The client has sent an unknown frame. Send only commands.')
+        throw new SandboxError('INVALID_ARGUMENT', text('nodeErrors.unknownFrame'))
     }
   }
 }

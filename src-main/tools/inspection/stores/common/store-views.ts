@@ -93,10 +93,12 @@ export function describeRecords(
   locale: string,
 ): Text {
   if (count === 0) return text('storeView.noRecords', { store })
-  return counted(
-    text('storeView.records', { store, number: formatCount(count, locale), leads: formatCount(leaderCount, locale) }),
+  return text('storeView.records', {
+    store,
+    number: formatCount(count, locale),
+    leads: formatCount(leaderCount, locale),
     count,
-  )
+  })
 }
 
 /** Says how many of a store's records the coordinators lack. */
@@ -110,7 +112,6 @@ export function describeUnlisted({ unlistedCount }: RecordCounts, locale: string
 export const describeCommands = (count: number, store: string, locale: string): Text =>
   count === 0
     ? text('storeView.noCommands', { store })
-    : counted(text('storeView.commands', { store, number: formatCount(count, locale) }), count)
+    : text('storeView.commands', { store, number: formatCount(count, locale), count })
 
 /** Adds the parameter that selects singular or plural. The message shows the formatted `number` instead. */
-const counted = ({ id, parameters }: Text, count: number): Text => ({ id, parameters: { ...parameters, count } })

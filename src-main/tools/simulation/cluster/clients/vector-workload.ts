@@ -76,7 +76,7 @@ export class VectorWorkload {
     const { table, history, lastConfirmedWrites } = this.#requireTable(name)
     const ids = Array.from({ length: count }, (_, index) => Number(key) + index)
     if (!isVectorId(key) || !isVectorId(String(ids.at(-1)))) {
-      throw new SandboxError('INVALID_ARGUMENT', `Vector ids must be from 1 to ${MAX_VECTORS}.`)
+      throw new SandboxError('INVALID_ARGUMENT', text('toolErrors.vectorIds', { max: MAX_VECTORS }))
     }
     const points = new Map(ids.map((id, index) => [id, point === undefined ? undefined : point + index]))
     const { clients, log } = this.#options

@@ -60,7 +60,7 @@ function areNeighbours(left: RegionEntry, right: RegionEntry): boolean {
 }
 
 const duplicateTableError = (name: string): SandboxError =>
-  new SandboxError('INVALID_ARGUMENT', `The run has created a table ${visibleText(name)} before.`)
+  new SandboxError('INVALID_ARGUMENT', text('toolErrors.tableCreatedTwice', { name: visibleText(name) }))
 
 /** The client side of a simulation: its clients, their tables and their requests. A path is `TABLE/KEY`. */
 export class Workload {

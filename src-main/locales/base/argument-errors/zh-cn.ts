@@ -1,0 +1,30 @@
+import type { Texts } from '#locales/text'
+import type { en } from './en'
+
+export const zhCN: Texts<typeof en> = {
+  messageNumber: '消息中的数必须是非负整数，而不是 {value}。',
+  byteCount: '{path} 中的 {label} 必须是非负的整数字节数，而不是 {value}。',
+  readOnlyFile: '无法对 {path} 执行 {operation}：它是以只读方式打开的。',
+  readOnlyMode: '无法打开 {path}：只读打开需要“open”模式。',
+  relativePath: '它必须是绝对路径，并以“/”分隔',
+  pathCharacter: '它含有零字节或反斜杠',
+  pathDots: '它含有“.”或“..”',
+  path: '路径“{path}”无效：{reason}。',
+  randomBounds: '随机整数的上下界必须是升序的安全整数，而不是 {low} 和 {high}。',
+  probability: '概率必须在 0 到 1 之间，而不是 {probability}。',
+  randomBytes: '随机字节数必须是非负整数，而不是 {length}。',
+  emptyList: '无法从空列表中选取。',
+  moveIntoItself: '不能把目录 {source} 移到它自身之中（{target}）。',
+  seed: '随机种子必须是有限的数，而不是 {seed}。',
+  delayBounds: '延迟分布的上下界必须有限、不小于 0 ms 且为升序，而不是 {low} ms 和 {high} ms。',
+  nodeExists: '模拟中已有节点 {name}：请换一个名称。',
+  noNode: '模拟中没有节点 {name}。',
+  clockRate: '时钟速率必须大于 0，而不是 {rate}。',
+  nodeRuns: '模拟节点 {name} 已在运行：请先终止它或让它崩溃。',
+  nodeStopped: '模拟节点 {name} 未运行：请先启动它。',
+  timerDelay: '定时器的延迟须在 0 ms 到 {max} ms 之间，而不是 {delayMs} ms。',
+  timerPeriod: '重复定时器的周期须大于 0 ms 且不超过 {max} ms，而不是 {periodMs} ms。',
+  waitCancelled: '调用方取消了等待。',
+  invariant: '不变式“{invariant}”不成立。请报告此问题。',
+  noRemoteFunction: '没有远程函数 {name}。',
+}
