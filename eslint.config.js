@@ -35,7 +35,7 @@ export default typescript.config(
       'vue/component-api-style': ['error', ['script-setup']],
     },
   },
-  { files: ['src-renderer/**/*.vue'], rules: pageRules },
+  { files: ['src-renderer/**/*.vue'], rules: { ...pageRules, 'local/error-texts': 'error' } },
   {
     files: ['src-renderer/**/*.css'],
     plugins: { css },

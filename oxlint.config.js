@@ -32,6 +32,7 @@ export default {
         '@typescript-eslint/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
       },
     },
+    { files: ['src-{main,renderer}/**/*.ts'], rules: { 'local/error-texts': 'error' } },
     { files: ['src-main/**/*.ts'], excludeFiles: REAL_ENVIRONMENT_FILES, rules: envRules },
     {
       files: [

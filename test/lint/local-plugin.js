@@ -1,10 +1,12 @@
 import { builtinRules } from 'eslint/use-at-your-own-risk'
+import errorTexts from './error-texts.js'
 import noFoldedCode from './no-folded-code.js'
 
-/** Our own rule, and the ESLint rule that oxlint lacks. */
+/** Our own rules, and the ESLint rule that oxlint lacks. */
 export default {
   meta: { name: 'local' },
   rules: {
+    'error-texts': errorTexts,
     'no-folded-code': noFoldedCode,
     'no-restricted-syntax': builtinRules.get('no-restricted-syntax'),
   },

@@ -77,14 +77,6 @@ const lackingEverywhere = [
   { object: 'Array', property: 'fromAsync', message: LACKING },
   { object: 'AbortSignal', property: 'any', message: 'It leaks memory in Node 20.19. Use LinkedAbortController.' },
 ]
-/** Also of mistakes in the program and in lessons, whose errors are plain strings. */
-const plainCodes = '/^(INTERNAL|INVALID_ARGUMENT|CANCELLED|LESSON_SYNTAX)$/'
-const plainErrors = {
-  selector:
-    `NewExpression[callee.name='SandboxError'][arguments.0.type='Literal'][arguments.0.value!=${plainCodes}]` +
-    ":matches([arguments.1.type=/Literal$/], [arguments.1.name='message'])",
-  message: 'Users see this error in their language: give it a text (docs/contributing/architecture.md, "Errors").',
-}
 
 const spreadLists = {
   selector:
@@ -109,7 +101,7 @@ export const envRules = {
   'no-restricted-globals': ['error', ...forbiddenGlobals, ...lackingInMain],
   'no-restricted-properties': ['error', ...forbiddenProperties, ...lackingEverywhere],
   'no-restricted-imports': ['error', { paths: [...forbiddenImports, ...lackingImports] }],
-  'local/no-restricted-syntax': ['error', ...lackingSyntax, plainErrors, spreadLists],
+  'local/no-restricted-syntax': ['error', ...lackingSyntax, spreadLists],
 }
 
 /** Nodes behave the same on every machine, so that simulated runs can be repeated. */

@@ -132,8 +132,13 @@ describe('the rules that need types apply', () => {
 })
 
 describe('users get errors in their language, and no output on the console', () => {
-  testScript(USES_ENV, "throw new SandboxError('NOT_FOUND', 'Not found.')", 'no-restricted-syntax')
-  testScript(USES_ENV, "throw new SandboxError('INTERNAL', 'Not found.')")
+  for (const path of [USES_ENV, 'src-main/app/cli/*.ts', 'src-renderer/*.ts'])
+    testScript(path, "throw new SandboxError('INTERNAL', 'Not found.')", 'error-texts')
+  testScript(USES_ENV, 'const reason = `No ${id}.`; throw dingoError(1, reason)', 'error-texts')
+  testScript(USES_ENV, "throw callRefused('INTERNAL', isOld ? text('old') : [message, 'Retry.'])", 'error-texts')
+  testScript(USES_ENV, 'export const refuse = (reason: string) => dingoError(1, reason)', 'error-texts')
+  testScript(USES_ENV, "throw new SandboxError('INTERNAL', text('notFound'))")
+  testScript(USES_ENV, "throw new SandboxError('INTERNAL', cause.message)")
   testScript(USES_ENV, 'console.log(1)', 'no-console')
 })
 
