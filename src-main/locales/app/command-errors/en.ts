@@ -178,7 +178,7 @@ export const en = {
   whereWithoutValueAdvice: 'Give NAME=VALUE, such as colour=red.',
   repeatedWhere: '--where names a scalar value twice.',
   notTransactional: 'The table {table} is not for transactions.',
-  notTransactionalAdvice: 'Create one that is: dingo-sandbox table create NAME --namespace x.',
+  notTransactionalAdvice: 'Create one that is: dingo-sandbox table create NAME --namespace x',
   mangledJson: 'This JSON would be stored as {mangledJson}.',
   mangledJsonAdvice: 'Put it in single quotes.',
   alreadyBegun: 'The transaction has begun already.',

@@ -172,7 +172,7 @@ export const zhCN: Texts<typeof en> = {
   whereWithoutValueAdvice: '请给出 NAME=VALUE，例如 colour=red。',
   repeatedWhere: '--where 两次指定了同一个标量值。',
   notTransactional: '表 {table} 不支持事务。',
-  notTransactionalAdvice: '请创建支持事务的表：dingo-sandbox table create NAME --namespace x。',
+  notTransactionalAdvice: '请创建支持事务的表：dingo-sandbox table create NAME --namespace x',
   mangledJson: '这段 JSON 会被存储为 {mangledJson}。',
   mangledJsonAdvice: '请把它放在单引号中。',
   alreadyBegun: '事务已经开始。',
