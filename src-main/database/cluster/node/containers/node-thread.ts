@@ -20,6 +20,21 @@ export interface NodeInThread {
  */
 const RESOURCE_LIMITS: ResourceLimits = { maxYoungGenerationSizeMb: 64, maxOldGenerationSizeMb: 2048 }
 
+/** The workers that have begun to load their code before a cluster needs them, by the path of that code. */
+const preloadedWorkers = new Map<string, Worker>()
+
+/**
+ * Starts the first thread of a cluster early, so that it loads its code while the caller loads its own. Until a node uses the
+ * thread, it does not keep the program running.
+ */
+export function preloadNodeThread(entryPath: string): void {
+  const worker = new Worker(entryPath, { resourceLimits: RESOURCE_LIMITS })
+  preloadedWorkers.set(entryPath, worker)
+  // The cluster then starts another worker, and reports its error.
+  worker.on('error', () => preloadedWorkers.delete(entryPath))
+  worker.unref()
+}
+
 interface HostedNode {
   readonly listener: NodeContainerListener
   readonly port: MessagePort
@@ -68,7 +83,10 @@ export class NodeThread {
   }
 
   #startWorker(): ThreadRun {
-    const worker = new Worker(this.#entryPath, { resourceLimits: RESOURCE_LIMITS })
+    const worker =
+      preloadedWorkers.get(this.#entryPath) ?? new Worker(this.#entryPath, { resourceLimits: RESOURCE_LIMITS })
+    preloadedWorkers.delete(this.#entryPath)
+    worker.ref()
     const run: ThreadRun = { worker, nodes: new Set() }
     let reason = ''
     // This event fires if the thread's script does not load, or the thread runs out of memory.
