@@ -342,10 +342,10 @@ function delayApplying(machine: StateMachine<unknown>, { nodeClock, applyDelayMs
   }
 }
 
-/** Formats an apply result for comparison, without the field `moments`, which differs between replicas. */
+/** Formats an apply result for comparison, without the field `timings`, which differs between replicas. */
 function describeResult(result: unknown): string {
   return JSON.stringify(result, (name, value: unknown) => {
-    if (name === 'moments' || name === '$typeName') return undefined
+    if (name === 'timings' || name === '$typeName') return undefined
     if (value instanceof Uint8Array) return bytesToHex(value)
     return typeof value === 'bigint' ? String(value) : value
   })
