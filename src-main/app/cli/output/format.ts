@@ -12,7 +12,7 @@ import type { RangeDistribution } from '#proto/dingodb/meta_pb'
 import { keyViewOf, type TableNames } from '#tools/inspection/keys/key-view'
 import type { RegionFacts } from '#tools/inspection/regions/region-facts'
 import { formatTableRange } from '#tools/inspection/regions/region-keys'
-import { bytesJson } from '#tools/inspection/row-files/common/row-json'
+import { bytesJson } from '#tools/inspection/row-files/common/cell-json'
 import type { Catalogue } from '#tools/inspection/tables/catalogue'
 import { textWidth } from './text-width'
 

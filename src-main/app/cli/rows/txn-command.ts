@@ -10,7 +10,7 @@ import { stillLockedError } from '#database/client/transactions/transaction-erro
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import { english, text } from '#locales/app/text'
 import { checkMayChange } from '#tools/inspection/keys/changeable-key'
-import { bytesJson } from '#tools/inspection/row-files/common/row-json'
+import { bytesJson } from '#tools/inspection/row-files/common/cell-json'
 import { truncateForQuote } from '#tools/inspection/row-files/common/truncate-for-quote'
 import { parseStatement, type Statement } from '#tools/simulation/common/statements'
 import { formatError, exitStatus, jsonLine, markPartlyDone, type Command, type CommandContext } from '../command'

@@ -18,7 +18,8 @@ import { normalizeDecimal, isDecimal } from '#database/model/rows/decimals'
 import { TimeZone } from '#database/model/rows/time-zone'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
-import { bytesJson, bytesOfJson } from './row-json'
+import { bytesJson } from './cell-json'
+import { bytesOfJson } from './row-json'
 import { truncateForQuote } from './truncate-for-quote'
 
 /** One way in which programs write the values of a type. */

@@ -1,9 +1,9 @@
 import { visit } from 'jsonc-parser'
-import { bytesToHex, hexToBytes } from '#base/bytes/hex'
+import { hexToBytes } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { ExactNumber, parseExactJson } from '#base/strings/exact-json'
 import { decodeText } from '#base/strings/visible-text'
-import { cellText, isUnreadable, type Cell, type ScalarValue } from '#database/model/rows/cells'
+import type { Cell, ScalarValue } from '#database/model/rows/cells'
 import type { RowFormat, ValueKind } from '#database/model/rows/row-columns'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
@@ -12,29 +12,6 @@ import { pairFormat } from './file-table'
 import { truncateForQuote } from './truncate-for-quote'
 
 // Rows as JSON objects, in files and on the command line.
-
-/** The JSON form of bytes: always hex, and also text unless the data is binary. */
-export interface BytesJson {
-  readonly hex: string
-  readonly text?: string
-}
-
-export function bytesJson(bytes: Uint8Array): BytesJson {
-  const hex = bytesToHex(bytes)
-  const decodedText = decodeText(bytes)
-  return decodedText === undefined ? { hex } : { hex, text: decodedText }
-}
-
-/** Converts a cell to a JSON value. 64-bit integers become strings, because many parsers lose their digits. */
-export function cellJson(cell: Cell): unknown {
-  if (cell === null) return null
-  if (isUnreadable(cell)) return { problem: cell.problem, ...bytesJson(cell.bytes) }
-  if (cell instanceof Uint8Array) return bytesJson(cell)
-  if (typeof cell === 'object') return cell.map(cellJson)
-  if (typeof cell === 'bigint') return String(cell)
-  // JSON has only finite numbers, and `JSON.stringify` writes -0 as 0.
-  return typeof cell === 'number' && (!Number.isFinite(cell) || Object.is(cell, -0)) ? cellText(cell) : cell
-}
 
 /**
  * Parses a row given as a JSON object, alone or as `row` in a line of `scan --json`. Missing columns are null.
@@ -122,7 +99,7 @@ export function unwrapRow(
 }
 
 /**
- * Reverses {@link bytesJson}. Returns undefined for any other value, including one with extra members or with a text
+ * Reverses `bytesJson`. Returns undefined for any other value, including one with extra members or with a text
  * that differs from its bytes.
  */
 export function bytesOfJson(value: unknown): Uint8Array | undefined {
@@ -168,7 +145,7 @@ export function parseJsonObject(line: string): Readonly<Record<string, unknown>>
 const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>
   typeof value === 'object' && value !== null && !Array.isArray(value)
 
-/** Converts a JSON value to a cell, reversing {@link cellJson}. @throws SandboxError INVALID_ARGUMENT */
+/** Converts a JSON value to a cell, reversing `cellJson`. @throws SandboxError INVALID_ARGUMENT */
 function cellOf(name: string, value: unknown, kind: ValueKind | undefined): Cell {
   if (value === null) return null
   return Array.isArray(value) ? value.map((element) => scalarOf(name, element, kind)) : scalarOf(name, value, kind)

@@ -3,9 +3,9 @@ import { cellText, type Cell, type RowValue } from '#database/model/rows/cells'
 import { withOffset } from '#database/model/rows/date-time'
 import { isVisibleColumn, type RowColumn, type ValueKind } from '#database/model/rows/row-columns'
 import type { TimeZone } from '#database/model/rows/time-zone'
+import { cellJson } from './cell-json'
 import { extraColumns, extraColumnName, extraColumnIndex, type ExtraColumn } from './extra-columns'
 import { pairFormat, type FileTable, type RowFileFormat } from './file-table'
-import { cellJson } from './row-json'
 
 /** Converts rows to text. Columns that cannot be decoded are written as bytes. */
 export interface RowWriter {
