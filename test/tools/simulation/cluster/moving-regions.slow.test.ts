@@ -267,8 +267,8 @@ ${Array.from({ length: 12 }, (_, at) => `@0/${14_000 + at * 100}ms put t/z ${at}
 @0/4000ms  add-store
 @0/5000ms  put t/a 1
 @0/5500ms  move t/a to store-4
-@0/7340ms  cancel-changes
-@0/7366ms  power-loss leader of t/a keeps none
+@0/7100ms  cancel-changes
+@0/7126ms  power-loss leader of t/a keeps none
 @0/15000ms finish`,
   },
   {
