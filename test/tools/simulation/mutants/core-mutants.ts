@@ -124,7 +124,8 @@ export const coreMutants: readonly Mutant[] = [
     ['committed-on-quorum'],
     CommitsEarlierTermsByCount,
   ),
-  withCore('a leader applies entries that are not committed', ['monotone-positions'], AppliesBeforeCommit),
+  // An assertion of the loop stops the node before a checker can see the entries.
+  withCore('a leader applies entries that are not committed', ['node-failed'], AppliesBeforeCommit),
   withCore(
     'a leader answers reads without confirming its leadership',
     ['linearizability'],
