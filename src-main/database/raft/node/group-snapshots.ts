@@ -233,6 +233,8 @@ export class GroupSnapshots {
       this.#compactedIndex = index
       this.#persistTask = this.#persistAndCompact().finally(() => {
         this.#persistTask = undefined
+        // A group that has quiesced meanwhile needs another tick for `discardUnneeded`.
+        this.#context.loop.tickSoon()
       })
     }
   }
@@ -241,6 +243,7 @@ export class GroupSnapshots {
   save(trace?: Tracer): Promise<EntryId | undefined> {
     this.#saveTask ??= this.#saveAsStage(trace).finally(() => {
       this.#saveTask = undefined
+      this.#context.loop.tickSoon()
     })
     return this.#saveTask
   }

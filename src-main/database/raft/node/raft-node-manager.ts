@@ -147,7 +147,8 @@ export class RaftNodeManager {
         // Keep all groups awake while a debugger shows their heartbeats.
         if (options.probe?.isOn === true) for (const node of this.#nodes.values()) node.wake()
         this.#heartbeats.collect(() => this.#tickSchedule.tick(tickNumber))
-        const areAllQuiescent = this.#tickSchedule.ticksUntilDue === Infinity
+        const hasOpenedAll = this.#nodes.size > 0 && this.#changingRegionIds.size === 0
+        const areAllQuiescent = hasOpenedAll && this.#tickSchedule.ticksUntilDue === Infinity
         if (areAllQuiescent) void this.#files.shrinkLog()
         options.onTick?.()
       },

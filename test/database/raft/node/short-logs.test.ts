@@ -1,5 +1,6 @@
-import { expect, onTestFinished, test } from 'vitest'
+import { expect, onTestFinished, test, vi } from 'vitest'
 import { simulatedEnv } from '#base/env/simulated'
+import { StoreLog } from '#database/raft/log/store-log'
 import { RaftNodeManager } from '#database/raft/node/raft-node-manager'
 import type { RaftSettings } from '#database/raft/node/raft-node-options'
 import { KeyValueStateMachine, encodeCommand } from '#test/tools/simulation/group/key-value-state-machine'
@@ -39,7 +40,7 @@ async function startGroup(voters: number[], running = voters, settings: Partial<
       for (const { name } of await disk.list('/store/raft')) bytes += (await disk.status(`/store/raft/${name}`))!.size
       return bytes
     }
-    return { manager, node, logBytes }
+    return { manager, node, stateMachine, logBytes }
   }
   const stores = await clock.finish(Promise.all(running.map(startStore)))
   await clock.advance(IDLE_MS)
@@ -81,4 +82,23 @@ test('a busy store removes compacted entries from its disk when it stops', async
   expect(await leader.logBytes()).toBeGreaterThan(40 * VALUE_BYTES)
   await clock.finish(leader.manager.close())
   expect(await leader.logBytes()).toBeLessThan(10 * VALUE_BYTES)
+})
+
+test('a group shortens its log even if a flush was running when it quiesced', async () => {
+  const { clock, leader, put } = await startGroup([1], [1], { snapshotLogGap: 25 })
+  const { stateMachine, node } = leader
+  const persist = stateMachine.persist!.bind(stateMachine)
+  vi.spyOn(stateMachine, 'persist').mockImplementationOnce(() => clock.sleep(IDLE_MS).then(persist))
+  await put(30)
+  await clock.advance(2 * IDLE_MS)
+  expect(node.log.lastIndex - node.log.firstIndex + 1).toBe(2)
+})
+
+test('a store without open groups does not count as idle, because it may be starting', async () => {
+  const { clock, leader } = await startGroup([1])
+  await clock.finish(leader.manager.remove(1, { deleteFiles: false }))
+  const shrink = vi.spyOn(StoreLog.prototype, 'shrink')
+  onTestFinished(() => shrink.mockRestore())
+  await clock.advance(IDLE_MS)
+  expect(shrink).not.toHaveBeenCalled()
 })
