@@ -118,11 +118,18 @@ export class RegionReplica {
     return replica
   }
 
-  /** Encodes a write with a new timestamp, proposes it, and returns its result. It implements `Engine.asyncWrite`. */
+  /**
+   * Has the Raft node stamp and propose a write, and returns its result. It implements `Engine.asyncWrite`. For an untraced
+   * request, `stage` and `stageOfEntry` only call their function.
+   */
   async write(context: EngineContext, datum: WriteDatum): Promise<WriteResult> {
-    const { regionId, epoch, trace } = context
+    const { regionId, epoch, trace, rpc } = context
+    const encode = (ts: bigint) => {
+      if (rpc?.aborted === true) throw requestCancelled(regionId)
+      return encodeCommand({ regionId, epoch, ts, datum }) // @stage engine.asyncWrite
+    }
     const command = await stage(trace, 'engine.asyncWrite', { regionId, datum }, async () => {
-      const stamped = await this.node.stamp((ts) => encodeCommand({ regionId, epoch, ts, datum })) // @stage engine.asyncWrite
+      const stamped = await this.node.stamp(encode)
       if (stamped.kind === 'refused') throw refusalError(regionId, stamped, this.failure)
       return stamped
     })

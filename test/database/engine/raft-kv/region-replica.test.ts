@@ -84,6 +84,21 @@ test.each<StageName>(['engine.asyncWrite', 'raftManager.route', 'raftNode.propos
   },
 )
 
+test('an overtaken write is dropped if its client gives up while it waits for a new timestamp', async () => {
+  const paused = pausedAt('raftNode.propose')
+  const rpc = { aborted: false }
+  const write = put('paused', { ...paused.context, rpc })
+  await fixture.advance(10)
+  await fixture.settle(put('overtaking'))
+  vi.spyOn(fixture.store(FIRST).timestamps, 'next').mockImplementationOnce(async (after) => {
+    rpc.aborted = true
+    return after + 1n
+  })
+  paused.resume()
+  await expect(fixture.settle(write)).rejects.toMatchObject({ code: 'CANCELLED' })
+  expect(await storedValue()).toBe('overtaking')
+})
+
 test('a paused write is refused if its replica no longer leads', async () => {
   const paused = pausedAt('raftNode.propose')
   const write = errorOf(put('paused', paused.context))
