@@ -7,7 +7,7 @@ import { isSameRange, type KeyRange } from '#database/model/key-range'
 import { nodeOfMember } from '#database/model/member-id'
 import { membersOf, type Members } from '#database/model/peer'
 import type { Replica } from '#database/model/replica'
-import type { ProposalResult } from '#database/raft/node/outcome'
+import type { ProposalResult, Refused, UnknownOutcome } from '#database/raft/node/outcome'
 import type { StampedCommand } from '#database/raft/node/raft-loop'
 import type { RaftNode } from '#database/raft/node/raft-node'
 import type { RaftNodeEvent } from '#database/raft/node/raft-node-event'
@@ -134,13 +134,13 @@ export class RegionReplica {
       return stamped
     })
     const { result, index, term } = await this.#propose(context, command)
-    assert(result.kind === 'applied', 'a write has a timestamp')
+    assert(result.kind === 'applied', 'a write that is not refused is applied')
     return { ts: result.ts, keyStates: result.keyStates, entry: { index, term } }
   }
 
   /** Hands a command to the Raft node, and waits until it is applied. raft/node/raft-loop.ts has all that happens meanwhile. */
   async #propose({ regionId, trace, rpc, times }: EngineContext, command: Uint8Array | StampedCommand) {
-    const node = await stage(trace, 'raftManager.route', { regionId }, () => this.#route())
+    const node = await stage(trace, 'raftManager.route', { regionId }, () => this.#requireCurrentNode())
     const data = 'ts' in command ? command.data : command
     let proposedMs = 0
     const outcome = await stageOfEntry(trace, 'raftNode.propose', { regionId, command: data }, (onAppended) => {
@@ -150,14 +150,14 @@ export class RegionReplica {
     }).catch((thrown: unknown) => {
       throw proposalError(regionId, thrown)
     })
-    if (outcome.kind !== 'applied') return this.#requireEffect(outcome)
+    if (outcome.kind !== 'applied') throw this.#errorOf(outcome)
     const { result, committedMs } = outcome
     const applyTimings = 'timings' in result ? result.timings : undefined
     if (times !== undefined) times.write = applyTimings && { proposedMs, committedMs, ...applyTimings }
     return stage(trace, 'closure.run', {}, () => this.#requireEffect(outcome))
   }
 
-  #route(): RaftNode<ApplyResult> {
+  #requireCurrentNode(): RaftNode<ApplyResult> {
     const { regionId, node } = this
     // A failed node may have been replaced.
     if (this.#options.raftManager.find(regionId) !== node) throw replicaStopped(regionId, this.failure) // @stage raftManager.route
@@ -169,13 +169,15 @@ export class RegionReplica {
    * @throws SandboxError DINGODB_ERROR if the Raft node or the state machine has refused it, or its outcome is unknown
    */
   #requireEffect(outcome: ProposalResult<ApplyResult>) {
-    if (outcome.kind === 'refused') throw refusalError(this.regionId, outcome, this.failure)
-    if (outcome.kind === 'unknown') {
-      markCovered('a leader does not learn whether its entry was committed')
-      throw outcomeUnknown(this.regionId, this.failure)
-    }
+    if (outcome.kind !== 'applied') throw this.#errorOf(outcome)
     if (outcome.result.kind === 'refused') throw outcome.result.error
     return outcome
+  }
+
+  #errorOf(outcome: Refused | UnknownOutcome): SandboxError {
+    if (outcome.kind === 'refused') return refusalError(this.regionId, outcome, this.failure)
+    markCovered('a leader does not learn whether its entry was committed')
+    return outcomeUnknown(this.regionId, this.failure)
   }
 
   async #proposeTransaction(context: EngineContext, command: Uint8Array): Promise<TransactionResponse> {

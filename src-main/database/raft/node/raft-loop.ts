@@ -2,12 +2,12 @@
 //
 // The Raft core only decides: it has no disk, network or clock. This loop does its work, in six steps:
 //
-//   step                                                                    the write then waits for
-//   1. STAMP          the leader gives the write a timestamp                the running sync, if there is one
-//   2. PROPOSE        the core turns all waiting writes into log entries
-//   3. SEND AND SAVE  the entries go to the followers and to the disk       a majority of the disks
-//   4. COMMIT         the core finds that a majority has saved them         the batch before, if it is still being applied
-//   5. APPLY          the state machine writes them to the raw engine       the raw engine
+//   step                                                                       the step waits for
+//   1. STAMP          the leader gives the write a timestamp                   usually nothing
+//   2. PROPOSE        it joins a queue, whose writes become log entries        the end of this turn, and a running sync
+//   3. SEND AND SAVE  the entries go to the followers and to the disk          the disk
+//   4. COMMIT         the core finds that a majority has saved them            the replies of the followers
+//   5. APPLY          the state machine writes them to the raw engine          this replica's own save, and the raw engine
 //   6. ANSWER         each caller gets the result of its entry
 //
 // A follower runs the same loop. Its entries come from the leader, and it has no caller to answer.
@@ -104,7 +104,7 @@ export abstract class RaftLoop<Result> {
     this.#isDueAtEndOfTurn = false
     try {
       while (this.isRunning) {
-        // Writes that arrive during a sync stay in the queue, and then share the next one.
+        // WAIT: writes that arrive during a sync stay in the queue, and then share the next one.
         if (this.#savesInFlight === 0) this.#proposeWaitingWrites()
         this.serveReads()
         const work = core.takeWork()
@@ -117,7 +117,7 @@ export abstract class RaftLoop<Result> {
         // Sending comes first, so that the followers' disks work at the same time as the leader's.
         for (const message of work.messages) this.#send(message)
         if (work.save !== undefined) this.#save(work.save)
-        if (work.apply !== undefined) this.#applyInTurn(work.apply)
+        if (work.apply !== undefined) this.#scheduleApply(work.apply)
       }
       if (this.isRunning) this.#noteRole()
       this.tickSoon()
@@ -157,7 +157,8 @@ export abstract class RaftLoop<Result> {
   // 2. PROPOSE
 
   /**
-   * Queues a command for the log, and resolves when this replica has applied it. Only the leader accepts commands.
+   * Queues a command for the log, and resolves when this replica has applied it. Only the leader accepts commands. The
+   * comment at the top of this file lists the steps in between.
    *
    * @param command its bytes must not change afterwards
    * @param onAppended is called when the command has a log entry
@@ -249,6 +250,7 @@ export abstract class RaftLoop<Result> {
     assert(needsSync || (entries.length === 0 && snapshot === undefined), 'entries and snapshots are synced')
     if (snapshot !== undefined) this.#prepareForSnapshot(snapshot)
     const reset = snapshot && { index: snapshot.index, term: snapshot.term }
+    // The probe calls both functions at once, unless a breakpoint pauses them. An error of either stops the node.
     const synced = probe.save(request, this, {
       append: () => log.append({ hardState, reset, entries: entries.length > 0 ? entries : undefined }), // @stage log.append
       sync: () => (needsSync ? log.sync() : undefined), // @stage log.sync
@@ -272,8 +274,8 @@ export abstract class RaftLoop<Result> {
   // 4. COMMIT
 
   /**
-   * Notes what the core has committed. WAIT for a majority: the core commits an entry in the round after the deciding save
-   * or reply (`Leader.advanceCommitIndex`), and then asks to apply it.
+   * WAIT for a majority. The core commits an entry in the round after the deciding save or reply, in
+   * `Leader.advanceCommitIndex`. This function only records that, for traces and for the timings in the answer.
    */
   #noteCommit(): void {
     const { core, probe, env } = this.parts
@@ -299,8 +301,11 @@ export abstract class RaftLoop<Result> {
 
   // 5. APPLY
 
-  /** Applies a batch of committed entries. They need no queue, because the core asks for the next batch only after this one. */
-  #applyInTurn(request: ApplyRequest): void {
+  /**
+   * Applies a batch in the background. WAIT for the batch before, and for this replica's own save: until both have ended, the
+   * core keeps committed entries in its log. A snapshot that is being taken also comes first.
+   */
+  #scheduleApply(request: ApplyRequest): void {
     const { core, env, snapshots } = this.parts
     void this.callStateMachine(async () => {
       // A follower first saves what has just arrived, because clients wait for its log, but not for its state machine.

@@ -7,7 +7,7 @@ import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { Context } from '#proto/dingodb/store_pb'
 import {
-  endWriteChecks,
+  noteChecksPassed,
   regionHandler,
   type RegionRequestContext,
   type StoreServiceContext,
@@ -123,7 +123,7 @@ export function writeHandlers(context: StoreServiceContext) {
     const expiresAtMs = checkPutRequest(call, request, entries)
     checkWritable(server)
     const decidedAtMs = clock.wallTimeMs()
-    endWriteChecks(context, call)
+    noteChecksPassed(context, call)
     return storage.write(call, { kind: 'put-if-absent', entries, isAtomic, expiresAtMs, decidedAtMs })
   }
 
@@ -140,7 +140,7 @@ export function writeHandlers(context: StoreServiceContext) {
   ): Promise<WriteResult> {
     const expiresAtMs = checkPutRequest(call, request, entries, expectedValues)
     const decidedAtMs = clock.wallTimeMs()
-    endWriteChecks(context, call)
+    noteChecksPassed(context, call)
     return storage.write(call, {
       kind: 'compare-and-set',
       entries,
@@ -158,7 +158,7 @@ export function writeHandlers(context: StoreServiceContext) {
         const entries = [request.kv ?? absentKeyValue]
         const expiresAtMs = checkPutRequest(call, request, entries)
         checkWritable(server)
-        endWriteChecks(context, call)
+        noteChecksPassed(context, call)
         const { ts } = await storage.write(call, { kind: 'put', entries, expiresAtMs })
         return { ts }
       },
@@ -170,7 +170,7 @@ export function writeHandlers(context: StoreServiceContext) {
       async execute(request, call) {
         const expiresAtMs = checkPutRequest(call, request, request.kvs)
         checkWritable(server)
-        endWriteChecks(context, call)
+        noteChecksPassed(context, call)
         const { ts } = await storage.write(call, { kind: 'put', entries: request.kvs, expiresAtMs })
         return { ts }
       },
@@ -232,7 +232,7 @@ export function writeHandlers(context: StoreServiceContext) {
         )
         checkState(region)
         for (const key of keys) checkKeyInRange(region, key)
-        endWriteChecks(context, call)
+        noteChecksPassed(context, call)
         const { ts, keyStates } = await storage.write(call, {
           kind: 'delete-batch',
           keys,
@@ -253,7 +253,7 @@ export function writeHandlers(context: StoreServiceContext) {
         checkState(region)
         const range = intersectRanges(requestedRange, region.range)
         if (range === undefined) return {}
-        endWriteChecks(context, call)
+        noteChecksPassed(context, call)
         await storage.write(call, { kind: 'delete-range', ranges: [range] })
         // Like DingoDB, return no number: ranges are deleted without reading them.
         return {}

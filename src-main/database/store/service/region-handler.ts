@@ -272,7 +272,7 @@ const withKeyCounts: Wrapper<RegionRequestContext> = (next, { metrics, lockWaits
 }
 
 /** Notes that a write has passed its checks, for its trace and its timings. Call it just before Storage. */
-export function endWriteChecks({ clock }: StoreServiceContext, call: RegionRequestContext): void {
+export function noteChecksPassed({ clock }: StoreServiceContext, call: RegionRequestContext): void {
   call.writeStartedMs = clock.monotonicMs()
   call.serviceTrace?.endValidation(call.region)
 }

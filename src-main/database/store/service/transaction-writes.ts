@@ -19,7 +19,7 @@ import {
   type Mutation,
   type TxnPrewriteRequest,
 } from '#proto/dingodb/store_pb'
-import { endWriteChecks, regionHandler, type RegionRequestContext, type StoreServiceContext } from './region-handler'
+import { noteChecksPassed, regionHandler, type RegionRequestContext, type StoreServiceContext } from './region-handler'
 import {
   checkAnswerBytes,
   checkEpoch,
@@ -80,7 +80,7 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
     call: RegionRequestContext,
     request: TransactionRequestOf<Kind>,
   ): Promise<TransactionResponses[Kind]> {
-    endWriteChecks(context, call)
+    noteChecksPassed(context, call)
     return storage.transact(call, request)
   }
 

@@ -3,7 +3,7 @@ import { dingoError } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { IndexService } from '#proto/dingodb/index_pb'
-import { endWriteChecks, type StoreServiceContext } from '../service/region-handler'
+import { noteChecksPassed, type StoreServiceContext } from '../service/region-handler'
 import {
   checkWritable,
   checkEpoch,
@@ -59,7 +59,7 @@ export function vectorWriteHandlers(context: StoreServiceContext) {
         // DingoDB's other indexes accept repeated ids, and keep the last vector.
         if (definition.type.endsWith('flat')) checkNoRepeatedId(ids)
         for (const { vector } of vectors) checkVectorValues(definition, vector)
-        endWriteChecks(context, call)
+        noteChecksPassed(context, call)
         const { ts } = await storage.write(call, { kind: 'put', entries, expiresAtMs: expiry })
         return { ts, keyStates: ids.map(() => true) }
       },
@@ -76,7 +76,7 @@ export function vectorWriteHandlers(context: StoreServiceContext) {
         checkState(region)
         checkIdsInRegion(region, request.ids)
         const keys = keysOfIds(call, request.ids)
-        endWriteChecks(context, call)
+        noteChecksPassed(context, call)
         const { ts, keyStates } = await storage.write(call, {
           kind: 'delete-batch',
           keys,
