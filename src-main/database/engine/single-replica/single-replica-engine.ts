@@ -19,7 +19,7 @@ import { readSnapshot } from '../transactions/read-snapshot'
 import type { TransactionReader } from '../transactions/transaction-reader'
 import type { TransactionRequestOf, TransactionResponses, TransactionKind } from '../transactions/transaction-request'
 import type { WriteDatum, WriteResult } from '../write-data'
-import type { MemoryLimit } from './memory-limit'
+import { MemoryLimit } from './memory-limit'
 import { RegionWriter } from './region-writer'
 
 /** The dependencies of an engine without Raft. They must outlive the engine. */
@@ -149,6 +149,21 @@ export abstract class SingleReplicaEngine implements Engine {
     if (writer === undefined) throw replicaNotFound(regionId)
     return writer
   }
+}
+
+/** Keeps one replica of each region in the store's raw engine, without Raft. */
+export class RocksEngine extends SingleReplicaEngine {
+  readonly kind = 'rocks'
+  protected readonly limit = undefined
+}
+
+/**
+ * Keeps one replica of each region in a raw engine in memory, which only this engine uses. The store saves the regions'
+ * metadata like any other, so they exist after a restart, and are empty.
+ */
+export class MemEngine extends SingleReplicaEngine {
+  readonly kind = 'memory'
+  protected readonly limit = new MemoryLimit(this.rawEngine)
 }
 
 /** Describes the only replica of a region as a leader that has applied `index` batches, because DingoDB's reports expect Raft. */

@@ -1,6 +1,6 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { SimulatedClock } from '#base/env/simulated'
-import { RocksEngine } from '#database/engine/single-replica/rocks-engine'
+import { RocksEngine } from '#database/engine/single-replica/single-replica-engine'
 import { RawMemEngine } from '#database/raw-engines/memory/raw-mem-engine'
 import { RegionStatsCollector } from '#database/store/heartbeat/region-stats-collector'
 import type { StoreMetaManager } from '#database/store/meta/store-meta-manager'

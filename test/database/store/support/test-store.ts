@@ -7,7 +7,7 @@ import {
 } from '@bufbuild/protobuf'
 import { simulatedEnv, type Simulation } from '#base/env/simulated'
 import type { SandboxError } from '#base/errors/sandbox-error'
-import { RocksEngine } from '#database/engine/single-replica/rocks-engine'
+import { RocksEngine } from '#database/engine/single-replica/single-replica-engine'
 import { RawMemEngine } from '#database/raw-engines/memory/raw-mem-engine'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { LocalNetwork } from '#database/rpc/local/local-network'
