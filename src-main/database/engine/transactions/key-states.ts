@@ -198,7 +198,7 @@ export class KeyStates {
 
   #requireState(key: Uint8Array): StoredState {
     const state = this.#statesByArray.get(key) ?? this.#states.get(toMapKey(key))
-    if (state === undefined) throw new TypeError('A request changes a key that it has not named.')
+    assert(state !== undefined, 'a request changes only keys that it has named')
     return state
   }
 }

@@ -1,9 +1,10 @@
 import type { Clock } from '#base/env'
-import type { SandboxError } from '#base/errors/sandbox-error'
+import { SandboxError } from '#base/errors/sandbox-error'
 import type { ByteStream } from '#database/rpc/byte-stream'
 import { callRefused } from '#database/rpc/errors/grpc-status'
 import type { NodeLinks } from '#database/rpc/links'
 import { text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 import { LinkFilter } from './link-filter'
 import { decodeFrame } from './peer-decoder'
 import { encodeWelcome, PEER_PROTOCOL_VERSION, type PeerHello } from './peer-encoder'
@@ -67,9 +68,9 @@ export class IncomingPeer {
       if (this.#linkFilter === undefined) this.#completeHandshake(hello)
       for (const message of messages) this.#linkFilter?.offer(message)
     } catch (thrown) {
-      const reason = thrown instanceof Error ? thrown.message : String(thrown)
+      const { message, fullText: reason } = SandboxError.from(thrown)
       const error = callRefused('INVALID_ARGUMENT', text('nodeErrors.fromPeer', { reason, peer: this.#stream.peer }))
-      this.#refuse({ reason, error })
+      this.#refuse({ reason: message, error })
     }
   }
 
@@ -81,8 +82,7 @@ export class IncomingPeer {
 
   #completeHandshake(hello: PeerHello | undefined): void {
     const { clusterId, nodeId, clock, links, counters, deliver, accepted } = this.#options
-    const refusal = checkHello(hello, clusterId, nodeId)
-    if (hello === undefined || refusal !== undefined) throw new Error(refusal)
+    checkHello(hello, clusterId, nodeId)
     const from = hello.fromNodeId
     this.#peerId = from
     this.#linkFilter = new LinkFilter(
@@ -113,17 +113,15 @@ function versionRefusal({ fromNodeId, protocolVersion }: PeerHello, nodeId: numb
   return { reason: error.message, error, nodeOfOtherVersion: fromNodeId }
 }
 
-/** Returns why a hello is refused, or undefined if it is valid. */
-function checkHello(hello: PeerHello | undefined, clusterId: number, nodeId: number): string | undefined {
-  if (hello === undefined) return 'The first frame has no hello.'
-  if (hello.clusterId !== clusterId) {
-    return `Node ${hello.fromNodeId} of cluster ${hello.clusterId} called node ${nodeId} of cluster ${clusterId}: check its configuration.`
+/** @throws SandboxError INVALID_ARGUMENT unless the hello comes from another node of this cluster, and is meant for this one */
+function checkHello(hello: PeerHello | undefined, clusterId: number, nodeId: number): asserts hello is PeerHello {
+  const refusal = (reason: Text) => new SandboxError('INVALID_ARGUMENT', reason)
+  if (hello === undefined) throw refusal(text('nodeErrors.noHello'))
+  const { fromNodeId, toNodeId, clusterId: fromClusterId } = hello
+  if (fromClusterId !== clusterId) {
+    throw refusal(text('nodeErrors.helloOfOtherCluster', { fromNodeId, fromClusterId, nodeId, clusterId }))
   }
-  if (hello.toNodeId !== nodeId) {
-    return `Node ${hello.fromNodeId} called node ${hello.toNodeId}, but this is node ${nodeId}: its list of addresses is outdated.`
-  }
-  if (hello.fromNodeId === nodeId || hello.fromNodeId <= 0) {
-    return `A node with the id ${hello.fromNodeId} called node ${nodeId}: each node needs a unique id from 1.`
-  }
-  return undefined
+  if (toNodeId !== nodeId) throw refusal(text('nodeErrors.helloForOtherNode', { fromNodeId, toNodeId, nodeId }))
+  if (fromNodeId === nodeId || fromNodeId <= 0)
+    throw refusal(text('nodeErrors.helloWithWrongId', { fromNodeId, nodeId }))
 }

@@ -190,7 +190,7 @@ export class OutgoingPeer {
     counters.connects += 1
     this.#stream = stream
     this.#connectTimer = clock.setTimer(CONNECT_TIMEOUT_MS, () => {
-      const node = `Node ${hello.toNodeId}`
+      const node = text('nodeErrors.node', { nodeId: hello.toNodeId })
       this.#onConnectionLost(
         new SandboxError('RPC_UNAVAILABLE', text('clusterErrors.noAnswer', { node, time: CONNECT_TIMEOUT_MS })),
       )

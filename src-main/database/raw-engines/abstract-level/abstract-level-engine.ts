@@ -1,4 +1,5 @@
 import { concatBytes, copyBytes, noBytes, type KeyValue } from '#base/bytes/bytes'
+import { assert } from '#base/errors/assert'
 import type { ScanRequest, StorageEngine } from '../module/storage-engine'
 import type { RawWriteOperation } from '../raw-write-batch'
 
@@ -102,7 +103,7 @@ export async function openAbstractLevel(database: AbstractLevelDatabase): Promis
   }
 
   const toLevelOperation = (operation: RawWriteOperation): LevelOptions => {
-    if (operation.kind === 'delete-range') throw new Error('A range was not resolved into its keys.')
+    assert(operation.kind !== 'delete-range', 'a range was resolved into its keys')
     const key = storedKey(operation.columnFamily, operation.key)
     return operation.kind === 'put' ? { type: 'put', key, value: toStored(operation.value) } : { type: 'del', key }
   }

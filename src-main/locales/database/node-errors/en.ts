@@ -19,6 +19,13 @@ export const en = {
   entryRange: 'Invalid range of entries: it starts at {low} and ends at {high}.',
   compactionIndex: 'Cannot delete the entries up to {lastIndexToDrop}: an index must be a safe integer.',
   logUpdate: 'Invalid update of the Raft log: {reason}. Nothing was changed.',
+  node: 'Node {nodeId}',
+  noHello: 'The first frame has no hello.',
+  helloOfOtherCluster:
+    'Node {fromNodeId} of cluster {fromClusterId} called node {nodeId} of cluster {clusterId}: check its configuration.',
+  helloForOtherNode:
+    'Node {fromNodeId} called node {toNodeId}, but this is node {nodeId}: its list of addresses is outdated.',
+  helloWithWrongId: 'A node with the id {fromNodeId} called node {nodeId}: each node needs a unique id from 1.',
   fromPeer: '{reason} It came from {peer}.',
   transportClosed: 'The transport is closed.',
   raftMessageTooLarge:

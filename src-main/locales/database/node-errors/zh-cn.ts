@@ -20,6 +20,12 @@ export const zhCN: Texts<typeof en> = {
   entryRange: '条目范围无效：起点为 {low}，终点为 {high}。',
   compactionIndex: '无法删除截至 {lastIndexToDrop} 的条目：索引必须是安全整数。',
   logUpdate: 'Raft 日志的更新无效：{reason}。未做任何更改。',
+  node: '节点 {nodeId}',
+  noHello: '第一帧中没有握手消息。',
+  helloOfOtherCluster:
+    '集群 {fromClusterId} 的节点 {fromNodeId} 连接了集群 {clusterId} 的节点 {nodeId}：请检查它的配置。',
+  helloForOtherNode: '节点 {fromNodeId} 要连接节点 {toNodeId}，但这里是节点 {nodeId}：它的地址列表已过时。',
+  helloWithWrongId: 'ID 为 {fromNodeId} 的节点连接了节点 {nodeId}：每个节点都需要不小于 1 的唯一 ID。',
   fromPeer: '{reason}它来自 {peer}。',
   transportClosed: '传输层已关闭。',
   raftMessageTooLarge:
