@@ -3,12 +3,10 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { decodeInput } from '#base/strings/input-text'
 import { expectWellFormed } from '#base/strings/well-formed-text'
 import { decodeRow } from '#database/model/rows/decode-row'
-import type { RowFormat } from '#database/model/rows/row-columns'
 import { guessRowKeys } from '#database/model/rows/table-rows'
 import { text } from '#locales/app/text'
-import { cellsOfJson, rowJsonAdvice } from '#tools/inspection/row-files/common/row-json'
+import { rowJsonAdvice } from '#tools/inspection/row-files/common/cell-json'
 import { pairOfRow, type RowPair } from '#tools/inspection/row-files/row-files'
-import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
 import type { CommandContext } from '../command'
 import { usageError, type ParsedOptions } from '../options'
 import { fullName } from '../tables/find-table'
@@ -71,9 +69,11 @@ export async function readPairArguments(
 ): Promise<(codec: UserKeyCodec) => RowPair> {
   const row = rowArgument ?? (await readRowArgument(options, context))
   if (row !== undefined) {
+    // Only a row needs the JSON parser.
+    const { cellsOfJson } = await import('#tools/inspection/row-files/common/row-json')
     return ({ table }) => {
       if (table?.rows === undefined) throw usageError(text('commandErrors.missing', { name: 'VALUE' }))
-      return pairOfJson(table, table.rows, row)
+      return pairOfRow(table, cellsOfJson(table.rows, fullName(table), row))
     }
   }
   const [key = noBytes, value = noBytes] = await readByteArguments(options, context, 'KEY', 'VALUE')
@@ -83,9 +83,4 @@ export async function readPairArguments(
       advice: rowJsonAdvice(table.rows),
     })
   }
-}
-
-/** Encodes a row that is given as a line of `scan --json`, or as its columns alone. Missing columns are null. */
-function pairOfJson(table: CatalogueTable, rowFormat: RowFormat, line: string): RowPair {
-  return pairOfRow(table, cellsOfJson(rowFormat, fullName(table), line))
 }

@@ -7,6 +7,7 @@ import type { Cell, ScalarValue } from '#database/model/rows/cells'
 import type { RowFormat, ValueKind } from '#database/model/rows/row-columns'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
+import { rowJsonAdvice } from './cell-json'
 import { extraColumns, extraColumnName, extraColumnIndex } from './extra-columns'
 import { pairFormat } from './file-table'
 import { truncateForQuote } from './truncate-for-quote'
@@ -110,12 +111,6 @@ export function bytesOfJson(value: unknown): Uint8Array | undefined {
 }
 
 const invalidArgument = (message: Text, advice?: Text) => new SandboxError('INVALID_ARGUMENT', message, { advice })
-
-/** Returns the advice to enter a row as JSON, with an example. */
-export function rowJsonAdvice({ columns }: RowFormat): Text {
-  const exampleMembers = columns.filter(({ isHidden }) => !isHidden).map(({ name }) => `${JSON.stringify(name)}: …`)
-  return text('advice.giveRow', { example: `'{${exampleMembers.join(', ')}}'` })
-}
 
 /** Returns the cell index of a table's column or of an extra column of its file, or -1. */
 export function findCellIndex(format: RowFormat, name: string): number {
