@@ -2,7 +2,7 @@ import type { Iterator as LevelIterator, Snapshot } from 'classic-level'
 import { noBytes, type KeyValue } from '#base/bytes/bytes'
 import type { Disk } from '#base/env'
 import { assert } from '#base/errors/assert'
-import { SandboxError } from '#base/errors/sandbox-error'
+import type { SandboxError } from '#base/errors/sandbox-error'
 import { rangeContains, rangesOverlap, type KeyBounds, type KeyRange } from '#database/model/key-range'
 import {
   directoryBytes,

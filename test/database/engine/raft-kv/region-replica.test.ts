@@ -9,7 +9,8 @@ import { Errno } from '#proto/dingodb/error_pb'
 import { replicatedFixture, type ReplicatedFixture } from '../support/replicated-fixture'
 import { testReplica, withMembers } from '../support/test-records'
 
-const [FIRST, SECOND] = [20001, 20002]
+const FIRST = 20001
+const SECOND = 20002
 const bytes = (content: string) => new TextEncoder().encode(content)
 const region = testReplica({ id: 1, range: { start: bytes('a'), end: bytes('z') } })
 const context: EngineContext = { regionId: 1, epoch: region.epoch }

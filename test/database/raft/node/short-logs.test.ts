@@ -88,7 +88,9 @@ test('a group shortens its log even if a flush was running when it quiesced', as
   const { clock, leader, put } = await startGroup([1], [1], { snapshotLogGap: 25 })
   const { stateMachine, node } = leader
   const persist = stateMachine.persist!.bind(stateMachine)
-  vi.spyOn(stateMachine, 'persist').mockImplementationOnce(() => clock.sleep(IDLE_MS).then(persist))
+  vi.spyOn(stateMachine as { persist: typeof persist }, 'persist').mockImplementationOnce(() =>
+    clock.sleep(IDLE_MS).then(persist),
+  )
   await put(30)
   await clock.advance(2 * IDLE_MS)
   expect(node.log.lastIndex - node.log.firstIndex + 1).toBe(2)
