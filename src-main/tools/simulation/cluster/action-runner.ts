@@ -255,18 +255,18 @@ export class ActionRunner {
         this.#cluster.reseed(seed)
       },
       'snapshot NODE': (name) =>
-        this.#withNodes([name], (nodeId) =>
+        this.#insideNode([name], (nodeId) =>
           Promise.all(
             [...(this.#monitor.nodes.get(nodeId)?.raftManager.nodes ?? [])].map((node) => node.saveSnapshot()),
           ),
         ),
       'transfer KEY to NODE': (path, name) =>
-        this.#withNodes([`leader of ${path}`, name], (from, to) => {
+        this.#insideNode([`leader of ${path}`, name], (from, to) => {
           const manager = this.#monitor.nodes.get(from)?.raftManager
           return manager?.find(this.#workload.regionIdOf(path) ?? -1)?.transferLeadership(to)
         }),
       'transfer KEY': (path) =>
-        this.#withNodes([`leader of ${path}`], (from) => {
+        this.#insideNode([`leader of ${path}`], (from) => {
           const member = this.#monitor.nodes.get(from)?.raftManager.find(this.#workload.regionIdOf(path) ?? -1)
           const otherNode = member?.membership.voters.find((id) => nodeOfMember(id) !== from)
           return otherNode === undefined ? undefined : member?.transferLeadership(otherNode)
@@ -390,6 +390,23 @@ export class ActionRunner {
     const nodeIds = resolvedIds.filter((nodeId) => nodeId !== undefined)
     if (new Set(nodeIds).size === names.length) await work(...nodeIds)
     return undefined
+  }
+
+  /** Works like `#withNodes`, for work inside the first node. It also ends if that node is killed, because its promises then never settle. */
+  #insideNode(names: readonly string[], work: (...nodeIds: NodeId[]) => unknown): Promise<SandboxError | undefined> {
+    return this.#withNodes(names, async (...nodeIds) => {
+      let unsubscribe: (() => void) | undefined
+      const killed = new Promise<void>((resolve) => {
+        unsubscribe = this.#host.subscribe((event) => {
+          if (event.kind === 'node' && event.node.nodeId === nodeIds[0] && event.node.state === 'killed') resolve()
+        })
+      })
+      try {
+        await Promise.race([work(...nodeIds), killed])
+      } finally {
+        unsubscribe?.()
+      }
+    })
   }
 
   #setNetwork(network: NetworkSettings): void {
