@@ -78,9 +78,9 @@ test.each<StageName>(['engine.asyncWrite', 'raftManager.route', 'raftNode.propos
     const paused = pausedAt(stage)
     const write = put('paused', paused.context)
     await fixture.advance(10)
-    await fixture.settle(put('overtaking'))
+    const overtaking = await fixture.settle(put('overtaking'))
     paused.resume()
-    await fixture.settle(write)
+    expect((await fixture.settle(write)).ts).toBeGreaterThan(overtaking.ts)
     expect(await storedValue()).toBe('paused')
   },
 )
