@@ -14,9 +14,13 @@ export interface DingoCluster {
 const PREFIX = Buffer.from('wbenchkey')
 
 /** @param more options of `dingo-sandbox cluster` */
-export async function startDingo(directory: string, more: readonly string[]): Promise<DingoCluster> {
+export async function startDingo(
+  directory: string,
+  more: readonly string[],
+  programFolder = process.cwd(),
+): Promise<DingoCluster> {
   const args = ['--coordinators', '3', '--stores', '3', '--engine', 'rocksdb', '--schedulers', 'off', ...more]
-  const process_ = await startCluster([...args, '--data-dir', directory], process.cwd())
+  const process_ = await startCluster([...args, '--data-dir', directory], programFolder)
   const client = connectToCluster(realEnv(), { coordinators: process_.ready.coordinators })
   return {
     process: process_,

@@ -8,6 +8,7 @@
 //   --threads N       worker threads that the nodes share
 //   --leaders N       1: all load on one region; 3: a third on each store (default: 1)
 //   --sockets         also measure a cluster whose Raft messages use sockets, as those of etcd do
+//   --beside DIR      also measure the program that is built in this folder, such as an earlier commit
 //   --transactions    measure transactions instead; takes no other option
 //   --start [DIR...]  measure the start of a new cluster instead, beside the programs that are built in these folders
 //   --json            print JSON instead of text
@@ -24,7 +25,7 @@ import { findEtcd, startEtcd, type EtcdCluster } from './etcd'
 import { hasLightLoad, lightLoad } from './light-load'
 import type { LoadOrder, LoadPlace } from './load'
 import { LoadProgram } from './load-program'
-import { show, type Report } from './report'
+import { EMPTY_HANDLER, OTHER_BUILD, show, type Report } from './report'
 import { starts } from './start'
 import { transactions } from './transactions'
 
@@ -36,7 +37,6 @@ const VALUE_BYTES = 256
 /** Far more than fit into the caches of a store. */
 const KEY_COUNT = 1_000_000
 const FILLS_IN_FLIGHT = 24
-const EMPTY_HANDLER = 'empty handler'
 const REGION_COUNT = 30
 /** Key, message and header. */
 const RECORD_BYTES = VALUE_BYTES + 160
@@ -65,6 +65,7 @@ export async function main(args: readonly string[]): Promise<number> {
       threads: { type: 'string' },
       leaders: { type: 'string', default: '1' },
       sockets: { type: 'boolean', default: false },
+      beside: { type: 'string' },
       json: { type: 'boolean', default: false },
     },
   })
@@ -76,6 +77,7 @@ export async function main(args: readonly string[]): Promise<number> {
       idleMs: Number(values['idle-ms']),
       leaders: Number(values.leaders),
       withSockets: values.sockets,
+      otherProgram: values.beside,
       args: ['--isolation', values.isolation, ...(values.threads === undefined ? [] : ['--threads', values.threads])],
     })
     if (values.json) console.log(JSON.stringify(report, null, 2))
@@ -93,6 +95,8 @@ interface Options {
   /** Stores with load, each as leader of one region. */
   readonly leaders: number
   readonly withSockets: boolean
+  /** The folder of another build. */
+  readonly otherProgram: string | undefined
   /** Of `dingo-sandbox cluster`. */
   readonly args: readonly string[]
 }
@@ -101,7 +105,7 @@ async function measure(directory: string, options: Options): Promise<Report> {
   const { rounds, measureMs, args } = options
   let dingo = await startDingo(join(directory, 'dingo'), args)
   let etcd: EtcdCluster | undefined
-  let socketDingo: DingoCluster | undefined
+  const otherClusters: DingoCluster[] = []
   const empty = await startEmptyServer.start()
   const program = LoadProgram.start()
   try {
@@ -119,13 +123,16 @@ async function measure(directory: string, options: Options): Promise<Report> {
     }
     const regions = await ledByDifferentStores(dingo, regionIds, options.leaders)
     const subjects = subjectsOf(regions, etcd, empty.address)
-    if (options.withSockets) {
-      // Streams skip the socket only if the host is an IP address.
-      socketDingo = await startDingo(join(directory, 'sockets'), [...args, '--host', 'localhost', '--base-port', '0'])
-      const socketRegionIds = await createRegions(socketDingo.client, regionNumbers)
-      const places = await ledByDifferentStores(socketDingo, socketRegionIds, options.leaders)
-      subjects.push({ name: 'sandbox with sockets', order: { dialect: 'dingo', places } })
+    const addCluster = async (name: string, more: readonly string[], programFolder?: string) => {
+      const cluster = await startDingo(join(directory, name), [...args, '--base-port', '0', ...more], programFolder)
+      otherClusters.push(cluster)
+      const itsRegionIds = await createRegions(cluster.client, regionNumbers)
+      const places = await ledByDifferentStores(cluster, itsRegionIds, options.leaders)
+      subjects.push({ name, order: { dialect: 'dingo', places } })
     }
+    // Streams skip the socket only if the host is an IP address.
+    if (options.withSockets) await addCluster('sandbox with sockets', ['--host', 'localhost'])
+    if (options.otherProgram !== undefined) await addCluster(OTHER_BUILD, [], options.otherProgram)
     const common = { warmUpMs: WARM_UP_MS, measureMs, keyCount: KEY_COUNT, valueBytes: VALUE_BYTES }
     const measure = (order: LoadOrder) => program.run(order)
     for (const { name, order } of subjects.filter((subject) => subject.name !== EMPTY_HANDLER)) {
@@ -155,7 +162,7 @@ async function measure(directory: string, options: Options): Promise<Report> {
   } finally {
     program.stop()
     await etcd?.stop()
-    await socketDingo?.stop()
+    for (const cluster of otherClusters) await cluster.stop()
     empty.stop()
     await dingo.stop()
   }

@@ -2,6 +2,9 @@ import type { Measurement } from './compare'
 import type { LightLoadResult } from './light-load'
 import type { LoadResult } from './load'
 
+export const EMPTY_HANDLER = 'empty handler'
+export const OTHER_BUILD = 'other build'
+
 export interface Report {
   /** Undefined if etcd is not installed. */
   readonly etcdVersion: string | undefined
@@ -80,15 +83,16 @@ interface Rate {
 
 function columnsOf(measurement: Measurement<Rate>, all: ReadonlyArray<Measurement<Rate>>) {
   const { subject, operation, underWay, results } = measurement
-  const rival = all.find((other) => {
-    return other.subject === 'etcd' && other.operation === operation && other.underWay === underWay
+  const rivals = all.filter((other) => {
+    const isRival = ['etcd', EMPTY_HANDLER, OTHER_BUILD].includes(other.subject)
+    return isRival && other.operation === operation && other.underWay === underWay
   })
   return {
     operation,
     'under way': underWay,
     server: subject,
     'per second': Math.round(median(results.map((result) => result.perSecond))),
-    'of etcd': rival === undefined ? '' : ratio(results, rival.results).toFixed(2),
+    ...Object.fromEntries(rivals.map((rival) => [`of ${rival.subject}`, ratio(results, rival.results).toFixed(2)])),
   }
 }
 
