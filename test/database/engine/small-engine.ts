@@ -9,8 +9,7 @@ import {
   type RaftRecord,
   deleteRegionData,
 } from '#database/engine/apply/raft-record'
-import { decodeCommand } from '#database/engine/command/decode-command'
-import { encodeCommand } from '#database/engine/command/encode-command'
+import { decodeCommand, encodeCommand } from '#database/engine/command/command-codec'
 import { createCollector } from '#database/engine/create-collector'
 import type { Engine } from '#database/engine/engine'
 import type { EngineContext } from '#database/engine/engine-context'

@@ -2,8 +2,7 @@
 
 import { describe, expect, it } from 'vitest'
 import { applyCommands } from '#database/engine/apply/apply-commands'
-import { decodeCommand, type RaftCommand } from '#database/engine/command/decode-command'
-import { encodeCommand } from '#database/engine/command/encode-command'
+import { decodeCommand, encodeCommand, type RaftCommand } from '#database/engine/command/command-codec'
 import { MvccReader } from '#database/engine/mvcc/mvcc-reader'
 import { MvccStore } from '#database/engine/mvcc/mvcc-store'
 import { RegionCollector } from '#database/engine/mvcc/region-collector'

@@ -62,7 +62,7 @@ import type { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
-import type { RaftCommand } from '../command/decode-command'
+import type { RaftCommand } from '../command/command-codec'
 import type { LoggedTransaction } from '../command/transaction-command'
 import { commitForgotten, transactionTooOld } from '../engine-errors'
 import type { MvccStore } from '../mvcc/mvcc-store'
@@ -106,8 +106,9 @@ export interface AppliedCommands {
 }
 
 /**
- * Applies the commands of several log entries as one change (SmApplyEventListener in dingo-store). It refuses commands
- * that the region's state or epoch no longer allows.
+ * Turns the commands of several log entries into one batch, which the caller writes (SmApplyEventListener in dingo-store).
+ * It refuses commands that the region's state or epoch no longer allows. A plain put reads nothing: it only adds its keys
+ * and values to the batch.
  * @param commands the command of each entry, or undefined for an entry without one
  * @param bounds the version bounds before the first command
  * @param timings the timings to include in the results

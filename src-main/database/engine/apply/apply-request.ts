@@ -3,7 +3,7 @@ import type { SandboxError } from '#base/errors/sandbox-error'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
-import type { CommandRequest } from '../command/decode-command'
+import type { CommandRequest } from '../command/command-codec'
 import type { PendingChanges } from './pending-changes'
 
 /** The result of a request: one state per key, if its kind has any, or the error that refuses the whole command. */
@@ -25,7 +25,7 @@ export function applyRequest(request: CommandRequest, changes: PendingChanges): 
   const { keys, decidedAtMs } = request
   switch (request.kind) {
     case 'put':
-      // On the leader, `encodeCommand` has already added the timestamp to each key.
+      // The entry has each key with its timestamp, as `encodeCommand` wrote it.
       for (const { key, value } of request.entries) changes.putVersion(key, value)
       return NO_STATES
     case 'put-if-absent':

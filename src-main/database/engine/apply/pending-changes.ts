@@ -3,7 +3,7 @@ import type { KeyRange } from '#database/model/key-range'
 import { timestampWallMs } from '#database/model/keys/timestamp'
 import type { VersionBounds } from '#database/model/replica'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
-import type { CommandRequest } from '../command/decode-command'
+import type { CommandRequest } from '../command/command-codec'
 import type { MvccStore } from '../mvcc/mvcc-store'
 import { toMapKey } from '../mvcc/newest-timestamp-cache'
 import {

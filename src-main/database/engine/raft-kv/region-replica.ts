@@ -7,7 +7,7 @@ import { isSameRange, type KeyRange } from '#database/model/key-range'
 import { nodeOfMember } from '#database/model/member-id'
 import { membersOf, type Members } from '#database/model/peer'
 import type { Replica } from '#database/model/replica'
-import type { ProposalResult, Refused, UnknownOutcome } from '#database/raft/node/outcome'
+import type { Applied, ProposalResult } from '#database/raft/node/outcome'
 import type { StampedCommand } from '#database/raft/node/raft-loop'
 import type { RaftNode } from '#database/raft/node/raft-node'
 import type { RaftNodeEvent } from '#database/raft/node/raft-node-event'
@@ -18,8 +18,7 @@ import { stage, stageOfEntry, type OnAppended } from '#database/tracing/stage'
 import type { RequestTrace, TraceProbe } from '#database/tracing/trace-probe'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { ApplyResult } from '../apply/apply-commands'
-import { encodeConsistencyCheck } from '../command/consistency-check-command'
-import { encodeCommand } from '../command/encode-command'
+import { encodeCommand, encodeConsistencyCheck } from '../command/command-codec'
 import { encodeRegionChange } from '../command/region-change-codec'
 import { createCollector } from '../create-collector'
 import type { TimestampProvider } from '../engine'
@@ -120,12 +119,13 @@ export class RegionReplica {
 
   /**
    * Has the Raft node stamp and propose a write, and returns its result. It implements `Engine.asyncWrite`. For an untraced
-   * request, `stage` and `stageOfEntry` only call their function.
+   * request, `stage` and all helpers whose names begin with it only call their last argument.
    */
   async write(context: EngineContext, datum: WriteDatum): Promise<WriteResult> {
     const { regionId, epoch, trace, rpc } = context
     const encode = (ts: bigint) => {
       if (rpc?.aborted === true) throw requestCancelled(regionId)
+      // The command of a put has the bytes that the raw engine will store: each key ends with the timestamp.
       return encodeCommand({ regionId, epoch, ts, datum }) // @stage engine.asyncWrite
     }
     const command = await stage(trace, 'engine.asyncWrite', { regionId, datum }, async () => {
@@ -150,11 +150,11 @@ export class RegionReplica {
     }).catch((thrown: unknown) => {
       throw proposalError(regionId, thrown)
     })
-    if (outcome.kind !== 'applied') throw this.#errorOf(outcome)
-    const { result, committedMs } = outcome
+    const applied = this.#requireApplied(outcome)
+    const { result, committedMs } = applied
     const applyTimings = 'timings' in result ? result.timings : undefined
     if (times !== undefined) times.write = applyTimings && { proposedMs, committedMs, ...applyTimings }
-    return stage(trace, 'closure.run', {}, () => this.#requireEffect(outcome))
+    return stage(trace, 'closure.run', {}, () => requireEffect(applied))
   }
 
   #requireCurrentNode(): RaftNode<ApplyResult> {
@@ -164,20 +164,12 @@ export class RegionReplica {
     return node
   }
 
-  /**
-   * Returns the outcome of a command that has taken effect.
-   * @throws SandboxError DINGODB_ERROR if the Raft node or the state machine has refused it, or its outcome is unknown
-   */
-  #requireEffect(outcome: ProposalResult<ApplyResult>) {
-    if (outcome.kind !== 'applied') throw this.#errorOf(outcome)
-    if (outcome.result.kind === 'refused') throw outcome.result.error
-    return outcome
-  }
-
-  #errorOf(outcome: Refused | UnknownOutcome): SandboxError {
-    if (outcome.kind === 'refused') return refusalError(this.regionId, outcome, this.failure)
+  /** @throws SandboxError DINGODB_ERROR if the Raft node has refused the command, or its outcome is unknown */
+  #requireApplied(outcome: ProposalResult<ApplyResult>): Applied<ApplyResult> {
+    if (outcome.kind === 'applied') return outcome
+    if (outcome.kind === 'refused') throw refusalError(this.regionId, outcome, this.failure)
     markCovered('a leader does not learn whether its entry was committed')
-    return outcomeUnknown(this.regionId, this.failure)
+    throw outcomeUnknown(this.regionId, this.failure)
   }
 
   async #proposeTransaction(context: EngineContext, command: Uint8Array): Promise<TransactionResponse> {
@@ -194,7 +186,8 @@ export class RegionReplica {
 
   /** Proposes a consistency check, and returns its index. It implements `Replication.beginConsistencyCheck`. */
   async beginConsistencyCheck({ regionId, epoch }: EngineContext): Promise<number> {
-    return this.#requireEffect(await this.node.propose(encodeConsistencyCheck(regionId, epoch))).index
+    const outcome = await this.node.propose(encodeConsistencyCheck(regionId, epoch))
+    return requireEffect(this.#requireApplied(outcome)).index
   }
 
   /** Proposes a split or a step of a merge. It implements `Replication.changeRegion`. */
@@ -202,7 +195,8 @@ export class RegionReplica {
     await this.#runExclusiveChange(async () => {
       const command = encodeRegionChange(regionId, epoch, change)
       const propose = (onAppended?: OnAppended) => this.node.propose(command, onAppended)
-      this.#requireEffect(await stageOfEntry(trace, 'raftNode.propose', { regionId, command }, propose))
+      const outcome = await stageOfEntry(trace, 'raftNode.propose', { regionId, command }, propose)
+      requireEffect(this.#requireApplied(outcome))
     })
   }
 
@@ -324,6 +318,12 @@ export class RegionReplica {
       await raftManager.removeFiles(this.regionId)
     }
   }
+}
+
+/** @throws SandboxError DINGODB_ERROR if the state machine has refused the entry, for example after a split */
+function requireEffect(applied: Applied<ApplyResult>): Applied<ApplyResult> {
+  if (applied.result.kind === 'refused') throw applied.result.error
+  return applied
 }
 
 /** Converts an error of `RaftNode.propose`: a command that is too long is EILLEGAL_PARAMTETERS. */

@@ -24,7 +24,7 @@ import {
   raftRecordKey,
   type RaftRecord,
 } from '../apply/raft-record'
-import { decodeCommand, type RaftCommand } from '../command/decode-command'
+import { decodeCommand, type RaftCommand } from '../command/command-codec'
 import { dataFamilies } from '../data-families'
 import type { EngineListener } from '../engine-listener'
 import type { MvccStore } from '../mvcc/mvcc-store'
@@ -349,6 +349,7 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     batch.put(this.#recordKey, encodeRaftRecord(this.#region.id, record), META_FAMILY)
     this.#safePoint = record.safePoint
     if (timings !== undefined) timings.storeWriteMs = this.#clock?.monotonicMs() ?? 0
+    // `MvccStore` and `ManagedRawEngine` only update caches and check the batch. It next waits in the driver's `write`.
     const write = (cause: CallCause) => this.#store.write(batch, cause) // @stage rawEngine.write
     await stageOfRawWrite(this.#tracesOf(entries), 'rawEngine.write', { batch, entries }, write)
     this.#record = record

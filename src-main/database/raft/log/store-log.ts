@@ -289,6 +289,7 @@ export class StoreLog implements SharedLog {
 
   // Group commit
 
+  /** Resolves when all records so far are durable. WAIT: the callers that arrive during one batch share the next. */
   sync(onWritten?: () => void): Promise<void> {
     if (this.#failure !== undefined) return Promise.reject(this.#failure)
     return new Promise((resolve, reject) => {

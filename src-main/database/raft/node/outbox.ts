@@ -26,6 +26,7 @@ export class Outbox {
   sendRaft(message: Message): void {
     const { probe, regionId } = this.#context
     if (message.type === 'Heartbeat' && message.mayQuiesce) this.#possiblyQuiescentMembers.add(message.to)
+    // The probe calls `#dispatch` at once, unless a breakpoint pauses the message.
     probe.send({ kind: 'raft', regionId, message }, this.#dispatch)
   }
 

@@ -12,11 +12,18 @@
 //
 // A follower runs the same loop. Its entries come from the leader, and it has no caller to answer.
 //
-// A round of the loop (`run`) has no `await`, so nothing changes the core in the middle of it. Saving and applying continue in
-// the background. When either ends, it reports to the core and asks for another round, as a message or a tick does. So a
-// write takes several rounds, and shares each with other writes. A comment with WAIT marks each place where it waits.
+// The loop is in `run`. A round of it has no `await`, so nothing changes the core in the middle of it. Saving and applying
+// continue in the background. When either ends, it reports to the core and asks for another round, as a message or a tick does.
+// So a write takes several rounds, and shares each with other writes. A comment with WAIT marks each place where it waits.
 //
-// `probe` records the stages of a traced request, and can pause it. Skip it on a first reading.
+// A write passes three queues, each of which lets many writes share one slow call:
+//
+//   `#waitingWrites`, below                    the writes of one region share a batch of entries
+//   `StoreLog.sync`, in ../log/store-log.ts    all regions of the store share a sync of the Raft log
+//   `write`, in rocks-driver.ts                all regions of the store share a call to RocksDB
+//
+// `probe` records the stages of a traced request, and can pause it. Otherwise it only calls the functions that it is given,
+// so you need not open it.
 
 import { markCovered } from '#base/coverage-points'
 import { endOfTurn } from '#base/env/time/end-of-turn'
@@ -237,7 +244,7 @@ export abstract class RaftLoop<Result> {
 
   // 3. SEND AND SAVE
 
-  /** Sends a message of the core. The reply will arrive at `RaftNode.receive`, which asks for another round. */
+  /** Sends a message without waiting. `RaftNode.receive` will pass the reply to the core, and ask for another round. */
   #send(message: Message): void {
     if (message.type === 'InstallSnapshot') this.parts.snapshots.send(message) // @stage raft.send:sendSnapshot
     else this.parts.outbox.sendRaft(message) // @stage raft.send:message raft.send:askToLead
@@ -264,7 +271,7 @@ export abstract class RaftLoop<Result> {
     this.#savesInFlight += 1
     // WAIT for the disk. All regions of the store share the sync.
     await synced
-    // The core needs the reports in order, and an earlier save may still be installing a snapshot.
+    // WAIT, rarely: the core needs the reports in order, and an earlier save may still be installing a snapshot.
     await earlierSave
     if (request.snapshot !== undefined && this.isRunning) await this.parts.snapshots.install(request.snapshot)
     this.#savesInFlight -= 1
@@ -272,11 +279,11 @@ export abstract class RaftLoop<Result> {
   }
 
   // 4. COMMIT
+  //
+  // WAIT for a majority. This step is the core's: `Leader.advanceCommitIndex` commits an entry in the round after the deciding
+  // save or reply. The core's work in that round, or after this replica's own save, then has the entry in `apply`.
 
-  /**
-   * WAIT for a majority. The core commits an entry in the round after the deciding save or reply, in
-   * `Leader.advanceCommitIndex`. This function only records that, for traces and for the timings in the answer.
-   */
+  /** Records new commits, for traces and for the timings in the answer. It decides nothing. */
   #noteCommit(): void {
     const { core, probe, env } = this.parts
     const seen = this.#seen
@@ -333,7 +340,7 @@ export abstract class RaftLoop<Result> {
     if (!this.isRunning) return
     assert(this.#applying === this.#applied, 'the state machine gets one batch at a time')
     this.#applying = { last: { index: last.index, term: last.term }, membership }
-    // WAIT for the raw engine. For a put, this is `RegionStateMachine.onApply` in engine/raft-kv.
+    // WAIT for the raw engine. A put continues in `RegionStateMachine.onApply`, in engine/raft-kv.
     const results = await stateMachine.onApply(request) // @stage stateMachine.onApply
     if (results.length !== entries.length) throw wrongResultCount(entries.length, results.length)
     if (!this.isRunning) return
@@ -435,9 +442,9 @@ export abstract class RaftLoop<Result> {
 
   #checkLength({ length: bytes }: Uint8Array): void {
     const { regionId, transport } = this.parts
-    const most = Math.min(MAX_PAYLOAD_BYTES, transport.maxCommandBytes ?? Infinity)
-    if (bytes <= most) return
-    throw new SandboxError('INVALID_ARGUMENT', text('dataErrors.longCommand', { bytes, most }), {
+    const maxBytes = Math.min(MAX_PAYLOAD_BYTES, transport.maxCommandBytes ?? Infinity)
+    if (bytes <= maxBytes) return
+    throw new SandboxError('INVALID_ARGUMENT', text('dataErrors.longCommand', { bytes, most: maxBytes }), {
       details: { regionId },
     })
   }

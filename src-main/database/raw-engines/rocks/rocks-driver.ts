@@ -134,7 +134,10 @@ export class RocksDriver implements RawDriver<RocksSnapshot> {
     await snapshot.root.close()
   }
 
-  /** Queues a batch for `#writeCombinedBatch`. The binding cannot sync a write, so the engine declares `syncWrites: false`. */
+  /**
+   * Queues a batch for `#writeCombinedBatch`. WAIT: the batches that arrive during one call to RocksDB share the next. The
+   * binding cannot sync a write, so the engine declares `syncWrites: false`.
+   */
   write(operations: readonly RawWriteOperation[]): Promise<void> {
     const indexUpdates = this.#largeValues.updatesFor(operations)
     const allOperations = indexUpdates.length === 0 ? operations : [...operations, ...indexUpdates]

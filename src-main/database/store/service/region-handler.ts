@@ -108,7 +108,8 @@ export function regionHandler<Name extends RegionMethodName>(
 
 /**
  * Creates the handler of one method. Its `execute` checks the request, calls Storage and answers. The wrappers that are
- * listed here do everything else: a request passes them from first to last, and its response in reverse.
+ * listed here do everything else: a request passes them from first to last, and its response in reverse. They can refuse a
+ * write, but only a breakpoint makes it wait there. So to follow a write, continue at its `execute`.
  * @param checkKind throws if the method does not suit the region's kind of data
  */
 export function methodHandler<Method extends DescMethodUnary>(
@@ -118,6 +119,7 @@ export function methodHandler<Method extends DescMethodUnary>(
   checkKind: (region: Replica) => void,
 ): UnaryHandler<Method> {
   const storeWrappers = [withReadThrottle, withMetrics, withTracing]
+  // Between the two lists, `withRegion` finds the region.
   const regionWrappers = [withErrorHints, withRegionChecks, withRequestLimit, withTimeInfo, withKeyCounts]
 
   // The wrappers use only the fields that the messages of all methods share.

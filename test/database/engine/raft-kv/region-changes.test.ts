@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { simulatedEnv } from '#base/env/simulated'
-import { encodeCommand } from '#database/engine/command/encode-command'
+import { encodeCommand } from '#database/engine/command/command-codec'
 import { encodeRegionChange } from '#database/engine/command/region-change-codec'
 import { MvccReader } from '#database/engine/mvcc/mvcc-reader'
 import { MvccStore } from '#database/engine/mvcc/mvcc-store'

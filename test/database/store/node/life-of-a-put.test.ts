@@ -26,8 +26,8 @@ function documentedFunctions(): string[] {
 /** The layers that the page covers. Chapter 4 has the core, and the stores of this test have no RocksDB. */
 const COVERED = /^(store|engine|raw-engines(?!\/memory)|raft\/(node|log))\//
 
-/** The number of further files that check, count, cache or encode something for a put, but do not pass it on. */
-const MAX_HELPER_FILES = 44
+/** Leaves out getters and anonymous functions. */
+const NAMED = /^\S+ #?\w+$/
 
 function calledIn({ url, functions }: Profiler.ScriptCoverage): string[] {
   const file = url.split('/src-main/database/')[1]
@@ -35,7 +35,8 @@ function calledIn({ url, functions }: Profiler.ScriptCoverage): string[] {
   return file === undefined ? [] : called.map(({ functionName }) => `${file} ${functionName}`)
 }
 
-const filesOf = (functions: readonly string[]) => [...new Set(functions.map((each) => each.split(' ')[0]!))].sort()
+const fileOf = (calledFunction: string) => calledFunction.split(' ')[0]!
+const filesOf = (functions: readonly string[]) => [...new Set(functions.map(fileOf))]
 
 const needsCounters = leftOutIf(process.env['COVERAGE'] === '1', 'the test would reset the coverage counters')
 
@@ -68,10 +69,12 @@ test(
     session.disconnect()
 
     const documented = documentedFunctions()
-    const documentedFiles = filesOf(documented)
     expect(documented.filter((each) => !called.includes(each))).toEqual(['raw-engines/rocks/rocks-driver.ts write'])
-    const helperFiles = filesOf(called).filter((file) => COVERED.test(file) && !documentedFiles.includes(file))
-    expect(helperFiles.length, helperFiles.join(' ')).toBeLessThanOrEqual(MAX_HELPER_FILES)
-    expect(documentedFiles.length).toBeLessThanOrEqual(18)
+    const documentedFiles = filesOf(documented)
+    const others = called.filter((each) => COVERED.test(each) && !documented.includes(each))
+    const helpers = new Set(filesOf(others).filter((file) => !documentedFiles.includes(file)))
+    for (const each of others) if (NAMED.test(each) && !helpers.has(fileOf(each))) helpers.add(each)
+    // A new line in this file is either a helper that checks, counts, caches or encodes, or a step that the page must list.
+    await expect(`${[...helpers].sort().join('\n')}\n`).toMatchFileSnapshot('helpers-of-a-put.txt')
   },
 )

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { encodeCommand } from '#database/engine/command/encode-command'
+import { encodeCommand } from '#database/engine/command/command-codec'
 import { encodeVersionKey } from '#database/engine/mvcc/version-codec'
 import { NO_TABLES } from '#tools/inspection/keys/key-view'
 import { decodeCommands } from '#tools/inspection/regions/raft-log'
