@@ -1,6 +1,6 @@
 import { groupBy } from '#base/collections'
 import type { StageName } from './common/stages'
-import { jsonDatum } from './stage-data'
+import { commandDatum, jsonDatum } from './stage-data'
 import type { EntryIdentity } from './stage-event'
 import { stageTable, type StageDefinition, type StageKey } from './stage-table'
 import type { OpenStage, RequestTrace, StageDescription, StageOutcome } from './trace-probe'
@@ -86,23 +86,25 @@ export function stageAfter<Result>(
   })
 }
 
-/** The callback with which a Raft node reports that a proposal has become a log entry. */
-export type OnAppended = (entry: Omit<EntryIdentity, 'regionId'>) => void
+/** The callback with which a Raft node reports that a proposal has become a log entry, with the entry's command. */
+export type OnAppended = (entry: Omit<EntryIdentity, 'regionId'>, command?: Uint8Array) => void
 
 /** Works like {@link stage}, for a proposal. The stage ends when the entry is in the log, and the trace then follows the entry. */
 export async function stageOfEntry<Key extends StageKey, Result>(
   trace: RequestTrace | undefined,
   key: Key,
-  input: InputOf<Key> & { readonly regionId: number },
+  input: InputOf<Key> & { readonly regionId: number; readonly command?: Uint8Array },
   propose: (onAppended?: OnAppended) => Promise<Result>,
 ): Promise<Result> {
   if (trace === undefined) return propose()
   const proposalStage = enterStage(trace, key, input)
   await proposalStage.resumed
   try {
-    return await propose((entry) => {
+    return await propose((entry, command) => {
       trace.linkEntry({ regionId: input.regionId, ...entry })
-      proposalStage.leave(() => ({ after: [jsonDatum('entry', 'raft-entry', entry)] }))
+      // A write that was overtaken has a new timestamp.
+      const changed = command === undefined || command === input.command ? [] : [commandDatum(command)]
+      proposalStage.leave(() => ({ after: [jsonDatum('entry', 'raft-entry', entry), ...changed] }))
     })
   } catch (error) {
     proposalStage.leave(() => ({ error }))

@@ -29,7 +29,7 @@ import { markCovered } from '#base/coverage-points'
 import { endOfTurn } from '#base/env/time/end-of-turn'
 import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { enterStage } from '#database/tracing/stage'
+import { enterStage, type OnAppended } from '#database/tracing/stage'
 import { text } from '#locales/database/text'
 import type { Entry, EntryId } from '../core/model/entry'
 import type { Membership } from '../core/model/membership'
@@ -57,7 +57,7 @@ export interface StampedCommand {
 /** A command that is not in the log yet. */
 interface WaitingWrite<Result> {
   readonly data: Uint8Array
-  readonly onAppended: ((entry: EntryId) => void) | undefined
+  readonly onAppended: OnAppended | undefined
   readonly answer: (outcome: ProposalResult<Result>) => void
 }
 
@@ -171,10 +171,7 @@ export abstract class RaftLoop<Result> {
    * @param onAppended is called when the command has a log entry
    * @throws SandboxError INVALID_ARGUMENT if the command is too long for the log or the transport, and those of {@link stamp}
    */
-  async propose(
-    command: Uint8Array | StampedCommand,
-    onAppended?: (entry: EntryId) => void,
-  ): Promise<ProposalResult<Result>> {
+  async propose(command: Uint8Array | StampedCommand, onAppended?: OnAppended): Promise<ProposalResult<Result>> {
     const { core, settings } = this.parts
     const isStamped = 'ts' in command
     const data = isStamped ? command.data : command
@@ -213,10 +210,10 @@ export abstract class RaftLoop<Result> {
         for (const { answer } of writes) answer(refused(first, core.leader))
         continue
       }
-      for (const [position, { onAppended, answer }] of writes.entries()) {
+      for (const [position, { data, onAppended, answer }] of writes.entries()) {
         const entry = { index: first.index + position, term: first.term }
         this.answerWhenApplied(entry, answer)
-        onAppended?.(entry)
+        onAppended?.(entry, data)
       }
       return
     }

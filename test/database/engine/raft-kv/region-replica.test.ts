@@ -1,10 +1,12 @@
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { encodeCommand } from '#database/engine/command/command-codec'
 import type { EngineContext } from '#database/engine/engine-context'
 import { proposalError } from '#database/engine/raft-kv/region-replica'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import type { StageName } from '#database/tracing/common/stages'
-import type { RequestTrace } from '#database/tracing/trace-probe'
+import { commandDatum } from '#database/tracing/stage-data'
+import type { RequestTrace, StageOutcome } from '#database/tracing/trace-probe'
 import { Errno } from '#proto/dingodb/error_pb'
 import { replicatedFixture, type ReplicatedFixture } from '../support/replicated-fixture'
 import { testReplica, withMembers } from '../support/test-records'
@@ -42,7 +44,8 @@ afterEach(async () => {
 })
 
 /** The context of a write that a breakpoint pauses at a stage. */
-function pausedAt(paused: StageName): { readonly context: EngineContext; resume(): void } {
+function pausedAt(paused: StageName) {
+  const outcomes = new Map<StageName, StageOutcome | Promise<StageOutcome>>()
   let resume = (): void => undefined
   const held = new Promise<{ kind: 'deliver' }>((resolve) => {
     resume = () => {
@@ -53,10 +56,13 @@ function pausedAt(paused: StageName): { readonly context: EngineContext; resume(
     traceId: 'paused',
     operation: 'KvPut',
     pausedMs: 0,
-    enter: (stage) => ({ resumed: stage === paused ? held : undefined, leave: () => undefined }),
+    enter: (stage) => ({
+      resumed: stage === paused ? held : undefined,
+      leave: (outcome) => void (outcome && outcomes.set(stage, outcome())),
+    }),
     linkEntry: () => undefined,
   }
-  return { context: { ...context, trace }, resume }
+  return { context: { ...context, trace }, resume, outcomes }
 }
 
 const errorOf = (write: Promise<unknown>) =>
@@ -70,6 +76,18 @@ test('concurrent writes take one timestamp each, in the order of their entries',
   const results = await fixture.settle(Promise.all(['1', '2', '3'].map((value) => put(value))))
   expect(results.map(({ ts }) => ts)).toEqual(next.mock.results.map(({ value }) => value))
   expect(results.map(({ entry }) => entry?.index)).toEqual([4, 5, 6])
+})
+
+test('the trace of an overtaken write shows the command with its new timestamp', async () => {
+  const paused = pausedAt('raftManager.route')
+  const write = put('paused', paused.context)
+  await fixture.advance(10)
+  await fixture.settle(put('overtaking'))
+  paused.resume()
+  const { ts } = await fixture.settle(write)
+  const datum = { kind: 'put', entries: [{ key: bytes('k'), value: bytes('paused') }] } as const
+  const outcome = await paused.outcomes.get('raftNode.propose')
+  expect(outcome?.after).toContainEqual(commandDatum(encodeCommand({ ...context, ts, datum })))
 })
 
 test.each<StageName>(['engine.asyncWrite', 'raftManager.route', 'raftNode.propose'])(
