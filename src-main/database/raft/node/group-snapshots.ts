@@ -34,8 +34,8 @@ interface SnapshotParts {
  * need the next one at once.
  */
 const LOG_LIMIT_FACTOR_AFTER_SNAPSHOT = 10
-/** The share of `snapshotLogBytes` that a quiescent group keeps. No member needs these entries, but users look at them. */
-const QUIESCENT_LOG_SHARE = 1 / 64
+/** The share of `snapshotLogBytes` that a quiescent or stopped replica keeps, for users and for members that are just behind. */
+const SHORT_LOG_SHARE = 1 / 64
 
 /**
  * Saves, sends, receives and installs the snapshots of one replica. After enough entries, it compacts the log up to the
@@ -216,7 +216,8 @@ export class GroupSnapshots {
 
   /** Compacts the log if enough entries have been applied since the last time. `index` is the applied index. */
   compactLogIfDue(index: number): void {
-    if (!this.#isWithinLogLimits(1, this.#compactedIndex, index)) this.#beginCompaction(index)
+    const start = Math.max(this.#compactedIndex, this.#context.log.mark.index)
+    if (!this.#isWithinLogLimits(1, start, index)) this.#beginCompaction(index)
   }
 
   /** Compacts the log up to an index at the store's request; see `RaftNode.compactLogUpTo`. */
@@ -274,19 +275,38 @@ export class GroupSnapshots {
    * entries, so both only take space, and the next start would have to check the log.
    */
   discardUnneeded(): void {
-    const { log, settings, stateMachine } = this.#context
+    const { log, loop, stateMachine } = this.#context
     const { newest, hasIncoming } = this.#store
     if (hasIncoming) this.#store.discardIncoming().catch(this.#warn)
     const isBusy = this.#saveTask !== undefined || this.#persistTask !== undefined
     if (isBusy || stateMachine.persist === undefined) return
-    const keptBytes = settings.snapshotLogBytes * QUIESCENT_LOG_SHARE
-    // A flush pays off only if at least half of the log goes.
-    const isLogLong = log.startOfNewest(2 * keptBytes, log.lastIndex) > log.mark.index
-    if (isLogLong) this.#requestedCompactIndex = log.startOfNewest(keptBytes, log.lastIndex)
-    else if (newest === undefined) return
+    const isLogLong = this.#requestShortLog()
+    if (!isLogLong && newest === undefined) return
+    const { lastIndex } = log
     this.#persistTask = this.#persistAndDiscard(newest, isLogLong).finally(() => {
       this.#persistTask = undefined
+      // The group may have written and quiesced again. Without new entries, a failing flush would be repeated for ever.
+      if (log.lastIndex !== lastIndex) loop.tickSoon()
     })
+  }
+
+  /**
+   * Compacts most of a long log, which the next start would have to check. Call it after {@link stop}. A member that lacks
+   * these entries will get a snapshot. It never rejects.
+   */
+  async compactAfterStop(): Promise<void> {
+    if (this.#context.stateMachine.persist === undefined || !this.#requestShortLog()) return
+    const durable = await this.#persist()
+    if (durable !== undefined) await this.#compactLog(Math.min(durable.index, this.#requestedCompactIndex))
+  }
+
+  /** Lets the next compaction keep only the newest entries, and returns true, if at least half of the log would go. */
+  #requestShortLog(): boolean {
+    const { log, settings } = this.#context
+    const keptBytes = settings.snapshotLogBytes * SHORT_LOG_SHARE
+    if (log.startOfNewest(2 * keptBytes, log.lastIndex) <= log.mark.index) return false
+    this.#requestedCompactIndex = log.startOfNewest(keptBytes, log.lastIndex)
+    return true
   }
 
   /** Makes the state durable. Unless a snapshot is in use, it then deletes `snapshot` and compacts a long log. Never rejects. */

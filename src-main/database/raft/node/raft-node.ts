@@ -339,6 +339,7 @@ export class RaftNode<Result> extends RaftLoop<Result> {
     probe.end()
     catchUpReader.clear()
     await Promise.all([snapshots.stop(), this.stateMachineIdle])
+    if (!this.hasFailed) await snapshots.compactAfterStop()
     await log.close()
   }
 }

@@ -1,5 +1,6 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
 import { simulatedEnv } from '#base/env/simulated'
+import type { EntryId } from '#database/raft/core/model/entry'
 import { StoreLog } from '#database/raft/log/store-log'
 import { RaftNodeManager } from '#database/raft/node/raft-node-manager'
 import type { RaftSettings } from '#database/raft/node/raft-node-options'
@@ -21,7 +22,7 @@ async function startGroup(voters: number[], running = voters, settings: Partial<
     expect(errors).toEqual([])
   })
   const startStore = async (id: number) => {
-    const { env } = simulation.addNode(String(id))
+    const { env } = simulation.nodes.find(({ name }) => name === String(id)) ?? simulation.addNode(String(id))
     const { disk } = env
     const manager = new RaftNodeManager({
       env,
@@ -40,7 +41,7 @@ async function startGroup(voters: number[], running = voters, settings: Partial<
       for (const { name } of await disk.list('/store/raft')) bytes += (await disk.status(`/store/raft/${name}`))!.size
       return bytes
     }
-    return { manager, node, stateMachine, logBytes }
+    return { manager, node, stateMachine: stateMachine as { persist: () => Promise<EntryId> }, logBytes }
   }
   const stores = await clock.finish(Promise.all(running.map(startStore)))
   await clock.advance(IDLE_MS)
@@ -49,7 +50,7 @@ async function startGroup(voters: number[], running = voters, settings: Partial<
     const command = encodeCommand({ kind: 'put', key: 'k', value: 'v'.repeat(VALUE_BYTES) })
     for (let done = 0; done < count; done += 1) await clock.finish(leader.node.propose(command))
   }
-  return { clock, stores, leader, put }
+  return { clock, stores, leader, put, startStore }
 }
 
 test.each([[[1]], [[1, 2, 3]]])('the idle stores %j keep only the newest entries on disk', async (voters) => {
@@ -87,10 +88,8 @@ test('a busy store removes compacted entries from its disk when it stops', async
 test('a group shortens its log even if a flush was running when it quiesced', async () => {
   const { clock, leader, put } = await startGroup([1], [1], { snapshotLogGap: 25 })
   const { stateMachine, node } = leader
-  const persist = stateMachine.persist!.bind(stateMachine)
-  vi.spyOn(stateMachine as { persist: typeof persist }, 'persist').mockImplementationOnce(() =>
-    clock.sleep(IDLE_MS).then(persist),
-  )
+  const persist = stateMachine.persist.bind(stateMachine)
+  vi.spyOn(stateMachine, 'persist').mockImplementationOnce(() => clock.sleep(IDLE_MS).then(persist))
   await put(30)
   await clock.advance(2 * IDLE_MS)
   expect(node.log.lastIndex - node.log.firstIndex + 1).toBe(2)
@@ -103,4 +102,46 @@ test('a store without open groups does not count as idle, because it may be star
   onTestFinished(() => shrink.mockRestore())
   await clock.advance(IDLE_MS)
   expect(shrink).not.toHaveBeenCalled()
+})
+
+test('the first write after an idle compaction does not flush the state', async () => {
+  const { clock, leader, put } = await startGroup([1])
+  await put(30)
+  await clock.advance(IDLE_MS)
+  const persist = vi.spyOn(leader.stateMachine, 'persist')
+  await put(1)
+  await clock.advance(IDLE_MS)
+  expect(persist).not.toHaveBeenCalled()
+})
+
+test('a group shortens its log even if it quiesces again during the flush of an earlier idle time', async () => {
+  const { clock, leader, put } = await startGroup([1])
+  const { stateMachine, node } = leader
+  const persist = stateMachine.persist.bind(stateMachine)
+  vi.spyOn(stateMachine, 'persist').mockImplementationOnce(() => clock.sleep(3 * IDLE_MS).then(persist))
+  await put(10)
+  await clock.advance(IDLE_MS)
+  await put(30)
+  await clock.advance(10 * IDLE_MS)
+  expect(node.log.lastIndex - node.log.firstIndex + 1).toBe(2)
+})
+
+test.each([[[1]], [[1, 2, 3]]])('the busy stores %j keep only the newest entries when they stop', async (voters) => {
+  const { clock, stores, put, startStore } = await startGroup(voters)
+  await put(30)
+  await clock.advance(10)
+  const { lastIndex } = stores[0]!.node.log
+  await clock.finish(Promise.all(stores.map(({ manager }) => manager.close())))
+  for (const { logBytes } of stores) expect(await logBytes()).toBeLessThan(3 * VALUE_BYTES)
+  for (const { node } of await clock.finish(Promise.all(voters.map(startStore)))) {
+    expect([node.log.firstIndex, node.applied.index]).toEqual([lastIndex - 1, lastIndex])
+  }
+})
+
+test('a store keeps its whole log when it stops and cannot flush the state', async () => {
+  const { clock, leader, put } = await startGroup([1])
+  await put(30)
+  vi.spyOn(leader.stateMachine, 'persist').mockRejectedValue(new Error('The disk is full.'))
+  await clock.finish(leader.manager.close())
+  expect(await leader.logBytes()).toBeGreaterThan(30 * VALUE_BYTES)
 })
