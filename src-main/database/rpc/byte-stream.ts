@@ -1,4 +1,5 @@
 import type { SandboxError } from '#base/errors/sandbox-error'
+import type { TextValue } from '#locales/text'
 
 /** The receiver of a stream's frames and of its end. Its methods must not throw. */
 export interface ByteStreamListener {
@@ -10,8 +11,8 @@ export interface ByteStreamListener {
 
 /** A bidirectional stream of frames between two nodes. */
 export interface ByteStream {
-  /** The `host:port` of the other end. */
-  readonly peer: string
+  /** The `host:port` of the other end, or a text if it has none. */
+  readonly peer: TextValue
   /** Sets the stream's listener. Call it in the event-loop turn that created the stream. */
   listen(listener: ByteStreamListener): void
   /**

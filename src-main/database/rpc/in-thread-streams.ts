@@ -6,6 +6,7 @@ import { isIP } from 'node:net'
 import type { SandboxError } from '#base/errors/sandbox-error'
 import { formatHostPort } from '#base/strings/host-port'
 import { text } from '#locales/database/text'
+import type { TextValue } from '#locales/text'
 import type { ByteStream, ByteStreamListener } from './byte-stream'
 import { methodName, nodeUnavailable } from './errors/call-errors'
 import { needsSecret } from './node-access'
@@ -61,7 +62,7 @@ export function withInThreadStreams(sockets: RpcTransport): RpcTransport {
       const breakStream = () => stream.end(nodeUnavailable(address, name, true, text('requestErrors.callClosed')))
       const stream = new InThreadStream(() => port.breakers.delete(breakStream))
       port.breakers.add(breakStream)
-      handler(stream.createEnd('server', 'this thread'))
+      handler(stream.createEnd('server', text('requestErrors.thisThread')))
       return stream.createEnd('client', address)
     },
   }
@@ -79,7 +80,7 @@ class InThreadStream {
     this.#onEnded = onEnded
   }
 
-  createEnd(side: Side, peer: string): ByteStream {
+  createEnd(side: Side, peer: TextValue): ByteStream {
     const otherSide = side === 'client' ? 'server' : 'client'
     return {
       peer,

@@ -2,6 +2,7 @@ import type { DescMethod } from '@bufbuild/protobuf'
 import type { Clock, Timer } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { LinkedAbortController } from '#base/linked-abort-controller'
+import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { methodName, nodeUnavailable } from './errors/call-errors'
 import { errnoOf } from './errors/dingo-error'
@@ -93,7 +94,12 @@ export class LeaderSearch {
         scheduleCheck(Math.max(0, nextCheckAtMs - this.#clock.monotonicMs()))
         return
       }
-      leaderChangedError = nodeUnavailable(address, methodName(method), true, `${leader} leads now`)
+      leaderChangedError = nodeUnavailable(
+        address,
+        methodName(method),
+        true,
+        text('requestErrors.leadsNow', { leader }),
+      )
       controller.abort()
     }
     scheduleCheck(ROUND_MS)

@@ -137,7 +137,7 @@ class GrpcChannel implements LimitedChannel {
       const { timeoutMs = this.#timeoutMs, untimed = false, traceId, expiresAtMs, signal, events } = options
       const rpcName = methodName(method)
       const requestBytes = toBinary(method.input, create(method.input, request))
-      if (this.#isClosed) throw nodeUnavailable(this.address, rpcName, false, 'the channels are closed')
+      if (this.#isClosed) throw nodeUnavailable(this.address, rpcName, false, text('requestErrors.channelsAreClosed'))
       if (this.#isPermanentlyDisconnected)
         throw nodeUnavailable(this.address, rpcName, false, text('requestErrors.connectionLost'))
       if (signal?.aborted === true) throw callCancelled(this.address, rpcName)
@@ -163,7 +163,7 @@ class GrpcChannel implements LimitedChannel {
             if (error === null) {
               this.#decodeResponse(method, response ?? noBytes, options, resolve, reject)
             } else if (this.#isClosed) {
-              reject(nodeUnavailable(this.address, rpcName, true, 'the channels were closed', error))
+              reject(nodeUnavailable(this.address, rpcName, true, text('requestErrors.channelsWereClosed'), error))
             } else {
               reject(
                 toCallError(error, {
@@ -206,7 +206,8 @@ class GrpcChannel implements LimitedChannel {
       else reject(error)
       this.#notifyIfUnused()
     }
-    const onClosed = () => finishWait(nodeUnavailable(this.address, rpcName, false, 'the channels were closed'))
+    const onClosed = () =>
+      finishWait(nodeUnavailable(this.address, rpcName, false, text('requestErrors.channelsWereClosed')))
     const onAbort = () => finishWait(callCancelled(this.address, rpcName))
     const onTimeout = () => finishWait(deadlineExceeded(this.address, rpcName, timeoutMs))
     const timer = untimed === true ? undefined : this.#clock.setTimer(timeoutMs, onTimeout)
@@ -261,7 +262,7 @@ class GrpcChannel implements LimitedChannel {
     if (response.length > SLICE_BYTES) {
       const afterSlice = (message: Message): void => {
         const rpcName = methodName(method)
-        if (this.#isClosed) throw nodeUnavailable(this.address, rpcName, true, 'the channels were closed')
+        if (this.#isClosed) throw nodeUnavailable(this.address, rpcName, true, text('requestErrors.channelsWereClosed'))
         if (signal?.aborted === true) throw callCancelled(this.address, rpcName)
         onSlice?.(message)
       }

@@ -1,6 +1,7 @@
 import type { DescMethodBiDiStreaming } from '@bufbuild/protobuf'
 import { status, type ClientDuplexStream, type ServiceError } from '@grpc/grpc-js'
 import type { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/database/text'
 import type { ByteStream, ByteStreamListener } from '../byte-stream'
 import { nodeUnavailable } from '../errors/call-errors'
 import { asBuffer, asBytes, writeBytes } from './byte-view'
@@ -69,7 +70,7 @@ class ClientByteStream implements ByteStream {
       if (code === status.OK) finish(undefined)
     })
     this.#stream.on('close', () => {
-      finish(nodeUnavailable(this.peer, this.#method, true, 'the stream was closed'))
+      finish(nodeUnavailable(this.peer, this.#method, true, text('requestErrors.streamClosed')))
     })
   }
 

@@ -1,5 +1,6 @@
 import type { ServerDuplexStream } from '@grpc/grpc-js'
 import type { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/database/text'
 import type { ByteStream, ByteStreamListener } from '../byte-stream'
 import { nodeUnavailable } from '../errors/call-errors'
 import { grpcStatusCodes, grpcStatusOf } from '../errors/grpc-status'
@@ -34,7 +35,7 @@ export class ServerByteStream implements ByteStream {
     })
     // The library also emits this event after a normal end.
     this.#stream.once('cancelled', () => {
-      finish(nodeUnavailable(this.peer, this.#method, true, 'the other end closed the stream'))
+      finish(nodeUnavailable(this.peer, this.#method, true, text('requestErrors.otherEndClosed')))
     })
   }
 

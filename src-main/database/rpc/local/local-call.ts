@@ -2,6 +2,7 @@ import { noBytes } from '#base/bytes/bytes'
 import type { Clock, Timer } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 import type { CallContext } from '../call'
 import type { DirectedLink } from '../directed-link'
 import { callCancelled, deadlineExceeded, messageTooLarge, nodeUnavailable } from '../errors/call-errors'
@@ -125,7 +126,7 @@ export class LocalCall implements CallContext {
   }
 
   /** Fails the call with RPC_UNAVAILABLE, because its channels or the node were closed. */
-  terminate(reason: string): void {
+  terminate(reason: Text): void {
     this.#settle(nodeUnavailable(this.#options.address, this.#method, true, reason))
     this.#abortHandler()
   }

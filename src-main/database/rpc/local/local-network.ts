@@ -197,7 +197,7 @@ class LocalChannel implements RpcChannel {
     return new Promise((resolve, reject) => {
       const fullMethodName = methodName(method)
       if (this.#owner.isClosed) {
-        reject(nodeUnavailable(this.address, fullMethodName, false, 'the channels are closed'))
+        reject(nodeUnavailable(this.address, fullMethodName, false, text('requestErrors.channelsAreClosed')))
         return
       }
       const { timeoutMs = this.#network.timeoutMs, untimed = false, traceId, expiresAtMs, signal } = options
@@ -224,7 +224,7 @@ class LocalChannel implements RpcChannel {
           this.#calls.delete(call)
           try {
             if (response === undefined)
-              throw error ?? nodeUnavailable(this.address, fullMethodName, true, 'there was no response')
+              throw error ?? nodeUnavailable(this.address, fullMethodName, true, text('requestErrors.withoutResponse'))
             options.events?.observe(call.responseCauses ?? [])
             resolve(decodeMessage(method.output, response, options))
           } catch (thrown) {
@@ -238,6 +238,6 @@ class LocalChannel implements RpcChannel {
   }
 
   terminateCalls(): void {
-    for (const call of [...this.#calls]) call.terminate('the channels were closed')
+    for (const call of [...this.#calls]) call.terminate(text('requestErrors.channelsWereClosed'))
   }
 }

@@ -1,12 +1,14 @@
 import type { Clock } from '#base/env'
 import type { PauseGate } from '#base/env/time/pause-gate'
+import { text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 import type { RpcServer } from '../rpc-transport'
 import type { ServiceRegistry } from '../service-registry'
 
 /** A call or a stream in progress. */
 export interface LocalConnection {
   /** Ends the call or stream with RPC_UNAVAILABLE. */
-  terminate(reason: string): void
+  terminate(reason: Text): void
 }
 
 export interface LocalServerOptions {
@@ -64,7 +66,7 @@ export class LocalServer implements RpcServer {
 
   closeNow(): Promise<void> {
     this.#stopListening()
-    for (const connection of [...this.#connections]) connection.terminate('the node was closed')
+    for (const connection of [...this.#connections]) connection.terminate(text('requestErrors.nodeWasClosed'))
     return Promise.resolve()
   }
 

@@ -2,6 +2,8 @@ import type { DescMethodBiDiStreaming } from '@bufbuild/protobuf'
 import { noBytes } from '#base/bytes/bytes'
 import type { Clock } from '#base/env'
 import type { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 import type { ByteStream, ByteStreamListener } from '../byte-stream'
 import type { DirectedLink } from '../directed-link'
 import { callCancelled, methodName, nodeUnavailable } from '../errors/call-errors'
@@ -32,7 +34,7 @@ export function openLocalStream(
   clientEnd.transmit(() => {
     const server = network.findServer(address)
     const streamMethod = server?.registry.findStream(`/${fullMethodName}`)
-    if (server === undefined || streamMethod === undefined) clientEnd.terminate('no node serves this address')
+    if (server === undefined || streamMethod === undefined) clientEnd.terminate(text('requestErrors.noNode'))
     else if (!serverEnd.hasEnded) {
       serverEnd.join(server)
       streamMethod.handler(serverEnd)
@@ -92,7 +94,7 @@ class StreamEnd implements ByteStream {
     this.#isClosed = true
     this.transmit(() => {
       const isServer = this.#server !== undefined
-      const reason = 'the other end closed the stream'
+      const reason = text('requestErrors.otherEndClosed')
       this.#otherEnd?.end(
         error === undefined || isServer ? error : nodeUnavailable(this.#ownAddress, this.#method, true, reason),
       )
@@ -101,7 +103,7 @@ class StreamEnd implements ByteStream {
   }
 
   /** Breaks the stream. Both ends notice it at once. */
-  terminate(reason: string): void {
+  terminate(reason: Text): void {
     this.#otherEnd?.end(nodeUnavailable(this.#ownAddress, this.#method, true, reason))
     this.end(nodeUnavailable(this.peer, this.#method, true, reason))
   }
@@ -128,7 +130,7 @@ class StreamEnd implements ByteStream {
     this.#pendingDeliveries.push(onArrival)
     clock.setTimer(this.#lastArrivalMs - nowMs, () => {
       const deliverOldest = this.#pendingDeliveries.shift()
-      if (isCut || link.cuts !== cuts) this.terminate('the link between the nodes is disconnected')
+      if (isCut || link.cuts !== cuts) this.terminate(text('requestErrors.linkDisconnected'))
       else deliverOldest?.()
     })
   }

@@ -127,4 +127,12 @@ export const en = {
   keysNotReturned: 'The store reports more keys from {key} on, but does not return them.',
   defectiveStore: 'Check the log of the store at {address} for region {region}.',
   givenUp: 'The request to region {region} was cancelled before it had any effect.',
+  channelsAreClosed: 'the channels are closed',
+  channelsWereClosed: 'the channels were closed',
+  streamClosed: 'the stream was closed',
+  otherEndClosed: 'the other end closed the stream',
+  nodeWasClosed: 'the node was closed',
+  withoutResponse: 'there was no response',
+  leadsNow: '{leader} leads now',
+  thisThread: 'this thread',
 } as const

@@ -114,4 +114,12 @@ export const zhCN: Texts<typeof en> = {
   keysNotReturned: 'Store 报告从 {key} 起还有 key，却一直不返回。',
   defectiveStore: '请查看 {address} 上的 Store 日志中关于 Region {region} 的内容。',
   givenUp: '对 Region {region} 的请求在生效之前被取消。',
+  channelsAreClosed: '通道已关闭',
+  channelsWereClosed: '通道被关闭了',
+  streamClosed: '流已关闭',
+  otherEndClosed: '对端关闭了流',
+  nodeWasClosed: '节点已关闭',
+  withoutResponse: '没有收到响应',
+  leadsNow: '现在的 leader 是 {leader}',
+  thisThread: '本线程',
 }
