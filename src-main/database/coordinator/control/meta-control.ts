@@ -199,7 +199,7 @@ function explainIfTooLarge(error: SandboxError): SandboxError {
   if (error.code !== 'INVALID_ARGUMENT') return error
   return dingoError(
     Errno.EILLEGAL_PARAMTETERS,
-    text('coordinatorRequests.changeTooLarge', { message: error.message }),
+    text('coordinatorRequests.changeTooLarge', { message: error.fullText }),
     { cause: error },
   )
 }

@@ -1,6 +1,7 @@
 import { markCovered } from '#base/coverage-points'
 import type { Clock } from '#base/env'
 import { LOGICAL_BITS, TIMESTAMP_EPOCH_MS } from '#database/model/keys/timestamp'
+import { text } from '#locales/database/text'
 import { timestampBounds } from '../meta/meta-table'
 import { requireCount } from '../model/request-checks'
 import type { Leadership } from './leadership'
@@ -59,7 +60,7 @@ export class TimestampOracle {
    * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, ERAFT_NOTLEADER, ERAFT_COMMITLOG
    */
   async generate(count: number): Promise<TimestampRun> {
-    requireCount(count, 'timestamps', LOGICAL_LIMIT - 1)
+    requireCount(count, text('coordinatorRequests.nouns.timestamps'), LOGICAL_LIMIT - 1)
     const term = await this.#leadership.readBarrier()
     let run = this.#tryAllocate(term, count)
     while (run === undefined) {

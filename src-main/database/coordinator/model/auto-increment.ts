@@ -62,7 +62,7 @@ export function generateAutoIncrement(
   request: GenerateAutoIncrementRequest,
 ): { readonly startId: bigint; readonly endId: bigint } {
   const startId = requireAutoIncrement(draft, tableId)
-  const count = BigInt(requireCount(Number(request.count), 'values'))
+  const count = BigInt(requireCount(Number(request.count), text('coordinatorRequests.nouns.values')))
   const increment = requireStep(request.autoIncrementIncrement, 'auto_increment_increment')
   const offset = requireStep(request.autoIncrementOffset, 'auto_increment_offset')
   const endId = firstValueFrom(startId, increment, offset > increment ? 1n : offset) + count * increment

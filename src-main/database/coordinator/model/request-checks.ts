@@ -1,6 +1,7 @@
 import type { SandboxError } from '#base/errors/sandbox-error'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 import { StorageEngine } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 
@@ -12,12 +13,12 @@ const MAX_COUNT = 100_000
  * Refuses a number that is not in the generated enum `names`, since proto3 accepts any. `what` names the field.
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
  */
-export function requireKnown(names: Readonly<Record<number, string | undefined>>, value: number, what: string): void {
+export function requireKnown(names: Readonly<Record<number, string | undefined>>, value: number, what: Text): void {
   if (names[value] === undefined) throw unknownValue(what, value)
 }
 
 /** Creates the EILLEGAL_PARAMTETERS error for a number that is not in its enum. */
-export function unknownValue(fieldName: string, value: number): SandboxError {
+export function unknownValue(fieldName: Text, value: number): SandboxError {
   return dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.unknownEnum', { fieldName, value }))
 }
 
@@ -25,7 +26,7 @@ export function unknownValue(fieldName: string, value: number): SandboxError {
  * Returns `count` if it is from 1 to `max`. `pluralNoun` is the plural noun for the error message.
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS
  */
-export function requireCount(count: number, pluralNoun: string, max = MAX_COUNT): number {
+export function requireCount(count: number, pluralNoun: Text, max = MAX_COUNT): number {
   if (count >= 1 && count <= max) return count
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.invalidCount', { count, pluralNoun, max }))
 }

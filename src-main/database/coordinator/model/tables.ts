@@ -141,7 +141,7 @@ function requireNewTable(view: MetaView, schema: Schema, tableId: number, name: 
 
 function requireDefinition(definition: TableDefinition | undefined): TableDefinition {
   if (definition === undefined) throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('coordinatorRequests.noDefinition'))
-  requireKnown(StorageEngine, definition.storeEngine, 'engine')
+  requireKnown(StorageEngine, definition.storeEngine, text('coordinatorRequests.nouns.engine'))
   if (definition.indexParameter?.indexType === IndexType.DOCUMENT) throw documentsNotSupported()
   if (definition.indexParameter?.indexType === IndexType.VECTOR) {
     throw dingoError(Errno.ENOT_SUPPORT, text('coordinatorRequests.indexInTable'))

@@ -146,7 +146,7 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
 
     updateStore(request) {
       const { storeId } = requestFields(request)
-      requireKnown(StoreInState, request.storeInState, 'state of a store in the cluster')
+      requireKnown(StoreInState, request.storeInState, text('coordinatorRequests.nouns.storeInState'))
       const inState = enumName(StoreInState, request.storeInState)
       return service().control.run((draft) => {
         const store = requireStoreWithKeyring(draft, storeId, request.keyring)
@@ -219,7 +219,7 @@ export function clusterHandlers(service: GetServiceContext): Handlers {
     },
 
     updateGCSafePoint(request) {
-      requireKnown(UpdateGCSafePointRequest_GcFlagType, request.gcFlag, 'flag of garbage collection')
+      requireKnown(UpdateGCSafePointRequest_GcFlagType, request.gcFlag, text('coordinatorRequests.nouns.gcFlag'))
       const { control, context } = service()
       // A safe point in the future would end long transactions, and the resolving of old locks, until that time.
       const nowTs = timestampAt(context.wallTimeMs())

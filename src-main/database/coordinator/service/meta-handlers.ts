@@ -152,7 +152,7 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
       const { count } = requestFields(request)
       return allocateIds(service(), call, (draft) => {
         const schema = requireSchema(draft, requireSchemaId(request.schemaId), Errno.EILLEGAL_PARAMTETERS)
-        requireCount(count, 'ids')
+        requireCount(count, text('coordinatorRequests.nouns.ids'))
         return { tableIds: Array.from({ length: count }, () => newTableId(draft, schema.id)) }
       })
     },
@@ -168,7 +168,7 @@ export function metaHandlers(service: GetServiceContext): ServiceHandlers<typeof
         if (partCounts.length === 0) return {}
         requireCount(
           partCounts.reduce((sum, partCount) => sum + partCount + 1, 0),
-          'ids',
+          text('coordinatorRequests.nouns.ids'),
         )
         const ids = partCounts.map((partCount, position) => {
           const ownerId = nextTableId(draft)

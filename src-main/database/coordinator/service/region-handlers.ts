@@ -122,7 +122,7 @@ export function regionHandlers(service: GetServiceContext): ServiceHandlers<type
     },
 
     createRegionId(request, call) {
-      const count = requireCount(request.count, 'ids', MAX_REGION_IDS)
+      const count = requireCount(request.count, text('coordinatorRequests.nouns.ids'), MAX_REGION_IDS)
       return allocateIds(service(), call, (draft) => ({
         regionIds: Array.from({ length: count }, () => BigInt(nextRegionId(draft))),
       }))
@@ -253,8 +253,8 @@ function createRegion(draft: MetaDraft, context: ControlContext, request: Create
   requireRoomForRegions(draft, context, 1)
   const id = takeRegionId(draft, context, fields.regionId)
   const { regionType, rawEngine, storeEngine, storeIds, resourceTag, regionName } = fields
-  requireKnown(RegionType, regionType, 'type of a region')
-  requireKnown(StorageEngine, storeEngine, 'engine')
+  requireKnown(RegionType, regionType, text('coordinatorRequests.nouns.regionType'))
+  requireKnown(StorageEngine, storeEngine, text('coordinatorRequests.nouns.engine'))
   const indexParameter = indexParameterFor(request)
   if (regionType === RegionType.INDEX_REGION) requireVectorRange(range, fields.partId)
   const count = replicaCount(storeEngine, fields.replicaNum)

@@ -33,7 +33,7 @@ export function sequenceHandlers(service: GetServiceContext): ServiceHandlers<ty
           throw dingoError(Errno.ENOT_SUPPORT, message)
         }
         default:
-          throw unknownValue('operation on timestamps', request.opType)
+          throw unknownValue(text('coordinatorRequests.nouns.tsoOperation'), request.opType)
       }
     },
 

@@ -2,6 +2,8 @@ import { create } from '@bufbuild/protobuf'
 import { compareBytes, noBytes } from '#base/bytes/bytes'
 import { maxBigInt } from '#base/collections'
 import { markCovered } from '#base/coverage-points'
+import { dingoError, toErrorMessage } from '#database/rpc/errors/dingo-error'
+import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import {
   LockInfoSchema,
@@ -208,16 +210,16 @@ function mutationError(
   isRepeated: boolean,
 ): PrewriteResponse['error'] {
   if (op === Op.CheckNotExists) {
-    const errmsg = 'A mutation only checks its key, so it cannot have a pessimistic lock. Skip its pessimistic check.'
-    return wasLocked ? { errcode: Errno.EILLEGAL_PARAMTETERS, errmsg } : undefined
+    const reason = text('storeRequests.mutation.lockedCheck')
+    return wasLocked ? toErrorMessage(dingoError(Errno.EILLEGAL_PARAMTETERS, reason)) : undefined
   }
   if (isRepeated || op === Op.Delete) return undefined
   if (op !== Op.Put && op !== Op.PutIfAbsent) {
-    const errmsg = `A mutation has the operation ${Op[op] ?? String(op)}. Use Put, PutIfAbsent, Delete or CheckNotExists.`
-    return { errcode: Errno.EINTERNAL, errmsg }
+    const reason = text('storeRequests.mutation.operation', { operation: Op[op] ?? String(op) })
+    return toErrorMessage(dingoError(Errno.EINTERNAL, reason))
   }
-  const errmsg = 'A mutation puts an empty value. Use at least one byte, or delete the key.'
-  return value.length === 0 ? { errcode: Errno.EVALUE_EMPTY, errmsg } : undefined
+  const reason = text('storeRequests.mutation.emptyValue')
+  return value.length === 0 ? toErrorMessage(dingoError(Errno.EVALUE_EMPTY, reason)) : undefined
 }
 
 /**

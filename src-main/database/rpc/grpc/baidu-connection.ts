@@ -1,7 +1,10 @@
 // eslint-disable-next-line no-restricted-imports -- simulated nodes have no gRPC server
 import type { Socket } from 'node:net'
 import { noBytes } from '#base/bytes/bytes'
+import type { SandboxError } from '#base/errors/sandbox-error'
 import { formatHostPort } from '#base/strings/host-port'
+import { english, text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 import type { BaiduMeta } from '#proto/sandbox/baidu_std_pb'
 import type { CallContext } from '../call'
 import { grpcStatusOf } from '../errors/grpc-status'
@@ -106,19 +109,20 @@ export class BaiduConnection {
     const abort = new AbortController()
     this.#callsInFlight.add(abort)
     this.#isUnused = false
-    const refuse = (errorCode: number, reason: string): void => {
-      this.#sendResponse(abort, meta, { errorCode, errorText: toStatusText(reason) }, noBytes)
+    const refuse = (errorCode: number, reason: Text | SandboxError): void => {
+      const errorText = toStatusText(reason instanceof Error ? reason.message : english(reason))
+      this.#sendResponse(abort, meta, { errorCode, errorText }, noBytes)
     }
     const name = `${meta.request?.serviceName ?? ''}/${meta.request?.methodName ?? ''}`
     const method = this.#port.registry.findUnary(`/${name}`)
-    if (method === undefined) refuse(ENOMETHOD, `This node does not serve ${name}.`)
-    else if (needsSecret(method.method.parent)) refuse(ERPCAUTH, `${name} needs this node's secret: call it with gRPC.`)
+    if (method === undefined) refuse(ENOMETHOD, text('nodeErrors.baidu.notServed', { name }))
+    else if (needsSecret(method.method.parent)) refuse(ERPCAUTH, text('nodeErrors.baidu.needsSecret', { name }))
     else if (meta.compressType !== 0) {
-      refuse(EREQUEST, 'This node does not accept compressed requests: send them uncompressed.')
+      refuse(EREQUEST, text('nodeErrors.baidu.compressed'))
     } else {
       this.#port.dispatcher.dispatch(method, message, createCallContext(name, this.#peerAddress, abort), (outcome) => {
         if (outcome instanceof Uint8Array) this.#sendResponse(abort, meta, {}, outcome)
-        else refuse(grpcStatusOf(outcome) === 'INVALID_ARGUMENT' ? EREQUEST : EINTERNAL, outcome.message)
+        else refuse(grpcStatusOf(outcome) === 'INVALID_ARGUMENT' ? EREQUEST : EINTERNAL, outcome)
       })
     }
   }

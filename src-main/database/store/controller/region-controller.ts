@@ -8,9 +8,14 @@ import { KeyedQueue, Semaphore } from '#base/queues'
 import { shortageOf } from '#database/engine/engine-errors'
 import { membersOf } from '#database/model/peer'
 import type { RegionCommand, CommandType } from '#database/model/region-command'
-import { dingoError, errnoOf } from '#database/rpc/errors/dingo-error'
+import { dingoError, errnoOf, fromErrorMessage } from '#database/rpc/errors/dingo-error'
 import { checkNonNegativeInteger } from '#database/rpc/messages/int64'
-import { regionCommandMessage, regionCommandOf, requireArguments } from '#database/rpc/messages/region-command'
+import {
+  commandErrorMessage,
+  regionCommandMessage,
+  regionCommandOf,
+  requireArguments,
+} from '#database/rpc/messages/region-command'
 import { peerOperation, type OperationName } from '#database/tracing/common/stages'
 import type { Tracer } from '#database/tracing/stage'
 import { bytesDatum } from '#database/tracing/stage-data'
@@ -245,10 +250,15 @@ export class RegionController {
     const finishedCommand = this.#journal.finished.get(id)
     const hasFailed = finishedCommand?.status === 'STATUS_FAIL'
     if (hasFailed && !command.isRetry) {
-      const { errno = Errno.EINTERNAL, message = '' } = finishedCommand.error ?? {}
-      throw dingoError(errno, text('storeRequests.commandFailed', { id, regionId, message }), {
-        details: { commandId: id, regionId },
-      })
+      const { error } = finishedCommand
+      const message = error === undefined ? '' : fromErrorMessage(commandErrorMessage(error)).fullText
+      throw dingoError(
+        error?.errno ?? Errno.EINTERNAL,
+        text('storeRequests.commandFailed', { id, regionId, message }),
+        {
+          details: { commandId: id, regionId },
+        },
+      )
     }
     const isFinished = finishedCommand !== undefined && !hasFailed
     // A repeated command means that its sender missed the result, for example in a crash, so report it again.

@@ -9,10 +9,10 @@ import type {
 } from '#database/engine/transactions/transaction-request'
 import { intersectRanges } from '#database/model/key-range'
 import { timestampAt } from '#database/model/keys/timestamp'
-import { dingoError } from '#database/rpc/errors/dingo-error'
+import { fromErrorMessage } from '#database/rpc/errors/dingo-error'
 import { fatalRequestError } from '#database/rpc/fatal-requests'
 import { text } from '#locales/database/text'
-import { Errno } from '#proto/dingodb/error_pb'
+import { Errno, ErrorSchema } from '#proto/dingodb/error_pb'
 import {
   TxnResolveLockRequestSchema,
   type Context,
@@ -114,7 +114,7 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
           checkWriteBytes(lockedBytesOf(request), settings.maxWriteBytes)
         })
         const response = await transact<'prewrite'>(call, { case: 'prewrite', value: request })
-        if (response.error?.errcode !== undefined) throw dingoError(response.error.errcode, response.error.errmsg ?? '')
+        if (response.error?.errcode !== undefined) throw fromErrorMessage(create(ErrorSchema, response.error))
         return response
       },
     }),

@@ -6,6 +6,7 @@ import { compareBytes } from '#base/bytes/bytes'
 import { ByteReader } from '#database/model/rows/byte-reader'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 import { Schema_Type } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 
@@ -46,7 +47,7 @@ const comparisons: Readonly<Partial<Record<number, (left: Operand, right: Operan
 }
 
 /** Creates the error EILLEGAL_PARAMTETERS for a filter expression that cannot be run. */
-export const invalidExpression = (reason: string): Error =>
+export const invalidExpression = (reason: Text): Error =>
   dingoError(Errno.EILLEGAL_PARAMTETERS, text('vectorRequests.expression', { reason }))
 
 /**
@@ -61,7 +62,7 @@ export function compileExpression(
   try {
     steps = new ExpressionReader(relExpr).readFilter(columnTypes)
   } catch (thrown) {
-    throw thrown instanceof RangeError ? invalidExpression('rel_expr ends too early') : thrown
+    throw thrown instanceof RangeError ? invalidExpression(text('vectorRequests.invalidFilter.endsEarly')) : thrown
   }
   return (row) => {
     const stack: Operand[] = []
@@ -77,14 +78,14 @@ class ExpressionReader extends ByteReader {
   #columnsInSuccession = 0
 
   readFilter(columnTypes: readonly Schema_Type[]): readonly Step[] {
-    if (this.uint8() !== FILTER) this.#fail('only a filter is supported')
+    if (this.uint8() !== FILTER) this.#fail(text('vectorRequests.invalidFilter.notAFilter'))
     const steps: Step[] = []
     for (let instruction = this.uint8(); instruction !== END; instruction = this.uint8()) {
       steps.push(this.#readStep(instruction, columnTypes))
       this.#columnsInSuccession = instruction >> 4 === COLUMN ? this.#columnsInSuccession + 1 : 0
     }
     if (this.#types.length !== 1 || this.#types[0] !== BOOL || this.offset !== this.end) {
-      this.#fail('a filter must be one condition')
+      this.#fail(text('vectorRequests.invalidFilter.notOneCondition'))
     }
     return steps
   }
@@ -101,16 +102,17 @@ class ExpressionReader extends ByteReader {
       const type = this.#typeOf(this.uint8())
       if (type !== STRING) return this.#binaryStep(type, compare)
       // With a constant on one side, the work for a row is limited by the length of the code.
-      if (this.#columnsInSuccession > 1) this.#fail('a STRING can only be compared with a constant')
+      if (this.#columnsInSuccession > 1) this.#fail(text('vectorRequests.invalidFilter.stringComparison'))
       return this.#binaryStep(type, (left, right) => compare(compareBytes(left as Uint8Array, right as Uint8Array), 0))
     }
     const kind = instruction >> 4
-    if (kind < CONSTANT || kind > COLUMN) this.#fail(`instruction ${instruction} is not supported`)
+    if (kind < CONSTANT || kind > COLUMN) this.#fail(text('vectorRequests.invalidFilter.instruction', { instruction }))
     const type = this.#typeOf(instruction)
     this.#types.push(type)
     if (kind === COLUMN) {
       const position = Number(this.#varint())
-      if (columnTypes[position] !== type) this.#fail(`there is no column ${position} of the type ${Schema_Type[type]}`)
+      if (columnTypes[position] !== type)
+        this.#fail(text('vectorRequests.invalidFilter.noColumn', { position, type: Schema_Type[type] }))
       return (_stack, row) => row[position] as Operand
     }
     const constant = this.#readConstant(type, kind === NEGATIVE_OR_FALSE)
@@ -129,7 +131,7 @@ class ExpressionReader extends ByteReader {
   #takeOperands(count: number, type: Schema_Type): void {
     const operands = this.#types.splice(-count, count, BOOL)
     if (operands.length === count && operands.every((operand) => operand === type)) return
-    this.#fail(`an operator lacks an operand of the type ${Schema_Type[type]}`)
+    this.#fail(text('vectorRequests.invalidFilter.noOperand', { type: Schema_Type[type] }))
   }
 
   #readConstant(type: Schema_Type, isNegative: boolean): Operand {
@@ -138,13 +140,13 @@ class ExpressionReader extends ByteReader {
       const value = isNegative ? -this.#varint() : this.#varint()
       return type === LONG ? BigInt.asIntN(64, value) : Number(BigInt.asIntN(32, value))
     }
-    if (isNegative) this.#fail(`${Schema_Type[type]} has no negative constants`)
+    if (isNegative) this.#fail(text('vectorRequests.invalidFilter.negativeConstant', { type: Schema_Type[type] }))
     if (type === STRING) return this.take(Number(this.#varint()))
     return this.value(type === FLOAT ? 'float' : 'double') as number
   }
 
   #typeOf(code: number): Schema_Type {
-    return typesByCode[code & 0xf] ?? this.#fail(`type ${code & 0xf} is not supported`)
+    return typesByCode[code & 0xf] ?? this.#fail(text('vectorRequests.invalidFilter.type', { type: code & 0xf }))
   }
 
   /** Reads an unsigned number in groups of 7 bits, the lowest first. */
@@ -155,10 +157,10 @@ class ExpressionReader extends ByteReader {
       value |= BigInt(byte & 0x7f) << shift
       if (byte < 0x80) return value
     }
-    return this.#fail('a number has more than 64 bits')
+    return this.#fail(text('vectorRequests.invalidFilter.longNumber'))
   }
 
-  #fail(reason: string): never {
-    throw invalidExpression(`${reason}, at byte ${this.offset - 1} of rel_expr`)
+  #fail(reason: Text): never {
+    throw invalidExpression(text('vectorRequests.invalidFilter.atByte', { reason, offset: this.offset - 1 }))
   }
 }

@@ -94,15 +94,17 @@ const MAX_COLUMNS = 1_024
  * has it with another type, does not pass, not even under NOT or OR (coprocessor_scalar.cc in dingo-store).
  */
 function scalarExpressionFilter({ originalSchema, selectionColumns, relExpr }: CoprocessorV2): ScalarFilter {
-  if (selectionColumns.length > MAX_COLUMNS) throw invalidExpression(`it selects more than ${MAX_COLUMNS} columns`)
+  if (selectionColumns.length > MAX_COLUMNS)
+    throw invalidExpression(text('vectorRequests.invalidFilter.manyColumns', { max: MAX_COLUMNS }))
   const columnsByIndex = new Map(originalSchema?.schema.map((column) => [column.index, column]))
   const columns = selectionColumns.map((index) => {
     const column = columnsByIndex.get(index)
     if (column?.name) return column
-    throw invalidExpression(`original_schema has no column ${index} with a name`)
+    throw invalidExpression(text('vectorRequests.invalidFilter.unnamedColumn', { index }))
   })
   // Each column would get a copy of the value, which can have megabytes.
-  if (new Set(columns.map(({ name }) => name)).size < columns.length) throw invalidExpression('it selects a name twice')
+  if (new Set(columns.map(({ name }) => name)).size < columns.length)
+    throw invalidExpression(text('vectorRequests.invalidFilter.nameTwice'))
   const passes = compileExpression(
     relExpr,
     columns.map(({ type }) => type),

@@ -67,4 +67,14 @@ export const en = {
   tsoOperation: '{opType} is not supported: only the coordinators advance timestamps.',
   sqlLayer:
     "The sandbox does not serve {service}.{name}, which belongs to DingoDB's SQL layer. Use a real DingoDB for SQL.",
+  nouns: {
+    timestamps: 'timestamps',
+    values: 'values',
+    ids: 'ids',
+    engine: 'engine',
+    storeInState: 'state of a store in the cluster',
+    gcFlag: 'flag of garbage collection',
+    regionType: 'type of a region',
+    tsoOperation: 'operation on timestamps',
+  },
 } as const

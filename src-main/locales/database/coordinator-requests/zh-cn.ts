@@ -23,7 +23,7 @@ export const zhCN: Texts<typeof en> = {
   rangeNamespace: '范围的两个 key 须以同一命名空间开头，即 r、t、w、x 之一。',
   emptyRange: '范围的起始 key 必须小于结束 key。',
   regionIdUsed: 'Region ID {wantedId} 正在使用或曾被使用。请通过 CreateRegionId 获取新的 ID。',
-  unknownEnum: '此 Coordinator 不认识 {fieldName} {value}。请查看 DingoDB 协议中的枚举。',
+  unknownEnum: '此 Coordinator 不认识这个值（{fieldName}）：{value}。请查看 DingoDB 协议中的枚举。',
   invalidCount: '不能一次分配 {count} 个（{pluralNoun}）。请申请 1 到 {max} 个。',
   singleReplica:
     '使用引擎 {engine} 的 Region 只有一个副本，而不是 {requestedCount} 个。请只申请一个，或使用 STORE_ENG_RAFT_STORE。',
@@ -64,4 +64,14 @@ export const zhCN: Texts<typeof en> = {
   noScheduler: '没有调度器“{requestedName}”，只有 {schedulerNames}。',
   tsoOperation: '不支持 {opType}：只有 Coordinator 才能推进时间戳。',
   sqlLayer: '沙盒不提供 {service}.{name}，它属于 DingoDB 的 SQL 层。如需 SQL，请使用真正的 DingoDB。',
+  nouns: {
+    timestamps: '时间戳',
+    values: '自增值',
+    ids: 'ID',
+    engine: '引擎',
+    storeInState: 'Store 在集群中的状态',
+    gcFlag: '垃圾回收标志',
+    regionType: 'Region 类型',
+    tsoOperation: '时间戳操作',
+  },
 }

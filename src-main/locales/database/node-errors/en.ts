@@ -67,4 +67,9 @@ export const en = {
     response:
       'The response of {method} has {bytes} bytes, but the limit is {max}: request less data, or raise the limit on both sides.',
   },
+  baidu: {
+    notServed: 'This node does not serve {name}.',
+    compressed: 'This node does not accept compressed requests: send them uncompressed.',
+    needsSecret: "{name} needs this node's secret: call it with gRPC.",
+  },
 } as const

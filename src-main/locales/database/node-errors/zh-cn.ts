@@ -63,4 +63,9 @@ export const zhCN: Texts<typeof en> = {
     request: '{method} 的请求有 {bytes} 字节，但上限是 {max}：请减少请求的数据，或在两端提高上限。',
     response: '{method} 的响应有 {bytes} 字节，但上限是 {max}：请减少请求的数据，或在两端提高上限。',
   },
+  baidu: {
+    notServed: '此节点不提供 {name}。',
+    compressed: '此节点不接受压缩的请求：请以未压缩的形式发送。',
+    needsSecret: '{name} 需要此节点的密钥：请通过 gRPC 调用。',
+  },
 }

@@ -89,4 +89,9 @@ export const en = {
   tooManyPeers: 'has {peers} peers, but its engine supports only one',
   keyCount: '{count} key | {count} keys',
   expectedValueCount: '{count} expected value | {count} expected values',
+  mutation: {
+    lockedCheck: 'A mutation only checks its key, so it cannot have a pessimistic lock. Skip its pessimistic check.',
+    operation: 'A mutation has the operation {operation}. Use Put, PutIfAbsent, Delete or CheckNotExists.',
+    emptyValue: 'A mutation puts an empty value. Use at least one byte, or delete the key.',
+  },
 } as const

@@ -85,4 +85,9 @@ export const zhCN: Texts<typeof en> = {
   tooManyPeers: '有 {peers} 个成员，但它的引擎只支持一个',
   keyCount: '{count} 个 key',
   expectedValueCount: '{count} 个期望值',
+  mutation: {
+    lockedCheck: '某个 mutation 只检查它的 key，因此不能持有悲观锁。请跳过它的悲观锁检查。',
+    operation: '某个 mutation 的操作是 {operation}。请使用 Put、PutIfAbsent、Delete 或 CheckNotExists。',
+    emptyValue: '某个 mutation 写入了空值。请至少写入一个字节，或删除该 key。',
+  },
 }
