@@ -77,4 +77,7 @@ export const en = {
   noSecrets: '{path} does not contain node secrets. Each line must be HOST:PORT SECRET.',
   manyConnections:
     'The process of {address} uses {count} of {limit} file descriptors. This port has {connections} connections, and has closed {closed} idle ones.',
+  processEndedWithCode: 'its process ended with code {code}',
+  endedBySignal: 'by {signal}',
+  reasonWithOutput: '{reason}: {output}',
 } as const

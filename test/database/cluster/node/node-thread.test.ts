@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
 import { NodeThread, type NodeInThread } from '#database/cluster/node/containers/node-thread'
+import type { TextValue } from '#locales/text'
 
 /**
  * Answers each message with the id of its thread. `kill` crashes the thread.
@@ -27,11 +28,11 @@ afterAll(() => rm(directory, { recursive: true }))
 
 class Host {
   readonly #place: NodeInThread
-  readonly ended: Promise<string>
+  readonly ended: Promise<TextValue>
   #heard: (message: object) => void = () => undefined
 
   constructor() {
-    let onEnd: (words: string) => void = () => undefined
+    let onEnd: (words: TextValue) => void = () => undefined
     this.ended = new Promise((resolve) => {
       onEnd = resolve
     })

@@ -1,10 +1,11 @@
+import type { TextValue } from '#locales/text'
 import type { NodeIsolation, NodeCapabilities } from './node-handle'
 
 /** Receives the events of a container. Its callbacks must not throw. */
 export interface NodeContainerListener {
   readonly onMessage: (message: object) => void
   /** Reports once that the container has ended, with the reason as part of a sentence. It is empty after a normal exit. */
-  readonly onEnd: (reason: string) => void
+  readonly onEnd: (reason: TextValue) => void
 }
 
 /** The thread or process of a node. */

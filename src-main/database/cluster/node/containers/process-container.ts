@@ -1,6 +1,7 @@
 import { fork, type ChildProcess } from 'node:child_process'
 import { childEnvironment, closeSoonAfterExit } from '#base/env/real'
 import { text } from '#locales/database/text'
+import type { TextValue } from '#locales/text'
 import type { NodeContainerListener, NodeContainer } from './node-container'
 import type { NodeCapabilities } from './node-handle'
 
@@ -34,10 +35,12 @@ export class ProcessContainer implements NodeContainer {
     closeSoonAfterExit(child)
     let stderrText = ''
     let hasEnded = false
-    const reportEnd = (reason: string) => {
+    const reportEnd = (reason: TextValue) => {
       if (hasEnded) return
       hasEnded = true
-      onEnd([reason, stderrText.trim()].filter((part) => part !== '').join(': '))
+      const output = stderrText.trim()
+      if (reason === '') onEnd(output)
+      else onEnd(output === '' ? reason : text('clusterErrors.reasonWithOutput', { reason, output }))
     }
     child.stderr?.setEncoding('utf8').on('data', (text: string) => {
       stderrText = (stderrText + text).slice(-MAX_STDERR_CHARACTERS)
@@ -48,7 +51,8 @@ export class ProcessContainer implements NodeContainer {
       if (child.pid === undefined) reportEnd(error.message)
     })
     child.on('close', (code, signal) => {
-      reportEnd(signal === null ? (code === 0 ? '' : `its process ended with code ${code}`) : `by ${signal}`)
+      if (signal !== null) reportEnd(text('clusterErrors.endedBySignal', { signal }))
+      else reportEnd(code === 0 ? '' : text('clusterErrors.processEndedWithCode', { code: String(code) }))
     })
     this.#child = child
   }

@@ -4,6 +4,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { RemoteCalls } from '#base/remote-calls'
 import { shortNodeName } from '#database/model/node-number'
 import { text } from '#locales/database/text'
+import type { TextValue } from '#locales/text'
 import type { NodeConfig } from '../node-config'
 import type { NodeCommand } from '../node-events'
 import type { NodeExit, NodeStatus } from '../node-status'
@@ -136,7 +137,7 @@ export class RemoteNodeHandle implements NodeHandle {
     this.#container.end('closed')
   }
 
-  #onContainerEnd(reason: string): void {
+  #onContainerEnd(reason: TextValue): void {
     this.#closeTimer?.cancel()
     const wasExpected = this.#desiredState !== 'running'
     if (!wasExpected) this.#exitError ??= this.#nodeGoneError(reason).serialize()
@@ -172,7 +173,7 @@ export class RemoteNodeHandle implements NodeHandle {
     )
   }
 
-  #nodeGoneError(reason = ''): SandboxError {
+  #nodeGoneError(reason: TextValue = ''): SandboxError {
     const node = this.#name
     const summary =
       this.#desiredState === 'running'
