@@ -1,6 +1,8 @@
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
 import { assert } from '#base/errors/assert'
+import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/base/text'
 
 /** The SOCKS greeting (RFC 1928): version 5, one method, no authentication. */
 const GREETING = Buffer.from([5, 1, 0])
@@ -11,7 +13,7 @@ const MAX_NAME_BYTES = 255
 
 /**
  * Connects to a SOCKS5 proxy on this machine and exchanges the greeting.
- * @throws Error if the server is not a SOCKS5 proxy without authentication.
+ * @throws SandboxError SSH_FAILED if the server is not a SOCKS5 proxy without authentication.
  */
 export async function connectToProxy(port: number): Promise<Socket> {
   const socket = connect({ host: '127.0.0.1', port })
@@ -21,12 +23,12 @@ export async function connectToProxy(port: number): Promise<Socket> {
   const reply = await readBytes(socket, VERSION_AND_METHOD_BYTES)
   if (reply[0] === 5 && reply[1] === 0) return socket
   socket.destroy()
-  throw new Error('The proxy does not speak SOCKS5 without authentication.')
+  throw new SandboxError('SSH_FAILED', text('addressErrors.proxy.otherProtocol'))
 }
 
 /**
  * Connects to `host:targetPort` through the SOCKS5 proxy at the local `proxyPort`. The proxy resolves the name.
- * @throws Error if the proxy refuses the connection.
+ * @throws SandboxError SSH_FAILED if the proxy refuses the connection.
  */
 export async function connectThroughProxy(proxyPort: number, host: string, targetPort: number): Promise<Socket> {
   const name = Buffer.from(host)
@@ -39,7 +41,7 @@ export async function connectThroughProxy(proxyPort: number, host: string, targe
   const reply = await readBytes(socket, REPLY_BYTES)
   if (reply[1] === 0) return socket
   socket.destroy()
-  throw new Error(`The proxy refused the connection with code ${reply[1]}.`)
+  throw new SandboxError('SSH_FAILED', text('addressErrors.proxy.refused', { code: String(reply[1]) }))
 }
 
 async function readBytes(socket: Socket, count: number): Promise<Buffer> {
@@ -50,6 +52,6 @@ async function readBytes(socket: Socket, count: number): Promise<Buffer> {
       once(socket, 'readable').then(() => true),
       once(socket, 'close').then(() => false),
     ])
-    if (!isOpen) throw new Error('The proxy closed the connection.')
+    if (!isOpen) throw new SandboxError('SSH_FAILED', text('addressErrors.proxy.closed'))
   }
 }

@@ -5,7 +5,8 @@ import type { AddressInfo, Server, Socket } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { formatVia, isHostPort, parseHostPort } from '#base/strings/host-port'
-import { text } from '#locales/base/text'
+import { english, text } from '#locales/base/text'
+import type { Text } from '#locales/text'
 import { listenError } from '../listen-error'
 import { isSshHost, type Tunnel } from '../remote-access'
 import { systemErrorName } from './disk-io-error'
@@ -57,7 +58,7 @@ export class SshTunnel implements Tunnel {
   }
 
   async proxiedAddress(address: string): Promise<string> {
-    if (this.#isClosed) throw this.#sshError('it was closed')
+    if (this.#isClosed) throw this.#sshError(text('addressErrors.ssh.closed'))
     if (!isHostPort(address)) {
       throw new SandboxError('INVALID_ARGUMENT', text('addressErrors.notAnAddress', { address }), {
         advice: text('advice.enterAddress'),
@@ -69,7 +70,7 @@ export class SshTunnel implements Tunnel {
       throw thrown
     })
     const server = await this.#httpProxy
-    if (!server.listening) throw this.#sshError('it was closed')
+    if (!server.listening) throw this.#sshError(text('addressErrors.ssh.closed'))
     return formatVia(address, `127.0.0.1:${(server.address() as AddressInfo).port}`)
   }
 
@@ -86,7 +87,7 @@ export class SshTunnel implements Tunnel {
   /** Starts `ssh`, and resolves with the port of its SOCKS proxy once that accepts connections. */
   async #startSsh(): Promise<number> {
     const port = await findFreePort()
-    if (this.#isClosed) throw this.#sshError('the tunnel was closed')
+    if (this.#isClosed) throw this.#sshError(text('addressErrors.ssh.tunnelClosed'))
     const child = spawn('ssh', sshArguments(port, this.#sshHost), {
       stdio: ['ignore', 'ignore', 'pipe'],
       windowsHide: true,
@@ -98,12 +99,12 @@ export class SshTunnel implements Tunnel {
     })
     child.once('error', (error) => {
       const isMissing = systemErrorName(error) === 'ENOENT'
-      this.#failure = this.#sshError(isMissing ? 'the program ssh is not installed' : error.message)
+      this.#failure = this.#sshError(isMissing ? text('addressErrors.ssh.notInstalled') : error.message)
     })
     // Unlike 'exit', 'close' fires after the last output.
     child.once('close', () => {
       process.off('exit', this.#killSsh)
-      this.#failure ??= this.#sshError(this.output.join('; ') || 'ssh ended')
+      this.#failure ??= this.#sshError(this.output.join('; ') || text('addressErrors.ssh.ended'))
     })
     const deadlineMs = performance.now() + LOGIN_TIMEOUT_MS
     for (;;) {
@@ -115,7 +116,7 @@ export class SshTunnel implements Tunnel {
       )
       if (probeSocket !== undefined) return port
       if (performance.now() > deadlineMs) {
-        this.#failure = this.#sshError(`no login within ${LOGIN_TIMEOUT_MS / 1_000} s. ${this.output.join('; ')}`)
+        this.#failure = this.#sshError(this.#loginTimeoutReason())
         this.#killSsh()
       }
     }
@@ -161,15 +162,26 @@ export class SshTunnel implements Tunnel {
     socket.once('close', () => this.#sockets.delete(socket))
   }
 
-  #sshError(cause: string): SandboxError {
-    const reason = cause.trim().replace(/\.$/, '')
-    const details = { sshHost: this.#sshHost, reason }
-    return new SandboxError('SSH_FAILED', text('addressErrors.sshFailed', details), {
+  #loginTimeoutReason(): Text {
+    const seconds = LOGIN_TIMEOUT_MS / 1_000
+    const output = withoutFullStop(this.output.join('; '))
+    return output === ''
+      ? text('addressErrors.ssh.noLogin', { seconds })
+      : text('addressErrors.ssh.noLoginWithOutput', { seconds, output })
+  }
+
+  /** Creates the error SSH_FAILED. A string is the message of `ssh` or of the operating system. */
+  #sshError(cause: Text | string): SandboxError {
+    const reason = typeof cause === 'string' ? withoutFullStop(cause) : cause
+    const details = { sshHost: this.#sshHost, reason: english(reason) }
+    return new SandboxError('SSH_FAILED', text('addressErrors.sshFailed', { ...details, reason }), {
       advice: text('advice.trySshInTerminal'),
       details,
     })
   }
 }
+
+const withoutFullStop = (message: string): string => message.trim().replace(/\.$/, '')
 
 const SSH_OPTIONS = [
   'ExitOnForwardFailure=yes',

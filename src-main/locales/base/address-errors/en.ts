@@ -7,4 +7,17 @@ export const en = {
   ruleSides: 'Both sides need a port, both only a host, or both the same number of ports.',
   notAnSshHost: '"{host}" is not an SSH host.',
   sshFailed: '{sshHost}: {reason}.',
+  proxy: {
+    otherProtocol: 'The proxy does not speak SOCKS5 without authentication.',
+    refused: 'The proxy refused the connection with code {code}.',
+    closed: 'The proxy closed the connection.',
+  },
+  ssh: {
+    closed: 'it was closed',
+    tunnelClosed: 'the tunnel was closed',
+    notInstalled: 'the program ssh is not installed',
+    ended: 'ssh ended',
+    noLogin: 'no login within {seconds} s',
+    noLoginWithOutput: 'no login within {seconds} s. {output}',
+  },
 } as const
