@@ -10,6 +10,7 @@ import { zhCN as causes } from '#locales/database/causes/zh-cn'
 import { zhCN as clusterErrors } from '#locales/database/cluster-errors/zh-cn'
 import { zhCN as conditions } from '#locales/database/conditions/zh-cn'
 import { zhCN as coordinatorRequests } from '#locales/database/coordinator-requests/zh-cn'
+import { zhCN as damageReasons } from '#locales/database/damage-reasons/zh-cn'
 import { zhCN as dataErrors } from '#locales/database/data-errors/zh-cn'
 import { zhCN as engineErrors } from '#locales/database/engine-errors/zh-cn'
 import { zhCN as indexSummary } from '#locales/database/index-summary/zh-cn'
@@ -144,6 +145,7 @@ export const zhCN: Messages = {
   storeErrors,
   vectorRequests,
   dataErrors,
+  damageReasons,
   rowFiles,
   labErrors,
   traceErrors,

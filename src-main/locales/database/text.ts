@@ -4,6 +4,7 @@ import { en as causes } from './causes/en'
 import { en as clusterErrors } from './cluster-errors/en'
 import { en as conditions } from './conditions/en'
 import { en as coordinatorRequests } from './coordinator-requests/en'
+import { en as damageReasons } from './damage-reasons/en'
 import { en as dataErrors } from './data-errors/en'
 import { en as engineErrors } from './engine-errors/en'
 import { en as indexSummary } from './index-summary/en'
@@ -34,6 +35,7 @@ export const databaseTexts = {
   storeErrors,
   vectorRequests,
   dataErrors,
+  damageReasons,
   traceErrors,
   engineErrors,
   syntaxErrors,

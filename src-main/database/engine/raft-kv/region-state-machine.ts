@@ -12,6 +12,7 @@ import type { CallCause } from '#database/raw-engines/raw-engine'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import { stage, stageOfRawWrite, type Tracer } from '#database/tracing/stage'
 import { noProbe, type TraceProbe } from '#database/tracing/trace-probe'
+import { text } from '#locales/database/text'
 import { applyCommands, regionRefusalOf, type ApplyTimings, type ApplyResult } from '../apply/apply-commands'
 import { decideChange, decidePeerChange } from '../apply/decide-change'
 import {
@@ -280,7 +281,7 @@ export class RegionStateMachine implements StateMachine<ApplyResult> {
     const { regionId, maxAppliedTs, maxEndingTs, safePoint, frozen } = preamble
     const record = { applied, maxAppliedTs, maxEndingTs, safePoint }
     if (regionId !== this.#region.id) {
-      throw damagedSnapshotStream(`it has region ${regionId}, not ${this.#region.id}`)
+      throw damagedSnapshotStream(text('damageReasons.snapshot.otherRegion', { regionId, expected: this.#region.id }))
     }
     // Nothing has changed since the freeze, and another region may have taken the data by now.
     if (frozen !== undefined && this.applied.last.index >= frozen.logIndex) {

@@ -9,6 +9,7 @@ import { freezeOf } from '#database/rpc/messages/freeze'
 import { messageOf, plainOf } from '#database/rpc/messages/plain'
 import { epochOf, wireRangeOf } from '#database/rpc/messages/region'
 import { text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 import { SnapshotPreambleSchema, type SnapshotPreamble as PreambleMessage } from '#proto/sandbox/storage_pb'
 
 // A region's snapshot consists of the length of the preamble (4 bytes), the preamble, and the range as the raw engine exports it.
@@ -51,18 +52,18 @@ export async function readPreamble(snapshot: AsyncIterable<Uint8Array>): Promise
     bufferedBytes = concatBytes(bufferedBytes, chunk)
     if (bufferedBytes.length < LENGTH_BYTES) continue
     const preambleEnd = LENGTH_BYTES + new DataView(bufferedBytes.buffer).getUint32(0)
-    if (preambleEnd > MAX_PREAMBLE_BYTES) throw damagedSnapshotStream('it has no valid preamble')
+    if (preambleEnd > MAX_PREAMBLE_BYTES) throw damagedSnapshotStream(text('damageReasons.snapshot.noPreamble'))
     if (bufferedBytes.length < preambleEnd) continue
     const preamble = fromBinary(SnapshotPreambleSchema, bufferedBytes.subarray(LENGTH_BYTES, preambleEnd))
     return [readPreambleMessage(preamble), preambleEnd]
   }
-  throw damagedSnapshotStream('it ends within its preamble')
+  throw damagedSnapshotStream(text('damageReasons.snapshot.endsInPreamble'))
 }
 
 function readPreambleMessage(preamble: PreambleMessage): SnapshotPreamble {
   const { regionId, startKey, endKey, members, lastChangeJobId, frozen } = preamble
   const { maxAppliedTs, maxEndingTs, safePoint } = preamble
-  if (members === undefined) throw damagedSnapshotStream('its preamble names no members')
+  if (members === undefined) throw damagedSnapshotStream(text('damageReasons.snapshot.noMembers'))
   return {
     maxAppliedTs,
     maxEndingTs,
@@ -84,7 +85,7 @@ export async function* readExportedRange(snapshot: AsyncIterable<Uint8Array>, po
 }
 
 /** Returns the error RAFT_SNAPSHOT_DAMAGED with a reason. */
-export function damagedSnapshotStream(reason: string): SandboxError {
+export function damagedSnapshotStream(reason: Text): SandboxError {
   return new SandboxError('RAFT_SNAPSHOT_DAMAGED', text('dataErrors.stateDamaged', { reason }), {
     advice: text('advice.rebuild'),
   })

@@ -1,5 +1,6 @@
 import { SandboxError, type ErrorDetails } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 import type { Entry } from '../core/model/entry'
 import type { HardState } from '../core/model/storage'
 import type { LogPositions } from './log-positions'
@@ -53,7 +54,7 @@ export function limitBytes(entries: readonly Entry[], maxBytes: number): readonl
   return entries
 }
 
-const invalidUpdate = (reason: string, details: ErrorDetails): SandboxError =>
+const invalidUpdate = (reason: Text, details: ErrorDetails): SandboxError =>
   new SandboxError('INVALID_ARGUMENT', text('nodeErrors.logUpdate', { reason }), {
     details,
   })
@@ -68,9 +69,9 @@ export function checkUpdate(
   update: LogUpdate,
 ): void {
   const { reset, entries = [], hardState } = update
-  if (reset !== undefined) checkIndexAndTerm('the snapshot', reset.index, reset.term)
+  if (reset !== undefined) checkIndexAndTerm(text('damageReasons.update.snapshot'), reset.index, reset.term)
   if (reset !== undefined && reset.index < currentState.commit) {
-    throw invalidUpdate('the snapshot ends before the commit index', {
+    throw invalidUpdate(text('damageReasons.update.snapshotBeforeCommit'), {
       snapshotIndex: reset.index,
       commit: currentState.commit,
     })
@@ -83,12 +84,12 @@ export function checkUpdate(
   if (hardState !== undefined) checkHardState(currentState, hardState)
   const { commit } = hardState ?? currentState
   if (commit > newLastIndex)
-    throw invalidUpdate('the commit index is after the last entry', { commit, lastIndex: newLastIndex })
+    throw invalidUpdate(text('damageReasons.update.commitAfterEnd'), { commit, lastIndex: newLastIndex })
 }
 
-function checkIndexAndTerm(subject: string, index: number, term: number): void {
+function checkIndexAndTerm(subject: Text, index: number, term: number): void {
   if (Number.isSafeInteger(index) && index >= 0 && Number.isSafeInteger(term) && term >= 0) return
-  throw invalidUpdate(`index and term of ${subject} must be safe integers from 0`, { index, term })
+  throw invalidUpdate(text('damageReasons.update.indexAndTerm', { subject }), { index, term })
 }
 
 /** Checks that the entries can continue the log, and returns the last index after the update. */
@@ -101,22 +102,26 @@ function checkEntries(
 ): number {
   const firstEntry = entries[0]
   if (firstEntry === undefined) return lastIndex
-  checkIndexAndTerm('an entry', firstEntry.index, firstEntry.term)
+  checkIndexAndTerm(text('damageReasons.update.entry'), firstEntry.index, firstEntry.term)
   if (firstEntry.index > lastIndex + 1)
-    throw invalidUpdate('its entries leave a gap', { firstIndex: firstEntry.index, lastIndex })
+    throw invalidUpdate(text('damageReasons.update.gap'), { firstIndex: firstEntry.index, lastIndex })
   if (firstEntry.index <= markIndex)
-    throw invalidUpdate('a snapshot covers its entries', { firstIndex: firstEntry.index, markIndex })
+    throw invalidUpdate(text('damageReasons.update.covered'), { firstIndex: firstEntry.index, markIndex })
   if (firstEntry.index <= commit)
-    throw invalidUpdate('its entries would replace committed ones', { firstIndex: firstEntry.index, commit })
+    throw invalidUpdate(text('damageReasons.update.replacesCommitted'), { firstIndex: firstEntry.index, commit })
   let previousTerm = termAt(firstEntry.index - 1)
   let expectedIndex = firstEntry.index
   for (const { index, term, data } of entries) {
-    checkIndexAndTerm('an entry', index, term)
-    if (index !== expectedIndex) throw invalidUpdate('its entries are not consecutive', { index, expectedIndex })
-    if (term < previousTerm)
-      throw invalidUpdate('an entry has a lower term than the one before it', { index, term, previousTerm })
+    checkIndexAndTerm(text('damageReasons.update.entry'), index, term)
+    if (index !== expectedIndex)
+      throw invalidUpdate(text('damageReasons.update.notConsecutive'), { index, expectedIndex })
+    if (term < previousTerm) throw invalidUpdate(text('damageReasons.update.lowerTerm'), { index, term, previousTerm })
     if (data.length > MAX_PAYLOAD_BYTES)
-      throw invalidUpdate('an entry is too long', { index, bytes: data.length, maxBytes: MAX_PAYLOAD_BYTES })
+      throw invalidUpdate(text('damageReasons.update.longEntry'), {
+        index,
+        bytes: data.length,
+        maxBytes: MAX_PAYLOAD_BYTES,
+      })
     previousTerm = term
     expectedIndex += 1
   }
@@ -124,15 +129,21 @@ function checkEntries(
 }
 
 function checkHardState(currentState: HardState, nextState: HardState): void {
-  checkIndexAndTerm('the hard state', nextState.commit, nextState.term)
+  checkIndexAndTerm(text('damageReasons.update.hardState'), nextState.commit, nextState.term)
   if (!Number.isSafeInteger(nextState.vote) || nextState.vote < 0)
-    throw invalidUpdate('the vote must be a safe integer from 0', { vote: nextState.vote })
+    throw invalidUpdate(text('damageReasons.update.vote'), { vote: nextState.vote })
   if (nextState.term < currentState.term)
-    throw invalidUpdate('the term decreases', { term: nextState.term, currentTerm: currentState.term })
+    throw invalidUpdate(text('damageReasons.update.termDecreases'), {
+      term: nextState.term,
+      currentTerm: currentState.term,
+    })
   if (nextState.commit < currentState.commit)
-    throw invalidUpdate('the commit index decreases', { commit: nextState.commit, currentCommit: currentState.commit })
+    throw invalidUpdate(text('damageReasons.update.commitDecreases'), {
+      commit: nextState.commit,
+      currentCommit: currentState.commit,
+    })
   if (nextState.term === currentState.term && currentState.vote !== 0 && nextState.vote !== currentState.vote) {
-    throw invalidUpdate('the node has already voted in this term', {
+    throw invalidUpdate(text('damageReasons.update.secondVote'), {
       term: nextState.term,
       vote: nextState.vote,
       currentVote: currentState.vote,

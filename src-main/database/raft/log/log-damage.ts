@@ -1,5 +1,6 @@
 import { SandboxError, type ErrorDetails } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 import { decodeRecordHeader, recordBytes } from './log-record'
 import type { SegmentHeader } from './segment'
 
@@ -7,12 +8,7 @@ import type { SegmentHeader } from './segment'
 const SECTOR_BYTES = 512
 
 /** Returns the error for durable bytes that have changed. */
-export function logDamagedError(
-  path: string,
-  offset: number,
-  reason: string,
-  details: ErrorDetails = {},
-): SandboxError {
+export function logDamagedError(path: string, offset: number, reason: Text, details: ErrorDetails = {}): SandboxError {
   return new SandboxError('RAFT_LOG_DAMAGED', text('dataErrors.logDamaged', { path, offset, reason }), {
     advice: text('advice.rebuild'),
     details: { path, offset, ...details },

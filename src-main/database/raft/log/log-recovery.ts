@@ -11,6 +11,7 @@
 import { markCovered } from '#base/coverage-points'
 import type { DirectoryEntry, Disk } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/database/text'
 import { canBeTornTail, logDamagedError, endOfTornTail } from './log-damage'
 import { RecordType, continuesChain, decodeRecordHeader, isPayloadIntact, payloadOf, recordBytes } from './log-record'
 import { LogReplay } from './replica-log-state'
@@ -88,7 +89,11 @@ class LogRecovery {
     const { firstNeeded, incomplete } = this.#replay
     if (firstSequence === undefined || (firstSequence <= firstNeeded && incomplete === undefined)) return
     const missing = segmentName(firstSequence > firstNeeded ? firstNeeded : firstSequence - 1)
-    throw logDamagedError(this.#pathOf(segmentName(firstSequence)), 0, `the segment ${missing} before it is missing`)
+    throw logDamagedError(
+      this.#pathOf(segmentName(firstSequence)),
+      0,
+      text('damageReasons.log.segmentMissing', { missing }),
+    )
   }
 
   /** Returns the numbers of the segments on disk, in ascending order, and removes a leftover spare file. */
@@ -108,7 +113,7 @@ class LogRecovery {
     const path = this.#pathOf(name)
     const header = decodeRecordHeader(bytes, 0, 0)
     if (header !== undefined && isPayloadIntact(bytes, 0, header)) return false
-    if (!canBeTornTail(bytes, 0, undefined)) throw logDamagedError(path, 0, 'its first record is unreadable')
+    if (!canBeTornTail(bytes, 0, undefined)) throw logDamagedError(path, 0, text('damageReasons.log.firstRecord'))
     await this.#quarantine(name, 0, bytes)
     await this.#disk.remove(path)
     await this.#disk.syncDirectory(this.#directory)
@@ -120,16 +125,16 @@ class LogRecovery {
     const segmentHeader = this.#readSegmentHeader(path, bytes, sequence)
     const previousSegment = this.#segments.at(-1)
     if (previousSegment !== undefined && previousSegment.checksum !== segmentHeader.previousChecksum) {
-      throw logDamagedError(path, 0, `it does not continue ${previousSegment.name}`)
+      throw logDamagedError(path, 0, text('damageReasons.log.notContinued', { previous: previousSegment.name }))
     }
     const { end, checksum, trailer, provenDurable } = this.#replayRecords(path, bytes, segmentHeader)
     this.#hasDurableData ||= provenDurable > 0
     // An interrupted write may have replaced a part of the trailer.
     const tail = trailer === undefined ? segmentHeader : { ...segmentHeader, reusedBytes: Number.POSITIVE_INFINITY }
     if (end < bytes.length && !(isLast && canBeTornTail(bytes, trailer?.offset ?? end, tail))) {
-      throw logDamagedError(path, end, 'there is no valid record')
+      throw logDamagedError(path, end, text('damageReasons.log.noRecord'))
     }
-    if (trailer === undefined && !isLast) throw logDamagedError(path, end, 'the segment ends without a closing record')
+    if (trailer === undefined && !isLast) throw logDamagedError(path, end, text('damageReasons.log.noClosingRecord'))
     const sizes = { encodedBytes: end, writtenBytes: end, durableBytes: end, preallocatedBytes: end }
     const segment = { ...newSegment(sequence, segmentHeader.reusedBytes), ...sizes, checksum }
     this.#segments.push(segment)
@@ -142,9 +147,9 @@ class LogRecovery {
     const header = decodeRecordHeader(bytes, 0, 0)
     const isIntact = header !== undefined && isPayloadIntact(bytes, 0, header)
     const segmentHeader = isIntact ? decodeSegmentHeader(payloadOf(bytes, 0, header)) : undefined
-    if (segmentHeader === undefined) throw logDamagedError(path, 0, 'its first record is unreadable')
+    if (segmentHeader === undefined) throw logDamagedError(path, 0, text('damageReasons.log.firstRecord'))
     if (segmentHeader.sequence !== sequence)
-      throw logDamagedError(path, 0, `it is the segment with number ${segmentHeader.sequence}`)
+      throw logDamagedError(path, 0, text('damageReasons.log.otherSegment', { sequence: segmentHeader.sequence }))
     return segmentHeader
   }
 

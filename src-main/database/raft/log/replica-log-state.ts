@@ -1,3 +1,5 @@
+import { text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 import type { EntryId } from '../core/model/entry'
 import type { HardState } from '../core/model/storage'
 import { LogPositions } from './log-positions'
@@ -56,7 +58,7 @@ export class LogReplay {
   }
 
   /** Applies the next record. Returns a description of the problem if it does not fit the previous ones. */
-  apply(header: RecordHeader, payload: Uint8Array, segment: number, offset: number): string | undefined {
+  apply(header: RecordHeader, payload: Uint8Array, segment: number, offset: number): Text | undefined {
     const { type, identity, index, term } = header
     if (type === RecordType.segmentHeader || type === RecordType.trailer) return undefined
     if (type === RecordType.segmentsCut) {
@@ -82,22 +84,22 @@ export class LogReplay {
       case RecordType.prefixCut:
         return applyCompaction(replica, { index, term })
       default:
-        return `unexpected record of type ${recordTypeName(type)}`
+        return text('damageReasons.log.recordType', { type: recordTypeName(type) })
     }
   }
 
-  #applyReplica(replicaNumber: number, payload: Uint8Array, segment: number, offset: number): string | undefined {
+  #applyReplica(replicaNumber: number, payload: Uint8Array, segment: number, offset: number): Text | undefined {
     const header = decodeReplicaHeader(payload)
-    if (header === undefined) return 'the state of its replica is unreadable'
+    if (header === undefined) return text('damageReasons.log.replicaState')
     const replica = this.replicas.get(replicaNumber) ?? newReplicaLogState(replicaNumber, header.regionId)
-    if (replica.regionId !== header.regionId) return `its replica belongs to region ${replica.regionId}`
+    if (replica.regionId !== header.regionId) return text('damageReasons.log.otherRegion', { region: replica.regionId })
     this.#incompleteReplicas.delete(replicaNumber)
     this.replicas.set(replicaNumber, replica)
     replica.recordedIn = segment
     replica.positions.reset(header.mark)
     for (let position = REPLICA_HEADER_BYTES; position < payload.length;) {
       const entry = decodeRecordHeader(payload, position, segment)
-      if (entry === undefined || !isEntry(entry.type)) return 'an entry of its replica is unreadable'
+      if (entry === undefined || !isEntry(entry.type)) return text('damageReasons.log.replicaEntry')
       const problem = applyEntry(replica, entry, segment, offset + RECORD_HEADER_BYTES + position)
       if (problem !== undefined) return problem
       position += recordBytes(entry.payloadLength)
@@ -111,28 +113,28 @@ function applyEntry(
   { index, term, payloadLength }: RecordHeader,
   segment: number,
   offset: number,
-): string | undefined {
-  if (index > positions.lastIndex + 1) return `entry ${index} follows entry ${positions.lastIndex}`
-  if (index <= positions.mark.index) return `the snapshot up to ${positions.mark.index} covers entry ${index}`
+): Text | undefined {
+  if (index > positions.lastIndex + 1) return text('damageReasons.log.gap', { index, last: positions.lastIndex })
+  if (index <= positions.mark.index) return text('damageReasons.log.covered', { mark: positions.mark.index, index })
   positions.truncate(index - 1)
-  if (term < positions.term(index - 1)) return `entry ${index} has a lower term than the entry before it`
+  if (term < positions.term(index - 1)) return text('damageReasons.log.lowerTerm', { index })
   positions.push(term, segment, offset, recordBytes(payloadLength))
   return undefined
 }
 
-function applyHardState(replica: ReplicaLogState, hardState: HardState): string | undefined {
+function applyHardState(replica: ReplicaLogState, hardState: HardState): Text | undefined {
   const { term, commit } = hardState
-  if (term < replica.hardState.term) return `the term decreases to ${term}`
-  if (commit < replica.hardState.commit) return `the commit index decreases to ${commit}`
-  if (commit > replica.positions.lastIndex) return `committed entries up to ${commit} are missing`
+  if (term < replica.hardState.term) return text('damageReasons.log.termDecreases', { term })
+  if (commit < replica.hardState.commit) return text('damageReasons.log.commitDecreases', { commit })
+  if (commit > replica.positions.lastIndex) return text('damageReasons.log.committedMissing', { commit })
   replica.hardState = hardState
   return undefined
 }
 
-function applyCompaction({ positions }: ReplicaLogState, { index, term }: EntryId): string | undefined {
+function applyCompaction({ positions }: ReplicaLogState, { index, term }: EntryId): Text | undefined {
   if (index <= positions.mark.index || index > positions.lastIndex)
-    return `the log has no entry ${index} to cut it there`
-  if (positions.term(index) !== term) return `entry ${index} has another term than ${term}`
+    return text('damageReasons.log.noEntryToCompact', { index })
+  if (positions.term(index) !== term) return text('damageReasons.log.otherTerm', { index, term })
   positions.compact({ index, term })
   return undefined
 }

@@ -1,4 +1,5 @@
 import type { Disk, DiskFile } from '#base/env'
+import { text } from '#locales/database/text'
 import type { Entry, EntryType } from '../core/model/entry'
 import { logDamagedError } from './log-damage'
 import type { LogPositions } from './log-positions'
@@ -50,7 +51,7 @@ export async function readStoredEntries(
     const type = header === undefined ? undefined : entryTypeByRecordType[header.type]
     const isExpected = header?.index === index && header.term === term && header.identity === request.identity
     if (header === undefined || type === undefined || !isExpected || !isPayloadIntact(bytes, bufferOffset, header)) {
-      throw logDamagedError(path, offset + bufferOffset, `entry ${index} of term ${term} is missing`, {
+      throw logDamagedError(path, offset + bufferOffset, text('damageReasons.log.entryMissing', { index, term }), {
         index,
         term,
       })

@@ -1,6 +1,7 @@
 // Decodes the frames that nodes exchange. The field numbers are those of proto/sandbox/peer.proto.
 
 import { noBytes } from '#base/bytes/bytes'
+import { text } from '#locales/database/text'
 import { PEER_PROTOCOL_VERSION, type PeerHello } from './peer-encoder'
 import {
   NUMBERS_PER_BEAT,
@@ -82,7 +83,7 @@ function readPeerMessage(reader: WireReader, isLongFrame: boolean): PeerMessage 
     } else reader.skip()
   }
   if (content === undefined) {
-    throw malformedDataError('a message has an unknown kind; run the same version on all nodes')
+    throw malformedDataError(text('damageReasons.peer.unknownKind'))
   }
   if (causes !== undefined) content = { ...content, causes }
   if (traceMarks !== undefined && content.kind === 'raft') return { ...content, regionId, traceMarks, messageId }
@@ -98,7 +99,7 @@ function readHeartbeats(reader: WireReader): Pick<HeartbeatsMessage, 'run' | 'be
     else if (field === 2) run = reader.number()
     else reader.skip()
   }
-  if (beats.length % NUMBERS_PER_BEAT !== 0) throw malformedDataError('the heartbeats are incomplete')
+  if (beats.length % NUMBERS_PER_BEAT !== 0) throw malformedDataError(text('damageReasons.peer.heartbeats'))
   return { run, beats }
 }
 

@@ -4,6 +4,7 @@
 import { noBytes } from '#base/bytes/bytes'
 import { bytesFieldSize, numberFieldSize, packedSize, type ProtobufWriter } from '#base/bytes/protobuf-writer'
 import { raftMessageTypes } from '#database/model/raft-message-types'
+import { text } from '#locales/database/text'
 import type { Entry } from '../core/model/entry'
 import type { Message, MessageType, VoteRequest } from '../core/model/message'
 import type { Snapshot } from '../core/model/snapshot'
@@ -58,7 +59,7 @@ function buildMessage({ type, from, to, term, values, entries, snapshot }: Messa
   let position = 0
   const number = (): number => {
     const value = values[position++]
-    if (value === undefined) throw malformedDataError('a Raft message is incomplete')
+    if (value === undefined) throw malformedDataError(text('damageReasons.peer.incomplete'))
     return value
   }
   const nextFlag = (): boolean => number() !== 0
@@ -83,12 +84,12 @@ function buildMessage({ type, from, to, term, values, entries, snapshot }: Messa
     case 'PreVoteReply':
       return { type, from, to, term, voteGranted: nextFlag(), changeIndex: number(), changeTerm: number() }
     case 'InstallSnapshot':
-      if (snapshot === undefined) throw malformedDataError('a Raft message is incomplete')
+      if (snapshot === undefined) throw malformedDataError(text('damageReasons.peer.incomplete'))
       return { type, from, to, term, snapshot }
     case 'TimeoutNow':
       return { type, from, to, term }
     case undefined:
-      throw malformedDataError('a Raft message has an unknown type; run the same version on all nodes')
+      throw malformedDataError(text('damageReasons.peer.unknownType'))
   }
 }
 

@@ -1,5 +1,6 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 
 const VARINT = 0
 const FIXED64 = 1
@@ -25,7 +26,7 @@ export class WireReader {
     const tag = this.#readVarint()
     this.#wireType = tag % 8
     const field = Math.floor(tag / 8)
-    if (field === 0) throw malformedDataError('a field number is 0')
+    if (field === 0) throw malformedDataError(text('damageReasons.peer.fieldZero'))
     return field
   }
 
@@ -53,7 +54,7 @@ export class WireReader {
     this.#expectWireType(LENGTH_DELIMITED)
     const length = this.#readVarint()
     const end = this.#position + length
-    if (end > this.#end) throw malformedDataError('it ends within a field')
+    if (end > this.#end) throw malformedDataError(text('damageReasons.peer.endsInField'))
     const outerEnd = this.#end
     this.#end = end
     const value = read(this)
@@ -89,7 +90,7 @@ export class WireReader {
         this.#advance(4)
         return
       default:
-        throw malformedDataError(`unsupported wire type ${this.#wireType}`)
+        throw malformedDataError(text('damageReasons.peer.wireType', { wireType: this.#wireType }))
     }
   }
 
@@ -98,32 +99,32 @@ export class WireReader {
     for (let scale = 1; ; scale *= 0x80) {
       const byte = this.#readByte()
       value += (byte & 0x7f) * scale
-      if (!Number.isSafeInteger(value)) throw malformedDataError('a number exceeds 2^53 - 1')
+      if (!Number.isSafeInteger(value)) throw malformedDataError(text('damageReasons.peer.largeNumber'))
       if (byte < 0x80) return value
-      if (scale > 2 ** 56) throw malformedDataError('a number is too long')
+      if (scale > 2 ** 56) throw malformedDataError(text('damageReasons.peer.longNumber'))
     }
   }
 
   #readByte(): number {
-    if (this.#position >= this.#end) throw malformedDataError('it ends within a field')
+    if (this.#position >= this.#end) throw malformedDataError(text('damageReasons.peer.endsInField'))
     const byte = this.#bytes[this.#position] ?? 0
     this.#position += 1
     return byte
   }
 
   #advance(length: number): void {
-    if (length > this.#end - this.#position) throw malformedDataError('it ends within a field')
+    if (length > this.#end - this.#position) throw malformedDataError(text('damageReasons.peer.endsInField'))
     this.#position += length
   }
 
   #expectWireType(wireType: number): void {
     if (this.#wireType !== wireType) {
-      throw malformedDataError(`wire type ${this.#wireType} instead of ${wireType}`)
+      throw malformedDataError(text('damageReasons.peer.otherWireType', { found: this.#wireType, wireType }))
     }
   }
 }
 
 /** Returns the error for invalid data from another node. */
-export function malformedDataError(reason: string): SandboxError {
+export function malformedDataError(reason: Text): SandboxError {
   return new SandboxError('INVALID_ARGUMENT', text('nodeErrors.invalidPeerData', { reason }))
 }

@@ -63,7 +63,10 @@ export class WriteAheadLog {
           nextBatchNumber += 1
           yield record.operations
         } else if (record.syncedBatchNumber >= nextBatchNumber) {
-          throw new SandboxError('ENGINE_CORRUPTION', text('dataErrors.dataDamaged', { what: `${path} lacks a batch` }))
+          throw new SandboxError(
+            'ENGINE_CORRUPTION',
+            text('dataErrors.dataDamaged', { what: text('damageReasons.record.batchMissing', { path }) }),
+          )
         }
       }
     }

@@ -2,6 +2,7 @@ import { compareBytes, copyBytes, noBytes, type KeyValue } from '#base/bytes/byt
 import { SandboxError } from '#base/errors/sandbox-error'
 import { rangeContains } from '#database/model/key-range'
 import { text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 import { rawEngineLimits } from '../limits'
 import {
   frameChecksum,
@@ -35,7 +36,7 @@ export async function* decodeRangeStream(source: AsyncIterable<Uint8Array>): Asy
     for (;;) {
       const { kind, payload } = await readFrame(queue)
       if (header === undefined) {
-        if (kind !== frameKinds.header) throw corruptionError('it does not start with a header')
+        if (kind !== frameKinds.header) throw corruptionError(text('damageReasons.range.noHeader'))
         header = decodeHeaderPayload(payload)
         yield { kind: 'header', ...header }
       } else if (kind === frameKinds.entries) {
@@ -45,13 +46,15 @@ export async function* decodeRangeStream(source: AsyncIterable<Uint8Array>): Asy
       } else if (kind === frameKinds.footer) {
         const totals = decodeFooter(payload)
         if (totals.entries !== validator.entries || totals.bytes !== validator.bytes) {
-          throw corruptionError(`it has ${validator.entries} entries, but its footer says ${totals.entries}`)
+          throw corruptionError(
+            text('damageReasons.range.entryCount', { found: validator.entries, expected: totals.entries }),
+          )
         }
-        if ((await queue.take(1)) !== undefined) throw corruptionError('there is data after its end')
+        if ((await queue.take(1)) !== undefined) throw corruptionError(text('damageReasons.range.dataAfterEnd'))
         yield { kind: 'footer', ...totals }
         return
       } else {
-        throw corruptionError(`a frame has the unknown kind ${kind}`)
+        throw corruptionError(text('damageReasons.range.frameKind', { kind }))
       }
     }
   } finally {
@@ -66,7 +69,7 @@ export async function* decodeRangeStream(source: AsyncIterable<Uint8Array>): Asy
 export function decodeHeaderPayload(payload: Uint8Array): RangeStreamHeader {
   const reader = new PayloadReader(payload)
   if (compareBytes(reader.bytes(rangeStreamMagic.length), rangeStreamMagic) !== 0) {
-    throw corruptionError('it is not an exported range')
+    throw corruptionError(text('damageReasons.range.notARange'))
   }
   const version = reader.uint(2)
   if (version !== rangeStreamVersion) {
@@ -81,7 +84,7 @@ export function decodeHeaderPayload(payload: Uint8Array): RangeStreamHeader {
   for (let remainingCount = reader.uint(2); remainingCount > 0; remainingCount--) {
     columnFamilies.push(new TextDecoder().decode(reader.bytes(reader.uint(1))))
   }
-  if (!reader.atEnd) throw corruptionError('its header is too long')
+  if (!reader.atEnd) throw corruptionError(text('damageReasons.range.longHeader'))
   return { range: { start, end }, columnFamilies }
 }
 
@@ -93,13 +96,13 @@ class EntryValidator {
   #lastKey: Uint8Array | undefined
 
   add(familyIndex: number, entries: readonly KeyValue[], header: RangeStreamHeader): void {
-    if (familyIndex < this.#familyIndex) throw corruptionError('its column families are out of order')
+    if (familyIndex < this.#familyIndex) throw corruptionError(text('damageReasons.range.familyOrder'))
     if (familyIndex > this.#familyIndex) this.#lastKey = undefined
     this.#familyIndex = familyIndex
     for (const { key, value } of entries) {
       if (this.#lastKey !== undefined && compareBytes(this.#lastKey, key) >= 0)
-        throw corruptionError('its keys are out of order')
-      if (!rangeContains(header.range, key)) throw corruptionError('a key is outside its range')
+        throw corruptionError(text('damageReasons.range.keyOrder'))
+      if (!rangeContains(header.range, key)) throw corruptionError(text('damageReasons.range.keyOutside'))
       this.#lastKey = key
       this.bytes += key.length + value.length
     }
@@ -109,14 +112,14 @@ class EntryValidator {
 
 async function readFrame(queue: ByteQueue): Promise<{ kind: number; payload: Uint8Array }> {
   const frameHeader = await queue.take(frameHeaderBytes)
-  if (frameHeader === undefined) throw corruptionError('it is truncated')
+  if (frameHeader === undefined) throw corruptionError(text('damageReasons.range.truncated'))
   const view = new DataView(frameHeader.buffer, frameHeader.byteOffset, frameHeader.byteLength)
   const length = view.getUint32(1, true)
-  if (length > maxPayloadBytes) throw corruptionError('a frame has an impossible length')
+  if (length > maxPayloadBytes) throw corruptionError(text('damageReasons.range.frameLength'))
   const payload = await queue.take(length)
-  if (payload === undefined) throw corruptionError('it is truncated')
+  if (payload === undefined) throw corruptionError(text('damageReasons.range.truncated'))
   if (view.getUint32(5, true) !== frameChecksum(frameHeader, payload))
-    throw corruptionError('a checksum does not match')
+    throw corruptionError(text('damageReasons.range.checksum'))
   return { kind: view.getUint8(0), payload }
 }
 
@@ -127,13 +130,13 @@ function decodeEntries(
   const reader = new PayloadReader(payload)
   const familyIndex = reader.uint(2)
   const columnFamily = header.columnFamilies[familyIndex]
-  if (columnFamily === undefined) throw corruptionError(`its header has no column family ${familyIndex}`)
+  if (columnFamily === undefined) throw corruptionError(text('damageReasons.range.noFamily', { familyIndex }))
   const entries: KeyValue[] = []
   while (!reader.atEnd) {
     const keyLength = reader.uint(4)
     const valueLength = reader.uint(4)
     if (keyLength === 0 || keyLength > rawEngineLimits.maxKeyBytes || valueLength > rawEngineLimits.maxValueBytes) {
-      throw corruptionError('an entry has an impossible length')
+      throw corruptionError(text('damageReasons.range.entryLength'))
     }
     entries.push({ key: reader.bytes(keyLength), value: reader.bytes(valueLength) })
   }
@@ -141,12 +144,12 @@ function decodeEntries(
 }
 
 function decodeFooter(payload: Uint8Array): RangeStreamTotals {
-  if (payload.length !== 16) throw corruptionError('its footer has the wrong length')
+  if (payload.length !== 16) throw corruptionError(text('damageReasons.range.footerLength'))
   const view = new DataView(payload.buffer, payload.byteOffset)
   return { entries: Number(view.getBigUint64(0, true)), bytes: Number(view.getBigUint64(8, true)) }
 }
 
-function corruptionError(reason: string): SandboxError {
+function corruptionError(reason: Text): SandboxError {
   return new SandboxError('ENGINE_CORRUPTION', text('dataErrors.dataDamaged', { what: reason }))
 }
 
@@ -174,7 +177,7 @@ class PayloadReader {
 
   #advance(length: number): number {
     const start = this.#position
-    if (start + length > this.#payload.length) throw corruptionError('a frame is shorter than its content')
+    if (start + length > this.#payload.length) throw corruptionError(text('damageReasons.range.shortFrame'))
     this.#position += length
     return start
   }

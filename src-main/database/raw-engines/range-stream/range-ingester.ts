@@ -156,7 +156,7 @@ export class RangeIngester {
     if (matchesFirstPass) return
     throw new SandboxError(
       'ENGINE_CORRUPTION',
-      text('dataErrors.dataDamaged', { what: 'the source returned a different stream the second time' }),
+      text('dataErrors.dataDamaged', { what: text('damageReasons.range.otherStream') }),
     )
   }
 

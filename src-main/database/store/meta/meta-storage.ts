@@ -4,6 +4,7 @@ import { prefixRange } from '#database/model/key-range'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import { text } from '#locales/database/text'
+import type { TextValue } from '#locales/text'
 
 /** The column family with a store's own records. */
 export const metaColumnFamily = 'meta'
@@ -48,7 +49,7 @@ export const metaKeyText = (key: Uint8Array): string => decoder.decode(key)
 export function regionIdOf(key: Uint8Array, kind: RecordKind): number {
   const [, digits = ''] = /^(\d{1,16})(?:_\d+)?$/.exec(metaKeyText(key).slice(keyPrefixes[kind].length)) ?? []
   const regionId = Number(digits)
-  if (digits === '' || !Number.isSafeInteger(regionId)) throw damagedRecord(key, 'its key has no region')
+  if (digits === '' || !Number.isSafeInteger(regionId)) throw damagedRecord(key, text('damageReasons.record.noRegion'))
   return regionId
 }
 
@@ -115,7 +116,7 @@ export class MetaStorage {
 }
 
 /** Creates the STORE_RECORD_DAMAGED error for a record that cannot be decoded. */
-export function damagedRecord(key: Uint8Array, reason: string, cause?: unknown): SandboxError {
+export function damagedRecord(key: Uint8Array, reason: TextValue, cause?: unknown): SandboxError {
   const name = metaKeyText(key)
   return new SandboxError('STORE_RECORD_DAMAGED', text('dataErrors.recordDamaged', { record: name, reason }), {
     advice: text('advice.rebuild'),
@@ -132,7 +133,7 @@ export function decodeRecord<Message>({ key, value }: KeyValue, decode: (bytes: 
   try {
     return decode(value)
   } catch (thrown) {
-    throw damagedRecord(key, thrown instanceof Error ? thrown.message : String(thrown), thrown)
+    throw damagedRecord(key, SandboxError.from(thrown).fullText, thrown)
   }
 }
 

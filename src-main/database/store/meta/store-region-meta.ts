@@ -63,13 +63,14 @@ export class StoreRegionMeta implements StoreReplicas, ReplicaRecords {
     const lostBeforeTerms = new Map<number, number>()
     for (const entry of await this.#storage.readAll('lost')) {
       const term = Number(new TextDecoder().decode(entry.value))
-      if (!Number.isSafeInteger(term)) throw damagedRecord(entry.key, 'it has no term')
+      if (!Number.isSafeInteger(term)) throw damagedRecord(entry.key, text('damageReasons.record.noTerm'))
       lostBeforeTerms.set(regionIdOf(entry.key, 'lost'), term)
     }
     for (const entry of await this.#storage.readAll('region')) {
       const regionId = regionIdOf(entry.key, 'region')
       const replica = decodeRecord(entry, (bytes) => decodeReplica(bytes, lostBeforeTerms.get(regionId)))
-      if (regionId !== replica.id) throw damagedRecord(entry.key, `it is the record of region ${replica.id}`)
+      if (regionId !== replica.id)
+        throw damagedRecord(entry.key, text('damageReasons.record.otherRegion', { region: replica.id }))
       this.#replicas.set(regionId, replica)
       this.#ranges.add(regionId, replica.range)
     }

@@ -112,4 +112,7 @@ export const en = {
     SAVED_CLUSTER_UNKNOWN: 'Choose a file whose name ends with .dingo-cluster.',
     SAVED_CLUSTER_VERSION: 'Open it with that version, or save the cluster again.',
   },
+  unreadablePart: 'A part of the type {type} cannot be read',
+  invalidSaveTime: 'The time when it was saved is not a date',
+  invalidHourTimes: 'The times of its last hour are not dates in the right order',
 } as const

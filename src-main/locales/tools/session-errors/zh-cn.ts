@@ -109,4 +109,7 @@ export const zhCN: Texts<typeof en> = {
     SAVED_CLUSTER_UNKNOWN: '请选择扩展名为 .dingo-cluster 的文件。',
     SAVED_CLUSTER_VERSION: '请用该版本打开，或重新保存集群。',
   },
+  unreadablePart: '无法读取 {type} 类型的部分',
+  invalidSaveTime: '保存时间不是有效的日期',
+  invalidHourTimes: '最近一小时的时间不是按顺序排列的有效日期',
 }

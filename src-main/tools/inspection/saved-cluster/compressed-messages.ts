@@ -9,6 +9,7 @@ import { decodeInSlices } from '#database/rpc/messages/decode-in-slices'
 import { ElementCounter } from '#database/rpc/messages/decode-message'
 import { encodeInSlices } from '#database/rpc/messages/encode-in-slices'
 import type { CallOptions } from '#database/rpc/rpc-channel'
+import { text } from '#locales/tools/text'
 import { damagedSavedFileError } from './saved-file'
 
 type YieldingClock = Pick<Clock, 'atEndOfTurn'>
@@ -88,6 +89,6 @@ export async function decompressMessage<Desc extends DescMessage>(
     if (SandboxError.is(thrown, 'CLIENT_TOO_LARGE')) throw thrown
     // Charge the worst case: the part may have expanded this far before the damage showed.
     totalBudget?.take(Math.min(DEFAULT_MAX_MESSAGE_BYTES, MAX_GZIP_RATIO * compressedBytes.length))
-    throw damagedSavedFileError(`A part of the type ${schema.name} cannot be read`, thrown)
+    throw damagedSavedFileError(text('sessionErrors.unreadablePart', { type: schema.name }), thrown)
   }
 }

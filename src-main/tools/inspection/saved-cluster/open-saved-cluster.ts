@@ -1,6 +1,7 @@
 import type { Clock, Random } from '#base/env'
 import { ClusterClient } from '#database/client/cluster-client'
 import { isValidWallTime } from '#database/model/keys/timestamp'
+import { text } from '#locales/tools/text'
 import type { LastHour } from '../last-hour/common/last-hour'
 import { SavedChannels } from './saved-channels'
 import { damagedSavedFileError, decodeSavedCluster } from './saved-file'
@@ -33,7 +34,7 @@ export interface OpenedSavedCluster {
 export function openSavedCluster(file: Uint8Array, { clock, random }: SavedClusterEnv): OpenedSavedCluster {
   const cluster = decodeSavedCluster(file)
   const savedAtMs = Number(cluster.savedAtMs)
-  if (!isValidWallTime(savedAtMs)) throw damagedSavedFileError('The time when it was saved is not a date')
+  if (!isValidWallTime(savedAtMs)) throw damagedSavedFileError(text('sessionErrors.invalidSaveTime'))
   const lastHour = cluster.lastHour && readSavedHour(cluster.lastHour)
   const channels = new SavedChannels(cluster, clock)
   return {

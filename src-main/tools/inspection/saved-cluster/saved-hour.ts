@@ -1,5 +1,6 @@
 import { create } from '@bufbuild/protobuf'
 import { isValidWallTime } from '#database/model/keys/timestamp'
+import { text } from '#locales/tools/text'
 import { SavedHourSchema, type SavedHour, type SavedHourEvent } from '#proto/sandbox/saved_cluster_pb'
 import {
   hourEventKinds,
@@ -52,5 +53,5 @@ function readEvent(event: SavedHourEvent, id: number, untilMs: number): HourEven
 
 function checkTimesAscend(timesMs: readonly number[]): void {
   if (timesMs.every((timeMs, index) => isValidWallTime(timeMs) && timeMs >= (timesMs[index - 1] ?? timeMs))) return
-  throw damagedSavedFileError('The times of its last hour are not dates in the right order')
+  throw damagedSavedFileError(text('sessionErrors.invalidHourTimes'))
 }

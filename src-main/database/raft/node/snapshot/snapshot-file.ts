@@ -11,6 +11,7 @@ import type { Membership } from '#database/raft/core/model/membership'
 import type { Snapshot } from '#database/raft/core/model/snapshot'
 import type { SnapshotTransferId } from '#database/raft/transport/peer-message'
 import { text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 import type { AppliedState } from '../state-machine'
 
 export interface SnapshotHeader {
@@ -83,10 +84,10 @@ export function headerChecksumOf(header: Uint8Array): number {
  */
 export function headerLength(prefix: Uint8Array, path: string): number {
   const view = new DataView(prefix.buffer, prefix.byteOffset, prefix.byteLength)
-  if (view.getUint32(0, true) !== MAGIC) throw damagedSnapshotFile(path, 'it does not start with the magic number')
+  if (view.getUint32(0, true) !== MAGIC) throw damagedSnapshotFile(path, text('damageReasons.snapshot.magicNumber'))
   const length = view.getUint32(4, true)
   if (length < FIXED_HEADER_BYTES + CHECKSUM_BYTES || length > MAX_HEADER_BYTES) {
-    throw damagedSnapshotFile(path, 'its header length is invalid')
+    throw damagedSnapshotFile(path, text('damageReasons.snapshot.headerLength'))
   }
   return length
 }
@@ -100,7 +101,7 @@ export function decodeSnapshotHeader(bytes: Uint8Array, path: string): SnapshotH
   const end = length - CHECKSUM_BYTES
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
   if (bytes.length < length || view.getUint32(end, true) !== crc32c(bytes, 0, 0, end)) {
-    throw damagedSnapshotFile(path, 'the checksum of its header is wrong')
+    throw damagedSnapshotFile(path, text('damageReasons.snapshot.headerChecksum'))
   }
   const readUint64 = (position: number) => Number(view.getBigUint64(position, true))
   let position = FIXED_HEADER_BYTES
@@ -124,7 +125,7 @@ export function decodeSnapshotHeader(bytes: Uint8Array, path: string): SnapshotH
   }
 }
 
-export function damagedSnapshotFile(path: string, reason: string): SandboxError {
+export function damagedSnapshotFile(path: string, reason: Text): SandboxError {
   return new SandboxError('RAFT_SNAPSHOT_DAMAGED', text('dataErrors.snapshotDamaged', { path, reason }), {
     advice: text('advice.rebuild'),
     details: { path },

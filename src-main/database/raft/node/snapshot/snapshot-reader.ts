@@ -1,6 +1,7 @@
 import { concatBytes, noBytes } from '#base/bytes/bytes'
 import { crc32c } from '#base/bytes/crc32c'
 import type { Disk, DiskFile } from '#base/env'
+import { text } from '#locales/database/text'
 import {
   headerChecksumOf,
   CHUNK_BYTES,
@@ -87,17 +88,17 @@ export class SnapshotVerifier {
   /** Verifies the next chunk, and returns its length, or 0 if it is incomplete. */
   #checkChunk(bytes: Uint8Array, header: SnapshotHeader): number {
     const start = this.#checkedBytes
-    if (start === header.totalBytes) throw damagedSnapshotFile(this.#path, 'it has data after its end')
+    if (start === header.totalBytes) throw damagedSnapshotFile(this.#path, text('damageReasons.snapshot.dataAfterEnd'))
     if (bytes.length < CHUNK_HEADER_BYTES) return 0
     const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.byteLength)
     const length = CHUNK_HEADER_BYTES + view.getUint32(0, true)
     if (length !== Math.min(CHUNK_HEADER_BYTES + CHUNK_BYTES, header.totalBytes - start)) {
-      throw damagedSnapshotFile(this.#path, `the chunk at byte ${start} has an invalid length`)
+      throw damagedSnapshotFile(this.#path, text('damageReasons.snapshot.chunkLength', { start }))
     }
     if (bytes.length < length) return 0
     const checksum = crc32c(bytes, this.#checksum, CHUNK_HEADER_BYTES, length)
     if (checksum !== view.getUint32(4, true)) {
-      throw damagedSnapshotFile(this.#path, `the checksum of the chunk at byte ${start} is wrong`)
+      throw damagedSnapshotFile(this.#path, text('damageReasons.snapshot.chunkChecksum', { start }))
     }
     this.#checkEnd(header, start + length, checksum)
     this.#checksum = checksum
@@ -106,7 +107,7 @@ export class SnapshotVerifier {
 
   #checkEnd(header: SnapshotHeader, end: number, checksum: number): void {
     if (end === header.totalBytes && checksum !== header.contentChecksum) {
-      throw damagedSnapshotFile(this.#path, 'its content does not match its header')
+      throw damagedSnapshotFile(this.#path, text('damageReasons.snapshot.otherContent'))
     }
   }
 }
@@ -120,8 +121,9 @@ export async function readSnapshotInfo(disk: Disk, path: string, regionId: numbe
   try {
     const encodedHeader = await readHeader(file)
     const { last, membership, totalBytes, regionId: owner } = decodeSnapshotHeader(encodedHeader, path)
-    if (owner !== regionId) throw damagedSnapshotFile(path, `it belongs to region ${owner}, not ${regionId}`)
-    if ((await file.size()) !== totalBytes) throw damagedSnapshotFile(path, 'its length does not match its header')
+    if (owner !== regionId)
+      throw damagedSnapshotFile(path, text('damageReasons.snapshot.otherOwner', { owner, regionId }))
+    if ((await file.size()) !== totalBytes) throw damagedSnapshotFile(path, text('damageReasons.snapshot.otherLength'))
     return { last, membership, totalBytes, path, checksum: headerChecksumOf(encodedHeader) }
   } finally {
     await file.close()
@@ -137,13 +139,13 @@ export async function* readSnapshotState(disk: Disk, { path, checksum }: StoredS
   try {
     const verifier = new SnapshotVerifier(path)
     verifier.update(await readHeader(file))
-    if (verifier.headerChecksum !== checksum) throw damagedSnapshotFile(path, 'it was replaced by another file')
+    if (verifier.headerChecksum !== checksum) throw damagedSnapshotFile(path, text('damageReasons.snapshot.replaced'))
     while (!verifier.isComplete) {
       const position = verifier.checkedBytes
       const chunk = await file.read(position, CHUNK_HEADER_BYTES + CHUNK_BYTES)
       verifier.update(chunk)
       if (verifier.checkedBytes === position) {
-        throw damagedSnapshotFile(path, `the chunk at byte ${position} is incomplete`)
+        throw damagedSnapshotFile(path, text('damageReasons.snapshot.chunkIncomplete', { position }))
       }
       yield chunk.subarray(CHUNK_HEADER_BYTES)
     }
@@ -154,6 +156,6 @@ export async function* readSnapshotState(disk: Disk, { path, checksum }: StoredS
 
 async function readHeader(file: DiskFile): Promise<Uint8Array> {
   const prefix = await file.read(0, HEADER_PREFIX_BYTES)
-  if (prefix.length < HEADER_PREFIX_BYTES) throw damagedSnapshotFile(file.path, 'it is shorter than a header')
+  if (prefix.length < HEADER_PREFIX_BYTES) throw damagedSnapshotFile(file.path, text('damageReasons.snapshot.tooShort'))
   return file.read(0, headerLength(prefix, file.path))
 }

@@ -2,6 +2,7 @@ import type { DiskFile } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { NodeId } from '#database/raft/core/model/node-id'
 import type { PeerMessage, SnapshotChunkMessage, SnapshotTransferId } from '#database/raft/transport/peer-message'
+import { text } from '#locales/database/text'
 import { damagedSnapshotFile, isSameTransfer, transferIdOf, type StoredSnapshot } from './snapshot-file'
 import { SnapshotVerifier } from './snapshot-reader'
 import type { SnapshotStore } from './snapshot-store'
@@ -112,7 +113,7 @@ export class SnapshotReceiver {
     const { header, headerChecksum } = verifier
     if (header === undefined || (headerChecksum === transfer.checksum && header.regionId === chunk.regionId))
       return true
-    throw damagedSnapshotFile(file.path, 'it is not the announced snapshot')
+    throw damagedSnapshotFile(file.path, text('damageReasons.snapshot.notAnnounced'))
   }
 
   async #openIncoming(transfer: SnapshotTransferId): Promise<IncomingSnapshot> {
