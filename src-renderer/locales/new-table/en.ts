@@ -102,4 +102,6 @@ export const en = {
     noLeader: 'no leader',
     moreRegions: 'and {count} more',
   },
+  clusterClosed: 'The cluster was closed before the table {table} was ready. Open it again, then repeat this.',
+  wasNotCreated: 'The table {name} was not created.',
 } as const

@@ -100,4 +100,6 @@ export const zhCN: Texts<typeof en> = {
     noLeader: '没有 leader',
     moreRegions: '另有 {count} 个 Region',
   },
+  clusterClosed: '表 {table} 就绪之前，集群已关闭。请重新打开集群，然后重试。',
+  wasNotCreated: '表 {name} 未能创建。',
 }

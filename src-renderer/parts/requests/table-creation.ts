@@ -1,5 +1,7 @@
 import { until } from '@vueuse/core'
+import { SandboxError } from '#base/errors/sandbox-error'
 import type { TableDescription } from '#database/model/rows/table-description'
+import { text } from '#renderer/locales/text'
 import { ReportedError, useApiClient } from '#renderer/services/connection/api-client'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useTableJobsStore } from '#renderer/services/stores/table-jobs-store'
@@ -18,8 +20,7 @@ export function useTableCreation() {
     const isClosed = () => !session.isRunning || session.generation !== generation
     await until(() => isClosed() || !isRunning()).toBe(true, timeout === undefined ? {} : { timeout })
     if (!isClosed()) return
-    const message = `The cluster was closed before the table ${table} was ready. Open it again, then repeat this.`
-    throw new ReportedError({ code: 'CLIENT_CLOSED', message, details: {} })
+    throw new ReportedError(new SandboxError('CLIENT_CLOSED', text('newTable.clusterClosed', { table })).serialize())
   }
 
   /**
@@ -32,7 +33,8 @@ export function useTableCreation() {
     await waitForJob(name, () => (jobs.jobsById.get(jobId)?.state ?? 'running') === 'running')
     const job = jobs.jobsById.get(jobId)
     if (job?.error !== undefined) throw new ReportedError(job.error)
-    if (job?.tableId === undefined || job.state !== 'done') throw new Error(`The table ${name} was not created.`)
+    if (job?.tableId === undefined || job.state !== 'done')
+      throw new SandboxError('INTERNAL', text('newTable.wasNotCreated', { name }))
     await tables.load()
     return job.tableId
   }

@@ -7,7 +7,7 @@ import type { ConnectionSettings, ConnectionTestStep, NodeProblem } from '#app/s
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import ErrorDocument from '#renderer/parts/notices/ErrorDocument.vue'
-import { describeError } from '#renderer/services/messages/describe-error'
+import { describeError, errorMessageOf } from '#renderer/services/messages/describe-error'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import TextField from '#renderer/ui/fields/TextField.vue'
 import { useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
@@ -137,7 +137,7 @@ function submitAddress(): void {
       <h3 class="heavy">{{ t('connect.test') }}</h3>
       <span v-if="tookMs > 0">{{ durationText(tookMs) }}</span>
     </header>
-    <p v-if="error" class="error alarm" role="alert">{{ error.message }}</p>
+    <p v-if="error" class="error alarm" role="alert">{{ errorMessageOf(t, error) }}</p>
     <ol>
       <li
         v-for="{ name, state, title: what, about: details, step } in shownSteps"

@@ -5,7 +5,7 @@ import { useI18n } from 'vue-i18n'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import EntityChip from '#renderer/parts/frame/EntityChip.vue'
 import { useProblemMessages } from '#renderer/parts/problems/problem-messages'
-import { describeError } from '#renderer/services/messages/describe-error'
+import { describeError, errorMessageOf } from '#renderer/services/messages/describe-error'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import type { ReplicaView } from '#tools/inspection/regions/region-detail'
@@ -30,7 +30,7 @@ const errorHeadingOf = (error: SerializedSandboxError) => describeError(t, error
     <li v-for="{ storeId, error } in replicas" :key="storeId" class="row gap-2 wrap">
       <EntityChip :entity="{ kind: 'store', storeId }" />
       <span>{{ t('regions.replica.silent') }}</span>
-      <span v-if="error" :title="error.message">{{ errorHeadingOf(error) }}</span>
+      <span v-if="error" :title="errorMessageOf(t, error)">{{ errorHeadingOf(error) }}</span>
       <code v-if="error" class="small">{{ error.code }}</code>
       <p v-if="session.labEvent === undefined">{{ adviceFor(storeId) }}</p>
     </li>

@@ -208,7 +208,7 @@ function describeByCode(t: Translate, error: SerializedSandboxError, nodeNames: 
     return {
       what: t('error.versionMismatch.what'),
       where: t('error.betweenPageAndHost'),
-      why: error.message,
+      why: reasonOf(t, error),
       next: t('error.versionMismatch.next'),
     }
   }
@@ -236,6 +236,14 @@ function describeByCode(t: Translate, error: SerializedSandboxError, nodeNames: 
     why: reasonOf(t, error),
     next: adviceOf(t, error, t('error.other.next')),
   }
+}
+
+/** Translates an error's message with its own advice, for places that show it in one line. */
+export function errorMessageOf(t: Translate, { message, text, advice }: SerializedSandboxError): string {
+  const sentences = readSentences(text)
+  const adviceSentences = readSentences(advice)
+  if (sentences === undefined) return message
+  return translateText(t, adviceSentences === undefined ? sentences : [sentences, adviceSentences])
 }
 
 /** Translates an error's text. Falls back to its message, as another version may send a text unknown to this one. */

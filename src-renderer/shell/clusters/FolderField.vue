@@ -2,6 +2,7 @@
 import { shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
+import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import TextField from '#renderer/ui/fields/TextField.vue'
 
@@ -21,7 +22,7 @@ async function choose(): Promise<void> {
     dialogError.value = undefined
     if (chosenPath !== undefined) directory.value = chosenPath
   } catch (thrown) {
-    dialogError.value = toApiError(thrown).message
+    dialogError.value = errorMessageOf(t, toApiError(thrown))
   }
 }
 </script>

@@ -4,6 +4,7 @@ import { formatEpoch } from '#database/model/epoch'
 import { useActualReplicas } from '#renderer/parts/tables/replica-count'
 import type { Entity } from '#renderer/services/entity'
 import { useHeartbeatAge } from '#renderer/services/heartbeat-age'
+import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { useIndexMessages } from '#renderer/services/messages/index-messages'
 import { useReportedStats } from '#renderer/services/reported-stats'
 import { formatBytes, formatCount, formatDateTime } from '#renderer/ui/format'
@@ -44,7 +45,7 @@ export function useInspectorFields() {
       ...(node.engine === undefined ? [] : [exact(t('newCluster.engine'), node.engine)]),
       exact(t('inspector.folder'), node.directory),
       ...(node.lastError
-        ? [{ term: t('inspector.lastError'), text: node.lastError.message, tone: 'alarm' as const }]
+        ? [{ term: t('inspector.lastError'), text: errorMessageOf(t, node.lastError), tone: 'alarm' as const }]
         : []),
     ]
   }

@@ -4,6 +4,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import EntityChip from '#renderer/parts/frame/EntityChip.vue'
+import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useTableJobsStore } from '#renderer/services/stores/table-jobs-store'
 import { formatDurationMs, formatTime } from '#renderer/ui/format'
@@ -16,6 +17,7 @@ const overview = useOverviewStore()
 const jobs = useTableJobsStore()
 
 const progressText = (job: TableJob) => t('panel.jobProgress', { ready: job.ready, total: job.total })
+const errorText = ({ error }: TableJob) => (error ? overview.names.inText(errorMessageOf(t, error)) : '')
 const columns = computed<ReadonlyArray<GridColumn<TableJob>>>(() => [
   {
     id: 'time',
@@ -40,7 +42,7 @@ const columns = computed<ReadonlyArray<GridColumn<TableJob>>>(() => [
     mono: true,
     text: (job) => formatDurationMs(job.elapsedMs, locale.value),
   },
-  { id: 'note', title: '', width: 160, grow: true, text: (job) => overview.names.inText(job.error?.message ?? '') },
+  { id: 'note', title: '', width: 160, grow: true, text: errorText },
 ])
 </script>
 
@@ -52,7 +54,7 @@ const columns = computed<ReadonlyArray<GridColumn<TableJob>>>(() => [
       <progress :value="row.ready" :max="Math.max(1, row.total)" aria-hidden="true" /> {{ progressText(row) }}
     </template>
     <template #cell-note="{ row }">
-      <span v-if="row.error" class="failed alarm">{{ overview.names.inText(row.error.message) }}</span>
+      <span v-if="row.error" class="failed alarm">{{ errorText(row) }}</span>
       <EntityChip
         v-else-if="row.kind === 'create' && row.state === 'done' && row.tableId !== undefined"
         :entity="{ kind: 'table', tableId: row.tableId }"

@@ -5,7 +5,7 @@ import { shortNodeName } from '#database/model/node-number'
 import { useClusterProblems, useVerdict } from '#renderer/parts/problems/cluster-problems'
 import { useFullDiskMessages } from '#renderer/parts/problems/full-disks'
 import { entityAddress, type Entity } from '#renderer/services/entity'
-import { describeError } from '#renderer/services/messages/describe-error'
+import { describeError, errorMessageOf } from '#renderer/services/messages/describe-error'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 
@@ -92,7 +92,7 @@ export function useProblems() {
         id: `warning-${atMs}-${index}`,
         tone: 'note',
         title: node === undefined ? t('problem.warning') : shortNodeName(node.name),
-        why: overview.names.inText(warning.message),
+        why: overview.names.inText(errorMessageOf(t, warning)),
         next: '',
         atMs,
         address: undefined,

@@ -3,6 +3,7 @@ import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { toApiError } from '#renderer/services/connection/api-client'
+import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { useRemoteConnectionsStore } from '#renderer/services/stores/remote-connections-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import TextField from '#renderer/ui/fields/TextField.vue'
@@ -18,7 +19,9 @@ const typedName = ref('')
 const error = shallowRef<SerializedSandboxError>()
 const isConfirmed = computed(() => typedName.value === name)
 const problem = computed(
-  () => error.value?.message ?? (name.startsWith(typedName.value) ? undefined : t('remote.allow.otherName', { name })),
+  () =>
+    (error.value && errorMessageOf(t, error.value)) ??
+    (name.startsWith(typedName.value) ? undefined : t('remote.allow.otherName', { name })),
 )
 
 watch(open, () => {

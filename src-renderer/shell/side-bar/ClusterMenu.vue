@@ -9,6 +9,7 @@ import ConnectionDot from '#renderer/parts/frame/ConnectionDot.vue'
 import { provideCommands } from '#renderer/services/commands/command-registry'
 import { onWebsite } from '#renderer/services/commands/platform'
 import { runAction, runCommand } from '#renderer/services/commands/run-command'
+import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { notice } from '#renderer/services/notice'
 import { useLabStore } from '#renderer/services/stores/lab-store'
 import { useRemoteConnectionsStore } from '#renderer/services/stores/remote-connections-store'
@@ -143,7 +144,7 @@ const items = computed<readonly MenuItem[]>(() => [
     .map((workspace) => ({
       id: workspace.directory,
       label: workspace.name,
-      disabledReason: workspace.reason?.message,
+      disabledReason: workspace.reason && errorMessageOf(t, workspace.reason),
       run: () => switchCluster(() => workspaces.openFolder(workspace.directory)),
     })),
   ...(connections.savedConnections ?? [])

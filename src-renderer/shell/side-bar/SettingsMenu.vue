@@ -7,6 +7,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
 import type { LanguagePreference, ThemePreference } from '#app/session/common/preference-choices'
+import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { usePreferencesStore } from '#renderer/services/stores/preferences-store'
 import SegmentedControl from '#renderer/ui/fields/SegmentedControl.vue'
 
@@ -56,7 +57,9 @@ const languageOptions = computed(() => [
           <span aria-hidden="true">{{ t('settings.language') }}</span>
           <SegmentedControl v-model="language" :label="t('settings.language')" :options="languageOptions" />
         </div>
-        <p v-if="preferences.error" role="status">{{ t('settings.notSaved', { why: preferences.error.message }) }}</p>
+        <p v-if="preferences.error" role="status">
+          {{ t('settings.notSaved', { why: errorMessageOf(t, preferences.error) }) }}
+        </p>
         <RouterLink to="/system">{{ t('settings.about') }}</RouterLink>
       </PopoverContent>
     </PopoverPortal>

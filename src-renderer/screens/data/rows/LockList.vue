@@ -11,6 +11,7 @@ import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { LatestRequest } from '#renderer/services/connection/latest-request'
 import { useHostNowMs } from '#renderer/services/host-age'
+import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { notice } from '#renderer/services/notice'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -94,7 +95,7 @@ const unreadRegionWarnings = computed(() => {
   for (const { regionId, error: failure } of locks.value?.failures ?? []) {
     const storeId = regions.segmentOf(regionId)?.leaderStoreId
     const storeFailures = failuresByStore.get(storeId)
-    failuresByStore.set(storeId, { count: (storeFailures?.count ?? 0) + 1, why: failure.message })
+    failuresByStore.set(storeId, { count: (storeFailures?.count ?? 0) + 1, why: errorMessageOf(t, failure) })
   }
   return [...failuresByStore].map(([store, { count, why }]) => {
     const regionCountText = t('data.regionCount', { count: formatCount(count, locale.value) }, count)

@@ -7,6 +7,7 @@ import { keyName } from '#renderer/parts/tables/key-ranges'
 import { columnTracks, listColumns } from '#renderer/parts/tables/list-columns'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
+import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { formatBytes } from '#renderer/ui/format'
 import { useVirtualRows } from '#renderer/ui/grid/virtual-rows'
@@ -253,8 +254,8 @@ defineExpose({
         </span>
         <span v-else role="gridcell" class="heading small quiet">
           <template v-if="line.region.error">
-            <span class="keys" :title="line.region.error.message">{{
-              whyNotRead(line.region, line.region.error.message)
+            <span class="keys" :title="errorMessageOf(t, line.region.error)">{{
+              whyNotRead(line.region, errorMessageOf(t, line.region.error))
             }}</span>
             <ActionButton quiet @click.stop="rowsStore.readMore(line.place)">{{ t('action.retry') }}</ActionButton>
           </template>
