@@ -199,10 +199,18 @@ export class ParsedOptions {
   }
 }
 
+/** The mark is not in the details, which `--json` prints, and which errors with other messages inherit. */
+const usageErrors = new WeakSet<SandboxError>()
+
 /** Creates the INVALID_ARGUMENT error for wrong usage. */
 export function usageError(problem: Sentences, advice: Sentences = text('commandErrors.seeHelp')): SandboxError {
-  return new SandboxError('INVALID_ARGUMENT', problem, { advice })
+  const error = new SandboxError('INVALID_ARGUMENT', problem, { advice })
+  usageErrors.add(error)
+  return error
 }
+
+/** Whether {@link usageError} has created this very error. Errors of the cluster, and those that quote it, do not count. */
+export const isUsageError = (error: SandboxError): boolean => usageErrors.has(error)
 
 function unknownOptionError(typedOption: string, names: readonly string[], takesPositionals: boolean): SandboxError {
   const suggestion = nearestName(typedOption.replace(/^-+/, ''), names)

@@ -5,6 +5,7 @@ import { outageOf } from '#database/client/common/coordinator-outage'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { Errno } from '#proto/dingodb/error_pb'
 import { LINK_SCHEME } from '#tools/lab/common/links'
+import { isUsageError } from '../options'
 import type { McpTool, ToolResult } from './mcp-tool'
 
 // These limits count characters.
@@ -62,13 +63,13 @@ const UNAUTHENTICATED_MESSAGE =
 /** Formats a cluster's error. Its message can quote a key, so without `--rows` most errors show only their code. */
 export function formatClusterError(thrown: unknown, showsRows: boolean): string {
   const error = SandboxError.from(thrown)
-  const { code, message, text, cause, details } = error
+  const { code, message, details } = error
   if (code === 'RPC_UNAUTHENTICATED') return `${code}: ${UNAUTHENTICATED_MESSAGE}`
-  const isUsageError = code === 'INVALID_ARGUMENT' && text === undefined && cause === undefined
   const isFileError = /^(?:DISK|SAVED_CLUSTER)_/.test(code)
   const isLeaderError = code === 'RPC_UNAVAILABLE' && ('leader' in details || 'isLeaderless' in details)
   const isCoordinatorError = outageOf(error) !== undefined || isLeaderError
-  if (showsRows || isUsageError || isFileError || isCoordinatorError || keylessCodes.has(code))
+  // The usage errors of tools quote their arguments and names, but no rows.
+  if (showsRows || isUsageError(error) || isFileError || isCoordinatorError || keylessCodes.has(code))
     return `${code}: ${sanitizeLine(message)}`
   const errno = errnoOf(error)
   return `${code}${errno === undefined ? '' : ` ${Errno[errno]}`} (its message is hidden without --rows)`

@@ -136,10 +136,21 @@ describe('mcp', () => {
     expect(line.files.size).toBe(0)
   })
 
+  it('explains a wrong region id without --rows', async () => {
+    const cluster = await TestCluster.start()
+    const line = new CommandLine()
+    const { coordinators } = cluster.host.addresses()
+    line.connect = ({ readOnly }) =>
+      new ClusterClient({ ...cluster.env, channels: cluster.simulated.createChannels(), coordinators, readOnly })
+    const { ask } = await connectAssistant(line)
+    expect(await cluster.run(ask('region_log', { region: 999 }))).toContain('have no region 999')
+  })
+
   it('hides the messages of errors that can quote a key', () => {
     for (const error of [
       dingoError(Errno.EINTERNAL, MARKER),
       new Error(MARKER),
+      new SandboxError('INVALID_ARGUMENT', MARKER),
       new SandboxError('INVALID_ARGUMENT', text('requestErrors.invalidRange', { start: MARKER, end: '' })),
     ]) {
       expect(formatClusterError(error, false)).not.toContain(MARKER)
