@@ -58,7 +58,12 @@ export class SharedTimestampCalls {
     } catch (error) {
       // The deadline of the first caller must not end the wait of another.
       if (call.limits.remainingMs > 0 || limits.remainingMs <= 0) throw error
-      return lastTimestampOf(await request(count))
+      try {
+        return lastTimestampOf(await request(count))
+      } catch (retryError) {
+        // The retry had only a moment, too short to find out what is wrong.
+        throw limits.remainingMs <= 0 ? error : retryError
+      }
     }
     // DingoDB and our coordinators return the requested count. Dividing a smaller one would hand out duplicates.
     if (call.count > count && response.count < call.count) return lastTimestampOf(await request(count))

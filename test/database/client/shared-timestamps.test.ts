@@ -10,13 +10,19 @@ import { TsoResponseSchema, type TsoRequest } from '#proto/dingodb/meta_pb'
 /** Creates a client whose calls to the TSO wait until the test answers them. */
 function setUp() {
   const clock = new SimulatedClock()
-  const calls: Array<{ count: bigint; deadline: Deadline; answer(firstTs: bigint, count?: bigint): void }> = []
+  const calls: Array<{
+    count: bigint
+    deadline: Deadline
+    answer(firstTs: bigint, count?: bigint): void
+    fail(error: Error): void
+  }> = []
   const callCoordinator = (_method: unknown, request: TsoRequest, deadline: Deadline) =>
     new Promise((resolve, reject) => {
-      if (deadline.remainingMs < Infinity) clock.setTimer(deadline.remainingMs, () => reject(new Error('too late')))
+      const { remainingMs } = deadline
+      if (remainingMs < Infinity) clock.setTimer(remainingMs, () => reject(new Error(`no answer in ${remainingMs} ms`)))
       const answer = (logical: bigint, count = request.count) =>
         resolve(create(TsoResponseSchema, { startTimestamp: { logical }, count }))
-      calls.push({ count: request.count, deadline, answer })
+      calls.push({ count: request.count, deadline, answer, fail: reject })
     })
   const core = { callCoordinator, timestampCalls: new SharedTimestampCalls(clock) } as unknown as ClientCore
   const ask = (count: bigint, options: OperationOptions = {}) =>
@@ -82,4 +88,19 @@ it('lets a caller continue until its own deadline after that of the shared call'
   await clock.advance(1_002)
   calls[1]?.answer(100n)
   expect(await outcomes).toMatchObject([{ status: 'rejected' }, { value: 100n }])
+})
+
+it('reports the error of the shared call if the retry also runs out of time', async () => {
+  const { clock, ask } = setUp()
+  const outcomes = Promise.allSettled([ask(1n), ask(1n, { timeoutMs: 1_005 })])
+  await clock.advance(1_005)
+  expect((await outcomes)[1]).toMatchObject({ reason: { message: 'no answer in 1000 ms' } })
+})
+
+it('reports the error of a retry that fails before its deadline', async () => {
+  const { clock, calls, ask } = setUp()
+  const outcomes = Promise.allSettled([ask(1n), ask(1n, { timeoutMs: 1_005 })])
+  await clock.advance(1_002)
+  calls[1]?.fail(new Error('refused'))
+  expect((await outcomes)[1]).toMatchObject({ reason: { message: 'refused' } })
 })
