@@ -220,7 +220,7 @@ function encodeRow(table: MetaTable<unknown>, row: unknown, maxBytes: number): U
     table.decode(bytes)
   } catch (thrown) {
     const cause = SandboxError.from(thrown)
-    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.invalidRecord', { reason: cause.message }), {
+    throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('tableErrors.invalidRecord', { reason: cause.fullText }), {
       cause,
     })
   }

@@ -76,7 +76,7 @@ export function toNodeError(thrown: unknown, regionId: number): SandboxError {
   if (thrown instanceof SandboxError) return thrown
   const details = { regionId }
   if (!(thrown instanceof RaftError)) {
-    const message = text('dataErrors.nodeFailed', { region: regionId, reason: SandboxError.from(thrown).message })
+    const message = text('dataErrors.nodeFailed', { region: regionId, reason: SandboxError.from(thrown).fullText })
     return new SandboxError('INTERNAL', message, { details, cause: thrown })
   }
   const stopMessage = text('dataErrors.coreStopped', { region: regionId, reason: thrown.message })
