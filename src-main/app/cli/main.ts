@@ -42,7 +42,7 @@ async function main(args: readonly string[]): Promise<void> {
   const text = helpOrVersion(args, { program: programName(process.env, programFolder, process.cwd()), programFolder })
   if (text !== undefined && tryToPrint(text)) return
   enableCompileCache()
-  // Without --isolation, the nodes of a cluster run in worker threads.
+  // Without --isolation, the nodes of a cluster usually run in worker threads.
   if (args[0] === 'cluster' && !args.some((word) => word.startsWith('--isolation'))) {
     const { preloadNodeThread } = await import('#database/cluster/node/containers/node-thread')
     preloadNodeThread(join(__dirname, 'node-worker.cjs'))

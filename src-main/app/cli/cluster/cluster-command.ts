@@ -10,6 +10,7 @@ import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
 import { hostEnv } from '#database/cluster/host-env'
 import { nodeIsolations } from '#database/cluster/node/containers/node-handle'
 import { readNodeConfigFile, readyLine, runNode } from '#database/cluster/node/containers/node-process'
+import { endUnusedNodeThreads } from '#database/cluster/node/containers/node-thread'
 import { parseKeepVersions } from '#database/cluster/node/keep-versions'
 import type { NodeRole } from '#database/cluster/node/node-config'
 import { program } from '#database/cluster/program'
@@ -192,6 +193,7 @@ async function runCluster(
     output.progress(`Starting the cluster: ${phase}, ${done} of ${total}`)
   })
   const report = await Promise.race([startup, untilAborted(signal)])
+  endUnusedNodeThreads()
   if (report === undefined) {
     output.note('Cancelling the start. Press Ctrl+C again to quit at once.')
     startup.catch(() => undefined)

@@ -1,8 +1,14 @@
 import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { afterAll, afterEach, beforeAll, describe, expect, it } from 'vitest'
-import { NodeThread, type NodeInThread } from '#database/cluster/node/containers/node-thread'
+import { Worker } from 'node:worker_threads'
+import { afterAll, afterEach, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest'
+import {
+  endUnusedNodeThreads,
+  NodeThread,
+  preloadNodeThread,
+  type NodeInThread,
+} from '#database/cluster/node/containers/node-thread'
 import type { TextValue } from '#locales/text'
 
 /**
@@ -151,5 +157,30 @@ describe('NodeThread', () => {
     one.leave()
     await one.ended
     expect(await other.ask()).toBeGreaterThan(0)
+  })
+})
+
+describe('a preloaded thread', () => {
+  /** Preloads a thread, and returns a spy on the ends of all threads. */
+  function preload() {
+    const terminate = vi.spyOn(Worker.prototype, 'terminate')
+    onTestFinished(() => terminate.mockRestore())
+    preloadNodeThread(join(directory, 'program.cjs'))
+    return terminate
+  }
+
+  it('ends if no node uses it', () => {
+    const terminate = preload()
+    endUnusedNodeThreads()
+    expect(terminate).toHaveBeenCalledOnce()
+  })
+
+  it('runs the first node, and then stays', async () => {
+    const terminate = preload()
+    const host = new Host()
+    hosts.push(host)
+    await host.ask()
+    endUnusedNodeThreads()
+    expect(terminate).not.toHaveBeenCalled()
   })
 })

@@ -35,6 +35,12 @@ export function preloadNodeThread(entryPath: string): void {
   worker.unref()
 }
 
+/** Ends the preloaded threads that no node has used, for example because all nodes run in processes. */
+export function endUnusedNodeThreads(): void {
+  for (const worker of preloadedWorkers.values()) void worker.terminate()
+  preloadedWorkers.clear()
+}
+
 interface HostedNode {
   readonly listener: NodeContainerListener
   readonly port: MessagePort
