@@ -78,6 +78,7 @@ export const en = {
   manyConnections:
     'The process of {address} uses {count} of {limit} file descriptors. This port has {connections} connections, and has closed {closed} idle ones.',
   processEndedWithCode: 'its process ended with code {code}',
+  threadEndedWithCode: 'its thread ended with code {code}',
   endedBySignal: 'by {signal}',
   reasonWithOutput: '{reason}: {output}',
 } as const

@@ -75,6 +75,7 @@ export const zhCN: Texts<typeof en> = {
   manyConnections:
     '{address} 的进程使用了 {limit} 个文件描述符中的 {count} 个。此端口有 {connections} 个连接，并已关闭 {closed} 个空闲连接。',
   processEndedWithCode: '进程已结束，退出码为 {code}',
+  threadEndedWithCode: '线程已结束，退出码为 {code}',
   endedBySignal: '被 {signal} 终止',
   reasonWithOutput: '{reason}：{output}',
 }

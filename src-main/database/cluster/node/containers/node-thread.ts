@@ -1,4 +1,6 @@
 import { MessageChannel, Worker, type MessagePort, type ResourceLimits } from 'node:worker_threads'
+import { text } from '#locales/database/text'
+import type { TextValue } from '#locales/text'
 import type { NodeContainerListener } from './node-container'
 
 /** The message that gives a worker thread the port of a new node. */
@@ -101,7 +103,8 @@ export class NodeThread {
     })
     worker.on('exit', (code) => {
       if (this.#currentRun === run) this.#currentRun = undefined
-      const exitReason = reason === '' && code !== 0 ? `its thread ended with code ${code}` : reason
+      const exitReason =
+        reason === '' && code !== 0 ? text('clusterErrors.threadEndedWithCode', { code: String(code) }) : reason
       for (const node of [...run.nodes]) releaseNode(run, node, exitReason)
     })
     return run
@@ -120,7 +123,7 @@ export class NodeThread {
   }
 }
 
-function releaseNode(run: ThreadRun, node: HostedNode, reason: string): void {
+function releaseNode(run: ThreadRun, node: HostedNode, reason: TextValue): void {
   if (!run.nodes.delete(node)) return
   node.port.close()
   node.listener.onEnd(reason)
