@@ -55,12 +55,16 @@ export class GroupMonitor {
     node.unsyncedFrom = Number.POSITIVE_INFINITY
     node.commit = log.hardState.commit
     const unsyncedChanges = new UnsyncedChanges(node)
+    // A node that is killed runs until the end of that event, and may append to a log that it has lost.
+    const isLost = () => node.log !== log
     return new ObservedLog(log, {
       beforeAppend: (update) => {
+        if (isLost()) return
         for (const listener of this.#listeners.logAppends) listener(node, update)
         unsyncedChanges.touch(update.reset?.index ?? update.entries?.[0]?.index)
       },
       afterAppend: (update) => {
+        if (isLost()) return
         for (const listener of this.#listeners.logAppended) listener(node, update)
         this.#traceAppend(node, update)
         if (log.hardState.commit > node.commit) this.#onCommitted(node, log.hardState.commit)

@@ -115,7 +115,9 @@ export class SimulatedGroup {
     onFailure: (member: SimulatedMember, error: SandboxError) => void,
   ): void {
     this.trace.event('failed', member.id, 0)
-    if (!member.hasFaultyDisk) onFailure(member, error)
+    // A faulty disk explains a failure, but not a failed assertion.
+    const isAssertion = error.code === 'INTERNAL' || error.code === 'RAFT_INVARIANT_VIOLATED'
+    if (isAssertion || !member.hasFaultyDisk) onFailure(member, error)
     this.clock.setTimer(RESTART_DELAY_MS, () => {
       member.start()
     })

@@ -195,7 +195,9 @@ export class SimulatedMember {
     // Every run should use up preallocated space.
     const preallocateBytes = mix.segmentBytes / 8
     const files = { disk, directory: '/raft', segmentBytes: mix.segmentBytes, preallocateBytes }
-    const options = { ...files, regionId: REGION_ID, hasNeighbour: true }
+    // As in `RaftNodeManager`, a failed write stops the node even if it was not the node's own.
+    const onFailure = (error: SandboxError) => run.node?.fail(error)
+    const options = { ...files, regionId: REGION_ID, hasNeighbour: true, onFailure }
     const stored = await SingleLog.open({ ...options, appliedIndex: run.stateMachine.applied.last.index })
     if (run.isOver) return
     this.#lostBeforeTerm = lostBeforeTerm
@@ -238,6 +240,7 @@ export class SimulatedMember {
     })
     if (run.isOver) return
     run.node = node
+    if (stored.store.failure !== undefined) return node.fail(stored.store.failure)
     run.transport.listen((from, message) => {
       if (message.kind === 'heartbeats') heartbeats.receive(from, message)
       else node.receive(from, message)
