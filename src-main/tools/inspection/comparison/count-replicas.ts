@@ -11,7 +11,7 @@ import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { RaftNodeState, StoreRegionState } from '#proto/dingodb/common_pb'
 import { DebugType } from '#proto/dingodb/debug_pb'
-import { ignoreCallFailure } from '../health/read-conditions'
+import { ignoreCallFailure } from '../health/failure-coverage'
 import { readStores, runningStoreIds } from '../health/read-stores'
 import { contactStore } from '../health/store-identity'
 

@@ -4,7 +4,7 @@ import { describeOutage, type CoordinatorOutage } from '#database/client/common/
 import { addressOf } from '#database/client/regions/region-route'
 import { MAX_COORDINATORS_ASKED } from '#database/rpc/coordinator-channel'
 import { text } from '#locales/tools/text'
-import { ignoreCallFailure } from './read-conditions'
+import { ignoreCallFailure } from './failure-coverage'
 
 const TIMEOUT_MS = 2_000
 

@@ -25,3 +25,11 @@ export function failureCoverage(thrown: unknown): Coverage {
   if (['CANCELLED', 'CLIENT_CLOSED', 'INTERNAL'].includes(error.code)) throw thrown
   return isUnknownMethod(error) ? 'unsupported' : failureReason(error)
 }
+
+/**
+ * Turns a failed call into undefined, for use in `catch`. Use it only for details: the evidence of a check needs
+ * {@link failureCoverage}.
+ */
+export function ignoreCallFailure(thrown: unknown): undefined {
+  if (['CANCELLED', 'CLIENT_CLOSED', 'INTERNAL'].includes(SandboxError.from(thrown).code)) throw thrown
+}

@@ -1,6 +1,6 @@
 import type { ClusterMaps, ClusterReader } from '../cluster-reader'
 import { findHoles } from '../comparison/compare-ranges'
-import { ignoreCallFailure } from './read-conditions'
+import { ignoreCallFailure } from './failure-coverage'
 
 /** The minimum age of a reported hole. It exceeds the lifetime of the table cache, which may list a dropped table. */
 const MIN_HOLE_AGE_MS = 10_000

@@ -90,14 +90,6 @@ export async function readConditions(
   }
 }
 
-/**
- * Turns a failed call into undefined, for use in `catch`. Use it only for details: the evidence of a check needs
- * {@link failureCoverage}.
- */
-export function ignoreCallFailure(thrown: unknown): undefined {
-  if (['CANCELLED', 'CLIENT_CLOSED', 'INTERNAL'].includes(SandboxError.from(thrown).code)) throw thrown
-}
-
 const truncateReason = (reason: string): string => reason.slice(0, MAX_REASON_LENGTH)
 
 function readOnlyConditions(

@@ -7,7 +7,7 @@ import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { keyRangeOf } from '#database/rpc/messages/region'
 import { text } from '#locales/tools/text'
 import { Errno } from '#proto/dingodb/error_pb'
-import { ignoreCallFailure } from '../health/read-conditions'
+import { ignoreCallFailure } from '../health/failure-coverage'
 import { contactStore } from '../health/store-identity'
 import { isPlanned } from './region-map'
 

@@ -3,8 +3,8 @@ import { LOGICAL_BITS, TIMESTAMP_EPOCH_MS, timestampWallMs } from '#database/mod
 import type { MappedRegion } from '#database/model/mapped-region'
 import { text } from '#locales/tools/text'
 import type { Coverage } from '../health/common/checks'
-import { failureCoverage, failureReason } from '../health/failure-coverage'
-import { SAFE_POINT_INTERVAL_MS, SAFE_POINT_STUCK_MS, ignoreCallFailure } from '../health/read-conditions'
+import { failureCoverage, failureReason, ignoreCallFailure } from '../health/failure-coverage'
+import { SAFE_POINT_INTERVAL_MS, SAFE_POINT_STUCK_MS } from '../health/read-conditions'
 import type { TableNames } from '../keys/key-view'
 import { findLocks, LockReader, readHolders, type LockHolder } from './locks'
 
