@@ -119,7 +119,7 @@ export class RegionReplica {
 
   /**
    * Has the Raft node stamp and propose a write, and returns its result. It implements `Engine.asyncWrite`. For an untraced
-   * request, `stage` and all helpers whose names begin with it only call their last argument.
+   * request, `stage` and all helpers whose names begin with it only run or await their last argument.
    */
   async write(context: EngineContext, datum: WriteDatum): Promise<WriteResult> {
     const { regionId, epoch, trace, rpc } = context
@@ -138,7 +138,7 @@ export class RegionReplica {
     return { ts: result.ts, keyStates: result.keyStates, entry: { index, term } }
   }
 
-  /** Hands a command to the Raft node, and waits until it is applied. raft/node/raft-loop.ts has all that happens meanwhile. */
+  /** Hands a command to the Raft node, and waits until it is applied. raft/node/raft-loop.ts has the steps in between. */
   async #propose({ regionId, trace, rpc, times }: EngineContext, command: Uint8Array | StampedCommand) {
     const node = await stage(trace, 'raftManager.route', { regionId }, () => this.#requireCurrentNode())
     const data = 'ts' in command ? command.data : command

@@ -14,13 +14,15 @@
 //
 // The loop is in `run`. A round of it has no `await`, so nothing changes the core in the middle of it. Saving and applying
 // continue in the background. When either ends, it reports to the core and asks for another round, as a message or a tick does.
-// So a write takes several rounds, and shares each with other writes. A comment with WAIT marks each place where it waits.
+// So a write takes several rounds, and shares each with other writes. A comment with WAIT marks each wait in this file.
 //
 // A write passes three queues, each of which lets many writes share one slow call:
 //
 //   `#waitingWrites`, below                    the writes of one region share a batch of entries
 //   `StoreLog.sync`, in ../log/store-log.ts    all regions of the store share a sync of the Raft log
 //   `write`, in rocks-driver.ts                all regions of the store share a call to RocksDB
+//
+// Committed entries need no queue: they stay in the log until it is their turn to be applied.
 //
 // `probe` records the stages of a traced request, and can pause it. Otherwise it only calls the functions that it is given,
 // so you need not open it.
@@ -189,7 +191,7 @@ export abstract class RaftLoop<Result> {
       assert(this.isReady, 'a leader stays ready for the rest of its term')
       this.#lastTs = command.ts
     }
-    // WAIT: the caller stays here until step 6 answers. The write itself continues in the next round of `run`.
+    // WAIT: the caller stays here until step 6 answers. The write itself continues in `run`.
     return await new Promise((answer) => {
       this.#waitingWrites.push({ data, onAppended, answer }) // @stage raftNode.propose
       this.#waitingBytes += data.length
@@ -280,7 +282,7 @@ export abstract class RaftLoop<Result> {
   // WAIT for a majority. This step is the core's: `Leader.advanceCommitIndex` commits an entry in the round after the deciding
   // save or reply. The core's work in that round, or after this replica's own save, then has the entry in `apply`.
 
-  /** Records new commits, for traces and for the timings in the answer. It decides nothing. */
+  /** Records for traces which entries are committed, and for the timings in the answer since when they can be applied. */
   #noteCommit(): void {
     const { core, probe, env } = this.parts
     const seen = this.#seen
