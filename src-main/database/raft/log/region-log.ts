@@ -290,6 +290,7 @@ export class RegionLog implements RaftLogStore {
       // Copied entries are not cached, so they can be read only once they are written.
       if (offset + length > segment.writtenBytes) {
         await this.#storeLog.sync()
+        assert(offset + length <= segment.writtenBytes, 'a sync writes all earlier records', { index: low })
         continue
       }
       try {
