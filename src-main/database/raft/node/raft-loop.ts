@@ -191,7 +191,7 @@ export abstract class RaftLoop<Result> {
       assert(this.isReady, 'a leader stays ready for the rest of its term')
       this.#lastTs = command.ts
     }
-    // WAIT: the caller stays here until step 6 answers. The write itself continues in `run`.
+    // WAIT: the caller stays here until `#answer` is called. The write itself continues in `run`.
     return await new Promise((answer) => {
       this.#waitingWrites.push({ data, onAppended, answer }) // @stage raftNode.propose
       this.#waitingBytes += data.length
@@ -234,7 +234,7 @@ export abstract class RaftLoop<Result> {
     return commands
   }
 
-  /** Remembers the caller of a new entry, for step 6. */
+  /** Remembers the caller of a new entry, for `#answer`. */
   protected answerWhenApplied({ index, term }: EntryId, answer: ProposedEntry<Result>['answer']): void {
     assert(index > this.#seen.commitIndex, 'a new entry comes after the committed ones')
     assert(!this.#proposedByIndex.has(index), 'the uncommitted entries of an earlier term have been answered')
@@ -448,7 +448,7 @@ export abstract class RaftLoop<Result> {
     })
   }
 
-  // The rare waits of step 1
+  // The rare waits of `stamp`
 
   /** Waits until this node {@link isReady} or no longer leads, for at most `leaderWaitMs`. */
   async untilReady(): Promise<void> {

@@ -1,4 +1,4 @@
-/** What is wrong with damaged bytes or an invalid log update. Each is a part of another error's sentence. */
+/** The reasons why bytes count as damaged, or a log update as invalid. Each is a part of another error's sentence. */
 export const en = {
   log: {
     segmentMissing: 'the segment {missing} before it is missing',
