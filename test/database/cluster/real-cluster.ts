@@ -100,8 +100,14 @@ export class RealCluster {
     return text(await this.client.kv.get(keyOf(name)))
   }
 
+  /** Waits until the coordinators know a leader. After an election, it serves requests before its heartbeat tells them. */
   async leaderOf(regionId: number): Promise<number> {
-    return (await this.client.regions.get(regionId)).status.lastLeaderId ?? 0
+    let leaderId: number | undefined
+    await until(async () => {
+      leaderId = (await this.client.regions.get(regionId)).status.lastLeaderId
+      return leaderId !== undefined
+    })
+    return leaderId!
   }
 
   /** Until all members of the group have the same state. A node that was just started may not answer yet. */
