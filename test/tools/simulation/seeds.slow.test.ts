@@ -1,5 +1,8 @@
-import { describe, expect, it } from 'vitest'
+import { describe, expect, it, onTestFinished, vi } from 'vitest'
+import { assert } from '#base/errors/assert'
+import { RegionLog } from '#database/raft/log/region-log'
 import { simulateGroup, type SimulationReport } from './group/simulate-group'
+import { SimulatedMember } from './group/simulated-member'
 
 const simulate = (seed: number, events = 5_000, nodes?: number): Promise<SimulationReport> =>
   simulateGroup({ seed, events, ...(nodes !== undefined && { nodes }) })
@@ -13,6 +16,15 @@ describe('simulateGroup', () => {
     // A group that does nothing would violate no rule either.
     expect(reports.filter(({ committedEntries }) => committedEntries > 20).length).toBeGreaterThan(5)
     expect(new Set(reports.map(({ mix }) => mix.nodes)).size).toBeGreaterThan(2)
+  })
+
+  it('reports a failed assertion of the log, even on a faulty disk', async () => {
+    onTestFinished(() => void vi.restoreAllMocks())
+    vi.spyOn(SimulatedMember.prototype, 'hasFaultyDisk', 'get').mockReturnValue(true)
+    vi.spyOn(RegionLog.prototype, 'batchDone').mockImplementationOnce(() => {
+      assert(false, 'durable entries are in the log')
+    })
+    expect(JSON.stringify((await simulate(1, 3_000)).violation)).toContain('durable entries are in the log')
   })
 
   it('repeats a run exactly for the same seed', async () => {

@@ -1,6 +1,6 @@
 import type { Random } from '#base/env'
 import { simulatedEnv, type SimulatedClock, type Simulation, type SimulationEvent } from '#base/env/simulated'
-import type { SandboxError } from '#base/errors/sandbox-error'
+import { SandboxError } from '#base/errors/sandbox-error'
 import { NO_MEMBERS, type Membership } from '#database/raft/core/model/membership'
 import { unpackHeartbeats } from '#database/raft/node/heartbeat-batcher'
 import { GROUP_START } from '#database/raft/node/node-recovery'
@@ -116,8 +116,7 @@ export class SimulatedGroup {
   ): void {
     this.trace.event('failed', member.id, 0)
     // A faulty disk explains a failure, but not a failed assertion.
-    const isAssertion = error.code === 'INTERNAL' || error.code === 'RAFT_INVARIANT_VIOLATED'
-    if (isAssertion || !member.hasFaultyDisk) onFailure(member, error)
+    if (isAssertion(error) || !member.hasFaultyDisk) onFailure(member, error)
     this.clock.setTimer(RESTART_DELAY_MS, () => {
       member.start()
     })
@@ -127,3 +126,7 @@ export class SimulatedGroup {
     this.trace.disk(node, event)
   }
 }
+
+/** The log wraps whatever ends one of its writes, so the causes count, too. */
+const isAssertion = (error: unknown): boolean =>
+  SandboxError.is(error) && (['INTERNAL', 'RAFT_INVARIANT_VIOLATED'].includes(error.code) || isAssertion(error.cause))
