@@ -318,7 +318,7 @@ export class RaftNodeManager {
 
   async #stopNodesAndLog(): Promise<void> {
     this.#ticker.stop()
-    const outcomes = await Promise.allSettled([...this.#nodes.values()].map((node) => node.stop()))
+    const outcomes = await Promise.allSettled([...this.#nodes.values()].map((node) => node.stop({ shortensLog: true })))
     pushAll(outcomes, await Promise.allSettled([this.#files.close()]))
     const rejection = outcomes.find((outcome) => outcome.status === 'rejected')
     if (rejection !== undefined) throw SandboxError.from(rejection.reason)

@@ -308,12 +308,13 @@ export class RaftNode<Result> extends RaftLoop<Result> {
 
   /**
    * Answers all requests and closes the files. It can be called more than once.
+   * @param options.shortensLog whether to compact a long log first, so that the next start is quicker
    * @throws SandboxError the errors of the log
    */
-  stop(): Promise<void> {
+  stop({ shortensLog = false } = {}): Promise<void> {
     if (this.isRunning) {
       this.#lifecycle = 'stopping'
-      this.#closePromise = this.#close().finally(() => {
+      this.#closePromise = this.#close(shortensLog).finally(() => {
         this.#lifecycle = 'stopped'
       })
     }
@@ -324,14 +325,14 @@ export class RaftNode<Result> extends RaftLoop<Result> {
     if (!this.isRunning) return
     this.#lifecycle = 'failed'
     const error = toNodeError(thrown, this.regionId)
-    this.#closePromise = this.#close().catch((_consequence: unknown) => {
+    this.#closePromise = this.#close(false).catch((_consequence: unknown) => {
       // The original failure is reported.
     })
     this.parts.probe.report({ kind: 'failed', error })
     this.parts.onFailure(error)
   }
 
-  async #close(): Promise<void> {
+  async #close(shortensLog: boolean): Promise<void> {
     const { core, probe, log, outbox, snapshots, catchUpReader } = this.parts
     this.abandonRequests()
     outbox.stop(core)
@@ -339,7 +340,7 @@ export class RaftNode<Result> extends RaftLoop<Result> {
     probe.end()
     catchUpReader.clear()
     await Promise.all([snapshots.stop(), this.stateMachineIdle])
-    if (!this.hasFailed) await snapshots.compactAfterStop()
+    if (shortensLog) await snapshots.compactAfterStop()
     await log.close()
   }
 }

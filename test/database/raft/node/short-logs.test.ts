@@ -145,3 +145,11 @@ test('a store keeps its whole log when it stops and cannot flush the state', asy
   await clock.finish(leader.manager.close())
   expect(await leader.logBytes()).toBeGreaterThan(30 * VALUE_BYTES)
 })
+
+test('a replica that is being deleted does not flush the state', async () => {
+  const { clock, leader, put } = await startGroup([1])
+  await put(30)
+  const persist = vi.spyOn(leader.stateMachine, 'persist')
+  await clock.finish(leader.manager.remove(1, { deleteFiles: true }))
+  expect(persist).not.toHaveBeenCalled()
+})
