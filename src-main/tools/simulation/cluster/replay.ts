@@ -6,6 +6,7 @@ import type { MetaView } from '#database/coordinator/meta/meta-table'
 import type { Text, TextValue } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { formatStatement } from '../common/statements'
+import { isFailedAssertion } from '../failed-assertion'
 import type { RunTrace } from '../run-trace'
 import type { ActionRunner } from './action-runner'
 import type { Action } from './actions'
@@ -81,7 +82,8 @@ export class Replay {
     cluster.host.subscribe((event) => {
       if (event.kind !== 'node' || event.node.state !== 'failed') return
       const { nodeId, name, lastError } = event.node
-      if (runner.faultyDisks.has(nodeId) || runner.damagedLogs.has(nodeId)) return
+      if (runner.damagedLogs.has(nodeId)) return
+      if (runner.faultyDisks.has(nodeId) && (lastError === undefined || !isFailedAssertion(lastError))) return
       const region = lastError?.details['regionId']
       const regionId = typeof region === 'number' ? region : undefined
       monitor.report(

@@ -1,10 +1,11 @@
 import type { Random } from '#base/env'
 import { simulatedEnv, type SimulatedClock, type Simulation, type SimulationEvent } from '#base/env/simulated'
-import { SandboxError } from '#base/errors/sandbox-error'
+import type { SandboxError } from '#base/errors/sandbox-error'
 import { NO_MEMBERS, type Membership } from '#database/raft/core/model/membership'
 import { unpackHeartbeats } from '#database/raft/node/heartbeat-batcher'
 import { GROUP_START } from '#database/raft/node/node-recovery'
 import { InProcessNetwork } from '#test/database/raft/support/in-process-transport'
+import { isFailedAssertion } from '#tools/simulation/failed-assertion'
 import { GroupMonitor } from '#tools/simulation/group-monitor'
 import { RunTrace } from '#tools/simulation/run-trace'
 import type { FaultMix } from './fault-mix'
@@ -116,7 +117,7 @@ export class SimulatedGroup {
   ): void {
     this.trace.event('failed', member.id, 0)
     // A faulty disk explains a failure, but not a failed assertion.
-    if (isAssertion(error) || !member.hasFaultyDisk) onFailure(member, error)
+    if (isFailedAssertion(error.serialize()) || !member.hasFaultyDisk) onFailure(member, error)
     this.clock.setTimer(RESTART_DELAY_MS, () => {
       member.start()
     })
@@ -126,7 +127,3 @@ export class SimulatedGroup {
     this.trace.disk(node, event)
   }
 }
-
-/** The log wraps whatever ends one of its writes, so the causes count, too. */
-const isAssertion = (error: unknown): boolean =>
-  SandboxError.is(error) && (['INTERNAL', 'RAFT_INVARIANT_VIOLATED'].includes(error.code) || isAssertion(error.cause))
