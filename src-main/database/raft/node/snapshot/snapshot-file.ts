@@ -154,7 +154,7 @@ export function toCoreSnapshot(storedSnapshot: StoredSnapshot): Snapshot {
   const data = new Uint8Array(REFERENCE_BYTES)
   const view = new DataView(data.buffer)
   view.setBigUint64(0, BigInt(storedSnapshot.totalBytes), true)
-  view.setUint32(4, storedSnapshot.checksum, true)
+  view.setUint32(8, storedSnapshot.checksum, true)
   return { ...storedSnapshot.last, membership: storedSnapshot.membership, data }
 }
 

@@ -2,8 +2,8 @@ import fc from 'fast-check'
 import { describe, expect, test } from 'vitest'
 import { SeededRandom } from '#base/env'
 import { SimulatedDisk } from '#base/env/simulated'
-import type { Membership } from '#database/raft/core/model/membership'
-import { transferIdOf } from '#database/raft/node/snapshot/snapshot-file'
+import { NO_MEMBERS, type Membership } from '#database/raft/core/model/membership'
+import { matchesSnapshot, toCoreSnapshot, transferIdOf } from '#database/raft/node/snapshot/snapshot-file'
 import { SnapshotVerifier } from '#database/raft/node/snapshot/snapshot-reader'
 import { SnapshotStore } from '#database/raft/node/snapshot/snapshot-store'
 
@@ -225,4 +225,10 @@ describe('SnapshotVerifier', () => {
       verifier.update(Uint8Array.of(1))
     }).toThrow(expect.objectContaining({ code: 'RAFT_SNAPSHOT_DAMAGED' }))
   })
+})
+
+test('the reference to a snapshot has all bits of its length', () => {
+  const stored = { last: { index: 5, term: 1 }, membership: NO_MEMBERS, path: 'it', totalBytes: 100, checksum: 7 }
+  expect(matchesSnapshot(stored, toCoreSnapshot(stored))).toBe(true)
+  expect(matchesSnapshot(stored, toCoreSnapshot({ ...stored, totalBytes: 2 ** 32 + 100 }))).toBe(false)
 })
