@@ -125,14 +125,18 @@ export class RaftNodeManager {
     })
     const { tickMs, electionTimeoutMs, heartbeatMs } = options.timing ?? STORE_TIMING
     const toTicks = (ms: number) => Math.max(1, Math.round(ms / tickMs))
-    const electionTicks = Math.max(toTicks(electionTimeoutMs), toTicks(heartbeatMs) + 1)
+    const heartbeatTicks = toTicks(heartbeatMs)
+    const electionTicks = Math.max(toTicks(electionTimeoutMs), heartbeatTicks + 1)
+    // A member that wakes may have heard nothing for one heartbeat and a tick, and then waits for another heartbeat.
+    const hasTimeToWake = electionTicks > 2 * heartbeatTicks + 1
     this.#settings = {
       ...options.settings,
+      ...(!hasTimeToWake && { quiesceAfterHeartbeats: Infinity }),
       electionTicks,
-      heartbeatTicks: toTicks(heartbeatMs),
+      heartbeatTicks,
       leaseMs: leaseLengthMs(electionTicks, tickMs),
     }
-    this.#tickSchedule = new TickSchedule(toTicks(heartbeatMs))
+    this.#tickSchedule = new TickSchedule(heartbeatTicks)
     this.#heartbeats = new HeartbeatBatcher({
       transport: options.transport,
       run: Math.floor(options.env.clock.wallTimeMs()),
@@ -141,7 +145,7 @@ export class RaftNodeManager {
       findReceiver: (regionId) => this.#nodes.get(regionId),
       allReceivers: () => this.#nodes.values(),
     })
-    this.#ticker = new Ticker(options.env.clock, tickMs, toTicks(heartbeatMs), {
+    this.#ticker = new Ticker(options.env.clock, tickMs, heartbeatTicks, {
       // Heartbeats share messages: a message costs far more than its content.
       tick: (tickNumber) => {
         // Keep all groups awake while a debugger shows their heartbeats.

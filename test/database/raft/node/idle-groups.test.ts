@@ -17,8 +17,8 @@ afterEach(() => {
   for (const simulation of simulations.splice(0)) for (const node of simulation.nodes) node.kill()
 })
 
-/** Groups on three stores, after they have quiesced. */
-async function quiescentGroups() {
+/** Groups on three stores, which have just started. */
+async function startGroups(timing = TIMING) {
   const simulation = simulatedEnv({ seed: 3 })
   simulations.push(simulation)
   const { clock } = simulation
@@ -31,7 +31,7 @@ async function quiescentGroups() {
       env,
       transport: network.join(id),
       directory: '/store',
-      timing: TIMING,
+      timing,
       settings: { readMode: 'lease', keepLogEntries: 0 },
       onFailure: (_regionId, error) => expect.unreachable(error.message),
       onWarning: (_regionId, error) => expect.unreachable(error.message),
@@ -57,14 +57,38 @@ async function quiescentGroups() {
   const nodesOf = (regionId: number) => [...managers.values()].flatMap((manager) => manager.find(regionId) ?? [])
   const leaderOf = (regionId: number) => nodesOf(regionId).find((node) => node.isLeader)
   const areQuiescent = () => regionIds.every((regionId) => nodesOf(regionId).every(({ isQuiescent }) => isQuiescent))
+  return { simulation, clock, network, managers, regionIds, nodesOf, leaderOf, areQuiescent, start }
+}
+
+async function quiescentGroups() {
+  const groups = await startGroups()
+  const { clock, network, areQuiescent } = groups
   await clock.runUntil(areQuiescent, { timeMs: 60_000 })
   expect(areQuiescent()).toBe(true)
   const sent: PeerMessage[] = []
   network.trace = ({ kind, message }) => {
     if (kind === 'sent') sent.push(message)
   }
-  return { simulation, clock, network, managers, regionIds, nodesOf, leaderOf, areQuiescent, sent, start }
+  return { ...groups, sent }
 }
+
+it.each([
+  { heartbeatTicks: 1, electionTicks: 2, quiesce: false },
+  { heartbeatTicks: 2, electionTicks: 4, quiesce: false },
+  { heartbeatTicks: 1, electionTicks: 4, quiesce: true },
+  { heartbeatTicks: 3, electionTicks: 8, quiesce: true },
+])('idle groups keep their leaders with heartbeats at $heartbeatTicks of $electionTicks ticks', async (row) => {
+  const timing = { tickMs: 250, electionTimeoutMs: 250 * row.electionTicks, heartbeatMs: 250 * row.heartbeatTicks }
+  const { simulation, clock, regionIds, leaderOf, areQuiescent } = await startGroups(timing)
+  // The ticks of the stores then meet in every order.
+  simulation.node('1').clock.setRate(1.01)
+  const terms = () => regionIds.map((regionId) => leaderOf(regionId)?.status().term)
+  await clock.runUntil(() => !terms().includes(undefined), { timeMs: 60_000 })
+  const before = terms()
+  await clock.advance(60_000)
+  expect(terms()).toEqual(before)
+  expect(areQuiescent()).toBe(row.quiesce)
+})
 
 describe('quiescent groups', () => {
   it('exchange one empty heartbeat per pair of stores', async () => {
