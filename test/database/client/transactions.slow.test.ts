@@ -222,42 +222,17 @@ describe('transactions of the client', () => {
     expect(await codeOf(transaction.commit())).toBe('CLIENT_CONFLICT')
   })
 
-  it.each([
-    { mayCommitEarly: true, expected: ['send Anna', 'send Zoe', 'answer', 'answer'] },
-    { mayCommitEarly: false, expected: ['send Anna', 'answer', 'send Zoe', 'answer'] },
-  ])('prewrite all regions together only if they commit early ($mayCommitEarly)', async (row) => {
-    const events: string[] = []
-    const transactions = disturbed((channel) => async (method, request, options) => {
-      const [first] = 'mutations' in request ? (request.mutations as readonly Mutation[]) : []
-      if (first === undefined) return channel.unary(method, request, options)
-      events.push(`send ${text(first.key)?.slice(key('').length)}`)
-      return channel.unary(method, request, options).finally(() => events.push('answer'))
-    })
-    const transaction = await cluster.run(transactions.begin({ mayCommitEarly: row.mayCommitEarly }))
-    await write(transaction, { Anna: '1', Zoe: '1' })
-    await cluster.run(transaction.commit())
-    expect(events).toEqual(row.expected)
-  })
-
-  it.each([
-    { lateMs: 500, outcome: 'done', values: ['1', '1'] },
-    { lateMs: 4_000, outcome: 'CLIENT_CONFLICT', values: [undefined, undefined] },
-  ])('stay atomic if a reader meets a lock $lateMs ms before the primary key has one', async (row) => {
-    const transactions = disturbed((channel) => async (method, request, options) => {
-      const [first] = 'mutations' in request ? (request.mutations as readonly Mutation[]) : []
-      if (text(first?.key) === text(left)) await cluster.env.clock.sleep(row.lateMs)
-      return channel.unary(method, request, options)
-    })
-    const transaction = await cluster.run(transactions.begin({ lockLifeMs: 1_500 }))
-    await write(transaction, { Anna: '1', Zoe: '1' })
-    const outcome = transaction.commit().then(
-      () => 'done',
-      (thrown: unknown) => SandboxError.from(thrown).code,
-    )
-    await cluster.until(async () => (await cluster.client.transactionalReads.lockOf(right)) !== undefined)
-    expect(await read(right)).toBeUndefined()
-    expect(await cluster.run(outcome)).toBe(row.outcome)
-    expect([await read(left), await read(right)]).toEqual(row.values)
+  it('lock no other region while they wait for their primary key', async () => {
+    const older = await begin({ isPessimistic: true })
+    await write(older, { Anna: '1' })
+    const newer = await begin()
+    await write(newer, { Anna: '2', Zoe: '2' })
+    const commit = newer.commit().catch((thrown: unknown) => SandboxError.from(thrown).code)
+    await cluster.run(cluster.env.clock.sleep(200))
+    expect(await cluster.run(cluster.client.transactionalReads.lockOf(right))).toBeUndefined()
+    await write(older, { Zoe: '1' })
+    await cluster.run(older.commit())
+    expect(await cluster.run(commit)).toBe('CLIENT_CONFLICT')
   })
 
   it('do not wait for a lock of their own whose answer was lost', async () => {

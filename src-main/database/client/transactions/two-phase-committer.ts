@@ -21,9 +21,8 @@
 //   c. commit ada at 30            leave the locks, and report CLIENT_OUTCOME_UNKNOWN
 //   d. commit zoe at 30            do nothing: the caller got 30 after c, and the next reader commits zoe
 //
-// With async commit, both prewrites are sent together, and the two leaders might answer with 28 and 29. The transaction
-// is then committed at 29, and the caller waits for no further step. However, even a lost response in step a leaves the
-// outcome unknown.
+// With async commit, the two leaders might answer step a with 28 and 29. The transaction is then committed at 29, and
+// the caller waits for no further step. However, even a lost response in step a leaves the outcome unknown.
 //
 // INVARIANTS
 //
@@ -88,7 +87,7 @@ export interface CommitInput {
   /** The pessimistic locks of the transaction, by key in hex. */
   readonly locked: ReadonlyMap<string, PessimisticLock>
   readonly lockTtl: () => bigint
-  /** Keeps the transaction's locks alive. It is called after each prewrite. */
+  /** Keeps the transaction's locks alive. It is called after each prewrite, beginning with that of the primary key. */
   readonly keepAlive: (primaryKey: Uint8Array) => void
   readonly mayCommitEarly: boolean
 }
@@ -163,19 +162,14 @@ export class TwoPhaseCommitter {
 
   readonly #isSecondary = ({ key }: Mutation): boolean => compareBytes(key, this.#primaryKey) !== 0
 
-  get #usesAsyncCommit(): boolean {
-    const { length } = this.#input.writes
-    return this.#commitsEarly && length > 1 && length < ASYNC_COMMIT_KEY_LIMIT
-  }
-
   /**
-   * Prewrites all keys. In two phases, the primary key's region comes first, so that a reader who checks the status there
-   * can pass the locks. No reader can pass those of an async commit, so it sends to all regions together.
+   * Prewrites all keys. The primary key's region comes first, because other clients check the transaction's status there.
+   * Rivals also queue up there, instead of each locking a part of the rows.
    */
   async #prewriteAll(deadline: Deadline): Promise<void> {
     const { writes } = this.#input
     const primaryRoute = await this.#core.routeOf(this.#primaryKey, deadline)
-    const isFirst = ({ key }: Mutation) => this.#usesAsyncCommit || rangeContains(primaryRoute.range, key)
+    const isFirst = ({ key }: Mutation) => rangeContains(primaryRoute.range, key)
     const prewrite = (batch: readonly Mutation[]) =>
       forEachRegion(
         this.#core,
@@ -270,7 +264,7 @@ export class TwoPhaseCommitter {
   #buildPrewriteRequest(mutations: readonly Mutation[]) {
     const { startTs, writes, locked, lockTtl } = this.#input
     const tryOnePc = this.#commitsEarly && mutations.length === writes.length
-    const useAsyncCommit = this.#usesAsyncCommit
+    const useAsyncCommit = this.#commitsEarly && writes.length > 1 && writes.length < ASYNC_COMMIT_KEY_LIMIT
     if (tryOnePc || useAsyncCommit) this.#mayBeCommitted = true
     const locks = mutations.map(({ key }) => locked.get(bytesToHex(key)))
     return {
