@@ -100,7 +100,7 @@ export class RealCluster {
     return text(await this.client.kv.get(keyOf(name)))
   }
 
-  /** Waits until the coordinators know a leader. After an election, it serves requests before its heartbeat tells them. */
+  /** Waits until the coordinators know a leader. A new one serves requests before its heartbeat reaches them. */
   async leaderOf(regionId: number): Promise<number> {
     let leaderId: number | undefined
     await until(async () => {

@@ -103,6 +103,10 @@ export class GroupSnapshots {
 
   tick(): void {
     if (!this.#sender.isIdle) this.#sender.tick()
+    // The member has caught up in another way, so nobody will send the rest of that snapshot.
+    const { commitIndex } = this.#parts.core
+    if (this.#store.hasIncomingUpTo(commitIndex) && this.#receiver.isIdle)
+      this.#store.discardIncomingUpTo(commitIndex).catch(this.#warn)
   }
 
   /** Begins to transfer the snapshot of an InstallSnapshot message to its receiver. */
@@ -276,8 +280,7 @@ export class GroupSnapshots {
    */
   discardUnneeded(): void {
     const { log, loop, stateMachine } = this.#context
-    const { newest, hasIncoming } = this.#store
-    if (hasIncoming) this.#store.discardIncoming().catch(this.#warn)
+    const { newest } = this.#store
     const isBusy = this.#saveTask !== undefined || this.#persistTask !== undefined
     if (isBusy || stateMachine.persist === undefined) return
     const isLogLong = this.#requestShortLog()

@@ -31,15 +31,6 @@ export interface RaftTiming {
 /** The default timing of a store's Raft groups. */
 export const STORE_TIMING: RaftTiming = { tickMs: 500, electionTimeoutMs: 15_000, heartbeatMs: 1_500 }
 
-/** Converts a timing to whole ticks, and says whether it allows idle groups to quiesce. */
-export function ticksOf({ tickMs, electionTimeoutMs, heartbeatMs }: RaftTiming) {
-  const toTicks = (ms: number) => Math.max(1, Math.round(ms / tickMs))
-  const heartbeatTicks = toTicks(heartbeatMs)
-  const electionTicks = Math.max(toTicks(electionTimeoutMs), heartbeatTicks + 1)
-  // A member that wakes may have heard nothing for one heartbeat and a tick, and then waits for another heartbeat.
-  return { heartbeatTicks, electionTicks, mayQuiesce: electionTicks > 2 * heartbeatTicks + 1 }
-}
-
 /** Changes the parts of a group before it opens, so that a simulation can observe and disturb it. */
 export type InstrumentGroup = <Result>(options: RaftNodeOptions<Result>) => RaftNodeOptions<Result>
 
@@ -132,12 +123,15 @@ export class RaftNodeManager {
         options.onWarning(0, error)
       },
     })
-    const timing = options.timing ?? STORE_TIMING
-    const { tickMs } = timing
-    const { heartbeatTicks, electionTicks, mayQuiesce } = ticksOf(timing)
+    const { tickMs, electionTimeoutMs, heartbeatMs } = options.timing ?? STORE_TIMING
+    const toTicks = (ms: number) => Math.max(1, Math.round(ms / tickMs))
+    const heartbeatTicks = toTicks(heartbeatMs)
+    const electionTicks = Math.max(toTicks(electionTimeoutMs), heartbeatTicks + 1)
+    // A member that wakes may have heard nothing for one heartbeat and a tick, and then waits for another heartbeat.
+    const hasTimeToWake = electionTicks > 2 * heartbeatTicks + 1
     this.#settings = {
       ...options.settings,
-      ...(!mayQuiesce && { quiesceAfterHeartbeats: Infinity }),
+      ...(!hasTimeToWake && { quiesceAfterHeartbeats: Infinity }),
       electionTicks,
       heartbeatTicks,
       leaseMs: leaseLengthMs(electionTicks, tickMs),

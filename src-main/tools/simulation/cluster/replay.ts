@@ -3,7 +3,6 @@ import type { SimulatedClock } from '#base/env/simulated'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { NodeSettings } from '#database/cluster/node/node-settings'
 import type { MetaView } from '#database/coordinator/meta/meta-table'
-import { ticksOf } from '#database/raft/node/raft-node-manager'
 import type { Text, TextValue } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { formatStatement } from '../common/statements'
@@ -249,12 +248,10 @@ export class Replay {
     const limitMs = timeLimitsOf(this.#nodeSettings).collectionMs
     // Versions with timestamps from a clock that was far ahead are kept until the wall clock gets there.
     const keepsAllVersions = this.#nodeSettings.keepVersionsMs === 0 || this.#runner.maxClockAheadMs > limitMs / 10
-    // A replica deletes a partly received snapshot only when its group quiesces.
-    const { mayQuiesce } = ticksOf(this.#nodeSettings.raft)
     const isCollected = () =>
       this.event % EVENTS_BETWEEN_COMPARISONS === 0 &&
       (keepsAllVersions || findUncollectedRegion(this.#monitor) === undefined) &&
-      (!mayQuiesce || findPartialSnapshot(this.cluster) === undefined)
+      findPartialSnapshot(this.cluster) === undefined
     if (await this.#runUntil(isCollected, limitMs)) {
       if (!keepsAllVersions) await checkGarbage(this.#monitor)
       return this.violation === undefined

@@ -43,6 +43,11 @@ export class SnapshotReceiver {
     this.#host = host
   }
 
+  /** Whether no chunk is waiting or being written. */
+  get isIdle(): boolean {
+    return this.#drainTask === undefined
+  }
+
   /** Queues a chunk for writing. If the queue is full, it drops the chunk, which the sender repeats. */
   receive(from: NodeId, chunk: SnapshotChunkMessage): void {
     if (this.#isStopped || this.#queuedChunks.length >= MAX_QUEUED_CHUNKS) return

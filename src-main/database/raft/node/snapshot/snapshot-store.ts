@@ -26,7 +26,7 @@ export class SnapshotStore {
   readonly #directory: string
   readonly #regionId: number
   #newest: StoredSnapshot | undefined
-  #hasIncoming = false
+  #incomingIndex: number | undefined
   #damage: SandboxError | undefined
   #isDirectoryDurable = false
   /** The last change that was begun. The next one waits for it. */
@@ -106,18 +106,18 @@ export class SnapshotStore {
     })
   }
 
-  /** Whether a partly received snapshot is on disk. */
-  get hasIncoming(): boolean {
-    return this.#hasIncoming
-  }
-
   /**
-   * Deletes a partly received snapshot that the member no longer needs.
+   * Deletes a partly received snapshot that ends at or before `index`.
    * @throws SandboxError DISK_*
    */
-  async discardIncoming(): Promise<void> {
-    this.#hasIncoming = false
-    await this.#removeWhere((name) => name.startsWith(INCOMING_PREFIX))
+  async discardIncomingUpTo(index: number): Promise<void> {
+    this.#incomingIndex = undefined
+    await this.#removeWhere((name) => (incomingIndexOf(name) ?? Infinity) <= index)
+  }
+
+  /** Whether a partly received snapshot that ends at or before `index` is on disk. */
+  hasIncomingUpTo(index: number): boolean {
+    return this.#incomingIndex !== undefined && this.#incomingIndex <= index
   }
 
   /**
@@ -163,7 +163,7 @@ export class SnapshotStore {
     await this.#makeDirectory()
     const name = incomingName(transfer)
     await this.#removeWhere((otherName) => otherName.startsWith(INCOMING_PREFIX) && otherName !== name)
-    this.#hasIncoming = true
+    this.#incomingIndex = transfer.snapshot.index
     return this.#disk.open(this.#pathOf(name), { mode: 'open-or-create' })
   }
 
@@ -176,7 +176,7 @@ export class SnapshotStore {
       const sourcePath = this.#pathOf(incomingName(transfer))
       const arrived = await readSnapshotInfo(this.#disk, sourcePath, this.#regionId)
       const stored = await this.#makeNewest(sourcePath, { ...arrived, path: this.#pathOf(storedName(arrived.last)) })
-      this.#hasIncoming = false
+      this.#incomingIndex = undefined
       return stored
     })
   }
@@ -193,7 +193,7 @@ export class SnapshotStore {
   async #recover(): Promise<void> {
     const names = (await this.#disk.list(this.#directory)).map(({ name }) => name)
     // A partly received snapshot stays, because the leader may continue to send it.
-    this.#hasIncoming = names.some((name) => name.startsWith(INCOMING_PREFIX))
+    this.#incomingIndex = names.map(incomingIndexOf).find((index) => index !== undefined)
     // Indexes are zero-padded, so the last name is the newest.
     const newestName = names.filter((name) => STORED_NAME_PATTERN.test(name)).at(-1)
     if (newestName !== undefined) {
@@ -238,6 +238,10 @@ export class SnapshotStore {
 
 function storedName({ index, term }: EntryId): string {
   return `snapshot_${String(index).padStart(20, '0')}_${term}`
+}
+
+function incomingIndexOf(name: string): number | undefined {
+  return name.startsWith(INCOMING_PREFIX) ? Number.parseInt(name.slice(INCOMING_PREFIX.length), 10) : undefined
 }
 
 function incomingName({ snapshot, checksum }: SnapshotTransferId): string {

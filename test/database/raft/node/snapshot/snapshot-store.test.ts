@@ -80,9 +80,10 @@ describe('SnapshotStore', () => {
     const file = await store.openIncoming({ snapshot: { index: 5, term: 1 }, checksum: 7 })
     await file.write(0, bytesOf(10))
     const again = await openStore(disk)
-    expect([namesIn(disk), again.hasIncoming]).toEqual([['receiving_5_1_00000007'], true])
-    await again.discardIncoming()
-    expect([namesIn(disk), again.hasIncoming]).toEqual([[], false])
+    expect([again.hasIncomingUpTo(4), again.hasIncomingUpTo(5)]).toEqual([false, true])
+    expect(namesIn(disk)).toEqual(['receiving_5_1_00000007'])
+    await again.discardIncomingUpTo(5)
+    expect([namesIn(disk), again.hasIncomingUpTo(5)]).toEqual([[], false])
   })
 
   test('a renamed snapshot is made durable at the next start if its directory was not synced', async () => {
