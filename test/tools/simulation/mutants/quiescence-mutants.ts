@@ -38,10 +38,10 @@ class TrustsOldLease extends RaftCore {
   }
 }
 
-const withQuiescence = (mix: FaultMix): FaultMix => ({
+const withQuiescence = (mix: FaultMix, restMs = 200): FaultMix => ({
   ...mix,
   settings: { ...mix.settings, quiesceAfterHeartbeats: 1 },
-  clients: { ...mix.clients, rest: { workMs: 100, restMs: 200 } },
+  clients: { ...mix.clients, rest: { workMs: 100, restMs } },
 })
 
 export const quiescenceMutants: readonly Mutant[] = [
@@ -53,7 +53,8 @@ export const quiescenceMutants: readonly Mutant[] = [
   {
     name: 'a leader quiesces although a follower lacks entries',
     caughtBy: ['liveness'],
-    seams: () => ({ core: (config) => new QuiescesTooEarly(config), mix: withQuiescence }),
+    // A request would wake the leader, and bring the follower its entries.
+    seams: () => ({ core: (config) => new QuiescesTooEarly(config), mix: (mix) => withQuiescence(mix, 5_000) }),
   },
   {
     name: 'a quiescent leader trusts its old lease',
