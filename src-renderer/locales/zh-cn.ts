@@ -6,6 +6,7 @@ import { zhCN as advice } from '#locales/base/advice/zh-cn'
 import { zhCN as argumentErrors } from '#locales/base/argument-errors/zh-cn'
 import { zhCN as diskErrors } from '#locales/base/disk-errors/zh-cn'
 import { zhCN as inputErrors } from '#locales/base/input-errors/zh-cn'
+import { zhCN as addedEngines } from '#locales/database/added-engines/zh-cn'
 import { zhCN as causes } from '#locales/database/causes/zh-cn'
 import { zhCN as clusterErrors } from '#locales/database/cluster-errors/zh-cn'
 import { zhCN as conditions } from '#locales/database/conditions/zh-cn'
@@ -149,6 +150,7 @@ export const zhCN: Messages = {
   rowFiles,
   labErrors,
   traceErrors,
+  addedEngines,
   toolErrors,
   storeRequests,
   coordinatorRequests,

@@ -1,4 +1,4 @@
-import type { Engine } from '#database/engine/engine'
+import type { EngineTransactions, RegisteredEngine } from '#database/engine/engine'
 import type { EngineContext } from '#database/engine/engine-context'
 import type { EngineListener } from '#database/engine/engine-listener'
 import type { EngineReader } from '#database/engine/engine-reader'
@@ -38,8 +38,9 @@ interface FakeReplica {
 }
 
 /** Keeps no data, but records its calls, and wins every election. */
-export class FakeEngine implements Engine, Replication {
-  readonly kind = 'raft-kv'
+export class FakeEngine implements RegisteredEngine, Replication {
+  readonly name = 'raft'
+  readonly transactions: EngineTransactions = this
   readonly replication: Replication = this
   readonly rawEngine: RawEngine
   readonly files: FakeEngineFiles

@@ -3,7 +3,7 @@ import { SimulatedDisk } from '#base/env/simulated'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { openMemoryEngine } from '#database/cluster/engines/open-memory-engine'
 import { rawEngineTitle, type UserEngine } from '#database/cluster/engines/user-engine'
-import { importEngineModule } from '#database/raw-engines/module/import-engine-module'
+import { importEngineModule, requireRawModule } from '#database/raw-engines/module/import-engine-module'
 import { openModuleEngine } from '#database/raw-engines/module/open-module-engine'
 import type { EngineModule } from '#database/raw-engines/module/storage-engine'
 import { text } from '#locales/app/text'
@@ -46,7 +46,7 @@ export async function serveEngine(port: MessagePort, createScriptUrl: (code: str
       return (modulePromise ??= importEngineModule(name, scriptUrl, load, async (thrown) => {
         const line = await lineOfImportError(thrown, code, [scriptUrl, name])
         return line > 0 ? `${name}:${line}` : undefined
-      }))
+      }).then((exported) => requireRawModule(name, exported)))
     }
     const mount = disk.mount()
     const environment: JobEnvironment = {

@@ -26,7 +26,7 @@ export type { ScanOptions } from './regions/region-scan'
 export type { RegionProgress } from './table-calls'
 export type { DefinedTable } from './table-client'
 export type { VectorTable, VectorTableDescription } from './vectors/vector-table'
-export { storageEngineName } from './table-description'
+export { engineNameOfTable, storageEngineName } from './table-description'
 export { TableKeys } from './table-description'
 
 export interface ClusterClientOptions {

@@ -37,7 +37,7 @@ import type { KeyRange } from '../model/key-range'
 import { vectorIdRangeOf } from '../model/keys/vector-key'
 import { NodeNames, ownNodeNames } from '../model/node-names'
 import { ALL_TENANTS, type Region } from '../model/region'
-import { supportedEngines, type StorageEngineName } from '../model/rows/table-description'
+import { supportedEngines, tableProblem, type TableProblem } from '../model/rows/table-description'
 import type { Store, StoreRole } from '../model/store'
 import { CONFIG_QUERY_VALUE, switchFlags, type SwitchName } from '../model/switches'
 import type { VectorRow } from '../model/vector-row'
@@ -138,9 +138,27 @@ export class InspectionClient {
     return new NodeNames(false, await this.stores(options))
   }
 
-  /** Returns whether the stores have this engine. DingoDB would accept a region of MemEngine, but no store would create it. */
-  async servesEngine(engine: StorageEngineName, options: OperationOptions = {}): Promise<boolean> {
-    return supportedEngines(false).includes(engine) || isSandboxVersion(await this.versionTag(options))
+  /**
+   * Returns why the stores cannot serve a new table with this engine, or undefined if they can. DingoDB would accept a
+   * region of MemEngine, but no store would create it, and it would ignore the name of an added engine.
+   */
+  async engineProblem(
+    name: string,
+    needsTransactions = false,
+    options: OperationOptions = {},
+  ): Promise<TableProblem | undefined> {
+    if (supportedEngines(false).some((each) => each === name)) return undefined
+    const isSandbox = isSandboxVersion(await this.versionTag(options))
+    if (name === 'memory') return isSandbox ? undefined : tableProblem('engine', 'engineRefused')
+    const added = (await this.stores(options)).flatMap(({ addedEngines = [] }) => addedEngines)
+    const engine = added.find((each) => each.name === name)
+    if (engine === undefined) {
+      const names = new Set([...supportedEngines(isSandbox), ...added.map((each) => each.name)])
+      return tableProblem('engine', 'engineUnknown', { name, names: [...names].join(', ') })
+    }
+    return needsTransactions && !engine.hasTransactions
+      ? tableProblem('engine', 'engineWithoutTransactions', { name })
+      : undefined
   }
 
   /** Returns whether the cluster refuses writes, and why. */

@@ -19,6 +19,8 @@ import { isEmptyRange, prefixRange, rangesOverlap, type KeyRange } from '../mode
 import { newTableCodec, parseSqlType, type CodecVersion, type RowColumn } from '../model/rows/row-columns'
 import {
   columnsOf,
+  ENGINE_PROPERTY,
+  isBuiltInEngine,
   keyColumnsOf,
   storageEngineNames,
   STORE_PROPERTY,
@@ -42,10 +44,16 @@ const storageEnginesByName: Readonly<Record<StorageEngineName, StorageEngine>> =
   memory: StorageEngine.STORE_ENG_MEMORY,
 }
 
-export const storageEngineOf = (name: StorageEngineName): StorageEngine => storageEnginesByName[name]
+/** Returns DingoDB's value for an engine. To its clients, an added one looks like RocksEngine: one replica, on disk. */
+export const storageEngineOf = (name: string): StorageEngine =>
+  storageEnginesByName[isBuiltInEngine(name) ? name : 'rocks']
 
 export const storageEngineName = (engine: StorageEngine): StorageEngineName | undefined =>
   storageEngineNames.find((name) => storageEnginesByName[name] === engine)
+
+/** Returns the name of a table's engine, which may be an added one. An unknown engine keeps its number. */
+export const engineNameOfTable = ({ properties, storeEngine }: TableDefinition): string =>
+  properties[ENGINE_PROPERTY] ?? storageEngineName(storeEngine) ?? String(storeEngine)
 
 function definitionOf(
   description: TableDescription,
@@ -90,10 +98,11 @@ function definitionOf(
   }
 }
 
-function propertiesOf({ partitions, storeId }: TableDescription): Record<string, string> {
+function propertiesOf({ partitions, storeId, engine = 'raft' }: TableDescription): Record<string, string> {
   const properties: Record<string, string> = {}
   if (typeof partitions === 'object') properties[BOUNDARIES_PROPERTY] = partitions.boundaries.map(bytesToHex).join(',')
   if (storeId !== undefined) properties[STORE_PROPERTY] = String(storeId)
+  if (!isBuiltInEngine(engine)) properties[ENGINE_PROPERTY] = engine
   return properties
 }
 

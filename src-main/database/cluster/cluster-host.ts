@@ -324,7 +324,8 @@ export class ClusterHost implements TraceableNodes {
   #createNode(config: NodeConfig, nodeIndex: number): ClusterNode {
     const { nodeId } = config
     // The user's code must not crash or block the other nodes of a thread.
-    const needsProcess = config.checksRows === true && typeof config.engine === 'object'
+    const needsProcess =
+      config.addedEngines !== undefined || (config.checksRows === true && typeof config.engine === 'object')
     const isolation = needsProcess && this.#isolation === 'worker' ? 'process' : this.#isolation
     return new ClusterNode({
       clock: this.#clock,

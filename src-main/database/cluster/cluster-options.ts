@@ -39,6 +39,11 @@ export interface ClusterOptions {
    */
   readonly storeEngines?: readonly RawEngineSpec[] | undefined
   /**
+   * The modules with the user's own Engines that all stores load, as absolute system paths. Those of earlier starts are
+   * loaded only if `allowsEngine` agrees.
+   */
+  readonly addedEngines?: readonly string[] | undefined
+  /**
    * Decides whether to run a user's engine that the workspace uses but these options do not name, because the folder
    * may be untrusted. By default, such an engine is refused.
    */

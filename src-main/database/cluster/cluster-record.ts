@@ -26,6 +26,8 @@ export interface ClusterRecord {
   readonly engine: RawEngineSpec
   /** The stores that do not run on `engine`. */
   readonly storeEngines: readonly StoreEngineChoice[]
+  /** The modules of all Engines that were ever added. Being listed here does not allow them to run. */
+  readonly addedEngines: readonly string[]
   /** The host of the last start. It is not reused: a folder from another machine must not open this one to others. */
   readonly host: string
   readonly settings: NodeSettings
@@ -78,7 +80,7 @@ export function withoutStore(record: ClusterRecord, storeId: number): ClusterRec
  * The format of everything in a workspace folder: this record, the Raft logs and snapshots, and the keys in the raw
  * engines. Raise it whenever one of them changes, or a log entry gets another effect. Other formats are refused.
  */
-export const WORKSPACE_VERSION = 5
+export const WORKSPACE_VERSION = 6
 
 export const CLUSTER_RECORD_NAME = 'workspace.json'
 
@@ -119,6 +121,10 @@ export async function readClusterRecord(disk: Disk, directory: string): Promise<
     undeletedStores: readNodeIds(data.field('undeletedStores')),
     engine: readRawEngineSpec(data.field('engine')),
     storeEngines: readStoreEngines(data.field('storeEngines')),
+    addedEngines: data
+      .field('addedEngines')
+      .list()
+      .map((path) => path.text()),
     host: data.field('host').text(),
     settings: readNodeSettings(data.field('settings')),
     ports: data

@@ -18,7 +18,7 @@ export interface StartChoices {
  * @throws SandboxError WORKSPACE_DAMAGED if a node has no ports.
  */
 export function nodeConfigs(
-  { directory, record }: ClusterWorkspace,
+  { directory, record, addedEngines }: ClusterWorkspace,
   { remoteAccess = [], recording }: StartChoices = {},
 ): readonly NodeConfig[] {
   const { clusterId, engine, storeEngines, host, settings, ports } = record
@@ -46,6 +46,7 @@ export function nodeConfigs(
     stores,
     settings,
     remoteAccess,
+    ...(node.role === 'store' && addedEngines.length > 0 && { addedEngines }),
     ...(recording !== undefined && {
       recording: { path: joinDiskPath(recording.directory, node.name), hidesValues: recording.hidesValues },
     }),

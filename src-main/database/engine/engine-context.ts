@@ -12,6 +12,7 @@ import type { WriteTimings } from './write-data'
 export type ReadMode = 'read-index' | 'lease' | 'leader' | 'local'
 export const readModes: readonly ReadMode[] = ['read-index', 'lease', 'leader', 'local']
 
+/** The timings that an engine records for the response to a request. */
 export interface EngineTimes {
   /** The timings of the request's last log entry. They are undefined for reads, and for an engine without a log. */
   write: WriteTimings | undefined

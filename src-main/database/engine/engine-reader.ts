@@ -10,6 +10,7 @@ export interface StoredVersion extends KeyValue {
   readonly expiresAtMs?: number | undefined
 }
 
+/** The rows that a scan of a region returns. */
 export interface EngineScanOptions {
   readonly range: KeyRange
   /** The timestamp to read at, or undefined for the newest versions. */
@@ -18,6 +19,7 @@ export interface EngineScanOptions {
   readonly keysOnly?: boolean | undefined
 }
 
+/** The part of the stored versions that one call returns. */
 export interface VersionsOptions {
   /** The number of versions to skip. The default is 0. */
   readonly offset?: number | undefined

@@ -12,21 +12,18 @@ import type { TransactionReader } from './transactions/transaction-reader'
 import type { TransactionRequestOf, TransactionResponses, TransactionKind } from './transactions/transaction-request'
 import type { WriteDatum, WriteResult } from './write-data'
 
-/** The kind of engine that serves a region. It corresponds to `StorageEngine` in DingoDB's common.proto. */
-export type EngineKind = 'raft-kv' | 'rocks' | 'memory'
-
 /**
- * Reads and writes the regions of a store. This is the upper of the two engine layers in DingoDB's design: it knows regions,
- * versions and transactions, and keeps its data in a {@link RawEngine}, which knows only bytes.
+ * Reads and writes the regions of a store. This is the upper of the two engine layers in DingoDB's design: it knows regions
+ * and versions, and keeps its data in a raw engine, which knows only bytes. Replication, transactions and garbage
+ * collection are optional parts.
  *
  * `RaftKvEngine` in raft-kv/ is the default implementation. `RocksEngine` and `MemEngine` in single-replica/ work without Raft.
  */
 export interface Engine {
-  readonly kind: EngineKind
-  /** The raw engine with the rows of this engine's regions: that of the store, or one that only this engine uses. */
-  readonly rawEngine: RawEngine
   /** The operations on Raft groups. An engine that keeps a single replica of each region has none. */
   readonly replication?: Replication
+  /** The operations of transactions. Without them, the coordinators refuse transactional tables on this engine. */
+  readonly transactions?: EngineTransactions | undefined
 
   /**
    * Starts a stored or new replica of a region, or replaces a failed one. Only a replicated engine needs `peers` and `onStep`.
@@ -70,9 +67,30 @@ export interface Engine {
   newReader(context: EngineContext): Promise<EngineReader>
 
   /**
+   * Returns the garbage collector for a region's old versions, or undefined if that is not this store's task. An engine
+   * without this method keeps all versions.
+   */
+  collector?(regionId: number): Collector | undefined
+  /** Stops all replicas, and leaves the raw engine open. */
+  close(): Promise<void>
+}
+
+/** An entry in the table of `Storage`: an {@link Engine}, and what the store needs to find it and to report its replicas. */
+export interface RegisteredEngine extends Engine {
+  /** The name by which tables choose the engine, such as `raft`. */
+  readonly name: string
+  /** The raw engine with the rows of this engine's regions: that of the store, or one that only this engine uses. */
+  readonly rawEngine: RawEngine
+  /** Returns the status that the store reports for a replica, or undefined if the replica is not here. */
+  status(regionId: number): RaftNodeStatus | undefined
+}
+
+/** The part of an {@link Engine} that serves Percolator's transactions. */
+export interface EngineTransactions {
+  /**
    * Applies a request of a transaction, such as a prewrite. A conflict with another transaction is a result, not an error.
    *
-   * @throws SandboxError DINGODB_ERROR: the errors of {@link asyncWrite}; EILLEGAL_PARAMTETERS for locks of a transaction
+   * @throws SandboxError DINGODB_ERROR: the errors of {@link Engine.asyncWrite}; EILLEGAL_PARAMTETERS for locks of a transaction
    * that began at or before the region's safe point
    */
   transact<Kind extends TransactionKind>(
@@ -83,7 +101,7 @@ export interface Engine {
    * Reads transactional data from one snapshot, which closes when `read` has settled, unless `read` retains it.
    *
    * @param scope all keys that the caller will read
-   * @throws SandboxError DINGODB_ERROR: the errors of {@link newReader}; EILLEGAL_PARAMTETERS if `startTs` is below the safe
+   * @throws SandboxError DINGODB_ERROR: the errors of {@link Engine.newReader}; EILLEGAL_PARAMTETERS if `startTs` is below the safe
    * point; ETXN_MEMORY_LOCK_CONFLICT while the leader commits one of the keys in one phase or asynchronously
    */
   readTransactions<Result>(
@@ -91,13 +109,6 @@ export interface Engine {
     scope: ReadScope,
     read: (reader: TransactionReader) => Promise<Result>,
   ): Promise<Result>
-
-  /** Returns the garbage collector for a region's old versions, or undefined if that is not this store's task. */
-  collector(regionId: number): Collector | undefined
-  /** Returns the status that the store reports for a replica, or undefined if the replica is not here. */
-  status(regionId: number): RaftNodeStatus | undefined
-  /** Stops all replicas, and leaves the raw engine open. */
-  close(): Promise<void>
 }
 
 /** A client of the timestamp oracle (TSO), whose timestamps are unique and increasing in the whole cluster. */

@@ -71,6 +71,7 @@ export type WriteDatum =
   | DeleteRangeDatum
   | DeleteVersionsDatum
 
+/** The outcome of a write that an engine has applied. */
 export interface WriteResult {
   /** The timestamp of the written versions. */
   readonly ts: bigint

@@ -5,6 +5,7 @@ export const nodeFaultKinds = [
   'node-disk-hangs',
   'node-cut-off',
   'node-lost-writes',
+  'node-engine-failed',
   'node-refuses-version',
   'node-disk-slow',
   'node-errors',

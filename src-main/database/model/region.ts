@@ -19,6 +19,8 @@ export interface Region {
   readonly range: KeyRange
   readonly peers: readonly Peer[]
   readonly storeEngine: DingoEnumName<'STORE_ENG_RAFT_STORE' | 'STORE_ENG_MONO_STORE' | 'STORE_ENG_MEMORY'>
+  /** The name of the user's own Engine, if one serves the region. DingoDB's `storeEngine` is then STORE_ENG_MONO_STORE. */
+  readonly addedEngine?: string | undefined
   readonly rawEngine: DingoEnumName<'RAW_ENG_ROCKSDB' | 'RAW_ENG_BDB' | 'RAW_ENG_XDPROCKS'>
   readonly tenantId: number
   /** The id of the region's schema, or 0 if it has none. The same holds for `tableId`, `indexId` and `partitionId`. */
@@ -40,6 +42,18 @@ export interface Region {
 /** Returns whether the region's engine replicates it with Raft. RocksEngine and MemEngine have one replica and no log. */
 export const usesRaft = ({ storeEngine }: Pick<Region, 'storeEngine'>): boolean =>
   storeEngine !== 'STORE_ENG_MONO_STORE' && storeEngine !== 'STORE_ENG_MEMORY'
+
+const builtInEngineNames: Readonly<Record<string, string>> = {
+  STORE_ENG_RAFT_STORE: 'raft',
+  STORE_ENG_MONO_STORE: 'rocks',
+  STORE_ENG_MEMORY: 'memory',
+}
+
+/** Returns the name of a region's engine: `raft`, `rocks`, `memory` or that of an added one. An unknown engine keeps its number. */
+export const engineNameOf = (region: {
+  readonly storeEngine: string
+  readonly addedEngine?: string | undefined
+}): string => region.addedEngine ?? builtInEngineNames[region.storeEngine] ?? region.storeEngine
 
 /** A region in the coordinators' map: what they know about it beyond its definition. */
 export interface RegionEntry extends Region {

@@ -30,7 +30,15 @@ export interface Store {
   /** The wall time of the store's last heartbeat, or 0 before the first. */
   readonly lastSeenAtMs: number
   /** The limits of the store's raw engine, if they are lower than usual. */
-  readonly limits?: { readonly maxKeyBytes: number; readonly maxValueBytes: number }
+  readonly limits?: { readonly maxKeyBytes: number; readonly maxValueBytes: number } | undefined
+  /** The user's own Engines that the store has loaded, if there are any. */
+  readonly addedEngines?: readonly OfferedEngine[] | undefined
+}
+
+/** An Engine that the user has added to a store, and that new tables can choose. */
+export interface OfferedEngine {
+  readonly name: string
+  readonly hasTransactions: boolean
 }
 
 /** A store that a client remembers, to find it again without the coordinators. */

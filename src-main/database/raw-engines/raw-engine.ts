@@ -47,11 +47,13 @@ export interface EngineCall extends CallCause {
   readonly result: ReadonlyArray<Uint8Array | undefined> | number | Error | undefined
 }
 
+/** The options of a read from a raw engine. */
 export interface ReadOptions extends CallCause {
   /** The column family to use. Default: `default`. */
   readonly columnFamily?: string | undefined
 }
 
+/** The keys that an iterator visits, and their order. */
 export interface IterateOptions extends ReadOptions {
   /** The keys to iterate over. Default: all. The bounds are copied. */
   readonly range?: KeyBounds | undefined
@@ -65,6 +67,7 @@ export interface IterateOptions extends ReadOptions {
   readonly skipLargeValues?: boolean | undefined
 }
 
+/** The options of a write to a raw engine. */
 export interface WriteOptions extends CallCause {
   /** Whether to wait until this and all earlier writes survive a power loss. Needs `supports.syncWrites`. Default false. */
   readonly sync?: boolean | undefined

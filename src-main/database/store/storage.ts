@@ -1,7 +1,8 @@
+import { assert } from '#base/errors/assert'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
-import type { Engine, EngineKind } from '../engine/engine'
+import type { EngineTransactions, RegisteredEngine } from '../engine/engine'
 import type { EngineContext, ReadMode } from '../engine/engine-context'
 import { replicaNotFound } from '../engine/engine-errors'
 import type { EngineReader } from '../engine/engine-reader'
@@ -13,21 +14,14 @@ import type {
   TransactionKind,
 } from '../engine/transactions/transaction-request'
 import type { WriteDatum, WriteResult } from '../engine/write-data'
-import type { Region } from '../model/region'
+import { engineNameOf, type Region } from '../model/region'
 import type { Replica } from '../model/replica'
 import type { RaftNodeStatus } from '../raft/node/raft-node-status'
 import type { RawEngine } from '../raw-engines/raw-engine'
 import { dingoError } from '../rpc/errors/dingo-error'
 import { stage, stageAfter } from '../tracing/stage'
 
-/** The kind of engine that serves each `storeEngine` of a region: RaftKvEngine, RocksEngine or MemEngine. */
-const engineKinds: Readonly<Partial<Record<Region['storeEngine'], EngineKind>>> = {
-  STORE_ENG_RAFT_STORE: 'raft-kv',
-  STORE_ENG_MONO_STORE: 'rocks',
-  STORE_ENG_MEMORY: 'memory',
-}
-
-type RegionOfEngine = Pick<Region, 'id' | 'storeEngine'>
+type RegionOfEngine = Pick<Region, 'id' | 'storeEngine' | 'addedEngine'>
 
 export interface StorageContext extends EngineContext {
   readonly region: Replica
@@ -40,12 +34,19 @@ export function storageContext(region: Replica, readMode?: ReadMode): StorageCon
 
 /** Passes requests to the engine of their region. Calls throw the engine's errors and EENGINE_NOT_FOUND. */
 export class Storage {
-  readonly #engines = new Map<EngineKind | undefined, Engine>()
+  /** The engines by name: `raft`, `rocks`, `memory`, and those that the user has added. */
+  readonly #engines = new Map<string, RegisteredEngine>()
+  readonly #standInFor: ((name: string) => RegisteredEngine) | undefined
   readonly #changed = new Set<number>()
 
-  /** Creates the storage over a store's engines, at most one of each kind. */
-  constructor(engines: readonly Engine[]) {
-    for (const engine of engines) this.#engines.set(engine.kind, engine)
+  /**
+   * Creates the storage over a store's engines, whose names must differ.
+   * @param standInFor creates the entry for an added engine that a region needs, but that the store has not loaded
+   */
+  constructor(engines: readonly RegisteredEngine[], standInFor?: (name: string) => RegisteredEngine) {
+    for (const engine of engines) this.#engines.set(engine.name, engine)
+    assert(this.#engines.size === engines.length, 'each engine has its own name')
+    this.#standInFor = standInFor
   }
 
   /** Passes a put, a delete or a conditional write to the region's engine. See {@link Engine.asyncWrite} for the errors. */
@@ -78,27 +79,26 @@ export class Storage {
     return reader
   }
 
-  /** Passes a request of a transaction to the region's engine. See {@link Engine.transact} for the errors. */
+  /** Passes a request of a transaction to the region's engine. See {@link EngineTransactions.transact} for the errors. */
   transact<Kind extends TransactionKind>(
     context: StorageContext,
     request: TransactionRequestOf<Kind>,
   ): Promise<TransactionResponses[Kind]> {
     this.#changed.add(context.region.id)
-    return this.engineOf(context.region).transact(context, request)
+    return this.transactionsOf(context.region).transact(context, request)
   }
 
   /**
    * Returns the engine that serves a region.
    * @throws SandboxError DINGODB_ERROR EENGINE_NOT_FOUND
    */
-  engineOf(region: RegionOfEngine): Engine {
+  engineOf(region: RegionOfEngine): RegisteredEngine {
     const engine = this.#findEngine(region)
     if (engine !== undefined) return engine
-    const name = region.storeEngine
-    const servedEngines = Object.entries(engineKinds).filter(([, kind]) => this.#engines.has(kind))
-    const names = servedEngines.map(([storeEngine]) => storeEngine).join(' and ')
+    const name = engineNameOf(region)
+    const names = [...this.#engines.keys()].join(', ')
     throw dingoError(Errno.EENGINE_NOT_FOUND, text('storeRequests.noEngine', { regionId: region.id, name, names }), {
-      details: { regionId: region.id, storeEngine: name },
+      details: { regionId: region.id, storeEngine: region.storeEngine },
     })
   }
 
@@ -114,6 +114,16 @@ export class Storage {
     throw dingoError(refusal, text('storeErrors.withoutRaft', { region: region.id }), {
       details: { regionId: region.id },
     })
+  }
+
+  /**
+   * Returns the transactions of a region's engine.
+   * @throws SandboxError DINGODB_ERROR ENOT_SUPPORT if the engine has none; EENGINE_NOT_FOUND
+   */
+  transactionsOf(region: RegionOfEngine): EngineTransactions {
+    const { name, transactions } = this.engineOf(region)
+    if (transactions !== undefined) return transactions
+    throw dingoError(Errno.ENOT_SUPPORT, text('addedEngines.noTransactions', { name }))
   }
 
   /** Returns the raw engine that has the rows of a region. @throws SandboxError DINGODB_ERROR EENGINE_NOT_FOUND */
@@ -133,7 +143,7 @@ export class Storage {
 
   /** Returns the garbage collector of a region, or undefined unless this store leads the region. */
   collectorOf(region: RegionOfEngine): Collector | undefined {
-    return this.#findEngine(region)?.collector(region.id)
+    return this.#findEngine(region)?.collector?.(region.id)
   }
 
   /** Whether the region runs here without Raft. Then this store leads it. */
@@ -166,7 +176,11 @@ export class Storage {
     if (rejection !== undefined) throw SandboxError.from(rejection.reason)
   }
 
-  #findEngine({ storeEngine }: RegionOfEngine): Engine | undefined {
-    return this.#engines.get(engineKinds[storeEngine])
+  #findEngine(region: RegionOfEngine): RegisteredEngine | undefined {
+    const { addedEngine } = region
+    if (addedEngine !== undefined && this.#standInFor !== undefined && !this.#engines.has(addedEngine)) {
+      this.#engines.set(addedEngine, this.#standInFor(addedEngine))
+    }
+    return this.#engines.get(engineNameOf(region))
   }
 }

@@ -1,11 +1,12 @@
 import type { Env } from '#base/env'
 import type { SandboxError } from '#base/errors/sandbox-error'
 import type { StoreOwnMetrics } from '#proto/dingodb/common_pb'
-import type { Engine, TimestampProvider } from '../engine/engine'
+import type { RegisteredEngine, TimestampProvider } from '../engine/engine'
 import type { EngineListener } from '../engine/engine-listener'
 import type { ReplicaRecords } from '../engine/replica-records'
 import type { NodeFault } from '../model/node-fault'
 import type { Region } from '../model/region'
+import type { OfferedEngine } from '../model/store'
 import type { StoredReplica } from '../raft/node/raft-node-manager'
 import type { RawEngine } from '../raw-engines/raw-engine'
 import type { CoordinatorChannel } from '../rpc/coordinator-channel'
@@ -21,11 +22,22 @@ export type HostMetrics = Partial<Omit<Plain<StoreOwnMetrics>, 'id'>>
 /** The part of a coordinator channel that a store needs to call the leading coordinator. */
 export type CoordinatorCalls = Pick<CoordinatorChannel, 'call'> & Partial<Pick<CoordinatorChannel, 'leaderAddress'>>
 
-interface EngineDependencies {
+/** The parts of a store that its engines use. */
+export interface EngineDependencies {
   readonly rawEngine: RawEngine
   readonly records: ReplicaRecords
   readonly listener: EngineListener
   readonly timestamps: TimestampProvider
+}
+
+/** The engines that the user has added to a store. */
+export interface AddedEngineSet {
+  /** Creates the engines that have loaded. The node calls it once, and closes them when it stops. */
+  create(dependencies: EngineDependencies): readonly RegisteredEngine[]
+  /** Creates a stand-in for an engine that has not loaded. It refuses all requests, and keeps the rows. */
+  createStandIn(name: string, dependencies: EngineDependencies): RegisteredEngine
+  /** Returns the engines that can take new regions, for the heartbeat. */
+  offered(): readonly OfferedEngine[]
 }
 
 export interface StoreSettings {
@@ -45,7 +57,9 @@ export interface StoreNodeOptions extends StoreIdentity {
    */
   readonly rawEngine: RawEngine
   /** Creates the engines that serve regions. The node calls it once, and closes them when it stops. */
-  readonly createEngines: (dependencies: EngineDependencies) => readonly Engine[]
+  readonly createEngines: (dependencies: EngineDependencies) => readonly RegisteredEngine[]
+  /** The engines that the user has added to those of `createEngines`. By default, there are none. */
+  readonly addedEngines?: AddedEngineSet | undefined
   readonly coordinators: CoordinatorCalls
   /** The channels to other stores. Without them, the store can neither restore lost replicas nor check consistency. */
   readonly stores?: RpcChannels | undefined
@@ -81,6 +95,7 @@ export interface StoreContext extends Pick<
   | 'coordinators'
   | 'stores'
   | 'settings'
+  | 'addedEngines'
   | 'lostWrites'
   | 'onReplicaLost'
   | 'onFailure'

@@ -85,7 +85,7 @@ export class StoreNode {
       this.#finisher.handleChange(event, this.controller.tracerOf(trace))
       this.#onReplicaChanged(event.regionId)
     }
-    const { probe = noProbe } = options
+    const { probe = noProbe, addedEngines } = options
     const listener: EngineListener = {
       ...reportRegionEvents(this.meta, { report, onChanged, onFailed }),
       written: (regionId) => {
@@ -95,8 +95,11 @@ export class StoreNode {
         this.consistency.takeSnapshot(regionId, logIndex)
       },
     }
-    const records = this.meta.regions
-    this.storage = new Storage(options.createEngines({ rawEngine, timestamps: this.#timestamps, records, listener }))
+    const dependencies = { rawEngine, timestamps: this.#timestamps, records: this.meta.regions, listener }
+    this.storage = new Storage(
+      [...options.createEngines(dependencies), ...(addedEngines?.create(dependencies) ?? [])],
+      addedEngines && ((name) => addedEngines.createStandIn(name, dependencies)),
+    )
     this.#context = { ...options, meta: this.meta, storage: this.storage, report }
     const context = this.#context
 

@@ -1,4 +1,5 @@
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
+import type { SourceExcerpt } from '#base/user-source'
 import type { Text } from '#locales/text'
 import type { MessageFate } from './breakpoint'
 import type { OperationName, StageName } from './common/stages'
@@ -57,5 +58,7 @@ export interface StageEvent {
   readonly after: readonly StageDatum[]
   /** Why the stage happened: a text of `locales/database/causes`. */
   readonly cause: Text
+  /** The author's code, for a stage in an added Engine. The page has the code of all other stages. */
+  readonly source?: SourceExcerpt | undefined
   readonly error: SerializedSandboxError | undefined
 }

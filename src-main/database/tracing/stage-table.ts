@@ -12,7 +12,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 import type { Replica } from '../model/replica'
-import { classOfEngine, type RequestEngine } from './common/request-engine'
+import { engineTitle } from './common/request-engine'
 import type { StageName } from './common/stages'
 import { bytesDatum, commandDatum, entryData, jsonDatum, type LogEntry } from './stage-data'
 import type { StageDatum } from './stage-event'
@@ -31,7 +31,7 @@ const writeStages = {
   'storage.kvPut': {
     enter: ({ engine, datum: { kind, ...request } }: StorageWrite) => ({
       before: [jsonDatum(kind, 'storage-request', request)],
-      cause: text('causes.storage.write', { engine: classOfEngine[engine.kind] }),
+      cause: text('causes.storage.write', { engine: engineTitle(engine.name) }),
     }),
     leave: (_result: unknown, { datum }: StorageWrite) => ({ after: [writeDatum(datum)] }),
   },
@@ -91,7 +91,7 @@ const writeStages = {
 
 const readStages = {
   'storage.kvGet': {
-    enter: ({ engine }: InEngine) => because(text('causes.storage.read', { engine: classOfEngine[engine.kind] })),
+    enter: ({ engine }: InEngine) => because(text('causes.storage.read', { engine: engineTitle(engine.name) })),
   },
   'engine.newReader': {
     enter: ({ readMode }: { readMode: 'read-index' | 'lease' | 'leader' | 'local' }) =>
@@ -112,6 +112,19 @@ const readStages = {
     }),
   },
   'rawEngine.get:getTransactional': { enter: () => because(text('causes.engine.getTransactional')) },
+}
+
+const addedEngineStages = {
+  'engine.custom': {
+    enter: ({ engine, name, data }: { engine: string; name: string; data: object }) =>
+      because(
+        text('causes.engine.custom', { engine, name }),
+        Object.entries(data)
+          .slice(0, MAX_SHOWN_ITEMS)
+          .map(([field, value]) => customDatum(field, value)),
+      ),
+    leave: (result: unknown) => ({ after: result === undefined ? [] : [customDatum('result', result)] }),
+  },
 }
 
 const splitAndMergeStages = {
@@ -177,6 +190,7 @@ const membershipStages = {
 export const stageTable = {
   ...writeStages,
   ...readStages,
+  ...addedEngineStages,
   ...splitAndMergeStages,
   ...membershipStages,
 } satisfies Readonly<Record<string, StageDefinition>>
@@ -192,7 +206,7 @@ interface InReplica {
   readonly region: Replica
 }
 interface InEngine {
-  readonly engine: { readonly kind: RequestEngine }
+  readonly engine: { readonly name: string }
 }
 interface StorageWrite extends InEngine {
   readonly datum: { readonly kind: string }
@@ -265,6 +279,16 @@ const resultData = (result: unknown) => (result === undefined ? [] : [jsonDatum(
 
 function valueDatum(value: Uint8Array | undefined): StageDatum {
   return value === undefined ? jsonDatum('value', 'text', 'the key is not there') : bytesDatum('value', 'bytes', value)
+}
+
+/** Shows any value of an added engine. A traced request must not fail because a value is circular, or has no JSON form. */
+function customDatum(name: string, value: unknown): StageDatum {
+  if (value instanceof Uint8Array) return bytesDatum(name, name === 'key' ? 'key' : 'bytes', value)
+  try {
+    return jsonDatum(name, 'text', value ?? null)
+  } catch {
+    return jsonDatum(name, 'text', typeof value)
+  }
 }
 
 function operationData(operation: RawOperation): readonly StageDatum[] {

@@ -216,6 +216,7 @@ export class TraceAgent implements TraceProbe {
       before: description.before,
       after: outcome.after ?? description.after ?? [],
       cause: outcome.cause ?? description.cause,
+      ...(description.source && { source: description.source }),
       error: outcome.error === undefined ? undefined : SandboxError.from(outcome.error).serialize(),
     })
     const sequence = this.#sequence

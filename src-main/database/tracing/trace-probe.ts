@@ -1,3 +1,4 @@
+import type { SourceExcerpt } from '#base/user-source'
 import type { Text } from '#locales/text'
 import type { MessageAction, MessageFate } from './breakpoint'
 import type { OperationName, StageName } from './common/stages'
@@ -18,6 +19,8 @@ export interface StageDescription {
   readonly peerId?: number
   readonly messageType?: string
   readonly messageId?: string
+  /** The author's code, for a stage in an added Engine. */
+  readonly source?: SourceExcerpt | undefined
 }
 
 /** Describes a stage when it ends. */
@@ -55,6 +58,8 @@ export interface TraceProbe {
   readonly isOn: boolean
   /** Whether a user is stepping through operations: breakpoints are set, or requests pause at their stages. */
   readonly isStepping: boolean
+  /** Whether an operation is paused on this node. */
+  readonly hasPauses: boolean
   /** Whether the schedulers must wait: a breakpoint is set, all requests pause, or a stepped request has no answer yet. */
   readonly pausesSchedulers: boolean
   /** Starts to trace a request if the sender, a rule or a breakpoint asks for it. */
@@ -87,6 +92,7 @@ export interface TraceProbe {
 export const noProbe: TraceProbe = {
   isOn: false,
   isStepping: false,
+  hasPauses: false,
   pausesSchedulers: false,
   begin: () => undefined,
   entries: () => [],

@@ -1,5 +1,6 @@
 import { baseTexts } from '../base/text'
 import { loadTexts, type IdsIn } from '../text'
+import { en as addedEngines } from './added-engines/en'
 import { en as causes } from './causes/en'
 import { en as clusterErrors } from './cluster-errors/en'
 import { en as conditions } from './conditions/en'
@@ -25,6 +26,7 @@ export { english, readSentences } from '../text'
 /** The English messages that code in database/ can use. A node loads no others. */
 export const databaseTexts = {
   ...baseTexts,
+  addedEngines,
   causes,
   conditions,
   clusterErrors,

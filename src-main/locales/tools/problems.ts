@@ -378,6 +378,7 @@ const severityOrder: readonly string[] = [
     'node-disk-hangs',
     'node-cut-off',
     'node-lost-writes',
+    'node-engine-failed',
     'rows-differ',
     'node-refuses-version',
     'node-disk-slow',

@@ -8,12 +8,7 @@ import { keyOfVector } from '#database/client/vectors/vector-table'
 import { PlainData } from '#database/cluster/plain-data'
 import type { TraceableNodes } from '#database/cluster/traceable-nodes'
 import { isTransactionalKey } from '#database/model/keys/store-key'
-import {
-  resolveEngineAlias,
-  MAX_PARTITIONS,
-  MAX_REPLICAS,
-  storageEngineAliases,
-} from '#database/model/rows/table-description'
+import { resolveEngineAlias, MAX_PARTITIONS, MAX_REPLICAS } from '#database/model/rows/table-description'
 import type { VectorRow } from '#database/model/vector-row'
 import { withCauses } from '#database/rpc/causes'
 import { withClockTimeouts } from '#database/rpc/clocked-channels'
@@ -245,7 +240,7 @@ export function parseTableOperation({ operation, json }: ComposedRequest): Table
   const partitions = data.optional('partitions')?.integer(1, MAX_PARTITIONS)
   const replicas = data.optional('replicas')?.integer(1, MAX_REPLICAS)
   const engineField = data.field('engine')
-  const engine = engineField.exists ? resolveEngineAlias(engineField.oneOf(storageEngineAliases)) : undefined
+  const engine = engineField.exists ? resolveEngineAlias(engineField.text()) : undefined
   return {
     name,
     async run(client, { traceId }) {

@@ -31,7 +31,11 @@ export const en = {
       kvGet: 'chooses the engine of the region',
       writeCallback: 'passes the result up to StoreService',
     },
-    engine: { asyncWrite: 'gives the write to the engine', newReader: 'checks whether it still leads' },
+    engine: {
+      custom: 'The Engine runs a stage of its own',
+      asyncWrite: 'gives the write to the engine',
+      newReader: 'checks whether it still leads',
+    },
     raftManager: {
       route: 'finds the Raft group of the region',
       add: 'adds the replica to its engine',

@@ -27,7 +27,11 @@ export const zhCN: Texts<typeof en> = {
       kvGet: '选择此 Region 的引擎',
       writeCallback: '把结果交回 StoreService',
     },
-    engine: { asyncWrite: '把写入交给引擎', newReader: '检查自己是否仍是 leader' },
+    engine: {
+      custom: 'Engine 执行它自己的一个阶段',
+      asyncWrite: '把写入交给引擎',
+      newReader: '检查自己是否仍是 leader',
+    },
     raftManager: {
       route: '找到此 Region 的 Raft 组',
       add: '把副本加入引擎',

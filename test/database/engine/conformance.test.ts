@@ -1,12 +1,15 @@
 import { rm } from 'node:fs/promises'
+import { resolve } from 'node:path'
 import { RealDisk } from '#base/env/real'
 import { simulatedEnv } from '#base/env/simulated'
+import { loadUpperEngine } from '#database/cluster/engines/load-upper-engine'
+import { GuardedEngine } from '#database/engine/added/guarded-engine'
 import { MemEngine, RocksEngine } from '#database/engine/single-replica/single-replica-engine'
 import { RawMemEngine } from '#database/raw-engines/memory/raw-mem-engine'
 import { RawRocksEngine } from '#database/raw-engines/rocks/raw-rocks-engine'
+import { noProbe } from '#database/tracing/trace-probe'
 import { temporaryDiskDirectory } from '#test/support/temporary-disk-directory'
 import { engineConformance } from './conformance/engine-conformance'
-import { SmallEngine } from './small-engine'
 import { replicatedFixture } from './support/replicated-fixture'
 import { singleReplicaFixture } from './support/single-replica-fixture'
 
@@ -33,10 +36,12 @@ engineConformance('MemEngine', 'single replica', async () => {
   )
 })
 
-engineConformance('SmallEngine', 'single replica', async () => {
+engineConformance('the template of an added Engine', 'single replica', async () => {
+  const loaded = await loadUpperEngine(resolve('resources/engines/my-upper-engine.mjs'))
   const storage = { disk: simulatedEnv({ seed: 1 }).addNode('store').env.disk, directory: '/data' }
   return singleReplicaFixture(
-    (options) => new SmallEngine(options),
+    ({ env, ...options }) =>
+      new GuardedEngine({ ...options, ...env, name: 'cached', loaded, probe: noProbe, onFailure: () => undefined }),
     () => RawMemEngine.open({ columnFamilies, storage }),
     async () => undefined,
   )

@@ -1,11 +1,5 @@
 import { z } from 'zod'
-import {
-  resolveEngineAlias,
-  MAX_PARTITIONS,
-  storageEngineAliases,
-  type EngineAlias,
-  type TableDescription,
-} from '#database/model/rows/table-description'
+import { resolveEngineAlias, MAX_PARTITIONS, type TableDescription } from '#database/model/rows/table-description'
 import { countRegionRows } from '#tools/inspection/keys/count-rows'
 import { rowTextOf } from '#tools/inspection/keys/row-text'
 import { extraColumns } from '#tools/inspection/row-files/common/extra-columns'
@@ -17,10 +11,8 @@ import { bytesUpTo, changedValues, id, keyBytes, keyInput, rowValues, typedBytes
 /** Accepts text far longer than any valid name, because users may paste anything. */
 const text = z.string().max(8192)
 
-type TableInput = Omit<TableDescription, 'engine'> & { readonly engine?: EngineAlias | undefined }
-
 /** Accepts a table description. It checks only the types: `checkTable` and the cluster report invalid values. */
-const tableDescription: z.ZodType<TableDescription, TableInput> = z.strictObject({
+const tableDescription: z.ZodType<TableDescription, TableDescription> = z.strictObject({
   name: text,
   schema: text.optional(),
   columns: z
@@ -30,7 +22,7 @@ const tableDescription: z.ZodType<TableDescription, TableInput> = z.strictObject
   keyColumns: z.array(text).max(512).optional(),
   partitions: z.union([z.number(), z.strictObject({ boundaries: z.array(keyBytes).max(MAX_PARTITIONS) })]).optional(),
   replicas: z.number().optional(),
-  engine: z.enum(storageEngineAliases).transform(resolveEngineAlias).optional(),
+  engine: z.string().max(64).transform(resolveEngineAlias).optional(),
   storeId: id.optional(),
   namespace: z.enum(['r', 'w', 'x']).optional(),
 })

@@ -59,6 +59,12 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`
       repeatable: true,
       help: 'run only the last store on this raw engine, and compare its rows with the other replicas; repeat it for more stores',
     },
+    {
+      name: 'add-engine',
+      placeholder: 'MODULE',
+      repeatable: true,
+      help: 'add an Engine of your own to all stores, for "table create --engine NAME": see "engine new --upper". Name it at each start',
+    },
     { name: 'set', placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting for your own raw engine' },
     {
       name: 'data-dir',
@@ -130,6 +136,7 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`
       },
       engine,
       storeEngines,
+      addedEngines: options.texts('add-engine').map((path) => resolve(path)),
       isolation,
       threads: options.wholeNumber('threads', 1, MAX_THREADS),
       basePort,

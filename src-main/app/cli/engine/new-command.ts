@@ -1,7 +1,7 @@
 import { extname, join } from 'node:path'
 import { exitStatus, type Command } from '../command'
 import { adapterNames, writeAdapter } from './write-adapter'
-import { exampleExtensions, writeExample } from './write-example'
+import { exampleExtensions, writeExample, writeUpperExample } from './write-example'
 
 const DEFAULT_FILE = 'my-engine.ts'
 
@@ -10,6 +10,10 @@ export const newCommand: Command = {
   details: `FILE ends with ${exampleExtensions.join(', ')} (default: ${DEFAULT_FILE}). For all but .mjs, a file with the types or the protocol is written beside it. An existing file is never changed.`,
   options: [
     {
+      name: 'upper',
+      help: 'write an Engine, the layer above the raw engine that serves regions; FILE is then a module',
+    },
+    {
       name: 'for',
       placeholder: 'NAME',
       choices: adapterNames,
@@ -17,10 +21,12 @@ export const newCommand: Command = {
     },
   ],
   async run(options, context) {
+    options.refuseTogether('upper', ['for'])
+    const write = options.flag('upper') ? writeUpperExample : writeExample
     const adapter = options.text('for')
     const [path] = options.positionals.length === 0 ? [] : options.expectPositionals('FILE')
     const lines = await (adapter === undefined
-      ? writeExample(context, exampleFile(path))
+      ? write(context, exampleFile(path))
       : writeAdapter(context, adapter, path))
     await context.output.write(`${lines.join('\n')}\n`)
     return exitStatus.ok

@@ -3,6 +3,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { isTypeScript } from '#base/strings/is-typescript'
 import { executableName, isWindows, pythonCommand } from '#base/strings/platform'
 import { execLine, shellQuote, shellJoin } from '#base/strings/shell-words'
+import { isAddedEngineName } from '#database/model/rows/table-description'
 import { text } from '#locales/app/text'
 import { ENGINE_TYPES_FILE } from '#tools/workbench/common/engine-types-file'
 import { programCommand, type CommandContext } from '../command'
@@ -56,8 +57,12 @@ const languages: Readonly<Record<string, { readonly protocol: string; commands(p
 export const protocolFiles = (protocol: string): readonly string[] =>
   protocol === 'protocol.go' ? [protocol, 'protocol_unix.go', 'protocol_windows.go'] : [protocol]
 
+const moduleExtensions = ['.ts', '.mts', '.mjs']
+const UPPER_TEMPLATE = 'my-upper-engine'
+const UPPER_TYPES_FILE = 'upper-engine-types.d.ts'
+
 /** The file extensions for which there is an example engine. */
-export const exampleExtensions = ['.ts', '.mts', '.mjs', ...Object.keys(languages)]
+export const exampleExtensions = [...moduleExtensions, ...Object.keys(languages)]
 
 /**
  * Writes an engine to start from, and its protocol file if it needs one.
@@ -69,7 +74,19 @@ export async function writeExample(context: CommandContext, file: string): Promi
   const extension = extname(file)
   if (!exampleExtensions.includes(extension))
     throw usageError(text('commandErrors.wrongExtension', { file, exampleExtensions: exampleExtensions.join(', ') }))
-  if (isTypeScript(file)) return createTypedExample(context, file)
+  if (isTypeScript(file)) {
+    const engine = await createTypedExample(
+      context,
+      file,
+      await context.readExampleEngine('my-engine.ts'),
+      ENGINE_TYPES_FILE,
+    )
+    return [
+      `${file} is a complete raw engine. Your editor finds its types in ${ENGINE_TYPES_FILE}.`,
+      'Change it, and test it whenever you save it:',
+      programCommand(context, `engine test ${shellQuote(engine)} --watch`),
+    ]
+  }
   const example = await context.readExampleEngine(`my-engine${extension}`)
   const language = languages[extension]
   if (language === undefined) {
@@ -170,22 +187,52 @@ export async function createExample(context: CommandContext, file: string, bytes
 }
 
 /**
- * Writes a TypeScript example and the type file, which several examples can share. Returns the next steps.
+ * Writes a TypeScript example and its type file, which several examples can share. Returns the example's path for a shell.
  * @throws SandboxError INVALID_ARGUMENT before writing anything, if the example or a different type file exists
  */
-async function createTypedExample(context: CommandContext, file: string): Promise<readonly string[]> {
+async function createTypedExample(
+  context: CommandContext,
+  file: string,
+  example: Uint8Array,
+  typesFile: string,
+): Promise<string> {
   if (/\.d\.m?ts$/i.test(file))
     throw usageError(text('commandErrors.typesFileName', { file: basename(file) }), text('commandErrors.otherName'))
-  const typesPath = join(dirname(file), ENGINE_TYPES_FILE)
-  const types = await context.readExampleEngine(ENGINE_TYPES_FILE)
-  const hasTypes = (await context.listFolder(dirname(file))).includes(ENGINE_TYPES_FILE)
+  const typesPath = join(dirname(file), typesFile)
+  const types = await context.readExampleEngine(typesFile)
+  const hasTypes = (await context.listFolder(dirname(file))).includes(typesFile)
   if (hasTypes && Buffer.compare(await context.readFile(typesPath), types) !== 0)
     throw usageError(text('commandErrors.otherContent', { path: typesPath }), text('commandErrors.removeTypes'))
-  const engineFile = await createExample(context, file, await context.readExampleEngine('my-engine.ts'))
+  const engineFile = await createExample(context, file, example)
   if (!hasTypes) await createExample(context, typesPath, types)
+  return engineFile
+}
+
+/**
+ * Writes an Engine of the upper layer to start from. It takes the name of its file, if an Engine may have that name.
+ *
+ * @returns lines that say what to do next
+ * @throws SandboxError INVALID_ARGUMENT if the file is not a module, or exists
+ */
+export async function writeUpperExample(context: CommandContext, file: string): Promise<readonly string[]> {
+  const extension = extname(file)
+  if (!moduleExtensions.includes(extension))
+    throw usageError(text('commandErrors.wrongExtension', { file, exampleExtensions: moduleExtensions.join(', ') }))
+  const name = isAddedEngineName(basename(file, extension)) ? basename(file, extension) : UPPER_TEMPLATE
+  const templateFile = `${UPPER_TEMPLATE}${isTypeScript(file) ? '.ts' : '.mjs'}`
+  const template = new TextDecoder().decode(await context.readExampleEngine(templateFile))
+  const code = template.replaceAll(templateFile, () => basename(file)).replace(`'${UPPER_TEMPLATE}'`, `'${name}'`)
+  const example = new TextEncoder().encode(code)
+  const path = await (isTypeScript(file)
+    ? createTypedExample(context, file, example, UPPER_TYPES_FILE)
+    : createExample(context, file, example))
   return [
-    `${file} is a complete raw engine. Your editor finds its types in ${ENGINE_TYPES_FILE}.`,
+    `${file} is a complete Engine named ${name}, which caches reads.`,
+    ...(isTypeScript(file) ? [`Your editor finds its types in ${UPPER_TYPES_FILE}.`] : []),
     'Change it, and test it whenever you save it:',
-    programCommand(context, `engine test ${shellQuote(engineFile)} --watch`),
+    programCommand(context, `engine test ${shellQuote(path)} --watch`),
+    'Run it in a cluster, and create a table on it in a second terminal:',
+    programCommand(context, `cluster --add-engine ${shellQuote(path)}`),
+    programCommand(context, `table create demo --engine ${name}`),
   ]
 }

@@ -1,6 +1,6 @@
 import { pluralize } from '#base/strings/pluralize'
 import type { ClusterClient } from '#database/client/cluster-client'
-import { storageEngineNames, type StorageEngineName } from '#database/model/rows/table-description'
+import { resolveEngineAlias } from '#database/model/rows/table-description'
 import { text } from '#locales/app/text'
 import type { CommandContext } from '../command'
 import { usageError, type Option, type ParsedOptions } from '../options'
@@ -10,13 +10,13 @@ const DEFAULT_REPLICAS = 3
 export const replicasOption: Option = {
   name: 'replicas',
   placeholder: 'N',
-  help: 'replicas of each region (default: 3, or the number of stores if there are fewer; always 1 with --engine rocks or memory)',
+  help: 'replicas of each region (default: 3, or the number of stores if there are fewer; always 1 with an engine other than raft)',
 }
 
 export const engineOption: Option = {
   name: 'engine',
-  placeholder: 'raft|rocks|memory',
-  help: 'raft (RaftKvEngine, default) replicates; rocks (RocksEngine) keeps one replica on disk; memory (MemEngine) keeps one until its store restarts',
+  placeholder: 'raft|rocks|memory|NAME',
+  help: 'raft (RaftKvEngine, default) replicates; rocks (RocksEngine) keeps one replica on disk; memory (MemEngine) keeps one until its store restarts; NAME is an Engine of "cluster --add-engine"',
 }
 
 /**
@@ -44,14 +44,10 @@ export function readReplicas(options: ParsedOptions): number | undefined {
   return replicas
 }
 
-/**
- * Returns the storage engine that `--engine` names.
- * @throws SandboxError INVALID_ARGUMENT
- */
-export function readEngineOption(options: ParsedOptions): StorageEngineName | undefined {
-  // `mono` is an alias, because DingoDB's protocol calls this engine STORE_ENG_MONO_STORE.
-  if (options.text('engine') === 'mono') return 'rocks'
-  return options.choice('engine', storageEngineNames)
+/** Returns the engine that `--engine` names. Only the cluster knows whether it has one of that name. */
+export function readEngineOption(options: ParsedOptions): string | undefined {
+  const name = options.text('engine')
+  return name === undefined ? undefined : resolveEngineAlias(name)
 }
 
 /** Returns the given number of replicas or the default. Prints a note if too few nodes have lowered the default. */
@@ -59,7 +55,7 @@ export async function chooseReplicas(
   client: ClusterClient,
   given: {
     readonly replicas: number | undefined
-    readonly engine: StorageEngineName | undefined
+    readonly engine: string | undefined
     readonly hasVectors?: boolean
   },
   { output, signal }: CommandContext,

@@ -1,7 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
-import { storageEngineName, type DefinedTable, type VectorTableDescription } from '#database/client/cluster-client'
+import { engineNameOfTable, type DefinedTable, type VectorTableDescription } from '#database/client/cluster-client'
 import { breaksSqlLayer } from '#database/model/rows/row-columns'
 import { describedRowFormat } from '#database/model/rows/table-rows'
 import { keyRangeOf } from '#database/rpc/messages/region'
@@ -232,7 +232,7 @@ function tableJson(table: DefinedTable, regions?: readonly RangeDistribution[]) 
     ...(table.tenant !== undefined && { tenant: table.tenant }),
     ...(table.isDocumentIndex === true && { documentIndex: true }),
     replicas: definition.replica,
-    engine: storageEngineName(definition.storeEngine) ?? String(definition.storeEngine),
+    engine: engineNameOfTable(definition),
     partitionStrategy: strategyName(table),
     columns: definition.columns.map((column) => ({
       name: column.name,

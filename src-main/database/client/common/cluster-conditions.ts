@@ -70,6 +70,7 @@ export const conditionSeverity: Readonly<Record<ClusterCondition['kind'], 'error
   'node-errors': 'warning',
   'node-restored': 'warning',
   'node-lost-writes': 'error',
+  'node-engine-failed': 'error',
   'rows-differ': 'error',
   'node-recovered': 'warning',
   'node-unchecked': 'warning',
@@ -111,6 +112,7 @@ export function describeClusterCondition(condition: ClusterCondition, formats: C
     case 'node-errors':
     case 'node-restored':
     case 'node-lost-writes':
+    case 'node-engine-failed':
     case 'node-recovered':
     case 'node-unchecked':
       return describeNodeFault(condition, list)

@@ -7,7 +7,7 @@ import { formatStoreKey } from '#database/model/keys/store-key'
 import { isIndexSplitKey } from '#database/model/keys/vector-key'
 import { isRegionReady, type MappedRegion } from '#database/model/mapped-region'
 import { ALL_TENANTS, type Region } from '#database/model/region'
-import type { StorageEngineName } from '#database/model/rows/table-description'
+import { isBuiltInEngine } from '#database/model/rows/table-description'
 import { dingoError, errnoOf } from '#database/rpc/errors/dingo-error'
 import { toNumber } from '#database/rpc/messages/int64'
 import { mappedRegionOf } from '#database/rpc/messages/mapped-region'
@@ -45,7 +45,7 @@ export interface RegionToCreate extends Pick<Region, 'name' | 'range'> {
   /** The number of replicas, by default {@link RegionClient.defaultReplicas}. */
   readonly replicas?: number | undefined
   /** The storage engine, by default `raft`. */
-  readonly engine?: StorageEngineName | undefined
+  readonly engine?: string | undefined
 }
 
 /** Options for creating a region. `timeoutMs` includes the wait for a leader, and defaults to 30 s. */
@@ -94,7 +94,7 @@ export class RegionClient {
   }
 
   /** Returns the default replica count: 3 with Raft, but at most one per store that is not leaving, and otherwise 1. */
-  async defaultReplicas(engine: StorageEngineName = 'raft', options: OperationOptions = {}): Promise<number> {
+  async defaultReplicas(engine = 'raft', options: OperationOptions = {}): Promise<number> {
     return defaultReplicas(this.#core, engine, this.#core.deadline(options))
   }
 
@@ -103,7 +103,7 @@ export class RegionClient {
    * calls `onWait` once.
    */
   async replicasToCreate(
-    engine: StorageEngineName = 'raft',
+    engine = 'raft',
     { onWait, ...options }: OperationOptions & { readonly onWait?: () => void } = {},
   ): Promise<number> {
     return replicasToCreate(this.#core, { engine }, this.#core.deadline(options), onWait)
@@ -151,6 +151,7 @@ export class RegionClient {
           range: wireRangeOf(description.range),
           replicaNum: replicas,
           storeEngine: storageEngineOf(engine),
+          sandbox: isBuiltInEngine(engine) ? undefined : engine,
         },
         deadline,
       )
@@ -440,21 +441,17 @@ export class RegionClient {
 }
 
 /** Throws SandboxError INVALID_ARGUMENT if the cluster's stores do not have this engine. */
-export async function requireServedEngine(
-  core: ClientCore,
-  engine: StorageEngineName,
-  options: OperationOptions,
-): Promise<void> {
-  if (await new InspectionClient(core).servesEngine(engine, options)) return
-  throw new SandboxError('INVALID_ARGUMENT', text('tableErrors.problem.engineRefused'))
+export async function requireServedEngine(core: ClientCore, engine: string, options: OperationOptions): Promise<void> {
+  const problem = await new InspectionClient(core).engineProblem(engine, false, options)
+  if (problem === undefined) return
+  throw new SandboxError('INVALID_ARGUMENT', {
+    id: `tableErrors.problem.${problem.code}`,
+    parameters: problem.parameters,
+  })
 }
 
 /** Implements {@link RegionClient.defaultReplicas}. */
-export async function defaultReplicas(
-  core: ClientCore,
-  engine: StorageEngineName,
-  deadline: Deadline,
-): Promise<number> {
+export async function defaultReplicas(core: ClientCore, engine: string, deadline: Deadline): Promise<number> {
   if (engine !== 'raft') return 1
   const method = CoordinatorService.method.getStoreMap
   const { storemap } = await core.callCoordinator(method, { epoch: 0n }, deadline)

@@ -38,6 +38,8 @@ export interface NodeConfig {
    * cluster's engine. Default false.
    */
   readonly checksRows?: boolean
+  /** The modules with the user's own Engines that a store loads, as absolute paths in the system's notation. */
+  readonly addedEngines?: readonly string[]
   /** The coordinators, sorted by id. The first one of a new cluster campaigns at once. */
   readonly coordinators: readonly NodeMember[]
   /** The stores known at the start. The node learns of others from the coordinators. */
@@ -109,6 +111,12 @@ export function readNodeConfig(data: PlainData): NodeConfig {
     stores: data.field('stores').exists ? readMembers(data.field('stores')) : [],
     settings: readNodeSettings(data.field('settings')),
     ...(data.field('checksRows').exists && { checksRows: data.field('checksRows').boolean() }),
+    ...(data.field('addedEngines').exists && {
+      addedEngines: data
+        .field('addedEngines')
+        .list()
+        .map((path) => path.text()),
+    }),
     ...(data.field('startsWithAll').exists && { startsWithAll: data.field('startsWithAll').boolean() }),
     ...(data.field('hasLostData').exists && { hasLostData: data.field('hasLostData').boolean() }),
     ...(data.field('usedIdsFile').exists && { usedIdsFile: data.field('usedIdsFile').text() }),

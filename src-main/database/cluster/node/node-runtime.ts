@@ -15,6 +15,7 @@ import { text } from '#locales/database/text'
 import { ContactService } from '#proto/sandbox/contact_pb'
 import { ControlService } from '#proto/sandbox/control_pb'
 import { StepService as StepServiceDescription } from '#proto/sandbox/step_pb'
+import { AddedEngines } from '../engines/added-engines'
 import { joinDiskPath } from '../workspace/disk-path'
 import { CleanupStack } from './cleanup-stack'
 import { ContactWatchdog } from './contact-watchdog'
@@ -250,6 +251,14 @@ export class NodeRuntime implements RunnableNode {
       this.#fileChecks?.recordEngineError(error)
       this.#repair.recordError(error)
     })
+    const addedEngines = new AddedEngines({
+      clock: this.#env.clock,
+      storeId: this.#config.nodeId,
+      probe: this.#probe.agent,
+      onFailure: this.#listener.onWarning,
+    })
+    const { loadUpperEngine } = this.#platform
+    if (loadUpperEngine !== undefined) await addedEngines.load(this.#config.addedEngines ?? [], loadUpperEngine)
     this.#throwIfKilled()
 
     const network = this.#openNetwork()
@@ -263,6 +272,7 @@ export class NodeRuntime implements RunnableNode {
       env: this.#env,
       config: this.#config,
       rawEngine,
+      addedEngines,
       raftManager,
       network,
       probe: this.#probe.agent,

@@ -13,6 +13,7 @@ import type { StoreMetrics } from '#database/store/inspection/store-metrics'
 import type { LockWaits } from '#database/store/service/lock-waits'
 import { StoreNode } from '#database/store/store-node'
 import type { TraceProbe } from '#database/tracing/trace-probe'
+import type { AddedEngines } from '../engines/added-engines'
 import type { DiskWatchdog } from './disk-watchdog'
 import type { FileChecks } from './file-checks'
 import { hostMetrics } from './host-metrics'
@@ -53,6 +54,7 @@ export interface RoleNodeParts {
   readonly env: Env
   readonly config: NodeConfig
   readonly rawEngine: RawEngine
+  readonly addedEngines?: AddedEngines
   readonly raftManager: RaftNodeManager
   readonly network: NodeNetwork
   readonly probe: TraceProbe
@@ -110,6 +112,7 @@ function createStore(parts: RoleNodeParts): RoleNode {
         rawEngine: RawMemEngine.withoutDisk(COLUMN_FAMILIES.store),
       }),
     ],
+    addedEngines: parts.addedEngines,
     coordinators: network.coordinators,
     stores: network.channels,
     settings: {
@@ -137,7 +140,7 @@ async function currentFaults(parts: RoleNodeParts): Promise<readonly NodeFault[]
   const { diskWatchdog, contactFault } = parts
   // The answer must not wait for the disk that it reports.
   const others = diskWatchdog.isOverdue ? [] : [...(await storageFaults(parts)), contactFault()]
-  return [diskWatchdog.fault, ...others].filter((fault) => fault !== undefined)
+  return [diskWatchdog.fault, ...others, parts.addedEngines?.fault].filter((fault) => fault !== undefined)
 }
 
 async function storageFaults({ rawEngine, faults, files }: RoleNodeParts): Promise<readonly NodeFault[]> {

@@ -36,6 +36,8 @@ export interface ClusterWorkspace {
   readonly directory: string
   readonly isEphemeral: boolean
   readonly record: ClusterRecord
+  /** The modules of the added Engines that may run at this start. */
+  readonly addedEngines: readonly string[]
   /** Replacements for ports that were taken. */
   readonly portChanges: readonly PortChange[]
   /** The host of the last start, if other machines could connect then but cannot now. */
@@ -97,6 +99,7 @@ export async function openClusterWorkspace(
       checkSameCluster(directory, stored, options)
       await checkEnginesMayRun(directory, stored, options)
     }
+    const addedEngines = await addedEnginesToLoad(stored?.addedEngines ?? [], options)
     const wanted = stored === undefined ? newRecord(options) : { ...stored, ...overridesFromOptions(stored, options) }
     let record = wanted
     let savedRecord: ClusterRecord | undefined
@@ -136,6 +139,7 @@ export async function openClusterWorkspace(
       get record() {
         return record
       },
+      addedEngines,
       portChanges,
       formerHost:
         options.host === undefined && stored !== undefined && !isLoopback(stored.host) ? stored.host : undefined,
@@ -310,6 +314,27 @@ async function checkEnginesMayRun(directory: string, stored: ClusterRecord, opti
   }
 }
 
+/**
+ * Returns the Engines that this start names, and those of earlier starts that the user still allows. Unlike a raw
+ * engine, one that is left out or has disappeared does not keep the cluster from starting: only its own tables fail.
+ * @throws SandboxError ENGINE_NOT_AVAILABLE if a new path has no file, which is probably a typing mistake
+ */
+async function addedEnginesToLoad(recorded: readonly string[], options: ClusterOptions): Promise<readonly string[]> {
+  const exists = async (path: string) => (await options.env.disk.status(toDiskPath(path))) !== undefined
+  const paths = new Set(options.addedEngines)
+  for (const path of paths) {
+    if (recorded.includes(path) || (await exists(path))) continue
+    const reason = text('engineErrors.noFile')
+    throw new SandboxError('ENGINE_NOT_AVAILABLE', text('engineErrors.notLoaded', { path, reason }), {
+      details: { path },
+    })
+  }
+  for (const module of recorded) {
+    if ((await options.allowsEngine?.({ module })) === true && (await exists(module))) paths.add(module)
+  }
+  return [...paths]
+}
+
 function newRecord(options: ClusterOptions): ClusterRecord {
   const topology: ClusterTopology = { ...DEFAULT_TOPOLOGY, ...omitUndefined(options.topology ?? {}) }
   const { engine = 'rocksdb', storeEngines = [] } = options
@@ -321,6 +346,7 @@ function newRecord(options: ClusterOptions): ClusterRecord {
     undeletedStores: [],
     engine,
     storeEngines: assignStoreEngines(topology, storeEngines, engine),
+    addedEngines: options.addedEngines ?? [],
     host: options.host ?? LOCAL_HOST,
     settings: {
       ...DEFAULT_NODE_SETTINGS,
@@ -335,7 +361,7 @@ function newRecord(options: ClusterOptions): ClusterRecord {
 function overridesFromOptions(
   stored: ClusterRecord,
   options: ClusterOptions,
-): Pick<ClusterRecord, 'engine' | 'storeEngines' | 'host' | 'settings' | 'ports'> {
+): Pick<ClusterRecord, 'engine' | 'storeEngines' | 'addedEngines' | 'host' | 'settings' | 'ports'> {
   const { engine, host, basePort, settings } = options
   return {
     // `checkSameCluster` has ensured that a given engine is the stored one, but its settings may differ.
@@ -344,6 +370,7 @@ function overridesFromOptions(
       ...store,
       engine: namedStoreEngine(store.engine, options) ?? store.engine,
     })),
+    addedEngines: [...new Set([...stored.addedEngines, ...(options.addedEngines ?? [])])],
     host: host ?? LOCAL_HOST,
     settings: { ...stored.settings, ...omitUndefined(settings ?? {}) },
     ports: basePort === undefined ? stored.ports : recordedNodes(stored).map((node) => wantedPorts(node, basePort)),

@@ -1,11 +1,14 @@
 import { formatHostPort } from '#base/strings/host-port'
+import type { KeyRange } from '#database/model/key-range'
+import { isTransactionalKey } from '#database/model/keys/store-key'
 import type { Peer } from '#database/model/peer'
+import { isAddedEngineName } from '#database/model/rows/table-description'
 import type { Store } from '#database/model/store'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import type { Plain } from '#database/rpc/messages/plain'
 import type { ReplicaReport } from '#database/rpc/messages/replica-report'
 import { text } from '#locales/database/text'
-import type { RaftPeerStatus } from '#proto/dingodb/common_pb'
+import { StorageEngine, type RaftPeerStatus } from '#proto/dingodb/common_pb'
 import { Errno } from '#proto/dingodb/error_pb'
 import type { ControlContext } from '../coordinator-node-options'
 import { regions, stores, type MetaView } from '../meta/meta-table'
@@ -28,6 +31,8 @@ export interface PlacementConstraints {
   readonly resourceTag?: string
   /** The exact stores to use. If it is absent or empty, any store qualifies. */
   readonly storeIds?: readonly number[]
+  /** The added Engine that the stores must have. */
+  readonly addedEngine?: string | undefined
 }
 
 /**
@@ -40,7 +45,7 @@ export interface PlacementConstraints {
 export function selectStores(
   view: MetaView,
   context: ControlContext,
-  { count, storeType, resourceTag = '', storeIds = [] }: PlacementConstraints,
+  { count, storeType, resourceTag = '', storeIds = [], addedEngine }: PlacementConstraints,
 ): readonly Peer[] {
   const replicaCounts = new Map<number, number>()
   for (const { storeId } of view.list(regions).flatMap(({ peers }) => peers)) {
@@ -52,6 +57,9 @@ export function selectStores(
     .filter((store) => store.type === storeType)
     .filter((store) => resourceTag === '' || store.resourceTag === resourceTag)
     .filter(({ id }) => storeIds.length === 0 || storeIds.includes(id))
+    .filter(
+      ({ addedEngines = [] }) => addedEngine === undefined || addedEngines.some(({ name }) => name === addedEngine),
+    )
     .map((store) => ({
       store,
       load: [replicaCounts.get(store.id) ?? 0, context.reports.leaderCount(store.id)] as const,
@@ -73,6 +81,27 @@ export function selectStores(
     throw dingoError(errno, message, { advice: text('advice.startStoresOrFewerReplicas') })
   }
   return candidates.slice(0, count).map(({ store }) => voterOn(store, 0))
+}
+
+/**
+ * Refuses new regions on an added Engine that no store has, or that lacks a part which they need.
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS, EENGINE_NOT_FOUND, ENOT_SUPPORT
+ */
+export function requireAddedEngine(
+  view: MetaView,
+  name: string,
+  storeEngine: StorageEngine,
+  ranges: readonly KeyRange[],
+): void {
+  if (!isAddedEngineName(name)) throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('addedEngines.invalidName'))
+  if (storeEngine !== StorageEngine.STORE_ENG_MONO_STORE) {
+    throw dingoError(Errno.ENOT_SUPPORT, text('addedEngines.noReplication', { name }))
+  }
+  const offers = view.list(stores).flatMap(({ addedEngines = [] }) => addedEngines.filter((each) => each.name === name))
+  if (offers.length === 0) throw dingoError(Errno.EENGINE_NOT_FOUND, text('addedEngines.onNoStore', { name }))
+  if (ranges.some(({ start }) => isTransactionalKey(start)) && offers.some(({ hasTransactions }) => !hasTransactions)) {
+    throw dingoError(Errno.ENOT_SUPPORT, text('addedEngines.noTransactions', { name }))
+  }
 }
 
 /** Creates a voting peer on a store. */

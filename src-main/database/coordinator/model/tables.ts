@@ -1,7 +1,7 @@
 import { compareBytes } from '#base/bytes/bytes'
 import type { KeyRange } from '#database/model/key-range'
 import type { Region, RegionEntry } from '#database/model/region'
-import { MAX_PARTITIONS, STORE_PROPERTY } from '#database/model/rows/table-description'
+import { ENGINE_PROPERTY, MAX_PARTITIONS, STORE_PROPERTY } from '#database/model/rows/table-description'
 import type { Schema, Table } from '#database/model/table'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { enumName } from '#database/rpc/messages/enums'
@@ -22,7 +22,7 @@ import { requireFreeRange } from './key-ranges'
 import { dropRegions } from './plan-drop'
 import { nextRegionId, planRegion, requireRoomForRegions, requireWritable } from './regions'
 import { replicaCount, requireKnown } from './request-checks'
-import { LeaderOrder, selectStores } from './stores'
+import { LeaderOrder, requireAddedEngine, selectStores } from './stores'
 
 /**
  * Returns the table with this id.
@@ -76,6 +76,9 @@ export function createTable(
   const partitions = requirePartitions(draft, definition)
   requireWritable(draft)
   requireRoomForRegions(draft, context, partitions.length)
+  const addedEngine = definition.properties[ENGINE_PROPERTY]
+  const ranges = partitions.map(({ range }) => range)
+  if (addedEngine !== undefined) requireAddedEngine(draft, addedEngine, storeEngine, ranges)
 
   const table = {
     id,
@@ -90,7 +93,7 @@ export function createTable(
   const count = replicaCount(storeEngine, replica)
   const pinnedStoreId = definition.properties[STORE_PROPERTY]
   const storeIds = pinnedStoreId === undefined ? [] : [Number(pinnedStoreId)]
-  const peers = selectStores(draft, context, { count, storeType: 'NODE_TYPE_STORE', storeIds }) // @stage coordinator.planRegions
+  const peers = selectStores(draft, context, { count, storeType: 'NODE_TYPE_STORE', storeIds, addedEngine }) // @stage coordinator.planRegions
   const leaderOrder = new LeaderOrder(draft, peers)
   for (const { partitionId, range } of partitions) {
     const regionId = nextRegionId(draft)
@@ -102,6 +105,7 @@ export function createTable(
       peers: leaderOrder.next(),
       rawEngine: rawEngineOf(definition.engine),
       storeEngine: enumName(StorageEngine, storeEngine),
+      addedEngine,
       schemaId: schema.id,
       tableId: id,
       partitionId,

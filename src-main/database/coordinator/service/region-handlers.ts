@@ -39,7 +39,7 @@ import {
 } from '../model/regions'
 import { ReplicaDeletions } from '../model/replica-deletions'
 import { replicaCount, requireCount, requireKnown } from '../model/request-checks'
-import { LeaderOrder, selectStores } from '../model/stores'
+import { LeaderOrder, requireAddedEngine, selectStores } from '../model/stores'
 import { allocateIds, untilStoresReported } from './allocate-ids'
 import { requestFields, requireField } from './request-fields'
 import type { GetServiceContext, CoordinatorServiceContext } from './service-context'
@@ -257,8 +257,16 @@ function createRegion(draft: MetaDraft, context: ControlContext, request: Create
   requireKnown(StorageEngine, storeEngine, text('coordinatorRequests.nouns.engine'))
   const indexParameter = indexParameterFor(request)
   if (regionType === RegionType.INDEX_REGION) requireVectorRange(range, fields.partId)
+  const addedEngine = request.sandbox
+  if (addedEngine !== undefined) requireAddedEngine(draft, addedEngine, storeEngine, [range])
   const count = replicaCount(storeEngine, fields.replicaNum)
-  const peers = selectStores(draft, context, { count, storeType: 'NODE_TYPE_STORE', resourceTag, storeIds })
+  const peers = selectStores(draft, context, {
+    count,
+    storeType: 'NODE_TYPE_STORE',
+    resourceTag,
+    storeIds,
+    addedEngine,
+  })
   planRegion(draft, context, {
     id,
     type: enumName(RegionType, regionType),
@@ -267,6 +275,7 @@ function createRegion(draft: MetaDraft, context: ControlContext, request: Create
     peers: new LeaderOrder(draft, peers).next(),
     rawEngine: enumName(RawEngine, rawEngine),
     storeEngine: enumName(StorageEngine, storeEngine),
+    addedEngine,
     schemaId: fields.schemaId,
     tableId: fields.tableId,
     indexId: fields.indexId,

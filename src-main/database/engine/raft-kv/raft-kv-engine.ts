@@ -11,7 +11,7 @@ import type { RequestTrace } from '#database/tracing/trace-probe'
 import { text } from '#locales/database/text'
 import { Errno } from '#proto/dingodb/error_pb'
 import { deleteRegionData } from '../apply/raft-record'
-import type { Engine } from '../engine'
+import type { EngineTransactions, RegisteredEngine } from '../engine'
 import type { EngineContext, ReadMode } from '../engine-context'
 import { engineClosed, refusalError, regionExists, replicaNotFound } from '../engine-errors'
 import type { EngineReader } from '../engine-reader'
@@ -29,9 +29,10 @@ import { transferLeadershipTraced } from './peer-change'
 import { RegionReplica, type RaftKvEngineOptions } from './region-replica'
 
 /** The replicated engine (RaftStoreEngine in dingo-store): one Raft group per region, all on one raw engine. */
-export class RaftKvEngine implements Engine, Replication {
-  readonly kind = 'raft-kv'
+export class RaftKvEngine implements RegisteredEngine, Replication, EngineTransactions {
+  readonly name = 'raft'
   readonly replication: Replication = this
+  readonly transactions: EngineTransactions = this
   readonly #options: RaftKvEngineOptions
   readonly #store: MvccStore
   readonly #readMode: ReadMode

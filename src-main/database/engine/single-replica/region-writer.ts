@@ -201,9 +201,7 @@ export class RegionWriter {
     const commands = writes.map(({ command }) => command)
     const { batch, results, bounds } = await applyCommands(commands, this.region, this.#store, this.#record)
     if (batch.length > 0) {
-      const { applied } = this.#record
-      const last = { index: applied.last.index + 1, term: 1 }
-      const record = { ...this.#record, ...bounds, applied: { ...applied, last } }
+      const record = recordAfterBatch(this.#record, bounds)
       this.#safePoint = bounds.safePoint
       batch.put(raftRecordKey(this.region.id), encodeRaftRecord(this.region.id, record), META_FAMILY)
       const write = (cause: CallCause) => this.#store.write(batch, { sync: rawEngine.supports.syncWrites, ...cause }) // @stage rawEngine.write:rawWriteAlone
@@ -235,7 +233,13 @@ function addedBytes({ work, command }: TimestampedWrite): number {
   return bytesAddedByTransaction(command.transaction.request)
 }
 
-function toWriteError(regionId: number, error: unknown): unknown {
+/** Returns the record of a region without Raft after one more batch. Its applied index counts the batches. */
+export function recordAfterBatch({ applied }: RaftRecord, bounds: VersionBounds): RaftRecord {
+  return { ...bounds, applied: { ...applied, last: { index: applied.last.index + 1, term: 1 } } }
+}
+
+/** Replaces an error that a lack of disk space or file descriptors has caused with the one that clients expect. */
+export function toWriteError(regionId: number, error: unknown): unknown {
   const shortage = shortageOf(error)
   return shortage === undefined ? error : writesRefused(regionId, shortage, error)
 }

@@ -6,7 +6,7 @@ import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { stage } from '#database/tracing/stage'
 import { noProbe, type TraceProbe } from '#database/tracing/trace-probe'
 import { deleteRegionData } from '../apply/raft-record'
-import type { Engine, EngineKind, TimestampProvider } from '../engine'
+import type { EngineTransactions, RegisteredEngine, TimestampProvider } from '../engine'
 import type { EngineContext } from '../engine-context'
 import { engineClosed, regionExists, replicaNotFound } from '../engine-errors'
 import type { EngineListener } from '../engine-listener'
@@ -35,14 +35,16 @@ export interface SingleReplicaEngineOptions {
   readonly probe?: TraceProbe
 }
 
-const ONLY_TERM = 1
+/** The term that a region without Raft reports. */
+export const ONLY_TERM = 1
 
 /**
  * Writes directly to a raw engine (MonoStoreEngine in dingo-store). Writes survive a power loss only if the
  * raw engine can sync them; RocksDB's binding cannot.
  */
-export abstract class SingleReplicaEngine implements Engine {
-  abstract readonly kind: EngineKind
+export abstract class SingleReplicaEngine implements RegisteredEngine, EngineTransactions {
+  abstract readonly name: string
+  readonly transactions: EngineTransactions = this
   readonly rawEngine: RawEngine
   /** The limit on the memory for rows, or undefined if only the disk limits them. */
   protected abstract readonly limit: MemoryLimit | undefined
@@ -153,7 +155,7 @@ export abstract class SingleReplicaEngine implements Engine {
 
 /** Keeps one replica of each region in the store's raw engine, without Raft. */
 export class RocksEngine extends SingleReplicaEngine {
-  readonly kind = 'rocks'
+  readonly name = 'rocks'
   protected readonly limit = undefined
 }
 
@@ -162,7 +164,7 @@ export class RocksEngine extends SingleReplicaEngine {
  * metadata like any other, so they exist after a restart, and are empty.
  */
 export class MemEngine extends SingleReplicaEngine {
-  readonly kind = 'memory'
+  readonly name = 'memory'
   protected readonly limit = new MemoryLimit(this.rawEngine)
 }
 

@@ -37,7 +37,7 @@ export class RegionTransactions {
 
   /**
    * Proposes a request, and returns its response once it is applied.
-   * @throws SandboxError the errors of `Engine.transact`
+   * @throws SandboxError the errors of `EngineTransactions.transact`
    */
   async run<Kind extends TransactionKind>(
     context: EngineContext,

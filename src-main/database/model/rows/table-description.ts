@@ -6,16 +6,20 @@ import { text } from '#locales/database/text'
 import { columnTypeProblem } from './column-types'
 import { MAX_TYPE_PRECISION } from './row-columns'
 
-/** The engines of regions: RaftKvEngine, RocksEngine and MemEngine. DingoDB's stores refuse `memory`. */
+/** The built-in engines of regions: RaftKvEngine, RocksEngine and MemEngine. DingoDB's stores refuse `memory`. */
 export const storageEngineNames = ['raft', 'rocks', 'memory'] as const
 export type StorageEngineName = (typeof storageEngineNames)[number]
 
-/** The engine names that users may enter. `mono` means `rocks`, which DingoDB's protocol calls STORE_ENG_MONO_STORE. */
-export const storageEngineAliases = [...storageEngineNames, 'mono'] as const
-export type EngineAlias = (typeof storageEngineAliases)[number]
+/** Returns the name of the engine that a user means. `mono` is `rocks`, which DingoDB's protocol calls STORE_ENG_MONO_STORE. */
+export const resolveEngineAlias = (alias: string): string => (alias === 'mono' ? 'rocks' : alias)
 
-/** Resolves an alias to its engine's name. */
-export const resolveEngineAlias = (alias: EngineAlias): StorageEngineName => (alias === 'mono' ? 'rocks' : alias)
+/** Whether an engine is one of the three that every store of this program has. */
+export const isBuiltInEngine = (name: string): name is StorageEngineName =>
+  storageEngineNames.some((builtIn) => builtIn === name)
+
+/** Whether an added Engine may have this name: at most 32 letters, digits, `-` and `_`, and unlike those of built-in engines. */
+export const isAddedEngineName = (name: string): boolean =>
+  /^[a-z][\w-]{0,31}$/i.test(name) && !/^(raft|rocks|memory|mono|(RaftKv|Rocks|Mem)Engine)$/i.test(name)
 
 /** Returns the engines that a cluster supports. `hasOwnNodes` is whether this program runs its nodes. */
 export const supportedEngines = (hasOwnNodes: boolean): readonly StorageEngineName[] =>
@@ -45,8 +49,8 @@ export interface TableDescription {
   readonly partitions?: number | { readonly boundaries: readonly Uint8Array[] } | undefined
   /** The number of replicas of each region. Default: 3, or the number of stores if there are fewer; 1 without Raft. */
   readonly replicas?: number | undefined
-  /** The engine of the table's regions. Default: `raft`. */
-  readonly engine?: StorageEngineName | undefined
+  /** The engine of the table's regions: `raft`, `rocks`, `memory`, or the name of an added one. Default: `raft`. */
+  readonly engine?: string | undefined
   /** The store of a table with one replica. Default: the coordinators choose, as those of DingoDB always do. */
   readonly storeId?: number | undefined
   /** The first byte of the keys: `r` for the SQL layer, `w` for other programs. Default `r`. */
@@ -56,6 +60,8 @@ export interface TableDescription {
 
 /** The table property with {@link TableDescription.storeId}. The protocol has no field for it. */
 export const STORE_PROPERTY = 'dingo-sandbox.store'
+/** The table property with the name of an added Engine, for which DingoDB's `StorageEngine` has no value. */
+export const ENGINE_PROPERTY = 'dingo-sandbox.engine'
 
 export const DEFAULT_SCHEMA = 'DINGO'
 /** DingoDB's limit for the partitions of a table. */

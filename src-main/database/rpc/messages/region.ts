@@ -87,6 +87,7 @@ export function regionOf(message: RegionDefinition): Region {
     partitionId: toNumber(message.partId, 'The id of a partition'),
     indexParameter: undefined,
     revision: toNumber(message.revision, 'The revision of a region'),
+    ...(message.sandbox !== undefined && { addedEngine: message.sandbox }),
   }
   return message.indexParameter === undefined ? region : { ...region, ...indexFieldsOf(message.indexParameter) }
 }
@@ -109,6 +110,7 @@ export function definitionMessage(region: Region): RegionDefinition {
     partId: BigInt(region.partitionId),
     indexParameter: region.indexParameter && fromBinary(IndexParameterSchema, region.indexParameter),
     revision: BigInt(region.revision),
+    sandbox: region.addedEngine,
   }
 }
 

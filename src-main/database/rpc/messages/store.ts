@@ -1,6 +1,6 @@
 import type { Store } from '#database/model/store'
 import { StoreInState, StoreState, StoreType, type Store as StoreMessage } from '#proto/dingodb/common_pb'
-import { EngineLimitsSchema } from '#proto/sandbox/replica_report_pb'
+import { StoreEnginesSchema, type StoreEngines } from '#proto/sandbox/replica_report_pb'
 import { enumName, enumValue } from './enums'
 import { toNumber } from './int64'
 import { locationMessage, locationOf } from './location'
@@ -11,6 +11,7 @@ import { messageOf, plainOf } from './plain'
  * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for an id above 2^53
  */
 export function storeOf(message: StoreMessage): Store {
+  const { maxKeyBytes = 0, maxValueBytes = 0, addedEngines = [] } = message.sandbox ?? {}
   return {
     id: toNumber(message.id, 'The id of a store'),
     type: enumName(StoreType, message.storeType),
@@ -24,7 +25,8 @@ export function storeOf(message: StoreMessage): Store {
     changeCount: Number(message.epoch),
     createdAtMs: Number(message.createTimestamp),
     lastSeenAtMs: Number(message.lastSeenTimestamp),
-    ...(message.sandbox && { limits: plainOf(message.sandbox) }),
+    ...(maxKeyBytes > 0 && { limits: { maxKeyBytes, maxValueBytes } }),
+    ...(addedEngines.length > 0 && { addedEngines: plainOf(addedEngines) }),
   }
 }
 
@@ -44,6 +46,15 @@ export function storeMessage(store: Store): StoreMessage {
     epoch: BigInt(store.changeCount),
     createTimestamp: BigInt(store.createdAtMs),
     lastSeenTimestamp: BigInt(store.lastSeenAtMs),
-    ...(store.limits && { sandbox: messageOf(EngineLimitsSchema, store.limits) }),
+    sandbox: storeEnginesMessage(store),
   }
+}
+
+/** Returns the message that says how a store's engines differ from the usual ones, or undefined if they do not. */
+export function storeEnginesMessage({
+  limits,
+  addedEngines = [],
+}: Pick<Store, 'limits' | 'addedEngines'>): StoreEngines | undefined {
+  if (limits === undefined && addedEngines.length === 0) return undefined
+  return messageOf(StoreEnginesSchema, { ...limits, addedEngines: [...addedEngines] })
 }

@@ -11,6 +11,7 @@ import type { Peer } from '#database/model/peer'
 import { peerOn, type Region } from '#database/model/region'
 import type { RegionCommand, CommandOf, CommandType } from '#database/model/region-command'
 import { foundingMembers, removableStates, replicaStateTransitions, type Replica } from '#database/model/replica'
+import { isAddedEngineName } from '#database/model/rows/table-description'
 import { dingoError, errnoOf } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
@@ -72,6 +73,9 @@ function validateCreate(command: CommandOf<'CMD_CREATE'>, { storeId, meta, stora
   const ownPeer = peerOn(definition, storeId)
   if (ownPeer === undefined) {
     throw invalidDefinitionError(regionId, text('storeRequests.notPeer', { storeId }))
+  }
+  if (definition.addedEngine !== undefined && !isAddedEngineName(definition.addedEngine)) {
+    throw invalidDefinitionError(regionId, text('addedEngines.invalidName'))
   }
   const { replication, rawEngine } = storage.engineOf(definition)
   if (replication === undefined && definition.peers.length > 1) {

@@ -127,7 +127,7 @@ export class RegionStatsCollector {
   async #measureRegion(region: Replica): Promise<number> {
     const { env, meta, storage } = this.#context
     const status = storage.statusOf(region)
-    if (status === undefined || !isMeasurable(region, meta)) return 0
+    if (status === undefined || status.raftState === 'STATE_ERROR' || !isMeasurable(region, meta)) return 0
     const appliedIndex = status.appliedIndex
     const epochVersion = region.epoch.version
     const lastStats = this.#statsByRegion.get(region.id)

@@ -6,6 +6,7 @@ import type { Replica, ReplicaStateName } from '#database/model/replica'
 import { rawEngineLimits } from '#database/raw-engines/limits'
 import { messageOf } from '#database/rpc/messages/plain'
 import { replicaReportMessage, type ReplicaReport } from '#database/rpc/messages/replica-report'
+import { storeEnginesMessage } from '#database/rpc/messages/store'
 import {
   RegionMetricsSchema,
   StoreInState,
@@ -46,7 +47,7 @@ export class StoreReporter {
 
   /** Builds a heartbeat request. `commands` are all region commands that the store remembers. */
   buildHeartbeat(scope: ReportScope, hostMetrics: HostMetrics, commands: readonly RegionCommand[]): HeartbeatRequest {
-    const { meta, rawEngine } = this.#context
+    const { meta, rawEngine, addedEngines } = this.#context
     const { maxKeyBytes, maxValueBytes } = rawEngine.supports.limits
     const hasLowLimits = maxKeyBytes < rawEngineLimits.maxKeyBytes || maxValueBytes < rawEngineLimits.maxValueBytes
     const { storeId, serverLocation, raftLocation } = meta.server.identity
@@ -63,7 +64,10 @@ export class StoreReporter {
         raftLocation,
         keyring: KEYRING,
         storeType: StoreType.NODE_TYPE_STORE,
-        ...(hasLowLimits && { sandbox: { maxKeyBytes, maxValueBytes } }),
+        sandbox: storeEnginesMessage({
+          limits: hasLowLimits ? { maxKeyBytes, maxValueBytes } : undefined,
+          addedEngines: addedEngines?.offered(),
+        }),
       },
       storeMetrics: {
         id,

@@ -69,7 +69,7 @@ export function transactionReadHandlers(context: StoreServiceContext) {
   ): Promise<Result> {
     const { region } = call
     call.serviceTrace?.endValidation(region)
-    const result = await storage.engineOf(region).readTransactions(call, scope, withReader)
+    const result = await storage.transactionsOf(region).readTransactions(call, scope, withReader)
     checkRegionUnchanged(context, call, request)
     return result
   }
@@ -83,7 +83,7 @@ export function transactionReadHandlers(context: StoreServiceContext) {
   ) {
     const { region } = call
     call.serviceTrace?.endValidation(region)
-    return storage.engineOf(region).readTransactions(call, scope, (reader) =>
+    return storage.transactionsOf(region).readTransactions(call, scope, (reader) =>
       streams.read(
         region,
         { method, reader, remainingRange: scope.range, limit },

@@ -224,6 +224,8 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
         const nowTs = timestampAt(clock.wallTimeMs())
         const safePoint = request.safePointTs < nowTs ? request.safePointTs : nowTs
         const collector = storage.collectorOf(region)
+        // An engine without a collector keeps all versions.
+        if (collector === undefined && storage.leadsAlone(region)) return {}
         if (collector === undefined) throw notLeader(region.id, storage.statusOf(region)?.leaderPeerId ?? 0)
         await collector.collect(call, safePoint, () => Promise.resolve())
         return {}
@@ -256,11 +258,11 @@ export function transactionWriteHandlers(context: StoreServiceContext) {
     commitTsByStartTs: ReadonlyMap<bigint, bigint>,
   ): AsyncGenerator<readonly [bigint, readonly Uint8Array[]]> {
     const { region } = call
-    const engine = storage.engineOf(region)
+    const transactions = storage.transactionsOf(region)
     const maxStartTs = [...commitTsByStartTs.keys()].reduce((greatest, ts) => (ts > greatest ? ts : greatest), 0n)
     let remainingRange = region.range
     for (let hasMore = true; hasMore;) {
-      const page = await engine.readTransactions(call, { range: remainingRange }, (reader) =>
+      const page = await transactions.readTransactions(call, { range: remainingRange }, (reader) =>
         reader.scanLocks(remainingRange, maxStartTs + 1n, MAX_REQUEST_KEYS),
       )
       const matchingLocks = page.locks.filter(({ lockTs }) => commitTsByStartTs.has(lockTs))

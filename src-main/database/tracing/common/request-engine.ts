@@ -1,14 +1,18 @@
+import { isBuiltInEngine } from '#database/model/rows/table-description'
 import type { StepStage } from './change-steps'
 
-const requestEngines = ['raft-kv', 'rocks', 'memory'] as const
+const requestEngines = ['raft', 'rocks', 'memory'] as const
 export type RequestEngine = (typeof requestEngines)[number]
 
 /** The class name of each kind of engine, by which the stages of Storage refer to it. */
 export const classOfEngine: Readonly<Record<RequestEngine, string>> = {
-  'raft-kv': 'RaftKvEngine',
+  raft: 'RaftKvEngine',
   rocks: 'RocksEngine',
   memory: 'MemEngine',
 }
+
+/** Returns the name under which users see an engine: the class of a built-in one, or the name that an added one gives itself. */
+export const engineTitle = (name: string): string => (isBuiltInEngine(name) ? classOfEngine[name] : name)
 
 /**
  * Returns the engine that the stages of a request name. It is undefined until Storage has the request, and for
@@ -17,7 +21,7 @@ export const classOfEngine: Readonly<Record<RequestEngine, string>> = {
 export function engineOfRequest(stages: readonly StepStage[]): RequestEngine | undefined {
   const storageStage = stages.findLast(({ stage }) => stage === 'storage.kvPut' || stage === 'storage.kvGet')
   const named = requestEngines.find((engine) => classOfEngine[engine] === storageStage?.cause?.parameters['engine'])
-  return named ?? (stages.some(({ stage }) => stage === 'raftManager.route') ? 'raft-kv' : undefined)
+  return named ?? (stages.some(({ stage }) => stage === 'raftManager.route') ? 'raft' : undefined)
 }
 
 /** The way a region stores its rows: with Raft on several stores or on one, in RocksEngine, or in MemEngine. */

@@ -41,6 +41,9 @@ export const getStages = [
   'client.result',
 ] as const
 
+/** The stage that an added Engine marks in its own code, any number of times. Its cause has the name that the author gave it. */
+export const CUSTOM_STAGE = 'engine.custom'
+
 /** The client's stages for the calls of a transaction. {@link transactionStages} follow each of them. */
 export const transactionCallStages = [
   'client.txnGet',
@@ -181,12 +184,14 @@ export type StageName =
   | (typeof mergeStages)[number]
   | (typeof peerStages)[number]
   | (typeof transferStages)[number]
+  | typeof CUSTOM_STAGE
   | PartStageName
 
 export const stageNames: readonly StageName[] = [
   ...new Set<StageName>([
     ...putStages,
     ...getStages,
+    CUSTOM_STAGE,
     ...transactionCallStages,
     ...tableClientStages,
     ...createStages,
@@ -242,9 +247,9 @@ export type OperationName = (typeof operationNames)[number]
 const coordinatorCreation: readonly StageName[] = createStages.filter((stage) => stage.startsWith('coordinator.'))
 const coordinatorDropStages: readonly StageName[] = dropStages.filter((stage) => stage.startsWith('coordinator.'))
 const peerStageSet: ReadonlySet<StageName> = new Set<StageName>([...peerStages, ...partStages])
-const writeStageSet: ReadonlySet<StageName> = new Set<StageName>([...putStages, ...partStages])
+const writeStageSet: ReadonlySet<StageName> = new Set<StageName>([...putStages, CUSTOM_STAGE, ...partStages])
 const transactionStageSet: ReadonlySet<StageName> = new Set<StageName>([...transactionStages, ...partStages])
-const readStageSet: ReadonlySet<StageName> = new Set<StageName>(getStages)
+const readStageSet: ReadonlySet<StageName> = new Set<StageName>([...getStages, CUSTOM_STAGE])
 const transactionReadStageSet: ReadonlySet<StageName> = new Set<StageName>([
   'client.txnGet',
   'service.validate',

@@ -49,6 +49,11 @@ export const en = {
     advice:
       'Check the disk. If you have the rows of the listed tables elsewhere, import them into new tables. Then delete the folder with the old files to clear this error.',
   },
+  'node-engine-failed': {
+    title: 'An added Engine does not work on {nodes} | Added Engines do not work on {nodes}',
+    effect: 'Requests fail in the affected regions of that Engine. Their rows are kept, and other tables work.',
+    advice: 'Correct or restore the file of the Engine. Then start the cluster again, with --add-engine and that file.',
+  },
   'node-recovered': {
     title: '{nodes} has found a damaged log | {nodes} have found damaged logs',
     effect: 'The raw engine has lost its last writes, and Raft replays them.',

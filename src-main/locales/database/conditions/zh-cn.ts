@@ -47,6 +47,11 @@ export const zhCN: Texts<typeof en> = {
     effect: '没有其他副本的表可能缺少已确认的行，或重新出现旧的行。其余的表由 Raft 修复。',
     advice: '请检查磁盘。如果所列各表的数据另有备份，请将其导入新表。然后删除存放旧文件的文件夹，此错误随即消失。',
   },
+  'node-engine-failed': {
+    title: '{nodes} 上添加的 Engine 无法工作',
+    effect: '该 Engine 受影响的 Region 中的请求会失败。其中的行仍然保留，其他表不受影响。',
+    advice: '请修正或恢复该 Engine 的文件，然后用 --add-engine 指定该文件，重新启动集群。',
+  },
   'node-recovered': {
     title: '{nodes} 发现日志已损坏',
     effect: '底层引擎丢失了最近的写入，Raft 会重放这些写入。',

@@ -14,7 +14,7 @@ import { rangeContains, type KeyRange } from '#database/model/key-range'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import type { Region, RegionEntry } from '#database/model/region'
 import { rowFormatOf, type RowFormat } from '#database/model/rows/row-columns'
-import { DEFAULT_SCHEMA } from '#database/model/rows/table-description'
+import { DEFAULT_SCHEMA, ENGINE_PROPERTY } from '#database/model/rows/table-description'
 import { TimeZone } from '#database/model/rows/time-zone'
 import { enumValue } from '#database/rpc/messages/enums'
 import { messageOf } from '#database/rpc/messages/plain'
@@ -229,9 +229,10 @@ export function tablesOfRegions(
     const partitions = (hasAllRegions || vectorIndex ? mergePartitionRanges : wholePartitionsOf)(ownerRegions)
       .sort((left, right) => left.partitionId - right.partitionId)
       .map(partitionMessage)
-    const { peers = [], storeEngine = 'STORE_ENG_RAFT_STORE' } = ownerRegions[0] ?? {}
+    const { peers = [], storeEngine = 'STORE_ENG_RAFT_STORE', addedEngine } = ownerRegions[0] ?? {}
     const definition = messageOf(TableDefinitionSchema, { name, replica: peers.length, tablePartition: { partitions } })
     definition.storeEngine = enumValue(StorageEngine, storeEngine)
+    if (addedEngine !== undefined) definition.properties[ENGINE_PROPERTY] = addedEngine
     if (vectorIndex !== undefined) definition.indexParameter = indexParameterMessage(vectorIndex)
     const schema = schemaId === (ReservedSchemaIds.DINGO_SCHEMA as number) ? DEFAULT_SCHEMA : String(schemaId)
     schemas.set(schemaId, { schemaId, name: schema })

@@ -12,7 +12,7 @@ import {
   createTablesRequest,
   partitionRange,
   rowColumnsOf,
-  storageEngineName,
+  engineNameOfTable,
   type TableKeys,
 } from '#database/client/table-description'
 import type { KeyRange } from '#database/model/key-range'
@@ -129,7 +129,7 @@ const tableNode = ({
   indexes: indexes.map((index) => ({ tableId: index.tableId, name: index.name })),
   partitions: definition.tablePartition?.partitions.length ?? 0,
   replicas: definition.replica,
-  engine: storageEngineName(definition.storeEngine) ?? String(definition.storeEngine),
+  engine: engineNameOfTable(definition),
   columns: definition.columns.length,
   isOfLesson: definition.comment === LESSON_TABLE_COMMENT,
 })
@@ -335,12 +335,12 @@ function undefinedIfMissing(thrown: unknown): undefined {
  */
 export async function previewTable(client: ClusterClient, description: TableDescription): Promise<TablePreview> {
   const { name, schema = DEFAULT_SCHEMA, engine } = description
-  const [schemas, existingTable, allStores, defaultReplicas, isEngineServed] = await Promise.all([
+  const [schemas, existingTable, allStores, defaultReplicas, engineProblem] = await Promise.all([
     client.tables.schemas(),
     name === '' || schema === '' ? undefined : client.tables.get(name, { schema }).catch(undefinedIfMissing),
     client.inspection.stores(),
     client.regions.defaultReplicas(engine),
-    client.inspection.servesEngine(engine ?? 'raft'),
+    client.inspection.engineProblem(engine ?? 'raft', description.namespace === 'x'),
   ])
   const stores = allStores.filter(
     ({ state, inState, type }) => type === 'NODE_TYPE_STORE' && state === 'STORE_NORMAL' && inState === 'STORE_IN',
@@ -361,7 +361,7 @@ export async function previewTable(client: ClusterClient, description: TableDesc
   if (replicas > stores && !hasProblemIn('replicas')) {
     problems.push(tableProblem('replicas', 'replicasAboveStores', { stores }))
   }
-  if (!isEngineServed) problems.push(tableProblem('engine', 'engineRefused'))
+  if (engineProblem !== undefined) problems.push(engineProblem)
   const isValid = descriptionProblems.length === 0 && problems.length === 0
   return {
     problems,

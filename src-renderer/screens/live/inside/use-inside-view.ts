@@ -57,7 +57,7 @@ export function useInsideView() {
 
   const engine = computed<EnginePart>(() => {
     const tracedEngine = engineOfRequest(visit.value.reachedStages)
-    if (tracedEngine !== undefined) return tracedEngine === 'raft-kv' ? 'raft' : tracedEngine
+    if (tracedEngine !== undefined) return tracedEngine
     const storeEngine = region.value?.storeEngine ?? jobRegion.value?.storeEngine
     return engineParts.find((part) => storeEngineOfPart[part] === storeEngine) ?? 'raft'
   })

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, it } from 'vitest'
-import type { Engine } from '#database/engine/engine'
+import type { RegisteredEngine } from '#database/engine/engine'
 import type { EngineContext, ReadMode } from '#database/engine/engine-context'
 import type { EngineReader } from '#database/engine/engine-reader'
 import type { WriteDatum, WriteResult } from '#database/engine/write-data'
@@ -13,7 +13,7 @@ import { peersOfMembers, testReplica, type MutableReplica } from '../support/tes
 export interface EngineFixture {
   /** One for engines without replicas, otherwise at least three. */
   readonly storeIds: readonly number[]
-  engine(storeId: number): Engine
+  engine(storeId: number): RegisteredEngine
   /** Wall time in ms. */
   nowMs(): number
   advance(ms: number): Promise<void>
@@ -46,7 +46,7 @@ export class ConformanceContext {
     return this.#fixture
   }
 
-  engine(storeId: number): Engine {
+  engine(storeId: number): RegisteredEngine {
     return this.#fixture.engine(storeId)
   }
 

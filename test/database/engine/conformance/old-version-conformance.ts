@@ -101,7 +101,7 @@ export function describeOldVersions(test: ConformanceTest, isReplicated: boolean
 
     test('reports the lowest safe point that allows another removal', async (context) => {
       const region = await context.addRegion()
-      const removableAt = () => context.engine(context.leader(region)).collector(region.id)?.removableAt
+      const removableAt = () => context.engine(context.leader(region)).collector?.(region.id)?.removableAt
       expect(removableAt(), 'an empty region').toBeUndefined()
       const { ts: first } = await context.write(region, put({ b: '1', c: '1' }))
       expect(removableAt()).toBe(0n)
@@ -127,7 +127,7 @@ export function describeOldVersions(test: ConformanceTest, isReplicated: boolean
         const { ts: safePoint } = await context.write(region, put({ y: 'last' }))
         const interrupted = context
           .engine(old)
-          .collector(region.id)
+          .collector?.(region.id)
           ?.collect(context.contextOf(region), safePoint, async () => {
             const target = otherStores(context, old)[0] as number
             await context.engine(old).replication!.transferLeader(region.id, target)
@@ -159,7 +159,7 @@ async function collect(
   safePoint: bigint,
   steps: number[] = [],
 ): Promise<number> {
-  const collector = context.engine(context.leader(region)).collector(region.id)
+  const collector = context.engine(context.leader(region)).collector?.(region.id)
   expect(collector, 'the leader has a collector').toBeDefined()
   await context.fixture.settle(
     collector?.collect(context.contextOf(region), safePoint, ({ versions: removed }) => {

@@ -96,10 +96,10 @@ describe('RaftKvEngine', () => {
     await fixture.settle(engine.addRegion(...withMembers(joining, { voters: [20001], learners: [] })))
     await fixture.until(() => engine.status(1)?.raftState === 'STATE_LEADER')
     await fixture.settle(engine.asyncWrite(context, datum))
-    const before = engine.collector(1)
-    expect(engine.collector(1)).toBe(before)
+    const before = engine.collector?.(1)
+    expect(engine.collector?.(1)).toBe(before)
     joining.range = { start: bytes('x'), end: bytes('y') }
-    expect(engine.collector(1)).toBeInstanceOf(TransactionCollector)
+    expect(engine.collector?.(1)).toBeInstanceOf(TransactionCollector)
     await fixture.dispose()
   })
 

@@ -1,5 +1,5 @@
 import { SimulatedClock } from '#base/env/simulated'
-import type { Engine } from '#database/engine/engine'
+import type { RegisteredEngine } from '#database/engine/engine'
 import type { SingleReplicaEngineOptions } from '#database/engine/single-replica/single-replica-engine'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import type { EngineFixture } from '../conformance/engine-conformance'
@@ -9,7 +9,7 @@ const STORE_ID = 20001
 
 /** One store over a raw engine that may use the machine's own disk; only wall time is simulated. */
 export async function singleReplicaFixture(
-  create: (options: SingleReplicaEngineOptions) => Engine,
+  create: (options: SingleReplicaEngineOptions) => RegisteredEngine,
   openRawEngine: () => Promise<RawEngine>,
   removeData: () => Promise<void>,
 ): Promise<EngineFixture> {

@@ -51,7 +51,7 @@ it('shows whole functions, with the numbers that their lines have in the sources
 
 it('shows the code of the engine that has the request', () => {
   const fileOn = (engine: RequestEngine) => codeOfStage(codes, passed('engine.asyncWrite'), on(engine))?.file
-  expect(fileOn('raft-kv')).toContain('/raft-kv/')
+  expect(fileOn('raft')).toContain('/raft-kv/')
   expect(fileOn('rocks')).toContain('/single-replica/')
   expect(fileOn('memory')).toContain('/single-replica/')
 })
@@ -59,10 +59,10 @@ it('shows the code of the engine that has the request', () => {
 it("shows the line that writes to RocksDB, but not for MemEngine or a user's engine", () => {
   const driverOf = (engine: RequestEngine, rawEngine: string) =>
     codeOfDriver(codes, passed('rawEngine.write'), storageModeOf(on(engine), undefined), rawEngine)
-  expect(driverOf('raft-kv', 'rocksdb')?.name).toBe('RocksDriver.#writeCombinedBatch')
-  expect(markedLine(driverOf('raft-kv', 'rocksdb'))).toContain('batch.flush()')
+  expect(driverOf('raft', 'rocksdb')?.name).toBe('RocksDriver.#writeCombinedBatch')
+  expect(markedLine(driverOf('raft', 'rocksdb'))).toContain('batch.flush()')
   expect(driverOf('memory', 'rocksdb')?.name).toBe('MemoryDriver.write')
-  expect(driverOf('raft-kv', 'mine.mjs')).toBeUndefined()
+  expect(driverOf('raft', 'mine.mjs')).toBeUndefined()
 })
 
 it('shows no RocksDB for a transaction on MemEngine, whose stages name no engine', () => {

@@ -79,11 +79,12 @@ const noHostError = () =>
 export async function readNodeConfigFile(env: Pick<Env, 'disk'>, file: string): Promise<NodeConfig> {
   const path = resolve(file)
   const config = parseNodeConfig(new TextDecoder().decode(await env.disk.readFile(toDiskPath(path))))
-  const { directory, usedIdsFile } = config
+  const { directory, usedIdsFile, addedEngines } = config
   const toAbsolutePath = (relativePath: string) => toDiskPath(resolve(dirname(path), relativePath))
   return {
     ...config,
     directory: toAbsolutePath(directory),
+    ...(addedEngines && { addedEngines: addedEngines.map((module) => resolve(dirname(path), module)) }),
     ...(usedIdsFile !== undefined && { usedIdsFile: toAbsolutePath(usedIdsFile) }),
   }
 }

@@ -18,10 +18,12 @@ export function readLocallyWhenInspected({ role }: OpenNode, isInspected: () => 
     if (patchedEngines.has(engine)) return engine
     patchedEngines.add(engine)
     const newReader = engine.newReader.bind(engine)
-    const readTransactions = engine.readTransactions.bind(engine)
     const local = (context: EngineContext) => (isInspected() ? { ...context, readMode: 'local' as const } : context)
     engine.newReader = (context) => newReader(local(context))
-    engine.readTransactions = (context, scope, read) => readTransactions(local(context), scope, read)
+    const { transactions } = engine
+    if (transactions === undefined) return engine
+    const readTransactions = transactions.readTransactions.bind(transactions)
+    transactions.readTransactions = (context, scope, read) => readTransactions(local(context), scope, read)
     return engine
   }
 }

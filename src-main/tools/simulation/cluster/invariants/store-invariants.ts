@@ -97,8 +97,9 @@ export function watchReads({ nodeId, store, machineOf, committedIndex, report }:
     const check = beginRead(context)
     return whenDone(newReader(context), check)
   }
-  const readTransactions = engine.readTransactions.bind(engine)
-  engine.readTransactions = (context, scope, read) => {
+  const transactions = storage.transactionsOf({ id: 0, storeEngine: 'STORE_ENG_RAFT_STORE' })
+  const readTransactions = transactions.readTransactions.bind(transactions)
+  transactions.readTransactions = (context, scope, read) => {
     const check = beginRead(context)
     return readTransactions(context, scope, (reader) => {
       check()

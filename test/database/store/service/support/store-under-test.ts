@@ -73,7 +73,7 @@ export async function storeUnderTest(
 
   const fault: EngineFault = {}
   const readContexts: EngineContext[] = []
-  const served: Engine = Object.create(engine, {
+  const served = Object.create(engine, {
     asyncWrite: {
       value: async (...args: Parameters<Engine['asyncWrite']>) => {
         await fault.beforeWrite?.()
@@ -91,17 +91,19 @@ export async function storeUnderTest(
         return engine.newReader(context)
       },
     },
-    transact: { value: engine.transact.bind(engine) },
-    readTransactions: {
-      value: async (...args: Parameters<Engine['readTransactions']>) => {
-        const found = await engine.readTransactions(...args)
-        fault.afterTransactionRead?.()
-        return found
+    transactions: {
+      value: {
+        transact: engine.transact.bind(engine),
+        readTransactions: async (...args: Parameters<MemEngine['readTransactions']>) => {
+          const found = await engine.readTransactions(...args)
+          fault.afterTransactionRead?.()
+          return found
+        },
       },
     },
     status: { value: (regionId: number) => engine.status(regionId) },
     collector: { value: (regionId: number) => engine.collector(regionId) },
-  }) as Engine
+  }) as MemEngine
 
   const state = { isReadOnly: false }
   const server = {

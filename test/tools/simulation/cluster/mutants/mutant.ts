@@ -1,6 +1,6 @@
 import type { OpenNode } from '#database/cluster/node/node-platform'
 import { CoordinatorNode } from '#database/coordinator/coordinator-node'
-import type { Engine } from '#database/engine/engine'
+import type { RaftKvEngine } from '#database/engine/raft-kv/raft-kv-engine'
 import type { StateMachine } from '#database/raft/node/state-machine'
 import { StoreNode } from '#database/store/store-node'
 
@@ -46,5 +46,5 @@ export const inCoordinator =
   }
 
 /** The replicated one. */
-export const engineOf = ({ storage }: StoreNode): Engine =>
-  storage.engineOf({ id: 0, storeEngine: 'STORE_ENG_RAFT_STORE' })
+export const engineOf = ({ storage }: StoreNode): RaftKvEngine =>
+  storage.engineOf({ id: 0, storeEngine: 'STORE_ENG_RAFT_STORE' }) as RaftKvEngine

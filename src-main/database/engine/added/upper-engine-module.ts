@@ -1,0 +1,103 @@
+// The contract for an Engine that a user adds without changing the program. "engine new --upper" gives authors these
+// types, and docs/use/write-an-engine.md has the rules.
+
+import type { Replica } from '#database/model/replica'
+import type { RawEngineSupport, RawReader, RawSnapshot, WriteOptions } from '#database/raw-engines/raw-engine'
+import type { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
+import type { RaftRecord } from '../apply/raft-record'
+import type { Engine, TimestampProvider } from '../engine'
+import type { EngineContext } from '../engine-context'
+import type { EngineReader } from '../engine-reader'
+import type { Collector } from '../mvcc/region-collector'
+import type { WriteDatum, WriteResult } from '../write-data'
+
+/** The default export of a module with an {@link Engine} for regions with one replica. */
+export interface UpperEngineModule {
+  /** The name by which tables choose the engine: a letter, and up to 31 more letters, digits, `-` and `_`. */
+  readonly name: string
+  /**
+   * Creates the engine of one store, each time the store starts. Keep all state in that engine, not in the module. The
+   * store sends requests only for regions that it has added, and sends many at the same time.
+   */
+  createEngine(host: EngineHost): Engine
+}
+
+/** The parts of a store that an added engine can use. */
+export interface EngineHost {
+  readonly rawEngine: SharedRawEngine
+  readonly mvcc: Mvcc
+  readonly timestamps: TimestampProvider
+  /** Returns the store's wall time, by which values expire. Use it instead of `Date.now`, because tests move it. */
+  readonly wallTimeMs: () => number
+  /**
+   * Runs `work` as a stage of the request, and returns its result. A traced request shows the stage with `data`, the
+   * result and this line of your code, and a user who steps through the request stops before `work`.
+   */
+  readonly stage: <Result = void>(
+    context: EngineContext,
+    name: string,
+    data?: Readonly<Record<string, unknown>>,
+    work?: () => Result | Promise<Result>,
+  ) => Promise<Result>
+  /**
+   * Creates a RocksEngine on the same raw engine, with transactions and garbage collection. Pass it the regions or the
+   * calls that you do not want to handle yourself. Do not use {@link mvcc} for its regions, and close it with your engine.
+   */
+  readonly createRocksEngine: () => Engine
+}
+
+/** The store's raw engine. All engines share it, so change only the keys of your own regions. */
+export interface SharedRawEngine extends RawReader {
+  readonly supports: RawEngineSupport
+  /** Applies a batch atomically. The readers of {@link Mvcc} may miss rows that do not go through its `write`. */
+  write(batch: RawWriteBatch, options?: WriteOptions): Promise<void>
+  /** Takes a snapshot of the current state. The caller must close it. */
+  snapshot(): RawSnapshot
+  /** Makes every write that resolved before the call durable. */
+  sync(): Promise<void>
+}
+
+/** Stores versions of keys in the raw engine, in DingoDB's format, with the code that the built-in engines use. */
+export interface Mvcc {
+  /** Reads the record of a region, which has the newest timestamp that it has used. A new region has an empty one. */
+  readRecord(regionId: number): Promise<RaftRecord>
+  /**
+   * Decides a write, but stores nothing. It reads the current rows for conditions such as "if absent", so the previous
+   * write of the region must have ended.
+   * @param record the region's record before the write
+   * @param ts a timestamp above `record.maxAppliedTs`
+   * @throws an error for the client, such as EKEY_NOT_FOUND. Let it pass: it does not count as a failure of the engine
+   */
+  prepare(
+    context: EngineContext,
+    region: Replica,
+    record: RaftRecord,
+    datum: WriteDatum,
+    ts: bigint,
+  ): Promise<PreparedWrite>
+  /** Creates an empty batch. */
+  newBatch(): RawWriteBatch
+  /** Adds a region's record to a batch. */
+  putRecord(batch: RawWriteBatch, regionId: number, record: RaftRecord): void
+  /** Writes a batch to the raw engine, as the stage `rawEngine.write`, and updates the cache of newest timestamps. */
+  write(context: EngineContext, batch: RawWriteBatch, options?: WriteOptions): Promise<void>
+  /** Returns a reader of the stored rows. It is a plain object, so you can spread it and replace some methods. */
+  newReader(context: EngineContext): EngineReader
+  /**
+   * Creates the garbage collector of a region, which removes old versions with writes of the kind `delete-versions`.
+   * @param record returns the region's current record
+   */
+  newCollector(region: Replica, record: () => RaftRecord, write: Engine['asyncWrite']): Collector
+  /** Deletes all rows of a region and its record, in one batch. */
+  deleteRegion(region: Replica): Promise<void>
+}
+
+/** A write that is decided, but not yet stored. */
+export interface PreparedWrite {
+  /** The changes of rows, without the record. */
+  readonly batch: RawWriteBatch
+  /** The region's record after the write. */
+  readonly record: RaftRecord
+  /** The answer for the client, once the batch is stored. */
+  readonly result: WriteResult
+}

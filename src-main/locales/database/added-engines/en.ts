@@ -1,0 +1,25 @@
+/** The errors of Engines that users add to a store. */
+export const en = {
+  notRaw: 'it is an Engine, not a raw engine. Add it to a cluster with "cluster --add-engine".',
+  notUpper:
+    'its default export must have "name" and "createEngine". "dingo-sandbox engine new --upper" writes an example. For a raw engine, use --engine.',
+  invalidName:
+    'The name of an Engine must begin with a letter, have at most 32 letters, digits, "-" and "_", and differ from the built-in names.',
+  nameTaken: 'another Engine is also named {name}. Rename one of them.',
+  stillLoading: 'its import has not ended after {seconds} seconds.',
+  onNoStore: 'No store has the Engine {name}. Start the cluster with --add-engine and its file.',
+  noReplication: 'The Engine {name} has no replication. Ask for STORE_ENG_MONO_STORE and one replica.',
+  noTransactions: 'The Engine {name} has no transactions. Choose another engine, or give it the part "transactions".',
+  notLoaded: 'The Engine {name} is not loaded, so its tables cannot be used. Their rows are kept.',
+  addAgain: 'Start the cluster with --add-engine and its file.',
+  failed: 'The Engine {name} has failed: {reason}.',
+  regionFailed: 'The Engine {name} has failed in region {region}: {reason}.',
+  correctIt: 'Correct the engine, and restart the store or the cluster.',
+  atLine: '{cause} ({line})',
+  threw: '{method} threw "{error}"',
+  uncaught: 'no "await" or "catch" received "{error}"',
+  silent: '{method} has not answered for {seconds} seconds',
+  wrongType: '{method} did not return what its type declares',
+  noMethods: 'the result of createEngine lacks {methods}',
+  replicates: 'it has "replication", but an added Engine keeps one replica',
+} as const

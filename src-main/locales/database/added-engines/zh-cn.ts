@@ -1,0 +1,26 @@
+import type { Texts } from '#locales/text'
+import type { en } from './en'
+
+export const zhCN: Texts<typeof en> = {
+  notRaw: '它是上层 Engine，不是底层引擎。请用“cluster --add-engine”把它加入集群。',
+  notUpper:
+    '它的默认导出必须包含 name 和 createEngine。可以用“dingo-sandbox engine new --upper”生成示例。底层引擎请使用 --engine。',
+  invalidName: 'Engine 的名称必须以字母开头，最多包含 32 个字母、数字、“-”和“_”，且不能与内置名称相同。',
+  nameTaken: '另一个 Engine 也叫 {name}。请给其中一个改名。',
+  stillLoading: '导入在 {seconds} 秒后仍未结束。',
+  onNoStore: '没有任何 Store 带有 Engine {name}。请用 --add-engine 指定它的文件来启动集群。',
+  noReplication: 'Engine {name} 不支持复制。请使用 STORE_ENG_MONO_STORE 和一个副本。',
+  noTransactions: 'Engine {name} 不支持事务。请选择其他引擎，或为它实现 transactions 部分。',
+  notLoaded: 'Engine {name} 未加载，因此它的表无法使用。表中的行仍然保留。',
+  addAgain: '请用 --add-engine 指定它的文件来启动集群。',
+  failed: 'Engine {name} 出现故障：{reason}。',
+  regionFailed: 'Engine {name} 在 Region {region} 中出现故障：{reason}。',
+  correctIt: '请修正该引擎，然后重启 Store 或集群。',
+  atLine: '{cause}（{line}）',
+  threw: '{method} 抛出了“{error}”',
+  uncaught: '没有 await 或 catch 接收到“{error}”',
+  silent: '{method} 已有 {seconds} 秒没有应答',
+  wrongType: '{method} 的返回值与其类型声明不符',
+  noMethods: 'createEngine 的返回值缺少 {methods}',
+  replicates: '它带有 replication，但添加的 Engine 只能保留一个副本',
+}
