@@ -159,6 +159,7 @@ export const en = {
     from: 'from {from}',
     before: 'before {to}',
     reopen: 'close and open',
+    adding: 'with the new column family {name}',
     kill: 'kill and open',
     flush: 'flush',
     compact: 'compact',

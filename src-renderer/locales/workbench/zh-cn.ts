@@ -151,6 +151,7 @@ export const zhCN: Texts<typeof en> = {
     from: '从 {from} 起',
     before: '{to} 之前',
     reopen: '关闭并重新打开',
+    adding: '新增列族 {name}',
     kill: '终止并重新打开',
     flush: '刷盘',
     compact: '压实',

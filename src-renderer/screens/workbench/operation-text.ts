@@ -45,7 +45,8 @@ export type OperationPart =
       readonly to: number
       readonly step: number
     }
-  | { readonly kind: 'reopen' | 'kill' | 'flush' | 'compact' | 'sync' }
+  | { readonly kind: 'reopen'; readonly adding?: string | undefined }
+  | { readonly kind: 'kill' | 'flush' | 'compact' | 'sync' }
   | { readonly kind: 'snapshot' | 'release'; readonly number: string }
   /** Anything else, such as a power loss. */
   | { readonly kind: 'other'; readonly text: string }
@@ -142,6 +143,7 @@ function parsePart([keyword = '', ...tokens]: readonly string[]): OperationPart 
     case 'release':
       return { kind: keyword, number: tokens[0] ?? '' }
     case 'reopen':
+      return tokens[0] === 'adding' ? { kind: keyword, adding: tokens[1] } : { kind: keyword }
     case 'kill':
     case 'flush':
     case 'compact':

@@ -12,6 +12,8 @@ interface NumberedKeys {
   readonly step: number
   /** The number of keys that are written together. */
   readonly batch: number
+  /** Whether each batch must survive a power loss. Default: false. */
+  readonly sync?: boolean
 }
 
 /** An operation that puts many numbered keys with generated values. */

@@ -55,7 +55,7 @@ export function formatOperation(operation: EngineOperation): string {
       return `${operation.changes.map(formatChange).join('; ')}${!operation.sync ? '' : operation.changes.length > 0 ? '; sync' : 'sync'}`
     case 'put-many':
     case 'delete-many':
-      return formatBulkOperation(operation)
+      return `${formatBulkOperation(operation)}${operation.sync === true ? '; sync' : ''}`
     case 'get':
       return `get ${formatReadPoint(operation.at)}${operation.columnFamily} ${operation.keys.map(bytesLiteral).join(' ')}`
     case 'scan': {
@@ -72,9 +72,10 @@ export function formatOperation(operation: EngineOperation): string {
     case 'snapshot':
     case 'release':
       return `${operation.kind} ${operation.snapshot}`
+    case 'reopen':
+      return operation.adding === undefined ? 'reopen' : `reopen adding ${operation.adding}`
     case 'flush':
     case 'compact':
-    case 'reopen':
     case 'kill':
       return operation.kind
   }
@@ -270,7 +271,7 @@ class LineParser {
     switch (token) {
       case 'put-many':
       case 'delete-many':
-        return this.#parseBulkOperation(token)
+        return { ...this.#parseBulkOperation(token), ...this.#parseBulkSync() }
       case 'get': {
         const at = this.#parseReadPoint()
         const columnFamily = this.#parseColumnFamily()
@@ -290,9 +291,10 @@ class LineParser {
       case 'snapshot':
       case 'release':
         return { kind: token, snapshot: this.#parseNumber() }
+      case 'reopen':
+        return this.#accept('adding') ? { kind: token, adding: this.#parseColumnFamily() } : { kind: token }
       case 'flush':
       case 'compact':
-      case 'reopen':
       case 'kill':
         return { kind: token }
       default:
@@ -300,7 +302,7 @@ class LineParser {
     }
   }
 
-  #parseBulkOperation(kind: 'put-many' | 'delete-many'): EngineOperation {
+  #parseBulkOperation(kind: 'put-many' | 'delete-many'): PutMany | DeleteMany {
     const columnFamily = this.#parseColumnFamily()
     const [from, to] = this.#parseNumberRange()
     const step = this.#accept('step') ? this.#parseNumber() : 1
@@ -317,6 +319,12 @@ class LineParser {
     if (maxBytes > MAX_FILE_CHARACTERS) throw this.#syntaxError(unexpectedToken(String(maxBytes), 'bytes 0..100'))
     this.#totals.addKeys(this.#lineNumber, countKeys(keys), maxBytes)
     return { kind, ...keys, minBytes, maxBytes, seed }
+  }
+
+  #parseBulkSync(): Pick<PutMany, 'sync'> {
+    if (!this.#accept(';')) return {}
+    if (!this.#accept('sync')) throw this.#syntaxError(unexpectedToken(this.#peek() ?? '', 'sync'))
+    return { sync: true }
   }
 
   #parseNumberRange(): readonly [number, number] {

@@ -28,8 +28,10 @@ export type EngineOperation =
       readonly compacting?: boolean
     }
   | { readonly kind: 'snapshot' | 'release'; readonly snapshot: number }
-  /** `reopen`: after a normal close. `kill`: without one, so that only what was written to the disk remains. */
-  | { readonly kind: 'flush' | 'compact' | 'reopen' | 'kill' }
+  /** A normal close and an opening. `adding` names a column family that the earlier openings did not have. */
+  | { readonly kind: 'reopen'; readonly adding?: string }
+  /** `kill` opens the engine without closing it first, so that only what was written to the disk remains. */
+  | { readonly kind: 'flush' | 'compact' | 'kill' }
 
 export type ReadOperation = Extract<EngineOperation, { readonly kind: 'get' | 'scan' }>
 
@@ -38,7 +40,7 @@ export type OperationResult = ReadonlyArray<Uint8Array | undefined> | readonly K
 
 /** A sequence of operations to run on an empty engine. */
 export interface OperationList {
-  /** The column families in addition to `default`. */
+  /** The column families in addition to `default`, including those that a `reopen` adds. */
   readonly columnFamilies: readonly string[]
   readonly operations: readonly EngineOperation[]
   /** The results that the file expects, by the index of the operation, as `formatOperationResult` writes them. */
@@ -47,7 +49,7 @@ export interface OperationList {
 
 /** Whether the operation makes all earlier writes durable: a flush or a synced write. */
 export const makesDurable = (operation: EngineOperation): boolean =>
-  operation.kind === 'flush' || (operation.kind === 'write' && operation.sync)
+  operation.kind === 'flush' || ('sync' in operation && operation.sync === true)
 
 /** Returns a scan of all current keys of a column family. */
 export function fullScanOf(columnFamily: string, reverse = false): EngineOperation {

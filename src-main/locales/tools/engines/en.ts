@@ -291,6 +291,7 @@ export const en = {
   hasNativeCode: 'it has native code',
   needsAccess: 'it needs more than its own folder, such as other files or processes',
   straceMisses: 'strace does not show all that the engine writes, such as to {files}',
+  severalBatches: 'In this run, "put-many" and "delete-many" must write all their keys in one batch.',
   aboveBatchLimit: 'A batch of these operations is above the limit that the engine declares.',
   declareBatchLimit:
     'If the engine limits its batches, this is not a defect: declare maxBatchBytes and maxBatchOperations, or lower them.',

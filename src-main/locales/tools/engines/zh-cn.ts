@@ -270,6 +270,7 @@ export const zhCN: Texts<typeof en> = {
   hasNativeCode: '它包含原生代码',
   needsAccess: '它需要自身文件夹之外的资源，例如其他文件或进程',
   straceMisses: 'strace 没有显示引擎写入的全部内容，例如对 {files} 的写入。',
+  severalBatches: '在此项测试中，put-many 和 delete-many 必须在一个批次中写入全部 key。',
   aboveBatchLimit: '这些操作中有一个批次超过了引擎声明的上限。',
   declareBatchLimit: '如果引擎限制批次大小，这就不是缺陷：请声明 maxBatchBytes 和 maxBatchOperations，或将其调低。',
   variedBatchLimit: '在某些变化的设置下，引擎声明的 {name} 只有 {limit}。请对所有设置都声明最低的上限。',

@@ -7,7 +7,8 @@ import type { TestedEngine } from '../runs/run'
 
 /** Opens an engine on the same files each time, so that a test can restart it. */
 export interface EngineLauncher {
-  open(): Promise<RawEngine>
+  /** Opens the engine with these column families, by default with all that the operations use. */
+  open(columnFamilies?: readonly string[]): Promise<RawEngine>
   /** Simulates the death of the engine's process, even if the engine is closed. Absent if that would end the test. */
   kill?(): void
 }
@@ -29,12 +30,12 @@ export const SIMULATED_DIRECTORY = '/engine'
 export function launcherOn(
   disk: SimulatedDisk,
   engine: Pick<TestedEngine, 'open'>,
-  columnFamilies: readonly string[],
+  allFamilies: readonly string[],
 ): SimulatedLauncher {
   // Timers of a killed engine still run. They must not reach the disk of the next process.
   let mount: Disk | undefined
   return {
-    open: () => {
+    open: (columnFamilies = allFamilies) => {
       mount ??= disk.mount()
       return engine.open({ directory: SIMULATED_DIRECTORY, columnFamilies, disk: mount })
     },
@@ -44,6 +45,13 @@ export function launcherOn(
     },
   }
 }
+
+/** Returns a launcher for an engine in a directory of the real disk. */
+export const launcherIn = (
+  directory: string,
+  engine: Pick<TestedEngine, 'open'>,
+  allFamilies: readonly string[],
+): EngineLauncher => ({ open: (columnFamilies = allFamilies) => engine.open({ directory, columnFamilies }) })
 
 /** Whether a file belongs to the engine, and is not the program's own record beside its files. */
 export const isEngineFile = (path: string): boolean =>

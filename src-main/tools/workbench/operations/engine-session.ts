@@ -3,7 +3,12 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { copyRange } from '#database/raw-engines/limits'
 import { ModuleRawEngine } from '#database/raw-engines/module/open-module-engine'
 import { batchesOf } from '#database/raw-engines/operations/bulk-operations'
-import type { OperationResult, ReadPoint, EngineOperation } from '#database/raw-engines/operations/operation'
+import type {
+  OperationResult,
+  ReadPoint,
+  EngineOperation,
+  OperationList,
+} from '#database/raw-engines/operations/operation'
 import type { RawEngine, RawReader, RawSnapshot } from '#database/raw-engines/raw-engine'
 import { RawWriteBatch, type RawWriteOperation } from '#database/raw-engines/raw-write-batch'
 import { text } from '#locales/tools/text'
@@ -15,14 +20,19 @@ export class EngineSession {
   readonly #launcher: EngineLauncher
   readonly #snapshots = new Map<number, RawSnapshot>()
   #engine: RawEngine
+  /** The column families so far, or undefined if each opening has all. */
+  #columnFamilies: readonly string[] | undefined
 
-  private constructor(launcher: EngineLauncher, engine: RawEngine) {
+  private constructor(launcher: EngineLauncher, engine: RawEngine, columnFamilies: readonly string[] | undefined) {
     this.#launcher = launcher
     this.#engine = engine
+    this.#columnFamilies = columnFamilies
   }
 
-  static async start(launcher: EngineLauncher): Promise<EngineSession> {
-    return new EngineSession(launcher, await launcher.open())
+  /** Opens the engine. With a list, it leaves out the column families that the list adds later. */
+  static async start(launcher: EngineLauncher, list?: OperationList): Promise<EngineSession> {
+    const columnFamilies = list && initialFamilies(list)
+    return new EngineSession(launcher, await launcher.open(columnFamilies), columnFamilies)
   }
 
   get engine(): RawEngine {
@@ -34,13 +44,11 @@ export class EngineSession {
     const engine = this.#engine
     switch (operation.kind) {
       case 'write':
-        await this.#write(operation.changes, operation.sync && engine.supports.syncWrites)
-        // Without synchronous writes, only a flush makes a write durable.
-        if (operation.sync && !engine.supports.syncWrites) await engine.flush()
+        await this.#write(operation.changes, operation.sync)
         return undefined
       case 'put-many':
       case 'delete-many':
-        for (const changes of batchesOf(operation)) await this.#write(changes, false)
+        for (const changes of batchesOf(operation)) await this.#write(changes, operation.sync ?? false)
         return undefined
       case 'get': {
         const { columnFamily, keys, at } = operation
@@ -76,7 +84,7 @@ export class EngineSession {
         return undefined
       case 'reopen':
         await this.close()
-        await this.open()
+        await this.open(operation.adding)
         return undefined
       case 'kill':
         this.#snapshots.clear()
@@ -88,9 +96,11 @@ export class EngineSession {
     }
   }
 
-  /** Opens the engine again after {@link close}. */
-  async open(): Promise<void> {
-    this.#engine = await this.#launcher.open()
+  /** Opens the engine again after {@link close}, optionally with one more column family. */
+  async open(addedFamily?: string): Promise<void> {
+    // The new name comes first, to expose an engine that identifies column families by their position.
+    if (addedFamily !== undefined) this.#columnFamilies &&= [addedFamily, ...this.#columnFamilies]
+    this.#engine = await this.#launcher.open(this.#columnFamilies)
   }
 
   async close(options: { readonly flush?: boolean } = {}): Promise<void> {
@@ -100,9 +110,12 @@ export class EngineSession {
 
   async #write(changes: readonly RawWriteOperation[], sync: boolean): Promise<void> {
     const batch = copyToBatch(changes)
-    await this.#engine.write(batch, { sync })
+    const { syncWrites } = this.#engine.supports
+    await this.#engine.write(batch, { sync: sync && syncWrites })
     // Callers may reuse their buffers, so overwrite them to expose an engine that keeps them without copying.
     for (const change of batch.operations) poisonBuffers(change)
+    // Without synchronous writes, only a flush makes a write durable.
+    if (sync && !syncWrites) await this.#engine.flush()
   }
 
   #readerAt(readPoint: ReadPoint): RawReader {
@@ -111,6 +124,17 @@ export class EngineSession {
     if (snapshot !== undefined) return snapshot
     throw new SandboxError('INVALID_ARGUMENT', text('engines.noSnapshot', { number: readPoint }))
   }
+}
+
+/** Returns the column families of the first opening: all but those that a `reopen` adds before their first use. */
+function initialFamilies({ columnFamilies, operations }: OperationList): readonly string[] {
+  const addedLater = new Set<string | undefined>()
+  for (const operation of operations.toReversed()) {
+    if (operation.kind === 'reopen') addedLater.add(operation.adding)
+    else if ('columnFamily' in operation) addedLater.delete(operation.columnFamily)
+    else if (operation.kind === 'write') for (const change of operation.changes) addedLater.delete(change.columnFamily)
+  }
+  return columnFamilies.filter((name) => !addedLater.has(name))
 }
 
 /** Returns a batch with copies of all keys and values, so that an engine cannot change the originals. */

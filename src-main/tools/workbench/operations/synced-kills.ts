@@ -26,7 +26,7 @@ export function describeUnsyncedKill(
   for (const operation of operations) {
     if (operation.kind === 'kill' && !isSynced) return text('engines.unsyncedKill')
     if (operation.kind === 'write') isSynced = operation.sync
-    else if (operation.kind === 'put-many' || operation.kind === 'delete-many') isSynced = false
+    else if (operation.kind === 'put-many' || operation.kind === 'delete-many') isSynced = operation.sync ?? false
     else if (operation.kind === 'flush' || operation.kind === 'reopen') isSynced = true
   }
   return undefined

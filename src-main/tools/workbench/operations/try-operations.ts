@@ -19,19 +19,19 @@ import { isSameAnswer } from './same-answer'
  * @param onOperation is called before each operation
  */
 export async function tryOperations(
-  { operations }: Pick<OperationList, 'operations'>,
+  list: OperationList,
   launcher: EngineLauncher,
   clock: Clock | undefined,
   onOperation: (operation: () => TextValue) => void,
 ): Promise<Failure | undefined> {
   const model = new ModelEngine()
-  const session = await EngineSession.start(launcher)
+  const session = await EngineSession.start(launcher, list)
   // There is no time limit on the real disk, which can be slow.
   const withTimeout = <T>(call: Promise<T>) =>
     launcher.kill === undefined || clock === undefined ? call : withEngineTimeout(clock, call)
   let isStuck = false
   try {
-    for (const [index, operation] of operations.entries()) {
+    for (const [index, operation] of list.operations.entries()) {
       const operationText = () => formatOperation(operation)
       onOperation(operationText)
       const expected = model.run(operation)

@@ -4,6 +4,7 @@ import { formatOperation } from '#database/raw-engines/operations/operation-text
 import type { TextValue } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { engineErrorReason } from '../operations/engine-error'
+import { launcherIn } from '../operations/engine-launcher'
 import { EngineSession } from '../operations/engine-session'
 import type { RunContext, TestedEngine } from '../runs/run'
 
@@ -35,9 +36,8 @@ export async function runRecorded(
   const marksFile = await disk.open(`${directory}/${recordedFiles.marks}`, { mode: 'open-or-create' })
   const writeMark = (json: string) => marksFile.write(0, new TextEncoder().encode(json))
   try {
-    const session = await EngineSession.start({
-      open: () => open({ directory: `${directory}/${recordedFiles.engine}`, columnFamilies }),
-    })
+    const launcher = launcherIn(`${directory}/${recordedFiles.engine}`, { open }, columnFamilies)
+    const session = await EngineSession.start(launcher, { columnFamilies, operations })
     await writeMark(DONE_MARK)
     for (const operation of operations) {
       doing(() => formatOperation(operation))

@@ -11,7 +11,7 @@ import { formatOperation, formatOperations } from '#database/raw-engines/operati
 import type { Text } from '#locales/text'
 import { english, text } from '#locales/tools/text'
 import { contentOf, readContent, type EngineContent } from '../operations/content'
-import { launcherOn, SIMULATED_DIRECTORY } from '../operations/engine-launcher'
+import { launcherIn, launcherOn, SIMULATED_DIRECTORY } from '../operations/engine-launcher'
 import { EngineSession } from '../operations/engine-session'
 import { formatBeginning } from '../operations/format-answers'
 import { ModelEngine } from '../operations/model'
@@ -44,8 +44,9 @@ export const replay =
     await disk?.makeDirectory(engineDirectory)
     const session = await EngineSession.start(
       disk === undefined
-        ? { open: () => engine.open({ directory: engineDirectory, columnFamilies }) }
+        ? launcherIn(engineDirectory, engine, columnFamilies)
         : launcherOn(disk, engine, columnFamilies),
+      { columnFamilies, operations },
     )
     const model = new ModelEngine()
     const fileChanges = new FileChanges(disk ?? env.disk, engineDirectory, heartbeat)

@@ -4,6 +4,7 @@
 import { rangeContains } from '#database/model/key-range'
 import { hasBatchLimit, splitBatch } from '#database/raw-engines/batch-limits'
 import { entriesOf } from '#database/raw-engines/memory/sorted-tree'
+import { batchesOf, countKeys } from '#database/raw-engines/operations/bulk-operations'
 import type { EngineOperation, OperationList } from '#database/raw-engines/operations/operation'
 import type { RawEngineSupport } from '#database/raw-engines/raw-engine'
 import type { RawWriteOperation } from '#database/raw-engines/raw-write-batch'
@@ -11,29 +12,48 @@ import { text } from '#locales/tools/text'
 import { ModelEngine } from '../operations/model'
 import { searchForFailure } from './search'
 
-/** Searches like {@link searchForFailure}, but only with writes that reach the engine in one call. */
+/**
+ * Searches like {@link searchForFailure}, but only with writes that reach the engine in one call. The run gets a bulk
+ * operation as a plain write, while a finding keeps the short form.
+ */
 export const searchAtomicBatches: typeof searchForFailure = (context, run) => {
   const { supports } = context.engine
-  if (!hasBatchLimit(supports.limits)) return searchForFailure(context, run)
-  const fits = (list: OperationList) => withSplitWrites(list, supports).operations.length === list.operations.length
+  const split = (list: OperationList) => (hasBatchLimit(supports.limits) ? withSplitWrites(list, supports) : list)
   return searchForFailure(context, {
     ...run,
-    generate: (random, seed) => withSplitWrites(run.generate(random, seed), supports),
-    refuses: (list) => (fits(list) ? run.refuses?.(list) : text('engines.aboveBatchLimit')),
+    generate: (random, seed) => split(run.generate(random, seed)),
+    refuses: (list) => {
+      if (list.operations.some((each) => 'batch' in each && countKeys(each) > each.batch))
+        return text('engines.severalBatches')
+      const fits = split(list).operations.length === list.operations.length
+      return fits ? run.refuses?.(withPlainWrites(list)) : text('engines.aboveBatchLimit')
+    },
+    attempt: (list, seed) => run.attempt(withPlainWrites(list), seed),
   })
 }
+
+const toPlainWrite = (operation: EngineOperation): EngineOperation =>
+  'batch' in operation
+    ? { kind: 'write', changes: [...batchesOf(operation)].flat(), sync: operation.sync ?? false }
+    : operation
+
+const withPlainWrites = (list: OperationList): OperationList => ({
+  ...list,
+  operations: list.operations.map(toPlainWrite),
+})
 
 function withSplitWrites(list: OperationList, { limits, nativeDeleteRange }: RawEngineSupport): OperationList {
   // This model tracks every key that may exist. It ignores deletes, because a fault can undo them.
   const keyModel = new ModelEngine()
-  const operations = list.operations.flatMap((operation): EngineOperation[] => {
+  const operations = list.operations.flatMap((original): EngineOperation[] => {
+    const operation = toPlainWrite(original)
     if (operation.kind !== 'write') return [operation]
     const parts = splitBatch(
       nativeDeleteRange ? operation.changes : expandRangeDeletes(operation.changes, keyModel),
       limits,
     )
     keyModel.apply(operation.changes.filter(({ kind }) => kind === 'put'))
-    return parts.length === 1 ? [operation] : parts.map((changes) => ({ ...operation, changes }))
+    return parts.length === 1 ? [original] : parts.map((changes) => ({ ...operation, changes }))
   })
   return { ...list, operations }
 }

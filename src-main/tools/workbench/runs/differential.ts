@@ -2,7 +2,7 @@ import type { Random } from '#base/env'
 import { SeededRandom } from '#base/env/seeded-random'
 import { SimulatedDisk } from '#base/env/simulated'
 import type { OperationList } from '#database/raw-engines/operations/operation'
-import { launcherOn, type EngineLauncher } from '../operations/engine-launcher'
+import { launcherIn, launcherOn, type EngineLauncher } from '../operations/engine-launcher'
 import { generateCycles } from '../operations/generate-cycles'
 import { generateAllKinds } from '../operations/generate-operations'
 import { describeUnsyncedKill, withSyncedKills } from '../operations/synced-kills'
@@ -40,6 +40,5 @@ export async function emptyEngineLauncher(
   if (engine.usesDisk) {
     return launcherOn(new SimulatedDisk({ random: new SeededRandom(0), silentAfterEnd: true }), engine, columnFamilies)
   }
-  const engineDirectory = await directory()
-  return { open: () => engine.open({ directory: engineDirectory, columnFamilies }) }
+  return launcherIn(await directory(), engine, columnFamilies)
 }

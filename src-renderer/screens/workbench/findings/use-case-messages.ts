@@ -50,6 +50,7 @@ export function useCaseMessages() {
   }
 
   function detailsOf(part: OperationPart): readonly string[] {
+    if (part.kind === 'reopen' && part.adding !== undefined) return [t('workbench.op.adding', { name: part.adding })]
     const family =
       'family' in part && part.family !== 'default' ? [t('workbench.op.family', { name: part.family })] : []
     if ('step' in part && part.step > 1) return [...family, t('workbench.op.step', { step: part.step })]

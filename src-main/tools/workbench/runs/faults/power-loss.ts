@@ -122,7 +122,7 @@ class PowerLossTest {
     const { fileSystem } = this.#context
     const disk = new SimulatedDisk({ random: this.#random, fileSystem, silentAfterEnd: true, beforeMutation: keep })
     try {
-      const session = await this.#startSession(disk)
+      const session = await this.#startSession(disk, this.#list)
       for (const operation of this.#list.operations) {
         at += 1
         this.#context.doing(() => formatOperation(operation))
@@ -130,7 +130,7 @@ class PowerLossTest {
         if (operation.kind === 'reopen') {
           await this.#withTimeout(session.close())
           durable = this.#history.length
-          await this.#withTimeout(session.open())
+          await this.#withTimeout(session.open(operation.adding))
         } else await this.#withTimeout(session.run(operation))
         resolvedWrites = this.#history.length
         if (makesDurable(operation)) durable = resolvedWrites
@@ -249,8 +249,10 @@ class PowerLossTest {
     }
   }
 
-  #startSession(disk: SimulatedDisk): Promise<EngineSession> {
-    return this.#withTimeout(EngineSession.start(launcherOn(disk, this.#context.engine, this.#list.columnFamilies)))
+  #startSession(disk: SimulatedDisk, list?: OperationList): Promise<EngineSession> {
+    return this.#withTimeout(
+      EngineSession.start(launcherOn(disk, this.#context.engine, this.#list.columnFamilies), list),
+    )
   }
 
   #fork(disk: SimulatedDisk): SimulatedDisk {
