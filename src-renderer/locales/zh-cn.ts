@@ -36,6 +36,7 @@ import { zhCN as sessionErrors } from '#locales/tools/session-errors/zh-cn'
 import { zhCN as storeView } from '#locales/tools/store-view/zh-cn'
 import { zhCN as story } from '#locales/tools/story/zh-cn'
 import { zhCN as toolErrors } from '#locales/tools/tool-errors/zh-cn'
+import { zhCN as upperTests } from '#locales/tools/upper-tests/zh-cn'
 import { zhCN as violations } from '#locales/tools/violations/zh-cn'
 import { zhCN as changePicture } from './change-picture/zh-cn'
 import { zhCN as cluster } from './cluster/zh-cn'
@@ -151,6 +152,7 @@ export const zhCN: Messages = {
   labErrors,
   traceErrors,
   addedEngines,
+  upperTests,
   toolErrors,
   storeRequests,
   coordinatorRequests,

@@ -12,6 +12,7 @@ import { en as sessionErrors } from './session-errors/en'
 import { en as storeView } from './store-view/en'
 import { en as story } from './story/en'
 import { en as toolErrors } from './tool-errors/en'
+import { en as upperTests } from './upper-tests/en'
 import { en as violations } from './violations/en'
 
 export { english, readSentences } from '../text'
@@ -23,6 +24,7 @@ export const toolsTexts = {
   rowFiles,
   labErrors,
   engines,
+  upperTests,
   overview,
   regionMetadata,
   storeView,

@@ -58,6 +58,8 @@ export interface GuardedEngineOptions {
   readonly timestamps: TimestampProvider
   readonly probe: TraceProbe
   readonly listener?: EngineListener
+  /** The time limit for an answer. Default: {@link ANSWER_TIMEOUT_MS}. */
+  readonly timeoutMs?: number
   /** Reports that the engine or one of its regions has failed. The store continues. */
   readonly onFailure: (error: SandboxError) => void
 }
@@ -107,6 +109,11 @@ export class GuardedEngine implements RegisteredEngine {
   /** Whether the engine was created, and has not failed as a whole. */
   get isRunning(): boolean {
     return !SandboxError.is(this.#engine)
+  }
+
+  /** Whether the engine has the optional method `collector`. */
+  get hasCollector(): boolean {
+    return !SandboxError.is(this.#engine) && this.#engine.collector !== undefined
   }
 
   /** The errors that requests get now. An engine that is not loaded counts only while it has regions. */
@@ -363,13 +370,14 @@ export class GuardedEngine implements RegisteredEngine {
       this.#timer = undefined
     }
     if (this.#storeCallCount > 0 || this.#options.probe.hasPauses) return
+    const { timeoutMs = ANSWER_TIMEOUT_MS } = this.#options
     for (const call of this.#pendingCalls) {
       call.waitedMs += TICK_MS
-      if (call.waitedMs < ANSWER_TIMEOUT_MS) continue
+      if (call.waitedMs < timeoutMs) continue
       const { region, method } = call
       this.#fail(
         region,
-        text('addedEngines.silent', { method, seconds: ANSWER_TIMEOUT_MS / 1000 }),
+        text('addedEngines.silent', { method, seconds: timeoutMs / 1000 }),
         this.#source?.lineOfMethod(method),
       )
     }
@@ -427,7 +435,7 @@ export class GuardedEngine implements RegisteredEngine {
         : text('addedEngines.regionFailed', { name, region: regionId, reason })
     return dingoError(Errno.EINTERNAL, description, {
       advice: text('addedEngines.correctIt'),
-      details: { engine: name, ...line },
+      details: { engine: name, isSilent: cause.id === 'addedEngines.silent', ...line },
     })
   }
 

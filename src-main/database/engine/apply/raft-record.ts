@@ -84,7 +84,8 @@ export function encodeRaftRecord(regionId: number, record: RaftRecord): Uint8Arr
 
 const timestampSize = (ts: bigint): number => (ts === 0n ? 0 : TIMESTAMP_TAG_BYTES + varint64Size(ts))
 
-function decodeRaftRecord(bytes: Uint8Array): RaftRecord {
+/** Decodes the result of {@link encodeRaftRecord}. */
+export function decodeRaftRecord(bytes: Uint8Array): RaftRecord {
   const record = fromBinary(RaftMetaSchema, bytes)
   const { term, appliedIndex, membership } = record
   const last = { index: Number(appliedIndex), term: Number(term) }

@@ -1,0 +1,37 @@
+// The words of the operations for an Engine (docs/reference/engine-operations.md), which the page also reads.
+
+import type { Text } from '#locales/text'
+import { text } from '#locales/tools/text'
+
+export const requestKinds = [
+  'put',
+  'put-if-absent',
+  'compare-and-set',
+  'delete',
+  'delete-range',
+  'get',
+  'scan',
+  'count',
+  'collect',
+] as const
+export type RequestKind = (typeof requestKinds)[number]
+
+export const eventKinds = ['wait', 'reopen', 'recreate', 'power-loss', 'disk-full'] as const
+
+/** The regions of the test: two neighbours, and one with transactions for an engine that has them. */
+export const regionNames = ['region-1', 'region-2', 'txn-region'] as const
+export type RegionName = (typeof regionNames)[number]
+
+/** Whether a text has operations for an Engine. They name a region where those for a raw engine name a column family. */
+export const hasUpperOperations = (text: string): boolean =>
+  new RegExp(`^(?:[a-z-]+ (?:${regionNames.join('|')})|wait|power-loss|disk-full)(?:\\s|$)`, 'm').test(text)
+
+/** Returns the sentences that say which parts an Engine has. */
+export const describeUpperEngine = (
+  name: string,
+  parts: { readonly hasTransactions: boolean; readonly hasCollector: boolean },
+): readonly Text[] => [
+  text('upperTests.summary', { name }),
+  text(parts.hasTransactions ? 'upperTests.hasTransactions' : 'upperTests.noTransactions'),
+  text(parts.hasCollector ? 'upperTests.hasCollector' : 'upperTests.noCollector'),
+]

@@ -1,0 +1,380 @@
+// Runs a list of operations on an Engine, and returns the first thing that a correct one would not do.
+//
+// Requests run in GROUPS: usually one, or several that `&` joins. Each group must have an order that explains its answers.
+//
+// A power loss is decided afterwards. The group before it runs to its end. The test then picks a moment, keeps the
+// batches that a raw engine could have had then, and starts a new engine on them. The writes that were answered by that
+// moment must be there, and each of the others wholly or not at all. A write that a full disk has refused is judged alike.
+//
+// The delays, that moment and the refused batch are not in the list. They follow from the number of a VARIANT, and a list
+// fails if any of its variants does. So it usually still fails when shrinking has removed a line and shifted all times.
+
+import type { Clock, Random } from '#base/env'
+import { SeededRandom } from '#base/env/seeded-random'
+import { endOfTurn } from '#base/env/time/end-of-turn'
+import { formatSourceLine } from '#base/user-source'
+import { shortageOf } from '#database/engine/engine-errors'
+import type { OperationResult } from '#database/raw-engines/operations/operation'
+import type { RequestTrace } from '#database/tracing/trace-probe'
+import type { Text, TextValue } from '#locales/text'
+import { english, text } from '#locales/tools/text'
+import type { RegionName } from '../common/upper-words'
+import { formatAnswers } from '../operations/format-answers'
+import { compareRows } from '../replay/compare-rows'
+import type { ComparedRows, Failure, ReplayStep } from '../run-events'
+import { findOrder, type SeenRequest } from './find-order'
+import { EMPTY_REGION, execute, isSameAnswer, versionOf, type Answer, type RegionModel } from './region-model'
+import { TestStore, type UpperSubject } from './test-store'
+import {
+  formatUpperOperation,
+  isRead,
+  isRequest,
+  MAX_CONCURRENT_REQUESTS,
+  toBytes,
+  type UpperEvent,
+  type UpperList,
+  type UpperOperation,
+  type UpperRequest,
+} from './upper-operation'
+
+/** The number of operations that all variants of a list run together. A shorter list therefore gets more variants. */
+const OPERATIONS_OF_ALL_VARIANTS = 400
+/** The length up to which a list records the engine's stages for its finding. Each stage costs a stack trace. */
+const MAX_TRACED_OPERATIONS = 20
+
+export interface CheckOptions {
+  readonly subject: UpperSubject
+  readonly clock: Clock
+  /** Announces each operation, so that a crash can name it. */
+  readonly doing: (operation: () => TextValue) => void
+  /** Is called before each variant. */
+  readonly beginAttempt?: (() => void) | undefined
+}
+
+/** Tries the variants of a list until one fails. Returns the last that it has tried. */
+export async function checkList(list: UpperList, options: CheckOptions) {
+  const { operations } = list
+  const count = operations.some(hasVariants) ? Math.ceil(OPERATIONS_OF_ALL_VARIANTS / operations.length) : 1
+  for (let variant = 0; ; variant += 1) {
+    options.beginAttempt?.()
+    const failure = await new ListCheck(list, variant, options).run()
+    // Uncaught errors and the engine's timers need a turn of the event loop.
+    await endOfTurn(options.clock)
+    if (failure !== undefined || variant + 1 >= count)
+      return { failure, variant, checks: (variant + 1) * operations.length }
+  }
+}
+
+/** Whether a list with this operation can run in several ways. */
+export const hasVariants = (operation: UpperOperation): boolean =>
+  isRequest(operation) ? operation['&'] === true : operation.kind === 'disk-full'
+
+/** The requests that ran last, and the regions before them. */
+interface Group {
+  readonly seen: readonly SeenRequest[]
+  readonly models: ReadonlyMap<RegionName, RegionModel>
+  readonly beganAt: number
+}
+
+/** One run of a list in one variant. */
+export class ListCheck {
+  readonly #operations: readonly UpperOperation[]
+  readonly #options: CheckOptions
+  readonly #variant: number
+  readonly #store: TestStore
+  #models = new Map<RegionName, RegionModel>()
+  #lastGroup: Group | undefined
+  #isDiskFilling = false
+  /** The engine's own stages in the last group, with their lines. */
+  readonly #stages = new Set<string>()
+
+  constructor({ operations }: UpperList, variant: number, options: CheckOptions) {
+    this.#operations = operations
+    this.#options = options
+    this.#variant = variant
+    this.#store = new TestStore(
+      options.subject,
+      options.clock,
+      operations.some(({ kind }) => kind === 'power-loss'),
+    )
+  }
+
+  /**
+   * Runs the list up to its first failure.
+   * @param onStep receives each operation that has run, and a function that reads the rows after it
+   */
+  async run(
+    onStep?: (step: ShownAnswer, readRows: () => Promise<ComparedRows>) => Promise<void>,
+  ): Promise<Failure | undefined> {
+    const store = this.#store
+    let failure: Failure | undefined
+    for (const operation of this.#operations)
+      if ('region' in operation) this.#models.set(operation.region, EMPTY_REGION)
+    for (const region of this.#models.keys()) await store.createRegion(region).catch(store.noteError)
+    for (let index = 0; index < this.#operations.length && failure === undefined;) {
+      const operations = groupAt(this.#operations, index)
+      index += operations.length
+      const wrongAnswer = await this.#runGroupOrEvent(operations).catch(store.noteError)
+      const found = store.violation ?? wrongAnswer
+      if (found) failure = { ...found, at: index - 1, details: [...(found.details ?? []), ...this.#stageNotes()] }
+      for (const [position, operation] of operations.entries()) {
+        const seen = this.#lastGroup?.seen[position]
+        const ownFailure = position === operations.length - 1 ? failure : undefined
+        await onStep?.(showAnswer(operation, seen, ownFailure), () =>
+          this.#compareRows(operations.length === 1 ? seen : undefined),
+        )
+      }
+    }
+    this.#options.doing(() => text('engines.itsClosing'))
+    await store.engine.close().catch(store.noteError)
+    return failure ?? (store.violation && { ...store.violation, at: this.#operations.length - 1 })
+  }
+
+  #runGroupOrEvent(operations: readonly UpperOperation[]): Promise<Failure | undefined> {
+    const lastGroup = this.#lastGroup
+    this.#lastGroup = undefined
+    this.#stages.clear()
+    for (const operation of operations) this.#options.doing(() => formatUpperOperation(operation))
+    return operations.every(isRequest)
+      ? this.#runGroup(operations)
+      : this.#runEvent(operations[0] as UpperEvent, lastGroup)
+  }
+
+  async #runGroup(requests: readonly UpperRequest[]): Promise<Failure | undefined> {
+    const store = this.#store
+    const before = { models: new Map(this.#models), beganAt: store.tick() }
+    if (requests.length > 1) store.delays = this.#random('delays')
+    // An interrupted transaction would leave its locks, which only a client resolves.
+    if (this.#isDiskFilling && requests[0]?.region !== 'txn-region') store.batchesUntilFull = this.#variant % 3
+    const seen = await Promise.all(requests.map((request) => this.#send(request)))
+    const wasFull = store.batchesUntilFull < 0
+    store.delays = undefined
+    store.batchesUntilFull = Infinity
+    this.#isDiskFilling = false
+    this.#lastGroup = { ...before, seen }
+    if (store.violation !== undefined) return undefined
+    return wasFull ? this.#judgeFault(seen, text('upperTests.afterFullDisk')) : this.#judgeAnswers(seen)
+  }
+
+  async #send(request: UpperRequest): Promise<SeenRequest> {
+    const store = this.#store
+    const ago = request.kind === 'collect' ? (request.ago ?? 0) : request.ago
+    await store.delay()
+    const beganAt = store.tick()
+    const ts = versionOf(this.#modelOf(request), ago)?.ts
+    const reply = await store.send(request, ts, this.#trace()).catch((thrown: unknown) => {
+      if (store.batchesUntilFull >= 0 || shortageOf(thrown) === undefined) store.noteError(thrown)
+      return undefined
+    })
+    return { request, beganAt, endedAt: store.tick(), reply }
+  }
+
+  async #runEvent(event: UpperEvent, lastGroup: Group | undefined): Promise<Failure | undefined> {
+    if (event.kind === 'wait') this.#store.nowMs += 1000 * event.seconds
+    else if (event.kind === 'disk-full') this.#isDiskFilling = true
+    else if (event.kind === 'recreate') {
+      this.#models.set(event.region, EMPTY_REGION)
+      await this.#store.createRegion(event.region)
+    } else if (!this.#options.subject.isPersistent) {
+      for (const region of this.#models.keys()) this.#models.set(region, EMPTY_REGION)
+      await this.#store.restart()
+    } else if (event.kind === 'reopen') await this.#store.restart()
+    else return this.#losePower(lastGroup?.seen.at(-1)?.request['&'] === true ? lastGroup : undefined)
+    return undefined
+  }
+
+  /** Cuts the power now, or at some moment of the group that it interrupts. */
+  async #losePower(interrupted: Group | undefined): Promise<Failure | undefined> {
+    const { journal } = this.#store
+    const random = this.#random('power')
+    const now = this.#store.tick()
+    const lostAt = random.integer(interrupted?.beganAt ?? now, now)
+    const syncedCount = journal.filter(({ syncedAt }) => syncedAt <= lostAt).length
+    const writtenCount = journal.filter(({ writtenAt }) => writtenAt <= lostAt).length
+    const keptCount = this.#variant % 2 === 0 ? syncedCount : random.integer(syncedCount, writtenCount)
+    await this.#store.restart(journal.slice(0, keptCount))
+    if (interrupted !== undefined) this.#models = new Map(interrupted.models)
+    const writes = (interrupted?.seen ?? [])
+      .filter(({ request }) => !isRead(request))
+      .map((write) => (write.endedAt <= lostAt ? write : { ...write, reply: undefined }))
+    const failure = await this.#judgeFault(writes, text('upperTests.afterPowerLoss'))
+    const batches = text('upperTests.keptBatches', { written: writtenCount, synced: syncedCount, kept: keptCount })
+    return failure && { ...failure, details: [...(failure.details ?? []), batches] }
+  }
+
+  #judgeAnswers(allSeen: readonly SeenRequest[]): Failure | undefined {
+    const { nowMs } = this.#store
+    for (const [region, model] of this.#models) {
+      const seen = allSeen.filter(({ request }) => request.region === region)
+      const next = findOrder(model, seen, nowMs)
+      if (next === undefined) return explainAnswers(model, seen, nowMs)
+      this.#models.set(region, next)
+    }
+    return undefined
+  }
+
+  /** Reads all rows after a fault, and looks for an outcome of the interrupted writes that explains them. */
+  async #judgeFault(allSeen: readonly SeenRequest[], title: Text): Promise<Failure | undefined> {
+    const { nowMs } = this.#store
+    for (const [region, model] of this.#models) {
+      const seen = allSeen.filter(({ request }) => request.region === region)
+      const scan = await this.#send(fullScan(region))
+      const next = findOrder(model, [...seen, scan], nowMs)
+      if (next === undefined) {
+        const complete = findOrder(model, seen, nowMs)
+        if (complete === undefined) return explainAnswers(model, seen, nowMs)
+        const details = seen.some(({ reply }) => reply === undefined) ? [text('upperTests.wholeOrNothing')] : []
+        return { title, ...compareAnswers(complete, scan, nowMs), details }
+      }
+      // Several outcomes can leave the same rows, so the older versions are unknown.
+      const isCertain = seen.every(({ reply }) => reply !== undefined)
+      this.#models.set(region, isCertain ? next : [{ rows: next[0].rows, ts: undefined }])
+    }
+    return undefined
+  }
+
+  /** Compares the rows of a read with those of the model. After any other operation, it scans all regions. */
+  async #compareRows(seen: SeenRequest | undefined): Promise<ComparedRows> {
+    const reads: Array<Pick<SeenRequest, 'request' | 'reply'>> = typeof seen?.reply?.answer === 'object' ? [seen] : []
+    for (const request of reads.length === 0 ? [...this.#models.keys()].map(fullScan) : []) {
+      // The rows of a failed region are shown as unreadable.
+      reads.push({ request, reply: await this.#store.send(request).catch(() => undefined) })
+    }
+    const { nowMs } = this.#store
+    const expected = reads.map(
+      ({ request }) => [request.region, pairsOf(execute(this.#modelOf(request), request, nowMs).answer)] as const,
+    )
+    const actual = reads.map(({ request, reply }) => [request.region, pairsOf(reply?.answer ?? '')] as const)
+    return compareRows(reads.every(({ reply }) => reply !== undefined) ? new Map(actual) : undefined, new Map(expected))
+  }
+
+  /** Returns a trace that notes the engine's own stages. It would change the timing, so concurrent requests get none. */
+  #trace(): RequestTrace | undefined {
+    if (this.#operations.length > MAX_TRACED_OPERATIONS || this.#store.delays !== undefined) return undefined
+    const enter: RequestTrace['enter'] = (stage, describe) => {
+      const { cause, source } = describe()
+      const name = stage === 'engine.custom' ? english(cause.parameters['name'] ?? '') : stage
+      const isOwn = stage === 'engine.custom' || stage === 'rawEngine.write'
+      if (isOwn && source !== undefined) this.#stages.add(`${name} (${formatSourceLine(source)})`)
+      return { resumed: undefined, leave: () => undefined }
+    }
+    return { traceId: 'test', operation: 'KvPut', pausedMs: 0, enter, linkEntry: () => undefined }
+  }
+
+  #stageNotes(): readonly Text[] {
+    return this.#stages.size === 0 ? [] : [text('upperTests.stages', { stages: [...this.#stages].join(', ') })]
+  }
+
+  #modelOf({ region }: UpperRequest): RegionModel {
+    return this.#models.get(region) as RegionModel
+  }
+
+  /** Returns the same numbers for each group, so that its timing does not depend on the lines before it. */
+  #random(purpose: string): Random {
+    return new SeededRandom(this.#variant).fork(purpose)
+  }
+}
+
+const fullScan = (region: RegionName): UpperRequest => ({ kind: 'scan', region, entries: [] })
+
+/** Whether a request takes effect at one moment, which does not depend on the writes that run with it. */
+const canOverlap = (operation: UpperOperation | undefined): operation is UpperRequest =>
+  operation !== undefined &&
+  isRequest(operation) &&
+  operation.region !== 'txn-region' &&
+  operation.kind !== 'count' &&
+  operation.each !== true &&
+  operation.ago === undefined
+
+/** Returns the operation at an index, with the requests that run at the same time. */
+function groupAt(operations: readonly UpperOperation[], start: number): readonly UpperOperation[] {
+  let end = start + 1
+  const joinsNext = (last: UpperOperation | undefined) =>
+    canOverlap(last) && last['&'] === true && canOverlap(operations[end])
+  while (end - start < MAX_CONCURRENT_REQUESTS && joinsNext(operations[end - 1])) end += 1
+  return operations.slice(start, end)
+}
+
+/** Says why no order explains the answers of one region. */
+function explainAnswers(model: RegionModel, seen: readonly SeenRequest[], nowMs: number): Failure {
+  if (findOrder(model, seen, nowMs, false) !== undefined) {
+    const timestamps = [
+      model[0].ts,
+      ...seen.toSorted((left, right) => left.endedAt - right.endedAt).map(({ reply }) => reply?.ts),
+    ]
+    const actual = timestamps.filter((ts) => ts !== undefined).join(', ')
+    return { title: text('upperTests.timestampOrder'), expected: text('upperTests.growingTimestamps'), actual }
+  }
+  const [only, second] = seen
+  if (only !== undefined && second === undefined) {
+    return {
+      title: text('engines.wrongAnswer', { operation: formatUpperOperation(only.request) }),
+      ...compareAnswers(model, only, nowMs),
+    }
+  }
+  const times = seen.flatMap(({ beganAt, endedAt }) => [beganAt, endedAt]).sort((left, right) => left - right)
+  const details = seen.map(({ request, beganAt, endedAt, reply }) =>
+    text('upperTests.overlap', {
+      request: formatUpperOperation({ ...request, '&': false }),
+      began: times.indexOf(beganAt) + 1,
+      ended: times.indexOf(endedAt) + 1,
+      answer:
+        reply === undefined
+          ? text('upperTests.diskFull')
+          : formatAnswer(request, reply.answer) || text('engines.noError'),
+    }),
+  )
+  return {
+    title: text('upperTests.noOrder'),
+    expected: text('upperTests.someOrder'),
+    actual: text('upperTests.theseAnswers'),
+    details,
+  }
+}
+
+function compareAnswers(
+  model: RegionModel,
+  { request, reply }: SeenRequest,
+  nowMs: number,
+): Pick<Failure, 'expected' | 'actual'> {
+  const { answer: expected } = execute(model, request, nowMs)
+  const actual = reply?.answer ?? ''
+  if (typeof expected === 'string' || typeof actual === 'string') {
+    const noError = text('engines.noError')
+    return { expected: formatAnswer(request, expected) || noError, actual: formatAnswer(request, actual) || noError }
+  }
+  const withoutExpiry = (rows: typeof actual) => rows.map(({ key, value }) => ({ key, value }))
+  if (!isSameAnswer(withoutExpiry(expected), withoutExpiry(actual)))
+    return formatAnswers(resultOf(request, expected), resultOf(request, actual))
+  const expiries = (rows: typeof actual) =>
+    `expiresAtMs ${rows.map(({ expiresAtMs }) => String(expiresAtMs)).join(', ')}`
+  return { expected: expiries(expected), actual: expiries(actual) }
+}
+
+/** An operation with its answer, as a replay shows it. */
+export type ShownAnswer = Pick<ReplayStep, 'operation' | 'answer' | 'expected'>
+
+function showAnswer(
+  operation: UpperOperation,
+  seen: SeenRequest | undefined,
+  failure: Failure | undefined,
+): ShownAnswer {
+  const answer =
+    seen && (seen.reply === undefined ? text('upperTests.refused') : formatAnswer(seen.request, seen.reply.answer))
+  return {
+    operation: formatUpperOperation(operation),
+    answer: failure?.actual ?? answer ?? '',
+    expected: failure?.expected,
+  }
+}
+
+const formatAnswer = (request: UpperRequest, answer: Answer): string =>
+  typeof answer === 'string' ? answer : formatAnswers([], resultOf(request, answer)).actual
+
+const resultOf = ({ kind }: UpperRequest, rows: Exclude<Answer, string>): OperationResult =>
+  kind === 'get' ? rows.map(({ value }) => (value === undefined ? undefined : toBytes(value))) : pairsOf(rows)
+
+const pairsOf = (answer: Answer) =>
+  typeof answer === 'string'
+    ? []
+    : answer.flatMap(({ key, value }) => (value === undefined ? [] : [{ key: toBytes(key), value: toBytes(value) }]))

@@ -1,0 +1,208 @@
+import type { Clock, Random } from '#base/env'
+import type { SandboxError } from '#base/errors/sandbox-error'
+import { META_FAMILY, raftRecordKey } from '#database/engine/apply/raft-record'
+import type { Engine, TimestampProvider } from '#database/engine/engine'
+import { timestampAt } from '#database/model/keys/timestamp'
+import { newReplica, type Replica } from '#database/model/replica'
+import { ManagedRawEngine } from '#database/raw-engines/core/managed-raw-engine'
+import { rawEngineLimits } from '#database/raw-engines/limits'
+import type { RawEngine, RawEngineSupport } from '#database/raw-engines/raw-engine'
+import type { RawWriteOperation } from '#database/raw-engines/raw-write-batch'
+import { NO_DEFINITION } from '#database/rpc/messages/region'
+import type { RequestTrace } from '#database/tracing/trace-probe'
+import { text } from '#locales/tools/text'
+import { regionNames, type RegionName } from '../common/upper-words'
+import { describeEngineError } from '../operations/engine-error'
+import { drawSize } from '../operations/swarm'
+import type { Failure } from '../run-events'
+import { checkBatch } from './batch-rules'
+import { JournalDriver, type JournalEntry, type JournalHooks } from './journal-driver'
+import { sendRequest, type Reply } from './send-request'
+import { toBytes, type UpperRequest } from './upper-operation'
+
+/** The wall time at which each list begins: 2030-01-01. */
+const START_MS = 1_893_456_000_000
+/** The longest delay of a call, in microtasks. A whole write takes about a hundred. */
+const MAX_DELAY = 512
+const STORE_ID = 1
+
+/** The capabilities of the raw engine below a tested Engine. */
+export const testedRawSupport: RawEngineSupport = {
+  persistent: true,
+  survivesProcessDeath: false,
+  syncWrites: true,
+  nativeColumnFamilies: true,
+  nativeDeleteRange: true,
+  inspection: false,
+  limits: rawEngineLimits,
+}
+
+/** The parts that the test gives an Engine each time it starts. */
+export interface TestStoreParts {
+  readonly clock: Clock
+  readonly storeId: number
+  readonly rawEngine: RawEngine
+  readonly timestamps: TimestampProvider
+  readonly onFailure: (error: SandboxError) => void
+}
+
+/** An Engine under test: a user's module, or a built-in one. */
+export interface UpperSubject {
+  readonly isPersistent: boolean
+  /** Creates the engine. `parts.clock` is the same object for all starts of one store. */
+  create(parts: TestStoreParts): Engine
+}
+
+/** Plays the store around a tested Engine: it adds the regions, restarts the engine, and watches its batches. */
+export class TestStore implements JournalHooks {
+  nowMs = START_MS
+  /** The source of delays while requests run at the same time. Without it, the raw engine answers at once. */
+  delays: Random | undefined
+  /** The number of batches that the disk takes before it refuses one. It is negative once it has done so. */
+  batchesUntilFull = Infinity
+  /** The first rule that the engine has broken, or its first error outside a request. */
+  violation: Failure | undefined
+  readonly #subject: UpperSubject
+  readonly #clock: Clock
+  readonly #syncWrites: boolean
+  readonly #regions = new Map<RegionName, Replica>()
+  #running: { readonly engine: Engine; readonly driver: JournalDriver }
+  #time = 0
+  #lastRegionId = 0
+
+  /** Creates a store without regions. @param syncWrites whether its raw engine can sync a write; RocksDB cannot */
+  constructor(subject: UpperSubject, clock: Clock, syncWrites: boolean) {
+    this.#subject = subject
+    this.#syncWrites = syncWrites
+    this.#clock = {
+      wallTimeMs: () => this.nowMs,
+      monotonicMs: () => clock.monotonicMs(),
+      setTimer: (delayMs, callback) => clock.setTimer(delayMs, callback),
+      setRepeatingTimer: (periodMs, callback) => clock.setRepeatingTimer(periodMs, callback),
+      atEndOfTurn: (callback) => clock.atEndOfTurn(callback),
+      sleep: (delayMs, signal) => clock.sleep(delayMs, signal),
+    }
+    this.#running = this.#start([])
+  }
+
+  get engine(): Engine {
+    return this.#running.engine
+  }
+
+  get journal(): readonly JournalEntry[] {
+    return this.#running.driver.journal
+  }
+
+  /** Creates an empty region. If it exists, the store first deletes it, and the new one gets its range. */
+  async createRegion(name: RegionName): Promise<void> {
+    const { engine, driver } = this.#running
+    const old = this.#regions.get(name)
+    if (old !== undefined) {
+      await engine.removeRegion(old.id)
+      await engine.deleteData(old)
+      // A store syncs its own record of the deletion.
+      await driver.flush()
+      if ((await driver.get(META_FAMILY, raftRecordKey(old.id), undefined)) !== undefined) {
+        this.violation ??= {
+          title: text('upperTests.notDeleted'),
+          expected: 'nothing',
+          actual: text('upperTests.recordLeft'),
+        }
+      }
+    }
+    const prefixOf = (partition: number) =>
+      toBytes(`${name === 'txn-region' ? 'x' : 'r'}\0\0\0\0\0\0\0${String.fromCharCode(partition)}`)
+    const number = regionNames.indexOf(name) + 1
+    this.#lastRegionId += 1
+    const definition = {
+      id: this.#lastRegionId,
+      name,
+      epoch: { confVersion: 1, version: 1 },
+      range: { start: prefixOf(number), end: prefixOf(number + 1) },
+    }
+    const region: Replica = {
+      ...newReplica({ ...NO_DEFINITION, ...definition, storeEngine: 'STORE_ENG_MONO_STORE' }),
+      state: 'NORMAL',
+    }
+    this.#regions.set(name, region)
+    await this.#add(region)
+  }
+
+  /**
+   * Starts a new engine with the same regions.
+   * @param survivors the batches that a power loss has left. The old engine is closed anyway, to end its timers, but the
+   * new one does not get what it writes. By default, the stop is orderly, and all batches survive.
+   */
+  async restart(survivors?: readonly JournalEntry[]): Promise<void> {
+    await this.engine.close()
+    this.#running = this.#start(this.#subject.isPersistent ? (survivors ?? this.journal) : [])
+    for (const region of this.#regions.values()) await this.#add(region)
+  }
+
+  /** Sends a request, at the timestamp `ts` if it is a read. @throws the engine's errors */
+  send(request: UpperRequest, ts?: bigint, trace?: RequestTrace): Promise<Reply> {
+    const { id: regionId, epoch, range } = this.#regions.get(request.region) as Replica
+    const { engine, nowMs } = this
+    return sendRequest(request, {
+      engine,
+      context: { regionId, epoch, trace },
+      range,
+      nowMs,
+      ts,
+      freshTimestamp: () => this.#freshTimestamp(),
+    })
+  }
+
+  tick(): number {
+    return (this.#time += 1)
+  }
+
+  /** Waits for a random number of microtasks. Unlike timers, they take no time, and give the same order in each replay. */
+  async delay(): Promise<void> {
+    if (this.delays === undefined) return
+    for (let left = drawSize(this.delays, 0, MAX_DELAY); left > 0; left -= 1) await Promise.resolve()
+  }
+
+  accepts(operations: readonly RawWriteOperation[]): boolean {
+    this.violation ??= checkBatch(operations, [...this.#regions.values()])
+    this.batchesUntilFull -= 1
+    return this.batchesUntilFull !== -1
+  }
+
+  /** Records an error of the engine as a violation. */
+  readonly noteError = (thrown: unknown): void => {
+    this.violation ??= {
+      title: text('upperTests.failed'),
+      expected: text('engines.noError'),
+      actual: describeEngineError(thrown),
+    }
+  }
+
+  #start(survivors: readonly JournalEntry[]) {
+    const driver = new JournalDriver(survivors, this)
+    const rawEngine = new ManagedRawEngine(
+      'the raw engine',
+      { ...testedRawSupport, syncWrites: this.#syncWrites },
+      driver,
+    )
+    // The timestamps begin again at each start, so they are only right if the engine passes that of its record.
+    let lastTs = timestampAt(START_MS)
+    const timestamps: TimestampProvider = {
+      next: async (after) => {
+        await this.delay()
+        return (lastTs = (after > lastTs ? after : lastTs) + 1n)
+      },
+      fresh: async () => this.#freshTimestamp(),
+    }
+    const parts = { clock: this.#clock, storeId: STORE_ID, rawEngine, timestamps, onFailure: this.noteError }
+    return { driver, engine: this.#subject.create(parts) }
+  }
+
+  #freshTimestamp(): bigint {
+    return timestampAt(START_MS + 1) + BigInt(this.tick())
+  }
+
+  #add(region: Replica): Promise<void> {
+    return this.engine.addRegion(region, { voters: [STORE_ID], learners: [] })
+  }
+}

@@ -1,0 +1,137 @@
+// Connects the test of an Engine to the workbench: the same runs, searches, files and replays as for a raw engine.
+
+import type { Clock } from '#base/env'
+import { SandboxError } from '#base/errors/sandbox-error'
+import { ANSWER_TIMEOUT_MS, GuardedEngine, type LoadedEngine } from '#database/engine/added/guarded-engine'
+import { noProbe } from '#database/tracing/trace-probe'
+import { text } from '#locales/tools/text'
+import { readFailureRate } from '../common/failure-rate'
+import { readOriginalList } from '../original-list'
+import type { EngineTask } from '../process/engine-job'
+import type { RunName, TestedEngineView } from '../run-events'
+import { searchLists, type ListLanguage } from '../runs/search'
+import type { Task, TaskContext } from '../task'
+import { checkList, hasVariants, ListCheck, type CheckOptions } from './check-list'
+import { generateUpperList, upperRunNames } from './generate-list'
+import { shrinkUpperList } from './shrink-list'
+import { testedRawSupport, TestStore, type UpperSubject } from './test-store'
+import { formatUpperList, parseUpperList, type UpperList } from './upper-operation'
+
+/** The time limit for an answer once the engine has hung. Shrinking needs many attempts that hang again. */
+const TIMEOUT_AFTER_HANG_MS = 300
+
+/** An Engine that a job tests. */
+export interface TestedUpperEngine {
+  readonly view: TestedEngineView
+  /** Turns a run or a task into one for this engine. @throws SandboxError RUN_FILE_INVALID */
+  prepareTask(task: RunName | EngineTask): Task
+}
+
+const upperLanguage: ListLanguage<UpperList> = {
+  format: (list, comments, failure) => formatUpperList(list, comments, failure?.at),
+  shrink: shrinkUpperList,
+}
+
+/** Returns a user's module as the subject of a test. It runs behind the same guard as in a store. */
+export function subjectOf(loaded: LoadedEngine): UpperSubject {
+  const { name, persistent = true } = loaded.module
+  let timeoutMs = ANSWER_TIMEOUT_MS
+  return {
+    isPersistent: persistent,
+    create(parts) {
+      const onFailure = (error: SandboxError) => {
+        if (error.details['isSilent'] === true) timeoutMs = TIMEOUT_AFTER_HANG_MS
+        parts.onFailure(error)
+      }
+      return new GuardedEngine({ ...parts, name, loaded, probe: noProbe, timeoutMs, onFailure })
+    },
+  }
+}
+
+/**
+ * Creates a user's Engine once, to learn which parts it has.
+ * @throws SandboxError ENGINE_OPEN_FAILED if `createEngine` throws, or does not return an Engine
+ */
+export async function observeUpperEngine(loaded: LoadedEngine, clock: Clock): Promise<TestedUpperEngine> {
+  const subject = subjectOf(loaded)
+  const engine = new TestStore(subject, clock, false).engine as GuardedEngine
+  const [failure] = engine.failures
+  if (failure !== undefined) throw new SandboxError('ENGINE_OPEN_FAILED', failure.text ?? failure.message)
+  const upper = { hasTransactions: engine.transactions !== undefined, hasCollector: engine.hasCollector }
+  await engine.close()
+  const declared = { persistent: subject.isPersistent }
+  const view = {
+    name: engine.name,
+    declared,
+    observed: {},
+    supports: testedRawSupport,
+    usesDisk: true,
+    missingMethods: [],
+    upper,
+  }
+  return { view, prepareTask: (task) => prepareTask(task, subject, upper.hasTransactions) }
+}
+
+function prepareTask(task: RunName | EngineTask, subject: UpperSubject, hasTransactions: boolean): Task {
+  if (typeof task === 'string') return search(task, subject, hasTransactions)
+  const list = task.operations === undefined ? undefined : parseUpperList(task.operations)
+  if (!hasTransactions && list?.operations.some((each) => 'region' in each && each.region === 'txn-region') === true) {
+    return async () => ({ skipped: text('upperTests.needsTransactions') })
+  }
+  if (task.kind === 'replay') return replay(list as UpperList, subject, task.stepping)
+  const { run, operations, isShortening, isThorough } = task
+  const saved = { savedRate: readFailureRate(operations), originalList: readOriginalList(operations) }
+  return (context) => search(run, subject, hasTransactions, list)({ ...context, ...saved, isShortening, isThorough })
+}
+
+const checkOptions = (context: TaskContext, subject: UpperSubject): CheckOptions => ({
+  subject,
+  clock: context.env.clock,
+  doing: context.doing,
+  beginAttempt: context.beginAttempt,
+})
+
+const search =
+  (run: RunName, subject: UpperSubject, hasTransactions: boolean, replayedList?: UpperList): Task =>
+  async (context) => {
+    const name = upperRunNames.find((each) => each === run)
+    if (name === undefined) {
+      return {
+        skipped: text(run === 'conformance' ? 'upperTests.rulesEverywhere' : 'upperTests.onlyRaw'),
+        isInapplicable: true,
+      }
+    }
+    if (!subject.isPersistent && (name === 'power-loss' || name === 'disk-faults')) {
+      return { skipped: text('engines.notPersistent'), isInapplicable: true }
+    }
+    if (hasTransactions && name === 'concurrency') context.note(text('upperTests.singleTransactions'))
+    return searchLists(context, upperLanguage, replayedList, {
+      name,
+      generate: (random, seed) => generateUpperList(name, random, seed, hasTransactions),
+      attempt: (list) => checkList(list, checkOptions(context, subject)),
+    })
+  }
+
+/** Returns a task that runs a list. With `isStepping`, it pauses after each operation, in the variant that fails. */
+const replay =
+  (list: UpperList, subject: UpperSubject, isStepping: boolean): Task =>
+  async (context) => {
+    const options = checkOptions(context, subject)
+    const checked = isStepping && !list.operations.some(hasVariants) ? undefined : await checkList(list, options)
+    let failure = checked?.failure
+    if (isStepping) {
+      context.beginAttempt?.()
+      const stepped = await new ListCheck(list, checked?.variant ?? 0, options).run(async (step, readRows) => {
+        // Reading the rows would hit the user's breakpoints.
+        const rows = context.isDebugged === true ? undefined : await readRows()
+        context.post({ kind: 'step', step: { ...step, rows, files: [], contents: [] } })
+        await context.pause()
+      })
+      failure = stepped ?? failure
+    }
+    if (failure !== undefined) {
+      const { title, expected, actual, details, at } = failure
+      context.report({ title, expected, actual, details, operations: formatUpperList(list, [], at) })
+    }
+    return { checks: list.operations.length }
+  }
