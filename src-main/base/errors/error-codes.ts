@@ -18,6 +18,7 @@ export const errorCodes = {
   ENGINE_CLOSED: 'the engine is closed',
   ENGINE_OPEN_FAILED: 'the engine cannot open its directory: damaged, or of an unknown version',
   ENGINE_LOCKED: 'the directory of the engine is in use',
+  ENGINE_ACCESS_DENIED: 'an engine under test tried something that the user has not allowed',
   ENGINE_NOT_AVAILABLE: 'the native library of the engine does not load on this machine',
   ENGINE_UNKNOWN_COLUMN_FAMILY: 'no such column family',
   ENGINE_INVALID_KEY: 'the key is empty or too long',

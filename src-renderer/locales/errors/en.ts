@@ -320,6 +320,10 @@ export const en = {
       what: 'A file or folder with this name already exists',
       next: 'Choose another name or folder, or remove the existing one.',
     },
+    ENGINE_ACCESS_DENIED: {
+      what: 'The test has stopped the engine',
+      next: 'Correct the code, or allow the access if it is intended.',
+    },
     ENGINE_NOT_AVAILABLE: {
       what: 'The raw engine does not load on this machine',
       next: 'Use a cluster with another raw engine. “About this program” shows what is missing.',

@@ -200,6 +200,7 @@ export const zhCN: Texts<typeof en> = {
     CANCELLED: { what: '操作已取消', next: '如果仍然需要，请重新操作。' },
     DISK_NOT_FOUND: { what: '缺少文件或文件夹', next: '请恢复它，或选择其他文件夹。' },
     DISK_ALREADY_EXISTS: { what: '同名的文件或文件夹已存在', next: '请换一个名称或文件夹，或移除已有的。' },
+    ENGINE_ACCESS_DENIED: { what: '测试已中止该引擎', next: '请修改代码；如果确实需要此访问，可以允许它。' },
     ENGINE_NOT_AVAILABLE: {
       what: '底层引擎无法在本机加载',
       next: '请使用采用其他底层引擎的集群。“关于本程序”会显示缺少什么。',

@@ -75,6 +75,12 @@ export const en = {
   waitsFor: 'First fix the bug that “{run}” has found. The same mistake could fail this test, too.',
   testAll: 'Run all tests anyway',
   running: 'Testing {name} …',
+  denied: {
+    title: '{name} was stopped',
+    next: 'The access was blocked. Correct the code, or allow the access until you quit the program.',
+    path: 'Allow reading and changing this path',
+    all: 'Allow all access',
+  },
   notLoaded: '{name} cannot be tested',
   correct: 'Correct the code. The tests then start again.',
   fileSystem: {

@@ -74,6 +74,12 @@ export const zhCN: Texts<typeof en> = {
   testAll: '仍然运行所有测试',
   waits: '此测试尚未运行',
   running: '正在测试 {name}……',
+  denied: {
+    title: '{name} 已被中止',
+    next: '此访问已被阻止。请修改代码，或允许访问（退出程序前有效）。',
+    path: '允许读写此路径',
+    all: '允许所有访问',
+  },
   notLoaded: '无法测试 {name}',
   correct: '请修改代码，测试会自动重新开始。',
   fileSystem: {

@@ -9,6 +9,7 @@ import { useWorkbenchStore } from '#renderer/services/stores/workbench-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { formatCount } from '#renderer/ui/format'
 import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
+import AccessDenied from './AccessDenied.vue'
 import { caseSteps } from './findings/case-steps'
 import ReplayResult from './findings/ReplayResult.vue'
 import { useCaseMessages } from './findings/use-case-messages'
@@ -50,7 +51,13 @@ const engineMenuItems = computed(() =>
       }}</ActionButton>
       <span class="quiet">{{ t('workbench.file.safe') }}</span>
     </div>
-    <ReplayResult v-if="file.replay" :replay="file.replay" :is-test="file.foundBy !== undefined" />
+    <AccessDenied
+      v-if="file.replay?.error?.code === 'ENGINE_ACCESS_DENIED'"
+      :name="file.replay.title"
+      :error="file.replay.error"
+      stopped="file"
+    />
+    <ReplayResult v-else-if="file.replay" :replay="file.replay" :is-test="file.foundBy !== undefined" />
     <p v-if="file.expected !== undefined" class="breaks">
       {{ t('workbench.file.answers', { expected: file.expected, actual: file.actual ?? '' }) }}
     </p>

@@ -25,6 +25,7 @@ import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import { failsUnderStrace } from '#tools/workbench/common/fails-under-strace'
 import type { RunName } from '#tools/workbench/run-events'
+import AccessDenied from './AccessDenied.vue'
 import CallAside from './calls/CallAside.vue'
 import CallsView from './calls/CallsView.vue'
 import KeyCallsView from './calls/KeyCallsView.vue'
@@ -265,6 +266,12 @@ provideCommands(
         <template v-else-if="engine">
           <ExampleEditor v-if="onWebsite() && engine.kind === 'example'" ref="editor" :name="engine.title" />
           <UnfinishedTest v-if="withheld" @run="testWithheld" />
+          <AccessDenied
+            v-else-if="view.error?.code === 'ENGINE_ACCESS_DENIED'"
+            :name
+            :error="view.error"
+            stopped="tests"
+          />
           <section v-else-if="view.error && crash">
             <h2 class="headline">{{ t(crash.end ? 'workbench.bug.crashed' : 'workbench.bug.silent', { name }) }}</h2>
             <CrashCard v-bind="crash" />

@@ -99,6 +99,7 @@ const originsByCode: Readonly<Record<KnownCode | Exclude<ErrorCode, Untranslated
   CANCELLED: 'host',
   DISK_NOT_FOUND: 'host',
   DISK_ALREADY_EXISTS: 'host',
+  ENGINE_ACCESS_DENIED: 'host',
   ENGINE_NOT_AVAILABLE: 'host',
   ENGINE_INVALID_KEY: 'host',
   ENGINE_INVALID_VALUE: 'host',

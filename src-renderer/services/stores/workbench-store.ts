@@ -97,6 +97,8 @@ export const useWorkbenchStore = defineStore('workbench', () => {
     runFile: (engineId: string) => client.workbench.runFile.mutate({ engineId }),
     stopFile: () => client.workbench.stopFile.mutate(),
     chooseFileSystem: (fileSystem: FileSystem) => client.workbench.chooseFileSystem.mutate({ fileSystem }),
+    allowAccess: (stopped: 'tests' | 'file', scope: 'path' | 'all') =>
+      client.workbench.allowAccess.mutate({ stopped, scope }),
     testAll: () => client.workbench.testAll.mutate(),
     testAgain: () => client.workbench.testAgain.mutate(),
     /** Starts a cluster on an engine. Returns false if the user chooses to keep unsaved input instead. */

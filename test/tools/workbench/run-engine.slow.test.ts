@@ -58,7 +58,7 @@ describe('the processes of a raw engine', async () => {
       `import example from '${pathToFileURL(resolve('resources/engines/my-engine.mjs')).href}'
       export default { name: 'changed', async open(options) { const engine = await example.open(options); ${change}; return engine } }`,
     )
-    return { module }
+    return { module, allowed: [resolve('resources/engines')] }
   }
 
   it('save the operations of a crash, which repeat it', async () => {
@@ -164,7 +164,7 @@ describe('the processes of a raw engine', async () => {
     const port = String((server.address() as AddressInfo).port)
     const operations = "# dingo-sandbox operations 1\nget default 'a'\n"
     return {
-      engine: { module: join(folder, 'engine.mjs'), settings: { port, then } },
+      engine: { module: join(folder, 'engine.mjs'), settings: { port, then }, allowed: ['all'] },
       run: { kind: 'replay', operations, stepping: false },
       timeMs: 0,
     } as const
@@ -228,7 +228,7 @@ describe('the processes of a raw engine', async () => {
       program: engineProgram,
       clock: new RealClock(),
       job: {
-        engine: { module: join(folder, 'slow.mjs') },
+        engine: { module: join(folder, 'slow.mjs'), allowed: [resolve('resources/engines')] },
         run: { kind: 'repeat', run: 'conformance', rule, operations: undefined },
         timeMs: 0,
         directory: join(folder, 'slow').replaceAll('\\', '/'),

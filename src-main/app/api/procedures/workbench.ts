@@ -56,6 +56,10 @@ export const workbenchRouter = router({
   changeExample: procedure
     .input(z.strictObject({ code: z.string().max(MAX_CODE_CHARACTERS).optional() }))
     .mutation(({ ctx, input }) => ctx.workbench.changeExample(input.code)),
+  /** Allows the access that was denied to the engine. The page names no path. */
+  allowAccess: procedure
+    .input(z.strictObject({ stopped: z.enum(['tests', 'file']), scope: z.enum(['path', 'all']) }))
+    .mutation(({ ctx, input }) => ctx.workbench.allowAccess(input.stopped, input.scope)),
   testAgain: procedure.mutation(({ ctx }) => {
     ctx.workbench.testAgain()
   }),

@@ -1,3 +1,4 @@
+import { resolve } from 'node:path'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { isPlainCommand } from '#base/strings/command-name'
 import { pluralize } from '#base/strings/pluralize'
@@ -15,6 +16,13 @@ export const setOption: Option = {
   placeholder: 'NAME=VALUE',
   repeatable: true,
   help: 'a setting, passed to your engine when it opens',
+}
+/** The option `--allow`, which widens or ends the confinement of a module. */
+export const allowOption: Option = {
+  name: 'allow',
+  placeholder: 'PATH',
+  repeatable: true,
+  help: 'a file or folder that your module may read and change, or "all" for all your permissions',
 }
 /** The option `--time`, which limits each run of a test. */
 export const timeOption: Option = {
@@ -57,7 +65,7 @@ function withoutWorkflowCommands(output: Output, json: boolean): Output {
 export const engineCommand = (command: Command): Command => ({
   ...command,
   exitStatusHelp:
-    '0 no defect, 1 defect found, 2 wrong usage, 3 the engine does not load, 6 the test is incomplete, 130 interrupted.',
+    '0 no defect, 1 defect found, 2 wrong usage, 3 the engine does not load or needs --allow, 6 the test is incomplete, 130 interrupted.',
   endsWithOutput: (options) => options.flag('watch'),
   async run(options, context) {
     const output = withoutWorkflowCommands(context.output, options.flag('json'))
@@ -80,21 +88,27 @@ export interface NamedEngine {
   readonly spec: RawEngineSpec
   /** The arguments that name the engine and its settings, for commands that use it again. */
   readonly words: string
+  /** A form of `words` without `--allow`, for a cluster, which confines no engine. */
+  readonly clusterWords: string
   /** A form of `words` for assistants and reports. Placeholders hide settings and arguments, which can be passwords. */
   readonly sharedWords: string
 }
 
 /**
- * Parses the name of an engine together with its `--set` options.
+ * Parses the name of an engine together with its `--set` and `--allow` options.
  * @throws SandboxError INVALID_ARGUMENT
  */
 export function parseNamedEngine(text: string, options: ParsedOptions): NamedEngine {
   const settings = options.texts('set')
   const shellArguments = [text, ...settings.flatMap((setting) => ['--set', setting])].map(shellQuote).join(' ')
   const redactedName = redactedEngineName(text)
+  const spec = parseRawEngine(text, settings)
+  const paths = options.texts('allow')
+  const allowed = paths.map((path) => (path === 'all' ? path : resolve(path)))
   return {
-    spec: parseRawEngine(text, settings),
-    words: shellArguments,
+    spec: typeof spec === 'string' || allowed.length === 0 ? spec : { ...spec, allowed },
+    words: [shellArguments, ...paths.map((path) => `--allow ${shellQuote(path)}`)].join(' '),
+    clusterWords: shellArguments,
     sharedWords: settings.length === 0 ? redactedName : `${redactedName} --set NAME=VALUE`,
   }
 }

@@ -11,7 +11,7 @@ import { readRawEngineOption, execOption, refuseUnusedSettings } from '../cluste
 import { exitStatus, jsonLine, programCommand, type Command, type CommandContext } from '../command'
 import { type ParsedOptions, jsonOption, usageError } from '../options'
 import { DEBUG_HINT } from './debugger'
-import { engineCommand, ENGINE_ARGUMENT_HELP, parseNamedEngine, setOption } from './engine-command'
+import { allowOption, engineCommand, ENGINE_ARGUMENT_HELP, parseNamedEngine, setOption } from './engine-command'
 import { formatFinding } from './findings'
 import { Replayer } from './replayer'
 
@@ -29,9 +29,10 @@ export const replayCommand: Command = engineCommand({
     },
     {
       name: 'wait',
-      help: "print the engine's pid, and wait for a debugger before the failing operation; with --step, in each new process",
+      help: "print the engine's pid, and wait for a debugger before the failing operation; with --step, in each new process. It implies --allow all",
     },
     setOption,
+    allowOption,
     jsonOption,
   ],
   async run(options, context) {

@@ -13,6 +13,8 @@ import { ReplayStepper } from './replay-stepper'
 
 const DID_NOT_WAIT_NOTE =
   'The replay did not wait: the engine failed elsewhere, or while it ran under strace. Try again, or add --step.'
+const UNCONFINED_NOTE =
+  'With --wait, the engine can access all your files, because no debugger can attach to a confined process.'
 
 /** Replays a file on an engine in one of several ways, and shows the progress and the engine's output. */
 export class Replayer {
@@ -106,6 +108,8 @@ export class Replayer {
     work: EngineWork,
     { stepping, stop }: { readonly stepping: boolean; readonly stop: RunPosition | 'each-process' | undefined },
   ): Promise<RunResult> {
+    if (stop !== undefined && typeof work.engine === 'object' && 'module' in work.engine)
+      this.#context.output.note(UNCONFINED_NOTE)
     const stepper = this.#openStepper(stepping)
     const result = await this.#context.runEngine({
       ...work,

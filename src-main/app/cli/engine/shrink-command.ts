@@ -9,7 +9,14 @@ import type { Finding, RunName, RunResult } from '#tools/workbench/run-events'
 import { readRawEngineOption, execOption, refuseUnusedSettings } from '../cluster/engine-option'
 import { exitStatus, programCommand, type Command, type CommandContext } from '../command'
 import { usageError } from '../options'
-import { engineCommand, ENGINE_ARGUMENT_HELP, parseNamedEngine, setOption, type NamedEngine } from './engine-command'
+import {
+  allowOption,
+  engineCommand,
+  ENGINE_ARGUMENT_HELP,
+  parseNamedEngine,
+  setOption,
+  type NamedEngine,
+} from './engine-command'
 import { explainedFindingFile, formatFinding, saveFinding } from './findings'
 
 /** The `engine shrink` command, which minimizes a list of operations that shows a defect. */
@@ -19,7 +26,12 @@ export const shrinkCommand: Command = {
       'FILE is a defect that "engine test" has saved, or other operations that the engine answers wrongly. There is no time ' +
       'limit. Interrupt it to get the shortest list so far. The result is saved in engine-failures/, and also printed: ' +
       `"dingo-sandbox engine shrink long.ops --engine ./my-engine.ts > short.ops". ${ENGINE_ARGUMENT_HELP}`,
-    options: [{ name: 'engine', placeholder: 'ENGINE', help: 'the engine that has the defect' }, execOption, setOption],
+    options: [
+      { name: 'engine', placeholder: 'ENGINE', help: 'the engine that has the defect' },
+      execOption,
+      setOption,
+      allowOption,
+    ],
     async run(options, context) {
       const [file = ''] = options.expectPositionals('FILE')
       const name = readRawEngineOption(options)
@@ -57,7 +69,8 @@ export const shrinkCommand: Command = {
       return result === undefined ? exitStatus.interrupted : exitStatus.ok
     },
   }),
-  exitStatusHelp: '0 done, 2 wrong usage or no defect to shorten, 3 the engine does not load, 130 interrupted.',
+  exitStatusHelp:
+    '0 done, 2 wrong usage or no defect to shorten, 3 the engine does not load or needs --allow, 130 interrupted.',
 }
 
 interface ShrinkOutcome {

@@ -22,6 +22,7 @@ import { splitList, usageError, type ParsedOptions } from '../options'
 import { formatCapabilities } from './capabilities'
 import { DEBUG_HINT } from './debugger'
 import {
+  allowOption,
   engineCommand,
   ENGINE_ARGUMENT_HELP,
   parseNamedEngine,
@@ -50,7 +51,7 @@ const SHRINK_HINT_THRESHOLD = 10
 /** The `engine test` command, which searches a raw engine for defects. */
 export const testCommand: Command = engineCommand({
   details:
-    `${ENGINE_ARGUMENT_HELP} It runs in a process of its own, with your permissions. Each defect is saved in engine-failures/, and the ` +
+    `${ENGINE_ARGUMENT_HELP} It runs in a process of its own, and a module is confined to its project. Each defect is saved in engine-failures/, and the ` +
     'last line is a command that repeats it.',
   options: [
     execOption,
@@ -71,6 +72,7 @@ export const testCommand: Command = engineCommand({
       help: 'ext4 (default), or strict, where a power loss can lose any file name whose directory was not synced',
     },
     setOption,
+    allowOption,
     { name: 'json', help: 'print a line of JSON for each run' },
     { name: 'keep-going', help: 'start the other runs even if a basic one has failed' },
   ],
@@ -232,8 +234,8 @@ class ConsoleTestRunner {
       return `${waitingText(results)}${isLong ? `To shorten it further, without a time limit:\n${shrinkCommand}\n` : ''}${debugHint}${headline}\n${clearestFinding.repeat}\n`
     }
     if (incompleteRuns(results).length > 0) return incompleteText(results)
-    const { words } = this.#options.engine
-    const clusterCommand = programCommand(this.#context, `cluster --ephemeral --engine ${words}`)
+    const { clusterWords } = this.#options.engine
+    const clusterCommand = programCommand(this.#context, `cluster --ephemeral --engine ${clusterWords}`)
     const checks = [...results.values()].reduce((sum, result) => sum + result.checks, 0)
     const volumeNotes = results.get('volume')?.notes.map(english) ?? []
     const isMissing = (run: RunName) => results.get(run)?.skipped !== undefined || !results.has(run)

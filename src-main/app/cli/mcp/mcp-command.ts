@@ -3,7 +3,7 @@ import { EXECUTABLE_PREFIX } from '#database/cluster/engines/user-engine'
 import { text } from '#locales/app/text'
 import { refuseUnusedSettings } from '../cluster/engine-option'
 import { exitStatus, type Command } from '../command'
-import { parseNamedEngine, setOption } from '../engine/engine-command'
+import { allowOption, parseNamedEngine, setOption } from '../engine/engine-command'
 import { clusterOptions, usageError, type ParsedOptions } from '../options'
 
 /** The `mcp` command, which serves the Model Context Protocol to an AI assistant. */
@@ -37,6 +37,7 @@ In a checkout, run "npm link" first. Then ask: What is wrong with my cluster?`,
       help: `the raw engine that it may test; also "${EXECUTABLE_PREFIX}COMMAND"`,
     },
     setOption,
+    allowOption,
     { name: 'website', placeholder: 'URL', help: 'links to runs open this copy of the website, not the window' },
   ],
   async run(options, context) {

@@ -61,6 +61,10 @@ export class Workbench {
   #operationsFile: OperationsFile | undefined
   /** The abort controllers of the replays of {@link replayFile}, by whether a replay reports each step. */
   readonly #replayControllers = new Map<boolean, AbortController>()
+  /** The engine on which the opened file has run last. */
+  #fileEngineId: string | undefined
+  /** The paths that the user has allowed since the program started, by the id of the engine. */
+  readonly #allowedPaths = new Map<string, readonly string[]>()
   #isClosed = false
   /** Whether the user wants all tests of this engine, even while a basic one fails. */
   #runsAll = false
@@ -91,7 +95,7 @@ export class Workbench {
    */
   choose(engineId: string): Promise<void> {
     return this.#selectionQueue.run(async () => {
-      const engine = this.specOf(engineId)
+      const engine = this.#testedSpecOf(engineId)
       if (engineId === EXAMPLE_ENGINE_ID) await this.#example.ensureExists()
       await this.#stopTestLoop()
       this.#checkOpen()
@@ -124,6 +128,21 @@ export class Workbench {
   async allows(engine: UserEngine): Promise<boolean> {
     const { trustedEngines, exampleCopy } = this.#parts
     return isSameRawEngine(engine, { module: exampleCopy }) || trustedEngines.allow(engine)
+  }
+
+  /**
+   * Allows the access that has stopped the tests or the opened file, and starts them again. It does nothing if no access
+   * was denied.
+   * @param scope whether to allow only the denied path, or to end the engine's confinement
+   * @throws SandboxError as {@link choose} does
+   */
+  async allowAccess(stopped: 'tests' | 'file', scope: 'path' | 'all'): Promise<void> {
+    const engineId = stopped === 'file' ? this.#fileEngineId : this.#engineId
+    const error = stopped === 'file' ? this.#operationsFile?.view.replay?.error : this.#state.error
+    const path = scope === 'all' ? scope : error?.details['path']
+    if (engineId === undefined || error?.code !== 'ENGINE_ACCESS_DENIED' || typeof path !== 'string') return
+    this.#allowedPaths.set(engineId, [...(this.#allowedPaths.get(engineId) ?? []), path])
+    await (stopped === 'file' ? this.runFile(engineId) : this.choose(engineId))
   }
 
   /** Interrupts the tests, and runs them again. */
@@ -203,16 +222,24 @@ export class Workbench {
     const stopController = new AbortController()
     this.#replayControllers.get(stepping)?.abort()
     this.#replayControllers.set(stepping, stopController)
-    return this.#parts.runner.runEngine({
-      engine: this.specOf(this.#engineId ?? ''),
-      run: { kind: 'replay', operations, stepping },
-      signal: stopController.signal,
-      observed: this.#state.observed,
-      onEvent: (event) => {
-        if (event.kind === 'step') onStep?.(event.step)
-      },
-      onPause: () => Promise.resolve(),
-    })
+    const engineId = this.#engineId ?? ''
+    return this.#parts.runner
+      .runEngine({
+        engine: this.#testedSpecOf(engineId),
+        run: { kind: 'replay', operations, stepping },
+        signal: stopController.signal,
+        observed: this.#state.observed,
+        onEvent: (event) => {
+          if (event.kind === 'step') onStep?.(event.step)
+        },
+        onPause: () => Promise.resolve(),
+      })
+      .catch((thrown: unknown) => {
+        // Show it like a denial in the tests, where the user can allow it.
+        if (SandboxError.is(thrown, 'ENGINE_ACCESS_DENIED') && engineId === this.#engineId)
+          this.#updateState({ error: thrown.serialize() })
+        throw thrown
+      })
   }
 
   /** Shows a list of operations. They run only with {@link runFile}. */
@@ -226,12 +253,14 @@ export class Workbench {
 
   /** Runs the opened operations on an engine that the user has chosen for them. @throws SandboxError INVALID_ARGUMENT, DISK_* */
   async runFile(engineId: string): Promise<void> {
-    const engine = this.specOf(engineId)
+    const engine = this.#testedSpecOf(engineId)
     const file = this.#operationsFile
     if (engineId === EXAMPLE_ENGINE_ID) await this.#example.ensureExists()
     this.#checkOpen()
     // If another file was opened meanwhile, do not run it: the user chose the engine for the previous file.
-    if (file === this.#operationsFile) void file?.run(this.#parts.runner, engine)
+    if (file !== this.#operationsFile) return
+    this.#fileEngineId = engineId
+    void file?.run(this.#parts.runner, engine)
   }
 
   /** Ends {@link runFile}: a short file can describe hours of work. */
@@ -259,6 +288,12 @@ export class Workbench {
     this.stopFile()
     for (const replay of this.#replayControllers.values()) replay.abort()
     return this.#selectionQueue.run(() => this.#stopTestLoop())
+  }
+
+  #testedSpecOf(engineId: string): RawEngineSpec {
+    const engine = this.specOf(engineId)
+    const allowed = this.#allowedPaths.get(engineId)
+    return typeof engine === 'string' || allowed === undefined ? engine : { ...engine, allowed }
   }
 
   #checkOpen(): void {

@@ -19,6 +19,8 @@ export type UserEngine = (
 ) & {
   /** The settings that are passed to the engine's `open`. */
   readonly settings?: Readonly<Record<string, string>> | undefined
+  /** The absolute paths that the user lets a module read and change in its tests. The entry `all` ends its confinement. */
+  readonly allowed?: readonly string[] | undefined
 }
 
 /** The choice of a raw engine: the name of a built-in one, or a user's engine. */

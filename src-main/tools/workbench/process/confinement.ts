@@ -1,20 +1,72 @@
+// This file runs in the engine's process. permission-flags.ts decides what that process may do.
+
+import { resolve } from 'node:path'
+import { SandboxError } from '#base/errors/sandbox-error'
+import { shellQuote } from '#base/strings/shell-words'
 import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
-import { permissionFlags } from './permission-flags'
 
-/**
- * Returns the Node flags that confine an engine's process, or else the reason why it cannot be confined. The process
- * may then read only the engine's folder, packages and this program, and write only to `directory`.
- * @param program the absolute path of `engine-process.cjs`
- */
-export function confinementOf(
-  engine: RawEngineSpec,
-  program: string,
-  directory: string,
-): { readonly options: readonly string[] } | { readonly unconfined: Text | undefined } {
-  if (typeof engine === 'string') return { unconfined: undefined }
-  if ('command' in engine) return { unconfined: text('engines.isExecutable') }
-  const options = permissionFlags(engine.module, program, directory)
-  return options === undefined ? { unconfined: text('engines.oldNode') } : { options }
+/** The error with which Node's permission model denies a call. */
+interface Denial extends Error {
+  readonly code?: string
+  /** Such as `FileSystemWrite` or `ChildProcess`. It is empty for a function that is always denied. */
+  readonly permission?: string
+  readonly resource?: string
+}
+
+/** Whether Node's permission model restricts this process. */
+export const isConfined = (): boolean => 'permission' in process
+
+/** Returns why a user's engine, which this process has loaded, can access all files, or undefined if it cannot. */
+export function whyUnconfined(engine: RawEngineSpec): Text | undefined {
+  if (typeof engine === 'string') return undefined
+  if ('command' in engine) return text('engines.isExecutable')
+  if (!isConfined()) return text('engines.allAllowed')
+  return hasLoadedAddon ? text('engines.hasNativeCode') : undefined
+}
+
+let hasLoadedAddon = false
+
+/** Reports each call that Node denies to the engine in this thread, even if the engine catches the error. */
+export function watchConfinement(onDenial: (error: SandboxError) => void): void {
+  // Node 20 to 24 have no event for a denial, but every version assigns `resource` to its error.
+  Object.defineProperty(Error.prototype, 'resource', {
+    configurable: true,
+    set(this: Error, value: unknown) {
+      Object.defineProperty(this, 'resource', { value, configurable: true, enumerable: true, writable: true })
+      const error = accessDeniedError(this)
+      if (error !== undefined) onDenial(error)
+    },
+  })
+  const dlopen = process.dlopen.bind(process)
+  process.dlopen = (...args) => {
+    hasLoadedAddon = true
+    dlopen(...args)
+  }
+}
+
+/** Returns ENGINE_ACCESS_DENIED if Node has denied something to the engine in this error or its causes. A file is in `details.path`. */
+export function accessDeniedError(thrown: unknown): SandboxError | undefined {
+  if (!(thrown instanceof Error)) return undefined
+  const { code, permission = '', resource = '', message, stack = '' }: Denial = thrown
+  if (code !== 'ERR_ACCESS_DENIED') return accessDeniedError(thrown.cause)
+  const isFile = permission.startsWith('FileSystem') && resource !== ''
+  // This program's locks and clocks ask the system about processes, and also work without an answer.
+  const caller = stack.split('\n').find((line) => /^ +at .*:\d+\)?$/.test(line) && !line.includes('node:'))
+  const isAboutSystem = !isFile || /^\/(?:proc|dev)\b|^\\\\[.?]\\pipe\\/.test(resource)
+  if (isAboutSystem && (caller?.includes(__dirname) ?? isFile)) return undefined
+  if (!isFile) {
+    const what = `${permission} ${resource}`.trim() || message.replace(/\.$/, '')
+    return new SandboxError('ENGINE_ACCESS_DENIED', text('engines.denied.other', { what }), {
+      advice: text('engines.denied.allowAll'),
+    })
+  }
+  // On Windows, Node reports paths with the prefix for long names.
+  const path = resolve(resource.replace(/^\\\\\?\\(?=\w:)/, ''))
+  const description = text(permission === 'FileSystemRead' ? 'engines.denied.read' : 'engines.denied.write', { path })
+  return new SandboxError('ENGINE_ACCESS_DENIED', description, {
+    details: { path },
+    advice: text('engines.denied.allowPath', { path: shellQuote(path) }),
+  })
 }

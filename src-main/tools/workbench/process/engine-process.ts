@@ -1,15 +1,17 @@
 import { Console } from 'node:console'
 import { Writable } from 'node:stream'
 import { inputReaderOf, ProcessClock, realEnv, WorkClock, writeLineTo } from '#base/env/real'
+import type { SandboxError } from '#base/errors/sandbox-error'
 import { loadUserEngine } from '#database/cluster/engines/load-user-engine'
 import { openRawEngine } from '#database/cluster/engines/open-raw-engine'
 import type { EngineWatcher } from '#database/raw-engines/module/engine-watcher'
 import type { TracedEngine } from '../recording/traced-engine'
 import { runs } from '../runs/all-runs'
+import { accessDeniedError, isConfined, watchConfinement, whyUnconfined } from './confinement'
 import type { EngineJob } from './engine-job'
 import { executeJob } from './execute-job'
-import { ignoreSyncs } from './ignore-syncs'
 import { recordEngine } from './record-engine'
+import { replaceSyncs } from './replace-syncs'
 import { exitWithHost, postToHost, serveHost } from './serve-host'
 import { TracedExecutable } from './traced-executable'
 import { answerTracedRequests, TracedProcess } from './traced-process'
@@ -18,21 +20,41 @@ import { answerTracedRequests, TracedProcess } from './traced-process'
 
 serveHost(async (job, untilProceed) => {
   process.on('uncaughtException', exitOnUncaughtError)
-  await ignoreSyncs(__filename)
+  const isUnderStrace = job.recorded !== undefined || job.traced !== undefined
+  const stop = (error: SandboxError) => {
+    const event = { kind: 'refused', error: error.serialize() }
+    if (job.traced === undefined) postToHost(event)
+    else process.send?.({ event })
+  }
+  // Before Node 26, another thread loads TypeScript, so a denial there shows only in the error.
+  const stopIfDenied = (thrown: unknown): never => {
+    const error = accessDeniedError(thrown)
+    if (error !== undefined) stop(error)
+    throw thrown
+  }
+  if (isConfined()) {
+    await replaceSyncs(isUnderStrace)
+    watchConfinement(stop)
+  }
   // A child under strace needs no watch on the host: it ends with its parent, or with the parent's process group.
-  if (job.recorded === undefined && job.traced === undefined) exitWithHost(__filename, job)
+  if (!isUnderStrace) exitWithHost(__filename, job)
   await executeJob(job, {
     env: { ...realEnv(), clock: new WorkClock() },
     runs,
-    openRawEngine,
-    loadUserEngine,
+    openRawEngine: (...args) => openRawEngine(...args).catch(stopIfDenied),
+    loadUserEngine: (engine) => loadUserEngine(engine).catch(stopIfDenied),
     recordEngine,
     traceEngine,
     answerTracedRequests,
     stopwatch: new ProcessClock(),
     post: (event) => {
       // A traced child posts no events, because its parent does that for it.
-      if (job.traced === undefined) postToHost(event)
+      if (job.traced !== undefined) return
+      postToHost(
+        event.kind === 'opened'
+          ? { ...event, engine: { ...event.engine, unconfined: whyUnconfined(job.engine) } }
+          : event,
+      )
     },
     untilProceed,
     findProcess: async (command) =>

@@ -1,7 +1,10 @@
+// eslint-disable-next-line no-restricted-imports -- Node checks its permissions against the machine's real paths.
+import { existsSync, realpathSync } from 'node:fs'
+import { homedir, tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 
-/** The flags that turn on Node's permission model. The second is the name in Node 20. */
-const permissionModelSwitches = ['--permission', '--experimental-permission']
+/** The names that mark the folder of a project. */
+const projectMarkers = ['package.json', 'tsconfig.json', 'node_modules']
 
 const systemFiles = [
   // A directory lock reads these files to identify its holder.
@@ -11,42 +14,70 @@ const systemFiles = [
   // Time limits are measured with these files.
   '/proc/self/schedstat',
   '/proc/self/stat',
+  // replace-syncs.ts needs a file that is not in an installer's archive.
+  process.execPath,
+  // The run `resources` counts the open files.
+  '/proc/self/fd',
+  // Packages with native code read these files to choose the build for the system's C library.
+  '/etc/alpine-release',
+  '/proc/self/exe',
+  '/usr/bin/ldd',
 ]
 
-/** Whether an error's text says that confined code needed a permission that it lacks. */
-export const isPermissionDenied = (text: string): boolean =>
-  /ERR_ACCESS_DENIED|ERR_DLOPEN_DISABLED|Access to this API has been restricted|Permission Model/.test(text)
-
 /**
- * Returns the Node flags that let a process read only the folder of a user's module, packages and this program.
+ * Returns the Node flags that let a process read only the project of a user's module, packages and this program.
  * @param program the absolute path of the script that loads the module
- * @param directory the only directory that the process may write to
- * @returns undefined in Electron, or if this Node has no permission model
+ * @param directory the directory that the process may write to
+ * @param allowed the other files and folders that the process may read and change
  */
-export function permissionFlags(module: string, program: string, directory: string): readonly string[] | undefined {
-  const permissionFlag = permissionModelSwitches.find((option) => process.allowedNodeEnvironmentFlags.has(option))
-  if (process.versions['electron'] !== undefined || permissionFlag === undefined) return undefined
+export function permissionFlags(
+  module: string,
+  program: string,
+  directory: string,
+  allowed: readonly string[] = [],
+): readonly string[] {
   const folder = dirname(module)
+  const allowedPaths = allowed.flatMap(withContents)
   const readablePaths = [
-    join(dirname(program), '*'),
-    join(folder, '*'),
+    // An installer packs the program into an archive.
+    join(dirname(program).replace(/(?<=\.asar)[/\\].*/, ''), '*'),
+    join(projectOf(folder), '*'),
     `${dirname(directory)}*`,
     ...systemFiles,
+    ...allowedPaths,
     ...[...folderAndAncestors(folder), ...folderAndAncestors(dirname(program))].flatMap((ancestor) => [
       join(ancestor, 'package.json'),
-      join(ancestor, 'node_modules', '*'),
+      ...withContents(join(ancestor, 'node_modules')),
     ]),
   ]
-  // Node 20.19.0 and 22.12 ignore `folder/*` if a path inside that folder is allowed, too.
-  const isCovered = (path: string) =>
-    readablePaths.some((other) => other !== path && other.endsWith('*') && path.startsWith(other.slice(0, -1)))
   return [
-    permissionFlag,
+    process.allowedNodeEnvironmentFlags.has('--permission') ? '--permission' : '--experimental-permission',
     '--allow-worker',
-    `--allow-fs-write=${directory}*`,
+    '--allow-addons',
     ...['SecurityWarning', 'ExperimentalWarning'].map((warning) => `--disable-warning=${warning}`),
-    ...new Set(readablePaths.filter((path) => !isCovered(path)).map((path) => `--allow-fs-read=${path}`)),
+    ...withoutCovered([`${directory}*`, ...allowedPaths]).map((path) => `--allow-fs-write=${path}`),
+    ...withoutCovered(readablePaths).map((path) => `--allow-fs-read=${path}`),
   ]
+}
+
+/** Follows the links in a path, or returns it unchanged if it does not exist. */
+export const realPathOf = (path: string): string => (existsSync(path) ? realpathSync.native(path) : path)
+
+/** Returns the patterns for a path and all that is below it. For Node, `path/*` also matches `path` itself. */
+const withContents = (path: string): readonly string[] => [join(path, '*'), join(realPathOf(path), '*')]
+
+/** Node 20.19.0 and 22.12 ignore `folder/*` if a path inside that folder is allowed, too. */
+const withoutCovered = (paths: readonly string[]): readonly string[] =>
+  [...new Set(paths)].filter(
+    (path) => !paths.some((other) => other !== path && other.endsWith('*') && path.startsWith(other.slice(0, -1))),
+  )
+
+/** Returns the nearest project that contains a folder, or else the folder. A stray file does not make the home folder a project. */
+function projectOf(folder: string): string {
+  const sharedFolders = [homedir(), tmpdir()].map(realPathOf).flatMap(folderAndAncestors)
+  const isProject = (path: string) =>
+    !sharedFolders.includes(path) && projectMarkers.some((name) => existsSync(join(path, name)))
+  return folderAndAncestors(folder).find(isProject) ?? folder
 }
 
 function folderAndAncestors(folder: string): readonly string[] {

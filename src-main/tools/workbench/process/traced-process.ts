@@ -8,6 +8,7 @@ import type { Outcome } from '../operations/outcome'
 import type { TracedEngine, TracedRequest } from '../recording/traced-engine'
 import { TracedSession } from '../recording/traced-session'
 import type { EngineJob } from './engine-job'
+import { postToHost } from './serve-host'
 
 /** Runs an engine module in a copy of this process, under strace. */
 export class TracedProcess implements TracedEngine {
@@ -27,6 +28,8 @@ export class TracedProcess implements TracedEngine {
     })
     this.#child = child
     killOnParentExit(child)
+    // The child has no pipe to the host, which must end the job if Node denies something to the engine.
+    child.on('message', ({ event }: { readonly event?: object }) => event && postToHost(event))
     for (const stream of [child.stdout, child.stderr]) stream?.setEncoding('utf8').on('data', onOutput)
     // Ignore a broken pipe: the exit of the process is reported instead, and explains more.
     child.stdin?.on('error', () => undefined)

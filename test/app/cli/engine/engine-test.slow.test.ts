@@ -81,10 +81,11 @@ describe('engine test', () => {
     expect([status, stdout]).toEqual([1, expect.stringMatching(/A wrong answer to: reopen.*It is closed\./s)])
   })
 
-  it('confines the engine', async () => {
+  it('says so if the user has ended the confinement', async () => {
     const path = await changedExample('curious.mjs', "(await import('node:fs')).readdirSync('/etc')")
-    const { stdout } = await commands.run('engine', 'test', path, ...oneSeed)
-    expect(stdout).toMatch(/Its process can access all your files: it needs more than its own folder/)
+    const { stdout } = await commands.run('engine', 'test', path, ...oneSeed, '--allow', 'all')
+    expect(stdout).toMatch(/Its process can access all your files: you have allowed it/)
+    expect(stdout).toMatch(/cluster --ephemeral --engine \S+\n/)
   })
 
   it('confines the engine when a defect is repeated, too', async () => {
@@ -93,13 +94,15 @@ describe('engine test', () => {
     const operations = "# dingo-sandbox operations 1\n# found by power-loss, seed 1\nput default 'a' 'x'; sync\n"
     commands.files.set('case.ops', Buffer.from(operations))
     const { status, stderr } = await commands.run('engine', 'replay', 'case.ops', '--engine', path)
-    expect([status, stderr]).toEqual([0, expect.not.stringContaining('It reads all files.')])
+    expect([status, stderr]).toEqual([3, expect.not.stringContaining('It reads all files.')])
   })
 
   it('does not blame an engine for what Node denies to it', async () => {
     const change = "engine.compact = async () => { (await import('node:fs')).readdirSync('/etc') }"
-    const { stdout } = await commands.run('engine', 'test', await changedExample('late.mjs', change), ...oneSeed)
-    expect(stdout).toMatch(/differential +passed|passed +differential/)
+    const path = await changedExample('late.mjs', change)
+    const { stdout, stderr } = await commands.run('engine', 'test', path, '--only', 'conformance')
+    expect(stdout).not.toContain('FAILED')
+    expect(stderr).toMatch(/ENGINE_ACCESS_DENIED.* --allow .*etc/)
   })
 
   it('repeats a broken rule, and says what replaces a missing method', async () => {

@@ -126,7 +126,7 @@ describe('an engine in TypeScript', () => {
         work()
         throw new Error('stopped after line ' + seen + ', mapped: ' + Boolean(map))`,
     })
-    expect(await replay()).toEqual(ends(3, `stopped after line 6, mapped: ${isMapped}`))
+    expect(await replay('main.ts --allow all')).toEqual(ends(3, `stopped after line 6, mapped: ${isMapped}`))
   })
 
   it.each(['process', 'worker'])('runs a cluster with each node in a %s', async (container) => {

@@ -102,6 +102,20 @@ async function openWorkbench(isInTab = false) {
 const states = ({ view }: Workbench) => new Set(view.runs.map(({ state }) => state))
 
 describe('workbench', () => {
+  it('allows only an access that was denied, and only in the tests of that engine', async () => {
+    const workbench = await openWorkbench()
+    await workbench.chooseOwn(mine)
+    await workbench.allowAccess('tests', 'all')
+    endOf = () => Promise.reject(new SandboxError('ENGINE_ACCESS_DENIED', 'No.', { details: { path: '/outside' } }))
+    await workbench.chooseOwn(mine)
+    await expect.poll(() => workbench.view.error?.code).toBe('ENGINE_ACCESS_DENIED')
+    await workbench.allowAccess('tests', 'path')
+    await expect.poll(() => works.at(-1)?.engine).toEqual({ ...mine, allowed: ['/outside'] })
+    expect(workbench.specOf('own-0')).toEqual(mine)
+    await workbench.choose('example')
+    await expect.poll(() => works.at(-1)?.engine).toEqual({ module: '/home/me/engines/my-engine.mjs' })
+  })
+
   it('asks once before it runs an engine of the user, also after the next start', async () => {
     const workbench = await openWorkbench()
     await workbench.chooseOwn(mine)

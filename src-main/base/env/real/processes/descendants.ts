@@ -30,7 +30,8 @@ export async function descendantUsage(): Promise<DescendantUsage | undefined> {
 async function usageFromProc(): Promise<DescendantUsage> {
   let memoryBytes = 0
   let openFiles = (await readdir('/proc/self/fd')).length
-  for (const pid of await descendantsOf(process.pid)) {
+  // A confined process cannot list the others, and starts none.
+  for (const pid of 'permission' in process ? [] : await descendantsOf(process.pid)) {
     // The process may have ended meanwhile.
     const status = await readFile(`/proc/${pid}/status`, 'latin1').catch(() => '')
     memoryBytes += 1024 * Number(/^RssAnon:\s+(\d+)/m.exec(status)?.[1] ?? 0)
