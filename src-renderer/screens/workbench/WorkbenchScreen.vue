@@ -285,7 +285,7 @@ provideCommands(
               what: t('workbench.notLoaded', { name }),
               where: engine.location ?? title,
               why: engineText(view.error.text ?? view.error.message),
-              next: t('workbench.correct'),
+              next: view.error.advice ? engineText(view.error.advice) : t('workbench.correct'),
             }"
             :error="view.error"
           >

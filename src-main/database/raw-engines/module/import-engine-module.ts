@@ -47,4 +47,7 @@ export const loadFailed = (path: string, reason: Text, cause?: unknown): Sandbox
   new SandboxError('ENGINE_NOT_AVAILABLE', text('engineErrors.notLoaded', { path, reason }), {
     details: { path },
     cause,
+    advice: /Cannot find package|not a valid package name|Package import specifier/.test(String(cause))
+      ? text('engineErrors.packageOrAlias')
+      : undefined,
   })

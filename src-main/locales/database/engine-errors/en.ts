@@ -5,6 +5,8 @@ export const en = {
   // An engine that does not load or open.
   notLoaded: 'Cannot load the engine {path}: {reason}',
   noFile: 'there is no such file.',
+  packageOrAlias:
+    'If it is a package, install it. An alias works only in a TypeScript file, and must be in "paths" of the nearest tsconfig.json.',
   noExport:
     'its default export must be an object with "name" and "open". "dingo-sandbox engine new" writes an example.',
   noEngine: '"open" of {name} did not return a raw engine: it has no method {methods}.',

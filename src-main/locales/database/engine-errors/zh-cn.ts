@@ -6,6 +6,8 @@ export const zhCN: Texts<typeof en> = {
 
   notLoaded: '无法加载引擎 {path}：{reason}',
   noFile: '该文件不存在。',
+  packageOrAlias:
+    '如果它是一个包，请先安装。别名只能用于 TypeScript 文件，且必须写在最近的 tsconfig.json 的 paths 中。',
   noExport: '它的默认导出必须是包含 name 和 open 的对象。可以用“dingo-sandbox engine new”生成示例。',
   noEngine: '{name} 的 open 返回的不是底层引擎：缺少方法 {methods}。',
   notOpened: '无法在 {path} 中打开 {name}：{reason}',

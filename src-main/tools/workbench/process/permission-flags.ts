@@ -47,6 +47,7 @@ export function permissionFlags(
     ...allowedPaths,
     ...[...folderAndAncestors(folder), ...folderAndAncestors(dirname(program))].flatMap((ancestor) => [
       join(ancestor, 'package.json'),
+      join(ancestor, 'tsconfig.*'),
       ...withContents(join(ancestor, 'node_modules')),
     ]),
   ]

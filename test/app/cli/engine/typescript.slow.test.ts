@@ -75,6 +75,19 @@ describe('an engine in TypeScript', () => {
     },
   )
 
+  it('imports the aliases of tsconfig.json, and says which aliases work if one is unknown', async () => {
+    const { replay } = await project({
+      'tsconfig.base.json':
+        '{ "compilerOptions": { "paths": { "@/*": ["./app/missing/*", "./app/lib/*"], } } } // comment',
+      'app/tsconfig.json': '{ "extends": "../tsconfig.base.json" }',
+      'app/lib/greeting/index.ts': "export const greeting: string = 'hello through an alias'",
+      'app/src/main.ts': "import { greeting } from '@/greeting'\nthrow new Error(greeting)",
+      'app/src/other.ts': "import '~/greeting'",
+    })
+    expect(await replay('app/src/main.ts')).toEqual(ends(3, 'hello through an alias'))
+    expect(await replay('app/src/other.ts')).toEqual(ends(3, '"paths" of the nearest tsconfig.json'))
+  })
+
   it('stays confined to its folder', async () => {
     const { run } = await project({
       'main.ts': `${ENUM}if (process.permission?.has('child') !== false) throw new Error('It has all rights.')\n${EXAMPLE}`,

@@ -1,6 +1,8 @@
 import { readFileSync, statSync } from 'node:fs'
-import type { InitializeHook, LoadHook, ResolveHook } from 'node:module'
+import { isBuiltin, type InitializeHook, type LoadHook, type ResolveHook } from 'node:module'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { MessagePort } from 'node:worker_threads'
+import { createPathsMatcher, getTsconfig } from 'get-tsconfig'
 import { isTypeScript } from '#base/strings/is-typescript'
 import { compileTypeScript } from './compile-typescript'
 
@@ -11,25 +13,35 @@ import { compileTypeScript } from './compile-typescript'
 export type PostedSourceMap = readonly [url: string, json: string]
 
 let sourceMapPort: MessagePort | undefined
+const tsconfigCache = new Map<string, unknown>()
 
 /** Receives the port for {@link PostedSourceMap}. */
 export const initialize = ((port) => {
   sourceMapPort = port
 }) satisfies InitializeHook<MessagePort>
 
-/** Finds the relative imports of a TypeScript file as `tsc` does: `./log.js`, `./log` and `./log.ts` all name `log.ts`. */
+/** Finds the imports of a TypeScript file as `tsc` does: `./log.js`, `./log` and `./log.ts` all name `log.ts`. */
 export const resolve: ResolveHook = (specifier, context, next) => {
   const { parentURL = '', conditions } = context
-  const isOwnImport = isTypeScript(parentURL) && /^\.\.?(?:\/|$)/.test(specifier) && [...conditions].includes('import')
-  if (!isOwnImport) return next(specifier, context)
+  if (!isTypeScript(parentURL) || ![...conditions].includes('import')) return next(specifier, context)
+  const targets = /^\.\.?(?:\/|$)/.test(specifier) ? [specifier] : aliasTargets(specifier, parentURL)
   const suffixes = ['', '.ts', '.js', '/index.ts', '/index.js']
-  const candidates = [
-    specifier.replace(/\.(m?)js$/, '.$1ts'),
-    ...suffixes.map((suffix) => specifier.replace(/\/$/, '') + suffix),
-  ]
+  const candidates = targets.flatMap((target) => [
+    target.replace(/\.(m?)js$/, '.$1ts'),
+    ...suffixes.map((suffix) => target.replace(/\/$/, '') + suffix),
+  ])
   const found = candidates.find((name) => statSync(new URL(name, parentURL), { throwIfNoEntry: false })?.isFile())
   if (found?.endsWith('.json') !== true) return next(found ?? specifier, context)
   return { url: new URL(found, parentURL).href, format: 'json', importAttributes: { type: 'json' }, shortCircuit: true }
+}
+
+/** Returns the URLs for which a specifier stands, according to `paths` and `baseUrl` of the nearest `tsconfig.json`. */
+function aliasTargets(specifier: string, parentURL: string): readonly string[] {
+  if (isBuiltin(specifier) || parentURL.includes('/node_modules/')) return []
+  const tsconfig = getTsconfig(fileURLToPath(new URL('.', parentURL)), 'tsconfig.json', tsconfigCache)
+  const paths = (tsconfig && createPathsMatcher(tsconfig)?.(specifier)) ?? []
+  // A path to declarations only gives a package its types.
+  return paths.filter((path) => !/\.d\.[cm]?ts$/.test(path)).map((path) => pathToFileURL(path).href)
 }
 
 /** Loads TypeScript as an ES module, regardless of the nearest `package.json`. */
