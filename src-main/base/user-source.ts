@@ -17,6 +17,8 @@ export interface SourceExcerpt extends SourceLine {
 export interface UserSource {
   /** Returns the innermost line of the user's code in an error's stack, or undefined if it has none. */
   lineOf(thrown: unknown): SourceLine | undefined
+  /** Returns whether an error's stack has a line of the module's own file. */
+  appearsIn(thrown: unknown): boolean
   /** Returns the line of the module's own file that defines a method, or undefined if it has no such line. */
   lineOfMethod(name: string): SourceLine | undefined
   /** Returns the code around a line. The code is empty if the file cannot be read. */

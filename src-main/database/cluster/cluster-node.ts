@@ -13,7 +13,7 @@ import type { LinkRule } from './node/containers/node-link'
 import type { NodeConfig } from './node/node-config'
 import type { NodeCommand } from './node/node-events'
 import type { NodeExit, NodeStatus } from './node/node-status'
-import { needsRestart, type StopOptions } from './node/runnable-node'
+import { blockingModuleOf, needsRestart, type StopOptions } from './node/runnable-node'
 import type { OnStoreRequest } from './node/store-request'
 
 /** The dependencies and callbacks of a {@link ClusterNode}. */
@@ -50,6 +50,8 @@ interface NodeRun {
   readonly markExited: () => void
   /** The desired state. If the node exits while this is `running`, it has failed. */
   desiredState: 'running' | 'stopped' | 'killed'
+  /** The error of an added Engine whose endless loop keeps this run from starting. */
+  blockedBy?: SerializedSandboxError
 }
 
 const upStates: ReadonlySet<ClusterNodeState> = new Set<ClusterNodeState>(['running', 'paused', 'failed'])
@@ -220,7 +222,11 @@ export class ClusterNode {
     const { log, watchedRegionIds, diskDelayMs } = this.#parts
     const events = { incarnation: this.#incarnation, causes: log.program.causes(), regionIds: watchedRegionIds() }
     const config = { ...this.#config, startsWithAll, hasLostData, damage, events, diskDelayMs: diskDelayMs() }
-    await run.handle.start(config, this.#parts.links()).catch((thrown: unknown) => {
+    try {
+      await run.handle.start(config, this.#parts.links())
+    } catch (thrown) {
+      if (run.blockedBy !== undefined && run.desiredState === 'running' && damage === undefined)
+        return this.#startNow(startsWithAll, run.blockedBy)
       // The handle cleans up after a failed start, so the run has already ended.
       run.markExited()
       if (this.#currentRun === run) {
@@ -229,7 +235,7 @@ export class ClusterNode {
         this.#setState(run.desiredState === 'running' ? 'failed' : run.desiredState)
       }
       throw thrown
-    })
+    }
     // It may have been killed or have failed meanwhile.
     if (this.#currentRun !== run || run.desiredState !== 'running' || this.#state !== 'starting')
       throw this.#wrongStateError('clusterErrors.notUsed')
@@ -313,6 +319,12 @@ export class ClusterNode {
       },
       onFailure: (error) => {
         if (this.#currentRun !== run || run.desiredState !== 'running') return
+        if (this.#state === 'starting' && blockingModuleOf(error) !== undefined) {
+          // A restart would wait for this start, which never ends.
+          run.blockedBy = error.serialize()
+          void handle.kill()
+          return
+        }
         this.#lastError = error.serialize()
         this.#setState('failed')
         if (needsRestart(error)) this.#restartDamaged(run, error)

@@ -1,4 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import { formatSourceLine, type UserSource } from '#base/user-source'
 import {
   ANSWER_TIMEOUT_MS,
   GuardedEngine,
@@ -10,12 +11,17 @@ import type { OfferedEngine } from '#database/model/store'
 import { loadFailed } from '#database/raw-engines/module/import-engine-module'
 import type { AddedEngineSet, EngineDependencies } from '#database/store/store-node-options'
 import { english, text } from '#locales/database/text'
+import type { NodeConfig } from '../node/node-config'
+import { blockingModuleOf } from '../node/runnable-node'
 
-/**
- * Loads the module of a user's Engine from an absolute path in the system's notation.
- * @throws SandboxError ENGINE_NOT_AVAILABLE
- */
-export type LoadUpperEngine = (path: string) => Promise<LoadedEngine>
+/** Access to the modules of users' Engines. Paths are absolute, in the system's notation. */
+export interface UserModules {
+  /** Runs a module. @throws SandboxError ENGINE_NOT_AVAILABLE */
+  load(path: string): Promise<LoadedEngine>
+  sourceOf(path: string): UserSource
+  /** Reports the stack of code that blocks the node's thread for `limitMs`. Returns a function that stops watching. */
+  watchBlocking(limitMs: number, onBlocked: (stack: Error) => void): () => void
+}
 
 type NodeParts = Pick<GuardedEngineOptions, 'clock' | 'storeId' | 'probe' | 'onFailure'>
 
@@ -26,36 +32,74 @@ const MAX_REPORTED_FAILURES = 3
 /** The user's own Engines in one run of a store. Only the node's configuration names their files; no request does. */
 export class AddedEngines implements AddedEngineSet {
   readonly #node: NodeParts
+  /** The source of each module, by its path. The next two maps have the same keys. */
+  readonly #sources = new Map<string, UserSource>()
   readonly #loaded = new Map<string, LoadedEngine>()
-  readonly #loadErrors: SandboxError[] = []
+  readonly #loadErrors = new Map<string, SandboxError>()
   readonly #engines: GuardedEngine[] = []
+  #hasOtherUserCode = false
+  #stopWatching: (() => void) | undefined
 
   constructor(node: NodeParts) {
     this.#node = node
   }
 
-  /** Loads the modules. It never rejects: a module that does not load becomes a {@link fault}, and the store runs without it. */
-  async load(paths: readonly string[], loadEngine: LoadUpperEngine): Promise<void> {
+  /**
+   * Loads the modules of a configuration, except for one that has blocked the last run. It never rejects: a module that
+   * does not load becomes a {@link fault}, and the store runs without it.
+   * @param onBlocked gets an error with which the host must restart the store, because an engine does not leave a loop
+   */
+  async load(
+    { addedEngines: paths = [], engine, damage }: NodeConfig,
+    modules: UserModules,
+    onBlocked: (error: SandboxError) => void,
+  ): Promise<void> {
+    if (paths.length === 0) return
+    for (const path of paths) this.#sources.set(path, modules.sourceOf(path))
+    this.#hasOtherUserCode = paths.length > 1 || typeof engine === 'object'
+    this.#stopWatching = modules.watchBlocking(ANSWER_TIMEOUT_MS, (stack) => {
+      const error = this.#blockedError(stack)
+      if (error !== undefined) onBlocked(error)
+    })
     for (const path of paths) {
       try {
-        const engine = await this.#withinTimeLimit(path, loadEngine(path))
-        const { name } = engine.module
-        if (this.#loaded.has(name)) throw loadFailed(path, text('addedEngines.nameTaken', { name }))
-        this.#loaded.set(name, engine)
+        if (damage !== undefined && blockingModuleOf(damage) === path) throw SandboxError.deserialize(damage)
+        const loaded = await this.#withinTimeLimit(path, modules.load(path))
+        const { name } = loaded.module
+        const isTaken = [...this.#loaded.values()].some(({ module }) => module.name === name)
+        if (isTaken) throw loadFailed(path, text('addedEngines.nameTaken', { name }))
+        this.#loaded.set(path, loaded)
       } catch (thrown) {
-        const error = SandboxError.from(thrown, 'ENGINE_NOT_AVAILABLE')
-        this.#loadErrors.push(error)
-        this.#node.onFailure(error)
+        this.#refuse(path, SandboxError.from(thrown, 'ENGINE_NOT_AVAILABLE'))
       }
     }
   }
 
+  /** Fails the engine from which an uncaught error comes. Returns false if the error may come from anywhere else. */
+  absorbUncaught(thrown: unknown): boolean {
+    const path = this.#moduleOf(thrown)
+    if (path === undefined) return false
+    const engine = this.#engines.find(({ name }) => name === this.#loaded.get(path)?.module.name)
+    if (engine !== undefined) engine.failAll(thrown)
+    else this.#refuse(path, loadFailed(path, text('engineErrors.quoted', { text: SandboxError.from(thrown).message })))
+    return true
+  }
+
+  /** Stops looking for endless loops. Call it after the store has closed its engines. */
+  stopWatching(): void {
+    this.#stopWatching?.()
+  }
+
   create(dependencies: EngineDependencies): readonly GuardedEngine[] {
-    return [...this.#loaded].map(([name, loaded]) => this.#add({ ...this.#node, ...dependencies, name, loaded }))
+    return [...this.#loaded]
+      .filter(([path]) => !this.#loadErrors.has(path))
+      .map(([, loaded]) => this.#add({ ...this.#node, ...dependencies, name: loaded.module.name, loaded }))
   }
 
   createStandIn(name: string, dependencies: EngineDependencies): GuardedEngine {
-    return this.#add({ ...this.#node, ...dependencies, name, loaded: undefined })
+    // A module that does not load cannot say its name, so any of them may be the missing engine.
+    const loadErrors = [...this.#loadErrors.values()]
+    return this.#add({ ...this.#node, ...dependencies, name, loaded: undefined, loadErrors })
   }
 
   offered(): readonly OfferedEngine[] {
@@ -66,9 +110,37 @@ export class AddedEngines implements AddedEngineSet {
 
   /** The fault that the store reports while a module is not loaded, or an engine or one of its regions has failed. */
   get fault(): NodeFault | undefined {
-    const errors = [...this.#loadErrors, ...this.#engines.flatMap(({ failures }) => failures)]
+    const errors = [...this.#loadErrors.values(), ...this.#engines.flatMap(({ failures }) => failures)]
     const reasons = errors.slice(0, MAX_REPORTED_FAILURES).map((error) => english(error.text ?? error.message))
     return errors.length === 0 ? undefined : { kind: 'node-engine-failed', reason: reasons.join(' ') }
+  }
+
+  #refuse(path: string, error: SandboxError): void {
+    if (this.#loadErrors.has(path)) return
+    this.#loadErrors.set(path, error)
+    this.#node.onFailure(error)
+  }
+
+  /** Returns the module to which an error belongs. If there is only one, so do the files that it imports. */
+  #moduleOf(thrown: unknown): string | undefined {
+    // This program throws nothing but errors.
+    const isFromUser = (source: UserSource) => source.lineOf(thrown) !== undefined || !(thrown instanceof Error)
+    return [...this.#sources].find(([, source]) =>
+      this.#hasOtherUserCode ? source.appearsIn(thrown) : isFromUser(source),
+    )?.[0]
+  }
+
+  #blockedError(stack: Error): SandboxError | undefined {
+    const path = this.#moduleOf(stack)
+    const line = path === undefined ? undefined : this.#sources.get(path)?.lineOf(stack)
+    if (path === undefined || line === undefined) return undefined
+    const description = text('addedEngines.blocked', {
+      line: formatSourceLine(line),
+      seconds: ANSWER_TIMEOUT_MS / 1000,
+    })
+    return new SandboxError('ENGINE_NOT_AVAILABLE', description, {
+      details: { needsRestart: true, blockingModule: path },
+    })
   }
 
   #add(options: GuardedEngineOptions): GuardedEngine {

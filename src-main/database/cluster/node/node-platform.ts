@@ -3,7 +3,7 @@ import type { InstrumentGroup, RaftNodeManager, RaftNodeManagerOptions } from '#
 import type { RaftTransport } from '#database/raft/transport/raft-transport'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import type { RpcTransport } from '#database/rpc/rpc-transport'
-import type { LoadUpperEngine } from '../engines/added-engines'
+import type { UserModules } from '../engines/added-engines'
 import type { openRawEngine } from '../engines/open-raw-engine'
 import type { claimFolder } from './claim-folder'
 import type { FileCheckParts, FileChecks } from './file-checks'
@@ -31,8 +31,8 @@ export interface NodePlatform {
   readonly rpc: RpcTransport
   /** Opens the raw engine. Simulations and browsers have only the memory engine. */
   readonly openRawEngine: typeof openRawEngine
-  /** Loads the module of an added Engine. It is absent in browsers, which have no files. */
-  readonly loadUpperEngine?: LoadUpperEngine
+  /** Loads the modules of added Engines. It is absent in browsers, which have no files. */
+  readonly userModules?: UserModules
   /** Creates the checks for damaged files. It is absent if there is only the memory engine, which checks its own files. */
   readonly checkFiles?: (parts: FileCheckParts) => FileChecks
   /**

@@ -37,7 +37,13 @@ import { NodeServers } from './node-servers'
 import type { NodeStatus } from './node-status'
 import { openNodeEngine } from './open-node-engine'
 import { createRoleNode, regionsWithoutRaft, type RoleNode } from './role-node'
-import type { CreateNode, RunnableNode, NodeListener, StopOptions } from './runnable-node'
+import {
+  blockingModuleOf,
+  type CreateNode,
+  type RunnableNode,
+  type NodeListener,
+  type StopOptions,
+} from './runnable-node'
 import { StepService } from './step/step-service'
 import { transferLeaderships } from './transfer-leaderships'
 
@@ -50,6 +56,7 @@ interface NodeParts {
   network?: NodeNetwork
   raftManager?: RaftNodeManager
   role?: RoleNode
+  addedEngines?: AddedEngines
   contactWatchdog?: ContactWatchdog
 }
 
@@ -182,6 +189,10 @@ export class NodeRuntime implements RunnableNode {
     this.#probe.lock.command(command)
   }
 
+  absorbUncaught(thrown: unknown): boolean {
+    return this.#parts.addedEngines?.absorbUncaught(thrown) ?? false
+  }
+
   status(): Promise<NodeStatus> {
     const { heapUsedBytes, externalBytes, residentBytes } = this.#env.memory()
     const groups = [...(this.#parts.raftManager?.nodes ?? [])]
@@ -203,7 +214,7 @@ export class NodeRuntime implements RunnableNode {
   async #startWithRepair(): Promise<void> {
     this.#startedAtMs = this.#env.clock.monotonicMs()
     const { damage, role } = this.#config
-    if (damage !== undefined) {
+    if (damage !== undefined && blockingModuleOf(damage) === undefined) {
       await this.#repair.resume(SandboxError.deserialize(damage))
       this.#throwIfKilled()
     }
@@ -251,14 +262,9 @@ export class NodeRuntime implements RunnableNode {
       this.#fileChecks?.recordEngineError(error)
       this.#repair.recordError(error)
     })
-    const addedEngines = new AddedEngines({
-      clock: this.#env.clock,
-      storeId: this.#config.nodeId,
-      probe: this.#probe.agent,
-      onFailure: this.#listener.onWarning,
-    })
-    const { loadUpperEngine } = this.#platform
-    if (loadUpperEngine !== undefined) await addedEngines.load(this.#config.addedEngines ?? [], loadUpperEngine)
+    const addedEngines = this.#createAddedEngines()
+    const { userModules } = this.#platform
+    if (userModules !== undefined) await addedEngines.load(this.#config, userModules, this.#listener.onFailure)
     this.#throwIfKilled()
 
     const network = this.#openNetwork()
@@ -325,6 +331,18 @@ export class NodeRuntime implements RunnableNode {
       this.#eventLoopMeter.stop()
     })
     this.#repair.onNodeStarted(network, raftManager)
+  }
+
+  #createAddedEngines(): AddedEngines {
+    const addedEngines = new AddedEngines({
+      clock: this.#env.clock,
+      storeId: this.#config.nodeId,
+      probe: this.#probe.agent,
+      onFailure: this.#listener.onWarning,
+    })
+    this.#parts.addedEngines = addedEngines
+    if (this.#config.addedEngines !== undefined) this.#cleanups.push(() => addedEngines.stopWatching())
+    return addedEngines
   }
 
   #openNetwork(): NodeNetwork {

@@ -3,7 +3,7 @@ import { machineBootTimeMs } from '#base/env/real'
 import { UsedIdsFile } from '#database/coordinator/control/used-ids-file'
 import { grpcTransport } from '#database/rpc/grpc/grpc-transport'
 import { withInThreadStreams } from '#database/rpc/in-thread-streams'
-import { loadUpperEngine } from '../engines/load-upper-engine'
+import { realUserModules } from '../engines/load-upper-engine'
 import { openRawEngine } from '../engines/open-raw-engine'
 import { claimFolder } from './claim-folder'
 import { FileChecks } from './file-checks'
@@ -20,7 +20,7 @@ export const createRealNode = (env: Env): CreateNode =>
     env,
     rpc: threadTransport,
     openRawEngine,
-    loadUpperEngine,
+    userModules: realUserModules,
     claimFolder,
     checkFiles: (parts) => new FileChecks(parts, machineBootTimeMs()),
     openUsedIds: (disk, config, onWarning) => new UsedIdsFile(disk, usedIdsPathOf(config), onWarning),

@@ -18,6 +18,9 @@ export interface NodeListener {
 /** Whether a node with this failure asks its owner to start it again, with the failure as `NodeConfig.damage`. */
 export const needsRestart = ({ details }: SandboxError): boolean => details['needsRestart'] === true
 
+/** Returns the module of an added Engine whose endless loop is the reason for a restart, or undefined for any other reason. */
+export const blockingModuleOf = ({ details }: Pick<SandboxError, 'details'>): unknown => details['blockingModule']
+
 export interface StopOptions {
   /** Whether to transfer leaderships to other stores first. */
   readonly handOver: boolean
@@ -43,6 +46,8 @@ export interface RunnableNode {
   slowDisk(delayMs: number): void
   trace(command: NodeCommand): void
   status(): Promise<NodeStatus>
+  /** Returns whether the node can continue after an uncaught error, because it has failed only an added Engine. */
+  absorbUncaught?(thrown: unknown): boolean
 }
 
 /** Returns a plain object that forwards all calls to the node, so that a wrapper can override some of them. */
@@ -56,6 +61,7 @@ export const forwardTo = (node: RunnableNode): RunnableNode => ({
   slowDisk: (delayMs) => node.slowDisk(delayMs),
   trace: (command) => node.trace(command),
   status: () => node.status(),
+  absorbUncaught: (thrown) => node.absorbUncaught?.(thrown) ?? false,
 })
 
 export type CreateNode = (config: NodeConfig, links: readonly LinkRule[], listener: NodeListener) => RunnableNode

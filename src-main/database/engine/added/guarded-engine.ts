@@ -52,6 +52,8 @@ export interface GuardedEngineOptions {
   readonly name: string
   /** The engine's module, or undefined if the store has regions of this engine, but has not loaded it. */
   readonly loaded: LoadedEngine | undefined
+  /** The errors of the modules that have not loaded, which may explain why `loaded` is undefined. */
+  readonly loadErrors?: readonly SandboxError[]
   readonly clock: Clock
   readonly storeId: number
   readonly rawEngine: RawEngine
@@ -236,10 +238,13 @@ export class GuardedEngine implements RegisteredEngine {
   }
 
   #createEngine(): Engine | SandboxError {
-    const { loaded, name } = this.#options
+    const { loaded, name, loadErrors = [] } = this.#options
     if (loaded === undefined) {
       return dingoError(Errno.EENGINE_NOT_FOUND, text('addedEngines.notLoaded', { name }), {
-        advice: text('addedEngines.addAgain'),
+        advice:
+          loadErrors.length === 0
+            ? text('addedEngines.addAgain')
+            : [...loadErrors.flatMap((error) => error.text ?? []), text('addedEngines.correctIt')],
       })
     }
     const method = 'createEngine'

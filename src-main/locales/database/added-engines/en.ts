@@ -7,6 +7,7 @@ export const en = {
     'The name of an Engine must begin with a letter, have at most 32 letters, digits, "-" and "_", and differ from the built-in names.',
   nameTaken: 'another Engine is also named {name}. Rename one of them.',
   stillLoading: 'its import has not ended after {seconds} seconds.',
+  blocked: 'An Engine has blocked its store for {seconds} seconds ({line}), so the store starts again without it.',
   onNoStore: 'No store has the Engine {name}. Start the cluster with --add-engine and its file.',
   noReplication: 'The Engine {name} has no replication. Ask for STORE_ENG_MONO_STORE and one replica.',
   noTransactions: 'The Engine {name} has no transactions. Choose another engine, or give it the part "transactions".',

@@ -1,4 +1,4 @@
-import { readFileSync } from 'node:fs'
+import { existsSync, readFileSync, realpathSync } from 'node:fs'
 import { fileURLToPath } from 'node:url'
 import type { SourceExcerpt, SourceLine, UserSource } from '#base/user-source'
 
@@ -13,16 +13,18 @@ export class ModuleSource implements UserSource {
 
   /** Reads the module's file at once, because its author may change it while the loaded code still runs. */
   constructor(path: string) {
-    this.#path = path
-    this.#linesOf(path)
+    // Stacks have the path without links.
+    this.#path = existsSync(path) ? realpathSync.native(path) : path
+    this.#linesOf(this.#path)
   }
 
   lineOf(thrown: unknown): SourceLine | undefined {
-    const stack = thrown instanceof Error ? String(thrown.stack) : ''
-    // This program is CommonJS, so only the frames of a user's code have URLs.
-    const frames = [...stack.matchAll(/^ +at .*?(file:\/\/\S+):(\d+):\d+\)?$/gm)]
-    const [, url, line] = frames.find(([frame]) => !frame.includes('/node_modules/')) ?? frames[0] ?? []
-    return url === undefined ? undefined : { path: fileURLToPath(url), line: Number(line) }
+    const lines = userLinesOf(thrown)
+    return lines.find(({ path }) => !path.includes('node_modules')) ?? lines[0]
+  }
+
+  appearsIn(thrown: unknown): boolean {
+    return userLinesOf(thrown).some(({ path }) => path === this.#path)
   }
 
   lineOfMethod(name: string): SourceLine | undefined {
@@ -44,13 +46,21 @@ export class ModuleSource implements UserSource {
   }
 }
 
+/** Returns the user's lines in an error's stack, innermost first. Only they have URLs, because this program is CommonJS. */
+function userLinesOf(thrown: unknown): readonly SourceLine[] {
+  const frames = (thrown instanceof Error ? String(thrown.stack) : '').matchAll(
+    /^ +at .*?(file:\/\/\S+):(\d+):\d+\)?$/gm,
+  )
+  return [...frames].map(([, url = '', line]) => ({ path: fileURLToPath(url), line: Number(line) }))
+}
+
 function readLines(path: string): readonly string[] {
   try {
     return readFileSync(path, 'utf8')
       .split(/\r?\n/)
       .map((line) => line.slice(0, MAX_LINE_LENGTH))
   } catch {
-    // The file was removed after its import. Its code still runs, and only cannot be shown.
+    // The import reports a missing module. Any other file still runs, and only cannot be shown.
     return []
   }
 }

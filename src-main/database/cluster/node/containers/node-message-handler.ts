@@ -38,8 +38,9 @@ export class NodeMessageHandler {
   /** Handles a message from the host. */
   readonly receive: PostMessage = (message) => this.#host.receive(message)
 
-  /** Kills the node after an uncaught error, because its state cannot be trusted. */
+  /** Kills the node after an uncaught error, because its state cannot be trusted, unless an added Engine is to blame. */
   crash(thrown: unknown): void {
+    if (this.#node?.absorbUncaught?.(thrown) === true) return
     this.#kill(SandboxError.from(thrown))
   }
 
