@@ -61,7 +61,15 @@ const table = {
       mayImportTypes: ['raft', 'cluster'],
     },
     workbench: {
-      mayImport: ['raw-engines', 'cluster/*', 'cluster/(engines|workspace)', 'simulation/linearizability'],
+      mayImport: [
+        'rpc',
+        'tracing',
+        'raw-engines',
+        'engine',
+        'cluster/*',
+        'cluster/(engines|workspace)',
+        'simulation/linearizability',
+      ],
     },
     stepping: { mayImport: ['rpc', 'tracing', 'client', 'cluster'] },
     lessons: { mayImport: ['rpc', 'tracing', 'cluster', 'stepping'], mayImportTypes: ['client', 'lab'] },

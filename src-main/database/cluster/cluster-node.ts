@@ -225,12 +225,12 @@ export class ClusterNode {
     try {
       await run.handle.start(config, this.#parts.links())
     } catch (thrown) {
-      if (run.blockedBy !== undefined && run.desiredState === 'running' && damage === undefined)
-        return this.#startNow(startsWithAll, run.blockedBy)
       // The handle cleans up after a failed start, so the run has already ended.
       run.markExited()
       if (this.#currentRun === run) {
         this.#currentRun = undefined
+        if (run.blockedBy !== undefined && run.desiredState === 'running' && damage === undefined)
+          return this.#startNow(startsWithAll, run.blockedBy)
         if (run.desiredState === 'running') this.#lastError = SandboxError.from(thrown, 'NODE_FAILED').serialize()
         this.#setState(run.desiredState === 'running' ? 'failed' : run.desiredState)
       }

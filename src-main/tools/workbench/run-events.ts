@@ -182,6 +182,8 @@ export interface TestedEngineView {
   readonly notReopened?: TextValue | undefined
   /** The reason why the engine's process can access all of the user's files, or undefined if Node confines it. */
   readonly unconfined?: TextValue | undefined
+  /** The optional parts of an Engine of the upper layer. It is undefined for a raw engine. */
+  readonly upper?: { readonly hasTransactions: boolean; readonly hasCollector: boolean } | undefined
 }
 
 /** The capabilities that a cluster needs. Without the others, the program flushes more or locks the directory itself. */
@@ -204,6 +206,10 @@ export interface ReplayStep {
   readonly contents: readonly FileContent[]
   /** The rows that a read returned, or all rows after other operations. Long recordings and debugging omit them. */
   readonly rows: ComparedRows | undefined
+  /** The line of the first stage that an Engine has marked in this step, such as `cached.ts:42`. */
+  readonly stageLine?: string | undefined
+  /** Whether the step of an Engine is wrong for another reason than the rows that it has read. The finding's title says why. */
+  readonly breaksRule?: boolean | undefined
 }
 
 /** The rows of an engine beside those of a correct one, in the order of their keys. */

@@ -1,3 +1,4 @@
+import type { DebuggerHooks } from '#database/raw-engines/module/engine-watcher'
 import type { ProcessEvent } from './run-events'
 import type { RunContext, RunOutcome, SkippedRun } from './runs/run'
 
@@ -7,8 +8,8 @@ export interface TaskContext extends RunContext {
   post(event: ProcessEvent): void
   /** Pauses the task, and resolves when the host resumes it. */
   pause(): Promise<void>
-  /** Whether the user may attach a debugger to the engine. */
-  readonly isDebugged?: boolean | undefined
+  /** The pauses for a debugger, if the user may attach one to the engine. */
+  readonly debuggerHooks?: DebuggerHooks | undefined
 }
 
 /** The work of one job, such as a test run or a replay. */

@@ -2,7 +2,7 @@ export const en = {
   loading: 'Reading the workbench …',
   onSave: 'Tests run when you save',
   onChange: 'Tests run when you change the code',
-  engines: 'Raw engine: {name}',
+  engines: 'Engine: {name}',
   showTests: 'Show tests',
   startCluster: 'Start a cluster with it',
   cluster: {
@@ -20,7 +20,7 @@ export const en = {
   choose: {
     title: 'Test your own raw engine',
     text: 'The program looks for the shortest list of steps that breaks it, also after a crash, a power loss or a disk error.',
-    what: 'A raw engine is the lowest layer of a store: it saves keys and values, as RocksDB does.',
+    what: 'A raw engine is the lowest layer of a store: it saves keys and values, as RocksDB does. You can also choose the file of an Engine, the layer above it.',
     sample: 'Example of a finding',
     step: { 1: 'Put a = 1, and sync it', 2: 'The power fails', 3: 'Get a' },
     wrong: 'The engine returns no value instead of 1',
@@ -42,7 +42,7 @@ export const en = {
   run: {
     differential: { name: 'Random steps', text: 'Random steps, compared with an engine that is always right' },
     conformance: { name: 'Basic rules', text: 'Order, ranges, batches, snapshots, opening and closing' },
-    volume: { name: 'Large data', text: 'Hundreds of thousands of rows, and long values' },
+    volume: { name: 'Large data', text: 'Many rows, and long values' },
     'power-loss': {
       name: 'Power loss',
       text: 'A power loss or a kill at each moment; what was synced must still be there',
@@ -150,6 +150,25 @@ export const en = {
     twice: '{name} returns the same key twice',
     crashed: '{name} crashed',
     silent: '{name} did not answer for 10 seconds',
+  },
+  upper: {
+    'put-if-absent': 'put {first} = {second} if it is absent',
+    'compare-and-set': 'set {first} = {third} if it is {second}',
+    count: 'count the rows',
+    collect: 'collect old versions',
+    recreate: 'delete the region, and create it again',
+    wait: 'wait {first} s',
+    'power-loss': 'the power fails',
+    'disk-full': 'the disk refuses a batch of the next step',
+    region: 'in {first}',
+    more: 'and {first} more',
+    overlaps: 'at the same time as the next step',
+    atomic: 'all or none',
+    ttl: 'expires in {first} s',
+    ago: 'at the timestamp of a write ({first} before the last)',
+    page: 'in pages of {first}',
+    each: 'one by one',
+    'keys-only': 'without values',
   },
   op: {
     put: 'put {row}',

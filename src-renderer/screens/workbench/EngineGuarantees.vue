@@ -3,6 +3,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { capabilityFlags, capabilityLimits } from '#database/raw-engines/common/capability-names'
 import { formatBytes } from '#renderer/ui/format'
+import { describeUpperEngine } from '#tools/workbench/common/upper-words'
 import type { TestedEngineView } from '#tools/workbench/run-events'
 import { useEngineMessages } from './use-engine-messages'
 
@@ -47,7 +48,14 @@ const rows = computed(() => {
 </script>
 
 <template>
-  <details :open="!isFolded || rows.some(({ isBroken }) => isBroken) || Boolean(engine.ignoredCapabilities?.length)">
+  <p v-if="engine.upper" class="quiet mt-5">
+    {{ engineText(describeUpperEngine(engine.name, engine.upper)) }}
+    {{ engine.unconfined && t('workbench.promises.unconfined') }}
+  </p>
+  <details
+    v-else
+    :open="!isFolded || rows.some(({ isBroken }) => isBroken) || Boolean(engine.ignoredCapabilities?.length)"
+  >
     <summary id="workbench-promises" class="bold">{{ t('workbench.promises.title') }}</summary>
     <table class="full-width" aria-labelledby="workbench-promises">
       <thead>

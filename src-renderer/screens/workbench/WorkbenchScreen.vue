@@ -329,7 +329,10 @@ provideCommands(
           />
           <FileSystemChoice
             v-if="
-              !withheld && !view.error && (isShowingAll || run?.run === 'power-loss' || view.fileSystem === 'strict')
+              !withheld &&
+              !view.error &&
+              !view.observed?.upper &&
+              (isShowingAll || run?.run === 'power-loss' || view.fileSystem === 'strict')
             "
             :chosen="view.fileSystem"
             @choose="chooseFileSystem"
@@ -345,7 +348,7 @@ provideCommands(
     </div>
 
     <template v-if="isShowingCalls && !storedKey" #aside><CallAside :call /></template>
-    <template v-else-if="engine && hasFiles && !file && !storedKey" #aside>
+    <template v-else-if="engine && hasFiles && !view?.observed?.upper && !file && !storedKey" #aside>
       <div class="aside stack">
         <PowerLossRemains v-if="finding?.remains && !steps[step]?.replayed" :remains="finding.remains" />
         <FilesAside v-else-if="finding?.operations && steps[step]?.replayed" :steps :step />

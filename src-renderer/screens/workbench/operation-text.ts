@@ -1,4 +1,5 @@
 import { hexToBytes } from '#base/bytes/hex'
+import { hasUpperOperations } from '#tools/workbench/common/upper-words'
 
 // A lenient parser for the format in docs/reference/engine-operations.md, used only for display. The main program has
 // the strict parser.
@@ -48,6 +49,8 @@ export type OperationPart =
   | { readonly kind: 'reopen'; readonly adding?: string | undefined }
   | { readonly kind: 'kill' | 'flush' | 'compact' | 'sync' }
   | { readonly kind: 'snapshot' | 'release'; readonly number: string }
+  /** An operation or an option that only an Engine has. Its text is `workbench.upper.WORD`. */
+  | { readonly kind: 'upper'; readonly word: UpperWord; readonly operands: readonly string[] }
   /** Anything else, such as a power loss. */
   | { readonly kind: 'other'; readonly text: string }
 
@@ -92,6 +95,7 @@ export function operationLines(text: string): readonly string[] {
 /** Parses a line into its operations. Anything unknown becomes a part of kind `other`. */
 export function parseOperationLine(line: string): readonly OperationPart[] {
   const tokens = (line.match(TOKEN_PATTERN) ?? []).filter((token) => !token.startsWith('#'))
+  if (hasUpperOperations(line)) return parseUpperLine(tokens)
   const parts: OperationPart[] = []
   let partTokens: string[] = []
   for (const token of [...tokens, ';']) {
@@ -151,6 +155,49 @@ function parsePart([keyword = '', ...tokens]: readonly string[]): OperationPart 
       if (tokens.length === 0) return { kind: keyword }
   }
   return { kind: 'other', text: [keyword, ...tokens].join(' ') }
+}
+
+const upperOptions = ['atomic', 'ttl', 'ago', 'page', 'each', 'keys-only', '&'] as const
+type UpperWord =
+  | 'put-if-absent'
+  | 'compare-and-set'
+  | 'count'
+  | 'collect'
+  | 'recreate'
+  | 'wait'
+  | 'power-loss'
+  | 'disk-full'
+  | 'region'
+  | 'more'
+  | 'overlaps'
+  | Exclude<(typeof upperOptions)[number], '&'>
+const MAX_SHOWN_ENTRIES = 8
+
+/** Parses an operation for an Engine. It has one part for each key, and then its region, unless that is the first, and its options. */
+function parseUpperLine([keyword = '', region = '', ...operands]: readonly string[]): readonly OperationPart[] {
+  const upper = (word: UpperWord, ...texts: string[]) => ({ kind: 'upper', word, operands: texts }) as const
+  if (keyword === 'wait' || keyword === 'power-loss' || keyword === 'disk-full') return [upper(keyword, region)]
+  const literals = operands.filter(isBytes)
+  const eachEntry = (length: number, partOf: (tokens: string[]) => OperationPart) => {
+    const count = Math.ceil(literals.length / length)
+    const shown = Array.from({ length: Math.min(count, MAX_SHOWN_ENTRIES) }, (_, at) =>
+      partOf(literals.slice(at * length, (at + 1) * length)),
+    )
+    return count > shown.length ? [...shown, upper('more', String(count - shown.length))] : shown
+  }
+  const asRaw = (tokens: readonly string[]) => parsePart([keyword, 'default', ...tokens])
+  const parseRequest = (): readonly OperationPart[] => {
+    if (keyword === 'put' || keyword === 'delete') return eachEntry(keyword === 'put' ? 2 : 1, asRaw)
+    if (keyword === 'count' || keyword === 'collect' || keyword === 'recreate') return [upper(keyword)]
+    if (keyword !== 'put-if-absent' && keyword !== 'compare-and-set') return [asRaw(operands)]
+    return eachEntry(keyword === 'put-if-absent' ? 2 : 3, (tokens) =>
+      upper(keyword, ...tokens.map((token) => parseBytesLiteral(token).text || '""')),
+    )
+  }
+  const options = upperOptions
+    .filter((option) => operands.includes(option))
+    .map((option) => upper(option === '&' ? 'overlaps' : option, operands[operands.indexOf(option) + 1] ?? ''))
+  return [...parseRequest(), ...(region === 'region-1' ? [] : [upper('region', region)]), ...options]
 }
 
 function parseRange(tokens: readonly string[]): TextRange {

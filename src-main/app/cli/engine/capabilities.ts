@@ -1,4 +1,5 @@
 import { english, text } from '#locales/app/text'
+import { describeUpperEngine } from '#tools/workbench/common/upper-words'
 import { neededByCluster, type TestedEngineView } from '#tools/workbench/run-events'
 import { textTable } from '../output/format'
 
@@ -40,7 +41,7 @@ export function formatCapabilities(engine: TestedEngineView): string {
   )
   const varied = Object.entries(declared.vary ?? {}).map(([setting, choices]) => `  ${setting}: ${choices.join(', ')}`)
   return [
-    table,
+    ...(engine.upper === undefined ? [table] : describeUpperEngine(name, engine.upper).map(english)),
     ...(ignoredCapabilities.length === 0 ? [] : [describeIgnoredCapabilities(ignoredCapabilities)]),
     ...(varied.length === 0 ? [] : ['The tests vary these settings, unless you pass them with --set:', ...varied]),
     ...(notReopened === undefined ? [] : [english(notReopened)]),

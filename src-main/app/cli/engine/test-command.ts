@@ -235,7 +235,8 @@ class ConsoleTestRunner {
     }
     if (incompleteRuns(results).length > 0) return incompleteText(results)
     const { clusterWords } = this.#options.engine
-    const clusterCommand = programCommand(this.#context, `cluster --ephemeral --engine ${clusterWords}`)
+    const option = this.#observedEngine?.upper === undefined ? '--engine' : '--add-engine'
+    const clusterCommand = programCommand(this.#context, `cluster --ephemeral ${option} ${clusterWords}`)
     const checks = [...results.values()].reduce((sum, result) => sum + result.checks, 0)
     const volumeNotes = results.get('volume')?.notes.map(english) ?? []
     const isMissing = (run: RunName) => results.get(run)?.skipped !== undefined || !results.has(run)

@@ -1,4 +1,5 @@
 import { minOf } from '#base/collections'
+import { hasUpperOperations } from '#tools/workbench/common/upper-words'
 
 /** The source file of an engine. */
 export interface EngineCode {
@@ -37,8 +38,18 @@ const methodsByOperation: Readonly<Record<string, readonly string[]>> = {
   compact: ['compact'],
   open: ['open'],
   close: ['close'],
-  reopen: ['open'],
+  reopen: ['open', 'addRegion'],
   kill: ['open'],
+}
+
+/** The same for an Engine of the upper layer. Its other operations are writes. */
+const upperMethodsByOperation: Readonly<Record<string, readonly string[]>> = {
+  get: ['kvGet', 'newReader'],
+  scan: ['scan', 'newReader'],
+  count: ['measure', 'newReader'],
+  collect: ['collector'],
+  recreate: ['deleteData'],
+  wait: [],
 }
 
 /**
@@ -50,15 +61,26 @@ const faultyMethodPattern = /\b(get|getMany|scan) of .+ returned\b/
 /**
  * Finds the code that an operation has called. Returns undefined if the module has no such method.
  * @param answer the operation's result. The text of an error names the line, as in `my-engine.mjs:63:21`.
+ * @param stageLine the line of a stage that an Engine has marked during the operation, in the same form
  */
-export function findSource({ name, text }: EngineCode, operation: string, answer: string): CalledSource | undefined {
+export function findSource(
+  { name, text }: EngineCode,
+  operation: string,
+  answer: string,
+  stageLine = '',
+): CalledSource | undefined {
   const lines = text.split(/\r?\n/)
   const [, afterFileName] = answer.split(`${name}:`)
   const failed = afterFileName === undefined ? NaN : Number.parseInt(afterFileName)
   if (failed >= 1 && failed <= lines.length) return { ...sourceExcerpt(lines, failed, LINES_BEFORE), hasThrown: true }
+  if (stageLine.startsWith(`${name}:`))
+    return sourceExcerpt(lines, Number(stageLine.slice(name.length + 1)), LINES_BEFORE)
   const faultyMethod = faultyMethodPattern.exec(answer)?.[1]
   const operationName = /^(?:continue: )?([a-z-]+)/.exec(operation)?.[1] ?? ''
-  for (const method of faultyMethod === undefined ? (methodsByOperation[operationName] ?? []) : [faultyMethod]) {
+  const methods = hasUpperOperations(operation)
+    ? (upperMethodsByOperation[operationName] ?? ['asyncWrite'])
+    : (methodsByOperation[operationName] ?? [])
+  for (const method of faultyMethod === undefined ? methods : [faultyMethod]) {
     // Match the definition, not a call, which would end with a closing bracket.
     const definitionPattern = new RegExp(
       `^\\s*(?:(?:export|async|static|function|const)\\s+)*\\*?${method}\\b.*(?:[{(]|=>.*)$`,

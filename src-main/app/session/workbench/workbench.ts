@@ -172,7 +172,10 @@ export class Workbench {
     })
     const steps = finding?.operations === undefined ? recordedSteps : await this.#stepsOf(finding, finding.operations)
     const code = await this.#readCode()
-    return steps.map((step) => ({ ...step, source: code && findSource(code, step.operation, english(step.answer)) }))
+    return steps.map((step) => ({
+      ...step,
+      source: code && findSource(code, step.operation, english(step.answer), step.stageLine),
+    }))
   }
 
   /** Returns the steps of the first replay that fails. The rows of a passing one would point to the wrong step. */

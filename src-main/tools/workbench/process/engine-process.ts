@@ -5,6 +5,8 @@ import type { SandboxError } from '#base/errors/sandbox-error'
 import { loadUserEngine } from '#database/cluster/engines/load-user-engine'
 import { openRawEngine } from '#database/cluster/engines/open-raw-engine'
 import type { EngineWatcher } from '#database/raw-engines/module/engine-watcher'
+import { isUpperExport } from '#database/raw-engines/module/import-engine-module'
+import { loadDefaultExport } from '#database/raw-engines/module/load-engine-module'
 import type { TracedEngine } from '../recording/traced-engine'
 import { runs } from '../runs/all-runs'
 import { accessDeniedError, isConfined, watchConfinement, whyUnconfined } from './confinement'
@@ -43,6 +45,12 @@ serveHost(async (job, untilProceed) => {
     runs,
     openRawEngine: (...args) => openRawEngine(...args).catch(stopIfDenied),
     loadUserEngine: (engine) => loadUserEngine(engine).catch(stopIfDenied),
+    loadIfUpper: async (path, clock) => {
+      if (!isUpperExport(await loadDefaultExport(path).catch(stopIfDenied))) return undefined
+      // The test of a raw engine starts many processes, which need not load the code of the store.
+      const { observeUpperEngine } = await import('../upper/upper-tasks')
+      return observeUpperEngine(path, clock)
+    },
     recordEngine,
     traceEngine,
     answerTracedRequests,

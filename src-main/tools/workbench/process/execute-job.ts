@@ -1,3 +1,4 @@
+import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { openRawEngine } from '#database/cluster/engines/open-raw-engine'
 import type { UserEngine } from '#database/cluster/engines/user-engine'
@@ -16,6 +17,7 @@ import type { TracedEngine } from '../recording/traced-engine'
 import type { CrashExcuse, Finding, ProcessEvent } from '../run-events'
 import type { Runs, TestedEngine } from '../runs/run'
 import type { TaskContext } from '../task'
+import type { TestedUpperEngine } from '../upper/upper-tasks'
 import { VariedSettings } from '../varied-settings'
 import type { EngineJob } from './engine-job'
 import { JobBreakpoints, type JobBreakpointsDependencies } from './job-breakpoints'
@@ -36,6 +38,8 @@ export interface JobEnvironment {
   readonly runs: Runs
   readonly openRawEngine: typeof openRawEngine
   loadUserEngine(engine: UserEngine): Promise<EngineModule>
+  /** Loads a module, and returns it if it is an Engine of the upper layer. A browser tests only raw engines. */
+  readonly loadIfUpper?: (path: string, clock: Clock) => Promise<TestedUpperEngine | undefined>
   /** Runs the job in another process, whose system calls strace records. */
   recordEngine(job: EngineJob): Promise<void>
   /** Starts a process for a job with `traced`, under strace with these options. */
@@ -168,6 +172,10 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
     await environment.answerTracedRequests({ open: () => open({ directory: job.directory, columnFamilies }) })
     return
   }
+  const isKnownAsRaw = job.observed !== undefined && job.observed.upper === undefined
+  const modulePath = typeof job.engine === 'object' && 'module' in job.engine ? job.engine.module : undefined
+  const upper =
+    isKnownAsRaw || modulePath === undefined ? undefined : await environment.loadIfUpper?.(modulePath, clock)
   if (job.run === 'write-and-die' || job.run === 'observe') {
     const observation = {
       engine: job.engine,
@@ -179,7 +187,10 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
         doing(() => experiment)
       },
     }
-    if (job.run === 'observe') {
+    if (upper !== undefined) {
+      post({ kind: 'opened', engine: upper.view })
+      post({ kind: 'ended', checks: 0 })
+    } else if (job.run === 'observe') {
       for await (const view of observeCapabilities(observation)) post({ kind: 'opened', engine: view })
     } else {
       await writeBeforeKill(observation)
@@ -187,10 +198,10 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
     }
     return
   }
-  const engine = await loadEngine()
+  const engine = upper === undefined ? await loadEngine() : { ...upper.view, open }
   varied = new VariedSettings(job, engine.declared.vary)
   if (varied.chosen !== undefined) reportProgress(true)
-  const task = prepareTask(job.run, runs)
+  const task = upper === undefined ? prepareTask(job.run, runs) : upper.prepareTask(job.run)
   if (task === undefined) {
     post({ kind: 'skipped', reason: text('engines.noRun') })
     return
@@ -283,7 +294,7 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
     },
     post,
     pause,
-    isDebugged: debuggerHooks !== undefined,
+    debuggerHooks,
   }).catch((thrown: unknown) => {
     if (!SandboxError.is(thrown) || !thrown.code.startsWith('ENGINE_')) throw thrown
     // The engine has loaded, so report a finding instead of failing: the other runs can explain more.

@@ -1,5 +1,7 @@
 import { parseOperations } from '#database/raw-engines/operations/operation-text'
+import { text } from '#locales/tools/text'
 import { readFailureRate } from '../common/failure-rate'
+import { hasUpperOperations } from '../common/upper-words'
 import { readOriginalList } from '../original-list'
 import { replay } from '../replay/replay'
 import type { RunName } from '../run-events'
@@ -14,6 +16,7 @@ import type { EngineTask } from './engine-job'
  */
 export function prepareTask(task: RunName | EngineTask, runs: Runs): Task | undefined {
   if (typeof task === 'string') return task in runs ? withExt4Comparison(runs[task]) : undefined
+  if (hasUpperOperations(task.operations ?? '')) return async () => ({ skipped: text('upperTests.notForRaw') })
   switch (task.kind) {
     case 'replay':
       return replay(parseOperations(task.operations), task.stepping)

@@ -34,7 +34,7 @@ const MAX_COMPARED_OPERATIONS = 1_000
  */
 export const replay =
   ({ columnFamilies, operations, expected }: OperationList, isStepping: boolean): Task =>
-  async ({ engine, isExecutable, env, directory, doing, heartbeat, progress, report, post, pause, isDebugged }) => {
+  async ({ engine, isExecutable, env, directory, doing, heartbeat, progress, report, post, pause, debuggerHooks }) => {
     // A module can be killed only on a simulated disk. Closing it instead would let it save what a kill loses.
     const disk =
       engine.usesDisk && operations.some(({ kind }) => kind === 'kill')
@@ -98,7 +98,7 @@ export const replay =
           expected: expectedText,
           files: await fileChanges.poll(),
           // Skip the comparison while debugging, because its extra reads would hit the user's breakpoints.
-          rows: isDebugged || operations.length > MAX_COMPARED_OPERATIONS ? undefined : await compareWithModel(),
+          rows: debuggerHooks || operations.length > MAX_COMPARED_OPERATIONS ? undefined : await compareWithModel(),
         }
         post({ kind: 'step', step: { ...step, contents: fileChanges.contents } })
         await pause()

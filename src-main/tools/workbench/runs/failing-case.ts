@@ -3,7 +3,6 @@
 // the rate is measured first. If some attempts pass, a shorter list gets several, and must fail twice. At the end, the
 // rate of the result is measured with new attempts. If none of them fails, the original list is the better finding.
 
-import type { OperationList } from '#database/raw-engines/operations/operation'
 import { isIntermittent, RATE_ATTEMPTS, type FailureRate } from '../common/failure-rate'
 import type { Failure } from '../run-events'
 import type { RunContext } from './run'
@@ -17,22 +16,27 @@ const MIN_ATTEMPTS = 2
 /** The number of attempts that a rare failure gets. */
 const MAX_ATTEMPTS = 30
 
+/** A list of operations for an engine of either layer. */
+export interface AnyList {
+  readonly operations: readonly unknown[]
+}
+
 /** Runs a list once, and returns its failure if that counts as the same defect. */
-export type AttemptList = (list: OperationList) => Promise<Failure | undefined>
+export type AttemptList<List> = (list: List) => Promise<Failure | undefined>
 
 /** Holds the shortest list that is known to show a defect. */
-export class FailingCase {
+export class FailingCase<List extends AnyList> {
   readonly #context: Pick<RunContext, 'env' | 'keepAttempt'>
-  readonly #attempt: AttemptList
-  readonly #originalList: OperationList
+  readonly #attempt: AttemptList<List>
+  readonly #originalList: List
   #originalRate: FailureRate = { failures: 0, attempts: 0 }
-  list: OperationList
+  list: List
   failure: Failure
 
   constructor(
     context: Pick<RunContext, 'env' | 'keepAttempt'>,
-    attempt: AttemptList,
-    list: OperationList,
+    attempt: AttemptList<List>,
+    list: List,
     failure: Failure,
   ) {
     this.#context = context
@@ -48,7 +52,7 @@ export class FailingCase {
   }
 
   /** Adopts a candidate list if it fails about as often as the original. Returns whether it was adopted. */
-  async tryList(list: OperationList, hasTime = () => true): Promise<boolean> {
+  async tryList(list: List, hasTime = () => true): Promise<boolean> {
     const { failures, attempts } = this.#originalRate
     let failuresNeeded = failures < attempts ? 2 : 1
     let left = failuresNeeded === 1 ? 1 : Math.min(MAX_ATTEMPTS, Math.ceil((failuresNeeded * attempts) / failures))
@@ -66,7 +70,8 @@ export class FailingCase {
 
   /** Tries to reproduce with one power loss a failure that has needed two. */
   async tryOnePowerLoss(): Promise<void> {
-    const { simpler } = this.failure
+    // A failure comes from a list of the same kind.
+    const simpler = this.failure.simpler as List | undefined
     if (simpler === undefined) return
     const failure = await this.#attempt(simpler)
     if (failure !== undefined && failure.simpler === undefined) this.#adopt(simpler, failure)
@@ -94,13 +99,13 @@ export class FailingCase {
   }
 
   /** Returns the original list if the failure is intermittent, because the shorter list may then depend on the current timing. */
-  fallback(rate: FailureRate | undefined): OperationList | undefined {
+  fallback(rate: FailureRate | undefined): List | undefined {
     return this.list !== this.#originalList && [rate, this.#originalRate].some(isIntermittent)
       ? this.#originalList
       : undefined
   }
 
-  #adopt(list: OperationList, failure: Failure): void {
+  #adopt(list: List, failure: Failure): void {
     this.#context.keepAttempt?.()
     this.list = list
     this.failure = failure

@@ -14,8 +14,7 @@ import { symptomOfFailure } from '../finding-signature'
 import { shrinkOperations } from '../operations/shrink-operations'
 import { withOriginalList } from '../original-list'
 import type { Failure, Finding } from '../run-events'
-import { crashContextFor } from './crash-context'
-import { FailingCase, type AttemptList } from './failing-case'
+import { FailingCase, type AnyList, type AttemptList } from './failing-case'
 import type { RunContext } from './run'
 
 const SHRINK_TIMEOUT_MS = 10_000
@@ -27,30 +26,61 @@ export interface CaseAttempt {
 }
 
 /** A property-based test: how to generate operations, and how to check an engine with them. */
-export interface RandomRun {
+export interface RandomRun<List = OperationList> {
   readonly name: string
-  generate(random: Random, seed: number): OperationList
+  generate(random: Random, seed: number): List
   /** Returns why the run cannot check these operations, if so. It filters replayed lists and the candidates of shrinking. */
-  refuses?(list: OperationList): Text | undefined
+  refuses?(list: List): Text | undefined
   /** Whether the same operations fail only now and then, so that more attempts to shrink them are worthwhile. */
   readonly isNondeterministic?: boolean
   /** Runs a list and checks the engine. It is called again to measure the failure rate, and with shorter lists for shrinking. */
-  attempt(list: OperationList, seed: number): Promise<CaseAttempt>
+  attempt(list: List, seed: number): Promise<CaseAttempt>
 }
 
-/** Tries the operations of each seed. Shrinks and reports the first failure. */
-export async function searchForFailure(
+/** How the lists for one layer of engines are written and shrunk. */
+export interface ListLanguage<List> {
+  /** Formats a list as a file, and marks the operation at which it has failed. */
+  readonly format: (list: List, comments?: readonly string[], failure?: Failure) => string
+  readonly shrink: (
+    list: List,
+    fails: (list: List) => Promise<boolean>,
+    hasTime: () => boolean,
+  ) => Promise<{ readonly attempts: number }>
+}
+
+type Search<List> = RandomRun<List> & ListLanguage<List> & { readonly isReplay: boolean }
+
+const rawLanguage: ListLanguage<OperationList> = {
+  format: (list, comments, failure) =>
+    failure === undefined ? formatOperations(list, comments) : formatFailingList(list, failure, comments),
+  shrink: shrinkOperations,
+}
+
+/** Works like {@link searchLists}, for a raw engine. */
+export const searchForFailure = (context: RunContext, run: RandomRun) =>
+  searchLists(context, rawLanguage, context.operations, run)
+
+/** Tries the operations of each seed, or else `replayedList`. Shrinks and reports the first failure. */
+export async function searchLists<List extends AnyList>(
   context: RunContext,
-  randomRun: RandomRun,
+  language: ListLanguage<List>,
+  replayedList: List | undefined,
+  randomRun: RandomRun<List>,
 ): Promise<{ readonly checks: number } | { readonly skipped: Text }> {
-  const run: RandomRun = {
+  const run: Search<List> = {
+    ...language,
+    isReplay: replayedList !== undefined,
     ...randomRun,
     attempt: async (list, seed) => {
-      if (context.expectsCrash === true) await context.setCrashContext?.(() => crashContextFor(run.name, list, seed))
+      if (context.expectsCrash === true)
+        await context.setCrashContext?.(() => ({
+          seed,
+          savedOperations: run.format(list, [formatFoundBy(run.name, seed)]),
+        }))
       return randomRun.attempt(list, seed)
     },
   }
-  const { seeds, operations: replayedList, isShortening = false, report } = context
+  const { seeds, isShortening = false, report } = context
   let checks = 0
   const refusal = replayedList && run.refuses?.(replayedList)
   if (refusal !== undefined) return { skipped: refusal }
@@ -68,7 +98,7 @@ export async function searchForFailure(
     if (failure === undefined) continue
     context.keepAttempt?.()
     if (replayedList !== undefined && !isShortening && context.isThorough !== true) {
-      report(await findingOf(replayedList, failure, seed))
+      report(await findingOf(run, replayedList, failure, seed))
       break
     }
     // With `engine shrink`, the user wants a short example of this defect, not of another one.
@@ -86,7 +116,12 @@ export async function searchForFailure(
 
 /** Returns a function that tries a list with this seed. If `symptom` is given, failures with another symptom do not count. */
 const createAttempt =
-  (context: RunContext, run: RandomRun, seed: number, symptom: string | undefined): AttemptList =>
+  <List extends AnyList>(
+    context: RunContext,
+    run: Search<List>,
+    seed: number,
+    symptom: string | undefined,
+  ): AttemptList<List> =>
   async (list) => {
     if (list.operations.length === 0 || run.refuses?.(list) !== undefined) return undefined
     context.beginAttempt?.()
@@ -95,37 +130,38 @@ const createAttempt =
   }
 
 /** Shrinks a failing list within a time limit, and returns it as a finding. */
-async function shrinkToFinding(
-  { engine, env, operations: replayedList, originalList }: RunContext,
-  { name, isNondeterministic = false }: RandomRun,
-  failingCase: FailingCase,
+async function shrinkToFinding<List extends AnyList>(
+  { engine, env, originalList }: RunContext,
+  run: Search<List>,
+  failingCase: FailingCase<List>,
   seed: number,
 ): Promise<Finding> {
+  const { name, isNondeterministic = false } = run
   const initialLength = failingCase.list.operations.length
   await failingCase.tryOnePowerLoss()
   await failingCase.dropTail()
   const maxLength = Math.max(initialLength, failingCase.list.operations.length)
   const deadlineMs = env.clock.monotonicMs() + SHRINK_TIMEOUT_MS
   const hasTime = () => env.clock.monotonicMs() < deadlineMs
-  const { attempts } = await shrinkOperations(failingCase.list, (list) => failingCase.tryList(list, hasTime), hasTime)
+  const { attempts } = await run.shrink(failingCase.list, (list) => failingCase.tryList(list, hasTime), hasTime)
   const hasTimedOut = !hasTime()
   const rate = await failingCase.finish()
-  const isUnfinished = hasTimedOut || ((isNondeterministic || isIntermittent(rate)) && replayedList === undefined)
+  const isUnfinished = hasTimedOut || ((isNondeterministic || isIntermittent(rate)) && !run.isReplay)
   const left = failingCase.list.operations.length
   const all = Math.max(maxLength, left)
   const summary = `${left} of ${pluralize(all, 'operation')} left after ${pluralize(attempts, 'attempt')}`
-  const finding = await findingOf(failingCase.list, failingCase.failure, seed, [
+  const finding = await findingOf(run, failingCase.list, failingCase.failure, seed, [
     formatFoundBy(name, seed),
     `${engine.name}: ${summary}`,
   ])
-  return { ...withReplayInfo(finding, failingCase, rate, originalList), shortened: { left, all, isUnfinished } }
+  return { ...withReplayInfo(run, finding, failingCase, rate, originalList), shortened: { left, all, isUnfinished } }
 }
 
 /** Shrinks until nothing can be omitted. Reports each step, because the user can interrupt it. */
-async function shrinkThoroughly(
+async function shrinkThoroughly<List extends AnyList>(
   context: RunContext,
-  run: RandomRun,
-  failingCase: FailingCase,
+  run: Search<List>,
+  failingCase: FailingCase<List>,
   seed: number,
 ): Promise<void> {
   const all = failingCase.list.operations.length
@@ -136,11 +172,11 @@ async function shrinkThoroughly(
       formatFoundBy(run.name, seed),
       `${context.engine.name}: ${left} of ${pluralize(all, 'operation')} left`,
     ]
-    const finding = await findingOf(failingCase.list, failingCase.failure, seed, comments)
+    const finding = await findingOf(run, failingCase.list, failingCase.failure, seed, comments)
     const shortened = { left, all, isUnfinished: rate === undefined }
-    context.report({ ...withReplayInfo(finding, failingCase, rate, context.originalList), shortened })
+    context.report({ ...withReplayInfo(run, finding, failingCase, rate, context.originalList), shortened })
   }
-  const tryCandidate = async (candidate: OperationList) => {
+  const tryCandidate = async (candidate: List) => {
     const stillFails = await failingCase.tryList(candidate)
     if (stillFails) await report()
     return stillFails
@@ -152,7 +188,7 @@ async function shrinkThoroughly(
   // Simpler operations can make others unnecessary.
   for (let previousLength = Infinity; failingCase.list.operations.length < previousLength;) {
     previousLength = failingCase.list.operations.length
-    await shrinkOperations(failingCase.list, tryCandidate, () => true)
+    await run.shrink(failingCase.list, tryCandidate, () => true)
   }
   await report(await failingCase.finish())
 }
@@ -161,21 +197,23 @@ async function shrinkThoroughly(
  * Adds the failure rate to a finding, and the original list if a replay may need it.
  * @param savedOriginal the original list that an earlier shrinking has saved
  */
-function withReplayInfo(
+function withReplayInfo<List extends AnyList>(
+  { format }: ListLanguage<List>,
   finding: Finding,
-  failingCase: FailingCase,
+  failingCase: FailingCase<List>,
   rate: FailureRate | undefined,
   savedOriginal: string | undefined,
 ): Finding {
   const fallback = failingCase.fallback(rate)
-  const originalText = savedOriginal ?? (fallback && formatOperations(fallback))
+  const originalText = savedOriginal ?? (fallback && format(fallback))
   const { operations = '' } = finding
   const whole = { ...finding, operations: originalText ? withOriginalList(operations, originalText) : operations }
   return rate === undefined ? whole : withFailureRate(whole, rate)
 }
 
-async function findingOf(
-  list: OperationList,
+async function findingOf<List extends AnyList>(
+  { format }: ListLanguage<List>,
+  list: List,
   failure: Failure,
   seed: number,
   comments?: readonly string[],
@@ -190,7 +228,7 @@ async function findingOf(
     details,
     lostNames,
     remains,
-    operations: formatFailingList(list, failure, comments),
+    operations: format(list, comments, failure),
   }
 }
 

@@ -14,10 +14,12 @@ import { SeededRandom } from '#base/env/seeded-random'
 import { endOfTurn } from '#base/env/time/end-of-turn'
 import { formatSourceLine } from '#base/user-source'
 import { shortageOf } from '#database/engine/engine-errors'
+import type { DebuggerHooks } from '#database/raw-engines/module/engine-watcher'
 import type { OperationResult } from '#database/raw-engines/operations/operation'
 import type { RequestTrace } from '#database/tracing/trace-probe'
 import type { Text, TextValue } from '#locales/text'
 import { english, text } from '#locales/tools/text'
+import { isWrongAnswer } from '../common/finding-steps'
 import type { RegionName } from '../common/upper-words'
 import { formatAnswers } from '../operations/format-answers'
 import { compareRows } from '../replay/compare-rows'
@@ -37,8 +39,9 @@ import {
   type UpperRequest,
 } from './upper-operation'
 
-/** The number of operations that all variants of a list run together. A shorter list therefore gets more variants. */
-const OPERATIONS_OF_ALL_VARIANTS = 400
+/** The cost of all variants of a list together, in small operations. A cheaper list therefore gets more variants. */
+const COST_OF_ALL_VARIANTS = 300
+const MIN_VARIANTS = 3
 /** The length up to which a list records the engine's stages for its finding. Each stage costs a stack trace. */
 const MAX_TRACED_OPERATIONS = 20
 
@@ -49,12 +52,18 @@ export interface CheckOptions {
   readonly doing: (operation: () => TextValue) => void
   /** Is called before each variant. */
   readonly beginAttempt?: (() => void) | undefined
+  readonly debuggerHooks?: DebuggerHooks | undefined
 }
 
 /** Tries the variants of a list until one fails. Returns the last that it has tried. */
 export async function checkList(list: UpperList, options: CheckOptions) {
   const { operations } = list
-  const count = operations.some(hasVariants) ? Math.ceil(OPERATIONS_OF_ALL_VARIANTS / operations.length) : 1
+  const entries = operations.filter(isRequest).flatMap((request) => request.entries)
+  const cost = entries.reduce(
+    (sum, { key, value }) => sum + 0.2 + (key.length + value.length) / 10_000,
+    operations.length,
+  )
+  const count = operations.some(hasVariants) ? Math.max(MIN_VARIANTS, COST_OF_ALL_VARIANTS / cost) : 1
   for (let variant = 0; ; variant += 1) {
     options.beginAttempt?.()
     const failure = await new ListCheck(list, variant, options).run()
@@ -86,7 +95,7 @@ export class ListCheck {
   #lastGroup: Group | undefined
   #isDiskFilling = false
   /** The engine's own stages in the last group, with their lines. */
-  readonly #stages = new Set<string>()
+  readonly #stages = new Map<string, string>()
 
   constructor({ operations }: UpperList, variant: number, options: CheckOptions) {
     this.#operations = operations
@@ -108,6 +117,7 @@ export class ListCheck {
   ): Promise<Failure | undefined> {
     const store = this.#store
     let failure: Failure | undefined
+    await this.#options.debuggerHooks?.beforeOpen()
     for (const operation of this.#operations)
       if ('region' in operation) this.#models.set(operation.region, EMPTY_REGION)
     for (const region of this.#models.keys()) await store.createRegion(region).catch(store.noteError)
@@ -120,21 +130,23 @@ export class ListCheck {
       for (const [position, operation] of operations.entries()) {
         const seen = this.#lastGroup?.seen[position]
         const ownFailure = position === operations.length - 1 ? failure : undefined
-        await onStep?.(showAnswer(operation, seen, ownFailure), () =>
+        await onStep?.({ ...showAnswer(operation, seen, ownFailure), stageLine: [...this.#stages.values()][0] }, () =>
           this.#compareRows(operations.length === 1 ? seen : undefined),
         )
       }
     }
-    this.#options.doing(() => text('engines.itsClosing'))
+    // A debugger waits before the last operation that was announced, which must be the wrong one.
+    if (failure === undefined) this.#options.doing(() => text('engines.itsClosing'))
     await store.engine.close().catch(store.noteError)
     return failure ?? (store.violation && { ...store.violation, at: this.#operations.length - 1 })
   }
 
-  #runGroupOrEvent(operations: readonly UpperOperation[]): Promise<Failure | undefined> {
+  async #runGroupOrEvent(operations: readonly UpperOperation[]): Promise<Failure | undefined> {
     const lastGroup = this.#lastGroup
     this.#lastGroup = undefined
     this.#stages.clear()
     for (const operation of operations) this.#options.doing(() => formatUpperOperation(operation))
+    await this.#options.debuggerHooks?.beforeCall()
     return operations.every(isRequest)
       ? this.#runGroup(operations)
       : this.#runEvent(operations[0] as UpperEvent, lastGroup)
@@ -255,14 +267,16 @@ export class ListCheck {
       const { cause, source } = describe()
       const name = stage === 'engine.custom' ? english(cause.parameters['name'] ?? '') : stage
       const isOwn = stage === 'engine.custom' || stage === 'rawEngine.write'
-      if (isOwn && source !== undefined) this.#stages.add(`${name} (${formatSourceLine(source)})`)
+      if (isOwn && source !== undefined) this.#stages.set(name, formatSourceLine(source))
       return { resumed: undefined, leave: () => undefined }
     }
     return { traceId: 'test', operation: 'KvPut', pausedMs: 0, enter, linkEntry: () => undefined }
   }
 
   #stageNotes(): readonly Text[] {
-    return this.#stages.size === 0 ? [] : [text('upperTests.stages', { stages: [...this.#stages].join(', ') })]
+    return this.#stages.size === 0
+      ? []
+      : [text('upperTests.stages', { stages: [...this.#stages].map(([name, line]) => `${name} (${line})`).join(', ') })]
   }
 
   #modelOf({ region }: UpperRequest): RegionModel {
@@ -352,7 +366,7 @@ function compareAnswers(
 }
 
 /** An operation with its answer, as a replay shows it. */
-export type ShownAnswer = Pick<ReplayStep, 'operation' | 'answer' | 'expected'>
+export type ShownAnswer = Pick<ReplayStep, 'operation' | 'answer' | 'expected' | 'stageLine' | 'breaksRule'>
 
 function showAnswer(
   operation: UpperOperation,
@@ -364,6 +378,7 @@ function showAnswer(
   return {
     operation: formatUpperOperation(operation),
     answer: failure?.actual ?? answer ?? '',
+    breaksRule: failure && !(isWrongAnswer(failure) && typeof seen?.reply?.answer === 'object'),
     expected: failure?.expected,
   }
 }

@@ -26,7 +26,7 @@ type Sizes = typeof usualSizes
 
 /** The lists with one large size. A store accepts 4,096 keys in a request. */
 const stretches: ReadonlyArray<Partial<Sizes>> = [
-  { keys: 8_192, batch: 4_096, operations: 12 },
+  { keys: 4_096, batch: 4_096, operations: 12 },
   { valueBytes: 2 ** 21, operations: 16 },
   { keyBytes: 2 ** 15 + 1, operations: 24 },
   { operations: 8_192, keys: 256 },

@@ -154,7 +154,8 @@ async function sendInTransaction(request: UpperRequest, target: RequestTarget): 
   if ((locked.txnResult?.length ?? 0) > 0) return 'prewrite: txn_result'
   const commit = create(TxnCommitRequestSchema, { keys, startTs, commitTs: freshTimestamp() })
   const committed = await transactions.transact(context, { case: 'commit', value: commit })
-  return committed.txnResult === undefined ? '' : 'commit: txn_result'
+  const { locked: lock, writeConflict, txnNotFound, commitTsExpired } = committed.txnResult ?? {}
+  return (lock ?? writeConflict ?? txnNotFound ?? commitTsExpired) === undefined ? '' : 'commit: txn_result'
 }
 
 async function readCommitted(

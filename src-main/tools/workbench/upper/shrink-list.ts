@@ -31,6 +31,11 @@ export async function shrinkUpperList(
       (best) => best,
       (best, omitted) => best.filter((each) => !omitted.has(each)),
     )
+  // Fewer keys make all later attempts quicker.
+  const keysOf = (best: Operations) => [
+    ...new Set(best.filter(isRequest).flatMap(({ entries }) => entries.map(({ key }) => key))),
+  ]
+  while (await shrinker.omit(keysOf, withoutKeys, 1 / 4));
   await omitOperations()
   // Simpler requests can make others unnecessary.
   do {
@@ -89,6 +94,14 @@ async function bisect(
     else passing = middle
   }
 }
+
+/** Removes some keys from all requests, and the requests that have no others. */
+const withoutKeys = (operations: Operations, keys: ReadonlySet<ByteString>): Operations =>
+  operations.flatMap((operation): Operations => {
+    if (!isRequest(operation) || operation.entries.length === 0) return [operation]
+    const entries = operation.entries.filter(({ key }) => !keys.has(key))
+    return entries.length === 0 ? [] : [{ ...operation, entries }]
+  })
 
 const mapRequests = (operations: Operations, change: (request: UpperRequest) => UpperRequest): Operations =>
   operations.map((operation) => (isRequest(operation) ? change(operation) : operation))

@@ -9,7 +9,6 @@ import {
   unexpectedToken,
 } from '#database/raw-engines/operations/line-tokens'
 import { bytesLiteral, formatRange } from '#database/raw-engines/operations/operation-text'
-import { text } from '#locales/tools/text'
 import { eventKinds, regionNames, requestKinds, type RegionName, type RequestKind } from '../common/upper-words'
 
 /** Bytes as a string with one character for each, which sorts like them and can be the key of a Map. */
@@ -159,7 +158,7 @@ function parseOperation(tokens: LineTokens): UpperOperation {
 function parseBounds(tokens: LineTokens): Pick<UpperRequest, 'start' | 'end'> {
   const { start, end } = tokens.parseRange()
   if (end !== undefined && Buffer.compare(start ?? toBytes(''), end) >= 0)
-    throw tokens.syntaxError(text('regionErrors.emptyRange'))
+    throw tokens.syntaxError(unexpectedToken(formatRange({ start, end }), "'a'..'f'"))
   return { start: start && toByteString(start), end: end && toByteString(end) }
 }
 

@@ -2,6 +2,7 @@
 
 import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { loadUpperEngine } from '#database/cluster/engines/load-upper-engine'
 import { ANSWER_TIMEOUT_MS, GuardedEngine, type LoadedEngine } from '#database/engine/added/guarded-engine'
 import { noProbe } from '#database/tracing/trace-probe'
 import { text } from '#locales/tools/text'
@@ -49,11 +50,11 @@ export function subjectOf(loaded: LoadedEngine): UpperSubject {
 }
 
 /**
- * Creates a user's Engine once, to learn which parts it has.
+ * Loads a user's Engine and creates it once, to learn which parts it has.
  * @throws SandboxError ENGINE_OPEN_FAILED if `createEngine` throws, or does not return an Engine
  */
-export async function observeUpperEngine(loaded: LoadedEngine, clock: Clock): Promise<TestedUpperEngine> {
-  const subject = subjectOf(loaded)
+export async function observeUpperEngine(path: string, clock: Clock): Promise<TestedUpperEngine> {
+  const subject = subjectOf(await loadUpperEngine(path))
   const engine = new TestStore(subject, clock, false).engine as GuardedEngine
   const [failure] = engine.failures
   if (failure !== undefined) throw new SandboxError('ENGINE_OPEN_FAILED', failure.text ?? failure.message)
@@ -89,6 +90,7 @@ const checkOptions = (context: TaskContext, subject: UpperSubject): CheckOptions
   clock: context.env.clock,
   doing: context.doing,
   beginAttempt: context.beginAttempt,
+  debuggerHooks: context.debuggerHooks,
 })
 
 const search =
@@ -123,7 +125,7 @@ const replay =
       context.beginAttempt?.()
       const stepped = await new ListCheck(list, checked?.variant ?? 0, options).run(async (step, readRows) => {
         // Reading the rows would hit the user's breakpoints.
-        const rows = context.isDebugged === true ? undefined : await readRows()
+        const rows = context.debuggerHooks ? undefined : await readRows()
         context.post({ kind: 'step', step: { ...step, rows, files: [], contents: [] } })
         await context.pause()
       })

@@ -29,7 +29,7 @@ type Side = 'actual' | 'expected'
 
 function rowText({ family, key }: ComparedRow, value: string): string {
   const text = entryText({ key: parseBytesLiteral(key), value: parseBytesLiteral(value) })
-  return family === 'default' ? text : t('engines.about', { what: family, detail: text })
+  return family === 'default' || family === 'region-1' ? text : t('engines.about', { what: family, detail: text })
 }
 
 interface SideContent {
@@ -50,7 +50,7 @@ function contentOf({ parts, replayed, isWrong, noted, answers }: CaseStep, side:
   const isGet = parts.some(({ kind }) => kind === 'get')
   const isRead = isGet || parts.some(({ kind }) => kind === 'scan')
   // A wrong step that is not a read has thrown an error, because only reads return data.
-  if (side === 'actual' && (!rows.isReadable || (isWrong && !isRead)))
+  if (side === 'actual' && (!rows.isReadable || (isWrong && !isRead && replayed?.breaksRule !== true)))
     return { chips: [], texts: [t('workbench.unreadable')], isWrong: true }
   const more = rows.more === 0 ? [] : [t(rows.isMoreEqual ? 'workbench.equalRows' : 'workbench.moreRows', rows.more)]
   const chips = rows.shown.flatMap((row) => {

@@ -35,6 +35,10 @@ export function useCaseMessages() {
         return t('workbench.op.get', { keys: part.keys.map(({ text }) => text).join(', ') })
       case 'scan':
         return t('workbench.op.scan', { range: describeRange(part.range) })
+      case 'upper': {
+        const [first, second, third] = part.operands
+        return t(`workbench.upper.${part.word}`, { first, second, third })
+      }
       case 'other':
         return part.text
       case 'snapshot':
@@ -94,7 +98,7 @@ export function useCaseMessages() {
       return t(crash.end === undefined ? 'workbench.bug.silent' : 'workbench.bug.crashed', { name })
     const wrongIndex = steps.findIndex(({ isWrong }) => isWrong)
     const step = steps[wrongIndex]
-    if (step === undefined) return translateTitle(finding.title)
+    if (step === undefined || step.replayed?.breaksRule === true) return translateTitle(finding.title)
     if (step.answers !== undefined) {
       // The replay has passed, but the test has recorded the wrong answer.
       return isWrongAnswer(finding)

@@ -1,0 +1,116 @@
+import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, it } from 'vitest'
+import { startCluster, type ClusterProcess } from '#test/support/cluster-process'
+import { editedTemplate, KEEPS_DELETED_KEY, WRITE, type Edits } from '#test/tools/workbench/upper/planted-engines'
+import { runProgram } from '../program'
+
+// The tests share one folder and one cluster of the built program, and depend on their order.
+
+let root: string
+let cluster: ClusterProcess | undefined
+const local = (line: string) => runProgram(line.split(' '), '', 'pipe', root)
+const run = (line: string) => local(`${line} --coordinators ${cluster?.ready.coordinators.join(',')}`)
+const failsWith = (message: string) => ({ stderr: expect.stringContaining(message) })
+const prints = (message: string) => ({ stdout: expect.stringContaining(message) })
+
+const writeEngine = (name: string, edits: Edits) =>
+  writeFile(join(root, `${name}.ts`), editedTemplate([["'my-upper-engine'", `'${name}'`], ...edits], 'ts'))
+
+async function lineOf(file: string, code: string): Promise<string> {
+  const lines = (await readFile(join(root, file), 'utf8')).split('\n')
+  return `${file}:${lines.findIndex((line) => line.includes(code)) + 1}`
+}
+
+async function restart(...engines: readonly string[]): Promise<void> {
+  await cluster?.kill()
+  const options = engines.flatMap((name) => ['--add-engine', join(root, `${name}.ts`)])
+  cluster = await startCluster([
+    ...'--coordinators 1 --stores 1 --base-port 0 --data-dir'.split(' '),
+    join(root, 'data'),
+    ...options,
+  ])
+}
+
+beforeAll(async () => {
+  root = await mkdtemp(join(tmpdir(), 'dingo-upper-'))
+  expect(await local('engine new cached.ts --upper')).toMatchObject({ status: 0 })
+})
+afterAll(async () => {
+  await cluster?.kill()
+  await rm(root, { recursive: true, force: true, maxRetries: 10 })
+})
+
+describe('engine test', () => {
+  it('recognises an Engine, and says how to add it to a cluster', async () => {
+    const result = await local('engine test cached.ts --seed 2 --only differential,power-loss')
+    expect(result).toMatchObject({ status: 0, ...prints('--add-engine cached.ts') })
+  })
+
+  it('shrinks a defect, names its line, and replays it', async () => {
+    await writeEngine('stale', KEEPS_DELETED_KEY)
+    const { status, stdout } = await local('engine test stale.ts --only differential --time 600')
+    expect([status, stdout]).toEqual([
+      1,
+      expect.stringContaining(`cache.lookup (${await lineOf('stale.ts', 'cache.lookup')})`),
+    ])
+    const [file] = /engine-failures\S+\.ops/.exec(stdout) ?? []
+    expect(await local(`engine replay ${file} --engine stale.ts`)).toMatchObject({ status: 1 })
+    expect(await local(`engine replay ${file} --engine cached.ts`)).toMatchObject({ status: 0 })
+  })
+})
+
+describe('a cluster with added Engines', () => {
+  const faults = `const order = 'entries' in datum && new TextDecoder().decode(datum.entries[0].value)
+    if (order === 'throw') throw new Error('boom')
+    if (order === 'timer') await new Promise(() => setTimeout(() => { throw new Error('late') }))
+    while (order === 'loop');`
+
+  it('refuses a file that does not exist', async () => {
+    expect(await local('cluster --ephemeral --add-engine cachd.ts')).toMatchObject(failsWith('no such file'))
+  })
+
+  it('serves a table with the Engine, and traces its stages', async () => {
+    for (const name of ['faulty', 'looping']) await writeEngine(name, [[WRITE, `${faults}\n$&`]])
+    await restart('cached', 'faulty', 'looping')
+    for (const name of ['cached', 'faulty', 'looping', 'rocks']) await run(`table create ${name} --engine ${name}`)
+    await run('put ada plain --table rocks')
+    const { stdout } = await run('trace put ada hello --table cached')
+    expect(stdout).toMatch(/engine of the region: cached[^]*cache\.evict/)
+  })
+
+  it('refuses a table that needs a missing part, and a path instead of a name', async () => {
+    expect(await run('table create t --engine cached --transactional')).toMatchObject(failsWith('has no transactions'))
+    expect(await run('table create t --engine ./stale.ts')).toMatchObject(failsWith('no engine'))
+  })
+
+  it.each(['throw', 'timer'])('fails only the regions of an Engine after a %s, with its line', async (order) => {
+    const line = await lineOf('faulty.ts', `'${order}'`)
+    await run(`table create ${order} --engine faulty`)
+    expect(await run(`put ada ${order} --table ${order}`)).toMatchObject(failsWith(line))
+    expect(await run('doctor')).toMatchObject(prints(line))
+    expect(await run('get ada --table cached')).toMatchObject(prints('hello'))
+  })
+
+  it('restarts a store without an Engine that does not leave a loop', async () => {
+    const line = await lineOf('looping.ts', "'loop'")
+    await run('put ada loop --table looping')
+    await expect.poll(() => run('get ada --table looping'), { timeout: 60_000 }).toMatchObject(failsWith(line))
+    expect(await run('get ada --table cached')).toMatchObject(prints('hello'))
+  })
+
+  it('starts although a file is missing and a module loops, and keeps their rows', async () => {
+    await rm(join(root, 'cached.ts'))
+    await writeEngine('looping', [['const MAX_CACHED_KEYS', 'while (true);\n$&']])
+    await restart('cached', 'looping')
+    expect(await run('get ada --table rocks')).toMatchObject(prints('plain'))
+    expect(await run('doctor')).toMatchObject(prints('cached.ts: there is no such file'))
+    // The folder names this module, too, but only the command can allow it to run.
+    expect(await run('get ada --table faulty')).toMatchObject(failsWith('faulty is not loaded'))
+
+    await writeEngine('cached', [])
+    await restart('cached')
+    expect(await run('get ada --table cached')).toMatchObject(prints('hello'))
+  })
+})

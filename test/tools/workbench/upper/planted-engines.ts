@@ -1,0 +1,130 @@
+import { readFileSync } from 'node:fs'
+import { expect } from 'vitest'
+import type { LoadedEngine } from '#database/engine/added/guarded-engine'
+import type { UpperRunName } from '#tools/workbench/upper/generate-list'
+
+export type Edits = ReadonlyArray<readonly [before: string | RegExp, after: string]>
+
+/** Returns the code of the template for Engines with some changes. */
+export function editedTemplate(edits: Edits, extension = 'mjs'): string {
+  return edits.reduce(
+    (code, [before, after]) => {
+      expect(code, 'the line to change').toMatch(before)
+      return code.replace(before, after)
+    },
+    readFileSync(`resources/engines/my-upper-engine.${extension}`, 'utf8'),
+  )
+}
+
+/** Runs a changed template in this process, where its lines are unknown. */
+export async function loadTemplate(edits: Edits = []): Promise<LoadedEngine> {
+  const url = `data:text/javascript;base64,${Buffer.from(editedTemplate(edits)).toString('base64')}`
+  const { default: module } = (await import(/* @vite-ignore */ url)) as { default: LoadedEngine['module'] }
+  const unknown = () => undefined
+  return {
+    module,
+    source: { lineOf: unknown, lineOfMethod: unknown, appearsIn: () => false, excerpt: () => expect.unreachable() },
+  }
+}
+
+const PUT_RECORD = 'mvcc.putRecord(batch, this.replica.id, record)'
+export const WRITE = 'await mvcc.write(context, batch, { sync: rawEngine.supports.syncWrites })'
+const RECORD_ALONE = `{ const batch = mvcc.newBatch(); ${PUT_RECORD}; ${WRITE} }`
+const IN_PARTS = `for (let at = 0; at < batch.length; at += 128) {
+  const rows = batch.operations.slice(at, at + 128)
+  { const batch = mvcc.newBatch(); batch.operations.push(...rows); ${PUT_RECORD}; ${WRITE} }
+}`
+export const KEEPS_DELETED_KEY: Edits = [[/if \(datum.kind === 'delete-batch'\).*/, '']]
+
+export interface PlantedEngine {
+  /** The number of the rule in docs/use/write-an-engine.md. */
+  readonly rule: number
+  readonly name: string
+  readonly run: UpperRunName
+  /** A part of the finding's title. */
+  readonly title: string
+  readonly maxOperations: number
+  readonly edits: Edits
+}
+
+const planted = (
+  rule: number,
+  name: string,
+  run: UpperRunName,
+  title: string,
+  maxOperations: number,
+  ...edits: Edits
+): PlantedEngine => ({ rule, name, run, title, maxOperations, edits })
+
+export const plantedEngines: readonly PlantedEngine[] = [
+  planted(1, 'keeps a deleted key in its cache', 'differential', 'wrong answer', 4, ...KEEPS_DELETED_KEY),
+  planted(1, 'keeps a deleted range in its cache', 'differential', 'wrong answer', 4, [
+    /if \(datum.kind === 'delete-range'\).*/,
+    '',
+  ]),
+  planted(1, 'evicts only for plain puts', 'differential', 'wrong answer', 4, [
+    "'entries' in datum",
+    "datum.kind === 'put'",
+  ]),
+  planted(1, 'caches values that expire', 'differential', 'wrong answer', 5, [
+    ' || newest?.expiresAtMs !== undefined',
+    '',
+  ]),
+  planted(1, 'answers old reads from its cache', 'differential', 'wrong answer', 3, ['ts === undefined ?', 'true ?']),
+  planted(1, 'takes keys for UTF-8', 'differential', 'wrong answer', 3, [
+    'key.join()',
+    'new TextDecoder().decode(key)',
+  ]),
+  planted(1, 'fills its cache during a write', 'concurrency', '', 4, [
+    /this.inOrder(?=\(async \(\) => \{\s+const value)/,
+    '((work) => work())',
+  ]),
+  planted(1, 'evicts only 256 keys of a batch', 'volume', 'wrong answer', 4, [
+    'of datum.entries',
+    'of datum.entries.slice(0, 256)',
+  ]),
+  planted(2, 'writes its rows past the timestamp cache', 'differential', 'wrong answer', 4, [
+    'mvcc.write(context, ',
+    'rawEngine.write(',
+  ]),
+  planted(
+    3,
+    'writes the record after the rows',
+    'differential',
+    'one write',
+    1,
+    [PUT_RECORD, ''],
+    [WRITE, `$&; ${RECORD_ALONE}`],
+  ),
+  planted(3, 'writes the record before the rows', 'power-loss', 'one write', 1, [PUT_RECORD, RECORD_ALONE]),
+  planted(3, 'writes the old record', 'differential', 'one write', 1, [
+    'this.replica.id, record)',
+    'this.replica.id, this.record)',
+  ]),
+  planted(3, 'writes a request in parts of 128 rows', 'power-loss', 'power loss', 2, [WRITE, IN_PARTS]),
+  planted(4, 'forgets its timestamp in a restart', 'differential', 'timestamp', 3, [
+    'next(this.record.maxAppliedTs)',
+    'next(0n)',
+  ]),
+  planted(4, 'applies writes at the same time', 'concurrency', '', 4, ['this.queue.then(work)', 'work()']),
+  planted(5, 'never syncs', 'power-loss', 'power loss', 2, ['rawEngine.supports.syncWrites', 'false']),
+  planted(5, 'does not sync deletes', 'power-loss', 'power loss', 3, [
+    'rawEngine.supports.syncWrites',
+    "$& && 'entries' in datum",
+  ]),
+  planted(5, 'asks RocksDB for a sync', 'differential', 'fails', 1, ['rawEngine.supports.syncWrites', 'true']),
+  planted(5, 'hides an error of the disk', 'disk-faults', 'full disk', 2, [WRITE, '$&.catch(() => {})']),
+  planted(6, 'keeps a key outside its regions', 'differential', 'do not belong', 1, [
+    PUT_RECORD,
+    "$&; batch.put(Uint8Array.of(77), Uint8Array.of(1), 'meta')",
+  ]),
+  planted(7, 'keeps the data of a deleted region', 'differential', 'deleteData', 2, [
+    'host.mvcc.deleteRegion(replica)',
+    'Promise.resolve()',
+  ]),
+  planted(8, 'returns nothing from a write', 'differential', 'fails', 1, [
+    /(?<=this.record = record\s+)return result/,
+    '',
+  ]),
+  planted(8, 'throws for a missing key', 'differential', 'fails', 1, ['value === undefined || newest?.', 'newest.']),
+]
