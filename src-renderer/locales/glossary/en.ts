@@ -40,7 +40,7 @@ export const glossary = {
   storage: { name: 'Storage (class)', text: "Passes each request to the engine of the request's region." },
   engine: {
     name: 'Engine',
-    text: 'The upper of two layers in a store: RaftKvEngine, RocksEngine or MemEngine. It decides whether rows are replicated.',
+    text: 'The upper of two layers in a store: RaftKvEngine, RocksEngine, MemEngine, or one that you add. It decides whether rows are replicated.',
   },
   raftKvEngine: {
     name: 'RaftKvEngine (STORE_ENG_RAFT_STORE)',

@@ -36,7 +36,7 @@ export const glossary: Texts<typeof en> = {
   storage: { name: 'Storage（类）', text: '把每个请求交给其 Region 所用的引擎。' },
   engine: {
     name: '引擎（Engine）',
-    text: 'Store 内两层引擎中的上层：RaftKvEngine、RocksEngine 或 MemEngine。它决定数据是否复制。',
+    text: 'Store 内两层引擎中的上层：RaftKvEngine、RocksEngine、MemEngine 或你添加的 Engine。它决定数据是否复制。',
   },
   raftKvEngine: { name: 'RaftKvEngine（STORE_ENG_RAFT_STORE）', text: '先通过 Raft 复制每次写入，再应用它的引擎。' },
   rocksEngine: {

@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink } from 'vue-router'
+import { engineTitle } from '#database/tracing/common/request-engine'
 import { useActualReplicas } from '#renderer/parts/tables/replica-count'
 import { formatCount } from '#renderer/ui/format'
 import JsonView from '#renderer/ui/values/JsonView.vue'
@@ -15,16 +16,12 @@ const { detail } = defineProps<{ detail: TableDetail }>()
 const { t, locale } = useI18n()
 const actualReplicas = useActualReplicas()
 const hasKeys = computed(() => detail.table.rowFormat !== 'vectors' && detail.table.rowFormat !== 'documents')
-const engineLabel = computed(() => {
-  const { engine: name } = detail.table
-  return t(`newTable.engine.${name === 'rocks' || name === 'memory' ? name : 'raft'}`)
-})
 const summaryParts = computed(() => {
   const { schema, tableId, partitions, replicas } = detail.table
   return [
     t('data.structure.partitionCount', { count: formatCount(partitions, locale.value) }, partitions),
     actualReplicas(detail) ?? t('data.structure.replicaCount', { count: replicas }, replicas),
-    engineLabel.value,
+    engineTitle(detail.table.engine),
     `${schema} ${tableId}`,
   ]
 })

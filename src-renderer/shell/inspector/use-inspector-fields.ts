@@ -104,7 +104,7 @@ export function useInspectorFields() {
       ),
       exact(t('inspector.size'), reportedStats.bytes(row.sizeBytes)),
       exact(t('inspector.keys'), reportedStats.keys(row)),
-      exact(t('inspector.engines'), `${row.storeEngine} · ${row.rawEngine}`),
+      exact(t('inspector.engines'), `${row.addedEngine ?? row.storeEngine} · ${row.rawEngine}`),
       ...(detail.differing.length === 0
         ? []
         : [{ term: t('inspector.differing'), text: detail.differing.join(', '), exact: true, tone: 'alarm' as const }]),

@@ -126,7 +126,10 @@ function requireOneChange(regionId: number, storeIds: readonly number[], added: 
  */
 export function requireReplicated(region: RegionEntry): void {
   if (usesRaft(region)) return
-  const message = text('regionErrors.notReplicated', { region: region.id, engine: region.storeEngine })
+  const message = text('regionErrors.notReplicated', {
+    region: region.id,
+    engine: region.addedEngine ?? region.storeEngine,
+  })
   throw dingoError(Errno.ECHANGE_PEER_STORE_ENGINE_NOT_MATCH, message)
 }
 

@@ -213,7 +213,7 @@ function recordJson(record: Uint8Array): string {
 }
 
 function fieldsOf(region: Region, state: string, leaderStoreId: number | undefined, names: TableNames): ReplicaFields {
-  const { name, epoch, range, storeEngine, rawEngine, tableId, partitionId } = region
+  const { name, epoch, range, storeEngine, addedEngine, rawEngine, tableId, partitionId } = region
   const peers = region.peers.map(({ storeId, role }) => `${storeId}${role === 'learner' ? ' (learner)' : ''}`)
   return {
     state,
@@ -224,6 +224,7 @@ function fieldsOf(region: Region, state: string, leaderStoreId: number | undefin
     endKey: keyViewOf(range.end, names).text,
     peers: peers.sort().join(', '),
     storeEngine,
+    ...(addedEngine !== undefined && { addedEngine }),
     rawEngine,
     tableId,
     partitionId,

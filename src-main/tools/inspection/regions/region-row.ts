@@ -50,6 +50,8 @@ export interface RegionRow extends MeasuredSize {
   readonly learnerStoreIds: number[]
   /** A `StorageEngine`, such as `STORE_ENG_RAFT_STORE`. */
   readonly storeEngine: string
+  /** The name of the user's own Engine, if one serves the region. */
+  readonly addedEngine?: string | undefined
   /** A `RawEngine`, such as `RAW_ENG_ROCKSDB`. */
   readonly rawEngine: string
   /** Whether the region uses Raft. Without Raft, it has one replica and no log. */
@@ -96,6 +98,7 @@ export type RegionTile = Pick<
   | 'learnerStoreIds'
   | 'hasRaft'
   | 'isInMemory'
+  | 'addedEngine'
   | 'term'
   | 'hasVectors'
   | 'index'
@@ -144,6 +147,7 @@ export function regionTile(facts: RegionFacts, names: Catalogue): RegionTile {
     hasRaft: usesRaft(entry),
     term: facts.stats?.raft?.term,
     ...(entry.storeEngine === 'STORE_ENG_MEMORY' && { isInMemory: true }),
+    ...(entry.addedEngine !== undefined && { addedEngine: entry.addedEngine }),
     ...(facts.isStepped === true && { isStepped: true }),
     ...(entry.vectorIndex && { hasVectors: true }),
     ...(index && { index }),

@@ -2,7 +2,9 @@ import { ScalarType, type DescField, type DescMessage, type DescOneof, type Mess
 import { noBytes } from '#base/bytes/bytes'
 import type { Clock } from '#base/env'
 import { forEachInSlices } from '#base/env/time/in-slices'
-import { ControlConfigVariableSchema, RangeSchema, type Range } from '#proto/dingodb/common_pb'
+import { ENGINE_PROPERTY } from '#database/model/rows/table-description'
+import { ControlConfigVariableSchema, RangeSchema, RegionDefinitionSchema, type Range } from '#proto/dingodb/common_pb'
+import { TableDefinitionSchema } from '#proto/dingodb/meta_pb'
 import { RegionChangeRecord_TimePointSchema, RegionChangeRecordSchema } from '#proto/dingodb/store_internal_pb'
 import type { KeyAnonymizer } from './key-anonymizer'
 
@@ -93,6 +95,8 @@ function clearFields(
       for (const child of messages) nestedMessages.push({ schema: innerSchema, message: child as Message })
     } else if (CHANGE_TEXT_FIELDS.has(field)) {
       container[property] = redactChangeText(value as string, anonymizer !== undefined)
+    } else if (field === TableDefinitionSchema.field.properties && anonymizer !== undefined) {
+      container[property] = Object.fromEntries(Object.entries(value).filter(([name]) => name === ENGINE_PROPERTY))
     } else if (isSensitive(field, anonymizer !== undefined)) {
       container[property] = field.name === 'index_failure' && value !== '' ? HIDDEN_REASON : emptyValueOf(field)
     }
@@ -118,7 +122,10 @@ function selectedOneofField(
   return [fields.find((field) => field.localName === oneofValue['case']), oneofValue, 'value']
 }
 
-function isSensitive({ name, scalar }: DescField, hidesKeys: boolean): boolean {
+function isSensitive(field: DescField, hidesKeys: boolean): boolean {
+  // Without the name of its added Engine, a region would look like one of RocksEngine.
+  if (field === RegionDefinitionSchema.field.sandbox) return false
+  const { name, scalar } = field
   return (
     scalar === ScalarType.BYTES ||
     SECRET_FIELDS.has(name) ||

@@ -12,6 +12,7 @@ const fieldNames = {
   peers: 'peers',
   leaderStoreId: 'leader_store_id',
   storeEngine: 'store_engine',
+  addedEngine: 'sandbox',
   rawEngine: 'raw_engine',
   tableId: 'table_id',
   partitionId: 'part_id',
@@ -19,7 +20,10 @@ const fieldNames = {
 
 /** Returns all fields by DingoDB's names. Values that differ from the coordinators are marked, and states that differ from most stores. */
 export function rawFieldRows(detail: RegionDetail, stores: ReadonlyMap<number, StoreView>): readonly FieldRow[] {
-  const regionRows = (Object.keys(fieldNames) as Array<keyof ReplicaFields>).map((field): FieldRow => {
+  const shownFields = (Object.keys(fieldNames) as Array<keyof ReplicaFields>).filter(
+    (field) => field !== 'addedEngine' || detail.coordinator.addedEngine !== undefined,
+  )
+  const regionRows = shownFields.map((field): FieldRow => {
     const text = textOf(field, detail.coordinator)
     const storeTexts = detail.replicas.map(({ fields }) => fields && textOf(field, fields))
     // Coordinators and stores use different sets of states, so compare a store's state with that of most stores.

@@ -174,8 +174,8 @@ export const regionColumns: readonly RegionColumn[] = [
     width: 184,
     kind: 'text',
     sets: [],
-    value: ({ storeEngine, rawEngine }) =>
-      `${withoutPrefix(storeEngine, 'STORE_ENG_')} / ${withoutPrefix(rawEngine, 'RAW_ENG_')}`,
+    value: ({ storeEngine, addedEngine, rawEngine }) =>
+      `${addedEngine ?? withoutPrefix(storeEngine, 'STORE_ENG_')} / ${withoutPrefix(rawEngine, 'RAW_ENG_')}`,
   },
   {
     id: 'raftState',

@@ -2,6 +2,8 @@
 import { maxOf } from '#base/collections'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { describeIndexSummary, type IndexSummary } from '#database/model/index-summary'
+import { engineNameOf } from '#database/model/region'
+import { engineTitle } from '#database/tracing/common/request-engine'
 import type { TableRegionKeys } from '#database/tracing/common/table-stages'
 import type { Sentences, Text, TextValue } from '#locales/text'
 import { text } from '#locales/tools/text'
@@ -20,6 +22,8 @@ export interface ReplicaFields {
   /** The store ids of the peers, such as `1001, 1002, 1003 (learner)`. */
   readonly peers: string
   readonly storeEngine: string
+  /** The name of the user's own Engine, if one serves the region. */
+  readonly addedEngine?: string | undefined
   readonly rawEngine: string
   /** The id of the region's table, or 0 if it has none. */
   readonly tableId: number
@@ -179,18 +183,15 @@ function leaderOf({ row }: ComparedRegion, answered: readonly ReportedReplica[])
   )
 }
 
-const engineClasses: Readonly<Record<string, string>> = {
-  STORE_ENG_RAFT_STORE: 'RaftKvEngine',
-  STORE_ENG_MONO_STORE: 'RocksEngine',
-  STORE_ENG_MEMORY: 'MemEngine',
-}
-
 /**
  * Formats a replica's engines. Definitions name RocksDB even if a store of this program runs another raw engine, so
  * `formatters` supplies the real one.
  */
-function formatEngines({ storeEngine, rawEngine }: ReplicaFields, formatters: MetadataFormatters): TextValue {
-  const engine = engineClasses[storeEngine] ?? storeEngine
+function formatEngines(
+  { storeEngine, addedEngine, rawEngine }: ReplicaFields,
+  formatters: MetadataFormatters,
+): TextValue {
+  const engine = engineTitle(engineNameOf({ storeEngine, addedEngine }))
   const actualRawEngine = rawEngine === 'RAW_ENG_ROCKSDB' ? formatters.rawEngine : rawEngine.replace(/^RAW_ENG_/, '')
   // MemEngine has its own raw engine.
   if (actualRawEngine === undefined || storeEngine === 'STORE_ENG_MEMORY') return engine
@@ -209,7 +210,7 @@ const comparedFields: Readonly<Record<DefinitionField, ReadonlyArray<keyof Repli
   version: ['version'],
   confVersion: ['confVersion'],
   peers: ['peers'],
-  engine: ['storeEngine', 'rawEngine'],
+  engine: ['storeEngine', 'addedEngine', 'rawEngine'],
   name: ['name'],
   table: ['tableId', 'partitionId'],
 }
