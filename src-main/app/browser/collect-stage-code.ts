@@ -1,9 +1,10 @@
 import { readdirSync, readFileSync } from 'node:fs'
 import { join, sep } from 'node:path'
 import { typescriptLanguage } from '@codemirror/lang-javascript'
-import { highlightCode, tagHighlighter, tags } from '@lezer/highlight'
 import type { Plugin } from 'vite'
-import type { CodeToken, StageCode, StageCodes } from './common/stage-code'
+// Vite loads this file with its configuration, and warns about an import without a file extension.
+import { highlightedLines } from './common/highlight-code.js'
+import type { StageCode, StageCodes } from './common/stage-code'
 
 type SyntaxTree = ReturnType<typeof typescriptLanguage.parser.parse>
 type SyntaxNode = SyntaxTree['topNode']
@@ -11,11 +12,6 @@ type SyntaxNode = SyntaxTree['topNode']
 const VIRTUAL_MODULE_ID = 'virtual:stage-code'
 /** Matches a stage marker. It must end a line of code, so a comment that only mentions one does not count. */
 const STAGE_MARKER = / \/\/ @stage ([\w.: -]+)$/
-
-const highlighter = tagHighlighter([
-  { tag: tags.keyword, class: 'keyword' },
-  { tag: tags.comment, class: 'comment' },
-])
 
 /** Returns a Vite plugin that provides `virtual:stage-code`: the marked code of the repository at `root`. */
 export const stageCodePlugin = (root: string): Plugin => ({
@@ -71,14 +67,6 @@ export function extractMarkedCode(
     }
     return markers.map((marker) => [marker, code] as const)
   })
-}
-
-function highlightedLines(source: string, tree: SyntaxTree): CodeToken[][] {
-  const lines: CodeToken[][] = [[]]
-  const addText = (text: string, kind: string) =>
-    lines.at(-1)?.push(kind === 'keyword' || kind === 'comment' ? [text, kind] : [text])
-  highlightCode(source, tree, highlighter, addText, () => lines.push([]))
-  return lines
 }
 
 /** Returns the enclosing class member or top-level declaration. A callback alone would lack context. */

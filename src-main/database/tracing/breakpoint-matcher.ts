@@ -1,11 +1,14 @@
 import { compareBytes } from '#base/bytes/bytes'
+import type { Text } from '#locales/text'
 import type { Breakpoint, KeyScope } from './breakpoint'
-import type { StageName } from './common/stages'
+import { stageTitle, type StageName } from './common/stages'
 import { parseCondition, type BreakpointCondition, type StageFacts } from './condition'
 
 /** The facts about an entered stage that breakpoints are matched against. */
 export interface StageOccurrence {
   readonly stage: StageName
+  /** The stage's cause, which has the author's name for a stage of an added Engine. */
+  readonly cause?: Text
   readonly nodeId: number
   readonly nodeName: string
   readonly regionId: number | undefined
@@ -117,7 +120,7 @@ export function keyMatches(keys: KeyScope | undefined, key: Uint8Array | undefin
 
 function factsOf(occurrence: StageOccurrence): StageFacts {
   return {
-    stage: occurrence.stage,
+    stage: stageTitle(occurrence),
     node: occurrence.nodeName,
     region: occurrence.regionId,
     operation: occurrence.operation,

@@ -8,6 +8,7 @@ import { raftMessageTypes } from '../model/raft-message-types'
 
 /** The facts that a condition can compare; undefined where one does not apply. */
 export interface StageFacts {
+  /** The name of the stage. A stage that an added Engine marks has its author's name, such as `cache.lookup`. */
   readonly stage: string
   /** The name of the node, such as `store-2`. */
   readonly node: string

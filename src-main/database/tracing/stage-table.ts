@@ -115,6 +115,13 @@ const readStages = {
 }
 
 const addedEngineStages = {
+  'engine.asyncWrite:added': {
+    enter: ({ engine, datum }: { engine: string; datum: object }) =>
+      because(text('causes.engine.added', { engine, method: 'asyncWrite' }), [writeDatum(datum)]),
+  },
+  'engine.newReader:added': {
+    enter: ({ engine }: { engine: string }) => because(text('causes.engine.added', { engine, method: 'newReader' })),
+  },
   'engine.custom': {
     enter: ({ engine, name, data }: { engine: string; name: string; data: object }) =>
       because(

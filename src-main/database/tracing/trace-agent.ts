@@ -265,12 +265,17 @@ export class TraceAgent implements TraceProbe {
   }
 
   /** Decides whether a stage pauses. Returns the id of a breakpoint, '' for a step or pause request, or undefined to continue. */
-  #decidePause(subject: StageSubject, stage: StageName, { messageType, peerId }: StageDescription): string | undefined {
+  #decidePause(
+    subject: StageSubject,
+    stage: StageName,
+    { messageType, peerId, cause }: StageDescription,
+  ): string | undefined {
     const { nodeId, nodeName, nameOf } = this.#options
     const { operation, regionId, entry } = subject
     if (operation !== undefined && this.#endedEntries.has(operation)) return undefined
     const breakpoint = this.#breakpoints.match({
       stage,
+      cause,
       nodeId,
       nodeName,
       regionId,

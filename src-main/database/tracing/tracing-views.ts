@@ -11,6 +11,8 @@ export interface PausedOperation {
   readonly traceId: string | undefined
   readonly stageId: string
   readonly stage: StageName
+  /** The author's name for the stage, if an added Engine has marked it. */
+  readonly customName?: string
   readonly nodeId: number
   readonly regionId: number | undefined
   /** The wall time at which the pause began. */

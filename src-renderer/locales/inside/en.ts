@@ -26,6 +26,7 @@ export const en = {
     stateMachine: 'applies committed entries',
     rocks: 'one replica',
     memory: 'only in memory',
+    added: 'your own Engine',
     ownRaw: 'only for MemEngine, empty after a restart',
     controller: 'runs the commands of the coordinators',
     serverMeta: 'not saved, comes from the configuration',
@@ -121,8 +122,10 @@ export const en = {
       'RocksEngine keeps one replica on one store, without Raft. Its rows survive a restart, but not the loss of this store.',
     memory:
       'MemEngine keeps one replica in memory, mainly for tests. It contains its own raw engine. After a restart, its regions exist and are empty.',
+    added:
+      'This Engine was added to the store from a file. It keeps one replica, without Raft. Its own code decides what it reads from the raw engine and writes to it.',
     ownRaw: 'Only MemEngine uses this raw engine. It keeps the rows in memory and writes nothing to the disk.',
-    raw: 'The raw engine stores keys and values as bytes, and hides the library that does it. RaftKvEngine, RocksEngine and the saved records share it. Another raw engine can replace it.',
+    raw: 'The raw engine stores keys and values as bytes, and hides the library that does it. RaftKvEngine, RocksEngine, added Engines and the saved records share it. Another raw engine can replace it.',
     controller:
       'RegionController runs the commands of the coordinators, such as creating, splitting or deleting a region. It saves each command first, so that it can continue after a restart.',
     meta: 'StoreMetaManager holds the metadata of a store in two parts: StoreServerMeta for the store itself, and StoreRegionMeta for its regions.',

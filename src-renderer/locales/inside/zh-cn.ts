@@ -27,6 +27,7 @@ export const zhCN: typeof en = {
     stateMachine: '应用已提交的条目',
     rocks: '单副本',
     memory: '只在内存中',
+    added: '你自己的 Engine',
     ownRaw: 'MemEngine 专用，重启后为空',
     controller: '执行 Coordinator 的命令',
     serverMeta: '来自配置，不保存',
@@ -120,7 +121,9 @@ export const zhCN: typeof en = {
     memory:
       'MemEngine 在内存中保存一个副本，主要用于测试。它包含自己的底层引擎。重启后，它的 Region 还在，但数据已清空。',
     ownRaw: '这个底层引擎只有 MemEngine 使用。它把数据放在内存中，不写磁盘。',
-    raw: '底层引擎以字节形式保存 key 和值，并隐藏所用库的细节。RaftKvEngine、RocksEngine 和已保存的记录共用它。它可以换成别的底层引擎。',
+    added:
+      '这个 Engine 是从文件添加到 Store 的。它只保存一个副本，不用 Raft。从底层引擎读什么、向它写什么，都由它自己的代码决定。',
+    raw: '底层引擎以字节形式保存 key 和值，并隐藏所用库的细节。RaftKvEngine、RocksEngine、添加的 Engine 和已保存的记录共用它。它可以换成别的底层引擎。',
     controller:
       'RegionController 执行 Coordinator 的命令，例如创建、分裂或删除 Region。它先保存每条命令，因此重启后可以继续执行。',
     meta: 'StoreMetaManager 持有 Store 的元数据，分为两部分：StoreServerMeta 描述 Store 本身，StoreRegionMeta 描述它的 Region。',

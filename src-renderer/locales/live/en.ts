@@ -222,6 +222,7 @@ export const en = {
   line: {
     notRunning: 'Not running',
     unknown: 'Waiting for its answer',
+    addedEngine: 'Uses the Engine {engine}',
     noRaft: 'Writes rows at once, without a log',
     saving: 'Saving entry {index} to disk',
     saved: 'Entry {index} is on disk',

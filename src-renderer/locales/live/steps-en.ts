@@ -45,6 +45,8 @@ export const steps = {
     'leader-locks': '{node} writes the new value and a lock, unless it finds a conflict',
     'prove-leadership': '{node} checks whether it still leads',
     read: '{node} reads the row from its raw engine',
+    'call-engine': '{node} passes the request to the Engine {engine}',
+    'engine-stage': '{node} runs {name} in the Engine {engine}',
     refuse: '{node} refuses the request',
     'answer-request': 'Your program learns that this request is done',
     answer: 'You get your answer',
@@ -155,6 +157,14 @@ export const steps = {
     read: {
       title: 'Where is the row?',
       text: 'In memory if it is new, otherwise in one of the files of the raw engine. On Stores, the tab Files shows the search.',
+    },
+    'call-engine': {
+      title: 'What does this Engine do?',
+      text: 'This Engine was added to the store, and its own code decides whether it uses the raw engine. The request pauses at each stage that this code marks.',
+    },
+    'engine-stage': {
+      title: 'What is this stage?',
+      text: 'The author of the Engine has marked this stage, and its work has not begun. “Code” shows its line, and “Data” shows its input.',
     },
     refuse: {
       title: 'Why is it refused?',

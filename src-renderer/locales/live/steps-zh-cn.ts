@@ -46,6 +46,8 @@ export const steps: Texts<typeof en> = {
     'leader-locks': '如果没有冲突，{node} 把新值和锁写入底层引擎',
     'prove-leadership': '{node} 检查自己是否仍是 leader',
     read: '{node} 从底层引擎读取数据',
+    'call-engine': '{node} 把请求交给 Engine {engine}',
+    'engine-stage': '{node} 在 Engine {engine} 中执行 {name}',
     refuse: '{node} 拒绝请求',
     'answer-request': '你的程序得知这个请求已完成',
     answer: '你收到应答',
@@ -153,6 +155,14 @@ export const steps: Texts<typeof en> = {
     read: {
       title: '数据在哪里？',
       text: '新数据在内存中，其他的在底层引擎的某个文件里。“Store”页面的“文件”会显示查找过程。',
+    },
+    'call-engine': {
+      title: '这个 Engine 会做什么？',
+      text: '这是添加到 Store 的 Engine，是否使用底层引擎由它自己的代码决定。请求会在这些代码标记的每个阶段暂停。',
+    },
+    'engine-stage': {
+      title: '这是什么阶段？',
+      text: '这个阶段由 Engine 的作者标记，此时还没有开始执行。“代码”显示它所在的行，“数据”显示它的输入。',
     },
     refuse: {
       title: '为什么被拒绝？',

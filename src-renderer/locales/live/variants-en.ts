@@ -139,7 +139,7 @@ export const variants = {
       },
     },
   },
-  /** RocksEngine and MemEngine. */
+  /** RocksEngine, MemEngine and added Engines. */
   noRaft: {
     step: {
       'find-leader': '{method}: your program looks up which store has the region',
@@ -172,6 +172,27 @@ export const variants = {
       'no-answer': {
         title: 'Did it happen?',
         text: 'Your program cannot know: the store may have stopped before or after it changed the row. Read the row to find out.',
+      },
+    },
+  },
+  /** An Engine that the user has added. The program cannot promise what its code does. */
+  added: {
+    step: {
+      'leader-applies': '{node} writes a batch of the Engine {engine} into its raw engine',
+      refuse: '{node} answers with an error',
+    },
+    why: {
+      'leader-applies': {
+        title: 'What is in the batch?',
+        text: 'The Engine has chosen the contents of the batch, and “Data” shows them. The region has no log, so no other store has to agree.',
+      },
+      answer: {
+        title: 'What does the answer promise?',
+        text: 'The store only passes on the result of the added Engine. The Workbench tests whether an Engine keeps every write and reads the newest value.',
+      },
+      fail: {
+        title: 'What went wrong?',
+        text: 'Your program gets the reason. If the Engine has failed during a write, it may have changed the row before that.',
       },
     },
   },

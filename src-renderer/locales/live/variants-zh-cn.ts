@@ -156,6 +156,23 @@ export const variants: Texts<typeof en> = {
       },
     },
   },
+  added: {
+    step: { 'leader-applies': '{node} 把 Engine {engine} 的一个批次写入底层引擎', refuse: '{node} 返回错误' },
+    why: {
+      'leader-applies': {
+        title: '批次里有什么？',
+        text: '批次的内容由 Engine 决定，可在“数据”中查看。这个 Region 没有日志，所以不需要其他 Store 同意。',
+      },
+      answer: {
+        title: '应答保证了什么？',
+        text: 'Store 只是转交所添加的 Engine 给出的结果。测试台可以测试 Engine 是否保留每次写入，并读到最新的值。',
+      },
+      fail: {
+        title: '出了什么问题？',
+        text: '你的程序会得到原因。如果 Engine 在写入过程中出错，它可能已经修改了这一行。',
+      },
+    },
+  },
   memory: {
     step: {},
     why: {

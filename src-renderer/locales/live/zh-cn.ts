@@ -221,6 +221,7 @@ export const zhCN: Texts<typeof en> = {
   line: {
     notRunning: '没有运行',
     unknown: '正在等待应答',
+    addedEngine: '使用 Engine {engine}',
     noRaft: '直接写入数据，不经过日志',
     saving: '正在把条目 {index} 写入磁盘',
     saved: '条目 {index} 已写入磁盘',

@@ -4,6 +4,7 @@ export const en = {
   driver: 'The raw engine then writes the batch in {name}.',
   openInEditor: 'Open in editor',
   wholeFunction: 'Show the whole function',
+  moreLines: 'Show more lines',
   copyPath: 'Copy path',
   calledBy: 'Called by',
   inDingoDb: 'In DingoDB',

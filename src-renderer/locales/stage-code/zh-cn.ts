@@ -6,6 +6,7 @@ export const zhCN: Texts<typeof en> = {
   driver: '随后，底层引擎在 {name} 中写入这批数据。',
   openInEditor: '在编辑器中打开',
   wholeFunction: '显示整个函数',
+  moreLines: '显示更多行',
   copyPath: '复制路径',
   calledBy: '调用方',
   inDingoDb: 'DingoDB 中',

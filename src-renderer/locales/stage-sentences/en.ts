@@ -32,7 +32,7 @@ export const en = {
       writeCallback: 'passes the result up to StoreService',
     },
     engine: {
-      custom: 'The Engine runs a stage of its own',
+      custom: 'runs {name}',
       asyncWrite: 'gives the write to the engine',
       newReader: 'checks whether it still leads',
     },

@@ -28,7 +28,7 @@ export const zhCN: Texts<typeof en> = {
       writeCallback: '把结果交回 StoreService',
     },
     engine: {
-      custom: 'Engine 执行它自己的一个阶段',
+      custom: '执行 {name}',
       asyncWrite: '把写入交给引擎',
       newReader: '检查自己是否仍是 leader',
     },

@@ -4,14 +4,14 @@ import type { StageEvent } from '#database/tracing/stage-event'
 import { provideCommands } from '#renderer/services/commands/command-registry'
 import { useTracingStore } from '#renderer/services/stores/tracing-store'
 import { useSteppingActions } from '#renderer/services/tracing-control'
-import { plainBreakpointAt } from './breakpoints/breakpoint-draft'
+import { conditionOfStage, plainBreakpointAt } from './breakpoints/breakpoint-draft'
 
 /** Returns the breakpoint that pauses every request at this stage on its node, if there is one. */
 export function useBreakpointAt(getStage: () => StageEvent | undefined) {
   const tracing = useTracingStore()
   return computed(() => {
     const event = getStage()
-    return event && plainBreakpointAt(tracing.state?.breakpoints ?? [], event.stage, event.nodeId)
+    return event && plainBreakpointAt(tracing.state?.breakpoints ?? [], event)
   })
 }
 
@@ -26,8 +26,9 @@ export function provideBreakpointCommand(getStage: () => StageEvent | undefined)
     if (event === undefined) return
     if (existingBreakpoint.value !== undefined) return actions.removeBreakpoint(existingBreakpoint.value.breakpointId)
     const { stage: name, nodeId } = event
+    const condition = conditionOfStage(event)
     const noFilters = { regionId: undefined, operation: undefined, keys: undefined, messageType: undefined }
-    await actions.addBreakpoint({ isEnabled: true, stage: name, nodeId, ...noFilters, condition: '', hitCount: 1 })
+    await actions.addBreakpoint({ isEnabled: true, stage: name, nodeId, ...noFilters, condition, hitCount: 1 })
   }
 
   provideCommands([

@@ -1,8 +1,9 @@
 import { useI18n } from 'vue-i18n'
 import { rowOfKeyText } from '#database/model/keys/store-key'
 import type { NodeNames } from '#database/model/node-names'
+import { engineOfRequest } from '#database/tracing/common/request-engine'
 import { isRead, type RequestStep } from '#database/tracing/common/request-steps'
-import type { OperationName } from '#database/tracing/common/stages'
+import { stageTitle, type OperationName } from '#database/tracing/common/stages'
 import type { RequestMoment } from '#renderer/services/live/request-moment'
 import { voteRefusalOf } from '#renderer/services/live/scene'
 import { nodeLabel } from '#renderer/services/messages/node-label'
@@ -108,7 +109,10 @@ export function useLiveMessages(names?: NodeNames) {
     const region = request?.stage?.cause.parameters['regionId'] ?? request?.stage?.regionId
     const method = request?.stage ? methodOf(request.stage) : request?.summary.operation
     const voters = request && listOf(proposedVotersOf(request).map(nameOf))
-    return t(stepTextId(kind, request), { node: nameOf(nodeId), store: nameOf(peerId), region, method, voters })
+    const engine = request && engineOfRequest(request.stages)
+    const name = request?.stage && stageTitle(request.stage)
+    const nodes = { node: nameOf(nodeId), store: nameOf(peerId) }
+    return t(stepTextId(kind, request), { ...nodes, region, method, voters, engine, name })
   }
 
   /** Returns the name of an operation such as a split, or an empty text for one that reads or writes a row. */

@@ -1,3 +1,4 @@
+import { isWithoutRaft } from '#database/tracing/common/request-engine'
 import { hasLostLeader, isRead, isUnconfirmed, type RequestStepKind } from '#database/tracing/common/request-steps'
 import type { TextId } from '#locales/text'
 import { variants } from '#renderer/locales/live/variants-en'
@@ -15,12 +16,13 @@ function variantsOf(request: RequestMoment): readonly Variant[] {
   const round = memberRoundOf(request)
   const matchingVariants: Variant[] = round === undefined ? [] : [round]
   if (request.stage?.cause.id === 'causes.raft.commitEarlier') matchingVariants.push('earlierTerm')
+  if (keeping === 'added') matchingVariants.push('added')
   if (isConditional(summary.operation)) matchingVariants.push('conditional')
   if (hasLostLeader(request.stages)) matchingVariants.push('lostLeader')
   if (isUnconfirmed(request.stages)) matchingVariants.push('unconfirmed')
   if (isReading) matchingVariants.push('reading')
   if (keeping === 'memory') matchingVariants.push('memory')
-  if (keeping === 'memory' || keeping === 'rocks') matchingVariants.push('noRaft')
+  if (isWithoutRaft(keeping)) matchingVariants.push('noRaft')
   if (keeping === 'one-log') matchingVariants.push('oneLog')
   if (isReading) matchingVariants.push('readingFromLeader')
   else if (isDeletion(request)) matchingVariants.push('deleting')

@@ -2,6 +2,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { lastPathSegment } from '#base/strings/command-name'
+import { stageTitle } from '#database/tracing/common/stages'
 import { causingStage, stageId } from '#database/tracing/common/trace-order'
 import type { StageEvent } from '#database/tracing/stage-event'
 import { useSelectedStage } from '#renderer/parts/debugger/use-selected-stage'
@@ -27,12 +28,12 @@ const caller = computed(() => causingStage(stage, stages.value))
     </template>
     <dl class="stack">
       <dt class="quiet">{{ t('live.fact.stage') }}</dt>
-      <dd class="mono breaks">{{ stage.stage }}</dd>
+      <dd class="mono breaks">{{ stageTitle(stage) }}</dd>
       <template v-if="caller">
         <dt class="quiet">{{ t('stageCode.calledBy') }}</dt>
         <dd>
           <button type="button" class="breaks medium accent" @click="select(stageId(caller))">
-            {{ caller.stage }}
+            {{ stageTitle(caller) }}
           </button>
         </dd>
       </template>

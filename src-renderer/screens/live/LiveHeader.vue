@@ -47,7 +47,7 @@ const breakpointText = computed(() => {
   const hit = hits.find(({ traceId }) => traceId === live.shown?.request?.summary.traceId) ?? hits[0]
   if (hit === undefined || !live.isNow || lesson.onLive !== undefined) return undefined
   const node = nodeLabel(hit.nodeId, overview.overview) ?? t('tracing.client')
-  return t('tracing.atBreakpoint', { node, stage: hit.stage })
+  return t('tracing.atBreakpoint', { node, stage: hit.customName ?? hit.stage })
 })
 const resumeKey = computed(() => {
   const command = findCommand('tracing.run')

@@ -1,5 +1,6 @@
 import { useI18n } from 'vue-i18n'
 import { storageModeOf } from '#database/tracing/common/request-engine'
+import { stageTitle } from '#database/tracing/common/stages'
 import type { StageEvent } from '#database/tracing/stage-event'
 import type { TextId } from '#locales/text'
 import type { Messages } from '#renderer/locales/messages'
@@ -42,6 +43,7 @@ function sentenceOverrideOf(event: StageEvent, stages: readonly StageEvent[]): S
   if (cause.id === 'causes.raft.send' && isRepeated(event, stages)) return 'sendAgain'
   if (cause.id === 'causes.raft.receive' && isRepeated(event, stages)) return 'receiveAgain'
   if (cause.id === 'causes.raft.message') return stage === 'raft.receive' ? 'receiveMessage' : 'sendMessage'
+  if (cause.id === 'causes.engine.added' && stage === 'engine.newReader') return 'openReader'
   if (operation?.includes('Delete') === true && stage === 'engine.asyncWrite') return 'passDelete'
   return sentenceOfCause[cause.id]
 }
@@ -69,6 +71,7 @@ export function useStageSentence() {
       peer: peerId === undefined ? '' : nameOf(peerId),
       rawEngine: stage.startsWith('rawEngine.') ? rawEngineOf(event, stages) : '',
       method: methodOf(event),
+      name: stageTitle(event),
       family: typeof family === 'string' ? family : '',
     })
   }

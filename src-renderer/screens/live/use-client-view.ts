@@ -3,6 +3,7 @@ import { useI18n } from 'vue-i18n'
 import { formatEpoch } from '#database/model/epoch'
 import { rowOfKeyText } from '#database/model/keys/store-key'
 import { requestCalls, type RequestCall } from '#database/tracing/common/request-calls'
+import { isWithoutRaft } from '#database/tracing/common/request-engine'
 import { isRead, isUnconfirmed } from '#database/tracing/common/request-steps'
 import { stageId } from '#database/tracing/common/trace-order'
 import type { StageEvent } from '#database/tracing/stage-event'
@@ -120,7 +121,7 @@ export function useClientView() {
     const { isRepeated, isLookedUp, knowsLeader } = call
     const leaderTextId = !knowsLeader ? 'tries' : isLookedUp ? 'told' : 'remembers'
     const storeTextId = isLookedUp ? 'toldStore' : 'remembersStore'
-    const textId = isRepeated ? 'again' : keeping === 'rocks' || keeping === 'memory' ? storeTextId : leaderTextId
+    const textId = isRepeated ? 'again' : isWithoutRaft(keeping) ? storeTextId : leaderTextId
     return {
       state: t(`live.client.${textId}`, { store: nameOf(storeId) }),
       // Before a retry, the client may have asked the coordinator in an untraced call, so this stays unknown.

@@ -107,8 +107,9 @@ export function useLiveHeadline(region: LiveRegion) {
     const runningStoreIds = runningIn(moment)
     const holders = runningStoreIds.filter((id) => (moment.replicas.get(id)?.savedIndex ?? 0) >= (entry?.index ?? 0))
     const isOtherRegion = entry !== undefined && entry.regionId !== region.regionId.value
-    // MemEngine may have lost the row since, in a restart that the page has not seen.
-    if (holders.length === 0 || isOtherRegion || request.keeping === 'memory') return t('live.written', { time })
+    // MemEngine may have lost the row since, in a restart that the page has not seen. So may an added Engine.
+    const mayBeLost = request.keeping === 'memory' || request.keeping === 'added'
+    if (holders.length === 0 || isOtherRegion || mayBeLost) return t('live.written', { time })
     return t('live.writeDone', { time, stores: listOf(holders.map(nameOf)) })
   }
 

@@ -47,6 +47,8 @@ export function useLiveDiagram(region: LiveRegion, actions: Pick<RequestControls
 
   function lineOf(storeId: number, replica: ReplicaMoment | undefined): StoreLine {
     if (!diagram.isRunning(storeId)) return { text: t('live.line.notRunning') }
+    const engine = region.tile.value?.addedEngine
+    if (engine !== undefined) return { text: t('live.line.addedEngine', { engine }) }
     if (replica === undefined) return { text: t(region.hasRaft.value ? 'live.line.unknown' : 'live.line.noRaft') }
     if (isSaving(storeId) && requestEntryIndex.value !== undefined) {
       return { text: t('live.line.saving', { index: requestEntryIndex.value }) }

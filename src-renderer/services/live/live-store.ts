@@ -118,7 +118,12 @@ export const useLiveStore = defineStore('live', () => {
       if (tile !== undefined)
         retell({
           ...subject,
-          engine: { hasRaft: tile.hasRaft, isInMemory: tile.isInMemory === true, storeIds: tile.storeIds },
+          engine: {
+            hasRaft: tile.hasRaft,
+            isInMemory: tile.isInMemory === true,
+            addedEngine: tile.addedEngine,
+            storeIds: tile.storeIds,
+          },
         })
     },
     { flush: 'sync' },

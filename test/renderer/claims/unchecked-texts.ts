@@ -42,7 +42,7 @@ export const onlyExplain = idsOf({
     follower-confirms.text commit-all.text prove-leadership.text read.text answer-request.text followers-apply.text
     followers-lock.text plan-change.text send-command.text check-command.text replicate-change.text leave-joint.text
     save-change.text hand-over.text freeze.text members.text lead.text create-replica.text report-change.text
-    send-again.title send-again.text update-map.text ${whyOfTableSteps}`,
+    call-engine.title engine-stage.title send-again.title send-again.text update-map.text ${whyOfTableSteps}`,
   'live.variant': `
     unconfirmed.why.refuse.title
     addLearner.why.replicate-change.title addLearner.why.replicate-change.text
@@ -57,7 +57,7 @@ export const onlyExplain = idsOf({
     oneLog.why.prove-leadership.title oneLog.why.answer.title oneLog.why.no-answer.title
     noRaft.why.find-leader.title noRaft.why.check.title noRaft.why.leader-applies.title noRaft.why.refuse.title
     noRaft.why.answer.title noRaft.why.no-answer.title memory.why.leader-applies.title memory.why.read.title
-    memory.why.answer.title`,
+    memory.why.answer.title added.why.leader-applies.title added.why.answer.title added.why.fail.title`,
   'live.whyVote': 'noLeader.title noLeader.text ask.text alone.title alone.text',
   'live.idle': 'title text inside',
   'live.client': 'coordinator',
@@ -83,14 +83,15 @@ export const onlyExplain = idsOf({
   inside: 'label stores follow otherRegion you writeThere creating noLog families newest snapshot holds',
   'inside.name': 'client coordinators stateMachine',
   'inside.plain': 'service storage raft raftNodes raw controller meta',
-  'inside.short': 'service storage raft raftNodes stateMachine rocks memory ownRaw controller serverMeta regionMeta',
+  'inside.short':
+    'service storage raft raftNodes stateMachine rocks memory added ownRaw controller serverMeta regionMeta',
   'inside.family': 'default meta',
   'inside.lookUp': 'lock write',
   'inside.fact': 'all region id address state interval lastReport',
   'inside.open': 'region regions storage records',
   'inside.purpose': `
     client coordinators service storage raft raftNodes stateMachine rocks memory ownRaw raw controller meta serverMeta
-    regionMeta`,
+    regionMeta added`,
   lab: `
     tools challenge hint startAgain main branch resume ownRun copyLink save open openText openTextAbout run
     leave look backToLab search searchAsIs stopSearch risk timeBar before next play pause timeline cutPower

@@ -44,10 +44,10 @@ export const workbenchRouter = router({
     const userEngine = await ctx.chooseEngine()
     if (userEngine !== undefined) await ctx.workbench.chooseOwn(userEngine)
   }),
-  /** In the desktop window, opens the module that is tested. The page names only the line. */
+  /** In the desktop window, opens the module of an engine, by default the one that is tested. */
   openCode: procedure
-    .input(codeLine)
-    .mutation(({ ctx, input }) => openCodeFile(ctx, ctx.workbench.codeFile, input.line)),
+    .input(codeLine.extend(engineInput.partial().shape))
+    .mutation(({ ctx, input }) => openCodeFile(ctx, ctx.workbench.codeFileOf(input.engineId), input.line)),
   exampleCode: procedure.query(({ ctx }) => ctx.workbench.readExample()),
   /**
    * Replaces the code of the example, or restores it if `code` is missing. This works only in a browser tab, where the

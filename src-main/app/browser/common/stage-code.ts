@@ -3,7 +3,7 @@ export type CodeToken = readonly [text: string, kind?: 'keyword' | 'comment']
 
 /** The function that does the work of a stage. */
 export interface StageCode {
-  /** The path in the repository, such as `src-main/database/store/storage.ts`. */
+  /** The path in the repository, such as `src-main/database/store/storage.ts`. That of an added Engine is absolute. */
   readonly file: string
   /** The name of the function, prefixed with its class if it is a method. */
   readonly name: string

@@ -109,8 +109,11 @@ export function waitForCompleteTrace(
       // `log.record` comes later, when the record is durable.
       const isRecorded = countStages('log.record') === countStages('log.append')
       const isApplied = isRecorded && countStages('rawEngine.write') > countStages('raft.send')
-      const isRead = countStages('rawEngine.get') > 0 && countStages('service.respond') > 0
-      if (isApplied || isRead) finish()
+      // An added Engine can answer without the raw engine.
+      const isServed =
+        countStages('rawEngine.get') > 0 || stages.some(({ cause }) => cause.id === 'causes.engine.added')
+      const isAnswered = isServed && countStages('service.respond') > 0
+      if (isApplied || isAnswered) finish()
     }
     const unsubscribe = tracing.onState(check)
     signal.addEventListener('abort', finish)

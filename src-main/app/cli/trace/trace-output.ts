@@ -1,7 +1,9 @@
 import { bytesToHex } from '#base/bytes/hex'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
+import { formatSourceLine, type SourceExcerpt } from '#base/user-source'
 import { ownNodeNames } from '#database/model/node-names'
+import { CUSTOM_STAGE, stageTitle } from '#database/tracing/common/stages'
 import { stageId } from '#database/tracing/common/trace-order'
 import type { StageEvent, StageDatum } from '#database/tracing/stage-event'
 import type { TraceView } from '#database/tracing/tracing-views'
@@ -31,6 +33,7 @@ function causeText(cause: Text, { nameOf, byAddress }: TraceNames): string {
 }
 
 const SUBSTAGES = /^(?:log\.record|rawEngine\.columnFamily)$/
+const sourceClause = ({ source }: StageEvent) => (source === undefined ? '' : ` (${formatSourceLine(source)})`)
 const formatMs = (ms: number) => ms.toFixed(2)
 
 /**
@@ -51,7 +54,7 @@ export function formatTraceTree(
     formatMs(event.startedAtMs - summary.startedAtMs),
     formatMs(ownMs(event, stages)),
     criticalStageIds.has(stageId(event)) ? '*' : '',
-    `${'  '.repeat(stageDepth(event, depths))}${nameOf(event.nodeId)} ${event.stage}${event.fate === undefined ? '' : ` (${event.fate})`}`,
+    `${'  '.repeat(stageDepth(event, depths))}${nameOf(event.nodeId)} ${stageTitle(event)}${sourceClause(event)}${event.fate === undefined ? '' : ` (${event.fate})`}`,
     event.error === undefined
       ? causeText(event.cause, names)
       : `${event.error.code}: ${ownNodeNames.inText(event.error.message)}`,
@@ -123,6 +126,8 @@ const stageJson = (event: StageEvent, stages: readonly StageEvent[], nameOf: Nam
   id: stageId(event),
   node: nameOf(event.nodeId),
   stage: event.stage,
+  ...(event.stage === CUSTOM_STAGE && { name: stageTitle(event) }),
+  ...(event.source && { source: { path: event.source.path, line: event.source.line } }),
   atMs: event.startedAtMs - originMs,
   tookMs: ownMs(event, stages),
   heldMs: event.heldMs,
@@ -153,14 +158,21 @@ const MAX_DATUM_LINES = 24
 
 /** Formats one stage with its cause, its inputs and its outputs. */
 export function formatStage(event: StageEvent, names: TraceNames): string {
-  const { stage, nodeId, entry, cause, before, after } = event
+  const { nodeId, entry, cause, source, before, after } = event
   const entryClause = entry === undefined ? '' : `  region ${entry.regionId}, term ${entry.term}, index ${entry.index}`
   return [
-    `── ${stage} on ${names.nameOf(nodeId)}${entryClause}`,
+    `── ${printableLine(stageTitle(event))} on ${names.nameOf(nodeId)}${entryClause}`,
     `   ${causeText(cause, names)}`,
+    ...(source === undefined ? [] : [`   ${markedLine(source)}`]),
     ...before.flatMap((datum) => datumLines('takes', datum)),
     ...after.flatMap((datum) => datumLines('makes', datum)),
   ].join('\n')
+}
+
+/** Formats the author's line of a stage, such as `cached.ts:55: await stage(…)`. */
+function markedLine(source: SourceExcerpt): string {
+  const code = source.code.split('\n')[source.line - source.firstLine] ?? ''
+  return printableLine(`${formatSourceLine(source)}: ${code.trim()}`)
 }
 
 function datumLines(verb: string, { name, type, bytes, length, json }: StageDatum): string[] {

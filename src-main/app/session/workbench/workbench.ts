@@ -156,9 +156,12 @@ export class Workbench {
     this.testAgain()
   }
 
-  /** The path of the module that is tested, in the system's notation. Undefined for other engines. */
-  get codeFile(): string | undefined {
-    const engine = this.#engineId === undefined ? undefined : this.specOf(this.#engineId)
+  /**
+   * Returns the path of an engine's module in the system's notation, or undefined if the engine is not a module.
+   * @throws SandboxError INVALID_ARGUMENT for an unknown id
+   */
+  codeFileOf(engineId = this.#engineId): string | undefined {
+    const engine = engineId === undefined ? undefined : this.specOf(engineId)
     return typeof engine === 'object' && 'module' in engine ? engine.module : undefined
   }
 
@@ -191,7 +194,7 @@ export class Workbench {
   }
 
   async #readCode(): Promise<EngineCode | undefined> {
-    const file = this.codeFile
+    const file = this.codeFileOf()
     if (file === undefined) return undefined
     const bytes = await this.#parts.disk.readFile(toDiskPath(file)).catch(() => undefined)
     return bytes && { name: rawEngineTitle({ module: file }), text: new TextDecoder().decode(bytes) }

@@ -102,12 +102,19 @@ export function regionsInMap(draft: MetaDraft, regionIds: readonly number[]): Re
   return regionIds.flatMap((regionId) => {
     const region = draft.get(regions, regionId) ?? draft.get(deletedRegions, regionId)
     if (region === undefined) return []
-    const { state, storeEngine } = region
+    const { state, storeEngine, addedEngine } = region
     const storeIds = storeIdsOf(region)
     const isDropped = state === 'REGION_DELETING' || state === 'REGION_DELETED'
     const hasDeleted = (storeId: number) =>
       !pendingDeletions.some((command) => command.regionId === regionId && command.storeId === storeId)
-    return { regionId, storeIds, storeEngine, state, deletedOn: isDropped ? storeIds.filter(hasDeleted) : [] }
+    return {
+      regionId,
+      storeIds,
+      storeEngine,
+      addedEngine,
+      state,
+      deletedOn: isDropped ? storeIds.filter(hasDeleted) : [],
+    }
   })
 }
 

@@ -154,19 +154,18 @@ export class GuardedEngine implements RegisteredEngine {
   }
 
   async asyncWrite(context: EngineContext, datum: WriteDatum): Promise<WriteResult> {
-    const { regionId } = context
     const trace = this.#traceInMethod(context, 'asyncWrite')
-    await stage(trace, 'engine.asyncWrite:only-replica', { regionId, datum })
-    const write = (engine: Engine) => engine.asyncWrite(context, datum)
+    await stage(trace, 'engine.asyncWrite:added', { engine: this.name, datum })
+    const write = (engine: Engine) => engine.asyncWrite(context, datum) // @stage engine.asyncWrite:added
     const { ts, keyStates } = await this.#write(context, 'asyncWrite', write, answerShapes.asyncWrite(datum))
     const result = { ts, keyStates }
     return stage(trace, 'closure.run', { result }, () => result)
   }
 
   async newReader(context: EngineContext): Promise<EngineReader> {
-    await stage(this.#traceInMethod(context, 'newReader'), 'engine.newReader:only-replica', {})
+    await stage(this.#traceInMethod(context, 'newReader'), 'engine.newReader:added', { engine: this.name })
     const region = this.#requireRegion(context.regionId)
-    const reader = await this.#call(region, 'newReader', (engine) => engine.newReader(context), answerShapes.newReader)
+    const reader = await this.#call(region, 'newReader', (engine) => engine.newReader(context), answerShapes.newReader) // @stage engine.newReader:added
     return {
       kvGet: (key, ts) => this.#call(region, 'kvGet', () => reader.kvGet(key, ts), answerShapes.kvGet),
       kvBatchGet: (keys, ts) =>
@@ -280,7 +279,7 @@ export class GuardedEngine implements RegisteredEngine {
           mvcc.write({ ...context, trace: this.#traceAtCaller(context) }, batch, options),
       },
       stage: async (context, name, data = {}, work) =>
-        stage(this.#traceAtCaller(context), 'engine.custom', { engine, name: String(name), data }, work),
+        stage(this.#traceAtCaller(context), 'engine.custom', { engine, name: String(name), data }, work), // @stage engine.custom
       createRocksEngine: () => new RocksEngine({ env: { clock }, rawEngine, timestamps, storeId, probe }),
     }
   }

@@ -379,7 +379,12 @@ export class RegionController {
     if (command.type !== 'CMD_CREATE' && !REMOVAL_COMMANDS.includes(command.type)) return []
     const replica = this.#context.meta.find(command.regionId)
     const region = command.type === 'CMD_CREATE' ? command.region : replica
-    const record = { storeEngine: region?.storeEngine, state: replica?.state, recordEpoch: replica?.recordEpoch }
+    const record = {
+      storeEngine: region?.storeEngine,
+      addedEngine: region?.addedEngine,
+      state: replica?.state,
+      recordEpoch: replica?.recordEpoch,
+    }
     return [tableDatum('record', record)]
   }
 

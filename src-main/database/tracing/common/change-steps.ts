@@ -1,5 +1,6 @@
 import type { Text } from '#locales/text'
 import type { OperationName, StageName } from './stages'
+import type { StageData } from './table-stages'
 
 /** The phases of a split, merge, membership change or leader transfer, in order. */
 export const changePhases = ['plan', 'check', 'replicate', 'apply', 'report'] as const
@@ -124,6 +125,8 @@ export interface StepStage {
   readonly operation?: string | undefined
   readonly entry?: { readonly index: number } | undefined
   readonly cause?: Text
+  /** The stage's input. */
+  readonly before?: StageData
 }
 
 /** Returns the step of a region change that a stage belongs to. `passedStages` has the operation's stages so far. */

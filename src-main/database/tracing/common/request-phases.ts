@@ -1,11 +1,9 @@
 import { isChangeOperation } from './change-steps'
-import type { StorageMode } from './request-engine'
+import { isWithoutRaft, type StorageMode } from './request-engine'
 import { isRead, phasesOf, type RequestPhase, type RequestStep } from './request-steps'
 
 /** A phase as users see it. Regions without Raft have three of their own. */
 export type ShownPhase = RequestPhase | 'find-store' | 'write' | 'delete'
-
-const isWithoutRaft = (storageMode: StorageMode): boolean => storageMode === 'rocks' || storageMode === 'memory'
 
 /** Returns the name that a phase has on the engine of a request. A phase that does not exist there joins another one. */
 export function shownPhaseOf(phase: RequestPhase, operation: string | undefined, storageMode: StorageMode): ShownPhase {
@@ -24,7 +22,7 @@ export function shownPhasesOf(operation: string | undefined, storageMode: Storag
 
 /** Returns the values of `RequestStep.number` that a request passes, or undefined if their order is not fixed. */
 function stepNumbersOf(operation: string | undefined, storageMode: StorageMode, replicaCount: number) {
-  if (isChangeOperation(operation) || operation === 'Transaction') return undefined
+  if (isChangeOperation(operation) || operation === 'Transaction' || storageMode === 'added') return undefined
   if (isRead(operation)) return isWithoutRaft(storageMode) ? [1, 2, 4, 10] : [1, 2, 3, 4, 10]
   if (isWithoutRaft(storageMode)) return [1, 2, 9, 10]
   if (storageMode === 'one-log') return [1, 2, 3, 5, 8, 9, 10]
@@ -32,8 +30,8 @@ function stepNumbersOf(operation: string | undefined, storageMode: StorageMode, 
 }
 
 /**
- * Returns the place of a step among those of its request, from 1. It is undefined for transactions, for changes, and for
- * writes to two or to more than three replicas.
+ * Returns the place of a step among those of its request, from 1. It is undefined for transactions, for changes, for added
+ * Engines, and for writes to two or to more than three replicas.
  */
 export function stepPositionOf(
   step: RequestStep,

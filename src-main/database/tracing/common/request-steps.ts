@@ -13,6 +13,8 @@ import {
   type ChangeStepKind,
   type StepStage,
 } from './change-steps'
+import { storageModeOf } from './request-engine'
+import { CUSTOM_STAGE } from './stages'
 import { tableJobKindOf, tableStepsOf, type TablePhase, type TableStepKind } from './table-steps'
 
 /** The phases of a write, in order. */
@@ -73,7 +75,12 @@ const stepDefinitions = {
   'followers-lock': { phase: 'answer', rank: 12 },
 } as const satisfies Readonly<Record<string, { readonly phase: RequestPhase; readonly rank: number }>>
 
-export type RequestStepKind = keyof typeof stepDefinitions | ChangeStepKind | TableStepKind
+export type RequestStepKind =
+  | keyof typeof stepDefinitions
+  | 'call-engine'
+  | 'engine-stage'
+  | ChangeStepKind
+  | TableStepKind
 
 /** A step of a request as the user sees it, which covers one or more traced stages. */
 export interface RequestStep {
@@ -164,6 +171,23 @@ function stepOfStage(
   return { kind: finalKind, phase, number, nodeId: phase === 'answer' && rank === 10 ? 0 : nodeId }
 }
 
+/** Returns the step of a stage that only an added Engine has, or that means something else in it; otherwise undefined. */
+function stepInAddedEngine(event: StepStage, stages: readonly StepStage[]): RequestStep | undefined {
+  if (storageModeOf(stages, undefined) !== 'added') return undefined
+  const { stage, nodeId, operation } = event
+  const { phase, rank } = stepDefinitions[isRead(operation) ? 'read' : 'leader-applies']
+  const place = { phase, number: rank, nodeId }
+  if (stage === CUSTOM_STAGE) return { kind: 'engine-stage', ...place }
+  // The engine may never use the raw engine, so its call is not yet the step that reads or writes the row.
+  if (stage.startsWith('engine.')) return { kind: 'call-engine', ...place }
+  // A callback without a result has an error. The engine can throw even after its rows were written.
+  if (stage === 'storage.writeCallback' && event.before?.length === 0)
+    return { kind: 'refuse', phase: 'check', number: stepDefinitions.refuse.rank, nodeId }
+  // A RocksEngine inside the added one ends its write with this stage, and more of the author's stages can follow.
+  const endsRawWrite = stage === 'closure.run' && stages[stages.indexOf(event) - 1]?.stage.startsWith('rawEngine.')
+  return endsRawWrite === true ? { kind: 'leader-applies', ...place } : undefined
+}
+
 const stepOfCause: Readonly<Partial<Record<TextId, keyof typeof stepDefinitions>>> = {
   'causes.engine.newReader.only-replica': 'read',
   'causes.service.respondError': 'refuse',
@@ -207,7 +231,7 @@ function stepInTransaction(
   // Each region has its own leader.
   const validateStage = stages.findLast((each) => each.stage === 'service.validate' && each.regionId === regionId)
   const leaderId = validateStage?.nodeId ?? replicas.leaderId
-  const step = stepOfStage(event, leaderId, progress)
+  const step = stepInAddedEngine(event, stages) ?? stepOfStage(event, leaderId, progress)
   if (stage === 'client.result') return step
   const isReading = operation === 'TxnGet' || stage === 'client.txnGet'
   const isCommit = operation === 'TxnCommit' || stage === 'client.commitPrimary'
@@ -254,7 +278,7 @@ export function nextStep<Paused extends StepStage>(
     const progress = progressOf(event, stages, pausedStages)
     const step = isTransaction
       ? stepInTransaction(event, stages, replicas, { ...progress, isAnswered })
-      : stepOfStage(event, replicas.leaderId, progress)
+      : (stepInAddedEngine(event, stages) ?? stepOfStage(event, replicas.leaderId, progress))
     return { stage, step }
   })
   // Show one follower after the other, beginning with the one that has got furthest.

@@ -1,3 +1,4 @@
+import type { Text } from '#locales/text'
 import { partStages } from './trace-order'
 
 /** The stages from the proposal of a command to the moment when a replica applies it. */
@@ -43,6 +44,12 @@ export const getStages = [
 
 /** The stage that an added Engine marks in its own code, any number of times. Its cause has the name that the author gave it. */
 export const CUSTOM_STAGE = 'engine.custom'
+
+/** Returns the name under which users see a stage. For {@link CUSTOM_STAGE}, it is the name that the author gave it. */
+export function stageTitle({ stage, cause }: { readonly stage: string; readonly cause?: Text }): string {
+  const name = cause?.parameters['name']
+  return stage === CUSTOM_STAGE && typeof name === 'string' ? name : stage
+}
 
 /** The client's stages for the calls of a transaction. {@link transactionStages} follow each of them. */
 export const transactionCallStages = [

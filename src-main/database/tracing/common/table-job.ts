@@ -57,6 +57,7 @@ export interface TableJobRegion {
   /** The region's keys; undefined if another program has sent the request. */
   readonly keys: TableRegionKeys | undefined
   readonly storeEngine: Region['storeEngine'] | undefined
+  readonly addedEngine?: string | undefined
   /** The state in the coordinators' map. It is undefined while the region is only planned. */
   readonly state: BeforeAndAfter<RegionStateName | undefined>
   /** The store whose report made a new region NORMAL, or does so in the present step. */
@@ -176,9 +177,15 @@ function regionMapAfter(done: readonly TableJobStage[], allStages: readonly Tabl
     for (const region of listedRegions ?? []) regionMap.set(region.regionId, region)
   }
   const [first] = allStages
-  const storeEngine = readTableDatum(first?.before ?? [], 'record')?.storeEngine
+  const { storeEngine, addedEngine } = readTableDatum(first?.before ?? [], 'record') ?? {}
   if (first?.regionId !== undefined && storeEngine !== undefined && regionMap.size === 0) {
-    regionMap.set(first.regionId, { regionId: first.regionId, storeIds: [first.nodeId], storeEngine, deletedOn: [] })
+    regionMap.set(first.regionId, {
+      regionId: first.regionId,
+      storeIds: [first.nodeId],
+      storeEngine,
+      addedEngine,
+      deletedOn: [],
+    })
   }
   return regionMap
 }
@@ -191,11 +198,12 @@ function regionOf(
   regionAfter: RegionInMap,
   keys: TableRegionKeys | undefined,
 ): TableJobRegion {
-  const { regionId, storeEngine, storeIds } = regionAfter
+  const { regionId, storeEngine, addedEngine, storeIds } = regionAfter
   return {
     regionId,
     keys,
     storeEngine,
+    addedEngine,
     state: { before: regionBefore?.state, after: regionAfter.state },
     leaderStoreId: regionAfter.leaderStoreId,
     deletedOn: regionAfter.deletedOn,

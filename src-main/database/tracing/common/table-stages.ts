@@ -30,6 +30,7 @@ export interface RegionInMap {
   readonly regionId: number
   readonly storeIds: readonly number[]
   readonly storeEngine: Region['storeEngine']
+  readonly addedEngine?: string | undefined
   /** The region's state; undefined while the region is only planned. */
   readonly state?: RegionStateName | undefined
   /** The store that has reported that it leads the new region. */
@@ -41,6 +42,7 @@ export interface RegionInMap {
 /** A store's saved record of a region, in the stages of that store. Without a record, it has only the engine. */
 export interface SavedRecord {
   readonly storeEngine?: Region['storeEngine'] | undefined
+  readonly addedEngine?: string | undefined
   readonly state?: ReplicaStateName | undefined
   readonly recordEpoch?: number | undefined
 }

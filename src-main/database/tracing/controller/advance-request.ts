@@ -1,5 +1,6 @@
 import { isOnShownStore, type InsideStops } from '../common/inside-stops'
 import { nextStep } from '../common/request-steps'
+import { CUSTOM_STAGE } from '../common/stages'
 import { parentOfPart } from '../common/trace-order'
 import type { PausedOperation, TracingControl } from '../tracing-views'
 import { OTHERS_PAUSE_WITHIN_MS, REQUEST_PAUSES_WITHIN_MS, type Settle } from './trace-moves'
@@ -25,8 +26,11 @@ export async function advanceRequest(
   if (first === undefined || firstPause === undefined) return
   const isShown = (pause: PausedOperation) => isOnShownStore(pause, insideStops)
   // A region command or leader handover is resent until a store accepts it, so each attempt is a step of its own.
+  // So is each stage that the author of an added Engine has marked.
   const isRepeatable = ({ stage }: PausedOperation) =>
-    stage === 'coordinator.pushRegionCmd' || (stage === 'raft.send' && first.step.kind === 'hand-over')
+    stage === CUSTOM_STAGE ||
+    stage === 'coordinator.pushRegionCmd' ||
+    (stage === 'raft.send' && first.step.kind === 'hand-over')
   let hasReleasedAttempt = false
   const isSameStop = (currentStop: ReturnType<typeof findNextStop>) => {
     const at = currentStop?.paused[0]

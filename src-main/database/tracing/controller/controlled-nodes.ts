@@ -3,6 +3,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import type { AgentCommand, AgentConnection, PausedStage } from '../agent-messages'
 import type { MessageAction } from '../breakpoint'
+import { CUSTOM_STAGE, stageTitle } from '../common/stages'
 import { stageId } from '../common/trace-order'
 import type { FrozenTime, PausedOperation } from '../tracing-views'
 
@@ -112,6 +113,7 @@ function toPausedOperation({ pauseId, breakpointId, isMessage, event }: PausedSt
     traceId: event.traceId,
     stageId: stageId(event),
     stage: event.stage,
+    ...(event.stage === CUSTOM_STAGE && { customName: stageTitle(event) }),
     nodeId: event.nodeId,
     regionId: event.regionId,
     sinceMs: event.endedAtMs,

@@ -65,6 +65,7 @@ export const en = {
   engine: {
     asyncWrite:
       'The write becomes one command for region {regionId}, with the epoch that the client knows and a new, higher timestamp.',
+    added: 'The store calls {method} of the Engine {engine}, whose own code decides what happens next.',
     custom: 'The Engine {engine} marks the stage {name} in its own code.',
     route: 'Each region has its own Raft group. The command goes to this store’s replica in group {regionId}.',
     newReader: {

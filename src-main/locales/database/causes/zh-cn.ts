@@ -55,6 +55,7 @@ export const zhCN: Texts<typeof en> = {
   },
   engine: {
     asyncWrite: '写入变成 Region {regionId} 的一条命令，带有客户端所知的 epoch 和一个更大的新时间戳。',
+    added: 'Store 调用 Engine {engine} 的 {method}，接下来做什么由它自己的代码决定。',
     custom: 'Engine {engine} 在自己的代码中标记了阶段 {name}。',
     route: '每个 Region 有自己的 Raft 组。命令交给本 Store 在 {regionId} 组中的副本。',
     newReader: {

@@ -1,4 +1,4 @@
-import type { Region } from '#database/model/region'
+import { engineNameOf } from '#database/model/region'
 import type { ReplicaStateName } from '#database/model/replica'
 import { regionOf } from '#database/rpc/messages/region'
 import type { CountedRows, HeldRegion } from '#proto/sandbox/inspection_pb'
@@ -26,20 +26,28 @@ export interface StoreContents {
   readonly reportIntervalMs: number
   /** The time since the coordinators last accepted a report, without pauses; undefined before the first one. */
   readonly reportAgeMs: number | undefined
-  /** The number of regions in each engine. Engines without regions are omitted. */
-  readonly regionCounts: Readonly<Partial<Record<Region['storeEngine'], number>>>
-  /** The number of rows in each engine. It is empty unless the caller has set `countRows`. */
-  readonly rowCounts: Readonly<Partial<Record<Region['storeEngine'], Pick<CountedRows, 'rows' | 'isComplete'>>>>
+  /** The engines that have regions on the store. */
+  readonly engines: readonly EngineInStore[]
   /** At most three regions of each engine, in the order of their keys. */
   readonly regions: readonly RegionInStore[]
   /** The calls of the raw engine that the traced request has needed so far. */
   readonly calls: readonly EngineCallView[]
 }
 
+/** An engine of a store, with the amount that it holds. */
+export interface EngineInStore {
+  /** The engine's name: `raft`, `rocks`, `memory`, or that of an added one. */
+  readonly name: string
+  readonly regionCount: number
+  /** The number of rows. It is undefined unless the caller has set `countRows`, and the engine could count them. */
+  readonly rowCount: Pick<CountedRows, 'rows' | 'isComplete'> | undefined
+}
+
 /** A replica, with its saved record and the end of its log. */
 export interface RegionInStore {
   readonly id: number
-  readonly storeEngine: Region['storeEngine']
+  /** The name of the region's engine. */
+  readonly engine: string
   /** The name of the region's table, or undefined if it is unknown. */
   readonly tableName: string | undefined
   readonly keys: RegionKeys
@@ -72,6 +80,7 @@ export async function readStoreContents(
     node.storeContents(request.regionId ?? 0, { ...options, countRows: request.countRows }),
     request.traceId === undefined ? [] : node.tracedCalls(request.traceId, options),
   ])
+  const rowCounts = new Map(Object.entries(contents.rowCounts))
   return {
     atMs: reader.clock.wallTimeMs(),
     rawEngine: contents.rawEngine,
@@ -79,8 +88,11 @@ export async function readStoreContents(
     state: contents.state,
     reportIntervalMs: contents.reportIntervalMs,
     reportAgeMs: contents.reportAgeMs,
-    regionCounts: contents.regionCounts,
-    rowCounts: { ...contents.rowCounts },
+    engines: Object.entries(contents.regionCounts).map(([name, regionCount]) => ({
+      name,
+      regionCount,
+      rowCount: rowCounts.get(name),
+    })),
     regions: contents.regions.flatMap((replica) => regionInStore(replica, maps.names)),
     calls: calls.map((call) => engineCallView(call, maps.names)),
   }
@@ -91,7 +103,7 @@ function regionInStore(replica: HeldRegion, catalogue: Catalogue): readonly Regi
   const region = regionOf(replica.definition)
   const view = {
     id: region.id,
-    storeEngine: region.storeEngine,
+    engine: engineNameOf(region),
     tableName: labelOfTable(catalogue, listedTableIdOf(region)),
     keys: regionKeys(region, catalogue.table(region.vectorIndex ? ownTableIdOf(region) : region.tableId)),
     // The cast is safe, because the store runs the same version of this program.

@@ -8,6 +8,7 @@ import type { NodeFault } from '#database/model/node-fault'
 import { NodeNames } from '#database/model/node-names'
 import { storeNumber } from '#database/model/node-number'
 import type { RegionConcern } from '#database/model/region-choices'
+import type { OfferedEngine } from '#database/model/store'
 import { lenient } from '#database/rpc/messages/lenient'
 import { addressOfPeer } from '#database/rpc/messages/peer-name'
 import { plainOf, type Plain } from '#database/rpc/messages/plain'
@@ -114,6 +115,8 @@ export interface StoreView {
   readonly silence: UnreachableReason | undefined
   /** The store's state at its last response. It is set only if a store of a remote cluster has stopped responding. */
   readonly lastAnswer: LastResponse | undefined
+  /** The user's own Engines that the store has loaded, if there are any. */
+  readonly addedEngines?: readonly OfferedEngine[]
   /** Whether the store's replicas are being moved to other stores. */
   readonly isLeaving: boolean
   /** The time since the store's last heartbeat, or undefined before the first one. */
@@ -378,6 +381,7 @@ function storeViews({ known, checks, hasOwnNodes, nowMs, remembered }: OverviewS
       ...(unconfirmedLeaderIds.has(storeId) && { hasUnconfirmedLeaders: true }),
       silence: checks.unreachableStores.get(storeId),
       lastAnswer: remembered?.lastAnswers.get(storeId),
+      ...(store.addedEngines && { addedEngines: store.addedEngines }),
       isLeaving: store.inState === 'STORE_OUT',
       heartbeatAgeMs: heartbeatAgeMs(store, nowMs),
       regionCount: shares.get(storeId)?.copies ?? 0,

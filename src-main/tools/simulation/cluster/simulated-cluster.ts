@@ -22,7 +22,7 @@ const ORDERED_METHOD = methodName(PeerService.method.exchange)
 export interface SimulatedClusterOptions
   extends
     Partial<Pick<ClusterOptions, 'topology' | 'settings'>>,
-    Pick<SimulatedNodeOptions, 'hooks' | 'onEnd' | 'engine'> {
+    Pick<SimulatedNodeOptions, 'hooks' | 'onEnd' | 'engine' | 'addedEngine'> {
   /** The range of a message's latency, in ms. Default 0.2 to 0.6. */
   readonly travelMs?: readonly [min: number, max: number]
   /** The probability that a request or response arrives much later. Default 0. */
@@ -60,7 +60,7 @@ export class SimulatedCluster {
 
   /** Creates the cluster and chooses its ports, without starting any node. */
   static async open(simulation: Simulation, options: SimulatedClusterOptions = {}): Promise<SimulatedCluster> {
-    const { travelMs = [0.2, 0.6], reorder = 0, topology, settings, hooks, onEnd, engine } = options
+    const { travelMs = [0.2, 0.6], reorder = 0, topology, settings, hooks, onEnd, engine, addedEngine } = options
     const latency: LatencyModel = { rangeMs: travelMs, reorder, randomOf: forksOf(simulation.random.fork('network')) }
     const network = new LocalNetwork(simulation.clock, {
       travelMs: ({ from, to, method }) => {
@@ -71,7 +71,7 @@ export class SimulatedCluster {
       },
     })
     const { env } = simulation.addNode(HOST)
-    const createNode = simulatedNodeFactory({ simulation, network, engine, hooks, onEnd })
+    const createNode = simulatedNodeFactory({ simulation, network, engine, addedEngine, hooks, onEnd })
     const parts: ClusterParts = {
       createHandle: (_kind, _place, listener) => new InlineNodeHandle(createNode, listener),
       createChannels: () => network.channels(HOST),

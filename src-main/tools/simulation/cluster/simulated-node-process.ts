@@ -5,6 +5,7 @@ import { openLoggedMemoryEngine, openMemoryEngine } from '#database/cluster/engi
 import type { NodeHooks } from '#database/cluster/node/node-platform'
 import { createNodeFactory } from '#database/cluster/node/node-runtime'
 import { forwardTo, type CreateNode } from '#database/cluster/node/runnable-node'
+import type { LoadedEngine } from '#database/engine/added/guarded-engine'
 import type { NodeId } from '#database/raft/core/model/node-id'
 import type { LocalNetwork } from '#database/rpc/local/local-network'
 import { text } from '#locales/tools/text'
@@ -15,6 +16,8 @@ export interface SimulatedNodeOptions {
   readonly network: LocalNetwork
   /** The node's raw engine. Default `memory`. */
   readonly engine?: RunEngine | undefined
+  /** An Engine that all stores get. A simulation has no files from which they could load it. */
+  readonly addedEngine?: LoadedEngine | undefined
   /** Returns the hooks for one run of a node, from its start until it stops or is killed. */
   readonly hooks?: ((nodeId: NodeId, isCurrent: () => boolean) => NodeHooks) | undefined
   readonly onEnd?: ((nodeId: NodeId) => void) | undefined
@@ -30,7 +33,14 @@ export function machineOf(simulation: Simulation, name: string): SimulatedNode {
 }
 
 /** Returns a factory that runs each node on the simulated machine with its name. */
-export function simulatedNodeFactory({ simulation, network, engine, hooks, onEnd }: SimulatedNodeOptions): CreateNode {
+export function simulatedNodeFactory({
+  simulation,
+  network,
+  engine,
+  addedEngine,
+  hooks,
+  onEnd,
+}: SimulatedNodeOptions): CreateNode {
   return (config, links, listener) => {
     const { nodeId } = config
     const machine = machineOf(simulation, config.name)
@@ -41,8 +51,9 @@ export function simulatedNodeFactory({ simulation, network, engine, hooks, onEnd
       env,
       rpc: network.transport(formatHostPort(config.server)),
       openRawEngine: engine === 'durable' ? openLoggedMemoryEngine : openMemoryEngine,
+      ...(addedEngine && { loadUpperEngine: () => Promise.resolve(addedEngine) }),
       ...(hooks !== undefined && { hooks: hooks(nodeId, isCurrent) }),
-    })(config, links, listener)
+    })({ ...config, ...(addedEngine && { addedEngines: [addedEngine.module.name] }) }, links, listener)
     // The clock of a killed machine has stopped, so a start or stop could wait forever.
     let signalKill = (): void => undefined
     const rejectsOnKill = new Promise<never>((_, reject) => {

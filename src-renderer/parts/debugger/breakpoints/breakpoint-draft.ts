@@ -1,5 +1,13 @@
 import type { Breakpoint, BreakpointView, KeyScope } from '#database/tracing/breakpoint'
-import { stageNames, stagesOfOperation, type OperationName, type StageName } from '#database/tracing/common/stages'
+import {
+  CUSTOM_STAGE,
+  stageNames,
+  stagesOfOperation,
+  stageTitle,
+  type OperationName,
+  type StageName,
+} from '#database/tracing/common/stages'
+import type { StageEvent } from '#database/tracing/stage-event'
 import type { BreakpointDraft } from '#renderer/services/tracing-control'
 import { NO_INPUT } from '#renderer/ui/fields/typed-bytes'
 import { allOperations } from '../stage-catalogue'
@@ -94,21 +102,28 @@ export function breakpointOf({ hits: _hits, ...breakpoint }: BreakpointView): Br
   return breakpoint
 }
 
+/** Returns the condition that selects one of an added Engine's own stages. Other stages need none. */
+export function conditionOfStage(event: StageEvent): string {
+  if (event.stage !== CUSTOM_STAGE) return ''
+  const name = stageTitle(event)
+  // Conditions have no escapes.
+  return name.includes("'") ? `stage == "${name}"` : `stage == '${name}'`
+}
+
 /** Finds the breakpoint that F9 toggles: the one with this stage and node, and no other criteria. */
 export function plainBreakpointAt(
   breakpoints: readonly BreakpointView[],
-  stage: StageName,
-  nodeId: number,
+  event: StageEvent,
 ): BreakpointView | undefined {
   return breakpoints.find(
     (breakpoint) =>
-      breakpoint.stage === stage &&
-      breakpoint.nodeId === nodeId &&
+      breakpoint.stage === event.stage &&
+      breakpoint.nodeId === event.nodeId &&
       breakpoint.regionId === undefined &&
       breakpoint.operation === undefined &&
       breakpoint.keys === undefined &&
       breakpoint.messageType === undefined &&
-      breakpoint.condition === '' &&
+      breakpoint.condition === conditionOfStage(event) &&
       breakpoint.hitCount === 1,
   )
 }

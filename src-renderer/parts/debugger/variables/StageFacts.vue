@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { stageTitle } from '#database/tracing/common/stages'
 import { stageId } from '#database/tracing/common/trace-order'
 import type { StageEvent } from '#database/tracing/stage-event'
 import { nameNodes } from '#locales/name-nodes'
@@ -58,7 +59,7 @@ const logEntryLink = computed(() => {
     <TraceError v-if="stage.error" :error="stage.error" />
     <dl v-if="!isBrief" class="stack">
       <dt>{{ t('live.fact.stage') }}</dt>
-      <dd class="mono breaks">{{ stage.stage }}</dd>
+      <dd class="mono breaks">{{ stageTitle(stage) }}</dd>
       <dt>{{ t('live.fact.node') }}</dt>
       <dd>
         <EntityChip v-if="stage.nodeId !== 0" :entity="entityOf(stage.nodeId)" />

@@ -1,5 +1,6 @@
 <script setup lang="ts">
 import { X } from '@lucide/vue'
+import { computedAsync } from '@vueuse/core'
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { StageCode } from '#app/browser/common/stage-code'
@@ -21,26 +22,45 @@ defineEmits<{ close: [] }>()
 
 const { t } = useI18n()
 const client = useApiClient()
-const { code, driver, hasFailed } = useStageCode(() => stage)
+const { code, authorCode, driver, hasFailed } = useStageCode(() => stage)
 const selectedName = ref<string>()
 const excerpts = computed(() => [code.value, driver.value].filter((excerpt) => excerpt !== undefined))
 const shownExcerpt = computed(() => excerpts.value.find(({ name }) => name === selectedName.value) ?? excerpts.value[0])
 const isWhole = ref(false)
 const placeOf = ({ file, line }: StageCode) => `${file}:${line}`
 
-/** Whether the code can be opened in an editor: the program runs on the desktop, from a source checkout. */
-const hasEditor = ref(false)
+const isOfAuthor = computed(() => shownExcerpt.value === authorCode.value)
+
+/** Whether the program runs on the desktop, from a source checkout. */
+const hasSources = ref(false)
 if (!inBrowser()) {
   client.system.hasSources.query().then(
-    (hasSources) => (hasEditor.value = hasSources),
+    (answer) => (hasSources.value = answer),
     () => {
       // The page reports a lost connection elsewhere. The code is shown without the button.
     },
   )
 }
 
+/** The engine whose file is shown, if the user has allowed it. A node can report any path, so the page opens only ids. */
+const allowedEngine = computedAsync(
+  async () => {
+    const path = stage.source?.path
+    if (path === undefined || inBrowser()) return undefined
+    const { engines } = await client.workbench.get.query()
+    return engines.find(({ isModule, location }) => isModule && location === path)
+  },
+  undefined,
+  { onError: () => undefined },
+)
+const hasEditor = computed(() => (isOfAuthor.value ? allowedEngine.value !== undefined : hasSources.value))
+
 const openInEditor = ({ file, line }: StageCode) =>
-  runAction(t('stageCode.openInEditor'), () => client.system.openSource.mutate({ file, line }))
+  runAction(t('stageCode.openInEditor'), () =>
+    isOfAuthor.value
+      ? client.workbench.openCode.mutate({ engineId: allowedEngine.value?.engineId, line })
+      : client.system.openSource.mutate({ file, line }),
+  )
 </script>
 
 <template>
@@ -62,7 +82,9 @@ const openInEditor = ({ file, line }: StageCode) =>
         <button v-if="hasEditor" type="button" class="link one-line" @click="openInEditor(shownExcerpt)">
           {{ t('stageCode.openInEditor') }}
         </button>
-        <button type="button" class="link one-line" @click="isWhole = true">{{ t('stageCode.wholeFunction') }}</button>
+        <button type="button" class="link one-line" @click="isWhole = true">
+          {{ t(isOfAuthor ? 'stageCode.moreLines' : 'stageCode.wholeFunction') }}
+        </button>
       </template>
       <IconButton :icon="X" :label="t('action.close')" @click="$emit('close')" />
     </header>

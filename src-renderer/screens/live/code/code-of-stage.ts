@@ -1,5 +1,6 @@
 import type { StageCode, StageCodes } from '#app/browser/common/stage-code'
-import { engineOfRequest, type StorageMode } from '#database/tracing/common/request-engine'
+import { formatSourceLine } from '#base/user-source'
+import { engineOfRequest, storageModeOf, type StorageMode } from '#database/tracing/common/request-engine'
 import type { StageEvent } from '#database/tracing/stage-event'
 
 /** Returns the source code of a stage, preferring a variant for its cause, operation or engine. */
@@ -9,8 +10,20 @@ export function codeOfStage(
   stages: readonly StageEvent[],
 ): StageCode | undefined {
   const { stage, cause, operation } = event
-  const variants = [cause.id.split('.').at(-1), operation, engineOfRequest(stages)]
+  // The only built-in engine that an added one can pass a request to is RocksEngine.
+  const engine = storageModeOf(stages, undefined) === 'added' ? 'rocks' : engineOfRequest(stages)
+  const variants = [cause.id.split('.').at(-1), operation, engine]
   return variants.map((each) => codes[`${stage}:${each ?? ''}`]).find((code) => code !== undefined) ?? codes[stage]
+}
+
+/** Returns the author's code of a stage in an added Engine, or undefined if the stage has none. */
+export function codeOfAuthor(
+  { source }: StageEvent,
+  highlight: (code: string) => StageCode['lines'],
+): StageCode | undefined {
+  if (source === undefined || source.code === '') return undefined
+  const { path, line, firstLine, code } = source
+  return { file: path, name: formatSourceLine(source), first: firstLine, line, lines: highlight(code) }
 }
 
 /**

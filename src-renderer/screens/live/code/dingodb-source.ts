@@ -32,6 +32,7 @@ const sourcesByStage: ReadonlyArray<readonly [stages: RegExp, source: string]> =
 export function dingoDbSourceOf({ stage }: StageEvent, storageMode: StorageMode): string | undefined {
   // DingoDB's stores do not serve MemEngine.
   if (storageMode === 'memory' && /^(?:engine|rawEngine|closure)\./.test(stage)) return undefined
+  if (storageMode === 'added' && /^(?:engine|closure)\./.test(stage)) return undefined
   if (storageMode === 'rocks' && /^(?:engine|closure)\./.test(stage)) return 'engine/mono_store_engine.cc'
   return sourcesByStage.find(([pattern]) => pattern.test(stage))?.[1]
 }

@@ -1,3 +1,4 @@
+import { computedAsync } from '@vueuse/core'
 import { computed, ref, shallowRef } from 'vue'
 import type { StageCodes } from '#app/browser/common/stage-code'
 import { storageModeOf } from '#database/tracing/common/request-engine'
@@ -5,8 +6,10 @@ import type { StageEvent } from '#database/tracing/stage-event'
 import { useLiveStore } from '#renderer/services/live/live-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
-import { codeOfDriver, codeOfStage } from './code-of-stage'
+import { codeOfAuthor, codeOfDriver, codeOfStage } from './code-of-stage'
 import { dingoDbSourceOf } from './dingodb-source'
+
+const plainLines = (code: string) => code.split('\n').map((line) => [[line] as const])
 
 /** Loads the source code that implements a stage of the shown request. `driver` is the raw engine's code. */
 export function useStageCode(stage: () => StageEvent) {
@@ -26,10 +29,16 @@ export function useStageCode(stage: () => StageEvent) {
     const region = overview.overview?.tiles.find(({ regionId }) => regionId === stage().regionId)
     return storageModeOf(stages.value, region)
   })
+  // The parser is large, so it loads only for an author's code. Until then, or if that fails, the code has no colours.
+  const highlight = computedAsync(
+    async () => stage().source && (await import('#app/browser/common/highlight-code')).highlightedLines,
+  )
+  const authorCode = computed(() => codeOfAuthor(stage(), highlight.value ?? plainLines))
   return {
     hasFailed,
     stages,
-    code: computed(() => codes.value && codeOfStage(codes.value, stage(), stages.value)),
+    authorCode,
+    code: computed(() => authorCode.value ?? (codes.value && codeOfStage(codes.value, stage(), stages.value))),
     driver: computed(
       () => codes.value && codeOfDriver(codes.value, stage(), storageMode.value, session.engineOf(stage().nodeId)),
     ),

@@ -2,6 +2,7 @@
 import { useElementSize } from '@vueuse/core'
 import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { storageEngineNames } from '#database/model/rows/table-description'
 import { isRead } from '#database/tracing/common/request-steps'
 import { useHeartbeatAge } from '#renderer/services/heartbeat-age'
 import { useLiveStore } from '#renderer/services/live/live-store'
@@ -9,6 +10,7 @@ import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { formatCount } from '#renderer/ui/format'
 import StoreMark from '#renderer/ui/StoreMark.vue'
 import { useClientView } from '../use-client-view'
+import CustomStages from './CustomStages.vue'
 import { useInsideStore } from './inside-store'
 import PartBox from './PartBox.vue'
 import PathArrows from './PathArrows.vue'
@@ -17,7 +19,7 @@ import RegionLogs from './RegionLogs.vue'
 import RegionRanges from './RegionRanges.vue'
 import { gapAbove, pathOfVisit } from './request-path'
 import SavedRecords from './SavedRecords.vue'
-import { engineParts, rawEngineClass, storeEngineOfPart, type EnginePart, type StorePart } from './store-parts'
+import { partOfEngine, rawEngineClass, textKeyOf, type StorePart } from './store-parts'
 import { useInsideView } from './use-inside-view'
 import { usePartLines } from './use-part-lines'
 import { useWriteToEngine } from './use-write-to-engine'
@@ -28,7 +30,7 @@ const live = useLiveStore()
 const lesson = useLessonStore()
 const inside = useInsideStore()
 const view = useInsideView()
-const { stores, storeId, chosenStoreId, name, contents, engine, step, partOfStep } = view
+const { stores, storeId, chosenStoreId, name, contents, engine, engines, enginesOnRaw, step, partOfStep } = view
 const partLines = usePartLines(view)
 const client = useClientView()
 const heartbeatAge = useHeartbeatAge()
@@ -47,17 +49,19 @@ const boxPropsOf = (part: StorePart) => ({
   line: partLines.value.get(part),
   isAhead: isAhead(part),
 })
-const isUnused = (part: EnginePart) => view.regionCountOf(part) === 0
+const isUnused = (part: string) => view.regionCountOf(part) === 0
 /** Whether the user can start a write: not at a past moment, nor in a lesson, which sends its own requests. */
 const canWrite = computed(() => live.isNow && live.shown?.lesson === undefined)
 
-function engineNote(part: EnginePart): string | undefined {
+function engineNote(part: string): string | undefined {
   const count = view.regionCountOf(part)
-  return count ? t('inside.regions', { store: name.value, of: part, count }, count) : t(`inside.short.${part}`)
+  return count
+    ? t('inside.regions', { store: name.value, of: part, count }, count)
+    : t(`inside.short.${textKeyOf(partOfEngine(part))}`)
 }
 
-function rowCountTextOf(part: EnginePart): string | undefined {
-  const rowCount = contents.value?.rowCounts[storeEngineOfPart[part]]
+function rowCountTextOf(part: string): string | undefined {
+  const rowCount = view.rowCountOf(part)
   if (rowCount === undefined) return undefined
   const { rows, isComplete } = rowCount
   const params = { store: name.value, of: part, count: formatCount(rows, locale.value) }
@@ -116,9 +120,16 @@ const faultText = computed(() => {
 
 const MARGIN_PX = 8
 const picture = useTemplateRef<HTMLElement>('picture')
+// It begins wide: the narrow layout is taller, and its scroll bar would take the room that the wide one needs.
+const { width: widthPx } = useElementSize(picture, { width: Infinity, height: 0 }, { box: 'border-box' })
+const LANE_PX = 112
+const MIN_WIDE_PX = 700
+const addedWidthPx = computed(() => LANE_PX * (engines.value.length - storageEngineNames.length))
+/** Whether the metadata goes below the engines. A container query could not count the added ones. */
+const isNarrow = computed(() => widthPx.value < MIN_WIDE_PX + addedWidthPx.value)
 // Scroll the marked box into view. Only the diagram scrolls, so that the buttons stay in place.
 watch(
-  [step, partOfStep, () => inside.selected, useElementSize(picture).width],
+  [step, partOfStep, () => inside.selected, widthPx],
   () => {
     const viewportRect = picture.value?.getBoundingClientRect()
     const boxRect = picture.value
@@ -136,7 +147,14 @@ watch(
   <div ref="picture" class="inside column canvas scroll" role="group" :aria-label="t('inside.label', { store: name })">
     <div
       class="parts stack"
-      :class="[`on-${engine}`, { down: faultText, folded: isFolded, introduction: isIntroduction }]"
+      :class="{
+        down: faultText,
+        folded: isFolded,
+        introduction: isIntroduction,
+        crowded: addedWidthPx > 0,
+        narrow: isNarrow,
+      }"
+      :style="{ '--added-width': `${addedWidthPx}px` }"
     >
       <div class="stores row wrap" role="group" :aria-label="t('inside.stores')">
         <button
@@ -179,11 +197,16 @@ watch(
       <PathArrows class="to-storage" :crossing="pathCrossings.storage" />
       <PartBox class="storage" v-bind="boxPropsOf('storage')" :note="t('inside.short.storage')" />
 
-      <div class="engines stack">
-        <div v-for="part in engineParts" :key="part" class="lane column" :class="{ used: part === engine }">
+      <div class="engines">
+        <div
+          v-for="part in engines"
+          :key="part"
+          class="lane column"
+          :class="{ used: part === engine, 'with-raft': part === 'raft' }"
+        >
           <PathArrows :crossing="part === engine ? pathCrossings.engine : undefined" />
           <PartBox
-            v-bind="boxPropsOf(part)"
+            v-bind="boxPropsOf(partOfEngine(part))"
             :class="{ grow: part === engine }"
             :note="engineNote(part)"
             :rows="rowCountTextOf(part)"
@@ -228,6 +251,7 @@ watch(
               <RawEngineWork class="in-memory" :view />
               <RegionRanges :view :engines="['memory']" />
             </PartBox>
+            <CustomStages v-else-if="part === engine" class="contained" :view />
           </PartBox>
           <PathArrows
             :class="{ absent: part === 'memory', long: part !== engine }"
@@ -239,7 +263,7 @@ watch(
       <PartBox class="raw" v-bind="boxPropsOf('raw')" :note="rawEngineNote">
         <RawEngineWork :view is-shared :is-folded />
         <p v-if="recentCallsText">{{ recentCallsText }}</p>
-        <RegionRanges :view :engines="['raft', 'rocks']" />
+        <RegionRanges :view :engines="enginesOnRaw" />
       </PartBox>
 
       <template v-if="!isIntroduction">
@@ -407,19 +431,36 @@ watch(
   grid-area: storage;
 }
 
-/* The engine of the region gets the room. */
 .engines {
+  display: flex;
   grid-area: engines;
-  grid-template-columns: minmax(0, 1fr) 102px 102px;
   column-gap: 10px;
 }
 
-.on-rocks .engines {
-  grid-template-columns: 160px minmax(0, 1fr) 102px;
+.lane {
+  flex: 0 0 102px;
+  min-width: 0;
 }
 
-.on-memory .engines {
-  grid-template-columns: 160px 102px minmax(0, 1fr);
+.with-raft {
+  flex-basis: 160px;
+}
+
+/* The engine of the region gets the room. */
+.used {
+  flex: 1 1 0;
+}
+
+.lane > [data-part^='added:'] {
+  overflow-wrap: anywhere;
+}
+
+.crowded .with-raft:not(.used) {
+  flex-basis: 102px;
+}
+
+.crowded .lane:not(.used) :is(.inner, .box .arrows) {
+  display: none;
 }
 
 .parts .long {
@@ -528,76 +569,83 @@ watch(
     grid-template-columns: minmax(0, 1fr) 20px 224px;
   }
 
-  .on-raft .engines {
-    grid-template-columns: minmax(0, 1fr) 102px 112px;
+  .with-raft.used ~ .lane:last-child {
+    flex-basis: 112px;
   }
 }
 
-@container (min-width: 700px) {
-  .parts.introduction {
-    grid-template-columns: minmax(0, 1fr) 0 0;
-  }
+.parts.introduction:not(.narrow) {
+  grid-template-columns: minmax(0, 1fr) 0 0;
+}
 
-  .folded > :is(.commands, .reports) {
-    grid-row-end: engines;
-  }
+.folded:not(.narrow) > :is(.commands, .reports) {
+  grid-row-end: engines;
+}
 
-  .folded > .meta {
-    grid-row-start: raw;
-  }
+.folded:not(.narrow) > .meta {
+  grid-row-start: raw;
+}
+
+.parts.narrow {
+  grid-template:
+    'stores' auto
+    'edge' auto
+    'to-service' auto
+    'service' auto
+    'to-storage' auto
+    'storage' auto
+    'engines' auto
+    'raw' auto
+    'saves' var(--gap)
+    'meta' auto
+    'commands' auto
+    'coordinators' auto
+    / minmax(0, 1fr);
+  padding: 8px 10px;
+}
+
+.narrow .stores {
+  max-width: none;
+}
+
+.narrow .edge {
+  grid-area: edge;
+  grid-template-columns: minmax(0, 1fr) fit-content(44%) minmax(0, 1fr);
+}
+
+.narrow .saves {
+  justify-self: center;
+  height: 100%;
+  border-width: 0 0 0 2px;
+}
+
+.narrow .commands > .arrows {
+  transform: scaleY(-1);
 }
 
 @container (max-width: 699px) {
   .inside {
     max-height: max(300px, 100vh - 240px - var(--code-height, 0px));
   }
+}
 
-  .parts {
-    grid-template:
-      'stores' auto
-      'edge' auto
-      'to-service' auto
-      'service' auto
-      'to-storage' auto
-      'storage' auto
-      'engines' auto
-      'raw' auto
-      'saves' var(--gap)
-      'meta' auto
-      'commands' auto
-      'coordinators' auto
-      / minmax(0, 1fr);
-    padding: 8px 10px;
-  }
-
-  .stores {
-    max-width: none;
-  }
-
-  .edge {
-    grid-area: edge;
-    grid-template-columns: minmax(0, 1fr) fit-content(44%) minmax(0, 1fr);
-  }
-
-  .saves {
-    justify-self: center;
-    height: 100%;
-    border-width: 0 0 0 2px;
-  }
-
-  .commands > .arrows {
-    transform: scaleY(-1);
+/* With many added Engines, the picture scrolls sideways. In two rows, one engine would seem to call another. */
+@container (min-width: 480px) {
+  .crowded {
+    min-width: calc(440px + var(--added-width));
   }
 }
 
 /* The engine of the region gets a row of its own, next to the raw engine. */
 @container (max-width: 479px) {
   .parts .engines {
+    display: grid;
     grid-template-columns: repeat(2, minmax(0, 1fr));
   }
 
   .used {
-    grid-area: 2 / 1 / auto / -1;
+    grid-column: 1 / -1;
+    order: 1;
   }
 
   .lane:not(.used) :is(.inner, .box .arrows, .arrows:last-child) {

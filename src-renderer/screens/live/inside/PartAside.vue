@@ -4,6 +4,7 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { nearbyRegions } from '#database/cluster/common/nearby-regions'
+import { engineTitle } from '#database/tracing/common/request-engine'
 import SuggestionList from '#renderer/parts/diagram/SuggestionList.vue'
 import { useRegionKeysText } from '#renderer/parts/regions/region-keys-text'
 import { useHeartbeatAge } from '#renderer/services/heartbeat-age'
@@ -13,7 +14,7 @@ import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import type { Definition } from '#renderer/ui/values/definition'
 import type { RegionInStore } from '#tools/inspection/engines/store-contents'
 import { useInsideStore } from './inside-store'
-import { engineParts, partNames, type EnginePart, type StorePart } from './store-parts'
+import { engineOfPart, isAddedPart, partNames, textKeyOf, type StorePart } from './store-parts'
 import { useInsideView } from './use-inside-view'
 
 /** Explains the selected component of a store, and lists its contents at the shown moment. */
@@ -27,20 +28,22 @@ const formatKeys = useRegionKeysText()
 const heartbeatAge = useHeartbeatAge()
 
 /** The engines whose regions a box lists. */
-const enginesOfPart: Readonly<Partial<Record<StorePart, readonly EnginePart[]>>> = {
+const enginesOfPart: Readonly<Partial<Record<StorePart, readonly string[]>>> = {
   raft: ['raft'],
   raftNodes: ['raft'],
   stateMachine: ['raft'],
   rocks: ['rocks'],
   memory: ['memory'],
   ownRaw: ['memory'],
-  raw: ['raft', 'rocks'],
-  regionMeta: engineParts,
 }
-const engines = computed(() => enginesOfPart[part] ?? [])
+const engines = computed(() => {
+  if (part === 'raw') return view.enginesOnRaw.value
+  if (part === 'regionMeta') return view.engines.value
+  return isAddedPart(part) ? [engineOfPart(part)] : (enginesOfPart[part] ?? [])
+})
 const regions = computed(() => nearbyRegions(view.regionsOf(...engines.value), view.regionId.value))
 
-function regionsText(...selectedEngines: readonly EnginePart[]): string {
+function regionsText(...selectedEngines: readonly string[]): string {
   const count = selectedEngines.reduce((sum, engine) => sum + (view.regionCountOf(engine) ?? 0), 0)
   return t('inside.regions', { store: view.name.value, of: selectedEngines.join(), count }, count)
 }
@@ -84,7 +87,7 @@ const facts = computed<readonly Definition[]>(() => {
     case 'service':
       return [addressFact]
     case 'storage':
-      return engineParts.map((engine) => ({ term: partNames[engine], value: regionsText(engine) }))
+      return view.engines.value.map((engine) => ({ term: engineTitle(engine), value: regionsText(engine) }))
     case 'coordinators':
       return reportFacts
     case 'serverMeta':
@@ -92,7 +95,7 @@ const facts = computed<readonly Definition[]>(() => {
     case 'meta':
       return [
         { term: partNames.serverMeta, value: contents.address },
-        { term: partNames.regionMeta, value: regionsText(...engineParts) },
+        { term: partNames.regionMeta, value: regionsText(...view.engines.value) },
       ]
     case 'regionMeta':
       return [...regionFacts, ...reportFacts]
@@ -126,7 +129,7 @@ const links = computed<readonly MenuItem[]>(() => {
       <h2 class="subheading">{{ view.titleOf(part) }}</h2>
       <IconButton :icon="X" :label="t('action.close')" @click="inside.selected = undefined" />
     </header>
-    <p class="prose">{{ t(`inside.purpose.${part}`) }}</p>
+    <p class="prose">{{ t(`inside.purpose.${textKeyOf(part)}`) }}</p>
     <template v-if="facts.length > 0">
       <h2 class="subheading">{{ t('inside.holds', { store: view.name.value }) }}</h2>
       <dl class="stack gap-2">

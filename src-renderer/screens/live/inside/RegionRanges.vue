@@ -4,11 +4,10 @@ import { useI18n } from 'vue-i18n'
 import { nearbyRegions } from '#database/cluster/common/nearby-regions'
 import { useRegionKeysText } from '#renderer/parts/regions/region-keys-text'
 import type { RegionInStore } from '#tools/inspection/engines/store-contents'
-import type { EnginePart } from './store-parts'
 import type { InsideView } from './use-inside-view'
 
 /** The regions of some engines, side by side in the order of their keys. */
-const { view, engines } = defineProps<{ view: InsideView; engines: readonly EnginePart[] }>()
+const { view, engines } = defineProps<{ view: InsideView; engines: readonly string[] }>()
 
 const { t } = useI18n()
 const formatKeys = useRegionKeysText()

@@ -2,7 +2,6 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { nearbyRegions } from '#database/cluster/common/nearby-regions'
-import { engineParts } from './store-parts'
 import type { InsideView } from './use-inside-view'
 
 /** The records that StoreRegionMeta has saved, and how the shown step changes one of them. */
@@ -21,7 +20,7 @@ const formatTransition = (before: string | number | undefined, after: string | n
   before === undefined || before === after ? String(after) : `${before} → ${after}`
 
 const records = computed(() => {
-  const savedRecords = view.regionsOf(...engineParts).map(({ id, state, recordEpoch }) => ({
+  const savedRecords = view.regionsOf(...view.engines.value).map(({ id, state, recordEpoch }) => ({
     id,
     state: String(state),
     epoch: String(recordEpoch),
@@ -39,9 +38,9 @@ const records = computed(() => {
   return nearbyRegions(position < 0 ? [...savedRecords, own] : savedRecords.with(position, own), id)
 })
 const more = computed(() => {
-  const storeRegions = view.regionsOf(...engineParts)
+  const storeRegions = view.regionsOf(...view.engines.value)
   const shownRecords = records.value.filter(({ id }) => storeRegions.some((region) => region.id === id))
-  return engineParts.reduce((sum, each) => sum + (view.regionCountOf(each) ?? 0), 0) - shownRecords.length
+  return view.engines.value.reduce((sum, each) => sum + (view.regionCountOf(each) ?? 0), 0) - shownRecords.length
 })
 </script>
 
@@ -52,7 +51,9 @@ const more = computed(() => {
       <b class="heavy">{{ state }}</b>
       <span>{{ t('inside.recordEpoch', { store: view.name.value, region: String(id), state, epoch }) }}</span>
     </li>
-    <li v-if="more > 0">{{ t('inside.more', { store: view.name.value, of: engineParts.join(), count: more }) }}</li>
+    <li v-if="more > 0">
+      {{ t('inside.more', { store: view.name.value, of: view.engines.value.join(), count: more }) }}
+    </li>
   </ul>
 </template>
 

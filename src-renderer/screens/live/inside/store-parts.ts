@@ -1,14 +1,13 @@
-import type { Region } from '#database/model/region'
+import { isBuiltInEngine } from '#database/model/rows/table-description'
+import { classOfEngine } from '#database/tracing/common/request-engine'
 import type { StageEvent } from '#database/tracing/stage-event'
 
 /** The class names of the components that are the same on every store. */
 export const partNames = {
   service: 'StoreService',
   storage: 'Storage',
-  raft: 'RaftKvEngine',
+  ...classOfEngine,
   raftNodes: 'RaftNodeManager',
-  rocks: 'RocksEngine',
-  memory: 'MemEngine',
   ownRaw: 'RawMemEngine',
   controller: 'RegionController',
   meta: 'StoreMetaManager',
@@ -17,18 +16,20 @@ export const partNames = {
 } as const
 
 /** A component drawn as a box inside or beside a store. `ownRaw` is MemEngine's private raw engine. */
-export type StorePart = keyof typeof partNames | 'stateMachine' | 'raw' | 'client' | 'coordinators'
+export type StorePart = keyof typeof partNames | 'stateMachine' | 'raw' | 'client' | 'coordinators' | AddedPart
+type AddedPart = `added:${string}`
 
-/** The three engines, from left to right. */
-export const engineParts = ['raft', 'rocks', 'memory'] as const
-export type EnginePart = (typeof engineParts)[number]
+/** Returns the box of an engine. That of an added one has a prefix, because its name may be that of another box. */
+export const partOfEngine = (engine: string): StorePart => (isBuiltInEngine(engine) ? engine : `added:${engine}`)
 
-/** The name of each engine in a region's definition. */
-export const storeEngineOfPart = {
-  raft: 'STORE_ENG_RAFT_STORE',
-  rocks: 'STORE_ENG_MONO_STORE',
-  memory: 'STORE_ENG_MEMORY',
-} as const satisfies Readonly<Record<EnginePart, Region['storeEngine']>>
+/** Whether a box is that of an added Engine. */
+export const isAddedPart = (part: StorePart): part is AddedPart => part.startsWith('added:')
+
+/** Returns the name of the added Engine in a box. */
+export const engineOfPart = (part: AddedPart): string => part.slice('added:'.length)
+
+/** Returns the key of a box's texts, which all added Engines share. */
+export const textKeyOf = (part: StorePart) => (isAddedPart(part) ? 'added' : part)
 
 /** The box in which each stage happens. The first pattern that matches the stage's name wins. */
 const partsOfStages: ReadonlyArray<readonly [RegExp, StorePart | 'engine']> = [
@@ -44,9 +45,9 @@ const partsOfStages: ReadonlyArray<readonly [RegExp, StorePart | 'engine']> = [
 ]
 
 /** Returns the box in which a stage happens, given the engine of the stage's region. */
-export function partOfStage({ stage }: Pick<StageEvent, 'stage'>, engine: EnginePart): StorePart {
+export function partOfStage({ stage }: Pick<StageEvent, 'stage'>, engine: string): StorePart {
   const [, part = 'raftNodes'] = partsOfStages.find(([pattern]) => pattern.test(stage)) ?? []
-  if (part === 'engine' || (part === 'raftNodes' && engine !== 'raft')) return engine
+  if (part === 'engine' || (part === 'raftNodes' && engine !== 'raft')) return partOfEngine(engine)
   return part === 'raw' && engine === 'memory' ? 'ownRaw' : part
 }
 

@@ -1,5 +1,7 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { engineNameOf } from '#database/model/region'
+import { storageEngineNames } from '#database/model/rows/table-description'
 import { engineOfRequest } from '#database/tracing/common/request-engine'
 import { tableJobOf } from '#database/tracing/common/table-job'
 import { useLiveMessages } from '#renderer/parts/diagram/live-messages'
@@ -9,15 +11,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import type { RegionInStore } from '#tools/inspection/engines/store-contents'
 import { useLiveView } from '../live-view'
 import { useInsideStore } from './inside-store'
-import {
-  engineParts,
-  partNames,
-  partOfStage,
-  rawEngineClass,
-  storeEngineOfPart,
-  type EnginePart,
-  type StorePart,
-} from './store-parts'
+import { engineOfPart, isAddedPart, partNames, partOfStage, rawEngineClass, type StorePart } from './store-parts'
 import { isStageOfStore, stageOfStep, storeOfRequest, storeVisitOf } from './store-visit'
 
 /** The store that the view shows at the shown moment, what it holds, and where the request is in it. */
@@ -55,12 +49,20 @@ export function useInsideView() {
     return tableJobOf(stages, pausedIds, step.value)?.regions.find((each) => each.regionId === regionId.value)
   })
 
-  const engine = computed<EnginePart>(() => {
-    const tracedEngine = engineOfRequest(visit.value.reachedStages)
-    if (tracedEngine !== undefined) return tracedEngine
-    const storeEngine = region.value?.storeEngine ?? jobRegion.value?.storeEngine
-    return engineParts.find((part) => storeEngineOfPart[part] === storeEngine) ?? 'raft'
+  /** The name of the engine that has the shown region. */
+  const engine = computed(() => {
+    const { storeEngine = 'STORE_ENG_RAFT_STORE', addedEngine } = jobRegion.value ?? {}
+    return (
+      engineOfRequest(visit.value.reachedStages) ?? region.value?.engine ?? engineNameOf({ storeEngine, addedEngine })
+    )
   })
+  /** The names of the store's engines, from left to right. An added one that has regions is listed even if it is not loaded. */
+  const engines = computed(() => {
+    const loaded = stores.value.find((store) => store.storeId === storeId.value)?.addedEngines ?? []
+    const names = [...loaded, ...(contents.value?.engines ?? [])].map(({ name }) => name)
+    return [...new Set([...storageEngineNames, ...[...names, engine.value].sort()])]
+  })
+  const contentsOf = (name: string) => contents.value?.engines.find((each) => each.name === name)
   /** The box in which the shown step happens, or undefined if the step is on another store. */
   const partOfStep = computed(() => {
     const stage = step.value
@@ -69,6 +71,7 @@ export function useInsideView() {
 
   function titleOf(part: StorePart): string {
     if (part === 'client' || part === 'coordinators' || part === 'stateMachine') return t(`inside.name.${part}`)
+    if (isAddedPart(part)) return engineOfPart(part)
     if (part !== 'raw') return partNames[part]
     const name = contents.value?.rawEngine
     return name === undefined ? 'RawEngine' : (rawEngineClass(name) ?? name)
@@ -90,6 +93,9 @@ export function useInsideView() {
     region,
     jobRegion,
     engine,
+    engines,
+    /** The engines above the store's raw engine. MemEngine has its own. */
+    enginesOnRaw: computed(() => engines.value.filter((name) => name !== 'memory')),
     partOfStep,
     titleOf,
     /** Whether the store leads a region. Prefers the moment's role, which can be newer than the store's sample. */
@@ -98,10 +104,9 @@ export function useInsideView() {
       return replica?.regionId === id ? replica.role === 'leader' : isLeader
     },
     /** Returns the number of regions in an engine, or undefined if the store's contents are unknown. */
-    regionCountOf: (part: EnginePart) => contents.value && (contents.value.regionCounts[storeEngineOfPart[part]] ?? 0),
-    regionsOf: (...parts: readonly EnginePart[]) =>
-      (contents.value?.regions ?? []).filter(({ storeEngine }) =>
-        parts.some((part) => storeEngineOfPart[part] === storeEngine),
-      ),
+    regionCountOf: (name: string) => contents.value && (contentsOf(name)?.regionCount ?? 0),
+    rowCountOf: (name: string) => contentsOf(name)?.rowCount,
+    regionsOf: (...names: readonly string[]) =>
+      (contents.value?.regions ?? []).filter((each) => names.includes(each.engine)),
   }
 }

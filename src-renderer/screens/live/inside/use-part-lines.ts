@@ -2,13 +2,14 @@ import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { rowOfKeyText } from '#database/model/keys/store-key'
 import type { RequestCheckResult } from '#database/store/service/service-trace'
+import { engineTitle } from '#database/tracing/common/request-engine'
 import type { StageName } from '#database/tracing/common/stages'
 import type { StageEvent } from '#database/tracing/stage-event'
 import type { TextId } from '#locales/text'
 import type { Messages } from '#renderer/locales/messages'
 import { truncateValue, useLiveMessages } from '#renderer/parts/diagram/live-messages'
 import { useStageSentence } from '../stage-sentence'
-import { partNames, partOfStage, type StorePart } from './store-parts'
+import { partOfStage, type StorePart } from './store-parts'
 import type { InsideView } from './use-inside-view'
 
 /** A line that says what a box does in the shown step, or what it decided earlier. */
@@ -23,7 +24,6 @@ type Decision = keyof Messages['inside']['did']
 const decisionOfStage: Readonly<Partial<Record<StageName, Decision>>> = {
   'storage.kvPut': 'choseEngine',
   'storage.kvGet': 'choseEngine',
-  'engine.asyncWrite': 'tookWrite',
   'log.append': 'appended',
   'log.sync': 'synced',
   'raft.ack': 'confirmed',
@@ -37,6 +37,7 @@ const decisionOfStage: Readonly<Partial<Record<StageName, Decision>>> = {
 }
 
 const decisionOfCause: Readonly<Partial<Record<TextId, Decision>>> = {
+  'causes.engine.asyncWrite': 'tookWrite',
   'causes.engine.newReader.read-index': 'provedLead',
   'causes.engine.newReader.lease': 'provedLead',
   'causes.engine.newReader.leader': 'readsUnproved',
@@ -54,7 +55,7 @@ export function usePartLines(view: InsideView) {
     const text = t(`inside.did.${decision}`, {
       store: view.name.value,
       region: String(view.regionId.value),
-      engine: partNames[view.engine.value],
+      engine: engineTitle(view.engine.value),
       index: entry?.index,
       peer: peerId === undefined ? undefined : nameOf(peerId),
     })

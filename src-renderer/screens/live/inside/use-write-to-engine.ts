@@ -13,7 +13,6 @@ import type { RequestMoment } from '#renderer/services/live/request-moment'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useTablesStore } from '#renderer/services/stores/tables-store'
 import { useTracingStore } from '#renderer/services/stores/tracing-store'
-import type { EnginePart } from './store-parts'
 import type { InsideView } from './use-inside-view'
 
 const EXAMPLE_ROW = { key: 'ada', value: 'blue' }
@@ -38,10 +37,10 @@ export function useWriteToEngine(view: InsideView) {
   const creation = useTableCreation()
   const requests = useStepRequests()
   /** The engine whose table is being prepared. */
-  const busyEngine = ref<EnginePart>()
+  const busyEngine = ref<string>()
 
-  async function ensureTableOn(engine: EnginePart): Promise<number> {
-    const name = `try_${engine}_${view.name.value.toLowerCase()}`
+  async function ensureTableOn(engine: string): Promise<number> {
+    const name = `try_${engine.replaceAll('-', '_')}_${view.name.value.toLowerCase()}`
     const description = { name, engine, replicas: 1, storeId: view.storeId.value }
     await tables.load()
     const tableId =
@@ -54,7 +53,7 @@ export function useWriteToEngine(view: InsideView) {
   const showTrace = (trace: string | undefined) =>
     router.replace({ name: 'live', query: { view: 'inside', store: view.chosenStoreId.value, trace } })
 
-  async function write(engine: EnginePart): Promise<void> {
+  async function write(engine: string): Promise<void> {
     if (busyEngine.value !== undefined) return
     busyEngine.value = engine
     const { key, value } = rowToRepeat(live.shown?.request)

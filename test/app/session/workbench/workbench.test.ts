@@ -144,9 +144,9 @@ describe('workbench', () => {
   it('names the file of a module only to the main process, and not of a built-in engine', async () => {
     const workbench = await openWorkbench()
     await workbench.chooseOwn(mine)
-    expect(workbench.codeFile).toBe('/home/me/mine.mjs')
+    expect(workbench.codeFileOf()).toBe('/home/me/mine.mjs')
     await workbench.choose('level')
-    expect(workbench.codeFile).toBeUndefined()
+    expect(workbench.codeFileOf()).toBeUndefined()
     await workbench.close()
   })
 

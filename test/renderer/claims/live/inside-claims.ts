@@ -1,4 +1,5 @@
-import { partNames, storeEngineOfPart, type EnginePart } from '#renderer/screens/live/inside/store-parts'
+import { engineNameOf } from '#database/model/region'
+import { engineTitle } from '#database/tracing/common/request-engine'
 import type { Said } from '../claim'
 import { areSameText, isShortFor } from '../shortened'
 import { valueAt } from '../true-run'
@@ -40,10 +41,12 @@ function rowIn({ key }: Said, truth: LiveTruth): string {
 }
 const isNamed = (said: Said, truth: LiveTruth) => truth.calls.some(({ rows }) => rowIn(said, truth) in rows)
 
+const nameOf = (storeEngine = '') => engineNameOf({ storeEngine })
+
 /** @param said `of` lists the engines */
 function countOn({ store, of }: Said, truth: LiveTruth): number {
-  const engines = Object.entries(storeEngineOfPart).filter(([part]) => String(of).split(',').includes(part))
-  return Object.values(truth.regions(store)).filter(({ engine }) => engines.some(([, name]) => name === engine)).length
+  const engines = String(of).split(',')
+  return Object.values(truth.regions(store)).filter(({ engine }) => engines.includes(nameOf(engine))).length
 }
 
 /** The truth lacks a replica in its last state, which its store is about to forget. */
@@ -55,12 +58,12 @@ function hasRows({ store, of, count }: Said, truth: LiveTruth): boolean {
   const { rows, rowsWithoutRaft } = truth.program
   const countIn = (history: ReturnType<typeof rows.get>) =>
     Object.values(valueAt(history, truth.event) ?? {}).filter(({ value }) => value !== undefined).length
-  const regionsOn = (part: EnginePart) =>
-    Object.entries(truth.regions(store)).filter(([, { engine }]) => engine === storeEngineOfPart[part])
-  const rowsOn = (part: EnginePart) =>
+  const regionsOn = (part: string) =>
+    Object.entries(truth.regions(store)).filter(([, { engine }]) => nameOf(engine) === part)
+  const rowsOn = (part: string) =>
     regionsOn(part).reduce((sum, [id]) => sum + countIn(rowsWithoutRaft.get(Number(id))), 0)
   const said = Number(String(count).replaceAll(',', ''))
-  if (of === 'rocks' || of === 'memory') return said === rowsOn(of)
+  if (of !== 'raft') return said === rowsOn(String(of))
   const names = countIn(rows.get(idOf(store)))
   return said >= names - rowsOn('rocks') && said <= names * regionsOn('raft').length
 }
@@ -166,10 +169,8 @@ export const insideClaims = ofLive({
   'inside.did.checkedRow': (said, truth, sentence) =>
     hasCurrentEpoch(said, truth, sentence) &&
     Object.keys(callTo(said, truth)?.rows ?? {}).some((row) => isShortFor(said['row'], row)),
-  'inside.did.choseEngine': decided((said, truth) =>
-    (['raft', 'rocks', 'memory'] as const).some(
-      (part) => partNames[part] === said['engine'] && storeEngineOfPart[part] === recordOf(said, truth)?.engine,
-    ),
+  'inside.did.choseEngine': decided(
+    (said, truth) => engineTitle(nameOf(recordOf(said, truth)?.engine)) === said['engine'],
   ),
   'inside.did.tookWrite': (said, truth) => callTo(said, truth)?.method.endsWith('Get') === false,
   'inside.did.provedLead': decided(({ store }, truth) => truth.leads(store)),

@@ -183,6 +183,21 @@ describe('the view inside a store', () => {
     }),
   )
 
+  it('draws an added Engine with its own regions, rows and stages', () =>
+    play(async (user) => {
+      const { page } = user
+      await user.createTable({ replicas: 1, engine: 'cached' })
+      await user.put('ada', 'blue')
+      expect((await user.walk()).slice(0, 5)).toEqual(['StoreService', 'Storage', 'cached', 'RawMemEngine', 'cached'])
+      expect(page.texts('.custom-stages .name')).toEqual(['cache.count', 'cache.clear'])
+      await user.get('ada')
+      await user.walk()
+      await user.get('ada')
+      expect(await user.walk()).toEqual(['StoreService', 'Storage', 'cached', 'StoreService'])
+      expect(page.texts('.lane > .dashed > header button')).toEqual(['RaftKvEngine', 'RocksEngine', 'MemEngine'])
+      expect(page.texts('.used .rows, .used header p')).toEqual(['1 row', 'the only replica needs no proof'])
+    }))
+
   it('shows statements 18, 19 and 22 without a request, with three of many regions', () =>
     play(async (user) => {
       const { page } = user

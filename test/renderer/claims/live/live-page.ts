@@ -61,8 +61,8 @@ export class LivePage {
   }
 
   /** Timers of the page are simulated until {@link close}. */
-  async open(stores: number): Promise<void> {
-    await this.#program.call('open', stores)
+  async open(stores: number, hasAddedEngine = false): Promise<void> {
+    await this.#program.call('open', stores, hasAddedEngine)
     // Live loads them on first use, and simulated time would not wait for that.
     await import('#renderer/screens/live/inside/InsideStore.vue')
     await import('#renderer/screens/live/inside/PartAside.vue')

@@ -8,7 +8,10 @@ import { LiveTruth } from './live-truth'
 import { ProgramProcess } from './program-process'
 import { playScene, takeLesson, type SceneName } from './scenes'
 
-/** Plays scenes and lessons, one at a time. Each returns the false sentences with the truth; an empty text if there are none. */
+/**
+ * Plays scenes and lessons, one at a time. Each returns the false sentences with the truth; an empty text if there are none.
+ * The stores have `stagedEngine` if the name of the scene mentions "an added Engine".
+ */
 export class LivePlayer {
   /** The ids of the texts of Live that were checked, and the texts of lessons. */
   readonly met = new Set<string>()
@@ -67,7 +70,7 @@ export class LivePlayer {
   async #play<Result>(stores: number, name: string, use: (page: LivePage) => Promise<Result>) {
     const page = new LivePage(this.#program)
     try {
-      await page.open(stores)
+      await page.open(stores, name.includes('an added Engine'))
       const result = await use(page)
       const truth = await this.#program.call('truth')
       const check = new LiveCheck()

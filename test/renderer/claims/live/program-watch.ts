@@ -204,7 +204,7 @@ export class ProgramWatch {
           id,
           {
             state,
-            engine: storeEngine,
+            engine: region.addedEngine ?? storeEngine,
             version: epoch.version,
             epoch: formatEpoch(epoch),
             recordEpoch,

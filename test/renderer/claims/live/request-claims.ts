@@ -218,6 +218,8 @@ export const requestClaims = ofLive({
   'live.step.read': ({ node }, truth) => waitsFor(truth, node) && isRead(truth),
   'live.step.refuse': ({ node }, truth) =>
     waitsFor(truth, node) && ((reactionOf(truth) ?? 'unknown') !== 'unknown' || losesAnswer(truth)),
+  'live.variant.added.step.refuse': ({ node }, truth) =>
+    waitsFor(truth, node) && truth.calls.at(-1)?.storeRefusal !== undefined,
   'live.variant.unconfirmed.step.refuse': (said, truth, sentence) =>
     waitsFor(truth, said['node']) && cannotConfirm(said, truth, sentence),
   'live.variant.unconfirmed.why.refuse.text': cannotConfirm,

@@ -1,4 +1,6 @@
 import { expect } from 'vitest'
+import { stageTitle } from '#database/tracing/common/stages'
+import { FATAL_VALUE } from '#test/support/staged-engine'
 import type { LessonProgress } from '#tools/lessons/lesson'
 import type { Lesson } from '#tools/lessons/lesson-file'
 import { deleteRequest, replaceRequest, toBase64 } from '#tools/stepping/common/composed-request'
@@ -341,6 +343,30 @@ const scenesOfUser = {
   async 'a transaction without Raft'(user: User) {
     await user.createTable({ replicas: 1, engine: 'rocks', namespace: 'x' })
     await user.stepThroughRow()
+  },
+
+  async 'an added Engine'(user: User) {
+    const { page } = user
+    const stepsOnStore = async () => {
+      const steps: string[] = []
+      for (let at = page.live.shown?.request; at?.step && at.stage; at = page.live.shown?.request) {
+        if (at.step.nodeId !== 0) steps.push(at.step.kind === 'engine-stage' ? stageTitle(at.stage) : at.step.kind)
+        page.click('live.next')
+        await page.wait(LOOK_MS)
+      }
+      return steps
+    }
+    await user.createTable({ replicas: 1, engine: 'cached' })
+    await user.put('ada', 'blue')
+    expect(await stepsOnStore()).toEqual(['check', 'call-engine', 'leader-applies', 'cache.count', 'cache.clear'])
+    await user.get('ada')
+    expect(await stepsOnStore()).toEqual(['check', 'call-engine', 'cache.lookup', 'read'])
+    await user.get('ada')
+    expect(await stepsOnStore()).toEqual(['check', 'call-engine', 'cache.lookup'])
+    await user.put('ada', FATAL_VALUE)
+    await stepsOnStore()
+    await user.get('ada')
+    await stepsOnStore()
   },
 
   async 'a region without Raft'(user: User) {

@@ -7,8 +7,8 @@ let program: SimulatedProgram
 
 const functions = {
   /** Replaces the program. */
-  open: async (stores: number) => {
-    program = await SimulatedProgram.open(stores)
+  open: async (stores: number, hasAddedEngine = false) => {
+    program = await SimulatedProgram.open(stores, hasAddedEngine)
   },
   pass: (calls: readonly PageCall[], maxMs: number) => program.pass(calls, maxMs),
   truth: () => program.truth,

@@ -10,6 +10,7 @@ import { simulatedEnv, type Simulation } from '#base/env/simulated'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { absentPart } from '#test/support/absent-part'
 import { DelayedEvents } from '#test/support/delayed-events'
+import { stagedEngine } from '#test/support/staged-engine'
 import { SimulatedCluster } from '#tools/simulation/cluster/simulated-cluster'
 import { lessonFiles } from './lesson-files'
 import { ProgramWatch } from './program-watch'
@@ -48,17 +49,23 @@ export class SimulatedProgram {
   }
 
   /** With a running cluster that has no table. */
-  static async open(stores: number): Promise<SimulatedProgram> {
+  static async open(stores: number, hasAddedEngine = false): Promise<SimulatedProgram> {
     const {
       simulation,
       watch,
       sandbox,
       served: hub,
-    } = await openSimulatedSandbox(stores, 1, (opened) => {
-      const events = new EventHub(opened.env)
-      publishSandbox(opened, events)
-      return events
-    })
+    } = await openSimulatedSandbox(
+      stores,
+      1,
+      (opened) => {
+        const events = new EventHub(opened.env)
+        publishSandbox(opened, events)
+        return events
+      },
+      undefined,
+      hasAddedEngine,
+    )
     const dialogs = { chooseDirectory: undefined, chooseEngine: undefined, openCode: undefined }
     return new SimulatedProgram(simulation, watch, { ...sandbox, ...dialogs, hub })
   }
@@ -127,11 +134,13 @@ export async function openSimulatedSandbox<Served>(
   seed: number,
   serve: (sandbox: Sandbox) => Served,
   startLabThread: Machine['startLabThread'] = () => absentPart(),
+  hasAddedEngine = false,
 ) {
   const simulation = simulatedEnv({ seed })
   const watch = new ProgramWatch(simulation, () => cluster)
   const cluster: SimulatedCluster = await SimulatedCluster.open(simulation, {
     topology: { coordinators: 1, stores },
+    addedEngine: hasAddedEngine ? stagedEngine : undefined,
     hooks: (nodeId, isCurrent) => watch.hooks(nodeId, isCurrent),
     onEnd: (nodeId) => watch.ended(nodeId),
   })

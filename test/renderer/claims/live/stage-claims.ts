@@ -74,6 +74,7 @@ export const stageClaims = ofLive({
 
   'live.role.only': hasNoRaft,
   'live.line.noRaft': hasNoRaft,
+  'live.line.addedEngine': ({ card, engine }, truth) => truth.regions(card)[truth.regionId]?.engine === engine,
   'live.role.unknown': isAsked,
   'live.line.unknown': isAsked,
   'live.state.failed': ({ card }, truth) => truth.node(card)?.state === 'failed',

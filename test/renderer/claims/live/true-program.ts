@@ -43,6 +43,7 @@ export interface TrueRequest {
 export interface TrueRegion {
   readonly state: string
   /** Such as `STORE_ENG_MEMORY`. */
+  /** A `StorageEngine`, or the name of an added Engine. */
   readonly engine: string
   readonly version: number
   /** As `conf_version-version`. */

@@ -17,6 +17,12 @@ const hasOneLog: LiveClaim = (_said, truth) => hasRaft(truth) && truth.voters.le
 const hasNoRaft: LiveClaim = (_said, truth) => !hasRaft(truth) && truth.stores.length === 1
 const isInMemory: LiveClaim = (_said, truth) =>
   truth.regions(truth.stores[0])[truth.regionId]?.engine === 'STORE_ENG_MEMORY' && !hasRaft(truth)
+const engineOf = (truth: LiveTruth) => truth.regions(truth.stores[0])[truth.regionId]?.engine
+const isOnAddedEngine: LiveClaim = (_said, truth) => engineOf(truth)?.startsWith('STORE_ENG_') === false
+const isInEngineAt =
+  (...stages: readonly string[]): LiveClaim =>
+  ({ node, engine }, truth) =>
+    engine === engineOf(truth) && stages.some((stage) => truth.isPausedAt(stage, node))
 const usesRaft: LiveClaim = (_said, truth) => hasRaft(truth)
 const onlyLogHasSaved: LiveClaim = (said, truth, sentence) =>
   hasOneLog(said, truth, sentence) && truth.hasSavedOwn(truth.voters[0])
@@ -84,6 +90,15 @@ export const variantClaims = ofLive({
   'live.variant.memory.why.leader-applies.text': isInMemory,
   'live.variant.memory.why.read.text': isInMemory,
   'live.variant.memory.why.answer.text': isInMemory,
+
+  'live.step.call-engine': isInEngineAt('engine.asyncWrite', 'engine.newReader'),
+  'live.step.engine-stage': isInEngineAt('engine.custom'),
+  'live.why.call-engine.text': isOnAddedEngine,
+  'live.why.engine-stage.text': (_said, truth) => truth.isPausedAt('engine.custom', truth.stores[0]),
+  'live.variant.added.step.leader-applies': isInEngineAt('rawEngine.write', 'rawEngine.columnFamily', 'closure.run'),
+  'live.variant.added.why.leader-applies.text': isOnAddedEngine,
+  'live.variant.added.why.answer.text': isOnAddedEngine,
+  'live.variant.added.why.fail.text': isOnAddedEngine,
 
   // The headline of a stage names a store that is paused at just this stage.
   'stageSentence.headline': ({ node, isAboutCode }, truth, { parts }) =>

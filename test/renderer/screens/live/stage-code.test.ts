@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs'
 import codes from 'virtual:stage-code'
 import { expect, it } from 'vitest'
 import type { StageCode } from '#app/browser/common/stage-code'
-import { classOfEngine, storageModeOf, type RequestEngine } from '#database/tracing/common/request-engine'
+import type { StorageEngineName } from '#database/model/rows/table-description'
+import { classOfEngine, storageModeOf } from '#database/tracing/common/request-engine'
 import { operationNames, stageNames, type StageName } from '#database/tracing/common/stages'
 import type { StageEvent } from '#database/tracing/stage-event'
 import { en as causes } from '#locales/database/causes/en'
@@ -14,7 +15,7 @@ import { stageEvent } from '#test/database/tracing/stage-event'
 const linesOf = ({ lines }: StageCode) => lines.map((tokens) => tokens.map(([each]) => each).join(''))
 const markedLine = (code: StageCode | undefined) => code && linesOf(code)[code.line - code.first]
 const passed = (stage: StageName, given: Partial<StageEvent> = {}) => stageEvent({ stage, ...given })
-const on = (engine: RequestEngine) => [
+const on = (engine: StorageEngineName) => [
   passed('storage.kvPut', { cause: text('causes.storage.write', { engine: classOfEngine[engine] }) }),
 ]
 
@@ -50,14 +51,14 @@ it('shows whole functions, with the numbers that their lines have in the sources
 })
 
 it('shows the code of the engine that has the request', () => {
-  const fileOn = (engine: RequestEngine) => codeOfStage(codes, passed('engine.asyncWrite'), on(engine))?.file
+  const fileOn = (engine: StorageEngineName) => codeOfStage(codes, passed('engine.asyncWrite'), on(engine))?.file
   expect(fileOn('raft')).toContain('/raft-kv/')
   expect(fileOn('rocks')).toContain('/single-replica/')
   expect(fileOn('memory')).toContain('/single-replica/')
 })
 
 it("shows the line that writes to RocksDB, but not for MemEngine or a user's engine", () => {
-  const driverOf = (engine: RequestEngine, rawEngine: string) =>
+  const driverOf = (engine: StorageEngineName, rawEngine: string) =>
     codeOfDriver(codes, passed('rawEngine.write'), storageModeOf(on(engine), undefined), rawEngine)
   expect(driverOf('raft', 'rocksdb')?.name).toBe('RocksDriver.#writeCombinedBatch')
   expect(markedLine(driverOf('raft', 'rocksdb'))).toContain('batch.flush()')

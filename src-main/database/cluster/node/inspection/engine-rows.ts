@@ -1,7 +1,7 @@
 import { measureRange } from '#database/engine/mvcc/measure-range'
 import { isPlaceholderRange } from '#database/model/key-range'
 import type { Replica } from '#database/model/replica'
-import type { Storage } from '#database/store/storage'
+import { storageContext, type Storage } from '#database/store/storage'
 
 const MAX_READ_BYTES = 1024 * 1024
 const MAX_COUNTED_REGIONS = 64
@@ -20,7 +20,7 @@ const rowCountCache = new WeakMap<Replica, EngineRows & { readonly version: stri
 /**
  * Counts the rows that the replicas of one engine have applied. It reads about 1 MiB of at most 64 regions.
  *
- * @throws SandboxError of the raw engine
+ * @throws SandboxError of the raw engine, or of an added Engine
  */
 export async function countEngineRows(
   storage: Storage,
@@ -34,8 +34,9 @@ export async function countEngineRows(
     const { appliedIndex } = storage.statusOf(replica) ?? {}
     const version = [appliedIndex, replica.epoch.version, replica.state, Math.floor(nowMs / CACHE_TTL_MS)].join()
     let replicaRows = rowCountCache.get(replica)
-    if (replicaRows?.version !== version) {
-      const { keyCount, endKey } = await measureRange(storage.rawEngineOf(replica), replica.range, { maxBytes, nowMs })
+    // The index of an added Engine grows only when its write returns, which can be several stages after the rows changed.
+    if (replicaRows?.version !== version || replica.addedEngine !== undefined) {
+      const { keyCount, endKey } = await measureReplica(storage, replica, maxBytes, nowMs)
       replicaRows = { version, rows: keyCount, isComplete: endKey === undefined }
       rowCountCache.set(replica, replicaRows)
     }
@@ -43,4 +44,12 @@ export async function countEngineRows(
     total.isComplete &&= replicaRows.isComplete
   }
   return total
+}
+
+/** Measures a replica in its raw engine. An added Engine is asked instead, because it may keep its rows elsewhere. */
+export async function measureReplica(storage: Storage, replica: Replica, maxBytes: number, nowMs: number) {
+  const { range, addedEngine } = replica
+  if (addedEngine === undefined) return measureRange(storage.rawEngineOf(replica), range, { maxBytes, nowMs })
+  const reader = await storage.engineOf(replica).newReader(storageContext(replica, 'local'))
+  return reader.measure(range, { maxBytes })
 }

@@ -27,6 +27,8 @@ const CALL_FILE_CHUNK_BYTES = 512 * 1024
 export interface InspectedNode {
   readonly disk: Disk
   readonly clock: Pick<Clock, 'wallTimeMs'>
+  /** A clock that keeps running while a debugger has paused the node's own. */
+  readonly runningClock: Clock
   readonly raftManager: RaftNodeManager
   readonly regionsWithoutRaft: () => ReadonlySet<number>
   readonly rawEngine: RawEngine

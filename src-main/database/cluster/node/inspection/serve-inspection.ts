@@ -38,6 +38,7 @@ export function serveInspection(registry: ServiceRegistry, watches: WatchStreams
       ...sharedParts,
       disk: env.disk,
       clock: env.clock,
+      runningClock: clock,
       rawEngineOfKey: (key) => role.rawEngineOfKey?.(key) ?? rawEngine,
       callLog: node.callLog,
       tracedCalls: new TracedCalls(engineWatchParts),
