@@ -39,6 +39,8 @@ export function useLastAddresses(): void {
       lastClusterKey = clusterKey
       if (!hasClusterChanged) return
       addressesByScreen.clear()
+      // This address names nothing of the former cluster, and the Workbench leads to it while the new one starts.
+      if (route.fullPath === '/data/new') return
       const screen = screenOf(route.path)
       if (screen?.needsCluster === true) void router.replace(`/${screenOrFallback(screen, session.view).name}`)
     },

@@ -110,7 +110,7 @@ export interface RunningProgram extends PrimaryInstance {
  * @throws SandboxError INVALID_ARGUMENT for an invalid message, DISK_*
  */
 export async function handleSecondInstance(
-  sandbox: Pick<Sandbox, 'env' | 'session' | 'files'>,
+  sandbox: Pick<Sandbox, 'env' | 'session' | 'files' | 'ownEngines'>,
   data: unknown,
   program: RunningProgram,
 ): Promise<void> {

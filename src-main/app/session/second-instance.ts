@@ -24,7 +24,7 @@ export interface PrimaryInstance {
  * errors of openAtStart
  */
 export async function openForSecondInstance(
-  sandbox: Pick<Sandbox, 'session' | 'files'>,
+  sandbox: Pick<Sandbox, 'session' | 'files' | 'ownEngines'>,
   options: StartOptions,
   startContext: StartContext,
   program: PrimaryInstance,
@@ -73,5 +73,6 @@ async function confirmClusterChange({ mayChangeCluster }: PrimaryInstance): Prom
   })
 }
 
-const hasClusterOptions = ({ topology, engine, basePort, keepVersionsMs }: StartOptions): boolean =>
-  Object.keys(topology ?? {}).length > 0 || [engine, basePort, keepVersionsMs].some((value) => value !== undefined)
+const hasClusterOptions = ({ topology, engine, addedEngines, basePort, keepVersionsMs }: StartOptions): boolean =>
+  Object.keys(topology ?? {}).length > 0 ||
+  [engine, addedEngines, basePort, keepVersionsMs].some((value) => value !== undefined)

@@ -120,6 +120,8 @@ export interface TrustedOpenRequest extends Omit<OpenRequest, 'engine'> {
   readonly engine: RawEngineSpec | undefined
   /** The engines of individual stores. See {@link ClusterOptions.storeEngines}. */
   readonly storeEngines?: readonly RawEngineSpec[] | undefined
+  /** The modules of the Engines to add to all stores. See {@link ClusterOptions.addedEngines}. */
+  readonly addedEngines?: readonly string[] | undefined
 }
 
 /** An entry in the list of recently opened clusters. */

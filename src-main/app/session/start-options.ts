@@ -11,13 +11,15 @@ import type { Text } from '#locales/text'
 import { isLabLink, isLink, parseLinkAddress, OPERATIONS_ADDRESS } from '#tools/lab/common/links'
 import type { Sandbox } from './open-sandbox'
 import type { Session } from './session'
-import type { OpenRequest } from './session-view'
+import type { OpenRequest, TrustedOpenRequest } from './session-view'
 
 /** The command-line options that say what the program opens when it starts. */
 export interface StartOptions extends Omit<OpenRequest, 'where'> {
   /** The workspace folder, which may be relative to the working directory. */
   readonly workspace: string | undefined
   readonly isEphemeral: boolean
+  /** The modules of the Engines to add, whose paths may be relative to the working directory. */
+  readonly addedEngines?: readonly string[] | undefined
   /** A link, or a file to open instead of a cluster. Its path may be relative to the working directory. */
   readonly item: string | undefined
   /** Whether to open a cluster, which `--no-cluster` turns off. */
@@ -32,6 +34,7 @@ export const startOptionTypes = {
   coordinators: { type: 'string' },
   stores: { type: 'string' },
   engine: { type: 'string' },
+  'add-engine': { type: 'string', multiple: true },
   isolation: { type: 'string' },
   'base-port': { type: 'string' },
   'keep-versions': { type: 'string' },
@@ -65,6 +68,9 @@ export function readStartOptions(values: Readonly<Record<string, unknown>>, item
   const coordinators = integerOption('coordinators', 1, TOPOLOGY_LIMITS.coordinators)
   const stores = integerOption('stores', 1, TOPOLOGY_LIMITS.stores)
   const keepVersions = textOption('keep-versions')
+  const addedEngines = [values['add-engine']]
+    .flat()
+    .filter((path): path is string => typeof path === 'string' && path !== '')
   return {
     workspace,
     isEphemeral,
@@ -75,6 +81,7 @@ export function readStartOptions(values: Readonly<Record<string, unknown>>, item
       ...(stores === undefined ? {} : { stores }),
     },
     engine: choiceOption('engine', rawEngineNames),
+    addedEngines: addedEngines.length === 0 ? undefined : addedEngines,
     isolation: choiceOption('isolation', nodeIsolations),
     basePort: integerOption('base-port', 0, MAX_BASE_PORT),
     keepVersionsMs: keepVersions === undefined ? undefined : parseKeepVersions(keepVersions),
@@ -102,10 +109,20 @@ export const resolveItem = ({ workingDirectory }: Pick<StartContext, 'workingDir
  */
 export async function buildOpenRequest(
   session: Session,
-  { workspace, isEphemeral, topology, engine, isolation, basePort, keepVersionsMs }: StartOptions,
+  {
+    workspace,
+    isEphemeral,
+    topology,
+    engine,
+    isolation,
+    basePort,
+    keepVersionsMs,
+    addedEngines: modules,
+  }: StartOptions,
   { environment, workingDirectory, userDataDirectory }: StartContext,
-): Promise<OpenRequest> {
-  const clusterOptions = { topology, engine, isolation, basePort, keepVersionsMs, exampleTable: true }
+): Promise<TrustedOpenRequest> {
+  const addedEngines = modules?.map((path) => resolve(workingDirectory, path))
+  const clusterOptions = { topology, engine, addedEngines, isolation, basePort, keepVersionsMs, exampleTable: true }
   if (isEphemeral) return { where: { kind: 'ephemeral' }, ...clusterOptions }
   const directory =
     namedWorkspaceDirectory({ option: workspace, environment, workingDirectory }) ??
@@ -120,7 +137,7 @@ export async function buildOpenRequest(
  * @throws SandboxError CANCELLED if `quitSignal` has aborted; the errors of Session.open or FileOpener.openItem
  */
 export async function openAtStart(
-  { session, files }: Pick<Sandbox, 'session' | 'files'>,
+  { session, files, ownEngines }: Pick<Sandbox, 'session' | 'files' | 'ownEngines'>,
   options: StartOptions,
   startContext: StartContext,
   quitSignal: AbortSignal,
@@ -137,4 +154,6 @@ export async function openAtStart(
   // If the program is already quitting, nothing would close the cluster.
   if (quitSignal.aborted) throw new SandboxError('CANCELLED', text('sessionErrors.quitBeforeOpen'))
   await session.open(request)
+  // The user has named these files, so the Workbench may test them, and Live may open them in an editor.
+  for (const module of request.addedEngines ?? []) ownEngines.add({ module })
 }

@@ -12,12 +12,12 @@ export const en = {
     engine: 'How your rows survive the failure of a store.',
     regions: 'The parts of the table. Each can be on different stores.',
   },
-  engine: { raft: 'RaftKvEngine', rocks: 'RocksEngine', memory: 'MemEngine' },
   engineName: {
     raft: 'One replica with Raft | {count} replicas',
     rocks: 'One replica on disk',
     rocksInMemory: 'One replica without Raft',
     memory: 'One replica in memory',
+    added: 'Your own Engine',
   },
   engineHint: {
     raftWithoutSpare: 'Uses a Raft log. Unavailable while one of its stores is down.',
@@ -25,6 +25,8 @@ export const en = {
     rocks: 'No Raft log. Unavailable while its store is down.',
     rocksInMemory: 'This cluster keeps data in memory, so the rows are lost when their store is killed.',
     memory: 'Its rows are lost when its store restarts.',
+    added: 'One replica, without Raft.',
+    addedWithoutTransactions: 'One replica, without Raft or transactions.',
     noVectors: 'Not for vector tables.',
   },
   form: {

@@ -15,12 +15,12 @@ export const zhCN: Texts<typeof en> = {
     engine: 'Store 故障时如何保住数据。',
     regions: '表的各个部分，可以位于不同的 Store。',
   },
-  engine: { raft: 'RaftKvEngine', rocks: 'RocksEngine', memory: 'MemEngine' },
   engineName: {
     raft: '{count} 个 Raft 副本',
     rocks: '单副本，存于磁盘',
     rocksInMemory: '单副本，不用 Raft',
     memory: '单副本，存于内存',
+    added: '你自己的 Engine',
   },
   engineHint: {
     raftWithoutSpare: '使用 Raft 日志。任何一个 Store 停机期间都不可用。',
@@ -28,6 +28,8 @@ export const zhCN: Texts<typeof en> = {
     rocks: '没有 Raft 日志。所在 Store 停机期间不可用。',
     rocksInMemory: '这个集群把数据放在内存中，所在 Store 被终止后数据就会丢失。',
     memory: '所在 Store 重启后，数据就会丢失。',
+    added: '单副本，不用 Raft。',
+    addedWithoutTransactions: '单副本，不用 Raft，不支持事务。',
     noVectors: '不支持向量表。',
   },
   form: {

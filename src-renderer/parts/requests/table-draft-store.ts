@@ -9,7 +9,6 @@ import {
   DEFAULT_SCHEMA,
   keyColumnsOf,
   MAX_PARTITIONS,
-  type StorageEngineName,
   type TableDescription,
   type TableProblem,
 } from '#database/model/rows/table-description'
@@ -46,7 +45,7 @@ export interface TableForm {
   /** The boundaries between the regions, in any order: keys, values of the first key column, or vector ids. */
   splitKeys: string[]
   /** The storage engine of the table. Vector tables always use Raft. */
-  engine: StorageEngineName
+  engine: string
   schema: string
   /** The number of replicas. It is undefined for the default, and counts only with Raft. */
   replicas: number | undefined
@@ -84,7 +83,7 @@ export function emptyTableForm(): TableForm {
 }
 
 /** Returns the engine that the table will use. */
-export const engineOfForm = ({ kind, engine }: TableForm): StorageEngineName => (kind === 'vectors' ? 'raft' : engine)
+export const engineOfForm = ({ kind, engine }: TableForm): string => (kind === 'vectors' ? 'raft' : engine)
 
 /** Returns whether the hash of a key will choose its region. */
 export const isHashPartitioned = ({ kind, partitioning }: TableForm): boolean =>
@@ -265,9 +264,10 @@ export const useTableDraftStore = defineStore('tableDraft', () => {
     },
   )
 
-  function reset(): void {
+  /** Empties the form, except for `preset`, which does not count as unsaved input. */
+  function reset(preset: Partial<TableForm> = {}): void {
     latestRequest.reset()
-    Object.assign(form, emptyTableForm())
+    Object.assign(form, emptyTableForm(), preset)
     unsavedGuard.markSaved()
     preview.value = undefined
     error.value = undefined

@@ -1,7 +1,10 @@
 <script setup lang="ts">
-import { HardDrive, Layers, MemoryStick } from '@lucide/vue'
+import { HardDrive, Layers, MemoryStick, Puzzle } from '@lucide/vue'
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { groupBy } from '#base/collections'
+import { engineTitle } from '#database/tracing/common/request-engine'
+import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ChoiceCards from '#renderer/ui/fields/ChoiceCards.vue'
 import { engineOfForm, type TableForm } from '../requests/table-draft-store'
@@ -14,10 +17,12 @@ const icons = { raft: Layers, rocks: HardDrive, memory: MemoryStick }
 
 const { t } = useI18n()
 const session = useSessionStore()
+const overview = useOverviewStore()
 const engine = computed({ get: () => engineOfForm(form.value), set: (newEngine) => (form.value.engine = newEngine) })
-const choices = computed(() =>
+const disabledReason = computed(() => (form.value.kind === 'vectors' ? t('newTable.engineHint.noVectors') : undefined))
+const builtInChoices = computed(() =>
   session.engines.map((value) => {
-    const code = t(`newTable.engine.${value}`)
+    const code = engineTitle(value)
     if (value === 'raft') {
       const mayFail = Math.floor((raftReplicas - 1) / 2)
       const name = t('newTable.engineName.raft', { count: raftReplicas }, raftReplicas)
@@ -32,10 +37,27 @@ const choices = computed(() =>
       code,
       name: t(`newTable.engineName.${messageKey}`),
       text: t(`newTable.engineHint.${messageKey}`),
-      disabledReason: form.value.kind === 'vectors' ? t('newTable.engineHint.noVectors') : undefined,
+      disabledReason: disabledReason.value,
     }
   }),
 )
+const addedChoices = computed(() => {
+  const offers = overview.overview?.stores.flatMap(({ addedEngines = [] }) => addedEngines) ?? []
+  return Array.from(
+    groupBy(offers, ({ name }) => name),
+    ([name, ofStores]) => ({
+      value: name,
+      icon: Puzzle,
+      code: name,
+      name: t('newTable.engineName.added'),
+      text: t(
+        `newTable.engineHint.${ofStores.every((each) => each.hasTransactions) ? 'added' : 'addedWithoutTransactions'}`,
+      ),
+      disabledReason: disabledReason.value,
+    }),
+  )
+})
+const choices = computed(() => [...builtInChoices.value, ...addedChoices.value])
 </script>
 
 <template>

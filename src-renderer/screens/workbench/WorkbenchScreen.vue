@@ -9,6 +9,7 @@ import type { TextValue } from '#locales/text'
 import ScreenFrame from '#renderer/parts/frame/ScreenFrame.vue'
 import { useEngineName } from '#renderer/parts/nodes/engine-name'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
+import { useTableDraftStore } from '#renderer/parts/requests/table-draft-store'
 import { nextStepCommand } from '#renderer/services/commands/command'
 import { provideCommands } from '#renderer/services/commands/command-registry'
 import { inBrowser, onWebsite } from '#renderer/services/commands/platform'
@@ -146,11 +147,18 @@ const chooseFileSystem = (fileSystem: FileSystem) =>
 const testAll = () => runAction(t('workbench.testAll'), workbench.testAll)
 const testAgain = () => runAction(t('workbench.testAgain'), workbench.testAgain)
 
+const tableDraft = useTableDraftStore()
+/** Whether the first test has yet to show if a user's module is a raw engine or an upper one. */
+const isKindUnknown = computed(() => engine.value?.kind === 'own' && engine.value.isModule && !view.value?.observed)
+
 async function startCluster(scope: 'one-store' | 'all-nodes' = 'one-store'): Promise<void> {
   const engineId = engine.value?.engineId
   if (engineId === undefined) return
   await runAction(t('workbench.startCluster'), async () => {
-    if (await workbench.startCluster(engineId, scope)) await router.push('/overview')
+    const observed = view.value?.observed
+    if (!(await workbench.startCluster(engineId, scope))) return
+    if (observed?.upper) tableDraft.reset({ engine: observed.name })
+    await router.push(observed?.upper ? '/data/new' : '/overview')
   })
 }
 
@@ -221,10 +229,14 @@ provideCommands(
       <ActionButton quiet @click="updateQuery({ view: undefined })">{{ t('workbench.calls.test') }}</ActionButton>
     </template>
     <template v-else-if="engine && !view?.error && !onWebsite()" #commands>
-      <ActionButton quiet @click="startCluster()">
+      <ActionButton quiet :disabled="isKindUnknown" @click="startCluster()">
         <ClusterIcon :size="15" aria-hidden="true" />{{ t('workbench.startCluster') }}
       </ActionButton>
-      <DropdownMenu :label="t('workbench.cluster.choose')" :items="clusterChoices">
+      <DropdownMenu
+        v-if="!isKindUnknown && !view?.observed?.upper"
+        :label="t('workbench.cluster.choose')"
+        :items="clusterChoices"
+      >
         <ChevronDown :size="15" aria-hidden="true" />
       </DropdownMenu>
     </template>

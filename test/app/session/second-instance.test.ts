@@ -3,6 +3,7 @@ import { beforeEach, describe, expect, it, vi, type Mock } from 'vitest'
 import { parseWindowCommandLine } from '#app/electron/window-command-line'
 import { FileOpener } from '#app/session/file-opener'
 import { openForSecondInstance } from '#app/session/second-instance'
+import type { TrustedCode } from '#app/session/workbench/trusted-code'
 import { absentPart } from '#test/support/absent-part'
 import { SessionWorld } from './session-world'
 
@@ -39,7 +40,7 @@ function startAgain(...args: readonly string[]) {
   })
   files.onItem(({ address, error }) => opened.push(address ?? error?.code ?? ''))
   const program = { stopping: new AbortController().signal, mayChangeCluster }
-  const sandbox = { session: world.session, files }
+  const sandbox = { session: world.session, files, ownEngines: absentPart<TrustedCode>() }
   return world.cluster.run(openForSecondInstance(sandbox, parseWindowCommandLine(args), surroundings, program))
 }
 

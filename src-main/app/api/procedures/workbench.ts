@@ -98,16 +98,20 @@ export const workbenchRouter = router({
   keyCallsFile: procedure
     .input(storedKey)
     .query(async ({ ctx, input }) => (await readKeyCalls(ctx.reader, input)).replayText()),
-  /** Closes the open cluster, and creates one in which one store or all nodes run on this engine. */
+  /** Closes the open cluster, and creates one in which one store or all nodes run on this raw engine. All stores get an upper Engine. */
   startCluster: procedure.input(startClusterInput).mutation(async ({ ctx, input }) => {
     const spec = ctx.workbench.specOf(input.engineId)
     const title = ctx.workbench.view.engines.find(({ engineId }) => engineId === input.engineId)?.title ?? ''
     const name = title.replace(/\.\w+$/, '')
+    const { engine: tested, observed } = ctx.workbench.view
+    const isUpper = tested?.engineId === input.engineId && observed?.upper !== undefined
+    const upperModule = isUpper ? ctx.workbench.codeFileOf(input.engineId) : undefined
+    const rawEngines = input.on === 'all-nodes' ? { engine: spec } : { engine: undefined, storeEngines: [spec] }
     await ctx.session.close()
     await ctx.session.open({
       where: { kind: 'new', name: isWorkspaceName(name) ? name : undefined },
       topology: undefined,
-      ...(input.on === 'all-nodes' ? { engine: spec } : { engine: undefined, storeEngines: [spec] }),
+      ...(upperModule === undefined ? rawEngines : { engine: undefined, addedEngines: [upperModule] }),
       exampleTable: true,
     })
   }),

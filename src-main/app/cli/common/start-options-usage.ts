@@ -36,6 +36,11 @@ export const startOptionsUsage: readonly OptionHelp[] = [
   { name: 'coordinators', placeholder: 'N', help: 'number of coordinators in a new cluster, 1 to 5 (default: 3)' },
   { name: 'stores', placeholder: 'N', help: 'number of stores in a new cluster, 1 to 9 (default: 3)' },
   { name: 'engine', placeholder: 'rocksdb|level|memory', help: 'the raw engine of a new cluster (default: rocksdb)' },
+  {
+    name: 'add-engine',
+    placeholder: 'MODULE',
+    help: 'add an Engine of your own to all stores, which runs with your permissions; repeatable',
+  },
   basePortOption,
   keepVersionsOption,
   isolationOption,

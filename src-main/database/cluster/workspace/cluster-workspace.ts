@@ -330,7 +330,9 @@ async function addedEnginesToLoad(recorded: readonly string[], options: ClusterO
     })
   }
   for (const module of recorded) {
-    if ((await options.allowsEngine?.({ module })) === true && (await exists(module))) paths.add(module)
+    // `allowsEngine` may ask the user, so it comes last.
+    if (paths.has(module) || !(await exists(module))) continue
+    if ((await options.allowsEngine?.({ module })) === true) paths.add(module)
   }
   return [...paths]
 }

@@ -69,7 +69,7 @@ export const en = {
   saveFile: 'Save a file',
   chooseThis: 'Choose',
   chooseEngine: 'Choose a raw engine',
-  runEngine: 'Run this raw engine?',
+  runEngine: 'Run this engine?',
   runEngineDetail:
     'Its code runs with your permissions: it can read and change all your files. Run it only if you trust it. This question is asked once for each file.',
   runThis: 'Run',

@@ -71,7 +71,7 @@ export const zhCN: Texts<typeof en> = {
   saveFile: '保存文件',
   chooseThis: '选择',
   chooseEngine: '选择底层引擎',
-  runEngine: '运行此底层引擎？',
+  runEngine: '运行此引擎？',
   runEngineDetail: '其代码将以你的权限运行，可以读取和修改你的所有文件。只有在信任它时才运行。每个文件只询问一次。',
   runThis: '运行',
   cancel: '取消',

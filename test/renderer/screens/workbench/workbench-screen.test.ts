@@ -4,6 +4,7 @@ import { beforeEach, describe, expect, it, vi } from 'vitest'
 import type { ShownStep, WorkbenchView } from '#app/session/workbench/workbench-view'
 import type { RawEngineSupport } from '#database/raw-engines/raw-engine'
 import { text } from '#renderer/locales/text'
+import { useTableDraftStore } from '#renderer/parts/requests/table-draft-store'
 import WorkbenchScreen from '#renderer/screens/workbench/WorkbenchScreen.vue'
 import { runCommand } from '#renderer/services/commands/run-command'
 import type { Language } from '#renderer/services/i18n/i18n'
@@ -333,8 +334,18 @@ describe('workbench screen', () => {
     expect(screen.text()).toContain('no disk')
   })
 
+    const supports = {} as RawEngineSupport
+  const loaded = { name: 'mine', declared: {}, observed: {}, supports, usesDisk: true, missingMethods: [] }
+
+  it('leads from an upper Engine to a new table on it', async () => {
+    const upper = { hasTransactions: false, hasCollector: true }
+    await press(await open({ ...withFindings(), observed: { ...loaded, upper } }), 'Start a cluster with it')
+    expect(api.router.currentRoute.value.path).toBe('/data/new')
+    expect(useTableDraftStore().form.engine).toBe('mine')
+  })
+
   it('starts a cluster on an engine without bugs', async () => {
-    const screen = await open(withFindings())
+    const screen = await open({ ...withFindings(), observed: loaded })
     expect(screen.get('h2').text()).toBe('800 checks passed in 2.40 s')
     expect(screen.text()).toContain('Larger data and hours of use were not tried.')
     await press(screen, 'Start a cluster with it')

@@ -1,0 +1,45 @@
+import { join } from 'node:path'
+import { expect, it, onTestFinished } from 'vitest'
+import { projectDirectory } from '#test/support/capabilities'
+import { getRequest } from '#tools/stepping/common/composed-request'
+import { apiOfPage } from './support/api-of-page'
+import { LiveScreen } from './support/live-screen'
+import { temporaryDirectory } from './support/temporary-directory'
+import { startWindow } from './support/window-program'
+
+it("creates a table on an added Engine, and steps through a get to the author's line", async (context) => {
+  const userData = temporaryDirectory()
+  const module = join(projectDirectory, 'resources', 'engines', 'my-upper-engine.ts')
+  const cluster = ['--base-port', '0', '--coordinators', '1', '--stores', '1']
+  const { app, page } = await startWindow(context, userData.path, [...cluster, '--add-engine', module])
+  onTestFinished(async () => {
+    await app.close()
+    userData.remove()
+  })
+  const api = apiOfPage(page)
+
+  await page.evaluate(`location.hash = '/data/new'`)
+  await page.getByText('my-upper-engine').click()
+  await page.getByRole('textbox', { name: 'Name' }).fill('demo')
+  await page.locator('form summary').click()
+  await page.getByText('For transactions').click()
+  await page.getByText('The Engine my-upper-engine has no transactions').waitFor()
+  await page.getByText('For transactions').click()
+  await page.getByRole('button', { name: 'Create table' }).click()
+  await page.waitForURL(/data\/\d+$/)
+
+  const tableId = Number(page.url().split('/').at(-1))
+  const { bytes } = await api.keyspace.resolve.query({ key: { kind: 'table', tableId, text: 'ada' } })
+  const { operation, json } = getRequest(bytes)
+  const { traceId } = await api.tracing.run.mutate({ operation, json, step: 'each' })
+  await page.evaluate(`location.hash = '/live?trace=${traceId}'`)
+  const live = new LiveScreen(page)
+  await live.headlineSays(/^KvGet/)
+  await live.stepUntil(/^S1 runs cache.lookup in the Engine my-upper-engine$/)
+  await live.press(/Always pause here/)
+  await live.aside.getByRole('button', { pressed: true }).waitFor()
+  await page.getByRole('tab', { name: 'Code' }).click()
+  expect(await page.locator('.code-lines [aria-current]').innerText()).toContain("stage(context, 'cache.lookup'")
+  await page.getByRole('button', { name: 'Open in editor' }).waitFor()
+  await expect(api.workbench.openCode.mutate({ engineId: '/etc/passwd', line: 1 })).rejects.toThrow('/etc/passwd')
+})
