@@ -7,6 +7,7 @@ export const isIndexConcern = (kind: string): kind is IndexConcern => indexConce
 /** The problems that a region can have, the most serious first. */
 export const regionConcerns = [
   'no-leader',
+  'engine-failed',
   ...indexConcerns,
   'degraded',
   'under-replicated',
@@ -18,6 +19,7 @@ export type RegionConcern = (typeof regionConcerns)[number]
 /** Returns a count of 0 regions for each problem. */
 export const emptyConcernCounts = (): Record<RegionConcern, number> => ({
   'no-leader': 0,
+  'engine-failed': 0,
   'index-failed': 0,
   'index-not-ready': 0,
   'index-incomplete': 0,
@@ -53,4 +55,5 @@ export const regionSquareStates = [
   ...indexConcerns,
   'replication-lag',
   'under-replicated',
+  'engine-failed',
 ] as const

@@ -118,6 +118,12 @@ export const problemsZhCN = {
     effect: '该副本已损坏：它的 epoch 正确，并没有错过分裂或合并。',
     advice: replaceReplicaZh,
   },
+  'engine-failed': {
+    label: 'Engine 故障',
+    title: '{count} 个 Region 所用的自定义 Engine 无法工作',
+    effect: '读写都会失败，并给出原因。数据仍然保留。',
+    advice: '请修正或恢复该 Engine 的文件，然后用 --add-engine 加上该文件重新启动集群。',
+  },
   'index-failed': {
     label: '索引构建失败',
     title: '{count} 个 Region 未能构建向量索引',

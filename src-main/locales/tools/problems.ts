@@ -197,6 +197,12 @@ const en = {
     effect: 'The replica is damaged: its epoch is right, so it has missed no split or merge.',
     advice: `To repair it, ${replaceReplicaAdvice}`,
   },
+  'engine-failed': {
+    label: 'Engine failed',
+    title: 'The added Engine of {count} region does not work | The added Engines of {count} regions do not work',
+    effect: 'Reads and writes fail with the reason. The rows are kept.',
+    advice: 'Correct or restore the file of the Engine. Then start the cluster again, with --add-engine and that file.',
+  },
   'index-failed': {
     label: 'index build failed',
     title: '{count} region could not build its vector index | {count} regions could not build their vector indexes',

@@ -122,6 +122,7 @@ export const en = {
       'replication-lag': 'Region {region} in {table}: a replica is far behind',
       differs: 'Region {region} in {table}: {problems}',
       'no-leader': 'Region {region} in {table}: no leader',
+      'engine-failed': 'Region {region} in {table}: its Engine has failed',
     },
     regions: {
       healthy: '{count} regions in {table}',
@@ -130,6 +131,7 @@ export const en = {
       'replication-lag': '{count} regions in {table}: a replica of region {region} is far behind',
       differs: '{count} regions in {table}; region {region}: {problems}',
       'no-leader': '{count} regions in {table}: region {region} has no leader',
+      'engine-failed': '{count} regions in {table}: the Engine of region {region} has failed',
     },
   },
   report: 'Copy report',

@@ -120,6 +120,7 @@ export const zhCN: Texts<typeof en> = {
       degraded: '{table} 的 Region {region}：有副本没有应答',
       differs: '{table} 的 Region {region}：{problems}',
       'no-leader': '{table} 的 Region {region}：没有 leader',
+      'engine-failed': '{table} 的 Region {region}：Engine 故障',
     },
     regions: {
       'replication-lag': '{table} 的 {count} 个 Region：Region {region} 有副本落后很多',
@@ -128,6 +129,7 @@ export const zhCN: Texts<typeof en> = {
       degraded: '{table} 的 {count} 个 Region：Region {region} 有副本没有应答',
       differs: '{table} 的 {count} 个 Region；Region {region}：{problems}',
       'no-leader': '{table} 的 {count} 个 Region：Region {region} 没有 leader',
+      'engine-failed': '{table} 的 {count} 个 Region：Region {region} 的 Engine 故障',
     },
   },
   report: '复制报告',

@@ -18,7 +18,15 @@ const { regions, storeId } = defineProps<{
 }>()
 
 /** The states of a square, the worst last. */
-const mapStates = ['healthy', 'replication-lag', 'under-replicated', 'degraded', 'differs', 'no-leader'] as const
+const mapStates = [
+  'healthy',
+  'replication-lag',
+  'under-replicated',
+  'degraded',
+  'differs',
+  'no-leader',
+  'engine-failed',
+] as const
 type MapState = (typeof mapStates)[number]
 
 /** The size of a square, as a share of the pitch. The rest separates the squares. */
@@ -113,7 +121,7 @@ const legend = computed(() => {
       : t('overview.replicas', { count: regions.replicas }, regions.replicas)
   return [
     { state: 'healthy', text: healthyText },
-    ...(['replication-lag', 'under-replicated'] as const)
+    ...(['replication-lag', 'under-replicated', 'engine-failed'] as const)
       .filter((state) => states.value.includes(state))
       .map((state) => ({ state, text: t(`problem.${state}.label`) })),
     ...(states.value.includes('degraded') ? [{ state: 'degraded', text: degradedText.value }] : []),
@@ -179,6 +187,7 @@ function draw(): void {
     degraded: [accent, 0.5],
     differs: [resolveColour('--color-alarm'), 0.35],
     'no-leader': [resolveColour('--color-alarm'), 0.8],
+    'engine-failed': [resolveColour('--color-alarm'), 0.8],
   }
   for (const [state, name] of mapStates.entries()) {
     const [fill, alpha] = styles[name]
@@ -339,6 +348,7 @@ figcaption i {
   background: color-mix(in srgb, var(--color-alarm) 35%, var(--color-canvas));
 }
 
+.engine-failed,
 .no-leader {
   background: color-mix(in srgb, var(--color-alarm) 80%, var(--color-canvas));
 }

@@ -86,7 +86,9 @@ function squaresByTable(
       const state = regionSquareStates[states[squareIndex] ?? 0]
       const regionId = regionIds[squareIndex] ?? 0
       const isFailing =
-        state === 'no-leader' || failingKinds.some((kind) => kind === state || differences.get(regionId)?.has(kind))
+        state === 'no-leader' ||
+        state === 'engine-failed' ||
+        failingKinds.some((kind) => kind === state || differences.get(regionId)?.has(kind))
       table.count += 1
       table.isAffected ||= isFailing || state !== 'healthy'
       if (isFailing) table.failingIds.push(regionId)

@@ -29,7 +29,7 @@ const leaderOf = ({ leaderStoreId = 0, concerns }: RegionTile) =>
 
 /** Leaves out a store that is down: it affects most regions, and the sidebar shows it. */
 const shownConcernOf = ({ concerns }: RegionTile) =>
-  concerns.find((concern) => concern === 'no-leader' || concern === 'replication-lag')
+  concerns.find((concern) => concern === 'no-leader' || concern === 'engine-failed' || concern === 'replication-lag')
 
 watch(
   [list, () => selectedId, () => tables.value.length],
@@ -126,6 +126,7 @@ small {
   font-size: max(11.5px, var(--text-least));
 }
 
+.engine-failed,
 .no-leader {
   margin-left: auto;
   color: var(--color-alarm);

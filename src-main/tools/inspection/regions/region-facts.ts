@@ -36,7 +36,7 @@ export interface RegionFacts extends MappedRegion, PeerStores {
   readonly stats: LeaderStats | undefined
   /** The state of the leader's index, only for a region with vectors in DingoDB. */
   readonly index?: IndexSummary | undefined
-  /** The region's health problems. A region younger than 10 seconds can only be under-replicated. */
+  /** The region's health problems. A region younger than 10 seconds can only be under-replicated, or have a failed Engine. */
   readonly concerns: readonly RegionConcern[]
   /** Whether a user is changing the region step by step. */
   readonly isStepped?: boolean
@@ -124,6 +124,9 @@ function factsOf(region: MappedRegion, maps: ClusterMaps, runningIds: ReadonlySe
   const indexProblem = index && isIndexKnown ? indexProblemOf(index) : undefined
   const isStepped = maps.steppedRegionIds?.has(entry.id) === true
   const concerns = isStepped ? concernsDuringSteps(region, runningIds) : []
+  // The store stays the leader of such a region, so that clients get the engine's error.
+  if (entry.addedEngine !== undefined && leaderStoreId !== undefined && stats?.raft?.state === 'STATE_ERROR')
+    concerns.push('engine-failed')
   // If the coordinators' clock is ahead, a region must not count as new until this machine's has caught up.
   if (!isStepped && Math.abs(maps.takenAtMs - entry.createdAtMs) >= NEW_REGION_GRACE_MS) {
     if (indexProblem !== undefined) concerns.push(indexProblem)

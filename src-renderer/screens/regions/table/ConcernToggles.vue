@@ -18,7 +18,9 @@ const { t, locale } = useI18n()
 /** The filters to offer. One that would match no region is left out. */
 const offeredConcerns = computed(() =>
   regionConcerns.filter(
-    (each) => chosen.includes(each) || (counts === undefined ? !isIndexConcern(each) : counts[each] > 0),
+    (each) =>
+      chosen.includes(each) ||
+      (counts === undefined ? !isIndexConcern(each) && each !== 'engine-failed' : counts[each] > 0),
   ),
 )
 
@@ -37,7 +39,11 @@ function toggle(concern: RegionConcern): void {
       :key="concern"
       class="inline-row gap-2 nowrap quiet"
       type="button"
-      :class="{ urgent: (concern === 'no-leader' || isIndexConcern(concern)) && (counts?.[concern] ?? 0) > 0 }"
+      :class="{
+        urgent:
+          (concern === 'no-leader' || concern === 'engine-failed' || isIndexConcern(concern)) &&
+          (counts?.[concern] ?? 0) > 0,
+      }"
       :aria-pressed="chosen.includes(concern)"
       :title="t(`problem.${concern}.effect`)"
       @click="toggle(concern)"

@@ -102,7 +102,7 @@ defineExpose({ scrollToTop: () => grid.value?.scrollTo(0) })
           v-for="concern in problemsOf(line.row)"
           :key="concern"
           class="concern small"
-          :class="{ alarm: concern === 'no-leader' }"
+          :class="{ alarm: concern === 'no-leader' || concern === 'engine-failed' }"
           :title="t(`problem.${concern}.effect`)"
           >{{ problemText(concern, line.row) }}</span
         >

@@ -68,6 +68,7 @@ function overviewAt(takenAtMs: number, leaderStoreId = 20001): ClusterOverview {
       'replication-lag': 0,
       'other-epoch': 0,
       'under-replicated': 0,
+      'engine-failed': 0,
       'index-failed': 0,
       'index-not-ready': 0,
       'index-incomplete': 0,

@@ -150,6 +150,7 @@ describe('selectRegions', () => {
       'replication-lag': 1,
       'other-epoch': 1,
       'under-replicated': 0,
+      'engine-failed': 0,
       'index-failed': 0,
       'index-not-ready': 0,
       'index-incomplete': 0,

@@ -371,6 +371,8 @@ function findRegionProblems(evidence: Evidence): FoundProblem[] {
   const concerns = regionConcerns.filter((kind) => {
     if (kind === 'other-epoch' && epochsDifferForMs <= EPOCH_MISMATCH_GRACE_MS) return false
     if (kind === 'no-leader' && areLeaderlessOnNoStore(evidence)) return false
+    // The store's own report is the same problem, and also has the reason.
+    if (kind === 'engine-failed' && overview.conditions.some((each) => each.kind === 'node-engine-failed')) return false
     // The comparison also counts stored vectors, and names a region for the advice.
     const comparisonGroup = groups.find((group) => group.kind === kind && group.severity === 'error')
     if (isIndexConcern(kind) && (comparisonGroup?.count ?? 0) >= overview.concerns[kind]) return false
@@ -379,6 +381,7 @@ function findRegionProblems(evidence: Evidence): FoundProblem[] {
   const overviewProblems = concerns.map((kind): FoundProblem => {
     const isError =
       kind === 'no-leader' ||
+      kind === 'engine-failed' ||
       isIndexConcern(kind) ||
       groups.some((group) => group.kind === kind && group.severity === 'error')
     return { about: 'concern', kind, severity: isError ? 'error' : 'warning', count: overview.concerns[kind] }
