@@ -61,9 +61,10 @@ export function generateUpperList(
   const hasFaults = run === 'power-loss' || run === 'disk-faults'
   const stretch =
     run === 'volume' ? itemOfSeed(stretches, seed) : hasFaults ? stretches.slice(0, 2)[seed % 8] : undefined
-  const regions: RegionName[] = stretch === undefined && random.chance(0.5) ? ['region-1', 'region-2'] : ['region-1']
+  const regions: RegionName[] = stretch === undefined && random.chance(0.3) ? ['region-1', 'region-2'] : ['region-1']
   if (hasTransactions && run !== 'concurrency' && random.chance(0.3)) regions.push('txn-region')
-  const sizes = { ...usualSizes, ...stretch }
+  // Requests race only if they meet at the same key.
+  const sizes = { ...usualSizes, ...(run === 'concurrency' && { keys: random.pick([2, 2, 4]) }), ...stretch }
   const generator = new RequestGenerator(random, sizes, regions)
   const isLong = sizes.operations > usualSizes.operations
   // Restarts would reset whatever a long list is meant to fill. And `measure` may count large values that have expired.
@@ -164,17 +165,22 @@ class RequestGenerator {
     const first = random.integer(0, keys.length - 1)
     const keyAt = (index: number) =>
       length > usualSizes.batch ? (keys[(first + index) % keys.length] as ByteString) : random.pick(keys)
-    return { kind, region, entries: Array.from({ length }, (_, index) => this.#drawEntry(keyAt(index), fields)) }
+    return {
+      kind,
+      region,
+      entries: Array.from({ length }, (_, index) => this.#drawEntry(keyAt(index), fields, region)),
+    }
   }
 
-  #drawEntry(key: ByteString, fields: ReadonlyArray<keyof RequestEntry>): RequestEntry {
+  #drawEntry(key: ByteString, fields: ReadonlyArray<keyof RequestEntry>, region: RegionName): RequestEntry {
     const random = this.#random
     if (!fields.includes('value')) return { key, expected: '', value: '' }
     const expected = fields.includes('expected') && random.chance(0.8) ? (this.#lastValues.get(key) ?? '') : ''
     this.#valueCount += 1
     const length = this.#drawLarge(this.#sizes.valueBytes)
     const filled = length > 1 ? (this.#valueCount % 36).toString(36).repeat(length) : String(this.#valueCount)
-    const value = random.chance(this.#chances['empty'] ?? 0) ? '' : filled
+    // A prewrite refuses an empty value.
+    const value = region !== 'txn-region' && random.chance(this.#chances['empty'] ?? 0) ? '' : filled
     this.#lastValues.set(key, value)
     return { key, expected, value }
   }

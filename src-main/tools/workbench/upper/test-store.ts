@@ -160,7 +160,9 @@ export class TestStore implements JournalHooks {
   /** Waits for a random number of microtasks. Unlike timers, they take no time, and give the same order in each replay. */
   async delay(): Promise<void> {
     if (this.delays === undefined) return
-    for (let left = drawSize(this.delays, 0, MAX_DELAY); left > 0; left -= 1) await Promise.resolve()
+    // Most races need one call that takes longer than a whole other request.
+    const ticks = this.delays.chance(0.1) ? MAX_DELAY : drawSize(this.delays, 0, MAX_DELAY / 8)
+    for (let left = ticks; left > 0; left -= 1) await Promise.resolve()
   }
 
   accepts(operations: readonly RawWriteOperation[]): boolean {

@@ -81,7 +81,7 @@ describe('a cluster with added Engines', () => {
   })
 
   it('refuses a table that needs a missing part, and a path instead of a name', async () => {
-    expect(await run('table create t --engine cached --transactional')).toMatchObject(failsWith('has no transactions'))
+    expect(await run('table create t --engine cached --namespace x')).toMatchObject(failsWith('has no transactions'))
     expect(await run('table create t --engine ./stale.ts')).toMatchObject(failsWith('no engine'))
   })
 

@@ -108,8 +108,10 @@ function createRaftEngine(parts: TestStoreParts): Engine {
   engine.addRegion = async (region, peers) => {
     const leads = new Promise<void>((resolve) => (onLeading = resolve))
     await addRegion(region, peers)
-    engine.campaign(region.id)
+    // A restarted member campaigns only when it has applied its log.
+    const timer = parts.clock.setRepeatingTimer(1, () => engine.campaign(region.id))
     await leads
+    timer.cancel()
   }
   engine.close = () => close().then(() => raftManager.close())
   return engine
