@@ -31,7 +31,7 @@ async function usageFromProc(): Promise<DescendantUsage> {
   let memoryBytes = 0
   let openFiles = (await readdir('/proc/self/fd')).length
   // A confined process cannot list the others, and starts none.
-  for (const pid of 'permission' in process ? [] : await descendantsOf(process.pid)) {
+  for (const pid of Reflect.has(process, 'permission') ? [] : await descendantsOf(process.pid)) {
     // The process may have ended meanwhile.
     const status = await readFile(`/proc/${pid}/status`, 'latin1').catch(() => '')
     memoryBytes += 1024 * Number(/^RssAnon:\s+(\d+)/m.exec(status)?.[1] ?? 0)
