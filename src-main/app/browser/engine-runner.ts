@@ -39,9 +39,9 @@ export function workerEngineRunner({ clock, disk, frame, interrupt }: WorkerEngi
   return {
     observeEngine: async ({ engine, ...options }) =>
       observedEngineOf(await runAttempt({ engine, run: 'observe' }, options, true)) as TestedEngineView,
-    async runEngine({ engine, run, seed, timeMs, observed, fileSystem, ...options }) {
+    async runEngine({ engine, run, seed, firstSeed, timeMs, observed, fileSystem, ...options }) {
       const startedAtMs = clock.monotonicMs()
-      const job = { engine, run, seed, timeMs, observed, fileSystem }
+      const job = { engine, run, seed, firstSeed, timeMs, observed, fileSystem }
       const isStepping = options.onPause !== undefined
       const firstAttempt = await runAttempt(job, options, isStepping)
       const result = await toRunResult(firstAttempt, isStepping ? undefined : () => runAttempt(job, options, true))

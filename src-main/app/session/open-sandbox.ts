@@ -20,6 +20,7 @@ import { ClusterTableViews } from '#tools/inspection/tables/cluster-table-views'
 import { ClusterVectors } from '#tools/inspection/vectors/cluster-vectors'
 import { LessonRunner } from '#tools/lessons/lesson-runner'
 import { ClusterStepping } from '#tools/stepping/cluster-stepping'
+import { chooseFirstSeed } from '#tools/workbench/first-seed'
 import { ClusterHeat } from './cluster-heat'
 import { ClusterHistory } from './cluster-history'
 import { ClusterMetricsRecorder } from './cluster-metrics-recorder'
@@ -166,6 +167,8 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     builtInEngines: machine.engines.map(({ name }) => name),
     isInTab: machine.host === 'browser',
     trustedEngines: ownEngines,
+    // The website is a demonstration, which should show each visitor the same finding.
+    firstSeed: () => (machine.host === 'browser' ? 1 : chooseFirstSeed(process.env, random)),
     readExample: (name) => resources.disk.readFile(joinDiskPath(resources.enginesDirectory, name)),
     remainsPath: joinDiskPath(userDataPath, 'last-power-loss'),
     exampleCopy: await exampleEnginePath(env.disk, joinDiskPath(userDataPath, 'engines'), machine.host === 'browser'),

@@ -3,8 +3,8 @@ import { untilAborted } from '#base/env/until-aborted'
 import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
 import { text } from '#locales/tools/text'
 import { isIntermittent, withFailureRate } from './common/failure-rate'
-import { isCompleteRun } from './common/run-verdict'
-import { conformanceRuleOf, countBulkKeys, repeatTask } from './finding-file'
+import { isCompleteRun, runVerdict } from './common/run-verdict'
+import { conformanceRuleOf, countBulkKeys, fileSystemOf, repeatTask } from './finding-file'
 import { signatureOfFinding } from './finding-signature'
 import { readOriginalList } from './original-list'
 import type { EngineRunner, EngineWork } from './process/engine-runner'
@@ -19,6 +19,7 @@ import {
   type TestedEngineView,
 } from './run-events'
 import { canBeCause, explainsRule } from './same-defect'
+import { readEngineName, replaySavedFailure, type SavedFailure } from './saved-failures'
 
 /** The result of a run, with its findings in the form that `EngineTestsOptions.keep` has returned. */
 export interface TestResult<StoredFinding extends Finding> extends RunResult {
@@ -36,6 +37,8 @@ type Progress = Extract<ProcessEvent, { kind: 'progress' }>
 /** A progress event of {@link EngineTests}. */
 export type TestEvent<Kept extends Finding> =
   | { readonly kind: 'observed'; readonly engine: TestedEngineView }
+  | { readonly kind: 'seeded'; readonly firstSeed: number }
+  | { readonly kind: 'replayed'; readonly file: string; readonly result: RunResult }
   | { readonly kind: 'begun'; readonly run: RunName | 'capabilities' }
   | { readonly kind: 'progress'; readonly run: RunName | 'capabilities'; readonly progress: Progress }
   /** The defect that this run found the last time is gone. */
@@ -47,8 +50,12 @@ export type TestEvent<Kept extends Finding> =
 export interface EngineTestsOptions<Kept extends Finding> {
   readonly engine: RawEngineSpec
   readonly runs: readonly RunName[]
-  /** The seed of random operations. Default: 1, 2, … until the time is up. */
+  /** The only seed of random operations. By default, seeds count upwards from `firstSeed` until the time is up. */
   readonly seed?: number | undefined
+  /** Returns the seed at which all runs begin. It is called for each test. Default: 1. */
+  readonly firstSeed?: (() => number) | undefined
+  /** Returns the failures of earlier tests, which are replayed before the runs. It is called once. */
+  readonly readSavedFailures?: (() => Promise<readonly SavedFailure[]>) | undefined
   /** The limit for each run. Default: 10 s for random operations, 20 s for `volume`, and none for `conformance`. */
   readonly timeMs?: number | undefined
   /** The file system model, which decides what a power loss can destroy. Default: `ext4`. */
@@ -65,6 +72,9 @@ export class EngineTests<Kept extends Finding> {
   readonly #runner: EngineRunner
   readonly #options: EngineTestsOptions<Kept>
   #engineView: TestedEngineView | undefined
+  #firstSeed = 1
+  /** The saved failures that have not passed yet. */
+  #savedFailures: Set<SavedFailure> | undefined
   /** The latest result of each run. */
   readonly #results = new Map<RunName, TestResult<Kept>>()
   /**
@@ -79,8 +89,8 @@ export class EngineTests<Kept extends Finding> {
   }
 
   /**
-   * Runs the tests, starting with the runs that failed last time. If a basic run fails, it reports only its simplest
-   * finding, and the later runs are skipped.
+   * Runs the tests, starting with the saved failures and the runs that failed last time. If a basic run fails, it reports
+   * only its simplest finding, and the later runs are skipped.
    * @param runsAll whether to start the later runs even after a basic run has failed
    * @returns the results in the order of the runs
    * @throws SandboxError CANCELLED, or the error of an engine that does not load
@@ -95,7 +105,10 @@ export class EngineTests<Kept extends Finding> {
       if (!hasProbed) await this.#probeCapabilities(signal)
       hasProbed = true
     }
+    this.#firstSeed = this.#options.firstSeed?.() ?? 1
     if (this.#engineView === undefined) await probeOnce()
+    if (this.#options.seed === undefined) await onEvent({ kind: 'seeded', firstSeed: this.#firstSeed })
+    const replays = await this.#replaySavedFailures(signal, runsAll, probeOnce)
     for (const run of [...runs.filter(hasFailed), ...runs.filter((candidate) => !hasFailed(candidate))]) {
       const earlierBasicRuns = basicRuns.slice(0, runNames.indexOf(run))
       const waitsFor = runsAll ? undefined : earlierBasicRuns.find(hasFailed)
@@ -109,14 +122,22 @@ export class EngineTests<Kept extends Finding> {
       await onEvent({ kind: 'begun', run })
       // For the other runs, the author may have fixed the defect by withdrawing a guarantee.
       if (run !== 'differential') await probeOnce()
+      const replaysOfRun = replays.get(run) ?? []
+      const failedReplay = replaysOfRun.find(({ findings }) => findings.length > 0)
+      let repeated = failedReplay && (await this.#keepFindings(run, failedReplay, signal, true))
       // Repeating one rule would hide the others that are broken.
-      const repeated = runsAll && run === 'conformance' ? undefined : await this.#retryLastFinding(run, signal)
+      if (!runsAll || run !== 'conformance') repeated ??= await this.#retryLastFinding(run, signal)
       let result = repeated
       if (result === undefined || result.findings.length === 0) {
         // The code may have changed what the engine can do.
         await probeOnce()
-        result = await this.#executeFullRun(run, signal, !runsAll && basicRuns.includes(run))
-        if (repeated !== undefined) result = { ...result, gaps: [...(result.gaps ?? []), ...(repeated.gaps ?? [])] }
+        result = await this.#keepFindings(
+          run,
+          await this.#runTask(run, run, signal),
+          signal,
+          !runsAll && basicRuns.includes(run),
+        )
+        result = { ...result, gaps: [result, repeated, ...replaysOfRun].flatMap((each) => each?.gaps ?? []) }
       }
       this.#skippedResults.delete(run)
       this.#results.set(run, result)
@@ -236,12 +257,40 @@ export class EngineTests<Kept extends Finding> {
     return undefined
   }
 
-  async #executeFullRun(
+  /** Replays the saved failures of each run until one of them fails, and returns the results. */
+  async #replaySavedFailures(
+    signal: AbortSignal | undefined,
+    runsAll: boolean,
+    probeOnce: () => Promise<void>,
+  ): Promise<ReadonlyMap<RunName, readonly RunResult[]>> {
+    const { runs, fileSystem, readSavedFailures, onEvent } = this.#options
+    const name = this.#engineView?.name
+    const replays = new Map<RunName, readonly RunResult[]>()
+    const runsLeft = new Set(runs)
+    this.#savedFailures ??= new Set(await readSavedFailures?.())
+    for (const failure of this.#savedFailures) {
+      const { run, file, content } = failure
+      // The operations of another engine may exceed the limits of this one.
+      const applies = (readEngineName(content) ?? name) === name && (fileSystemOf(content) ?? fileSystem) === fileSystem
+      if (!applies || !runsLeft.has(run)) continue
+      if (run !== 'differential') await probeOnce()
+      const result = await replaySavedFailure(failure, (work) => this.#runTask(run, work.run, signal, work.seed))
+      replays.set(run, [...(replays.get(run) ?? []), result])
+      await onEvent({ kind: 'replayed', file, result })
+      if (runVerdict(result) === 'passed') this.#savedFailures.delete(failure)
+      if (result.findings.length === 0) continue
+      if (!runsAll && basicRuns.includes(run)) break
+      runsLeft.delete(run)
+    }
+    return replays
+  }
+
+  async #keepFindings(
     run: RunName,
+    result: RunResult,
     signal: AbortSignal | undefined,
     onlySimplest: boolean,
   ): Promise<TestResult<Kept>> {
-    const result = await this.#runTask(run, run, signal)
     const findings: Kept[] = []
     const candidateFindings = rankFindings(run, result.findings)
     for (const finding of onlySimplest ? candidateFindings.slice(0, 1) : candidateFindings) {
@@ -297,6 +346,7 @@ export class EngineTests<Kept extends Finding> {
       engine,
       run,
       seed,
+      firstSeed: this.#firstSeed,
       timeMs,
       keepsAllOutput,
       fileSystem,

@@ -74,6 +74,8 @@ export interface Finding {
   readonly remains?: CrashImage | undefined
   /** The file system of the test, if the user has chosen one. */
   readonly fileSystem?: FileSystem | undefined
+  /** The saved failure whose replay has shown the defect again. */
+  readonly replayedFile?: string | undefined
   /** An earlier run that has probably found the same defect, with a simpler example. */
   readonly sameAs?: RunName | undefined
 }

@@ -96,6 +96,8 @@ export const en = {
   },
   testAgain: 'Run again',
 
+  firstSeed: 'To repeat these tests in a terminal, give “engine test” the option --first-seed {seed}',
+  replayedFile: 'The saved failure {file} still fails.',
   seed: '{run}, seed {seed}',
   enough: '{left} of {all} steps is enough to show it. | {left} of {all} steps are enough to show it.',
   sameAs: 'Probably the same bug that “{run}” has found. Fix that one first.',

@@ -89,6 +89,8 @@ export const zhCN: Texts<typeof en> = {
   },
   testAgain: '重新运行',
 
+  firstSeed: '要在终端中重复这些测试，请给“engine test”加上选项 --first-seed {seed}',
+  replayedFile: '已保存的用例 {file} 仍然失败。',
   seed: '{run}，种子 {seed}',
   enough: '{all} 步中只需 {left} 步即可重现。',
   sameAs: '很可能与“{run}”发现的是同一个错误，请先修复那一个。',

@@ -349,6 +349,9 @@ provideCommands(
             :chosen="view.fileSystem"
             @choose="chooseFileSystem"
           />
+          <p v-if="view.firstSeed !== undefined && !view.error && !onWebsite()" class="small quiet copyable mt-5">
+            {{ t('workbench.firstSeed', { seed: view.firstSeed }) }}
+          </p>
           <EngineGuarantees
             v-if="view.observed && !withheld"
             :engine="view.observed"

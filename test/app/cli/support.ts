@@ -45,7 +45,7 @@ export class CommandLine {
   /** Arguments of the programs that commands have started. */
   readonly started: Array<readonly string[]> = []
   program = 'dingo-sandbox'
-  readonly environment: Record<string, string> = {}
+  readonly environment: Record<string, string> = { DINGO_SANDBOX_FIRST_SEED: '1' }
   readonly connections: ConnectionOptions[] = []
   savedConnections: readonly KnownConnection[] = []
   access: CommandContext['access']

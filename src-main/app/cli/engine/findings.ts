@@ -11,13 +11,12 @@ import { formatUnsyncedCalls, unpackCrashImage, crashImageNames, type CrashImage
 import { formatFindingFile, formatSettings } from '#tools/workbench/finding-file'
 import { withoutOriginalList } from '#tools/workbench/original-list'
 import { findingInEnglish, type Finding, type RunResult } from '#tools/workbench/run-events'
+import { ENGINE_FAILURES_FOLDER, withEngineName } from '#tools/workbench/saved-failures'
 import type { CommandContext } from '../command'
 import { linkToPage } from '../output/link-to-page'
 import { truncateLine } from './engine-command'
 import { outputHeading, outputLines } from './printed-output'
 
-/** The folder in the working directory to which findings are saved. */
-const ENGINE_FAILURES_FOLDER = 'engine-failures'
 /** The maximum number of findings printed for a run. An engine without a working `get` fails every test. */
 const MAX_SHOWN_FINDINGS = 3
 const MAX_SHOWN_CALLS = 8
@@ -54,18 +53,21 @@ export function explainedFindingFile(run: string, finding: Finding): string {
  * Saves a finding as a file that `engine replay` accepts. The same finding always gets the same file name.
  * @param run the name of the run that found it
  * @param repeatCommandOf returns the command that repeats it
- * settings, because others read the file.
+ * @param engineName the name that the engine gives itself
  */
 export async function saveFinding(
   { createFile, replaceFile, replaceFolder }: Pick<CommandContext, 'createFile' | 'replaceFile' | 'replaceFolder'>,
   run: string,
   finding: Finding,
   repeatCommandOf: (file: string) => string,
+  engineName?: string,
 ): Promise<SavedFinding> {
-  const content = explainedFindingFile(run, finding)
+  const content = withEngineName(explainedFindingFile(run, finding), engineName)
   // The number of attempts depends on the machine, so it must not affect the file name.
   const hashedContent = isIntermittent(finding.rate) ? content : withoutRateLine(content)
-  const file = `${ENGINE_FAILURES_FOLDER}/${crc32c(Buffer.from(hashedContent)).toString(16).padStart(8, '0')}.ops`
+  const file =
+    finding.replayedFile ??
+    `${ENGINE_FAILURES_FOLDER}/${crc32c(Buffer.from(hashedContent)).toString(16).padStart(8, '0')}.ops`
   const command = repeatCommandOf(file)
   try {
     await createFile(file, Buffer.from(content))
@@ -93,7 +95,13 @@ export async function linkToFinding(run: string, finding: Finding): Promise<stri
   return payload === undefined ? undefined : linkToPage(OPERATIONS_ADDRESS + payload)
 }
 
-const verdictLabels = { failed: 'FAILED', incomplete: 'incomplete', inapplicable: 'n/a', passed: 'passed' } as const
+/** The word with which the line of a result begins. */
+export const verdictLabels = {
+  failed: 'FAILED',
+  incomplete: 'incomplete',
+  inapplicable: 'n/a',
+  passed: 'passed',
+} as const
 
 /** Formats the verdict of a run, followed by its findings. `summary` says what the run tests. */
 export function formatRunResult(

@@ -7,6 +7,7 @@ import type { Text } from '#locales/text'
 import { failsUnderStrace } from '#tools/workbench/common/fails-under-strace'
 import { runVerdict } from '#tools/workbench/common/run-verdict'
 import { EngineTests, type TestEvent, type TestResult } from '#tools/workbench/engine-tests'
+import { chooseFirstSeed, FIRST_SEED_VARIABLE, MAX_FIRST_SEED } from '#tools/workbench/first-seed'
 import { effortToRead } from '#tools/workbench/rank-findings'
 import {
   resultInEnglish,
@@ -16,6 +17,7 @@ import {
   type RunResult,
   type TestedEngineView,
 } from '#tools/workbench/run-events'
+import { readSavedFailures } from '#tools/workbench/saved-failures'
 import { readEngineArgument, execOption, refuseUnusedSettings } from '../cluster/engine-option'
 import { exitStatus, jsonLine, reportInterruption, programCommand, type Command, type CommandContext } from '../command'
 import { splitList, usageError, type ParsedOptions } from '../options'
@@ -31,7 +33,7 @@ import {
   timeOption,
   type NamedEngine,
 } from './engine-command'
-import { formatFinding, formatRunResult, saveFinding, type SavedFinding } from './findings'
+import { formatFinding, formatRunResult, saveFinding, verdictLabels, type SavedFinding } from './findings'
 import { watchAndTest } from './watch-and-test'
 
 const runSummaries: Readonly<Record<RunName, string>> = {
@@ -52,7 +54,7 @@ const SHRINK_HINT_THRESHOLD = 10
 export const testCommand: Command = engineCommand({
   details:
     `${ENGINE_ARGUMENT_HELP} It runs in a process of its own, and a module is confined to its project. Each defect is saved in engine-failures/, and the ` +
-    'last line is a command that repeats it.',
+    'last line is a command that repeats it. The next test replays these files first.',
   options: [
     execOption,
     { name: 'watch', help: 'test again whenever code in the folder of the engine changes, failed tests first' },
@@ -64,6 +66,11 @@ export const testCommand: Command = engineCommand({
       help: 'leave out these runs, such as those that are incomplete on this machine',
     },
     { name: 'seed', placeholder: 'N', help: 'only the random operations with this number' },
+    {
+      name: 'first-seed',
+      placeholder: 'N',
+      help: `the seed from which each run counts upwards; also: ${FIRST_SEED_VARIABLE} (default: a random one)`,
+    },
     timeOption,
     {
       name: 'file-system',
@@ -81,6 +88,7 @@ export const testCommand: Command = engineCommand({
     const engine = parseNamedEngine(readEngineArgument(options), options)
     refuseUnusedSettings(options, [engine.spec])
     const seed = options.wholeNumber('seed', 0, Number.MAX_SAFE_INTEGER)
+    options.refuseTogether('seed', ['first-seed'])
     const timeMs = readTimeLimitMs(options)
     if (seed !== undefined && timeMs !== undefined) {
       throw usageError(text('commandErrors.timeWithSeed'), text('commandErrors.timeWithSeedAdvice'))
@@ -91,6 +99,7 @@ export const testCommand: Command = engineCommand({
       engine,
       runs,
       seed,
+      firstSeed: options.wholeNumber('first-seed', 0, MAX_FIRST_SEED),
       timeMs,
       fileSystem,
       json: options.flag('json'),
@@ -124,6 +133,7 @@ interface TestOptions {
   readonly engine: NamedEngine
   readonly runs: readonly RunName[]
   readonly seed: number | undefined
+  readonly firstSeed: number | undefined
   readonly timeMs: number | undefined
   readonly fileSystem: FileSystem | undefined
   readonly json: boolean
@@ -136,6 +146,7 @@ class ConsoleTestRunner {
   readonly #options: TestOptions
   readonly #tests: EngineTests<SavedFinding>
   readonly #endedRuns = new Set<RunName>()
+  #firstSeed: number | undefined
   #observedEngine: TestedEngineView | undefined
 
   constructor(context: CommandContext, options: TestOptions) {
@@ -144,6 +155,8 @@ class ConsoleTestRunner {
     this.#tests = new EngineTests(context, {
       ...options,
       engine: options.engine.spec,
+      firstSeed: () => options.firstSeed ?? chooseFirstSeed(context.environment, context.env.random),
+      readSavedFailures: options.seed === undefined ? () => readSavedFailures(context) : undefined,
       keepsAllOutput: true,
       keep: (run, finding) => this.#save(run, finding),
       onEvent: (event) => this.#printEvent(event),
@@ -175,8 +188,12 @@ class ConsoleTestRunner {
 
   #save(run: RunName, finding: Finding): Promise<SavedFinding> {
     const { words } = this.#options.engine
-    return saveFinding(this.#context, run, finding, (file) =>
-      programCommand(this.#context, `engine replay ${file} --engine ${words}`),
+    return saveFinding(
+      this.#context,
+      run,
+      finding,
+      (file) => programCommand(this.#context, `engine replay ${shellQuote(file)} --engine ${words}`),
+      this.#observedEngine?.name,
     )
   }
 
@@ -187,6 +204,15 @@ class ConsoleTestRunner {
       case 'observed':
         this.#observedEngine = event.engine
         await output.write(json ? jsonLine({ engine: event.engine }) : `${formatCapabilities(event.engine)}\n\n`)
+        return
+      case 'seeded':
+        this.#firstSeed = event.firstSeed
+        if (!json)
+          await output.write(`To repeat this test with the same operations, add --first-seed ${event.firstSeed}\n\n`)
+        return
+      case 'replayed':
+        if (!json)
+          await output.write(`${verdictLabels[runVerdict(event.result)].padEnd(10)} saved         ${event.file}\n`)
         return
       case 'begun':
         if (event.run !== 'capabilities') output.progress(`${event.run}: ${runSummaries[event.run]}`)
@@ -203,7 +229,7 @@ class ConsoleTestRunner {
       case 'ended': {
         const { run, result } = event
         this.#endedRuns.add(run)
-        if (json) await output.write(jsonLine({ run, ...resultInEnglish(result) }))
+        if (json) await output.write(jsonLine({ run, ...resultInEnglish(result), firstSeed: this.#firstSeed }))
         // The conclusion names all waiting runs in one line.
         else if (result.waitsFor === undefined) await output.write(formatRunResult(run, runSummaries[run], result))
       }

@@ -7,6 +7,7 @@ import { english } from '#locales/app/text'
 import { parseLinkAddress } from '#tools/lab/common/links'
 import { runVerdict } from '#tools/workbench/common/run-verdict'
 import { EngineTests, type TestResult } from '#tools/workbench/engine-tests'
+import { chooseFirstSeed } from '#tools/workbench/first-seed'
 import { effortToRead } from '#tools/workbench/rank-findings'
 import { runNames, type Finding, type RunName } from '#tools/workbench/run-events'
 import { programCommand } from '../command'
@@ -20,8 +21,10 @@ import { defineTool, withTimeLimit, type McpSettings } from './mcp-tool'
 const SEARCH_SHARE = 0.4
 
 /** Creates the tool that runs `engine test` without saving files. */
-export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: McpSettings) =>
-  defineTool({
+export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: McpSettings) => {
+  // All calls share their seeds. Otherwise, a rare defect would seem fixed after any change.
+  let firstSeed: number | undefined
+  return defineTool({
     name: 'test_engine',
     title: 'Test the raw engine',
     description:
@@ -46,6 +49,7 @@ export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: McpS
         runs,
         timeMs: Math.ceil((1000 * seconds * SEARCH_SHARE) / runs.length),
         fileSystem,
+        firstSeed: () => (firstSeed ??= chooseFirstSeed(context.environment, context.env.random)),
         keep: (_run, finding) => finding,
         onEvent(event) {
           if (event.kind === 'observed') ignoredCapabilities = event.engine.ignoredCapabilities ?? []
@@ -94,11 +98,12 @@ export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: McpS
         ],
         next: [
           ...runLink(link && parseLinkAddress(link), website),
-          `To save it as a file for the Workbench: ${programCommand(context, `engine test ${sharedWords}${strict}`)}`,
+          `To save it as a file for the Workbench: ${programCommand(context, `engine test ${sharedWords}${strict} --first-seed ${firstSeed}`)}`,
         ],
       }
     },
   })
+}
 
 function runStatus(result: TestResult<Finding> | undefined): string {
   if (result === undefined) return 'not finished'

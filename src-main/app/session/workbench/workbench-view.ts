@@ -45,6 +45,8 @@ export interface WorkbenchView {
   /** The capabilities that a cluster needs from an engine. */
   readonly needed: TestedEngineView['declared']
   readonly runs: readonly RunView[]
+  /** The seed at which the runs of the latest test begin. */
+  readonly firstSeed?: number | undefined
   /** Why the engine cannot be tested, such as a syntax error. */
   readonly error: SerializedSandboxError | undefined
   /** The file of operations that the user opened last. */

@@ -1,3 +1,4 @@
+import { dirname } from 'node:path'
 import { Emitter } from '#base/emitter'
 import type { FileSystem } from '#base/env/common/file-systems'
 import { SandboxError } from '#base/errors/sandbox-error'
@@ -28,6 +29,7 @@ import {
   type RunName,
   type RunResult,
 } from '#tools/workbench/run-events'
+import { readSavedFailures, type SavedFailure } from '#tools/workbench/saved-failures'
 import { findSource, type EngineCode } from './engine-source'
 import { ExampleCopy, type ExampleCopyParts } from './example-copy'
 import { OperationsFile } from './operations-file'
@@ -42,6 +44,8 @@ export interface WorkbenchParts extends ExampleCopyParts {
   readonly runner: EngineRunner
   readonly builtInEngines: readonly RawEngineName[]
   readonly trustedEngines: TrustedCode
+  /** Returns the seed at which the runs of the next test begin. */
+  readonly firstSeed: () => number
   /** The folder for the files that survived the last power loss that showed a defect. */
   readonly remainsPath: string
   /** Calls back when one of the files or other code in their folders changes. Returns a function that stops watching. */
@@ -69,7 +73,7 @@ export class Workbench {
   /** Whether the user wants all tests of this engine, even while a basic one fails. */
   #runsAll = false
   #fileSystem: FileSystem = 'ext4'
-  #state: Pick<WorkbenchView, 'observed' | 'runs' | 'error'> = untestedState
+  #state: Pick<WorkbenchView, 'observed' | 'runs' | 'error' | 'firstSeed'> = untestedState
 
   constructor(parts: WorkbenchParts) {
     this.#parts = parts
@@ -353,6 +357,8 @@ export class Workbench {
       engine,
       runs: runNames,
       fileSystem: this.#fileSystem,
+      firstSeed: this.#parts.firstSeed,
+      readSavedFailures: () => this.#readSavedFailures(engine),
       keep: (_run, finding) => this.#withSavedRemains(finding),
       onEvent: (event) => {
         if (!stop.signal.aborted) this.#onTestEvent(event)
@@ -395,6 +401,17 @@ export class Workbench {
     return { ...finding, remains: { ...remains, savedIn: remainsPath } }
   }
 
+  /** Reads the failures that `engine test` has saved in the folder of a module. */
+  async #readSavedFailures(engine: RawEngineSpec): Promise<readonly SavedFailure[]> {
+    if (typeof engine === 'string' || 'command' in engine) return []
+    const { disk } = this.#parts
+    const folder = toDiskPath(dirname(engine.module))
+    return readSavedFailures({
+      listFolder: async (path) => (await disk.list(`${folder}/${path}`).catch(() => [])).map(({ name }) => name),
+      readFile: (path) => disk.readFile(`${folder}/${path}`),
+    })
+  }
+
   #onTestEvent(event: TestEvent<Finding>): void {
     switch (event.kind) {
       case 'observed':
@@ -411,6 +428,10 @@ export class Workbench {
         if (run !== undefined && run.progress !== progress) this.#updateRun(run.run, { progress })
         return
       }
+      case 'seeded':
+        this.#updateState({ firstSeed: event.firstSeed })
+        return
+      case 'replayed':
       case 'fixed':
         return
       case 'ended':

@@ -296,6 +296,8 @@ export const en = {
     allowPath: 'If that is intended, add --allow {path}',
     allowAll: 'To test it with all your permissions, add --allow all',
   },
+  invalidFirstSeed: '{name} is not a seed. Set it to a whole number up to {max}, or remove it.',
+  notReplayed: 'The replay of {file} is incomplete: {reason}',
   hasNativeCode: 'it has native code',
   straceMisses: 'strace does not show all that the engine writes, such as to {files}',
   severalBatches: 'In this run, "put-many" and "delete-many" must write all their keys in one batch.',

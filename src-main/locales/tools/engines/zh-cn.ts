@@ -275,6 +275,8 @@ export const zhCN: Texts<typeof en> = {
     allowPath: '如果确实需要，请加上 --allow {path}',
     allowAll: '要以你的全部权限测试它，请加上 --allow all',
   },
+  invalidFirstSeed: '{name} 不是有效的种子。请设为不超过 {max} 的非负整数，或将其删除。',
+  notReplayed: '{file} 的重放不完整：{reason}',
   hasNativeCode: '它包含原生代码',
   straceMisses: 'strace 没有显示引擎写入的全部内容，例如对 {files} 的写入。',
   severalBatches: '在此项测试中，put-many 和 delete-many 必须在一个批次中写入全部 key。',

@@ -10,8 +10,10 @@ export interface EngineJob {
   readonly observed?: TestedEngineView | undefined
   /** An empty directory as a Disk path. The host removes it. */
   readonly directory: string
-  /** The seed of random operations. Default: 1, 2, … until the time is up. */
+  /** The only seed of random operations. By default, seeds count upwards from `firstSeed` until the time is up. */
   readonly seed?: number | undefined
+  /** The seed at which a run begins. Default: 1. */
+  readonly firstSeed?: number | undefined
   /** The time limit. Default: 10 s for random operations (20 s for `volume`), otherwise no limit. */
   readonly timeMs?: number | undefined
   /** The file system model, which decides what a power loss can destroy. Default: `ext4`. */

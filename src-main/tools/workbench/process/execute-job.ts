@@ -217,7 +217,7 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
   const seeds = function* () {
     if (job.seed !== undefined) yield job.seed
     else {
-      for (let seed = 1; remainingMs() > 0; seed += 1) {
+      for (let seed = job.firstSeed ?? 1; remainingMs() > 0; seed += 1) {
         chooseSettings(seed)
         yield seed
       }

@@ -30,7 +30,7 @@ export interface RunContext {
   readonly fileSystem: FileSystem
   /** The clock that measures how long calls take. */
   readonly stopwatch: Pick<Clock, 'monotonicMs'>
-  /** Yields the seeds for random operations: the one that the user has given, or 1, 2, … until the time is up. */
+  /** Yields the seeds for random operations: the one that the user has given, or consecutive ones until the time is up. */
   seeds(): Iterable<number>
   /** Takes the first choice of each varied setting, which is the smallest, until the next seed. */
   chooseFirstSettings?(): void

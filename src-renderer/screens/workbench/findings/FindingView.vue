@@ -118,6 +118,9 @@ const isLong = computed(() => Math.max(mismatch.value?.expected.length ?? 0, mis
     <p v-if="shrinkSummary" class="quiet">{{ shrinkSummary }}</p>
     <p v-for="rate in describeFailureRate(finding.rate)" :key="rate.id">{{ engineText(rate) }}</p>
     <p v-if="settings" class="quiet breaks copyable">{{ t('workbench.withSettings', { settings }) }}</p>
+    <p v-if="finding.replayedFile" class="quiet breaks copyable">
+      {{ t('workbench.replayedFile', { file: finding.replayedFile }) }}
+    </p>
     <p v-if="finding.sameAs" class="quiet">
       {{ t('workbench.sameAs', { run: t(`workbench.run.${finding.sameAs}.name`) }) }}
     </p>

@@ -38,6 +38,67 @@ function commandLine(findingsOf: (work: Work) => readonly Finding[]) {
   return { commands, works }
 }
 
+describe('the seeds of engine test', () => {
+  it('begin at a random number, which is printed and repeats the test', async () => {
+    const { commands, works } = commandLine(() => [])
+    delete commands.environment['DINGO_SANDBOX_FIRST_SEED']
+    const { stdout } = await commands.run('engine', 'test', './mine.mjs')
+    const printedSeed = Number(/--first-seed (\d+)/.exec(stdout)?.[1])
+    expect(printedSeed).toBeGreaterThan(1)
+    expect(works.splice(0).map(({ firstSeed }) => firstSeed)).toEqual(runNames.map(() => printedSeed))
+    const again = await commands.run('engine', 'test', './mine.mjs', '--first-seed', '77', '--json')
+    expect([works[0], JSON.parse(lastLine(again.stdout))]).toMatchObject([{ firstSeed: 77 }, { firstSeed: 77 }])
+  })
+})
+
+describe('a saved failure', () => {
+  /** Returns a command line that has saved a finding of `volume`, which its random operations no longer find. */
+  async function afterFailure(stillFails: boolean) {
+    const finding = { ...lostWrite, operations: lostWrite.operations?.replace('differential', 'volume') }
+    let isSaved = false
+    const line = commandLine(({ run }) =>
+      (isSaved ? stillFails && typeof run === 'object' : run === 'volume') ? [finding] : [],
+    )
+    await line.commands.run('engine', 'test', './mine.mjs')
+    isSaved = true
+    line.works.length = 0
+    return { ...line, files: [...line.commands.files.keys()] }
+  }
+
+  it('is replayed before all runs, and fails the test without being saved again', async () => {
+    const { commands, works, files } = await afterFailure(true)
+    const { status, stdout } = await commands.run('engine', 'test', './mine.mjs')
+    expect([status, works[0]]).toMatchObject([1, { run: { kind: 'replay' }, seed: 37 }])
+    expect(lastLine(stdout)).toContain(files[0])
+    expect([...commands.files.keys()]).toEqual(files)
+  })
+
+  it('is followed by all runs if it passes', async () => {
+    const { commands, works, files } = await afterFailure(false)
+    const { status, stdout } = await commands.run('engine', 'test', './mine.mjs')
+    expect([status, works.slice(1).map(({ run }) => run)]).toEqual([0, runNames])
+    expect(stdout).toMatch(new RegExp(`passed +saved +${files[0]}`))
+  })
+
+  it('is not replayed for other runs, a single seed, or another engine', async () => {
+    const { commands } = await afterFailure(true)
+    expect((await commands.run('engine', 'test', './mine.mjs', '--skip', 'volume')).status).toBe(0)
+    expect((await commands.run('engine', 'test', './mine.mjs', '--seed', '1')).status).toBe(0)
+    commands.observed = { ...commands.observed, name: 'other' }
+    expect((await commands.run('engine', 'test', './other.mjs')).status).toBe(0)
+  })
+
+  it('makes the test incomplete if it cannot be read', async () => {
+    const { commands } = commandLine(({ run }) => {
+      if (typeof run === 'object') throw new SandboxError('RUN_FILE_INVALID', 'Line 1 is wrong.')
+      return []
+    })
+    commands.files.set('engine-failures/mine.ops', Buffer.from('nonsense'))
+    const { status, stdout } = await commands.run('engine', 'test', './mine.mjs')
+    expect([status, stdout]).toEqual([6, expect.stringMatching(/mine\.ops.*Line 1 is wrong/)])
+  })
+})
+
 describe('engine test', () => {
   it('lists the capabilities that it ignores', async () => {
     const { commands } = commandLine(() => [])
@@ -344,7 +405,7 @@ describe('engine test', () => {
     }
     const runs = 'differential,conformance,power-loss'
     const ended = commands.run('engine', 'test', './mine.mjs', '--only', runs, '--watch')
-    await expect.poll(() => outputs).toBe(5)
+    await expect.poll(() => outputs).toBe(6)
     // The replay shows that the power loss is not the cause.
     expect(names().join()).toBe(`${runs},replay`)
     // The user corrects the defect.
@@ -353,7 +414,7 @@ describe('engine test', () => {
       return Promise.resolve(result())
     }
     commands.changeCode()
-    await expect.poll(() => outputs).toBe(10)
+    await expect.poll(() => outputs).toBe(12)
     expect(names().slice(4)).toEqual([...Array<string>(10).fill('replay'), 'differential', 'power-loss', 'conformance'])
     commands.interrupt.abort()
     const { status, stdout } = await ended

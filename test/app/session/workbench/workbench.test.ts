@@ -87,6 +87,7 @@ async function openWorkbench(isInTab = false) {
     trustedEngines: await openOwnEngines(),
     builtInEngines: ['level'],
     isInTab,
+    firstSeed: () => 4711,
     readExample: () => disk.readFile('/example.mjs'),
     remainsPath: '/home/me/last-power-loss',
     exampleCopy: '/home/me/engines/my-engine.mjs',
@@ -102,6 +103,17 @@ async function openWorkbench(isInTab = false) {
 const states = ({ view }: Workbench) => new Set(view.runs.map(({ state }) => state))
 
 describe('workbench', () => {
+  it('replays the failures that are saved beside a module, and then begins at the seed that it shows', async () => {
+    await disk.makeDirectory('/home/me/engine-failures')
+    await disk.replaceFile('/home/me/engine-failures/a.ops', new TextEncoder().encode(lostRow.operations))
+    const workbench = await openWorkbench()
+    await workbench.chooseOwn(mine)
+    await expect
+      .poll(() => works.slice(0, 2))
+      .toMatchObject([{ run: { operations: lostRow.operations } }, { run: 'differential', firstSeed: 4711 }])
+    expect(workbench.view.firstSeed).toBe(4711)
+  })
+
   it('allows only an access that was denied, and only in the tests of that engine', async () => {
     const workbench = await openWorkbench()
     await workbench.chooseOwn(mine)
