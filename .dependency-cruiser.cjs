@@ -141,6 +141,7 @@ const entryPoints = [
   '^src-main/app/(cli|electron|server)/main\\.ts$',
   '^src-main/app/electron/preload/preload\\.ts$',
   '^src-main/database/cluster/node/(index|containers/process|containers/worker)-entry\\.ts$',
+  '^src-main/app/cli/engine/test-engine\\.ts$',
   '^src-main/tools/lab/lab-worker\\.ts$',
   '^src-main/app/browser/(worker|engine-worker|collect-stage-code|compile-documents|link-preview|node/[^/]+)\\.ts$',
   '^src-main/tools/workbench/process/engine-process\\.ts$',

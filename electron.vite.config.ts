@@ -61,6 +61,7 @@ export default defineConfig({
           'lab-worker': at('src-main/tools/lab/lab-worker.ts'),
           'engine-process': at('src-main/tools/workbench/process/engine-process.ts'),
           'typescript-hooks': at('src-main/base/env/real/user-modules/typescript-hooks.ts'),
+          'test-engine': at('src-main/app/cli/engine/test-engine.ts'),
           'dingo-sandbox': at('src-main/app/cli/main.ts'),
         },
         output: {

@@ -123,6 +123,7 @@ export const en = {
   extra: '{keys} should not be there',
   changed: '{keys} has a wrong value | {keys} have wrong values',
   stepThrough: 'Step through it',
+  copyOperations: 'Copy operations',
   copy: 'Copy as test',
   expected: 'Expected',
   returned: '{name} returned',

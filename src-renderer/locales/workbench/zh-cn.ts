@@ -116,6 +116,7 @@ export const zhCN: Texts<typeof en> = {
   extra: '不应有 {keys}',
   changed: '{keys} 的值错误',
   stepThrough: '单步查看',
+  copyOperations: '复制操作',
   copy: '复制为测试',
   expected: '预期结果',
   returned: '{name} 的结果',

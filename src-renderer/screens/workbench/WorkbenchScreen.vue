@@ -74,6 +74,10 @@ const engineArgument = computed(() => {
   const { location, isModule = false } = view.value?.engine ?? {}
   return onWebsite() || location === undefined ? undefined : shellQuote(isModule ? location : `exec:${location}`)
 })
+const engineOfTest = computed(() => {
+  const { title: fileName = '', engineId = '', location, isModule = false } = view.value?.engine ?? {}
+  return isModule ? { fileName } : { argument: location === undefined ? engineId : `exec:${location}` }
+})
 const runs = computed(() => view.value?.runs ?? [])
 const hasBugs = computed(() => runs.value.some(({ result }) => (result?.findings.length ?? 0) > 0))
 const isShowingCalls = computed(() => route.query['view'] === 'calls')
@@ -307,6 +311,7 @@ provideCommands(
             v-else-if="run && finding"
             :name
             :engine-argument="failsUnderStrace(run.run, view.observed) ? undefined : engineArgument"
+            :engine-of-test
             :run="run.run"
             :finding
             :is-outdated="run.isOutdated"

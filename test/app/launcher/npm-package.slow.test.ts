@@ -13,6 +13,8 @@ import { startCluster } from '#test/support/cluster-process'
 import { expectHelpOpensDocument } from '#test/window/support/help'
 import { followConsole } from '#test/window/support/page-checks'
 import { launchChromium } from '#test/window/support/window-hosts'
+import { formatFindingTest } from '#tools/workbench/common/finding-test'
+import { runNames } from '#tools/workbench/run-events'
 
 const shell = process.platform === 'win32'
 const runFile = promisify(execFile)
@@ -107,6 +109,41 @@ describe('the npm package', () => {
     expect(await npx('engine', 'test', './my-engine.ts', '--only', 'differential', '--time', '1')).toMatchObject({
       status: 0,
     })
+  })
+
+  it('runs a copied test, which fails until the defect is fixed', async () => {
+    const cwd = dirname(dirname(installed))
+    const template = readFileSync(join(installed, 'resources/engines/my-engine.mjs'), 'utf8')
+    const operations =
+      "# dingo-sandbox operations 1\n# failed in 10 of 10 attempts\nput default '`${' 'x'\ndelete default '`${'\n"
+    await writeFile(
+      join(cwd, 'copied.mjs'),
+      formatFindingTest({ fileName: "ada's #1.mjs" }, 'differential', { operations }),
+    )
+    const testWith = async (code: string) => {
+      await writeFile(join(cwd, "ada's #1.mjs"), code)
+      return runFile(process.execPath, ['--test', 'copied.mjs'], { cwd })
+    }
+    await expect(testWith(template.replace('exists ? 1 : 0', '0'))).rejects.toMatchObject({
+      stdout: expect.stringContaining('A wrong answer to: scan'),
+    })
+    expect((await testWith(template)).stdout).toContain('pass 1')
+  })
+
+  it('has the types of its function, which know all runs', async () => {
+    const cwd = dirname(dirname(installed))
+    const code = `import { testEngine } from 'dingodb-store-sandbox'
+      export const report: string = await testEngine('./a.ts', { only: ${JSON.stringify(runNames)} })
+      // @ts-expect-error
+      await testEngine('./a.ts', { only: ['none'] })`
+    await writeFile(join(cwd, 'typed.mts'), code)
+    const tsc = [
+      join(projectDirectory, 'node_modules/typescript/bin/tsc'),
+      '--noEmit',
+      '--strict',
+      '--skipDefaultLibCheck',
+    ]
+    expect((await runFile(process.execPath, [...tsc, '--module', 'nodenext', 'typed.mts'], { cwd })).stdout).toBe('')
   })
 
   it('imports nothing but its own files and its dependencies', () => {

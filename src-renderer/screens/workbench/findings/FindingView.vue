@@ -16,6 +16,7 @@ import {
 } from '#tools/workbench/common/engine-output'
 import { describeFailureRate } from '#tools/workbench/common/failure-rate'
 import { explainFinding } from '#tools/workbench/common/finding-steps'
+import { formatFindingTest, type EngineOfTest } from '#tools/workbench/common/finding-test'
 import type { Finding, RunName } from '#tools/workbench/run-events'
 import CrashCard from '../CrashCard.vue'
 import { operationLines } from '../operation-text'
@@ -24,11 +25,12 @@ import { isRowDifferent, type CaseStep } from './case-steps'
 import CaseSteps from './CaseSteps.vue'
 import { useCaseMessages } from './use-case-messages'
 
-const { name, run, finding, isOutdated, steps, step } = defineProps<{
+const { name, engineOfTest, run, finding, isOutdated, steps, step } = defineProps<{
   /** The name of the engine. */
   name: string
   /** The engine as the command line names it. Undefined if no debugger can attach to it. */
   engineArgument: string | undefined
+  engineOfTest: EngineOfTest
   run: RunName
   finding: Finding
   /** Whether the finding is about the code before the last change. */
@@ -89,6 +91,8 @@ const crashOutput = computed(() => explanation.value.notes.filter(isCrashOutput)
 const notes = computed(() => explanation.value.notes.filter((note) => !isCrashOutput(note)).map(engineText))
 
 const output = computed(() => groupOutputByOperation(operationLines(finding.operations ?? ''), finding.output))
+
+const testCode = computed(() => formatFindingTest(engineOfTest, run, finding))
 
 const isLong = computed(() => Math.max(mismatch.value?.expected.length ?? 0, mismatch.value?.actual.length ?? 0) > 60)
 </script>
@@ -163,11 +167,14 @@ const isLong = computed(() => Math.max(mismatch.value?.expected.length ?? 0, mis
         {{ t('workbench.stepThrough') }}<kbd aria-hidden="true">F10</kbd>
       </ActionButton>
       <ActionButton large @click="emit('again')">{{ t('workbench.testAgain') }}</ActionButton>
+      <CopyButton large :text="testCode" :label="t('workbench.copy')" :done-label="t('action.copied')">
+        <Copy :size="15" aria-hidden="true" />
+      </CopyButton>
       <CopyButton
         v-if="finding.operations"
         large
         :text="finding.operations"
-        :label="t('workbench.copy')"
+        :label="t('workbench.copyOperations')"
         :done-label="t('action.copied')"
       >
         <Copy :size="15" aria-hidden="true" />
@@ -175,7 +182,7 @@ const isLong = computed(() => Math.max(mismatch.value?.expected.length ?? 0, mis
     </div>
     <details v-if="engineArgument && finding.operations" class="debug small quiet">
       <summary>{{ t('workbench.debug') }}</summary>
-      {{ t('workbench.debugHint', { button: t('workbench.copy') }) }}
+      {{ t('workbench.debugHint', { button: t('workbench.copyOperations') }) }}
       <AdviceText :text="`dingo-sandbox engine replay case.ops --engine ${engineArgument} --wait`" />
     </details>
   </article>
