@@ -22,6 +22,9 @@ export function explainMissingMethods(
   if (!supports.nativeDeleteRange && /^(?:[^#\n]*; )?delete-range /m.test(operations)) {
     notes.push(text('engines.deleteRange'))
   }
+  // Only a scan before another operation can do harm with its snapshot.
+  if (!missingMethods.includes('snapshot') && /^scan [^@].*\n[a-z]/m.test(operations))
+    notes.push(text('engines.scanSnapshot'))
   if (supports.survivesProcessDeath && declared.survivesProcessDeath === undefined && /^kill\b/m.test(operations)) {
     notes.push(text('engines.survivalObserved'))
   }

@@ -241,6 +241,7 @@ export const en = {
   callsInstead: 'calls {call} instead',
   nothingInstead: 'does nothing instead',
   keepsValues: 'keeps the old values itself',
+  scanSnapshot: 'For a scan of the current rows, the program takes a snapshot, reads it, and releases it.',
   deleteRange: 'To clear a range ("delete-range"), the program calls scan, and then deletes each key.',
 
   // Limits of a test, and why it was skipped.

@@ -230,6 +230,7 @@ export const zhCN: Texts<typeof en> = {
   callsInstead: '改为调用 {call}',
   nothingInstead: '此时什么也不做',
   keepsValues: '会自行保留旧值',
+  scanSnapshot: '扫描当前数据时，程序会先创建快照，读取后再释放它。',
   deleteRange: '清除一个范围（delete-range）时，程序先调用 scan，再逐个删除 key。',
 
   withKeys: '需要大量 key 才会出现：这里写入或删除了 {count} 个 key。',

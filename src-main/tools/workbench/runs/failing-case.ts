@@ -4,6 +4,8 @@
 // rate of the result is measured with new attempts. If none of them fails, the original list is the better finding.
 
 import { isIntermittent, RATE_ATTEMPTS, type FailureRate } from '../common/failure-rate'
+import { isWrongAnswer } from '../common/finding-steps'
+import { showReleases } from '../operations/show-releases'
 import type { Failure } from '../run-events'
 import type { RunContext } from './run'
 
@@ -81,6 +83,13 @@ export class FailingCase<List extends AnyList> {
   async dropTail(): Promise<void> {
     const operations = this.list.operations.slice(0, (this.failure.at ?? Infinity) + 1)
     if (operations.length < this.list.operations.length) await this.tryList({ ...this.list, operations })
+  }
+
+  /** Writes out the hidden releases that a wrong answer needs, unless single attempts cannot show what it needs. */
+  async showReleases(): Promise<void> {
+    if (!isWrongAnswer(this.failure) || isIntermittent(this.#originalRate)) return
+    const list = await showReleases(this.list, async (candidate) => (await this.#attempt(candidate)) !== undefined)
+    if (list !== this.list) await this.tryList(list)
   }
 
   /** Measures the failure rate of the final list. It reverts to the original list if the shorter one does not fail again. */

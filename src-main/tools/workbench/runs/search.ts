@@ -145,6 +145,7 @@ async function shrinkToFinding<List extends AnyList>(
   const hasTime = () => env.clock.monotonicMs() < deadlineMs
   const { attempts } = await run.shrink(failingCase.list, (list) => failingCase.tryList(list, hasTime), hasTime)
   const hasTimedOut = !hasTime()
+  await failingCase.showReleases()
   const rate = await failingCase.finish()
   const isUnfinished = hasTimedOut || ((isNondeterministic || isIntermittent(rate)) && !run.isReplay)
   const left = failingCase.list.operations.length
@@ -190,6 +191,7 @@ async function shrinkThoroughly<List extends AnyList>(
     previousLength = failingCase.list.operations.length
     await run.shrink(failingCase.list, tryCandidate, () => true)
   }
+  await failingCase.showReleases()
   await report(await failingCase.finish())
 }
 
