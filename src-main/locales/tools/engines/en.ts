@@ -175,7 +175,8 @@ export const en = {
   // When the power was lost.
   powerLost: 'The power was lost {when}',
   killed: 'The engine was stopped {when}',
-  nothingLost: 'Its files kept all that it had written, as after a kill or the mildest power loss.',
+  nothingLost:
+    'At this stop, the disk kept every byte that it had received, as after a kill or the mildest power loss.',
   unsyncedCalls: 'Unsynced system calls, and what happened to each:',
   missingBytes: 'without the bytes {ranges}',
   fate: { kept: 'kept', lost: 'lost', torn: 'torn', fileLost: 'file lost', noSync: 'no sync' },

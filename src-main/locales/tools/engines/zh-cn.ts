@@ -168,7 +168,7 @@ export const zhCN: Texts<typeof en> = {
 
   powerLost: '断电时刻：{when}',
   killed: '引擎中断的时刻：{when}',
-  nothingLost: '它已写入文件的内容全部保留，进程被终止或最轻微的断电之后都是如此。',
+  nothingLost: '此次中断时，磁盘保留了已收到的每个字节，进程被终止或最轻微的断电之后都是如此。',
   unsyncedCalls: '尚未同步的系统调用，以及各自的结果：',
   missingBytes: '缺少字节 {ranges}',
   fate: { kept: '保留', lost: '丢失', torn: '部分保留', fileLost: '文件丢失', noSync: '并非同步' },

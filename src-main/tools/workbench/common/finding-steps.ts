@@ -93,8 +93,11 @@ function stepsAfterOperations(finding: ReportedFinding): Pick<ExplainedFinding, 
   const { title, lostNames, details = [] } = finding
   const steps: FindingStep[] = []
   const notes: TextValue[] = []
-  for (const line of details) {
+  const lastLossIndex = details.findLastIndex((line) => hasTextId(powerLossTextIds, line))
+  for (const [index, line] of details.entries()) {
     const id = asText(line)?.id
+    // Notes are shown with the calls and files of the last power loss, which those about an earlier one would contradict.
+    if (index < lastLossIndex && (id === 'engines.nothingLost' || id === 'engines.notSynced')) continue
     if (hasTextId(powerLossTextIds, line) || hasTextId(otherFaultTextIds, line))
       steps.push({ operation: line, isFault: true })
     else if (id === 'engines.openedAgain') steps.push({ operation: text('engines.open') })

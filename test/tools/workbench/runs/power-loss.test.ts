@@ -2,6 +2,7 @@ import { expect, it } from 'vitest'
 import type { EngineModule, StorageEngine } from '#database/raw-engines/module/storage-engine'
 import { parseOperations } from '#database/raw-engines/operations/operation-text'
 import { english } from '#locales/tools/text'
+import { explainFinding } from '#tools/workbench/common/finding-steps'
 import { lsmEngine } from '../planted/lsm-engine'
 import { runOn, testedModule } from '../support/run-on'
 
@@ -22,6 +23,8 @@ it('shows the writes between two power losses, in short lines, if only the secon
   const [{ details = [] } = {}] = findings
   expect(details).toEqual(expect.arrayContaining(["  put default 'a1' '1'*300", '  flush']))
   expect(Math.max(...details.map((line) => english(line).length))).toBeLessThanOrEqual(120)
+  // The calls below the notes belong to the second power loss, so no note may describe the first.
+  expect(explainFinding(findings[0]!).notes).toEqual([])
 })
 
 it('loses the power again after writes that are synced and not flushed', async () => {
@@ -54,5 +57,5 @@ it('does not deny the power loss that its title names if the files have lost not
   const { findings } = await runOn(engine, 'power-loss', [1], { operations: list })
   const [{ title = '', details = [] } = {}] = findings
   expect(english(title)).toContain('after a power loss')
-  expect(english(details)).toContain('Its files kept all that it had written')
+  expect(english(details)).toContain('At this stop, the disk kept every byte that it had received')
 })
