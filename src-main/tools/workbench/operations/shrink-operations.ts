@@ -78,10 +78,19 @@ async function simplify(shrinker: Shrinker<Operations>, index: number): Promise<
   const write = currentOperation()
   if (write.kind === 'write') {
     const changesOf = (best: Operations) => (best[index] as WriteOperation).changes
-    await shrinker.omit(changesOf, (best, omittedItems) => {
-      const changes = changesOf(best).filter((each) => !omittedItems.has(each))
-      return changes.length === 0 ? undefined : best.with(index, { ...write, changes })
-    })
+    await shrinker.omit(
+      changesOf,
+      (best, omittedItems) => {
+        const changes = changesOf(best).filter((each) => !omittedItems.has(each))
+        return changes.length === 0 ? undefined : best.with(index, { ...write, changes })
+      },
+      1 / MAX_BATCH_PARTS,
+    )
+    // A batch that is still long needs its length, so find the threshold by omitting ever fewer changes at one place.
+    const { length } = changesOf(shrinker.best)
+    for (let count = length > MAX_BATCH_PARTS ? 2 ** Math.floor(Math.log2(length / 4)) : 0; count > 0; count >>= 1) {
+      await tryReplacements([{ ...write, changes: changesOf(shrinker.best).toSpliced(1, count) }])
+    }
   }
   for (const simplifier of simplifiers) while (await tryReplacements(simplifier(currentOperation())));
 }
@@ -95,6 +104,8 @@ const withLastKeys = (operation: PutMany | DeleteMany, keyCount: number): Engine
 
 type WriteOperation = Extract<EngineOperation, { readonly kind: 'write' }>
 
+/** The number of parts into which a batch is divided at most. Trying thousands of changes one by one takes too long. */
+const MAX_BATCH_PARTS = 32
 const MAX_PLAIN_KEYS = 26
 /** A bulk operation with up to this many keys is expanded to a plain write. With more, the bulk form is shorter. */
 const MAX_EXPANDED_KEYS = 4
@@ -207,7 +218,7 @@ const simplifiers: ReadonlyArray<(operation: EngineOperation) => readonly Engine
     return hasValues ? [{ ...operation, changes }] : []
   },
   (operation) => {
-    if (operation.kind !== 'write') return []
+    if (operation.kind !== 'write' || operation.changes.length > MAX_BATCH_PARTS) return []
     return operation.changes.flatMap((change, index) => {
       if (change.kind !== 'put' || change.value.length === 0) return []
       const shorterChanges = [0, change.value.length >> 1].map((length) => ({

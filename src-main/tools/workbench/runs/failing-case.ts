@@ -17,6 +17,8 @@ const INTERMITTENT_MS = 30_000
 const MIN_ATTEMPTS = 2
 /** The number of attempts that a rare failure gets. */
 const MAX_ATTEMPTS = 30
+/** The number of operations, from a wrong one on, that have probably run at the same time as it. */
+const PARALLEL_OPERATIONS = 6
 
 /** A list of operations for an engine of either layer. */
 export interface AnyList {
@@ -81,8 +83,16 @@ export class FailingCase<List extends AnyList> {
 
   /** Tries the list without the operations after the wrong one. */
   async dropTail(): Promise<void> {
-    const operations = this.list.operations.slice(0, (this.failure.at ?? Infinity) + 1)
-    if (operations.length < this.list.operations.length) await this.tryList({ ...this.list, operations })
+    const { operations } = this.list
+    const { at = Infinity, wrong } = this.failure
+    const ends = wrong === undefined ? [at + 1] : [wrong.at + 1, wrong.at + PARALLEL_OPERATIONS]
+    const candidates = ends.map((end) => operations.slice(0, end))
+    // If the test has added the wrong read during a write, that write is usually enough.
+    const previous = wrong && wrong.operations.length > operations.length ? operations[wrong.at - 1] : undefined
+    if (previous?.kind === 'write') candidates.unshift([previous])
+    for (const candidate of candidates) {
+      if (candidate.length < operations.length && (await this.tryList({ ...this.list, operations: candidate }))) return
+    }
   }
 
   /** Writes out the hidden releases that a wrong answer needs, unless single attempts cannot show what it needs. */

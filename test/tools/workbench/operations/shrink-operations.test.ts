@@ -75,3 +75,24 @@ it('shortens without a time limit if it is thorough, and reports each shorter li
   expect(findings[0]?.shortened).toEqual({ left: 63, all: 63, isUnfinished: true })
   expect(findings.at(-1)?.shortened).toEqual({ left: 3, all: 63, isUnfinished: false })
 })
+
+it.each([
+  ['two of its keys', 2, (keys: readonly string[]) => keys.includes('k7') && keys.includes('k1500')],
+  ['more than 1,024 deletes', 1_025, (keys: readonly string[]) => keys.length > 1_024],
+])('shrinks a batch of thousands in few attempts if the defect needs %s', async (_, needed, isWrong) => {
+  const list = parseOperations(
+    heading + Array.from({ length: 3_000 }, (__, at) => `delete default 'k${at}'`).join('; '),
+  )
+  const decoder = new TextDecoder()
+  const deletedKeys = ({ operations: [write] }: OperationList) =>
+    write?.kind === 'write'
+      ? write.changes.flatMap((change) => (change.kind === 'delete' ? decoder.decode(change.key) : []))
+      : []
+  const shortest = await shrinkOperations(
+    list,
+    (candidate) => Promise.resolve(isWrong(deletedKeys(candidate))),
+    () => true,
+  )
+  expect(deletedKeys(shortest.list)).toHaveLength(needed)
+  expect(shortest.attempts).toBeLessThan(150)
+})

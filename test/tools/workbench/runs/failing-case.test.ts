@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import { simulatedEnv } from '#base/env/simulated'
-import type { OperationList } from '#database/raw-engines/operations/operation'
+import { fullScanOf, type OperationList } from '#database/raw-engines/operations/operation'
 import { FailingCase } from '#tools/workbench/runs/failing-case'
 
 const failure = { title: 'It is wrong' }
@@ -38,4 +38,18 @@ it('returns to the original list if the shorter one never fails again', async ()
   const { failing } = await caseOf((length, attempt) => length === 9 || attempt === 1)
   expect(await failing.tryList(listOf(2))).toBe(true)
   expect([await failing.finish(), failing.list]).toEqual([{ failures: 10, attempts: 10 }, listOf(9)])
+})
+
+it.each([
+  ['the operations up to the wrong one', 8, 8],
+  ['also the operations that were in flight with the wrong one', 10, 13],
+  ['only the write during which a read was wrong', 1, 1],
+])('keeps %s, before the time for shrinking begins', async (_, needed, left) => {
+  const list = { ...listOf(0), operations: listOf(50).operations.with(6, { kind: 'write', changes: [], sync: false }) }
+  const race = { ...failure, wrong: { operations: list.operations.toSpliced(7, 0, fullScanOf('default')), at: 7 } }
+  const attempt = ({ operations }: OperationList) => Promise.resolve(operations.length >= needed ? race : undefined)
+  const failing = new FailingCase(simulatedEnv({ seed: 1 }).addNode('host'), attempt, list, race)
+  await failing.measureOriginal()
+  await failing.dropTail()
+  expect(failing.list.operations).toHaveLength(left)
 })
