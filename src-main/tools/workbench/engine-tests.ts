@@ -307,8 +307,10 @@ export class EngineTests<Kept extends Finding> {
     signal: AbortSignal | undefined,
   ): Promise<RunName | undefined> {
     const { operations, crash, seed } = laterFinding
-    for (const earlier of runNames.slice(0, runNames.indexOf(run)).filter((each) => canBeCause(each, laterFinding))) {
-      const own = this.#results.get(earlier)?.findings.filter(({ sameAs }) => sameAs === undefined) ?? []
+    for (const earlier of runNames.slice(0, runNames.indexOf(run))) {
+      const own = (this.#results.get(earlier)?.findings ?? []).filter(
+        (each) => each.sameAs === undefined && canBeCause(earlier, each, run, laterFinding),
+      )
       if (crash !== undefined) {
         if (own.some((finding) => finding.crash !== undefined && finding.crash.end === crash.end)) return earlier
       } else if (run === 'conformance') {

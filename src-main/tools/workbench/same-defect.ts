@@ -1,5 +1,6 @@
 import type { TextValue } from '#locales/text'
 import { english } from '#locales/tools/text'
+import { explainFinding } from './common/finding-steps'
 import { normalizeMessage, signatureOfFinding } from './finding-signature'
 import { NO_ERROR_TEXT } from './rank-findings'
 import type { Finding, RunName } from './run-events'
@@ -21,16 +22,24 @@ const powerLossTextIds: ReadonlySet<string> = new Set([
  * Whether a defect of an earlier run can be the cause of a finding. It cannot if it needs a fault that the finding does not have:
  * an engine that loses data in every power loss fails that run with any operations.
  */
-export function canBeCause(earlierRun: RunName, { title, crash }: Finding): boolean {
+export function canBeCause(
+  earlierRun: RunName,
+  earlier: Finding,
+  run: RunName,
+  { title, crash, details = [] }: Finding,
+): boolean {
   if (earlierRun === 'differential' || earlierRun === 'conformance') return true
-  const description = crash?.doing ?? title
-  return (
-    earlierRun === 'power-loss' &&
-    typeof description === 'object' &&
-    'id' in description &&
-    powerLossTextIds.has(description.id)
-  )
+  if (earlierRun !== 'power-loss') return false
+  if (powerLossTextIds.has(idOf(crash?.doing ?? title))) return true
+  const needsOnlyKill = explainFinding(earlier).notes.map(idOf).includes('engines.nothingLost')
+  if (!needsOnlyKill) return false
+  // These runs also open the files of an engine that could not finish its work.
+  if (run === 'disk-faults' || run === 'corruption') return true
+  // A read during a write sees the same half of a batch as a kill leaves.
+  return idOf(earlier.title) === 'engines.neverExisted' && details.map(idOf).includes('engines.probed')
 }
+
+const idOf = (message: TextValue): string => (typeof message === 'object' && 'id' in message ? message.id : '')
 
 /** The title pattern of the conformance rules that use each of the less common kinds of operation. */
 const rulePatternByKind: Readonly<Record<string, RegExp>> = {

@@ -42,10 +42,11 @@ const totalsText = computed(() =>
 const rows = computed(() =>
   runs.map(({ run, state, progress, isOutdated, ...runView }) => {
     const result = isOutdated ? undefined : runView.result
-    const bugCount = result?.findings.length ?? 0
+    const bugCount = result?.findings.filter(({ sameAs }) => sameAs === undefined).length ?? 0
+    const bugsLabel = bugCount === 0 ? t('workbench.state.sameBug') : t('workbench.state.bugs', bugCount)
     const verdict = result && !result.waitsFor ? runVerdict(result) : 'waiting'
     const status = state === 'running' ? 'running' : verdict === 'failed' ? 'bugs' : verdict
-    const label = status === 'bugs' ? t('workbench.state.bugs', bugCount) : t(`workbench.state.${status}`)
+    const label = status === 'bugs' ? bugsLabel : t(`workbench.state.${status}`)
     const summary =
       status === 'running'
         ? progress === undefined

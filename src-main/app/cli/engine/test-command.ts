@@ -248,7 +248,7 @@ class ConsoleTestRunner {
       const headline =
         distinctFindings.length === 1
           ? 'One defect was found. Repeat it:'
-          : `${distinctFindings.length} defects were found. One mistake can cause several: begin with this one:`
+          : `There are ${distinctFindings.length} findings, and one mistake can cause them all. Begin with this one:`
       const shrinkCommand = programCommand(
         this.#context,
         `engine shrink ${clearestFinding.file} --engine ${this.#options.engine.words}`,

@@ -92,7 +92,7 @@ export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: McpS
       const strict = fileSystem === 'strict' ? ' --file-system strict' : ''
       return {
         lines: [
-          `FAILED: ${pluralize(defects.length, 'defect')}. One mistake can cause several. The clearest, from ${run}:`,
+          `FAILED: ${pluralize(defects.length, 'finding')}. One mistake can cause several. The clearest, from ${run}:`,
           formatFinding(finding),
           ...statuses,
         ],

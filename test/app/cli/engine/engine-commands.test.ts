@@ -225,7 +225,9 @@ describe('engine test', () => {
     const { stdout } = await commands.run('engine', 'test', './mine.mjs', ...allRuns)
     expect(stdout).toMatch(/disk-faults .*\n +Probably the defect that power-loss has found/)
     const [, file = ''] =
-      /2 defects were found\. One mistake can cause several: begin with this one:\n.* replay (\S+) /.exec(stdout) ?? []
+      /There are 2 findings, and one mistake can cause them all\. Begin with this one:\n.* replay (\S+) /.exec(
+        stdout,
+      ) ?? []
     expect(Buffer.from(commands.files.get(file) ?? []).toString()).toContain('found by power-loss')
   })
 
@@ -240,7 +242,7 @@ describe('engine test', () => {
       crash: { end: 'SIGSEGV', doing: text(`engines.${doing}`) },
     })
     const rule = (title: string) => ({ title, expected: '1', actual: '0' })
-    const outputWith = async (findings: Readonly<Record<string, Finding>>, repeated = notOpened) => {
+    const outputWith = async (findings: Readonly<Record<string, Finding>>, repeated: Finding = notOpened) => {
       const { commands } = commandLine(({ run }) =>
         [typeof run === 'string' ? findings[run] : repeated].filter((each) => each !== undefined),
       )
@@ -265,7 +267,18 @@ describe('engine test', () => {
         { differential: { ...lostWrite, ...failed('No file') }, conformance: { title: 'a rule', ...failed('Locked') } },
       ],
     ])('%s', async (_, findings) => {
-      expect(await outputWith(findings)).toContain('2 defects were found')
+      expect(await outputWith(findings)).toContain('There are 2 findings')
+    })
+
+    it('unless a mere kill tears a batch, which a disk error and a parallel read then see, too', async () => {
+      const torn = { ...lostWrite, title: text('engines.neverExisted'), details: [text('engines.nothingLost')] }
+      const findings = {
+        'power-loss': torn,
+        'disk-faults': lostWrite,
+        concurrency: { ...lostWrite, details: [text('engines.probed')] },
+      }
+      expect(await outputWith(findings, torn)).toContain('One defect was found')
+      expect(await outputWith({ ...findings, concurrency: lostWrite }, torn)).toContain('There are 2 findings')
     })
 
     it('unless a rule shows the same error, or wrong data after the same kinds of operations', async () => {
