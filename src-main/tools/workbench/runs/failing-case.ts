@@ -5,7 +5,6 @@
 
 import { isIntermittent, RATE_ATTEMPTS, type FailureRate } from '../common/failure-rate'
 import { isWrongAnswer } from '../common/finding-steps'
-import { showReleases } from '../operations/show-releases'
 import type { Failure } from '../run-events'
 import type { RunContext } from './run'
 
@@ -22,11 +21,14 @@ const PARALLEL_OPERATIONS = 6
 
 /** A list of operations for an engine of either layer. */
 export interface AnyList {
-  readonly operations: readonly unknown[]
+  readonly operations: ReadonlyArray<{ readonly kind: string }>
 }
 
 /** Runs a list once, and returns its failure if that counts as the same defect. */
 export type AttemptList<List> = (list: List) => Promise<Failure | undefined>
+
+/** Returns a list with the calls written out that its operations make without naming them, if the failure needs them. */
+export type ShowHiddenSteps<List> = (list: List, fails: (list: List) => Promise<boolean>) => Promise<List>
 
 /** Holds the shortest list that is known to show a defect. */
 export class FailingCase<List extends AnyList> {
@@ -95,10 +97,10 @@ export class FailingCase<List extends AnyList> {
     }
   }
 
-  /** Writes out the hidden releases that a wrong answer needs, unless single attempts cannot show what it needs. */
-  async showReleases(): Promise<void> {
-    if (!isWrongAnswer(this.failure) || isIntermittent(this.#originalRate)) return
-    const list = await showReleases(this.list, async (candidate) => (await this.#attempt(candidate)) !== undefined)
+  /** Writes out the hidden steps that a wrong answer needs, unless single attempts cannot show what it needs. */
+  async showHiddenSteps(show: ShowHiddenSteps<List> | undefined): Promise<void> {
+    if (show === undefined || !isWrongAnswer(this.failure) || isIntermittent(this.#originalRate)) return
+    const list = await show(this.list, async (candidate) => (await this.#attempt(candidate)) !== undefined)
     if (list !== this.list) await this.tryList(list)
   }
 

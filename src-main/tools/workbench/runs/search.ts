@@ -11,10 +11,11 @@ import { attemptsToReproduce, isIntermittent, withFailureRate, type FailureRate 
 import { isWrongAnswer } from '../common/finding-steps'
 import { formatFoundBy } from '../finding-file'
 import { symptomOfFailure } from '../finding-signature'
+import { showReleases } from '../operations/show-releases'
 import { shrinkOperations } from '../operations/shrink-operations'
 import { withOriginalList } from '../original-list'
 import type { Failure, Finding } from '../run-events'
-import { FailingCase, type AnyList, type AttemptList } from './failing-case'
+import { FailingCase, type AnyList, type AttemptList, type ShowHiddenSteps } from './failing-case'
 import type { RunContext } from './run'
 
 const SHRINK_TIMEOUT_MS = 10_000
@@ -41,6 +42,7 @@ export interface RandomRun<List = OperationList> {
 export interface ListLanguage<List> {
   /** Formats a list as a file, and marks the operation at which it has failed. */
   readonly format: (list: List, comments?: readonly string[], failure?: Failure) => string
+  readonly showHiddenSteps?: ShowHiddenSteps<List>
   readonly shrink: (
     list: List,
     fails: (list: List) => Promise<boolean>,
@@ -54,6 +56,7 @@ const rawLanguage: ListLanguage<OperationList> = {
   format: (list, comments, failure) =>
     failure === undefined ? formatOperations(list, comments) : formatFailingList(list, failure, comments),
   shrink: shrinkOperations,
+  showHiddenSteps: showReleases,
 }
 
 /** Works like {@link searchLists}, for a raw engine. */
@@ -145,7 +148,7 @@ async function shrinkToFinding<List extends AnyList>(
   const hasTime = () => env.clock.monotonicMs() < deadlineMs
   const { attempts } = await run.shrink(failingCase.list, (list) => failingCase.tryList(list, hasTime), hasTime)
   const hasTimedOut = !hasTime()
-  await failingCase.showReleases()
+  await failingCase.showHiddenSteps(run.showHiddenSteps)
   const rate = await failingCase.finish()
   const isUnfinished = hasTimedOut || ((isNondeterministic || isIntermittent(rate)) && !run.isReplay)
   const left = failingCase.list.operations.length
@@ -191,7 +194,7 @@ async function shrinkThoroughly<List extends AnyList>(
     previousLength = failingCase.list.operations.length
     await run.shrink(failingCase.list, tryCandidate, () => true)
   }
-  await failingCase.showReleases()
+  await failingCase.showHiddenSteps(run.showHiddenSteps)
   await report(await failingCase.finish())
 }
 

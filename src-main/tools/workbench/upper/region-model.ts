@@ -108,6 +108,8 @@ function decide(
   { kind, region, entries, atomic = false }: UpperRequest,
   valueOf: (key: ByteString) => ByteString | undefined,
 ): { readonly answer: string; readonly changed: readonly RequestEntry[] } {
+  if (kind === 'put' && region === 'txn-region' && entries.some(({ value }) => value === ''))
+    return { answer: 'EVALUE_EMPTY', changed: [] }
   if (kind === 'put' || region === 'txn-region') return { answer: '', changed: entries }
   const exists = entries.map(({ key }) => valueOf(key) !== undefined)
   if (kind === 'delete') return { answer: formatKeyStates(exists), changed: entries }

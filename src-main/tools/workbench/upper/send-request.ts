@@ -151,6 +151,7 @@ async function sendInTransaction(request: UpperRequest, target: RequestTarget): 
     lockTtl: BigInt(target.nowMs),
   })
   const locked = await transactions.transact(context, { case: 'prewrite', value: prewrite })
+  if (locked.error?.errcode !== undefined) return Errno[locked.error.errcode]
   if ((locked.txnResult?.length ?? 0) > 0) return 'prewrite: txn_result'
   const commit = create(TxnCommitRequestSchema, { keys, startTs, commitTs: freshTimestamp() })
   const committed = await transactions.transact(context, { case: 'commit', value: commit })
