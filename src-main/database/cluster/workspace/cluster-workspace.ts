@@ -320,7 +320,12 @@ async function checkEnginesMayRun(directory: string, stored: ClusterRecord, opti
  * @throws SandboxError ENGINE_NOT_AVAILABLE if a new path has no file, which is probably a typing mistake
  */
 async function addedEnginesToLoad(recorded: readonly string[], options: ClusterOptions): Promise<readonly string[]> {
-  const exists = async (path: string) => (await options.env.disk.status(toDiskPath(path))) !== undefined
+  // If a path cannot be examined, the stores report why it does not load.
+  const exists = (path: string) =>
+    options.env.disk.status(toDiskPath(path)).then(
+      (status) => status !== undefined,
+      () => true,
+    )
   const paths = new Set(options.addedEngines)
   for (const path of paths) {
     if (recorded.includes(path) || (await exists(path))) continue
@@ -330,9 +335,10 @@ async function addedEnginesToLoad(recorded: readonly string[], options: ClusterO
     })
   }
   for (const module of recorded) {
-    // `allowsEngine` may ask the user, so it comes last.
-    if (paths.has(module) || !(await exists(module))) continue
-    if ((await options.allowsEngine?.({ module })) === true) paths.add(module)
+    if (options.allowsEngine === undefined || paths.has(module)) continue
+    // The user is not asked about a file that is gone. But a stranger's folder must not make Windows contact a server.
+    const isOnServer = /^[/\\]{2}/.test(module)
+    if ((isOnServer || (await exists(module))) && (await options.allowsEngine({ module }))) paths.add(module)
   }
   return [...paths]
 }

@@ -51,7 +51,13 @@ export function simulatedNodeFactory({
       env,
       rpc: network.transport(formatHostPort(config.server)),
       openRawEngine: engine === 'durable' ? openLoggedMemoryEngine : openMemoryEngine,
-      ...(addedEngine && { loadUpperEngine: () => Promise.resolve(addedEngine) }),
+      ...(addedEngine && {
+        userModules: {
+          load: async () => addedEngine,
+          sourceOf: () => addedEngine.source,
+          watchBlocking: () => () => undefined,
+        },
+      }),
       ...(hooks !== undefined && { hooks: hooks(nodeId, isCurrent) }),
     })({ ...config, ...(addedEngine && { addedEngines: [addedEngine.module.name] }) }, links, listener)
     // The clock of a killed machine has stopped, so a start or stop could wait forever.
