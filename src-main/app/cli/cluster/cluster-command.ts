@@ -63,7 +63,7 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`
       name: 'add-engine',
       placeholder: 'MODULE',
       repeatable: true,
-      help: 'add an Engine of your own to all stores, for "table create --engine NAME": see "engine new --upper". Name it at each start',
+      help: 'add an Engine of your own to all stores, for "table create TABLE --engine NAME": see "engine new --upper". Name it at each start',
     },
     { name: 'set', placeholder: 'NAME=VALUE', repeatable: true, help: 'a setting for your own raw engine' },
     {

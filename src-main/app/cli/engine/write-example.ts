@@ -223,16 +223,16 @@ export async function writeUpperExample(context: CommandContext, file: string): 
   const template = new TextDecoder().decode(await context.readExampleEngine(templateFile))
   const code = template.replaceAll(templateFile, () => basename(file)).replace(`'${UPPER_TEMPLATE}'`, `'${name}'`)
   const example = new TextEncoder().encode(code)
-  const path = await (isTypeScript(file)
+  const engine = await (isTypeScript(file)
     ? createTypedExample(context, file, example, UPPER_TYPES_FILE)
     : createExample(context, file, example))
   return [
     `${file} is a complete Engine named ${name}, which caches reads.`,
     ...(isTypeScript(file) ? [`Your editor finds its types in ${UPPER_TYPES_FILE}.`] : []),
     'Change it, and test it whenever you save it:',
-    programCommand(context, `engine test ${shellQuote(path)} --watch`),
+    programCommand(context, `engine test ${shellQuote(engine)} --watch`),
     'Run it in a cluster, and create a table on it in a second terminal:',
-    programCommand(context, `cluster --add-engine ${shellQuote(path)}`),
+    programCommand(context, `cluster --add-engine ${shellQuote(engine)}`),
     programCommand(context, `table create demo --engine ${name}`),
   ]
 }

@@ -16,7 +16,7 @@ export const replicasOption: Option = {
 export const engineOption: Option = {
   name: 'engine',
   placeholder: 'raft|rocks|memory|NAME',
-  help: 'raft (RaftKvEngine, default) replicates; rocks (RocksEngine) keeps one replica on disk; memory (MemEngine) keeps one until its store restarts; NAME is an Engine of "cluster --add-engine"',
+  help: 'raft (RaftKvEngine, default) replicates; rocks (RocksEngine) keeps one replica on disk; memory (MemEngine) keeps one until its store restarts; NAME is an Engine of "cluster --add-engine FILE"',
 }
 
 /**

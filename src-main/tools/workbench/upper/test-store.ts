@@ -25,6 +25,14 @@ const START_MS = 1_893_456_000_000
 /** The longest delay of a call, in microtasks. A whole write takes about a hundred. */
 const MAX_DELAY = 512
 const STORE_ID = 1
+const NOWHERE = { host: '', port: 0 }
+const ONLY_PEER = {
+  storeId: STORE_ID,
+  role: 'voter',
+  serverLocation: NOWHERE,
+  raftLocation: NOWHERE,
+  incarnation: 0,
+} as const
 
 /** The capabilities of the raw engine below a tested Engine. */
 export const testedRawSupport: RawEngineSupport = {
@@ -117,6 +125,7 @@ export class TestStore implements JournalHooks {
     const definition = {
       id: this.#lastRegionId,
       name,
+      peers: [ONLY_PEER],
       epoch: { confVersion: 1, version: 1 },
       range: { start: prefixOf(number), end: prefixOf(number + 1) },
     }

@@ -1,5 +1,5 @@
+import assert from 'node:assert'
 import { readFileSync } from 'node:fs'
-import { expect } from 'vitest'
 import type { LoadedEngine } from '#database/engine/added/guarded-engine'
 import type { UpperRunName } from '#tools/workbench/upper/generate-list'
 
@@ -9,7 +9,7 @@ export type Edits = ReadonlyArray<readonly [before: string | RegExp, after: stri
 export function editedTemplate(edits: Edits, extension = 'mjs'): string {
   return edits.reduce(
     (code, [before, after]) => {
-      expect(code, 'the line to change').toMatch(before)
+      assert(code.replace(before, after) !== code, `The template has no ${String(before)}`)
       return code.replace(before, after)
     },
     readFileSync(`resources/engines/my-upper-engine.${extension}`, 'utf8'),
@@ -23,7 +23,7 @@ export async function loadTemplate(edits: Edits = []): Promise<LoadedEngine> {
   const unknown = () => undefined
   return {
     module,
-    source: { lineOf: unknown, lineOfMethod: unknown, appearsIn: () => false, excerpt: () => expect.unreachable() },
+    source: { lineOf: unknown, lineOfMethod: unknown, appearsIn: () => false, excerpt: () => assert.fail() },
   }
 }
 

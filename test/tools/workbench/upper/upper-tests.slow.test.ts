@@ -94,7 +94,7 @@ function createRaftEngine(parts: TestStoreParts): Engine {
     regionsIn: () => [],
     reserve: ignore,
     release: ignore,
-    update: (_changes, write) => write([]),
+    update: () => expect.unreachable(),
   }
   const engine = new RaftKvEngine({
     ...parts,
