@@ -6,6 +6,7 @@ import type { RegionName, RequestKind } from '../common/upper-words'
 import { drawSize, drawSwarm, drawWeighted, itemOfSeed } from '../operations/swarm'
 import { MAX_AGO } from './region-model'
 import {
+  isRead,
   isRequest,
   MAX_CONCURRENT_REQUESTS,
   requestSyntax,
@@ -60,7 +61,7 @@ export function generateUpperList(
   // Faults must meet large writes, too, but long lists would take all their time.
   const hasFaults = run === 'power-loss' || run === 'disk-faults'
   const stretch =
-    run === 'volume' ? itemOfSeed(stretches, seed) : hasFaults ? stretches.slice(0, 2)[seed % 8] : undefined
+    run === 'volume' ? itemOfSeed(stretches, seed) : hasFaults ? stretches.slice(0, 2)[seed % 4] : undefined
   const regions: RegionName[] = stretch === undefined && random.chance(0.3) ? ['region-1', 'region-2'] : ['region-1']
   if (hasTransactions && run !== 'concurrency' && random.chance(0.3)) regions.push('txn-region')
   // Requests race only if they meet at the same key.
@@ -71,21 +72,35 @@ export function generateUpperList(
   const excluded = { ...(isLong && { reopen: 0, recreate: 0 }), ...(sizes.valueBytes > 1 && { count: 0 }) }
   const swarm = drawSwarm(random, { ...weights, ...excluded }, ['put', 'get'])
   const overlap = run === 'concurrency' ? 0.7 : hasFaults && stretch === undefined ? random.pick([0, 0, 0.5]) : 0
+  // A read before a write fills caches, and the same read after it shows whether they were updated.
+  const probeChance = overlap > 0 ? 0 : random.pick([0, 0.5, 1])
   const operations: UpperOperation[] = []
   let groupSize = 0
   for (let left = drawSize(random, sizes.operations >> 1, sizes.operations); left > 0; left -= 1) {
-    const hasFault = hasFaults && random.chance(stretch === undefined ? 0.15 : 0.4)
-    if (hasFault && run === 'disk-faults') operations.push({ kind: 'disk-full' })
     const operation = generator.draw(drawWeighted(random, swarm))
+    const isWrite = isRequest(operation) && !isRead(operation)
+    const hasFault = hasFaults && isWrite && random.chance(stretch === undefined ? 0.3 : 0.9)
+    const probes = isWrite && random.chance(probeChance) ? [generator.probeOf(operation)] : []
+    operations.push(...probes)
+    if (hasFault && run === 'disk-faults') operations.push({ kind: 'disk-full' })
     const losesPower = hasFault && run === 'power-loss'
     const canOverlap = isRequest(operation) && operation.region !== 'txn-region' && operation.kind !== 'count'
     const overlaps = canOverlap && groupSize + 1 < MAX_CONCURRENT_REQUESTS && random.chance(losesPower ? 0.7 : overlap)
     groupSize = overlaps ? groupSize + 1 : 0
     operations.push(overlaps ? { ...operation, each: false, ago: undefined, '&': true } : operation)
     if (losesPower) operations.push({ kind: 'power-loss' })
+    operations.push(...probes)
   }
-  return { operations: [...operations, ...generator.finalReads()] }
+  // Each fault has already compared all rows, and large lists are slow.
+  return { operations: hasFaults && stretch !== undefined ? operations : [...operations, ...generator.finalReads()] }
 }
+
+const getEach = (region: RegionName, keys: readonly ByteString[]): UpperRequest => ({
+  kind: 'get',
+  region,
+  entries: keys.map((key) => ({ key, expected: '', value: '' })),
+  each: region !== 'txn-region',
+})
 
 /** Draws the requests of one list from a small set of keys, so that they meet. */
 class RequestGenerator {
@@ -140,13 +155,19 @@ class RequestGenerator {
     return { ...this.#drawPlain(kind, region), ...Object.fromEntries(chosen) }
   }
 
+  /** Returns gets of a few keys that a write may change, including its last one. */
+  probeOf({ region, entries }: UpperRequest): UpperRequest {
+    const keys = entries.length === 0 ? this.#keys : entries.map(({ key }) => key)
+    const sample = new Set([
+      ...Array.from({ length: usualSizes.batch }, () => this.#random.pick(keys)),
+      ...keys.slice(-1),
+    ])
+    return getEach(region, [...sample])
+  }
+
   /** Returns reads of everything, which reveal differences that no earlier request has shown. */
   finalReads(): readonly UpperRequest[] {
-    const entries = this.#keys.map((key) => ({ key, expected: '', value: '' }))
-    return this.#regions.flatMap((region) => [
-      { kind: 'get', region, entries, each: region !== 'txn-region' },
-      { kind: 'scan', region, entries: [] },
-    ])
+    return this.#regions.flatMap((region) => [getEach(region, this.#keys), { kind: 'scan', region, entries: [] }])
   }
 
   #drawPlain(kind: RequestKind, region: RegionName): UpperRequest {

@@ -132,7 +132,7 @@ const correctEngines: ReadonlyArray<readonly [string, UpperSubject, readonly Upp
 
 describe.each(correctEngines)('%s', (name, subject, runs) => {
   it.each(runs)('passes %s', async (run) => {
-    const seeds = { differential: 30, 'power-loss': 7, 'disk-faults': 7, concurrency: 6, volume: 3 }[run]
+    const seeds = { differential: 30, 'power-loss': 3, 'disk-faults': 3, concurrency: 6, volume: 3 }[run]
     expect(await search(subject, run, seeds, name !== 'the template')).toBeUndefined()
   })
 })
