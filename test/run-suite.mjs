@@ -2,6 +2,9 @@
 import { buildWhenStale } from '#app/launcher/build.mjs'
 import { runByName } from './support/run-typescript.mjs'
 
+// Engines get the same operations each time, unless the caller chooses others.
+process.env['DINGO_SANDBOX_FIRST_SEED'] ??= '1'
+
 await runByName('suite', {
   dingodb: { entry: 'test/dingodb/suite/cli.ts' },
   'extreme-requests': { entry: 'test/database/extreme-requests/cli.ts' },

@@ -1,6 +1,6 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process'
 import { once } from 'node:events'
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { extname, join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { text } from 'node:stream/consumers'
@@ -80,6 +80,8 @@ function planted([file, name, edits]: Defect, work: string): string {
 
 /** @returns also the time until then, with the shortening, and without waits for a processor */
 async function firstFailure(args: readonly string[], work: string) {
+  // The test must find the defect by itself, not by replaying the finding of another.
+  rmSync(join(work, 'engine-failures'), { recursive: true, force: true })
   const startedMs = performance.now()
   const command = [program, 'engine', 'test', ...args, '--json']
   const child = spawn(process.execPath, command, { cwd: work, stdio: ['ignore', 'pipe', 'pipe'] })

@@ -8,7 +8,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { fileURLToPath } from 'node:url'
-import type * as exported from './test-engine-types.cjs'
+import type * as exported from './test-engine-types.d.cts'
 
 /** Runs `engine test` or `engine replay`, as test-engine-types.d.cts describes. */
 export const testEngine: typeof exported.testEngine = async (engine, options = {}) => {

@@ -4,7 +4,7 @@ import type { EngineOperation, OperationList } from '#database/raw-engines/opera
 const MAX_OPERATIONS = 20
 
 /**
- * Writes out the snapshot that a plain scan takes and releases, wherever a failure needs that release. Shrinking hides
+ * Writes out the snapshot that a plain scan takes and releases, if a failure needs that release. Shrinking hides
  * it, because one scan is shorter than a snapshot and its release.
  * @param fails tests a candidate
  */
@@ -17,13 +17,13 @@ export async function showReleases(
   for (const [index, scan] of [...list.operations.entries()].reverse()) {
     if (scan.kind !== 'scan' || scan.at !== 'now') continue
     const { operations } = shown
-    const snapshot = 1 + Math.max(0, ...operations.map((each) => ('snapshot' in each ? each.snapshot : 0)))
+    const snapshot = 1 + operations.reduce((max, each) => Math.max(max, 'snapshot' in each ? each.snapshot : 0), 0)
     const take = { kind: 'snapshot', snapshot } as const
     const read = { ...scan, at: snapshot }
     const release = { kind: 'release', snapshot } as const
     const replacedBy = (...steps: readonly EngineOperation[]) => ({
       ...list,
-      operations: operations.toSpliced(index, 1, ...steps),
+      operations: operations.flatMap((each, at) => (at === index ? steps : each)),
     })
     if (await fails(replacedBy(take, read))) continue
     const withoutRead = replacedBy(take, release)

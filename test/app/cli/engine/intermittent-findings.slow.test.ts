@@ -42,7 +42,15 @@ afterAll(() => rm(folder, { recursive: true }))
 async function run(command: string, file: string) {
   await writeFile(join(folder, 'counter'), '')
   commands.files.set('case.ops', Buffer.from(file))
-  return commands.run('engine', command, 'case.ops', '--engine', join(folder, 'moody.mjs'))
+  return commands.run(
+    'engine',
+    command,
+    'case.ops',
+    '--engine',
+    join(folder, 'moody.mjs'),
+    '--allow',
+    join(folder, 'counter'),
+  )
 }
 
 it('says how often a file without a rate fails, although its first attempt passes', async () => {

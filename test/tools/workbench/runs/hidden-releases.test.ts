@@ -10,7 +10,8 @@ async function shrunk(trigger: 'release' | 'scan' | 'scan and release') {
     name: 'careless',
     async open(options) {
       const engine = (await lsmEngine.open(options)) as StorageEngine
-      const [get, snapshot] = [engine.get.bind(engine), engine.snapshot!.bind(engine)]
+      const get = engine.get.bind(engine)
+      const snapshot = engine.snapshot!.bind(engine)
       const calls = new Set<string>()
       engine.get = async (...args) =>
         trigger.split(' and ').every((call) => calls.has(call)) ? undefined : get(...args)

@@ -35,7 +35,7 @@ export const resolve: ResolveHook = (specifier, context, next) => {
   return { url: new URL(found, parentURL).href, format: 'json', importAttributes: { type: 'json' }, shortCircuit: true }
 }
 
-/** Returns the URLs for which a specifier stands, according to `paths` and `baseUrl` of the nearest `tsconfig.json`. */
+/** Returns the URLs that a specifier can name, according to `paths` and `baseUrl` of the nearest `tsconfig.json`. */
 function aliasTargets(specifier: string, parentURL: string): readonly string[] {
   if (isBuiltin(specifier) || parentURL.includes('/node_modules/')) return []
   const tsconfig = getTsconfig(fileURLToPath(new URL('.', parentURL)), 'tsconfig.json', tsconfigCache)
