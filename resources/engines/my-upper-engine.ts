@@ -77,7 +77,6 @@ export default {
         regions.set(replica.id, new CachedRegion(host, replica, await host.mvcc.readRecord(replica.id)))
       },
       async removeRegion(regionId) {
-        await regions.get(regionId)!.queue
         regions.delete(regionId)
       },
       deleteData: (replica) => host.mvcc.deleteRegion(replica),
@@ -94,7 +93,7 @@ export default {
       // This part is optional. Without it, old versions stay.
       collector: (regionId) => regions.get(regionId)!.collector,
       async close() {
-        await Promise.all([...regions.values()].map(({ queue }) => queue))
+        regions.clear()
       },
     }
   },

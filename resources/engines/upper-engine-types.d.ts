@@ -4,9 +4,12 @@
 export interface UpperEngineModule {
   /** The name by which tables choose the engine: a letter, and up to 31 more letters, digits, `-` and `_`. */
   readonly name: string
+  /** Whether rows survive a restart. Default true. If it is false, the tests expect empty regions, as with MemEngine. */
+  readonly persistent?: boolean
   /**
    * Creates the engine of one store, each time the store starts. Keep all state in that engine, not in the module. The
-   * store sends requests only for regions that it has added, and sends many at the same time.
+   * store sends requests only for regions that it has added, and sends many at the same time. It waits for their
+   * answers before it calls `removeRegion` or `close`.
    */
   createEngine(host: EngineHost): Engine
 }
@@ -98,7 +101,10 @@ export interface Engine {
   close(): Promise<void>
 }
 
-/** The store's raw engine. All engines share it, so change only the keys of your own regions. */
+/**
+ * The store's raw engine. All engines share it, so change only the rows and records of your own regions. Keep any other
+ * data in the column family `meta`, under keys that begin with `ENGINE_`.
+ */
 export interface SharedRawEngine extends RawReader {
   readonly supports: RawEngineSupport
   /** Applies a batch atomically. The readers of {@link Mvcc} may miss rows that do not go through its `write`. */

@@ -50,8 +50,8 @@ interface NodeRun {
   readonly markExited: () => void
   /** The desired state. If the node exits while this is `running`, it has failed. */
   desiredState: 'running' | 'stopped' | 'killed'
-  /** The error of an added Engine whose endless loop keeps this run from starting. */
-  blockedBy?: SerializedSandboxError
+  /** The errors of the added Engines whose endless loops have blocked this run, or those that led to it. */
+  blockingEngines: readonly SerializedSandboxError[]
 }
 
 const upStates: ReadonlySet<ClusterNodeState> = new Set<ClusterNodeState>(['running', 'paused', 'failed'])
@@ -208,7 +208,11 @@ export class ClusterNode {
     })
   }
 
-  async #startNow(startsWithAll: boolean, damage?: SerializedSandboxError): Promise<void> {
+  async #startNow(
+    startsWithAll: boolean,
+    damage?: SerializedSandboxError,
+    blockingEngines: NodeRun['blockingEngines'] = [],
+  ): Promise<void> {
     if (this.#state === 'running') return
     if (this.#state === 'paused') throw this.#wrongStateError('clusterErrors.notStarted')
     await this.#awaitPreviousExit()
@@ -216,12 +220,20 @@ export class ClusterNode {
     this.#missedChanges = []
     this.#lastError = undefined
     this.#logState('starting')
-    const run = this.#newRun()
+    const run = this.#newRun(blockingEngines)
     this.#currentRun = run
     this.#setState('starting')
     const { log, watchedRegionIds, diskDelayMs } = this.#parts
     const events = { incarnation: this.#incarnation, causes: log.program.causes(), regionIds: watchedRegionIds() }
-    const config = { ...this.#config, startsWithAll, hasLostData, damage, events, diskDelayMs: diskDelayMs() }
+    const config = {
+      ...this.#config,
+      startsWithAll,
+      hasLostData,
+      damage,
+      blockingEngines,
+      events,
+      diskDelayMs: diskDelayMs(),
+    }
     try {
       await run.handle.start(config, this.#parts.links())
     } catch (thrown) {
@@ -229,8 +241,8 @@ export class ClusterNode {
       run.markExited()
       if (this.#currentRun === run) {
         this.#currentRun = undefined
-        if (run.blockedBy !== undefined && run.desiredState === 'running' && damage === undefined)
-          return this.#startNow(startsWithAll, run.blockedBy)
+        if (run.blockingEngines.length > blockingEngines.length && run.desiredState === 'running')
+          return this.#startNow(startsWithAll, undefined, run.blockingEngines)
         if (run.desiredState === 'running') this.#lastError = SandboxError.from(thrown, 'NODE_FAILED').serialize()
         this.#setState(run.desiredState === 'running' ? 'failed' : run.desiredState)
       }
@@ -298,7 +310,7 @@ export class ClusterNode {
     if (this.#currentRun === run && run.desiredState === 'running') this.#setState('running')
   }
 
-  #newRun(): NodeRun {
+  #newRun(blockingEngines: NodeRun['blockingEngines']): NodeRun {
     this.#incarnation = Math.max(this.#incarnation + 1, Math.floor(this.#parts.clock.wallTimeMs()))
     const channel = this.#parts.log.openChannel({
       nodeId: this.#config.nodeId,
@@ -319,29 +331,36 @@ export class ClusterNode {
       },
       onFailure: (error) => {
         if (this.#currentRun !== run || run.desiredState !== 'running') return
-        if (this.#state === 'starting' && blockingModuleOf(error) !== undefined) {
+        const blockingModule = blockingModuleOf(error)
+        if (blockingModule !== undefined) {
+          // A blocked node repeats its report.
+          if (run.blockingEngines.some((each) => blockingModuleOf(each) === blockingModule)) return
+          run.blockingEngines = [...run.blockingEngines, error.serialize()]
+        }
+        if (blockingModule !== undefined && this.#state === 'starting') {
           // A restart would wait for this start, which never ends.
-          run.blockedBy = error.serialize()
           void handle.kill()
           return
         }
         this.#lastError = error.serialize()
         this.#setState('failed')
-        if (needsRestart(error)) this.#restartDamaged(run, error)
+        if (needsRestart(error)) this.#restartFailed(run, error)
+        else if (blockingModule !== undefined) this.#restartFailed(run)
       },
       onWarning: this.#parts.onWarning,
       onStoreRequest: this.#parts.onStoreRequest,
       onReport: (report) =>
         report.kind === 'events' ? channel.receive(report.events) : this.#parts.onPauses(report.hasPauses),
     })
-    const run: NodeRun = { handle, channel, whenExited, markExited, desiredState: 'running' }
+    const run: NodeRun = { handle, channel, whenExited, markExited, blockingEngines, desiredState: 'running' }
     return run
   }
 
-  #restartDamaged(run: NodeRun, damage: SandboxError): void {
+  #restartFailed(run: NodeRun, damage?: SandboxError): void {
     const restartPromise = this.#queue.run(async () => {
       // A user may have stopped or restarted it meanwhile.
-      if (this.#currentRun === run && run.desiredState === 'running') await this.#startNow(false, damage.serialize())
+      if (this.#currentRun === run && run.desiredState === 'running')
+        await this.#startNow(false, damage?.serialize(), run.blockingEngines)
     })
     restartPromise.catch(() => {
       // The state of the node has the error of a failed start.

@@ -38,6 +38,8 @@ type Progress = Extract<ProcessEvent, { kind: 'progress' }>
 export type TestEvent<Kept extends Finding> =
   | { readonly kind: 'observed'; readonly engine: TestedEngineView }
   | { readonly kind: 'seeded'; readonly firstSeed: number }
+  /** A saved failure is for an engine with another name, or for another file system. */
+  | { readonly kind: 'not-replayed'; readonly file: string }
   | { readonly kind: 'replayed'; readonly file: string; readonly result: RunResult }
   | { readonly kind: 'begun'; readonly run: RunName | 'capabilities' }
   | { readonly kind: 'progress'; readonly run: RunName | 'capabilities'; readonly progress: Progress }
@@ -272,7 +274,11 @@ export class EngineTests<Kept extends Finding> {
       const { run, file, content } = failure
       // The operations of another engine may exceed the limits of this one.
       const applies = (readEngineName(content) ?? name) === name && (fileSystemOf(content) ?? fileSystem) === fileSystem
-      if (!applies || !runsLeft.has(run)) continue
+      if (!runsLeft.has(run)) continue
+      if (!applies) {
+        await onEvent({ kind: 'not-replayed', file })
+        continue
+      }
       if (run !== 'differential') await probeOnce()
       const result = await replaySavedFailure(failure, (work) => this.#runTask(run, work.run, signal, work.seed))
       replays.set(run, [...(replays.get(run) ?? []), result])

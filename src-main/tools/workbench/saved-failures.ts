@@ -36,8 +36,7 @@ export async function readSavedFailures(files: {
 }): Promise<readonly SavedFailure[]> {
   const failures: SavedFailure[] = []
   for (const name of (await files.listFolder(ENGINE_FAILURES_FOLDER)).toSorted()) {
-    // Without its extension, the name is that of a folder which a finding replaces, so it must not be `..`.
-    if (!/^[^.].*\.ops$/.test(name)) continue
+    if (!name.endsWith('.ops')) continue
     const file = `${ENGINE_FAILURES_FOLDER}/${name}`
     const content = new TextDecoder().decode(await files.readFile(file))
     if (hasOperations(content)) failures.push({ file, content, run: readFoundBy(content)?.run ?? 'differential' })

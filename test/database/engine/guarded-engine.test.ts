@@ -42,7 +42,7 @@ async function start(edits: Edits, overrides: Partial<GuardedEngineOptions> = {}
     return settle(engine.asyncWrite({ regionId, epoch: NO_DEFINITION.epoch }, { kind: 'put', entries }))
   }
   const countRows = async () => (await engine.rawEngine.iterate().nextPage()).length
-  return { engine, settle, put, countRows }
+  return { engine, clock, settle, put, countRows }
 }
 
 describe('an added Engine', () => {
@@ -50,6 +50,8 @@ describe('an added Engine', () => {
     ['throws', "throw new Error('boom')", 'asyncWrite threw "Error: boom"'],
     ['throws something without a text', 'throw Object.create(null)', 'asyncWrite threw'],
     ['never answers', HANG, 'asyncWrite has not answered for 5 seconds'],
+    ['deletes the keys of others', 'batch.deleteRange({})', 'keys outside the regions'],
+    ['changes the records of others', "batch.delete(Uint8Array.of(77), 'meta')", 'keys outside the regions'],
     ['answers with the wrong type', 'return { ts: 1 }', 'asyncWrite did not return'],
   ])('fails only the region in which it %s, which can still be deleted', async (_, code, message) => {
     const { engine, put, settle } = await start(inRegionOne(code))
@@ -68,6 +70,24 @@ describe('an added Engine', () => {
   ])('lets its store start if %s', async (_, before, after, message) => {
     const { put } = await start([[before, after]])
     expect(await put(1)).toContain(message)
+  })
+
+  it('fails if it keeps calling the store without answering', async () => {
+    const timestamps = { next: () => 1n, fresh: (): Promise<bigint> => clock.sleep(7).then(() => 1n) }
+    const { put, clock } = await start(inRegionOne('for (;;) await timestamps.fresh()'), { timestamps })
+    expect(await put(1)).toContain('has not answered')
+  })
+
+  it('finishes its writes before their region is deleted', async () => {
+    const timestamps = { next: (): Promise<bigint> => clock.sleep(50).then(() => 1n), fresh: async () => 1n }
+    const { engine, put, clock, countRows } = await start([], { timestamps })
+    const deleted = clock
+      .sleep(10)
+      .then(() => engine.removeRegion(1))
+      .then(() => engine.deleteData(regionOf(1)))
+    expect(await put(1)).toBe('ok')
+    await deleted
+    expect(await countRows()).toBe(0)
   })
 
   it('is not blamed while it waits for the store', async () => {

@@ -65,20 +65,22 @@ export async function saveFinding(
   const content = withEngineName(explainedFindingFile(run, finding), engineName)
   // The number of attempts depends on the machine, so it must not affect the file name.
   const hashedContent = isIntermittent(finding.rate) ? content : withoutRateLine(content)
-  const file =
-    finding.replayedFile ??
-    `${ENGINE_FAILURES_FOLDER}/${crc32c(Buffer.from(hashedContent)).toString(16).padStart(8, '0')}.ops`
+  // The log and the folder replace older ones, so they never take a name that the user has chosen.
+  const hash =
+    /\/([\da-f]{8})\.ops$/.exec(finding.replayedFile ?? '')?.[1] ??
+    crc32c(Buffer.from(hashedContent)).toString(16).padStart(8, '0')
+  const savedIn = `${ENGINE_FAILURES_FOLDER}/${hash}`
+  const file = finding.replayedFile ?? `${savedIn}.ops`
   const command = repeatCommandOf(file)
   try {
     await createFile(file, Buffer.from(content))
   } catch (thrown) {
     if (!SandboxError.is(thrown, 'DISK_ALREADY_EXISTS')) throw thrown
   }
-  const outputFile = finding.allOutput === undefined ? undefined : file.replace(/\.ops$/, '.log')
+  const outputFile = finding.allOutput === undefined ? undefined : `${savedIn}.log`
   if (outputFile !== undefined) await replaceFile(outputFile, Buffer.from(finding.allOutput ?? ''))
   const savedFinding = { ...finding, allOutput: undefined, file, outputFile, repeat: command }
   if (finding.remains === undefined) return savedFinding
-  const savedIn = file.replace(/\.ops$/, '')
   await replaceFolder(savedIn, await unpackCrashImage(finding.remains))
   return { ...savedFinding, remains: { ...finding.remains, contents: undefined, savedIn } }
 }

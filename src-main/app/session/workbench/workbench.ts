@@ -431,6 +431,7 @@ export class Workbench {
       case 'seeded':
         this.#updateState({ firstSeed: event.firstSeed })
         return
+      case 'not-replayed':
       case 'replayed':
       case 'fixed':
         return

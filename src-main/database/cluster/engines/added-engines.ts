@@ -45,12 +45,12 @@ export class AddedEngines implements AddedEngineSet {
   }
 
   /**
-   * Loads the modules of a configuration, except for one that has blocked the last run. It never rejects: a module that
+   * Loads the modules of a configuration, except for those that have blocked the last runs. It never rejects: a module that
    * does not load becomes a {@link fault}, and the store runs without it.
    * @param onBlocked gets an error with which the host must restart the store, because an engine does not leave a loop
    */
   async load(
-    { addedEngines: paths = [], engine, damage }: NodeConfig,
+    { addedEngines: paths = [], engine, blockingEngines = [] }: NodeConfig,
     modules: UserModules,
     onBlocked: (error: SandboxError) => void,
   ): Promise<void> {
@@ -63,7 +63,8 @@ export class AddedEngines implements AddedEngineSet {
     })
     for (const path of paths) {
       try {
-        if (damage !== undefined && blockingModuleOf(damage) === path) throw SandboxError.deserialize(damage)
+        const blocking = blockingEngines.find((error) => blockingModuleOf(error) === path)
+        if (blocking !== undefined) throw SandboxError.deserialize(blocking)
         const loaded = await this.#withinTimeLimit(path, modules.load(path))
         const { name } = loaded.module
         const isTaken = [...this.#loaded.values()].some(({ module }) => module.name === name)
@@ -139,7 +140,7 @@ export class AddedEngines implements AddedEngineSet {
       seconds: ANSWER_TIMEOUT_MS / 1000,
     })
     return new SandboxError('ENGINE_NOT_AVAILABLE', description, {
-      details: { needsRestart: true, blockingModule: path },
+      details: { blockingModule: path },
     })
   }
 

@@ -45,10 +45,9 @@ export interface NodeConfig {
   /** The stores known at the start. The node learns of others from the coordinators. */
   readonly stores: readonly NodeMember[]
   readonly settings: NodeSettings
-  /**
-   * The reason why the last run has asked for a restart. After damage, the store replaces its files, if other stores have
-   * its data. After an endless loop in an added Engine, it leaves that engine out.
-   */
+  /** The errors of added Engines whose endless loops have ended the last runs. The store leaves these engines out. */
+  readonly blockingEngines?: readonly SerializedSandboxError[]
+  /** The damage that the last run found. The store then replaces its files, if other stores have its data. */
   readonly damage?: SerializedSandboxError | undefined
   /**
    * Whether all nodes of the cluster start now. Then no leader can rely on leases that this node has granted

@@ -37,13 +37,7 @@ import { NodeServers } from './node-servers'
 import type { NodeStatus } from './node-status'
 import { openNodeEngine } from './open-node-engine'
 import { createRoleNode, regionsWithoutRaft, type RoleNode } from './role-node'
-import {
-  blockingModuleOf,
-  type CreateNode,
-  type RunnableNode,
-  type NodeListener,
-  type StopOptions,
-} from './runnable-node'
+import type { CreateNode, RunnableNode, NodeListener, StopOptions } from './runnable-node'
 import { StepService } from './step/step-service'
 import { transferLeaderships } from './transfer-leaderships'
 
@@ -214,7 +208,7 @@ export class NodeRuntime implements RunnableNode {
   async #startWithRepair(): Promise<void> {
     this.#startedAtMs = this.#env.clock.monotonicMs()
     const { damage, role } = this.#config
-    if (damage !== undefined && blockingModuleOf(damage) === undefined) {
+    if (damage !== undefined) {
       await this.#repair.resume(SandboxError.deserialize(damage))
       this.#throwIfKilled()
     }

@@ -3,7 +3,7 @@
 // Every call goes through `#call`. If the engine throws, returns something of the wrong type, or does not answer, the
 // state of that region is unknown. So the region fails: until the store restarts, all its requests get an error with the
 // author's line. Its rows stay, and it can still be deleted. The store also remains its leader, so that clients get this
-// error at once, instead of waiting for an election.
+// error at once, instead of waiting for an election. A batch that reaches beyond the engine's regions is refused.
 //
 // The guard also does what is the same for all engines with one replica: it reports the leader, refuses requests for
 // unknown regions, and marks the stages at which a request enters and leaves the engine.
@@ -32,6 +32,7 @@ import { ONLY_TERM, RocksEngine, singleReplicaStatus } from '../single-replica/s
 import type { WriteDatum, WriteResult } from '../write-data'
 import { answerShapes, type Shape } from './answer-shapes'
 import { createMvcc } from './create-mvcc'
+import { OwnedKeys } from './owned-keys'
 import type { EngineHost, UpperEngineModule } from './upper-engine-module'
 
 /** How long an added engine may take to answer, without its waits for the store. Clients wait longer, so they get the error. */
@@ -39,6 +40,17 @@ export const ANSWER_TIMEOUT_MS = 5_000
 const TICK_MS = 100
 const MAX_QUOTED_LENGTH = 500
 const REQUIRED_METHODS = ['addRegion', 'removeRegion', 'deleteData', 'asyncWrite', 'newReader', 'close'] as const
+/** The methods whose time grows with the size of a region. They may take any time while they keep the store busy. */
+const LONG_METHODS: ReadonlySet<string> = new Set([
+  'addRegion',
+  'deleteData',
+  'collect',
+  'scan',
+  'versions',
+  'measure',
+  'findSplitKey',
+  'readTransactions',
+])
 /** The codes of errors that an engine only passes on: refusals for the client, and faults of the raw engine. */
 const STORE_ERROR_CODES = /^(DINGODB_ERROR|CANCELLED|DISK_.*|ENGINE_(IO|CLOSED|CORRUPTION))$/
 
@@ -77,6 +89,7 @@ interface PendingCall {
   readonly region: GuardedRegion
   readonly method: string
   readonly reject: (error: unknown) => void
+  readonly answer: () => Promise<unknown>
   waitedMs: number
 }
 
@@ -89,10 +102,13 @@ export class GuardedEngine implements RegisteredEngine {
   readonly #host: EngineHost
   readonly #regions = new Map<number, GuardedRegion>()
   readonly #pendingCalls = new Set<PendingCall>()
-  /** The user's engine, or the error that has failed all its regions. */
-  #engine: Engine | SandboxError
-  /** The number of calls for which the engine is waiting: to the raw engine, for a timestamp, or between collections. */
-  #storeCallCount = 0
+  readonly #ownedKeys = new OwnedKeys()
+  /** The calls for which the engine waits: to the raw engine, for a timestamp, or between collections. */
+  readonly #storeCalls = new Set<{ ticks: number }>()
+  /** The user's engine, or the error that has kept it from being created. */
+  readonly #engine: Engine | SandboxError
+  /** The error that has failed all regions. */
+  #engineFailure: SandboxError | undefined
   #timer: Timer | undefined
   #isClosed = false
 
@@ -102,7 +118,10 @@ export class GuardedEngine implements RegisteredEngine {
     this.#options = options
     this.#host = this.#createHost()
     this.#engine = this.#createEngine()
-    if (SandboxError.is(this.#engine)) options.onFailure(this.#engine)
+    if (SandboxError.is(this.#engine)) {
+      this.#engineFailure = this.#engine
+      options.onFailure(this.#engine)
+    }
     // An engine that does not run must answer transactions with its failure, too.
     if (SandboxError.is(this.#engine) || this.#engine.transactions !== undefined)
       this.transactions = this.#guardTransactions()
@@ -110,7 +129,7 @@ export class GuardedEngine implements RegisteredEngine {
 
   /** Whether the engine was created, and has not failed as a whole. */
   get isRunning(): boolean {
-    return !SandboxError.is(this.#engine)
+    return this.#engineFailure === undefined
   }
 
   /** Whether the engine has the optional method `collector`. */
@@ -120,8 +139,8 @@ export class GuardedEngine implements RegisteredEngine {
 
   /** The errors that requests get now. An engine that is not loaded counts only while it has regions. */
   get failures(): readonly SandboxError[] {
-    if (!SandboxError.is(this.#engine)) return [...this.#regions.values()].flatMap(({ failure }) => failure ?? [])
-    return this.#options.loaded === undefined && this.#regions.size === 0 ? [] : [this.#engine]
+    if (this.#engineFailure === undefined) return [...this.#regions.values()].flatMap(({ failure }) => failure ?? [])
+    return this.#options.loaded === undefined && this.#regions.size === 0 ? [] : [this.#engineFailure]
   }
 
   async addRegion(replica: Replica, peers: Members | undefined): Promise<void> {
@@ -129,6 +148,7 @@ export class GuardedEngine implements RegisteredEngine {
     if (this.#isClosed) throw engineClosed()
     if (this.#regions.has(replica.id)) throw regionExists(replica.id)
     const region = { id: replica.id, writeCount: 0 }
+    this.#ownedKeys.add(replica)
     await this.#callDespiteFailure(region, 'addRegion', (engine) => engine.addRegion(replica, peers))
     if (this.#isClosed) throw engineClosed()
     this.#regions.set(region.id, region)
@@ -141,16 +161,19 @@ export class GuardedEngine implements RegisteredEngine {
     if (region === undefined) return
     this.#regions.delete(id)
     this.#options.probe.endRegion(id)
-    await this.#callDespiteFailure(region, 'removeRegion', (engine) => engine.removeRegion(id))
+    await this.#drain(region)
+    await this.#release(region, 'removeRegion', (engine) => engine.removeRegion(id))
     this.#options.listener?.leaderStopped?.(id)
   }
 
   async deleteData(replica: Replica): Promise<void> {
     if (this.#regions.has(replica.id)) throw regionExists(replica.id)
     const region = { id: replica.id, writeCount: 0 }
+    this.#ownedKeys.add(replica)
     await this.#callDespiteFailure(region, 'deleteData', (engine) => engine.deleteData(replica))
     // The user has dropped the table, so its rows must go even if the engine cannot delete them.
     if (this.#failureOf(region) !== undefined) await this.#host.mvcc.deleteRegion(replica)
+    this.#ownedKeys.delete(replica.id)
   }
 
   async asyncWrite(context: EngineContext, datum: WriteDatum): Promise<WriteResult> {
@@ -182,15 +205,19 @@ export class GuardedEngine implements RegisteredEngine {
 
   collector(regionId: number): Collector | undefined {
     const region = this.#regions.get(regionId)
-    if (region === undefined || region.failure !== undefined || SandboxError.is(this.#engine)) return undefined
+    if (region === undefined || this.#failureOf(region) !== undefined) return undefined
     try {
-      const collector = this.#engine.collector?.(regionId)
+      const collector = (this.#engine as Engine).collector?.(regionId)
       if (collector === undefined) return undefined
       return {
         removableAt: collector.removableAt,
         collect: (context, safePoint, pause) =>
           this.#write(context, 'collect', () =>
-            collector.collect(context, safePoint, (removed) => this.#awaitStore(pause(removed))),
+            collector.collect(context, safePoint, async (removed) => {
+              await this.#awaitStore(pause(removed))
+              // The removal of the region waits for this call.
+              this.#requireRegion(regionId)
+            }),
           ),
       }
     } catch (thrown) {
@@ -212,7 +239,8 @@ export class GuardedEngine implements RegisteredEngine {
     for (const regionId of this.#regions.keys()) this.#options.probe.endRegion(regionId)
     this.#regions.clear()
     try {
-      await this.#callDespiteFailure({ id: 0, writeCount: 0 }, 'close', (engine) => engine.close())
+      await this.#drain()
+      await this.#release({ id: 0, writeCount: 0 }, 'close', (engine) => engine.close())
     } finally {
       this.#timer?.cancel()
       for (const { reject } of this.#pendingCalls) reject(engineClosed())
@@ -221,15 +249,12 @@ export class GuardedEngine implements RegisteredEngine {
 
   /** Fails all regions, after an error of the engine that belongs to no call, such as one in a timer. */
   failAll(thrown: unknown): void {
-    if (SandboxError.is(this.#engine)) return
-    this.#engine = this.#failure(
-      0,
-      text('addedEngines.uncaught', { error: quote(thrown) }),
-      this.#source?.lineOf(thrown),
-    )
-    for (const { reject } of this.#pendingCalls) reject(this.#engine)
+    if (this.#engineFailure !== undefined) return
+    const reason = text('addedEngines.uncaught', { error: quote(thrown) })
+    this.#engineFailure = this.#failure(0, reason, this.#source?.lineOf(thrown))
+    for (const { reject } of this.#pendingCalls) reject(this.#engineFailure)
     this.#pendingCalls.clear()
-    this.#options.onFailure(this.#engine)
+    this.#options.onFailure(this.#engineFailure)
   }
 
   get #source(): UserSource | undefined {
@@ -265,7 +290,12 @@ export class GuardedEngine implements RegisteredEngine {
 
   #createHost(): EngineHost {
     const { name: engine, clock, storeId, probe } = this.#options
-    const rawEngine = this.#countingWaits(this.rawEngine)
+    const rawEngine = this.#countingWaits(this.rawEngine, {
+      write: async (batch, options) => {
+        this.#ownedKeys.check(batch.operations)
+        await this.rawEngine.write(batch, options)
+      },
+    })
     const timestamps = this.#countingWaits(this.#options.timestamps)
     const wallTimeMs = () => clock.wallTimeMs()
     const mvcc = createMvcc(rawEngine, wallTimeMs)
@@ -302,11 +332,7 @@ export class GuardedEngine implements RegisteredEngine {
       return {
         next: (maxCount, maxBytes) =>
           this.#call(region, 'scan', () => scan.next(maxCount, maxBytes), answerShapes.next),
-        // The scan of a failed region must still release its iterator.
-        close: () =>
-          this.#callDespiteFailure(region.failure ? { id: region.id, writeCount: 0 } : region, 'scan', () =>
-            scan.close(),
-          ),
+        close: () => this.#release(region, 'scan', () => scan.close()),
       }
     } catch (thrown) {
       throw this.#handleThrown(region, 'scan', thrown)
@@ -340,18 +366,19 @@ export class GuardedEngine implements RegisteredEngine {
     const failure = this.#failureOf(region)
     if (failure !== undefined) return Promise.reject(failure)
     const checkedAnswer = async () => {
-      const answer = await work(this.#engine as Engine)
-      if (shape?.(answer) !== false) return answer
+      const result = await work(this.#engine as Engine)
+      if (shape?.(result) !== false) return result
       throw this.#fail(region, text('addedEngines.wrongType', { method }), this.#source?.lineOfMethod(method))
     }
-    return new Promise((resolve, reject) => {
-      const call = { region, method, reject, waitedMs: 0 }
+    const answer = new Promise<Result>((resolve, reject) => {
+      const call: PendingCall = { region, method, reject, answer: () => answer, waitedMs: 0 }
       this.#pendingCalls.add(call)
       this.#timer ??= this.#options.clock.setRepeatingTimer(TICK_MS, () => this.#tick())
       void checkedAnswer()
         .then(resolve, (thrown: unknown) => reject(this.#handleThrown(region, method, thrown)))
         .finally(() => this.#pendingCalls.delete(call))
     })
+    return answer
   }
 
   /** Works like `#call`, for steps that the store must finish. A failure is already reported, and later requests get it. */
@@ -367,15 +394,34 @@ export class GuardedEngine implements RegisteredEngine {
     }
   }
 
+  /** Lets the engine release timers and iterators. After a failure it may hang, so the store then does not wait for it. */
+  async #release(region: GuardedRegion, method: string, work: (engine: Engine) => Promise<void>): Promise<void> {
+    const engine = this.#engine
+    if (this.#failureOf(region) === undefined) return this.#callDespiteFailure(region, method, work)
+    // The failure is already reported, and a further error would only follow from it.
+    if (!SandboxError.is(engine)) (async () => work(engine))().catch(() => undefined)
+  }
+
+  /** Waits for the calls of one region or of all, so that no write lands after the region's end. */
+  async #drain(region?: GuardedRegion): Promise<void> {
+    const calls = [...this.#pendingCalls].filter((call) => call.region === (region ?? call.region))
+    await Promise.allSettled(calls.map(({ answer }) => answer()))
+  }
+
   /** Counts the time of the calls in flight. A slow disk, missing coordinators and breakpoints are not the engine's fault. */
   #tick(): void {
     if (this.#pendingCalls.size === 0) {
       this.#timer?.cancel()
       this.#timer = undefined
     }
-    if (this.#storeCallCount > 0 || this.#options.probe.hasPauses) return
+    for (const storeCall of this.#storeCalls) storeCall.ticks += 1
+    if (this.#options.probe.hasPauses || [...this.#storeCalls].some(({ ticks }) => ticks > 1)) return
     const { timeoutMs = ANSWER_TIMEOUT_MS } = this.#options
+    // Only the oldest call of a region counts, because the others may be queued after it.
+    const countedRegions = new Set<GuardedRegion>()
     for (const call of this.#pendingCalls) {
+      if (countedRegions.has(call.region) || (LONG_METHODS.has(call.method) && this.#storeCalls.size > 0)) continue
+      countedRegions.add(call.region)
       call.waitedMs += TICK_MS
       if (call.waitedMs < timeoutMs) continue
       const { region, method } = call
@@ -388,9 +434,9 @@ export class GuardedEngine implements RegisteredEngine {
   }
 
   /** Wraps a part of the store, and the iterators and snapshots that it returns, to learn when the engine waits for them. */
-  #countingWaits<Part extends object>(part: Part): Part {
+  #countingWaits<Part extends object>(part: Part, overrides: Partial<Part> = {}): Part {
     const get = (target: Part, property: string | symbol) => {
-      const member: unknown = Reflect.get(target, property)
+      const member: unknown = Reflect.get(Object.hasOwn(overrides, property) ? overrides : target, property)
       if (typeof member !== 'function') return member
       return (...parameters: unknown[]) => {
         const result: unknown = member.apply(target, parameters)
@@ -402,11 +448,12 @@ export class GuardedEngine implements RegisteredEngine {
   }
 
   async #awaitStore<Result>(storeCall: Promise<Result>): Promise<Result> {
-    this.#storeCallCount += 1
+    const entry = { ticks: 0 }
+    this.#storeCalls.add(entry)
     try {
       return await storeCall
     } finally {
-      this.#storeCallCount -= 1
+      this.#storeCalls.delete(entry)
     }
   }
 
@@ -444,7 +491,7 @@ export class GuardedEngine implements RegisteredEngine {
   }
 
   #failureOf(region: GuardedRegion): SandboxError | undefined {
-    return SandboxError.is(this.#engine) ? this.#engine : region.failure
+    return this.#engineFailure ?? region.failure
   }
 
   #requireRegion(regionId: number): GuardedRegion {

@@ -19,7 +19,8 @@ export interface UpperEngineModule {
   readonly persistent?: boolean
   /**
    * Creates the engine of one store, each time the store starts. Keep all state in that engine, not in the module. The
-   * store sends requests only for regions that it has added, and sends many at the same time.
+   * store sends requests only for regions that it has added, and sends many at the same time. It waits for their
+   * answers before it calls `removeRegion` or `close`.
    */
   createEngine(host: EngineHost): Engine
 }

@@ -5,8 +5,6 @@ export const en = {
   rowsAndRecord: 'one batch with the rows and the new record',
   noRecord: 'a batch with rows, but without the record',
   oldRecord: 'a batch whose record is older than its rows',
-  foreignKey: 'The Engine changes keys of the raw engine that do not belong to its regions.',
-  ownKeys: 'only its rows, its records, and keys in "meta" that begin with ENGINE_',
   notDeleted: 'deleteData leaves data of the deleted region in the raw engine.',
   recordLeft: 'the record of the region',
   timestampOrder: 'A write does not have a greater timestamp than the write before it.',
@@ -32,6 +30,8 @@ export const en = {
   summary: '{name} is an Engine: it serves regions with one replica, on a raw engine that the test provides.',
   hasTransactions: 'It has transactions.',
   noTransactions: 'It has no transactions, so a cluster refuses transactional tables on it.',
-  hasCollector: 'It collects old versions.',
+  hasCollector:
+    'It has a garbage collector. The test checks that it keeps what reads need, but not that it removes anything.',
+  notCalled: 'The test never calls findSplitKey.',
   noCollector: 'It has no garbage collector, so old versions stay.',
 } as const

@@ -7,8 +7,6 @@ export const zhCN: Texts<typeof en> = {
   rowsAndRecord: '同时包含行和新记录的一个批次',
   noRecord: '包含行、但没有记录的批次',
   oldRecord: '记录比行更旧的批次',
-  foreignKey: 'Engine 修改了底层引擎中不属于其 Region 的 key。',
-  ownKeys: '只修改它的行、它的记录，以及 meta 中以 ENGINE_ 开头的 key',
   notDeleted: 'deleteData 在底层引擎中留下了已删除 Region 的数据。',
   recordLeft: '该 Region 的记录',
   timestampOrder: '某次写入的时间戳不大于前一次写入的时间戳。',
@@ -32,6 +30,7 @@ export const zhCN: Texts<typeof en> = {
   summary: '{name} 是一个 Engine：它在测试提供的底层引擎之上，为单副本 Region 提供服务。',
   hasTransactions: '它支持事务。',
   noTransactions: '它不支持事务，因此集群会拒绝在它上面创建事务表。',
-  hasCollector: '它会回收旧版本。',
+  hasCollector: '它带有垃圾回收器。测试会检查读取所需的数据是否保留，但不检查它是否确实回收了数据。',
+  notCalled: '测试从不调用 findSplitKey。',
   noCollector: '它没有垃圾回收器，因此旧版本会一直保留。',
 }

@@ -33,6 +33,9 @@ const stretches: ReadonlyArray<Partial<Sizes>> = [
   { operations: 8_192, keys: 256 },
 ]
 
+/** The number of consecutive seeds that cover all kinds of list. */
+export const SEEDS_PER_ROUND = stretches.length
+
 const weights = {
   put: 8,
   'put-if-absent': 2,
@@ -61,7 +64,11 @@ export function generateUpperList(
   // Faults must meet large writes, too, but long lists would take all their time.
   const hasFaults = run === 'power-loss' || run === 'disk-faults'
   const stretch =
-    run === 'volume' ? itemOfSeed(stretches, seed) : hasFaults ? stretches.slice(0, 2)[seed % 4] : undefined
+    run === 'volume'
+      ? itemOfSeed(stretches, seed)
+      : hasFaults
+        ? stretches.slice(0, 2)[seed % SEEDS_PER_ROUND]
+        : undefined
   const regions: RegionName[] = stretch === undefined && random.chance(0.3) ? ['region-1', 'region-2'] : ['region-1']
   if (hasTransactions && run !== 'concurrency' && random.chance(0.3)) regions.push('txn-region')
   // Requests race only if they meet at the same key.
@@ -73,15 +80,15 @@ export function generateUpperList(
   const swarm = drawSwarm(random, { ...weights, ...excluded }, ['put', 'get'])
   const overlap = run === 'concurrency' ? 0.7 : hasFaults && stretch === undefined ? random.pick([0, 0, 0.5]) : 0
   // A read before a write fills caches, and the same read after it shows whether they were updated.
-  const probeChance = overlap > 0 ? 0 : random.pick([0, 0.5, 1])
-  const operations: UpperOperation[] = []
+  const probeChance = overlap > 0 || isLong ? 0 : random.pick(stretch === undefined ? [0, 0.5, 1] : [1])
+  const operations: UpperOperation[] = run === 'volume' ? [generator.putAll()] : []
   let groupSize = 0
   for (let left = drawSize(random, sizes.operations >> 1, sizes.operations); left > 0; left -= 1) {
     const operation = generator.draw(drawWeighted(random, swarm))
     const isWrite = isRequest(operation) && !isRead(operation)
     const hasFault = hasFaults && isWrite && random.chance(stretch === undefined ? 0.3 : 0.9)
-    const probes = isWrite && random.chance(probeChance) ? [generator.probeOf(operation)] : []
-    operations.push(...probes)
+    const probe = isWrite && random.chance(probeChance) ? generator.probeOf(operation) : undefined
+    if (probe !== undefined) operations.push(probe)
     if (hasFault && run === 'disk-faults') operations.push({ kind: 'disk-full' })
     const losesPower = hasFault && run === 'power-loss'
     const canOverlap = isRequest(operation) && operation.region !== 'txn-region' && operation.kind !== 'count'
@@ -89,7 +96,7 @@ export function generateUpperList(
     groupSize = overlaps ? groupSize + 1 : 0
     operations.push(overlaps ? { ...operation, each: false, ago: undefined, '&': true } : operation)
     if (losesPower) operations.push({ kind: 'power-loss' })
-    operations.push(...probes)
+    if (probe !== undefined) operations.push(probe)
   }
   // Each fault has already compared all rows, and large lists are slow.
   return { operations: hasFaults && stretch !== undefined ? operations : [...operations, ...generator.finalReads()] }
@@ -153,6 +160,15 @@ class RequestGenerator {
       (option) => [option, option in values ? values[option as keyof typeof values] : true] as const,
     )
     return { ...this.#drawPlain(kind, region), ...Object.fromEntries(chosen) }
+  }
+
+  /** Returns a put of all keys, so that the few writes of a large list meet existing rows. */
+  putAll(): UpperRequest {
+    return {
+      kind: 'put',
+      region: 'region-1',
+      entries: this.#keys.map((key) => this.#drawEntry(key, ['key', 'value'], 'region-1')),
+    }
   }
 
   /** Returns gets of a few keys that a write may change, including its last one. */

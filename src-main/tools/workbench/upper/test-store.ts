@@ -15,7 +15,7 @@ import { regionNames, type RegionName } from '../common/upper-words'
 import { describeEngineError } from '../operations/engine-error'
 import { drawSize } from '../operations/swarm'
 import type { Failure } from '../run-events'
-import { checkBatch } from './batch-rules'
+import { checkRecord } from './check-record'
 import { JournalDriver, type JournalEntry, type JournalHooks } from './journal-driver'
 import { sendRequest, type Reply } from './send-request'
 import { toBytes, type UpperRequest } from './upper-operation'
@@ -175,7 +175,7 @@ export class TestStore implements JournalHooks {
   }
 
   accepts(operations: readonly RawWriteOperation[]): boolean {
-    this.violation ??= checkBatch(operations, [...this.#regions.values()])
+    for (const region of this.#regions.values()) this.violation ??= checkRecord(operations, region)
     this.batchesUntilFull -= 1
     return this.batchesUntilFull !== -1
   }

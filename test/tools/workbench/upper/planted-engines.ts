@@ -114,7 +114,7 @@ export const plantedEngines: readonly PlantedEngine[] = [
   ]),
   planted(5, 'asks RocksDB for a sync', 'differential', 'fails', 1, ['rawEngine.supports.syncWrites', 'true']),
   planted(5, 'hides an error of the disk', 'disk-faults', 'full disk', 2, [WRITE, '$&.catch(() => {})']),
-  planted(6, 'keeps a key outside its regions', 'differential', 'do not belong', 1, [
+  planted(6, 'keeps a key outside its regions', 'differential', 'fails', 1, [
     PUT_RECORD,
     "$&; batch.put(Uint8Array.of(77), Uint8Array.of(1), 'meta')",
   ]),
