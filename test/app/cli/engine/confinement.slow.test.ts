@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { describe, expect, it, onTestFinished } from 'vitest'
 import { needs, projectDirectory } from '#test/support/capabilities'
+import { wineCannot } from '#test/support/left-out'
 import { runProgram } from '../program'
 
 const DELETE = "fs.rmSync('../outside.txt', { force: true })"
@@ -88,7 +89,7 @@ describe('a confined engine', () => {
     expect(await run('engine test ./main.ts')).toMatchObject(stopsAt(`access ${join(root, 'other.ts')}`))
   })
 
-  it('loads through a link to its folder', async () => {
+  it('loads through a link to its folder', wineCannot('create a junction'), async () => {
     const { root, folder, run } = await project('')
     await symlink(folder, join(root, 'link'), 'junction')
     expect(await run('engine replay case.ops --engine ../link/main.mjs')).toMatchObject({ status: 0 })
