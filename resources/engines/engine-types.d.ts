@@ -49,13 +49,15 @@ export interface StorageEngine {
   readonly capabilities?: Partial<EngineCapabilities>
   /** The capabilities that an executable has declared, but that the protocol does not have. The program sets this. */
   readonly ignoredCapabilities?: readonly string[]
+  /** The methods of an adapted database or driver that are never called. The program sets this. */
+  readonly unusedMethods?: readonly string[]
 }
 
 /** The argument of {@link EngineModule.open}. */
 export interface OpenEngineOptions {
   /** The directory for the engine's files. It exists, belongs to this engine alone, and is the same at each opening. */
   readonly directory: string
-  /** The column families, including all that were ever created in this directory. Create those that are missing. */
+  /** The column families, including all that were ever created in this directory, in any order. Create those that are missing. */
   readonly columnFamilies: readonly string[]
   /** The program's file system. An engine that uses no other can be tested with power losses and disk errors on every system. */
   readonly disk: Disk
@@ -113,7 +115,7 @@ export interface EngineCapabilities {
   readonly limits: Partial<RawEngineLimits>
   /**
    * Settings that `engine test` varies, each with its choices, such as `{ blockBytes: [64, 4096] }`. `open` gets one choice of
-   * each in `settings`, as text. Put the smallest first: seed 1 takes it.
+   * each in `settings`, as text. Put the smallest first: every fifth seed takes it.
    */
   readonly vary: Readonly<Record<string, ReadonlyArray<string | number | boolean>>>
 }

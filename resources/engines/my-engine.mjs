@@ -106,7 +106,8 @@ export default {
 
     const apply = async (batch, sync) => {
       const changed = new Map(state)
-      for (const { columnFamily } of batch) changed.set(columnFamily, [...state.get(columnFamily)])
+      for (const columnFamily of new Set(batch.map((each) => each.columnFamily)))
+        changed.set(columnFamily, [...state.get(columnFamily)])
       for (const operation of batch) {
         const { kind, columnFamily, key } = operation
         const pairs = changed.get(columnFamily)

@@ -111,7 +111,8 @@ export default {
 
     const apply = async (batch: Batch, sync: boolean) => {
       const changed = new Map(state)
-      for (const { columnFamily } of batch) changed.set(columnFamily, [...state.get(columnFamily)!])
+      for (const columnFamily of new Set(batch.map((each) => each.columnFamily)))
+        changed.set(columnFamily, [...state.get(columnFamily)!])
       for (const operation of batch) {
         const { kind, columnFamily, key } = operation
         const pairs = changed.get(columnFamily)!

@@ -58,7 +58,7 @@ export interface EngineTestsOptions<Kept extends Finding> {
   readonly firstSeed?: (() => number) | undefined
   /** Returns the failures of earlier tests, which are replayed before the runs. It is called once. */
   readonly readSavedFailures?: (() => Promise<readonly SavedFailure[]>) | undefined
-  /** The limit for each run. Default: 10 s for random operations, 20 s for `volume`, and none for `conformance`. */
+  /** The limit for each run. Default: 10 or 20 s for random operations, and none for `conformance`. */
   readonly timeMs?: number | undefined
   /** The file system model, which decides what a power loss can destroy. Default: `ext4`. */
   readonly fileSystem?: FileSystem | undefined

@@ -71,6 +71,7 @@ export async function* observeCapabilities(options: ObservationOptions): AsyncGe
       observed,
       usesDisk,
       notReopened,
+      unusedMethods: known.unusedMethods,
       ignoredCapabilities: known.ignoredCapabilities,
       supports: {
         ...supports,

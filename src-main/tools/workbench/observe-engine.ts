@@ -35,6 +35,7 @@ export async function observeEngine(open: OpenTestedEngine, directory: string, m
   const isModule = engine instanceof ModuleRawEngine
   const declared = isModule ? engine.declared : supports
   const missingMethods = isModule ? engine.missingMethods : []
+  const unusedMethods = isModule ? engine.unusedMethods : []
   const ignoredCapabilities = isModule ? engine.ignoredCapabilities : []
   if (mayWrite) await engine.write(probeBatch, { sync: supports.syncWrites }).catch(() => undefined)
   // A user's engine has its files in `data`; the rest belongs to this program.
@@ -48,6 +49,7 @@ export async function observeEngine(open: OpenTestedEngine, directory: string, m
       name,
       declared,
       missingMethods,
+      unusedMethods,
       observed: {},
       usesDisk: usesDisk(),
       open,
@@ -64,6 +66,7 @@ export async function observeEngine(open: OpenTestedEngine, directory: string, m
     name,
     declared,
     missingMethods,
+    unusedMethods,
     usesDisk: true,
     open,
     ignoredCapabilities,

@@ -180,6 +180,8 @@ export interface TestedEngineView {
   /** Whether the engine accesses its files through `disk`, so they can be simulated. */
   readonly usesDisk: boolean
   readonly missingMethods: readonly OptionalMethod[]
+  /** The methods of an abstract-level database or a driver that the program never calls. */
+  readonly unusedMethods?: readonly string[] | undefined
   /** The reason why the engine could not be reopened, which leaves unknown what data it keeps. */
   readonly notReopened?: TextValue | undefined
   /** The reason why the engine's process can access all of the user's files, or undefined if Node confines it. */

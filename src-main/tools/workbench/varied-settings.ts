@@ -7,6 +7,9 @@ import { readSettings, withSettingsLine } from './finding-file'
 import type { EngineJob } from './process/engine-job'
 import type { ChosenSettings, Finding } from './run-events'
 
+/** The distance between the seeds that take the first choices. */
+const FIRST_CHOICE_PERIOD = 5
+
 /** Chooses the settings that an engine offers to vary: by seed, or as a saved finding names them. */
 export class VariedSettings {
   /** The notes that name the settings of a replay file which were ignored. */
@@ -47,13 +50,13 @@ export class VariedSettings {
       : { ...engine, settings: { ...this.#currentSettings, ...engine.settings } }
   }
 
-  /** Chooses the settings for a seed. Seed 1 takes the first value of each setting, and other seeds pick at random. */
+  /** Chooses the settings for a seed. Seeds 1, 6, 11, … take the first value of each setting, and others pick at random. */
   choose(seed: number): void {
     if (this.#valuesBySetting.length === 0) return
     const random = new SeededRandom(seed)
     const pairs = this.#valuesBySetting.map(([name, choices]) => [
       name,
-      String(seed === 1 ? choices[0] : random.pick(choices)),
+      String(seed % FIRST_CHOICE_PERIOD === 1 ? choices[0] : random.pick(choices)),
     ])
     this.#currentSettings = Object.fromEntries(pairs) as ChosenSettings
   }

@@ -6,13 +6,15 @@ import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import { onWebsite } from '#renderer/services/commands/platform'
 import { formatCount, formatDurationMs, formatList } from '#renderer/ui/format'
 import { runVerdict } from '#tools/workbench/common/run-verdict'
-import type { RunResult } from '#tools/workbench/run-events'
+import { uncalledMethods } from '#tools/workbench/common/uncalled-methods'
+import type { RunResult, TestedEngineView } from '#tools/workbench/run-events'
 import { useEngineMessages } from './use-engine-messages'
 
 /** Shows the outcome of a test that found no bugs or has not ended. The slot holds the buttons. */
-const { name, all } = defineProps<{
+const { name, engine, all } = defineProps<{
   /** The name of the engine. */
   name: string
+  engine: TestedEngineView | undefined
   run: RunView
   /** All tests, to show their totals once they have ended without bugs. */
   all: readonly RunView[] | undefined
@@ -35,6 +37,7 @@ const coverageNote = computed(() => {
   const notRunNotes = titles.length === 0 ? [] : [t('workbench.notRun', { tests: formatList(titles, locale.value) })]
   return [...limitNotes.map(engineText), t('workbench.notTried'), ...notRunNotes].join(' ')
 })
+const uncalledNames = computed(() => engine && uncalledMethods(engine).join(', '))
 function reasonsOf({ skipped, gaps = [], notes }: RunResult): string {
   const reasons = skipped === undefined ? gaps : [skipped]
   return (reasons.length > 0 ? reasons : notes).map(engineText).join(' ')
@@ -63,6 +66,7 @@ const formatTotals = ({ checks, tookMs }: { readonly checks: number; readonly to
       <h2 class="headline">{{ t('workbench.allPassed', formatTotals(total), total.checks) }}</h2>
       <p>{{ t(onWebsite() ? 'workbench.allPassedInTab' : 'workbench.allPassedText', { name }) }}</p>
       <p>{{ coverageNote }}</p>
+      <p v-if="uncalledNames">{{ t('engines.neverCalled', { names: uncalledNames }) }}</p>
     </template>
     <template v-else-if="run.result?.waitsFor && run.state !== 'running'">
       <p>{{ t(`workbench.run.${run.run}.name`) }}</p>

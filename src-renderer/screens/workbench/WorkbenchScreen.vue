@@ -327,6 +327,7 @@ provideCommands(
           <RunOutcome
             v-else-if="run"
             :name
+            :engine="view.observed"
             :run="view.observed ? run : { ...run, state: 'running' }"
             :all="isShowingAll ? runs : undefined"
           >

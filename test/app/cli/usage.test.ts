@@ -154,7 +154,7 @@ describe('invalid command lines', () => {
     [['scan'], 'The range is missing. Give START and END, --prefix or --table.'],
     [['scan', 'a', 'b', '--prefix', 'c'], '--prefix cannot be combined with START and END'],
     [['table', 'create'], 'NAME is missing'],
-    [['table', 'create', 't', '--engine', 'fast'], '--engine is raft, rocks or memory, not "fast"'],
+    [['table', 'create', 't', '--engine', 'fast'], 'The stores have no engine “fast”. Choose one of these'],
     [['table', 'create', 't', '--engine', 'memory', '--replicas', '2'], '--engine memory has a single replica, not 2'],
     [['table', 'create', 't', '--engine', 'mono', '--replicas', '3'], '--engine rocks has a single replica, not 3'],
     [

@@ -4,8 +4,10 @@ import { loadEngineModule } from '#database/raw-engines/module/load-engine-modul
 import { needs } from '#test/support/capabilities'
 import { engineProcesses } from '#test/support/engine-processes'
 import { runVerdict } from '#tools/workbench/common/run-verdict'
+import { uncalledMethods } from '#tools/workbench/common/uncalled-methods'
 import type { EngineWork } from '#tools/workbench/process/engine-runner'
 import { resultInEnglish } from '#tools/workbench/run-events'
+import { lsmEngine } from './planted/lsm-engine'
 import { runOn, testedMemoryEngine, testedModule } from './support/run-on'
 
 async function testExecutable(run: EngineWork['run'], settings: Readonly<Record<string, string>>) {
@@ -27,6 +29,17 @@ describe('power-loss', await needs('strace', 'python'), () => {
   it('does not pass an engine that never syncs and declares nothing about it', async () => {
     const settings = { defect: 'never syncs', capabilities: '{"persistent":"yes"}' }
     expect(await testExecutable(run, settings)).toMatchObject(incomplete('syncWrites'))
+  })
+
+  it('does not pass an abstract-level database that drops sync, and fails one that has promised it', async () => {
+    const test = async (settings: Readonly<Record<string, string>>) => {
+      const engine = { module: join(import.meta.dirname, 'recorded/ignores-sync.mjs'), settings }
+      return resultInEnglish(
+        await (await engineProcesses()).runEngine({ engine, run, seed: 1, onEvent: () => undefined }),
+      )
+    }
+    expect(await test({})).toMatchObject(incomplete('syncWrites'))
+    expect(await test({ declares: 'yes' })).toMatchObject({ verdict: 'failed' })
   })
 
   it('does not pass an engine that writes through mmap', async () => {
@@ -62,6 +75,23 @@ it.each(['power-loss', 'disk-faults', 'corruption', 'resources'] as const)(
     expect([await verdictWith({}), await verdictWith({ persistent: false })]).toEqual(['incomplete', 'inapplicable'])
   },
 )
+
+it('does not pass power-loss for an engine on a simulated disk that ignores sync without declaring it', async () => {
+  const engine = await testedModule(
+    {
+      name: 'undeclared',
+      open: async (options) => Object.assign((await lsmEngine.open(options)) as object, { capabilities: {} }),
+    },
+    { defect: 'a synchronous write is not synced' },
+  )
+  expect(resultInEnglish(await runOn(engine, 'power-loss', [1]))).toMatchObject(incomplete('syncWrites'))
+})
+
+it('names the methods of an abstract-level database that no run calls', async () => {
+  const engine = { module: join(import.meta.dirname, 'recorded/classic-level.mjs') }
+  const observed = await (await engineProcesses()).observeEngine({ engine, onEvent: () => undefined })
+  expect(uncalledMethods(observed)).toEqual(expect.arrayContaining(['put', 'del', 'clear', 'iterator.seek']))
+})
 
 it('does not pass volume if the time ends before the long values', async () => {
   const work = { engine: 'memory', run: 'volume', timeMs: 0, onEvent: () => undefined } as const

@@ -1,4 +1,5 @@
 import { english, text } from '#locales/app/text'
+import { uncalledMethods } from '#tools/workbench/common/uncalled-methods'
 import { describeUpperEngine } from '#tools/workbench/common/upper-words'
 import { neededByCluster, type TestedEngineView } from '#tools/workbench/run-events'
 import { textTable } from '../output/format'
@@ -47,4 +48,10 @@ export function formatCapabilities(engine: TestedEngineView): string {
     ...(notReopened === undefined ? [] : [english(notReopened)]),
     ...(unconfined === undefined ? [] : [`Its process can access all your files: ${english(unconfined)}`]),
   ].join('\n')
+}
+
+/** Returns the line of a verdict that names the calls which no run makes, if there are any. */
+export function describeUncalledMethods(engine: TestedEngineView | undefined): readonly string[] {
+  const names = engine === undefined ? '' : uncalledMethods(engine).join(', ')
+  return names === '' ? [] : [english(text('engines.neverCalled', { names }))]
 }

@@ -28,7 +28,7 @@ export const allowOption: Option = {
 export const timeOption: Option = {
   name: 'time',
   placeholder: 'SECONDS',
-  help: 'the most for each run, without waits for a processor (default: 10, for "volume" 20, for "conformance" no limit)',
+  help: 'the most for each run, without waits for a processor (default: 10 or 20, or until each workload was tried)',
 }
 /** Returns the value of `--time` in ms. */
 export function readTimeLimitMs(options: ParsedOptions): number | undefined {

@@ -21,7 +21,7 @@ import { readSavedFailures } from '#tools/workbench/saved-failures'
 import { readEngineArgument, execOption, refuseUnusedSettings } from '../cluster/engine-option'
 import { exitStatus, jsonLine, reportInterruption, programCommand, type Command, type CommandContext } from '../command'
 import { splitList, usageError, type ParsedOptions } from '../options'
-import { formatCapabilities } from './capabilities'
+import { describeUncalledMethods, formatCapabilities } from './capabilities'
 import { DEBUG_HINT } from './debugger'
 import {
   allowOption,
@@ -262,7 +262,8 @@ class ConsoleTestRunner {
       const debugHint = canWait ? `${DEBUG_HINT}\n` : ''
       return `${waitingText(results)}${isLong ? `To shorten it further, without a time limit:\n${shrinkCommand}\n` : ''}${debugHint}${headline}\n${clearestFinding.repeat}\n`
     }
-    if (incompleteRuns(results).length > 0) return incompleteText(results)
+    const uncalledLines = describeUncalledMethods(this.#observedEngine)
+    if (incompleteRuns(results).length > 0) return [...uncalledLines, incompleteText(results)].join('\n')
     const { clusterWords } = this.#options.engine
     const option = this.#observedEngine?.upper === undefined ? '--engine' : '--add-engine'
     const clusterCommand = programCommand(this.#context, `cluster --ephemeral ${option} ${clusterWords}`)
@@ -273,6 +274,7 @@ class ConsoleTestRunner {
     return [
       [`No defect was found in ${pluralize(checks, 'check')}.`, ...volumeNotes].join(' '),
       `Not tried: ${untestedList}. A longer --time tries more.`,
+      ...uncalledLines,
       `Run a cluster on this engine:\n${clusterCommand}\n`,
     ].join('\n')
   }

@@ -11,7 +11,7 @@ import { chooseFirstSeed } from '#tools/workbench/first-seed'
 import { effortToRead } from '#tools/workbench/rank-findings'
 import { runNames, type Finding, type RunName } from '#tools/workbench/run-events'
 import { programCommand } from '../command'
-import { describeIgnoredCapabilities } from '../engine/capabilities'
+import { describeIgnoredCapabilities, describeUncalledMethods } from '../engine/capabilities'
 import type { NamedEngine } from '../engine/engine-command'
 import { formatFinding, linkToFinding } from '../engine/findings'
 import { runLink } from './format-tool-result'
@@ -44,6 +44,7 @@ export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: McpS
       const results = new Map<RunName, TestResult<Finding>>()
       const defectFound = new AbortController()
       let ignoredCapabilities: readonly string[] = []
+      let uncalledLines: readonly string[] = []
       const tests = new EngineTests<Finding>(context, {
         engine: spec,
         runs,
@@ -52,7 +53,10 @@ export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: McpS
         firstSeed: () => (firstSeed ??= chooseFirstSeed(context.environment, context.env.random)),
         keep: (_run, finding) => finding,
         onEvent(event) {
-          if (event.kind === 'observed') ignoredCapabilities = event.engine.ignoredCapabilities ?? []
+          if (event.kind === 'observed') {
+            ignoredCapabilities = event.engine.ignoredCapabilities ?? []
+            uncalledLines = describeUncalledMethods(event.engine)
+          }
           if (event.kind === 'ended' || event.kind === 'shortened') results.set(event.run, event.result)
           // One defect with its operations is enough to work on, and the other runs would mostly find it again.
           if (event.kind === 'ended' && event.result.findings.some(({ operations }) => operations !== undefined)) {
@@ -83,7 +87,7 @@ export const engineTool = ({ spec, sharedWords }: NamedEngine, { website }: McpS
         const finishedPrefix = isIncomplete ? 'The test is incomplete. In what could be tested, no' : 'No'
         const verdict = results.size < runs.length ? 'Time ran out. So far, no' : finishedPrefix
         return {
-          lines: [`${verdict} defect was found.`, ...statuses],
+          lines: [`${verdict} defect was found.`, ...statuses, ...uncalledLines],
           next: ['A longer search can find rarer defects.'],
         }
       }

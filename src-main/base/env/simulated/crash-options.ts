@@ -17,6 +17,13 @@ export interface CrashOptions {
   readonly names?: Survival
   /** The probability that a surviving write loses some of its sectors. The default is 0.5. */
   readonly tearProbability?: number
+  /**
+   * Whether the last unsynced write of each file loses its last sector, and no other. A random tear hardly ever leaves
+   * most of a long write. The default is false.
+   */
+  readonly losesLastSector?: boolean
+  /** Whether the last unsynced change of each file survives, whatever `writes` says. The default is false. */
+  readonly keepsLastChange?: boolean
   /** The probability that a surviving write has one bit flipped. The default is 0. */
   readonly corruptProbability?: number
 }
@@ -29,6 +36,8 @@ export function crashPolicy(options: CrashOptions): CrashPolicy {
     writes: options.writes ?? 'random',
     names: options.names ?? 'random',
     tearProbability: options.tearProbability ?? 0.5,
+    losesLastSector: options.losesLastSector ?? false,
+    keepsLastChange: options.keepsLastChange ?? false,
     corruptProbability: options.corruptProbability ?? 0,
   }
 }

@@ -178,10 +178,14 @@ export class StoredFile {
     const pageCache = this.#cacheBeforeChanges()
     this.#unsyncedChanges.forEach((change, index) => {
       applyWhole(change, pageCache)
-      const survives = survivors[index] === true
+      const isLast = index === survivors.length - 1
+      const survives = survivors[index] === true || (isLast && policy.keepsLastChange)
       if (change.kind === 'truncate') {
         if (survives) applyWhole(change, this.durable)
         else if (fileSystem === 'ext4' && survival === 'subset') this.#eraseWithoutLength(pageCache, random)
+      } else if (survives && policy.losesLastSector && isLast) {
+        const lastSector = Math.floor((change.position + change.bytes.length - 1) / SECTOR_BYTES) * SECTOR_BYTES
+        if (lastSector > change.position) this.#storeSectors(pageCache, change.position, lastSector)
       } else if (survives) this.#applySurvivingWrite(change, pageCache, survival, policy, random)
       else if (survival === 'subset') this.#extendWithoutBytes(change, random)
     })

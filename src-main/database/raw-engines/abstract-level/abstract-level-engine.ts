@@ -21,6 +21,8 @@ export interface AbstractLevelDatabase {
     /** Whether the database has `snapshot()`, which exists since version 3 of abstract-level. */
     readonly explicitSnapshots?: boolean
   }
+  /** The promises that a module adds to its database. abstract-level has no way to say that `sync` is obeyed. */
+  readonly capabilities?: StorageEngine['capabilities']
   open(): Promise<void>
   close(): Promise<void>
   /** Returns the value of a key. For a missing key, version 1 of abstract-level throws LEVEL_NOT_FOUND. */
@@ -142,6 +144,18 @@ export async function openAbstractLevel(database: AbstractLevelDatabase): Promis
       },
     }),
     close: () => database.close(),
-    capabilities: supports.permanence === false ? { persistent: false } : {},
+    capabilities: {
+      ...(supports.permanence === false && { persistent: false }),
+      ...database.capabilities,
+      ...(database.capabilities?.nativeDeleteRange === true && { nativeDeleteRange: false }),
+    },
+    unusedMethods: [
+      ...['put', 'del', 'clear', 'has', 'hasMany', 'getSync', 'keys', 'values'].filter((name) => name in database),
+      ...(database.getMany !== undefined && supports.snapshots !== true ? ['getMany'] : []),
+      'chainedBatch',
+      'iterator.next',
+      'iterator.all',
+      'iterator.seek',
+    ],
   }
 }

@@ -56,7 +56,7 @@ export interface RawDriver<TSnapshot> {
   createSnapshot(): TSnapshot
   releaseSnapshot(snapshot: TSnapshot): Promise<void>
 
-  /** Writes at least one operation. `sync` is true only if the engine supports it. */
+  /** Writes at least one operation. `sync` is true only if the engine supports it, or to test whether it does. */
   write(operations: readonly RawWriteOperation[], sync: boolean): Promise<void>
   flush(): Promise<void>
   /** Makes all writes durable. Without it, `flush` is called. */

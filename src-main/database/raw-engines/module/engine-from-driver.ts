@@ -21,7 +21,10 @@ export function engineFromDriver<TSnapshot>(driver: UserDriver<TSnapshot>): Stor
   const capabilities: Partial<EngineCapabilities> = { nativeDeleteRange: true, ...driver.capabilities }
   return {
     ...readsAt(undefined),
-    write: (batch, { sync }) => driver.write(batch, sync),
+    async write(batch, { sync }) {
+      if (batch.length > 0) await driver.write(batch, sync)
+      else if (sync) await (driver.sync?.() ?? driver.flush())
+    },
     snapshot() {
       const snapshot = driver.createSnapshot()
       return { ...readsAt(snapshot), close: () => driver.releaseSnapshot(snapshot) }
@@ -32,5 +35,6 @@ export function engineFromDriver<TSnapshot>(driver: UserDriver<TSnapshot>): Stor
     properties: async () => (await driver.properties()).native,
     close: () => driver.close(),
     capabilities,
+    unusedMethods: ['cursor.seek', ...['checkBackgroundWork', 'inspect', 'findPlace'].filter((name) => name in driver)],
   }
 }

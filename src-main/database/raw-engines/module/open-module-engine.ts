@@ -34,6 +34,8 @@ export class ModuleRawEngine extends ManagedRawEngine<ModuleSnapshot> {
   readonly ignoredCapabilities: readonly string[]
   /** The optional methods that the engine lacks, for which the program has a fallback. */
   readonly missingMethods: readonly OptionalMethod[]
+  /** The methods of an adapted database or driver that the program never calls. */
+  readonly unusedMethods: readonly string[]
   readonly #engine: StorageEngine
   readonly #driver: ModuleDriver
 
@@ -46,6 +48,7 @@ export class ModuleRawEngine extends ManagedRawEngine<ModuleSnapshot> {
       ...unknownNames(Object.keys(this.declared.limits ?? {}), capabilityLimits).map((name) => `limits.${name}`),
     ]
     this.missingMethods = optionalMethods.filter((method) => engine[method] === undefined)
+    this.unusedMethods = engine.unusedMethods ?? []
     this.#engine = engine
     this.#driver = driver
   }

@@ -249,7 +249,10 @@ export const en = {
   withKeys: 'This needs many keys: here, {count} were written or deleted.',
   upToKeys: 'Tried with up to {count} keys.',
   notMeasuredInTime: 'This measurement had no result after {seconds} seconds: {doing}.',
+  listsLeft:
+    'The time allowed {done} of the {all} lists that cover all workloads and sizes. A longer --time tries the others.',
   noLongValues: 'Long values were not tested, because the time was over.',
+  rulesAboveLimits: 'Rules that need longer keys or values than the engine accepts were left out ({left} of {all}).',
   rulesLeft: '{count} of {all} rules were not tested, because the time was over.',
   tried: 'Tried {count} of {all} power losses.',
   ignoredCapabilities:
@@ -259,9 +262,11 @@ export const en = {
   droppedLogNote:
     'Note: with a damaged file, the engine can drop its last writes without an error. {flipped}. {excuse}',
   excusedCrash: 'Note: the test ended early, so it did not try the remaining damage. {crash}. {excuse}',
+  tornManifest: 'A power loss that tears a record of MANIFEST stops the engine, as it does LevelDB and RocksDB. {what}',
   nothingDurable: 'Note: this is not a defect, because no data was durable yet. {what}',
+  neverCalled: 'Never called, and so not tested: {names}.',
   mayLoseSynced:
-    'A power loss can take flushed data and writes with "sync". Declare "syncWrites" to make that count as a defect.',
+    'A power loss can take writes with "sync", or flushed data. Declare "syncWrites" as true to make that count as a defect, or as false if only a flush is durable.',
   mapped:
     'Not fully tested: the engine changes {files} through shared memory (mmap), which the recording does not show.',
   notPersistent: 'the engine declares that it keeps no data',

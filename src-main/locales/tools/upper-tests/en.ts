@@ -32,6 +32,5 @@ export const en = {
   noTransactions: 'It has no transactions, so a cluster refuses transactional tables on it.',
   hasCollector:
     'It has a garbage collector. The test checks that it keeps what reads need, but not that it removes anything.',
-  notCalled: 'The test never calls findSplitKey.',
   noCollector: 'It has no garbage collector, so old versions stay.',
 } as const

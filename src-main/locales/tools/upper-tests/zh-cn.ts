@@ -31,6 +31,5 @@ export const zhCN: Texts<typeof en> = {
   hasTransactions: '它支持事务。',
   noTransactions: '它不支持事务，因此集群会拒绝在它上面创建事务表。',
   hasCollector: '它带有垃圾回收器。测试会检查读取所需的数据是否保留，但不检查它是否确实回收了数据。',
-  notCalled: '测试从不调用 findSplitKey。',
   noCollector: '它没有垃圾回收器，因此旧版本会一直保留。',
 }

@@ -34,5 +34,4 @@ export const describeUpperEngine = (
   text('upperTests.summary', { name }),
   text(parts.hasTransactions ? 'upperTests.hasTransactions' : 'upperTests.noTransactions'),
   text(parts.hasCollector ? 'upperTests.hasCollector' : 'upperTests.noCollector'),
-  text('upperTests.notCalled'),
 ]

@@ -1,8 +1,9 @@
 import type { KeyValue } from '#base/bytes/bytes'
 import { entriesOf } from '#database/raw-engines/memory/sorted-tree'
-import { formatOperationResult } from '#database/raw-engines/operations/operation-text'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
+import { formatAnswers } from './format-answers'
 import type { ModelState } from './model'
+import { isSameAnswer } from './same-answer'
 
 /** All entries of an engine, by column family. */
 export type EngineContent = ReadonlyMap<string, readonly KeyValue[]>
@@ -36,15 +37,13 @@ export function contentKey(content: EngineContent): string {
   return Buffer.concat(parts).toString('latin1')
 }
 
-/** Formats the column families in which two contents differ. */
+/** Formats the column families in which two contents differ. Long ones are reduced to the part that differs. */
 export function formatDifference(expected: EngineContent, actual: EngineContent): { expected: string; actual: string } {
   const familyNames = [...new Set([...expected.keys(), ...actual.keys()])].sort()
-  const differences = familyNames
-    .map(
-      (name) =>
-        [name, formatOperationResult(expected.get(name) ?? []), formatOperationResult(actual.get(name) ?? [])] as const,
-    )
-    .filter(([, left, right]) => left !== right)
-  const format = (side: 1 | 2) => differences.map((difference) => `${difference[0]}: ${difference[side]}`).join('; ')
-  return { expected: format(1), actual: format(2) }
+  const differences = familyNames.flatMap((name) => {
+    const entries = [expected.get(name) ?? [], actual.get(name) ?? []] as const
+    return isSameAnswer(...entries) ? [] : [{ name, ...formatAnswers(...entries) }]
+  })
+  const format = (side: 'expected' | 'actual') => differences.map((each) => `${each.name}: ${each[side]}`).join('; ')
+  return { expected: format('expected'), actual: format('actual') }
 }

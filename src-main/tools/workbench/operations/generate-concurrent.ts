@@ -1,10 +1,12 @@
 import { noBytes } from '#base/bytes/bytes'
 import type { Random } from '#base/env'
-import { MAX_OPERATION_OVERHEAD_BYTES } from '#database/raw-engines/batch-limits'
+import { hasBatchLimit, MAX_OPERATION_OVERHEAD_BYTES } from '#database/raw-engines/batch-limits'
 import type { RawEngineLimits } from '#database/raw-engines/limits'
+import { keyOfNumber, numberOfKey } from '#database/raw-engines/operations/bulk-operations'
 import type { ReadPoint, EngineOperation, OperationList } from '#database/raw-engines/operations/operation'
 import { formatOperation } from '#database/raw-engines/operations/operation-text'
 import type { RawWriteOperation } from '#database/raw-engines/raw-write-batch'
+import { drawSwarm, drawWeighted, stretchedSizes } from './swarm'
 
 // Each write changes all keys of a group, in two column families, to the same new value. So a read of several keys shows
 // whether it saw a part of a batch, and each group behaves like a single register.
@@ -27,6 +29,14 @@ const OLD_FILES_PROBABILITY = 0.3
 const FILLING_WRITES = 3
 /** The padding that makes some values longer than a disk sector. */
 const PADDING_BYTES = 600
+/** The probability that a list has large batches, which an engine may apply in parts. */
+const LARGE_BATCHES_PROBABILITY = 0.15
+const fillerSizes = { min: 0, usual: 0, max: 5_120 }
+const operationWeights = { write: 40, get: 15, scan: 15, snapshot: 8, flush: 7, compact: 15 }
+
+/** Whether a change only makes its batch longer. It deletes a numbered key, which belongs to no group and never exists. */
+const isFiller = (change: RawWriteOperation): boolean =>
+  change.kind === 'delete' && numberOfKey(change.key) !== undefined
 
 const keyOf = (group: number, key: number): Uint8Array => Uint8Array.of(FIRST_GROUP_BYTE + group, FIRST_KEY_BYTE + key)
 const keysOf = (group: number): Uint8Array[] => Array.from({ length: KEYS_PER_GROUP }, (_, key) => keyOf(group, key))
@@ -76,7 +86,10 @@ export function isWholeGroup(operation: EngineOperation): boolean {
   const value = firstChange.kind === 'put' ? firstChange.value : noBytes
   if (firstChange.kind === 'put' && value.length === 0) return false
   const changes = changesOf(groupOf(key ?? noBytes), firstChange.kind, value)
-  return formatOperation({ ...operation, changes }) === formatOperation(operation)
+  return (
+    formatOperation({ ...operation, changes }) ===
+    formatOperation({ ...operation, changes: operation.changes.filter((change) => !isFiller(change)) })
+  )
 }
 
 /** Generates `count` operations on key groups, for clients that run concurrently. */
@@ -89,14 +102,23 @@ export function generateConcurrent(random: Random, count: number, limits: RawEng
   const styleRoll = random.fraction()
   const hasOldFiles = styleRoll >= 1 - OLD_FILES_PROBABILITY
   let written = styleRoll < LONG_PROBABILITY ? longBytes : 0
+  // The program would split a batch above the engine's limit, and a power loss could then tear it.
+  const hasLargeBatches = !hasBatchLimit(limits) && random.chance(LARGE_BATCHES_PROBABILITY)
+  const drawFillerCount = hasLargeBatches ? stretchedSizes(random, fillerSizes) : () => 0
+  const changeKinds = drawSwarm(random, { put: 3, delete: 1, 'delete-range': 1 }, ['put'])
+  const operationKinds = drawSwarm(random, operationWeights, ['write', 'get', 'compact'])
   const drawWrite = (): EngineOperation => {
     written += 1
     const group = random.integer(0, HOT_GROUPS - 1)
     // Values are distinguished by their lengths.
     const value = new Uint8Array(written + random.pick([0, 0, paddingBytes])).fill(0x76)
-    const kind = random.pick(['put', 'put', 'put', 'delete', 'delete-range'] as const)
+    const groupChanges = changesOf(group, drawWeighted(random, changeKinds), value)
+    const fillers = Array.from({ length: drawFillerCount() }, (_, number) => {
+      return { kind: 'delete', columnFamily: 'default', key: keyOfNumber(number) } as const
+    })
+    const changes = [...groupChanges.slice(0, 1), ...fillers, ...groupChanges.slice(1)]
     // A sync would hide that a merge has relied on writes that were not durable.
-    return { kind: 'write', changes: changesOf(group, kind, value), sync: random.chance(hasOldFiles ? 0.05 : 0.3) }
+    return { kind: 'write', changes, sync: random.chance(hasOldFiles ? 0.05 : 0.3) }
   }
   const setupWrite = (group: number, kind: 'put' | 'delete', bytes = 0): EngineOperation => {
     written += 1
@@ -113,26 +135,26 @@ export function generateConcurrent(random: Random, count: number, limits: RawEng
   let snapshotsTaken = 0
   const pickReadPoint = (): ReadPoint => (snapshots.length > 0 && random.chance(0.4) ? random.pick(snapshots) : 'now')
   const drawOperation = (): EngineOperation => {
-    const roll = random.fraction()
+    const kind = drawWeighted(random, operationKinds)
     const group = random.integer(0, HOT_GROUPS - 1)
     const columnFamily = random.pick(columnFamilies)
-    if (roll < 0.4) return drawWrite()
-    if (roll < 0.55) {
+    if (kind === 'write') return drawWrite()
+    if (kind === 'get') {
       const keys = random.chance(0.3) ? [keyOf(group, random.integer(0, KEYS_PER_GROUP - 1))] : keysOf(group)
       return { kind: 'get', at: pickReadPoint(), columnFamily, keys }
     }
-    if (roll < 0.7) {
+    if (kind === 'scan') {
       const range = random.chance(0.5) ? {} : { start: keyOf(group, 0), end: keyOf(group + 1, 0) }
       return { kind: 'scan', at: pickReadPoint(), columnFamily, range, reverse: random.chance(0.3), limit: Infinity }
     }
-    if (roll < 0.78) {
+    if (kind === 'snapshot') {
       const oldestSnapshot = snapshots.length > 1 ? snapshots.shift() : undefined
       if (oldestSnapshot !== undefined) return { kind: 'release', snapshot: oldestSnapshot }
       snapshotsTaken += 1
       snapshots.push(snapshotsTaken)
       return { kind: 'snapshot', snapshot: snapshotsTaken }
     }
-    return { kind: roll < 0.85 ? 'flush' : 'compact' }
+    return { kind }
   }
   const operations = [...setupOperations, ...Array.from({ length: count - setupOperations.length }, drawOperation)]
   return { columnFamilies: columnFamilies.slice(1), operations }

@@ -3,6 +3,7 @@ import type { Random } from '#base/env'
 import type { RawEngineLimits } from '#database/raw-engines/limits'
 import { type EngineOperation, type OperationList, fullScans } from '#database/raw-engines/operations/operation'
 import type { RawWriteOperation } from '#database/raw-engines/raw-write-batch'
+import { drawSize } from './swarm'
 
 type Step = 'flush' | 'compact' | 'reopen' | 'kill'
 
@@ -23,12 +24,12 @@ const CYCLES = 10
 /** The number of initial cycles that only put keys and then delete them all, with the list's usual ending. */
 const PLAIN_CYCLES = 2
 const keys = [0x61, 0x62, 0x63, 0x64].map((byte) => Uint8Array.of(byte))
-const valueLengths = [0, 1, 1, 20, 20, 5_000]
+const MAX_VALUE_BYTES = 8_192
 
 /**
  * Generates cycles that change a few keys, compact or reopen, and then read. The engine often becomes empty, which it
  * never does among random operations. An example is put, compact, reopen, delete, compact, reopen, get.
- * @param listIndex the 0-based number of this list, which selects the ending of most of its cycles
+ * @param listIndex selects the ending of most cycles; consecutive numbers get all endings
  */
 export function generateCycles(random: Random, listIndex: number, limits: RawEngineLimits): OperationList {
   const usualEnding = endings[listIndex % endings.length] ?? []
@@ -36,7 +37,7 @@ export function generateCycles(random: Random, listIndex: number, limits: RawEng
   const storedKeys = new Set<Uint8Array>()
   const put = (key: Uint8Array, cycle: number): RawWriteOperation => {
     storedKeys.add(key)
-    const length = Math.min(random.pick(valueLengths), limits.maxValueBytes)
+    const length = random.chance(0.15) ? 0 : drawSize(random, 1, Math.min(MAX_VALUE_BYTES, limits.maxValueBytes))
     return { kind: 'put', columnFamily, key, value: new Uint8Array(length).fill(0x61 + cycle) }
   }
   const remove = (key: Uint8Array): RawWriteOperation => {

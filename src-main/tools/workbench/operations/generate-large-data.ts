@@ -3,6 +3,9 @@ import type { Random } from '#base/env'
 import { keyOfNumber } from '#database/raw-engines/operations/bulk-operations'
 import type { EngineOperation, OperationList, ReadPoint } from '#database/raw-engines/operations/operation'
 import type { RawEngineSupport } from '#database/raw-engines/raw-engine'
+import type { RawWriteOperation } from '#database/raw-engines/raw-write-batch'
+import { boundarySizes } from './swarm'
+import { FIRST_KEY } from './workloads'
 
 // These generators target defects that need data of a certain shape, which random operations hardly ever write.
 
@@ -10,8 +13,6 @@ import type { RawEngineSupport } from '#database/raw-engines/raw-engine'
 export type GeneratorSupport = Pick<RawEngineSupport, 'limits' | 'persistent' | 'survivesProcessDeath'>
 
 const columnFamily = 'default'
-/** The number of the first key, chosen so that all keys have six digits. */
-const FIRST_KEY = 100_000
 /** A length that needs more than 24 bits, and more than many logs and buffers allow. */
 const LONG_VALUE_BYTES = 2 ** 24
 /** The value lengths for equal-sized records. Together with their keys, some of them divide a block evenly. */
@@ -96,6 +97,51 @@ export function generateLongValue(random: Random, support: GeneratorSupport): Op
   builder.add({ kind: 'compact' })
   builder.reopen()
   builder.scan({ reverse: random.chance(0.5) })
+  return builder.list
+}
+
+/**
+ * Generates a key, a value, a batch and a read of each size around the powers of two, and reads them
+ * from memory, from the WAL and from table files. Random lists would need long to hit a defect of one exact size.
+ */
+export function generateBoundarySizes(random: Random, support: GeneratorSupport): OperationList {
+  const builder = new OperationListBuilder(random, support)
+  const write = (change: RawWriteOperation) => {
+    builder.add({ kind: 'write', changes: [change], sync: false })
+  }
+  const keysOf = (firstKey: number, length: number) =>
+    Array.from({ length }, (_, index) => keyOfNumber(FIRST_KEY + firstKey + index))
+  const readAfterKill = () => {
+    builder.scan()
+    builder.reopen('kill')
+    builder.scan({ reverse: true })
+  }
+  const byte = random.pick([0x00, 0x61, 0xff])
+  const keys = boundarySizes(support.limits.maxKeyBytes).map((length) => new Uint8Array(length).fill(byte))
+  for (const key of keys) write({ kind: 'put', columnFamily, key, value: Uint8Array.of(0x76) })
+  readAfterKill()
+  let nextKey = 0
+  for (const count of boundarySizes(2 ** 10 + 1)) {
+    builder.put(nextKey, count, 1, { batch: count })
+    builder.add({ kind: 'get', at: 'now', columnFamily, keys: keysOf(nextKey, count) })
+    nextKey += count
+  }
+  readAfterKill()
+  write({
+    kind: 'delete-range',
+    columnFamily,
+    range: { start: keyOfNumber(FIRST_KEY), end: keyOfNumber(FIRST_KEY + nextKey) },
+  })
+  for (const [index, bytes] of boundarySizes(Math.min(2 ** 20 + 1, support.limits.maxValueBytes)).entries()) {
+    builder.put(nextKey + index, 1, bytes)
+    // The longer values would make the engine flush the earlier ones before it recovers them from its WAL.
+    if (bytes === 2 ** 16 + 1) readAfterKill()
+  }
+  readAfterKill()
+  builder.add({ kind: 'flush' }, { kind: 'compact' })
+  builder.reopen('reopen')
+  builder.add({ kind: 'get', at: 'now', columnFamily, keys })
+  builder.scan()
   return builder.list
 }
 

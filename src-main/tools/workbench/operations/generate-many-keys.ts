@@ -8,6 +8,7 @@ import {
   fullScans,
 } from '#database/raw-engines/operations/operation'
 import type { GeneratorSupport } from './generate-large-data'
+import { drawSize } from './swarm'
 
 const families = ['default', 'a'] as const
 /** The possible numbers of parts in which the keys are written. Other operations come between the parts. */
@@ -30,7 +31,6 @@ const longValues = [
 ] as const
 /** The key count from which a list counts as large. Smaller lists exist to give a quick first result. */
 const MANY_KEYS = 10_000
-const batchSizes = [1, 10, 100, 1_000, Infinity] as const
 const GETS_PER_SAMPLE = 60
 const SCANS_PER_SAMPLE = 6
 
@@ -55,7 +55,7 @@ export function generateManyKeys(
     const count = Math.ceil((to - from) / step)
     const maxBytes = Math.min(maxLength, limits.maxValueBytes, Math.floor(bytesOfPart / count))
     // With small batches, simple engines would spend most of the time on their log.
-    const batch = Math.min(count, count > MANY_KEYS ? random.pick(batchSizes.slice(2)) : random.pick(batchSizes))
+    const batch = random.chance(0.2) ? count : drawSize(random, count > MANY_KEYS ? 100 : 1, count)
     const values = { minBytes: Math.min(minBytes, maxBytes), maxBytes, seed: lastSeed }
     operations.push({ kind: 'put-many', columnFamily, from, to, step, batch, ...values })
   }
@@ -103,7 +103,13 @@ export function generateManyKeys(
         const { from, to, step } = pickWrittenKeys()
         addPuts(from, to, step, columnFamily)
       },
-      () => operations.push({ kind: 'delete-many', columnFamily, ...pickWrittenKeys(), batch: random.pick([1, 100]) }),
+      () =>
+        operations.push({
+          kind: 'delete-many',
+          columnFamily,
+          ...pickWrittenKeys(),
+          batch: drawSize(random, 1, keyCount),
+        }),
       () => {
         const [start, end] = [drawKey(), drawKey()].sort(Buffer.compare)
         // Prefer a short range, because half of all keys can lie between two random ones.
@@ -127,12 +133,12 @@ export function generateManyKeys(
     const pickReadPoint = (): ReadPoint =>
       openSnapshots.length > 0 && random.chance(0.3) ? random.pick(openSnapshots) : 'now'
     for (let get = 0; get < GETS_PER_SAMPLE; get += 1) {
-      const count = random.chance(0.1) ? 20 : 1
+      const count = random.chance(0.1) ? drawSize(random, 2, 100) : 1
       const keysRead = Array.from({ length: count }, drawKey)
       operations.push({ kind: 'get', at: pickReadPoint(), columnFamily: drawFamily(), keys: keysRead })
     }
     for (let scan = 0; scan < SCANS_PER_SAMPLE; scan += 1) {
-      const limit = random.pick([1, 10, 300, 3_000])
+      const limit = drawSize(random, 1, 5_000)
       const range = random.chance(0.5) ? { start: drawKey(), end: undefined } : { start: undefined, end: drawKey() }
       const columnFamily = drawFamily()
       const reverse = random.chance(0.5)
@@ -155,6 +161,7 @@ export function generateManyKeys(
   const list = { columnFamilies: families.slice(1), operations }
   pushAll(operations, fullScans(list))
   openSnapshots.length = 0
+  if (random.chance(0.5)) operations.push({ kind: 'compact' })
   if (persistent) operations.push({ kind: 'reopen' })
   addSampleReads()
   pushAll(operations, fullScans(list))

@@ -6,8 +6,9 @@
 // 3. Omit ever smaller groups of operations, and try to join the bulk puts into one.
 // 4. Simplify each operation, from the last to the first: fewer keys, fewer changes, shorter values, no options.
 // 5. Move everything to the column family `default`, and rename the keys to `a`, `b` and so on.
+// 6. Find the shortest keys and values that still fail.
 
-import { noBytes } from '#base/bytes/bytes'
+import { compareBytes, noBytes } from '#base/bytes/bytes'
 import type { KeyBounds } from '#database/model/key-range'
 import {
   batchesOf,
@@ -19,6 +20,7 @@ import {
 } from '#database/raw-engines/operations/bulk-operations'
 import type { ReadPoint, EngineOperation, OperationList } from '#database/raw-engines/operations/operation'
 import { Shrinker } from '#tools/simulation/common/shrinker'
+import { abbreviateBatches, resizeBatch, resizeValues, shrinkSize, simplerBulkOptions } from './shrink-sizes'
 
 /**
  * Finds fewer and simpler operations that still fail.
@@ -52,9 +54,13 @@ export async function shrinkOperations(
     (best, omittedItems) => runnableOperations(best.filter((operation) => !omittedItems.has(operation))),
   )
   await tryEdit(mergeBulkPuts)
+  await abbreviateBatches(shrinker)
+  await shrinkSize(shrinker, resizeBatch)
   for (let index = shrinker.best.length - 1; index >= 0 && !shrinker.isOver; index -= 1) await simplify(shrinker, index)
   await tryEdit((best) => best.map((operation) => mapKeys(operation, (key) => key, 'default')))
   if (!shrinker.best.some(isBulkOperation)) await tryEdit(withPlainKeys)
+  await shrinkSize(shrinker, (operation, limit) => mapKeys(operation, (key) => key.subarray(0, limit(key.length))))
+  await shrinkSize(shrinker, resizeValues)
   return { list: { ...list, operations: shrinker.best }, attempts: shrinker.attempts }
 }
 
@@ -127,7 +133,12 @@ function withPlainKeys(operations: readonly EngineOperation[]): readonly EngineO
 
 /** Maps the keys of a write, get or scan, and moves it to `family` if one is given. */
 function mapKeys(operation: EngineOperation, key: (key: Uint8Array) => Uint8Array, family?: string): EngineOperation {
-  const mapRange = ({ start, end }: KeyBounds): KeyBounds => ({ start: start && key(start), end: end && key(end) })
+  const mapRange = (range: KeyBounds): KeyBounds => {
+    const start = range.start && key(range.start)
+    const end = range.end && key(range.end)
+    // Halved numbers can change their order as text, and every engine would fail on a reversed range.
+    return start && end && compareBytes(start, end) > 0 ? { start: end, end: start } : { start, end }
+  }
   const familyOverride = family === undefined ? {} : { columnFamily: family }
   switch (operation.kind) {
     case 'write': {
@@ -189,8 +200,9 @@ const simplifiers: ReadonlyArray<(operation: EngineOperation) => readonly Engine
   (operation) => {
     if (!isBulkOperation(operation) || countKeys(operation) > MAX_EXPANDED_KEYS) return []
     if (operation.kind === 'put-many' && operation.maxBytes > MAX_EXPANDED_VALUE_BYTES) return []
-    return [{ kind: 'write', changes: [...batchesOf(operation)].flat(), sync: false }]
+    return [{ kind: 'write', changes: [...batchesOf(operation)].flat(), sync: operation.sync ?? false }]
   },
+  simplerBulkOptions,
   (operation) => {
     if (!isBulkOperation(operation)) return []
     const { from, step, batch } = operation

@@ -25,6 +25,17 @@ export function drawSize(random: Random, min: number, max: number): number {
   return Math.min(max, Math.max(min, size))
 }
 
+/** Returns each power of two and its two neighbours, from 1 to `max`. */
+export function boundarySizes(max: number): readonly number[] {
+  const sizes = new Set<number>()
+  for (let power = 2; power - 1 <= max; power *= 2)
+    sizes
+      .add(power - 1)
+      .add(power)
+      .add(power + 1)
+  return [...sizes].filter((size) => size <= max)
+}
+
 /** The range of one kind of size, such as the length of a key. Sizes above `usual` take noticeable time. */
 export interface SizeRange {
   readonly min: number

@@ -14,7 +14,7 @@ export interface EngineJob {
   readonly seed?: number | undefined
   /** The seed at which a run begins. Default: 1. */
   readonly firstSeed?: number | undefined
-  /** The time limit. Default: 10 s for random operations (20 s for `volume`), otherwise no limit. */
+  /** The time limit. Default: 10 or 20 s for random operations, otherwise no limit. */
   readonly timeMs?: number | undefined
   /** The file system model, which decides what a power loss can destroy. Default: `ext4`. */
   readonly fileSystem?: FileSystem | undefined

@@ -26,8 +26,9 @@ import { prepareTask } from './prepare-task'
 const PROGRESS_INTERVAL_MS = 100
 /** The time for random operations, if the user sets no limit. */
 const DEFAULT_RUN_MS = 10_000
-/** The default time for the `volume` run. Each of its lists takes seconds, and the first five all differ in kind. */
-const DEFAULT_VOLUME_RUN_MS = 20_000
+/** The default time for the runs whose lists with large sizes take seconds each. */
+const DEFAULT_LONG_RUN_MS = 20_000
+const longRuns: ReadonlyArray<EngineJob['run']> = ['differential', 'power-loss', 'concurrency', 'volume']
 /** The number of recent engine directories that are kept. */
 const KEPT_DIRECTORIES = 2
 
@@ -164,7 +165,13 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
   }
   reportProgress(true)
   if (job.recorded !== undefined) {
-    await runRecorded(parseOperations(job.recorded), job.directory, { open, disk, doing })
+    // Pass `sync` unless the engine declares that it ignores it. A flush in its place would leave the option untested.
+    const observed = { ...job.observed?.observed, syncWrites: true }
+    await runRecorded(parseOperations(job.recorded), job.directory, {
+      open: (options) => open({ ...options, observed }),
+      disk,
+      doing,
+    })
     return
   }
   if (job.traced !== undefined) {
@@ -207,20 +214,28 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
     return
   }
   const startedAtMs = clock.monotonicMs()
-  let timeLimitMs = job.timeMs ?? (job.run === 'volume' ? DEFAULT_VOLUME_RUN_MS : DEFAULT_RUN_MS)
+  let timeLimitMs = job.timeMs ?? (longRuns.includes(job.run) ? DEFAULT_LONG_RUN_MS : DEFAULT_RUN_MS)
   const remainingMs = () => (job.seed === undefined ? startedAtMs + timeLimitMs - clock.monotonicMs() : Infinity)
   const chooseSettings = (seed: number) => {
     varied.choose(seed)
     // Report at once, so that the host can name the settings if the engine crashes.
     if (varied.chosen !== undefined) reportProgress(true)
   }
-  const seeds = function* () {
+  const seeds = function* (minCount = 0) {
     if (job.seed !== undefined) yield job.seed
     else {
-      for (let seed = job.firstSeed ?? 1; remainingMs() > 0; seed += 1) {
+      let count = 0
+      // The default time is extended, so that a slow engine gets each kind of list, too.
+      for (
+        let seed = job.firstSeed ?? 1;
+        remainingMs() > 0 || (count < minCount && job.timeMs === undefined);
+        seed += 1
+      ) {
         chooseSettings(seed)
         yield seed
+        count += 1
       }
+      if (count < minCount) post({ kind: 'note', note: text('engines.listsLeft', { done: count, all: minCount }) })
     }
   }
   const report = (finding: Finding) => {

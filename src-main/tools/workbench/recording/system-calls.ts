@@ -153,5 +153,5 @@ export function numbersIn(args: string): readonly number[] {
 export const straceHexOf = (text: string): string =>
   [...new TextEncoder().encode(text)].map((byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('')
 
-const unescapeBytes = (hex: string): Uint8Array => Uint8Array.from(Buffer.from(hex.replaceAll('\\x', ''), 'hex'))
+const unescapeBytes = (hex: string): Uint8Array => new Uint8Array(Buffer.from(hex.replaceAll('\\x', ''), 'hex'))
 const unescapeText = (hex: string): string => new TextDecoder().decode(unescapeBytes(hex))

@@ -83,7 +83,8 @@ export const concurrency: WorkbenchRun = async (context) => {
     attempt: async (originalList, seed) => {
       const list = { ...originalList, operations: withoutFinalReads(originalList.operations) }
       let checks = 0
-      while (checks < operationBudget) {
+      const cost = list.operations.reduce((sum, operation) => sum + costOf(operation), 0)
+      for (let usedBudget = 0; usedBudget < operationBudget; usedBudget += cost) {
         const test = new ParallelTest(context, list, `${seed} ${checks}`)
         const failure = await test.run()
         overlapCount += test.overlaps
@@ -102,6 +103,10 @@ export const concurrency: WorkbenchRun = async (context) => {
   context.reportGap(isSerial ? text('engines.parallelUndeclared') : text('engines.fewOverlaps', { count }))
   return outcome
 }
+
+/** Returns the share of an attempt that an operation uses up. A large batch counts as one operation for each 100 changes. */
+const costOf = (operation: EngineOperation): number =>
+  operation.kind === 'write' ? Math.max(1, operation.changes.length / 100) : 1
 
 /**
  * Removes the trailing scans and reopenings, which the test adds anyway. A saved defect lists the one that got a wrong

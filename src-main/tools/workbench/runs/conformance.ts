@@ -25,6 +25,7 @@ export const conformance: WorkbenchRun = async ({
   progress,
   report,
   reportGap,
+  note,
 }) => {
   const newLog = () => new RuleLog((operation) => calling?.(operation))
   let log = newLog()
@@ -49,6 +50,7 @@ export const conformance: WorkbenchRun = async ({
   // A single rule that is replayed has no time limit.
   const deadlineMs = rule === undefined ? env.clock.monotonicMs() + limitMs : Infinity
   let checks = 0
+  let rulesAboveLimits = 0
   for (const [index, { title, rule: ruleName, run }] of tests.entries()) {
     if (env.clock.monotonicMs() >= deadlineMs) {
       reportGap(text('engines.rulesLeft', { count: tests.length - index, all: tests.length }))
@@ -64,7 +66,8 @@ export const conformance: WorkbenchRun = async ({
       // The rule needs longer keys or values than this engine accepts.
       if (SandboxError.is(thrown, 'ENGINE_INVALID_KEY') || SandboxError.is(thrown, 'ENGINE_INVALID_VALUE')) {
         // In a replay, this counts as a passed check: the defect is gone.
-        if (rule !== undefined) checks += 1
+        if (rule === undefined) rulesAboveLimits += 1
+        else checks += 1
         continue
       }
       checks += 1
@@ -72,5 +75,6 @@ export const conformance: WorkbenchRun = async ({
       report({ title, rule: ruleName, ...(failures.pop() ?? error) })
     }
   }
+  if (rulesAboveLimits > 0) note(text('engines.rulesAboveLimits', { left: rulesAboveLimits, all: tests.length }))
   return { checks }
 }

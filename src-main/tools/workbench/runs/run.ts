@@ -31,7 +31,7 @@ export interface RunContext {
   /** The clock that measures how long calls take. */
   readonly stopwatch: Pick<Clock, 'monotonicMs'>
   /** Yields the seeds for random operations: the one that the user has given, or consecutive ones until the time is up. */
-  seeds(): Iterable<number>
+  seeds(minCount?: number): Iterable<number>
   /** Takes the first choice of each varied setting, which is the smallest, until the next seed. */
   chooseFirstSettings?(): void
   /** Returns the time that is left for random operations, or Infinity for a given seed. */

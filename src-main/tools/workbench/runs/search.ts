@@ -29,6 +29,8 @@ export interface CaseAttempt {
 /** A property-based test: how to generate operations, and how to check an engine with them. */
 export interface RandomRun<List = OperationList> {
   readonly name: string
+  /** The number of consecutive seeds that cover all kinds of list. Without a time limit from the user, all are tried. */
+  readonly seedsPerRound?: number
   generate(random: Random, seed: number): List
   /** Returns why the run cannot check these operations, if so. It filters replayed lists and the candidates of shrinking. */
   refuses?(list: List): Text | undefined
@@ -87,7 +89,7 @@ export async function searchLists<List extends AnyList>(
   let checks = 0
   const refusal = replayedList && run.refuses?.(replayedList)
   if (refusal !== undefined) return { skipped: refusal }
-  for (const seed of seeds()) {
+  for (const seed of seeds(run.seedsPerRound)) {
     const list = replayedList ?? run.generate(new SeededRandom(seed), seed)
     let failure: Failure | undefined
     // Shrinking needs a failure to begin with.

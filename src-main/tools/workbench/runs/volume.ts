@@ -11,6 +11,7 @@ import {
 } from '../operations/generate-large-data'
 import { generateManyKeys } from '../operations/generate-many-keys'
 import { generateWaves } from '../operations/generate-waves'
+import { itemOfSeed } from '../operations/swarm'
 import { describeUnsyncedKill } from '../operations/synced-kills'
 import { tryOperations } from '../operations/try-operations'
 import { emptyEngineLauncher } from './differential'
@@ -123,7 +124,10 @@ class ShapeSchedule {
   *seeds(): Generator<number> {
     const { env, seeds, remainingMs } = this.#context
     for (const seed of seeds()) {
-      const shape = shapesBySeed[Math.max(0, seed - 1) % shapesBySeed.length] ?? keys8k
+      // A search skips the seeds before the start of a round, because the small shapes predict the times of the large ones.
+      const isFirstOfSearch = this.#durationMsByShape.size === 0 && remainingMs() !== Infinity
+      if (isFirstOfSearch && seed % shapesBySeed.length !== 1) continue
+      const shape = itemOfSeed(shapesBySeed, seed)
       if (shape.smaller !== undefined && this.#estimateDurationMs(shape) > remainingMs()) continue
       this.currentShape = shape
       if (shape.needsSmallSettings === true) this.#context.chooseFirstSettings?.()

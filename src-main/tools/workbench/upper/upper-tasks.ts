@@ -13,7 +13,7 @@ import type { RunName, TestedEngineView } from '../run-events'
 import { searchLists, type ListLanguage } from '../runs/search'
 import type { Task, TaskContext } from '../task'
 import { checkList, hasVariants, ListCheck, type CheckOptions } from './check-list'
-import { generateUpperList, upperRunNames } from './generate-list'
+import { generateUpperList, SEEDS_PER_ROUND, upperRunNames } from './generate-list'
 import { shrinkUpperList } from './shrink-list'
 import { testedRawSupport, TestStore, type UpperSubject } from './test-store'
 import { formatUpperList, parseUpperList, type UpperList } from './upper-operation'
@@ -68,6 +68,7 @@ export async function observeUpperEngine(path: string, clock: Clock): Promise<Te
     supports: testedRawSupport,
     usesDisk: true,
     missingMethods: [],
+    unusedMethods: ['findSplitKey'],
     upper,
   }
   return { view, prepareTask: (task) => prepareTask(task, subject, upper.hasTransactions) }
@@ -109,6 +110,7 @@ const search =
     if (hasTransactions && name === 'concurrency') context.note(text('upperTests.singleTransactions'))
     return searchLists(context, upperLanguage, replayedList, {
       name,
+      seedsPerRound: SEEDS_PER_ROUND,
       generate: (random, seed) => generateUpperList(name, random, seed, hasTransactions),
       attempt: (list) => checkList(list, checkOptions(context, subject)),
     })

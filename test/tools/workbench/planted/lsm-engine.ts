@@ -73,6 +73,8 @@ class LsmEngine implements StorageEngine {
 
   static async open(options: OpenEngineOptions): Promise<LsmEngine> {
     const engine = new LsmEngine(options)
+    if (engine.#has('a new column family gets the rows of an older one'))
+      await engine.#numberFamilies(options.columnFamilies)
     await engine.#recover()
     return engine
   }
@@ -108,8 +110,10 @@ class LsmEngine implements StorageEngine {
       }
       if (this.#has('a failed write can be read until the next open')) apply()
       const logged = this.#keys.encoded(changes)
-      await log.append(this.#has('a torn log leaves half a batch') ? logged.map((change) => [change]) : [logged])
-      if (sync && !this.#has('a synchronous write is not synced')) await log.sync()
+      await log.append(this.#recordsOf(logged))
+      const hasOnlyDeletes = batch.length > 0 && batch.every(({ kind }) => kind === 'delete')
+      const skipsSync = hasOnlyDeletes && this.#has('a batch of only deletes is not synced')
+      if (sync && !skipsSync && !this.#has('a synchronous write is not synced')) await log.sync()
       apply()
       if (log.size > MAX_LOG_BYTES) await this.#flush(log)
     })
@@ -156,6 +160,22 @@ class LsmEngine implements StorageEngine {
     const isForgotten = this.#has('the second recovery forgets the first log')
     await this.#flush(undefined, !isForgotten)
     if (manifest.log !== '') await this.#disk.remove(this.#path(manifest.log))
+  }
+
+  #recordsOf(changes: readonly KeyValue[]): ReadonlyArray<readonly KeyValue[]> {
+    if (this.#has('a torn log leaves half a batch')) return changes.map((change) => [change])
+    if (changes.length <= 128 || !this.#has('a batch is logged in parts of 128 operations')) return [changes]
+    return [changes.slice(0, 128), ...this.#recordsOf(changes.slice(128))]
+  }
+
+  /** Numbers the column families in a catalog, but forgets the last number at each opening. */
+  async #numberFamilies(columnFamilies: readonly string[]): Promise<void> {
+    const path = `${this.#directory}.catalog`
+    const saved = (await this.#disk.status(path)) && new TextDecoder().decode(await this.#disk.readFile(path))
+    const numbers = JSON.parse(saved ?? '{}') as Record<string, number>
+    let nextNumber = 0
+    for (const name of columnFamilies) this.#keys.setPrefix(name, Uint8Array.of((numbers[name] ??= nextNumber++)))
+    await this.#disk.replaceFile(path, new TextEncoder().encode(JSON.stringify(numbers)))
   }
 
   /** Resolves delete ranges. One change for each key. */

@@ -11,6 +11,10 @@ export class StoredKeys {
     this.#has = has
   }
 
+  setPrefix(columnFamily: string, prefix: Uint8Array): void {
+    this.#prefixes.set(columnFamily, prefix)
+  }
+
   stored(columnFamily: string, key: Uint8Array): Uint8Array {
     return concatBytes(this.#prefix(columnFamily), this.#ordered(key))
   }

@@ -15,12 +15,9 @@ const SEEDS = [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12]
 const firstSeeds: Partial<Readonly<Record<string, number>>> = {
   'the length of a value has 24 bits': 3,
   'a compaction skips a level when the data shrinks again': 2,
-  'an empty synchronous write is ignored': 7,
-  'the log is removed before the manifest is durable': 6,
-  'a torn log leaves half a batch': 7,
-  'flush resolves too early': 9,
-  'writes continue after a failed sync': 3,
-  'compaction loses what is flushed meanwhile': 3,
+  'the length of a key has 16 bits': 20,
+  'a batch is logged in parts of 128 operations': 2,
+  'a batch of only deletes is not synced': 6,
 }
 
 /**

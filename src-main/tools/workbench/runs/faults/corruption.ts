@@ -10,8 +10,10 @@ import { readContent, type EngineContent } from '#tools/workbench/operations/con
 import { engineErrorReason } from '#tools/workbench/operations/engine-error'
 import { isEngineFile, EngineTimeoutError, launcherOn } from '#tools/workbench/operations/engine-launcher'
 import { EngineSession } from '#tools/workbench/operations/engine-session'
-import { generateOperations, putConsecutiveKeys } from '#tools/workbench/operations/generate-operations'
+import { generateOperations } from '#tools/workbench/operations/generate-operations'
 import { isSameAnswer } from '#tools/workbench/operations/same-answer'
+import { itemOfSeed } from '#tools/workbench/operations/swarm'
+import { faultWorkloads } from '#tools/workbench/operations/workloads'
 import { WriteHistory } from '#tools/workbench/operations/write-history'
 import { extentsOf } from '#tools/workbench/recording/sparse-file'
 import type { Failure } from '#tools/workbench/run-events'
@@ -21,16 +23,9 @@ import { skipUnlessPersistent, type RunContext, type WorkbenchRun } from '../run
 import type { CaseAttempt } from '../search'
 import { BitFlipJudge, type Ending, type IntegrityViolation } from './bit-flip-judge'
 
-/** The size limits of keys and values. They are low, so that many bytes on the disk are the engine's own metadata. */
-const limits = { maxKeyBytes: 100, maxValueBytes: 40 }
+/** The usual values are short, so that many bytes on the disk are the engine's own metadata. */
+const sizes = { maxBatchOperations: 320, maxKeyBytes: 320, maxValueBytes: 80_000, usualValueBytes: 40 }
 const mix = { write: 10, flush: 1, compact: 1, reopen: 1 }
-const OPERATIONS_PER_LIST = 10
-/** A number of entries whose keys fill several blocks of each index and filter. */
-const MANY_ENTRIES = 300
-const MANY_PROBABILITY = 0.1
-/** Whether a seed fills a table file of several blocks. An early seed does, because an executable has time for only a few. */
-const fillsTableFile = (seed: number): boolean => seed % 5 === 2
-const TABLE_VALUE_BYTES = 20
 /** The maximum number of keys that are read one by one after a bit flip. */
 const MAX_GETS = 50
 const SIMULATED_DISK_FLIPS = 200
@@ -55,18 +50,15 @@ export const corruption: WorkbenchRun = async (context) => {
   if (!hasGuarantee && !engine.usesDisk && !isExecutable) return inapplicableOutcome
   const outcome = await searchAtomicBatches(context, {
     name: 'corruption',
+    seedsPerRound: faultWorkloads.length,
     generate: (random, seed) => {
-      const drawn = generateOperations(random, { count: OPERATIONS_PER_LIST, limits, mix, syncProbability: 1 })
-      if (fillsTableFile(seed)) {
-        const entries = putConsecutiveKeys(MANY_ENTRIES, new Uint8Array(TABLE_VALUE_BYTES).fill(0x61), true)
-        // Engines differ in which of these writes a table.
-        return { ...drawn, operations: [entries, { kind: 'flush' }, { kind: 'compact' }, ...drawn.operations] }
-      }
-      if (!random.chance(MANY_PROBABILITY)) return drawn
-      return {
-        ...drawn,
-        operations: [putConsecutiveKeys(MANY_ENTRIES, Uint8Array.of(0x61), true), ...drawn.operations],
-      }
+      const workload = itemOfSeed(faultWorkloads, seed)
+      const { limits } = engine.supports
+      const count = workload === 'mixed' ? 10 : 3
+      const list = generateOperations(random, { workload, count, sizes, limits, mix, syncProbability: 1 })
+      if (workload !== 'large-batches') return list
+      // The first batch fills several blocks of a table file. Engines differ in which of these operations writes one.
+      return { ...list, operations: list.operations.toSpliced(1, 0, { kind: 'flush' }, { kind: 'compact' }) }
     },
     refuses: ({ operations }) =>
       operations.some((operation) => operation.kind === 'write' && !operation.sync)

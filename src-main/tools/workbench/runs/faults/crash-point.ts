@@ -1,50 +1,45 @@
 import type { Random } from '#base/env'
 import type { CrashOptions, DiskEvent, SimulatedDisk, UnsyncedFile } from '#base/env/simulated'
-import { minLimits, type RawEngineLimits } from '#database/raw-engines/limits'
+import { rawEngineLimits, type RawEngineLimits } from '#database/raw-engines/limits'
 import type { OperationList } from '#database/raw-engines/operations/operation'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import type { Writeback } from '#tools/workbench/crash-image'
 import type { EngineContent } from '#tools/workbench/operations/content'
 import { engineErrorReason } from '#tools/workbench/operations/engine-error'
-import { generateOperations, putConsecutiveKeys } from '#tools/workbench/operations/generate-operations'
+import { generateOperations } from '#tools/workbench/operations/generate-operations'
+import type { WorkloadName } from '#tools/workbench/operations/workloads'
 import type { WriteHistory } from '#tools/workbench/operations/write-history'
 import type { Failure } from '#tools/workbench/run-events'
 import type { RunContext } from '../run'
 
-const limits = { maxKeyBytes: 100, maxValueBytes: 5_000 }
-const mix = { write: 10, flush: 2, sync: 1, compact: 1, reopen: 1 }
-const OPERATIONS_PER_LIST = 14
+const sizes = {
+  maxBatchOperations: 5_120,
+  maxKeyBytes: rawEngineLimits.maxKeyBytes,
+  maxValueBytes: 1_200_000,
+  usualValueBytes: 4_096,
+}
+const mix = { write: 10, flush: 2, sync: 2, compact: 1, reopen: 1, 'add-family': 0.5 }
 
-/**
- * The shapes of batches that test atomicity. An engine may split a batch after 100 entries or 64 KiB, or store long
- * values elsewhere.
- */
-const largeBatches = [
-  { entries: 120, valueBytes: 600 },
-  { entries: 2, valueBytes: 100_000 },
-] as const
-const LARGE_PROBABILITY = 0.3
-
-/** Generates a short list of writes for a power-loss test, within the engine's limits. Some lists have one large batch. */
-export function generateWrites(random: Random, engineLimits: RawEngineLimits): OperationList {
-  const minWrites = minLimits(limits, engineLimits)
-  const drawn = generateOperations(random, { count: OPERATIONS_PER_LIST, limits: minWrites, mix, syncProbability: 0.4 })
-  if (!random.chance(LARGE_PROBABILITY)) return drawn
-  // Keep only a few other operations, because each power loss takes longer to test with a large batch.
-  const operations = drawn.operations.slice(0, 2)
-  const { entries, valueBytes } = random.pick(largeBatches)
-  const value = new Uint8Array(Math.min(valueBytes, engineLimits.maxValueBytes)).fill(0x61)
-  return { ...drawn, operations: operations.toSpliced(1, 0, putConsecutiveKeys(entries, value, random.chance(0.5))) }
+/** Generates a short list of writes for a power-loss test, within the engine's limits. */
+export function generateWrites(random: Random, workload: WorkloadName, limits: RawEngineLimits): OperationList {
+  // With large sizes, each power loss takes longer. So there are few writes, and they must test the sync, too.
+  const shape = workload === 'mixed' ? { count: 14, syncProbability: 0.4 } : { count: 3, syncProbability: 1 }
+  return generateOperations(random, { workload, sizes, limits, mix, ...shape })
 }
 
 /** The crash in which only the process dies, so that nothing written is lost. */
 export const processCrash: CrashOptions = { writes: 'all', names: 'all' }
+/** The power loss that leaves nearly all of a batch. It exposes a batch that is logged in parts of any size. */
+export const lostLastSector: CrashOptions = { writes: 'all', names: 'all', losesLastSector: true }
 /** The kinds of power loss, by which unsynced changes survive. The last kind chooses at random. */
 export const powerLossKinds: readonly CrashOptions[] = [
   { writes: 'none', names: 'none' },
   { writes: 'none', names: 'all' },
   { writes: 'all', names: 'none' },
+  lostLastSector,
+  // A commit record reaches the disk before the data that it names.
+  { writes: 'none', names: 'all', keepsLastChange: true, tearProbability: 0 },
   { writes: 'prefix', names: 'all' },
   { writes: 'subset', names: 'all' },
   {},

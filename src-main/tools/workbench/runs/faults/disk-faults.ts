@@ -1,7 +1,6 @@
 import type { Random } from '#base/env'
 import { SeededRandom } from '#base/env/seeded-random'
 import { SimulatedDisk, type DiskEvent, type DiskFaultRule } from '#base/env/simulated'
-import { minLimits } from '#database/raw-engines/limits'
 import {
   type OperationResult,
   type EngineOperation,
@@ -22,6 +21,8 @@ import {
 } from '#tools/workbench/operations/engine-launcher'
 import { EngineSession } from '#tools/workbench/operations/engine-session'
 import { generateOperations } from '#tools/workbench/operations/generate-operations'
+import { itemOfSeed } from '#tools/workbench/operations/swarm'
+import { faultWorkloads, type WorkloadName } from '#tools/workbench/operations/workloads'
 import { WriteHistory } from '#tools/workbench/operations/write-history'
 import type { Failure } from '#tools/workbench/run-events'
 import { searchAtomicBatches } from '../atomic-batches'
@@ -29,9 +30,9 @@ import { skipUnlessSimulated, type RunContext, type TestedEngine, type Workbench
 import type { CaseAttempt } from '../search'
 import { failUnlessEmpty } from './crash-point'
 
-const limits = { maxKeyBytes: 100, maxValueBytes: 5_000 }
+/** The sizes are low, because each list runs again for each of its disk operations. */
+const sizes = { maxBatchOperations: 320, maxKeyBytes: 320, maxValueBytes: 80_000, usualValueBytes: 4_096 }
 const mix = { write: 10, get: 1, scan: 1, flush: 2, sync: 1, compact: 1, reopen: 1 }
-const OPERATIONS_PER_LIST = 10
 /** The number of failed writes after which a test ends, because each one doubles the number of possible states. */
 export const MAX_FAILED_WRITES = 4
 /** The maximum number of power losses during the operations. One more follows after them. */
@@ -57,9 +58,13 @@ const faults: readonly Fault[] = [
 ]
 
 /** Generates a short list of operations, many of which access the disk. */
-export function generateForFaults(random: Random, engine: TestedEngine): OperationList {
-  const effectiveLimits = minLimits(limits, engine.supports.limits)
-  return generateOperations(random, { count: OPERATIONS_PER_LIST, limits: effectiveLimits, mix, syncProbability: 0.5 })
+export function generateForFaults(
+  random: Random,
+  workload: WorkloadName,
+  { supports: { limits } }: TestedEngine,
+): OperationList {
+  const count = workload === 'mixed' ? 10 : 5
+  return generateOperations(random, { workload, count, sizes, limits, mix, syncProbability: 0.5 })
 }
 
 /** Injects each kind of fault into the first disk operation, then into the second, and so on, and checks the engine each time. */
@@ -68,7 +73,8 @@ export const diskFaults: WorkbenchRun = async (context) => {
   if (skipOutcome !== undefined) return skipOutcome
   return searchAtomicBatches(context, {
     name: 'disk-faults',
-    generate: (random) => generateForFaults(random, context.engine),
+    seedsPerRound: faultWorkloads.length,
+    generate: (random, seed) => generateForFaults(random, itemOfSeed(faultWorkloads, seed), context.engine),
     attempt: async (list, seed): Promise<CaseAttempt> => {
       let checks = 0
       for (const fault of faults) {

@@ -3,6 +3,8 @@ import { SeededRandom } from '#base/env/seeded-random'
 import type { EngineOperation, OperationList } from '#database/raw-engines/operations/operation'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
+import { itemOfSeed } from '#tools/workbench/operations/swarm'
+import { tracedWorkloads } from '#tools/workbench/operations/workloads'
 import { WriteHistory } from '#tools/workbench/operations/write-history'
 import { readsBootId } from '#tools/workbench/recording/boot-id'
 import {
@@ -21,8 +23,8 @@ import type { CaseAttempt } from '../search'
 import { generateForFaults } from './disk-faults'
 import { InjectedFaultTest, relativeEnginePath, type ProcessSegment } from './injected-fault'
 
-/** The number of faults that are injected even if the time is up. */
-const MIN_FAULTS = 12
+/** The number of faults that are injected into a mixed list, and into any other, even if the time is up. */
+const minFaults = { mixed: 12, other: 2 }
 /** The maximum number of faults for each random list, unless the user has chosen the seed. Other lists exercise other code. */
 const MAX_FAULTS_PER_LIST = 40
 /**
@@ -40,7 +42,8 @@ export const injectedFaults: WorkbenchRun = async (context) => {
   const search = new FaultSearch(context)
   const outcome = await searchAtomicBatches(context, {
     name: 'disk-faults',
-    generate: (random) => generateForFaults(random, context.engine),
+    seedsPerRound: tracedWorkloads.length,
+    generate: (random, seed) => generateForFaults(random, itemOfSeed(tracedWorkloads, seed), context.engine),
     refuses: ({ operations }) => (operations.every(canBeJudged) ? undefined : text('engines.notForFaults')),
     attempt: (list, seed) => search.attempt(list, seed),
   })
@@ -101,7 +104,7 @@ class FaultSearch {
         ({ fault }) => similar === undefined || (fault.name === similar.name && fault.error === similar.error),
       )
       for (const candidate of sortByDiversity(candidates, new SeededRandom(seed))) {
-        if (similar === undefined && this.#hasTriedEnough(injectedKeys.size)) break
+        if (similar === undefined && this.#hasTriedEnough(injectedKeys.size, seed)) break
         if (injectedKeys.has(faultKey(candidate)) || unseenFiles.has(candidate.fault.path)) continue
         if (round > 1 && !missedKeys.has(faultKey(candidate))) continue
         const test = new InjectedFaultTest(this.#context, candidate.segment, candidate.fault)
@@ -124,10 +127,11 @@ class FaultSearch {
     return { checks: injectedKeys.size, failure: undefined }
   }
 
-  #hasTriedEnough(faultsOfList: number): boolean {
+  #hasTriedEnough(faultsOfList: number, seed: number): boolean {
     const remainingMs = this.#context.remainingMs()
     if (remainingMs === Infinity || this.#context.operations !== undefined) return false
-    return faultsOfList >= MAX_FAULTS_PER_LIST || (remainingMs <= 0 && this.#triedFaultCount >= MIN_FAULTS)
+    const min = itemOfSeed(tracedWorkloads, seed) === 'mixed' ? minFaults.mixed : minFaults.other
+    return faultsOfList >= MAX_FAULTS_PER_LIST || (remainingMs <= 0 && faultsOfList >= min)
   }
 
   /** Runs the operations without a fault to learn which calls the engine makes, and returns the faults to inject. */

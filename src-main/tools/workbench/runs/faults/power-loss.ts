@@ -14,6 +14,8 @@ import { readContent, type EngineContent } from '#tools/workbench/operations/con
 import { engineErrorReason } from '#tools/workbench/operations/engine-error'
 import { withEngineTimeout, launcherOn, SIMULATED_DIRECTORY } from '#tools/workbench/operations/engine-launcher'
 import { EngineSession } from '#tools/workbench/operations/engine-session'
+import { itemOfSeed } from '#tools/workbench/operations/swarm'
+import { faultWorkloads } from '#tools/workbench/operations/workloads'
 import { WriteHistory } from '#tools/workbench/operations/write-history'
 import { readTree } from '#tools/workbench/recording/file-tree'
 import { exactFileKey } from '#tools/workbench/recording/sparse-file'
@@ -38,15 +40,24 @@ import { describeWritesAfterRecovery, writesAfterRecovery } from './second-power
 export const powerLoss: WorkbenchRun = async (context) => {
   const skipOutcome = skipUnlessSimulated(context.engine)
   if (skipOutcome !== undefined) return skipOutcome
+  const { declared, observed } = context.engine
+  // The run flushes such an engine after each write with `sync`, which hides the loss.
+  if (declared.syncWrites === undefined && observed.syncWrites === false)
+    context.reportGap(text('engines.mayLoseSynced'))
   return searchAtomicBatches(context, {
     name: 'power-loss',
-    generate: (random) => generateWrites(random, context.engine.supports.limits),
+    seedsPerRound: faultWorkloads.length,
+    generate: (random, seed) =>
+      generateWrites(random, itemOfSeed(faultWorkloads, seed), context.engine.supports.limits),
     attempt: (list, seed) => new PowerLossTest(context, list, seed).run(),
   })
 }
 
 /** The number of crash states up to which each gets every list of later writes. With more, each gets one list, to save time. */
 const MAX_FULLY_TESTED_STATES = 20
+/** The size of the files above which only a share of the crash states get a second power loss, to save time. */
+const LARGE_STATE_BYTES = 64 * 1024
+const LARGE_STATE_SHARE = 0.2
 
 /** The disk after a power loss, and the content that the engine recovers from it. Many crash points share one state. */
 interface CrashState {
@@ -97,6 +108,7 @@ class PowerLossTest {
     }
     for (const [index, crashState] of [...this.#crashStates.values()].entries()) {
       if (failure !== undefined) break
+      if (crashState.disk.allocatedBytes > LARGE_STATE_BYTES && !this.#random.chance(LARGE_STATE_SHARE)) continue
       checks += 1
       await this.#prepareForCrash(crashState.explain)
       failure = await this.#testCrashDuringRecovery(crashState)

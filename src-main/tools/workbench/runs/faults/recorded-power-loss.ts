@@ -14,10 +14,12 @@ import { SeededRandom } from '#base/env/seeded-random'
 import type { ChangeFate, CrashOptions } from '#base/env/simulated'
 import type { OperationList } from '#database/raw-engines/operations/operation'
 import type { Text, TextValue } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { english, text } from '#locales/tools/text'
 import { futileWritebacks, packCrashImage } from '#tools/workbench/crash-image'
 import { readContent, type EngineContent } from '#tools/workbench/operations/content'
 import { shuffled } from '#tools/workbench/operations/shuffled'
+import { itemOfSeed } from '#tools/workbench/operations/swarm'
+import { tracedWorkloads } from '#tools/workbench/operations/workloads'
 import type { WriteHistory } from '#tools/workbench/operations/write-history'
 import { bootIdProblem, readsBootId } from '#tools/workbench/recording/boot-id'
 import {
@@ -44,6 +46,7 @@ import {
   recoveryFailure,
   describeCrashPoint,
   generateWrites,
+  lostLastSector,
   processCrash,
   failUnlessEmpty,
   checkContent,
@@ -57,7 +60,7 @@ import { describeWritesAfterRecovery, writesAfterRecovery } from './second-power
 const MAX_OPENINGS = 48
 /** The number of crash states without torn writes that are opened for each one with torn writes. */
 const PLAIN_STATES_PER_TORN = 2
-/** The reduced limit on openings that applies after a recorded recovery, and while a known defect is shrunk. */
+/** The reduced limit on openings that applies to large sizes, after a recorded recovery, and while a known defect is shrunk. */
 const FEWER_OPENINGS = 16
 /**
  * The kinds of loss that involve no randomness. They leave equal files at many crash points, and show most defects.
@@ -69,6 +72,7 @@ const plainLosses: readonly CrashOptions[] = [
   processCrash,
   { writes: 'none', names: 'none' },
   { writes: 'none', names: 'all' },
+  lostLastSector,
 ]
 const randomLosses: readonly CrashOptions[] = [
   { writes: 'none', names: 'prefix' },
@@ -85,10 +89,12 @@ export const recordedPowerLoss: WorkbenchRun = async (context) => {
   if (problem !== undefined) return { skipped: problem }
   const test = new RecordedPowerLossTest(context)
   const outcome = await searchAtomicBatches(
-    { ...context, seeds: () => test.whileReliable(context.seeds()) },
+    { ...context, seeds: (minCount) => test.whileReliable(context.seeds(minCount)) },
     {
       name: 'power-loss',
-      generate: (random) => generateWrites(random, context.engine.supports.limits),
+      seedsPerRound: tracedWorkloads.length,
+      generate: (random, seed) =>
+        generateWrites(random, itemOfSeed(tracedWorkloads, seed), context.engine.supports.limits),
       attempt: (list, seed) => test.attempt(list, seed),
     },
   )
@@ -140,11 +146,14 @@ class RecordedPowerLossTest {
       const engineDirectory = `${recordingDirectory}/${recordedFiles.engine}`
       this.unreliableReason ??= await this.#whyUnreliable(recording, list, engineDirectory)
       if (this.unreliableReason !== undefined) return { checks: 0, failure: undefined }
-      const first = await this.#tryLosses(recording, list, engineDirectory, random, this.#maxOpenings, describeLoss)
+      const isLarge = this.#context.operations === undefined && itemOfSeed(tracedWorkloads, seed) !== 'mixed'
+      const maxOpenings = isLarge ? FEWER_OPENINGS : this.#maxOpenings
+      const first = await this.#tryLosses(recording, list, engineDirectory, random, maxOpenings, describeLoss)
       if (first.failure !== undefined) {
         this.#maxOpenings = Math.max(FEWER_OPENINGS, first.openings)
         return first
       }
+      if (isLarge) return first
       const again = new SeededRandom(`${seed} again`)
       const secondLossResult = await this.#testSecondLoss(first.recovered, recording, list, recordingDirectory, again)
       return { checks: first.checks + secondLossResult.checks, failure: secondLossResult.failure }
@@ -364,6 +373,10 @@ class RecordedPowerLossTest {
   }
 
   #judge(loss: Loss, content: EngineContent | Failure, history: WriteHistory): Failure | undefined {
+    if ('title' in content && tearsManifest(loss) && /corrupt/i.test(english(content.title))) {
+      this.#context.note(text('engines.tornManifest', { what: content.title }))
+      return undefined
+    }
     if ('title' in content) return failUnlessEmpty(this.#context, history.hadData(this.#minWritesAfter(loss)), content)
     const historyAtLoss = history.prefix(loss.moment.begunWrites)
     const failure = checkContent(historyAtLoss, this.#minWritesAfter(loss), content)
@@ -416,6 +429,16 @@ interface Loss {
   readonly kind: CrashOptions
   readonly fates: readonly ChangeFate[]
   readonly lostNames: readonly string[]
+}
+
+/**
+ * Whether a random loss has left only some unsynced bytes of a manifest in LevelDB's format. LevelDB and RocksDB cannot
+ * tell a record with a hole from a damaged one, and refuse to open on purpose. They must still accept a record that
+ * ends early, which {@link lostLastSector} tests.
+ */
+function tearsManifest({ kind, fates }: Loss): boolean {
+  const results = new Set(fates.filter(({ cause }) => /\/MANIFEST-\d{6}$/.test(cause.path)).map(({ fate }) => fate))
+  return randomLosses.includes(kind) && (results.has('torn') || (results.has('kept') && results.has('lost')))
 }
 
 const describeLoss = ({ moment, kind }: Loss): readonly Text[] => describeCrashPoint(moment, kind === processCrash)
