@@ -8,6 +8,8 @@ export const en = {
   notDeleted: 'deleteData leaves data of the deleted region in the raw engine.',
   recordLeft: 'the record of the region',
   timestampOrder: 'A write does not have a greater timestamp than the write before it.',
+  timestampAfterPowerLoss:
+    'After a power loss, a write does not have a greater timestamp than the last answered one. Check that each write is synced.',
   growingTimestamps: 'growing timestamps, also after a restart',
   noOrder: 'No order of the concurrent requests explains their answers.',
   someOrder: 'answers as if the requests had run one after another',

@@ -10,6 +10,7 @@ export const zhCN: Texts<typeof en> = {
   notDeleted: 'deleteData 在底层引擎中留下了已删除 Region 的数据。',
   recordLeft: '该 Region 的记录',
   timestampOrder: '某次写入的时间戳不大于前一次写入的时间戳。',
+  timestampAfterPowerLoss: '断电之后，某次写入的时间戳不大于最后一次已应答写入的时间戳。请检查每次写入是否都已同步。',
   growingTimestamps: '时间戳不断增大，重启之后也是如此',
   noOrder: '并发请求的任何先后顺序都无法解释它们的应答。',
   someOrder: '与逐个执行这些请求时相同的应答',

@@ -94,6 +94,7 @@ export class ListCheck {
   #models = new Map<RegionName, RegionModel>()
   #lastGroup: Group | undefined
   #isDiskFilling = false
+  #hasLostPower = false
   /** The engine's own stages in the last group, with their lines. */
   readonly #stages = new Map<string, string>()
 
@@ -210,6 +211,7 @@ export class ListCheck {
       .filter(({ request }) => !isRead(request))
       .map((write) => (write.endedAt <= lostAt ? write : { ...write, reply: undefined }))
     const failure = await this.#judgeFault(writes, text('upperTests.afterPowerLoss'))
+    this.#hasLostPower = true
     const batches = text('upperTests.keptBatches', { written: writtenCount, synced: syncedCount, kept: keptCount })
     return failure && { ...failure, details: [...(failure.details ?? []), batches] }
   }
@@ -219,7 +221,7 @@ export class ListCheck {
     for (const [region, model] of this.#models) {
       const seen = allSeen.filter(({ request }) => request.region === region)
       const next = findOrder(model, seen, nowMs)
-      if (next === undefined) return explainAnswers(model, seen, nowMs)
+      if (next === undefined) return explainAnswers(model, seen, nowMs, this.#hasLostPower)
       this.#models.set(region, next)
     }
     return undefined
@@ -234,7 +236,7 @@ export class ListCheck {
       const next = findOrder(model, [...seen, scan], nowMs)
       if (next === undefined) {
         const complete = findOrder(model, seen, nowMs)
-        if (complete === undefined) return explainAnswers(model, seen, nowMs)
+        if (complete === undefined) return explainAnswers(model, seen, nowMs, this.#hasLostPower)
         const details = seen.some(({ reply }) => reply === undefined) ? [text('upperTests.wholeOrNothing')] : []
         return { title, ...compareAnswers(complete, scan, nowMs), details }
       }
@@ -310,14 +312,21 @@ function groupAt(operations: readonly UpperOperation[], start: number): readonly
 }
 
 /** Says why no order explains the answers of one region. */
-function explainAnswers(model: RegionModel, seen: readonly SeenRequest[], nowMs: number): Failure {
+function explainAnswers(
+  model: RegionModel,
+  seen: readonly SeenRequest[],
+  nowMs: number,
+  hasLostPower: boolean,
+): Failure {
   if (findOrder(model, seen, nowMs, false) !== undefined) {
     const timestamps = [
       model[0].ts,
       ...seen.toSorted((left, right) => left.endedAt - right.endedAt).map(({ reply }) => reply?.ts),
     ]
     const actual = timestamps.filter((ts) => ts !== undefined).join(', ')
-    return { title: text('upperTests.timestampOrder'), expected: text('upperTests.growingTimestamps'), actual }
+    // A lost write that changed no row shows only in the timestamps.
+    const title = text(hasLostPower ? 'upperTests.timestampAfterPowerLoss' : 'upperTests.timestampOrder')
+    return { title, expected: text('upperTests.growingTimestamps'), actual }
   }
   const [only, second] = seen
   if (only !== undefined && second === undefined) {
