@@ -10,7 +10,7 @@ npm run dev -- [options]   the same, but rebuild and reload on every change
   --print-runtime  print which Electron would be used, as JSON, and exit
   --help           print this and exit
 
-All other options go to the program, such as --ephemeral and --test-engine.
+All other options go to the program, such as --ephemeral, --add-engine and --test-engine.
 "npx . --help" lists them.
 
 More: ${new URL('../../../docs/reference/launcher.md', import.meta.url).href}`
