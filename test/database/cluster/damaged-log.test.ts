@@ -74,7 +74,7 @@ test('a region of MemEngine does not keep a store with a damaged log from starti
   const store = cluster.client.inspection.node(
     cluster.host.nodes().find(({ nodeId }) => nodeId === STORE)?.serverAddress ?? '',
   )
-  await cluster.until(async () => (await store.storeContents(0)).regionCounts['STORE_ENG_MEMORY'] === 1)
+  await cluster.until(async () => (await store.storeContents(0)).regionCounts['memory'] === 1)
 })
 
 test('a store with a damaged log keeps its data while the others have no majority', async () => {

@@ -199,7 +199,7 @@ describe('regions that need a missing engine', () => {
       Errno.EILLEGAL_PARAMTETERS,
     ])
     expect(regionCmdResults.map(({ error }) => error?.errmsg)).toEqual([
-      'Region 7 needs the engine STORE_ENG_MEMORY, but this store only has STORE_ENG_RAFT_STORE and STORE_ENG_MONO_STORE. Create the region with one of these.',
+      'Region 7 needs the engine memory, but this store only has raft, rocks. Create the region with one of these.',
       'Cannot create region 8: it has 2 peers, but its engine supports only one.',
     ])
     expect(store.node.regions.list()).toEqual([])
