@@ -28,6 +28,7 @@ const options: Readonly<Record<string, string | ((settings: RunSettings) => unkn
   'keep-versions': ({ overrides }) => nodeSettingsOf(overrides).keepVersionsMs,
   schedulers: ({ overrides }) => nodeSettingsOf(overrides).schedulers,
   'store-engine': 'it compares real engines, and a run has only simulated ones',
+  'add-engine': 'engines of users run in the workbench',
   set: 'engines of users run in the workbench',
   'data-dir': 'disks are simulated',
   ephemeral: 'disks are simulated',
