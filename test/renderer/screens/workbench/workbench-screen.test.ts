@@ -335,7 +335,7 @@ describe('workbench screen', () => {
     expect(screen.text()).toContain('no disk')
   })
 
-    const supports = {} as RawEngineSupport
+  const supports = {} as RawEngineSupport
   const loaded = { name: 'mine', declared: {}, observed: {}, supports, usesDisk: true, missingMethods: [] }
 
   it('leads from an upper Engine to a new table on it', async () => {
