@@ -42,8 +42,8 @@ const notShown = [
   'live.tableGone',
   // A table that is deleted while its change is shown.
   'changePicture.noRegion',
-  // The only store fails or refuses during a step, or a read or a delete gets no answer.
-  ...['oneLog.why.no-answer', 'noRaft.why.no-answer', 'noRaft.why.refuse', 'reading.why.no-answer'].map(
+  // The only store fails during a step, or a read or a delete gets no answer.
+  ...['oneLog.why.no-answer', 'noRaft.why.no-answer', 'reading.why.no-answer'].map(
     (name) => `live.variant.${name}.text`,
   ),
   'live.deleteUnknown',

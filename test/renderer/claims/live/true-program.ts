@@ -42,7 +42,6 @@ export interface TrueRequest {
 /** Of a replica, from its store's own records. */
 export interface TrueRegion {
   readonly state: string
-  /** Such as `STORE_ENG_MEMORY`. */
   /** A `StorageEngine`, or the name of an added Engine. */
   readonly engine: string
   readonly version: number
