@@ -13,7 +13,7 @@ it('finds no defect in SQLite', { timeout: 300_000 }, async (context) => {
   // The other runs take too long for CI: "npm run suite -- real-engines" has them.
   const runs = 'differential,corruption'
   const output: string[] = []
-  const status = await testRealEngine('sqlite', root, ['--only', runs, '--time', '1'], (part) => output.push(part))
+  const status = await testRealEngine('sqlite', root, ['--only', runs, '--seed', '1'], (part) => output.push(part))
   expect(output.join('')).toContain('No defect was found')
   expect(status).toBe(0)
 })

@@ -108,7 +108,7 @@ describe('the npm package', () => {
 
   it('writes an engine and tests it', async () => {
     expect(await npx('engine', 'new')).toMatchObject({ status: 0 })
-    expect(await npx('engine', 'test', './my-engine.ts', '--only', 'differential', '--time', '1')).toMatchObject({
+    expect(await npx('engine', 'test', './my-engine.ts', '--only', 'differential', '--seed', '1')).toMatchObject({
       status: 0,
     })
   })

@@ -235,7 +235,7 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
         yield seed
         count += 1
       }
-      if (count < minCount) post({ kind: 'note', note: text('engines.listsLeft', { done: count, all: minCount }) })
+      if (count < minCount) post({ kind: 'gap', gap: text('engines.listsLeft', { done: count, all: minCount }) })
     }
   }
   const report = (finding: Finding) => {

@@ -92,7 +92,7 @@ describe('an engine in TypeScript', () => {
     const { run } = await project({
       'main.ts': `${ENUM}if (process.permission?.has('child') !== false) throw new Error('It has all rights.')\n${EXAMPLE}`,
     })
-    expect(await run('engine test ./main.ts --only differential --time 1')).toEqual(ends(0, 'No defect'))
+    expect(await run('engine test ./main.ts --only differential --seed 1')).toEqual(ends(0, 'No defect'))
   })
 
   it('imports a package with native code, and files outside of its folder', async () => {
