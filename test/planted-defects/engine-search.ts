@@ -19,7 +19,7 @@ interface RunLine {
 const program = resolve('src-main/app/cli/dingo-sandbox.cjs')
 /** Seven runs use all their time. The eighth share is for the search with the default times. */
 const SHARES = 8
-const MAX_DEFAULT_S = 15
+const MAX_DEFAULT_S = 20
 const MEASURE_EVERY_MS = 250
 
 /**
@@ -63,8 +63,8 @@ export async function isFoundInEngine([file, name, edits]: Defect, seconds: numb
 
 const inSeconds = (ms: number) => `${Math.round(ms / 1000)} s`
 
-/** @returns the engine, as the command line names it */
-function planted([file, name, edits]: Defect, work: string): string {
+/** Writes an engine with a defect into `work`, and returns its name for the command line. */
+export function planted([file, name, edits]: Defect, work: string): string {
   let code = readFileSync(resolve('test/planted-defects/engines', file), 'utf8')
   for (const [before, after] of edits) {
     if (code.split(before).length !== 2) throw new Error(`The defect ${name} does not fit ${file}: ${before}`)

@@ -1,10 +1,3 @@
-// Usage: npm run suite -- planted [NAME ...] [options]
-// Measures how many planted defects the searches find: all, or those whose names contain a NAME.
-//
-//   --minutes N  the time for each search on two idle cores (default: 10); processor time is counted.
-//                With 2 or less, engines are tested only with the default times.
-//   --shorten N  minutes to shorten each run of a cluster that is found, counted likewise (default: 2)
-//   --seed S     the first seed (default: 1)
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, readdirSync, rmSync } from 'node:fs'
 import { join, resolve } from 'node:path'
@@ -12,6 +5,14 @@ import { parseArgs } from 'node:util'
 import { isFoundInEngine } from './engine-search'
 import { defects } from './engines/defects.mjs'
 import { reportedDefects } from './engines/reported-defects.mjs'
+// Usage: npm run suite -- planted [NAME ...] [options]
+// Measures how many planted defects the searches find: all, or those whose names contain a NAME.
+//
+//   --minutes N  the time for each search on two idle cores (default: 10); processor time is counted.
+//                With 2 or less, engines are tested only with the default times.
+//   --shorten N  minutes to shorten each run of a cluster that is found, counted likewise (default: 2)
+//   --seed S     the first seed (default: 1)
+import { thresholdDefects } from './engines/threshold-defects.mjs'
 
 const CORES = 2
 const here = resolve('test/planted-defects')
@@ -34,7 +35,7 @@ export async function main(args: readonly string[]): Promise<number> {
       const name = `cluster/${file.replace('.patch', '')}`
       if (isChosen(name)) found.push(isFoundInCluster(name, file, [values.seed, ...limits]))
     }
-    for (const defect of [...defects, ...reportedDefects]) {
+    for (const defect of [...defects, ...reportedDefects, ...thresholdDefects]) {
       if (isChosen(`engines/${defect[1]}`)) found.push(await isFoundInEngine(defect, seconds, work))
     }
   } finally {

@@ -5,6 +5,7 @@ import { expect, it } from 'vitest'
 import { needs } from '../support/capabilities'
 import { defects } from './engines/defects.mjs'
 import { reportedDefects } from './engines/reported-defects.mjs'
+import { thresholdDefects } from './engines/threshold-defects.mjs'
 
 const here = import.meta.dirname
 
@@ -15,7 +16,7 @@ it('has defects that fit the present code of the program', await needs('git'), (
 })
 
 it('has defects that fit their storage engines', () => {
-  for (const [file, name, edits] of [...defects, ...reportedDefects]) {
+  for (const [file, name, edits] of [...defects, ...reportedDefects, ...thresholdDefects]) {
     const code = readFileSync(join(here, 'engines', file), 'utf8')
     for (const [before] of edits) expect(code.split(before), `${name}: ${before}`).toHaveLength(2)
   }

@@ -23,8 +23,13 @@ export async function readContent(engine: RawEngine): Promise<EngineContent> {
 export const contentOf = (state: ModelState): EngineContent =>
   new Map([...state].map(([name, tree]) => [name, [...entriesOf(tree, {}, false)]]))
 
+/** The keys of contents, each of which is compared at many crash points. */
+const knownKeys = new WeakMap<EngineContent, string>()
+
 /** Serializes an engine's content to a string for comparison. Empty column families are ignored. */
 export function contentKey(content: EngineContent): string {
+  const knownKey = knownKeys.get(content)
+  if (knownKey !== undefined) return knownKey
   const parts: Uint8Array[] = []
   for (const name of [...content.keys()].sort()) {
     const entries = content.get(name) ?? []
@@ -34,7 +39,9 @@ export function contentKey(content: EngineContent): string {
       parts.push(new Uint8Array(Uint32Array.of(key.length, value.length).buffer), key, value)
     }
   }
-  return Buffer.concat(parts).toString('latin1')
+  const serialized = Buffer.concat(parts).toString('latin1')
+  knownKeys.set(content, serialized)
+  return serialized
 }
 
 /** Formats the column families in which two contents differ. Long ones are reduced to the part that differs. */

@@ -22,17 +22,20 @@ const FIRST_GROUP_BYTE = 0x61
 const FIRST_KEY_BYTE = 0x30
 /** The length of long values. With it, a list writes about 30 MB, so most engines flush and compact during other operations. */
 const LONG_BYTES = 250_000
-const LONG_PROBABILITY = 0.25
-/** The probability that a list begins by creating old files. Its later values are short, to leave time for many compactions. */
-const OLD_FILES_PROBABILITY = 0.3
 /** The number of writes with long values. Together they have 4.5 MB, after which most engines begin a new file. */
 const FILLING_WRITES = 3
 /** The padding that makes some values longer than a disk sector. */
 const PADDING_BYTES = 600
-/** The probability that a list has large batches, which an engine may apply in parts. */
-const LARGE_BATCHES_PROBABILITY = 0.15
 const fillerSizes = { min: 0, usual: 0, max: 5_120 }
 const operationWeights = { write: 40, get: 15, scan: 15, snapshot: 8, flush: 7, compact: 15 }
+/** The weights of `old-files`. Writes are rarer, so that a flush often follows a compaction with no write between them. */
+const maintenanceWeights = { ...operationWeights, write: 25, flush: 20, compact: 20 }
+
+/**
+ * The kinds of list for consecutive seeds. `old-files` begins by filling a file, and then has short values, which leave
+ * time for many compactions. `large-batches` has batches that an engine may apply in parts.
+ */
+export const concurrentWorkloads = ['mixed', 'old-files', 'large-batches', 'mixed', 'old-files', 'long-values'] as const
 
 /** Whether a change only makes its batch longer. It deletes a numbered key, which belongs to no group and never exists. */
 const isFiller = (change: RawWriteOperation): boolean =>
@@ -93,20 +96,26 @@ export function isWholeGroup(operation: EngineOperation): boolean {
 }
 
 /** Generates `count` operations on key groups, for clients that run concurrently. */
-export function generateConcurrent(random: Random, count: number, limits: RawEngineLimits): OperationList {
+export function generateConcurrent(
+  random: Random,
+  count: number,
+  limits: RawEngineLimits,
+  workload: (typeof concurrentWorkloads)[number] = 'mixed',
+): OperationList {
   const shareOfBatch = Math.floor((limits.maxBatchBytes ?? Infinity) / (KEYS_PER_GROUP * columnFamilies.length))
   const maxValueBytes = Math.min(limits.maxValueBytes, shareOfBatch - MAX_OPERATION_OVERHEAD_BYTES)
   const paddingBytes = maxValueBytes < count + PADDING_BYTES ? 0 : PADDING_BYTES
   const maxLongBytes = Math.max(0, maxValueBytes - count - PADDING_BYTES)
   const longBytes = Math.min(LONG_BYTES, maxLongBytes)
-  const styleRoll = random.fraction()
-  const hasOldFiles = styleRoll >= 1 - OLD_FILES_PROBABILITY
-  let written = styleRoll < LONG_PROBABILITY ? longBytes : 0
+  const hasOldFiles = workload === 'old-files'
+  let written = workload === 'long-values' ? longBytes : 0
   // The program would split a batch above the engine's limit, and a power loss could then tear it.
-  const hasLargeBatches = !hasBatchLimit(limits) && random.chance(LARGE_BATCHES_PROBABILITY)
+  const hasLargeBatches = !hasBatchLimit(limits) && workload === 'large-batches'
   const drawFillerCount = hasLargeBatches ? stretchedSizes(random, fillerSizes) : () => 0
   const changeKinds = drawSwarm(random, { put: 3, delete: 1, 'delete-range': 1 }, ['put'])
-  const operationKinds = drawSwarm(random, operationWeights, ['write', 'get', 'compact'])
+  const operationKinds = hasOldFiles
+    ? drawSwarm(random, maintenanceWeights, ['write', 'get', 'flush', 'compact'])
+    : drawSwarm(random, operationWeights, ['write', 'get', 'compact'])
   const drawWrite = (): EngineOperation => {
     written += 1
     const group = random.integer(0, HOT_GROUPS - 1)

@@ -20,7 +20,13 @@ const endings: ReadonlyArray<readonly Step[]> = [
   ['kill', 'compact', 'reopen'],
   ['flush'],
 ]
+const openEndings = endings.filter((steps) => !steps.includes('reopen') && !steps.includes('kill'))
+/** The number of cycles that can reopen the engine. */
 const CYCLES = 10
+/** The share of lists that continue with large cycles. Those never reopen, because that would empty the caches. */
+const LARGE_CYCLES_PROBABILITY = 0.35
+/** For each large cycle, what it does to a few megabytes of other keys. Engines free their space some commits later. */
+const largeCycles = ['put', 'delete', 'none', 'none', 'none', 'put'] as const
 /** The number of initial cycles that only put keys and then delete them all, with the list's usual ending. */
 const PLAIN_CYCLES = 2
 const keys = [0x61, 0x62, 0x63, 0x64].map((byte) => Uint8Array.of(byte))
@@ -58,12 +64,23 @@ export function generateCycles(random: Random, listIndex: number, limits: RawEng
     ...fullScans({ columnFamilies: [] }),
   ]
   const operations: EngineOperation[] = []
-  for (let cycle = 0; cycle < CYCLES; cycle += 1) {
+  const addCycle = (cycle: number, ending: readonly Step[]) => {
     const changes = drawChanges(cycle)
     if (changes.length > 0) operations.push({ kind: 'write', changes, sync: false })
-    const ending = cycle < PLAIN_CYCLES || random.chance(0.5) ? usualEnding : random.pick(endings)
     for (const kind of ending) operations.push({ kind })
     pushAll(operations, reads)
+  }
+  for (let cycle = 0; cycle < CYCLES; cycle += 1)
+    addCycle(cycle, cycle < PLAIN_CYCLES || random.chance(0.5) ? usualEnding : random.pick(endings))
+  if (random.chance(LARGE_CYCLES_PROBABILITY)) {
+    const otherKeys = { columnFamily, from: 0, to: random.integer(1_500, 3_000), step: 1, batch: 500 }
+    const maxBytes = Math.min(1_000, limits.maxValueBytes)
+    for (const [index, change] of largeCycles.entries()) {
+      if (change === 'put')
+        operations.push({ kind: 'put-many', ...otherKeys, minBytes: maxBytes >> 1, maxBytes, seed: index })
+      if (change === 'delete') operations.push({ kind: 'delete-many', ...otherKeys })
+      addCycle(CYCLES + index, random.pick(openEndings))
+    }
   }
   return { columnFamilies: [], operations }
 }

@@ -1,6 +1,7 @@
 import { pushAll } from '#base/collections'
 import type { Random } from '#base/env'
 import { rawEngineLimits } from '#database/raw-engines/limits'
+import { keyOfNumber } from '#database/raw-engines/operations/bulk-operations'
 import {
   type ReadPoint,
   type EngineOperation,
@@ -60,11 +61,32 @@ export function generateOperations(random: Random, options: GenerateOptions): Op
   const takeManySnapshots = (): EngineOperation[] => {
     const length = drawSnapshotCount() - snapshots.length
     if (length <= 0) return []
+    // At the first time, the versions of one key fill more than a table file.
+    const bytes =
+      snapshotsTaken === 0 ? Math.min(options.limits.maxValueBytes, Math.floor(sizes.maxValueBytes / length)) : 1
+    const hotKey = { columnFamily: 'default', from: 0, to: 1, step: 1, batch: 1, minBytes: bytes >> 1, maxBytes: bytes }
+    const drawVersion = (seed: number): EngineOperation[] => [
+      drawWrite(false),
+      { kind: 'put-many', ...hotKey, seed },
+      takeSnapshot(),
+    ]
     return [
-      ...Array.from({ length }, () => [takeSnapshot(), drawWrite(false)]).flat(),
+      ...Array.from({ length }, (_, index) => drawVersion(index)).flat(),
+      drawWrite(false),
       { kind: 'flush' },
       { kind: 'compact' },
-      ...snapshots.map((at) => ({ ...fullScanOf('default'), at })),
+      ...snapshots.flatMap((at): EngineOperation[] => [
+        { kind: 'get', at, columnFamily: 'default', keys: [keyOfNumber(0)] },
+        // A scan would have to pass all versions of that key for each snapshot.
+        {
+          kind: 'scan',
+          at,
+          columnFamily: 'default',
+          range: { start: keyOfNumber(1) },
+          reverse: false,
+          limit: Infinity,
+        },
+      ]),
     ]
   }
   /** Makes the engine begin new files between small operations. Usually it deletes the data again, which leaves garbage. */

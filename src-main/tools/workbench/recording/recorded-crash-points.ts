@@ -52,6 +52,13 @@ export interface RecoveredFiles {
   readonly durable: number
 }
 
+interface CrashPointOptions {
+  readonly random: Random
+  readonly fileSystem: FileSystem
+  /** Whether to keep only the points after operations that make all writes durable. */
+  readonly testsOnlySyncs?: boolean
+}
+
 /**
  * Replays recorded file operations on a simulated disk, and copies the disk at each point where a power loss matters.
  * @param directory the directory of the recording
@@ -63,7 +70,7 @@ export async function collectCrashPoints(
   { operations }: OperationList,
   directory: string,
   trace: string,
-  { random, fileSystem }: { readonly random: Random; readonly fileSystem: FileSystem },
+  { random, fileSystem, testsOnlySyncs = false }: CrashPointOptions,
   recoveredFiles: RecoveredFiles | undefined,
   onProgress: () => void,
 ): Promise<RecordedCrashPoints> {
@@ -82,6 +89,7 @@ export async function collectCrashPoints(
     if (nextEvent !== undefined) callNames.set(nextEvent.number, callName)
     if (!isEngineOpen) return
     crashPointCount += 1
+    if (testsOnlySyncs && (nextEvent !== undefined || durable < history.length)) return
     if (nextEvent !== undefined && !crashPointOperations.has(nextEvent.operation)) return
     if (crashPoints.length * disk.allocatedBytes > MAX_KEPT_BYTES)
       crashPoints = crashPoints.filter((_, index) => index % 2 === 0)

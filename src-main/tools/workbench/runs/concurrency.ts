@@ -27,8 +27,9 @@ import {
   type EngineLauncher,
 } from '../operations/engine-launcher'
 import { EngineSession } from '../operations/engine-session'
-import { generateConcurrent, isWholeGroup, probesOf } from '../operations/generate-concurrent'
+import { concurrentWorkloads, generateConcurrent, isWholeGroup, probesOf } from '../operations/generate-concurrent'
 import { findLostWrite, findRace, type RecordedCall, type Race } from '../operations/parallel-history'
+import { itemOfSeed } from '../operations/swarm'
 import type { Failure } from '../run-events'
 import { emptyEngineLauncher } from './differential'
 import { failUnlessEmpty } from './faults/crash-point'
@@ -78,7 +79,14 @@ export const concurrency: WorkbenchRun = async (context) => {
   const outcome = await searchForFailure(context, {
     name: 'concurrency',
     isNondeterministic: true,
-    generate: (random) => generateConcurrent(random, OPERATIONS_PER_LIST, context.engine.supports.limits),
+    seedsPerRound: concurrentWorkloads.length,
+    generate: (random, seed) =>
+      generateConcurrent(
+        random,
+        OPERATIONS_PER_LIST,
+        context.engine.supports.limits,
+        itemOfSeed(concurrentWorkloads, seed),
+      ),
     refuses: ({ operations }) => (operations.every(isWholeGroup) ? undefined : text('engines.needsGroups')),
     attempt: async (originalList, seed) => {
       const list = { ...originalList, operations: withoutFinalReads(originalList.operations) }

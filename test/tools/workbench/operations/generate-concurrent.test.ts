@@ -18,7 +18,7 @@ it('writes long values, but none that the engine refuses', () => {
   const limits = { maxKeyBytes: 100, maxValueBytes: 64 * 1024 }
   const lengths = Array.from(
     { length: 20 },
-    (_, seed) => generateConcurrent(new SeededRandom(seed), 50, limits).operations,
+    (_, seed) => generateConcurrent(new SeededRandom(seed), 50, limits, 'long-values').operations,
   )
     .flat()
     .flatMap((operation) => (operation.kind === 'write' ? operation.changes : []))

@@ -31,10 +31,10 @@ const moduleAt = (name: string, defect = ''): RawEngineSpec => ({
   settings: { python, ...(defect !== '' && { defect }) },
 })
 
-const lose = (engine: RawEngineSpec, fileSystem?: FileSystem): Promise<RunResult> =>
+const lose = (engine: RawEngineSpec, fileSystem?: FileSystem, list = operations): Promise<RunResult> =>
   processes.runEngine({
     engine,
-    run: { kind: 'repeat', run: 'power-loss', operations, rule: undefined },
+    run: { kind: 'repeat', run: 'power-loss', operations: list, rule: undefined },
     fileSystem,
     seed: 1,
     timeMs: 0,
@@ -108,6 +108,37 @@ describe('power losses of an engine that accesses its files directly', await nee
     expect({ findings, skipped }).toEqual({ findings: [] })
     expect(checks).toBeGreaterThan(0)
     expect(notes.map(english)).toEqual([expect.stringMatching(/^Tried [\d,]+ of [\d,]+ power losses\.$/)])
+  })
+
+  describe('that tear a record', () => {
+    const puts = [...'abcdefgh'].map((key) => `put default '${key}' '${key.repeat(1_500)}'; sync\n`)
+    const module = join(import.meta.dirname, 'manifest-engine.mjs')
+    const tear = (settings: Readonly<Record<string, string>>) =>
+      lose({ module, settings }, 'ext4', `# dingo-sandbox operations 1\n${puts.join('')}`)
+
+    it('only note that an engine refuses a MANIFEST with a hole, as LevelDB does', async () => {
+      const { findings, notes } = await tear({})
+      expect(findings).toEqual([])
+      expect(notes.map(english).join(' ')).toContain('tears a record of MANIFEST')
+    })
+
+    it.each<[string, Record<string, string>]>([
+      ['refuses a hole in another file', { file: '000001.log' }],
+      ['fails with another error', { error: 'Index out of range' }],
+      ['refuses a record that only ends early', { strict: 'yes' }],
+    ])('show a defect if it %s', async (_, settings) => {
+      expect((await tear(settings)).findings).toHaveLength(1)
+    })
+  })
+
+  it('follow each sync of a long list, and no other operation', async () => {
+    const work = {
+      engine: moduleAt('level-binding.mjs'),
+      run: 'power-loss',
+      seed: 6,
+      onEvent: () => undefined,
+    } as const
+    expect(await processes.runEngine(work)).toMatchObject({ findings: [], checks: 43 })
   })
 
   it('show no defect of level after random operations', async () => {

@@ -8,6 +8,7 @@ import type { Writeback } from '#tools/workbench/crash-image'
 import type { EngineContent } from '#tools/workbench/operations/content'
 import { engineErrorReason } from '#tools/workbench/operations/engine-error'
 import { generateOperations } from '#tools/workbench/operations/generate-operations'
+import { generateSyncs } from '#tools/workbench/operations/generate-syncs'
 import type { WorkloadName } from '#tools/workbench/operations/workloads'
 import type { WriteHistory } from '#tools/workbench/operations/write-history'
 import type { Failure } from '#tools/workbench/run-events'
@@ -21,20 +22,36 @@ const sizes = {
 }
 const mix = { write: 10, flush: 2, sync: 2, compact: 1, reopen: 1, 'add-family': 0.5 }
 
-/** Generates a short list of writes for a power-loss test, within the engine's limits. */
-export function generateWrites(random: Random, workload: WorkloadName, limits: RawEngineLimits): OperationList {
+/** The kinds of list of a power-loss test. */
+export type PowerLossWorkload = WorkloadName | 'many-syncs'
+
+/** Generates a list of writes for a power-loss test, within the engine's limits. */
+export function generateWrites(random: Random, workload: PowerLossWorkload, limits: RawEngineLimits): OperationList {
+  if (workload === 'many-syncs') return generateSyncs(random)
   // With large sizes, each power loss takes longer. So there are few writes, and they must test the sync, too.
   const shape = workload === 'mixed' ? { count: 14, syncProbability: 0.4 } : { count: 3, syncProbability: 1 }
   return generateOperations(random, { workload, sizes, limits, mix, ...shape })
 }
 
+/** The length up to which even a list of `many-syncs` gets all power losses, as it does once it has been shrunk. */
+const MAX_FULLY_TESTED_OPERATIONS = 16
+
+/**
+ * Whether a list is too long for all power losses. It then gets one {@link totalLoss} after each operation that makes its
+ * writes durable.
+ */
+export const testsOnlySyncs = (workload: PowerLossWorkload, { operations }: OperationList): boolean =>
+  workload === 'many-syncs' && operations.length > MAX_FULLY_TESTED_OPERATIONS
+
+/** The power loss that keeps only what was synced. */
+export const totalLoss: CrashOptions = { writes: 'none', names: 'none' }
 /** The crash in which only the process dies, so that nothing written is lost. */
 export const processCrash: CrashOptions = { writes: 'all', names: 'all' }
 /** The power loss that leaves nearly all of a batch. It exposes a batch that is logged in parts of any size. */
 export const lostLastSector: CrashOptions = { writes: 'all', names: 'all', losesLastSector: true }
 /** The kinds of power loss, by which unsynced changes survive. The last kind chooses at random. */
 export const powerLossKinds: readonly CrashOptions[] = [
-  { writes: 'none', names: 'none' },
+  totalLoss,
   { writes: 'none', names: 'all' },
   { writes: 'all', names: 'none' },
   lostLastSector,

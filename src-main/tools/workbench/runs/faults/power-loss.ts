@@ -32,9 +32,14 @@ import {
   processCrash,
   failUnlessEmpty,
   checkContent,
+  testsOnlySyncs,
+  totalLoss,
   type CrashPoint,
 } from './crash-point'
 import { describeWritesAfterRecovery, writesAfterRecovery } from './second-power-loss'
+
+/** The kinds of list for consecutive seeds. */
+const workloads = [...faultWorkloads, 'many-syncs', 'many-syncs'] as const
 
 /** Simulates a power loss before each change of the disk, and a second one during or after the recovery. */
 export const powerLoss: WorkbenchRun = async (context) => {
@@ -46,9 +51,8 @@ export const powerLoss: WorkbenchRun = async (context) => {
     context.reportGap(text('engines.mayLoseSynced'))
   return searchAtomicBatches(context, {
     name: 'power-loss',
-    seedsPerRound: faultWorkloads.length,
-    generate: (random, seed) =>
-      generateWrites(random, itemOfSeed(faultWorkloads, seed), context.engine.supports.limits),
+    seedsPerRound: workloads.length,
+    generate: (random, seed) => generateWrites(random, itemOfSeed(workloads, seed), context.engine.supports.limits),
     attempt: (list, seed) => new PowerLossTest(context, list, seed).run(),
   })
 }
@@ -84,6 +88,7 @@ class PowerLossTest {
   readonly #list: OperationList
   readonly #seed: number
   readonly #random: SeededRandom
+  readonly #testsOnlySyncs: boolean
   readonly #history = new WriteHistory()
   readonly #crashPoints: CrashPoint[] = []
   readonly #crashStates = new Map<string, CrashState>()
@@ -92,6 +97,7 @@ class PowerLossTest {
     this.#context = context
     this.#list = list
     this.#seed = seed
+    this.#testsOnlySyncs = testsOnlySyncs(itemOfSeed(workloads, seed), list)
     this.#random = new SeededRandom(seed)
   }
 
@@ -100,12 +106,14 @@ class PowerLossTest {
     let failure = await this.#recordCrashPoints()
     for (const crashPoint of this.#crashPoints) {
       const isSynced = crashPoint.disk.unsyncedFiles().length === 0
-      for (const loss of isSynced ? [processCrash] : [processCrash, ...powerLossKinds]) {
+      const losses = this.#testsOnlySyncs ? [totalLoss] : [processCrash, ...powerLossKinds]
+      for (const loss of isSynced ? [processCrash] : losses) {
         if (failure !== undefined) break
         checks += 1
         failure = await this.#testCrash(crashPoint, loss)
       }
     }
+    if (this.#testsOnlySyncs) return { checks, failure }
     for (const [index, crashState] of [...this.#crashStates.values()].entries()) {
       if (failure !== undefined) break
       if (crashState.disk.allocatedBytes > LARGE_STATE_BYTES && !this.#random.chance(LARGE_STATE_SHARE)) continue
@@ -129,6 +137,7 @@ class PowerLossTest {
     let durable = 0
     const keep = (nextEvent?: DiskEvent) => {
       const begunWrites = this.#history.length
+      if (this.#testsOnlySyncs && (nextEvent !== undefined || durable < begunWrites)) return
       this.#crashPoints.push({ disk: this.#fork(disk), nextEvent, at, begunWrites, resolvedWrites, durable })
     }
     const { fileSystem } = this.#context

@@ -50,9 +50,14 @@ import {
   processCrash,
   failUnlessEmpty,
   checkContent,
+  testsOnlySyncs,
+  totalLoss,
   type CrashPoint,
 } from './crash-point'
 import { describeWritesAfterRecovery, writesAfterRecovery } from './second-power-loss'
+
+/** The kinds of list for consecutive seeds. */
+const workloads = [...tracedWorkloads, 'many-syncs'] as const
 
 // The limits are counts instead of times, so that a seed shows the same defects on a busy machine.
 
@@ -68,12 +73,7 @@ const FEWER_OPENINGS = 16
  * In all kinds tested here, names change in order and before later bytes arrive, as on journaling file systems. LevelDB
  * relies on that.
  */
-const plainLosses: readonly CrashOptions[] = [
-  processCrash,
-  { writes: 'none', names: 'none' },
-  { writes: 'none', names: 'all' },
-  lostLastSector,
-]
+const plainLosses: readonly CrashOptions[] = [processCrash, totalLoss, { writes: 'none', names: 'all' }, lostLastSector]
 const randomLosses: readonly CrashOptions[] = [
   { writes: 'none', names: 'prefix' },
   { writes: 'prefix', names: 'all' },
@@ -92,9 +92,8 @@ export const recordedPowerLoss: WorkbenchRun = async (context) => {
     { ...context, seeds: (minCount) => test.whileReliable(context.seeds(minCount)) },
     {
       name: 'power-loss',
-      seedsPerRound: tracedWorkloads.length,
-      generate: (random, seed) =>
-        generateWrites(random, itemOfSeed(tracedWorkloads, seed), context.engine.supports.limits),
+      seedsPerRound: workloads.length,
+      generate: (random, seed) => generateWrites(random, itemOfSeed(workloads, seed), context.engine.supports.limits),
       attempt: (list, seed) => test.attempt(list, seed),
     },
   )
@@ -111,6 +110,7 @@ class RecordedPowerLossTest {
   #possibleLossCount = 0
   #currentAttempt: readonly [OperationList, number] | undefined
   #changesBootId = false
+  #testsOnlySyncs = false
   /** The reason why the recording cannot be trusted, if there is one. */
   unreliableReason: Text | undefined
 
@@ -136,6 +136,7 @@ class RecordedPowerLossTest {
     const { env, directory } = this.#context
     const random = new SeededRandom(seed)
     this.#currentAttempt = [list, seed]
+    this.#testsOnlySyncs = testsOnlySyncs(itemOfSeed(workloads, seed), list)
     const recordingDirectory = await directory()
     try {
       const recording = await this.#record(list, recordingDirectory, random)
@@ -146,7 +147,9 @@ class RecordedPowerLossTest {
       const engineDirectory = `${recordingDirectory}/${recordedFiles.engine}`
       this.unreliableReason ??= await this.#whyUnreliable(recording, list, engineDirectory)
       if (this.unreliableReason !== undefined) return { checks: 0, failure: undefined }
-      const isLarge = this.#context.operations === undefined && itemOfSeed(tracedWorkloads, seed) !== 'mixed'
+      if (this.#testsOnlySyncs)
+        return await this.#tryLosses(recording, list, engineDirectory, random, Infinity, describeLoss)
+      const isLarge = this.#context.operations === undefined && itemOfSeed(workloads, seed) !== 'mixed'
       const maxOpenings = isLarge ? FEWER_OPENINGS : this.#maxOpenings
       const first = await this.#tryLosses(recording, list, engineDirectory, random, maxOpenings, describeLoss)
       if (first.failure !== undefined) {
@@ -187,7 +190,7 @@ class RecordedPowerLossTest {
       list,
       recordingDirectory,
       trace,
-      { random, fileSystem },
+      { random, fileSystem, testsOnlySyncs: this.#testsOnlySyncs },
       initialFiles,
       () => {
         doing(() => text('engines.repeatRecorded'))
@@ -322,6 +325,7 @@ class RecordedPowerLossTest {
       for (const crashPoint of crashPoints) {
         this.#context.doing(() => text('engines.simulateLosses'))
         for (const kind of kinds) {
+          if (this.#testsOnlySyncs && kind !== totalLoss) continue
           const disk = crashPoint.disk.fork({ random })
           const fates = disk.crashAndExplain(kind)
           const tree = await readTree(disk, REPLAYED_DIRECTORY)
