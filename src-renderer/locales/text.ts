@@ -1,5 +1,6 @@
 import { appTexts } from '#locales/app/text'
 import { loadTexts, type IdsIn } from '#locales/text'
+import { workbenchTexts } from '#locales/tools/workbench-text'
 import { en as data } from './data/en'
 import { en as error } from './errors/en'
 import { en as lab } from './lab/en'
@@ -14,6 +15,7 @@ export { english, readSentences } from '#locales/text'
 /** The English messages that the page can refer to with `text`. Messages that it only translates belong in en.ts. */
 export const pageTexts = {
   ...appTexts,
+  ...workbenchTexts,
   data,
   newTable,
   live,

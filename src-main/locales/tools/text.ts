@@ -1,6 +1,5 @@
 import { databaseTexts } from '../database/text'
 import { loadTexts, type IdsIn } from '../text'
-import { en as engines } from './engines/en'
 import { en as labErrors } from './lab-errors/en'
 import { en as labRequests } from './lab-requests/en'
 import { en as lab } from './lab/en'
@@ -12,7 +11,6 @@ import { en as sessionErrors } from './session-errors/en'
 import { en as storeView } from './store-view/en'
 import { en as story } from './story/en'
 import { en as toolErrors } from './tool-errors/en'
-import { en as upperTests } from './upper-tests/en'
 import { en as violations } from './violations/en'
 
 export { english, readSentences } from '../text'
@@ -23,8 +21,6 @@ export const toolsTexts = {
   sessionErrors,
   rowFiles,
   labErrors,
-  engines,
-  upperTests,
   overview,
   regionMetadata,
   storeView,

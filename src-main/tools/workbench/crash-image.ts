@@ -1,6 +1,6 @@
 import { compress, decompress } from '#base/bytes/compression'
 import { ByteStore, type ChangeFate, type Fate, type FileExtent } from '#base/env/simulated'
-import { english, text } from '#locales/tools/text'
+import { english, text } from '#locales/tools/workbench-text'
 import { toBase64 } from '../stepping/common/composed-request'
 import type { FileTree } from './recording/file-tree'
 import { extentsOf } from './recording/sparse-file'

@@ -1,7 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { ModuleRawEngine } from '#database/raw-engines/module/open-module-engine'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
-import { english, text } from '#locales/tools/text'
+import { english, text } from '#locales/tools/workbench-text'
 import type { Finding, TestedEngineView } from './run-events'
 
 const BATCH_TOO_LARGE_PATTERN = /(?:batch|txn|transaction)[^."“]{0,30}(?:too.?(?:big|large|many)|exceed|full)/i

@@ -1,7 +1,7 @@
 import type { FileSystem } from '#base/env/common/file-systems'
 import { untilAborted } from '#base/env/until-aborted'
 import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import { isIntermittent, withFailureRate } from './common/failure-rate'
 import { isCompleteRun, runVerdict } from './common/run-verdict'
 import { conformanceRuleOf, countBulkKeys, fileSystemOf, repeatTask } from './finding-file'

@@ -1,6 +1,6 @@
 import type { FileSystem } from '#base/env/common/file-systems'
 import { OPERATIONS_HEADER } from '#database/raw-engines/operations/operation-text'
-import { english } from '#locales/tools/text'
+import { english } from '#locales/tools/workbench-text'
 import type { EngineTask } from './process/engine-job'
 import { runNames, type ChosenSettings, type Finding, type RunName } from './run-events'
 

@@ -1,5 +1,5 @@
 import type { TextValue } from '#locales/text'
-import { english } from '#locales/tools/text'
+import { english } from '#locales/tools/workbench-text'
 import { isWrongAnswer } from './common/finding-steps'
 import { conformanceRuleOf } from './finding-file'
 import type { Failure, Finding, RunName } from './run-events'

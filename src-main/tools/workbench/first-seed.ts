@@ -1,6 +1,6 @@
 import type { Random } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 
 /** The environment variable that pins the first seed of engine tests. */
 export const FIRST_SEED_VARIABLE = 'DINGO_SANDBOX_FIRST_SEED'

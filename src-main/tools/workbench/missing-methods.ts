@@ -1,5 +1,5 @@
 import type { Text } from '#locales/text'
-import { english, text } from '#locales/tools/text'
+import { english, text } from '#locales/tools/workbench-text'
 import type { Finding, TestedEngineView } from './run-events'
 
 /** The replacement for each method that an engine lacks. The texts complete "the program …". */

@@ -1,4 +1,4 @@
-import { english, text } from '#locales/tools/text'
+import { english, text } from '#locales/tools/workbench-text'
 import { countBulkKeys } from './finding-file'
 import type { Finding, RunName } from './run-events'
 

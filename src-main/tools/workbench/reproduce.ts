@@ -1,5 +1,5 @@
 import type { Text, TextValue } from '#locales/text'
-import { english, text } from '#locales/tools/text'
+import { english, text } from '#locales/tools/workbench-text'
 import {
   attemptsToReproduce,
   isIntermittent,

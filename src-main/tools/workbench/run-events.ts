@@ -4,7 +4,7 @@ import type { EngineCapabilities, OptionalMethod } from '#database/raw-engines/m
 import type { EngineOperation, OperationList } from '#database/raw-engines/operations/operation'
 import type { RawEngineSupport } from '#database/raw-engines/raw-engine'
 import type { Text, TextValue } from '#locales/text'
-import { english } from '#locales/tools/text'
+import { english } from '#locales/tools/workbench-text'
 import type { EngineOutput } from './common/engine-output'
 import type { FailureRate } from './common/failure-rate'
 import type { FindingStep } from './common/finding-steps'

@@ -1,5 +1,5 @@
 import type { TextValue } from '#locales/text'
-import { english } from '#locales/tools/text'
+import { english } from '#locales/tools/workbench-text'
 import { explainFinding } from './common/finding-steps'
 import { normalizeMessage, signatureOfFinding } from './finding-signature'
 import { NO_ERROR_TEXT } from './rank-findings'

@@ -1,5 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import { isIntermittent, readFailureRate } from './common/failure-rate'
 import { hasOperations, readFoundBy, replayFileTask } from './finding-file'
 import { reproduce, type ReproductionAttempt } from './reproduce'

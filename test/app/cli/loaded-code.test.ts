@@ -22,7 +22,7 @@ async function loadedKilobytes(args: readonly string[]): Promise<number> {
 it.each([
   ['--version', 60],
   ['--help', 60],
-  ['put ada Lovelace --table people --coordinators 127.0.0.1:1', 2_020],
+  ['put ada Lovelace --table people --coordinators 127.0.0.1:1', 2_000],
 ])('loads only the code that "%s" needs', async (line, mostKilobytes) => {
   const kilobytes = await loadedKilobytes(line.split(' '))
   expect(kilobytes).toBeGreaterThan(0)

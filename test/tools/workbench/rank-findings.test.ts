@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import { rankFindings, effortToRead } from '#tools/workbench/rank-findings'
 import type { RunName } from '#tools/workbench/run-events'
 

@@ -1,6 +1,6 @@
 import { z } from 'zod'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { text } from '#locales/app/text'
+import { text } from '#locales/tools/workbench-text'
 import type { ApiContext } from '../trpc'
 
 /** Accepts the number of a line, from 1. */

@@ -1,4 +1,4 @@
-import { english, text } from '#locales/app/text'
+import { english, text } from '#locales/tools/workbench-text'
 import { uncalledMethods } from '#tools/workbench/common/uncalled-methods'
 import { describeUpperEngine } from '#tools/workbench/common/upper-words'
 import { neededByCluster, type TestedEngineView } from '#tools/workbench/run-events'

@@ -1,7 +1,7 @@
 import { crc32c } from '#base/bytes/crc32c'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
-import { english, text } from '#locales/app/text'
+import { english, text } from '#locales/tools/workbench-text'
 import { OPERATIONS_ADDRESS, encodeLinkPayload } from '#tools/lab/common/links'
 import { groupOutputByOperation, withoutDuplicateOutput } from '#tools/workbench/common/engine-output'
 import { describeFailureRate, isIntermittent, withoutRateLine } from '#tools/workbench/common/failure-rate'

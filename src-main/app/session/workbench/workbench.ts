@@ -14,7 +14,7 @@ import {
   type UserEngine,
 } from '#database/cluster/engines/user-engine'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
-import { english, text } from '#locales/app/text'
+import { english, text } from '#locales/tools/workbench-text'
 import { attemptsToReproduce, isIntermittent } from '#tools/workbench/common/failure-rate'
 import { isWrongAnswer } from '#tools/workbench/common/finding-steps'
 import { unpackCrashImage } from '#tools/workbench/crash-image'

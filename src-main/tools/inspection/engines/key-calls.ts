@@ -1,7 +1,7 @@
 import { hexToBytes } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import type { ClusterReader } from '../cluster-reader'
 import { describeStoredValue } from '../comparison/differing-row'
 import { inspectNode } from '../health/inspect-node'

@@ -1,6 +1,6 @@
 import { outputExcerpt } from '#base/strings/output-excerpt'
 import type { TextValue } from '#locales/text'
-import { english } from '#locales/tools/text'
+import { english } from '#locales/tools/workbench-text'
 
 /** Text that an engine has printed. */
 export interface EngineOutput {

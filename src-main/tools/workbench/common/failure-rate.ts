@@ -5,7 +5,7 @@
 // failures in n attempts, the next attempt fails with the probability (f + 1) / (n + 2).
 
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 
 /** The rate at which the same operations reproduced a defect. The attempt that found it is not counted. */
 export interface FailureRate {

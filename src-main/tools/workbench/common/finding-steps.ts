@@ -1,5 +1,5 @@
 import type { Text, TextId, TextValue } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 
 /** One step of a failed test: an operation on the raw engine, or an injected fault. */
 export interface FindingStep {

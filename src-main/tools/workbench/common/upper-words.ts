@@ -1,7 +1,7 @@
 // The words of the operations for an Engine (docs/reference/engine-operations.md), which the page also reads.
 
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 
 export const requestKinds = [
   'put',

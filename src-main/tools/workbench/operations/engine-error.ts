@@ -1,6 +1,6 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { Sentences, TextValue } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 
 /** Returns the engine's own message from an error, without the advice that is meant for users of a cluster. */
 export function engineErrorReason(thrown: unknown): TextValue {

@@ -2,7 +2,7 @@ import type { Clock, Disk } from '#base/env'
 import type { SimulatedDisk } from '#base/env/simulated'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import type { TestedEngine } from '../runs/run'
 
 /** Opens an engine on the same files each time, so that a test can restart it. */

@@ -11,7 +11,7 @@ import type {
 } from '#database/raw-engines/operations/operation'
 import type { RawEngine, RawReader, RawSnapshot } from '#database/raw-engines/raw-engine'
 import { RawWriteBatch, type RawWriteOperation } from '#database/raw-engines/raw-write-batch'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import type { EngineLauncher } from './engine-launcher'
 import { scanDuringCompaction } from './scan-during-compaction'
 

@@ -1,7 +1,7 @@
 import type { OperationResult, EngineOperation } from '#database/raw-engines/operations/operation'
 import { formatOperationResult } from '#database/raw-engines/operations/operation-text'
 import type { TextValue } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import { describeEngineError } from './engine-error'
 import { formatAnswers, formatBeginning } from './format-answers'
 import { isSameAnswer } from './same-answer'

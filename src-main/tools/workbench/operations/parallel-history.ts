@@ -20,7 +20,7 @@ import {
 } from '#database/raw-engines/operations/operation'
 import { formatOperationResult, bytesLiteral, formatOperation } from '#database/raw-engines/operations/operation-text'
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import { checkHistory } from '#tools/simulation/linearizability/check'
 import {
   keyValueModel,

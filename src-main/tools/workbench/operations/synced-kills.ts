@@ -1,7 +1,7 @@
 import type { EngineOperation, OperationList } from '#database/raw-engines/operations/operation'
 import type { RawEngineSupport } from '#database/raw-engines/raw-engine'
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 
 type Support = Pick<RawEngineSupport, 'survivesProcessDeath'>
 

@@ -1,7 +1,7 @@
 import type { OperationResult, ReadOperation } from '#database/raw-engines/operations/operation'
 import type { RawWriteOperation } from '#database/raw-engines/raw-write-batch'
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import { contentKey, contentOf, formatDifference, type EngineContent } from './content'
 import { readFromTree, ModelEngine, type ModelState } from './model'
 import { isSameAnswer } from './same-answer'

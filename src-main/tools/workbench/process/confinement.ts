@@ -5,7 +5,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { shellQuote } from '#base/strings/shell-words'
 import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 
 /** The error with which Node's permission model denies a call. */
 interface Denial extends Error {

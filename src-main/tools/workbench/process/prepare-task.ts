@@ -1,5 +1,5 @@
 import { parseOperations } from '#database/raw-engines/operations/operation-text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import { readFailureRate } from '../common/failure-rate'
 import { hasUpperOperations } from '../common/upper-words'
 import { readOriginalList } from '../original-list'

@@ -1,6 +1,6 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import type { RunResult, TestedEngineView } from '../run-events'
 import { attemptJob, observedEngineOf, toRunResult, type AttemptOptions, type JobAttempt } from './attempt-job'
 import type { EngineJob, ObservationStep } from './engine-job'

@@ -4,7 +4,7 @@
 
 import { execFile } from 'node:child_process'
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import { straceHexOf } from './system-calls'
 
 const BOOT_ID_PATH = '/proc/sys/kernel/random/boot_id'

@@ -1,6 +1,6 @@
 import { execFile } from 'node:child_process'
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import { straceOptions } from './system-calls'
 
 /** Returns why strace cannot record a process on this machine and what to do about it, or undefined if it can. */

@@ -9,7 +9,7 @@ import {
 } from '#database/raw-engines/operations/operation'
 import { formatOperation, formatOperations } from '#database/raw-engines/operations/operation-text'
 import type { Text } from '#locales/text'
-import { english, text } from '#locales/tools/text'
+import { english, text } from '#locales/tools/workbench-text'
 import { contentOf, readContent, type EngineContent } from '../operations/content'
 import { launcherIn, launcherOn, SIMULATED_DIRECTORY } from '../operations/engine-launcher'
 import { EngineSession } from '../operations/engine-session'

@@ -8,7 +8,7 @@ import { batchesOf, countKeys } from '#database/raw-engines/operations/bulk-oper
 import type { EngineOperation, OperationList } from '#database/raw-engines/operations/operation'
 import type { RawEngineSupport } from '#database/raw-engines/raw-engine'
 import type { RawWriteOperation } from '#database/raw-engines/raw-write-batch'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import { ModelEngine } from '../operations/model'
 import { searchForFailure } from './search'
 

@@ -16,7 +16,7 @@ import {
   fullScanOf,
 } from '#database/raw-engines/operations/operation'
 import { formatOperation } from '#database/raw-engines/operations/operation-text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import { readContent } from '../operations/content'
 import { engineErrorReason } from '../operations/engine-error'
 import {

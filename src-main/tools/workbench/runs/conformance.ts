@@ -1,7 +1,7 @@
 import { SeededRandom } from '#base/env/seeded-random'
 import { SimulatedDisk } from '#base/env/simulated'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import { describeRawEngine } from '../conformance/raw-engine-conformance'
 import { describeEngineError } from '../operations/engine-error'
 import { SIMULATED_DIRECTORY } from '../operations/engine-launcher'

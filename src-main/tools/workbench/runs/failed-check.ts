@@ -1,7 +1,7 @@
 import type { ExpectStatic } from 'vitest'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { TextValue } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import { countLabels } from '../conformance/conformance-context'
 import { describeEngineError } from '../operations/engine-error'
 import { formatComparedValues } from './compared-values'

@@ -1,6 +1,6 @@
 import { descendantUsage } from '#base/env/real'
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import type { Finding } from '../run-events'
 import { MachineMeter } from './machine-meter'
 import { startMeasurementDeadline } from './measurement-deadline'

@@ -1,7 +1,7 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { endOfTurn } from '#base/env/time/end-of-turn'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import type { Finding } from '../run-events'
 import { startMeasurementDeadline } from './measurement-deadline'
 import { DATA_BYTES, MEGABYTE, overwriteValues } from './overwrite-values'

@@ -1,5 +1,5 @@
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import type { EngineSession } from '../operations/engine-session'
 import type { Finding } from '../run-events'
 import { hasCompaction, MAX_UNFREED_BYTES, peakBytesUntilFreed } from './find-growth'

@@ -1,5 +1,5 @@
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import type { RunContext } from './run'
 
 const MIN_LIMIT_MS = 20_000

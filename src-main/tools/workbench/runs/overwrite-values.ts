@@ -1,7 +1,7 @@
 import { concatBytes } from '#base/bytes/bytes'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import type { RunContext } from './run'
 
 const KEY_COUNT = 64

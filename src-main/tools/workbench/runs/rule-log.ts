@@ -5,7 +5,7 @@ import { formatOperation } from '#database/raw-engines/operations/operation-text
 import type { RawEngine, RawIterator, RawReader, RawSnapshot } from '#database/raw-engines/raw-engine'
 import type { RawWriteBatch, RawWriteOperation } from '#database/raw-engines/raw-write-batch'
 import type { TextValue } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import { withoutMiddleSteps, type FindingStep } from '../common/finding-steps'
 import { formatBeginning, abbreviateBytes } from '../operations/format-answers'
 

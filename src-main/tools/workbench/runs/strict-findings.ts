@@ -1,7 +1,7 @@
 import { parentPath } from '#base/env/disk-path'
 import { parseOperations } from '#database/raw-engines/operations/operation-text'
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import { STRICT_COMMENT } from '../finding-file'
 import type { Finding } from '../run-events'
 import type { RunContext, WorkbenchRun } from './run'

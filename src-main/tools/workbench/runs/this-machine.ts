@@ -1,5 +1,5 @@
 import { descendantUsage } from '#base/env/real'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import { findProcessLeak } from './find-process-leak'
 import { findRetainedMemory } from './find-retained-memory'
 import { MachineMeter } from './machine-meter'

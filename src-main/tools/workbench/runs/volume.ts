@@ -1,7 +1,7 @@
 import type { Random } from '#base/env'
 import { countKeys } from '#database/raw-engines/operations/bulk-operations'
 import type { OperationList } from '#database/raw-engines/operations/operation'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import {
   generateEqualSizedRecords,
   generateFragmentation,

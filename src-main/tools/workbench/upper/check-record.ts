@@ -4,7 +4,7 @@ import { decodeRaftRecord, META_FAMILY, raftRecordKey } from '#database/engine/a
 import { encodeRange, versionTimestamp } from '#database/engine/mvcc/version-codec'
 import type { Replica } from '#database/model/replica'
 import type { RawWriteOperation } from '#database/raw-engines/raw-write-batch'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import type { Failure } from '../run-events'
 
 /**

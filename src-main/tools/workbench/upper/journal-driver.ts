@@ -6,7 +6,7 @@ import { copyRange } from '#database/raw-engines/limits'
 import { MemoryDriver, type MemorySnapshot } from '#database/raw-engines/memory/memory-driver'
 import { SortedTree } from '#database/raw-engines/memory/sorted-tree'
 import type { RawWriteOperation } from '#database/raw-engines/raw-write-batch'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 
 /** One batch that an Engine has written. Its times count the events of the test. */
 export interface JournalEntry {

@@ -10,7 +10,7 @@ import type { RawEngine, RawEngineSupport } from '#database/raw-engines/raw-engi
 import type { RawWriteOperation } from '#database/raw-engines/raw-write-batch'
 import { NO_DEFINITION } from '#database/rpc/messages/region'
 import type { RequestTrace } from '#database/tracing/trace-probe'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import { regionNames, type RegionName } from '../common/upper-words'
 import { describeEngineError } from '../operations/engine-error'
 import { drawSize } from '../operations/swarm'

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest'
 import { exitStatus, type CommandContext } from '#app/cli/command'
 import { SandboxError } from '#base/errors/sandbox-error'
-import { text } from '#locales/app/text'
+import { text } from '#locales/tools/workbench-text'
 import { withFailureRate } from '#tools/workbench/common/failure-rate'
 import { runNames, type Finding, type ProcessEvent } from '#tools/workbench/run-events'
 import { CommandLine } from '../support'

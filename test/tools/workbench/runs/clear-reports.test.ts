@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest'
 import type { EngineModule, StorageEngine } from '#database/raw-engines/module/storage-engine'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import { formatFindingFile } from '#tools/workbench/finding-file'
 import { formatComparedValues } from '#tools/workbench/runs/compared-values'
 import type { PlantedDefect } from '../planted/defects'

@@ -1,5 +1,5 @@
 import type { Text, TextValue } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import type { Failure } from '#tools/workbench/run-events'
 import type { RunContext } from '../run'
 

@@ -3,7 +3,7 @@ import type { CrashOptions, DiskEvent, SimulatedDisk, UnsyncedFile } from '#base
 import { rawEngineLimits, type RawEngineLimits } from '#database/raw-engines/limits'
 import type { OperationList } from '#database/raw-engines/operations/operation'
 import type { Text } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import type { Writeback } from '#tools/workbench/crash-image'
 import type { EngineContent } from '#tools/workbench/operations/content'
 import { engineErrorReason } from '#tools/workbench/operations/engine-error'

@@ -9,7 +9,7 @@ import {
   fullScans,
 } from '#database/raw-engines/operations/operation'
 import { formatOperationResult, formatOperation } from '#database/raw-engines/operations/operation-text'
-import { english, text } from '#locales/tools/text'
+import { english, text } from '#locales/tools/workbench-text'
 import { readContent, type EngineContent } from '#tools/workbench/operations/content'
 import { engineErrorReason } from '#tools/workbench/operations/engine-error'
 import {

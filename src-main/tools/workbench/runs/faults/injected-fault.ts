@@ -6,7 +6,7 @@ import {
 } from '#database/raw-engines/operations/operation'
 import { formatOperationResult, formatOperation } from '#database/raw-engines/operations/operation-text'
 import type { TextValue } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 import type { EngineOutput } from '#tools/workbench/common/engine-output'
 import { readContent, type EngineContent } from '#tools/workbench/operations/content'
 import { engineErrorReason } from '#tools/workbench/operations/engine-error'

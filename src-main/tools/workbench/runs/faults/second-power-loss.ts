@@ -1,7 +1,7 @@
 import type { EngineOperation } from '#database/raw-engines/operations/operation'
 import { formatOperation } from '#database/raw-engines/operations/operation-text'
 import type { TextValue } from '#locales/text'
-import { text } from '#locales/tools/text'
+import { text } from '#locales/tools/workbench-text'
 
 const numberedPut = (number: number, sync = false): EngineOperation => {
   const value = new Uint8Array(300 * number).fill(0x30 + number)
