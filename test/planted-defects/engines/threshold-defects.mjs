@@ -230,7 +230,7 @@ export const thresholdDefects = [
       ],
     ],
   ],
-  // The next read drops changed keys from a cache, but only 256 of them are noted, so many writes without a read leave old values.
+  // The next read drops changed keys from a cache, but only 256 of them are noted. Further writes leave old values.
   [
     'hashlog.mjs',
     'invalidation-overflow',

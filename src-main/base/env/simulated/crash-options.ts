@@ -22,7 +22,7 @@ export interface CrashOptions {
    * most of a long write. The default is false.
    */
   readonly losesLastSector?: boolean
-  /** Whether the last unsynced change of each file survives, whatever `writes` says. The default is false. */
+  /** Whether the last unsynced change of each file survives, regardless of `writes`. The default is false. */
   readonly keepsLastChange?: boolean
   /** The probability that a surviving write has one bit flipped. The default is 0. */
   readonly corruptProbability?: number

@@ -61,7 +61,7 @@ export function generateOperations(random: Random, options: GenerateOptions): Op
   const takeManySnapshots = (): EngineOperation[] => {
     const length = drawSnapshotCount() - snapshots.length
     if (length <= 0) return []
-    // At the first time, the versions of one key fill more than a table file.
+    // In the first set, the versions of one key fill more than a table file.
     const bytes =
       snapshotsTaken === 0 ? Math.min(options.limits.maxValueBytes, Math.floor(sizes.maxValueBytes / length)) : 1
     const hotKey = { columnFamily: 'default', from: 0, to: 1, step: 1, batch: 1, minBytes: bytes >> 1, maxBytes: bytes }

@@ -25,7 +25,7 @@ it("rarely opens an engine on the machine's own disk, which takes long", () => {
   expect(operationsPerOpening(false)).toBeGreaterThan(200)
 })
 
-it('reaches all large sizes and syncs each kind of change alone, wherever a round of seeds begins', () => {
+it('reaches all large sizes and syncs each kind of change alone, from any first seed', () => {
   for (const firstSeed of [1, 4_711, 2 ** 31]) {
     const batches = faultWorkloads
       .map((_, index) => firstSeed + index)

@@ -25,7 +25,7 @@ it('draws every subset of the kinds that has the required ones', () => {
   expect(new Set(subsets)).toEqual(new Set(['a', 'ab', 'ac', 'abc']))
 })
 
-it('gives all items to consecutive seeds, wherever they begin', () => {
+it('gives all items to consecutive seeds, from any first seed', () => {
   for (const first of [0, 1, 2 ** 32 - 1])
     expect([0, 1, 2].map((offset) => itemOfSeed(['a', 'b', 'c'], first + offset)).sort()).toEqual(['a', 'b', 'c'])
 })

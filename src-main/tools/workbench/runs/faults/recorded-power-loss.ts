@@ -437,7 +437,7 @@ interface Loss {
 
 /**
  * Whether a random loss has left only some unsynced bytes of a manifest in LevelDB's format. LevelDB and RocksDB cannot
- * tell a record with a hole from a damaged one, and refuse to open on purpose. They must still accept a record that
+ * distinguish a record with a hole from a damaged one, and refuse to open on purpose. They must still accept a record that
  * ends early, which {@link lostLastSector} tests.
  */
 function tearsManifest({ kind, fates }: Loss): boolean {
