@@ -52,6 +52,7 @@ describe('an added Engine', () => {
     ['never answers', HANG, 'asyncWrite has not answered for 5 seconds'],
     ['deletes the keys of others', 'batch.deleteRange({})', 'keys outside the regions'],
     ['changes the records of others', "batch.delete(Uint8Array.of(77), 'meta')", 'keys outside the regions'],
+    ['closes the raw engine', 'await rawEngine.close()', 'must not close'],
     ['answers with the wrong type', 'return { ts: 1 }', 'asyncWrite did not return'],
   ])('fails only the region in which it %s, which can still be deleted', async (_, code, message) => {
     const { engine, put, settle } = await start(inRegionOne(code))

@@ -295,6 +295,9 @@ export class GuardedEngine implements RegisteredEngine {
         this.#ownedKeys.check(batch.operations)
         await this.rawEngine.write(batch, options)
       },
+      close() {
+        throw new SandboxError('INVALID_ARGUMENT', text('addedEngines.closesRawEngine'))
+      },
     })
     const timestamps = this.#countingWaits(this.#options.timestamps)
     const wallTimeMs = () => clock.wallTimeMs()

@@ -10,6 +10,7 @@ export const en = {
   blocked: 'An Engine has blocked its store for {seconds} seconds ({line}), so the store starts again without it.',
   foreignKey:
     'The store refuses a batch whose {kind} in the column family {columnFamily} reaches keys outside the regions of this Engine.',
+  closesRawEngine: 'An Engine must not close the raw engine, because all engines of the store share it.',
   onNoStore: 'No store has the Engine {name}. Start the cluster with --add-engine and its file.',
   noReplication: 'The Engine {name} has no replication. Ask for STORE_ENG_MONO_STORE and one replica.',
   noTransactions: 'The Engine {name} has no transactions. Choose another engine, or give it the part "transactions".',

@@ -10,6 +10,7 @@ export const zhCN: Texts<typeof en> = {
   stillLoading: '导入在 {seconds} 秒后仍未结束。',
   blocked: '某个 Engine 使 Store 阻塞了 {seconds} 秒（{line}），因此 Store 在不加载它的情况下重新启动。',
   foreignKey: 'Store 拒绝了一个批次：它在列族 {columnFamily} 中的 {kind} 涉及此 Engine 的 Region 之外的 key。',
+  closesRawEngine: 'Engine 不能关闭底层引擎，因为 Store 的所有引擎都共用它。',
   onNoStore: '没有任何 Store 带有 Engine {name}。请用 --add-engine 指定它的文件来启动集群。',
   noReplication: 'Engine {name} 不支持复制。请使用 STORE_ENG_MONO_STORE 和一个副本。',
   noTransactions: 'Engine {name} 不支持事务。请选择其他引擎，或为它实现 transactions 部分。',
