@@ -17,8 +17,8 @@ export interface SourceExcerpt extends SourceLine {
 export interface UserSource {
   /** Returns the innermost line of the user's code in an error's stack, or undefined if it has none. */
   lineOf(thrown: unknown): SourceLine | undefined
-  /** Returns whether an error's stack has a line of the module's own file. */
-  appearsIn(thrown: unknown): boolean
+  /** Counts the lines of an error's stack that are in the module, or in files that it imports by relative paths. */
+  countLinesIn(thrown: unknown): number
   /** Returns the line of the module's own file that defines a method, or undefined if it has no such line. */
   lineOfMethod(name: string): SourceLine | undefined
   /** Returns the code around a line. The code is empty if the file cannot be read. */

@@ -7,7 +7,7 @@ export const FATAL_VALUE = 'fatal'
 export const stagedEngine: LoadedEngine = {
   source: {
     lineOf: () => ({ path: '/home/me/cached.ts', line: 7 }),
-    appearsIn: () => false,
+    countLinesIn: () => 0,
     lineOfMethod: () => undefined,
     excerpt: (line) => ({ ...line, firstLine: 6, code: '// above\n  await stage()' }),
   },

@@ -13,7 +13,7 @@ import type { LinkRule } from './node/containers/node-link'
 import type { NodeConfig } from './node/node-config'
 import type { NodeCommand } from './node/node-events'
 import type { NodeExit, NodeStatus } from './node/node-status'
-import { blockingModuleOf, needsRestart, type StopOptions } from './node/runnable-node'
+import { blockingModulesOf, needsRestart, type StopOptions } from './node/runnable-node'
 import type { OnStoreRequest } from './node/store-request'
 
 /** The dependencies and callbacks of a {@link ClusterNode}. */
@@ -331,10 +331,10 @@ export class ClusterNode {
       },
       onFailure: (error) => {
         if (this.#currentRun !== run || run.desiredState !== 'running') return
-        const blockingModule = blockingModuleOf(error)
+        const [blockingModule] = blockingModulesOf(error)
         if (blockingModule !== undefined) {
           // A blocked node repeats its report.
-          if (run.blockingEngines.some((each) => blockingModuleOf(each) === blockingModule)) return
+          if (run.blockingEngines.some((each) => blockingModulesOf(each).includes(blockingModule))) return
           run.blockingEngines = [...run.blockingEngines, error.serialize()]
         }
         if (blockingModule !== undefined && this.#state === 'starting') {

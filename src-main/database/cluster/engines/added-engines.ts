@@ -12,7 +12,7 @@ import { loadFailed } from '#database/raw-engines/module/import-engine-module'
 import type { AddedEngineSet, EngineDependencies } from '#database/store/store-node-options'
 import { english, text } from '#locales/database/text'
 import type { NodeConfig } from '../node/node-config'
-import { blockingModuleOf } from '../node/runnable-node'
+import { blockingModulesOf } from '../node/runnable-node'
 
 /** Access to the modules of users' Engines. Paths are absolute, in the system's notation. */
 export interface UserModules {
@@ -32,12 +32,12 @@ const MAX_REPORTED_FAILURES = 3
 /** The user's own Engines in one run of a store. Only the node's configuration names their files; no request does. */
 export class AddedEngines implements AddedEngineSet {
   readonly #node: NodeParts
-  /** The source of each module, by its path. The next two maps have the same keys. */
+  /** The source of each module that has begun to run. The keys of all three maps are paths. */
   readonly #sources = new Map<string, UserSource>()
   readonly #loaded = new Map<string, LoadedEngine>()
   readonly #loadErrors = new Map<string, SandboxError>()
   readonly #engines: GuardedEngine[] = []
-  #hasOtherUserCode = false
+  #hasUserRawEngine = false
   #stopWatching: (() => void) | undefined
 
   constructor(node: NodeParts) {
@@ -55,16 +55,16 @@ export class AddedEngines implements AddedEngineSet {
     onBlocked: (error: SandboxError) => void,
   ): Promise<void> {
     if (paths.length === 0) return
-    for (const path of paths) this.#sources.set(path, modules.sourceOf(path))
-    this.#hasOtherUserCode = paths.length > 1 || typeof engine === 'object'
+    this.#hasUserRawEngine = typeof engine === 'object'
     this.#stopWatching = modules.watchBlocking(ANSWER_TIMEOUT_MS, (stack) => {
       const error = this.#blockedError(stack)
       if (error !== undefined) onBlocked(error)
     })
     for (const path of paths) {
       try {
-        const blocking = blockingEngines.find((error) => blockingModuleOf(error) === path)
+        const blocking = blockingEngines.find((error) => blockingModulesOf(error).includes(path))
         if (blocking !== undefined) throw SandboxError.deserialize(blocking)
+        this.#sources.set(path, modules.sourceOf(path))
         const loaded = await this.#withinTimeLimit(path, modules.load(path))
         const { name } = loaded.module
         const isTaken = [...this.#loaded.values()].some(({ module }) => module.name === name)
@@ -76,14 +76,16 @@ export class AddedEngines implements AddedEngineSet {
     }
   }
 
-  /** Fails the engine from which an uncaught error comes. Returns false if the error may come from anywhere else. */
+  /** Fails the engines from which an uncaught error may come. Returns false if it may come from anywhere else. */
   absorbUncaught(thrown: unknown): boolean {
-    const path = this.#moduleOf(thrown)
-    if (path === undefined) return false
-    const engine = this.#engines.find(({ name }) => name === this.#loaded.get(path)?.module.name)
-    if (engine !== undefined) engine.failAll(thrown)
-    else this.#refuse(path, loadFailed(path, text('engineErrors.quoted', { text: SandboxError.from(thrown).message })))
-    return true
+    const paths = this.#suspectsOf(thrown)
+    for (const path of paths) {
+      const engine = this.#engines.find(({ name }) => name === this.#loaded.get(path)?.module.name)
+      if (engine !== undefined) engine.failAll(thrown)
+      else
+        this.#refuse(path, loadFailed(path, text('engineErrors.quoted', { text: SandboxError.from(thrown).message })))
+    }
+    return paths.length > 0
   }
 
   /** Stops looking for endless loops. Call it after the store has closed its engines. */
@@ -122,25 +124,27 @@ export class AddedEngines implements AddedEngineSet {
     this.#node.onFailure(error)
   }
 
-  /** Returns the module to which an error belongs. If there is only one, so do the files that it imports. */
-  #moduleOf(thrown: unknown): string | undefined {
+  /** Returns the modules that have the most lines in an error's stack. If only a package has any, that is all of them. */
+  #suspectsOf(thrown: unknown): readonly string[] {
+    const sources = [...this.#sources]
+    const counts = sources.map(([, source]) => source.countLinesIn(thrown))
+    const maxCount = counts.reduce((max, count) => Math.max(max, count), 0)
     // This program throws nothing but errors.
-    const isFromUser = (source: UserSource) => source.lineOf(thrown) !== undefined || !(thrown instanceof Error)
-    return [...this.#sources].find(([, source]) =>
-      this.#hasOtherUserCode ? source.appearsIn(thrown) : isFromUser(source),
-    )?.[0]
+    const isFromUser = !(thrown instanceof Error) || sources.some(([, source]) => source.lineOf(thrown) !== undefined)
+    if (maxCount === 0 && (this.#hasUserRawEngine || !isFromUser)) return []
+    return sources.filter((_, index) => counts[index] === maxCount).map(([path]) => path)
   }
 
   #blockedError(stack: Error): SandboxError | undefined {
-    const path = this.#moduleOf(stack)
-    const line = path === undefined ? undefined : this.#sources.get(path)?.lineOf(stack)
-    if (path === undefined || line === undefined) return undefined
+    const paths = this.#suspectsOf(stack)
+    const [line] = paths.map((path) => this.#sources.get(path)?.lineOf(stack))
+    if (line === undefined) return undefined
     const description = text('addedEngines.blocked', {
       line: formatSourceLine(line),
       seconds: ANSWER_TIMEOUT_MS / 1000,
     })
     return new SandboxError('ENGINE_NOT_AVAILABLE', description, {
-      details: { blockingModule: path },
+      details: { blockingModules: paths },
     })
   }
 

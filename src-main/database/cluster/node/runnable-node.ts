@@ -18,8 +18,9 @@ export interface NodeListener {
 /** Whether a node with this failure asks its owner to start it again, with the failure as `NodeConfig.damage`. */
 export const needsRestart = ({ details }: SandboxError): boolean => details['needsRestart'] === true
 
-/** Returns the module of an added Engine whose endless loop is the reason for a restart, or undefined for any other reason. */
-export const blockingModuleOf = ({ details }: Pick<SandboxError, 'details'>): unknown => details['blockingModule']
+/** Returns the modules of the added Engines whose endless loop is the reason for a restart, or none for any other reason. */
+export const blockingModulesOf = ({ details }: Pick<SandboxError, 'details'>): readonly unknown[] =>
+  [details['blockingModules'] ?? []].flat()
 
 export interface StopOptions {
   /** Whether to transfer leaderships to other stores first. */

@@ -49,7 +49,8 @@ describe('engine test', () => {
   })
 
   it('shrinks a defect, names its line, and replays it', async () => {
-    await writeEngine('stale', KEEPS_DELETED_KEY)
+    // Types may come from outside the project to which the test is confined.
+    await writeEngine('stale', [...KEEPS_DELETED_KEY, ['./upper-engine-types', '../upper-engine-types']])
     const { status, stdout } = await local('engine test stale.ts --only differential --time 600')
     expect([status, stdout]).toEqual([
       1,

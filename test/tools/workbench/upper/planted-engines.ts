@@ -23,7 +23,7 @@ export async function loadTemplate(edits: Edits = []): Promise<LoadedEngine> {
   const unknown = () => undefined
   return {
     module,
-    source: { lineOf: unknown, lineOfMethod: unknown, appearsIn: () => false, excerpt: () => assert.fail() },
+    source: { lineOf: unknown, lineOfMethod: unknown, countLinesIn: () => 0, excerpt: () => assert.fail() },
   }
 }
 

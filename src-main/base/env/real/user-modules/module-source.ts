@@ -1,30 +1,38 @@
 import { existsSync, readFileSync, realpathSync } from 'node:fs'
-import { fileURLToPath } from 'node:url'
+import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { SourceExcerpt, SourceLine, UserSource } from '#base/user-source'
+import { findImportedFile } from './find-imported-file'
 
 const CONTEXT_LINES = 20
 /** The length at which lines are cut, because a bundle can be one line. */
 const MAX_LINE_LENGTH = 300
+const RELATIVE_IMPORT = /\b(?:from|import|require)[\s(]*['"](\.\.?\/[^'"\n]*)['"]/g
+const STACK_FRAME = /^ +at (?:async )?(?:.*? \((?=.*\)$))?(.+):(\d+):\d+\)?$/gm
 
 /** The source of a user's module on the real disk. */
 export class ModuleSource implements UserSource {
   readonly #path: string
+  /** The module's file, and those that it imports directly or indirectly. */
+  readonly #files: ReadonlySet<string>
   readonly #linesByPath = new Map<string, readonly string[]>()
 
-  /** Reads the module's file at once, because its author may change it while the loaded code still runs. */
+  /** Reads the module's files at once, because its author may change them while the loaded code still runs. */
   constructor(path: string) {
     // Stacks have the path without links.
     this.#path = existsSync(path) ? realpathSync.native(path) : path
-    this.#linesOf(this.#path)
+    const files = new Set([this.#path])
+    for (const file of files)
+      for (const imported of importedFiles(file, this.#linesOf(file).join('\n'))) files.add(imported)
+    this.#files = files
   }
 
   lineOf(thrown: unknown): SourceLine | undefined {
-    const lines = userLinesOf(thrown)
+    const lines = this.#userLinesOf(thrown)
     return lines.find(({ path }) => !path.includes('node_modules')) ?? lines[0]
   }
 
-  appearsIn(thrown: unknown): boolean {
-    return userLinesOf(thrown).some(({ path }) => path === this.#path)
+  countLinesIn(thrown: unknown): number {
+    return this.#userLinesOf(thrown).filter(({ path }) => this.#files.has(path)).length
   }
 
   lineOfMethod(name: string): SourceLine | undefined {
@@ -39,6 +47,16 @@ export class ModuleSource implements UserSource {
     return { path, line, firstLine, code: lines.join('\n') }
   }
 
+  /** Returns the user's lines in an error's stack, innermost first. Every URL is one, because this program is CommonJS. */
+  #userLinesOf(thrown: unknown): readonly SourceLine[] {
+    // The message can quote a client's value that looks like a stack.
+    const stack = thrown instanceof Error ? String(thrown.stack).replace(thrown.message, '') : ''
+    return [...stack.matchAll(STACK_FRAME)].flatMap(([, place = '', line]) => {
+      const isUrl = place.startsWith('file://')
+      return isUrl || this.#files.has(place) ? [{ path: isUrl ? fileURLToPath(place) : place, line: Number(line) }] : []
+    })
+  }
+
   #linesOf(path: string): readonly string[] {
     const lines = this.#linesByPath.get(path) ?? readLines(path)
     this.#linesByPath.set(path, lines)
@@ -46,12 +64,20 @@ export class ModuleSource implements UserSource {
   }
 }
 
-/** Returns the user's lines in an error's stack, innermost first. Only they have URLs, because this program is CommonJS. */
-function userLinesOf(thrown: unknown): readonly SourceLine[] {
-  const frames = (thrown instanceof Error ? String(thrown.stack) : '').matchAll(
-    /^ +at .*?(file:\/\/\S+):(\d+):\d+\)?$/gm,
-  )
-  return [...frames].map(([, url = '', line]) => ({ path: fileURLToPath(url), line: Number(line) }))
+/** Returns the files that some code imports by relative paths. Node does not reveal its own graph of modules. */
+function importedFiles(path: string, code: string): readonly string[] {
+  // A confined test would stop at a path outside the project, even if only its types are imported.
+  if (Reflect.has(process, 'permission')) return []
+  const { href } = pathToFileURL(path)
+  return [...code.matchAll(RELATIVE_IMPORT)].flatMap(([, specifier = '']) => {
+    try {
+      const found = findImportedFile([specifier], href)
+      return found === undefined ? [] : [realpathSync.native(new URL(found, href))]
+    } catch {
+      // The import reports an invalid path, unless it is only in a comment.
+      return []
+    }
+  })
 }
 
 function readLines(path: string): readonly string[] {

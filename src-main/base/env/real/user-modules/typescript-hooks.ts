@@ -1,10 +1,11 @@
-import { readFileSync, statSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { isBuiltin, type InitializeHook, type LoadHook, type ResolveHook } from 'node:module'
 import { fileURLToPath, pathToFileURL } from 'node:url'
 import type { MessagePort } from 'node:worker_threads'
 import { createPathsMatcher, getTsconfig } from 'get-tsconfig'
 import { isTypeScript } from '#base/strings/is-typescript'
 import { compileTypeScript } from './compile-typescript'
+import { findImportedFile } from './find-imported-file'
 
 // Node's module hooks for TypeScript, built as `typescript-hooks.cjs`. Node dictates the exported names. No hook reads
 // the result of the next one, so they work both synchronously (`registerHooks`) and in their own thread (`register`).
@@ -25,12 +26,7 @@ export const resolve: ResolveHook = (specifier, context, next) => {
   const { parentURL = '', conditions } = context
   if (!isTypeScript(parentURL) || ![...conditions].includes('import')) return next(specifier, context)
   const targets = /^\.\.?(?:\/|$)/.test(specifier) ? [specifier] : aliasTargets(specifier, parentURL)
-  const suffixes = ['', '.ts', '.js', '/index.ts', '/index.js']
-  const candidates = targets.flatMap((target) => [
-    target.replace(/\.(m?)js$/, '.$1ts'),
-    ...suffixes.map((suffix) => target.replace(/\/$/, '') + suffix),
-  ])
-  const found = candidates.find((name) => statSync(new URL(name, parentURL), { throwIfNoEntry: false })?.isFile())
+  const found = findImportedFile(targets, parentURL)
   if (found?.endsWith('.json') !== true) return next(found ?? specifier, context)
   return { url: new URL(found, parentURL).href, format: 'json', importAttributes: { type: 'json' }, shortCircuit: true }
 }
