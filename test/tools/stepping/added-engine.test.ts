@@ -52,6 +52,9 @@ it('marks a region whose added Engine has failed, and reports one problem', asyn
   await cluster.until(async () => (await overviews.read()).concerns['engine-failed'] === 1)
   const overview = await cluster.run(overviews.read())
   expect(overview.tiles).toMatchObject([{ addedEngine: 'cached', concerns: ['engine-failed'] }])
+  // Assistants and saved clusters get the conditions, and a message can quote rows.
+  expect(JSON.stringify(overview.conditions)).toContain('cached.ts:7')
+  expect(JSON.stringify(overview)).not.toContain('planted')
   const errorsWith = (conditions: typeof overview.conditions) =>
     verdictOf({ overview: { ...overview, conditions }, version: undefined }).findings.filter(
       ({ severity }) => severity === 'error',

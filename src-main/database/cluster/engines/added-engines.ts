@@ -11,6 +11,7 @@ import type { OfferedEngine } from '#database/model/store'
 import { loadFailed } from '#database/raw-engines/module/import-engine-module'
 import type { AddedEngineSet, EngineDependencies } from '#database/store/store-node-options'
 import { english, text } from '#locales/database/text'
+import type { TextValue } from '#locales/text'
 import type { NodeConfig } from '../node/node-config'
 import { blockingModulesOf } from '../node/runnable-node'
 
@@ -114,7 +115,9 @@ export class AddedEngines implements AddedEngineSet {
   /** The fault that the store reports while a module is not loaded, or an engine or one of its regions has failed. */
   get fault(): NodeFault | undefined {
     const errors = [...this.#loadErrors.values(), ...this.#engines.flatMap(({ failures }) => failures)]
-    const reasons = errors.slice(0, MAX_REPORTED_FAILURES).map((error) => english(error.text ?? error.message))
+    const reasons = errors
+      .slice(0, MAX_REPORTED_FAILURES)
+      .map((error) => english(withoutThrownMessage(error.text ?? error.message)))
     return errors.length === 0 ? undefined : { kind: 'node-engine-failed', reason: reasons.join(' ') }
   }
 
@@ -161,4 +164,20 @@ export class AddedEngines implements AddedEngineSet {
       void loading.then(resolve, reject).finally(() => timer.cancel())
     })
   }
+}
+
+/** Shortens an engine's error to its class. Its message can quote rows, and faults reach assistants and saved clusters. */
+function withoutThrownMessage(content: TextValue): TextValue {
+  if (typeof content !== 'object') return content
+  if (!('id' in content)) return content.map(withoutThrownMessage)
+  // It has seen no rows yet, and there may be no table whose requests would show the message.
+  if (content.parameters['method'] === 'createEngine') return content
+  const parameters = Object.entries(content.parameters).map(
+    ([name, value]) =>
+      [
+        name,
+        name === 'error' ? `${/^\w*Error: /.exec(english(value))?.[0] ?? ''}…` : withoutThrownMessage(value),
+      ] as const,
+  )
+  return { ...content, parameters: Object.fromEntries(parameters) }
 }
