@@ -20,6 +20,9 @@ import type { StageDescription, StageOutcome } from './trace-probe'
 
 /** The maximum number of keys that a stage shows for a read, or of operations for a column family. */
 const MAX_SHOWN_ITEMS = 32
+/** The limits for one value of an added engine: its items at all depths, and the length of each string. */
+const MAX_PREVIEW_ITEMS = 256
+const MAX_PREVIEW_LENGTH = 256
 
 /** One row of {@link stageTable}. `subject` is the traced entry if the stage handles a batch of log entries. */
 export interface StageDefinition<Input = never, Result = never, Subject = never> {
@@ -123,10 +126,10 @@ const addedEngineStages = {
     enter: ({ engine }: { engine: string }) => because(text('causes.engine.added', { engine, method: 'newReader' })),
   },
   'engine.custom': {
-    enter: ({ engine, name, data }: { engine: string; name: string; data: object }) =>
+    enter: ({ engine, name, data }: { engine: string; name: string; data: object | null }) =>
       because(
         text('causes.engine.custom', { engine, name }),
-        Object.entries(data)
+        Object.entries(data ?? {})
           .slice(0, MAX_SHOWN_ITEMS)
           .map(([field, value]) => customDatum(field, value)),
       ),
@@ -288,14 +291,33 @@ function valueDatum(value: Uint8Array | undefined): StageDatum {
   return value === undefined ? jsonDatum('value', 'text', 'the key is not there') : bytesDatum('value', 'bytes', value)
 }
 
-/** Shows any value of an added engine. A traced request must not fail because a value is circular, or has no JSON form. */
+/** Shows any value of an added engine. A traced request must not fail because a getter throws. */
 function customDatum(name: string, value: unknown): StageDatum {
   if (value instanceof Uint8Array) return bytesDatum(name, name === 'key' ? 'key' : 'bytes', value)
   try {
-    return jsonDatum(name, 'text', value ?? null)
+    return jsonDatum(name, 'text', previewOf(value) ?? null)
   } catch {
     return jsonDatum(name, 'text', typeof value)
   }
+}
+
+/** Copies the beginning of a value, because an author may pass a whole cache. Maps and sets become lists. */
+function previewOf(value: unknown, budget = { items: MAX_PREVIEW_ITEMS }): unknown {
+  if (typeof value === 'string' && value.length > MAX_PREVIEW_LENGTH) return `${value.slice(0, MAX_PREVIEW_LENGTH)}…`
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value
+  // Any other iterable could be used up.
+  const isList = Array.isArray(value) || value instanceof Map || value instanceof Set || ArrayBuffer.isView(value)
+  const shown: Array<readonly [name: string, item: unknown]> = []
+  for (const item of isList ? (value as Iterable<unknown>) : Object.keys(value)) {
+    if (shown.length === MAX_SHOWN_ITEMS || budget.items === 0) {
+      shown.push(['…', '…'])
+      break
+    }
+    budget.items -= 1
+    const name = isList ? '' : (item as string)
+    shown.push([name, previewOf(isList ? item : Reflect.get(value, name), budget)])
+  }
+  return isList ? shown.map(([, item]) => item) : Object.fromEntries(shown)
 }
 
 function operationData(operation: RawOperation): readonly StageDatum[] {
