@@ -7,6 +7,9 @@ export const en = {
   oldRecord: 'a batch whose record is older than its rows',
   notDeleted: 'deleteData leaves data of the deleted region in the raw engine.',
   recordLeft: 'the record of the region',
+  garbageLeft: 'The garbage collector leaves versions that no read needs. Check its removableAt and collect.',
+  oneVersion: 'at most one version of each key up to the safe point',
+  hiddenVersions: '{count} more version | {count} more versions',
   timestampOrder: 'A write does not have a greater timestamp than the write before it.',
   timestampAfterPowerLoss:
     'After a power loss, a write does not have a greater timestamp than the last answered one. Check that each write is synced.',
@@ -33,6 +36,6 @@ export const en = {
   hasTransactions: 'It has transactions.',
   noTransactions: 'It has no transactions, so a cluster refuses transactional tables on it.',
   hasCollector:
-    'It has a garbage collector. The test checks that it keeps what reads need, but not that it removes anything.',
+    'It has a garbage collector. The test checks the removal of overwritten versions, but not that of tombstones or expired values.',
   noCollector: 'It has no garbage collector, so old versions stay.',
 } as const

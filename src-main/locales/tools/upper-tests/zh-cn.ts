@@ -9,6 +9,9 @@ export const zhCN: Texts<typeof en> = {
   oldRecord: '记录比行更旧的批次',
   notDeleted: 'deleteData 在底层引擎中留下了已删除 Region 的数据。',
   recordLeft: '该 Region 的记录',
+  garbageLeft: '垃圾回收器留下了任何读取都不需要的版本。请检查它的 removableAt 和 collect。',
+  oneVersion: '截至安全点，每个 key 最多有一个版本',
+  hiddenVersions: '多出 {count} 个版本',
   timestampOrder: '某次写入的时间戳不大于前一次写入的时间戳。',
   timestampAfterPowerLoss: '断电之后，某次写入的时间戳不大于最后一次已应答写入的时间戳。请检查每次写入是否都已同步。',
   growingTimestamps: '时间戳不断增大，重启之后也是如此',
@@ -31,6 +34,6 @@ export const zhCN: Texts<typeof en> = {
   summary: '{name} 是一个 Engine：它在测试提供的底层引擎之上，为单副本 Region 提供服务。',
   hasTransactions: '它支持事务。',
   noTransactions: '它不支持事务，因此集群会拒绝在它上面创建事务表。',
-  hasCollector: '它带有垃圾回收器。测试会检查读取所需的数据是否保留，但不检查它是否确实回收了数据。',
+  hasCollector: '它带有垃圾回收器。测试会检查被覆盖的版本是否已回收，但不检查墓碑和过期的值。',
   noCollector: '它没有垃圾回收器，因此旧版本会一直保留。',
 }

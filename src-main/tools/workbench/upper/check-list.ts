@@ -166,6 +166,12 @@ export class ListCheck {
     this.#isDiskFilling = false
     this.#lastGroup = { ...before, seen }
     if (store.violation !== undefined) return undefined
+    // A collector may leave its work to another call that runs at the same time.
+    const hiddenVersions = seen.length === 1 ? (seen[0]?.reply?.hiddenVersions ?? 0) : 0
+    if (hiddenVersions > 0 && !wasFull) {
+      const actual = text('upperTests.hiddenVersions', { count: hiddenVersions })
+      return { title: text('upperTests.garbageLeft'), expected: text('upperTests.oneVersion'), actual }
+    }
     return wasFull ? this.#judgeFault(seen, text('upperTests.afterFullDisk')) : this.#judgeAnswers(seen)
   }
 

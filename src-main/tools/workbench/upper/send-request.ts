@@ -36,17 +36,16 @@ export interface RequestTarget {
 export interface Reply {
   readonly answer: Answer
   readonly ts?: bigint | undefined
+  /** The number of versions that a collection has left, although a newer one hides them at the safe point. */
+  readonly hiddenVersions?: number
 }
 
 /** Sends a request to the engine. @throws the engine's errors, except for refusals that are answers */
 export async function sendRequest(request: UpperRequest, target: RequestTarget): Promise<Reply> {
-  const { engine, context, ts } = target
+  const { engine, context } = target
   if (request.region === 'txn-region') return { answer: await sendInTransaction(request, target) }
   if (isRead(request)) return { answer: await read(await engine.newReader(context), request, target) }
-  if (request.kind === 'collect') {
-    if (ts !== undefined) await engine.collector?.(context.regionId)?.collect(context, ts, () => Promise.resolve())
-    return { answer: '' }
-  }
+  if (request.kind === 'collect') return { answer: '', hiddenVersions: await collect(target) }
   try {
     const result = await engine.asyncWrite(context, datumOf(request, target))
     return { answer: formatKeyStates(result.keyStates), ts: result.ts }
@@ -118,6 +117,17 @@ async function scan(reader: EngineReader, request: UpperRequest, target: Request
   } finally {
     await cursor.close()
   }
+}
+
+/** Runs the garbage collector if a store would, and counts the hidden versions that remain. */
+async function collect({ engine, context, range, ts: safePoint }: RequestTarget): Promise<number> {
+  const collector = engine.collector?.(context.regionId)
+  if (collector === undefined || safePoint === undefined) return 0
+  if ((collector.removableAt ?? Infinity) <= safePoint)
+    await collector.collect(context, safePoint, () => Promise.resolve())
+  const reader = await engine.newReader(context)
+  const old = (await reader.versions(range)).filter(({ ts }) => ts <= safePoint)
+  return old.length - new Set(old.map(({ key }) => toByteString(key))).size
 }
 
 /** Counts the rows with the two methods that statistics and inspection use. */

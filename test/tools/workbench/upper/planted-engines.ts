@@ -127,4 +127,12 @@ export const plantedEngines: readonly PlantedEngine[] = [
     '',
   ]),
   planted(8, 'throws for a missing key', 'differential', 'fails', 1, ['value === undefined || newest?.', 'newest.']),
+  planted(9, 'drops the writes of its collector', 'differential', 'garbage', 3, [
+    'this.write.bind(this)',
+    'async () => {}',
+  ]),
+  planted(9, 'never reports garbage', 'differential', 'garbage', 3, [
+    'regions.get(regionId).collector',
+    '({ collect: (...parameters) => $&.collect(...parameters) })',
+  ]),
 ]
