@@ -1,6 +1,7 @@
 // Draws lists of operations for an Engine. As for raw engines (../operations/swarm.ts), each list uses a random subset of
 // the operations and options, and stretches at most one size.
 
+import { pushAll } from '#base/collections'
 import type { Random } from '#base/env'
 import type { RegionName, RequestKind } from '../common/upper-words'
 import { drawSize, drawSwarm, drawWeighted, itemOfSeed } from '../operations/swarm'
@@ -98,6 +99,8 @@ export function generateUpperList(
     if (losesPower) operations.push({ kind: 'power-loss' })
     if (probe !== undefined) operations.push(probe)
   }
+  // An engine rebuilds its filters and indexes when it starts, and that must meet large data, too.
+  if (run === 'volume') pushAll(operations, [...generator.finalReads(), { kind: 'reopen' }])
   // Each fault has already compared all rows, and large lists are slow.
   return { operations: hasFaults && stretch !== undefined ? operations : [...operations, ...generator.finalReads()] }
 }

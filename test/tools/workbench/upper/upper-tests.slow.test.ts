@@ -53,6 +53,13 @@ describe('the test of an Engine', () => {
     expect(found?.length, found?.text).toBeLessThanOrEqual(maxOperations)
   })
 
+  it('reads all keys of each large list after a restart', () => {
+    for (const seed of [1, 2, 3, 4]) {
+      const { operations } = generateUpperList('volume', new SeededRandom(seed), seed, false)
+      expect(operations.slice(-3).map(({ kind }) => kind)).toEqual(['reopen', 'get', 'scan'])
+    }
+  })
+
   it('has a planted defect for each documented rule', () => {
     const [, section = ''] =
       /## The rules\n([^]*?)\n## /.exec(readFileSync('docs/use/write-an-engine.md', 'utf8')) ?? []
