@@ -1,6 +1,7 @@
 /** The findings and notes of the test of an Engine. */
 export const en = {
   failed: 'The Engine fails.',
+  failedAt: 'The Engine failed at {line}.',
   recordApart: 'The rows and the record of a region are not in one write, so a power loss can separate them.',
   rowsAndRecord: 'one batch with the rows and the new record',
   noRecord: 'a batch with rows, but without the record',

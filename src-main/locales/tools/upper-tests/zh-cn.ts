@@ -3,6 +3,7 @@ import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
   failed: 'Engine 出现故障。',
+  failedAt: 'Engine 出错的位置是 {line}。',
   recordApart: 'Region 的行和记录不在同一次写入中，断电可能使两者不一致。',
   rowsAndRecord: '同时包含行和新记录的一个批次',
   noRecord: '包含行、但没有记录的批次',

@@ -1,5 +1,6 @@
 import type { Clock, Random } from '#base/env'
-import type { SandboxError } from '#base/errors/sandbox-error'
+import { SandboxError } from '#base/errors/sandbox-error'
+import { formatSourceLine } from '#base/user-source'
 import { META_FAMILY, raftRecordKey } from '#database/engine/apply/raft-record'
 import type { Engine, TimestampProvider } from '#database/engine/engine'
 import { timestampAt } from '#database/model/keys/timestamp'
@@ -182,10 +183,14 @@ export class TestStore implements JournalHooks {
 
   /** Records an error of the engine as a violation. */
   readonly noteError = (thrown: unknown): void => {
+    const { path, line } = SandboxError.from(thrown).details
+    const hasLine = typeof path === 'string' && typeof line === 'number'
     this.violation ??= {
       title: text('upperTests.failed'),
       expected: text('engines.noError'),
       actual: describeEngineError(thrown),
+      // The error ends with the line, too, but long answers are cut.
+      details: hasLine ? [text('upperTests.failedAt', { line: formatSourceLine({ path, line }) })] : [],
     }
   }
 

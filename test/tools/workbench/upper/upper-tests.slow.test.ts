@@ -53,6 +53,13 @@ describe('the test of an Engine', () => {
     expect(found?.length, found?.text).toBeLessThanOrEqual(maxOperations)
   })
 
+  it("names the author's line apart from an error, whose end the terminal cuts off", async () => {
+    const { module, source } = await loadTemplate([['mvcc.prepare', 'mvcc.missing']])
+    const subject = subjectOf({ module, source: { ...source, lineOf: () => ({ path: '/mine.ts', line: 7 }) } })
+    const failure = await check(subject, parseUpperList("# dingo-sandbox operations 1\nput region-1 'a' '1'"))
+    expect(english(failure?.details ?? [])).toContain('mine.ts:7')
+  })
+
   it('reads all keys of each large list after a restart', () => {
     for (const seed of [1, 2, 3, 4]) {
       const { operations } = generateUpperList('volume', new SeededRandom(seed), seed, false)
