@@ -408,7 +408,7 @@ export const commands: readonly ListedCommand[] = [
     path: ['engine', 'test'],
     task: 'engine',
     words: '[ENGINE]',
-    summary: 'find defects in a raw engine',
+    summary: 'find defects in an Engine or a raw engine',
     load: async () => (await import('./engine/test-command')).testCommand,
   },
   {
