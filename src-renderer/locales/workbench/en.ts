@@ -108,6 +108,7 @@ export const en = {
   next: 'Next bug',
   steps: 'Steps that show the bug',
   step: 'Step',
+  replaying: 'Repeating the steps to show their results …',
   contains: '{name} contains',
   shouldContain: 'It should contain',
   empty: 'empty',

@@ -101,6 +101,7 @@ export const zhCN: Texts<typeof en> = {
   next: '下一个错误',
   steps: '重现错误的步骤',
   step: '步骤',
+  replaying: '正在重复这些步骤，以显示各步的结果……',
   contains: '{name} 的实际内容',
   shouldContain: '应有的内容',
   empty: '空',

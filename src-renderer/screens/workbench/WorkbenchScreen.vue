@@ -315,6 +315,7 @@ provideCommands(
             :run="run.run"
             :finding
             :is-outdated="run.isOutdated"
+            :is-replaying="finding.operations !== undefined && !workbench.steps"
             :at
             :count="findings.length"
             :steps

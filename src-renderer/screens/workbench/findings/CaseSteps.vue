@@ -15,6 +15,8 @@ const { name, steps } = defineProps<{
   name: string
   steps: readonly CaseStep[]
   chosen: number
+  /** Whether the replay that gives each step its result is still running. */
+  isReplaying: boolean
   /** The engine's output, by the position of the step. */
   printed: ReadonlyMap<number, string>
 }>()
@@ -110,7 +112,10 @@ const columnTitles = computed(() =>
 
 <template>
   <div class="case canvas">
-    <p class="line stack small quiet" aria-hidden="true">
+    <p v-if="isReplaying" class="line stack small quiet" role="status">
+      <span class="alone">{{ t('workbench.replaying') }}</span>
+    </p>
+    <p v-else class="line stack small quiet" aria-hidden="true">
       <span />
       <span>{{ t('workbench.step') }}</span>
       <span v-for="column in columnTitles" :key="column" class="breaks">{{ column }}</span>

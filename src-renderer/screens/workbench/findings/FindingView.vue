@@ -35,6 +35,8 @@ const { name, engineOfTest, run, finding, isOutdated, steps, step } = defineProp
   finding: Finding
   /** Whether the finding is about the code before the last change. */
   isOutdated: boolean
+  /** Whether the replay that gives each step its result is still running. */
+  isReplaying: boolean
   /** The finding's index among the `count` findings of this run. */
   at: number
   count: number
@@ -136,6 +138,7 @@ const isLong = computed(() => Math.max(mismatch.value?.expected.length ?? 0, mis
       :name
       :steps
       :chosen="step"
+      :is-replaying
       :printed="output.beside"
       @choose="emit('step', $event)"
     />

@@ -345,6 +345,16 @@ describe('workbench screen', () => {
     expect(useTableDraftStore().form.engine).toBe('mine')
   })
 
+  it('says that the results of the steps are missing until the replay has ended', async () => {
+    let endReplay = (): void => undefined
+    api.answers.set('workbench.replay', () => new Promise((resolve) => (endReplay = () => resolve(steps))))
+    const screen = await open(withFindings(lostRow))
+    expect(screen.get('.case [role=status]').text()).toBe('Repeating the steps to show their results …')
+    endReplay()
+    await flushPromises()
+    expect(screen.get('.case').text()).not.toContain('Repeating')
+  })
+
   it('starts a cluster on an engine without bugs', async () => {
     const screen = await open({ ...withFindings(), observed: loaded })
     expect(screen.get('h2').text()).toBe('800 checks passed in 2.40 s')
