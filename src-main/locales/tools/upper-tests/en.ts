@@ -25,7 +25,7 @@ export const en = {
   keptBatches: 'Batches in the raw engine when the power failed: {written} written, {synced} synced, {kept} kept.',
   diskFull: 'The disk is full.',
   refused: 'an error',
-  stages: 'The last request passed these lines of the Engine: {stages}.',
+  stages: 'Step {step} passed through {stages}.',
   rulesEverywhere: 'The other runs check the rules of an Engine at each operation.',
   onlyRaw: 'This run exists only for raw engines.',
   singleTransactions:

@@ -26,7 +26,7 @@ export const zhCN: Texts<typeof en> = {
   keptBatches: '断电时底层引擎中的批次：已写入 {written} 个，已同步 {synced} 个，保留 {kept} 个。',
   diskFull: '磁盘已满。',
   refused: '错误',
-  stages: '最后一个请求经过了 Engine 的这些代码行：{stages}。',
+  stages: '第 {step} 步经过了 {stages}。',
   rulesEverywhere: '其他测试会在每个操作时检查 Engine 的规则。',
   onlyRaw: '此测试仅适用于底层引擎。',
   singleTransactions: '事务只逐个进行了测试，没有涉及冲突、回滚和垃圾回收。',

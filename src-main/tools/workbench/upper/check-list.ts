@@ -9,6 +9,7 @@
 // The delays, that moment and the refused batch are not in the list. They follow from the number of a VARIANT, and a list
 // fails if any of its variants does. So it usually still fails when shrinking has removed a line and shifted all times.
 
+import { pushAll } from '#base/collections'
 import type { Clock, Random } from '#base/env'
 import { SeededRandom } from '#base/env/seeded-random'
 import { endOfTurn } from '#base/env/time/end-of-turn'
@@ -118,6 +119,7 @@ export class ListCheck {
   ): Promise<Failure | undefined> {
     const store = this.#store
     let failure: Failure | undefined
+    const stageNotes: Text[] = []
     await this.#options.debuggerHooks?.beforeOpen()
     for (const operation of this.#operations)
       if ('region' in operation) this.#models.set(operation.region, EMPTY_REGION)
@@ -126,8 +128,9 @@ export class ListCheck {
       const operations = groupAt(this.#operations, index)
       index += operations.length
       const wrongAnswer = await this.#runGroupOrEvent(operations).catch(store.noteError)
+      pushAll(stageNotes, this.#describeStages(index))
       const found = store.violation ?? wrongAnswer
-      if (found) failure = { ...found, at: index - 1, details: [...(found.details ?? []), ...this.#stageNotes()] }
+      if (found) failure = { ...found, at: index - 1, details: [...(found.details ?? []), ...stageNotes] }
       for (const [position, operation] of operations.entries()) {
         const seen = this.#lastGroup?.seen[position]
         const ownFailure = position === operations.length - 1 ? failure : undefined
@@ -281,10 +284,9 @@ export class ListCheck {
     return { traceId: 'test', operation: 'KvPut', pausedMs: 0, enter, linkEntry: () => undefined }
   }
 
-  #stageNotes(): readonly Text[] {
-    return this.#stages.size === 0
-      ? []
-      : [text('upperTests.stages', { stages: [...this.#stages].map(([name, line]) => `${name} (${line})`).join(', ') })]
+  #describeStages(step: number): readonly Text[] {
+    const stages = [...this.#stages].map(([name, line]) => `${name} (${line})`).join(', ')
+    return stages === '' ? [] : [text('upperTests.stages', { step, stages })]
   }
 
   #modelOf({ region }: UpperRequest): RegionModel {
