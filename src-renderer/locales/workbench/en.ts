@@ -74,6 +74,7 @@ export const en = {
   inapplicable: 'This test does not apply to {name}',
   waits: 'This test has not run yet',
   waitsFor: 'First fix the bug that “{run}” has found. The same mistake could fail this test, too.',
+  laterTestsWait: 'The later tests wait until you fix the bug that “{run}” has found. It could fail them, too.',
   testAll: 'Run all tests anyway',
   running: 'Testing {name} …',
   denied: {

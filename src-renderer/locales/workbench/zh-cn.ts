@@ -72,6 +72,7 @@ export const zhCN: Texts<typeof en> = {
   allPassedInTab: '没有在 {name} 中发现错误。可以修改它的代码，看看测试如何找出问题。',
   inapplicable: '此测试不适用于 {name}',
   waitsFor: '请先修复“{run}”发现的缺陷。同一个错误也可能导致此测试失败。',
+  laterTestsWait: '“{run}”发现的缺陷也可能导致后续测试失败，修复后它们才会运行。',
   testAll: '仍然运行所有测试',
   waits: '此测试尚未运行',
   running: '正在测试 {name}……',

@@ -26,6 +26,7 @@ const list = useTemplateRef<HTMLElement>('list')
 useRovingTabindex(list, 'button')
 
 const results = computed(() => runs.flatMap(({ result, isOutdated }) => (result && !isOutdated ? [result] : [])))
+const waitsFor = computed(() => results.value.find((result) => result.waitsFor)?.waitsFor)
 const totalsText = computed(() =>
   t('workbench.total', {
     checks: formatCount(
@@ -85,6 +86,9 @@ const items = computed<readonly MenuItem[]>(() => [
           {{ t(`workbench.run.${run}.name`) }}
         </TestRow>
       </li>
+      <li v-if="waitsFor" class="reason small quiet">
+        {{ t('workbench.laterTestsWait', { run: t(`workbench.run.${waitsFor}.name`) }) }}
+      </li>
       <li class="other">
         <TestRow :icon="Activity" :is-chosen="chosen === 'calls'" @click="emit('choose', 'calls')">
           {{ t('workbench.calls.title') }}
@@ -97,6 +101,10 @@ const items = computed<readonly MenuItem[]>(() => [
 <style scoped>
 p {
   padding: 0 9px 8px;
+}
+
+.reason {
+  padding: 8px 9px 0;
 }
 
 .other {

@@ -355,6 +355,17 @@ describe('workbench screen', () => {
     expect(screen.get('.case').text()).not.toContain('Repeating')
   })
 
+  it('says in the list of tests which bug the others wait for', async () => {
+    const failed = withFindings(lostRow)
+    expect((await open(failed)).get('.runs').text()).not.toContain('until you fix')
+    const waiting = { ...result([]), waitsFor: 'differential' } as const
+    const runs = failed.runs.map((run, at) => (at === 0 ? run : { ...run, result: waiting }))
+    useWorkbenchStore(api.pinia).receive({ ...failed, runs })
+    expect((await open({ ...failed, runs })).get('.runs').text()).toContain(
+      'until you fix the bug that “Random steps” has found',
+    )
+  })
+
   it('starts a cluster on an engine without bugs', async () => {
     const screen = await open({ ...withFindings(), observed: loaded })
     expect(screen.get('h2').text()).toBe('800 checks passed in 2.40 s')
