@@ -28,6 +28,7 @@ export const en = {
     examples:
       'The example is a small, complete engine. Change it, and the tests run again when you save. Or see how LevelDB does in the same tests.',
     own: 'Test your file',
+    test: 'Test {name}',
     rights: 'The code runs with your permissions: it can read and change all your files.',
     inTab:
       'You write it here. It runs in this tab, without network and without access to your data. The desktop program also tests engines in files and in other languages, and runs a whole cluster on them.',

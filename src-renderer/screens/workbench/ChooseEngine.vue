@@ -3,10 +3,15 @@
 
 import { X } from '@lucide/vue'
 import { useI18n } from 'vue-i18n'
+import type { EngineChoice } from '#app/session/workbench/workbench-view'
 import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import { inBrowser, onWebsite } from '#renderer/services/commands/platform'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 
+defineProps<{
+  /** The engines that the user has named at the start, or allowed earlier. */
+  ownEngines: readonly EngineChoice[]
+}>()
 const emit = defineEmits<{ chooseFile: []; choose: [engineId: string]; watch: [] }>()
 
 const { t } = useI18n()
@@ -50,10 +55,19 @@ export default {
     <article v-if="!onWebsite()" class="column canvas gap-3">
       <h3>{{ t('workbench.choose.own') }}</h3>
       <p>{{ t('workbench.choose.fits') }}</p>
-      <div v-if="isWindow">
-        <ActionButton large @click="emit('chooseFile')">{{ t('workbench.chooseFile') }}</ActionButton>
+      <div v-if="isWindow || ownEngines.length > 0" class="flex gap-2 wrap">
+        <ActionButton
+          v-for="{ engineId, title, location } in ownEngines"
+          :key="engineId"
+          large
+          :title="location"
+          @click="emit('choose', engineId)"
+        >
+          {{ t('workbench.choose.test', { name: title }) }}
+        </ActionButton>
+        <ActionButton v-if="isWindow" large @click="emit('chooseFile')">{{ t('workbench.chooseFile') }}</ActionButton>
       </div>
-      <p v-else>
+      <p v-if="!isWindow">
         {{ t('workbench.choose.inBrowser') }}<br />
         <AdviceText text="dingo-sandbox --test-engine ./my-engine.ts" />
       </p>

@@ -257,6 +257,7 @@ provideCommands(
     <OperationsView v-else-if="file" :file :engines="view.engines" />
     <ChooseEngine
       v-else-if="!engine && !isShowingCalls"
+      :own-engines="view.engines.filter(({ kind }) => kind === 'own')"
       @choose="chooseEngine"
       @choose-file="chooseFile"
       @watch="updateQuery({ view: 'calls' })"

@@ -366,6 +366,11 @@ describe('workbench screen', () => {
     )
   })
 
+  it('offers the files that the user has named, as with --add-engine', async () => {
+    await press(await open(empty), 'Test mine.mjs')
+    expect(called('workbench.choose')).toEqual([{ engineId: 'own-0' }])
+  })
+
   it('starts a cluster on an engine without bugs', async () => {
     const screen = await open({ ...withFindings(), observed: loaded })
     expect(screen.get('h2').text()).toBe('800 checks passed in 2.40 s')
