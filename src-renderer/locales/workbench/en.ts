@@ -99,9 +99,12 @@ export const en = {
   },
   testAgain: 'Run again',
 
-  firstSeed: 'To repeat these tests in a terminal, give “engine test” the option --first-seed {seed}',
+  firstSeed:
+    'The current tests try the seeds from {seed} upwards. To repeat them in a terminal, give “engine test” the option --first-seed {seed}',
   replayedFile: 'The saved failure {file} still fails.',
   seed: '{run}, seed {seed}',
+  foundWith: '{run}, found with seed {seed}',
+  foundEarlierWith: '{run}, found in an earlier test with seed {seed}',
   enough: '{left} of {all} steps is enough to show it. | {left} of {all} steps are enough to show it.',
   sameAs: 'Probably the same bug that “{run}” has found. Fix that one first.',
   outdated: 'Found before the last change of the code. The tests run again.',

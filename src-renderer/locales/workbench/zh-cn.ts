@@ -92,9 +92,12 @@ export const zhCN: Texts<typeof en> = {
   },
   testAgain: '重新运行',
 
-  firstSeed: '要在终端中重复这些测试，请给“engine test”加上选项 --first-seed {seed}',
+  firstSeed:
+    '本轮测试从种子 {seed} 开始依次尝试。要在终端中重复这些测试，请给“engine test”加上选项 --first-seed {seed}',
   replayedFile: '已保存的用例 {file} 仍然失败。',
   seed: '{run}，种子 {seed}',
+  foundWith: '{run}，用种子 {seed} 发现',
+  foundEarlierWith: '{run}，在之前的测试中用种子 {seed} 发现',
   enough: '{all} 步中只需 {left} 步即可重现。',
   sameAs: '很可能与“{run}”发现的是同一个错误，请先修复那一个。',
   outdated: '这是上次修改代码之前发现的错误，测试正在重新运行。',

@@ -58,7 +58,8 @@ const title = computed(() =>
 const subtitle = computed(() => {
   if (isOutdated) return t('workbench.outdated')
   const runName = t(`workbench.run.${run}.name`)
-  return finding.seed === undefined ? runName : t('workbench.seed', { run: runName, seed: finding.seed })
+  const textId = finding.replayedFile === undefined ? 'workbench.foundWith' : 'workbench.foundEarlierWith'
+  return finding.seed === undefined ? runName : t(textId, { run: runName, seed: finding.seed })
 })
 const shrinkSummary = computed(() => {
   const { left = 0, all = 0 } = finding.shortened ?? {}

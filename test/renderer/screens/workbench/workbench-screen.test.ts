@@ -371,6 +371,15 @@ describe('workbench screen', () => {
     expect(called('workbench.choose')).toEqual([{ engineId: 'own-0' }])
   })
 
+  it.each([
+    [undefined, 'found with seed 37'],
+    ['engine-failures/1.ops', 'found in an earlier test with seed 37'],
+  ])('tells the seed of a finding from the first seed of the tests (saved as %s)', async (replayedFile, words) => {
+    const screen = await open({ ...withFindings({ ...lostRow, replayedFile }), firstSeed: 30 })
+    expect(screen.text()).toContain(words)
+    expect(screen.text()).toContain('The current tests try the seeds from 30 upwards.')
+  })
+
   it('starts a cluster on an engine without bugs', async () => {
     const screen = await open({ ...withFindings(), observed: loaded })
     expect(screen.get('h2').text()).toBe('800 checks passed in 2.40 s')
