@@ -25,6 +25,8 @@ export const en = {
   keptBatches: 'Batches in the raw engine when the power failed: {written} written, {synced} synced, {kept} kept.',
   diskFull: 'The disk is full.',
   refused: 'an error',
+  keyExisted: 'key existed: {states}',
+  keyWasSet: 'key was set: {states}',
   stages: 'Step {step} passed through {stages}.',
   rulesEverywhere: 'The other runs check the rules of an Engine at each operation.',
   onlyRaw: 'This run exists only for raw engines.',

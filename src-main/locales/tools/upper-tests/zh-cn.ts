@@ -26,6 +26,8 @@ export const zhCN: Texts<typeof en> = {
   keptBatches: '断电时底层引擎中的批次：已写入 {written} 个，已同步 {synced} 个，保留 {kept} 个。',
   diskFull: '磁盘已满。',
   refused: '错误',
+  keyExisted: 'key 原先是否存在：{states}',
+  keyWasSet: 'key 是否已写入：{states}',
   stages: '第 {step} 步经过了 {stages}。',
   rulesEverywhere: '其他测试会在每个操作时检查 Engine 的规则。',
   onlyRaw: '此测试仅适用于底层引擎。',

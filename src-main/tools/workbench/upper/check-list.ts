@@ -394,11 +394,17 @@ function showAnswer(
     seen && (seen.reply === undefined ? text('upperTests.refused') : formatAnswer(seen.request, seen.reply.answer))
   return {
     operation: formatUpperOperation(operation),
-    answer: failure?.actual ?? answer ?? '',
+    answer: labelKeyStates(operation, failure?.actual ?? answer ?? ''),
     breaksRule: failure && !(isWrongAnswer(failure) && typeof seen?.reply?.answer === 'object'),
-    expected: failure?.expected,
+    expected: failure?.expected && labelKeyStates(operation, failure.expected),
   }
 }
+
+/** Says what the `yes` or `no` for each key of a write means. Returns any other answer unchanged. */
+const labelKeyStates = ({ kind }: UpperOperation, answer: TextValue): TextValue =>
+  typeof answer === 'string' && /^(?:yes|no)(?: yes| no)*$/.test(answer)
+    ? text(kind === 'delete' ? 'upperTests.keyExisted' : 'upperTests.keyWasSet', { states: answer })
+    : answer
 
 const formatAnswer = (request: UpperRequest, answer: Answer): string =>
   typeof answer === 'string' ? answer : formatAnswers([], resultOf(request, answer)).actual

@@ -48,6 +48,18 @@ describe('engine test', () => {
     expect(result).toMatchObject({ status: 0, ...prints('--add-engine cached.ts') })
   })
 
+  it('says in a stepped replay what the yes or no of a write means', async () => {
+    const lines = ['# dingo-sandbox operations 1', "put-if-absent region-1 'a' '1'", "delete region-1 'a' 'b'"]
+    await writeFile(join(root, 'writes.ops'), lines.join('\n'))
+    const { stderr } = await runProgram(
+      'engine replay writes.ops --engine cached.ts --step'.split(' '),
+      '\n\n\n',
+      'pipe',
+      root,
+    )
+    expect(stderr).toMatch(/key was set: yes\n[^]*key existed: yes no\n/)
+  })
+
   it('shrinks a defect, names its line, and replays it', async () => {
     // Types may come from outside the project to which the test is confined.
     await writeEngine('stale', [...KEEPS_DELETED_KEY, ['./upper-engine-types', '../upper-engine-types']])
