@@ -324,6 +324,7 @@ export const en = {
     transactionKey: 'the prefix of the table’s transactional data, then “{key}”',
     rawKey: 'not a key of a table',
     stores: '{count} store | {count} stores',
+    onlyCopy: '{store} has the only copy',
     leads: '{store} leads',
     memory: 'In memory, and in the log on disk',
     memEngine: 'Only in memory, in MemEngine',

@@ -317,6 +317,7 @@ export const zhCN: Texts<typeof en> = {
     transactionKey: '先是表的事务数据前缀，然后是“{key}”',
     rawKey: '不是表中的 key',
     stores: '{count} 个 Store',
+    onlyCopy: '唯一副本在 {store} 上',
     leads: '{store} 是 leader',
     memory: '在内存中，也在磁盘上的日志里',
     memEngine: '只在 MemEngine 的内存中',

@@ -26,6 +26,7 @@ export const en = {
   temporary: 'Temporary cluster',
   region: 'Region {region}',
   leads: '{store} leads',
+  onlyCopy: 'Only copy',
   replicaOn: '{store}: {role}',
   whatToDo: 'What to do',
   fault: {

@@ -27,6 +27,7 @@ export const zhCN: Texts<typeof en> = {
   temporary: '临时集群',
   region: 'Region {region}',
   leads: '{store} 是 leader',
+  onlyCopy: '唯一副本',
   replicaOn: '{store}：{role}',
   whatToDo: '如何处理',
   fault: {

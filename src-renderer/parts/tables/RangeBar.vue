@@ -43,9 +43,8 @@ function describeBox(box: readonly KeySegment[]): string {
   const [firstSegment] = box
   if (firstSegment === undefined) return ''
   if (box.length > 1) return t('data.bar.several', { count: box.length, region: firstSegment.regionId })
-  const leader = firstSegment.leaderStoreId
-  const led = leader === undefined ? t('data.noLeader') : t('data.place.leads', { store: overview.storeName(leader) })
-  return `${t('data.region', { region: firstSegment.regionId })}, ${regions.keysSentence(firstSegment)}, ${led}`
+  const store = regions.storeSentence(firstSegment)
+  return `${t('data.region', { region: firstSegment.regionId })}, ${regions.keysSentence(firstSegment)}, ${store}`
 }
 
 async function moveFocus(targetIndex: number): Promise<void> {

@@ -1,4 +1,5 @@
 import { computed, type ComputedRef } from 'vue'
+import { useI18n } from 'vue-i18n'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useTablesStore } from '#renderer/services/stores/tables-store'
 import type { KeySegment } from '#tools/inspection/keys/key-line'
@@ -18,6 +19,8 @@ export interface TableRegions {
   readonly rangeText: (segment: KeySegment) => string
   /** Formats a region's keys for a sentence, such as `keys from g to m`. */
   readonly keysSentence: (segment: KeySegment) => string
+  /** Says which store serves a region, such as `S1 leads`. */
+  readonly storeSentence: (segment: KeySegment) => string
   /** Returns the store of a region's leader if it cannot be reached. */
   readonly silentStoreOf: (segment: KeySegment) => number | undefined
   /** Finds a region's segment, even if it belongs to another table. */
@@ -26,6 +29,7 @@ export interface TableRegions {
 
 /** Returns the regions of a table, or all regions if `tableId` returns undefined. */
 export function useRegions(tableId: () => number | undefined): TableRegions {
+  const { t } = useI18n()
   const formatKeys = useRegionKeysText()
   const keyLine = useKeyLineStore()
   const overview = useOverviewStore()
@@ -51,9 +55,15 @@ export function useRegions(tableId: () => number | undefined): TableRegions {
   const rangeText = (segment: KeySegment) => formatKeys(keysOf(segment), 'short')
   const keysSentence = (segment: KeySegment) => formatKeys(keysOf(segment), 'sentence')
 
+  function storeSentence({ hasRaft, leaderStoreId, storeIds }: KeySegment): string {
+    const storeId = hasRaft ? leaderStoreId : storeIds[0]
+    if (storeId === undefined) return t('data.noLeader')
+    return t(hasRaft ? 'data.place.leads' : 'data.place.onlyCopy', { store: overview.storeName(storeId) })
+  }
+
   const silentStoreOf = ({ leaderStoreId = 0 }: KeySegment) =>
     overview.storesById.get(leaderStoreId)?.answers === false ? leaderStoreId : undefined
   const segmentOf = (regionId: number) => keyLine.segmentsById.get(regionId)
 
-  return { segments, regionCount, detail, rangeText, keysSentence, silentStoreOf, segmentOf }
+  return { segments, regionCount, detail, rangeText, keysSentence, storeSentence, silentStoreOf, segmentOf }
 }

@@ -30,7 +30,10 @@ function cardOf({ tile, roles }: PictureRegion) {
   const replicas = picture.stores.flatMap(({ nodeId, mark, isStale }) => {
     const role = roles.get(nodeId)
     if (role === undefined) return []
-    const title = t('overview.replicaOn', { store: mark, role: t(`cluster.role.${role}`) })
+    const title = t('overview.replicaOn', {
+      store: mark,
+      role: tile.hasRaft ? t(`cluster.role.${role}`) : t('overview.onlyCopy'),
+    })
     return { nodeId, role, isStale, title }
   })
   const problems = tile.concerns.map((concern) => t(`problem.${concern}.label`))
@@ -41,6 +44,7 @@ function cardOf({ tile, roles }: PictureRegion) {
     isSentence: tile.keys !== undefined,
     isChanging: tile.isStepped === true && problems.length === 0,
     problems: problems.join(', '),
+    hasRaft: tile.hasRaft,
     leader: picture.stores.find(({ nodeId, isStale }) => nodeId === tile.leaderStoreId && !isStale)?.mark,
     isElsewhere: storeId !== undefined && !roles.has(storeId),
     replicas,
@@ -94,7 +98,8 @@ const tables = computed(() =>
               >
                 <StoreBadge :store-id="nodeId" nested />
               </span>
-              <span v-if="card.leader" class="inline-row gap-1 at-end quiet small nowrap">
+              <span v-if="!card.hasRaft" class="at-end quiet small nowrap">{{ t('overview.onlyCopy') }}</span>
+              <span v-else-if="card.leader" class="inline-row gap-1 at-end quiet small nowrap">
                 <Crown :size="13" aria-hidden="true" />{{ t('overview.leads', { store: card.leader }) }}
               </span>
             </span>

@@ -29,7 +29,6 @@ const overview = useOverviewStore()
 const canLocate = computed(() => session.view?.capabilities.inspect === true)
 const segment = computed(() => (regionId === undefined ? undefined : regions.segmentOf(regionId)))
 const isInMemEngine = computed(() => regions.detail.value?.table.engine === 'memory')
-const leaderId = computed(() => segment.value?.leaderStoreId)
 const keyHex = computed(() => bytesToHex(row.key.bytes))
 
 /** The region's stores, sorted by id so that they keep their positions when the leader changes. */
@@ -104,9 +103,7 @@ const locationTitle = computed(() => {
         <strong>{{ t('data.place.stores', { count: storeIds.length }, storeIds.length) }}</strong>
         <div class="stores row wrap">
           <StoreBadge v-for="id in storeIds" :key="id" :store-id="id" />
-          <small>{{
-            leaderId === undefined ? t('data.noLeader') : t('data.place.leads', { store: overview.storeName(leaderId) })
-          }}</small>
+          <small>{{ regions.storeSentence(segment) }}</small>
         </div>
       </li>
       <li v-if="isInMemEngine">

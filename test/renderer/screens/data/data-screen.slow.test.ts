@@ -82,6 +82,13 @@ describe('data screen', () => {
     ])
   })
 
+  it('names no leader for a region without Raft', async () => {
+    keyspace.segments = [{ ...segment(100), hasRaft: false, storeIds: [20_001] }]
+    await open(`/data/1?key=${hexOf(100, 'ada')}`)
+    expect(aside().get('.stores').text()).toContain('has the only copy')
+    expect(screen.get('.bar button').attributes('title')).toContain('has the only copy')
+  })
+
   it('does not open the table of a lesson by itself, because it soon goes', async () => {
     const schema = { schemaId: 2, name: 'DINGO', tables: [{ ...table(1), isOfLesson: true }, table(2)] }
     api.answers.set('tables.tree', () => [schema])

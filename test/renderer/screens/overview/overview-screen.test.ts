@@ -121,6 +121,14 @@ describe('screen Overview', () => {
     expect(page.get('.mixed-engines').text()).toContain('Write load')
   })
 
+  it('names no leader on the card of a region without Raft', async () => {
+    const { api, page } = await open(healthy, undefined, () => agreed, someSession())
+    useOverviewStore(api.pinia).receive(someOverview([someTile(81, { hasRaft: false, storeIds: [20_001] })]))
+    await flushPromises()
+    expect(page.get('.replicas').text()).toMatch(/^S1\s*Only copy$/)
+    expect(page.get('.replicas [role=img]').attributes('title')).toBe('S1: Only copy')
+  })
+
   const hashPart = (part: number) => ({ hashPart: part, hashParts: 2 })
   it.each([
     [
