@@ -313,6 +313,7 @@ provideCommands(
             :name
             :engine-argument="failsUnderStrace(run.run, view.observed) ? undefined : engineArgument"
             :engine-of-test
+            :is-upper="view.observed?.upper !== undefined"
             :run="run.run"
             :finding
             :is-outdated="run.isOutdated"

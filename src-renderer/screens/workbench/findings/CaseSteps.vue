@@ -10,9 +10,11 @@ import { firstDifferentStep, isRowDifferent, type CaseStep } from './case-steps'
 import { useCaseMessages } from './use-case-messages'
 
 /** Lists the operations that reproduce a bug, with the engine's rows beside those of a correct engine. */
-const { name, steps } = defineProps<{
+const { name, isUpper, steps } = defineProps<{
   /** The name of the engine. */
   name: string
+  /** Whether it is an Engine of the upper layer. Its cache can contain rows that a scan does not find. */
+  isUpper: boolean
   steps: readonly CaseStep[]
   chosen: number
   /** Whether the replay that gives each step its result is still running. */
@@ -60,12 +62,13 @@ function contentOf({ parts, replayed, isWrong, noted, answers }: CaseStep, side:
     const look = side === 'expected' || !isRowDifferent(row) ? '' : row.actual === undefined ? 'missing' : 'wrong'
     return value === undefined ? [] : [{ text: rowText(row, value), look }]
   })
-  if (!isRead) return { chips, texts: chips.length + more.length === 0 ? [t('workbench.empty')] : more }
+  const emptyText = t(isUpper ? 'workbench.scanFindsNothing' : 'workbench.empty')
+  if (!isRead) return { chips, texts: chips.length + more.length === 0 ? [emptyText] : more }
   const returned = [...chips.flatMap(({ text, look }) => (look === 'missing' ? [] : [text])), ...more]
-  const texts = returned.length === 0 ? t(isGet ? 'workbench.noValue' : 'workbench.noRows') : returned.join(', ')
+  const nothingText = t(isGet ? 'workbench.returnsNoValue' : 'workbench.returnsNoRows')
   return {
     chips: [],
-    texts: [t('workbench.returns', { rows: texts })],
+    texts: [returned.length === 0 ? nothingText : t('workbench.returns', { rows: returned.join(', ') })],
     isAnswer: true,
     isWrong: side === 'actual' && rows.shown.some(isRowDifferent),
   }
@@ -103,11 +106,12 @@ const rows = computed(() => {
     }
   })
 })
-const columnTitles = computed(() =>
-  steps[0]?.noted === undefined
-    ? [t('workbench.contains', { name }), t('workbench.shouldContain')]
-    : [t('workbench.returned', { name }), t('workbench.expected')],
-)
+const columnTitles = computed(() => {
+  if (steps[0]?.noted !== undefined) return [t('workbench.returned', { name }), t('workbench.expected')]
+  return isUpper
+    ? [t('workbench.answers', { name }), t('workbench.shouldAnswer')]
+    : [t('workbench.contains', { name }), t('workbench.shouldContain')]
+})
 </script>
 
 <template>
@@ -136,6 +140,7 @@ const columnTitles = computed(() =>
           </span>
           <span v-for="(side, n) in row.sides" :key="n" class="content flex wrap breaks shrinkable gap-1">
             <span class="unseen">{{ columnTitles[n] }}</span>
+            <span v-if="isUpper && side.chips.length > 0" class="quiet">{{ t('workbench.scanFinds') }}</span>
             <span v-for="chip in side.chips" :key="chip.text" class="chip bold" :class="chip.look">{{
               chip.text
             }}</span>
@@ -211,6 +216,7 @@ button.first {
 }
 
 .content {
+  align-items: baseline;
   white-space: pre-line;
 }
 

@@ -28,6 +28,8 @@ import { useCaseMessages } from './use-case-messages'
 const { name, engineOfTest, run, finding, isOutdated, steps, step } = defineProps<{
   /** The name of the engine. */
   name: string
+  /** Whether it is an Engine of the upper layer. */
+  isUpper: boolean
   /** The engine as the command line names it. Undefined if no debugger can attach to it. */
   engineArgument: string | undefined
   engineOfTest: EngineOfTest
@@ -140,6 +142,7 @@ const isLong = computed(() => Math.max(mismatch.value?.expected.length ?? 0, mis
       :steps
       :chosen="step"
       :is-replaying
+      :is-upper
       :printed="output.beside"
       @choose="emit('step', $event)"
     />

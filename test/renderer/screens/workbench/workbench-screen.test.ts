@@ -380,6 +380,22 @@ describe('workbench screen', () => {
     expect(screen.text()).toContain('The current tests try the seeds from 30 upwards.')
   })
 
+  it.each([
+    ['en', 'mine answersa scan finds no rows', 'It should answerreturns no value'],
+    ['zh-CN', 'mine 的应答扫描不到数据行', '应有的应答未返回值'],
+  ] as const)('shows what an upper Engine answers, not what it contains (%s)', async (language, scanned, read) => {
+    const rows = { isReadable: true, more: 0, isMoreEqual: true, shown: [] }
+    const step = { answer: '', expected: undefined, files: [], contents: [], source: undefined, rows }
+    steps = [
+      { ...step, operation: "delete region-1 'a'" },
+      { ...step, operation: "get region-1 'a'", answer: "'1'", expected: 'nothing' },
+    ]
+    const finding = { ...lostRow, operations: steps.map(({ operation }) => operation).join('\n') }
+    const observed = { ...loaded, upper: { hasTransactions: false, hasCollector: true } }
+    const cells = (await open({ ...withFindings(finding), observed }, language)).findAll('ol .content')
+    expect([cells[0]?.text(), cells[3]?.text()]).toEqual([scanned, read])
+  })
+
   it('starts a cluster on an engine without bugs', async () => {
     const screen = await open({ ...withFindings(), observed: loaded })
     expect(screen.get('h2').text()).toBe('800 checks passed in 2.40 s')
