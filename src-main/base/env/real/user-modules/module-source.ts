@@ -11,6 +11,7 @@ const STACK_FRAME = /^ +at (?:async )?(?:.*? \((?=.*\)$))?(.+):(\d+):\d+\)?$/gm
 
 /** The source of a user's module on the real disk. */
 export class ModuleSource implements UserSource {
+  readonly #givenPath: string
   readonly #path: string
   /** The module's file, and those that it imports directly or indirectly. */
   readonly #files: ReadonlySet<string>
@@ -18,6 +19,7 @@ export class ModuleSource implements UserSource {
 
   /** Reads the module's files at once, because its author may change them while the loaded code still runs. */
   constructor(path: string) {
+    this.#givenPath = path
     // Stacks have the path without links.
     this.#path = existsSync(path) ? realpathSync.native(path) : path
     const files = new Set([this.#path])
@@ -44,7 +46,8 @@ export class ModuleSource implements UserSource {
   excerpt({ path, line }: SourceLine): SourceExcerpt {
     const firstLine = Math.max(1, line - CONTEXT_LINES)
     const lines = this.#linesOf(path).slice(firstLine - 1, line + CONTEXT_LINES)
-    return { path, line, firstLine, code: lines.join('\n') }
+    // The window opens a module in an editor only by the path that the user has allowed.
+    return { path: path === this.#path ? this.#givenPath : path, line, firstLine, code: lines.join('\n') }
   }
 
   /** Returns the user's lines in an error's stack, innermost first. Every URL is one, because this program is CommonJS. */
