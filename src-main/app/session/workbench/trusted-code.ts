@@ -1,3 +1,4 @@
+import { Emitter } from '#base/emitter'
 import type { Disk } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
@@ -17,6 +18,9 @@ export interface TrustedCodeParts {
 export class TrustedCode {
   readonly #parts: TrustedCodeParts
   readonly #writeQueue = new SerialQueue()
+  readonly #additions = new Emitter<UserEngine>()
+  /** Fires after an engine has been added to the list. */
+  readonly onAdd = this.#additions.event
   #engines: readonly UserEngine[]
 
   private constructor(parts: TrustedCodeParts, engines: readonly UserEngine[]) {
@@ -39,7 +43,9 @@ export class TrustedCode {
 
   /** Adds an engine that the user has just named, unless it is known. */
   add(engine: UserEngine): void {
-    if (this.indexOf(engine) < 0) this.#engines = [...this.#engines, engine]
+    if (this.indexOf(engine) >= 0) return
+    this.#engines = [...this.#engines, engine]
+    this.#additions.fire(engine)
   }
 
   /**

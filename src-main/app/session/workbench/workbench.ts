@@ -78,6 +78,9 @@ export class Workbench {
   constructor(parts: WorkbenchParts) {
     this.#parts = parts
     this.#example = new ExampleCopy(parts)
+    parts.trustedEngines.onAdd(() => {
+      this.#updateState({})
+    })
   }
 
   get view(): WorkbenchView {

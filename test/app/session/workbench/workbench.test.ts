@@ -72,7 +72,7 @@ const openOwnEngines = () =>
     },
   })
 
-async function openWorkbench(isInTab = false) {
+async function openWorkbench(isInTab = false, trustedEngines?: TrustedCode) {
   const workbench = new Workbench({
     disk,
     runner: {
@@ -84,7 +84,7 @@ async function openWorkbench(isInTab = false) {
         return { findings, checks: 1, skipped: undefined, notes: [], tookMs: 1 }
       },
     },
-    trustedEngines: await openOwnEngines(),
+    trustedEngines: trustedEngines ?? (await openOwnEngines()),
     builtInEngines: ['level'],
     isInTab,
     firstSeed: () => 4711,
@@ -103,6 +103,15 @@ async function openWorkbench(isInTab = false) {
 const states = ({ view }: Workbench) => new Set(view.runs.map(({ state }) => state))
 
 describe('workbench', () => {
+  it('tells an open page about an engine that --add-engine adds later', async () => {
+    const ownEngines = await openOwnEngines()
+    const titles: unknown[] = []
+    const workbench = await openWorkbench(false, ownEngines)
+    workbench.onChange(({ engines }) => titles.push(engines[0]?.title))
+    ownEngines.add(mine)
+    expect(titles).toEqual(['mine.mjs'])
+  })
+
   it('replays the failures that are saved beside a module, and then begins at the seed that it shows', async () => {
     await disk.makeDirectory('/home/me/engine-failures')
     await disk.replaceFile('/home/me/engine-failures/a.ops', new TextEncoder().encode(lostRow.operations))
