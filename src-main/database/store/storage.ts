@@ -118,12 +118,13 @@ export class Storage {
 
   /**
    * Returns the transactions of a region's engine.
-   * @throws SandboxError DINGODB_ERROR ENOT_SUPPORT if the engine has none; EENGINE_NOT_FOUND
+   * @throws SandboxError DINGODB_ERROR EENGINE_NOT_FOUND, also if the engine has none
    */
   transactionsOf(region: RegionOfEngine): EngineTransactions {
     const { name, transactions } = this.engineOf(region)
     if (transactions !== undefined) return transactions
-    throw dingoError(Errno.ENOT_SUPPORT, text('addedEngines.noTransactions', { name }))
+    // After ENOT_SUPPORT, a reader would fall back to a raw scan, and show the table as empty.
+    throw dingoError(Errno.EENGINE_NOT_FOUND, text('addedEngines.noTransactions', { name }))
   }
 
   /** Returns the raw engine that has the rows of a region. @throws SandboxError DINGODB_ERROR EENGINE_NOT_FOUND */

@@ -114,6 +114,25 @@ describe('a cluster with added Engines', () => {
     expect(await run('get ada --table cached')).toMatchObject(prints('hello'))
   })
 
+  it('does not show a table as empty whose Engine has lost its transactions', async () => {
+    const write = (transactions: string) =>
+      writeFile(
+        join(root, 'bank.ts'),
+        `export default { name: 'bank', createEngine(host) {
+          const rocks = host.createRocksEngine()
+          const names = ['addRegion', 'removeRegion', 'deleteData', 'asyncWrite', 'newReader', 'close']
+          return { ...Object.fromEntries(names.map((name) => [name, rocks[name].bind(rocks)])), ${transactions} }
+        } }`,
+      )
+    await write('transactions: rocks.transactions')
+    await restart('bank')
+    await run('table create bank --engine bank --namespace x')
+    expect(await run('put ada 1 --table bank')).toMatchObject({ status: 0 })
+    await write('')
+    await restart('bank')
+    expect(await run('scan --table bank')).toMatchObject(failsWith('bank has no transactions'))
+  })
+
   it('starts although a file is missing and a module loops, and keeps their rows', async () => {
     await rm(join(root, 'cached.ts'))
     await writeEngine('looping', [['const MAX_CACHED_KEYS', 'while (true);\n$&']])
