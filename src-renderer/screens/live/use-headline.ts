@@ -96,7 +96,8 @@ export function useLiveHeadline(region: LiveRegion) {
     }
     if (summary.error?.code === 'CLIENT_CLOSED') return t('live.programStopped')
     if (summary.error !== undefined) {
-      return t('live.requestFailed', { why: describeError(t, summary.error).what })
+      const { what, why } = describeError(t, summary.error)
+      return t('live.requestFailed', { why: summary.error.details['name'] === 'EENGINE_NOT_FOUND' ? why : what })
     }
     if (isReading) return readText(time, stages)
     if (changeText(summary.operation) !== '') return tableJob.doneText(request, time) ?? changeDoneText(time, stages)

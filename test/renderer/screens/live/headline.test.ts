@@ -71,6 +71,14 @@ const request: FakeLiveLog['request'] = (summary, ...rest) =>
   log.request({ traceId: 'a', key: 'people/ada', durationMs: 41, ...summary }, ...rest)
 const appended = { stage: 'log.append', entry: { regionId: REGION, index: 7, term: 3 } }
 
+it('gives the reason if the Engine of the region cannot serve a request', async () => {
+  const message = 'The Engine cached has no transactions.'
+  answer(20_001)
+  request({ state: 'failed', error: { code: 'DINGODB_ERROR', message, details: { name: 'EENGINE_NOT_FOUND' } } })
+  await settle()
+  expect(headline.text.value).toBe(`The request failed: ${message}`)
+})
+
 it('says nothing before the stores have answered', async () => {
   expect([headline.text.value, headline.about.value]).toEqual(['', 'people'])
   // The third one may lead.
