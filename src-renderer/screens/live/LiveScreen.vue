@@ -166,6 +166,8 @@ const phases = computed(() => {
   }
   if (job.phases.value !== undefined) return job.phases.value
   if (at === undefined || (at.step === undefined && !hasResult.value)) return undefined
+  // A request that has failed without pausing has no phase, which would show all of them as done.
+  if (at.summary.error !== undefined && at.phase === undefined) return undefined
   const hasRead = at.stages.some(({ stage }) => stage === 'client.txnGet')
   const phaseNames =
     tablePhasesOf(at.stages) ??

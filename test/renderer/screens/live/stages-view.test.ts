@@ -101,6 +101,14 @@ const rowsOf = (screen: VueWrapper) =>
   })
 
 describe('Stages', () => {
+  it('ticks no phases of a request that has failed in an unknown one', async () => {
+    const error = { code: 'DINGODB_ERROR', message: 'Refused.', details: {} } as const
+    view = scene.view({ summary: someSummary({ state: 'failed', error }) })
+    const screen = await open(`trace=${TRACE_ID}`, someTracing({ traces: [view.summary] }))
+    await expect.poll(() => screen.text()).toContain('The request failed')
+    expect(screen.findAll('.phases .done')).toHaveLength(0)
+  })
+
   it('explains how to see a request if there is none', async () => {
     const screen = await open('', someTracing())
     expect(screen.get('.stages').text()).toContain('No request selected')
