@@ -175,6 +175,8 @@ export class LevelDriver implements RawDriver<Snapshot> {
 
   /** Writes puts and deletes as a chained batch. An array batch would copy each operation, at twice the cost. */
   #writeChainedBatch(operations: readonly RawWriteOperation[], sync: boolean): Promise<void> {
+    // A range without keys leaves an empty batch, for which classic-level would skip the sync.
+    if (sync && operations.length === 0) return writeMarker(this.#database)
     const batch = this.#database.batch()
     for (const operation of operations) {
       if (operation.kind === 'put') batch.put(this.#scratchKey(operation.columnFamily, operation.key), operation.value)

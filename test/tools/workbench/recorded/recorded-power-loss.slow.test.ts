@@ -7,6 +7,7 @@ import type { RawEngineSpec } from '#database/cluster/engines/user-engine'
 import { english } from '#locales/tools/text'
 import { needs } from '#test/support/capabilities'
 import { engineProcesses } from '#test/support/engine-processes'
+import { runVerdict } from '#tools/workbench/common/run-verdict'
 import { formatUnsyncedCalls } from '#tools/workbench/crash-image'
 import type { EngineRunner } from '#tools/workbench/process/engine-runner'
 import { bootIdProblem } from '#tools/workbench/recording/boot-id'
@@ -108,6 +109,14 @@ describe('power losses of an engine that accesses its files directly', await nee
     expect({ findings, skipped }).toEqual({ findings: [] })
     expect(checks).toBeGreaterThan(0)
     expect(notes.map(english)).toEqual([expect.stringMatching(/^Tried [\d,]+ of [\d,]+ power losses\.$/)])
+  })
+
+  it.each<[string, RawEngineSpec]>([
+    ['level', 'level'],
+    ['classic-level.mjs', moduleAt('classic-level.mjs')],
+  ])('show that %s syncs earlier writes when it deletes an empty range with sync', async (_, engine) => {
+    const list = "# dingo-sandbox operations 1\nput default 'a' '1'\ndelete-range default 'x'..'y'; sync\n"
+    expect(runVerdict(await lose(engine, 'ext4', list))).toBe('passed')
   })
 
   describe('that tear a record', () => {
