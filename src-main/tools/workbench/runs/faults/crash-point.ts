@@ -33,15 +33,15 @@ export function generateWrites(random: Random, workload: PowerLossWorkload, limi
   return generateOperations(random, { workload, sizes, limits, mix, ...shape })
 }
 
-/** The length up to which even a list of `many-syncs` gets all power losses, as it does once it has been shrunk. */
+/** The length up to which a saved list gets all power losses, with any seed. It may come from another workload. */
 const MAX_FULLY_TESTED_OPERATIONS = 16
 
 /**
- * Whether a list is too long for all power losses. It then gets one {@link totalLoss} after each operation that makes its
- * writes durable.
+ * Whether the lists of a workload are too long for all power losses. They then get one {@link totalLoss} after each
+ * operation that makes their writes durable.
  */
-export const testsOnlySyncs = (workload: PowerLossWorkload, { operations }: OperationList): boolean =>
-  workload === 'many-syncs' && operations.length > MAX_FULLY_TESTED_OPERATIONS
+export const testsOnlySyncs = (workload: PowerLossWorkload, savedList: OperationList | undefined): boolean =>
+  workload === 'many-syncs' && (savedList === undefined || savedList.operations.length > MAX_FULLY_TESTED_OPERATIONS)
 
 /** The power loss that keeps only what was synced. */
 export const totalLoss: CrashOptions = { writes: 'none', names: 'none' }

@@ -97,7 +97,7 @@ class PowerLossTest {
     this.#context = context
     this.#list = list
     this.#seed = seed
-    this.#testsOnlySyncs = testsOnlySyncs(itemOfSeed(workloads, seed), list)
+    this.#testsOnlySyncs = testsOnlySyncs(itemOfSeed(workloads, seed), context.operations)
     this.#random = new SeededRandom(seed)
   }
 

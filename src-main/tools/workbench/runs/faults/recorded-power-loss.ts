@@ -136,7 +136,7 @@ class RecordedPowerLossTest {
     const { env, directory } = this.#context
     const random = new SeededRandom(seed)
     this.#currentAttempt = [list, seed]
-    this.#testsOnlySyncs = testsOnlySyncs(itemOfSeed(workloads, seed), list)
+    this.#testsOnlySyncs = testsOnlySyncs(itemOfSeed(workloads, seed), this.#context.operations)
     const recordingDirectory = await directory()
     try {
       const recording = await this.#record(list, recordingDirectory, random)
