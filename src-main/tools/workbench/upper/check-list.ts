@@ -79,6 +79,9 @@ export async function checkList(list: UpperList, options: CheckOptions) {
 export const hasVariants = (operation: UpperOperation): boolean =>
   isRequest(operation) ? operation['&'] === true : operation.kind === 'disk-full'
 
+/** The number of last steps whose stages a finding lists. */
+const MAX_STAGE_NOTES = 8
+
 /** The requests that ran last, and the regions before them. */
 interface Group {
   readonly seen: readonly SeenRequest[]
@@ -130,7 +133,12 @@ export class ListCheck {
       const wrongAnswer = await this.#runGroupOrEvent(operations).catch(store.noteError)
       pushAll(stageNotes, this.#describeStages(index))
       const found = store.violation ?? wrongAnswer
-      if (found) failure = { ...found, at: index - 1, details: [...(found.details ?? []), ...stageNotes] }
+      if (found)
+        failure = {
+          ...found,
+          at: index - 1,
+          details: [...(found.details ?? []), ...stageNotes.slice(-MAX_STAGE_NOTES)],
+        }
       for (const [position, operation] of operations.entries()) {
         const seen = this.#lastGroup?.seen[position]
         const ownFailure = position === operations.length - 1 ? failure : undefined
