@@ -100,7 +100,7 @@ it('does not pass a run whose time ends before each workload has had its turn', 
 
 it('does not pass volume if the time ends before the long values', async () => {
   const work = { engine: 'memory', run: 'volume', timeMs: 0, onEvent: () => undefined } as const
-  expect(resultInEnglish(await (await engineProcesses()).runEngine(work))).toMatchObject(incomplete('Long values'))
+  expect(resultInEnglish(await (await engineProcesses()).runEngine(work))).toMatchObject(incomplete('0 of the 5 lists'))
 })
 
 it('does not pass resources if a measurement runs out of time', async () => {

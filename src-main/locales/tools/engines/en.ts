@@ -249,9 +249,7 @@ export const en = {
   withKeys: 'This needs many keys: here, {count} were written or deleted.',
   upToKeys: 'Tried with up to {count} keys.',
   notMeasuredInTime: 'This measurement had no result after {seconds} seconds: {doing}.',
-  listsLeft:
-    'The time allowed {done} of the {all} lists that cover all workloads and sizes. A longer --time tries the others.',
-  noLongValues: 'Long values were not tested, because the time was over.',
+  listsLeft: 'The time allowed {done} of the {all} lists that this run needs. A longer --time tries the others.',
   rulesAboveLimits: 'Rules that need longer keys or values than the engine accepts were left out ({left} of {all}).',
   rulesLeft: '{count} of {all} rules were not tested, because the time was over.',
   tried: 'Tried {count} of {all} power losses.',

@@ -221,13 +221,13 @@ async function runJob(job: EngineJob, environment: JobEnvironment): Promise<void
     // Report at once, so that the host can name the settings if the engine crashes.
     if (varied.chosen !== undefined) reportProgress(true)
   }
-  const seeds = function* (minCount = 0) {
+  const seeds = function* (minCount = 0, roundLength = 1) {
     if (job.seed !== undefined) yield job.seed
     else {
       let count = 0
       // The default time is extended, so that a slow engine gets each kind of list, too.
       for (
-        let seed = job.firstSeed ?? 1;
+        let seed = Math.ceil(((job.firstSeed ?? 1) - 1) / roundLength) * roundLength + 1;
         remainingMs() > 0 || (count < minCount && job.timeMs === undefined);
         seed += 1
       ) {

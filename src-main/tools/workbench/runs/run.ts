@@ -30,8 +30,12 @@ export interface RunContext {
   readonly fileSystem: FileSystem
   /** The clock that measures how long calls take. */
   readonly stopwatch: Pick<Clock, 'monotonicMs'>
-  /** Yields the seeds for random operations: the one that the user has given, or consecutive ones until the time is up. */
-  seeds(minCount?: number): Iterable<number>
+  /**
+   * Yields the seeds for random operations: the one that the user has given, or consecutive ones until the time is up.
+   * @param minCount the number of seeds without which the run is incomplete. The default time is extended for them.
+   * @param roundLength makes a search begin at the next round of this many seeds. The first round begins at 1.
+   */
+  seeds(minCount?: number, roundLength?: number): Iterable<number>
   /** Takes the first choice of each varied setting, which is the smallest, until the next seed. */
   chooseFirstSettings?(): void
   /** Returns the time that is left for random operations, or Infinity for a given seed. */

@@ -81,6 +81,8 @@ const shapesBySeed = [
   keys8k,
   keys120k,
 ]
+/** The number of first shapes that even a slow engine gets. */
+const REQUIRED_SHAPES = shapesBySeed.findIndex(({ smaller }) => smaller !== undefined)
 /** The number of keys from which a finding mentions their count. Fewer are easy to see in the operations. */
 const NOTEWORTHY_KEYS = 100
 /** The next size is assumed to take at least this many times as long. The first also includes JIT compilation. */
@@ -123,10 +125,8 @@ class ShapeSchedule {
 
   *seeds(): Generator<number> {
     const { env, seeds, remainingMs } = this.#context
-    for (const seed of seeds()) {
-      // A search skips the seeds before the start of a round, because the small shapes predict the times of the large ones.
-      const isFirstOfSearch = this.#durationMsByShape.size === 0 && remainingMs() !== Infinity
-      if (isFirstOfSearch && seed % shapesBySeed.length !== 1) continue
+    // A search begins at the start of a round, because the small shapes predict the times of the large ones.
+    for (const seed of seeds(REQUIRED_SHAPES, shapesBySeed.length)) {
       const shape = itemOfSeed(shapesBySeed, seed)
       if (shape.smaller !== undefined && this.#estimateDurationMs(shape) > remainingMs()) continue
       this.currentShape = shape
@@ -136,8 +136,6 @@ class ShapeSchedule {
       yield seed
       this.#durationMsByShape.set(shape, env.clock.monotonicMs() - startedMs)
     }
-    if (remainingMs() <= 0 && !this.#durationMsByShape.has(longValue))
-      this.#context.reportGap(text('engines.noLongValues'))
   }
 
   #estimateDurationMs(shape: WorkloadShape): number {
