@@ -6,7 +6,7 @@ export const en = {
   wholeFunction: 'Show the whole function',
   moreLines: 'Show more lines',
   copyPath: 'Copy path',
-  calledBy: 'Called by',
+  causedBy: 'Caused by',
   inDingoDb: 'In DingoDB',
   notLoaded: 'The code could not be loaded. Check your connection, and reload the page.',
 } as const

@@ -8,7 +8,7 @@ export const zhCN: Texts<typeof en> = {
   wholeFunction: '显示整个函数',
   moreLines: '显示更多行',
   copyPath: '复制路径',
-  calledBy: '调用方',
+  causedBy: '起因',
   inDingoDb: 'DingoDB 中',
   notLoaded: '无法加载代码。请检查网络连接，然后重新加载页面。',
 }

@@ -30,7 +30,7 @@ const caller = computed(() => causingStage(stage, stages.value))
       <dt class="quiet">{{ t('live.fact.stage') }}</dt>
       <dd class="mono breaks">{{ stageTitle(stage) }}</dd>
       <template v-if="caller">
-        <dt class="quiet">{{ t('stageCode.calledBy') }}</dt>
+        <dt class="quiet">{{ t('stageCode.causedBy') }}</dt>
         <dd>
           <button type="button" class="breaks medium accent" @click="select(stageId(caller))">
             {{ stageTitle(caller) }}
