@@ -1,13 +1,25 @@
 import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
-import { expect, it, onTestFinished } from 'vitest'
+import { assert, expect, it, onTestFinished } from 'vitest'
 import { loadEngineModule } from '#database/raw-engines/module/load-engine-module'
 import { temporaryDirectory } from '#test/database/raw-engines/support/fixtures'
+import { needs } from '#test/support/capabilities'
+import { engineProcesses } from '#test/support/engine-processes'
+import { needsLinux } from '#test/support/left-out'
 import { runOn, testedModule } from '#test/tools/workbench/support/run-on'
 import { planted } from './engine-search'
 import { defects } from './engines/defects.mjs'
 import { reportedDefects } from './engines/reported-defects.mjs'
 import { thresholdDefects } from './engines/threshold-defects.mjs'
+
+/** Writes or compiles the engine with this defect, and returns its path. */
+async function writeEngine(name: string): Promise<string> {
+  const folder = await temporaryDirectory()
+  onTestFinished(() => rm(folder, { recursive: true, maxRetries: 5 }))
+  const defect = [...defects, ...reportedDefects, ...thresholdDefects].find((each) => each[1] === name)
+  assert(defect !== undefined)
+  return join(folder, planted(defect, folder).replace('exec:', ''))
+}
 
 // Each of these defects needs one workload, which the first seed and the distance between the seeds select.
 it.each([
@@ -17,12 +29,27 @@ it.each([
   ['hot-keys', 'differential', 12, 24],
   ['cached-end', 'differential', 2, 4],
 ] as const)('finds the defect %s by %s within ten lists', async (name, run, firstSeed, distance) => {
-  const folder = await temporaryDirectory()
-  onTestFinished(() => rm(folder, { recursive: true }))
-  const [file = ''] = [...defects, ...reportedDefects, ...thresholdDefects]
-    .filter((each) => each[1] === name)
-    .map((each) => planted(each, folder))
-  const engine = await testedModule(await loadEngineModule(join(folder, file)))
+  const engine = await testedModule(await loadEngineModule(await writeEngine(name)))
   const seeds = Array.from({ length: 10 }, (_, index) => firstSeed + index * distance)
   expect((await runOn(engine, run, seeds, { tickMs: 10_000 })).findings).toHaveLength(1)
+})
+
+const needsCompiler = { timeout: 180_000, ...(await needs('c++')), ...needsLinux('g++ and POSIX files') }
+it('damages the table files of an engine that writes them only when it opens', needsCompiler, async () => {
+  const engine = { command: [await writeEngine('read-errors')] }
+  const processes = await engineProcesses()
+  for (const seed of [2, 10]) {
+    // Shrinking would take most of the time.
+    const failed = new AbortController()
+    const run = processes.runEngine({
+      engine,
+      run: 'corruption',
+      seed,
+      signal: failed.signal,
+      onEvent: ({ kind }) => {
+        if (kind === 'attempt-failed') failed.abort()
+      },
+    })
+    await expect(run, `seed ${seed}`).rejects.toMatchObject({ code: 'CANCELLED' })
+  }
 })

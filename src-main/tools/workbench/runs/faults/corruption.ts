@@ -26,6 +26,20 @@ import { BitFlipJudge, type Ending, type IntegrityViolation } from './bit-flip-j
 /** The usual values are short, so that many bytes on the disk are the engine's own metadata. */
 const sizes = { maxBatchOperations: 320, maxKeyBytes: 320, maxValueBytes: 80_000, usualValueBytes: 40 }
 const mix = { write: 10, flush: 1, compact: 1, reopen: 1 }
+/**
+ * The operations after a large batch. Engines differ in which of the first three writes it to a table file of several
+ * blocks. The put of a greater key lets a scan that skips a damaged block end without an error.
+ */
+const intoTableFile: OperationList['operations'] = [
+  { kind: 'flush' },
+  { kind: 'compact' },
+  { kind: 'reopen' },
+  {
+    kind: 'write',
+    changes: [{ kind: 'put', columnFamily: 'default', key: Uint8Array.of(0x79), value: Uint8Array.of(0x76) }],
+    sync: true,
+  },
+]
 /** The maximum number of keys that are read one by one after a bit flip. */
 const MAX_GETS = 50
 const SIMULATED_DISK_FLIPS = 200
@@ -57,8 +71,7 @@ export const corruption: WorkbenchRun = async (context) => {
       const count = workload === 'mixed' ? 10 : 3
       const list = generateOperations(random, { workload, count, sizes, limits, mix, syncProbability: 1 })
       if (workload !== 'large-batches') return list
-      // The first batch fills several blocks of a table file. Engines differ in which of these operations writes one.
-      return { ...list, operations: list.operations.toSpliced(1, 0, { kind: 'flush' }, { kind: 'compact' }) }
+      return { ...list, operations: [...list.operations.slice(0, 1), ...intoTableFile] }
     },
     refuses: ({ operations }) =>
       operations.some((operation) => operation.kind === 'write' && !operation.sync)
