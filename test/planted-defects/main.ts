@@ -1,10 +1,3 @@
-import { execFileSync, spawnSync } from 'node:child_process'
-import { cpSync, readdirSync, rmSync } from 'node:fs'
-import { join, resolve } from 'node:path'
-import { parseArgs } from 'node:util'
-import { isFoundInEngine } from './engine-search'
-import { defects } from './engines/defects.mjs'
-import { reportedDefects } from './engines/reported-defects.mjs'
 // Usage: npm run suite -- planted [NAME ...] [options]
 // Measures how many planted defects the searches find: all, or those whose names contain a NAME.
 //
@@ -12,6 +5,13 @@ import { reportedDefects } from './engines/reported-defects.mjs'
 //                With 2 or less, engines are tested only with the default times.
 //   --shorten N  minutes to shorten each run of a cluster that is found, counted likewise (default: 2)
 //   --seed S     the first seed (default: 1)
+import { execFileSync, spawnSync } from 'node:child_process'
+import { cpSync, readdirSync, rmSync } from 'node:fs'
+import { join, resolve } from 'node:path'
+import { parseArgs } from 'node:util'
+import { isFoundInEngine } from './engine-search'
+import { defects } from './engines/defects.mjs'
+import { reportedDefects } from './engines/reported-defects.mjs'
 import { thresholdDefects } from './engines/threshold-defects.mjs'
 
 const CORES = 2
