@@ -76,7 +76,7 @@ export function generateUpperList(
   const sizes = { ...usualSizes, ...(run === 'concurrency' && { keys: random.pick([2, 2, 4]) }), ...stretch }
   const generator = new RequestGenerator(random, sizes, regions)
   const isLong = sizes.operations > usualSizes.operations
-  // Restarts would reset whatever a long list is meant to fill. And `measure` may count large values that have expired.
+  // Restarts would empty the caches that a long list should fill. And `measure` may count large values that have expired.
   const excluded = { ...(isLong && { reopen: 0, recreate: 0 }), ...(sizes.valueBytes > 1 && { count: 0 }) }
   const swarm = drawSwarm(random, { ...weights, ...excluded }, ['put', 'get'])
   const overlap = run === 'concurrency' ? 0.7 : hasFaults && stretch === undefined ? random.pick([0, 0, 0.5]) : 0

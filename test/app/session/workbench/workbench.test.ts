@@ -103,7 +103,7 @@ async function openWorkbench(isInTab = false, trustedEngines?: TrustedCode) {
 const states = ({ view }: Workbench) => new Set(view.runs.map(({ state }) => state))
 
 describe('workbench', () => {
-  it('tells an open page about an engine that --add-engine adds later', async () => {
+  it('notifies an open page of an engine that --add-engine adds later', async () => {
     const ownEngines = await openOwnEngines()
     const titles: unknown[] = []
     const workbench = await openWorkbench(false, ownEngines)

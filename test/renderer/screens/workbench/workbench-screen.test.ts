@@ -374,7 +374,7 @@ describe('workbench screen', () => {
   it.each([
     [undefined, 'found with seed 37'],
     ['engine-failures/1.ops', 'found in an earlier test with seed 37'],
-  ])('tells the seed of a finding from the first seed of the tests (saved as %s)', async (replayedFile, words) => {
+  ])('labels the seed of a finding and the first seed of the tests (saved as %s)', async (replayedFile, words) => {
     const screen = await open({ ...withFindings({ ...lostRow, replayedFile }), firstSeed: 30 })
     expect(screen.text()).toContain(words)
     expect(screen.text()).toContain('The current tests try the seeds from 30 upwards.')
