@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises'
 import { join } from 'node:path'
 import { assert, expect, it, onTestFinished } from 'vitest'
 import { loadEngineModule } from '#database/raw-engines/module/load-engine-module'
+import { parseOperations } from '#database/raw-engines/operations/operation-text'
 import { temporaryDirectory } from '#test/database/raw-engines/support/fixtures'
 import { needs } from '#test/support/capabilities'
 import { engineProcesses } from '#test/support/engine-processes'
@@ -52,4 +53,11 @@ it('damages the table files of an engine that writes them only when it opens', n
     })
     await expect(run, `seed ${seed}`).rejects.toMatchObject({ code: 'CANCELLED' })
   }
+})
+
+it('tries all power losses on a long saved list, even with the seed of a list of syncs', async () => {
+  const engine = await testedModule(await loadEngineModule(await writeEngine('batch-in-frames')))
+  const batch = Array.from({ length: 1_100 }, (_, key) => `put default '${key}' 'v'; `).join('')
+  const operations = parseOperations(`# dingo-sandbox operations 1\n${'flush\n'.repeat(20)}${batch}sync\n`)
+  expect((await runOn(engine, 'power-loss', [9], { operations })).findings).toHaveLength(1)
 })

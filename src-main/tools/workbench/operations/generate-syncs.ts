@@ -61,3 +61,7 @@ export function generateSyncs(random: Random): OperationList {
   ]
   return { columnFamilies: families.slice(1), operations }
 }
+
+/** Whether a list comes from {@link generateSyncs}. No other has its column families, which shrinking and saving keep. */
+export const isListOfSyncs = ({ columnFamilies }: OperationList): boolean =>
+  columnFamilies.join() === families.slice(1).join()

@@ -33,17 +33,7 @@ export function generateWrites(random: Random, workload: PowerLossWorkload, limi
   return generateOperations(random, { workload, sizes, limits, mix, ...shape })
 }
 
-/** The length up to which a saved list gets all power losses, with any seed. It may come from another workload. */
-const MAX_FULLY_TESTED_OPERATIONS = 16
-
-/**
- * Whether the lists of a workload are too long for all power losses. They then get one {@link totalLoss} after each
- * operation that makes their writes durable.
- */
-export const testsOnlySyncs = (workload: PowerLossWorkload, savedList: OperationList | undefined): boolean =>
-  workload === 'many-syncs' && (savedList === undefined || savedList.operations.length > MAX_FULLY_TESTED_OPERATIONS)
-
-/** The power loss that keeps only what was synced. */
+/** The power loss that keeps only what was synced. A list of syncs is too long for the others, and gets it after each sync. */
 export const totalLoss: CrashOptions = { writes: 'none', names: 'none' }
 /** The crash in which only the process dies, so that nothing written is lost. */
 export const processCrash: CrashOptions = { writes: 'all', names: 'all' }

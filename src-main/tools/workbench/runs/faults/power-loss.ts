@@ -14,6 +14,7 @@ import { readContent, type EngineContent } from '#tools/workbench/operations/con
 import { engineErrorReason } from '#tools/workbench/operations/engine-error'
 import { withEngineTimeout, launcherOn, SIMULATED_DIRECTORY } from '#tools/workbench/operations/engine-launcher'
 import { EngineSession } from '#tools/workbench/operations/engine-session'
+import { isListOfSyncs } from '#tools/workbench/operations/generate-syncs'
 import { itemOfSeed } from '#tools/workbench/operations/swarm'
 import { faultWorkloads } from '#tools/workbench/operations/workloads'
 import { WriteHistory } from '#tools/workbench/operations/write-history'
@@ -32,7 +33,6 @@ import {
   processCrash,
   failUnlessEmpty,
   checkContent,
-  testsOnlySyncs,
   totalLoss,
   type CrashPoint,
 } from './crash-point'
@@ -97,7 +97,7 @@ class PowerLossTest {
     this.#context = context
     this.#list = list
     this.#seed = seed
-    this.#testsOnlySyncs = testsOnlySyncs(itemOfSeed(workloads, seed), context.operations)
+    this.#testsOnlySyncs = isListOfSyncs(list)
     this.#random = new SeededRandom(seed)
   }
 

@@ -17,6 +17,7 @@ import type { Text, TextValue } from '#locales/text'
 import { english, text } from '#locales/tools/workbench-text'
 import { futileWritebacks, packCrashImage } from '#tools/workbench/crash-image'
 import { readContent, type EngineContent } from '#tools/workbench/operations/content'
+import { isListOfSyncs } from '#tools/workbench/operations/generate-syncs'
 import { shuffled } from '#tools/workbench/operations/shuffled'
 import { itemOfSeed } from '#tools/workbench/operations/swarm'
 import { tracedWorkloads } from '#tools/workbench/operations/workloads'
@@ -50,7 +51,6 @@ import {
   processCrash,
   failUnlessEmpty,
   checkContent,
-  testsOnlySyncs,
   totalLoss,
   type CrashPoint,
 } from './crash-point'
@@ -136,7 +136,7 @@ class RecordedPowerLossTest {
     const { env, directory } = this.#context
     const random = new SeededRandom(seed)
     this.#currentAttempt = [list, seed]
-    this.#testsOnlySyncs = testsOnlySyncs(itemOfSeed(workloads, seed), this.#context.operations)
+    this.#testsOnlySyncs = isListOfSyncs(list)
     const recordingDirectory = await directory()
     try {
       const recording = await this.#record(list, recordingDirectory, random)
