@@ -35,42 +35,59 @@ export function decodeForDisplay(typeName: string, bytes: Uint8Array): unknown {
   const schema = registry.getMessage(typeName)
   if (schema === undefined) return undefined
   try {
-    return toPlainObject(reflectOf(schema, bytes))
+    return displayMessage(schema, decodeMessage(schema, bytes))
   } catch {
     // The message is truncated, or from another version.
     return undefined
   }
 }
 
-const reflectOf = (schema: DescMessage, bytes: Uint8Array): ReflectMessage =>
-  reflect(schema, decodeMessage(schema, bytes))
+/** How a message is shown. */
+interface DisplayStyle {
+  /** Formats the bytes of a field such as `key`, `keys` or `start_key`. */
+  readonly formatKey: (key: Uint8Array) => string
+  readonly maxListItems: number
+}
 
-function toPlainObject(message: ReflectMessage): Record<string, unknown> {
+const displayMessage = <Schema extends DescMessage>(
+  schema: Schema,
+  message: MessageShape<Schema>,
+  style: DisplayStyle = { formatKey: textOfBytes, maxListItems: MAX_LIST_ITEMS },
+) => toPlainObject(reflect(schema, message), style)
+
+/** Formats a whole message as {@link decodeForDisplay} does, but as JSON, and with the names of its keys. */
+export const displayJson = <Schema extends DescMessage>(
+  schema: Schema,
+  message: MessageShape<Schema>,
+  formatKey: DisplayStyle['formatKey'],
+): string => JSON.stringify(displayMessage(schema, message, { formatKey, maxListItems: Infinity }))
+
+function toPlainObject(message: ReflectMessage, style: DisplayStyle): Record<string, unknown> {
   const fields: Record<string, unknown> = {}
-  for (const field of message.fields) if (message.isSet(field)) fields[field.name] = toPlainField(message, field)
+  for (const field of message.fields) if (message.isSet(field)) fields[field.name] = toPlainField(message, field, style)
   return fields
 }
 
-function toPlainField(message: ReflectMessage, field: DescField): unknown {
+function toPlainField(message: ReflectMessage, field: DescField, style: DisplayStyle): unknown {
   switch (field.fieldKind) {
     case 'list': {
       const allItems = [...message.get(field)]
-      const omittedCount = allItems.length - MAX_LIST_ITEMS
-      const items = allItems.slice(0, MAX_LIST_ITEMS).map((item) => toPlainValue(field, item))
+      const omittedCount = allItems.length - style.maxListItems
+      const items = allItems.slice(0, style.maxListItems).map((item) => toPlainValue(field, item, style))
       return omittedCount > 0 ? [...items, `and ${omittedCount} more`] : items
     }
     case 'map':
       return Object.fromEntries(
-        [...message.get(field)].map(([key, value]) => [String(key), toPlainValue(field, value)]),
+        [...message.get(field)].map(([key, value]) => [String(key), toPlainValue(field, value, style)]),
       )
     default:
-      return toPlainValue(field, message.get(field))
+      return toPlainValue(field, message.get(field), style)
   }
 }
 
-function toPlainValue({ enum: enumSchema }: DescField, value: unknown): unknown {
-  if (isReflectMessage(value)) return toPlainObject(value)
-  if (value instanceof Uint8Array) return textOfBytes(value)
+function toPlainValue({ name, enum: enumSchema }: DescField, value: unknown, style: DisplayStyle): unknown {
+  if (isReflectMessage(value)) return toPlainObject(value, style)
+  if (value instanceof Uint8Array) return /(?:^|_)keys?$/.test(name) ? style.formatKey(value) : textOfBytes(value)
   if (typeof value === 'bigint') return String(value)
   if (enumSchema !== undefined && typeof value === 'number') return enumSchema.value[value]?.name ?? value
   return value

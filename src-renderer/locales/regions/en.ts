@@ -205,8 +205,7 @@ export const en = {
     name: 'Name of the region',
     concerns: 'Problems of the region',
     index: "State of the leader's vector index. DingoDB counts its vectors every five minutes",
-    epoch:
-      'conf_version-version: the first increases when peers change (not in DingoDB), the second when the range changes',
+    epoch: 'The first number increases when peers change (not in DingoDB), the second when the range changes',
     type: 'Kind of data in the region',
     state: 'State in the coordinators',
     raftStatus: 'Raft group, as the coordinators see it',
@@ -260,6 +259,7 @@ export const en = {
     outdated: '{figures} (old count)',
     lastReport: 'Last report',
     showAll: 'All fields, with DingoDB’s names',
+    epochs: 'The epoch counts changes of peers, then of the range; the record epoch counts changes of state.',
     showMain: 'Only the main fields',
     showRows: 'Show its rows',
     copy: 'Copy as JSON',

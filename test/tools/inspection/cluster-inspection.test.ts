@@ -85,7 +85,11 @@ describe('inspection of a cluster', () => {
     expect(leaders.map(({ votedFor }) => votedFor)).toEqual(leaders.map(({ storeId }) => storeId))
     for (const { record } of detail.replicas) {
       expect(record).toMatchObject({ key: `META_REGION_${regionId}` })
-      expect(JSON.parse(record?.json ?? '')).toMatchObject({ id: String(regionId), state: 'NORMAL' })
+      expect(JSON.parse(record?.json ?? '')).toMatchObject({
+        id: String(regionId),
+        state: 'NORMAL',
+        definition: { range: { start_key: detail.startKey.text, end_key: detail.endKey.text } },
+      })
     }
     expect((await cluster.run(readRegionHistory(reader, regionId)))[0]).toMatchObject({ kind: 'create', state: 'done' })
     expect(detail.changes.length).toBeGreaterThan(0)
@@ -155,7 +159,7 @@ describe('inspection of a cluster', () => {
     const entry = await cluster.run(readLogEntry(reader, { regionId, storeId, index: put?.index ?? 0 }))
     expect(entry.record?.length).toBe(recordBytes)
     expect(Buffer.from(entry.record ?? []).includes(Buffer.from(entry.data))).toBe(true)
-    expect(JSON.parse(entry.json ?? '')).toMatchObject({ header: { regionId: String(regionId) } })
+    expect(JSON.parse(entry.json ?? '')).toMatchObject({ header: { region_id: String(regionId) } })
     const missing = readLogEntry(reader, { regionId, storeId, index: log.lastIndex + 1000 })
     await expect(cluster.run(missing)).rejects.toMatchObject({ code: 'CLIENT_NOT_FOUND' })
   })

@@ -6,8 +6,6 @@ import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import type { NodeNames } from '#database/model/node-names'
 import { english } from '#locales/app/text'
-import { RegionSchema } from '#proto/dingodb/store_internal_pb'
-import { decodeForDisplay } from '#tools/inspection/plain-message'
 import {
   compareRegionMetadata,
   type MetadataCell,
@@ -131,8 +129,7 @@ export function recordsText({ replicas }: RegionDetail, nodeNames: NodeNames): s
 }
 
 /** Decodes a store's region record. For a damaged record, it returns the JSON that says why it cannot be read. */
-const recordContent = ({ bytes, json }: NonNullable<ReplicaView['record']>): object =>
-  decodeForDisplay(RegionSchema.typeName, bytes) ?? (JSON.parse(json) as object)
+const recordContent = ({ json }: NonNullable<ReplicaView['record']>): object => JSON.parse(json) as object
 
 /** Formats a message with one field per line. As in protobuf's text format, a repeated field appears once per item. */
 function fieldLines(message: object, indent: string): string[] {

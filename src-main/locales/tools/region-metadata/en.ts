@@ -2,8 +2,7 @@
 export const en = {
   field: {
     keys: 'Key range',
-    version: 'Epoch: range',
-    confVersion: 'Epoch: peers',
+    epoch: 'Epoch',
     peers: 'Peers',
     leader: 'Leader',
     engine: 'Engine',

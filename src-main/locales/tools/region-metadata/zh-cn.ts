@@ -4,8 +4,7 @@ import type { en } from './en'
 export const zhCN: Texts<typeof en> = {
   field: {
     keys: '键范围',
-    version: 'Epoch：范围',
-    confVersion: 'Epoch：成员',
+    epoch: 'Epoch',
     peers: '成员',
     leader: 'Leader',
     engine: '引擎',

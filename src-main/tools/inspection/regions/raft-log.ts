@@ -1,4 +1,3 @@
-import { toJsonString } from '@bufbuild/protobuf'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { decodeMessage } from '#database/rpc/messages/decode-message'
@@ -10,6 +9,7 @@ import { EntryKind, type LogEntry } from '#proto/sandbox/inspection_pb'
 import type { ClusterReader } from '../cluster-reader'
 import { inspectNode } from '../health/inspect-node'
 import { decodeStoredKey, type TableNames } from '../keys/key-view'
+import { displayJson } from '../plain-message'
 import { summarizeLogEntry, type LogEntrySummary } from './log-entry'
 
 /** Consecutive entries of one replica's Raft log, and the state of the whole log. */
@@ -130,7 +130,8 @@ export function decodeCommands(data: Uint8Array, tableNames: TableNames, { withJ
       type: enumName(CmdType, command.cmdType),
       summary: summarizeCommand(command, tableNames),
     }))
-    return { commands, json: withJson ? toJsonString(RaftCmdRequestSchema, request) : undefined }
+    const formatKey = (key: Uint8Array) => decodeStoredKey(key, tableNames).text
+    return { commands, json: withJson ? displayJson(RaftCmdRequestSchema, request, formatKey) : undefined }
   } catch (thrown) {
     const summary = `not readable as a command: ${SandboxError.from(thrown).message}`
     return { commands: [{ type: enumName(CmdType, CmdType.NONE), summary }], json: undefined }

@@ -1,4 +1,4 @@
-import { toBinary, toJsonString } from '@bufbuild/protobuf'
+import { toBinary } from '@bufbuild/protobuf'
 import { Budget, tooManyEntries } from '#base/budget'
 import { compareBytes } from '#base/bytes/bytes'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
@@ -16,6 +16,7 @@ import { RegionSchema, type Region as ReplicaRecord } from '#proto/dingodb/store
 import { neighboursOf, type RegionNeighbours } from '../changes/region-change'
 import type { ClusterReader } from '../cluster-reader'
 import { keyViewOf, type KeyView, type TableNames } from '../keys/key-view'
+import { displayJson } from '../plain-message'
 import type { Catalogue } from '../tables/catalogue'
 import { queryIndexStates, mergeIndexSummaries } from '../vectors/query-index-states'
 import type { ReplicaFields } from './common/region-metadata'
@@ -182,7 +183,7 @@ async function inspectReplica(
       votedFor: votedFor > 0 ? votedFor : undefined,
       recordEpoch: info?.sandbox?.recordEpoch,
       earlierStates: info && earlierStatesOf(info),
-      record: key === undefined || bytes === undefined ? undefined : { key, bytes, json: recordJson(bytes) },
+      record: key === undefined || bytes === undefined ? undefined : { key, bytes, json: recordJson(bytes, names) },
     },
     changes: replicaChangeEventsOf(storeId, fulfilledValue(changesResult)?.regionChangeRecord?.records ?? []),
   }
@@ -204,9 +205,9 @@ const fulfilledValue = <Value>(settled: PromiseSettledResult<Value>): Value | un
   settled.status === 'fulfilled' ? settled.value : undefined
 
 /** Formats a region record as JSON. If it is damaged or of another version, the JSON gives the error. */
-function recordJson(record: Uint8Array): string {
+function recordJson(record: Uint8Array, names: TableNames): string {
   try {
-    return toJsonString(RegionSchema, decodeMessage(RegionSchema, record))
+    return displayJson(RegionSchema, decodeMessage(RegionSchema, record), (key) => keyViewOf(key, names).text)
   } catch (thrown) {
     return JSON.stringify({ unreadable: SandboxError.from(thrown).message })
   }

@@ -110,6 +110,7 @@ const canMove = computed(() => {
         :leader-store-id="metadata.leaderStoreId"
         :is-raw
       />
+      <p class="small quiet mt-2">{{ t('regions.fields.epochs') }}</p>
       <footer class="row wrap">
         <button class="link" type="button" @click="isRaw = !isRaw">
           {{ t(isRaw ? 'regions.fields.showMain' : 'regions.fields.showAll') }}

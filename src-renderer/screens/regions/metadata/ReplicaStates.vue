@@ -26,7 +26,7 @@ function describeNextStates(state: string): string | undefined {
 </script>
 
 <template>
-  <section class="states canvas stack gap-2 small" :aria-label="t('regions.states.label')">
+  <section class="states canvas stack gap-2 small" data-place="replica-states" :aria-label="t('regions.states.label')">
     <header class="row spread wrap quiet">
       <h3>{{ t('regions.states.ofStores') }}</h3>
       <p v-if="metadata.coordinatorState" class="row gap-2">

@@ -2,6 +2,7 @@
 import { computed, ref } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { bytesToHex } from '#base/bytes/hex'
+import { formatEpoch } from '#database/model/epoch'
 import EntityChip from '#renderer/parts/frame/EntityChip.vue'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import SegmentedControl from '#renderer/ui/fields/SegmentedControl.vue'
@@ -39,11 +40,10 @@ const lines = computed(() => {
   const { fields, keys, hasNoKeys = false, recordEpoch } = replica.value
   return [
     `state: ${fields.state}`,
-    ...(recordEpoch === undefined ? [] : [`record_epoch: ${recordEpoch}`]),
+    ...(recordEpoch === undefined ? [] : [`record epoch: ${recordEpoch}`]),
     'definition:',
     `  range: ${hasNoKeys ? t('regionMetadata.noKeys') : formatters.keys(keys, fields)}`,
-    `  conf_version: ${fields.confVersion}`,
-    `  version: ${fields.version}`,
+    `  epoch: ${formatEpoch(fields)}`,
   ]
 })
 const samenessNote = computed(() => {
@@ -79,7 +79,7 @@ const changeEvents = computed(() => detail.changes.filter((change) => change.sto
       {{ t(replica && isReplicaMissing(replica) ? 'regions.record.missing' : 'regions.record.silent', { store }) }}
     </p>
     <template v-else>
-      <div class="record canvas small copyable">
+      <div class="record canvas small copyable" data-place="saved-record">
         <strong v-if="record" class="mono">{{ record.key }}</strong>
         <HexView v-if="record && displayMode === 'bytes'" :bytes="record.bytes" :label="t('regions.record.bytes')" />
         <pre v-else class="mono breaks pre-wrap">{{ lines.join('\n') }}</pre>
@@ -94,7 +94,7 @@ const changeEvents = computed(() => detail.changes.filter((change) => change.sto
 
       <template v-if="record || stateHistory.length > 1">
         <h3 class="heavy text-large mt-3">{{ t('regions.record.changes', { store }) }}</h3>
-        <ol class="stack gap-1">
+        <ol class="stack gap-1" data-place="record-epochs">
           <li v-for="{ state, epoch } in stateHistory" :key="epoch" class="row spread gap-3">
             <span>{{ state }}</span>
             <span v-if="replica.recordEpoch !== undefined" class="small numbers quiet"
@@ -132,6 +132,10 @@ const changeEvents = computed(() => detail.changes.filter((change) => change.sto
 </template>
 
 <style scoped>
+.saved {
+  padding-left: var(--space-2);
+}
+
 .record {
   padding: var(--space-3);
   border-radius: var(--radius-large);

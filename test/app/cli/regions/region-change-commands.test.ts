@@ -51,7 +51,7 @@ describe('with three stores', () => {
     expect(stdout).toMatch(
       /^ +COORDINATORS +S1 +S2 +S3\nState( +NORMAL){4}\nTerm +-( +\d+){3}\nLog index: saved · applied +-/m,
     )
-    expect(stdout).toMatch(/^The same on all nodes that answer:\n {2}Epoch: peers +1\n {2}Epoch: range +1$/m)
+    expect(stdout).toMatch(/^The same on all nodes that answer:\n {2}Epoch +1-1$/m)
     expect(stdout).toMatch(new RegExp(`^Region ${regionId}: NORMAL, epoch 1-1\n`))
     expect(stdout).toContain('The epoch counts changes of the peers (conf_version), then of the range (version).')
     expect(stdout).not.toContain('META_REGION')
@@ -75,7 +75,7 @@ describe('with three stores', () => {
     const { stdout } = await run('show', String(regionId))
     expect(stdout).toContain(`S${cutOff - 20_000} has not applied the split yet.`)
     expect(stdout).toMatch(/^Keys on S\d and S\d: r-test--m to .*\nKeys on S\d: r-test-- to .* \*$/m)
-    expect(stdout).toMatch(/^Epoch: range +2 +2 .*1 \*/m)
+    expect(stdout).toMatch(/^Epoch +1-2 +1-2 .*1-1 \*/m)
   })
 
   it('refuses a split at the first key of a range partition', async () => {

@@ -157,7 +157,7 @@ describe('the tabs of a region', () => {
     detail = { ...detail, replicas: detail.replicas.map((each) => (each.fields ? { ...each, ...saved } : each)) }
     const screen = await open('/regions/80001?store=20002')
     const aside = screen.get('aside')
-    expect(aside.text()).toMatch(/What 20002 has saved.*META_REGION_80001.*record_epoch: 3.* version: 2/s)
+    expect(aside.text()).toMatch(/What 20002 has saved.*META_REGION_80001.*record epoch: 3.* epoch: \d-2/s)
     expect(aside.findAll('ol li').map((line) => line.text())).toEqual([
       'NORMALRecord epoch 3',
       'SPLITTINGRecord epoch 2',

@@ -61,8 +61,7 @@ describe('the metadata of a region', () => {
     expect(english(headline)).toBe('The coordinators and all 3 stores agree on the metadata')
     expect(rows.flatMap(({ shared }) => (shared === undefined ? [] : english(shared)))).toEqual([
       'k to m',
-      '1',
-      '2',
+      '1-2',
       'S1 S2 S3',
       'RaftKvEngine',
       'S1',
@@ -104,17 +103,13 @@ describe('the metadata of a region', () => {
     const { headline, reason, fields: rows } = metadataOf({ third, isReached: false })
     expect(english(headline)).toBe('S3 has not applied the split yet')
     expect(english(reason)).toContain('The leader, S1, cannot reach S3. S3 has applied entries up to 7')
-    expect(rows.filter(({ stores }) => stores[2]?.differs).map(({ field }) => field)).toEqual([
-      'keys',
-      'version',
-      'log',
-    ])
+    expect(rows.filter(({ stores }) => stores[2]?.differs).map(({ field }) => field)).toEqual(['keys', 'epoch', 'log'])
   })
 
   it('marks the coordinators if the stores have a newer epoch', () => {
     const { headline, fields: rows } = metadataOf({ coordinator: { version: 1 } })
     expect(english(headline)).toBe('The coordinators do not know about the last change yet')
-    expect(rows.filter(({ coordinator }) => coordinator?.differs).map(({ field }) => field)).toEqual(['version'])
+    expect(rows.filter(({ coordinator }) => coordinator?.differs).map(({ field }) => field)).toEqual(['epoch'])
     expect(rows.flatMap(({ stores }) => stores).some((cell) => cell?.differs)).toBe(false)
   })
 

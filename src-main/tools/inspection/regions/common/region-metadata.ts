@@ -1,6 +1,7 @@
-// Compares what the coordinators and the stores report about one region, for the tab Metadata and for `region show`.
 import { maxOf } from '#base/collections'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
+// Compares what the coordinators and the stores report about one region, for the tab Metadata and for `region show`.
+import { formatEpoch } from '#database/model/epoch'
 import { describeIndexSummary, type IndexSummary } from '#database/model/index-summary'
 import { engineNameOf } from '#database/model/region'
 import { engineTitle } from '#database/tracing/common/request-engine'
@@ -122,7 +123,7 @@ export interface MetadataCell {
   readonly differs: boolean
 }
 
-type DefinitionField = 'keys' | 'version' | 'confVersion' | 'peers' | 'engine' | 'name' | 'table'
+type DefinitionField = 'keys' | 'epoch' | 'peers' | 'engine' | 'name' | 'table'
 export type MetadataField = DefinitionField | 'leader' | 'term' | 'log' | 'index'
 
 /** The number of missing log entries from which a follower is lagging, as in DingoDB's QueryRegionPeers. */
@@ -207,8 +208,7 @@ function formatPeers({ peers }: ReplicaFields, formatters: MetadataFormatters): 
 
 const comparedFields: Readonly<Record<DefinitionField, ReadonlyArray<keyof ReplicaFields>>> = {
   keys: ['startKey', 'endKey'],
-  version: ['version'],
-  confVersion: ['confVersion'],
+  epoch: ['confVersion', 'version'],
   peers: ['peers'],
   engine: ['storeEngine', 'addedEngine', 'rawEngine'],
   name: ['name'],
@@ -253,8 +253,7 @@ function rowsOf(comparison: Comparison): readonly MetadataRow[] {
     definitionRow('keys', (fields, { keys, hasNoKeys = false }) =>
       hasNoKeys ? text('regionMetadata.noKeys') : names.keys(keys, fields),
     ),
-    definitionRow('confVersion', ({ confVersion }) => String(confVersion)),
-    definitionRow('version', ({ version }) => String(version)),
+    definitionRow('epoch', formatEpoch),
     definitionRow('peers', (fields) => formatPeers(fields, names)),
     definitionRow('engine', (fields) => formatEngines(fields, names)),
   ]
