@@ -34,7 +34,7 @@ export const en = {
   deletedOn:
     'Deleted on {deleted} of {all} store; needs {needed} | Deleted on {deleted} of {all} stores; needs {needed}',
   state: '{state}',
-  storeState: 'State on this store',
+  storeState: 'Peer state',
   noState: 'none',
   unchanged: 'as before',
   recordEpoch: 'Record epoch',

@@ -126,6 +126,23 @@ function beginRequest({ detail: clicks }: MouseEvent): void {
 </template>
 
 <style scoped>
+/* A lesson leaves only "Back" here, which needs no line of its own. */
+@media (min-width: 600px) {
+  header.in-lesson {
+    align-items: flex-start;
+    min-height: 70px;
+    padding-bottom: 4px;
+  }
+
+  header.in-lesson :deep(.say) {
+    flex-basis: 0;
+  }
+
+  header.in-lesson :deep(button) {
+    margin-top: 10px;
+  }
+}
+
 @media (max-width: 599px), (max-height: 479px) {
   /* The lesson has its own words and button, and needs the room. */
   header.in-lesson :deep(:is(.say p, .buttons)) {

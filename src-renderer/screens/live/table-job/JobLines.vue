@@ -16,7 +16,7 @@ const icons = { done: Check, skipped: Minus, failed: X, waiting: Hourglass, now:
 </script>
 
 <template>
-  <ol class="stack one-column">
+  <ol class="stack one-column" :class="{ numbered: hasNumbers }">
     <li v-for="({ kind, text, progress }, index) in lines" :key="index" :aria-current="progress === 'now' && 'step'">
       <button
         type="button"
@@ -85,6 +85,19 @@ const icons = { done: Check, skipped: Minus, failed: X, waiting: Hourglass, now:
     gap: 4px;
     padding: 0 3px;
     font-size: var(--text-small);
+  }
+
+  /* The rows of a table must stay level, so only a card wraps them. */
+  .numbered .job-line {
+    height: auto;
+    min-height: var(--line-height);
+    padding-block: 3px;
+    line-height: 14px;
+    text-align: start;
+  }
+
+  .numbered span {
+    white-space: normal;
   }
 }
 </style>

@@ -35,7 +35,7 @@ const hue = computed(() => storeHue(store.ordinal))
       <slot v-else />
     </header>
     <JobLines class="steps mt-2" :lines="store.steps" :has-numbers="!isColumn" @open="$emit('open', $event)">
-      <ul v-if="store.checks.length > 0" class="checks small stack by-user">
+      <ul v-if="store.checks.length > 0" class="checks small stack by-user" data-place="job-checks">
         <li v-for="{ text, progress } in store.checks" :key="text" :class="progress">{{ text }}</li>
       </ul>
     </JobLines>
@@ -155,6 +155,12 @@ article.in-table {
 }
 
 @container card (max-width: 200px) {
+  .record {
+    height: 28px;
+    line-height: 14px;
+    white-space: normal;
+  }
+
   .checks {
     margin-left: 8px;
     padding-left: 6px;

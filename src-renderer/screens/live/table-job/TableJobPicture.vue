@@ -25,7 +25,7 @@ const { view, usualStores, isOver } = defineProps<{
 defineEmits<{ choose: [regionId: number]; open: [storeId: number, kind: JobStep['kind']] }>()
 
 /** The widths of cards and their gap, in px. */
-const CARD_PX = { narrow: 164, wide: 220, max: 300, gap: 12, minLarge: 240 }
+const CARD_PX = { narrow: 156, wide: 220, max: 300, gap: 8, minLarge: 240 }
 const TABLE_PX = { names: 220, minColumn: 150 }
 
 const { t } = useI18n()
@@ -97,7 +97,7 @@ const logColumnLayout = computed(() => {
           <ClientCard class="grow" :text="view.you.text" :state="view.you.state" />
           <i class="call rigid relative" :class="view.you.arrow" />
         </div>
-        <JobCoordinatorCard class="coordinator" :coordinator="view.coordinator" />
+        <JobCoordinatorCard class="coordinator" data-place="job-coordinator" :coordinator="view.coordinator" />
         <JobRegionMarks
           v-if="view.marks.length > 0"
           class="regions"
@@ -111,6 +111,7 @@ const logColumnLayout = computed(() => {
         <div
           v-else
           class="stores stack"
+          data-place="job-stores"
           :class="{ table: usesTableLayout, untouched: usesTableLayout && hasNoStoreStarted }"
           :style="{ '--columns': columnCount, '--names': `${inset}px`, gap: `${gap}px` }"
         >
@@ -317,7 +318,11 @@ const logColumnLayout = computed(() => {
   }
 }
 
-@container job (max-width: 520px) {
+@container job (max-width: 540px) {
+  .stores {
+    --card-padding: 8px 6px 6px;
+  }
+
   .top {
     grid-template-columns: minmax(0, 1fr);
     gap: 10px;
