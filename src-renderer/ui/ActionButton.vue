@@ -1,7 +1,9 @@
 <script setup lang="ts">
 // The standard text button.
 
-defineProps<{
+import { useTemplateRef, watch } from 'vue'
+
+const { disabled } = defineProps<{
   /** Whether the border is hidden until the pointer is over the button. */
   quiet?: boolean
   primary?: boolean
@@ -11,10 +13,28 @@ defineProps<{
   large?: boolean
   disabled?: boolean
 }>()
+
+// The browser takes the focus from a button that is disabled while its action runs. Give it back afterwards.
+const button = useTemplateRef<HTMLElement>('button')
+let hadFocus = false
+watch(
+  () => disabled,
+  () => {
+    if (disabled) hadFocus = document.activeElement === button.value
+    else if (hadFocus && document.activeElement === document.body) button.value?.focus({ preventScroll: true })
+  },
+  { flush: 'post' },
+)
 </script>
 
 <template>
-  <button class="inline-row nowrap medium" type="button" :class="{ quiet, primary, danger, large }" :disabled>
+  <button
+    ref="button"
+    class="inline-row nowrap medium"
+    type="button"
+    :class="{ quiet, primary, danger, large }"
+    :disabled
+  >
     <slot />
   </button>
 </template>

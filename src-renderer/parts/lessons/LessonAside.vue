@@ -1,8 +1,9 @@
 <script setup lang="ts">
-import { ChevronRight } from '@lucide/vue'
-import { computed, onDeactivated } from 'vue'
+import { computed, onActivated, onDeactivated, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { ownNodeNames } from '#database/model/node-names'
+import { nextStepCommand } from '#renderer/services/commands/command'
+import { provideCommands } from '#renderer/services/commands/command-registry'
 import { runAction } from '#renderer/services/commands/run-command'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { useAddStoresText, useLessonText, useOpenChallenge, useStartLesson } from '#renderer/services/lessons'
@@ -19,8 +20,6 @@ const { progress, canContinue = true } = defineProps<{
   progress: LessonProgress
   /** Whether the lesson may advance. It may not while the diagram shows an earlier moment. */
   canContinue?: boolean
-  /** Whether the lesson's button is secondary, because the diagram has the main one. */
-  isSecondary?: boolean
 }>()
 
 const lessonParts: readonly LessonPart[] = ['see', 'guess', 'do', 'keep']
@@ -64,6 +63,30 @@ const canAdvance = computed(
 )
 if (lessonStore.lessons.length === 0) void runAction(t('screen.learn'), lessonStore.loadList)
 
+const panel = useTemplateRef<HTMLElement>('panel')
+const isAsking = computed(() => progress.question !== undefined && guess.value === undefined)
+
+/** Focuses the first answer or the main button. While they are disabled, the panel keeps the focus for them. */
+function focusControl(): void {
+  const control = panel.value?.querySelector<HTMLElement>('.answers :enabled, .advance:enabled') ?? panel.value
+  control?.focus({ preventScroll: control === panel.value })
+}
+
+/** Takes the focus back if a step has removed or disabled its button, but not from where the user has moved it. */
+function keepFocus(): void {
+  const focused = document.activeElement
+  const isLost = focused === document.body || focused === panel.value || focused?.matches(':disabled') === true
+  if (isLost && canContinue) focusControl()
+}
+watch([panel, isAsking, isReady, isBusy, canAdvance], keepFocus, { flush: 'post' })
+onActivated(keepFocus)
+
+async function advance(): Promise<void> {
+  if (isAsking.value) focusControl()
+  else if (canAdvance.value && !isBusy.value) await perform(primaryAction.value.run)
+}
+provideCommands([{ ...nextStepCommand, title: () => t('live.next'), run: advance }], () => canContinue)
+
 // Stop a finished lesson when the user leaves, because that repairs the cluster.
 onDeactivated(() => {
   if (['done', 'failed'].includes(progress.state) && !isBusy.value) void perform(() => lessons.stop.mutate())
@@ -71,7 +94,7 @@ onDeactivated(() => {
 </script>
 
 <template>
-  <div class="lesson column">
+  <div ref="panel" class="lesson column" tabindex="-1">
     <header class="row spread quiet">
       <span class="grow">{{ count === 0 ? '' : t('live.lesson.number', { number: shownNumber, count }) }}</span>
       <ShareButtons />
@@ -97,7 +120,7 @@ onDeactivated(() => {
       <strong class="heavy">{{ guess.text }}</strong>
       {{ guess.because }}
     </p>
-    <template v-if="progress.question && !guess">
+    <template v-if="progress.question && isAsking">
       <h3 class="subheading">{{ textOf(progress.question.text) }}</h3>
       <div class="answers stack" role="group" :aria-label="textOf(progress.question.text)">
         <!-- The second click of a double click was meant for "Continue", which was in this place. -->
@@ -122,9 +145,14 @@ onDeactivated(() => {
         @click="perform(nextLessonAction.run)"
         >{{ nextLessonAction.text }}</ActionButton
       >
-      <ActionButton :primary="!isSecondary" :disabled="isBusy || !canAdvance" @click="perform(primaryAction.run)"
-        >{{ primaryAction.text }}<ChevronRight :size="14" aria-hidden="true"
-      /></ActionButton>
+      <ActionButton
+        class="advance"
+        primary
+        aria-keyshortcuts="F10"
+        :disabled="isBusy || !canAdvance"
+        @click="advance"
+        >{{ primaryAction.text }}</ActionButton
+      >
     </footer>
     <slot />
   </div>
@@ -134,6 +162,9 @@ onDeactivated(() => {
 .lesson {
   gap: 14px;
   min-height: 100%;
+  /* The column would clip the focus ring. */
+  padding-left: var(--space-1);
+  outline: none;
 }
 
 header {
@@ -201,7 +232,18 @@ footer {
 
 footer :deep(button) {
   width: 100%;
-  justify-content: center;
+  height: auto;
+  min-height: 32px;
+  padding-block: var(--space-1);
+  white-space: normal;
+}
+
+@media (hover: hover) {
+  .advance::after {
+    content: attr(aria-keyshortcuts) / '';
+    font-size: var(--text-small);
+    font-weight: 400;
+  }
 }
 
 @media (max-width: 599px), (max-height: 479px) {
