@@ -8,6 +8,7 @@ import { en as live } from './live/en'
 import { en as newTable } from './new-table/en'
 import { en as overview } from './overview/en'
 import { en as requestBars } from './request-bars/en'
+import { en as tour } from './tour/en'
 import { en as tracing } from './trace/en'
 
 export { english, readSentences } from '#locales/text'
@@ -24,6 +25,7 @@ export const pageTexts = {
   error,
   overview,
   lab,
+  tour,
 }
 
 /** Creates a translatable text from a message id. The compiler checks the id and the names of the parameters. */

@@ -65,6 +65,7 @@ import { zhCN as stageCode } from './stage-code/zh-cn'
 import { zhCN as stageSentence } from './stage-sentences/zh-cn'
 import { zhCN as storage } from './storage/zh-cn'
 import { zhCN as stores } from './stores/zh-cn'
+import { zhCN as tour } from './tour/zh-cn'
 import { zhCN as tracing } from './trace/zh-cn'
 import { zhCN as vectorData } from './vector-data/zh-cn'
 import { zhCN as workbench } from './workbench/zh-cn'
@@ -163,6 +164,7 @@ export const zhCN: Messages = {
   engines,
   error,
   learn,
+  tour,
   live,
   connect,
   overview,

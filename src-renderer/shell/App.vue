@@ -2,7 +2,7 @@
 // The root component: sidebar, current screen, inspector, bottom panel, banners and global dialogs.
 
 import { useTitle } from '@vueuse/core'
-import { computed, ref, watch } from 'vue'
+import { computed, defineAsyncComponent, ref, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute } from 'vue-router'
 import { useSeenEventsStore } from '../parts/events/seen-events-store'
@@ -14,6 +14,7 @@ import { useKeyboard } from '../services/commands/keyboard'
 import { runCommand } from '../services/commands/run-command'
 import { useConnectionStore } from '../services/connection/connection-store'
 import { useSessionStore } from '../services/stores/session-store'
+import { useTourStore } from '../services/stores/tour-store'
 import { afterPaint } from '../ui/after-paint'
 import NewClusterDialog from './clusters/NewClusterDialog.vue'
 import HelpSheet from './commands/HelpSheet.vue'
@@ -41,11 +42,14 @@ import SideBar from './side-bar/SideBar.vue'
 import PauseBar from './stepping/PauseBar.vue'
 import StepAnnouncer from './stepping/StepAnnouncer.vue'
 
+const TourBar = defineAsyncComponent(() => import('./tour/TourBar.vue'))
+
 const { t } = useI18n()
 const route = useRoute()
 const connection = useConnectionStore()
 const layout = useLayoutStore()
 const session = useSessionStore()
+const tour = useTourStore()
 const isStale = computed(() => ['lost', 'stopped', 'denied'].includes(connection.state))
 const isInspecting = computed(() => route.query['inspect'] !== undefined)
 
@@ -79,7 +83,7 @@ watch(
 </script>
 
 <template>
-  <div class="app stack full-height">
+  <div class="app stack full-height" :class="{ touring: tour.statement }">
     <!-- It comes first, so that the pause bar and the screens can replace its commands. -->
     <StepAnnouncer />
     <SideBar />
@@ -91,6 +95,8 @@ watch(
         <FailureBoundary v-if="isInspecting"><InspectorPane /></FailureBoundary>
       </main>
       <FailureBoundary><PauseBar /></FailureBoundary>
+      <!-- It stays after the tour, to delete the tour's table. -->
+      <FailureBoundary v-if="tour.statement || tour.codeStatement || tour.moveCount > 0"><TourBar /></FailureBoundary>
       <LabBar v-if="session.remote?.lab && screenOf(route.path)?.needsCluster" />
       <FailureBoundary v-if="layout.isPanelOpen"><BottomPanel /></FailureBoundary>
     </div>
@@ -113,10 +119,14 @@ watch(
   grid-template-rows: minmax(0, 1fr);
 }
 
+/* The system draws the window's buttons at its very edge. Where they are on the right, the panel has no frame under them. */
 .panel {
+  --frame: max(0px, var(--space-2) - var(--window-buttons));
+  --corner: max(0px, var(--radius-panel) - var(--window-buttons));
+
   grid-column: 2;
-  margin: var(--space-2) var(--space-2) var(--space-2) 0;
-  border-radius: var(--radius-panel);
+  margin: var(--frame) var(--frame) var(--frame) 0;
+  border-radius: var(--corner);
   background: var(--color-surface);
   box-shadow: var(--shadow-panel);
 }
@@ -128,14 +138,22 @@ watch(
   padding-right: calc(var(--space-4) + var(--window-buttons));
 }
 
-/* A notice must not cover the buttons of the pause bar. */
+.touring {
+  --tour-height: 88px;
+}
+
+/* A notice must not cover the buttons of the bars. */
+.touring > .notice {
+  bottom: calc(20px + var(--tour-height));
+}
+
 .panel:has(> .pause-bar) ~ .notice {
-  bottom: 76px;
+  bottom: calc(76px + var(--tour-height, 0px));
 }
 
 /* The sidebar of a remote cluster is dark. */
 .remote + .panel {
-  margin-left: var(--space-2);
+  margin-left: var(--frame);
 }
 
 /* On a phone, the sidebar is a menu. */

@@ -88,6 +88,13 @@ describe('a right click in the window', () => {
   })
 })
 
+it("has no border of the panel under the window's buttons", async (context) => {
+  const { page } = await windowAt(context, '/learn')
+  if (process.platform === 'darwin') return
+  const { x = 0, y, width = 0 } = (await page.locator('.app > .panel').boundingBox()) ?? {}
+  expect({ top: y, right: x + width }).toEqual({ top: 0, right: await page.evaluate('innerWidth') })
+})
+
 // This test comes last, because the page cannot reach the program afterwards.
 it("keeps a banner's button clear of the window's buttons", async (context) => {
   const { app, page } = await windowAt(context, '/learn')

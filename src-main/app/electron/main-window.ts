@@ -14,13 +14,13 @@ export const frameColors = {
 const currentColors = () => frameColors[nativeTheme.shouldUseDarkColors ? 'dark' : 'light']
 
 /** The bottom of the page's title row, in pixels from the top. The system draws the window's buttons over that row. */
-const TITLE_ROW_BOTTOM = 60
+const TITLE_ROW_BOTTOM = 52
 
 /** Whether the system places and colours the window's buttons itself, as macOS does. */
 const hasNativeButtons = process.platform === 'darwin'
 
 const titleBarOverlay = () => ({
-  // The colour is transparent, so the panel's corner and a dialog's backdrop show through. It still determines the hover colour.
+  // The colour is transparent, so a dialog's backdrop shows through. It still determines the hover colour.
   color: `${currentColors().panel}00`,
   symbolColor: currentColors().symbols,
   height: TITLE_ROW_BOTTOM,

@@ -71,6 +71,7 @@ export const glossary = {
     name: 'META_REGION (saved metadata)',
     text: "A store saves the latest metadata of each region under META_REGION_ and the region's id, at each change of state.",
   },
+  design: { name: 'DingoDB’s design document', text: 'A tour shows its statements in your cluster, with their code.' },
   recordEpoch: {
     name: 'Record epoch',
     text: "The version of a region's saved metadata on one store. It begins at 0, and grows with each change of state.",
@@ -103,7 +104,7 @@ export const glossary = {
   replica: { name: 'Replica', text: "One store's copy of a region." },
   learner: { name: 'Learner', text: 'A replica that receives entries, but has no vote.' },
   epoch: {
-    name: 'Epoch (conf_version, version)',
+    name: 'Epoch',
     text: 'Two numbers of a region, such as 1-2. Moves raise the first (not in DingoDB); splits and merges raise the second. Stores use them to spot outdated clients.',
   },
   split: { name: 'Split', text: 'Divides the keys of a region between two regions.' },

@@ -64,6 +64,7 @@ export const glossary: Texts<typeof en> = {
     name: 'META_REGION（已保存的元数据）',
     text: '每次状态变化时，Store 都把 Region 的最新元数据保存在“META_REGION_ 加 Region id”这个 key 下。',
   },
+  design: { name: 'DingoDB 设计文档', text: '导览会在你的集群里逐条展示它的要点和代码。' },
   recordEpoch: {
     name: '记录 epoch（record epoch）',
     text: '某个 Store 上已保存的 Region 元数据的版本，从 0 开始，每次状态变化加一。',
@@ -87,7 +88,7 @@ export const glossary: Texts<typeof en> = {
   replica: { name: '副本（replica）', text: 'Region 在某个 Store 上的一份拷贝。' },
   learner: { name: '学习者（learner）', text: '接收条目但没有投票权的副本。' },
   epoch: {
-    name: 'Epoch（conf_version、version）',
+    name: 'Epoch',
     text: 'Region 的两个数，例如 1-2。迁移使第一个增大（DingoDB 中不变），分裂和合并使第二个增大，Store 据此发现路由已过期的客户端。',
   },
   split: { name: '分裂（split）', text: '把一个 Region 的 key 分给两个 Region。' },

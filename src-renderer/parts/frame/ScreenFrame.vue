@@ -76,7 +76,7 @@ async function toggleDrawer(): Promise<void> {
   flex-wrap: wrap;
   gap: 6px 10px;
   /* The buttons keep their size when the user zooms out. */
-  min-height: max(52px, env(titlebar-area-height, 0px) - var(--space-2));
+  min-height: max(52px, env(titlebar-area-height, 0px));
   padding: 6px calc(16px + var(--window-buttons)) 6px 24px;
 }
 

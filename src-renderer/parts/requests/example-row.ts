@@ -61,9 +61,8 @@ export function useExampleTable(): () => Promise<number> {
 }
 
 /**
- * Returns functions that write an example row, paused at its first stage. They never replace a row of the user: if
- * `ada` has another value, they write `ada-2`, and so on. Both throw API errors.
- * @param step false to write without pausing
+ * Returns functions that write or read an example row, paused at its first stage. They never replace a row of the user: if
+ * `ada` has another value, they write `ada-2`, and so on. All throw API errors.
  */
 export function useExampleRow() {
   const client = useApiClient()
@@ -143,5 +142,11 @@ export function useExampleRow() {
     return undefined
   }
 
-  return { writeToExampleTable, writeToRegion }
+  /** Reads the example row of the table `people`, and returns the trace id. */
+  async function read(): Promise<string> {
+    const { bytes } = await client.keyspace.resolve.query({ key: keyOf(await ensureExampleTable(), EXAMPLE_KEY, 1) })
+    return stepRequests.get(bytes)
+  }
+
+  return { writeToExampleTable, writeToRegion, read }
 }

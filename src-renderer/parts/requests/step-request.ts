@@ -68,7 +68,8 @@ export function useStepRequests() {
   return { put, replace, get, remove, createTable, createVectorTable, dropTable }
 }
 
-function traceIdOf({ traceId }: TableJob): string {
+/** Returns the trace id of a job that runs step by step. */
+export function traceIdOf({ traceId }: TableJob): string {
   assert(traceId !== undefined, 'a job that runs step by step has a trace')
   return traceId
 }

@@ -41,3 +41,11 @@ export function useTableCreation() {
 
   return { waitForJob, create }
 }
+
+/** Returns `wanted`, with a number if a table has that name. */
+export function freeTableName(wanted: string, tables: ReadonlyArray<{ readonly name: string }>): string {
+  const takenNames = new Set(tables.map(({ name }) => name.toLowerCase()))
+  let name = wanted
+  for (let suffix = 2; takenNames.has(name); suffix++) name = `${wanted}${suffix}`
+  return name
+}

@@ -1,7 +1,7 @@
 <script setup lang="ts">
-// The Learn screen: a greeting with the next thing to try, and the list of lessons.
+// The Learn screen: a greeting with the next thing to try, the tour of the design document, and the list of lessons.
 
-import { Plus, Server } from '@lucide/vue'
+import { ChevronLeft, Plus, Server } from '@lucide/vue'
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
@@ -18,11 +18,14 @@ import { useProgressText } from '#renderer/services/messages/progress-text'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { usePreferencesStore } from '#renderer/services/stores/preferences-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
+import { TOUR_ADDRESS } from '#renderer/services/stores/tour-store'
 import { useWorkspacesStore } from '#renderer/services/stores/workspaces-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import type { LessonSummary } from '#tools/lessons/lesson'
+import DesignStatements from './DesignStatements.vue'
 import HeroPicture from './HeroPicture.vue'
 import LessonCards from './LessonCards.vue'
+import TourCard from './TourCard.vue'
 import { useKillLeader } from './use-kill-leader'
 import WhereItRuns from './WhereItRuns.vue'
 
@@ -99,7 +102,15 @@ const write = () => runWhileBusy(async () => router.push({ name: 'live', query: 
 </script>
 
 <template>
-  <ScreenFrame :title="t('screen.learn')">
+  <ScreenFrame v-if="route.query['view'] === 'design'" :title="t('screen.learn')">
+    <template #about>
+      <ActionButton quiet @click="router.push('/learn')">
+        <ChevronLeft :size="15" aria-hidden="true" />{{ t('tour.toLessons') }}
+      </ActionButton>
+    </template>
+    <DesignStatements />
+  </ScreenFrame>
+  <ScreenFrame v-else :title="t('screen.learn')">
     <template #commands>
       <ActionButton v-if="!isWebsite" quiet @click="runCommand('session.connect')">
         <Server :size="15" aria-hidden="true" />{{ t('command.connect') }}
@@ -161,6 +172,9 @@ const write = () => runWhileBusy(async () => router.push({ name: 'live', query: 
     </section>
     <WhereItRuns v-if="isWebsite" />
     <ErrorCard v-if="error" class="error" :error />
+    <TourCard class="mt-3">
+      <ActionButton large @click="router.push(TOUR_ADDRESS)">{{ t('tour.open') }}</ActionButton>
+    </TourCard>
     <LessonCards :lessons="lessonStore.lessons" :next="nextLessonCandidate?.lessonId" @start="startLesson" />
   </ScreenFrame>
 </template>

@@ -74,7 +74,6 @@ const openChallenge = useOpenChallenge()
             <LessonPicture :lesson-id="lesson.lessonId" :you="t('learn.you')" />
             <ActionButton
               class="start"
-              :primary="lesson.lessonId === next"
               :disabled="!canStart(lesson)"
               :aria-label="t('learn.startOne', { start: startText(lesson), lesson: textOf(lesson.title) })"
               >{{ startText(lesson) }}</ActionButton
@@ -182,23 +181,24 @@ svg:not(.mark) {
   height: 100%;
 }
 
-.start {
+.art .start {
   position: absolute;
   right: 6px;
   bottom: 6px;
   height: 24px;
   padding: 0 9px;
+  background: var(--color-surface);
   opacity: 0;
 }
 
 .next .start,
 li:hover .start,
-.start:focus-visible {
+.art .start:focus-visible {
   opacity: 1;
 }
 
 @media (hover: none) {
-  .start {
+  .art .start {
     opacity: 1;
   }
 }

@@ -38,6 +38,7 @@ import { useKnownRanges } from './change/use-known-ranges'
 import CodePanel from './code/CodePanel.vue'
 import IdleAside from './IdleAside.vue'
 import { recordStoreContents, useInsideStore } from './inside/inside-store'
+import { linkedPart } from './inside/store-parts'
 import LessonRanges from './LessonRanges.vue'
 import { liveViews, useLiveView, type ExplanationTab } from './live-view'
 import LiveHeader from './LiveHeader.vue'
@@ -144,6 +145,8 @@ watch(traceId, () => (showsLogs.value = false))
 /** The key ranges to draw instead of the logs. Drawing a network partition needs the log cards, and hides them. */
 const ranges = computed(() => (showsLogs.value || isSplitting.value ? undefined : knownRanges.value))
 
+openForLesson(isDrawerOpen, () => lesson.onLive)
+
 const insideStore = useInsideStore()
 recordStoreContents(
   () => liveRequest.isStepping.value,
@@ -152,6 +155,12 @@ recordStoreContents(
 watch(
   () => insideStore.selected,
   (part) => (isDrawerOpen.value ||= part !== undefined),
+)
+// A link can select a box. This runs late, because opening the view deselects it.
+watch(
+  [() => route.query['part'], isScreenActive],
+  ([part]) => (insideStore.selected = viewMode.value === 'inside' ? linkedPart(part) : undefined),
+  { immediate: true, flush: 'post' },
 )
 
 const { showRegion } = useShownRequest(region, traceId, isScreenActive)
@@ -181,8 +190,6 @@ const phases = computed(() => {
   }
 })
 
-openForLesson(isDrawerOpen, () => lesson.onLive)
-
 /** The length up to which a sentence, such as "No.", makes no sense without its question. */
 const MAX_BARE_ANSWER_LENGTH = 10
 
@@ -205,7 +212,9 @@ const returnToNow = createEscapeHandler(
   () => !live.isNow,
   () => live.show(undefined),
 )
-useStepKeys((focused) => focused.closest('.live') !== null && focused.closest('.stage') === null, { move: live.move })
+useStepKeys((focused) => focused.closest('.live, .lesson') !== null && focused.closest('.stage') === null, {
+  move: live.move,
+})
 
 const hasVectors = computed(() => region.tile.value?.hasVectors === true)
 const openData = (query: string) => void router.push(`/data/${region.tableId.value ?? ''}?${query}`)
@@ -272,12 +281,19 @@ const regionMenu = computed(() =>
   })),
 )
 
+/** Uncovers the lesson's panel, whose own command then takes the lesson's steps. */
+function showLesson(): void {
+  insideStore.selected = undefined
+  isDrawerOpen.value = true
+}
+
 provideCommands([
   {
     ...nextStepCommand,
     title: () => t('live.next'),
-    unavailable: () => (liveRequest.isPaused.value || !live.isNow ? undefined : t('tracing.reason.nothingHeld')),
-    run: step,
+    unavailable: () =>
+      liveRequest.isPaused.value || !live.isNow || lesson.onLive ? undefined : t('tracing.reason.nothingHeld'),
+    run: () => (lesson.onLive && live.isNow ? showLesson() : step()),
   },
 ])
 </script>
@@ -434,8 +450,13 @@ provideCommands([
   display: flex;
   flex-direction: column;
   container-type: inline-size;
-  min-height: max(100%, 576px);
+  min-height: max(100%, 576px - var(--tour-height, 0px));
   padding: 0 26px 14px 24px;
+}
+
+/* This picture scrolls by itself. */
+.live:has(> .inside) {
+  min-height: 100%;
 }
 
 /* In the corner of the picture below it. */

@@ -149,10 +149,10 @@ const asideLabels = computed(() => ({
   scheduling: t('regions.scheduling.mode.label'),
 }))
 const isDrawerOpen = ref(false)
-// A link to the schedulers opens the drawer, which holds their panel in a small window.
+// A link to the schedulers or to the saved record opens the drawer, which holds them in a small window.
 watch(
-  () => route.query['view'] === 'scheduling',
-  (isSchedulingView) => (isDrawerOpen.value = isSchedulingView),
+  () => route.query['view'] === 'scheduling' || route.query['view'] === 'record',
+  (isInDrawer) => (isDrawerOpen.value = isInDrawer),
   { immediate: true },
 )
 

@@ -7,6 +7,7 @@ import type { NavigationItem } from './navigation-items'
 
 /** The glossary terms that the search explains, each with the screen and view that shows it. */
 const routeByTerm = {
+  design: 'learn?view=design',
   put: 'live?view=inside&own=write',
   get: 'live?view=inside&own=read',
   deleteKey: 'data',
@@ -68,6 +69,7 @@ const routeByTerm = {
 
 /** Further keywords for each term: calls, fields and errors of DingoDB's protocol, and terms of its design document. */
 const keywordsByTerm: Readonly<Partial<Record<keyof typeof routeByTerm, string>>> = {
+  design: 'design document tour architecture 设计文档 导览 架构',
   put: 'KvBatchPut KeyValue write',
   get: 'KvBatchGet reader read',
   deleteKey: 'KvBatchDelete KvDeleteRange TxnDeleteRange',
@@ -100,7 +102,7 @@ const keywordsByTerm: Readonly<Partial<Record<keyof typeof routeByTerm, string>>
   election: 'RequestVote PreVote candidate',
   heartbeat: 'StoreHeartbeat',
   commit: 'committed_index',
-  epoch: 'RegionEpoch region_epoch EREGION_VERSION',
+  epoch: 'RegionEpoch region_epoch conf_version version EREGION_VERSION',
   split: 'SplitRegion CMD_SPLIT',
   merge: 'MergeRegion PrepareMerge CommitMerge CMD_MERGE',
   move: 'CMD_CHANGE_PEER',

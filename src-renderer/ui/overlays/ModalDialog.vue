@@ -36,7 +36,9 @@ function setOpen(isOpen: boolean): void {
 /** Focuses the first field instead of the button that closes the dialog. */
 function focusField(event: Event): void {
   const dialog = event.target instanceof HTMLElement ? event.target : undefined
-  const field = dialog?.querySelector<HTMLElement>('input:checked, input:not([type=radio]), select, textarea')
+  const field = dialog?.querySelector<HTMLElement>(
+    'input:checked, input:not([type=radio]), select, textarea, [autofocus]',
+  )
   if (!field) return
   event.preventDefault()
   field.focus()

@@ -18,6 +18,7 @@ const rows = '[role=grid] [role=row] >> nth=1'
 /** Every screen and view. */
 export const screens: readonly ShownScreen[] = [
   { name: 'learn', address: '/learn', ready: 'li h3' },
+  { name: 'learn-design', address: '/learn?view=design', ready: 'li h4' },
   { name: 'docs', address: '/docs/guide/04-raft.md', ready: 'article figure' },
   { name: 'live', address: '/live', ready: 'article li' },
   { name: 'overview', address: '/overview', ready: '.regions a, canvas' },

@@ -25,6 +25,7 @@ import TextField from '#renderer/ui/fields/TextField.vue'
 import { useInView } from '#renderer/ui/in-view'
 import ColumnsEditor from './ColumnsEditor.vue'
 import JobProgress from './JobProgress.vue'
+import OwnEngineNote from './OwnEngineNote.vue'
 import VectorFields from './VectorFields.vue'
 
 /** The form that creates a table of any kind. Only the name is required. */
@@ -150,6 +151,7 @@ async function create(mode: 'create' | 'createInSteps'): Promise<void> {
         <p class="small quiet">{{ t('newTable.about.engine') }}</p>
       </header>
       <EngineCards v-model="store.form" :raft-replicas="replicas.raftCount.value" />
+      <OwnEngineNote v-if="$route.query['view'] === 'own-engine'" />
     </section>
     <section>
       <header>

@@ -4,3 +4,8 @@ declare module 'virtual:stage-code' {
   const codes: import('#app/browser/common/stage-code').StageCodes
   export default codes
 }
+
+/** The source code of the design document's statements, by the names of the declarations. */
+declare module 'virtual:statement-code' {
+  export { default } from 'virtual:stage-code'
+}

@@ -263,7 +263,7 @@ watch(
       <PartBox class="raw" v-bind="boxPropsOf('raw')" :note="rawEngineNote">
         <RawEngineWork :view is-shared :is-folded />
         <p v-if="recentCallsText">{{ recentCallsText }}</p>
-        <RegionRanges :view :engines="enginesOnRaw" />
+        <RegionRanges data-place="region-ranges" :view :engines="enginesOnRaw" />
       </PartBox>
 
       <template v-if="!isIntroduction">
@@ -309,8 +309,8 @@ watch(
   --log-row: 26px;
   --box-padding: 7px;
 
-  flex: 1 0 auto;
-  max-height: max(300px, 100vh - 186px - var(--code-height, 0px));
+  flex: 1 1 0;
+  min-height: 300px;
 }
 
 .parts {
@@ -621,12 +621,6 @@ watch(
 
 .narrow .commands > .arrows {
   transform: scaleY(-1);
-}
-
-@container (max-width: 699px) {
-  .inside {
-    max-height: max(300px, 100vh - 240px - var(--code-height, 0px));
-  }
 }
 
 /* With many added Engines, the picture scrolls sideways. In two rows, one engine would seem to call another. */

@@ -19,6 +19,10 @@ export const partNames = {
 export type StorePart = keyof typeof partNames | 'stateMachine' | 'raw' | 'client' | 'coordinators' | AddedPart
 type AddedPart = `added:${string}`
 
+/** Returns the box that `part` names in an address, or undefined if not every store has such a box. */
+export const linkedPart = (name: unknown): StorePart | undefined =>
+  [...Object.keys(partNames), 'stateMachine', 'raw'].find((part): part is StorePart => part === name)
+
 /** Returns the box of an engine. That of an added one has a prefix, because its name may be that of another box. */
 export const partOfEngine = (engine: string): StorePart => (isBuiltInEngine(engine) ? engine : `added:${engine}`)
 

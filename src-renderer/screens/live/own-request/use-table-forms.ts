@@ -1,5 +1,6 @@
 import { computed, reactive, ref, shallowRef, watch } from 'vue'
 import { useStepRequests } from '#renderer/parts/requests/step-request'
+import { freeTableName } from '#renderer/parts/requests/table-creation'
 import { toTableDescription, formProblems, emptyTableForm } from '#renderer/parts/requests/table-draft-store'
 import { useTablesStore } from '#renderer/services/stores/tables-store'
 import type { TableNode } from '#tools/inspection/tables/table-view-types'
@@ -21,19 +22,12 @@ export function useTableForms(isShown: () => boolean, shownTableId: () => number
   const deletable = computed(() => tables.defaultTenantTables.filter(({ source }) => source === 'coordinator'))
   const options = computed(() => deletable.value.map(({ tableId, name }) => ({ value: String(tableId), label: name })))
 
-  function findFreeName(): string {
-    const takenNames = new Set(tables.tables.map(({ name }) => name))
-    let name = EXAMPLE_NAME
-    for (let suffix = 2; takenNames.has(name); suffix++) name = `${EXAMPLE_NAME}${suffix}`
-    return name
-  }
-
   watch(
     isShown,
     async (isOpen) => {
       if (!isOpen) return
       await tables.load()
-      newTableForm.name ||= findFreeName()
+      newTableForm.name ||= freeTableName(EXAMPLE_NAME, tables.tables)
       const preselectedTable = deletable.value.find(({ tableId }) => tableId === shownTableId()) ?? deletable.value[0]
       tableIdToDelete.value = String(preselectedTable?.tableId ?? '')
     },

@@ -57,7 +57,7 @@ watch(
 </script>
 
 <template>
-  <DropdownMenu :label="t('regions.change.menu.label')" :items />
+  <span class="flex" data-place="region-change"><DropdownMenu :label="t('regions.change.menu.label')" :items /></span>
   <SplitDialog
     v-model:open="isSplitOpen"
     :region-id

@@ -1,0 +1,140 @@
+/** The tour of the design document. After a change, `npx vitest run design-table --update` rewrites the guide's table. */
+export const en = {
+  title: 'DingoDB’s design document',
+  about: 'This program implements it. See its {count} statements in your own cluster, in about 15 minutes.',
+  open: 'Take the tour',
+  start: 'Start with the goal',
+  resume: 'Continue with statement {number}',
+  seenOf: '{seen} of {count} seen',
+  seen: 'Seen',
+  toLessons: 'Back to the lessons',
+  needsCluster: 'Open a local cluster to see the statements in it. You can read their code without one.',
+  show: 'Show me',
+  code: 'Code',
+  ofStatement: '{action}: statement {number}',
+  position: 'Statement {number} of {count}',
+  preparing: 'Preparing your cluster …',
+  previous: 'Previous statement',
+  next: 'Next statement',
+  finish: 'Finish the tour',
+  end: 'End the tour',
+  notReached: 'The cluster did not reach this step. Check on Overview that all nodes are running, and try again.',
+  section: { goal: 'Goal', architecture: 'Architecture', flows: 'The four flows', metadata: 'Metadata' },
+  ownEngine: {
+    title: 'An Engine of your own',
+    text: 'Create one from the template, close the window, and start it again with your file. Your Engine then appears above. In a clone, write “npx .” for “dingo-sandbox”.',
+    guide: 'How to write and test one',
+  },
+  statement: {
+    components: {
+      title: 'Parts can be replaced',
+      says: 'Components do not depend on each other directly, and each can have several implementations.',
+      look: 'Each table chooses one implementation of Engine. Yours can be one of them.',
+    },
+    storage: {
+      title: 'Storage and two layers',
+      says: 'Storage manages all storage of a store. Below it are two interfaces, Engine and RawEngine. An Engine can contain a RawEngine.',
+      look: 'Follow the arrows from Storage down to the engines, and from there to the raw engine.',
+    },
+    raftKvEngine: {
+      title: 'An engine with Raft',
+      says: 'RaftKvEngine replicates with Raft, and is meant for production.',
+      look: 'It adds each write to a log. The state machine applies the write once a majority has it.',
+    },
+    rocksEngine: {
+      title: 'An engine with one replica',
+      says: 'RocksEngine has one replica on one node, for production or for tests.',
+      look: 'It has no Raft log: its arrow goes straight to the raw engine.',
+    },
+    memEngine: {
+      title: 'An engine in memory',
+      says: 'MemEngine keeps its data in memory, mainly for tests.',
+      look: 'No arrow leads from it to the store’s raw engine, so a restart empties it.',
+    },
+    rawRocksEngine: {
+      title: 'The raw engine',
+      says: 'RawRocksEngine wraps RocksDB and hides its details. Other raw engines can replace it.',
+      look: 'This is the raw engine of your store. You choose it when you create a cluster.',
+    },
+    regions: {
+      title: 'Regions',
+      says: 'A region is the unit in which data is distributed and scheduled. Regions move, split and merge while they serve.',
+      look: 'Each region has one range of a table’s keys. Open “Change” to split or merge this one. A move needs a spare store.',
+    },
+    raftGroups: {
+      title: 'One Raft group per region',
+      says: 'Each region has its own Raft group and its own Raft log.',
+      look: 'Each line is the log of one region. A crown marks the groups that this store leads.',
+    },
+    sharedRocksDb: {
+      title: 'One RocksDB per node',
+      says: 'All regions of a node share one RocksDB.',
+      look: 'In the raw engine, the regions are only ranges of keys, side by side.',
+    },
+    bytes: {
+      title: 'Bytes, rarely copied',
+      says: 'Keys and values are bytes, and are copied as little as possible on their way.',
+      look: 'Only the code can show this: a decoded command points into the bytes of its log entry.',
+    },
+    put: {
+      title: 'Writing a row',
+      says: 'A KvPut passes through the service, Storage, the engine, Raft, the state machine and the raw engine.',
+      look: 'This is a real write to the table people. Press F10 or “Next step” to follow it down.',
+    },
+    get: {
+      title: 'Reading a row',
+      says: 'A KvGet passes through the service, Storage, the engine’s reader and the raw engine.',
+      look: 'Press F10 or “Next step” to follow this read. It adds nothing to the log.',
+    },
+    states: {
+      title: 'Two states',
+      says: 'A region has two states: the coordinator keeps that of the region, and each store that of its peer.',
+      look: 'The boxes show the state on each store. The state in the coordinators is above them.',
+    },
+    createRegion: {
+      title: 'Creating a region',
+      says: 'A store creates a region in seven steps, from checking the request to reporting to the coordinator.',
+      look: 'Press F10 or “Next step” for each step. The tour deletes its empty table when you move on.',
+    },
+    checks: {
+      title: 'Three checks',
+      says: 'The first step checks that the region is new (absent, NEW, epoch 0), that its range is valid, and that the store is among its peers.',
+      look: 'The first step lists the three checks. The document’s epoch is called the record epoch here.',
+    },
+    deleteRegion: {
+      title: 'Deleting a region',
+      says: 'A store deletes a region in seven steps, and updates its metadata both before and after it closes the Raft node.',
+      look: 'The tour has created a table to delete. Press F10 or “Next step”, and watch the state change.',
+    },
+    majority: {
+      title: 'More than half',
+      says: 'A table counts as deleted only when more than half of the stores have reported success.',
+      look: 'The coordinator counts the reports. Press F10 or “Next step” until it has enough.',
+    },
+    serverMeta: {
+      title: 'The store’s own metadata',
+      says: 'StoreServerMeta has the state of the store. It is not saved, and comes from the configuration at each start.',
+      look: 'It has the id, the address and the state of this store.',
+    },
+    regionMeta: {
+      title: 'The metadata of its regions',
+      says: 'StoreRegionMeta has the metadata of all regions of the store, and reports it to the coordinator at intervals.',
+      look: 'It has one record for each region. The explanation says when the store last reported them.',
+    },
+    savedRecord: {
+      title: 'The saved record',
+      says: 'At each change of state, the metadata is saved at once under META_REGION_ and the region’s id. Only the latest version is kept.',
+      look: 'The document saves a common.Region. Like today’s DingoDB, we save a store_internal.Region.',
+    },
+    recordEpoch: {
+      title: 'The record epoch',
+      says: 'The epoch of that metadata is its version: it changes with the state, and only grows.',
+      look: 'We call it the record epoch, because today’s DingoDB uses “epoch” for changes of peers and ranges.',
+    },
+    metaManager: {
+      title: 'One manager for both',
+      says: 'StoreMetaManager holds StoreServerMeta and StoreRegionMeta.',
+      look: 'Both are inside its box. That was the last statement.',
+    },
+  },
+} as const

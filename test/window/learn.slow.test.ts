@@ -1,0 +1,132 @@
+import { afterAll, expect, it, type TestContext } from 'vitest'
+import { apiOfPage } from './support/api-of-page'
+import { expectAccessible } from './support/page-checks'
+import { goToAddress } from './support/page-scripts.js'
+import { temporaryDirectory } from './support/temporary-directory'
+import { until } from './support/until'
+import { resizeWindow, startWindow, type WindowProgram } from './support/window-program'
+
+const userData = temporaryDirectory()
+let program: WindowProgram | undefined
+afterAll(async () => {
+  await program?.app.close()
+  userData.remove()
+})
+
+async function smallWindowAt(context: TestContext, address: string) {
+  program ??= await startWindow(context, userData.path, ['--base-port', '0'])
+  await resizeWindow(program, { width: 1100, height: 700 })
+  const { page } = program
+  await page.evaluate(goToAddress, address)
+  const api = apiOfPage(page)
+  return {
+    page,
+    api,
+    button: (name: string | RegExp) => page.getByRole('button', { name }),
+    reaches: (number: number) => page.locator('[aria-busy=false]', { hasText: `Statement ${number} of` }).waitFor(),
+    tableNames: async () => [...new Set((await api.inspection.overview.query()).tiles.map((tile) => tile.tableName))],
+  }
+}
+
+it('names DingoDB on the first screen, has one main button, and finds the design document', async (context) => {
+  const { page, button } = await smallWindowAt(context, '/learn')
+  await button('Start: Inside a store').click({ trial: true })
+  expect(await page.locator('main .primary').allInnerTexts()).toEqual(['Write a row, step by step'])
+  await page.getByRole('heading', { name: /DingoDB/ }).waitFor()
+  await button('Search').click()
+  await page.getByRole('combobox').fill('design')
+  await page.getByRole('option', { name: /design document/ }).click()
+  await button('Code: statement 17').click()
+  await page.locator('.code-lines [aria-current]', { hasText: 'settle(regionId' }).waitFor()
+  await page.keyboard.press('Escape')
+})
+
+/** The text of the element that each statement points at. Statement 10 shows its code. */
+const pointedTexts = [
+  /--add-engine/,
+  /Storage/,
+  /RaftKvEngine/,
+  /RocksEngine/,
+  /MemEngine/,
+  /RawRocksEngine/,
+  /Change/,
+  /RaftNodeManager/,
+  /before g.*from m/s,
+  /function decodeCommand/,
+  /Write ada/,
+  /Read ada/,
+  /each store.*coordinators/s,
+  /Create the Raft peer/,
+  /range valid/,
+  /Close the Raft node/,
+  /of 3/,
+  /^StoreServerMeta/,
+  /^StoreRegionMeta/,
+  /^META_REGION_\d+/,
+  /Record epoch 1.*Record epoch 0/s,
+  /StoreMetaManager/,
+]
+
+it('shows all 22 statements with Enter alone, and leaves neither a table nor a pause', async (context) => {
+  const { page, api, button, reaches, tableNames } = await smallWindowAt(context, '/learn?view=design')
+  await button('Start with the goal').click()
+  for (const [index, hasText] of pointedTexts.entries()) {
+    await reaches(index + 1)
+    const pointed = page.locator('[data-pointed], .code-lines', { hasText })
+    await until(`statement ${index + 1} is in view`, async () => {
+      const { y = -1, height = 0 } = (await pointed.boundingBox()) ?? {}
+      return y >= 0 && y + height <= ((await page.locator('.tour-bar').boundingBox())?.y ?? 0)
+    })
+    if (index === 0) await expectAccessible(page)
+    await page.keyboard.press('Enter')
+  }
+  await page.getByText('22 of 22 seen').waitFor()
+  await until('only the example table is left', async () => (await tableNames()).join() === 'people')
+  expect((await api.tracing.state.query()).pauses).toEqual([])
+})
+
+it('cleans up after a user who reloads and then hurries through the flows', async (context) => {
+  const { page, api, button, reaches, tableNames } = await smallWindowAt(context, '/learn?view=design')
+  await button('Show me: statement 14').click()
+  await reaches(14)
+  await page.reload()
+  await button('Next statement').click({ clickCount: 4 })
+  await reaches(18)
+  await until('only the example table is left', async () => (await tableNames()).join() === 'people')
+  expect((await api.tracing.state.query()).pauses).toEqual([])
+})
+
+it("keeps the tour's table if the user has written to it", async (context) => {
+  const { page, api, button, reaches } = await smallWindowAt(context, '/learn?view=design')
+  await button('Show me: statement 14').click()
+  await reaches(14)
+  await button('Finish').click()
+  await page.getByRole('heading', { name: /^Created tour/ }).waitFor()
+  const tableId = Math.max(...(await api.tables.jobs.query()).map((job) => job.tableId ?? 0))
+  const key = { kind: 'table', tableId, text: 'mine' } as const
+  await api.keyspace.put.mutate({ key, value: Uint8Array.of(7) })
+  await button('Previous statement').click()
+  await reaches(13)
+  expect((await api.keyspace.value.query({ key })).value?.[0]).toBe(7)
+})
+
+it('takes lesson 3 with the keyboard alone, and shows all its stores in a small window', async (context) => {
+  const { page, api, button } = await smallWindowAt(context, '/learn')
+  await button('Start: A table is born').click()
+  const focused = page.locator('.lesson button:focus:enabled')
+  let cardCount = 0
+  for (let presses = 0; (await focused.innerText()) !== 'Next lesson'; presses++) {
+    const { step, question } = (await api.lessons.progress.query()) ?? {}
+    for (const card of await page.locator('.table-job article').all()) {
+      const { y = 0, height = 0 } = (await card.boundingBox()) ?? {}
+      expect(y + height, `the bottom of a store in step ${step}`).toBeLessThanOrEqual(700)
+      cardCount += 1
+    }
+    await page.keyboard.press(question === undefined && presses % 3 < 2 ? 'F10' : 'Enter')
+    await until('the lesson advances', async () => {
+      const progress = await api.lessons.progress.query()
+      return progress?.state === 'done' || (progress?.step !== step && progress?.state === 'waiting')
+    })
+  }
+  expect(cardCount).toBeGreaterThan(0)
+})
