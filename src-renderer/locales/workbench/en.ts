@@ -97,6 +97,7 @@ export const en = {
       text: 'Only what POSIX guarantees: a power loss can lose any file name whose directory was not synced.',
     },
   },
+  stopTesting: 'Stop testing',
   testAgain: 'Run again',
 
   firstSeed:

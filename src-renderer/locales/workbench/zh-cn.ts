@@ -90,6 +90,7 @@ export const zhCN: Texts<typeof en> = {
     ext4: { name: 'ext4（默认）', text: '与大多数 Linux 机器一样，新文件同步之后，断电不会丢失其文件名。' },
     strict: { name: '严格', text: '只提供 POSIX 的保证：目录未同步时，断电可能丢失其中的文件名。' },
   },
+  stopTesting: '停止测试',
   testAgain: '重新运行',
 
   firstSeed:

@@ -233,6 +233,9 @@ provideCommands(
       <ActionButton quiet @click="updateQuery({ view: undefined })">{{ t('workbench.calls.test') }}</ActionButton>
     </template>
     <template v-else-if="engine && !view?.error && !onWebsite()" #commands>
+      <ActionButton quiet @click="runAction(t('workbench.stopTesting'), workbench.stopTesting)">
+        {{ t('workbench.stopTesting') }}
+      </ActionButton>
       <ActionButton quiet :disabled="isKindUnknown" @click="startCluster()">
         <ClusterIcon :size="15" aria-hidden="true" />{{ t('workbench.startCluster') }}
       </ActionButton>

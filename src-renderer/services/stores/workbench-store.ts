@@ -100,6 +100,7 @@ export const useWorkbenchStore = defineStore('workbench', () => {
     allowAccess: (stopped: 'tests' | 'file', scope: 'path' | 'all') =>
       client.workbench.allowAccess.mutate({ stopped, scope }),
     testAll: () => client.workbench.testAll.mutate(),
+    stopTesting: () => client.workbench.stopTesting.mutate(),
     testAgain: () => client.workbench.testAgain.mutate(),
     /** Starts a cluster on an engine. Returns false if the user chooses to keep unsaved input instead. */
     startCluster: async (engineId: string, on: 'one-store' | 'all-nodes'): Promise<boolean> => {

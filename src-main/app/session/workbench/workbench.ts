@@ -113,6 +113,16 @@ export class Workbench {
     })
   }
 
+  /** Stops testing and watching the chosen engine. Its results go with it, because they would be incomplete. */
+  stopTesting(): Promise<void> {
+    return this.#selectionQueue.run(async () => {
+      await this.#stopTestLoop()
+      this.#engineId = undefined
+      this.#state = untestedState
+      this.#updateState({})
+    })
+  }
+
   /**
    * Sets the simulated file system for all further tests, and restarts those of the chosen engine.
    * @throws SandboxError as {@link choose} does

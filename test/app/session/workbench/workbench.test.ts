@@ -123,6 +123,17 @@ describe('workbench', () => {
     expect(workbench.view.firstSeed).toBe(4711)
   })
 
+  it('interrupts the run when the user stops testing, and shows no verdict', async () => {
+    endOf = ({ signal }) => new Promise((resolve) => signal?.addEventListener('abort', () => resolve()))
+    const workbench = await openWorkbench()
+    const { view: untested } = workbench
+    await workbench.choose('level')
+    await expect.poll(() => works.length).toBe(1)
+    await workbench.stopTesting()
+    expect(works.map(({ signal }) => signal?.aborted)).toEqual([true])
+    expect(workbench.view).toEqual(untested)
+  })
+
   it('allows only an access that was denied, and only in the tests of that engine', async () => {
     const workbench = await openWorkbench()
     await workbench.chooseOwn(mine)
