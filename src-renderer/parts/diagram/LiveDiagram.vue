@@ -193,6 +193,7 @@ function endPartitionLine(): void {
               v-for="link in shownLinks"
               :key="`${link.from}-${link.to}`"
               class="link"
+              :pathLength="link.state === 'cut' ? 1 : undefined"
               :class="link.state"
               :d="link.path"
             />
@@ -329,6 +330,11 @@ svg {
   stroke-dasharray: 2 10;
   stroke-opacity: 0.7;
   stroke-width: 3;
+}
+
+/* Only its two ends are left. A whole line would look like traffic. */
+.link.cut {
+  stroke-dasharray: 0.2 0.6;
 }
 
 .card {
