@@ -281,6 +281,7 @@ export const en = {
     fields: 'Fields',
     bytes: 'Bytes',
     whole: 'Show the whole record',
+    wholeRange: 'Key range: {keys}. A key such as r/1002 is the beginning of partition 1002.',
     wholeTitle: '{key} on {store}',
     same: 'the same on all stores that answer',
     notSame: 'not the same on all stores',

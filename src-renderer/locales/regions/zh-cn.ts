@@ -275,6 +275,7 @@ export const zhCN: Texts<typeof en> = {
     fields: '字段',
     bytes: '字节',
     whole: '显示完整记录',
+    wholeRange: '键范围：{keys}。形如 r/1002 的 key 表示分区 1002 的起点。',
     wholeTitle: '{store} 上的 {key}',
     same: '有应答的 Store 上都相同',
     notSame: '各 Store 上不完全相同',

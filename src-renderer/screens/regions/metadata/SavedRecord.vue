@@ -35,14 +35,18 @@ const tabs = computed(() => [
 ])
 const isFullRecordOpen = ref(false)
 
+const rangeText = computed(() => {
+  const { fields, keys, hasNoKeys = false } = replica.value ?? {}
+  return fields && (hasNoKeys ? t('regionMetadata.noKeys') : formatters.keys(keys, fields))
+})
 const lines = computed(() => {
   if (replica.value?.fields === undefined) return []
-  const { fields, keys, hasNoKeys = false, recordEpoch } = replica.value
+  const { fields, recordEpoch } = replica.value
   return [
     `state: ${fields.state}`,
     ...(recordEpoch === undefined ? [] : [`record epoch: ${recordEpoch}`]),
     'definition:',
-    `  range: ${hasNoKeys ? t('regionMetadata.noKeys') : formatters.keys(keys, fields)}`,
+    `  range: ${rangeText.value ?? ''}`,
     `  epoch: ${formatEpoch(fields)}`,
   ]
 })
@@ -126,6 +130,7 @@ const changeEvents = computed(() => detail.changes.filter((change) => change.sto
       wide
       :title="t('regions.record.wholeTitle', { key: record.key, store })"
     >
+      <p v-if="rangeText" class="quiet mb-3">{{ t('regions.record.wholeRange', { keys: rangeText }) }}</p>
       <JsonView :json="record.json" label="store_internal.Region" :depth="4" />
     </ModalDialog>
   </div>
