@@ -1,4 +1,4 @@
-import { bytesToHex } from '../bytes/hex'
+import { bytesToHex, hexToBytes } from '../bytes/hex'
 
 // Escapes begin with a backslash, so that no two keys look the same: `\n`, `\r`, `\t`, `\\`, `\u{200b}` for one
 // character, and `\x00ff` for bytes that are not text.
@@ -109,6 +109,18 @@ export function textOfBytes(bytes: Uint8Array): string {
   const text = decodeText(bytes)
   if (text !== undefined) return visibleText(text)
   return `\\x${bytesToHex(bytes)}`
+}
+
+/** Reverses {@link textOfBytes}. Returns undefined if the text has no escapes, or if no bytes are shown in this way. */
+export function bytesOfEscapedText(text: string): Uint8Array | undefined {
+  if (!escapeLikePattern.test(text)) return undefined
+  if (/^\\x./.test(text)) return hexToBytes(text)
+  const unescaped = text.replace(
+    /\\[\\nrt]|\\u\{((?:10|[\da-f])?[\da-f]{1,4})\}/g,
+    (escape, code: string | undefined) =>
+      code === undefined ? (JSON.parse(`"${escape}"`) as string) : String.fromCodePoint(Number.parseInt(code, 16)),
+  )
+  return visibleText(unescaped) === text ? new TextEncoder().encode(unescaped) : undefined
 }
 
 /** Returns at most `maxBytes` bytes, without splitting a UTF-8 character. */

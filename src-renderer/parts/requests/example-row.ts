@@ -1,4 +1,5 @@
 import { compareBytes } from '#base/bytes/bytes'
+import { bytesToHex } from '#base/bytes/hex'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import { ReportedError, toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -73,8 +74,12 @@ export function useExampleRow() {
 
   const isUserValue = (value: Uint8Array | undefined) =>
     value !== undefined && new TextDecoder().decode(value) !== EXAMPLE_VALUE
-  const keyOf = (tableId: number, name: string, suffix: number) =>
-    ({ kind: 'table', tableId, text: suffix === 1 ? name : `${name}-${suffix}` }) as const
+  function keyOf(tableId: number, name: string, suffix: number): KeyInput {
+    const text = suffix === 1 ? name : `${name}-${suffix}`
+    // The example's value is no row, so it must not get the key of one if the user's own `people` has columns.
+    const hasColumns = tables.tablesById.get(tableId)?.rowFormat === 'columns'
+    return { kind: 'table', tableId, text: hasColumns ? { hex: bytesToHex(new TextEncoder().encode(text)) } : text }
+  }
   const put = (key: KeyInput) => stepRequests.put(key, new TextEncoder().encode(EXAMPLE_VALUE))
 
   /**

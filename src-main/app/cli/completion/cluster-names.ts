@@ -3,12 +3,11 @@ import { bytesToHex } from '#base/bytes/hex'
 import { decodeText } from '#base/strings/visible-text'
 import { addressOf } from '#database/client/cluster-client'
 import { isSandboxVersion } from '#database/client/inspection-client'
-import { codecForNewRows } from '#database/client/table-description'
 import type { KeyRange } from '#database/model/key-range'
 import { nodeNameOf, shortNodeName } from '#database/model/node-number'
 import { cellText } from '#database/model/rows/cells'
-import { possibleKeyPrefixes } from '#database/model/rows/possible-keys'
 import { roleOfReplicas, roleOfStore, storeRoleNouns } from '#database/model/store'
+import { typedKeyPrefixes } from '#tools/inspection/keys/typed-key'
 import { lacksKeys, readRegionMap } from '#tools/inspection/regions/region-map'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
 import { resolveKeyCodec } from '../rows/byte-arguments'
@@ -110,10 +109,10 @@ async function keyNames(
 /** Returns the key prefixes to read, without the table prefix. */
 function keyPrefixes(typed: string, isHex: boolean, table: CatalogueTable | undefined): readonly Uint8Array[] {
   if (table?.rows === undefined) return [Buffer.from(typed, isHex ? 'hex' : 'utf8')]
-  const { rows, definition } = table
+  const { rows } = table
   // A typed prefix helps only for text: the number 12 is not stored beside 1.
   const isText = rows.types[rows.keyColumns[0] ?? 0]?.kind === 'text'
-  return isText && typed !== '' ? possibleKeyPrefixes(rows, typed, codecForNewRows(definition)) : [new Uint8Array()]
+  return typedKeyPrefixes(table, isText ? typed : '')
 }
 
 /**

@@ -1,6 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
 import type { ClusterClient } from '#database/client/cluster-client'
+import { layoutOf } from '#database/client/table-description'
 import type { Job } from '#database/model/job'
 import { isRegionReady, type MappedRegion } from '#database/model/mapped-region'
 import { NodeNames } from '#database/model/node-names'
@@ -24,6 +25,7 @@ import { transferLeader } from '#tools/inspection/changes/transfer-leader'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { readStores } from '#tools/inspection/health/read-stores'
 import { keyViewOf } from '#tools/inspection/keys/key-view'
+import { typedBoundary } from '#tools/inspection/keys/typed-key'
 import { readJob } from '#tools/inspection/regions/read-job'
 import { missingStores } from '#tools/inspection/regions/region-jobs'
 import { lacksKeys, readRegionMap } from '#tools/inspection/regions/region-map'
@@ -33,7 +35,7 @@ import { exitStatus, printResult, type Command, type CommandContext } from '../c
 import { withClient } from '../connection'
 import { readTimeoutMs, usageError, writingOptions, type Option, type ParsedOptions } from '../options'
 import { hexOption, keyOptions, resolveKeyCodec } from '../rows/byte-arguments'
-import { readKeyArguments } from '../rows/row-arguments'
+import { readKeyArguments, hasRawKey } from '../rows/row-arguments'
 import { readVectorId } from '../rows/vector-rows'
 import { findTableToChange, findSelectedVectorTable } from '../tables/find-table'
 import { expectChangeableRegions, findRegion, forceChangeOption, parseRegionId } from './region-commands'
@@ -79,7 +81,15 @@ A region with vectors or documents can only be split at an id, even with --force
         key = client.vectors.key(vectorTable, readVectorId(options))
       } else {
         const codec = await resolveKeyCodec(reader, options, signal, findTableToChange)
-        const [userKey = new Uint8Array()] = keysOf?.(codec) ?? []
+        const [word = '', ...moreWords] = options.positionals
+        const { table } = codec
+        // Only the whole key of a row selects a hash partition.
+        const isBoundary =
+          table?.rows !== undefined &&
+          layoutOf(table.definition).strategy !== 'hash' &&
+          moreWords.length === 0 &&
+          !hasRawKey(options)
+        const [userKey = new Uint8Array()] = isBoundary ? [typedBoundary(table, word)] : (keysOf?.(codec) ?? [])
         key = codec.encode(userKey)
       }
       const progress = followChange(client, options, context)

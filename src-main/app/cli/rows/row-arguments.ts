@@ -3,14 +3,13 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { decodeInput } from '#base/strings/input-text'
 import { expectWellFormed } from '#base/strings/well-formed-text'
 import { decodeRow } from '#database/model/rows/decode-row'
-import { guessRowKeys } from '#database/model/rows/table-rows'
 import { text } from '#locales/app/text'
+import { typedKeys, typedRowKeys } from '#tools/inspection/keys/typed-key'
 import { rowJsonAdvice } from '#tools/inspection/row-files/common/cell-json'
 import { pairOfRow, type RowPair } from '#tools/inspection/row-files/row-files'
-import type { CommandContext } from '../command'
+import type { CommandContext, Output } from '../command'
 import { usageError, type ParsedOptions } from '../options'
 import { fullName } from '../tables/find-table'
-import { rowKeys } from '../tables/table-rows'
 import { parseBytesArgument, readByteArguments, type UserKeyCodec } from './byte-arguments'
 
 /** Whether the key is given as raw bytes, even if the table has columns. */
@@ -31,19 +30,21 @@ export async function readKeyArguments(
     return () => keys
   }
   if (options.positionals.length === 0) options.expectPositionals('KEY')
-  const plainKey = () => parseBytesArgument('KEY', options.expectPositionals('KEY')[0] ?? '', options, context.output)
   return ({ table }) => {
-    if (table?.source === 'regions') return [plainKey(), ...guessRowKeys(options.positionals[0] ?? '')]
-    if (table?.rows === undefined) return [plainKey()]
-    if (table.source !== 'coordinator' || options.positionals.length > 1)
-      return rowKeys(table, table.rows, options.positionals)
-    // A table that the coordinators define can hold plain keys and values beside its rows.
-    try {
-      return [...rowKeys(table, table.rows, options.positionals), plainKey()]
-    } catch {
-      return [plainKey()]
-    }
+    if (table?.rows !== undefined && options.positionals.length > 1) return typedRowKeys(table, options.positionals)
+    return keysOfArgument(table, options.expectPositionals('KEY')[0] ?? '', options, context.output)
   }
+}
+
+/** Returns the keys that one argument can mean, without the table's prefix. @throws SandboxError INVALID_ARGUMENT */
+export function keysOfArgument(
+  table: UserKeyCodec['table'],
+  argument: string,
+  options: ParsedOptions,
+  output: Output,
+): readonly Uint8Array[] {
+  const bytes = parseBytesArgument('KEY', argument, options, output)
+  return table === undefined || options.flag('hex') ? [bytes] : typedKeys(table, argument)
 }
 
 /** Reads the argument ROW, or returns undefined if the arguments are KEY and VALUE. */

@@ -4,11 +4,10 @@ import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { RegionRoute } from '#database/client/regions/region-route'
-import { codecForNewRows } from '#database/client/table-description'
 import type { ExpiringPair } from '#database/model/expiring-pair'
 import type { KeyRange } from '#database/model/key-range'
-import { possibleKeyPrefixes } from '#database/model/rows/possible-keys'
 import { text } from '#locales/app/text'
+import { typedBoundary, typedKeyPrefixes } from '#tools/inspection/keys/typed-key'
 import type { RegionFailure } from '#tools/inspection/regions/leader-circuit-breaker'
 import { bytesJson } from '#tools/inspection/row-files/common/cell-json'
 import { expiryJson } from '#tools/inspection/row-files/common/extra-columns'
@@ -19,7 +18,6 @@ import { clusterOptions, usageError, type ParsedOptions } from '../options'
 import { tableFinder } from '../tables/find-table'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
 import {
-  firstColumnPrefix,
   noteUnknownColumns,
   rowJson,
   shortCell,
@@ -170,13 +168,13 @@ function scanRanges(options: ParsedOptions, { keys, table }: UserKeyCodec, outpu
     const starts =
       table === undefined || rowFormat === undefined
         ? [parseBytesArgument('--prefix', prefixArgument, options, output)]
-        : possibleKeyPrefixes(rowFormat, prefixArgument, codecForNewRows(table.definition))
+        : typedKeyPrefixes(table, prefixArgument)
     return starts.flatMap((start) => rangesBetween(keys, start, endOfPrefix(start)))
   }
   const parseBoundary = (argumentName: string, word: string) =>
     table === undefined || rowFormat === undefined
       ? parseBytesArgument(argumentName, word, options, output)
-      : firstColumnPrefix(table, rowFormat, word)
+      : typedBoundary(table, word)
   const start = startArgument === undefined ? noBytes : parseBoundary('START', startArgument)
   const end = endArgument === undefined || endArgument === '' ? undefined : parseBoundary('END', endArgument)
   const orderNote = table && startArgument !== undefined ? textOrderNote(table, rowFormat) : undefined

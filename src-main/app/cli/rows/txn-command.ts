@@ -25,6 +25,7 @@ import {
   previewBytes,
   type UserKeyCodec,
 } from './byte-arguments'
+import { keysOfArgument } from './row-arguments'
 
 const statementForms = [
   'begin',
@@ -198,7 +199,7 @@ class TransactionSession {
       return undefined
     }
     const hasKey = form.includes('KEY')
-    const key = hasKey ? this.#codec.encode(this.#bytesOf('KEY', keyArgument)) : noBytes
+    const key = hasKey ? this.#keyOf(keyArgument, form.includes('VALUE')) : noBytes
     // With --table, the table was checked when it was found.
     if (this.#codec.table === undefined && hasKey && form !== 'get KEY') {
       await checkMayChange(this.#tables, key, { signal: this.#context.signal })
@@ -267,6 +268,18 @@ class TransactionSession {
       }
     }
     return rows
+  }
+
+  #keyOf(word: string, isWritten: boolean): Uint8Array {
+    const { table } = this.#codec
+    if (isWritten && table?.rows !== undefined && !this.#options.flag('hex'))
+      throw usageError(
+        text('commandErrors.needsRow', { table: table.name }),
+        text('commandErrors.rowInTransactionAdvice'),
+      )
+    // Looking for the other forms of the key would wait for the locks of the script's own transactions.
+    const [key = noBytes] = keysOfArgument(table, word, this.#options, this.#context.output)
+    return this.#codec.encode(key)
   }
 
   #bytesOf(argumentName: string, word: string): Uint8Array {

@@ -3,45 +3,16 @@ import type { DefinedTable } from '#database/client/cluster-client'
 import { codecForNewRows, PARTITION_PREFIX_LENGTH } from '#database/client/table-description'
 import { cellText, type Cell } from '#database/model/rows/cells'
 import { decodeRowKey } from '#database/model/rows/decode-row'
-import { encodeKeyPrefix } from '#database/model/rows/encode-row'
-import { possibleRowKeys } from '#database/model/rows/possible-keys'
 import { isVisibleColumn, isSortedAsText, type RowFormat } from '#database/model/rows/row-columns'
-import { text } from '#locales/app/text'
 import { rowView } from '#tools/inspection/keys/row-view'
 import { cellJson } from '#tools/inspection/row-files/common/cell-json'
 import type { CatalogueTable } from '#tools/inspection/tables/catalogue'
 import type { Output } from '../command'
-import { usageError } from '../options'
 import { previewBytes } from '../rows/byte-arguments'
 import { fullName } from './find-table'
 
 /** The cells of a row that users see, with the names of their columns. */
 export type NamedCells = ReadonlyArray<readonly [column: string, cell: Cell]>
-
-/**
- * Returns the keys that a row can have, without namespace and partition id.
- * @param values the values of the key columns, as text
- * @throws SandboxError INVALID_ARGUMENT
- */
-export function rowKeys(table: CatalogueTable, rowFormat: RowFormat, values: readonly string[]): readonly Uint8Array[] {
-  const keyColumnNames = rowFormat.keyColumns.map((columnIndex) => rowFormat.columns[columnIndex]?.name ?? '')
-  if (values.length !== keyColumnNames.length) {
-    throw usageError(
-      text('commandErrors.keyColumns', { table: fullName(table), keyColumnNames: keyColumnNames.join(', ') }),
-      text('commandErrors.keyColumnsAdvice'),
-    )
-  }
-  const cells: Cell[] = []
-  for (const [keyPosition, index] of rowFormat.keyColumns.entries()) cells[index] = values[keyPosition] ?? null
-  return possibleRowKeys(rowFormat, cells, codecForNewRows(table.definition))
-}
-
-/**
- * Returns the prefix of all keys whose first column has this value.
- * @throws SandboxError INVALID_ARGUMENT
- */
-export const firstColumnPrefix = ({ definition }: CatalogueTable, rowFormat: RowFormat, value: string): Uint8Array =>
-  encodeKeyPrefix(rowFormat, [value], codecForNewRows(definition))
 
 /** Returns a warning if the table's numeric keys are sorted as text, or undefined if they are sorted by value. */
 export const textOrderNote = (table: DefinedTable, rowFormat: RowFormat | undefined): string | undefined =>

@@ -35,24 +35,32 @@ export function equivalentRowKeys(
 export const possibleRowKeys = (format: RowFormat, cells: readonly Cell[], codecVersion: CodecVersion) =>
   inBothVersions(codecVersion, (version) => equivalentRowKeys(format, cells, version))
 
+/** Returns a row that has these values in its first key columns, and is null otherwise. */
+export const cellsOfKey = ({ columns, keyColumns }: RowFormat, values: readonly Cell[]): readonly Cell[] =>
+  columns.map((_, index) => values[keyColumns.indexOf(index)] ?? null)
+
 /**
- * Returns the prefixes of all keys whose first column has this value or, if it is a text, begins with it.
+ * Returns the prefixes of all keys whose first columns have these values. If the last is a text, it may continue.
  * @param codecVersion the version of new rows, whose prefixes come first
  * @throws SandboxError the errors of `encodeRow`
  */
 export function possibleKeyPrefixes(
   format: RowFormat,
-  value: string,
+  values: readonly string[],
   codecVersion: CodecVersion,
 ): readonly Uint8Array[] {
-  const [first = 0] = format.keyColumns
-  const cells = format.columns.map((_, index) => (index === first ? value : null))
+  const cells = cellsOfKey(format, values)
+  const last = format.keyColumns[values.length - 1] ?? 0
+  const text = format.types[last]?.kind === 'text' ? (toStoredCell(format, last, cells) as Uint8Array) : undefined
+  const paddingLength = text === undefined ? 0 : encodedKeyLength(text.length) - unpaddedKeyLength(text.length)
   return inBothVersions(codecVersion, (version) => {
-    const prefixOf = (form: Cell) => encodeKeyPrefix(asStored(format), [form], version)
-    if (format.types[first]?.kind !== 'text') return storedFormsOf(format, cells, first, version).map(prefixOf)
-    const text = toStoredCell(format, first, cells) as Uint8Array
-    const whole = prefixOf(text)
-    return [whole.subarray(0, whole.length - encodedKeyLength(text.length) + unpaddedKeyLength(text.length))]
+    let starts: ReadonlyArray<readonly Cell[]> = [[]]
+    for (const index of format.keyColumns.slice(0, values.length)) {
+      const forms = index === last && text !== undefined ? [text] : storedFormsOf(format, cells, index, version)
+      starts = starts.flatMap((start) => forms.map((form) => [...start, form])).slice(0, MAX_CANDIDATE_KEYS)
+    }
+    const prefixes = starts.map((start) => encodeKeyPrefix(asStored(format), start, version))
+    return prefixes.map((prefix) => prefix.subarray(0, prefix.length - paddingLength))
   })
 }
 

@@ -1,7 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { encodeExactly } from '#base/strings/well-formed-text'
-import type { Cell } from './cells'
-import { encodeKeyPrefix } from './encode-row'
+import { cellText, type Cell } from './cells'
+import { rowBoundary } from './key-readings'
 import { possibleRowKeys } from './possible-keys'
 import { newTableCodec, parseSqlType, rowFormatOf, type RowColumn, type RowFormat } from './row-columns'
 import { columnsOf, keyColumnsOf, type TableDescription } from './table-description'
@@ -27,12 +27,14 @@ export function describedRowFormat(description: TableDescription): RowFormat | u
 
 /**
  * Returns the boundary before the first row whose first key column has this value, for `partitions.boundaries`.
- * @param value a value or its text; for a key-value table, a prefix of keys
+ * @param value a value, its text, or a list such as `"berlin", 7`; for a key-value table, a prefix of keys
  * @throws SandboxError INVALID_ARGUMENT if the column cannot have the value
  */
 export function partitionBoundary(description: TableDescription, value: Cell): Uint8Array {
   const format = describedRowFormat(description)
-  return format === undefined ? encodeExactly(String(value)) : encodeKeyPrefix(format, [value], newTableCodec(format))
+  return format === undefined
+    ? encodeExactly(String(value))
+    : rowBoundary(format, cellText(value), newTableCodec(format))
 }
 
 /** Returns the keys that a row has if its table's key is one INTEGER, BIGINT or VARCHAR column with this value. */

@@ -161,6 +161,7 @@ export const en = {
   noRegion: 'The cluster has no region {regionId}. See "region list".',
   incomplete:
     'The result is incomplete, because region {regions} could not be read. {message} | The result is incomplete, because the regions {regions} could not be read. {message}',
+  rowInTransactionAdvice: 'Write the row with "dingo-sandbox put", or give its bytes with --hex.',
   needsRow: '{table} has columns, so it needs a row instead of KEY and VALUE.',
   extraScanArgument: '"{surplus}" is one argument too many: the command takes START and END.',
   prefixWithRange: '--prefix cannot be combined with START and END.',
@@ -246,8 +247,6 @@ export const en = {
   buildTimedOut:
     'After {timeoutText}, {store} has no new index for region {regionId}. It may still be building: see its log, and "region show {regionId}".',
   noSchema: 'The cluster has no schema {schema}.',
-  keyColumns: 'The key of {table} is {keyColumnNames}.',
-  keyColumnsAdvice: 'Give one value for each column.',
   vectorPartitions: 'A vector table is partitioned by its ids.',
   vectorPartitionsAdvice: 'Use --split-at ID.',
   scalarType: 'A vector table has no columns of the type {sqlType}.',

@@ -155,6 +155,7 @@ export const zhCN: Texts<typeof en> = {
   keyMayExist: '未找到该 key，但它可能存在：{name} 的列和分区未知。请用“scan --hex”列出 key，再用 --hex 指定。',
   noRegion: '集群没有 Region {regionId}。参见“region list”。',
   incomplete: '结果不完整，因为无法读取 Region {regions}。{message}',
+  rowInTransactionAdvice: '请用 "dingo-sandbox put" 写入这一行，或用 --hex 给出它的字节。',
   needsRow: '{table} 有列，因此需要一行数据，而不是 KEY 和 VALUE。',
   extraScanArgument: '多了一个参数“{surplus}”：此命令接受 START 和 END。',
   prefixWithRange: '--prefix 不能与 START 和 END 同时使用。',
@@ -238,8 +239,6 @@ export const zhCN: Texts<typeof en> = {
   buildTimedOut:
     '{timeoutText} 后，{store} 仍没有 Region {regionId} 的新索引。它可能还在构建：请查看其日志和“region show {regionId}”。',
   noSchema: '集群没有 schema {schema}。',
-  keyColumns: '{table} 的主键是 {keyColumnNames}。',
-  keyColumnsAdvice: '请为每列给出一个值。',
   vectorPartitions: '向量表按 ID 分区。',
   vectorPartitionsAdvice: '请使用 --split-at ID。',
   scalarType: '向量表没有 {sqlType} 类型的列。',

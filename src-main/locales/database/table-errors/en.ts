@@ -48,6 +48,8 @@ export const en = {
   notLocked: 'No transaction has locked {key}.',
   lockedSince: 'Another transaction has locked {key} since.',
   valueRemoved: 'The old value of {key} cannot be restored, because the store has already removed it.',
+  keyColumns: 'The key of {table} is {keyColumnNames}.',
+  keyColumnsAdvice: 'Give one value for each column.',
   noColumns: 'The table {table} has no columns. Use keys and values.',
   notHex: '"{words}" is not hex.',
   noJob: 'There is no job {job}. Jobs are kept for ten minutes after their end.',

@@ -46,6 +46,8 @@ export const zhCN: Texts<typeof en> = {
   notLocked: '没有事务锁定 {key}。',
   lockedSince: '另一个事务后来锁定了 {key}。',
   valueRemoved: '不能恢复 {key} 的旧值，因为 Store 已将其清除。',
+  keyColumns: '{table} 的主键是 {keyColumnNames}。',
+  keyColumnsAdvice: '请为每列给出一个值。',
   noColumns: '表 {table} 没有列。请使用 key 和值。',
   notHex: '“{words}”不是十六进制。',
   noJob: '没有任务 {job}。任务结束后只保留十分钟。',

@@ -8,7 +8,8 @@ import { peerOperation, type OperationName } from '#database/tracing/common/stag
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import type { ClusterReader } from '../cluster-reader'
-import { keyPrefixes, parseTextOrHex, type TextOrHex } from '../keys/keyspace'
+import { parseTextOrHex, type TextOrHex } from '../keys/keyspace'
+import { typedBoundary } from '../keys/typed-key'
 import { dropOrphanRegion } from '../regions/orphan-regions'
 import { readJob } from '../regions/read-job'
 import { parseVectorId } from '../row-files/common/parse-vectors'
@@ -284,7 +285,10 @@ export class ClusterRegionChanges {
     let candidateKeys: readonly Uint8Array[]
     if (region.type !== 'STORE_REGION') candidateKeys = [parseVectorKey(region, parseTextOrHex(keyInput))]
     else if (table === undefined) candidateKeys = [parseTextOrHex(keyInput)]
-    else candidateKeys = (await keyPrefixes(table.tableId, keyInput, this.#reader)).prefixes
+    else {
+      const boundary = typeof keyInput === 'string' ? typedBoundary(table, keyInput) : parseTextOrHex(keyInput)
+      candidateKeys = this.#reader.client().tables.keys(table).encodePrefix(boundary)
+    }
     const key = candidateKeys.find((each) => rangeContains(range, each))
     if (key !== undefined) return key
     throw new SandboxError('INVALID_ARGUMENT', text('regionErrors.otherKey', { region: id }), {

@@ -1,9 +1,12 @@
+import { noBytes } from '#base/bytes/bytes'
+import { bytesOfEscapedText } from '#base/strings/visible-text'
 import { timestampWallMs } from '#database/model/keys/timestamp'
 import type { ColumnFamily, GetEngineResponse, KeyPlace as Place, TableFile } from '#proto/sandbox/inspection_pb'
 import type { ClusterReader } from '../cluster-reader'
 import { inspectNode } from '../health/inspect-node'
 import { decodeStoredKey, keyViewOf, type KeyView, type TableNames } from '../keys/key-view'
-import { resolveKeyInput, type KeyInput } from '../keys/keyspace'
+import { type KeyInput, possibleStoreKeys } from '../keys/keyspace'
+import { typedRowKeys } from '../keys/typed-key'
 import { findRegionOfKey } from '../regions/region-of-key'
 
 /** The state of a node's raw engine. Values that the engine does not report are undefined. */
@@ -134,9 +137,18 @@ export async function compactEngine(
 
 /** Finds where a node stores a key, by family. @throws SandboxError INVALID_ARGUMENT for a key that cannot be read */
 export async function readKeyLocation(reader: ClusterReader, nodeId: number, input: KeyInput): Promise<KeyLocation> {
-  const key = await resolveKeyInput(input, reader)
+  const keys = [...(await possibleStoreKeys(input, reader))]
   const { node, maps } = await inspectNode(reader, nodeId)
-  const { places } = await node.locateKey(key)
+  const table = input.kind === 'table' ? maps.names.table(input.tableId) : undefined
+  const typed = input.kind === 'table' && typeof input.text === 'string' ? input.text : ''
+  const shownBytes = bytesOfEscapedText(typed)
+  if (table && shownBytes) keys.push(reader.client().tables.keys(table).encode(shownBytes))
+  // The node decides which key is meant, because the row may be deleted, or its region may have no leader.
+  const found = await Promise.all(keys.map(async (key) => ({ key, places: (await node.locateKey(key)).places })))
+  const stored = found.find(({ places }) => places.some(({ value, isDeletion }) => value !== undefined || isDeletion))
+  // This throws for a key that does not fit the columns, which says more than "not found".
+  if (stored === undefined && table?.rows !== undefined && typed !== '') typedRowKeys(table, typed)
+  const { key = noBytes, places = [] } = stored ?? found[0] ?? {}
   const region = findRegionOfKey(maps.regions, key)
   return {
     nodeId,

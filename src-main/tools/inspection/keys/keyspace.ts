@@ -1,15 +1,15 @@
-import { keyAfter, type KeyValue } from '#base/bytes/bytes'
+import { keyAfter, type KeyValue, noBytes } from '#base/bytes/bytes'
 import { hexToBytes } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { encodeExactly } from '#base/strings/well-formed-text'
 import type { ClusterClient } from '#database/client/cluster-client'
-import { codecForNewRows, PARTITION_PREFIX_LENGTH, type TableKeys } from '#database/client/table-description'
+import { codecForNewRows, PARTITION_PREFIX_LENGTH } from '#database/client/table-description'
 import { keyOfVector } from '#database/client/vectors/vector-table'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import type { Cell, RowValue } from '#database/model/rows/cells'
 import { changeRow } from '#database/model/rows/change-row'
 import { encodeRow } from '#database/model/rows/encode-row'
-import { equivalentRowKeys, possibleKeyPrefixes } from '#database/model/rows/possible-keys'
+import { equivalentRowKeys, cellsOfKey } from '#database/model/rows/possible-keys'
 import type { CodecVersion, RowFormat } from '#database/model/rows/row-columns'
 import { text } from '#locales/tools/text'
 import type { ClusterReader } from '../cluster-reader'
@@ -27,6 +27,7 @@ import { keyViewOf, type KeyView } from './key-view'
 import { readPairs, type PairPageRequest } from './pair-page'
 import { rowTable, rowView, type RowTable, type RowView } from './row-view'
 import { firstExistingKey, readValue } from './scan-pairs'
+import { typedKeyPrefixes, typedKeys } from './typed-key'
 import { deletePair, readKeyExpiry, replacePair, restoreRow, writePair } from './write-pair'
 
 const MAX_IMPORTS = 16
@@ -36,7 +37,7 @@ export type TextOrHex = string | { readonly hex: string }
 
 /**
  * A key as a user enters it.
- * - `table`: a key without the table's prefix.
+ * - `table`: a key without the table's prefix. A text names a row by its key columns, and a vector by its id.
  * - `raw`: a whole key of the store.
  * - `row`: the values of a table's key columns, or their texts, in key order.
  */
@@ -299,8 +300,10 @@ export interface ExpiryOptions {
 }
 
 /** Returns the store-level prefixes for a key prefix that the user entered. See {@link ClusterKeyspaceViews.prefixes}. */
-export async function keyPrefixes(tableId: number, typed: TextOrHex, reader: ClusterReader): Promise<TableKeyPrefixes> {
+async function keyPrefixes(tableId: number, typed: TextOrHex, reader: ClusterReader): Promise<TableKeyPrefixes> {
   const table = await tableOf(tableId, reader)
+  if (table.vectors !== undefined && typeof typed === 'string' && typed !== '')
+    return { tableName: table.name, prefixes: [keyOfVector(table.vectors, parseVectorId(typed))] }
   const keyEncoder = reader.client().tables.keys(table)
   const userPrefixes = userKeyPrefixes(table, typed)
   return { tableName: keyEncoder.tableName, prefixes: userPrefixes.flatMap((start) => keyEncoder.encodePrefix(start)) }
@@ -310,28 +313,33 @@ export async function keyPrefixes(tableId: number, typed: TextOrHex, reader: Clu
  * Returns the possible encodings of a typed key prefix, without namespace and partition id.
  * @throws the same errors as {@link keyPrefixes}
  */
-const userKeyPrefixes = ({ rows, definition }: CatalogueTable, prefix: TextOrHex): readonly Uint8Array[] =>
-  rows === undefined || typeof prefix !== 'string' || prefix === ''
-    ? [parseTextOrHex(prefix)]
-    : possibleKeyPrefixes(rows, prefix, codecForNewRows(definition))
+const userKeyPrefixes = (table: CatalogueTable, prefix: TextOrHex): readonly Uint8Array[] =>
+  typeof prefix === 'string' ? typedKeyPrefixes(table, prefix) : [parseTextOrHex(prefix)]
 
 /**
  * Converts a key that the user entered to the full key in the store.
  * @throws SandboxError INVALID_ARGUMENT with the input field in `details.field`; CLIENT_NOT_FOUND
  */
 export async function resolveKeyInput(input: KeyInput, reader: ClusterReader): Promise<Uint8Array> {
-  if (input.kind === 'row') {
+  const keys = await possibleStoreKeys(input, reader)
+  return keys.length > 1 ? firstExistingKey(reader.client(), await reader.catalogue(), keys) : (keys[0] as Uint8Array)
+}
+
+/** Returns the keys in the store that an input can mean, the likeliest first. It throws as {@link resolveKeyInput} does. */
+export async function possibleStoreKeys(input: KeyInput, reader: ClusterReader): Promise<readonly Uint8Array[]> {
+  if (input.kind !== 'raw') {
+    const bytes = input.kind === 'table' ? parseTextOrHex(input.text) : noBytes
     const table = await tableOf(input.tableId, reader)
-    const rowFormat = requireRowFormat(table)
-    const cells: Cell[] = []
-    for (const [keyPosition, index] of rowFormat.keyColumns.entries()) cells[index] = input.values[keyPosition] ?? null
-    return keyOfRow(table, cells, codecForNewRows(table.definition), reader)
+    const inStore = (key: Uint8Array) => reader.client().tables.keys(table).encode(key)
+    if (input.kind === 'row') {
+      const rows = requireRowFormat(table)
+      return equivalentRowKeys(rows, cellsOfKey(rows, input.values), codecForNewRows(table.definition)).map(inStore)
+    }
+    if (table.vectors !== undefined) return [keyOfVector(table.vectors, parseVectorId(new TextDecoder().decode(bytes)))]
+    return (typeof input.text === 'string' ? typedKeys(table, input.text) : [bytes]).map(inStore)
   }
-  const key = parseTextOrHex(input.kind === 'table' ? input.text : input)
-  const vectorTable = input.kind === 'table' ? (await tableOf(input.tableId, reader)).vectors : undefined
-  if (vectorTable !== undefined) return keyOfVector(vectorTable, parseVectorId(new TextDecoder().decode(key)))
-  if (input.kind === 'table') return (await tableKeys(input.tableId, reader)).encode(key)
-  if (key.length > 0) return key
+  const key = parseTextOrHex(input)
+  if (key.length > 0) return [key]
   throw new SandboxError('INVALID_ARGUMENT', text('requestErrors.emptyKey'), {
     advice: text('advice.enterHex'),
     details: { field: 'hex' },
@@ -349,11 +357,6 @@ async function keyOfRow(
   const keys = client.tables.keys(table)
   const candidateKeys = equivalentRowKeys(requireRowFormat(table), cells, codecVersion).map((key) => keys.encode(key))
   return firstExistingKey(client, await reader.catalogue(), candidateKeys)
-}
-
-/** Returns the key encoder of a table. @throws SandboxError CLIENT_NOT_FOUND */
-async function tableKeys(tableId: number, reader: ClusterReader): Promise<TableKeys> {
-  return reader.client().tables.keys(await tableOf(tableId, reader))
 }
 
 const tableOf = async (tableId: number, reader: ClusterReader): Promise<CatalogueTable> =>

@@ -38,7 +38,11 @@ export async function keysOfForm(
 ): Promise<KeyScope | undefined> {
   const bytes = bytesOfInput(prefix) ?? noBytes
   if (tableId !== RAW_KEYS) {
-    const { tableName, prefixes } = await prefixesOf(tableId, toTypedBytes(prefix))
+    // A prefilled text is sent as text, too: in a table with columns, it means other bytes than its own.
+    const { tableName, prefixes } = await prefixesOf(
+      tableId,
+      prefix.form === 'text' ? prefix.text : toTypedBytes(prefix),
+    )
     return { prefixes, table: { tableId, name: tableName, prefix: bytes } }
   }
   return bytes.length === 0 ? undefined : { prefixes: [bytes], table: undefined }

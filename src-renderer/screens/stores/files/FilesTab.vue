@@ -67,7 +67,9 @@ const state = computed(() => t(isDown.value ? 'storage.notRunning' : 'storage.no
 const updated = useUpdatedAgo(() => view.value?.takenAtMs)
 
 const family = computed(() => {
-  const familyName = route.query['family'] ?? (isStore.value ? 'default' : 'meta')
+  // The rows of transactions are in another family than the others.
+  const placeOfKey = engineStore.lookup?.location?.places.find(({ timestamp }) => timestamp !== undefined)
+  const familyName = route.query['family'] ?? (isStore.value ? (placeOfKey?.columnFamily ?? 'default') : 'meta')
   const families = view.value?.columnFamilies ?? []
   return families.find((candidate) => candidate.name === familyName) ?? families[0]
 })

@@ -32,6 +32,15 @@ it('runs the transactions of a script', async () => {
   })
 })
 
+it('names a row by its key column, and writes no value that is not a row', async () => {
+  await cluster.run(line.run('table', 'create', 'books', '--namespace', 'x', '--column', 'id:BIGINT'))
+  expect(await cluster.run(line.run('put', '{"id":7}', '--table', 'books'))).toMatchObject({ status: 0 })
+  line.files.set('script', Buffer.from('begin\ndelete 7\ncommit\nbegin\nput 7 text'))
+  const { stderr } = await cluster.run(line.run('txn', 'script', '--table', 'books'))
+  expect(stderr).toMatch(/^line 5: .*books has columns/)
+  expect(await cluster.run(line.run('get', '7', '--table', 'books'))).toMatchObject({ stdout: '' })
+})
+
 it('reads quotes as the shell does', async () => {
   const { stdout, stderr } = await run(`begin\nput 'a b' "o'brien"\\ x\nget a\\ b\nput c 'open\ncommit`)
   expect(stdout).toBe("o'brien x\n")

@@ -123,6 +123,8 @@ describe('breakpoint fields', () => {
     expect((await keysOfForm({ tableId: RAW_KEYS, prefix: text('w') }, prefixesOf))?.prefixes).toEqual([bytes('w')])
     expect(await keysOfForm({ tableId: RAW_KEYS, prefix: text('') }, prefixesOf)).toBeUndefined()
     expect(asked).toHaveLength(1)
+    await keysOfForm(formOfKeys(ofTable), prefixesOf)
+    expect(asked[1]).toEqual([7, 'k1'])
   })
 
   it('reports invalid fields of a breakpoint', () => {

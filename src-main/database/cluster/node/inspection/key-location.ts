@@ -1,9 +1,11 @@
 import type { MessageInitShape } from '@bufbuild/protobuf'
 import { compareBytes } from '#base/bytes/bytes'
 import { decodeValue, encodeKey, versionRange, versionTimestamp } from '#database/engine/mvcc/version-codec'
+import { decodeWrite, transactionFamilies } from '#database/engine/transactions/transaction-records'
 import { defaultColumnFamily } from '#database/raw-engines/column-family'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
 import type { KeyPosition, RocksColumnFamilyInspection } from '#database/raw-engines/raw-engine-properties'
+import { Op } from '#proto/dingodb/store_pb'
 import type { KeyPlaceSchema, LookupStepSchema } from '#proto/sandbox/inspection_pb'
 import { sstFileName } from './engine-inspection'
 
@@ -29,7 +31,9 @@ export async function locateKey(rawEngine: RawEngine, key: Uint8Array): Promise<
     const place =
       columnFamily === defaultColumnFamily
         ? ((await readNewestVersion(rawEngine, key)) ?? { storedKey: encodeKey(key) })
-        : await readPlainValue(rawEngine, columnFamily, key)
+        : columnFamily === transactionFamilies.write
+          ? await readNewestCommit(rawEngine, key)
+          : await readPlainValue(rawEngine, columnFamily, key)
     if (place !== undefined) places.push({ ...place, columnFamily, path: await pathIn(columnFamily, place.storedKey) })
   }
   return places
@@ -52,6 +56,22 @@ async function readNewestVersion(rawEngine: RawEngine, key: Uint8Array): Promise
     const timestamp = versionTimestamp(entry.key)
     if (kind === 'delete') return { storedKey: entry.key, timestamp, isDeletion: true }
     return { storedKey: entry.key, timestamp, ...truncatedValue(value) }
+  } finally {
+    await iterator.close()
+  }
+}
+
+/** Finds the record of the last transaction that has changed the key. Its value is that record, not the row. */
+async function readNewestCommit(rawEngine: RawEngine, key: Uint8Array): Promise<FoundValue | undefined> {
+  const iterator = rawEngine.iterate({ range: versionRange(key, undefined), columnFamily: transactionFamilies.write })
+  try {
+    for (let entry = await iterator.next(); entry !== undefined; entry = await iterator.next()) {
+      const { op } = decodeWrite(entry.value)
+      const version = { storedKey: entry.key, timestamp: versionTimestamp(entry.key) }
+      if (op === Op.Delete) return { ...version, isDeletion: true }
+      if (op === Op.Put) return { ...version, ...truncatedValue(entry.value) }
+    }
+    return undefined
   } finally {
     await iterator.close()
   }
