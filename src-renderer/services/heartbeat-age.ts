@@ -1,5 +1,5 @@
 import { useI18n } from 'vue-i18n'
-import { formatCount, formatDurationMs } from '../ui/format'
+import { formatExactAge } from '../ui/format'
 import { useSessionStore } from './stores/session-store'
 
 const FRESH_MS = 3_000
@@ -17,8 +17,8 @@ export function useHeartbeatAge(): (ageMs: number) => string {
         ? t('savedCluster.justBeforeSaving')
         : t('cluster.heartbeatFresh', { seconds: FRESH_MS / 1000 })
     }
-    const seconds = Math.round(ageMs / 1000)
-    const age = seconds < 60 ? `${formatCount(seconds, locale.value)} s` : formatDurationMs(ageMs, locale.value)
-    return t(session.isSaved ? 'savedCluster.beforeSaving' : 'cluster.ago', { age })
+    return t(session.isSaved ? 'savedCluster.beforeSaving' : 'cluster.ago', {
+      age: formatExactAge(ageMs, locale.value),
+    })
   }
 }

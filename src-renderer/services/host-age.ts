@@ -1,17 +1,19 @@
 import { useIntervalFn } from '@vueuse/core'
 import { computed, readonly, ref, toValue, watch, type ComputedRef, type MaybeRefOrGetter, type Ref } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { formatCount, formatDateTime, formatDurationMs } from '../ui/format'
+import { formatDateTime, formatExactAge } from '../ui/format'
 import { onShownAgain, useInView } from '../ui/in-view'
 import { useMetricsStore } from './stores/metrics-store'
 import { useOverviewStore } from './stores/overview-store'
 import { useSessionStore } from './stores/session-store'
 
-/** Returns the server's last known wall time in ms, or 0 if it is unknown. Pages have no other clock. */
+/** Returns the server's last known wall time in ms, or 0 if it is unknown. It keeps running while disconnected. */
 export function useHostNowMs(): ComputedRef<number> {
   const metrics = useMetricsStore()
   const overview = useOverviewStore()
-  return computed(() => Math.max(metrics.samples.at(-1)?.atMs ?? 0, overview.overview?.takenAtMs ?? 0))
+  return computed(() =>
+    Math.max(metrics.samples.at(-1)?.atMs ?? 0, (overview.overview?.takenAtMs ?? 0) + overview.outdatedByMs),
+  )
 }
 
 const TICK_INTERVAL_MS = 100
@@ -55,9 +57,7 @@ export function useUpdatedAgo(takenAtMs: MaybeRefOrGetter<number | undefined>): 
     if (savedAtMs !== undefined) return t('savedCluster.savedAt', { at: formatDateTime(savedAtMs, locale.value) })
     const ageMs = Math.max(0, nowMs.value - (toValue(takenAtMs) ?? nowMs.value))
     if (ageMs < FRESH_MS) return t('shell.updatedFresh', { seconds: FRESH_MS / 1000 })
-    const seconds = Math.round(ageMs / 1000)
-    const age = seconds < 60 ? `${formatCount(seconds, locale.value)} s` : formatDurationMs(ageMs, locale.value)
-    return t('shell.updated', { age })
+    return t('shell.updated', { age: formatExactAge(ageMs, locale.value) })
   })
 }
 
@@ -72,8 +72,10 @@ export function refreshWhenStale(
 ): void {
   const nowMs = useHostNowMs()
   const isInView = useInView()
+  const session = useSessionStore()
   onShownAgain(read)
   watch(nowMs, () => {
+    if (session.isDisconnected) return
     const dataTimeMs = toValue(takenAtMs)
     if (dataTimeMs !== undefined && isInView.value && nowMs.value - dataTimeMs >= maxAgeMs) read()
   })

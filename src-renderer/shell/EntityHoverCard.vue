@@ -45,12 +45,13 @@ const factsOf = (entity: Entity): ReadonlyArray<readonly [string, string]> => {
     case 'region': {
       const tile = cluster?.tiles.find(({ regionId }) => regionId === entity.regionId)
       if (tile === undefined) return []
+      const leaderId = overview.leaderOf(tile)
       const store = (storeId: number) => entityLabel({ kind: 'store', storeId }, cluster)
       return [
         ['name', tile.name],
         [t('inspector.table'), tile.tableName ?? '—'],
         ['state', tile.state],
-        [t('inspector.leader'), tile.leaderStoreId === undefined ? '—' : store(tile.leaderStoreId)],
+        [t('inspector.leader'), leaderId === undefined ? '—' : store(leaderId)],
         [t('inspector.replicas'), tile.storeIds.map(store).join(' ')],
       ]
     }

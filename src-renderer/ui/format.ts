@@ -30,6 +30,10 @@ export function formatSeconds(durationMs: number, locale: string): string {
   return durationMs < 59_950 ? `${formatDecimal(durationMs / 1000, locale, 1)} s` : formatDurationMs(durationMs, locale)
 }
 
+/** Formats an age to the second, such as `4 s` or `3 min 5 s`. */
+export const formatExactAge = (ageMs: number, locale: string): string =>
+  ageMs < 59_500 ? formatAge(ageMs, locale) : formatDurationMs(Math.round(ageMs / 1_000) * 1_000, locale)
+
 /** Formats how long ago something was, such as `12 s` or `3 min`. */
 export function formatAge(ageMs: number, locale: string): string {
   const seconds = Math.max(0, Math.round(ageMs / 1000))

@@ -339,6 +339,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
           : lastHour.recordCheck(() => session.remote().check()),
       readOverview: () => overviews.read(),
       onTableJob: (listener) => tables.onJob(listener),
+      onLeaderChange: (listener) => session.onClusterEvent(({ body }) => body.kind === 'leaders' && listener()),
     }),
     stepping,
     writeLoad,

@@ -27,6 +27,8 @@ export interface OverviewPollerParts {
   readonly readOverview: () => Promise<ClusterOverview>
   /** Subscribes to the progress of table jobs, which the session does not report. */
   readonly onTableJob?: ((listener: () => void) => () => void) | undefined
+  /** Subscribes to the elections of a local cluster, which also follow the changes that other programs make. */
+  readonly onLeaderChange?: ((listener: () => void) => () => void) | undefined
 }
 
 /**
@@ -73,17 +75,16 @@ export class OverviewPoller {
     return this.#overviews.hasListeners && this.#parts.session.view.phase === 'running'
   }
 
-  /** Speeds up polling after every change of the session or of a table job. Returns a function that unsubscribes. */
+  /** Speeds up polling after every change of the session, a table job or a leader. Returns a function that unsubscribes. */
   #subscribe(): () => void {
-    const { session, onTableJob } = this.#parts
+    const { session, onTableJob, onLeaderChange } = this.#parts
     const unsubscribers = [
       session.onChange(({ phase }) => {
         if (phase !== 'running') this.#reset()
         this.#pollFaster()
       }),
-      onTableJob?.(() => {
-        this.#pollFaster()
-      }),
+      onTableJob?.(() => this.#pollFaster()),
+      onLeaderChange?.(() => this.#pollFaster()),
     ]
     return () => {
       for (const unsubscribe of unsubscribers) unsubscribe?.()
@@ -175,7 +176,7 @@ function roundedFreeSpace({ freeBytes, totalBytes }: StoreView): unknown {
 function fingerprintOf(overview: ClusterOverview): string {
   const stores = overview.stores.map((store) => {
     const { heartbeatAgeMs = 0, answers } = store
-    // For a store that is down, screens show the constant time of the last heartbeat.
+    // For a store that is down, the page counts the age of the last heartbeat itself.
     const isLate = answers && heartbeatAgeMs >= NORMAL_HEARTBEAT_AGE_MS
     const lateSeconds = isLate ? Math.round(heartbeatAgeMs / 1000) : 0
     // Memory use changes with every report.

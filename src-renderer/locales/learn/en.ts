@@ -2,6 +2,8 @@ export const en = {
   starting: 'Starting your cluster',
   running: 'Your cluster is running',
   closing: 'Closing your cluster',
+  trouble: 'Your cluster needs attention',
+  troubleText: '{trouble}. Overview shows what you can do.',
   closed: 'No cluster is open',
   closedText: 'Open the one that you used last, or create a new one.',
   nothingToOpen: 'Create one to begin.',

@@ -5,6 +5,8 @@ export const zhCN: Texts<typeof en> = {
   starting: '正在启动集群',
   running: '集群已启动',
   closing: '正在关闭集群',
+  trouble: '集群需要处理',
+  troubleText: '{trouble}。可以在“概览”中查看处理办法。',
   closed: '没有打开的集群',
   closedText: '打开上次使用的集群，或新建一个。',
   nothingToOpen: '请先新建一个集群。',

@@ -1,9 +1,9 @@
 <script setup lang="ts">
 import { useI18n } from 'vue-i18n'
-import type { NodeCondition } from './cluster-picture'
+import type { NodeHealth } from './cluster-picture'
 
 /** A badge with a node's condition. It is violet if the user caused the condition, and red if the user must act. */
-defineProps<{ condition: NodeCondition }>()
+defineProps<{ condition: NodeHealth }>()
 
 const { t } = useI18n()
 </script>
@@ -15,7 +15,7 @@ const { t } = useI18n()
       <path v-else-if="condition === 'paused'" d="M4 2.5v7M8 2.5v7" />
       <path v-else-if="condition === 'killed'" d="M2.5 2.5 9.5 9.5M9.5 2.5 2.5 9.5" />
       <path v-else-if="condition === 'stopped'" class="filled" d="M3 3h6v6H3Z" />
-      <path v-else-if="condition === 'failed'" d="M6 1.5v5.5M6 9.5v1" />
+      <path v-else-if="['failed', 'damaged', 'diskHangs'].includes(condition)" d="M6 1.5v5.5M6 9.5v1" />
       <path v-else-if="condition === 'silent'" d="M2.5 6h7" />
       <circle v-else cx="6" cy="6" r="3.5" />
     </svg>
@@ -47,6 +47,8 @@ const { t } = useI18n()
 }
 
 .failed,
+.damaged,
+.diskHangs,
 .silent {
   color: var(--color-alarm);
 }

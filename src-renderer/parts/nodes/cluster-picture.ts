@@ -3,6 +3,7 @@ import { groupBy } from '#base/collections'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { outageOf, type CoordinatorOutage } from '#database/client/common/coordinator-outage'
 import type { ClusterNodeInfo, ClusterNodeState } from '#database/cluster/cluster-events'
+import type { NodeFaultKind } from '#database/model/node-fault'
 import { storeNumber } from '#database/model/node-number'
 import type { CoordinatorView, ClusterOverview, StoreView } from '#tools/inspection/health/overview'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
@@ -10,6 +11,9 @@ import { sortTilesByKey } from '../regions/use-region-names'
 
 /** The state of a node as it is shown. A `silent` node is run by another program and does not respond. */
 export type NodeCondition = ClusterNodeState | 'silent'
+
+/** The state that a node's badge shows. A node that runs can still be of no use, or out of sight. */
+export type NodeHealth = NodeCondition | 'unknown' | 'diskHangs' | 'damaged'
 
 interface PictureNodeBase {
   readonly nodeId: number
@@ -57,6 +61,9 @@ export interface ClusterPicture {
   readonly stores: readonly PictureStore[]
   /** The regions, grouped by table and in key order within each. */
   readonly regions: readonly PictureRegion[]
+  readonly conditions: ClusterOverview['conditions']
+  /** The roles of the nodes whose present state is unknown, because a remote cluster is disconnected. */
+  readonly unknownRoles: ReadonlyArray<PictureNode['role']>
 }
 
 /**
@@ -84,6 +91,8 @@ export function buildClusterPicture(
     regions: [...groupBy(overview?.tiles ?? [], ({ tableId }) => tableId).values()]
       .flatMap(sortTilesByKey)
       .map((tile) => ({ tile, roles: rolesOf(tile) })),
+    conditions: overview?.conditions ?? [],
+    unknownRoles: connectionError === undefined ? [] : outage ? ['store'] : ['store', 'coordinator'],
   }
 }
 
@@ -162,6 +171,21 @@ function rolesOf(tile: RegionTile): ReadonlyMap<number, PictureRole> {
   for (const storeId of tile.learnerStoreIds) roles.set(storeId, 'learner')
   if (tile.leaderStoreId !== undefined) roles.set(tile.leaderStoreId, 'leader')
   return roles
+}
+
+/** Returns the state to show for a node. It is `running` only if the node answers and reports no grave fault. */
+export function healthOf(
+  { role, condition, isStale, serverAddress }: PictureNode,
+  { conditions, unknownRoles }: ClusterPicture,
+): NodeHealth {
+  if (unknownRoles.includes(role)) return 'unknown'
+  if (condition !== 'running') return condition
+  if (isStale) return 'silent'
+  const reports = (kind: NodeFaultKind) =>
+    conditions.some((each) => each.kind === kind && each.nodes.some(({ address }) => address === serverAddress))
+  if (reports('node-damaged')) return 'damaged'
+  if (reports('node-failed')) return 'failed'
+  return reports('node-disk-hangs') ? 'diskHangs' : condition
 }
 
 /** Returns the coordinators and then the stores, each sorted by id. */

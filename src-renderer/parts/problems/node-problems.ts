@@ -17,8 +17,9 @@ export function useNodeProblemMessages() {
   const { headingOf } = useProblemHeadings()
   const joinNames = (names: readonly string[]) => formatList(names, locale.value)
 
-  function describeHeartbeat({ heartbeatAgeMs, serverAddress }: StoreView): string {
-    const host = serverAddress.replace(/:\d+$/, '')
+  function describeHeartbeat(store: StoreView): string {
+    const heartbeatAgeMs = overview.heartbeatAgeOf(store)
+    const host = store.serverAddress.replace(/:\d+$/, '')
     if (heartbeatAgeMs === undefined) return t('overview.silent.never', { host })
     return t('overview.silent.text', { age: heartbeatAge(heartbeatAgeMs), host })
   }

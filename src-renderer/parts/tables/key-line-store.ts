@@ -16,18 +16,13 @@ export const useKeyLineStore = defineStore('keyLine', () => {
   const hasAllRegions = computed(() => line.value?.tableId === undefined && isComplete(line.value))
   const latestRequest = new LatestRequest()
   let selection: KeyLineOptions = {}
-  const isStoreDown = (storeId: number) => overview.storesById.get(storeId)?.answers === false
   /** The regions. One whose leader or majority is down gets no leader, although the coordinators still name the last one. */
-  const segments = computed<readonly KeySegment[]>(() => {
-    const loadedSegments = line.value?.segments ?? []
-    // A remote store that does not respond to this program may still serve other clients.
-    if (session.view?.remote !== undefined) return loadedSegments
-    return loadedSegments.map((segment) => {
-      const { leaderStoreId = 0, storeIds } = segment
-      const hasMajority = storeIds.filter(isStoreDown).length < storeIds.length / 2
-      return hasMajority && !isStoreDown(leaderStoreId) ? segment : { ...segment, leaderStoreId: undefined }
-    })
-  })
+  const segments = computed<readonly KeySegment[]>(() =>
+    (line.value?.segments ?? []).map((segment) => {
+      const leaderStoreId = overview.leaderOf(segment)
+      return leaderStoreId === segment.leaderStoreId ? segment : { ...segment, leaderStoreId }
+    }),
+  )
   const segmentsById = computed(() => new Map(segments.value.map((segment) => [segment.regionId, segment])))
 
   /** Loads a selection of regions, by default the same as last time. The old data stays while it loads. */

@@ -56,8 +56,7 @@ const columns = computed<Array<GridColumn<PartitionView>>>(() => [
     id: 'leader',
     title: t('data.structure.leader'),
     width: 72,
-    text: (row) =>
-      row.leaderStoreId === undefined ? t('newTable.job.noLeader') : overview.storeName(row.leaderStoreId),
+    text: (row) => (overview.leaderOf(row) ? overview.storeName(row.leaderStoreId ?? 0) : t('newTable.job.noLeader')),
   },
   {
     id: 'copies',
@@ -99,7 +98,7 @@ const height = computed(() => `${28 * Math.min(MAX_ROWS_IN_VIEW, partitions.leng
         <template v-else>{{ MISSING_VALUE }}</template>
       </template>
       <template #cell-leader="{ row }">
-        <StoreBadge v-if="row.leaderStoreId !== undefined" :store-id="row.leaderStoreId" tabindex="-1" />
+        <StoreBadge v-if="overview.leaderOf(row)" :store-id="row.leaderStoreId ?? 0" tabindex="-1" />
         <template v-else>{{ t('newTable.job.noLeader') }}</template>
       </template>
       <template #cell-copies="{ row }">

@@ -9,6 +9,7 @@ import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-
 import { text as textOf } from '#renderer/locales/text'
 import ScreenFrame from '#renderer/parts/frame/ScreenFrame.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
+import { useHealthIssues } from '#renderer/parts/problems/use-health-issues'
 import { useExampleRow } from '#renderer/parts/requests/example-row'
 import { onWebsite } from '#renderer/services/commands/platform'
 import { runAction, runCommand } from '#renderer/services/commands/run-command'
@@ -47,9 +48,17 @@ const isBusy = ref(false)
 const actionError = shallowRef<SerializedSandboxError>()
 
 const phase = computed(() => session.view?.phase)
+const healthIssues = useHealthIssues()
+/** The first fault or alarm that Overview lists. */
+const trouble = computed(() =>
+  phase.value === 'running'
+    ? healthIssues.value.find(({ isFault, tone }) => isFault === true || tone === 'alarm')
+    : undefined,
+)
 const greetingText = computed(() => {
   if (phase.value === 'starting') return progressText.value
   if (phase.value !== 'running') return t(lastWorkspace.value ? 'learn.closedText' : 'learn.nothingToOpen')
+  if (trouble.value) return t('learn.troubleText', { trouble: trouble.value.title.replace(/[.。]$/, '') })
   const storeCount = session.view?.topology?.stores ?? 0
   const replicasText = storeCount >= 3 ? t('learn.threeCopies') : t('learn.oneCopy')
   // A button that offers to add stores does not name the lesson, so the text does.
@@ -122,7 +131,7 @@ const write = () => runWhileBusy(async () => router.push({ name: 'live', query: 
     <section class="hero relative clipped" :class="{ low: nextLesson }">
       <template v-if="phase">
         <!-- Recreated for the startup benchmark, which measures this paint. -->
-        <h2 :key="phase" elementtiming="interactive">{{ t(`learn.${phase}`) }}</h2>
+        <h2 :key="phase" elementtiming="interactive">{{ t(trouble ? 'learn.trouble' : `learn.${phase}`) }}</h2>
         <p role="status">{{ greetingText }}</p>
         <div v-if="phase === 'closed'" class="actions flex gap-2 wrap">
           <ActionButton v-if="lastWorkspace" primary large @click="workspaces.openFolder(lastWorkspace.directory)">

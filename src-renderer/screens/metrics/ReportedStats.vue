@@ -16,7 +16,8 @@ const columns = ['store', 'leaders', 'regions', 'disk', 'memory', 'heartbeat'] a
 
 const rows = computed(() =>
   overview.overview?.stores.map((store) => {
-    const { heartbeatAgeMs, freeBytes, totalBytes } = store
+    const { freeBytes, totalBytes } = store
+    const heartbeatAgeMs = overview.heartbeatAgeOf(store)
     // The stats of a store that is down are stale.
     const isRunning = store.state === 'STORE_NORMAL'
     const unknownText = t('metrics.reported.unknown')

@@ -5,12 +5,18 @@ import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import { roleOfStore } from '#database/model/store'
 import EntityChip from '#renderer/parts/frame/EntityChip.vue'
-import type { ClusterPicture, PictureCoordinator, PictureStore } from '#renderer/parts/nodes/cluster-picture'
+import {
+  healthOf,
+  type ClusterPicture,
+  type PictureCoordinator,
+  type PictureStore,
+} from '#renderer/parts/nodes/cluster-picture'
 import { useEngineName } from '#renderer/parts/nodes/engine-name'
 import { nodeEntity } from '#renderer/parts/nodes/node-entity'
 import NodeConditionBadge from '#renderer/parts/nodes/NodeConditionBadge.vue'
 import { useNodeMenu } from '#renderer/parts/nodes/use-node-menu'
 import { useHeartbeatAge } from '#renderer/services/heartbeat-age'
+import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatBytes, formatCount, formatTime } from '#renderer/ui/format'
 import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
@@ -27,6 +33,7 @@ const { t, locale } = useI18n()
 const router = useRouter()
 const heartbeatAge = useHeartbeatAge()
 const session = useSessionStore()
+const overview = useOverviewStore()
 const engineName = useEngineName()
 const { itemsOf } = useNodeMenu()
 const isOwn = computed(() => session.remote === undefined)
@@ -34,8 +41,10 @@ const noHeartbeatText = computed(() => (session.remote?.state === 'stores-alone'
 const countText = (value: number) => formatCount(value, locale.value)
 
 function rowOf(node: PictureStore) {
-  const { freeBytes, totalBytes, heartbeatAgeMs, leaderCount = 0, regionCount = 0 } = node.view ?? {}
-  const isNormal = node.view?.state === 'STORE_NORMAL' && !(isOwn.value && node.isStale)
+  const { freeBytes, totalBytes, leaderCount = 0, regionCount = 0 } = node.view ?? {}
+  const heartbeatAgeMs = overview.heartbeatAgeOf(node.view)
+  const isKnown = healthOf(node, picture) !== 'unknown'
+  const isNormal = isKnown && node.view?.state === 'STORE_NORMAL' && !(isOwn.value && node.isStale)
   const usedShare = freeBytes === undefined || totalBytes === undefined ? undefined : 1 - freeBytes / totalBytes
   // The coordinators still list a store that is down as the leader of its regions.
   const leaders = isNormal ? leaderCount : 0
@@ -46,7 +55,7 @@ function rowOf(node: PictureStore) {
     role: roleOfStore(node.view ?? {}),
     isNormal,
     engine: session.hasMixedEngines ? engineName(session.engineOf(node.nodeId) ?? '') : undefined,
-    leads: t('overview.stores.leadsOf', { leaders: countText(leaders), all: countText(regionCount) }),
+    leads: !isKnown ? '–' : t('overview.stores.leadsOf', { leaders: countText(leaders), all: countText(regionCount) }),
     leadsPart: (100 * leaders) / Math.max(1, regionCount),
     used: usedShare === undefined ? undefined : Math.round(100 * usedShare),
     free: usedShare === undefined ? undefined : t('overview.stores.free', { free, total }),
@@ -57,7 +66,7 @@ function rowOf(node: PictureStore) {
 }
 
 function raftStateText({ isStale, isLeader, view }: PictureCoordinator): string {
-  if (isStale || view === undefined) return ''
+  if (isStale || view === undefined || picture.unknownRoles.includes('coordinator')) return ''
   const role = isLeader ? t('cluster.leader') : t('cluster.follower')
   if (view.term === undefined) return role
   return t('overview.twoFacts', { first: role, second: t('cluster.term', { term: view.term }) })
@@ -121,7 +130,7 @@ function onKey(event: KeyboardEvent, rowIndex: number): void {
               t(`overview.stores.kind.${row.role}`)
             }}</span>
           </td>
-          <td><NodeConditionBadge :condition="row.node.condition" /></td>
+          <td><NodeConditionBadge :condition="healthOf(row.node, picture)" /></td>
           <td>
             <span class="figure leads">{{ row.leads }}</span
             ><span class="meter"><i :style="{ width: `${row.leadsPart}%` }" /></span>
@@ -166,10 +175,11 @@ function onKey(event: KeyboardEvent, rowIndex: number): void {
             <span v-if="node.serverAddress" class="address mono">{{ node.serverAddress }}</span>
             <span v-else class="quiet">{{ t('overview.silent.noAddress') }}</span>
           </td>
-          <td><NodeConditionBadge :condition="node.condition" /></td>
+          <td><NodeConditionBadge :condition="healthOf(node, picture)" /></td>
           <td :class="{ quiet: !node.isLeader }">
             <span class="inline-row gap-2"
-              >{{ raftStateText(node) }}<Crown v-if="node.isLeader" :size="13" aria-hidden="true"
+              >{{ raftStateText(node)
+              }}<Crown v-if="node.isLeader && raftStateText(node)" :size="13" aria-hidden="true"
             /></span>
           </td>
           <td v-if="isOwn" class="end">

@@ -14,8 +14,8 @@ import AdviceText from '#renderer/parts/notices/AdviceText.vue'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { useVerdict } from '#renderer/parts/problems/cluster-problems'
 import { useComparisonStore } from '#renderer/parts/problems/comparison-store'
-import { useDataAge } from '#renderer/parts/problems/data-age'
 import { useRemoteOverviewStore } from '#renderer/parts/problems/remote-overview-store'
+import { useHealthIssues, type HealthIssue } from '#renderer/parts/problems/use-health-issues'
 import WriteLoadMenu from '#renderer/parts/requests/WriteLoadMenu.vue'
 import { useHeartbeatAge } from '#renderer/services/heartbeat-age'
 import { useHostNowMs } from '#renderer/services/host-age'
@@ -25,7 +25,7 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import CopyButton from '#renderer/ui/CopyButton.vue'
-import { formatCount, formatDateTime, formatList, formatTime } from '#renderer/ui/format'
+import { formatCount, formatDateTime, formatList, formatTime, formatExactAge } from '#renderer/ui/format'
 import IconButton from '#renderer/ui/IconButton.vue'
 import { useInView } from '#renderer/ui/in-view'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
@@ -37,7 +37,6 @@ import NodeTable from './NodeTable.vue'
 import RegionCards from './RegionCards.vue'
 import RegionMap from './RegionMap.vue'
 import { useHealthHeadline } from './use-headline'
-import { useHealthIssues, type HealthIssue } from './use-health-issues'
 import { useReport } from './use-report'
 
 /** Shows at a glance whether a cluster is healthy, which nodes and regions it has, and how a client connects. */
@@ -91,7 +90,10 @@ const report = computed(() =>
 )
 const error = computed(() => store.error ?? overview.error)
 // Measure the age from when the data was read, because a repeated request can return the same data.
-const age = useDataAge(() => store.regions?.takenAtMs)
+const age = computed(() => {
+  const olderByMs = Math.max(0, (overview.overview?.takenAtMs ?? 0) - (store.regions?.takenAtMs ?? 0))
+  return formatExactAge(overview.ageMs + olderByMs, locale.value)
+})
 const problems = useHealthIssues()
 const headline = useHealthHeadline(
   () => store.regions,

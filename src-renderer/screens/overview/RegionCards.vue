@@ -45,7 +45,7 @@ function cardOf({ tile, roles }: PictureRegion) {
     isChanging: tile.isStepped === true && problems.length === 0,
     problems: problems.join(', '),
     hasRaft: tile.hasRaft,
-    leader: picture.stores.find(({ nodeId, isStale }) => nodeId === tile.leaderStoreId && !isStale)?.mark,
+    leader: picture.stores.find(({ nodeId, isStale }) => nodeId === overview.leaderOf(tile) && !isStale)?.mark,
     isElsewhere: storeId !== undefined && !roles.has(storeId),
     replicas,
   }

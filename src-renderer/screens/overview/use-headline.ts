@@ -1,11 +1,11 @@
 import { computed, type ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useComparisonStore } from '#renderer/parts/problems/comparison-store'
+import type { HealthIssue } from '#renderer/parts/problems/use-health-issues'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount } from '#renderer/ui/format'
 import type { RemoteOverview } from '#tools/inspection/health/remote-overview'
-import type { HealthIssue } from './use-health-issues'
 
 const MAX_SENTENCES = 2
 

@@ -1,7 +1,7 @@
 import { useI18n } from 'vue-i18n'
+import type { HealthIssue } from '#renderer/parts/problems/use-health-issues'
 import { isFailure } from '#tools/inspection/last-hour/common/last-hour'
 import type { AffectedTable } from './affected-tables'
-import type { HealthIssue } from './use-health-issues'
 import { useHourRows } from './use-hour-rows'
 
 interface ReportParts {

@@ -11,9 +11,11 @@ import type { RegionTile } from '#tools/inspection/regions/region-row'
 import { regionTabAddress, type RegionTab } from './region-view'
 
 /** Lists all regions by table, each with its leader. The whole list is a single tab stop. */
-const { selectedId } = defineProps<{
+const { selectedId, selectedLeaderId } = defineProps<{
   /** The selected region, or undefined while all regions are shown. */
   selectedId: number | undefined
+  /** The leader that the selected region's page shows. It has asked the replicas, which know it first. */
+  selectedLeaderId: number | undefined
   /** The open tab, which stays selected in the next region. */
   tab: RegionTab
 }>()
@@ -24,8 +26,9 @@ const { tables, keysOf } = useRegionNames()
 const list = useTemplateRef('list')
 const isListed = computed(() => overview.overview?.tiles.some(({ regionId }) => regionId === selectedId) === true)
 /** Returns the store that leads a region, or undefined if there is no leader or its store is down. */
-const leaderOf = ({ leaderStoreId = 0, concerns }: RegionTile) =>
-  concerns.includes('no-leader') || leaderStoreId === 0 ? undefined : leaderStoreId
+const leaderOf = (tile: RegionTile) =>
+  (tile.regionId === selectedId ? selectedLeaderId : undefined) ??
+  (tile.concerns.includes('no-leader') ? undefined : overview.leaderOf(tile))
 
 /** Leaves out a store that is down: it affects most regions, and the sidebar shows it. */
 const shownConcernOf = ({ concerns }: RegionTile) =>

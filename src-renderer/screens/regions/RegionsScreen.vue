@@ -66,6 +66,7 @@ watch(regionId, (id) => (lastId.value = id ?? lastId.value), { immediate: true }
 
 const region = useRegionLogs(() => regionId.value)
 const { detail, error, isGone } = region
+const metadata = computed(() => detail.value && compareRegionMetadata(detail.value, names))
 const isWithoutRaft = computed(() => detail.value?.row.hasRaft === false)
 const hasLog = computed(() => !isWithoutRaft.value && !region.hidesLogs.value)
 
@@ -94,7 +95,7 @@ const storeId = computed({
     const replicas = detail.value?.replicas ?? []
     const replicaOn = (id: number | undefined) => replicas.find((replica) => replica.storeId === id)
     const respondingReplicas = replicas.filter(({ fields }) => fields !== undefined)
-    const concerned = detail.value === undefined ? [] : compareRegionMetadata(detail.value, names).concernedStoreIds
+    const concerned = metadata.value?.concernedStoreIds ?? []
     const differingReplica = respondingReplicas.find((replica) => concerned.includes(replica.storeId))
     const defaultReplica = replicaOn(detail.value?.row.leaderStoreId) ?? respondingReplicas[0] ?? replicas[0]
     return (replicaOn(parseIdParam(route.query['store'])) ?? differingReplica ?? defaultReplica)?.storeId
@@ -184,7 +185,12 @@ provideCommands(
     </template>
 
     <div class="flex full-height">
-      <RegionList v-if="!isListAMenu && hasList" :selected-id="regionId" :tab />
+      <RegionList
+        v-if="!isListAMenu && hasList"
+        :selected-id="regionId"
+        :selected-leader-id="metadata?.leaderStoreId"
+        :tab
+      />
       <div v-if="isOfAll && tab === 'history'" class="content grow scroll">
         <p class="quiet">{{ t('regions.allRegions') }}</p>
         <h2 class="headline mb-3">{{ t('regions.historyOfAll') }}</h2>

@@ -6,7 +6,6 @@ import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { pauseWhenHidden } from '#renderer/ui/in-view'
 import type { ClusterOverview } from '#tools/inspection/health/overview'
 import type { RegionDetail } from '#tools/inspection/regions/region-detail'
-import type { RegionTile } from '#tools/inspection/regions/region-row'
 
 /** The age at which the detail is reloaded. The overview does not report every change, such as log positions. */
 const MAX_AGE_MS = 3_000
@@ -24,7 +23,7 @@ export function useRegionDetail(regionId: () => number | undefined) {
   const isGone = ref(false)
   let isShown = true
   let requestInFlight: { needsAnother: boolean } | undefined
-  let previousTile: RegionTile | undefined
+  let previousState: string | undefined
 
   /** Loads the detail. Calls made while a request is in flight are coalesced into one more request. */
   async function load(): Promise<void> {
@@ -55,8 +54,9 @@ export function useRegionDetail(regionId: () => number | undefined) {
 
   function onOverview(newOverview: ClusterOverview): void {
     const tile = newOverview.tiles.find((each) => each.regionId === regionId())
-    const hasChanged = JSON.stringify(tile) !== JSON.stringify(previousTile)
-    previousTile = tile
+    const state = JSON.stringify([tile, [...overview.downStoreIds]])
+    const hasChanged = state !== previousState
+    previousState = state
     if (isShown && !isGone.value && (hasChanged || detail.value === undefined)) void load()
   }
 
@@ -65,7 +65,7 @@ export function useRegionDetail(regionId: () => number | undefined) {
       regionId,
       () => {
         requestInFlight = undefined
-        previousTile = undefined
+        previousState = undefined
         detail.value = undefined
         error.value = undefined
         isGone.value = false

@@ -7,6 +7,7 @@ import { useApiClient } from '#renderer/services/connection/api-client'
 import { formatEntityParam } from '#renderer/services/entity'
 import { useHeartbeatAge } from '#renderer/services/heartbeat-age'
 import { translateText } from '#renderer/services/messages/translate-text'
+import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import { describeRecords, serverFields } from '#tools/inspection/stores/common/store-views'
 import TabHeading from './TabHeading.vue'
@@ -17,7 +18,11 @@ const { node } = defineProps<{ node: EngineNode }>()
 
 const { t, locale } = useI18n()
 const { inspection } = useApiClient()
-const formatAge = useHeartbeatAge()
+const overview = useOverviewStore()
+const heartbeatAge = useHeartbeatAge()
+// The tab's own data can be older than the overview, which all other screens show.
+const formatAge = (ageMs: number) =>
+  heartbeatAge(overview.heartbeatAgeOf(overview.storesById.get(node.nodeId)) ?? ageMs)
 const changeQuery = useQueryChange<'inspect'>('stores')
 const { view, error, load } = useStoreRead(
   () => ({ storeId: node.nodeId }),

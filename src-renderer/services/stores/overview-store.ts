@@ -1,14 +1,29 @@
+import { timestamp, useTimestamp } from '@vueuse/core'
 import { defineStore } from 'pinia'
 import { computed, ref, shallowRef } from 'vue'
 import { nodeNamesOf } from '#database/model/node-names'
 import type { ClusterOverview, StoreView } from '#tools/inspection/health/overview'
 import { useApiClient } from '../connection/api-client'
 import { LatestRequest } from '../connection/latest-request'
+import { useSessionStore } from './session-store'
+
+interface LedRegion {
+  readonly leaderStoreId: number | undefined
+  readonly storeIds: readonly number[]
+  readonly learnerStoreIds?: readonly number[]
+}
 
 /** The latest overview of the open cluster, with lookups for its stores and their names. */
 export const useOverviewStore = defineStore('overview', () => {
   const client = useApiClient()
   const overview = shallowRef<ClusterOverview>()
+  const session = useSessionStore()
+  const clockMs = useTimestamp({ interval: 1_000 })
+  const receivedAtMs = ref(clockMs.value)
+  /** The time since the overview arrived. A saved cluster does not age. */
+  const ageMs = computed(() => (session.neverChanges ? 0 : Math.max(0, clockMs.value - receivedAtMs.value)))
+  /** The age of all data while a remote cluster is disconnected, and otherwise 0. */
+  const outdatedByMs = computed(() => (session.isDisconnected ? ageMs.value : 0))
   const latestRequest = new LatestRequest()
   /** The wall time, in ms, since which every overview has had replicas with differing epochs. */
   const epochsDifferSinceMs = ref<number>()
@@ -31,9 +46,26 @@ export const useOverviewStore = defineStore('overview', () => {
     return (overview.value?.stores ?? []).filter(({ type }) => type === storeType)
   }
 
+  /** Returns the present age of a store's last heartbeat. No overview is sent merely because a silent store's has grown. */
+  function heartbeatAgeOf(store: StoreView | undefined): number | undefined {
+    if (store?.heartbeatAgeMs === undefined) return undefined
+    const isOfPast = storesById.value.get(store.storeId) !== store
+    return store.heartbeatAgeMs + (isOfPast ? 0 : store.answers ? outdatedByMs.value : ageMs.value)
+  }
+
+  /** Returns a region's leader, unless it or half of the voters are down. The coordinators notice that only later. */
+  function leaderOf({ leaderStoreId, storeIds, learnerStoreIds = [] }: LedRegion): number | undefined {
+    // A remote store that does not respond to this program may still serve other clients.
+    if (session.remote !== undefined) return leaderStoreId
+    const isDown = (storeId = 0) => storesById.value.get(storeId)?.answers === false
+    const voterIds = storeIds.filter((storeId) => !learnerStoreIds.includes(storeId))
+    return isDown(leaderStoreId) || 2 * voterIds.filter(isDown).length >= voterIds.length ? undefined : leaderStoreId
+  }
+
   function receive(newOverview: ClusterOverview): void {
     latestRequest.reset()
     overview.value = newOverview
+    receivedAtMs.value = timestamp()
     epochsDifferSinceMs.value =
       newOverview.concerns['other-epoch'] > 0 ? (epochsDifferSinceMs.value ?? newOverview.takenAtMs) : undefined
   }
@@ -54,6 +86,10 @@ export const useOverviewStore = defineStore('overview', () => {
 
   return {
     overview,
+    ageMs,
+    outdatedByMs,
+    heartbeatAgeOf,
+    leaderOf,
     differingRowIn,
     error: latestRequest.error,
     epochsDifferSinceMs,

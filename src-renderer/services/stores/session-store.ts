@@ -20,6 +20,8 @@ export const useSessionStore = defineStore('session', () => {
   const latestRequest = new LatestRequest()
   const isRunning = computed(() => view.value?.phase === 'running')
   const remote = computed(() => view.value?.remote)
+  /** Whether the connection to a remote cluster is lost, so that nothing is known about its present state. */
+  const isDisconnected = computed(() => remote.value?.state === 'reconnecting')
   /** The event at which a simulated cluster is being inspected, or undefined for other clusters. */
   const labEvent = computed(() => remote.value?.lab?.event)
   /** Whether the cluster is a fixed snapshot: a saved file, or one event of a run in the Lab. */
@@ -49,6 +51,7 @@ export const useSessionStore = defineStore('session', () => {
     error: latestRequest.error,
     isRunning,
     remote,
+    isDisconnected,
     neverChanges,
     isSaved,
     labEvent,

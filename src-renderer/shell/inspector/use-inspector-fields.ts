@@ -7,6 +7,8 @@ import { useHeartbeatAge } from '#renderer/services/heartbeat-age'
 import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { useIndexMessages } from '#renderer/services/messages/index-messages'
 import { useReportedStats } from '#renderer/services/reported-stats'
+import { useOverviewStore } from '#renderer/services/stores/overview-store'
+import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatBytes, formatCount, formatDateTime } from '#renderer/ui/format'
 import type { InspectorData } from './inspected'
 import type { InspectorField } from './inspector-field'
@@ -17,6 +19,8 @@ type DataOf<Kind extends InspectorData['kind']> = Extract<InspectorData, { kind:
 export function useInspectorFields() {
   const { t, locale } = useI18n()
   const actualReplicas = useActualReplicas()
+  const overview = useOverviewStore()
+  const session = useSessionStore()
   const heartbeatAge = useHeartbeatAge()
   const reportedStats = useReportedStats()
   const indexMessages = useIndexMessages()
@@ -29,6 +33,8 @@ export function useInspectorFields() {
   const bytes = (value: number | undefined) => (value === undefined ? placeholder : formatBytes(value, locale.value))
   const count = (value: number | undefined) => (value === undefined ? placeholder : formatCount(value, locale.value))
   const yesNo = (value: boolean) => (value ? t('inspector.yes') : t('inspector.no'))
+  const answersText = ({ answers }: { answers: boolean }) =>
+    session.isDisconnected ? t('cluster.state.unknown') : yesNo(answers)
   const stores = (ids: readonly number[]): readonly Entity[] => ids.map((storeId) => ({ kind: 'store', storeId }))
   const storeChipField = (term: string, id: number | undefined): InspectorField =>
     id === undefined || id === 0 ? { term, text: placeholder } : { term, entities: stores([id]) }
@@ -52,13 +58,13 @@ export function useInspectorFields() {
 
   function storeFields({ store: store, node }: DataOf<'store'>): readonly InspectorField[] {
     if (store === undefined) return nodeFields(node)
-    const ageMs = store.heartbeatAgeMs
+    const ageMs = overview.heartbeatAgeOf(store)
     return [
       exact(t('inspector.storeId'), store.storeId),
       ...nodeFields(node),
       ...(store.type ? [exact('store_type', store.type)] : []),
       exact('state', store.state),
-      { term: t('inspector.answers'), text: yesNo(store.answers) },
+      { term: t('inspector.answers'), text: answersText(store) },
       exact(t('inspector.heartbeatAge'), ageMs === undefined ? undefined : heartbeatAge(ageMs)),
       exact(t('inspector.regions'), count(store.regionCount)),
       exact(t('inspector.leaders'), count(store.leaderCount)),
@@ -74,7 +80,7 @@ export function useInspectorFields() {
       exact(t('inspector.nodeId'), coordinator.nodeId),
       { term: t('inspector.isLeader'), text: yesNo(coordinator.isLeader) },
       ...nodeFields(node),
-      { term: t('inspector.answers'), text: yesNo(coordinator.answers) },
+      { term: t('inspector.answers'), text: answersText(coordinator) },
       exact('term', coordinator.term),
       exact('committed_index', coordinator.committedIndex),
       exact('applied_index', coordinator.appliedIndex),
@@ -88,7 +94,7 @@ export function useInspectorFields() {
       { term: t('inspector.table'), ...tableOf(row.tableId) },
       exact('state', row.state),
       exact('epoch', formatEpoch(row.epoch)),
-      storeChipField(t('inspector.leader'), row.leaderStoreId),
+      storeChipField(t('inspector.leader'), overview.leaderOf(row)),
       { term: t('inspector.replicas'), entities: stores(row.storeIds) },
       ...(row.index ? [{ term: t('indexState.title'), text: indexMessages.state(row.index) }] : []),
       { term: t('inspector.startKey'), key: { view: detail.startKey, end: 'start' } },

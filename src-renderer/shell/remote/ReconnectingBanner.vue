@@ -2,13 +2,13 @@
 import { computed } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { namesCoordinators } from '#database/client/common/coordinator-outage'
-import { useDataAge } from '#renderer/parts/problems/data-age'
 import { describeError } from '#renderer/services/messages/describe-error'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
+import { formatExactAge } from '#renderer/ui/format'
 
 /** A banner shown while a remote cluster's coordinators are missing. The screens show its stores, or their last data. */
-const { t } = useI18n()
+const { t, locale } = useI18n()
 const session = useSessionStore()
 const overview = useOverviewStore()
 const reason = computed(() => {
@@ -16,7 +16,7 @@ const reason = computed(() => {
   return error && describeError(t, error).why
 })
 const outage = computed(() => overview.overview?.outage)
-const age = useDataAge(() => overview.overview)
+const age = computed(() => formatExactAge(overview.ageMs, locale.value))
 </script>
 
 <template>

@@ -40,7 +40,7 @@ const name = computed(() => {
 })
 const about = computed(() => {
   if (connections.openingId !== undefined) return t('clusterMenu.connecting')
-  if (session.remote?.state === 'reconnecting') return t('clusterMenu.reconnecting')
+  if (session.isDisconnected) return t('clusterMenu.reconnecting')
   if (session.labEvent !== undefined) return t('lab.cursor', { event: session.labEvent })
   const savedAtMs = session.remote?.savedAtMs
   if (savedAtMs !== undefined) return t('savedCluster.savedAt', { at: formatDateTime(savedAtMs, locale.value) })

@@ -54,7 +54,7 @@ const searchShortcut = computed(() => {
   return keys === undefined ? '' : formatBinding(keys, onMac)
 })
 const remoteStatusText = computed(() => {
-  if (session.remote?.state === 'reconnecting') return t('remote.reconnecting')
+  if (session.isDisconnected) return t('remote.reconnecting')
   const stores = overview.overview?.stores
   if (stores === undefined) return ''
   for (const role of storeRoles) {

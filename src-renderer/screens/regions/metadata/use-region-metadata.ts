@@ -66,8 +66,9 @@ export function useRegionMetadata(detail: () => RegionDetail) {
 
   function lastReportOf(storeId: number) {
     const store = overview.storesById.get(storeId)
-    if (store?.heartbeatAgeMs === undefined) return undefined
-    return { text: heartbeatAge(store.heartbeatAgeMs), differs: store.state !== 'STORE_NORMAL' }
+    const ageMs = overview.heartbeatAgeOf(store)
+    if (ageMs === undefined) return undefined
+    return { text: heartbeatAge(ageMs), differs: store?.state !== 'STORE_NORMAL' }
   }
 
   const rows = computed<readonly FieldRow[]>(() => {

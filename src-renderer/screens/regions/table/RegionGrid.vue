@@ -113,7 +113,7 @@ defineExpose({ scrollToTop: () => grid.value?.scrollTo(0) })
     </template>
     <template #cell-leader="{ row: line }">
       <template v-if="line.kind === 'region'">
-        <StoreBadge v-if="line.row.leaderStoreId !== undefined" :store-id="line.row.leaderStoreId" tabindex="-1" />
+        <StoreBadge v-if="overview.leaderOf(line.row)" :store-id="line.row.leaderStoreId ?? 0" tabindex="-1" />
         <template v-else>–</template>
       </template>
     </template>

@@ -1,14 +1,14 @@
 import { computed, type ComputedRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { groupBy } from '#base/collections'
-import { useClusterProblems } from '#renderer/parts/problems/cluster-problems'
-import { useFullDiskMessages } from '#renderer/parts/problems/full-disks'
-import { useProblemHeadings, type ClusterProblem } from '#renderer/parts/problems/problem-messages'
 import { describeError } from '#renderer/services/messages/describe-error'
 import { nodeLabel } from '#renderer/services/messages/node-label'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatDurationMs, formatList } from '#renderer/ui/format'
+import { useClusterProblems } from './cluster-problems'
+import { useFullDiskMessages } from './full-disks'
+import { useProblemHeadings, type ClusterProblem } from './problem-messages'
 
 /** An item that needs attention: a problem found by the health check, or a fault of a local cluster. */
 export interface HealthIssue extends Omit<ClusterProblem, 'kind'> {
