@@ -1,5 +1,6 @@
-// The random user's actions. An action whose control is not on the screen does nothing, so any subset of a plan is valid.
 import { visitLab } from './lab-visit'
+// The random user's actions. An action whose control is not on the screen does nothing, so any subset of a plan is valid.
+import { visitAllScreens, visitRemoteCluster } from './screen-visits'
 import type { UserRun } from './user-run'
 import { fieldsOfRow, keyFieldCount, ROW_NUMBERS } from './user-table'
 
@@ -196,6 +197,8 @@ export const actions = {
   }),
 
   // `drawPlan` adds these at the end of some plans.
+  allScreens: action('fault', 0, visitAllScreens),
+  remote: action('fault', 0, visitRemoteCluster),
   lab: action('step', 0, visitLab),
   lesson: action('fault', 0, (run, choice) => run.lessons.visit(run, choice)),
 }

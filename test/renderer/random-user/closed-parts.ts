@@ -14,6 +14,8 @@ const queriesOf: Readonly<Record<string, RegExp>> = {
   stores: /^(?:inspection\.(?:engine|store(?:Server|Records|Commands))|keyspace\.line|tables\.detail)/,
   metrics: /^(?:inspection\.(?:metrics|heat|regionHistory)|scheduling\.)/,
   lab: /^(?:lab\.|lessons\.list)/,
+  // The sidebar counts the problems of a remote cluster, and its last hour is recorded on every screen.
+  remote: /^(?:inspection\.(?:compare|lastHour)|tables\.completeness)$/,
   panel: /^(?:inspection\.regionHistory|regions\.)/,
   search: /^(?:keyspace\.(?:find|value)|lessons\.list)/,
   dialog: /^(?:keyspace\.(?:resolve|encodeRow)|tables\.)/,

@@ -78,12 +78,14 @@ export function drawPlan(seed: number): RunPlan {
   }
 }
 
-/** Draws the visits to the Lab and to a lesson. They come last, because the texts of a lesson assume a repaired cluster. */
+/** Draws the visits to the Lab, a lesson, all screens and a remote cluster. They come last, because they assume a repaired cluster. */
 function drawVisits(random: Random): readonly PlannedAction[] {
   const visits: PlannedAction[] = []
   if (random.chance(VISIT_CHANCE)) visits.push({ name: 'lab', choice: random.integer(0, 839) })
   if (random.chance(VISIT_CHANCE))
     visits.push({ name: 'lesson', choice: random.integer(0, 839) }, { name: 'repair', choice: 0 })
+  if (random.chance(VISIT_CHANCE)) visits.push({ name: 'allScreens', choice: 0 }, { name: 'repair', choice: 0 })
+  if (random.chance(VISIT_CHANCE)) visits.push({ name: 'remote', choice: random.integer(0, 839) })
   return visits
 }
 

@@ -35,7 +35,12 @@ export async function openServedProgram(stores: number, seed: number, report: (f
       assets: () => Promise.resolve(undefined),
       report: (error, where) => report({ rule: `The program failed in ${where}`, detail: inspect(error) }),
     })
-  const { simulation, watch, sandbox, served, delays } = await openSimulatedSandbox(stores, seed, serve, lab.start)
+  const { simulation, watch, sandbox, served, delays, host } = await openSimulatedSandbox(
+    stores,
+    seed,
+    serve,
+    lab.start,
+  )
   const { clock } = simulation
   const parts: ResponsePart[] = []
   const open = new Map<number, AbortController>()
@@ -83,6 +88,7 @@ export async function openServedProgram(stores: number, seed: number, report: (f
   return {
     clock,
     sandbox,
+    host,
     lab,
     delays,
     truth: watch.truth,

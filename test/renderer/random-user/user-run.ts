@@ -9,6 +9,7 @@ import { LabCheck } from './lab-visit'
 import { LessonVisits } from './lesson-visit'
 import type { PageHost } from './page-host'
 import type { PlannedAction, RunPlan, Setup } from './run-plan'
+import { LAG_MS, ScreenCheck } from './screen-claims'
 import { openServedProgram, type ServedProgram } from './served-program'
 import { SimulatedWindow } from './simulated-window'
 import { createUserTable, ROW_NUMBERS, writeRow } from './user-table'
@@ -39,6 +40,9 @@ export class UserRun {
   lessons!: LessonVisits
   tableId = 0
   readonly #labCheck = new LabCheck()
+  readonly #screenCheck = new ScreenCheck()
+  readonly #liveCheck = new LiveCheck()
+  #isLocal = true
   readonly #findings = new Map<string, RunFinding>()
   readonly #screens: Array<Screen & Pick<RunFinding, 'actionCount' | 'clicks'>> = []
   /** The traces that were over, with nothing left paused. */
@@ -62,11 +66,18 @@ export class UserRun {
     try {
       await run.look()
       for (const action of plan.actions) await run.#perform(action)
-      const claims = await run.#checkClaims()
+      await run.endLocalPart()
+      const claims = new Set(
+        [run.#liveCheck, run.#labCheck, run.#screenCheck, run.lessons].flatMap(({ met }) => [...met]),
+      )
       return { findings: [...run.#findings.values()], clicks: run.window.clicks, claims }
     } finally {
       await run.window.close()
     }
+  }
+
+  get program(): ServedProgram {
+    return this.#program
   }
 
   /** The regions that a store serves, or served when it was killed. */
@@ -107,11 +118,14 @@ export class UserRun {
   /** @param pauses what was paused when the user began to look */
   async #check(pauses: string): Promise<void> {
     const { window } = this
-    const { address, live, lab, textIds, fields, findings } = await window.probe('look', this.lessons.place)
+    const { address, live, lab, facts, textIds, fields, findings } = await window.probe('look', this.lessons.place)
     const path = this.#picture?.(window.clicks.length)
     if (path !== undefined) await window.screenshot(path)
     for (const finding of findings) this.#report(finding)
     if (lab) for (const finding of this.#labCheck.falseSentences(lab, this.#program)) this.#report(finding)
+    const { truth, clock } = this.#program
+    const lagMs = this.#isLocal ? LAG_MS.local : LAG_MS.remote
+    for (const finding of this.#screenCheck.falseFacts(address, facts, truth, clock.nowUs, lagMs)) this.#report(finding)
     const alarm = textIds.find((id) => ALARMS.test(id))
     if (alarm && !this.#hadFault) this.#report({ rule: `An alarm has no fault: ${alarm}`, detail: address })
     if (fields.some((text) => text.endsWith('\n'))) this.#report({ rule: 'Enter adds a line break', detail: address })
@@ -213,19 +227,20 @@ export class UserRun {
   }
 
   /** Some claims are about the future, so all are checked when the last request has ended. */
-  async #checkClaims(): Promise<ReadonlySet<string>> {
+  async endLocalPart(): Promise<void> {
+    if (!this.#isLocal) return
+    this.#isLocal = false
     const { api, clock, truth, finish } = this.#program
     this.#program.disconnect()
     await finish(api.nodes.repairAll())
     await finish(api.tracing.continueAll())
     await finish(clock.sleep(10_000))
-    const check = new LiveCheck()
     for (const screen of this.#screens)
-      for (const finding of falseSentences(check, screen, truth)) this.#report(finding, screen)
-    return new Set([...check.met, ...this.#labCheck.met, ...this.lessons.met])
+      for (const finding of falseSentences(this.#liveCheck, screen, truth)) this.#report(finding, screen)
   }
 
   get #tracing() {
+    if (!this.#isLocal) return { traces: [], pauses: [], isFrozen: false }
     return this.#program.sandbox.stepping.running().controller.state
   }
 

@@ -8,7 +8,7 @@ import { lowestStart, rangesInRegions } from '#renderer/parts/tables/key-ranges'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { LatestRequest } from '#renderer/services/connection/latest-request'
-import { pauseWhenHidden } from '#renderer/ui/in-view'
+import { pauseWhenHidden, useInView } from '#renderer/ui/in-view'
 import type { KeySegment } from '#tools/inspection/keys/key-line'
 
 /** The filter of the list of rows. The rows themselves are in the rows store. */
@@ -37,6 +37,7 @@ export function useRowList(
   const client = useApiClient()
   const keyLineStore = useKeyLineStore()
   const rowsStore = useRowsStore()
+  const isInView = useInView()
   const prefix = ref('')
   const listedPrefix = ref('')
   /** The last filter text that the server has refused as a value of the first key column. */
@@ -65,7 +66,8 @@ export function useRowList(
     const typedPrefix = prefix.value
     try {
       const ranges = await rangesOf(tableChoice, typedPrefix)
-      if (!isLatest()) return
+      // The answer can take until a remote cluster is back. Data reads again when the user returns.
+      if (!isLatest() || !isInView.value) return
       await keyLineStore.moveTo(typedPrefix === '' ? undefined : lowestStart(ranges))
       if (!isLatest()) return
       error.value = undefined

@@ -155,8 +155,9 @@ export async function openSimulatedSandbox<Served>(
   await cluster.run(sandbox.session.open({ where, topology: undefined, engine: 'memory' }))
   await simulation.clock.runUntil(() => sandbox.session.view.phase === 'running')
   sandbox.session.onChange(() => watch.look())
+  cluster.host.subscribe(() => void (sandbox.session.view.remote && watch.look()))
   watch.followRequests(sandbox.stepping.running().controller)
-  return { simulation, watch, sandbox, served, delays }
+  return { simulation, watch, sandbox, served, delays, host: cluster.host }
 }
 
 function machineOf(cluster: SimulatedCluster, watch: ProgramWatch, startLabThread: Machine['startLabThread']): Machine {

@@ -8,7 +8,7 @@ import type { Timer } from '#base/env/time/clock'
 export interface PageRequest {
   readonly id: number
   readonly url?: string
-  /** The parts that were open: the screen's name, and perhaps `search`, `dialog` and `panel`. */
+  /** The parts that were open: the screen's name, and perhaps `remote`, `search`, `dialog` and `panel`. */
   readonly openParts?: readonly string[]
   readonly init?: { readonly method: string; readonly headers: Record<string, string>; readonly body?: string }
 }
@@ -58,6 +58,7 @@ async function settle(): Promise<void> {
 
 function openParts(): readonly string[] {
   const overlays = Object.entries({
+    remote: '.side-bar.remote',
     search: '.pick-dialog',
     dialog: '.dialog:not(.pick-dialog)',
     panel: '.panel > main ~ :has([role=tablist])',
@@ -109,6 +110,9 @@ export function beginLockstep(): void {
     clearInterval: cancel,
     cancelAnimationFrame: cancel,
   })
+  // Vue ignores an event that is not newer than its listener, so no two readings may be equal.
+  let readings = 0
+  Date.now = () => 1e9 + clock.monotonicMs() + (readings += 1) / 1e6
   // Locks are granted in real time. The page does without them.
   Reflect.deleteProperty(Navigator.prototype, 'locks')
   // A screen waits for its styles.

@@ -1,4 +1,3 @@
-// Reads and operates the page for the random user. This script runs in the built page, before the page's own.
 import type { Pinia } from 'pinia'
 import type { App, ComponentPublicInstance } from 'vue'
 import type { DiagramMessageView } from '#renderer/parts/diagram/diagram-view'
@@ -7,6 +6,8 @@ import type { useLabStore } from '#renderer/services/stores/lab-store'
 import { readScreen, shownSpan, type LivePlace } from '#test/renderer/claims/live/read-screen'
 import { keysInHex, misplacedLabels, visibleTexts } from './label-checks'
 import { beginLockstep, realFrame, takeTurn, whileLoading } from './lockstep'
+// Reads and operates the page for the random user. This script runs in the built page, before the page's own.
+import { readFacts } from './read-facts'
 import { UsedTexts, type Translate } from './used-texts'
 
 /** Controls are chosen by the id of their text, so that both languages work, or by a selector, or both. */
@@ -132,6 +133,7 @@ const probe = {
       address: location.hash.slice(1),
       live: readLive(place),
       lab: readLab(),
+      facts: readFacts(usedTexts()),
       textIds: words.flatMap((text) => usedTexts().idsIn(text)),
       fields: [...document.querySelectorAll('textarea')].map(({ value }) => value),
       findings: [...misplacedLabels(), ...keysInHex()],
