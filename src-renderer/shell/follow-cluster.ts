@@ -30,6 +30,13 @@ export function followCluster(): void {
     },
     { immediate: true },
   )
+  // Another program may have created or deleted a table.
+  watch(
+    () =>
+      overview.overview &&
+      [overview.overview.tableCount, ...new Set(overview.overview.tiles.map(({ tableId }) => tableId))].join(),
+    (ids, earlierIds) => ids !== undefined && earlierIds !== undefined && void tables.load(),
+  )
   watch(
     () => session.view?.phase,
     (phase) => {

@@ -1,8 +1,9 @@
-import { shallowReactive, watch } from 'vue'
+import { shallowReactive, watch, onScopeDispose } from 'vue'
 import { useRoute, useRouter } from 'vue-router'
 import type { SessionView } from '#app/session/session-view'
 import { useSessionStore } from '../services/stores/session-store'
 import { screenOrFallback, screenOf, type Screen } from './screens'
+import { useWithoutEnded } from './without-ended'
 
 /** The last address of each screen, which includes its selection. */
 const addressesByScreen = shallowReactive(new Map<Screen['name'], string>())
@@ -15,15 +16,36 @@ function openClusterKey(view: SessionView | undefined): string | number | undefi
   return remote.lab === undefined ? `${remote.connectionId} ${remote.savedAtMs ?? ''}` : 'lab'
 }
 
-/** Remembers where the user was on each screen, until another cluster opens. */
+/**
+ * Remembers where the user was on each screen, until another cluster opens. It also keeps Back and Forward from leading
+ * to something that has ended. A link still leads there, and its screen says so.
+ */
 export function useLastAddresses(): void {
   const route = useRoute()
   const router = useRouter()
   const session = useSessionStore()
+  const withoutEnded = useWithoutEnded()
   let lastClusterKey: string | number | undefined
+  /** The cluster in which each address was last shown. Another cluster uses the same ids for other things. */
+  const clusterKeysByAddress = new Map<string, typeof lastClusterKey>()
+  let addressFromHistory: string | undefined
+  onScopeDispose(router.options.history.listen((to, _from, { delta }) => (addressFromHistory = delta ? to : undefined)))
+  onScopeDispose(
+    router.beforeEach(({ fullPath }) => {
+      const isReturn = fullPath === addressFromHistory
+      addressFromHistory = undefined
+      if (!isReturn) return true
+      const screen = screenOf(fullPath)
+      const isOfOtherCluster = (clusterKeysByAddress.get(fullPath) ?? lastClusterKey) !== lastClusterKey
+      const address = isOfOtherCluster && screen?.needsCluster === true ? `/${screen.name}` : withoutEnded(fullPath)
+      const { path, query } = router.resolve(address)
+      return address === fullPath || { path, query, replace: true }
+    }),
+  )
   watch(
     () => route.fullPath,
     (address) => {
+      clusterKeysByAddress.set(address, lastClusterKey)
       const screen = screenOf(route.path)
       // Do not remember a lesson link, which should open only once, or the Lab's query, which would replace a newer run.
       if (screen === undefined || route.query['lesson'] !== undefined) return
@@ -31,13 +53,24 @@ export function useLastAddresses(): void {
     },
     { immediate: true },
   )
+  // Traces end when their cluster closes, even if the same one opens again.
+  watch(
+    () => session.view?.phase === 'closed',
+    (isClosed) => {
+      if (!isClosed) return
+      addressesByScreen.delete('live')
+      for (const address of clusterKeysByAddress.keys())
+        if (address.includes('trace=')) clusterKeysByAddress.set(address, 'closed')
+      if (route.name === 'live' && route.query['trace'] !== undefined) void router.replace('/live')
+    },
+  )
   watch(
     () => openClusterKey(session.view),
     (clusterKey) => {
       if (clusterKey === undefined) return
       const hasClusterChanged = lastClusterKey !== undefined && lastClusterKey !== clusterKey
       lastClusterKey = clusterKey
-      if (!hasClusterChanged) return
+      if (!hasClusterChanged) return void clusterKeysByAddress.set(route.fullPath, clusterKey)
       addressesByScreen.clear()
       // This address names nothing of the former cluster, and the Workbench leads to it while the new one starts.
       if (route.fullPath === '/data/new') return
@@ -47,7 +80,7 @@ export function useLastAddresses(): void {
   )
 }
 
-/** Returns the route that a screen's link in the sidebar leads to. */
+/** Returns where the user last was on a screen. */
 export function lastAddressOf(name: Screen['name']): string {
   return addressesByScreen.get(name) ?? `/${name}`
 }

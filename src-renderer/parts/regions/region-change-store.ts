@@ -4,6 +4,7 @@ import { shallowRef, watch } from 'vue'
 import { useRouter } from 'vue-router'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { notice } from '#renderer/services/notice'
+import { useEndedStore } from '#renderer/services/stores/ended-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useTracingStore } from '#renderer/services/stores/tracing-store'
@@ -60,6 +61,7 @@ export const useRegionChangeStore = defineStore('regionChange', () => {
       // While another request is paused, no time passes, so the change would never end.
       if (tracing.pauses.length > 0) await client.tracing.continueAll.mutate()
       const { traceId } = await client.regions.step.mutate({ ...request, ...forceOption })
+      if (change.value?.isFinished === true) dismiss()
       await router.push({ name: 'live', query: { trace: traceId } })
     })
   }
@@ -93,8 +95,22 @@ export const useRegionChangeStore = defineStore('regionChange', () => {
     change.value = undefined
   }
 
-  // Forget the change when another cluster is opened.
-  watch(() => session.view?.workspace?.directory ?? session.view?.remote?.connectionId, dismiss)
+  watch(() => session.generation, dismiss)
+  // A finished change is out of date once one of its regions ends. Only a merge ends its own region.
+  const ended = useEndedStore()
+  watch(
+    () => {
+      const { isFinished = false, regionId, steps = [] } = change.value ?? {}
+      const merge = steps.find(({ kind }) => kind === 'merge')
+      const regionIds = merge ? [merge.otherRegionId] : [regionId, ...steps.map(({ otherRegionId }) => otherRegionId)]
+      return (
+        isFinished &&
+        change.value?.hasFailed === false &&
+        regionIds.some((id = 0) => ended.hasEnded({ kind: 'region', regionId: id }))
+      )
+    },
+    (isOutOfDate) => isOutOfDate && dismiss(),
+  )
 
   return { change, attempt, begin, step, receive, dismiss }
 })

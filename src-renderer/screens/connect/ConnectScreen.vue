@@ -86,7 +86,7 @@ async function connect(): Promise<void> {
   try {
     const { connectionId: id } = await connections.save(settings.value, saved.value?.connectionId)
     unsavedInput.markSaved()
-    if (await connections.open(id, isReplacementAccepted.value)) await router.push('/overview')
+    if (await connections.open(id, isReplacementAccepted.value)) await router.replace('/overview')
     else error.value = connections.error
   } catch (thrown) {
     error.value = toApiError(thrown)

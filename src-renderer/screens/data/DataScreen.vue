@@ -105,7 +105,12 @@ const hasColumns = computed(() => node.value?.rowFormat === 'columns')
 const rowTable = computed(() => rowsStore.tables.get(tableId.value ?? 0))
 const name = computed(() => (table.value === 'all' ? t('data.allKeys') : node.value ? tableLabel(node.value) : ''))
 /** Whether the table does not exist, because the URL is old or another client has deleted it. */
-const isGone = computed(() => tableId.value !== undefined && tables.detailError?.code === 'CLIENT_NOT_FOUND')
+const isGone = computed(
+  () =>
+    tableId.value !== undefined &&
+    (tables.detailError?.code === 'CLIENT_NOT_FOUND' ||
+      (list.error.value?.code === 'CLIENT_NOT_FOUND' && list.error.value.details['tableId'] === tableId.value)),
+)
 const error = computed(() => list.error.value ?? keyLineStore.error ?? tables.error)
 const { rowCount, isEmpty, isFiltered, summaryText } = useRowSummary(list, regions, rowTable)
 const regionOfKey = computed(() => {
@@ -271,7 +276,7 @@ provideDataCommands({
           :is-estimate="rowCount?.isExact === false"
           :views
           :deletable="canChangeTable ? node : undefined"
-          @deleted="openTable(undefined)"
+          @deleted="openTable(undefined, {}, 'replace')"
         />
         <p v-if="whyReadOnly" class="note">{{ whyReadOnly }}</p>
         <p v-if="regions.detail.value?.lacksRegions" class="alarm" role="alert">{{ t('data.lacksRegions') }}</p>
@@ -333,7 +338,11 @@ provideDataCommands({
       <KeyNames :keys="keysToDelete" />
     </ConfirmDialog>
     <DeletionDialog />
-    <RowTransfers ref="transfers" @created="openTable($event)" @written="$event === tableId && list.read()" />
+    <RowTransfers
+      ref="transfers"
+      @created="openTable($event, {}, table === 'new' ? 'replace' : 'push')"
+      @written="$event === tableId && list.read()"
+    />
     <template v-if="hasAside" #aside>
       <div class="aside" :class="{ narrow: isNarrow }">
         <VectorAside v-if="vectors" :table="vectors" :can-write="canChangeTable" @close="isDrawerOpen = false" />

@@ -12,7 +12,7 @@ export type DataView = 'rows' | 'search' | 'structure' | 'locks'
 /** The query parameters of the vector views. See vectors/vector-address.ts. */
 type VectorParameter = 'id' | 'like' | 'vector' | 'count' | 'add'
 
-type Query = Readonly<Partial<Record<'key' | 'view' | 'region' | VectorParameter, string | undefined>>>
+type Query = Readonly<Partial<Record<'key' | 'view' | 'region' | 'job' | VectorParameter, string | undefined>>>
 
 /** Returns the Data screen's selection, which is kept in the URL (`/data/60001?key=7200…`), and functions that change it. */
 export function useDataRoute() {

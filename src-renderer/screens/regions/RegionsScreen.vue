@@ -11,12 +11,14 @@ import ChangeProgress from '#renderer/parts/regions/ChangeProgress.vue'
 import { useRegionChangeStore } from '#renderer/parts/regions/region-change-store'
 import { useRegionNames } from '#renderer/parts/regions/use-region-names'
 import { provideCommands } from '#renderer/services/commands/command-registry'
+import { useEndedStore } from '#renderer/services/stores/ended-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { parseIdParam } from '#renderer/services/url-params'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import EmptyState from '#renderer/ui/EmptyState.vue'
 import SegmentedControl from '#renderer/ui/fields/SegmentedControl.vue'
+import { useInView } from '#renderer/ui/in-view'
 import LoadingNote from '#renderer/ui/LoadingNote.vue'
 import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import { compareRegionMetadata } from '#tools/inspection/regions/common/region-metadata'
@@ -57,9 +59,15 @@ const isWide = useMediaQuery('(min-width: 1400px)')
 const routeRegionId = computed(() => parseIdParam(route.params['regionId']))
 const lastId = ref<number>()
 watch(routeRegionId, (id) => (lastId.value = id ?? lastId.value), { immediate: true })
+const ended = useEndedStore()
+const hasEnded = (id = 0) => ended.hasEnded({ kind: 'region', regionId: id })
+// A region that ends while the user looks at it stays, with a note, until the user leaves.
+watch([useInView(), routeRegionId], () => hasEnded(lastId.value) && (lastId.value = undefined))
 const hasManyRegions = computed(() => (overview.overview?.regionCount ?? 0) > MAX_LISTED_REGIONS)
 const isOfAll = computed(() => routeRegionId.value === undefined && (asksForAll(route.query) || hasManyRegions.value))
-const firstId = computed(() => tables.value[0]?.regions[0]?.regionId)
+const firstId = computed(
+  () => tables.value.flatMap(({ regions }) => regions).find((tile) => !hasEnded(tile.regionId))?.regionId,
+)
 const regionId = computed(() => (isOfAll.value ? undefined : (routeRegionId.value ?? lastId.value ?? firstId.value)))
 // Remember the default region too, or the selection would jump when a split puts another region first.
 watch(regionId, (id) => (lastId.value = id ?? lastId.value), { immediate: true })
@@ -200,7 +208,7 @@ provideCommands(
       <div v-else class="content grow scroll">
         <ChangeProgress v-if="changes.change" :change="changes.change" @dismiss="changes.dismiss" />
         <EmptyState
-          v-if="overview.overview?.regionCount === 0"
+          v-if="overview.overview?.regionCount === 0 || (overview.overview && regionId === undefined)"
           :title="t('regions.empty.title')"
           :text="t('regions.empty.text')"
         >

@@ -26,10 +26,17 @@ export const useTablesStore = defineStore('tables', () => {
   const treeRequest = new LatestRequest()
   const detailRequest = new LatestRequest()
 
+  /** The tables that this program has deleted. The loaded list may still have them. */
+  const droppedIds = computed<ReadonlySet<number | undefined>>((last) => {
+    const ids = new Set(jobs.drops.flatMap(({ tableId }) => tableId ?? []))
+    return last?.size === ids.size && [...ids].every((id) => last.has(id)) ? last : ids
+  })
   /** The tables, sorted by schema and name: first those of the default tenant, and those of the system last. */
   const tables = computed<readonly TableNode[]>(() => {
     const keyedTables = (schemas.value ?? []).flatMap((schema) =>
-      schema.tables.map((table) => ({ table, place: sortKeyOf(table) })),
+      schema.tables
+        .filter(({ tableId }) => !droppedIds.value.has(tableId))
+        .map((table) => ({ table, place: sortKeyOf(table) })),
     )
     return keyedTables.sort((one, other) => (one.place < other.place ? -1 : 1)).map(({ table }) => table)
   })
@@ -105,6 +112,7 @@ export const useTablesStore = defineStore('tables', () => {
     tables,
     defaultTenantTables,
     tablesById,
+    droppedIds,
     error,
     completeness,
     detail,

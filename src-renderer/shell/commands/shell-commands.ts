@@ -14,6 +14,7 @@ import { lastAddressOf } from '../last-addresses'
 import { useLayoutStore } from '../layout-store'
 import { useCurrentLink } from '../links'
 import { isScreenAvailable, screens } from '../screens'
+import { useWithoutEnded } from '../without-ended'
 
 /** Callbacks that open the global dialogs. */
 export interface ShellDialogs {
@@ -80,6 +81,7 @@ function goCommands(t: Translate, { openSearch }: ShellDialogs): readonly PageCo
 
 function provideScreenCommands(t: Translate): void {
   const router = useRouter()
+  const withoutEnded = useWithoutEnded()
   const session = useSessionStore()
   for (const screen of screens) {
     const { name, digit } = screen
@@ -91,7 +93,7 @@ function provideScreenCommands(t: Translate): void {
         const shortcutOwner = screens.find((each) => each.digit === digit && isScreenAvailable(each, session.view))
         return digit !== undefined && shortcutOwner === screen ? [`Ctrl+${digit}`] : []
       },
-      run: () => void router.push(lastAddressOf(name)),
+      run: () => void router.push(withoutEnded(lastAddressOf(name))),
     }
     provideCommands([command], () => isScreenAvailable(screen, session.view))
   }

@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { ExternalLink, RefreshCw, X } from '@lucide/vue'
 import { useEventListener } from '@vueuse/core'
-import { computed } from 'vue'
+import { computed, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRoute, useRouter } from 'vue-router'
 import EventList from '#renderer/parts/events/EventList.vue'
@@ -14,6 +14,7 @@ import { runCommand } from '#renderer/services/commands/run-command'
 import { entityAddress, parseEntityParam } from '#renderer/services/entity'
 import { entityLabel } from '#renderer/services/messages/entity-label'
 import { rawJson } from '#renderer/services/raw-json'
+import { useEndedStore } from '#renderer/services/stores/ended-store'
 import { nodeActions } from '#renderer/services/stores/node-control-store'
 import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -50,6 +51,12 @@ const HANDLES_ESCAPE =
 function close(): void {
   void router.replace({ path: route.path, query: { ...route.query, inspect: undefined } })
 }
+// Close when the entity ends, because its last details would look current.
+const ended = useEndedStore()
+watch([() => ended.hasEnded(entity.value), () => route.query['inspect']], ([hasEnded, param], [, earlierParam]) => {
+  if (hasEnded && param === earlierParam) close()
+})
+
 useEventListener(window, 'keydown', (event) => {
   if (event.key !== 'Escape' || event.defaultPrevented) return
   if (event.target instanceof Element && event.target.closest(HANDLES_ESCAPE)) return

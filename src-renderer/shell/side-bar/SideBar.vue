@@ -22,6 +22,7 @@ import { lastAddressOf } from '../last-addresses'
 import { useLayoutStore } from '../layout-store'
 import { useProblems } from '../panel/use-problems'
 import { isScreenAvailable, screenOf, screens } from '../screens'
+import { useWithoutEnded } from '../without-ended'
 import ClusterMenu from './ClusterMenu.vue'
 import SettingsMenu from './SettingsMenu.vue'
 
@@ -35,6 +36,7 @@ const { t } = useI18n()
 const route = useRoute()
 const session = useSessionStore()
 const overview = useOverviewStore()
+const withoutEnded = useWithoutEnded()
 const layout = useLayoutStore()
 const { currentProblemCount, needsAttention } = useProblems()
 
@@ -102,7 +104,7 @@ const statusText = computed(() => {
         <h2 v-if="isTool && !shown[at - 1]?.isTool" class="text quiet">{{ t('sideBar.tools') }}</h2>
         <RouterLink
           class="row quiet"
-          :to="lastAddressOf(name)"
+          :to="withoutEnded(lastAddressOf(name))"
           :class="{ here: name === here }"
           :aria-current="name === here ? 'page' : undefined"
           :aria-label="t(`screen.${name}`)"

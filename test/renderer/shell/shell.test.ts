@@ -11,12 +11,15 @@ import { showHoverCard } from '#renderer/services/hover-card'
 import { notice } from '#renderer/services/notice'
 import { useLessonStore } from '#renderer/services/stores/lesson-store'
 import { useNodeControlStore } from '#renderer/services/stores/node-control-store'
+import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useSystemStore } from '#renderer/services/stores/system-store'
 import { useTableJobsStore } from '#renderer/services/stores/table-jobs-store'
 import App from '#renderer/shell/App.vue'
 import type { TableJob } from '#tools/inspection/tables/tables'
 import type { LessonProgress } from '#tools/lessons/lesson'
+import { table } from '../screens/data/some-tables'
+import { someOverview, someTile } from '../support/cluster-scene'
 import { copiedTexts } from '../support/copied-texts'
 import { FakeApi, closedSession, apiError } from '../support/fake-api'
 import { remoteSession } from '../support/remote-session'
@@ -368,4 +371,48 @@ it('opens a link only once, not again from the sidebar', async () => {
   await runCommand('view.learn')
   await flushPromises()
   expect(page.get('.probe').text()).toBe('/learn')
+})
+
+describe('returning to a screen', () => {
+  const before = someOverview([someTile(81, { tableId: 7 }), someTile(82, { tableId: 8 })])
+  const receiveJob = (kind: string) => () =>
+    useTableJobsStore().receive({ jobId: 'j', kind, state: 'done', tableId: 7, regions: [] } as unknown as TableJob)
+  const merge = () => useOverviewStore().receive({ ...before, tiles: before.tiles.slice(1) })
+  const removeStore = () => useOverviewStore().receive({ ...before, stores: before.stores.slice(1) })
+  const switchCluster = () => useSessionStore().receive({ ...running, clusterId: 2 })
+  function dropElsewhere(): void {
+    door.answers.set('tables.tree', () => [])
+    merge()
+  }
+  async function reopen(): Promise<void> {
+    useSessionStore().receive(closedSession)
+    await flushPromises()
+    useSessionStore().receive({ ...running, clusterId: 1 })
+  }
+
+  it.each<[string, string, string, () => unknown]>([
+    ['a finished form', '/data/new?job=j', '/data/7', receiveJob('create')],
+    ['a deleted table', '/data/7?key=72', '/data', receiveJob('drop')],
+    ['a table that another program has deleted', '/data/7', '/data', dropElsewhere],
+    ['the region of a deleted table', '/regions/81', '/regions', receiveJob('drop')],
+    ['the filter for a deleted table', '/regions?view=table&table=7', '/regions?view=table', receiveJob('drop')],
+    ['a merged region', '/regions/81?view=log', '/regions', merge],
+    ['the details of a merged region', '/live?region=82&inspect=region-81', '/live?region=82', merge],
+    ['a removed store', '/stores?store=20001&view=files', '/stores?view=files', removeStore],
+    ['a table of another cluster', '/data/7', '/data', switchCluster],
+    ['a trace from before a restart', '/live?trace=abc', '/live', reopen],
+  ])('does not lead to %s, by the sidebar or by Back', async (_what, address, expected, end) => {
+    door.answers.set('inspection.overview', () => before)
+    door.answers.set('tables.tree', () => [{ name: 'DINGO', tables: [table(7)] }])
+    const page = await open(address, { ...running, clusterId: 1 })
+    const links = () => page.findAll('nav a').map((link) => link.attributes('href'))
+    await door.router.push('/learn')
+    expect(links()).toContain(address)
+    await end()
+    await flushPromises()
+    expect(links()).toContain(expected)
+    door.router.back()
+    await expect.poll(() => door.router.currentRoute.value.fullPath).toBe(expected)
+    page.unmount()
+  })
 })

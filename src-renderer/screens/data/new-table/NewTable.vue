@@ -3,7 +3,7 @@ import { Columns3, FileUp, KeyRound, Waypoints } from '@lucide/vue'
 import { watchDebounced } from '@vueuse/core'
 import { computed, onMounted, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
-import { useRouter } from 'vue-router'
+import { useRouter, useRoute } from 'vue-router'
 import { MAX_REPLICAS } from '#database/model/rows/table-description'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { useOwnRequestRoute } from '#renderer/parts/requests/own-request'
@@ -23,6 +23,7 @@ import NumberField from '#renderer/ui/fields/NumberField.vue'
 import SelectField from '#renderer/ui/fields/SelectField.vue'
 import TextField from '#renderer/ui/fields/TextField.vue'
 import { useInView } from '#renderer/ui/in-view'
+import { useDataRoute } from '../data-route'
 import ColumnsEditor from './ColumnsEditor.vue'
 import JobProgress from './JobProgress.vue'
 import OwnEngineNote from './OwnEngineNote.vue'
@@ -41,8 +42,10 @@ const own = useOwnRequestRoute()
 const replicas = useReplicaCounts(store.form)
 const name = useTemplateRef<InstanceType<typeof TextField>>('name')
 const isInView = useInView()
-const jobId = ref('')
-const job = computed(() => jobs.jobsById.get(jobId.value))
+const route = useRoute()
+const { updateQuery } = useDataRoute()
+/** The job is in the address, so that a user who returns gets its progress or its table, and not the form again. */
+const job = computed(() => jobs.jobsById.get(String(route.query['job'])))
 
 const isSql = computed(() => store.form.kind === 'sql')
 const hasVectors = computed(() => store.form.kind === 'vectors')
@@ -85,9 +88,13 @@ watchDebounced(
 )
 onMounted(() => name.value?.focus())
 // Wait until this screen is in view, because the user may have gone to another one meanwhile.
-watch([job, isInView], ([currentJob, isShown]) => {
-  if (isShown && currentJob?.state === 'done' && currentJob.tableId !== undefined) emit('created', currentJob.tableId)
-})
+watch(
+  [job, isInView],
+  ([currentJob, isShown]) => {
+    if (isShown && currentJob?.state === 'done' && currentJob.tableId !== undefined) emit('created', currentJob.tableId)
+  },
+  { immediate: true },
+)
 
 async function create(mode: 'create' | 'createInSteps'): Promise<void> {
   store.isTouched = true
@@ -96,17 +103,21 @@ async function create(mode: 'create' | 'createInSteps'): Promise<void> {
   if (store.problems.length > 0 || store.preview?.requestJson === undefined) return
   if (store.isCreating || readOnlyReason.value !== undefined || (hasVectors.value && !store.hasValidDimension)) return
   const startedJob = await store.create(mode)
-  if (mode === 'create') jobId.value = startedJob?.jobId ?? ''
-  else if (startedJob !== undefined) await router.push({ path: '/live', query: { trace: startedJob.traceId } })
+  if (startedJob === undefined) return
+  await updateQuery({ job: startedJob.jobId })
+  if (mode === 'createInSteps') await router.push({ path: '/live', query: { trace: startedJob.traceId } })
 }
 </script>
 
 <template>
   <template v-if="job">
     <JobProgress :job />
-    <ActionButton v-if="job.state === 'failed' || job.state === 'given-up'" class="again" @click="jobId = ''">{{
-      t(job.state === 'failed' ? 'action.retry' : 'data.newTable')
-    }}</ActionButton>
+    <ActionButton
+      v-if="job.state === 'failed' || job.state === 'given-up'"
+      class="again"
+      @click="updateQuery({ job: undefined })"
+      >{{ t(job.state === 'failed' ? 'action.retry' : 'data.newTable') }}</ActionButton
+    >
   </template>
   <form v-else class="rigid stack" novalidate @submit.prevent="create('create')">
     <div class="heading row spread wrap gap-3">

@@ -125,7 +125,16 @@ describe('new key-value table', () => {
     api.router.afterEach(({ fullPath }) => void visited.push(fullPath))
     await press('Create step by step')
     expect(called('tables.createInSteps')).toEqual([usual])
-    await expect.poll(() => visited[0]).toBe('/live?trace=abc')
+    await expect.poll(() => visited.slice(0, 2)).toEqual(['/data/new?job=j1', '/live?trace=abc'])
+  })
+
+  it('shows its progress and then its rows, and not the form, to a user who returns from the steps', async () => {
+    await open('/data/new?job=j1')
+    useTableJobsStore(api.pinia).receive(job({}))
+    await flushPromises()
+    expect(screen.find('form').exists()).toBe(false)
+    useTableJobsStore(api.pinia).receive(job({ state: 'done' }))
+    await expect.poll(path).toBe('/data/7')
   })
 
   it('reports a missing name next to the field, but not before the user tries', async () => {

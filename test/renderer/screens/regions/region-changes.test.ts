@@ -4,6 +4,7 @@ import { defineComponent, h, KeepAlive, ref, type Component } from 'vue'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { PausedOperation } from '#database/tracing/tracing-views'
 import { text } from '#renderer/locales/text'
+import { useRegionChangeStore } from '#renderer/parts/regions/region-change-store'
 import SplitDialog from '#renderer/parts/regions/SplitDialog.vue'
 import RegionsScreen from '#renderer/screens/regions/RegionsScreen.vue'
 import type { Language } from '#renderer/services/i18n/i18n'
@@ -278,4 +279,17 @@ it('changes a region of an unknown table only after the user has forced it', asy
   api.answers.set('regions.split', () => someChange({}))
   await click('.notice button', /Force the change/)
   expect(lastCall('regions')).toEqual({ procedure: 'regions.split', input: { regionId: 80_001, force: true } })
+})
+
+it.each([
+  ['split', 80_001, false],
+  ['merge', 80_002, true],
+] as const)('after a %s, with only region %i left, keeps its card: %s', async (kind, regionId, isKept) => {
+  await open()
+  const changes = useRegionChangeStore(api.pinia)
+  changes.receive(someChange({ isFinished: true, steps: [step(kind, 'done')] }))
+  await flushPromises()
+  useOverviewStore(api.pinia).receive(someOverview([someTile(regionId)]))
+  await flushPromises()
+  expect(changes.change !== undefined).toBe(isKept)
 })
