@@ -65,6 +65,7 @@ export const en = {
   stepped: 'Your request is changing one region | Your request is changing {count} regions',
   changing: 'changing',
   healthy: 'The only region has a leader and {replicas} | All {count} regions have a leader and {replicas}',
+  allServed: 'The only region is available | All {count} regions are available',
   allLed: 'The only region has a leader | All {count} regions have a leader',
   noRegions: 'This cluster has no regions yet',
   stillComparing: 'The replicas are still being compared',

@@ -64,6 +64,7 @@ export const zhCN: Texts<typeof en> = {
   stepped: '你的请求正在变更 {count} 个 Region',
   changing: '变更中',
   healthy: '全部 {count} 个 Region 都有 leader 和 {replicas}',
+  allServed: '全部 {count} 个 Region 都可用',
   allLed: '全部 {count} 个 Region 都有 leader',
   noRegions: '此集群还没有 Region',
   stillComparing: '副本仍在对比中',

@@ -24,6 +24,7 @@ export function useHealthHeadline(
     const steppedRegionCount = overview.overview?.tiles.filter(({ isStepped }) => isStepped).length ?? 0
     if (steppedRegionCount > 0) return t('overview.stepped', { count: steppedRegionCount }, steppedRegionCount)
     const count = formatCount(regionCount, locale.value)
+    if (overview.overview?.tiles.some(({ hasRaft }) => !hasRaft)) return t('overview.allServed', { count }, regionCount)
     if (degraded.count > 0 || replicas === undefined) return t('overview.allLed', { count }, regionCount)
     const replicasText = t(
       'overview.replicas',

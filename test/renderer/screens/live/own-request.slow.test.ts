@@ -123,6 +123,15 @@ it('deletes a table step by step only after the user has confirmed it', async ()
   await expect.poll(() => sent('tables.dropInSteps')).toEqual([{ tableId: 7 }])
 })
 
+it('has no unsaved input after the user has chosen a table to delete', async () => {
+  const { submit } = await open('drop', 'r')
+  const mayClose = () => window.dispatchEvent(new Event('beforeunload', { cancelable: true }))
+  await new DOMWrapper(document.body).get('[role=dialog] form').trigger('input')
+  expect(mayClose()).toBe(false)
+  await submit()
+  await expect.poll(mayClose).toBe(true)
+})
+
 it('keeps the row for the next request, and leaves the focus where the user has moved it', async () => {
   const { api, fields, type, submit } = await open('write', 'r')
   await type('eve', 'teal')

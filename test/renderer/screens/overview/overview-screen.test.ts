@@ -1,5 +1,5 @@
 import { flushPromises, mount } from '@vue/test-utils'
-import { beforeEach, describe, expect, it, onTestFinished } from 'vitest'
+import { beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { defineComponent, h } from 'vue'
 import { shellQuote } from '#base/strings/shell-words'
 import { regionSquareStates } from '#database/model/region-choices'
@@ -127,6 +127,28 @@ describe('screen Overview', () => {
     await flushPromises()
     expect(page.get('.replicas').text()).toMatch(/^S1\s*Only copy$/)
     expect(page.get('.replicas [role=img]').attributes('title')).toBe('S1: Only copy')
+    expect(page.get('h2').text()).toBe('All 3 regions are available.')
+  })
+
+  it('does not call a store running whose disk hangs', async () => {
+    const { api, page } = await open(healthy)
+    const nodes = [{ storeId: 20_002, address: '127.0.0.1:20002', reason: '' }]
+    useOverviewStore(api.pinia).receive({
+      ...someOverview([]),
+      conditions: [{ kind: 'node-disk-hangs', nodes, seenSinceMs: 0 }],
+    })
+    await flushPromises()
+    expect(page.findAll('.stores .condition').map((each) => each.text())).toEqual(['Running', 'Disk hangs', 'Running'])
+  })
+
+  it('knows no state of a store while it reconnects, and lets the ages grow', async () => {
+    vi.useFakeTimers({ toFake: ['Date', 'setInterval', 'clearInterval'] })
+    onTestFinished(() => void vi.useRealTimers())
+    const { api, page } = await open(healthy)
+    const error = { code: 'RPC_UNAVAILABLE', message: 'No answer.', details: {} } as const
+    useSessionStore(api.pinia).receive(remoteSession({ state: 'reconnecting', error }))
+    await vi.advanceTimersByTimeAsync(40_000)
+    expect(page.get('.stores tbody tr').text()).toMatch(/Unknown.*40 s ago/)
   })
 
   const hashPart = (part: number) => ({ hashPart: part, hashParts: 2 })
