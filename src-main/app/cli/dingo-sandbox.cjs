@@ -9,10 +9,17 @@ const { join } = require('node:path')
 
 const args = process.argv.slice(2)
 const [first] = args
+/** Matches the options of the screens that take a value. This file runs before a build, so it cannot import their list. */
+const TAKES_VALUE =
+  /^--(?:workspace|coordinators|stores|(?:add-|test-)?engine|(?:base-)?port|keep-versions|isolation|user-data-dir|host)$/
+// Names of files and links have one of these characters, those of commands have none.
+const FILE_OR_LINK = /[.:/\\]/
+const namesCommand = args.some(
+  (arg, at) => /^[^-]/.test(arg) && !FILE_OR_LINK.test(arg) && !TAKES_VALUE.test(args[at - 1] || ''),
+)
 // Node 12 must be able to parse this file, so it has no `?.`.
 const isOption = first !== undefined && first.startsWith('--') && first !== '--help' && first !== '--version'
-// Names of files and links have one of these characters, those of commands have none.
-const opensScreens = first === undefined || isOption || /[.:/\\]/.test(first)
+const opensScreens = first === undefined || (isOption ? !namesCommand : FILE_OR_LINK.test(first))
 
 async function openScreens() {
   const { launch } = await import('../launcher/launch.mjs')

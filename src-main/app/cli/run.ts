@@ -3,6 +3,7 @@ import { isWellFormed } from '#base/strings/well-formed-text'
 import { text } from '#locales/app/text'
 import { pageOfError } from '../session/common/error-pages'
 import { COMPLETE_COMMAND, formatError, exitStatus, exitStatusOf, type Command, type CommandContext } from './command'
+import { commandFirst } from './command-first'
 import { matchCommand, commands, type ListedCommand } from './command-list'
 import { commandHelp, subcommandsOf, helpOrVersion, documentationLine } from './help'
 import { nearestName, helpOption, ParsedOptions, usageError } from './options'
@@ -10,7 +11,9 @@ import { isOutputClosed, withGuardedOutput } from './output/guarded-output'
 import { wrappingOutput } from './output/wrap-lines'
 
 /** Runs a command line, prints any error to standard error, and returns the exit status. */
-export async function run(args: readonly string[], baseContext: CommandContext): Promise<number> {
+export async function run(typedArgs: readonly string[], baseContext: CommandContext): Promise<number> {
+  const isBuiltIn = typedArgs[0] === COMPLETE_COMMAND || helpOrVersion(typedArgs, baseContext) !== undefined
+  const args = isBuiltIn ? typedArgs : await commandFirst(typedArgs)
   const context = withWrappedOutput(args, baseContext)
   try {
     return await runCommand(args, context)

@@ -1,5 +1,6 @@
 import { printableLine } from '#base/strings/visible-text'
 import { rawEngineNames } from '#database/cluster/engines/raw-engine-registry'
+import { commandFirst, wordIndexes } from '../command-first'
 import { matchCommand, commands, type ListedCommand } from '../command-list'
 import { helpOption, ParsedOptions, type Option } from '../options'
 
@@ -52,8 +53,9 @@ export async function completeWords(
 ): Promise<WordCompletion> {
   const typed = words.at(-1) ?? ''
   const isHelp = words.length > 1 && words[0] === 'help'
-  const before = words.slice(isHelp ? 1 : 0, -1)
-  const subcommands = nextCommandWords(before)
+  const before = await commandFirst(words.slice(isHelp ? 1 : 0, -1))
+  const indexes = wordIndexes([...before, ''])
+  const subcommands = indexes.includes(before.length) ? nextCommandWords(indexes.flatMap((at) => before[at] ?? [])) : []
   const listed = matchCommand(before)
   if (listed === undefined || isHelp) return { candidates: matchingCandidates(subcommands, typed) }
   const { candidates, paths } = await completeArguments(listed, before.slice(listed.path.length), typed, later, lookUp)

@@ -42,7 +42,7 @@ function keysCommand([pattern = '*', ...restArgs]: Args): Args {
 
 /** Translates another tool's command into ours. Commands may be uppercase. @throws SandboxError INVALID_ARGUMENT */
 export function expandAlias([first = '', ...rest]: Args): Args {
-  const name = first.toLowerCase()
+  const name = first.startsWith('-') ? first : first.toLowerCase()
   return aliases.get(name)?.(rest) ?? [name, ...rest]
 }
 

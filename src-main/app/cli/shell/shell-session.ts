@@ -13,6 +13,7 @@ import {
   type CommandContext,
   type Output,
 } from '../command'
+import { commandFirst } from '../command-first'
 import { commands } from '../command-list'
 import { withClient } from '../connection'
 import { commandOverview, helpOrVersion } from '../help'
@@ -242,7 +243,8 @@ export class ShellSession {
   }
 
   /** Runs one of the program's commands, and decides how the history records it. `begin` is a transaction's first line. */
-  async #parseAndRun(words: Words, context: CommandContext, paged?: PagedOutput, begin?: string): Promise<number> {
+  async #parseAndRun(given: Words, context: CommandContext, paged?: PagedOutput, begin?: string): Promise<number> {
+    const words = await commandFirst(given)
     const [first = ''] = words
     if (!commandNames.includes(first)) {
       const suggestion = nearestName(first, [...commandNames, ...shellCommandNames])
@@ -259,7 +261,7 @@ export class ShellSession {
     const status = await this.#runParsed(words, typed, context, paged, begin)
     const isMissingValue = status === exitStatus.notFound && first === 'get' && typed.options.positionals.length === 1
     if (begin === undefined && (status === exitStatus.ok || isMissingValue))
-      this.#redactLine = (line) => withoutSecrets(path, typed.command, typed.options) ?? withoutComment(line, words)
+      this.#redactLine = (line) => withoutSecrets(path, typed.command, typed.options) ?? withoutComment(line, given)
     return status
   }
 
