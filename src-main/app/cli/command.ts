@@ -40,10 +40,6 @@ export interface CommandContext extends EngineRunner {
   readonly clock: Pick<Clock, 'setTimer'>
   readFile(path: string): Promise<Uint8Array>
   writeFile(path: string, bytes: Uint8Array): Promise<void>
-  /**
-   * Appends to a file, and creates it if it is missing.
-   * @throws SandboxError DISK_*
-   */
   /** Writes a file atomically, and creates the folders on its path that are missing. */
   replaceFile(path: string, bytes: Uint8Array): Promise<void>
   /** Creates a file, and the folders on its path that are missing. @throws SandboxError DISK_ALREADY_EXISTS */
@@ -115,6 +111,8 @@ export interface Command {
   /** The explanation of the exit statuses in the command's help. Default: the meanings in {@link exitStatus}. */
   readonly exitStatusHelp?: string
   readonly options: readonly Option[]
+  /** Whether its argument FILE may be `-`, for standard input or output. Otherwise, a dash is refused. */
+  readonly acceptsDash?: true
   /** Whether the command only prints, perhaps for a long time, and so ends if standard output fails. By default, it finishes its work. */
   readonly endsWithOutput?: (options: ParsedOptions) => boolean
   /** Runs the command and returns its exit status. */

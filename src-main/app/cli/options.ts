@@ -9,6 +9,8 @@ export interface Option extends OptionHelp {
   /** The values that Tab offers, if the placeholder does not list them as `on|off` does. */
   readonly choices?: readonly string[]
   readonly repeatable?: boolean
+  /** Whether its FILE may be `-`, for standard input or output. Otherwise, a dash is refused. */
+  readonly acceptsDash?: true
 }
 
 export const helpOption: Option = { name: 'help', help: 'print this' }

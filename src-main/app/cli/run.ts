@@ -53,12 +53,25 @@ async function runCommand(args: readonly string[], context: CommandContext): Pro
     )
     return exitStatus.ok
   }
+  refuseDashes(listed, command, options)
   if (command.endsWithOutput?.(options) === true) return command.run(options, context)
   // For these commands, status 1 means that they have found a defect.
   const failedStatus = ['lab', 'engine'].includes(listed.task) ? exitStatus.usage : exitStatus.failed
   return withGuardedOutput(context.output, { json: options.flag('json'), failedStatus }, (output) =>
     command.run(options, { ...context, output }),
   )
+}
+
+/** Refuses `-` wherever the command would take it for the name of a file or folder. */
+function refuseDashes({ words }: ListedCommand, command: Command, options: ParsedOptions): void {
+  const places = [
+    ...command.options.map((option) => ({ ...option, name: `--${option.name}`, values: options.texts(option.name) })),
+    { name: 'FILE', placeholder: words, acceptsDash: command.acceptsDash, values: options.positionals },
+  ]
+  for (const { name, placeholder = '', acceptsDash, values } of places) {
+    if (acceptsDash !== true && /FILE|DIR|PATH|MODULE/.test(placeholder) && values.includes('-'))
+      throw usageError(text('commandErrors.needsPath', { name }), text('commandErrors.needsPathAdvice'))
+  }
 }
 
 /**

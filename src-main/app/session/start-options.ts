@@ -61,6 +61,8 @@ export function readStartOptions(values: Readonly<Record<string, unknown>>, item
     if (choice === value) return choice
     throw usageError(text('commandErrors.notOneOf', { name, choices: choices.join(', '), value: String(value) }))
   }
+  for (const name of ['workspace', 'add-engine', 'test-engine', 'user-data-dir'])
+    if ([values[name]].flat().includes('-')) throw usageError(text('commandErrors.needsPath', { name: `--${name}` }))
   const workspace = textOption('workspace')
   const isEphemeral = values['ephemeral'] === true
   if (isEphemeral && workspace !== undefined)

@@ -1,11 +1,14 @@
 import { readFileSync } from 'node:fs'
 import { runInNewContext } from 'node:vm'
-import { describe, expect, it } from 'vitest'
+import { onTestFinished, describe, expect, it } from 'vitest'
 import { commandFirst } from '#app/cli/command-first'
 import { commands } from '#app/cli/command-list'
 import { completeWords } from '#app/cli/completion/complete-words'
 import { screenOptions } from '#app/cli/help'
 import type { Option } from '#app/cli/options'
+import { ClusterClient } from '#database/client/cluster-client'
+import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
+import { TestCluster } from '#test/support/test-cluster'
 import { BIN } from './program'
 import { CommandLine } from './support'
 
@@ -13,6 +16,18 @@ const allCommands = await Promise.all(
   commands.map(async (listed) => ({ ...listed, ...(await listed.load()), name: listed.path.join(' ') })),
 )
 const run = (words: string) => new CommandLine().run(...words.split(' '))
+
+/** Connects to a simulated cluster with a row in the table T, and returns a function that runs a command. */
+async function withTable(line = new CommandLine()) {
+  const cluster = await TestCluster.start({ coordinators: 1, stores: 1 })
+  const { coordinators } = cluster.host.addresses()
+  line.connect = ({ readOnly }) =>
+    new ClusterClient({ ...cluster.env, channels: cluster.simulated.createChannels(), readOnly, coordinators })
+  const runLine = (words: string) => cluster.run(line.run(...words.split(' ')))
+  await runLine('table create T')
+  await runLine('put ada Lovelace --table T')
+  return runLine
+}
 
 describe('options before the command', () => {
   const source = readFileSync(BIN, 'utf8').replaceAll('import(', 'load(')
@@ -58,5 +73,49 @@ describe('options before the command', () => {
     line.standardInput = Buffer.from('table create T\n--table=T put a 1\n--table T get a')
     expect((await line.run('--timeout', '9000', 'shell')).stdout).toMatch(/\n1\n$/)
     expect((await completeWords(['--timeout', '5', 'table', 'li'])).candidates).toMatchObject([{ word: 'list' }])
+  })
+})
+
+describe('a dash in place of a file', () => {
+  const RUN = 'dingo-lab 1\nseed 1\ncluster 1+1\n'
+  /** For each place that takes a dash: the other arguments, standard input, and a part of the output. */
+  const streams: Readonly<Record<string, readonly [rest: string, input: string, output: string]>> = {
+    'put --key-file -': [' 1 --table T --json', 'ben', '"ben"'],
+    'put --value-file -': [' ben --table T --json', '1', '"written":true'],
+    'get --key-file -': [' --table T', 'ada', 'Lovelace'],
+    'get --output -': [' ada --table T', '', 'Lovelace'],
+    'delete --key-file -': [' --table T --json', 'ada', '"ada"'],
+    'table export --output -': [' T', '', 'ada,Lovelace'],
+    'table import T -': [' --format csv', 'key,value\nben,1\n', '1 row'],
+    'txn -': ['', 'begin\nrollback', 'rolled back'],
+    'lab run -': ['', RUN, 'events'],
+    'lab shrink -': ['', `${RUN}nonsense\n`, 'nonsense'],
+    'snapshot save -': ['', '', '\u001f'],
+  }
+  const places = allCommands.flatMap(({ name, words, options }) => [
+    ...(words.includes('FILE') ? [`${name} ${words.replace('NAME', 'T').replace(/\[?FILE]?/g, '-')}`] : []),
+    ...options.flatMap((each) =>
+      /FILE|DIR|PATH|MODULE/.test(each.placeholder ?? '') ? `${name} --${each.name} -` : [],
+    ),
+  ])
+
+  it.each(places.filter((place) => !(place in streams)))('is refused in "%s"', async (words) => {
+    expect(await run(words)).toMatchObject({ status: 2, stderr: expect.stringContaining('needs a path') })
+  })
+
+  it.each(Object.entries(streams))('is a standard stream in "%s"', async (words, [rest, input, output]) => {
+    const line = new CommandLine()
+    if (words.startsWith('snapshot')) {
+      const fake = await FakeDingoDB.open({ coordinators: 1 })
+      onTestFinished(() => fake.close())
+      line.connect = ({ readOnly }) => fake.client({ readOnly })
+    }
+    const runLine = /^(?:lab|snapshot)/.test(words)
+      ? (all: string) => line.run(...all.split(' '))
+      : await withTable(line)
+    line.standardInput = Buffer.from(input)
+    const { stdout, stderr } = await runLine(words + rest)
+    expect(stdout + stderr).toContain(output)
+    expect(line.files.has('-')).toBe(false)
   })
 })

@@ -4,13 +4,14 @@ import { printableLine } from '#base/strings/visible-text'
 import { isSandboxVersion } from '#database/client/inspection-client'
 import { formatWallTime } from '#database/model/keys/timestamp'
 import { NodeNames } from '#database/model/node-names'
+import { text } from '#locales/app/text'
 import { compareClusters, type ClusterDifference } from '#tools/inspection/saved-cluster/compare-clusters'
 import { MAX_KEYS_PER_REGION } from '#tools/inspection/saved-cluster/file-limit'
 import { saveCluster, type MissingParts } from '#tools/inspection/saved-cluster/save-cluster'
 import { SAVED_CLUSTER_SUFFIX } from '#tools/inspection/saved-cluster/saved-file'
 import { exitStatus, printResult, type Command } from '../command'
 import { withClient } from '../connection'
-import { jsonOption, clusterOptions } from '../options'
+import { usageError, jsonOption, clusterOptions } from '../options'
 import { openSavedFile } from './saved-file'
 
 const saveCommand: Command = {
@@ -22,13 +23,15 @@ nor the vectors and documents of DingoDB's index nodes and document nodes.`,
     { name: 'keys', placeholder: 'N', help: 'also save the first N keys of each region, with their values' },
     ...clusterOptions.filter(({ name }) => name !== 'saved'),
   ],
+  acceptsDash: true,
   async run(options, context) {
     const [file = ''] = options.expectPositionals('FILE')
+    if (file === '-' && options.flag('json')) throw usageError(text('commandErrors.dashWithJson'))
     const keysPerRegion = options.wholeNumber('keys', 1, MAX_KEYS_PER_REGION) ?? 0
     const { bytes, missing, nodes } = await withClient(context, options, 'reads', async (client, { reader }) => {
       const nodeNames = reader.nodeNames
       const savedCluster = await saveCluster(client, context.env.clock, {
-        name: basename(file, SAVED_CLUSTER_SUFFIX),
+        name: file === '-' ? 'cluster' : basename(file, SAVED_CLUSTER_SUFFIX),
         keysPerRegion,
         hideKeys: options.flag('hide-keys'),
         signal: context.signal,
@@ -36,9 +39,15 @@ nor the vectors and documents of DingoDB's index nodes and document nodes.`,
       })
       return { ...savedCluster, nodes: nodeNames }
     })
+    const missingLines = describeMissingParts(missing).map(nodes.inText)
+    if (file === '-') {
+      for (const line of missingLines) context.output.note(line)
+      await context.output.write(bytes)
+      return exitStatus.ok
+    }
     await context.replaceFile(file, bytes)
     return printResult(context, options, { file, bytes: bytes.length, missing }, () =>
-      [`Saved to ${file}, ${bytes.length} bytes.`, ...describeMissingParts(missing).map(nodes.inText)].join('\n'),
+      [`Saved to ${file}, ${bytes.length} bytes.`, ...missingLines].join('\n'),
     )
   },
 }

@@ -39,6 +39,7 @@ const limitOption: Option = {
 }
 
 const runCommand: Command = {
+  acceptsDash: true,
   details:
     'Prints the number of events, the simulated time and the trace hash, which are the same each time. The exit status is 1 ' +
     'only if a check fails, or if this version behaves differently from the one that wrote the file.',
@@ -131,6 +132,7 @@ const searchCommand: Command = {
 }
 
 const shrinkCommand: Command = {
+  acceptsDash: true,
   details:
     'Uses all processors. There is no time limit, and its attempts have no event limit. Interrupt it to get the shortest run so far: ' +
     '"dingo-sandbox lab shrink run.lab > short.lab".',
@@ -234,7 +236,9 @@ async function readRun(options: ParsedOptions, context: CommandContext): Promise
   const [path = ''] = options.expectPositionals('FILE')
   const link = await parseLabLink(path)
   if (link !== undefined && link.text === undefined) throw runNotInLinkError()
-  return parseRun(link?.text ?? exactTextOfFile(await context.readFile(path)))
+  return parseRun(
+    link?.text ?? exactTextOfFile(await (path === '-' ? context.readStandardInput() : context.readFile(path))),
+  )
 }
 
 function formatSummary({ events, virtualMs, traceHash }: RunResult): string {

@@ -10,7 +10,7 @@ import { readByRegion } from '../rows/pairs-by-region'
 import { findTableToSave, tableFinder, type TableReader } from '../tables/find-table'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
 import { refuseSqlFile } from './dialect-options'
-import { exportFile } from './export-file'
+import { exportPath, exportFile } from './export-file'
 import { createTableSource, type TableScan } from './table-source'
 import { exportVectors } from './vector-files'
 
@@ -23,7 +23,12 @@ If rows expire, or a table without columns has binary data, the file gets the co
 Vectors are exported as JSON lines.`,
   options: [
     schemaOption,
-    { name: 'output', placeholder: 'FILE', help: 'write to this file (default: standard output)' },
+    {
+      name: 'output',
+      placeholder: 'FILE',
+      acceptsDash: true,
+      help: 'write to this file (default: -, which is standard output)',
+    },
     {
       name: 'format',
       placeholder: rowFileFormats.join('|'),
@@ -32,10 +37,10 @@ Vectors are exported as JSON lines.`,
     scalarsOption,
     ...clusterOptions,
   ],
-  endsWithOutput: (options) => options.text('output') === undefined,
+  endsWithOutput: (options) => exportPath(options) === undefined,
   async run(options, context) {
     const [name = ''] = options.expectPositionals('NAME')
-    const path = options.text('output')
+    const path = exportPath(options)
     refuseSqlFile(path ?? '', options)
     const printsJson = path === undefined && options.flag('json')
     const format = options.choice('format', rowFileFormats) ?? formatOfFile(path ?? '') ?? (printsJson ? 'json' : 'csv')
@@ -65,7 +70,7 @@ async function exportTable(
 ): Promise<number> {
   const vectorTable = await findVectorTableToRead(reader, name, 'needed', options, context)
   if (vectorTable !== undefined) return exportVectors(reader, vectorTable, options, context)
-  const lookUpTable = options.text('output') === undefined ? tableFinder(context.output) : findTableToSave
+  const lookUpTable = exportPath(options) === undefined ? tableFinder(context.output) : findTableToSave
   const table = await lookUpTable(reader, name, options.text('schema'), context.signal)
   expectNoDocuments(table)
   const client = reader.client()
@@ -78,7 +83,7 @@ async function exportTable(
   const source = await createTableSource(client, table, format, scan, context.signal)
   const status = await exportFile(reader, source, options, context)
   for (const loss of source.losses()) context.output.note(loss)
-  if (!options.flag('format') && !options.flag('json')) noteFormat(options.text('output') ?? '', context)
+  if (!options.flag('format') && !options.flag('json')) noteFormat(exportPath(options) ?? '', context)
   return status
 }
 

@@ -18,6 +18,10 @@ export interface ExportSource {
 const FIRST_ESTIMATE_DELAY_MS = 500
 const ESTIMATE_INTERVAL_MS = 5_000
 
+/** Returns the file of `--output`, or undefined for standard output. */
+export const exportPath = (options: ParsedOptions): string | undefined =>
+  options.text('output') === '-' ? undefined : options.text('output')
+
 /** Writes rows to the file of `--output` or to standard output, shows the progress, and returns the exit status. */
 export async function exportFile(
   reader: TableReader,
@@ -25,7 +29,7 @@ export async function exportFile(
   options: ParsedOptions,
   context: CommandContext,
 ): Promise<number> {
-  const path = options.text('output')
+  const path = exportPath(options)
   const file = path === undefined ? undefined : await context.openWriter(path)
   let rowCount = 0
   let bufferedText = ''

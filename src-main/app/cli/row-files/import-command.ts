@@ -72,6 +72,7 @@ A .npy file has one vector in each row.`,
     ...creationOptions,
     ...writingOptions,
   ],
+  acceptsDash: true,
   async run(options, context) {
     const [name = '', path = ''] = options.expectPositionals('NAME', 'FILE')
     const overrides = readDialectOptions(path, options)

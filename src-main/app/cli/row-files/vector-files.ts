@@ -15,7 +15,7 @@ import { vectorRowJson } from '#tools/inspection/row-files/common/vector-json'
 import type { CommandContext } from '../command'
 import { usageError, type ParsedOptions } from '../options'
 import { shortName, type TableReader } from '../tables/find-table'
-import { exportFile } from './export-file'
+import { exportPath, exportFile } from './export-file'
 
 /** The leader indexes a batch before it answers, and must index all batches in flight within the timeout. */
 const VECTORS_PER_BATCH = 256 / MAX_BATCHES_IN_FLIGHT
@@ -42,7 +42,7 @@ export async function exportVectors(
   options: ParsedOptions,
   context: CommandContext,
 ): Promise<number> {
-  const path = options.text('output')
+  const path = exportPath(options)
   const format = options.text('format') ?? (/\.npy$/i.test(path ?? '') ? 'npy' : formatOfFile(path ?? ''))
   if ((format ?? 'json') !== 'json')
     throw usageError(text('commandErrors.vectorFormat'), text('commandErrors.vectorFormatAdvice'))

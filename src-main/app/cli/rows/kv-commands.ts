@@ -27,6 +27,7 @@ const importVectorRows = () => import('./vector-rows')
 const keyFileOption: Option = {
   name: 'key-file',
   placeholder: 'FILE',
+  acceptsDash: true,
   help: 'read the key from this file; - for standard input',
 }
 
@@ -38,7 +39,12 @@ If the answer is lost, the exit status is 4, because the value may or may not ha
   options: [
     ...keyOptions,
     keyFileOption,
-    { name: 'value-file', placeholder: 'FILE', help: 'read the value from this file' },
+    {
+      name: 'value-file',
+      placeholder: 'FILE',
+      acceptsDash: true,
+      help: 'read the value from this file; - for standard input',
+    },
     hexOption,
     {
       name: 'ttl',
@@ -90,6 +96,7 @@ If the columns are unknown, as without coordinators, KEY is tried as text, INTEG
     {
       name: 'output',
       placeholder: 'FILE',
+      acceptsDash: true,
       help: 'write the exact bytes of the value to this file; - for standard output',
     },
     scalarsOption,

@@ -70,8 +70,10 @@ The table must be for transactions:
 export const txnCommand: Command = {
   details: help,
   options: [...keyOptions, hexOption, ...writingOptions],
+  acceptsDash: true,
   async run(options, context) {
-    const [file] = options.positionals.length > 0 ? options.expectPositionals('FILE') : []
+    const [file] =
+      options.positionals.length > 0 ? options.expectPositionals('FILE').filter((path) => path !== '-') : []
     const lines = file === undefined ? context.readLines() : linesOf(await context.readFile(file))
     return withTable(context, options, 'writes', async (_client, { tables }) => {
       const codec = await resolveKeyCodec(tables, options, context.signal)

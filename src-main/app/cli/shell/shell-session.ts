@@ -288,7 +288,7 @@ export class ShellSession {
     const { options } = await parseCommand(args)
     const output = new ShellCommandOutput(context)
     const input = commandInput({ ...context, output }, this.#readLine, this.#terminal, () => pagedOutput?.stopPaging())
-    if (commandName === 'txn' && options.positionals.length === 0) {
+    if (commandName === 'txn' && (options.positionals[0] ?? '-') === '-') {
       pagedOutput?.stopPaging()
       if (begin === undefined && this.#terminal)
         output.note('Type begin, then get, put or delete, then commit. To leave, type exit.')

@@ -1,6 +1,9 @@
 /** Why a command of the command line fails, and what to type instead. */
 export const en = {
   notCombined: '--{option} cannot be combined with --{other}.',
+  needsPath: '{name} needs a path here, and cannot be standard input or output.',
+  needsPathAdvice: 'If the name really is a dash, write "./-".',
+  dashWithJson: 'The file and the result of --json cannot both go to standard output.',
   needsOption: '--{option} needs --{other}.',
   hideValues: '--hide-values is only for --record.',
   useDataDir: '{message} Use --data-dir DIR.',

@@ -3,6 +3,9 @@ import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
   notCombined: '--{option} 不能与 --{other} 同时使用。',
+  needsPath: '此处的 {name} 需要路径，不能是标准输入或标准输出。',
+  needsPathAdvice: '如果名称确实是短横线，请写成“./-”。',
+  dashWithJson: '文件和 --json 的结果不能都写到标准输出。',
   needsOption: '--{option} 需要 --{other}。',
   hideValues: '--hide-values 只能用于 --record。',
   useDataDir: '{message}请使用 --data-dir DIR。',
