@@ -25,7 +25,9 @@ describe.each(['0.8.0', '1.0.0', '4.0.0'] as const)('the command line with Dingo
     expect(status.stderr).toBe('')
     expect(status.stdout).toContain(`\nDingoDB ${release}\nRegions: ${cluster.regions.size} NORMAL;`)
     expect((await run('table', 'list')).stdout).toMatch(/\n1105 +SHOP +ORDERS +3 /)
-    expect((await run('table', 'show', 'shop.orders')).stdout).toMatch(/ 1056 .* NORMAL +20002 +ORDERS\/h /)
+    // Release 0.8 keeps its SQL tables in the coordinators, where names can differ only in case.
+    const orders = release === '0.8.0' ? 'SHOP.ORDERS' : 'shop.orders'
+    expect((await run('table', 'show', orders)).stdout).toMatch(/ 1056 .* NORMAL +20002 +ORDERS\/h /)
     // Earlier releases have no indexes of the SQL layer.
     const indexes = /\nINDEX .*\nMEMBERS\.BY_CITY +1113 /.test((await run('table', 'show', 'SHOP.MEMBERS')).stdout)
     expect(indexes).toBe(release !== '0.8.0')

@@ -288,7 +288,7 @@ describe('commands for tables', () => {
       const stderr = `CLIENT_NOT_FOUND: There is no table ${typed}. Did you mean PEOPLE?`
       expect(await line.run(...command)).toEqual({ status: 3, stdout: '', stderr })
     }
-    expect((await line.run('table', 'show', 'people')).stdout).toContain('DINGO.PEOPLE')
+    expect((await line.run('table', 'show', 'PEOPLE')).stdout).toContain('DINGO.PEOPLE')
     expect((await line.run('table', 'drop', 'DINGO.PEOPLE')).stdout).toBe('Dropped table PEOPLE.\n')
   })
 

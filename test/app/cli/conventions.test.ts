@@ -119,3 +119,16 @@ describe('a dash in place of a file', () => {
     expect(line.files.has('-')).toBe(false)
   })
 })
+
+it('never takes a table for one whose name has another case', async () => {
+  const runLine = await withTable()
+  const values: Readonly<Record<string, string>> = { NAME: 't', TABLE: 't --like 1', FILE: 'a.csv' }
+  for (const { name, words, options } of allCommands) {
+    const hasOption = options.some((option) => option.name === 'table')
+    // The option of `region compare` filters by a part of the name.
+    if (/create|region compare/.test(name) || !(hasOption || /NAME|TABLE/.test(words))) continue
+    const args = words.replace(/ \|.*|\[.*/, '').replace(/\w+/g, (word) => values[word] ?? 'ada')
+    const outcome = await runLine([name, args, hasOption && '--table t'].filter(Boolean).join(' '))
+    expect.soft(outcome, name).toMatchObject({ status: 3, stdout: '', stderr: expect.stringContaining('no table') })
+  }
+})

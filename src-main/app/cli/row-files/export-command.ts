@@ -7,7 +7,7 @@ import type { Command, CommandContext } from '../command'
 import { withClient } from '../connection'
 import { schemaOption, clusterOptions, usageError, type ParsedOptions } from '../options'
 import { readByRegion } from '../rows/pairs-by-region'
-import { findTableToSave, tableFinder, type TableReader } from '../tables/find-table'
+import { findTable, type TableReader } from '../tables/find-table'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
 import { refuseSqlFile } from './dialect-options'
 import { exportPath, exportFile } from './export-file'
@@ -70,8 +70,7 @@ async function exportTable(
 ): Promise<number> {
   const vectorTable = await findVectorTableToRead(reader, name, 'needed', options, context)
   if (vectorTable !== undefined) return exportVectors(reader, vectorTable, options, context)
-  const lookUpTable = exportPath(options) === undefined ? tableFinder(context.output) : findTableToSave
-  const table = await lookUpTable(reader, name, options.text('schema'), context.signal)
+  const table = await findTable(reader, name, options.text('schema'), context.signal)
   expectNoDocuments(table)
   const client = reader.client()
   const names = await reader.catalogue()

@@ -15,7 +15,7 @@ import type { Catalogue, CatalogueTable } from '#tools/inspection/tables/catalog
 import { exitStatus, jsonLine, type Command } from '../command'
 import { withTable } from '../connection'
 import { clusterOptions, usageError, writingOptions, type Option, type ParsedOptions } from '../options'
-import { tableFinder, findSelectedVectorTable } from '../tables/find-table'
+import { findTable, findSelectedVectorTable } from '../tables/find-table'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
 import { noteUnknownColumns, rowJson, shortCell, decodeNamedCells, type NamedCells } from '../tables/table-rows'
 import { hexOption, keyOptions, resolveKeyCodec, previewBytes, type UserKeyCodec } from './byte-arguments'
@@ -113,7 +113,7 @@ If the columns are unknown, as without coordinators, KEY is tried as text, INTEG
         const { getVector } = await importVectorRows()
         return getVector(client, vectorTable, options, context)
       }
-      const codec = await resolveKeyCodec(tables, options, context.signal, tableFinder(context.output))
+      const codec = await resolveKeyCodec(tables, options, context.signal, findTable)
       const catalogue = await tables.catalogue()
       const lacksDefinition = codec.table?.source === 'regions'
       const { key, storeKey, value } = lacksDefinition

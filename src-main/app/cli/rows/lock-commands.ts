@@ -21,7 +21,7 @@ import { withClient } from '../connection'
 import { clusterOptions, writingOptions } from '../options'
 import { textTable } from '../output/format'
 import { noteOmittedRegions } from '../regions/read-regions'
-import { findTableToChange, tableFinder } from '../tables/find-table'
+import { findTableToChange, findTable } from '../tables/find-table'
 import { hexOption, keyOptions, resolveKeyCodec, previewBytes } from './byte-arguments'
 import { readKeyArguments } from './row-arguments'
 
@@ -48,8 +48,7 @@ deadlock, transactions wait for each other until one of their clients reaches it
     const regionId = options.wholeNumber('region', 1, Number.MAX_SAFE_INTEGER)
     const limit = options.wholeNumber('limit', 1, 100_000) ?? DEFAULT_LIMIT
     return withClient(context, options, 'reads', async (client, { reader }) => {
-      const table =
-        name === undefined ? undefined : await tableFinder(context.output)(reader, name, undefined, context.signal)
+      const table = name === undefined ? undefined : await findTable(reader, name, undefined, context.signal)
       // Read the tables before the region map: an older map would lack the regions of a new table.
       const catalogue = await reader.catalogue()
       let omittedRegionCount = 0

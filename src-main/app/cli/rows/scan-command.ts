@@ -15,7 +15,7 @@ import { rangesOfTables } from '#tools/inspection/tables/catalogue'
 import { exitStatus, jsonLine, OUTPUT_BUFFER_CHARACTERS, type Command, type Output } from '../command'
 import { withTable } from '../connection'
 import { clusterOptions, usageError, type ParsedOptions } from '../options'
-import { tableFinder } from '../tables/find-table'
+import { findTable } from '../tables/find-table'
 import { scalarsOption, findVectorTableToRead } from '../tables/read-vector-table'
 import {
   noteUnknownColumns,
@@ -77,7 +77,7 @@ In a vector table, START and END are ids.`,
       const region = regionId === undefined ? undefined : (await client.regions.get(regionId, { signal })).entry
       const codec = region
         ? keyCodecOf(client, catalogue.tableOfPartition(region.partitionId))
-        : await resolveKeyCodec(tables, options, signal, tableFinder(output))
+        : await resolveKeyCodec(tables, options, signal, findTable)
       // With --hex, rows are printed as raw pairs.
       const table = options.flag('hex') ? undefined : codec.table
       noteUnknownColumns(table, output)

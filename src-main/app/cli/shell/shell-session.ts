@@ -20,7 +20,7 @@ import { commandOverview, helpOrVersion } from '../help'
 import { clusterOptions, nearestName, ParsedOptions, usageError } from '../options'
 import { isOutputClosed } from '../output/guarded-output'
 import { parseCommand, run } from '../run'
-import { tableFinder, findVectorTable, shortName } from '../tables/find-table'
+import { findTable, findVectorTable, shortName } from '../tables/find-table'
 import { translateLine, expandAlias } from './aliases'
 import { ShellCommandOutput } from './command-output'
 import { withoutComment, withoutSecrets } from './history-file'
@@ -316,7 +316,7 @@ export class ShellSession {
     const resolveTableName = (tableName: string) =>
       withClient(connectedContext, this.#options, 'reads', async (_client, { tables }) => {
         const query = [tables, tableName, undefined, context.signal] as const
-        return shortName((await findVectorTable(...query)) ?? (await tableFinder(context.output)(...query)))
+        return shortName((await findVectorTable(...query)) ?? (await findTable(...query)))
       })
     this.#table = name === undefined ? undefined : await resolveTableName(name)
     if (name !== undefined) this.#redactLine = (line) => withoutComment(line, ['use', name])

@@ -1,11 +1,10 @@
 import { SandboxError } from '#base/errors/sandbox-error'
-import { printableLine } from '#base/strings/visible-text'
 import type { VectorTable } from '#database/client/cluster-client'
 import { DEFAULT_SCHEMA } from '#database/model/rows/table-description'
 import { text } from '#locales/app/text'
 import type { ClusterReader } from '#tools/inspection/cluster-reader'
 import { assertTableWritable, type CatalogueTable } from '#tools/inspection/tables/catalogue'
-import { unlessInterrupted, type Output } from '../command'
+import { unlessInterrupted } from '../command'
 import { usageError, type ParsedOptions } from '../options'
 
 /** Returns a table's name as `SCHEMA.NAME`. */
@@ -22,44 +21,16 @@ type TableQuery = readonly [reader: TableReader, name: string, schema: string | 
 
 /**
  * Finds a table or index for reading, among those of the coordinators and of DingoDB's SQL layer. The name is `NAME` or
- * `SCHEMA.NAME`. Without an exact match, its case and a missing schema are ignored, provided that only one table
- * matches.
+ * `SCHEMA.NAME`. As is usual in SQL, a table of the SQL layer is also found in another case or without its schema, if
+ * only one matches. The coordinators can have both `people` and PEOPLE, so their tables need the exact name.
  * @throws SandboxError CLIENT_NOT_FOUND, CANCELLED; the errors of the client
  */
 export async function findTable(...query: TableQuery): Promise<CatalogueTable> {
   const { exact, similar, missing } = await matchTables(...query)
-  const table = exact ?? (similar.length === 1 ? similar[0] : undefined)
+  const table = exact ?? (similar.length === 1 ? similar.find(({ source }) => source !== 'coordinator') : undefined)
   if (table === undefined) throw missing
   return table
 }
-
-/** Returns a {@link findTable} that prints a note when it falls back to a table with a similar name. */
-export function tableFinder(output: Pick<Output, 'note'>): typeof findTable {
-  return async (...query) => {
-    const [, name, schema] = query
-    const table = await findTable(...query)
-    if (!isIntendedTable(table, name, schema))
-      output.note(printableLine(`There is no table ${name}. Reading ${shortName(table)} instead.`))
-    return table
-  }
-}
-
-/**
- * Finds the table to export to a file. Unlike {@link findTable}, it takes a similar name only for SQL tables: after
- * `table drop people`, an export of `people` must not overwrite the file with PEOPLE.
- */
-export async function findTableToSave(...query: TableQuery): Promise<CatalogueTable> {
-  const [, name, schema] = query
-  const table = await findTable(...query)
-  return isIntendedTable(table, name, schema) ? table : findTableToChange(...query)
-}
-
-/**
- * Whether a found table is surely the one that the user means. The coordinators can have both `people` and PEOPLE, so
- * their tables need the exact name. In SQL, it is usual to ignore case and to omit the schema.
- */
-const isIntendedTable = (table: CatalogueTable, name: string, schema: string | undefined): boolean =>
-  table.source !== 'coordinator' || isNamed(name, schema)(table)
 
 /**
  * Finds a table by its exact name, for a command that changes it. Repeating `table drop people` must not drop PEOPLE,

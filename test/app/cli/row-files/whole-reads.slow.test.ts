@@ -299,10 +299,10 @@ it('fails a scan without a table if the coordinators cannot find a region of the
 })
 
 describe('a name in another case', () => {
-  it('is reported by reads, and replaces no file', async () => {
+  it('is refused by reads, and replaces no file', async () => {
     await createBank('r')
     for (const command of ['scan --table BANK', 'get ada --table BANK', 'table export BANK', 'lock list --table BANK'])
-      expect((await run(command)).stderr).toContain('There is no table BANK. Reading bank instead.')
+      expect(await run(command)).toMatchObject({ status: 3, stderr: expect.stringContaining('Did you mean bank?') })
     expect((await run('table export BANK --output bank.csv')).stderr).toContain('Did you mean bank?')
     expect(textOf(line.files.get('bank.csv'))).toBe('the good file')
   })
