@@ -152,12 +152,12 @@ export const jsonLine = (value: unknown): string => `${jsonText(value)}\n`
 
 /** Prints a result as text, or as JSON with `--json`, and returns the exit status for success. */
 export async function printResult(
-  { output }: CommandContext,
+  context: CommandContext,
   options: ParsedOptions,
   json: unknown,
-  formatText: () => string,
+  formatText: (terminalWidth: number | undefined) => string,
 ): Promise<number> {
-  await output.write(options.flag('json') ? jsonLine(json) : `${formatText()}\n`)
+  await context.output.write(options.flag('json') ? jsonLine(json) : `${formatText(context.terminalColumns())}\n`)
   return exitStatus.ok
 }
 

@@ -80,8 +80,8 @@ its whole replica, and only the numbers of stored versions and bytes are compare
         await context.output.write(new TextEncoder().encode(differencesAsCsv(differences)))
       } else {
         const json = { ...facts, unread, differences, notChecked: gap }
-        await printResult(context, options, json, () =>
-          formatDifferences(differences, unread.length === 0 && gap === undefined, reader),
+        await printResult(context, options, json, (width) =>
+          formatDifferences(differences, unread.length === 0 && gap === undefined, reader, width),
         )
       }
       if (differences.length + unread.length > 0) return exitStatus.findings
@@ -114,6 +114,7 @@ function formatDifferences(
   differences: readonly RegionDifference[],
   isComplete: boolean,
   { nodeNames: nodes, isSaved }: ClusterReader,
+  width: number | undefined,
 ): string {
   if (differences.length === 0) {
     const verdict = isComplete
@@ -133,5 +134,5 @@ function formatDifferences(
       difference.coordinators,
       formatStoreValue(difference),
     ])
-  return textTable(['SEVERITY', 'PROBLEM', 'REGION', 'TABLE', 'STORE', 'COORDINATORS SAY', 'STORE SAYS'], rows)
+  return textTable(['SEVERITY', 'PROBLEM', 'REGION', 'TABLE', 'STORE', 'COORDINATORS SAY', 'STORE SAYS'], rows, width)
 }

@@ -24,7 +24,7 @@ export const statusCommand: Command = {
     options.expectPositionals()
     return withDiagnosticClient(context, options, 'reads', async (client, { reader }) => {
       const { status, named } = await readStatus(client, reader, context)
-      await printResult(context, options, status, () => formatStatus(status, named))
+      await printResult(context, options, status, (width) => formatStatus(status, named, width))
       return client.outage !== undefined && namesCoordinators(client.outage) ? exitStatus.failed : exitStatus.ok
     }).catch(async (thrown: unknown) => {
       const finding = outageFinding(thrown, context.env.clock.wallTimeMs())
@@ -145,6 +145,7 @@ function countBy<Item>(items: readonly Item[], keyOf: (item: Item) => string): R
 function formatStatus(
   { coordinators, stores, regions, blockedJobs }: ClusterStatus,
   displayNames: StatusResult['named'],
+  width: number | undefined,
 ): string {
   const { findings, nodes } = displayNames
   const coordinatorRows = coordinators.map(({ address, leader, away }, index) => [
@@ -171,12 +172,12 @@ function formatStatus(
   const storeTables = storeRoles.flatMap((role) => {
     const rows = stores.filter((store) => store.role === role).map(storeRow)
     const headings = [storeRoleNouns[role].toUpperCase(), 'STATE', 'SERVER', 'RAFT', 'REGIONS', 'LEADERS', '']
-    return role === 'store' || rows.length > 0 ? [textTable(headings, rows), ''] : []
+    return role === 'store' || rows.length > 0 ? [textTable(headings, rows, width), ''] : []
   })
   const states = Object.entries(regions.states).map(([state, count]) => `${count} ${state}`)
   return [
     ...findings.flatMap((finding) => [formatDoctorFinding(finding), '']),
-    ...(coordinators.length === 0 ? [] : [textTable(coordinatorHeadings, coordinatorRows), '']),
+    ...(coordinators.length === 0 ? [] : [textTable(coordinatorHeadings, coordinatorRows, width), '']),
     ...storeTables,
     ...versionLines([...coordinators, ...stores]),
     `Regions: ${states.join(', ') || 'none'}; ${regions.withoutLeader} without a leader, ${regions.degraded} degraded`,

@@ -42,18 +42,19 @@ Earlier states are listed newest first. The status "from the log" means that the
       const server = await readStoreServer(source)
       if (server.error !== undefined) {
         // The addresses and the last heartbeat help most when the store is silent.
-        if (!options.flag('json')) await context.output.write(`${serverText(server, source)}\n`)
+        if (!options.flag('json'))
+          await context.output.write(`${serverText(server, source, context.terminalColumns())}\n`)
         throw SandboxError.deserialize(server.error)
       }
       const records = await readStoreRecords(source, { offset: 0, limit: Infinity })
       const commands = await readStoreCommands(source, { limit: options.flag('all') ? Infinity : NEWEST_COMMANDS })
       const json = { ...serverJson(server), regions: records.records.map(recordJson), ...commandsJson(commands) }
-      return printResult(context, options, json, () =>
+      return printResult(context, options, json, (width) =>
         [
-          serverText(server, source),
-          recordsText(records, source),
-          commandsText(commands, source),
-          ...timelineTexts(commands),
+          serverText(server, source, width),
+          recordsText(records, source, width),
+          commandsText(commands, source, width),
+          ...timelineTexts(commands, width),
         ].join('\n\n'),
       )
     })
@@ -68,14 +69,14 @@ function storeIdAt(address: string, stores: readonly Store[]): number {
 
 const nameOf = ({ reader, store }: StoreSource): string => reader.nodeNames.inText(`Store ${store.id}`)
 
-function serverText(server: StoreServer, source: StoreSource): string {
+function serverText(server: StoreServer, source: StoreSource, width: number | undefined): string {
   const formatAge = (ageMs: number) =>
     `${formatCount(Math.round(ageMs / 1000), 'en')} s ${source.reader.isSaved ? 'before saving' : 'ago'}`
   const rows = serverFields(server, 'en', formatAge).map(({ label, value }) => [english(label), english(value)])
-  return textTable([nameOf(source), ''], rows)
+  return textTable([nameOf(source), ''], rows, width)
 }
 
-function recordsText(view: StoreRecords, source: StoreSource): string {
+function recordsText(view: StoreRecords, source: StoreSource, width: number | undefined): string {
   const summary = english(describeRecords(view, nameOf(source), 'en'))
   if (view.recordCount === 0) return summary
   const headings = [
@@ -101,10 +102,10 @@ function recordsText(view: StoreRecords, source: StoreSource): string {
     english(text(`storeView.listing.${record.listing}`)),
     record.earlierStates.toReversed().join(' <- '),
   ])
-  return `${summary} ${english(describeUnlisted(view, 'en'))}\n${textTable(headings, rows)}`
+  return `${summary} ${english(describeUnlisted(view, 'en'))}\n${textTable(headings, rows, width)}`
 }
 
-function commandsText({ count, commands }: StoreCommands, source: StoreSource): string {
+function commandsText({ count, commands }: StoreCommands, source: StoreSource, width: number | undefined): string {
   const summary = english(describeCommands(count, nameOf(source), 'en'))
   if (count === 0) return summary
   const rest =
@@ -118,16 +119,16 @@ function commandsText({ count, commands }: StoreCommands, source: StoreSource): 
     english(description),
     english(text(`storeView.status.${status}`)) + (error === undefined ? '' : `: ${error}`),
   ])
-  return `${summary}${rest}\n${textTable(['JOB', 'CREATED (UTC)', 'REGION', 'COMMAND', 'STATUS'], rows)}`
+  return `${summary}${rest}\n${textTable(['JOB', 'CREATED (UTC)', 'REGION', 'COMMAND', 'STATUS'], rows, width)}`
 }
 
-function timelineTexts({ commands, timelines }: StoreCommands): readonly string[] {
+function timelineTexts({ commands, timelines }: StoreCommands, width: number | undefined): readonly string[] {
   const jobIds = new Set(commands.filter(({ changesRange }) => changesRange).map(({ jobId }) => jobId))
   return [...timelines].flatMap(([jobId, events]) => {
     if (!jobIds.has(jobId) || events[0] === undefined) return []
     const began = english(text('storeView.began', { time: printableLine(events[0].time) }))
     const rows = events.map(({ afterMs, event }) => [afterMs === undefined ? '-' : formatCount(afterMs, 'en'), event])
-    return `Timeline of job ${jobId}. ${began}\n${textTable(['AFTER MS', 'EVENT'], rows)}`
+    return `Timeline of job ${jobId}. ${began}\n${textTable(['AFTER MS', 'EVENT'], rows, width)}`
   })
 }
 

@@ -11,7 +11,7 @@ export const describeIgnoredCapabilities = (names: readonly string[]): string =>
   english(text('engines.ignoredCapabilities', { names: names.join(', ') }))
 
 /** Formats a table of an engine's declared and observed capabilities, beside those that a cluster needs. */
-export function formatCapabilities(engine: TestedEngineView): string {
+export function formatCapabilities(engine: TestedEngineView, width: number | undefined): string {
   const { name, declared, ignoredCapabilities = [], observed, notReopened, unconfined } = engine
   const sources = [declared, observed, neededByCluster]
   const row = (title: string, valueOf: (source: Capabilities) => string | undefined) => [
@@ -39,6 +39,7 @@ export function formatCapabilities(engine: TestedEngineView): string {
       row('bytes of a batch', ({ limits }) => limits?.maxBatchBytes?.toLocaleString('en')),
       row('operations of a batch', ({ limits }) => limits?.maxBatchOperations?.toLocaleString('en')),
     ].filter(([, ...cells]) => cells.some((cell) => cell !== '')),
+    width,
   )
   const varied = Object.entries(declared.vary ?? {}).map(([setting, choices]) => `  ${setting}: ${choices.join(', ')}`)
   return [

@@ -203,7 +203,11 @@ class ConsoleTestRunner {
     switch (event.kind) {
       case 'observed':
         this.#observedEngine = event.engine
-        await output.write(json ? jsonLine({ engine: event.engine }) : `${formatCapabilities(event.engine)}\n\n`)
+        await output.write(
+          json
+            ? jsonLine({ engine: event.engine })
+            : `${formatCapabilities(event.engine, this.#context.terminalColumns())}\n\n`,
+        )
         return
       case 'seeded':
         this.#firstSeed = event.firstSeed

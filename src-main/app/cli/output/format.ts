@@ -14,7 +14,9 @@ import type { RegionFacts } from '#tools/inspection/regions/region-facts'
 import { formatTableRange } from '#tools/inspection/regions/region-keys'
 import { bytesJson } from '#tools/inspection/row-files/common/cell-json'
 import type { Catalogue } from '#tools/inspection/tables/catalogue'
+import { wrapWords } from '../common/wrap-words'
 import { textWidth } from './text-width'
+import { MIN_COLUMN_WIDTH } from './wrap-lines'
 
 const MAX_SHOWN_KEY_BYTES = 48
 
@@ -86,28 +88,59 @@ function keyText(key: Uint8Array, names: TableNames): string {
   return `${keyViewOf(truncatedKey, names).text}${truncatedKey.length < key.length ? '…' : ''}`
 }
 
-/** Formats rows as a table with headings. Numbers are aligned to the right. */
-export function textTable(headings: readonly string[], rawRows: ReadonlyArray<readonly string[]>): string {
+const COLUMN_GAP = '  '
+const OVERFLOW_INDENT = '    '
+
+/**
+ * Formats rows as a table with headings. Numbers are aligned to the right. In a narrow terminal, the last column wraps
+ * if it has room. Otherwise, the columns that do not fit go below each row, each value with its heading.
+ * @param terminalWidth undefined keeps each row on one line
+ */
+export function textTable(
+  headings: readonly string[],
+  rawRows: ReadonlyArray<readonly string[]>,
+  terminalWidth: number | undefined,
+): string {
+  const limit = terminalWidth ?? Infinity
   // Escape the cells before their widths are measured.
   const rows = rawRows.map((row) => row.map(printableLine))
-  const columnPadders = headings.map((heading, column) => {
+  const formatters: Array<(cell: string) => string> = []
+  let nextStart = 0
+  for (const [column, heading] of headings.entries()) {
+    const start = nextStart
     const cells = rows.map((row) => row[column] ?? '')
     const width = maxOf([heading, ...cells].map(textWidth))
+    if (column > 0 && start + width > limit) {
+      const minWidth = maxOf(cells.flatMap((cell) => cell.split(' ')).map(textWidth), MIN_COLUMN_WIDTH)
+      if (column === headings.length - 1 && start + minWidth <= limit)
+        formatters.push((cell) => wrapCell(cell, start, limit))
+      break
+    }
     const isNumeric = cells.length > 0 && cells.every((cell) => /^[\d.,-]+$/.test(cell))
-    return (cell: string) => {
+    formatters.push((cell) => {
       const padding = ' '.repeat(width - textWidth(cell))
       return isNumeric ? padding + cell : cell + padding
-    }
-  })
-  return [headings, ...rows]
-    .map((row) =>
-      columnPadders
-        .map((pad, column) => pad(row[column] ?? ''))
-        .join('  ')
-        .trimEnd(),
+    })
+    nextStart += width + COLUMN_GAP.length
+  }
+  const lineOf = (row: readonly string[]) =>
+    formatters
+      .map((format, column) => format(row[column] ?? ''))
+      .join(COLUMN_GAP)
+      .trimEnd()
+  const overflowOf = (row: readonly string[]) => {
+    const values = headings.flatMap((heading, column) =>
+      column < formatters.length || !row[column] ? [] : `${COLUMN_GAP}${heading && `${heading}: `}${row[column]}`,
     )
-    .join('\n')
+    return values.length === 0
+      ? []
+      : [wrapWords(values, limit - OVERFLOW_INDENT.length, 0, textWidth).replace(/^ */gm, OVERFLOW_INDENT)]
+  }
+  return [lineOf(headings), ...rows.flatMap((row) => [lineOf(row), ...overflowOf(row)])].join('\n')
 }
+
+const wrapCell = (cell: string, start: number, limit: number): string =>
+  wrapWords(cell.match(/ *[^ ]+/g) ?? [], limit - start, 0, textWidth).replaceAll('\n', `\n${' '.repeat(start)}`)
 
 /** Counts the nodes by role, as in `3 stores`, or `4 stores, 3 index nodes, and 1 document node`. */
 export function nodeCountText(nodes: ReadonlyArray<{ readonly type?: string | undefined }>): string {

@@ -33,7 +33,7 @@ const listCommand: Command = {
         }))
         .sort((left, right) => right.jobId - left.jobId)
       const nodeNames = new NodeNames(reader.hasOwnNodes, stores)
-      return printResult(context, options, { jobs }, () => formatJobs(jobs, finished, nodeNames))
+      return printResult(context, options, { jobs }, (width) => formatJobs(jobs, finished, nodeNames, width))
     })
   },
 }
@@ -95,7 +95,12 @@ function unreadableJobsError(cause: unknown): SandboxError {
 
 type ListedJob = JobDetail & Readonly<Record<'awaitedStoreIds' | 'missingStoreIds', readonly number[]>>
 
-function formatJobs(jobs: readonly ListedJob[], includesFinished: boolean, nodeNames: NodeNames): string {
+function formatJobs(
+  jobs: readonly ListedJob[],
+  includesFinished: boolean,
+  nodeNames: NodeNames,
+  width: number | undefined,
+): string {
   if (jobs.length === 0)
     return includesFinished ? 'There are no jobs.' : 'No jobs are running. Add --finished for earlier ones.'
   const timeText = (ms: number | undefined) => (ms === undefined ? '' : formatWallTime(ms))
@@ -115,6 +120,7 @@ function formatJobs(jobs: readonly ListedJob[], includesFinished: boolean, nodeN
     textTable(
       ['ID', 'NAME', 'STATUS', 'TASK', 'REGIONS', 'WAITS FOR', 'CREATED (UTC)', 'FINISHED (UTC)', 'ERROR'],
       rows,
+      width,
     ),
     ...(blockedJobs.length > 0 ? [''] : []),
     ...blockedJobs.map((job) => describeBlockedJob(job, nodeNames)),

@@ -76,7 +76,7 @@ const listCommand: Command = {
       const json = {
         regions: regions.map((facts) => ({ ...regionJson(facts), problems: problemsOf(facts, differingRows) })),
       }
-      return printResult(context, options, json, () => textTable(headings, regions.map(rowOf)))
+      return printResult(context, options, json, (width) => textTable(headings, regions.map(rowOf), width))
     })
   },
 }
@@ -119,12 +119,12 @@ they differ. A value that all of them share is printed once. "region compare" ch
         problems: problemsOf(facts, differingRows),
         ...replicasJson(detail, nodes, withRecords),
       }
-      return printResult(context, options, json, () =>
+      return printResult(context, options, json, (width) =>
         [
           regionText(facts, maps.names),
           ...(row ? [['Problem: the replicas have different rows', ...differingRowLines(row)].join('\n')] : []),
-          replicasText(detail, nodes),
-          peersText(facts, nodes),
+          replicasText(detail, nodes, width),
+          peersText(facts, nodes, width),
           ...(withRecords ? [recordsText(detail, nodes)] : []),
         ].join('\n\n'),
       )
@@ -316,7 +316,7 @@ function regionText(facts: RegionFacts, names: Catalogue): string {
   ].join('\n')
 }
 
-function peersText({ entry, leaderStoreId }: RegionFacts, nodes: NodeNames): string {
+function peersText({ entry, leaderStoreId }: RegionFacts, nodes: NodeNames, width: number | undefined): string {
   const peers = entry.peers
     .toSorted((one, other) => one.storeId - other.storeId)
     .map((peer) => [
@@ -326,7 +326,7 @@ function peersText({ entry, leaderStoreId }: RegionFacts, nodes: NodeNames): str
       addressJson(peer.raftLocation) ?? '',
       peer.storeId === leaderStoreId ? 'leader' : '',
     ])
-  return textTable(['STORE', 'ROLE', 'SERVER', 'RAFT', ''], peers)
+  return textTable(['STORE', 'ROLE', 'SERVER', 'RAFT', ''], peers, width)
 }
 
 /** Describes a region that a split has created, but that has no keys yet. `jobId` is the split's job, if it still runs. */

@@ -30,7 +30,7 @@ function metadataOf(detail: RegionDetail, nodeNames: NodeNames): RegionMetadata 
 }
 
 /** Formats the comparison of a region's replicas: a verdict, its reason, and a table of each node's metadata. */
-export function replicasText(detail: RegionDetail, nodeNames: NodeNames): string {
+export function replicasText(detail: RegionDetail, nodeNames: NodeNames, width: number | undefined): string {
   const metadata = metadataOf(detail, nodeNames)
   const { headline, reason, fields, stores } = metadata
   const hasDifference = fields.some(({ coordinator, stores }) => [coordinator, ...stores].some((cell) => cell?.differs))
@@ -43,7 +43,7 @@ export function replicasText(detail: RegionDetail, nodeNames: NodeNames): string
     `${printableLine(english(headline))}.`,
     printableLine(english(reason)),
     '',
-    fieldsTable(metadata, nodeNames),
+    fieldsTable(metadata, nodeNames, width),
     ...keysLines(metadata, nodeNames),
     ...indexLines(metadata, detail, nodeNames),
     ...(hasDifference ? ['* differs'] : []),
@@ -63,7 +63,11 @@ const cellText = (cell: MetadataCell | undefined): string =>
 /** Whether a field is shown in the table. The keys and the state of an index are too long for a column. */
 const isInTable = ({ field }: MetadataRow): boolean => field !== 'index' && field !== 'keys'
 
-function fieldsTable({ coordinatorState, stores, fields }: RegionMetadata, nodeNames: NodeNames): string {
+function fieldsTable(
+  { coordinatorState, stores, fields }: RegionMetadata,
+  nodeNames: NodeNames,
+  width: number | undefined,
+): string {
   const perNodeFields = fields.filter((row) => isInTable(row) && row.shared === undefined)
   const ofCoordinators = (cell = '') => (coordinatorState === undefined ? [] : [cell])
   return textTable(
@@ -76,6 +80,7 @@ function fieldsTable({ coordinatorState, stores, fields }: RegionMetadata, nodeN
         ...stores.map(cellText),
       ]),
     ],
+    width,
   )
 }
 

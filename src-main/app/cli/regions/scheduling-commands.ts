@@ -113,7 +113,7 @@ const schedulersCommand: Command = {
           `split_keys_number splits no region while split_policy is ${policy}. To split by keys: dingo-sandbox schedulers --set split_policy=KEYS`,
         )
       }
-      if (regionId === undefined) return printResult(context, options, view, () => formatScheduling(view))
+      if (regionId === undefined) return printResult(context, options, view, (width) => formatScheduling(view, width))
       const history = historyOf(await inspection.jobs({ finished: true, signal }), regionId, names)
       const userChanges = userChangesOf(history, regionId, view)
       return printResult(context, options, { ...view, userChanges }, () => regionText(regionId, view, userChanges))
@@ -166,8 +166,8 @@ function parseSetting(given: string): readonly [string, string] {
   return [name, value]
 }
 
-function formatScheduling(view: SchedulingView): string {
-  const settings = textTable(['SETTING', 'VALUE'], Object.entries(view.settings))
+function formatScheduling(view: SchedulingView, width: number | undefined): string {
+  const settings = textTable(['SETTING', 'VALUE'], Object.entries(view.settings), width)
   return [settings, '', ...suggestionLines(view), '', formatRecentChanges(view)].join('\n')
 }
 

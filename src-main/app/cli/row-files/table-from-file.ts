@@ -79,7 +79,7 @@ async function printPlan(
     context,
     options,
     { columns: columnViews, dialect },
-    () => `${textTable(['COLUMN', 'TYPE', 'KEY', ''], rows)}\n`,
+    (width) => `${textTable(['COLUMN', 'TYPE', 'KEY', ''], rows, width)}\n`,
   )
   if (options.flag('json')) return
   if (!dialect.hasHeader && !options.flag('no-header')) {

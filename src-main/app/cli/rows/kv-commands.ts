@@ -155,7 +155,7 @@ If the columns are unknown, as without coordinators, KEY is tried as text, INTEG
 async function rowText(row: NamedCells): Promise<string> {
   // The import is lazy, because the module's Unicode tables would slow every put and get by a tenth.
   const { textTable } = await import('../output/format')
-  return textTable(['COLUMN', 'VALUE'], row.map(cellTexts))
+  return textTable(['COLUMN', 'VALUE'], row.map(cellTexts), undefined)
 }
 
 const cellTexts = ([name, cell]: NamedCells[number]): readonly string[] => [name, shortCell(cell)]

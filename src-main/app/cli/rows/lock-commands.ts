@@ -76,8 +76,8 @@ deadlock, transactions wait for each other until one of their clients reaches it
         (await findHoles(readRegions, { ...catalogue, tables, vectorTables: [] }, reader.clock)).length > 0
       const hasFailed = failures.length > 0 || lacksRegions
       const json = { transactions: holders.map(holderJson), hasMore, failures, ...(lacksRegions && { lacksRegions }) }
-      const status = await printResult(context, options, json, () =>
-        formatLocks(holders, context.env.clock.wallTimeMs(), !hasFailed && !hasMore),
+      const status = await printResult(context, options, json, (width) =>
+        formatLocks(holders, context.env.clock.wallTimeMs(), !hasFailed && !hasMore, width),
       )
       if (options.flag('json')) return hasFailed ? exitStatus.failed : status
       if (lacksRegions) context.output.note('Some keys of a table have no region, so they were not read. Run "doctor".')
@@ -193,7 +193,12 @@ function formatLockAge(ageMs: number): string {
 const keyText = ({ parts, bytes }: KeyView): string =>
   parts.find(({ kind }) => kind === 'user')?.text ?? previewBytes(bytes, 48)
 
-function formatLocks(holders: readonly LockHolder[], nowMs: number, isComplete: boolean): string {
+function formatLocks(
+  holders: readonly LockHolder[],
+  nowMs: number,
+  isComplete: boolean,
+  width: number | undefined,
+): string {
   if (holders.length === 0)
     return isComplete ? 'There are no locks.' : 'No locks were found in the regions that were read.'
   const rows = holders.flatMap(({ startTs, startedAtMs, ageMs, state, executorId, rows: lockedRows }) =>
@@ -210,7 +215,11 @@ function formatLocks(holders: readonly LockHolder[], nowMs: number, isComplete: 
     ]),
   )
   const timeHeadings = ['SINCE (UTC)', 'AGE', 'STATE', 'EXPIRES (UTC)']
-  const lockTable = textTable(['TABLE', 'KEY', 'OPERATION', 'TRANSACTION', 'SQL EXECUTOR', ...timeHeadings], rows)
+  const lockTable = textTable(
+    ['TABLE', 'KEY', 'OPERATION', 'TRANSACTION', 'SQL EXECUTOR', ...timeHeadings],
+    rows,
+    width,
+  )
   const waitRows = holders.flatMap(({ startTs: holder, waiters = [] }) =>
     waiters.map(({ startTs, key, waitingMs, isDeadlock }) => [
       String(startTs),
@@ -221,5 +230,5 @@ function formatLocks(holders: readonly LockHolder[], nowMs: number, isComplete: 
     ]),
   )
   if (waitRows.length === 0) return lockTable
-  return `${lockTable}\n\n${textTable(['TRANSACTION', 'WAITS FOR', 'KEY', 'TIME', 'STATE'], waitRows)}`
+  return `${lockTable}\n\n${textTable(['TRANSACTION', 'WAITS FOR', 'KEY', 'TIME', 'STATE'], waitRows, width)}`
 }

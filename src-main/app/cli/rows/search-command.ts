@@ -88,7 +88,7 @@ export const searchCommand: Command = {
         )
         await output.write(`{"results":[${results.join()}],"approximate":${isApproximate}}\n`)
       } else if (rows.length === 0) output.note(describeEmptyResult(readFilter(table, options)))
-      else await output.write(`${textTable(['ID', 'DISTANCE', 'SCALARS'], rows)}\n`)
+      else await output.write(`${textTable(['ID', 'DISTANCE', 'SCALARS'], rows, context.terminalColumns())}\n`)
       if (isApproximate && !options.flag('json'))
         output.note('The answer is approximate: the index may miss some of the nearest vectors.')
       return exitStatus.ok

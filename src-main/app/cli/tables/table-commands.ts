@@ -152,7 +152,7 @@ const listCommand: Command = {
           ...vectorTables.map((table) => vectorTableJson(table)),
         ].map((table) => ({ ...table, actualReplicas: actualOf(Number(table.id), table.replicas) })),
       }
-      return printResult(context, options, json, () => textTable(headings, rows))
+      return printResult(context, options, json, (width) => textTable(headings, rows, width))
     })
   },
 }
@@ -176,8 +176,8 @@ const showCommand: Command = {
           indexes: [],
           ...noteMissingRegions(context, vectorTable, regions),
         }
-        return printResult(context, options, json, () =>
-          vectorTableText(vectorTable, regions, storeNameAt(stores, reader.nodeNames)),
+        return printResult(context, options, json, (width) =>
+          vectorTableText(vectorTable, regions, storeNameAt(stores, reader.nodeNames), width),
         )
       }
       const table = await findTable(reader, name, options.text('schema'), context.signal)
@@ -196,8 +196,8 @@ const showCommand: Command = {
           .map((column) => column.name),
       }))
       const json = { ...tableJson(table, regions), indexes, ...noteMissingRegions(context, table, regions) }
-      return printResult(context, options, json, () =>
-        tableText(table, regions, catalogue, indexes, storeNameAt(stores, reader.nodeNames)),
+      return printResult(context, options, json, (width) =>
+        tableText(table, regions, catalogue, indexes, storeNameAt(stores, reader.nodeNames), width),
       )
     })
   },
@@ -264,6 +264,7 @@ function tableText(
   catalogue: Catalogue,
   indexes: readonly IndexInfo[],
   storeNameOf: (address: string) => string,
+  width: number | undefined,
 ): string {
   const { definition } = table
   const columnRows = definition.columns.map((column) => [
@@ -273,7 +274,7 @@ function tableText(
     column.nullable ? 'nullable' : '',
   ])
   const columnsText =
-    columnRows.length === 0 ? 'Its columns are unknown.' : textTable(['COLUMN', 'TYPE', 'KEY', ''], columnRows)
+    columnRows.length === 0 ? 'Its columns are unknown.' : textTable(['COLUMN', 'TYPE', 'KEY', ''], columnRows, width)
   const regionRows = regions.map((region) => [
     ...distributionCells(region, storeNameOf),
     ...rangeTexts(region.range && keyRangeOf(region.range), catalogue),
@@ -283,15 +284,16 @@ function tableText(
     '',
     table.isDocumentIndex === true ? 'This is a document index.' : columnsText,
     '',
-    ...(indexes.length === 0 ? [] : [indexesText(indexes), '']),
-    textTable(['REGION', 'PARTITION', 'STATE', 'LEADER', 'START', 'END'], regionRows),
+    ...(indexes.length === 0 ? [] : [indexesText(indexes, width), '']),
+    textTable(['REGION', 'PARTITION', 'STATE', 'LEADER', 'START', 'END'], regionRows, width),
   ].join('\n')
 }
 
-const indexesText = (indexes: readonly IndexInfo[]): string =>
+const indexesText = (indexes: readonly IndexInfo[], width: number | undefined): string =>
   textTable(
     ['INDEX', 'ID', 'KEY'],
     indexes.map(({ id, name, columns }) => [name, id, columns.join(', ')]),
+    width,
   )
 
 /** Returns how a table is partitioned, or null if only its regions are known. */

@@ -131,6 +131,7 @@ export function vectorTableText(
   table: VectorTable,
   regions: readonly RangeDistribution[],
   nameAt: (address: string) => string,
+  width: number | undefined,
 ): string {
   const { hnsw, scalarSchema } = table.index
   const hnswDetails = hnsw && ` with ${hnsw.nlinks} links and efConstruction ${hnsw.efConstruction}`
@@ -146,7 +147,7 @@ export function vectorTableText(
     `${printableLine(fullName(table))} (${table.indexId}), ${replicasText(table.replicas, actualReplicasIn(table.replicas, regions), 'replica')}, partitioned by range`,
     `Vectors: ${indexSummary(table.index)}${hnswDetails ?? ''}`,
     '',
-    ...(columns.length === 0 ? [] : [textTable(['COLUMN', 'TYPE', ''], columns), '']),
-    textTable(['REGION', 'PARTITION', 'STATE', 'LEADER', 'FIRST ID', 'LAST ID'], rows),
+    ...(columns.length === 0 ? [] : [textTable(['COLUMN', 'TYPE', ''], columns, width), '']),
+    textTable(['REGION', 'PARTITION', 'STATE', 'LEADER', 'FIRST ID', 'LAST ID'], rows, width),
   ].join('\n')
 }

@@ -68,9 +68,9 @@ export function formatTraceTree(
 
 /** Formats the table of stages. If the terminal has no room for the column WHY, each reason goes below its stage. */
 function stageTable(rows: ReadonlyArray<readonly string[]>, columns = Infinity): string {
-  const wideTable = textTable(['AT MS', 'TOOK MS', '', 'STAGE', 'WHY'], rows)
+  const wideTable = textTable(['AT MS', 'TOOK MS', '', 'STAGE', 'WHY'], rows, undefined)
   if (wideTable.indexOf('WHY') + MIN_COLUMN_WIDTH <= columns) return wideTable
-  const [heading = '', ...lines] = textTable(['AT MS', 'TOOK MS', '', 'STAGE, AND WHY'], rows).split('\n')
+  const [heading = '', ...lines] = textTable(['AT MS', 'TOOK MS', '', 'STAGE, AND WHY'], rows, undefined).split('\n')
   const linesWithReasons = rows.flatMap(([, , , stage = '', reason = ''], rowIndex) => {
     const indent = heading.indexOf('STAGE') + stage.search(/\S/) + 2
     return [lines[rowIndex] ?? '', ' '.repeat(indent) + printableLine(reason)]

@@ -24,9 +24,10 @@ let cluster: TestCluster
 let regionId: number
 
 /** Engines have a defect, so that their commands print findings. @param words without spaces in an argument */
-async function run(words: string, standardInput = '') {
+async function run(words: string, standardInput = '', columns?: number) {
   const { env, simulated } = cluster
   const line = new CommandLine()
+  line.columns = columns
   for (const [name, content] of files) line.files.set(name, content)
   line.standardInput = Buffer.from(standardInput)
   const { coordinators } = cluster.host.addresses()
@@ -244,5 +245,34 @@ describe('no option is ignored', () => {
     ['engine replay defect.ops --engine ./mine.mjs --step --json', '--step cannot be combined with --json'],
   ])('refuses "%s"', async (words, reason) => {
     expect(await run(words)).toMatchObject({ status: 2, stderr: expect.stringContaining(reason) })
+  })
+})
+
+describe('a terminal with 80 columns', () => {
+  const TABLE = 'orders_of_all_customers_in_europe'
+  beforeAll(() => run(`table create ${TABLE} --split-at m`))
+
+  it.each([
+    'status',
+    'table list',
+    `table show ${TABLE}`,
+    'table show points',
+    'region list',
+    'region show LAST',
+    'store show S1',
+    'jobs --finished',
+    'schedulers',
+    'lock list',
+    'search points --vector [1]',
+    'table import fresh rows.csv --create --check',
+  ])('has no value of "%s" below another heading', async (words) => {
+    if (words === 'lock list') await lockRow('Finn')
+    const { stdout } = await run(await withIds(words), '', 80)
+    const lines = stdout.split('\n')
+    expect(lines.filter(({ length }) => length > 80)).toEqual([])
+    const isHeading = (line = '') => /^[A-Z ()]+$/.test(line)
+    expect(lines.some(isHeading), stdout).toBe(true)
+    // Rows that are wrapped like sentences also have their headings on two lines.
+    expect(lines.filter((line, at) => isHeading(line) && isHeading(lines[at + 1]))).toEqual([])
   })
 })
