@@ -76,10 +76,10 @@ export interface CommandContext extends EngineRunner {
   /** The means to connect to remote machines. Without it, SSH is unavailable. */
   readonly access: RemoteAccess | undefined
   /**
-   * Returns the connections that the window has saved.
+   * Returns the connections that the window has saved, with a note if their file is damaged.
    * @throws SandboxError DISK_IO
    */
-  savedConnections(): Promise<readonly KnownConnection[]>
+  savedConnections(output: Pick<Output, 'note'>): Promise<readonly KnownConnection[]>
   /** Takes control of tracing. @throws SandboxError TRACING_BUSY, RPC_UNAVAILABLE, RPC_UNAUTHENTICATED */
   openStepping(options: RemoteSteppingOptions): Promise<RemoteStepping>
   /** Reads a file that `engine new` copies, such as `my-engine.mjs` or `for/redb/main.rs`. */

@@ -241,7 +241,7 @@ async function findSavedConnection(
   name: string,
 ): Promise<KnownConnection> {
   options.refuseTogether('connection', ['coordinators', 'node'])
-  const connections = await context.savedConnections()
+  const connections = await context.savedConnections(context.output)
   const match = connections.find((connection) => connection.name === name)
   if (match !== undefined) return match
   const names = connections.map((connection) => `"${connection.name}"`).join(', ')

@@ -9,7 +9,7 @@ import { hostEnv, userDataPath } from '#database/cluster/host-env'
 import { joinDiskPath, toDiskPath } from '#database/cluster/workspace/disk-path'
 import { text } from '#locales/app/text'
 import { startNodeThread } from '#tools/lab/start-node-thread'
-import { COMPLETE_COMMAND, exitStatus, type CommandContext } from './command'
+import { COMPLETE_COMMAND, exitStatus, type CommandContext, type Output } from './command'
 import { createSignalHandler } from './common/signal-handler'
 import { ProcessOutput, readLines, readToEnd, replaceFile, startProgram, terminalKeys, watchNpm } from './process'
 import { programName } from './program-name'
@@ -96,13 +96,13 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
   return status
 }
 
-async function savedConnections() {
+async function savedConnections(output: Pick<Output, 'note'>) {
   const { SavedConnections } = await import('../session/connections/saved-connections')
   const connections = new SavedConnections({
     ...hostEnv(),
     path: joinDiskPath(userDataPath(), 'connections.json'),
     onDamage: ({ message }) => {
-      console.error(message)
+      output.note(message)
     },
   })
   return connections.list()

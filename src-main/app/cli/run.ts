@@ -8,6 +8,7 @@ import { matchCommand, commands, type ListedCommand } from './command-list'
 import { commandHelp, subcommandsOf, helpOrVersion, documentationLine } from './help'
 import { nearestName, helpOption, ParsedOptions, usageError } from './options'
 import { isOutputClosed, withGuardedOutput } from './output/guarded-output'
+import { jsonOutput } from './output/json-output'
 import { wrappingOutput } from './output/wrap-lines'
 
 /** Runs a command line, prints any error to standard error, and returns the exit status. */
@@ -19,7 +20,7 @@ export async function run(typedArgs: readonly string[], baseContext: CommandCont
     return await runCommand(args, context)
   } catch (thrown) {
     if (isOutputClosed(thrown)) return exitStatus.outputClosed
-    const json = args.includes('--json')
+    const json = asksForJson(args)
     context.output.note(formatError(thrown, json))
     const page = pageOfError(SandboxError.from(thrown).serialize())
     // Only a user at a terminal gets the link to the documentation.
@@ -29,9 +30,14 @@ export async function run(typedArgs: readonly string[], baseContext: CommandCont
   }
 }
 
+/** Whether a line has `--json`, even if it cannot be parsed. After `--`, that is a key or a value. */
+const asksForJson = (args: readonly string[]): boolean =>
+  args.find((arg) => arg === '--' || arg === '--json') === '--json'
+
 function withWrappedOutput(args: readonly string[], context: CommandContext): CommandContext {
+  if (asksForJson(args)) return { ...context, output: jsonOutput(context.output) }
   const columns = context.terminalColumns()
-  if (columns === undefined || args.includes('--json') || args[0] === COMPLETE_COMMAND) return context
+  if (columns === undefined || args[0] === COMPLETE_COMMAND) return context
   const listedCommand = matchCommand(args)
   return { ...context, output: wrappingOutput(context.output, columns, listedCommand?.printsData === true) }
 }

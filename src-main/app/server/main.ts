@@ -73,19 +73,20 @@ async function announceServer(
   command: Extract<HeadlessCommand, { kind: 'serve' }>,
   { address, port, workspaceDirectory }: HeadlessServer,
 ): Promise<void> {
+  const note = (line: string) => console.error(command.json ? JSON.stringify({ note: line }) : line)
   if (command.json) console.log(JSON.stringify({ address, port, workspaceDirectory, processId: process.pid }))
   else console.log(`${program.title} ${program.version}: open ${address} in a browser. Ctrl+C ends it.`)
   for (const engine of command.testEngines) {
-    console.error(`${rawEngineTitle(engine)} runs with your permissions: it can read and change all your files.`)
+    note(`${rawEngineTitle(engine)} runs with your permissions: it can read and change all your files.`)
   }
   if (!isLoopback(command.bindHost)) {
-    console.error(
+    note(
       `Other machines can open the screens at ${command.bindHost}. Everyone with the printed address has full access.`,
     )
   }
   if (!command.openBrowser) return
   const problem = await openBrowser(address)
-  if (problem !== undefined) console.error(problem)
+  if (problem !== undefined) note(problem)
 }
 
 /** Returns a signal that aborts at the first SIGINT, SIGTERM or SIGHUP (closed terminal). A second one exits at once. */
@@ -98,7 +99,10 @@ function stopOnSignal(): AbortSignal {
 
 function exitWithError(thrown: unknown): never {
   const error = SandboxError.from(thrown)
-  console.error(`${error.code}: ${error.message}`)
+  const { code, message, details } = error.serialize()
+  console.error(
+    process.argv.includes('--json') ? JSON.stringify({ error: { code, message, details } }) : `${code}: ${message}`,
+  )
   if (error.code === 'INTERNAL') console.error(thrown)
   process.exit(error.code === 'INVALID_ARGUMENT' ? 2 : 1)
 }

@@ -57,7 +57,7 @@ function completeCommandLine(
 
 async function lookUp(query: NameQuery, context: CommandContext): Promise<readonly CompletionCandidate[]> {
   if (query.kind === 'connection') {
-    const connections = await context.savedConnections()
+    const connections = await context.savedConnections(context.output)
     return connections.map(({ name, coordinators }) => ({ word: name, description: coordinators.join(', ') }))
   }
   const { lookUpNames } = await import('./look-up-names')

@@ -215,7 +215,7 @@ class ConsoleTestRunner {
           await output.write(`To repeat this test with the same operations, add --first-seed ${event.firstSeed}\n\n`)
         return
       case 'not-replayed':
-        if (!json) output.note(`${event.file} is not replayed: it was saved for another engine name or file system.`)
+        output.note(`${event.file} is not replayed: it was saved for another engine name or file system.`)
         return
       case 'replayed':
         if (!json)

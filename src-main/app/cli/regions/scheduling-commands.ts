@@ -57,7 +57,6 @@ DingoDB cannot drain a store: use "region move" there.`,
         }
         const reason = await waitingReason(scheduling, decision, signal)
         const line = `${left} left on ${store}${reason === undefined ? '' : `: ${reason}`}`
-        // With `--json`, only errors go to standard error.
         if (line !== lastLine && !options.flag('json')) output.note(line)
         lastLine = line
         await clock.sleep(POLL_INTERVAL_MS, signal)
@@ -108,7 +107,7 @@ const schedulersCommand: Command = {
       const view = schedulingView(response, names)
       const policy = view.settings['split_policy'] ?? 'KEYS'
       // With `--json`, only errors go to standard error.
-      if ('split_keys_number' in explicitSettings && policy !== 'KEYS' && !options.flag('json')) {
+      if ('split_keys_number' in explicitSettings && policy !== 'KEYS') {
         context.output.note(
           `split_keys_number splits no region while split_policy is ${policy}. To split by keys: dingo-sandbox schedulers --set split_policy=KEYS`,
         )

@@ -116,7 +116,7 @@ In a vector table, START and END are ids.`,
         const onIndexRegion = ({ id, type }: RegionRoute) => {
           const content = type === 'INDEX_REGION' ? 'vectors' : 'documents'
           // With JSON, standard error is for errors.
-          if (!options.flag('json')) output.note(`Region ${id} is left out: it has ${content}, not key-value pairs.`)
+          output.note(`Region ${id} is left out: it has ${content}, not key-value pairs.`)
         }
         const ranges = region ? [region.range] : scanRanges(options, codec, output)
         const snapshot = client.snapshot('list')

@@ -2,6 +2,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { exitStatus, type CommandContext, type Output } from '../command'
 import { DEFAULT_COORDINATORS } from '../connection'
 import type { ParsedOptions } from '../options'
+import { jsonOutput } from '../output/json-output'
 import type { ShellTerminal, ShellContext } from './shell-context'
 import { routeArguments } from './shell-defaults'
 import { ShellSession } from './shell-session'
@@ -15,9 +16,10 @@ const DEMO_TABLE = 'demo'
  */
 export async function runShell(
   options: ParsedOptions,
-  context: ShellContext,
+  baseContext: ShellContext,
   terminal: ShellTerminal | undefined,
 ): Promise<number> {
+  const context = options.flag('json') ? { ...baseContext, output: jsonOutput(baseContext.output) } : baseContext
   const session = new ShellSession(context, options, terminal)
   let status: number
   let clusterStatus: number

@@ -1,7 +1,7 @@
 import { pushAll } from '#base/collections'
 import { text } from '#locales/app/text'
 import type { Command } from '../command'
-import { clusterOptions, usageError, type ParsedOptions } from '../options'
+import { clusterOptions, jsonOption, usageError, type ParsedOptions } from '../options'
 import { parseCommand } from '../run'
 
 /** The options that each select a cluster. */
@@ -34,11 +34,11 @@ export interface ShellDefaults {
  */
 export async function withDefaults(args: readonly string[], defaults: ShellDefaults): Promise<readonly string[]> {
   const { listed, command, options } = await parseCommand(args)
-  if (!usesCluster(command) || options.flag('help')) return args
+  if (options.flag('help')) return args
   const name = listed.path.join(' ')
   const selectsOtherCluster = clusterSelectors.some((selector) => options.flag(selector))
   const defaultArgs: string[] = []
-  for (const option of clusterOptions) {
+  for (const option of usesCluster(command) ? clusterOptions : [jsonOption]) {
     if (!defaults.options.flag(option.name) || options.flag(option.name)) continue
     if (selectsOtherCluster && routeOptions.includes(option.name)) continue
     if (command.options.some((each) => each.name === option.name)) {

@@ -67,7 +67,7 @@ BIGINT, DOUBLE or BOOLEAN. --split-at takes ids.`,
         )
       }
       const unsupportedColumn = description.columns?.find(({ sqlType }) => breaksSqlLayer(sqlType))
-      if (!options.flag('json') && unsupportedColumn !== undefined) {
+      if (unsupportedColumn !== undefined) {
         context.output.note(
           `DingoDB's SQL layer cannot load its tables if one has a ${unsupportedColumn.sqlType} column. Drop this one, and create it with INTEGER for ${unsupportedColumn.name}.`,
         )

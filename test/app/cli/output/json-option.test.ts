@@ -48,7 +48,9 @@ async function run(words: string, standardInput = '', columns?: number) {
   }
   // It runs until it is interrupted.
   if (words.startsWith('cluster')) line.onWrite = () => Promise.resolve(line.interrupt.abort())
-  const usesRealClock = /^(cluster|coordinator|store --|lab|engine (?!calls)|raft|mcp|snapshot)/.test(words)
+  const usesRealClock =
+    /^(cluster|coordinator|store --|lab|engine (?!calls)|raft|mcp|snapshot)/.test(words) ||
+    standardInput.startsWith('lab')
   if (!usesRealClock) line.clock = env.clock
   const running = line.run(...words.split(' '))
   const outcome = await (usesRealClock ? running : cluster.run(running))
@@ -170,9 +172,15 @@ describe('--json', () => {
       if (words.startsWith('lock resolve')) await lockRow('Cleo')
       const outcome = await run(`${await withIds(words)} --json`, 'use accounts\nbegin\nget Anna\ncommit\nstatus')
       expect(outcome.status, outcome.stderr).toBe(status)
-      for (const value of parseLines(outcome.stdout)) expect(value).toBeTypeOf('object')
+      expect(outcome.stdout).not.toBe('')
+      for (const value of parseLines(outcome.stdout + outcome.stderr)) expect(value).toBeTypeOf('object')
     })
   }
+
+  it('also applies to the commands of a shell that need no cluster', async () => {
+    const { stdout, stderr } = await run('shell --json', 'lab run run.lab')
+    expect(parseLines(stdout + stderr)).toMatchObject([{}, { note: expect.stringContaining('final checks') }])
+  })
 
   it('makes the commands that run a node report an error as JSON', async () => {
     for (const name of nodeCommands) {

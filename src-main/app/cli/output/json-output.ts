@@ -1,0 +1,16 @@
+import type { Output } from '../command'
+
+/** Returns the output for `--json`: it prints a note in plain text as `{"note"}`. */
+export const jsonOutput = (output: Output): Output => ({
+  write: (data) => output.write(data),
+  note: (line) => output.note(isJsonObject(line) ? line : JSON.stringify({ note: line.trim() })),
+  progress: (line) => output.progress(line),
+})
+
+function isJsonObject(line: string): boolean {
+  try {
+    return /^\{[^\n]*$/.test(line) && typeof JSON.parse(line) === 'object'
+  } catch {
+    return false
+  }
+}
