@@ -14,6 +14,7 @@ import type { FileTree } from '#tools/workbench/recording/file-tree'
 import type { KnownNodes } from '../session/connections/fall-back-to-stores'
 import type { KnownConnection } from '../session/connections/saved-connections'
 import type { Option, ParsedOptions } from './options'
+import { withProgramName } from './program-name'
 import type { FileWriter } from './row-files/file-streams'
 
 export interface ConnectionOptions {
@@ -157,7 +158,11 @@ export async function printResult(
   json: unknown,
   formatText: (terminalWidth: number | undefined) => string,
 ): Promise<number> {
-  await context.output.write(options.flag('json') ? jsonLine(json) : `${formatText(context.terminalColumns())}\n`)
+  await context.output.write(
+    options.flag('json')
+      ? jsonLine(json)
+      : `${withProgramName(formatText(context.terminalColumns()), context.program)}\n`,
+  )
   return exitStatus.ok
 }
 

@@ -6,6 +6,7 @@ import { commands, commandGroups, pageOfCommand, type ListedCommand } from './co
 import { helpColumns, helpParagraphs, optionsHelp, MAX_NAME_WIDTH, wrapHelp } from './common/help-layout'
 import { serverOptionsUsage, startOptionsUsage } from './common/start-options-usage'
 import type { Option } from './options'
+import { withProgramName } from './program-name'
 
 type Installation = Pick<CommandContext, 'program' | 'programFolder'>
 
@@ -83,7 +84,7 @@ export function commandHelp(
 
 ${wrapHelp([programName, ...path, words, '[options]'].join(' '), 'Usage: ')}
 
-${optionsHelp(options)}${details === undefined ? '' : `\n\n${helpParagraphs(details)}`}
+${optionsHelp(options)}${details === undefined ? '' : `\n\n${helpParagraphs(withProgramName(details, programName))}`}
 
 ${wrapHelp(exitStatusHelp, 'Exit status: ')}
 

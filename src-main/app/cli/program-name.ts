@@ -15,3 +15,7 @@ export function programName(
   if (programFolder.split(sep).includes('node_modules')) return `npx ${name}`
   return `npx ${programFolder === workingDirectory ? '.' : shellQuote(programFolder)}`
 }
+
+/** Puts the result of {@link programName} into the commands that a message suggests. */
+export const withProgramName = (message: string, program: string): string =>
+  message.replace(/(^ *|["“]|: )dingo-sandbox(?= [a-z])/gm, (_, before: string) => before + program)

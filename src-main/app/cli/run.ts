@@ -10,6 +10,7 @@ import { nearestName, helpOption, ParsedOptions, usageError } from './options'
 import { isOutputClosed, withGuardedOutput } from './output/guarded-output'
 import { jsonOutput } from './output/json-output'
 import { wrappingOutput } from './output/wrap-lines'
+import { withProgramName } from './program-name'
 
 /** Runs a command line, prints any error to standard error, and returns the exit status. */
 export async function run(typedArgs: readonly string[], baseContext: CommandContext): Promise<number> {
@@ -37,9 +38,18 @@ const asksForJson = (args: readonly string[]): boolean =>
 function withWrappedOutput(args: readonly string[], context: CommandContext): CommandContext {
   if (asksForJson(args)) return { ...context, output: jsonOutput(context.output) }
   const columns = context.terminalColumns()
-  if (columns === undefined || args[0] === COMPLETE_COMMAND) return context
-  const listedCommand = matchCommand(args)
-  return { ...context, output: wrappingOutput(context.output, columns, listedCommand?.printsData === true) }
+  const output =
+    columns === undefined || args[0] === COMPLETE_COMMAND
+      ? context.output
+      : wrappingOutput(context.output, columns, matchCommand(args)?.printsData === true)
+  return {
+    ...context,
+    output: {
+      write: (data) => output.write(data),
+      note: (line) => output.note(withProgramName(line, context.program)),
+      progress: (line) => output.progress(line),
+    },
+  }
 }
 
 async function runCommand(args: readonly string[], context: CommandContext): Promise<number> {

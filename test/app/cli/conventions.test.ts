@@ -132,3 +132,13 @@ it('never takes a table for one whose name has another case', async () => {
     expect.soft(outcome, name).toMatchObject({ status: 3, stdout: '', stderr: expect.stringContaining('no table') })
   }
 })
+
+it('suggests commands as the user has started the program', async () => {
+  const line = new CommandLine()
+  line.program = 'npx .'
+  const runLine = await withTable(line)
+  expect((await runLine('txn --table T')).stderr).toContain(': npx . table create')
+  // These two need the installed command.
+  for (const { path } of allCommands.filter(({ name }) => name !== 'mcp' && name !== 'completion'))
+    expect.soft((await line.run(...path, '--help')).stdout).not.toMatch(/dingo-sandbox\s/)
+})

@@ -199,7 +199,8 @@ export class ShellSession {
       if (operator !== undefined) {
         throw usageError(text('commandErrors.noPipes'), text('commandErrors.noPipesAdvice', { operator }))
       }
-      const command = words[0] === 'dingo-sandbox' ? words.slice(1) : words
+      // A suggested command can be pasted with the program's name, which has two words under npx.
+      const command = words.slice(words[0] === 'dingo-sandbox' ? 1 : words[0] === 'npx' ? 2 : 0)
       return command.length === 0 ? exitStatus.ok : expandAlias(command)
     } catch (thrown) {
       return this.#reportError(thrown)

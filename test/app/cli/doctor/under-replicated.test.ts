@@ -8,6 +8,7 @@ it.each(['--split-at m', '--split-at 100 --vector 2'])(
   async (options) => {
     const cluster = await TestCluster.start()
     const line = new CommandLine()
+    line.program = 'npx .'
     const { coordinators } = cluster.host.addresses()
     line.connect = ({ readOnly }) =>
       new ClusterClient({ ...cluster.env, channels: cluster.simulated.createChannels(), readOnly, coordinators })
@@ -20,7 +21,7 @@ it.each(['--split-at m', '--split-at 100 --vector 2'])(
     const doctor = await run('doctor')
     expect(doctor.status).toBe(5)
     expect(doctor.stdout).toContain('items): 1 of 3 replicas')
-    expect(doctor.stdout).toContain(`region move ${regionId} --to STORE`)
+    expect(doctor.stdout).toContain(`"npx . region move ${regionId} --to STORE`)
     expect((await run('status')).stdout).toContain('1 region has fewer replicas than its table asks for')
     expect((await run('table show items')).stdout).toContain('1 to 3 replicas (3 wanted)')
     expect((await run('table list')).stdout).toMatch(/items +2 +1 to 3 \(3 wanted\)/)
