@@ -3,7 +3,7 @@ import { createReadStream } from 'node:fs'
 import { mkdir, readdir, readFile, writeFile } from 'node:fs/promises'
 import { availableParallelism } from 'node:os'
 import { dirname, join, resolve } from 'node:path'
-import { escapeOutput, watchCode } from '#base/env/real'
+import { onHangUp, escapeOutput, watchCode } from '#base/env/real'
 import { markReplaced } from '#base/strings/input-text'
 import { hostEnv, userDataPath } from '#database/cluster/host-env'
 import { joinDiskPath, toDiskPath } from '#database/cluster/workspace/disk-path'
@@ -30,13 +30,14 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
   // Each call in flight adds a listener, so turn off Node's warning about a leak.
   setMaxListeners(0, interruptController.signal)
   const onSignal = createSignalHandler(hostEnv().clock, interruptController, () => process.exit(exitStatus.interrupted))
-  // SIGHUP means that the terminal was closed.
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, onSignal)
+  process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
   // The end of npm does not count as a signal: npm may end before this process handles the signal sent to their group.
   const processContext = { environment: process.env, clock: hostEnv().clock, parentId: () => process.ppid }
   const stopWatching = watchNpm(processContext, () => {
     interruptController.abort()
   })
+  // npm ends with its terminal, even under nohup.
+  onHangUp(onSignal, stopWatching)
   const loadEngineRunner = async (signal: AbortSignal) =>
     (await import('#tools/workbench/process/engine-runner')).createEngineRunner(ENGINE_PROCESS, signal)
   const output = new ProcessOutput()

@@ -1,6 +1,6 @@
 import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
-import { escapeOutput } from '#base/env/real'
+import { onHangUp, escapeOutput } from '#base/env/real'
 import { untilAborted } from '#base/env/until-aborted'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { isLoopback } from '#base/strings/host-port'
@@ -89,11 +89,12 @@ async function announceServer(
   if (problem !== undefined) note(problem)
 }
 
-/** Returns a signal that aborts at the first SIGINT, SIGTERM or SIGHUP (closed terminal). A second one exits at once. */
+/** Returns a signal that aborts at the first SIGINT or SIGTERM, or with the terminal. A second one exits at once. */
 function stopOnSignal(): AbortSignal {
   const stopController = new AbortController()
   const onSignal = createSignalHandler(hostEnv().clock, stopController, () => process.exit(130))
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, onSignal)
+  process.on('SIGINT', onSignal).on('SIGTERM', onSignal)
+  onHangUp(onSignal)
   return stopController.signal
 }
 

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest'
 import { watchNpm } from '#app/cli/process'
 import { simulatedEnv } from '#base/env/simulated'
 import { needsUnix } from '#test/support/left-out'
-import { BIN } from '../program'
+import { runProgram, BIN } from '../program'
 
 describe('watchNpm', () => {
   /** How often the end of the first parent was reported, for a script that npm runs. */
@@ -59,4 +59,20 @@ describe('watchNpm', () => {
     await closed
     expect(complaints).toMatch(/^Stopping the cluster/)
   })
+})
+
+it('keeps all nodes running after a hang-up if the output goes to no terminal', needsUnix('SIGHUP'), async () => {
+  const args = 'cluster --coordinators 1 --stores 1 --engine memory --isolation process --base-port 0 --ephemeral'
+  const child = spawn(process.execPath, [BIN, ...args.split(' ')], { detached: true })
+  const closed = once(child, 'close')
+  try {
+    const [ready] = (await once(createInterface({ input: child.stdout }), 'line')) as [string]
+    const { coordinators } = JSON.parse(ready) as { coordinators: string[] }
+    // A shell sends it to the whole group.
+    process.kill(-child.pid!, 'SIGHUP')
+    expect(await runProgram(['--coordinators', ...coordinators, 'table', 'create', 'T'])).toMatchObject({ status: 0 })
+  } finally {
+    child.kill()
+    await closed
+  }
 })

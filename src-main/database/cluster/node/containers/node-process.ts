@@ -1,6 +1,6 @@
 import { dirname, resolve } from 'node:path'
 import type { Env } from '#base/env'
-import { escapeOutput } from '#base/env/real'
+import { onHangUp, escapeOutput } from '#base/env/real'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { formatHostPort } from '#base/strings/host-port'
 import { hostEnv } from '#database/cluster/host-env'
@@ -110,6 +110,7 @@ export async function runStandaloneProcess(args: readonly string[]): Promise<voi
     const node = await runNode(env, config, printError, printError)
     const stop = () => void node.stop()
     process.on('SIGINT', stop).on('SIGTERM', stop)
+    onHangUp(stop)
     process.stdout.write(`${readyLine(config)}\n`)
     await node.ended
     process.exit(0)
@@ -135,8 +136,8 @@ export function runNodeProcess(hostPid: number): void {
   })
   // Nothing else would end this node. SIGKILL, because an orderly exit waits for native writes.
   process.on('disconnect', killSelf)
-  // Ctrl+C reaches all processes, but the parent stops its nodes.
-  process.on('SIGINT', () => undefined)
+  // Ctrl+C and the end of the terminal reach all processes, but the parent stops its nodes.
+  for (const signal of ['SIGINT', 'SIGHUP']) process.on(signal, () => undefined)
   process.on('SIGTERM', () => void node.stop({ handOver: true }))
   process.on('uncaughtException', (error) => {
     node.crash(error)
