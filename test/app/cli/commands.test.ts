@@ -173,7 +173,7 @@ describe('commands for tables', () => {
     expect(created).toEqual({
       status: 0,
       stdout: 'Created table DINGO.people (1001) with 2 regions.\n',
-      stderr: "DingoDB's Java client finds only tables whose names are in capitals, so it will not find this one.",
+      stderr: '',
     })
     expect((await line.run('table', 'create', 'PEOPLE')).stderr).toBe('')
     await line.run('table', 'drop', 'PEOPLE')

@@ -53,7 +53,7 @@ describe('the program dingo-sandbox as a client', () => {
     expect(created).toEqual({
       status: 0,
       stdout: expect.stringMatching(/^Created table DINGO\.people \(\d+\) with 2 regions\.\n$/) as string,
-      stderr: expect.stringMatching(/^The cluster has 1 store, .*\n.* Java client finds only .* in capitals/) as string,
+      stderr: expect.stringMatching(/^The cluster has 1 store, .*\n$/) as string,
     })
     expect(await json('table', 'create', 'things', '--replicas', '1')).toMatchObject({
       name: 'things',

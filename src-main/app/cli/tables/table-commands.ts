@@ -31,7 +31,7 @@ const nameDetails = 'NAME can also be SCHEMA.NAME. For a table of another tenant
 
 const createCommand: Command = {
   details: `Without --column a table has the columns key and value. If you interrupt the wait, the cluster still
-creates the table.
+creates the table. DingoDB's Java client finds only tables whose names are in capitals.
 
 Types: VARCHAR, CHAR, VARBINARY and BINARY, also with a length as in VARCHAR(40); BIGINT, INTEGER, BOOLEAN,
 DOUBLE, FLOAT, DECIMAL(10,2), DATE, TIME and TIMESTAMP; lists such as "INTEGER ARRAY".
@@ -61,11 +61,6 @@ BIGINT, DOUBLE or BOOLEAN. --split-at takes ids.`,
         () =>
           `Created table ${printableLine(fullName(table))} (${table.tableId}) with ${pluralize(regions.length, 'region')}.`,
       )
-      if (!options.flag('json') && table.name !== table.name.toUpperCase()) {
-        context.output.note(
-          "DingoDB's Java client finds only tables whose names are in capitals, so it will not find this one.",
-        )
-      }
       const unsupportedColumn = description.columns?.find(({ sqlType }) => breaksSqlLayer(sqlType))
       if (unsupportedColumn !== undefined) {
         context.output.note(
