@@ -18,7 +18,7 @@ export const en = {
   notRunning: 'The node is not running.',
   endedUnexpectedly: '{node} ended unexpectedly.',
   wasEnded: '{node} was {state}.',
-  nodeSaid: 'It said: {words}.',
+  endReason: 'Reason: {reason}.',
   noAnswer: '{node} did not answer within {time} ms.',
   killed: '{node} did not stop within {time} ms and was killed.',
   dataLost: '{node} has lost its data: {directory} is gone.',
@@ -79,6 +79,6 @@ export const en = {
     'The process of {address} uses {count} of {limit} file descriptors. This port has {connections} connections, and has closed {closed} idle ones.',
   processEndedWithCode: 'its process ended with code {code}',
   threadEndedWithCode: 'its thread ended with code {code}',
-  endedBySignal: 'by {signal}',
+  endedBySignal: 'its process received {signal}',
   reasonWithOutput: '{reason}: {output}',
 } as const

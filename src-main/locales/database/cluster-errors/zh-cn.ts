@@ -20,7 +20,7 @@ export const zhCN: Texts<typeof en> = {
   notRunning: '该节点没有运行。',
   endedUnexpectedly: '{node} 意外退出。',
   wasEnded: '{node} 已结束（{state}）。',
-  nodeSaid: '它的输出：{words}。',
+  endReason: '原因：{reason}。',
   noAnswer: '{node} 在 {time} ms 内没有应答。',
   killed: '{node} 未能在 {time} ms 内停止，已被强制结束。',
   dataLost: '{node} 的数据已丢失：{directory} 不存在。',
@@ -76,6 +76,6 @@ export const zhCN: Texts<typeof en> = {
     '{address} 的进程使用了 {limit} 个文件描述符中的 {count} 个。此端口有 {connections} 个连接，并已关闭 {closed} 个空闲连接。',
   processEndedWithCode: '进程已结束，退出码为 {code}',
   threadEndedWithCode: '线程已结束，退出码为 {code}',
-  endedBySignal: '被 {signal} 终止',
+  endedBySignal: '其进程被 {signal} 终止',
   reasonWithOutput: '{reason}：{output}',
 }

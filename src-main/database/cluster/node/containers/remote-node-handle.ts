@@ -179,7 +179,7 @@ export class RemoteNodeHandle implements NodeHandle {
       this.#desiredState === 'running'
         ? text('clusterErrors.endedUnexpectedly', { node })
         : text('clusterErrors.wasEnded', { node, state: this.#desiredState })
-    const explanation = reason === '' ? [] : [text('clusterErrors.nodeSaid', { words: reason })]
+    const explanation = reason === '' ? [] : [text('clusterErrors.endReason', { reason })]
     return new SandboxError('NODE_FAILED', [summary, ...explanation], {
       advice: text('advice.startNode'),
       details: { isolation: this.kind },
