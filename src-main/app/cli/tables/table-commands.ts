@@ -2,7 +2,8 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { pluralize } from '#base/strings/pluralize'
 import { printableLine } from '#base/strings/visible-text'
 import { engineNameOfTable, type DefinedTable, type VectorTableDescription } from '#database/client/cluster-client'
-import { breaksSqlLayer } from '#database/model/rows/row-columns'
+import { rowColumnsOf } from '#database/client/table-description'
+import { type RowColumn, breaksSqlLayer } from '#database/model/rows/row-columns'
 import { describedRowFormat } from '#database/model/rows/table-rows'
 import { keyRangeOf } from '#database/rpc/messages/region'
 import { text } from '#locales/app/text'
@@ -232,6 +233,8 @@ function tableJson(table: DefinedTable, regions?: readonly RangeDistribution[]) 
     columns: definition.columns.map((column) => ({
       name: column.name,
       type: column.sqlType,
+      ...(column.elementType !== '' && { elementType: column.elementType }),
+      ...(column.precision > 0 && { precision: column.precision, scale: Math.max(0, column.scale) }),
       nullable: column.nullable,
       keyPosition: column.indexOfKey < 0 ? null : column.indexOfKey,
     })),
@@ -262,10 +265,10 @@ function tableText(
   width: number | undefined,
 ): string {
   const { definition } = table
-  const columnRows = definition.columns.map((column) => [
+  const columnRows = rowColumnsOf(definition).map((column) => [
     column.name,
-    column.sqlType,
-    column.indexOfKey < 0 ? '' : `key ${column.indexOfKey + 1}`,
+    typeText(column),
+    column.keyPosition === undefined ? '' : `key ${column.keyPosition + 1}`,
     column.nullable ? 'nullable' : '',
   ])
   const columnsText =
@@ -282,6 +285,15 @@ function tableText(
     ...(indexes.length === 0 ? [] : [indexesText(indexes, width), '']),
     textTable(['REGION', 'PARTITION', 'STATE', 'LEADER', 'START', 'END'], regionRows, width),
   ].join('\n')
+}
+
+/** Formats a type as `--column` takes it, such as `DECIMAL(10,2)` or `INTEGER ARRAY`. */
+function typeText({ sqlType, elementType, precision, scale = 0 }: RowColumn): string {
+  const isList = elementType !== undefined && /^(?:ARRAY|MULTISET)$/.test(sqlType)
+  const name = isList ? elementType : sqlType
+  const hasSize = precision !== undefined && /DECIMAL|CHAR|BINARY/.test(name)
+  const size = name === 'DECIMAL' ? `(${precision},${scale})` : `(${precision})`
+  return `${name}${hasSize ? size : ''}${isList ? ` ${sqlType}` : ''}`
 }
 
 const indexesText = (indexes: readonly IndexInfo[], width: number | undefined): string =>
