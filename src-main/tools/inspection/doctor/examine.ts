@@ -4,6 +4,7 @@ import type { ClusterClient } from '#database/client/cluster-client'
 import { NodeNames } from '#database/model/node-names'
 import { ClusterReader } from '../cluster-reader'
 import { compareCluster, type ComparisonOptions } from '../comparison/compare-cluster'
+import { findHoles } from '../comparison/compare-ranges'
 import { comparisonViewOf, readLockProblems, SKIPPED_LOCKS, type ComparisonView } from '../comparison/comparison-view'
 import { storesWithFault, verdictOf } from '../health/common/verdict'
 import { explainOutage } from '../health/explain-outage'
@@ -47,11 +48,19 @@ export async function runDoctor(client: ClusterClient, clock: Clock): Promise<re
 }
 
 /**
- * Checks a cluster quickly, with the data of the Overview screen and without comparing replicas.
+ * Checks a cluster quickly, with the data of the Overview screen and without comparing replicas. If keys seem to have
+ * no region, it takes ten seconds to confirm that, because their table may just be changing.
  * @throws the errors of the client
  */
 export async function quickCheckCluster(reader: ClusterReader, signal?: AbortSignal) {
-  return diagnose(reader, await new OverviewReader(reader).readNow(signal), undefined, signal)
+  const overviewReader = new OverviewReader(reader)
+  const reading = await overviewReader.readNow(signal)
+  const { regions, names, outage } = reading.known.maps
+  const hasAllRegions = outage === undefined && !reading.overview.regionsLeftOut
+  if (!hasAllRegions || (await findHoles(regions, names, reader.clock)).length === 0)
+    return diagnose(reader, reading, undefined, signal)
+  const comparison = comparisonViewOf(await compareCluster(reader, { onlyMap: true, signal }), SKIPPED_LOCKS)
+  return diagnose(reader, await overviewReader.readNow(signal), comparison, signal)
 }
 
 /**
@@ -177,6 +186,7 @@ async function diagnose(
     ...evidence,
     versions,
     isComparisonNew: true,
+    mayHaveJustStopped: comparison === undefined && reader.hasOwnNodes,
     epochsDifferForMs: reader.isSaved ? Infinity : 0,
     version: versions.nodes[0]?.version,
   })

@@ -61,19 +61,21 @@ describe('an operator who is called at night', () => {
 
   it.each(Object.entries(verdicts))('gets the verdict of Overview on %s from all tools', async (trouble, verdict) => {
     const { all, atOnce = all } = verdict
+    // The quick check also finds keys without a region.
+    const quick = [...atOnce, ...all.filter((problem) => problem === 'error hole')]
     const { clock, line, run } = await commandsAfter(trouble as Trouble)
     await clock.advance(25_000)
     const ofCommand = async (command: string) => {
       const { findings } = JSON.parse(await run(command, '--json')) as { findings: DoctorFinding[] }
       return findings.map(({ severity, problem }) => `${severity} ${problem}`)
     }
-    expect(await ofCommand('status')).toEqual(atOnce)
+    expect(await ofCommand('status')).toEqual(quick)
     expect(await ofCommand('doctor')).toEqual(all)
     // Without events, the simulation would end while a message is in a stream.
     clock.setRepeatingTimer(50, () => undefined)
     const { ask } = await connectAssistant(line)
     const ofTool = async (tool: string) => (await clock.finish(ask(tool))).match(/^(?:error|warning) [\w-]+/gm) ?? []
-    expect(await ofTool('overview')).toEqual(atOnce)
+    expect(await ofTool('overview')).toEqual(quick)
     expect(await ofTool('doctor')).toEqual(all)
   })
 

@@ -18,6 +18,8 @@ export interface Evidence {
   readonly comparisonError?: { readonly message: string } | undefined
   /** Whether the comparison was made for this verdict. Otherwise it can be minutes old. */
   readonly isComparisonNew?: boolean
+  /** Whether a store that refuses connections counts as stopped, because no later heartbeat was awaited. */
+  readonly mayHaveJustStopped?: boolean
   /** Why the connection to the coordinators is lost; undefined if it is not. */
   readonly connectionError?: SerializedSandboxError | undefined
   /** The time for which some replicas have had another epoch, or Infinity if they cannot catch up by waiting. Default 0. */
@@ -66,6 +68,7 @@ interface StoreEvidence {
   readonly storeId: number
   readonly state: string
   readonly answers: boolean
+  readonly silence?: string | undefined
   readonly isUnheard?: boolean
   readonly isOtherNode?: boolean
   readonly hasUnconfirmedLeaders?: boolean
@@ -327,7 +330,7 @@ function lostMajorityOutage({ coordinators }: OverviewEvidence, claimant: string
   }
 }
 
-function findStoreProblems({ overview, comparison }: Evidence): FoundProblem[] {
+function findStoreProblems({ overview, comparison, mayHaveJustStopped = false }: Evidence): FoundProblem[] {
   const readErrorByStore = new Map(comparison?.unread.map(({ storeId, error }) => [storeId, error]))
   const problemOf = (store: StoreEvidence): NodeProblem | undefined => {
     const { storeId, state, answers, isOtherNode, lastAnswer } = store
@@ -339,6 +342,7 @@ function findStoreProblems({ overview, comparison }: Evidence): FoundProblem[] {
     if (isOtherNode === true || error?.code === 'NODE_NOT_THE_SAME') return 'other-node'
     if (answers && error !== undefined) return 'store-not-compared'
     if (answers) return store.hasUnconfirmedLeaders === true ? 'leaders-unconfirmed' : undefined
+    if (mayHaveJustStopped && store.silence === 'refused') return 'store-stopped'
     return lastAnswer?.hasHeartbeats === false ? 'store-stopped' : 'store-not-reached'
   }
   return [...groupBy(overview.stores, problemOf)].flatMap(([kind, stores]): FoundProblem[] => {

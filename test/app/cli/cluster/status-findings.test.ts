@@ -1,0 +1,35 @@
+import { beforeEach, expect, it } from 'vitest'
+import { ClusterClient } from '#database/client/cluster-client'
+import { TestCluster } from '#test/support/test-cluster'
+import { CommandLine } from '../support'
+
+let cluster: TestCluster
+
+function run(words: string) {
+  const line = new CommandLine()
+  const { coordinators } = cluster.host.addresses()
+  line.connect = ({ readOnly }) =>
+    new ClusterClient({ ...cluster.env, channels: cluster.simulated.createChannels(), readOnly, coordinators })
+  return cluster.run(line.run(...words.split(' ')))
+}
+
+const verdictOf = async (command: string): Promise<unknown> => JSON.parse((await run(`${command} --json`)).stdout)
+
+beforeEach(async () => {
+  cluster = await TestCluster.start()
+})
+
+it.each(['--split-at m', '--partitions 1', '--vector 1'])('reports keys without a region (%s)', async (options) => {
+  await run(`table create items ${options}`)
+  const { id, range } = (await cluster.run(cluster.client.regions.list()))[0]!.entry
+  await run(`region drop ${id} --force`)
+  expect(await verdictOf('status')).toMatchObject({ verdict: 'problems', findings: [{ problem: 'hole' }] })
+  await expect(cluster.run(cluster.client.kv.deleteRange(range, { required: [range] }))).rejects.toThrow('no region')
+})
+
+it('advises checking the process, and no tunnel, just after a store was killed', async () => {
+  await cluster.run(cluster.host.killNode(20_003))
+  const { stdout } = await run('status')
+  expect(stdout).toContain('Check whether its process is running')
+  expect(stdout).not.toContain('--ssh')
+})
