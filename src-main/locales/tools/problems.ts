@@ -34,6 +34,7 @@ export type ConditionKind =
   | 'read-only'
   | 'forced-read-only'
   | 'timestamps-stalled'
+  | 'timestamps-ahead'
   | 'job-stuck'
   | 'rows-differ'
   | 'gc-stopped'
@@ -398,6 +399,7 @@ const severityOrder: readonly string[] = [
         'node-restored',
         'node-recovered',
         'node-unchecked',
+        'timestamps-ahead',
         'gc-stopped',
         'safe-point-stuck',
         'switched-off',

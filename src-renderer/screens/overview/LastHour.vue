@@ -43,6 +43,7 @@ const CHARACTER_PX = 6.6
 const paleKinds: ReadonlyArray<HourEvent['kind']> = [
   'no-leader',
   'job-stuck',
+  'timestamps-ahead',
   'gc-stopped',
   'safe-point-stuck',
   'switched-off',

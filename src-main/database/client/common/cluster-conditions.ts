@@ -54,6 +54,7 @@ export type ClusterCondition =
   | { readonly kind: 'forced-read-only'; readonly reason: string }
   /** `lastMs` is undefined if they have no leader. */
   | { readonly kind: 'timestamps-stalled'; readonly lastMs: number | undefined }
+  | { readonly kind: 'timestamps-ahead'; readonly minutes: number }
   | { readonly kind: 'gc-stopped'; readonly backup?: BackupState }
   | { readonly kind: 'switched-off'; readonly switches: readonly SwitchedOff[]; readonly backup?: BackupState }
   | { readonly kind: 'safe-point-stuck'; readonly safePointMs: number }
@@ -77,6 +78,7 @@ export const conditionSeverity: Readonly<Record<ClusterCondition['kind'], 'error
   'read-only': 'error',
   'forced-read-only': 'error',
   'timestamps-stalled': 'error',
+  'timestamps-ahead': 'warning',
   'job-stuck': 'warning',
   'gc-stopped': 'warning',
   'switched-off': 'warning',
@@ -141,6 +143,12 @@ export function describeClusterCondition(condition: ClusterCondition, formats: C
         advice: text('conditions.timestamps.advice'),
       }
     }
+    case 'timestamps-ahead':
+      return {
+        title: text('conditions.timestamps.ahead', { minutes: condition.minutes }),
+        effect: [text('conditions.timestamps.aheadEffect')],
+        advice: text('conditions.timestamps.aheadAdvice'),
+      }
     case 'gc-stopped':
       return describeGcStopped(condition.backup ?? 'unknown')
     case 'switched-off':

@@ -118,6 +118,10 @@ export const en = {
     nameAll: 'To see which ones are down, give the addresses of all coordinators.',
   },
   timestamps: {
+    ahead: 'Timestamps are {minutes} min ahead of the clock of the coordinators',
+    aheadEffect: 'Locks expire later, and old versions of rows are kept longer.',
+    aheadAdvice:
+      'Check the clocks of all coordinators. If they are right, wait: timestamps never go back, but they slow down until the clock has caught up.',
     stalled: 'The timestamps of the coordinators do not advance',
     last: 'The newest one is from {time}.',
     none: 'No coordinator hands out timestamps',

@@ -111,6 +111,9 @@ export const zhCN: Texts<typeof en> = {
     nameAll: '要查看哪些已停机，请提供所有 Coordinator 的地址。',
   },
   timestamps: {
+    ahead: '时间戳比 Coordinator 的时钟快 {minutes} 分钟',
+    aheadEffect: '锁会更晚过期，行的旧版本会保留更久。',
+    aheadAdvice: '请检查所有 Coordinator 的时钟。如果时钟正确，请等待：时间戳不会倒退，但会放慢，直到时钟追上。',
     stalled: 'Coordinator 的时间戳不再推进',
     last: '最新的时间戳停在 {time}。',
     none: '没有 Coordinator 在分配时间戳',

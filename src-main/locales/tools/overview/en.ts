@@ -93,6 +93,7 @@ export const en = {
         'Writes refused: store {subject} is short of memory | Writes refused: stores {subject} are short of memory',
       'read-only': 'Writes refused: the cluster is read-only',
       'forced-read-only': 'Writes refused: made read-only by an operator',
+      'timestamps-ahead': 'Timestamps are ahead of the clock',
       'timestamps-stalled': 'Timestamps do not advance',
       'no-leader': '{count} region without a leader | {count} regions without a leader',
       'coordinator-outage': 'The coordinators have no majority',

@@ -91,6 +91,7 @@ export const zhCN: Texts<typeof en> = {
       'short-of-memory': '拒绝写入：Store {subject} 内存不足',
       'read-only': '拒绝写入：集群处于只读状态',
       'forced-read-only': '拒绝写入：运维人员设为只读',
+      'timestamps-ahead': '时间戳快于时钟',
       'timestamps-stalled': '时间戳不再推进',
       'no-leader': '{count} 个 Region 没有 leader',
       'coordinator-outage': 'Coordinator 失去多数派',

@@ -18,6 +18,8 @@ export const SAFE_POINT_STUCK_MS = 3_600_000
 export const SAFE_POINT_INTERVAL_MS = 600_000
 /** The lag at which the TSO counts as stalled. DingoDB advances its timestamps every 50 ms, even without requests. */
 const MAX_TSO_LAG_MS = 30_000
+/** The lead at which timestamps count as ahead of the clock. A new leader begins a few seconds ahead. */
+export const MAX_TSO_LEAD_MS = 60_000
 const TIMEOUT_MS = 3_000
 /** A reason is untrusted text from another machine. */
 const MAX_REASON_LENGTH = 300
@@ -75,7 +77,7 @@ export async function readConditions(
     ],
     unknown: [
       ...(state ? [] : (['read-only', 'forced-read-only'] as const)),
-      ...(timestampConditions ? [] : (['timestamps-stalled'] as const)),
+      ...(timestampConditions ? [] : (['timestamps-stalled', 'timestamps-ahead'] as const)),
       ...(jobConditions ? [] : (['job-stuck'] as const)),
       ...(gcCheck ? [] : (['gc-stopped', 'safe-point-stuck'] as const)),
     ],
@@ -136,6 +138,8 @@ async function checkTimestamps(
     const { startTimestamp, systemTime } = await inspection.timestampInfo(options)
     const lastMs = Number(startTimestamp?.physical ?? 0n) + TIMESTAMP_EPOCH_MS
     const nowMs = Math.max(newestHeartbeatMs(maps), Number(systemTime) + TIMESTAMP_EPOCH_MS)
+    const leadMs = systemTime > 0n ? lastMs - TIMESTAMP_EPOCH_MS - Number(systemTime) : 0
+    if (leadMs > MAX_TSO_LEAD_MS) return [{ kind: 'timestamps-ahead', minutes: Math.round(leadMs / 60_000) }]
     const isLate = lastMs > TIMESTAMP_EPOCH_MS && nowMs - lastMs > MAX_TSO_LAG_MS
     return isLate ? [{ kind: 'timestamps-stalled', lastMs }] : []
   } catch (thrown) {

@@ -33,3 +33,16 @@ it('advises checking the process, and no tunnel, just after a store was killed',
   expect(stdout).toContain('Check whether its process is running')
   expect(stdout).not.toContain('--ssh')
 })
+
+it('warns that timestamps are ahead after a clock has jumped and returned', async () => {
+  const { clock } = cluster.simulated.machine(cluster.host.nodes()[0]!.nodeId)
+  await cluster.createRegion()
+  clock.setWallOffset(3_600_000)
+  await cluster.run(cluster.client.transactions.begin())
+  clock.setWallOffset(0)
+  await cluster.run(cluster.env.clock.sleep(20_000))
+  for (const command of ['status', 'doctor'])
+    expect(await verdictOf(command)).toMatchObject({
+      findings: [{ problem: 'timestamps-ahead', message: expect.stringContaining('60 min') }],
+    })
+})

@@ -231,6 +231,7 @@ const obstacles: Partial<Record<CheckName, readonly FindingKind[]>> = {
 const checkByKind: Partial<Record<FindingKind, CheckName>> = {
   'read-only': 'writes',
   'forced-read-only': 'writes',
+  'timestamps-ahead': 'timestamps',
   'timestamps-stalled': 'timestamps',
   'gc-stopped': 'gc',
   'safe-point-stuck': 'gc',

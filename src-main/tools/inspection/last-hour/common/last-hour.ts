@@ -20,6 +20,7 @@ export const failureKinds = [
   'store-stopped',
   'store-unreachable',
   'job-stuck',
+  'timestamps-ahead',
   'gc-stopped',
   'safe-point-stuck',
   'switched-off',

@@ -5,6 +5,7 @@ import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { runDoctor } from '#tools/inspection/doctor/examine'
 import type { DoctorFinding } from '#tools/inspection/doctor/findings'
+import { MAX_TSO_LEAD_MS } from '#tools/inspection/health/read-conditions'
 import type { RunParts } from '../run-parts'
 
 type Problem = DoctorFinding['problem']
@@ -36,7 +37,14 @@ export class DoctorCheck {
     const { client } = parts.workload.clients.create('doctor')
     const downIds = downNodes(parts)
     try {
-      return new DoctorCheck(parts, downIds, await runDoctor(client, client.clock))
+      // After a jump of a clock, this warning is true long after all repairs, and explains no outage.
+      const hasJumped = parts.runner.maxClockAheadMs > MAX_TSO_LEAD_MS / 2
+      const findings = await runDoctor(client, client.clock)
+      return new DoctorCheck(
+        parts,
+        downIds,
+        findings.filter(({ problem }) => !hasJumped || problem !== 'timestamps-ahead'),
+      )
     } catch (thrown) {
       if (!SandboxError.is(thrown) || thrown.code === 'INTERNAL') throw thrown
       return new DoctorCheck(parts, downIds, thrown)
