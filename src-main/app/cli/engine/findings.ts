@@ -143,9 +143,13 @@ export function formatFinding({ file, outputFile, ...finding }: Finding & Partia
   const end = (isLong && operations.findIndex((line) => line.endsWith('# wrong answer')) + 1) || operations.length
   const start = isLong ? Math.max(0, end - EXCERPT_OPERATIONS) : 0
   const omissionLines = (count: number) => (count === 0 ? [] : [`  … ${pluralize(count, 'more operation')}`])
+  const namesSteps = notes.some((note) => typeof note === 'object' && 'id' in note && note.id === 'upperTests.stages')
+  const numberOf = (index: number) => (namesSteps ? `${String(index + 1).padStart(String(end).length)}. ` : '')
   const stepLines = [
     ...omissionLines(start),
-    ...operations.slice(start, end).flatMap((line, index) => [`  ${line}`, ...outputLines(beside.get(start + index))]),
+    ...operations
+      .slice(start, end)
+      .flatMap((line, index) => [`  ${numberOf(start + index)}${line}`, ...outputLines(beside.get(start + index))]),
     ...omissionLines(operations.length - end),
     ...steps.map((step) => `  ${findingStepLine(step)}`),
   ]

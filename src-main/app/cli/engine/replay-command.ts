@@ -99,15 +99,21 @@ function checkTestHasRun(file: string, { findings, checks, skipped, gaps = [] }:
 function describeReplay(context: CommandContext, plan: ReplayPlan, result: RunResult): string {
   const { file, fileText, engine } = plan
   const repeat = programCommand(context, `engine replay ${shellQuote(file)} --engine ${engine.words}`)
+  const shrink = programCommand(context, `engine shrink ${shellQuote(file)} --engine ${engine.words}`)
   const [finding] = result.findings
-  if (finding !== undefined) return formatFinding(finding) + describeFailedReplay(plan, repeat)
+  if (finding !== undefined) return formatFinding(finding) + describeFailedReplay(plan, repeat, shrink)
   const strictOption = fileSystemOf(fileText) === 'strict' ? ' --file-system strict' : ''
   const test = programCommand(context, `engine test ${engine.words}${strictOption}`)
   return [...result.notes.map(english), describePassedReplay(plan, result, { test, repeat })].join('\n')
 }
 
-function describeFailedReplay({ found, run, observed, isOwn, stepping, waits }: ReplayPlan, repeat: string): string {
-  if (found === undefined || stepping) return ''
+function describeFailedReplay(
+  { found, run, observed, isOwn, stepping, waits }: ReplayPlan,
+  repeat: string,
+  shrink: string,
+): string {
+  if (stepping) return ''
+  if (found === undefined) return `\nFind the few operations that show the defect:\n${shrink}\n`
   const offersWait = isOwn && !waits && !failsUnderStrace(found.run, observed)
   const [suggestion, command] =
     run.kind === 'replay' ? ['See each step', `${repeat} --step`] : ['Repeat it after a change', repeat]

@@ -274,10 +274,13 @@ class ConsoleTestRunner {
     const checks = [...results.values()].reduce((sum, result) => sum + result.checks, 0)
     const volumeNotes = results.get('volume')?.notes.map(english) ?? []
     const isMissing = (run: RunName) => results.get(run)?.skipped !== undefined || !results.has(run)
+    const moreAdvice = runNames.every((run) => results.has(run))
+      ? 'A longer --time tries more.'
+      : 'To start all runs, leave out --only and --skip.'
     const untestedList = [...runNames.filter(isMissing), 'more data', 'hours of use'].join(', ')
     return [
       [`No defect was found in ${pluralize(checks, 'check')}.`, ...volumeNotes].join(' '),
-      `Not tried: ${untestedList}. A longer --time tries more.`,
+      `Not tried: ${untestedList}. ${moreAdvice}`,
       ...uncalledLines,
       `Run a cluster on this engine:\n${clusterCommand}\n`,
     ].join('\n')

@@ -9,12 +9,15 @@ export function differingRowLines(row: DifferingRow, program = 'dingo-sandbox'):
   const familyOption = columnFamily === 'default' ? '' : ` --column-family ${shellQuote(columnFamily)}`
   const callsCommands = replicas
     .filter(({ isSuspect }) => isSuspect)
-    .map(({ storeId }) => `${program} engine calls ${ownNodeNames.short(storeId)} ${storedKeyHex}${familyOption}`)
+    .map(
+      ({ storeId }) =>
+        `${program} engine calls ${ownNodeNames.short(storeId)} ${storedKeyHex}${familyOption} --save calls.ops`,
+    )
   return [
     english(describeDifferingKey(row)),
     ...replicas.map(
       ({ storeId, engine, version }) => `${ownNodeNames.short(storeId)} (${engine}) ${english(version)}.`,
     ),
-    ...callsCommands.map((command) => `To see the calls that touched the key: ${command}`),
+    ...callsCommands.map((command) => `To see and save the calls that touched the key: ${command}`),
   ]
 }

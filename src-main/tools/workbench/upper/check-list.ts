@@ -380,7 +380,8 @@ function compareAnswers(
   const actual = reply?.answer ?? ''
   if (typeof expected === 'string' || typeof actual === 'string') {
     const noError = text('engines.noError')
-    return { expected: formatAnswer(request, expected) || noError, actual: formatAnswer(request, actual) || noError }
+    const describe = (answer: Answer) => labelKeyStates(request, formatAnswer(request, answer) || noError)
+    return { expected: describe(expected), actual: describe(actual) }
   }
   const withoutExpiry = (rows: typeof actual) => rows.map(({ key, value }) => ({ key, value }))
   if (!isSameAnswer(withoutExpiry(expected), withoutExpiry(actual)))
@@ -404,7 +405,7 @@ function showAnswer(
     operation: formatUpperOperation(operation),
     answer: labelKeyStates(operation, failure?.actual ?? answer ?? ''),
     breaksRule: failure && !(isWrongAnswer(failure) && typeof seen?.reply?.answer === 'object'),
-    expected: failure?.expected && labelKeyStates(operation, failure.expected),
+    expected: failure?.expected,
   }
 }
 

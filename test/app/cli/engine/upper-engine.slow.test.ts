@@ -68,6 +68,7 @@ describe('engine test', () => {
       1,
       expect.stringContaining(`cache.lookup (${await lineOf('stale.ts', 'cache.lookup')})`),
     ])
+    expect(stdout).toMatch(/^ +3\. delete /m)
     expect(stdout).toContain(`Step 3 passed through cache.evict (${await lineOf('stale.ts', 'cache.evict')})`)
     const [file] = /engine-failures\S+\.ops/.exec(stdout) ?? []
     expect(await local(`engine replay ${file} --engine stale.ts`)).toMatchObject({ status: 1 })
