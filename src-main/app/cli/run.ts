@@ -6,7 +6,7 @@ import { COMPLETE_COMMAND, formatError, exitStatus, exitStatusOf, type Command, 
 import { commandFirst } from './command-first'
 import { matchCommand, commands, type ListedCommand } from './command-list'
 import { commandHelp, subcommandsOf, helpOrVersion, documentationLine } from './help'
-import { nearestName, helpOption, ParsedOptions, usageError } from './options'
+import { nearestName, helpOption, ParsedOptions, usageError, type Option } from './options'
 import { isOutputClosed, withGuardedOutput } from './output/guarded-output'
 import { jsonOutput } from './output/json-output'
 import { wrappingOutput } from './output/wrap-lines'
@@ -78,16 +78,15 @@ async function runCommand(args: readonly string[], context: CommandContext): Pro
   )
 }
 
-/** Refuses `-` wherever the command would take it for the name of a file or folder. */
+/** Refuses `-` where the command would take it for the name of a file or folder. */
 function refuseDashes({ words }: ListedCommand, command: Command, options: ParsedOptions): void {
-  const places = [
-    ...command.options.map((option) => ({ ...option, name: `--${option.name}`, values: options.texts(option.name) })),
-    { name: 'FILE', placeholder: words, acceptsDash: command.acceptsDash, values: options.positionals },
-  ]
-  for (const { name, placeholder = '', acceptsDash, values } of places) {
-    if (acceptsDash !== true && /FILE|DIR|PATH|MODULE/.test(placeholder) && values.includes('-'))
-      throw usageError(text('commandErrors.needsPath', { name }), text('commandErrors.needsPathAdvice'))
-  }
+  const needsPath = ({ placeholder = '', acceptsDash }: Pick<Option, 'placeholder' | 'acceptsDash'>) =>
+    acceptsDash !== true && /FILE|DIR|PATH|MODULE/.test(placeholder)
+  const option = command.options.filter(needsPath).find(({ name }) => options.texts(name).includes('-'))
+  if (option === undefined && !(needsPath({ ...command, placeholder: words }) && options.positionals.includes('-')))
+    return
+  const name = option === undefined ? 'FILE' : `--${option.name}`
+  throw usageError(text('commandErrors.needsPath', { name }), text('commandErrors.needsPathAdvice'))
 }
 
 /**

@@ -67,6 +67,9 @@ export function readStartOptions(values: Readonly<Record<string, unknown>>, item
   const isEphemeral = values['ephemeral'] === true
   if (isEphemeral && workspace !== undefined)
     throw usageError(text('commandErrors.notCombined', { option: 'ephemeral', other: 'workspace' }))
+  const other = Object.keys(startOptionTypes).find((name) => name !== 'no-cluster' && values[name] !== undefined)
+  if (values['no-cluster'] === true && other !== undefined)
+    throw usageError(text('commandErrors.notCombined', { option: 'no-cluster', other }))
   const coordinators = integerOption('coordinators', 1, TOPOLOGY_LIMITS.coordinators)
   const stores = integerOption('stores', 1, TOPOLOGY_LIMITS.stores)
   const keepVersions = textOption('keep-versions')

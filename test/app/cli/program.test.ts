@@ -10,15 +10,18 @@ import { runProgram } from './program'
 it('starts a cluster that other processes use, and that keeps its data until the next start', async (context) => {
   await requireCapability(context, 'rocksdb')
   const root = await mkdtemp(join(tmpdir(), 'dingo-program-'))
-  const start = () => startCluster(['--coordinators', '1', '--stores', '1', '--data-dir', root, '--base-port', '0'])
+  const start = (...more: string[]) =>
+    startCluster(['--coordinators', '1', '--stores', '1', '--data-dir', root, '--base-port', '0', ...more])
   let cluster = await start()
   const run = (...args: readonly string[]) =>
     runProgram([...args, '--coordinators', cluster.ready.coordinators.join(',')])
   try {
     expect(await run('table', 'create', 'people')).toMatchObject({ status: 0 })
     expect(await run('put', 'ada', 'Lovelace', '--table', 'people')).toEqual({ status: 0, stdout: '', stderr: '' })
+    expect(await run('schedulers', 'suggest')).toMatchObject({ status: 0 })
     expect(await cluster.stop()).toBe(STATUS_AFTER_SIGTERM)
-    cluster = await start()
+    cluster = await start('--schedulers', 'off')
+    expect(JSON.parse((await run('--json', 'schedulers')).stdout)).toMatchObject({ mode: 'off' })
     const found = await run('get', 'ada', '--table', 'people')
     expect(found).toEqual({ status: 0, stdout: 'Lovelace\n', stderr: '' })
   } finally {

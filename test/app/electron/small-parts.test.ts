@@ -23,10 +23,10 @@ describe('parseWindowCommandLine', () => {
     expect(parseWindowCommandLine(args)).toMatchObject({ workspace: '/w', opensCluster: true })
     expect(parseWindowCommandLine(['--workspace=/w'])).toMatchObject({ workspace: '/w' })
     expect(parseWindowCommandLine(['--workspace'])).toMatchObject({ workspace: undefined })
-    expect(parseWindowCommandLine(['--no-cluster', '--stores=1'])).toMatchObject({
-      opensCluster: false,
-      topology: { stores: 1 },
-    })
+    expect(parseWindowCommandLine(['--no-cluster'])).toMatchObject({ opensCluster: false })
+    expect(parseWindowCommandLine(['--stores=1'])).toMatchObject({ topology: { stores: 1 } })
+    expect(() => parseWindowCommandLine(['--no-cluster', '--stores=1'])).toThrow('cannot be combined with --stores')
+    expect(() => parseWindowCommandLine(['--workspace', '-'])).toThrow('needs a path')
   })
 })
 

@@ -19,7 +19,7 @@ import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import { watchWorkspace } from '#database/cluster/workspace/workspace-watch'
 import { ownNodeNames } from '#database/model/node-names'
 import { shortNodeName } from '#database/model/node-number'
-import { schedulerModes } from '#database/model/scheduling'
+import { schedulerModes, schedulingSettings, type SchedulerMode } from '#database/model/scheduling'
 import { remotePermissions } from '#database/rpc/node-access'
 import { text } from '#locales/app/text'
 import { formatError, exitStatus, jsonLine, type Command, type CommandContext } from '../command'
@@ -94,7 +94,7 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`
     {
       name: 'schedulers',
       placeholder: schedulerModes.join('|'),
-      help: 'whether a new cluster splits, merges and moves regions automatically (default: on); to change it later, use "schedulers"',
+      help: 'whether the cluster splits, merges and moves regions automatically (default: as before, or on for a new one); while it runs, use "schedulers"',
     },
     isolationOption,
     {
@@ -120,13 +120,14 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`
     )
     refuseUnusedSettings(options, [engine, ...storeEngines])
     const isolation = options.choice('isolation', nodeIsolations)
-    if (options.flag('threads') && (isolation ?? 'worker') !== 'worker')
+    if (options.flag('threads') && (isolation ?? (typeof engine === 'object' ? 'process' : 'worker')) !== 'worker')
       throw usageError(text('commandErrors.needsOption', { option: 'threads', other: 'isolation worker' }))
     const record = options.text('record')
     const hidesValues = options.flag('hide-values')
     const basePort = options.wholeNumber('base-port', 0, MAX_BASE_PORT)
     if (hidesValues && record === undefined) throw usageError(text('commandErrors.hideValues'))
     const directory = options.flag('ephemeral') ? undefined : resolve(dataDirectory ?? DEFAULT_DIRECTORY)
+    const schedulers = options.choice('schedulers', schedulerModes)
     const host = await openHost({
       env,
       directory,
@@ -143,8 +144,11 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`
       host: options.text('host'),
       recording: record === undefined ? undefined : { directory: toDiskPath(resolve(record)), hidesValues },
       remoteAccess: options.choices('remote-access', remotePermissions),
-      settings: keepVersions === undefined ? {} : { keepVersionsMs: parseKeepVersions(keepVersions) },
-      schedulers: options.choice('schedulers', schedulerModes) ?? 'on',
+      settings: {
+        ...(keepVersions !== undefined && { keepVersionsMs: parseKeepVersions(keepVersions) }),
+        ...(schedulers && { schedulers }),
+      },
+      schedulers: 'on',
       entries: { worker: resolve(__dirname, 'node-worker.cjs'), process: resolve(__dirname, 'node-process.cjs') },
     })
     const json = options.flag('json')
@@ -155,7 +159,10 @@ WORKSPACE_GONE. If no node is running any more, it ends with CLUSTER_NOT_READY.`
     let status: number
     try {
       const isElsewhere = basePort === undefined && host.addresses().coordinators[0] !== DEFAULT_COORDINATORS
-      status = await Promise.race([runCluster(host, context, { json, isElsewhere }), workspaceGone])
+      status = await Promise.race([
+        runCluster(host, context, { json, isElsewhere, newMode: host.isNew ? undefined : schedulers }),
+        workspaceGone,
+      ])
     } catch (thrown) {
       // Print an error from closing first, so that the original error comes last.
       await host.close().catch((error: unknown) => context.output.note(formatError(error, json)))
@@ -189,7 +196,11 @@ async function openHost(options: Parameters<typeof ClusterHost.open>[0]): Promis
 async function runCluster(
   host: ClusterHost,
   context: CommandContext,
-  { json, isElsewhere }: { readonly json: boolean; readonly isElsewhere: boolean },
+  {
+    json,
+    isElsewhere,
+    newMode,
+  }: { readonly json: boolean; readonly isElsewhere: boolean; readonly newMode: SchedulerMode | undefined },
 ): Promise<number> {
   const { output, signal } = context
   const note = (line: string) => {
@@ -206,6 +217,7 @@ async function runCluster(
     startup.catch(() => undefined)
     return exitStatus.interrupted
   }
+  if (newMode !== undefined) await setSchedulers(host, newMode, signal)
   await output.write(jsonLine(readyEvent(host, report)))
   if (isElsewhere && !json) {
     const addresses = host.addresses().coordinators.join(',')
@@ -220,6 +232,13 @@ async function runCluster(
   await Promise.race([untilAborted(signal), rejectWhenAllNodesEnd(host, signal)])
   output.note('Stopping the cluster. Press Ctrl+C again to quit at once.')
   return exitStatus.ok
+}
+
+/** Replaces the mode that the coordinators have saved, which wins over the settings with which they start. */
+async function setSchedulers(host: ClusterHost, mode: SchedulerMode, signal: AbortSignal): Promise<void> {
+  const { connectToCluster } = await import('#database/client/connect')
+  const client = connectToCluster(hostEnv(), { coordinators: host.addresses().coordinators })
+  await client.scheduling.configure(schedulingSettings({ mode }), { signal }).finally(() => client.close())
 }
 
 /** Rejects with CLUSTER_NOT_READY once all nodes have ended, unless `stopSignal` is aborted. It never resolves. */

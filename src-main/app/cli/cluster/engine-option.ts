@@ -78,10 +78,11 @@ export async function resolveStoreEngine(given: string, settings: readonly strin
   return { ...engine, command: await Promise.all(resolvedArguments) }
 }
 
-/** Refuses `--set` if none of the engines is the user's own. @throws SandboxError INVALID_ARGUMENT */
+/** Refuses `--set` and `--allow` if none of the engines is the user's own. @throws SandboxError INVALID_ARGUMENT */
 export function refuseUnusedSettings(options: ParsedOptions, engines: ReadonlyArray<RawEngineSpec | undefined>): void {
-  if (options.flag('set') && !engines.some((engine) => typeof engine === 'object')) {
-    throw usageError(text('commandErrors.setNeedsEngine'), text('commandErrors.setNeedsEngineAdvice'))
+  const option = ['set', 'allow'].find((name) => options.flag(name))
+  if (option !== undefined && !engines.some((engine) => typeof engine === 'object')) {
+    throw usageError(text('commandErrors.setNeedsEngine', { option }), text('commandErrors.setNeedsEngineAdvice'))
   }
 }
 

@@ -95,6 +95,7 @@ const searchCommand: Command = {
     jsonOption,
   ],
   async run(options, context) {
+    options.refuseTogether('details', ['json'])
     options.expectPositionals()
     const focus = options.choice('focus', focuses)
     const bug = options.choice('bug', bugNames)

@@ -15,7 +15,7 @@ export const en = {
   noEngineAdvice: 'Use {rawEngineNames}, or a path such as ./my-engine.ts.',
   noEngineFile: 'There is no file {file}.',
   noEngineFileAdvice: 'Check the path of the engine.',
-  setNeedsEngine: '--set needs an engine of your own.',
+  setNeedsEngine: '--{option} needs an engine of your own.',
   setNeedsEngineAdvice: 'Omit it, or name an engine such as ./my-engine.ts.',
   invalidSet: '--set is NAME=VALUE, not "{setting}".',
   inFile: '{file}: {message}',

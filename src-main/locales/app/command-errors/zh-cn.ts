@@ -17,7 +17,7 @@ export const zhCN: Texts<typeof en> = {
   noEngineAdvice: '请使用 {rawEngineNames}，或 ./my-engine.ts 这样的路径。',
   noEngineFile: '没有文件 {file}。',
   noEngineFileAdvice: '请检查引擎的路径。',
-  setNeedsEngine: '--set 需要你自己的引擎。',
+  setNeedsEngine: '--{option} 需要你自己的引擎。',
   setNeedsEngineAdvice: '请省略它，或指定 ./my-engine.ts 这样的引擎。',
   invalidSet: '--set 的格式是 NAME=VALUE，而不是“{setting}”。',
   inFile: '{file}：{message}',

@@ -1,6 +1,7 @@
-import { beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { vi, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
 import { jsonLine } from '#app/cli/command'
-import { commands } from '#app/cli/command-list'
+import { matchCommand, commands } from '#app/cli/command-list'
+import { ParsedOptions } from '#app/cli/options'
 import { ClusterClient } from '#database/client/cluster-client'
 import { jsonDatum } from '#database/tracing/stage-data'
 import { FakeDingoDB } from '#test/support/fake-dingodb/fake-dingodb'
@@ -134,6 +135,9 @@ const nodeCommands = ['store', 'coordinator']
 /** It needs an index of DingoDB: see vector-doctor.slow.test.ts. */
 const rebuildCommand = 'region rebuild-index'
 
+/** These options allow something, so a command reads them only if it would otherwise refuse. */
+const PERMISSIONS = ['force', 'scalars']
+
 async function withIds(words: string): Promise<string> {
   if (words.includes('JOB')) {
     const [job] = await cluster.run(cluster.client.inspection.jobs({}))
@@ -168,12 +172,18 @@ describe('--json', () => {
   })
 
   for (const [words, status = 0] of examples) {
-    it(`makes "${words}" print only lines of JSON`, async () => {
+    it(`makes "${words}" print only lines of JSON, and read all its options`, async () => {
       if (words.startsWith('lock resolve')) await lockRow('Cleo')
+      const readers = (['flag', 'text', 'texts'] as const).map((method) => vi.spyOn(ParsedOptions.prototype, method))
+      onTestFinished(() => readers.forEach((reader) => reader.mockRestore()))
       const outcome = await run(`${await withIds(words)} --json`, 'use accounts\nbegin\nget Anna\ncommit\nstatus')
       expect(outcome.status, outcome.stderr).toBe(status)
       expect(outcome.stdout).not.toBe('')
       for (const value of parseLines(outcome.stdout + outcome.stderr)) expect(value).toBeTypeOf('object')
+      // An option that the command never looks at would be ignored silently.
+      const readNames = [...PERMISSIONS, ...readers.flatMap(({ mock }) => mock.calls.flat())]
+      const { options } = await matchCommand(words.split(' '))!.load()
+      expect(options.map(({ name }) => name).filter((name) => !readNames.includes(name))).toEqual([])
     })
   }
 
@@ -249,6 +259,12 @@ describe('no option is ignored', () => {
     ['engine test memory --set a=1', '--set needs an engine of your own'],
     ['engine replay defect.ops --engine memory --set a=1', '--set needs an engine of your own'],
     ['engine test memory --set a=1', '--set needs an engine of your own'],
+    ['engine test memory --allow all', '--allow needs an engine of your own'],
+    ['cluster --ephemeral --engine ./mine.mjs --threads 2', '--threads needs --isolation worker'],
+    ['lab search --details --json', '--details cannot be combined with --json'],
+    ...['get a', 'put a 1', 'delete a', 'scan a b', 'txn', 'lock resolve a', 'region split a', 'trace get a'].map(
+      (words) => [`${words} --schema A`, '--schema needs --table'],
+    ),
     ['mcp --set a=1', '--set needs an engine of your own'],
     ['engine replay defect.ops --engine ./mine.mjs --step --json', '--step cannot be combined with --json'],
   ])('refuses "%s"', async (words, reason) => {
