@@ -64,6 +64,7 @@ export class ClusterHost implements TraceableNodes {
   readonly #stores: ClusterStores
   readonly #isolation: NodeIsolation
   #watchedRegionIds: readonly number[] = []
+  #isStarting = false
   #channels: RpcChannels | undefined
   #closePromise: Promise<void> | undefined
 
@@ -174,7 +175,8 @@ export class ClusterHost implements TraceableNodes {
         if (event.kind === 'progress') onProgress(event.progress)
       },
     })
-    const report = await start.run()
+    this.#isStarting = true
+    const report = await start.run().finally(() => (this.#isStarting = false))
     void this.#stores.deregisterRemoved()
     return report
   }
@@ -350,6 +352,8 @@ export class ClusterHost implements TraceableNodes {
       watchedRegionIds: () => this.#watchedRegionIds,
       onPauses: (hasPauses) => this.#traceListeners.setHasPauses(nodeId, hasPauses),
       onWarning: (error) => {
+        // Stores can be up before the coordinators. If these never answer, the start itself fails and says so.
+        if (this.#isStarting && ['RPC_UNAVAILABLE', 'RPC_DEADLINE_EXCEEDED'].includes(error.code)) return
         this.#warn(nodeId, error)
       },
     })
