@@ -1,7 +1,8 @@
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
+import { existsSync } from 'node:fs'
 import { constants } from 'node:os'
-import { join } from 'node:path'
+import { join, resolve } from 'node:path'
 import { createInterface } from 'node:readline'
 import { setTimeout } from 'node:timers/promises'
 import { BUILD_INPUTS, buildWhenStale, fingerprint, invalidateBuild, projectDir, UserError } from './build.mjs'
@@ -103,7 +104,10 @@ export async function waitForExit(child) {
  * @throws {UserError} if Electron cannot start on this machine
  */
 export function openWindow(electron, args) {
-  return runElectron(electron, [projectDir, ...sandboxArgs(), ...args])
+  // Electron resolves the folder like a module, so it would load NAME.json or NAME.js beside the folder NAME.
+  const isShadowed = ['.js', '.json', '.node'].some((extension) => existsSync(resolve(projectDir) + extension))
+  const entry = isShadowed ? join(projectDir, 'out/main/electron.cjs') : projectDir
+  return runElectron(electron, [entry, ...sandboxArgs(), ...args])
 }
 
 /**

@@ -1,7 +1,7 @@
 import { once } from 'node:events'
-import { mkdirSync, utimesSync } from 'node:fs'
+import { rmSync, writeFileSync, mkdirSync, utimesSync } from 'node:fs'
 import { join } from 'node:path'
-import { describe, expect, it } from 'vitest'
+import { onTestFinished, describe, expect, it } from 'vitest'
 import { electronPackageOf } from '#app/launcher/electron.mjs'
 import { createFakeProject, temporaryDirectory, untilEnd, type FakeProject } from './support/fake-project'
 
@@ -20,6 +20,14 @@ describe('npm start', () => {
     const { status, stdout } = await project.start(['--workspace', 'here'], { ...env, ELECTRON_RUN_AS_NODE: '1' })
     expect(stdout).toBe(`${project.directory}${sandboxArg} --workspace here\n[]\n`)
     expect(status).toBe(3)
+  })
+
+  it("names the program's entry if Electron would take a file beside the folder for it", async () => {
+    const project = createFakeProject()
+    writeFileSync(`${project.directory}.json`, '{}')
+    onTestFinished(() => rmSync(`${project.directory}.json`))
+    const { stdout } = await project.start([], electron(project, 'echo "$1"'))
+    expect(stdout).toBe(`${project.directory}/out/main/electron.cjs\n`)
   })
 
   it('only serves the screens on request', async () => {
