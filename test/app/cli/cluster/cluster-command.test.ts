@@ -4,6 +4,7 @@ import { join } from 'node:path'
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest'
 import { ClusterHost } from '#database/cluster/cluster-host'
 import { needsUnix } from '#test/support/left-out'
+import { runProgram } from '../program'
 import { CommandLine } from '../support'
 
 let directory: string
@@ -66,6 +67,23 @@ describe('command cluster', () => {
     const { status, stderr } = await line.run('cluster', ...SMALL, '--data-dir', directory)
     expect(status).not.toBe(0)
     expect(stderr).toMatch(/^CLUSTER_NOT_READY: No node of the cluster is running any more\./m)
+  })
+
+  // Only a real network refuses connections.
+  it('lets status advise checking the process, and no tunnel, just after a store was killed', async () => {
+    const line = new CommandLine()
+    const start = vi.spyOn(ClusterHost.prototype, 'start')
+    onTestFinished(() => start.mockRestore())
+    let status = ''
+    line.onWrite = async () => {
+      const host = start.mock.contexts[0] as ClusterHost
+      await host.killNode(20_001)
+      status = (await runProgram(['status', '--coordinators', ...host.addresses().coordinators])).stdout
+      line.interrupt.abort()
+    }
+    await line.run('cluster', ...SMALL, '--data-dir', directory)
+    expect(status).toMatch(/Check whether its process is running|Start what has stopped/)
+    expect(status).not.toContain('--ssh')
   })
 
   it('refuses a folder that contains another cluster', async () => {

@@ -27,13 +27,6 @@ it.each(['--split-at m', '--partitions 1', '--vector 1'])('reports keys without 
   await expect(cluster.run(cluster.client.kv.deleteRange(range, { required: [range] }))).rejects.toThrow('no region')
 })
 
-it('advises checking the process, and no tunnel, just after a store was killed', async () => {
-  await cluster.run(cluster.host.killNode(20_003))
-  const { stdout } = await run('status')
-  expect(stdout).toContain('Check whether its process is running')
-  expect(stdout).not.toContain('--ssh')
-})
-
 it('warns that timestamps are ahead after a clock has jumped and returned', async () => {
   const { clock } = cluster.simulated.machine(cluster.host.nodes()[0]!.nodeId)
   await cluster.createRegion()
