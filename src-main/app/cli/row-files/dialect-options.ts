@@ -16,6 +16,11 @@ export const dialectOptions: readonly Option[] = [
   { name: 'null', placeholder: 'WORD', repeatable: true, help: 'read this word as NULL, such as NA' },
   { name: 'delimiter', placeholder: 'CHAR', help: 'the character between fields, or "tab" (default: detected)' },
   { name: 'encoding', placeholder: 'NAME', help: 'the encoding of the file, such as latin1 or gbk (default: utf-8)' },
+  {
+    name: 'skip',
+    placeholder: 'LINES',
+    help: 'skip this many lines at the top of CSV, and no others (default: detect titles and comments)',
+  },
   { name: 'no-header', help: 'the first line of CSV is data, not column names' },
   { name: 'no-quotes', help: 'quotes are ordinary characters, as in many TSV files' },
 ]
@@ -35,13 +40,14 @@ export function readDialectOptions(path: string, options: ParsedOptions): Dialec
   options.refuseTogether('header', ['no-header'])
   const isNpy = /\.np[yz]$/i.test(name)
   const { format, delimiter } = dialectFromFileName(name)
-  const csvOption = ['delimiter', 'header', 'no-header', 'no-quotes'].find((option) => options.flag(option))
+  const csvOption = ['delimiter', 'skip', 'header', 'no-header', 'no-quotes'].find((option) => options.flag(option))
   if (csvOption !== undefined && (isNpy || format === 'json'))
     throw usageError(text('commandErrors.needsCsv', { csvOption }))
   if (isNpy) return 'npy'
   return {
     format: csvOption === undefined ? format : 'csv',
     delimiter: readDelimiter(options) ?? delimiter,
+    skippedLines: options.wholeNumber('skip', 0, Number.MAX_SAFE_INTEGER),
     encoding: options.text('encoding'),
     nullWords: options.texts('null'),
     hasHeader: options.flag('no-header') ? false : options.flag('header') || undefined,

@@ -47,11 +47,11 @@ const rowOptions: readonly Option[] = [
 
 /** The `table import` command, which loads a CSV, JSON or .npy file into a table. */
 export const importCommand: Command = {
-  details: `FILE is CSV with commas, tabs, semicolons or bars; a JSON array; or JSON lines. Use - for standard input. The first line
-of CSV names the columns; missing ones become NULL. An empty field is NULL, and "" is the empty text.
+  details: `FILE is CSV with commas, tabs, semicolons or bars; a JSON array; or JSON lines. It may be packed with gzip. Use - for standard input. The first line
+of CSV, below any titles and comments, names the columns; missing ones become NULL. An empty field is NULL, and "" is the empty text.
 
 --create reads the whole file, prints the columns and the key of the new table, and then creates it. Values that a type would
-change, such as 007 or 1.10, stay text. If no column can be the key, it adds the row number _row. Add --check to see only this plan.
+change, such as 007, stay text. If no column can be the key, it adds the row number _row. Add --check to see only this plan.
 
 If some rows cannot be written, each reason is listed once with its lines, the other rows are still written, and the exit status is 1.
 After Ctrl+C or a failure, the message says up to which line everything is written, and how to continue.

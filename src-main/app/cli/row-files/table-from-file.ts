@@ -53,6 +53,8 @@ export async function planNewTable(
   })
   output.progress(undefined)
   for (const note of dryRun.notes) output.note(printableLine(english(note)))
+  if (!isJson && plan.dialect.skippedLines > 0 && !options.flag('skip'))
+    output.note('To choose how many lines are skipped, add --skip LINES.')
   if (!isJson && (options.flag('check') || dryRun.objection !== undefined)) lines.flush(options.texts('null'))
   if (dryRun.objection !== undefined) throw dryRun.objection
   return { description: { ...tableOptions, ...plannedColumns(plan) }, dialect: plan.dialect, counts: dryRun }
@@ -85,7 +87,7 @@ async function printPlan(
   if (!dialect.hasHeader && !options.flag('no-header')) {
     context.output.note(`${english(text('rowFiles.noHeader'))} If it names the columns, add --header.`)
   }
-  if (columns.some(({ remark }) => remark?.id === 'rowFiles.remark.lastZeros')) {
+  if (columns.some(({ remark }) => remark?.id === 'rowFiles.remark.localTime')) {
     context.output.note('To choose a type, add --column "NAME:TYPE".')
   }
   const nullWordColumn = columns.find(({ remark }) => remark?.id === 'rowFiles.remark.nullWord')

@@ -1,5 +1,7 @@
 export const en = {
   notText: 'The file is compressed or in a binary format. Unpack it, or save it as CSV or JSON.',
+  damagedGzip:
+    'The gzip file cannot be unpacked. It may be damaged or cut off. Get it again, or try to unpack it with gunzip.',
   notJsonRows:
     'The file is JSON, but not a list of rows. It must be an array of objects, or have one object on each line.',
   unknownEncoding: 'There is no encoding {encoding}. Choose one such as utf-8, latin1 or gbk.',
@@ -31,6 +33,11 @@ export const en = {
     '{count} row will expire at the time that the file gives. | {count} rows will expire at the times that the file gives.',
   oneColumn: 'The file has only one column. If it should have more, choose its delimiter.',
   noHeader: 'The first line looks like data, so the columns are numbered.',
+  skippedLines: 'Line 1 is skipped as a title or comment. | The first {count} lines are skipped as titles or comments.',
+  comments:
+    'Line {line} begins with # and is skipped as a comment. | {count} comments that begin with # are skipped, the first in line {line}.',
+  shortRows:
+    'The row in line {line} has fewer fields than there are columns, so its last columns become NULL. | {count} rows have fewer fields than there are columns, the first in line {line}. Their last columns become NULL.',
   noQuotes: 'Quotes are read as ordinary characters, so they stay in the values.',
   lines: {
     one: 'Line {lines}:',
@@ -45,7 +52,7 @@ export const en = {
     empty: 'has no values',
     nullWord: 'would be {type} if {word} meant NULL',
     changes: 'stays text, because another type would change {word} in line {line}',
-    lastZeros: 'stays text to keep its trailing zeros; for amounts, choose {type}',
+    longRow: 'added, because line {line} has more fields than the lines above it',
     localTime: 'stays text, because TIMESTAMP would add or change a time zone',
     json: 'values that are not strings are stored as JSON text',
     spelling: '{word} is exported as {exported}',

@@ -3,6 +3,7 @@ import type { en } from './en'
 
 export const zhCN: Texts<typeof en> = {
   notText: '该文件是压缩文件或二进制文件。请先解压，或另存为 CSV 或 JSON。',
+  damagedGzip: '无法解压该 gzip 文件，它可能已损坏或被截断。请重新获取，或尝试用 gunzip 解压。',
   notJsonRows: '该文件是 JSON，但不是数据行的列表。它必须是对象数组，或每行一个对象。',
   unknownEncoding: '没有名为 {encoding} 的编码。请选择 utf-8、latin1、gbk 等编码。',
   wrongEncoding: '此行不是 {encoding} 文本。',
@@ -29,6 +30,9 @@ export const zhCN: Texts<typeof en> = {
   expiring: '有 {count} 行将在文件指定的时间过期。',
   oneColumn: '该文件只有一列。如果应有多列，请选择它的分隔符。',
   noHeader: '第一行看起来是数据，因此各列按序号命名。',
+  skippedLines: '前 {count} 行被视为标题或注释，不会导入。',
+  comments: '有 {count} 行以 # 开头，被视为注释，不会导入，最早的是第 {line} 行。',
+  shortRows: '有 {count} 行的字段数少于列数，最早的是第 {line} 行。末尾缺少的列将为 NULL。',
   noQuotes: '引号按普通字符读取，因此会保留在值中。',
   lines: {
     one: '第 {lines} 行：',
@@ -43,7 +47,7 @@ export const zhCN: Texts<typeof en> = {
     empty: '没有任何值',
     nullWord: '如果 {word} 表示 NULL，类型就是 {type}',
     changes: '保留为文本，因为其他类型无法原样保存第 {line} 行的 {word}',
-    lastZeros: '保留为文本，以免丢失末尾的零；如果是数值，请选择 {type}',
+    longRow: '新增的列，因为第 {line} 行的字段比前面各行多',
     localTime: '保留为文本，因为 TIMESTAMP 会添加或改变时区',
     json: '不是字符串的值会存为 JSON 文本',
     spelling: '{word} 导出为 {exported}',

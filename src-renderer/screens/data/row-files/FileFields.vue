@@ -1,7 +1,8 @@
 <script setup lang="ts">
-import { computed, useTemplateRef } from 'vue'
+import { computed, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import ActionButton from '#renderer/ui/ActionButton.vue'
+import NumberField from '#renderer/ui/fields/NumberField.vue'
 import SelectField from '#renderer/ui/fields/SelectField.vue'
 import TextField from '#renderer/ui/fields/TextField.vue'
 import {
@@ -44,6 +45,10 @@ const encodingOptions = [
 
 const updateDialect = (overrides: DialectOverrides) => (dialect.value = { ...dialect.value, ...overrides })
 
+const typedSkippedLines = ref<number>()
+const isSkipValid = computed(() => /^\d*$/.test(String(typedSkippedLines.value ?? '')))
+watch(typedSkippedLines, (skippedLines) => isSkipValid.value && updateDialect({ skippedLines }))
+
 /** Clears the file input. Otherwise, browsers ignore the same file when it is chosen again, such as after a correction. */
 function clearFileInput({ target }: Event): void {
   ;(target as HTMLInputElement).value = ''
@@ -52,7 +57,10 @@ function clearFileInput({ target }: Event): void {
 function selectFile(files: FileList | null | undefined): void {
   const [pickedFile] = files ?? []
   if (pickedFile === undefined) return
-  if (pickedFile.name !== file.value?.name) dialect.value = {}
+  if (pickedFile.name !== file.value?.name) {
+    dialect.value = {}
+    typedSkippedLines.value = undefined
+  }
   file.value = pickedFile
 }
 </script>
@@ -70,7 +78,7 @@ function selectFile(files: FileList | null | undefined): void {
       ref="input"
       type="file"
       hidden
-      accept=".csv,.tsv,.tab,.txt,.dat,.data,.json,.jsonl,.ndjson"
+      accept=".csv,.tsv,.tab,.txt,.dat,.data,.json,.jsonl,.ndjson,.gz"
       @click="clearFileInput"
       @change="selectFile(input?.files)"
     />
@@ -97,6 +105,13 @@ function selectFile(files: FileList | null | undefined): void {
         :label="t('data.files.firstLine')"
         :options="firstLineOptions"
         @update:model-value="updateDialect({ hasHeader: $event === 'headings' })"
+      />
+      <NumberField
+        v-model="typedSkippedLines"
+        :label="t('data.files.skip')"
+        :hint="t('data.files.skipHint')"
+        :error="isSkipValid ? undefined : t('data.files.skipWrong')"
+        :min="0"
       />
     </template>
     <TextField

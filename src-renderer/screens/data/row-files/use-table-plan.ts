@@ -15,7 +15,7 @@ import { toPeekableFile, fileError } from './chosen-file'
 
 /** Returns a name for the table of a file. DingoDB's Java client finds only names in capitals. */
 export const tableNameOfFile = ({ name }: File): string =>
-  (name.replace(/\.\w+$/, '').match(/[\p{L}\p{N}]+/gu) ?? ['table']).join('_').toUpperCase().slice(0, 64)
+  (name.replace(/\.\w+(?:\.gz)?$/i, '').match(/[\p{L}\p{N}]+/gu) ?? ['table']).join('_').toUpperCase().slice(0, 64)
 
 /** Plans a table for a file, and checks the plan against all rows. Each edit cancels the work on the previous plan. */
 export function useTablePlan() {

@@ -64,11 +64,13 @@ describe('table import --create', () => {
     ['BIGINT', '1 2147483648 -9223372036854775808'],
     ['DOUBLE', '1 2.5 -0.125 1e-7'],
     ['DECIMAL(18,1)', '0.0 12.8 -5.0'],
+    ['DECIMAL(18,2)', '12.50 9.99 0.00 -100.00 9999999999999999.90'],
+    ['DECIMAL(18,8)', '0.00000010 0.00000000'],
     ['TIME', '00:00:00 23:59:59.5'],
     ...[
       '1 007',
       '1.1 1.10',
-      '1.10 2.25',
+      '1.10 -0.00',
       '1 1.0',
       '+1 2',
       '2e5 1',
@@ -125,7 +127,7 @@ describe('table import --create', () => {
   it.each([
     [['', ''], 'has no values'],
     [['NA', 'NA'], undefined],
-    [['1.10', '2.25', 'NA'], undefined],
+    [['a', 'b', 'NA'], undefined],
   ])('does not suggest a word for NULL if %j would stay text anyway', async (words, remark) => {
     const [, column] = await withFile(withColumn(words)).plan()
     expect([column?.type, column?.remark]).toEqual(['VARCHAR', remark])
@@ -269,16 +271,6 @@ describe('table import --create', () => {
     expect(await hasTable()).toBe(false)
   })
 
-  it('keeps 1.10 as text, and names a DECIMAL that would keep it, too', async () => {
-    const file = withColumn(['9.99', '1.10'])
-    const { run, exported } = withFile(file)
-    const { stdout, stderr } = await run('--create', '--check')
-    expect(stdout).toMatch(/v +VARCHAR .*DECIMAL\(18,2\)/)
-    expect(stderr).toContain('--column')
-    await run('--create', '--column', 'v:DECIMAL(18,2)')
-    expect(await exported()).toBe(file)
-  })
-
   it('warns of a file with a single column, which may have another delimiter', async () => {
     expect((await withFile('a b\nx y\n').run('--create', '--check')).stderr).toContain('only one column')
   })
@@ -323,7 +315,7 @@ describe('table import --create', () => {
   it.each([
     ['', [], 'The file has no columns.'],
     ['[]', ['--format', 'json'], 'The file has no columns.'],
-    [Buffer.from('1f8b0800', 'hex'), [], 'The file is compressed'],
+    [Buffer.from('504b0304', 'hex'), [], 'The file is compressed'],
     ['{\n "rows": [\n  {"a": 1}\n ]\n}\n', [], 'not a list of rows'],
     ['{"count":2,"rows":[{"a":1},{"a":2}]}', [], 'not a list of rows'],
     [Buffer.from('id,v\n1,a', 'utf16le'), [], 'not UTF-8'],
@@ -334,7 +326,7 @@ describe('table import --create', () => {
     ['[{"a": 1}]\n[{"a": 2}]', [], 'continues in line 2'],
     [Buffer.from('a\n1\nZürich\n', 'latin1'), [], /Line 3: This row is not UTF-8.*--encoding latin1/],
     ['a\n1\n', ['--encoding', 'klingon'], 'There is no encoding klingon.'],
-    ['A title\na,b\n1,2\n', [], 'Most rows cannot be written (2 of 2)'],
+    ['a,b\n1,x\n2,y\n', ['--column', 'b:DATE'], 'Most rows cannot be written (2 of 2)'],
     ['a\n1\n1\n1\n', ['--key', 'a'], 'Lines 3 to 4: CLIENT_KEY_EXISTS'],
   ])('creates no table if an error affects the whole file (%#)', async (file, options, message) => {
     const { run, hasTable } = withFile(file)

@@ -165,8 +165,8 @@ describe('a file from another program', () => {
   })
 
   it('returns invalid rows with their line and the reason, and all other rows', async () => {
-    expect(problems(await read('csv', 'id,name\n1\n2,b\n3,"c"d\n4,"e\n'))).toEqual([
-      [2, 'This row has 1 value instead of 2.'],
+    expect(problems(await read('csv', 'id,name\n1,a,b\n2,b\n3,"c"d\n4,"e\n'))).toEqual([
+      [2, 'This row has 3 values instead of 2.'],
       [3, undefined],
       [4, 'The quotes in this row do not match.'],
       [5, 'The quotes in this row do not match.'],

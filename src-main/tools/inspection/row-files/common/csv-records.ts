@@ -5,6 +5,7 @@ import { text } from '#locales/tools/text'
 import type { Dialect } from './dialect'
 import { checkRowLength, fileLines } from './file-lines'
 import { encodingError } from './file-text'
+import { isComment } from './infer-shape'
 
 /** A record of a CSV file (RFC 4180). */
 export interface CsvRecord {
@@ -28,19 +29,29 @@ const stripCarriageReturns = (source: string) =>
 const endsWithinQuotes = ({ errors }: ParseResult<string[]>): boolean => errors[0]?.code === 'MissingQuotes'
 
 /**
- * Yields the records of a CSV file. It parses one at a time, because after a stray quote the parser would take the
- * following rows for part of that field.
+ * Yields the records of a CSV file, without titles and comments. It parses one at a time, because after a stray quote
+ * the parser would take the following rows for part of that field.
+ * @param onNote receives a note about the lines that are skipped
  * @throws SandboxError INVALID_ARGUMENT if a record is too long
  */
 export async function* csvRecords(
   file: AsyncIterable<Uint8Array>,
   dialect: Dialect,
+  onNote?: (note: Text) => void,
 ): AsyncGenerator<CsvRecord, void, undefined> {
   // `Papa.parse` would remove a byte order mark from each text, and takes longer to start than to parse a line.
   const parser = new Papa.Parser({ delimiter: dialect.delimiter, newline: dialect.newline })
   const parse = (source: string) => parser.parse(stripCarriageReturns(source), 0, false) as ParseResult<string[]>
   let unfinished: { readonly line: number; source: string } | undefined
+  const comments = new LineTally('comments')
+  if (dialect.skippedLines > 0) onNote?.(text('rowFiles.skippedLines', { count: dialect.skippedLines }))
   for await (const { line, source } of fileLines(file, dialect)) {
+    if (line <= dialect.skippedLines) continue
+    // The first line of the table may begin with #.
+    if (unfinished === undefined && line > dialect.skippedLines + 1 && isComment(source, dialect)) {
+      comments.add(line)
+      continue
+    }
     // Splitting a line without quotes directly is many times faster than parsing it.
     const hasQuotes = dialect.hasQuotes && source.includes('"')
     if (unfinished === undefined && !hasQuotes) {
@@ -61,6 +72,28 @@ export async function* csvRecords(
     unfinished = undefined
   }
   if (unfinished !== undefined) yield recordOf(unfinished.line, unfinished.source, parse(unfinished.source), dialect)
+  comments.report(onNote)
+}
+
+/** Counts the lines about which an import has made one assumption, to report them in a single note. */
+export class LineTally {
+  readonly #subject: 'comments' | 'shortRows'
+  #count = 0
+  #firstLine: number | undefined
+
+  constructor(subject: 'comments' | 'shortRows') {
+    this.#subject = subject
+  }
+
+  add(line: number): void {
+    this.#count += 1
+    this.#firstLine ??= line
+  }
+
+  report(onNote: ((note: Text) => void) | undefined): void {
+    if (this.#firstLine !== undefined)
+      onNote?.(text(`rowFiles.${this.#subject}`, { count: this.#count, line: this.#firstLine }))
+  }
 }
 
 function unquotedRecord(line: number, source: string, dialect: Dialect): CsvRecord {
@@ -108,8 +141,8 @@ export const fieldsWithNulls = ({ fields, quotedPositions }: CsvRecord, { nullWo
         field !== null && nullWords.includes(field) && !quotedPositions.includes(at) ? null : field,
       )
 
-/** Returns the error INVALID_ARGUMENT if a record is unreadable or its field count differs from the first line's. */
+/** Returns the error INVALID_ARGUMENT if a record is unreadable or has more fields than there are columns. */
 export function recordError({ fields, error }: CsvRecord, expected: number): SandboxError | undefined {
-  if (error !== undefined || fields.length === expected) return error
+  if (error !== undefined || fields.length <= expected) return error
   return new SandboxError('INVALID_ARGUMENT', text('tableErrors.valueCount', { count: fields.length, expected }))
 }

@@ -1,19 +1,20 @@
-import Papa, { type ParseResult } from 'papaparse'
 import { bytesToHex } from '#base/bytes/hex'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { isWellFormed } from '#base/strings/well-formed-text'
 import { text } from '#locales/tools/text'
 import { formatOfFile } from './file-table'
 import { decodeChunks, type PeekableFile } from './file-text'
+import { gunzipIfPacked } from './gunzip'
+import { inferShape, type CsvShape } from './infer-shape'
 
 /** The format of a text file. */
-export interface Dialect {
+export interface Dialect extends CsvShape {
   /** The file's syntax. `json` has one row on each line, and `json-array` is one array of rows. */
   readonly format: 'csv' | 'json' | 'json-array'
   /** The encoding, by its name in the WHATWG Encoding Standard, such as `utf-8`. */
   readonly encoding: string
   /** The last character of a line break. Excel for the Mac used to write only CR. */
   readonly newline: '\n' | '\r'
-  readonly delimiter: string
   /** Whether quotes enclose fields of CSV. In many TSV files, they are ordinary characters. */
   readonly hasQuotes: boolean
   /** Whether the first line of CSV names the columns. */
@@ -28,6 +29,9 @@ export type DialectOverrides = { readonly [Part in keyof Dialect]?: Dialect[Part
 /** The delimiters that are detected. If several fit equally well, the first one wins, because it is the rarest within values. */
 export const DELIMITERS = { tab: '\t', semicolon: ';', comma: ',', bar: '|' } as const
 
+/** The magic numbers of gzip, ZIP, zstd, XLS, xz, Parquet, PNG, PDF and bzip2. */
+const BINARY_FORMATS = /^(?:1f8b|504b0304|28b52ffd|d0cf11e0|fd377a58|5041523115|89504e47|255044462d|425a683.31)/
+
 const SAMPLE_LINES = 50
 const MAX_SAMPLE_CHARACTERS = 256 * 1024
 
@@ -35,40 +39,50 @@ const MAX_SAMPLE_CHARACTERS = 256 * 1024
  * Completes a dialect from the first lines of a file.
  *
  * @param expectedColumns the names that the first line is expected to have, if the table exists
- * @throws SandboxError INVALID_ARGUMENT for an unknown encoding, a binary file, or JSON that is not a list of rows; the errors of the file
+ * @throws SandboxError INVALID_ARGUMENT for an unknown encoding, a binary or damaged file, or JSON that is not a list of rows; the errors of the file
  */
 export async function detectDialect(
   file: PeekableFile,
   overrides: DialectOverrides,
   expectedColumns: readonly string[] = [],
 ): Promise<Dialect> {
-  const leadingHex = await readLeadingHex(file)
-  if (/^(?:1f8b|504b0304|28b52ffd|d0cf11e0|fd377a58|5041523115)/.test(leadingHex)) throw invalidFileError('notText')
+  // The checksum of gzip is at the end. By then, an import would have written the damaged rows.
+  if ((await readLeadingHex(file.peek())).startsWith('1f8b')) {
+    const chunks = gunzipIfPacked(file.peek())
+    while ((await chunks.next()).done !== true) continue
+  }
+  const leadingHex = await readLeadingHex(gunzipIfPacked(file.peek()))
+  if (BINARY_FORMATS.test(leadingHex)) throw invalidFileError('notText')
   const encoding = encodingFromBom(leadingHex) ?? normalizeEncoding(overrides.encoding ?? 'utf-8')
   // Without a byte order mark, ASCII in UTF-16 is also valid UTF-8, with a NUL beside each character.
   if (encoding === 'utf-8' && /^(?:..)?00..00/.test(leadingHex)) throw invalidFileError('unmarkedUtf16')
-  const sample = await readSample(file, encoding)
+  const sample = await readSample(file, encoding, overrides.skippedLines)
+  const isTar = sample.startsWith('\0ustar', 256)
+  if (isTar || (sample.includes('\0') && !isWellFormed(sample))) throw invalidFileError('notText')
   const isJson = overrides.format === undefined ? /^\s*(?:\[\s*)?\{\s*"/.test(sample) : overrides.format !== 'csv'
   const isArray = /^\s*\[\s*(?:[[{]|\]\s*$)/.test(sample)
   // Otherwise, each line of an indented document would be refused as a row.
   if (isJson && !isArray && /^\s*(?:[[{]|\{.*[[{])\s*\n/.test(sample)) throw invalidFileError('notJsonRows')
   const newline = !isJson && /\r*\n|\r/.exec(sample.replace(/"[^"]*"/g, ''))?.[0] === '\r' ? '\r' : '\n'
   const { hasQuotes = true, hasHeader = true, nullWords = [] } = overrides
-  const delimiter = overrides.delimiter ?? (isJson ? ',' : bestDelimiter(sample, hasQuotes, expectedColumns))
+  const shape = inferShape(isJson ? [] : sample.split(newline).map((line) => line.replace(/\r{1,2}$/, '')), {
+    delimiters: overrides.delimiter === undefined ? Object.values(DELIMITERS) : [overrides.delimiter],
+    hasQuotes,
+    skippedLines: overrides.skippedLines,
+    names: hasHeader ? expectedColumns : [],
+  })
+  const { minFieldsAfterHash = shape.minFieldsAfterHash } = overrides
   const format = isJson ? (isArray ? 'json-array' : 'json') : 'csv'
-  return { format, encoding, newline, delimiter, hasQuotes, hasHeader, nullWords }
+  return { format, encoding, newline, ...shape, minFieldsAfterHash, hasQuotes, hasHeader, nullWords }
 }
 
 const invalidFileError = (reason: 'notText' | 'notJsonRows' | 'unmarkedUtf16') =>
   new SandboxError('INVALID_ARGUMENT', text(`rowFiles.${reason}`))
 
-/**
- * Returns a file's first five or more bytes in hex: enough for a byte order mark, or for the magic number of gzip, ZIP,
- * zstd, XLS, xz or Parquet.
- */
-async function readLeadingHex(file: PeekableFile): Promise<string> {
+/** Returns a file's first five or more bytes in hex: enough for a byte order mark or a magic number. */
+async function readLeadingHex(file: AsyncIterable<Uint8Array>): Promise<string> {
   let hex = ''
-  for await (const chunk of file.peek()) {
+  for await (const chunk of file) {
     hex += bytesToHex(chunk.subarray(0, 5))
     if (hex.length >= 10) break
   }
@@ -89,50 +103,26 @@ function normalizeEncoding(encoding: string): string {
   }
 }
 
-/** Reads the first 50 lines of a file. Chunk sizes do not matter, so a pipe gets the same dialect as a file. */
-async function readSample(file: PeekableFile, encoding: string): Promise<string> {
-  let sample = ''
-  let lineCount = 0
-  for await (const chunk of decodeChunks(file.peek(), encoding)) {
-    sample += chunk
-    lineCount += chunk.split('\n').length - 1
-    if (lineCount >= SAMPLE_LINES || sample.length >= MAX_SAMPLE_CHARACTERS) break
-  }
-  return sample.slice(0, MAX_SAMPLE_CHARACTERS).split('\n', SAMPLE_LINES).join('\n')
-}
-
 /**
- * Picks the delimiter that yields the most known column names, then the most rows as long as the first. Ties go to a
- * tab or a delimiter between numbers, and then to the one with the most fields.
+ * Reads the comments at the top of a file and 50 more lines. Chunk sizes do not matter, so a pipe gets the same dialect
+ * as a file.
  */
-function bestDelimiter(sample: string, hasQuotes: boolean, expectedColumns: readonly string[]): string {
-  const knownNames = new Set(expectedColumns.map((name) => name.toLowerCase()))
-  const nonEmptyLines = sample.replace(/[\r\n]+/g, '\n').replace(/^\n|\n$/g, '')
-  const candidates = Object.values(DELIMITERS).map((delimiter) => {
-    const parser = new Papa.Parser({ delimiter, newline: '\n', fastMode: !hasQuotes })
-    const { data } = parser.parse(nonEmptyLines, 0, false) as ParseResult<string[]>
-    const [first = []] = data
-    const names = first.filter((name) => knownNames.has(name.toLowerCase())).length
-    const regular = first.length > 1 ? data.filter(({ length }) => length === first.length).length / data.length : 0
-    // Commas can outnumber the delimiter, as in `1,5;2,5`.
-    const isCertain = delimiter === '\t' || first.every((field) => /^-?[\d,]+$/.test(field))
-    return { delimiter, names, regular, certain: Number(isCertain), fields: first.length }
-  })
-  const [bestCandidate] = candidates
-    .filter(({ delimiter, fields }) => fields > 1 || delimiter === ',')
-    .sort(
-      (left, right) =>
-        right.names - left.names ||
-        right.regular - left.regular ||
-        right.certain - left.certain ||
-        right.fields - left.fields,
-    )
-  return bestCandidate?.delimiter ?? ','
+async function readSample(file: PeekableFile, encoding: string, skippedLines = 0): Promise<string> {
+  let sample = ''
+  for await (const chunk of decodeChunks(file.peek(), encoding)) {
+    sample = (sample + chunk).slice(0, MAX_SAMPLE_CHARACTERS)
+    const lines = chunk.includes('\n') ? sample.split('\n') : []
+    const commentCount = lines.findIndex((line) => !/^(?:#|\r?$)/.test(line))
+    const lineCount = Math.max(commentCount, skippedLines) + SAMPLE_LINES
+    if (commentCount >= 0 && lines.length > lineCount) return lines.slice(0, lineCount).join('\n')
+    if (sample.length === MAX_SAMPLE_CHARACTERS) break
+  }
+  return sample
 }
 
 /** Infers what it can of a dialect from a file's extension. For a name like `rows.txt`, the content decides. */
-export const dialectFromFileName = (name: string): DialectOverrides => ({
-  format: /\.[ct]sv$/i.test(name) ? 'csv' : formatOfFile(name) === 'json' ? 'json' : undefined,
+export function dialectFromFileName(name: string): DialectOverrides {
+  const format = formatOfFile(name.replace(/\.gz$/i, ''))
   // A single column shows no delimiter, and its values may have commas.
-  ...(formatOfFile(name) === 'tsv' && { delimiter: DELIMITERS.tab }),
-})
+  return format === 'tsv' ? { format: 'csv', delimiter: DELIMITERS.tab } : { format }
+}

@@ -2,6 +2,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { InputDecoder } from '#base/strings/input-text'
 import { isWellFormed } from '#base/strings/well-formed-text'
 import { text } from '#locales/tools/text'
+import { gunzipIfPacked } from './gunzip'
 
 /** A file that can be scanned several times before it is read. Both functions start at its first byte. */
 export interface PeekableFile {
@@ -12,7 +13,7 @@ export interface PeekableFile {
 }
 
 /**
- * Yields the text of a file in chunks, without its byte order mark. It does not stop at an invalid byte, so check each
+ * Yields the text of a file in chunks, unpacked and without its byte order mark. It does not stop at an invalid byte, so check each
  * row with {@link encodingError}.
  * @param encoding a name of the WHATWG Encoding Standard, such as `utf-8` or `gbk`
  */
@@ -21,7 +22,7 @@ export async function* decodeChunks(
   encoding: string,
 ): AsyncGenerator<string, void, undefined> {
   const decoder = new InputDecoder(encoding)
-  for await (const chunk of file) yield decoder.decode(chunk)
+  for await (const chunk of gunzipIfPacked(file)) yield decoder.decode(chunk)
   yield decoder.end()
 }
 

@@ -2,7 +2,7 @@ import { parseTree } from 'jsonc-parser'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/tools/text'
 import { uniqueColumnNames } from './column-names'
-import { csvRecords, fieldsWithNulls, isEmptyRecord, recordError } from './csv-records'
+import { csvRecords, fieldsWithNulls, isEmptyRecord } from './csv-records'
 import { detectDialect, type Dialect, type DialectOverrides } from './dialect'
 import { extraColumnName } from './extra-columns'
 import { errorInLine, type PeekableFile } from './file-text'
@@ -32,6 +32,8 @@ export interface InferredColumns {
 class SchemaInference {
   readonly columns: Array<{
     readonly heading: string | null
+    /** The first line that has this column, if the header lacks it. */
+    readonly addedInLine: number | undefined
     readonly type: TypeInference
     readonly rank: number
     readonly key: KeyCandidate | undefined
@@ -46,7 +48,7 @@ class SchemaInference {
   }
 
   /** Adds a column and returns its position. */
-  addColumn(heading: string | null): number {
+  addColumn(heading: string | null, addedInLine?: number): number {
     if (this.columns.length === MAX_COLUMNS)
       throw new SandboxError('INVALID_ARGUMENT', text('rowFiles.tooManyColumns', { most: MAX_COLUMNS }))
     if (heading === extraColumnName({ columns: [] }, 'hex'))
@@ -56,6 +58,7 @@ class SchemaInference {
     return (
       this.columns.push({
         heading,
+        addedInLine,
         type,
         rank: rank ?? Infinity,
         key: rank === undefined ? undefined : new KeyCandidate(),
@@ -85,7 +88,9 @@ class SchemaInference {
     const [keyColumn] = namedColumns
       .filter((column) => column.key?.canBeKey(column.sqlType, rowCount))
       .sort((left, right) => left.rank - right.rank)
-    const columns = namedColumns.map(({ name, heading, sqlType, remark }) => {
+    const columns = namedColumns.map(({ name, heading, sqlType, remark, addedInLine }) => {
+      if (addedInLine !== undefined)
+        return { name, sqlType, remark: text('rowFiles.remark.longRow', { line: addedInLine }) }
       const isRenamed = dialect.hasHeader && name !== heading
       return { name, sqlType, remark: remark ?? (isRenamed ? text('rowFiles.remark.renamed') : undefined) }
     })
@@ -134,11 +139,11 @@ async function scanCsv(file: PeekableFile, dialect: Dialect): Promise<SchemaInfe
       for (const heading of record.fields) inference.addColumn(dialect.hasHeader ? heading : null)
       if (dialect.hasHeader) continue
     }
-    const error = recordError(record, inference.columns.length)
-    if (error !== undefined) {
-      inference.skipRow(record.line, error)
+    if (record.error !== undefined) {
+      inference.skipRow(record.line, record.error)
       continue
     }
+    while (inference.columns.length < record.fields.length) inference.addColumn(null, record.line)
     inference.rowCount += 1
     for (const [at, field] of fieldsWithNulls(record, dialect).entries()) inference.addValue(at, field, record.line)
   }

@@ -2,7 +2,7 @@
 //
 // A column starts with every notation of every type as a candidate, and each value eliminates those that could not have
 // produced it. The first remaining notation gives the type. Within one notation, different texts are different values,
-// so the type loses nothing. No notation of a number produces `007` or `1.10`, and none produces both `1` and `1.0`:
+// so the type loses nothing. No notation of a number produces `007`, and none produces both `1` and `1.0`:
 // such columns stay text.
 import { ExactNumber, exactJsonText } from '#base/strings/exact-json'
 import { cellText } from '#database/model/rows/cells'
@@ -29,8 +29,6 @@ interface Notation {
   readonly fits: (value: unknown) => boolean
   /** Returns a field as an export would write it. It is set only if exports use another notation. */
   readonly exported?: (field: string) => string
-  /** The remark that the import plan shows for a column in this notation. */
-  readonly remark?: Text
 }
 
 const UTC = new TimeZone('UTC')
@@ -71,6 +69,13 @@ const doubleNotation = (integerSuffix: string): Notation => ({
   exported: (field) => cellText(Number(field)),
 })
 
+/** Creates a notation for numbers that always have `scale` decimals, such as prices. A DECIMAL has no negative zero. */
+const decimalNotation = (scale: number): Notation =>
+  patternNotation(
+    `DECIMAL(18,${scale})`,
+    new RegExp(String.raw`^(?!-0\.0+$)-?(?:0|[1-9]\d{0,${17 - scale}})\.\d{${scale}}$`),
+  )
+
 const DATE_TIME_NOTATIONS: readonly Notation[] = [
   ...[/^\d{4}-\d\d-\d\d$/, /^\d{4}\/\d\d\/\d\d$/, /^\d{4}\/[1-9]\d?\/[1-9]\d?$/].map((pattern) => ({
     ...patternNotation('DATE', pattern, (field) => parseSqlDate(field) !== undefined),
@@ -92,18 +97,14 @@ const CSV_NOTATIONS: readonly Notation[] = [
   ...INTEGER_NOTATIONS,
   // Spreadsheets and R write a whole number among others as 2, and Python writes it as 2.0.
   doubleNotation(''),
-  patternNotation('DECIMAL(18,1)', /^-?(?:0|[1-9]\d{0,16})\.\d$/, (field) => field !== '-0.0'),
+  decimalNotation(1),
   doubleNotation(String.raw`\.0`),
   ...[/^(?:true|false)$/, /^(?:True|False)$/, /^(?:TRUE|FALSE)$/].map((pattern) => ({
     ...patternNotation('BOOLEAN', pattern),
     exported: (field: string) => field.toLowerCase(),
   })),
   ...DATE_TIME_NOTATIONS,
-  // Only the user knows whether 1.10 is a price or a version.
-  ...[2, 3, 4, 5, 6].map((scale) => ({
-    ...patternNotation('VARCHAR', new RegExp(String.raw`^(?!-0\.0+$)-?(?:0|[1-9]\d{0,11})\.\d{${scale}}$`)),
-    remark: text('rowFiles.remark.lastZeros', { type: `DECIMAL(18,${scale})` }),
-  })),
+  ...[2, 3, 4, 5, 6, 7, 8].map(decimalNotation),
 ]
 
 /** The notations of JSON scalars. JSON has a number type, so `"7"` is text, and `7.0` is the same as `7`. */
@@ -187,14 +188,13 @@ export class TypeInference {
     const [notation] = this.#candidates
     if (notation === undefined || this.#valueCount === 0 || this.#nullWord !== undefined)
       return { sqlType: 'VARCHAR', remark: this.#explainTextFallback() }
-    return { sqlType: notation.sqlType, remark: notation.remark ?? this.#exportRemarks.get(notation) }
+    return { sqlType: notation.sqlType, remark: this.#exportRemarks.get(notation) }
   }
 
   /** Explains why the column stays text. Returns undefined if its values are plainly text. */
   #explainTextFallback(): Text | undefined {
     if (this.#valueCount === 0) return this.#nullWord === undefined ? text('rowFiles.remark.empty') : undefined
     if (this.#disqualifyingValue === undefined) {
-      if (this.#candidates[0]?.sqlType === 'VARCHAR') return undefined
       return text('rowFiles.remark.nullWord', { type: this.#candidates[0]?.sqlType ?? '', word: this.#nullWord ?? '' })
     }
     if (this.#isJson) return text('rowFiles.remark.json')

@@ -4,7 +4,7 @@ import type { Cell } from '#database/model/rows/cells'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { uniqueColumnNames, rowNumberColumn } from './column-names'
-import { csvRecords, fieldsWithNulls, isEmptyRecord, recordError, type CsvRecord } from './csv-records'
+import { csvRecords, fieldsWithNulls, isEmptyRecord, LineTally, recordError, type CsvRecord } from './csv-records'
 import type { Dialect } from './dialect'
 import { pairFormat, type FileTable } from './file-table'
 import { errorInLine } from './file-text'
@@ -38,8 +38,7 @@ export function readRows(
   { firstId = 1n, onNote }: ReadRowsOptions = {},
 ): AsyncGenerator<FileRow, void, undefined> {
   const name = `${table.schema}.${table.name}`
-  const parsedRows =
-    dialect.format === 'csv' ? csvRows(file, dialect, table, name) : jsonRows(file, dialect, table, name, onNote)
+  const parsedRows = (dialect.format === 'csv' ? csvRows : jsonRows)(file, dialect, table, name, onNote)
   const rows = onNote === undefined ? parsedRows : withLossReports(parsedRows, table, new LossyValueReporter(onNote))
   const column = rowNumberColumn(table.rows)
   return column < 0 ? rows : withRowNumbers(rows, column, firstId)
@@ -61,14 +60,24 @@ async function* withRowNumbers(rows: AsyncIterable<FileRow>, column: number, fir
   }
 }
 
-async function* csvRows(file: AsyncIterable<Uint8Array>, dialect: Dialect, table: FileTable, tableName: string) {
+async function* csvRows(
+  file: AsyncIterable<Uint8Array>,
+  dialect: Dialect,
+  table: FileTable,
+  tableName: string,
+  onNote: ReadRowsOptions['onNote'],
+) {
   let columnIndexes: readonly number[] | undefined
-  for await (const record of csvRecords(file, dialect)) {
+  const shortRows = new LineTally('shortRows')
+  for await (const record of csvRecords(file, dialect, onNote)) {
     if (isEmptyRecord(record) && columnIndexes?.length !== 1) continue
     const isHeader = columnIndexes === undefined && dialect.hasHeader
     columnIndexes ??= isHeader ? columnIndexesOfHeader(record, table, tableName) : defaultColumnIndexes(table)
-    if (!isHeader) yield rowOfRecord(record, dialect, columnIndexes, table)
+    if (isHeader) continue
+    if (record.error === undefined && record.fields.length < columnIndexes.length) shortRows.add(record.line)
+    yield rowOfRecord(record, dialect, columnIndexes, table)
   }
+  shortRows.report(onNote)
 }
 
 const defaultColumnIndexes = ({ rows }: FileTable): readonly number[] =>
@@ -98,6 +107,12 @@ function columnIndexesOfHeader(
         column: rows.columns[duplicateIndex]?.name ?? fields[columnIndexes.indexOf(duplicateIndex)] ?? '',
       }),
     )
+  // A table that was created from this file has numbered columns for the fields beyond the header.
+  for (const name of uniqueColumnNames([...fields, ...rows.columns.map(() => null)]).slice(fields.length)) {
+    const columnIndex = findCellIndex(rows, name)
+    if (columnIndex < 0) break
+    columnIndexes.push(columnIndex)
+  }
   const missing = rows.columns.find(
     ({ nullable }, columnIndex) =>
       !nullable && !columnIndexes.includes(columnIndex) && columnIndex !== rowNumberColumn(rows),

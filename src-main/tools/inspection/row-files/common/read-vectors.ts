@@ -3,7 +3,7 @@ import { declaredScalarType, type VectorIndexDefinition } from '#database/model/
 import { checkVectorRowId, checkVectorRowValues, type VectorRow } from '#database/model/vector-row'
 import type { Text } from '#locales/text'
 import { english, text } from '#locales/tools/text'
-import { csvRecords, fieldsWithNulls, isEmptyRecord, recordError, type CsvRecord } from './csv-records'
+import { csvRecords, fieldsWithNulls, isEmptyRecord, LineTally, recordError, type CsvRecord } from './csv-records'
 import type { Dialect } from './dialect'
 import { errorInLine, type PeekableFile } from './file-text'
 import { jsonRecords } from './json-records'
@@ -106,14 +106,19 @@ async function* csvVectors(
 ): AsyncIterable<UnparsedVector> {
   const layout = dialect.hasHeader ? await inferCsvLayout(file.peek(), dialect, index) : undefined
   if (layout !== undefined) for (const note of describeLayout(layout)) onNote(note)
-  for await (const record of csvRecords(file.read(), dialect)) {
+  const noteInEnglish = (note: Text) => onNote(english(note))
+  const shortRows = new LineTally('shortRows')
+  for await (const record of csvRecords(file.read(), dialect, noteInEnglish)) {
     if (isEmptyRecord(record) || record.line === layout?.headerRecord.line) continue
+    if (record.error === undefined && record.fields.length < (layout?.headerRecord.fields.length ?? 0))
+      shortRows.add(record.line)
     yield {
       line: record.line,
       parse: (id, lossReporter) =>
         vectorOfRecord(index, layout, { ...record, fields: fieldsWithNulls(record, dialect) }, id, lossReporter),
     }
   }
+  shortRows.report(noteInEnglish)
 }
 
 /** The columns of a CSV file, as inferred from its first line and all its rows. */
@@ -147,8 +152,8 @@ async function inferCsvLayout(
       headerRecord = record
       continue
     }
-    // Ignore a row with the wrong number of fields, because the import refuses it.
-    if (fields.length !== headerRecord.fields.length) continue
+    // Ignore a row that the import refuses.
+    if (recordError(record, headerRecord.fields.length) !== undefined) continue
     if (header === undefined) {
       header = parseHeader(headerRecord.fields, fields)
       undecidedColumns = header.scalars.filter(([key]) => declaredScalarType(index, key) === undefined)

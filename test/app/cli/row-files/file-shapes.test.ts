@@ -1,0 +1,71 @@
+import { describe, expect, it } from 'vitest'
+import { CommandLine } from '../support'
+
+function withFile(content: string) {
+  const line = new CommandLine()
+  line.files.set('rows.txt', Buffer.from(content))
+  const run = (...options: readonly string[]) => line.run('table', 'import', 'T', 'rows.txt', ...options)
+  const exported = async () => (await line.run('table', 'export', 'T')).stdout.replaceAll('\r\n', '\n')
+  return { line, run, exported }
+}
+
+describe('the shape of an imported file', () => {
+  it.each([
+    ['a comment', '# made by hand\n', 'Line 1 is'],
+    ['a comment with as many fields as a row', '#made,today\n', 'Line 1 is'],
+    ['a comment with an open quote', '# a,"b\n#\n', 'The first 2 lines are'],
+    ['more comments than a sample has', '# a; b; c\n'.repeat(80), 'The first 80 lines are'],
+    ['a title', 'Sales\n\n', 'The first 2 lines are'],
+    ['a title with a comma', 'Sales, 2024\n', 'Line 1 is'],
+    ['a title from a spreadsheet', 'Sales,\n,\n', 'The first 2 lines are'],
+  ])('skips %s, and says so, for a new and an existing table', async (_name, above, note) => {
+    const table = 'id,v\n1,a\n2,b\n'
+    const { run, exported } = withFile(above + table)
+    for (const option of ['--create', '--replace']) {
+      expect(await run(option)).toMatchObject({ status: 0, stderr: expect.stringContaining(note) as unknown })
+      expect(await exported()).toBe(table)
+    }
+  })
+
+  it.each([
+    ['id,a,b\n1,x\n', 'id,a,b\n1,x,\n', 'The row in line 2 has fewer fields'],
+    ['id,a,b\n1,x;y\n2,x;z\n', 'id,a,b\n1,x;y,\n2,x;z,\n', '2 rows have fewer fields'],
+    ['id,a\n1,x,y\n2,x,z\n', 'id,a,column_3\n1,x,y\n2,x,z\n', 'line 2 has more fields'],
+    ['1,x\n2,y,z\n', 'column_1,column_2,column_3\n1,x,\n2,y,z\n', 'fewer fields'],
+    ['Towns\nname;land\nBern;CH\n', 'name,land\nBern,CH\n', 'Line 1 is'],
+    ['From,bank\n\nland,1960,1961\nPeru,5,6\n', 'land,1960,1961\nPeru,5,6\n', 'The first 2 lines'],
+    ['# a, b\n#code\tname\nAD\tAndorra\n', '#code,name\nAD,Andorra\n', 'Line 1 is'],
+    ['# a\nid,v\n#1,a\n# b, c\n#2,"b\n# c"\n#end\n', 'id,v\n#1,a\n#2,"b\n# c"\n', '2 comments'],
+    ['#00f,1\n#f00,2\nred,3\n', 'column_1,column_2\n#00f,1\n#f00,2\nred,3\n', 'looks like data'],
+  ])('keeps every field of %j, and says what it assumes', async (file, table, note) => {
+    const { run, exported } = withFile(file)
+    const { status, stdout, stderr } = await run('--create')
+    expect([status, await exported()]).toEqual([0, table])
+    expect(stdout + stderr).toContain(note)
+  })
+
+  it.each(['#,v\n1,a\n', '# of legs,v\n4,cat\n', 'tag,v\n# a,1\n#b,2\n', 'tag\n# a\n#b\n', 'v\na\nb;c\nd\n'])(
+    'skips nothing of %j',
+    async (file) => {
+      const { run, exported } = withFile(file)
+      await run('--create')
+      expect(await exported()).toBe(file)
+    },
+  )
+
+  it('adds a column for a long row late in the file, and refuses that row if the table has no such column', async () => {
+    const file = `id,v\n${Array.from({ length: 200 }, (_, id) => `${id},a\n`).join('')}200,a,b\n`
+    const created = withFile(file)
+    await created.run('--create')
+    expect(await created.exported()).toContain('\n200,a,b\n')
+    const { line, run } = withFile(file)
+    await line.run('table', 'create', 'T', '--column', 'id:BIGINT', '--column', 'v:VARCHAR')
+    expect(await run()).toMatchObject({ status: 1, stderr: expect.stringMatching(/^Line 202: .*3 values/) as unknown })
+  })
+
+  it('skips exactly the lines that --skip names', async () => {
+    const { run, exported } = withFile('# a\nx;"y\nid,v\n# b,1\n')
+    await run('--create', '--skip', '2')
+    expect(await exported()).toBe('id,v\n# b,1\n')
+  })
+})

@@ -1,0 +1,36 @@
+import { Readable } from 'node:stream'
+import { gzipSync } from 'node:zlib'
+import { expect, it } from 'vitest'
+import { detectDialect, dialectFromFileName } from '#tools/inspection/row-files/common/dialect'
+import { decodeChunks } from '#tools/inspection/row-files/common/file-text'
+
+const rows = Array.from({ length: 20_000 }, (_, id) => `${id};中\n`).join('')
+const packed = gzipSync(rows)
+
+function fileOf(bytes: Buffer) {
+  const read = () => Readable.from([bytes.subarray(0, 1), bytes.subarray(1, 30_000), bytes.subarray(30_000)])
+  return { peek: read, read }
+}
+
+it('reads a gzip file like the file inside it', async () => {
+  let content = ''
+  for await (const chunk of decodeChunks(fileOf(packed).read(), 'utf-8')) content += chunk
+  expect(content).toBe(rows)
+  expect(await detectDialect(fileOf(packed), {})).toMatchObject({ delimiter: ';' })
+  expect(dialectFromFileName('a.tsv.gz')).toEqual(dialectFromFileName('a.tsv'))
+})
+
+it.each([
+  ['is cut off', packed.subarray(0, -100)],
+  ['has a wrong checksum', Buffer.from(packed).fill(0, packed.length - 8, packed.length - 4)],
+])('refuses a gzip file that %s before any row is read', async (_name, bytes) => {
+  await expect(detectDialect(fileOf(bytes), {})).rejects.toThrow('cannot be unpacked')
+})
+
+it.each(['89504e470d0a1a0a0000000d', 'ffd8ffe000104a46', '255044462d312e'])(
+  'calls the file %s binary, packed or not, and gives no advice about encodings',
+  async (hex) => {
+    for (const bytes of [Buffer.from(hex, 'hex'), gzipSync(Buffer.from(hex, 'hex'))])
+      await expect(detectDialect(fileOf(bytes), {})).rejects.toThrow('binary format')
+  },
+)
