@@ -7,6 +7,7 @@ import { text } from '#locales/base/text'
 import {
   languagePreferences,
   themePreferences,
+  type ColumnWidth,
   type LanguagePreference,
   type ThemePreference,
 } from './common/preference-choices'
@@ -17,6 +18,8 @@ export interface Preferences {
   readonly language: LanguagePreference
   /** The ids of the finished lessons, in the order of their first completion. */
   readonly finishedLessons: readonly string[]
+  /** The columns that the user has resized, with the latest last. */
+  readonly columnWidths?: readonly ColumnWidth[]
 }
 
 export const defaultPreferences: Preferences = { theme: 'system', language: 'system', finishedLessons: [] }
@@ -96,10 +99,16 @@ function parsePreferences(json: string): Preferences | undefined {
   } catch {
     return undefined
   }
-  const { theme, language, finishedLessons } = Object(data) as Record<string, unknown>
+  const { theme, language, finishedLessons, columnWidths } = Object(data) as Record<string, unknown>
   return {
     theme: themePreferences.find((option) => option === theme) ?? defaultPreferences.theme,
     language: languagePreferences.find((option) => option === language) ?? defaultPreferences.language,
     finishedLessons: Array.isArray(finishedLessons) ? finishedLessons.filter((id) => typeof id === 'string') : [],
+    ...(Array.isArray(columnWidths) && { columnWidths: columnWidths.filter(isColumnWidth) }),
   }
+}
+
+function isColumnWidth(value: unknown): value is ColumnWidth {
+  const { table, column, widthPx } = Object(value) as Record<string, unknown>
+  return typeof table === 'string' && typeof column === 'string' && typeof widthPx === 'number' && widthPx > 0
 }

@@ -75,7 +75,7 @@ export const en = {
   showAll: 'Show all rows',
 
   detail: 'Row details',
-  selectHint: 'Select a row to see its value and where it is stored.',
+  selectHint: 'Select a row to see its value and where it is stored. Double-click a value to edit it.',
   selectFirst: 'Select a row first.',
   addRow: 'Add row',
   edit: 'Edit row',
@@ -104,6 +104,21 @@ export const en = {
   noSuchKey: 'There is no row with this key. It was deleted, or has expired.',
   notCommitted: 'There is no committed row with this key. Its versions show whether a transaction is writing one.',
   expires: 'Expires {time}',
+
+  grid: {
+    key: 'Key',
+    value: 'Value',
+    size: 'Size',
+    resize: 'Drag to resize the column. Double-click to fit it to its content.',
+    copy: 'Copy cell | Copy {count} cells',
+    deletedNotCopied: 'Some rows were not copied, because they have been deleted.',
+    edit: 'Edit cell',
+    keyIsFixed: 'The key identifies the row, so it cannot be changed. Add a row with the new key, and delete this one.',
+    field: '{column} of the row {key}',
+    keys: 'Enter saves, Esc cancels.',
+    saving: 'Saving …',
+    hex: 'This value is not plain text, so you edit it in hex.',
+  },
 
   fromFile: {
     title: 'New table from a file',
@@ -153,7 +168,7 @@ export const en = {
     nullWord: 'Word for NULL',
     nullExample: 'such as NA',
     skip: 'Lines to skip at the top',
-    skipHint: 'Empty: they are detected.',
+    skipHint: 'Detected if empty.',
     skipWrong: 'Enter a whole number, or nothing.',
     firstLine: 'First line',
     headings: 'Column names',

@@ -75,7 +75,7 @@ export const zhCN: Texts<typeof en> = {
   showAll: '显示所有行',
 
   detail: '行的详情',
-  selectHint: '选择一行，查看它的值和存储位置。',
+  selectHint: '选择一行，查看它的值和存储位置。双击值即可编辑。',
   selectFirst: '请先选择一行。',
   addRow: '添加行',
   edit: '编辑行',
@@ -104,6 +104,21 @@ export const zhCN: Texts<typeof en> = {
   noSuchKey: '没有这个 key 的数据。它已被删除，或者已经过期。',
   notCommitted: '这个 key 没有已提交的数据。可在“版本”中查看是否有事务正在写入。',
   expires: '{time} 过期',
+
+  grid: {
+    key: 'key',
+    value: '值',
+    size: '大小',
+    resize: '拖动可调整列宽，双击可适应内容。',
+    copy: '复制 {count} 个单元格',
+    deletedNotCopied: '部分行已被删除，因此未复制。',
+    edit: '编辑单元格',
+    keyIsFixed: 'key 用于标识这一行，因此不能修改。请用新的 key 添加一行，再删除这一行。',
+    field: '行 {key} 的 {column}',
+    keys: 'Enter 保存，Esc 取消。',
+    saving: '正在保存……',
+    hex: '该值不是纯文本，因此以十六进制编辑。',
+  },
 
   fromFile: {
     title: '从文件新建表',

@@ -35,10 +35,14 @@ const MAX_EDITABLE_LENGTH = 64 * 1024
 /** Returns the empty input for a column of a new row. */
 export const newCellInput = ({ nullable }: RowColumn): CellInput => ({ text: '', isNull: nullable })
 
+/** Formats a whole cell as a user would type it. NULL is empty. */
+export const typeableCellText = (cell: Cell): string =>
+  Array.isArray(cell) ? formatCellList(cell as readonly Cell[]) : cellText(cell ?? '')
+
 /** Returns the input for editing an existing cell, which must be readable. */
 export function inputOfCell(cell: Cell): CellInput {
   const isNull = cell === null || isUnreadable(cell)
-  const text = isNull ? '' : Array.isArray(cell) ? formatCellList(cell as readonly Cell[]) : cellText(cell)
+  const text = isNull ? '' : typeableCellText(cell)
   const isHidden = text.length > MAX_EDITABLE_LENGTH
   const shownText = isHidden ? '' : text
   const breaks = lineBreaksOf(shownText)

@@ -2,6 +2,7 @@ import { defineStore } from 'pinia'
 import { shallowRef, watch } from 'vue'
 import { compareBytes, keyAfter } from '#base/bytes/bytes'
 import { bytesToHex } from '#base/bytes/hex'
+import { isUnreadable } from '#database/model/rows/cells'
 import { useApiClient } from '#renderer/services/connection/api-client'
 import { LatestRequest } from '#renderer/services/connection/latest-request'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -42,6 +43,10 @@ export interface StoredValue {
 /** Whether a row's value and all its columns are loaded without truncation. */
 export const isFullyLoaded = ({ value, valueBytes, row }: Pick<ShownRow, 'value' | 'valueBytes' | 'row'>): boolean =>
   value?.length === valueBytes && (row?.shortened.length ?? 0) === 0
+
+/** Whether a row can be edited by column. Unreadable parts would be lost. */
+export const hasOnlyReadableCells = (row: RowView | undefined): boolean =>
+  row?.unread.length === 0 && !row.cells.some(isUnreadable)
 
 /** Wraps the bytes of a full key as an input for the API. */
 export const rawKey = (key: Uint8Array): KeyInput => ({ kind: 'raw', hex: bytesToHex(key) })

@@ -68,6 +68,12 @@ dl {
   gap: 10px;
 }
 
+/* Laying out hundreds of columns would slow down each move to another row. */
+dl > :nth-child(n + 30) {
+  content-visibility: auto;
+  contain-intrinsic-height: auto 38px;
+}
+
 dt {
   column-gap: var(--space-2);
   line-height: 18px;

@@ -309,7 +309,7 @@ provideDataCommands({
           :selected-region-id="regionOfKey"
           :whole-keys="table === 'all'"
           :is-empty
-          :can-write="canChangeTable"
+          :why-read-only="canWrite ? whyReadOnly : t('data.readOnly')"
           @select="selectRows"
           @open="isDrawerOpen = true"
           @add="add"
@@ -342,6 +342,7 @@ provideDataCommands({
       ref="transfers"
       @created="openTable($event, {}, table === 'new' ? 'replace' : 'push')"
       @written="$event === tableId && list.read()"
+      @import-closed="rowsView?.focus()"
     />
     <template v-if="hasAside" #aside>
       <div class="aside" :class="{ narrow: isNarrow }">

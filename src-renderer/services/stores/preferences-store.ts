@@ -1,6 +1,6 @@
 import { defineStore } from 'pinia'
 import { ref, shallowRef } from 'vue'
-import type { LanguagePreference, ThemePreference } from '#app/session/common/preference-choices'
+import type { ColumnWidth, LanguagePreference, ThemePreference } from '#app/session/common/preference-choices'
 import type { Preferences } from '#app/session/preferences'
 import type { SerializedSandboxError } from '#base/errors/sandbox-error'
 import { toApiError, useApiClient } from '../connection/api-client'
@@ -11,12 +11,14 @@ export const usePreferencesStore = defineStore('preferences', () => {
   const theme = ref<ThemePreference>('system')
   const language = ref<LanguagePreference>('system')
   const finishedLessons = shallowRef<readonly string[]>([])
+  const columnWidths = shallowRef<readonly ColumnWidth[]>([])
   const error = shallowRef<SerializedSandboxError>()
 
   function receive(preferences: Preferences): void {
     theme.value = preferences.theme
     language.value = preferences.language
     finishedLessons.value = preferences.finishedLessons
+    columnWidths.value = preferences.columnWidths ?? columnWidths.value
   }
 
   /** Changes preferences and saves them. The change applies to this page even if saving fails. */
@@ -30,5 +32,5 @@ export const usePreferencesStore = defineStore('preferences', () => {
     }
   }
 
-  return { theme, language, finishedLessons, error, receive, change }
+  return { theme, language, finishedLessons, columnWidths, error, receive, change }
 })

@@ -7,6 +7,7 @@
 //
 // Instead, one of these, in Chromium:
 //   --grid            frame times while scrolling 100,000 regions
+//   --wide            the time of one scroll on Data, with 8 and with 501 columns
 //   --interactions    the time from key or click to paint
 //   --changes         the time from a change of the cluster to its picture
 //   --stepping        the time from F10 to the next stage
@@ -25,6 +26,7 @@ import { measureInteractions } from './interactions'
 import { measureLargeCluster } from './large-cluster'
 import { measureScrubbing } from './scrub'
 import { measureSteps } from './steps'
+import { measureWideTable } from './wide-table'
 
 /** Benchmarks run in the project's folder, and this file is bundled. */
 const hookPath = join(process.cwd(), 'test/bench/window/report-interactive.cjs')
@@ -55,6 +57,7 @@ export async function main(args: readonly string[]): Promise<number> {
       rounds: { type: 'string' },
       'idle-seconds': { type: 'string' },
       json: { type: 'boolean' },
+      wide: { type: 'boolean' },
       grid: { type: 'boolean' },
       interactions: { type: 'boolean' },
       changes: { type: 'boolean' },
@@ -70,18 +73,17 @@ export async function main(args: readonly string[]): Promise<number> {
     console.error('An option has a wrong value. See --help.')
     return 2
   }
-  if (values.grid || values.interactions || values.changes || values.stepping || values.lab || regions > 0) {
-    const report = values.grid
-      ? await measureGridScroll()
-      : values.interactions
-        ? await measureInteractions(INTERACTION_ROUNDS)
-        : values.changes
-          ? await measureChanges(CHANGE_ROUNDS)
-          : values.stepping
-            ? await measureSteps(STEPPED_PUTS)
-            : values.lab
-              ? await measureScrubbing()
-              : await measureLargeCluster(regions)
+  const measureInChromium = [
+    values.grid && measureGridScroll,
+    values.wide && measureWideTable,
+    values.interactions && (() => measureInteractions(INTERACTION_ROUNDS)),
+    values.changes && (() => measureChanges(CHANGE_ROUNDS)),
+    values.stepping && (() => measureSteps(STEPPED_PUTS)),
+    values.lab && measureScrubbing,
+    regions > 0 && (() => measureLargeCluster(regions)),
+  ].find(Boolean)
+  if (measureInChromium) {
+    const report = await measureInChromium()
     if (values.json) console.log(JSON.stringify(report))
     else console.table(report)
     return 0

@@ -1,6 +1,6 @@
 import { tracked } from '@trpc/server'
 import { z } from 'zod'
-import { languagePreferences, themePreferences } from '#app/session/common/preference-choices'
+import { COLUMN_WIDTH_LIMITS, languagePreferences, themePreferences } from '#app/session/common/preference-choices'
 import type { OpenedItem } from '#app/session/file-opener'
 import type { Preferences } from '#app/session/preferences'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
@@ -85,6 +85,13 @@ const preferencesChange = z.strictObject({
   language: z.enum(languagePreferences).exactOptional(),
   /** The ids of the finished lessons. The program adds a lesson itself when the user finishes it. */
   finishedLessons: z.array(lessonId).max(1_000).readonly().exactOptional(),
+  columnWidths: z
+    .array(
+      z.strictObject({ table: z.string().max(1_000), column: z.string().max(1_000), widthPx: z.number().positive() }),
+    )
+    .max(COLUMN_WIDTH_LIMITS.count)
+    .readonly()
+    .exactOptional(),
 })
 
 export const preferencesRouter = router({

@@ -125,7 +125,7 @@ function selectFile(files: FileList | null | undefined): void {
 
 <style scoped>
 .dialect {
-  grid-template-columns: repeat(auto-fill, minmax(160px, 1fr));
+  grid-template-columns: repeat(auto-fill, minmax(140px, 1fr));
   align-items: start;
 }
 </style>

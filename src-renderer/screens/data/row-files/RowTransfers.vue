@@ -1,5 +1,5 @@
 <script setup lang="ts">
-import { ref, shallowReactive } from 'vue'
+import { nextTick, ref, shallowReactive } from 'vue'
 import type { TableDetail, TableNode } from '#tools/inspection/tables/table-view-types'
 import type { ApprovedFile } from './chosen-file'
 import ImportRows from './ImportRows.vue'
@@ -7,7 +7,7 @@ import SaveTable from './SaveTable.vue'
 import TableFromFile from './TableFromFile.vue'
 
 /** Hosts the dialogs of imports and exports, so that they continue while another table or screen is open. */
-const emit = defineEmits<{ written: [tableId: number]; created: [tableId: number] }>()
+const emit = defineEmits<{ written: [tableId: number]; created: [tableId: number]; importClosed: [] }>()
 
 const imports = shallowReactive(new Map<number, { detail: TableDetail; approved?: ApprovedFile }>())
 const exports = shallowReactive(new Map<number, TableNode>())
@@ -18,6 +18,13 @@ function fillNewTable(detail: TableDetail, approved: ApprovedFile): void {
   isPlanning.value = false
   imports.set(++lastId, { detail, approved })
   emit('created', detail.table.tableId)
+}
+
+async function closeImport(id: number): Promise<void> {
+  imports.delete(id)
+  // An open dialog would take the focus back.
+  await nextTick()
+  emit('importClosed')
 }
 
 defineExpose({
@@ -36,7 +43,7 @@ defineExpose({
         :detail
         :approved
         @written="emit('written', detail.table.tableId)"
-        @close="imports.delete(id)"
+        @close="closeImport(id)"
       />
       <TableFromFile v-if="isPlanning" @created="fillNewTable" @close="isPlanning = false" />
       <SaveTable v-for="[id, table] in exports" :key="id" :table @close="exports.delete(id)" />

@@ -3,11 +3,10 @@ import { Eye, Pencil, Trash2, X } from '@lucide/vue'
 import { computed, ref, shallowRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink, useRouter } from 'vue-router'
-import { isUnreadable } from '#database/model/rows/cells'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
 import { useStepRequests } from '#renderer/parts/requests/step-request'
 import { isTransactionalKeyView, keyName } from '#renderer/parts/tables/key-ranges'
-import { rawKey, useRowStore, type ShownRow } from '#renderer/parts/tables/row-store'
+import { hasOnlyReadableCells, rawKey, useRowStore, type ShownRow } from '#renderer/parts/tables/row-store'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import { runAction } from '#renderer/services/commands/run-command'
@@ -45,10 +44,9 @@ const stepRequests = useStepRequests()
 /** The definition of the row's table, or undefined for a pair without columns. */
 const table = computed(() => rowsStore.tables.get(rowStore.selectedRow?.row?.tableId ?? 0))
 /** The columns for the edit form. A row with unreadable parts has none and is edited as bytes, or those parts would be lost. */
-const editedColumns = computed(() => {
-  const { row } = rowStore.selectedRow ?? {}
-  return row === undefined || row.unread.length > 0 || row.cells.some(isUnreadable) ? undefined : table.value?.columns
-})
+const editedColumns = computed(() =>
+  hasOnlyReadableCells(rowStore.selectedRow?.row) ? table.value?.columns : undefined,
+)
 /** The row as it was when editing began. The form keeps it even if other clients change or delete the row. */
 const editedRow = shallowRef<Pick<InstanceType<typeof RowForm>['$props'], 'row' | 'columns'>>()
 watch(

@@ -32,7 +32,7 @@ import type { BytesInput } from '#renderer/ui/fields/typed-bytes'
 import { useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
 import { formatBytes, formatCount, formatDateTime } from '#renderer/ui/format'
 import type { KeyInput, ExpiryOptions } from '#tools/inspection/keys/keyspace'
-import { formOfValue, EMPTY_VALUE_FORM, parseValue, type ValueForm } from '../values/value-input'
+import { formOfValue, EMPTY_VALUE_FORM, MAX_EDITED_BYTES, parseValue, type ValueForm } from '../values/value-input'
 import { decodeValueText, parseJson } from '../values/value-kind'
 import ValueField from '../values/ValueField.vue'
 import { conflictOf, type WriteConflict } from './write-conflict'
@@ -55,9 +55,6 @@ const {
   isTransactional?: boolean
 }>()
 const emit = defineEmits<{ saved: [hex: string]; cancel: [] }>()
-
-/** The maximum size of a value that can be edited as text. Text areas are slow with larger ones. */
-const MAX_EDITED_BYTES = 64 * 1024
 
 const { t, locale } = useI18n()
 const router = useRouter()

@@ -1,61 +1,64 @@
 <script setup lang="ts">
 import { useElementSize } from '@vueuse/core'
-import { computed, useId, useTemplateRef, watch } from 'vue'
+import { computed, nextTick, useId, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
+import { bytesToHex } from '#base/bytes/hex'
 import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
-import { keyName } from '#renderer/parts/tables/key-ranges'
-import { columnTracks, listColumns } from '#renderer/parts/tables/list-columns'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
+import { provideCommands } from '#renderer/services/commands/command-registry'
+import { runCommand } from '#renderer/services/commands/run-command'
 import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import ActionButton from '#renderer/ui/ActionButton.vue'
-import { formatBytes } from '#renderer/ui/format'
 import { useVirtualRows } from '#renderer/ui/grid/virtual-rows'
 import { pauseWhenHidden } from '#renderer/ui/in-view'
-import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { RowTable } from '#tools/inspection/keys/row-view'
-import ColumnHeadings from '../ColumnHeadings.vue'
+import CellEditor from '../grid/CellEditor.vue'
+import ColumnHeadings from '../grid/ColumnHeadings.vue'
+import { useListColumns } from '../grid/grid-columns'
+import RowCells from '../grid/RowCells.vue'
+import { useCellCopy } from '../grid/use-cell-copy'
+import { useCellCursor } from '../grid/use-cell-cursor'
+import type { CellEdit } from '../grid/use-cell-edit'
+import { useColumnLayout } from '../grid/use-column-layout'
+import { useColumnView } from '../grid/use-column-view'
+import { useTypeAhead } from '../grid/use-type-ahead'
 import { useRegionMessages } from '../use-region-messages'
-import { tokenizeJson } from '../values/json-tokens'
-import { previewOfPair } from '../values/value-preview'
-import LockMark from './LockMark.vue'
-import { useMarkedRows, type MarkedRows } from './marked-rows'
-import { toListLines, type ListLine } from './row-lines'
-import RowCells from './RowCells.vue'
+import type { MarkedRows } from './marked-rows'
+import { toListLines } from './row-lines'
+import type { RowSelection } from './use-row-selection'
 
-/**
- * The virtualized list of rows, grouped by region. Arrow keys select a row, Shift extends the selection, and Enter
- * opens it. Scrolling loads more rows.
- */
-const { regions, table, marked, isFiltered } = defineProps<{
+/** The grid of rows, grouped by region. It draws only the cells in view, and scrolling loads more rows. */
+const { regions, table, tableName, selection, edit, isFiltered, wholeKeys } = defineProps<{
   regions: TableRegions
   /** The table whose columns are shown, or undefined to show keys and values. */
   table?: RowTable | undefined
-  marked: MarkedRows
+  /** The name under which the widths of the columns are kept. */
+  tableName: string
+  selection: RowSelection
+  edit: CellEdit
   isFiltered: boolean
   /** Whether keys are shown in full, with their table. */
   wholeKeys: boolean
 }>()
-const emit = defineEmits<{ select: [rows: MarkedRows]; open: []; copy: [] }>()
+const emit = defineEmits<{ select: [rows: MarkedRows]; open: [] }>()
 
 const HEIGHTS_PX = { region: 40, row: 31, rest: 31 } as const
-const HEADINGS_PX = 44
-const { t, locale } = useI18n()
-const id = useId()
+const RESIZE_STEPS_PX: Readonly<Record<string, number>> = { '+': 24, '=': 24, '-': -24 }
+const { t } = useI18n()
+const activeId = useId()
 const rowsStore = useRowsStore()
 const scroller = useTemplateRef<HTMLElement>('scroller')
 const lines = computed(() => toListLines(rowsStore.regions, isFiltered))
+const marked = computed(() => selection.marked.value)
+const headingsPx = computed(() => (table === undefined ? 28 : 44))
 /** The width of the list without its scroll bar. */
 const { width: widthPx } = useElementSize(scroller)
-const columns = computed(() => table && listColumns(table))
-const columnStyle = computed(
-  () =>
-    columns.value && {
-      '--columns': columnTracks(columns.value),
-      '--view-width': `${widthPx.value}px`,
-      '--columns-width': `${columns.value.reduce((sum, { widthPx }) => sum + widthPx, 0)}px`,
-    },
+const columns = useListColumns(
+  () => table,
+  () => wholeKeys,
 )
+const { placedColumns, resize } = useColumnLayout(columns, () => tableName, widthPx)
 const {
   rows: virtualRows,
   offsetPx,
@@ -67,7 +70,7 @@ const {
   scroller,
   () => lines.value.length,
   HEIGHTS_PX.row,
-  () => (table === undefined ? 0 : HEADINGS_PX),
+  headingsPx,
   () => lines.value.map(({ kind }) => HEIGHTS_PX[kind]),
 )
 const drawnLines = computed(() =>
@@ -76,20 +79,29 @@ const drawnLines = computed(() =>
     return line === undefined ? [] : [{ line, index, start }]
   }),
 )
-const selection = useMarkedRows(
-  () => marked,
-  () => lines.value,
-  (newSelection) => emit('select', newSelection),
+const lastPlace = () => columns.value.findLastIndex(({ source }) => source !== 'size')
+const { highlightedRows, activeIndex, activePlace, selectedPlaces, pointer, ...cursor } = useCellCursor({
+  lines: () => lines.value,
+  marked: () => marked.value,
+  lastPlace,
+  pageSize,
+  select: (rows) => emit('select', rows),
+  onDragEnd: (rows) => selection.select(rows),
+  onOpen: () => emit('open'),
+  onDoubleClick: (index, place) => void editCell(index, place),
+})
+const isActiveRowDrawn = computed(() => drawnLines.value.some(({ index }) => index === activeIndex.value))
+const { drawnColumns, scrollLeftPx, totalWidthPx, revealActiveColumn } = useColumnView(
+  scroller,
+  placedColumns,
+  widthPx,
+  activePlace,
 )
-/** The index of the row that the user last reached, or -1. */
-const activeIndex = computed(selection.lastIndex)
+// The details of a row take a part of the width when they open.
+watch(widthPx, (now, before) => now < before && marked.value.size === 1 && revealActiveColumn(), { flush: 'post' })
+useTypeAhead(useTemplateRef<HTMLElement>('frame'), edit)
 
 const { leaderOf, headingText, restText, whyNotRead, countText } = useRegionMessages(() => regions)
-
-function valueTokens(pair: PairView) {
-  const text = previewOfPair(pair)
-  return /^[[{]/.test(text) ? tokenizeJson(text) : [{ text, isQuiet: false }]
-}
 
 /** Only visible regions count. Those above the view are not read, because their rows would push it down. */
 const firstUnreadRegionIndex = computed(() => {
@@ -112,90 +124,93 @@ pauseWhenHidden(
 /** The extra space below the list. It lets every region scroll to the top, so that unread ones above it stay out of view. */
 const bottomSpacePx = computed(() => (rowsStore.regions.some(({ next }) => next !== undefined) ? heightPx.value : 0))
 
-const firstRow = (from = 0) => lines.value.findIndex(({ kind }, lineIndex) => kind === 'row' && lineIndex >= from)
-const lastRow = (to = Infinity) => lines.value.findLastIndex(({ kind }, lineIndex) => kind === 'row' && lineIndex <= to)
+const focus = () => scroller.value?.focus()
 
-/** Returns the index of the nearest row at least `step` lines from the active one, or of the row at that end of the list. */
-function rowAfter(step: number): number {
-  const to = activeIndex.value + step
-  const rowIndex = step > 0 ? firstRow(to) : lastRow(to)
-  if (rowIndex >= 0) return rowIndex
-  return step > 0 ? lastRow() : firstRow()
+function reveal(index: number): void {
+  if (index >= 0) scrollTo(index)
+  revealActiveColumn()
 }
 
-/** Returns the index of the row to which a navigation key moves, or undefined for other keys. */
-function targetOf(key: string): number | undefined {
-  switch (key) {
-    case 'ArrowDown':
-      return rowAfter(1)
-    case 'ArrowUp':
-      return rowAfter(-1)
-    case 'PageDown':
-      return rowAfter(pageSize())
-    case 'PageUp':
-      return rowAfter(-pageSize())
-    case 'Home':
-      return firstRow()
-    case 'End':
-      return lastRow()
-    default:
-      return undefined
-  }
-}
-
-function moveTo(index: number, isExtending: boolean): void {
+async function editCell(index: number, place: number): Promise<void> {
+  await edit.settled()
   const line = lines.value[index]
-  if (line?.kind !== 'row') return
-  if (isExtending) selection.extendTo(index)
-  else select(line.id)
-  scrollTo(index)
+  const column = placedColumns.value[place]
+  if (line?.kind !== 'row' || column === undefined) return
+  const isOnlyRow = () => marked.value.size === 1 && marked.value.has(line.id)
+  if (!isOnlyRow()) await selection.select(new Set([line.id]))
+  await nextTick()
+  // The user may have chosen to keep other input.
+  if (!isOnlyRow()) return
+  cursor.moveTo(index, place)
+  reveal(index)
+  await edit.begin(line.row, column)
 }
 
-const select = (id: string) => emit('select', new Set([id]))
+/** Saves the edited cell. With a `step` of 1 or -1, it then edits the next or the previous cell that is not a key. */
+async function saveCell(step: number): Promise<void> {
+  const place = (edit.cell.value?.column.place ?? 0) + step
+  if (!(await edit.save())) return
+  focus()
+  if (step === 0) return
+  const firstPlace = columns.value.findIndex(({ isKey }) => !isKey)
+  const nextIndex = cursor.rowAfter(step)
+  if (place >= firstPlace && place <= lastPlace()) await editCell(activeIndex.value, place)
+  else if (nextIndex !== activeIndex.value) await editCell(nextIndex, step > 0 ? firstPlace : lastPlace())
+}
+
+function cancelEdit(): void {
+  edit.close()
+  focus()
+}
+
+/** The distance of the edited row from the top of the list. A deleted row keeps its last one. */
+const editedTopPx = computed<number>((lastPx = 0) => {
+  const id = edit.cell.value && bytesToHex(edit.cell.value.pair.key.bytes)
+  const index = lines.value.findIndex((line) => line.id === id)
+  return index < 0 ? lastPx : lines.value.slice(0, index).reduce((sum, { kind }) => sum + HEIGHTS_PX[kind], 0)
+})
+
+const copyCells = useCellCopy(() => wholeKeys)
+const selectedColumns = () => columns.value.slice(selectedPlaces.value.first, selectedPlaces.value.last + 1)
+provideCommands([
+  {
+    id: 'data.copyCells',
+    title() {
+      const count = Math.max(1, selection.rows.value.length * selectedColumns().length)
+      return t('data.grid.copy', { count }, count)
+    },
+    group: 'edit',
+    unavailable: () => (selection.rows.value.length === 0 ? t('data.selectFirst') : undefined),
+    run: () => copyCells(selection.rows.value, selectedColumns()),
+  },
+])
 
 function onKey(event: KeyboardEvent): void {
   if (event.target !== scroller.value || event.altKey) return
-  const target = targetOf(event.key)
-  if (event.ctrlKey || event.metaKey) {
-    if (event.key === 'a') selection.markAll()
-    else if (event.key === 'c') emit('copy')
+  const { key } = event
+  const reachedIndex = cursor.moveByKey(event)
+  const column = placedColumns.value[activePlace.value]
+  const resizeStepPx = RESIZE_STEPS_PX[key]
+  if (reachedIndex !== undefined) reveal(reachedIndex)
+  else if (event.ctrlKey || event.metaKey) {
+    if (key === 'a') cursor.selectAll()
+    else if (key === 'c') void runCommand('data.copyCells')
     else return
-  } else if (target !== undefined) moveTo(target, event.shiftKey)
-  else if (event.key === 'Enter') emit('open')
+  } else if (key === 'Enter' || key === 'F2') void editCell(activeIndex.value, activePlace.value)
+  else if (key === ' ' && event.shiftKey) cursor.selectAllColumns()
+  else if (key === ' ') emit('open')
+  else if (resizeStepPx !== undefined && column !== undefined) resize(column, column.widthPx + resizeStepPx, true)
   else return
   event.preventDefault()
 }
 
-function onRowClick(line: ListLine, index: number, event: MouseEvent): void {
-  if (line.kind !== 'row') return
-  if (event.shiftKey) selection.extendTo(index)
-  else if (event.ctrlKey || event.metaKey) selection.toggle(line.id)
-  else {
-    select(line.id)
-    emit('open')
-  }
-}
-
-/** Selects the row under the pointer before the context menu opens, because the menu acts on the selection. */
-function selectForContextMenu(line: ListLine, event: MouseEvent): void {
-  if (line.kind !== 'row') event.stopPropagation()
-  else if (!marked.has(line.id)) select(line.id)
-}
-
-/** Prevents a long touch from opening the menu, which would bypass {@link selectForContextMenu}. */
+/** Prevents a long touch from opening the menu, which would not select the row first. */
 function preventTouchMenu(event: PointerEvent): void {
   if (event.pointerType !== 'mouse') event.preventDefault()
 }
 
-/** Prevents the browser from selecting the text between two rows on Shift + click. */
-function preventTextSelection(event: MouseEvent): void {
-  if (!event.shiftKey) return
-  event.preventDefault()
-  scroller.value?.focus()
-}
-
 defineExpose({
-  focus: () => scroller.value?.focus(),
+  focus,
   scrollToRegion(regionId: number): void {
     const index = lines.value.findIndex((line) => line.kind === 'region' && line.region.regionId === regionId)
     if (index >= 0) scrollTo(index, 'start')
@@ -204,72 +219,93 @@ defineExpose({
 </script>
 
 <template>
-  <div
-    ref="scroller"
-    class="row-list scroll relative grow-down"
-    :class="{ whole: wholeKeys, typed: columns }"
-    :style="columnStyle"
-    role="grid"
-    tabindex="0"
-    :aria-label="t('data.listLabel')"
-    :aria-rowcount="lines.length"
-    aria-multiselectable="true"
-    :aria-activedescendant="activeIndex < 0 ? undefined : `${id}-${activeIndex}`"
-    @keydown="onKey"
-  >
-    <ColumnHeadings v-if="columns" :columns />
-    <div role="rowgroup" class="lines relative" :style="{ height: `${totalHeightPx + bottomSpacePx}px` }">
+  <div ref="frame" class="column relative grow-down">
+    <div
+      ref="scroller"
+      class="row-list scroll relative grow-down"
+      :style="{ '--view-width': `${widthPx}px` }"
+      role="grid"
+      tabindex="0"
+      :aria-label="t('data.listLabel')"
+      :aria-rowcount="lines.length + 1"
+      :aria-colcount="columns.length"
+      aria-multiselectable="true"
+      :aria-activedescendant="isActiveRowDrawn ? activeId : undefined"
+      @keydown="onKey"
+    >
+      <ColumnHeadings
+        :columns="drawnColumns"
+        :style="{ height: `${headingsPx}px`, minWidth: `${totalWidthPx}px` }"
+        @resize="resize"
+      />
       <div
-        v-for="{ line, index, start } in drawnLines"
-        :id="`${id}-${index}`"
-        :key="line.id"
-        role="row"
-        class="line"
-        :class="[line.kind, { stale: !rowsStore.canRead(line.region.regionId) }]"
-        :style="{ transform: `translateY(${start}px)` }"
-        :aria-rowindex="index + 1"
-        :aria-selected="line.kind === 'row' ? marked.has(line.id) : undefined"
-        @pointerdown="preventTouchMenu"
-        @mousedown="preventTextSelection"
-        @contextmenu="selectForContextMenu(line, $event)"
-        @click="onRowClick(line, index, $event)"
+        role="rowgroup"
+        class="lines relative"
+        :style="{ height: `${totalHeightPx + bottomSpacePx}px`, minWidth: `${totalWidthPx}px` }"
       >
-        <RowCells v-if="line.kind === 'row' && columns" :pair="line.row" :columns />
-        <template v-else-if="line.kind === 'row'">
-          <span role="gridcell" class="key mono bold small" :title="line.row.key.text"
-            ><LockMark v-if="line.row.isLocked" />{{ wholeKeys ? line.row.key.text : keyName(line.row.key) }}</span
-          >
-          <span role="gridcell" class="value mono small"
-            ><span v-for="(token, at) in valueTokens(line.row)" :key="at" :class="{ quiet: token.isQuiet }">{{
-              token.text
-            }}</span></span
-          >
-          <span role="gridcell" class="size small numbers quiet">{{ formatBytes(line.row.valueBytes, locale) }}</span>
-        </template>
-        <span v-else-if="line.kind === 'region'" role="gridcell" class="heading small quiet">
-          <StoreBadge v-if="leaderOf(line.region) !== undefined" :store-id="leaderOf(line.region) ?? 0" tabindex="-1" />
-          <strong class="rigid medium">{{ t('data.region', { region: line.region.regionId }) }}</strong>
-          <span class="keys">{{ headingText(line.region) }}</span>
-          <span class="count rigid small numbers quiet at-end">{{ countText(line.region) }}</span>
-        </span>
-        <span v-else role="gridcell" class="heading small quiet">
-          <template v-if="line.region.error">
-            <span class="keys" :title="errorMessageOf(t, line.region.error)">{{
-              whyNotRead(line.region, errorMessageOf(t, line.region.error))
-            }}</span>
-            <ActionButton quiet @click.stop="rowsStore.readMore(line.place)">{{ t('action.retry') }}</ActionButton>
-          </template>
-          <template v-else>{{ restText(line.region) }}</template>
-        </span>
+        <div
+          v-for="{ line, index, start } in drawnLines"
+          :key="line.id"
+          role="row"
+          class="line"
+          :class="[line.kind, { stale: !rowsStore.canRead(line.region.regionId) }]"
+          :style="{ transform: `translateY(${start}px)` }"
+          :aria-rowindex="index + 2"
+          :aria-selected="line.kind === 'row' ? highlightedRows.has(line.id) : undefined"
+          @pointerdown="preventTouchMenu"
+          @mousedown="pointer.onPress(index, $event)"
+          @mouseover="pointer.onDrag(index, $event)"
+          @contextmenu="pointer.onContextMenu(index, $event)"
+          @click="pointer.onClick(index, $event)"
+        >
+          <RowCells
+            v-if="line.kind === 'row'"
+            :pair="line.row"
+            :columns="drawnColumns"
+            :selected="highlightedRows.has(line.id) ? selectedPlaces : undefined"
+            :active-place="index === activeIndex ? activePlace : undefined"
+            :active-id
+          />
+          <span v-else-if="line.kind === 'region'" role="gridcell" class="heading small quiet">
+            <StoreBadge
+              v-if="leaderOf(line.region) !== undefined"
+              :store-id="leaderOf(line.region) ?? 0"
+              tabindex="-1"
+            />
+            <strong class="rigid medium">{{ t('data.region', { region: line.region.regionId }) }}</strong>
+            <span class="keys">{{ headingText(line.region) }}</span>
+            <span class="count rigid small numbers quiet at-end">{{ countText(line.region) }}</span>
+          </span>
+          <span v-else role="gridcell" class="heading small quiet">
+            <template v-if="line.region.error">
+              <span class="keys" :title="errorMessageOf(t, line.region.error)">{{
+                whyNotRead(line.region, errorMessageOf(t, line.region.error))
+              }}</span>
+              <ActionButton quiet @click.stop="rowsStore.readMore(line.place)">{{ t('action.retry') }}</ActionButton>
+            </template>
+            <template v-else>{{ restText(line.region) }}</template>
+          </span>
+        </div>
       </div>
     </div>
+    <CellEditor
+      v-if="edit.cell.value"
+      :edit
+      :cell="edit.cell.value"
+      :left-px="(placedColumns[edit.cell.value.column.place]?.leftPx ?? 0) - scrollLeftPx"
+      :top-px="headingsPx + editedTopPx - offsetPx"
+      :view-width-px="widthPx"
+      :view-height-px="heightPx"
+      :row-height-px="HEIGHTS_PX.row"
+      @save="saveCell"
+      @cancel="cancelEdit"
+    />
   </div>
 </template>
 
 <style scoped>
 .row-list {
-  margin: 0 -8px;
-  padding: 0 8px;
+  user-select: none;
   contain: strict;
 }
 
@@ -278,101 +314,47 @@ defineExpose({
   border-radius: var(--radius-large);
 }
 
-/* The selected row shows the focus. */
+/* The active cell shows the focus. */
 .row-list[aria-activedescendant]:focus-visible {
   outline: none;
 }
 
-.row-list:focus-visible [aria-selected='true']::after {
-  position: absolute;
-  z-index: 1;
-  inset: 0;
-  border-radius: inherit;
-  box-shadow: inset 0 0 0 2px var(--color-accent);
-  content: '';
+.row-list:focus :deep(.cell[id]) {
+  outline: 2px solid var(--color-accent);
+  outline-offset: -2px;
 }
 
 .line {
   position: absolute;
   inset: 0 0 auto;
-  padding: 0 10px;
 }
 
 .row {
-  display: grid;
-  grid-template-columns: clamp(118px, 19%, 240px) minmax(0, 1fr) 64px;
-  align-items: center;
   height: 31px;
-  border-radius: var(--radius-large);
-}
-
-.whole .row {
-  grid-template-columns: minmax(0, 2fr) minmax(0, 3fr) 64px;
-}
-
-.typed {
-  margin: 0;
-  padding: 0;
-}
-
-.typed .lines {
-  min-width: var(--columns-width);
-}
-
-.typed .line {
-  padding: 0;
-}
-
-.typed .row {
-  align-items: stretch;
-  grid-template-columns: var(--columns);
-  border-radius: 0;
   background: var(--color-surface);
 }
 
-.typed .stale {
-  color: var(--color-text-muted);
-}
-
-/* Region headings stay in view when columns scroll sideways. */
-.typed .heading {
-  position: sticky;
-  left: 0;
-  width: var(--view-width);
-  padding-right: 10px;
-  padding-left: 10px;
-}
-
-.row:hover {
+.row:hover,
+.row[aria-selected='true'] {
   background: var(--color-canvas);
 }
 
-.row[aria-selected='true'] {
-  background: var(--color-selected);
-}
-
-.key,
-.value,
 .keys {
   overflow: hidden;
   text-overflow: ellipsis;
   white-space: pre;
 }
 
-.key {
-  padding-right: var(--space-3);
-}
-
-.size,
-.count {
-  text-align: right;
-}
-
+/* Region headings stay in view when columns scroll sideways. */
 .heading {
+  position: sticky;
+  left: 0;
   display: flex;
   align-items: center;
   gap: var(--space-2);
+  width: var(--view-width);
   height: 31px;
+  padding: 0 10px;
 }
 
 .store-mark {
@@ -388,9 +370,7 @@ strong {
   color: var(--color-text);
 }
 
-.quiet,
-.stale .key,
-.stale .value {
+.stale {
   color: var(--color-text-muted);
 }
 </style>

@@ -1,8 +1,9 @@
 <script setup lang="ts">
 import { Ellipsis, ListFilter, Plus } from '@lucide/vue'
-import { computed, useTemplateRef } from 'vue'
+import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { columnTypeOf } from '#database/model/rows/row-columns'
+import { isSqlKey } from '#renderer/parts/tables/key-ranges'
 import RangeBar from '#renderer/parts/tables/RangeBar.vue'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
@@ -17,6 +18,7 @@ import DropdownMenu from '#renderer/ui/overlays/DropdownMenu.vue'
 import type { MenuItem } from '#renderer/ui/overlays/menu-item'
 import type { RowTable } from '#tools/inspection/keys/row-view'
 import type { TableDetail, TableNode } from '#tools/inspection/tables/table-view-types'
+import { useCellEdit } from '../grid/use-cell-edit'
 import { useRowFiles } from '../row-files/use-row-files'
 import type { MarkedRows } from './marked-rows'
 import RowList from './RowList.vue'
@@ -24,7 +26,7 @@ import type { RowListFilter } from './use-row-list'
 import type { RowSelection } from './use-row-selection'
 
 /** The rows view of a table: the bar of its regions, a filter, and the list of rows. */
-const { list, regions, node, table, selection, wholeKeys, canWrite } = defineProps<{
+const { list, regions, node, table, selection, wholeKeys, isEmpty, whyReadOnly } = defineProps<{
   list: RowListFilter
   regions: TableRegions
   /** The open table, or undefined for the list of all keys. */
@@ -37,7 +39,8 @@ const { list, regions, node, table, selection, wholeKeys, canWrite } = definePro
   wholeKeys: boolean
   /** Whether all rows are read, and there are none. */
   isEmpty: boolean
-  canWrite: boolean
+  /** The reason why the rows cannot be changed, if there is one. */
+  whyReadOnly: string | undefined
 }>()
 const emit = defineEmits<{
   select: [rows: MarkedRows]
@@ -50,6 +53,16 @@ const emit = defineEmits<{
 const { t, locale } = useI18n()
 const rowsStore = useRowsStore()
 const rowList = useTemplateRef<InstanceType<typeof RowList>>('rowList')
+const canWrite = computed(() => whyReadOnly === undefined)
+const tableName = computed(() => (node === undefined ? '' : `${node.schema}.${node.name}`))
+const edit = useCellEdit(
+  () => table,
+  ({ key }) => whyReadOnly ?? (isSqlKey(key) ? t('data.managedBySql') : undefined),
+)
+// By now, the user has agreed to discard the input. A cell that is being saved must stay, because that may fail.
+watch(selection.marked, () => edit.isBusy.value || edit.close())
+/** An open editor keeps the list, even if another client has deleted its last row. */
+const showsEmptyState = computed(() => isEmpty && edit.cell.value === undefined)
 const prefix = computed({ get: () => list.prefix.value, set: (newPrefix) => list.filter(newPrefix) })
 const isFiltered = computed(() => list.listedPrefix.value !== '')
 const isInMemory = computed(() => node?.engine === 'memory')
@@ -84,7 +97,7 @@ const { fileMenu, selectionMenu } = useRowFiles({
   table: () => fileTable.value,
   columns: () => table,
   rows: () => selection.rows.value,
-  canWrite: () => canWrite && regions.detail.value !== undefined,
+  canWrite: () => canWrite.value && regions.detail.value !== undefined,
   saveAll: () => fileTable.value && emit('saveAll', fileTable.value),
   importRows,
 })
@@ -106,6 +119,7 @@ function commandMenuItems(id: string, appearance: Pick<MenuItem, 'danger' | 'sep
 }
 const rowMenu = computed(() => [
   ...commandMenuItems('data.edit'),
+  ...commandMenuItems('data.copyCells'),
   ...(fileTable.value === undefined ? [] : selectionMenu.value),
   ...commandMenuItems('data.delete', { danger: true, separated: true }),
 ])
@@ -124,7 +138,7 @@ defineExpose({
     @select="rowList?.scrollToRegion($event)"
   />
   <EmptyState
-    v-if="isEmpty && !isFiltered"
+    v-if="showsEmptyState && !isFiltered"
     :title="t(isInMemory ? 'data.noRowsInMemory' : 'data.noRows')"
     :text="emptyText"
   >
@@ -165,7 +179,7 @@ defineExpose({
     <p v-if="filterError" class="problem alarm" role="alert">{{ filterError }}</p>
     <p v-if="table?.isSortedAsText" class="order quiet">{{ t('data.sortedAsText', { column: keyColumn?.name }) }}</p>
     <EmptyState
-      v-if="isEmpty"
+      v-if="showsEmptyState"
       :title="t(keyColumn ? 'data.noRowMatches' : 'data.noMatch', { prefix: list.listedPrefix.value })"
       :text="noMatchText"
     >
@@ -175,14 +189,16 @@ defineExpose({
       <div class="list column grow-down">
         <RowList
           ref="rowList"
-          :marked="selection.marked.value"
+          :key="tableName"
+          :table-name
+          :selection
+          :edit
           :regions
           :table
           :is-filtered
           :whole-keys
           @select="emit('select', $event)"
           @open="emit('open')"
-          @copy="runCommand('data.copy.csv')"
         />
       </div>
     </ContextMenu>

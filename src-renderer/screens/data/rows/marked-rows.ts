@@ -32,9 +32,9 @@ export function useMarkedRows(
   /** Returns the index of the row that the user last reached, or -1. */
   const lastIndex = () => indexOf(activeId.value)
 
-  function extendTo(index: number): void {
+  function extendTo(index: number, from = indexOf(anchorId.value)): void {
     activeId.value = lines()[index]?.id
-    const from = indexOf(anchorId.value)
+    anchorId.value = lines()[from]?.id
     const [startIndex, endIndex] = from < 0 || from > index ? [index, Math.max(from, index)] : [from, index]
     select(idsOf(lines().slice(startIndex, endIndex + 1)))
   }

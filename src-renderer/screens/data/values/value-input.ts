@@ -21,6 +21,9 @@ export type ValueProblem = 'notHex' | 'notText' | 'noFile' | 'tooLong'
 /** The largest value that one request may write. */
 export const MAX_VALUE_BYTES = 8 * 1024 * 1024
 
+/** The maximum size of a value that can be edited as text. Text areas are slow with larger ones. */
+export const MAX_EDITED_BYTES = 64 * 1024
+
 export type ParsedValue =
   | { readonly bytes: Uint8Array; readonly problem?: undefined }
   | { readonly problem: ValueProblem; readonly bytes?: undefined }

@@ -208,10 +208,10 @@ describe('commands for rows', () => {
 })
 
 describe('rows as files', () => {
-  it('copies the selected rows as CSV with Ctrl+C, and in other formats', async () => {
+  it('copies the selected rows as CSV, and in other formats', async () => {
     await click(1)
     await click(3, { shiftKey: true })
-    await press('c', { ctrlKey: true })
+    await run('data.copy.csv')
     expect(copied).toEqual(['id,item,seen\r\n1,,\r\n2,"",\r\n3,,2024-08-15 00:00:00+00:00\r\n'])
     expect(notice.value).toMatchObject({ title: 'Copy 3 rows as CSV', text: 'Copied' })
     await click(2)

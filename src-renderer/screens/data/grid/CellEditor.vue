@@ -1,0 +1,185 @@
+<script setup lang="ts">
+import { clamp, useElementSize } from '@vueuse/core'
+import { computed, onMounted, useId, useTemplateRef } from 'vue'
+import { useI18n } from 'vue-i18n'
+import { columnTypeOf } from '#database/model/rows/row-columns'
+import { withTypedText } from '#renderer/parts/tables/cell-input'
+import { keyName } from '#renderer/parts/tables/key-ranges'
+import { useRowStore } from '#renderer/parts/tables/row-store'
+import { formatBinding, matchesBinding } from '#renderer/services/commands/key-binding'
+import { onMac } from '#renderer/services/commands/platform'
+import ActionButton from '#renderer/ui/ActionButton.vue'
+import { useUnsavedInput } from '#renderer/ui/fields/unsaved-input'
+import WriteConflictNote from '../rows/WriteConflictNote.vue'
+import type { CellEdit, EditedCell } from './use-cell-edit'
+
+/** The field that covers a cell while it is edited. It stays in view when its row scrolls away or is deleted. */
+const { edit, cell, leftPx, topPx, viewWidthPx, viewHeightPx, rowHeightPx } = defineProps<{
+  edit: CellEdit
+  cell: EditedCell
+  leftPx: number
+  topPx: number
+  viewWidthPx: number
+  viewHeightPx: number
+  rowHeightPx: number
+}>()
+/** `step` is the direction of the next cell to edit, or 0 to stay. */
+const emit = defineEmits<{ save: [step: number]; cancel: [] }>()
+
+const MIN_FIELD_PX = 120
+const NULL_KEY = 'Mod+Shift+L'
+/** The code of a key that belongs to an input method. Safari ends the composition before it reports the last one. */
+const IME_KEY_CODE = 229
+
+const { t } = useI18n()
+const id = useId()
+const rowStore = useRowStore()
+const box = useTemplateRef<HTMLElement>('box')
+const field = useTemplateRef<HTMLTextAreaElement>('field')
+const { height: heightPx } = useElementSize(box)
+const style = computed(() => {
+  const widthPx = Math.min(viewWidthPx, Math.max(cell.column.widthPx, cell.conflict ? 340 : 290))
+  const boxLeftPx = clamp(leftPx, 0, viewWidthPx - widthPx)
+  const opensUpwards = topPx + heightPx.value > viewHeightPx
+  const boxTopPx = opensUpwards ? Math.min(viewHeightPx, topPx + rowHeightPx) - heightPx.value : topPx
+  return {
+    width: `${widthPx}px`,
+    left: `${boxLeftPx}px`,
+    // At the right edge, the notes move left, and the field stays on its cell.
+    '--indent': `${clamp(leftPx - boxLeftPx, 0, Math.max(0, widthPx - Math.max(MIN_FIELD_PX, cell.column.widthPx)))}px`,
+    top: `${Math.max(0, boxTopPx)}px`,
+    flexDirection: opensUpwards ? ('column-reverse' as const) : undefined,
+  }
+})
+const canBeNull = computed(() => cell.definition?.nullable === true)
+const canBeEmpty = computed(() => {
+  const type = cell.definition && columnTypeOf(cell.definition)
+  return type === undefined || (type.kind === 'text' && !type.isList)
+})
+const text = computed({
+  get: () => cell.input.text,
+  set: (newText) => change(newText, false),
+})
+const isExpiryUnknown = computed(
+  () =>
+    rowStore.selectedRow?.value !== undefined && rowStore.selectedRow.expiresAtMs === undefined && !rowStore.isLoading,
+)
+
+function change(newText: string, wantsNull: boolean): void {
+  const isNull = canBeNull.value && newText === '' && (wantsNull || !canBeEmpty.value)
+  edit.update({ input: withTypedText(cell.input, newText, isNull), error: undefined })
+}
+
+const toggleNull = () => change('', !cell.input.isNull)
+
+function onKey(event: KeyboardEvent): void {
+  if (event.isComposing || event.keyCode === IME_KEY_CODE) return event.stopPropagation()
+  // After a conflict, only the button overwrites, because a fast typist may not have seen the note.
+  const maySave = cell.conflict === undefined
+  if (event.key === 'Escape') emit('cancel')
+  else if (event.key === 'Tab' && maySave) emit('save', event.shiftKey ? -1 : 1)
+  else if (canBeNull.value && matchesBinding(event, NULL_KEY, onMac)) toggleNull()
+  else if (event.key !== 'Enter' || event.shiftKey) return
+  else if (maySave) emit('save', 0)
+  event.preventDefault()
+  event.stopPropagation()
+}
+
+/** Saves after a click elsewhere, but not when the user switches to another window. */
+function onBlur({ target }: FocusEvent): void {
+  const isOpen = edit.cell.value === cell
+  if (isOpen && document.activeElement !== target && !cell.conflict && !cell.error) void edit.save()
+}
+
+useUnsavedInput(() => edit.isChanged.value && !edit.isBusy.value)
+onMounted(() => {
+  field.value?.focus({ preventScroll: true })
+  field.value?.select()
+})
+</script>
+
+<template>
+  <div ref="box" class="cell-editor column small" :style @contextmenu.stop @keydown.esc.stop="emit('cancel')">
+    <textarea
+      ref="field"
+      v-model="text"
+      class="mono small rigid"
+      rows="1"
+      spellcheck="false"
+      :readonly="edit.isBusy.value"
+      :placeholder="cell.input.isNull ? 'NULL' : t('data.column.empty')"
+      :aria-label="t('data.grid.field', { column: cell.column.name, key: keyName(cell.pair.key) })"
+      :aria-invalid="cell.error ? true : undefined"
+      :aria-describedby="id"
+      @keydown="onKey"
+      @blur="onBlur"
+    />
+    <div :id class="notes scroll stack gap-2 one-column" @mousedown="cell.conflict || $event.preventDefault()">
+      <p v-if="cell.error" class="alarm" role="alert">{{ cell.error }}</p>
+      <p v-if="cell.format === 'hex'" class="quiet">{{ t('data.grid.hex') }}</p>
+      <p v-if="isExpiryUnknown" class="quiet">{{ t('data.form.expiryUnknown') }}</p>
+      <template v-if="cell.conflict">
+        <WriteConflictNote :conflict="cell.conflict" />
+        <div class="flex gap-2 wrap">
+          <ActionButton primary @click="emit('save', 0)">{{
+            t(`data.form.conflict.${cell.conflict.kind}Anyway`)
+          }}</ActionButton>
+          <ActionButton @click="emit('cancel')">{{
+            t(cell.conflict.kind === 'changed' ? 'data.form.conflict.takePresent' : 'action.cancel')
+          }}</ActionButton>
+        </div>
+      </template>
+      <p v-else class="row spread gap-2 quiet">
+        {{ t(edit.isBusy.value ? 'data.grid.saving' : 'data.grid.keys') }}
+        <button
+          v-if="canBeNull"
+          class="accent rigid"
+          type="button"
+          :aria-pressed="cell.input.isNull"
+          @click="toggleNull"
+        >
+          NULL <span class="quiet">{{ formatBinding(NULL_KEY, onMac) }}</span>
+        </button>
+      </p>
+    </div>
+  </div>
+</template>
+
+<style scoped>
+.cell-editor {
+  position: absolute;
+  z-index: 3;
+  max-height: 100%;
+  border-radius: var(--radius-small);
+}
+
+textarea {
+  margin-left: var(--indent);
+  max-height: 183px;
+  padding: 4px 8px;
+  border: 2px solid var(--color-accent);
+  border-radius: inherit;
+  background: var(--color-surface);
+  color: var(--color-text);
+  line-height: 19px;
+  outline: none;
+  resize: none;
+  field-sizing: content;
+}
+
+textarea[aria-invalid] {
+  border-color: var(--color-alarm);
+}
+
+textarea::placeholder {
+  color: var(--color-text-muted);
+  font-style: italic;
+}
+
+.notes {
+  padding: 6px 10px;
+  border-radius: inherit;
+  background: var(--color-raised);
+  box-shadow: var(--shadow-raised);
+}
+</style>

@@ -1,0 +1,95 @@
+<script setup lang="ts">
+import { useI18n } from 'vue-i18n'
+import type { PlacedColumn } from './use-column-layout'
+
+/** The header of the list of rows. Dragging the edge of a column resizes it, and a double click there fits it again. */
+defineProps<{ columns: readonly PlacedColumn[] }>()
+const emit = defineEmits<{ resize: [column: PlacedColumn, widthPx: number | undefined, isFinal: boolean] }>()
+
+const { t } = useI18n()
+let drag: { readonly column: PlacedColumn; readonly fromX: number; widthPx?: number } | undefined
+
+function startDrag(event: PointerEvent, column: PlacedColumn): void {
+  if (event.button !== 0 || !(event.target instanceof Element)) return
+  event.target.setPointerCapture(event.pointerId)
+  drag = { column, fromX: event.clientX }
+}
+
+function continueDrag({ clientX }: PointerEvent): void {
+  if (drag === undefined) return
+  drag.widthPx = drag.column.widthPx + clientX - drag.fromX
+  emit('resize', drag.column, drag.widthPx, false)
+}
+
+function endDrag(): void {
+  if (drag?.widthPx !== undefined) emit('resize', drag.column, drag.widthPx, true)
+  drag = undefined
+}
+</script>
+
+<template>
+  <div role="rowgroup" class="headings" @contextmenu.stop>
+    <div role="row" class="names flex full-height" aria-rowindex="1">
+      <div
+        v-for="column in columns"
+        :key="column.id"
+        role="columnheader"
+        class="cell small"
+        :class="{ number: column.isNumber, fixed: column.isFixed }"
+        :style="column.style"
+        :aria-colindex="column.place + 1"
+        :title="column.type && `${column.name} ${column.type}`"
+      >
+        <div class="name one-line" :class="column.isKey ? 'bold' : 'medium'">{{ column.name }}</div>
+        <div v-if="column.type" class="type one-line quiet">{{ column.type }}</div>
+        <span
+          class="edge"
+          aria-hidden="true"
+          :title="t('data.grid.resize')"
+          @pointerdown="startDrag($event, column)"
+          @pointermove="continueDrag"
+          @lostpointercapture="endDrag"
+          @dblclick="emit('resize', column, undefined, true)"
+        />
+      </div>
+    </div>
+  </div>
+</template>
+
+<style scoped src="./cells.css"></style>
+<style scoped>
+.headings {
+  position: sticky;
+  top: 0;
+  z-index: 2;
+  border-bottom: 1px solid var(--color-line);
+  background: var(--color-surface);
+  line-height: 18px;
+}
+
+.names {
+  background: inherit;
+}
+
+.name {
+  padding-top: var(--space-1);
+}
+
+.type {
+  font-size: max(11px, var(--text-least));
+}
+
+.edge {
+  position: absolute;
+  inset: 0 0 0 auto;
+  width: 10px;
+  background: linear-gradient(var(--color-line), var(--color-line)) right center / 1px 60% no-repeat;
+  cursor: col-resize;
+  touch-action: none;
+}
+
+.edge:hover,
+.edge:active {
+  background: linear-gradient(var(--color-accent), var(--color-accent)) right center / 2px 100% no-repeat;
+}
+</style>

@@ -1,0 +1,190 @@
+import { flushPromises, mount, type VueWrapper } from '@vue/test-utils'
+import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
+import DataScreen from '#renderer/screens/data/DataScreen.vue'
+import { notice } from '#renderer/services/notice'
+import { useSessionStore } from '#renderer/services/stores/session-store'
+import { discardQuestion } from '#renderer/ui/fields/unsaved-input'
+import { copiedTexts } from '#test/renderer/support/copied-texts'
+import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
+import { FakeKeyspace } from '#test/renderer/support/fake-keyspace'
+import { keyBytes, pair, segment } from '#test/renderer/support/key-views'
+import { column, detail, table } from './some-tables'
+
+const columns = [column('id', 'BIGINT', 0), column('item', 'VARCHAR'), column('weight', 'FLOAT')]
+const definition = { tableId: 1, name: 't1', columns, schemaVersion: 1, timeZone: 'UTC', isSortedAsText: false }
+
+let api: FakeApi
+let keyspace: FakeKeyspace
+let screen: VueWrapper
+let lamp: Uint8Array
+
+beforeEach(() => {
+  api = new FakeApi()
+  keyspace = new FakeKeyspace(api)
+  keyspace.segments = [segment(100), segment(200)]
+  keyspace.tables.set(1, definition)
+  const typed = { ...table(1), rowFormat: 'columns' as const }
+  api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'DINGO', tables: [typed, table(2)] }])
+  api.answers.set('tables.detail', ({ tableId }: { tableId: number }) =>
+    tableId === 1 ? { ...detail(1), table: typed, columns } : detail(2),
+  )
+  lamp = keyspace.addRow(1, 1n, 'lamp', 2)
+})
+
+afterEach(() => {
+  screen.unmount()
+  vi.restoreAllMocks()
+})
+
+/** Opens a table, and moves to the second cell of its first row. */
+async function open(tableId = 1, write = true): Promise<void> {
+  await api.router.push(`/data/${tableId}`)
+  screen = mount(DataScreen, { global: { plugins: [api.plugin()] }, attachTo: document.body })
+  const capabilities = { control: true, pause: false, write, inspect: true }
+  useSessionStore(api.pinia).receive({ ...closedSession, phase: 'running', capabilities })
+  await flushPromises()
+  screen.get<HTMLElement>('.row-list').element.focus()
+  await press('ArrowRight')
+}
+async function press(key: string, init: KeyboardEventInit = {}): Promise<void> {
+  document.activeElement?.dispatchEvent(new KeyboardEvent('keydown', { key, bubbles: true, ...init }))
+  await flushPromises()
+}
+const field = () => screen.find<HTMLTextAreaElement>('.cell-editor textarea')
+async function type(text: string): Promise<void> {
+  await press('Enter')
+  await field().setValue(text)
+}
+async function saveAnyway(): Promise<void> {
+  await screen.get('.cell-editor button').trigger('click')
+  await flushPromises()
+}
+const stored = () => keyspace.at(lamp)?.row?.cells
+const focusedCell = () => document.getElementById(document.activeElement?.getAttribute('aria-activedescendant') ?? '')
+
+describe('editing a cell', () => {
+  it('saves with Enter, cancels with Escape, and returns the focus to the cell', async () => {
+    await open()
+    for (const [text, key] of [
+      ['desk', 'Enter'],
+      ['chair', 'Escape'],
+    ] as const) {
+      await type(text)
+      await press(key)
+      expect([stored(), focusedCell()?.textContent]).toEqual([[1n, 'desk', 2], 'desk'])
+    }
+  })
+
+  it('moves with Tab across rows, and writes no unchanged cell', async () => {
+    keyspace.addRow(1, 2n, 'desk', 3)
+    await open()
+    await press('Enter')
+    for (const [shiftKey, text] of [
+      [false, '2'],
+      [false, 'desk'],
+      [true, '2'],
+    ] as const) {
+      await press('Tab', { shiftKey })
+      expect([field().element.value, document.activeElement]).toEqual([text, field().element])
+    }
+    expect(api.calls.map(({ procedure }) => procedure)).not.toContain('keyspace.compareAndSet')
+  })
+
+  it('leaves Enter, Tab and Escape to an input method', async () => {
+    await open()
+    await type('deng')
+    for (const key of ['Enter', 'Tab', 'Escape']) await press(key, { isComposing: true })
+    expect([field().element.value, stored()?.[1]]).toEqual(['deng', 'lamp'])
+  })
+
+  it('keeps NULL and the empty text apart', async () => {
+    await open()
+    await type('')
+    await press('Tab')
+    await field().setValue('')
+    await press('Tab', { shiftKey: true })
+    expect(stored()).toEqual([1n, '', null])
+    await screen.get('.cell-editor [aria-pressed]').trigger('click')
+    await press('Enter')
+    expect(stored()).toEqual([1n, null, null])
+  })
+
+  it.each([
+    [true, 'identifies the row'],
+    [false, 'read-only'],
+  ])('says why it is refused (%#)', async (write, reason) => {
+    await open(1, write)
+    if (write) await press('ArrowLeft')
+    await press('Enter')
+    expect(field().exists()).toBe(false)
+    expect(notice.value).toMatchObject({ text: expect.stringContaining(reason) as unknown })
+  })
+
+  it('keeps an invalid value, and asks before a click elsewhere discards it', async () => {
+    await open()
+    await press('ArrowRight')
+    await type('heavy')
+    field().element.blur()
+    const navigation = api.router.push('/data/2')
+    await flushPromises()
+    discardQuestion.value?.answer(false)
+    await navigation
+    expect(field().element.value).toBe('heavy')
+    expect(screen.get('.cell-editor [role=alert]').text()).toContain('number')
+  })
+
+  it('overwrites another client only on request, and keeps its other columns', async () => {
+    await open()
+    await type('mine')
+    keyspace.addRow(1, 1n, 'theirs', 9)
+    await press('Enter')
+    await press('Enter')
+    expect(stored()).toEqual([1n, 'theirs', 9])
+    expect(screen.get('.conflict').text()).toMatch(/theirs.*mine/)
+    await saveAnyway()
+    expect(stored()).toEqual([1n, 'mine', 9])
+  })
+
+  it('keeps the text if another client deletes the only row', async () => {
+    await open()
+    await type('mine')
+    keyspace.remove(lamp)
+    await press('Enter')
+    expect(stored()).toBeUndefined()
+    await saveAnyway()
+    expect(stored()).toEqual([1n, 'mine', 2])
+  })
+
+  it('edits and copies the whole value of a pair that the list has shortened', async () => {
+    const copied = copiedTexts()
+    keyspace.add(pair(200, 'ada', 'xxx', 5))
+    await open(2)
+    await press('c', { ctrlKey: true })
+    expect(copied).toEqual(['\\x7878780000'])
+    await press('Enter')
+    expect(field().element.value).toBe('7878780000')
+    await field().setValue('ff')
+    await press('Enter')
+    expect(keyspace.at(keyBytes(200, 'ada'))?.value).toEqual(Uint8Array.of(255))
+  })
+})
+
+it('copies the selected cells with the quotes that a spreadsheet needs', async () => {
+  const copied = copiedTexts()
+  for (const [at, item] of ['a\tb', 'a\n"b"', '"a"', '{"a":1}'].entries())
+    keyspace.addRow(1, BigInt(at + 2), item, null)
+  await open()
+  for (const key of ['ArrowRight', 'End']) await press(key, { shiftKey: true })
+  await press('c', { ctrlKey: true })
+  expect(copied).toEqual(['lamp\t2\n"a\tb"\t\n"a\n""b"""\t\n"""a"""\t\n{"a":1}\t'])
+})
+
+it('draws only the columns near the view, and reaches the last of 501', async () => {
+  const more = Array.from({ length: 498 }, (_, at) => column(`c${at}`, 'INTEGER'))
+  keyspace.tables.set(1, { ...definition, columns: [...columns, ...more] })
+  keyspace.addRow(1, 1n, 'lamp', 2, ...more.keys())
+  await open()
+  await press('ArrowRight', { ctrlKey: true })
+  expect(focusedCell()?.textContent).toBe('497')
+  expect(screen.findAll('[role=gridcell]').length).toBeLessThan(40)
+})

@@ -1,0 +1,109 @@
+import { gzipSync } from 'node:zlib'
+import type { Locator, Page } from 'playwright-core'
+import { expect, it } from 'vitest'
+import { apiOfPage } from './support/api-of-page'
+import { expectAccessible, followConsole } from './support/page-checks'
+import { goToAddress } from './support/page-scripts.js'
+import { peopleTable } from './support/people-table'
+import { temporaryDirectory } from './support/temporary-directory'
+import { resizeWindow, startWindow } from './support/window-program'
+
+const CLUSTER = ['--base-port', '0', '--coordinators', '1', '--stores', '1']
+const orders = `# Orders, by hand
+id,name,price,seen,note
+1,张三,12.50,2024-01-31T12:30:00.123Z,please leave the parcel at the door
+2,李四,9.99
+`
+
+async function tabTo(page: Page, target: Locator): Promise<void> {
+  await target.waitFor()
+  const focused = target.and(page.locator(':focus'))
+  for (let presses = 0; presses < 80 && (await focused.count()) === 0; presses++) await page.keyboard.press('Tab')
+  expect(await focused.count()).toBe(1)
+}
+
+async function press(page: Page, ...keys: readonly string[]): Promise<void> {
+  for (const key of keys) await page.keyboard.press(key)
+}
+
+async function importByKeyboard(page: Page): Promise<void> {
+  const chooser = page.waitForEvent('filechooser')
+  await press(page, 'ControlOrMeta+K')
+  await page.locator('[role=dialog] input:focus').waitFor()
+  await page.keyboard.type('New table from a file')
+  await page.getByRole('option', { name: /^New table from a file/, selected: true }).waitFor()
+  await press(page, 'Enter')
+  await tabTo(page, page.getByRole('button', { name: 'Choose a file' }))
+  await press(page, 'Enter')
+  await (await chooser).setFiles({ name: 'orders.csv.gz', mimeType: 'application/gzip', buffer: gzipSync(orders) })
+  await page.getByText('Line 1 is skipped').waitFor()
+  await tabTo(page, page.getByRole('button', { name: 'Create table and import' }))
+  await press(page, 'Enter')
+  await page.getByRole('status').getByText('2 rows written').waitFor()
+  await page.locator('.row-list').getByText('张三').waitFor()
+  await press(page, 'Escape')
+}
+
+it(
+  'imports a file and changes three cells by keyboard, follows the pointer, and keeps widths after a restart',
+  { timeout: 180_000 },
+  async (context) => {
+    const userData = temporaryDirectory()
+    let program = await startWindow(context, userData.path, CLUSTER)
+    context.onTestFinished(async () => {
+      await program.app.close()
+      userData.remove()
+    })
+    const { page } = program
+    const complaints = followConsole(page)
+    const cell = (name: string) => program.page.getByRole('gridcell', { name })
+    const widthOf = async (name: string) => (await cell(name).boundingBox())?.width ?? 0
+    await resizeWindow(program, { width: 1300, height: 700 })
+    await peopleTable(apiOfPage(page))
+    await page.evaluate(goToAddress, '/data')
+    await cell('alan').first().waitFor()
+
+    await importByKeyboard(page)
+    await page.locator('[role=grid]:focus').waitFor()
+    // Like a fast typist, this never waits for a cell to be saved.
+    await press(page, 'ArrowRight', 'Enter', ...'Ann', 'Tab', ...'7.25', 'Enter')
+    await press(page, 'ArrowDown', 'ArrowLeft', 'Enter', ...'Ben', 'Enter')
+    await page.getByRole('row', { name: /Ben.*9\.99.*NULL/ }).waitFor()
+    await page.getByRole('row', { name: /Ann.*7\.25/ }).waitFor()
+    await page.locator('[role=grid]:focus').waitFor()
+
+    expect(await widthOf('Ann')).toBeLessThan(90)
+    const overflowOf = (element: { scrollWidth: number; clientWidth: number }) =>
+      element.scrollWidth - element.clientWidth
+    expect(await cell(':00.123').evaluate(overflowOf)).toBe(0)
+    await cell('Ann').dragTo(cell('9.99'))
+    await page.getByText('2 rows selected').waitFor()
+    await press(page, 'ControlOrMeta+c')
+    await expect
+      .poll(() => program.app.evaluate(({ clipboard }) => clipboard.readText()))
+      .toMatch(/^Ann\t7.25\r?\nBen\t9.99$/)
+
+    // The details open over this cell between the two clicks.
+    await page.getByRole('complementary', { name: 'Row details' }).getByRole('button', { name: 'Close' }).click()
+    await cell('parcel').dblclick()
+    await page.getByRole('textbox', { name: 'note of the row 1' }).fill('已送达')
+    await expectAccessible(page)
+    await page.getByRole('gridcell', { name: '2', exact: true }).click()
+    await cell('已送达').waitFor()
+
+    const fittedPx = await widthOf('Ann')
+    await cell('Ann').click()
+    await page.getByRole('columnheader', { name: 'name' }).locator('.edge').dragTo(cell('9.99'))
+    const chosenPx = await widthOf('Ann')
+    expect(chosenPx).toBeGreaterThan(fittedPx + 20)
+    await expect.poll(async () => (await apiOfPage(page).system.info.query()).preferences.columnWidths).toHaveLength(1)
+    expect(complaints).toEqual([])
+    const address = new URL(page.url()).hash.slice(1)
+    await program.app.close()
+    program = await startWindow(context, userData.path, CLUSTER)
+    await program.page.evaluate(goToAddress, address)
+    expect(await widthOf('Ann')).toBe(chosenPx)
+    await program.page.getByRole('columnheader', { name: 'name' }).locator('.edge').dblclick()
+    expect(await widthOf('Ann')).toBe(fittedPx)
+  },
+)
