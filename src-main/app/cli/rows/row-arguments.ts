@@ -1,9 +1,10 @@
 import { noBytes } from '#base/bytes/bytes'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { decodeInput } from '#base/strings/input-text'
+import { printableLine } from '#base/strings/visible-text'
 import { expectWellFormed } from '#base/strings/well-formed-text'
 import { decodeRow } from '#database/model/rows/decode-row'
-import { text } from '#locales/app/text'
+import { english, text } from '#locales/app/text'
 import { typedKeys, typedRowKeys } from '#tools/inspection/keys/typed-key'
 import { rowJsonAdvice } from '#tools/inspection/row-files/common/cell-json'
 import { pairOfRow, type RowPair } from '#tools/inspection/row-files/row-files'
@@ -72,9 +73,14 @@ export async function readPairArguments(
   if (row !== undefined) {
     // Only a row needs the JSON parser.
     const { cellsOfJson } = await import('#tools/inspection/row-files/common/row-json')
+    const { LossyValueReporter } = await import('#tools/inspection/row-files/common/lossy-value-reporter')
+    const lossReporter = new LossyValueReporter((note) => context.output.note(printableLine(english(note))))
     return ({ table }) => {
       if (table?.rows === undefined) throw usageError(text('commandErrors.missing', { name: 'VALUE' }))
-      return pairOfRow(table, cellsOfJson(table.rows, fullName(table), row))
+      const cells = cellsOfJson(table.rows, fullName(table), row)
+      const pair = pairOfRow(table, cells)
+      lossReporter.checkRow(table.rows, cells)
+      return pair
     }
   }
   const [key = noBytes, value = noBytes] = await readByteArguments(options, context, 'KEY', 'VALUE')

@@ -18,6 +18,7 @@ import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { notice } from '#renderer/services/notice'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { RowTable } from '#tools/inspection/keys/row-view'
+import { useLossNotice } from '../rows/use-loss-notice'
 import { conflictOf, type WriteConflict } from '../rows/write-conflict'
 import { formOfValue, MAX_EDITED_BYTES, parseValue, type ValueFormat } from '../values/value-input'
 import type { PlacedColumn } from './use-column-layout'
@@ -47,6 +48,7 @@ export function useCellEdit(table: () => RowTable | undefined, whyReadOnly: (pai
   const { t } = useI18n()
   const client = useApiClient()
   const rowStore = useRowStore()
+  const reportLosses = useLossNotice()
   const nowMs = useHostNowMs()
   const cell = shallowRef<EditedCell>()
   /** Whether a cell is being loaded or saved. */
@@ -115,7 +117,10 @@ export function useCellEdit(table: () => RowTable | undefined, whyReadOnly: (pai
       expected: isDeleted ? undefined : base.value,
       ...expiry,
     })
-    if (present === undefined) return undefined
+    if (present === undefined) {
+      if (definition !== undefined) reportLosses([definition], [valueOfInput(input, definition)])
+      return undefined
+    }
     return {
       conflict: conflictOf({ before: base, present, mine: value, columns: table()?.columns, inputs }),
       base: present.value === undefined ? base : present,

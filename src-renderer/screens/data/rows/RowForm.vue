@@ -35,6 +35,7 @@ import type { KeyInput, ExpiryOptions } from '#tools/inspection/keys/keyspace'
 import { formOfValue, EMPTY_VALUE_FORM, MAX_EDITED_BYTES, parseValue, type ValueForm } from '../values/value-input'
 import { decodeValueText, parseJson } from '../values/value-kind'
 import ValueField from '../values/ValueField.vue'
+import { useLossNotice } from './use-loss-notice'
 import { conflictOf, type WriteConflict } from './write-conflict'
 import WriteConflictNote from './WriteConflictNote.vue'
 
@@ -63,6 +64,7 @@ const rowStore = useRowStore()
 const rowsStore = useRowsStore()
 const session = useSessionStore()
 const stepRequests = useStepRequests()
+const reportLosses = useLossNotice()
 const nowMs = useHostNowMs()
 const form = useTemplateRef<HTMLFormElement>('form')
 const key = shallowRef<BytesInput>({ form: tableId === undefined ? 'hex' : 'text', text: '' })
@@ -172,6 +174,9 @@ async function loadRow(opened: ShownRow): Promise<void> {
   else if (!isTooLarge && valueForm.value === initialValueForm) valueForm.value = formOfValue(whole)
 }
 
+const cellValues = () =>
+  cells.value?.flatMap((input, index) => (columns?.[index] ? [valueOfInput(input, columns[index])] : [])) ?? []
+
 interface EncodedPair {
   readonly input: KeyInput
   readonly bytes: Uint8Array
@@ -190,9 +195,8 @@ async function encodePair(): Promise<EncodedPair | undefined> {
     return isValueMissing.value ? undefined : input && bytes && { input, bytes }
   }
   if (tableId === undefined || cells.value === undefined) return undefined
-  const values = cells.value.flatMap((input, index) => (columns[index] ? [valueOfInput(input, columns[index])] : []))
   const replaced = row && baseValue.value?.value && { key: row.key.bytes, value: baseValue.value.value }
-  const encodedRow = await client.keyspace.encodeRow.query({ tableId, cells: values, replaced })
+  const encodedRow = await client.keyspace.encodeRow.query({ tableId, cells: cellValues(), replaced })
   return { input: rawKey(encodedRow.key.bytes), bytes: encodedRow.value }
 }
 
@@ -250,8 +254,9 @@ const save = () =>
   submitWith(async ({ input, bytes }) => {
     const writeOptions = { value: bytes, expected: seen.value?.value, ...expiryOptions() }
     const { key: writtenKey, present } = await rowStore.write(input, writeOptions)
-    if (present === undefined) emit('saved', bytesToHex(writtenKey.bytes))
-    else showConflict(present, bytes)
+    if (present !== undefined) return showConflict(present, bytes)
+    reportLosses(columns ?? [], cellValues())
+    emit('saved', bytesToHex(writtenKey.bytes))
   })
 
 const watchWrite = () =>

@@ -386,6 +386,12 @@ describe('table import into an existing table', () => {
     }
   })
 
+  it('shares its note about a rounded number with put', async () => {
+    const { line } = await withTable('', 'FLOAT')
+    const put = async (v: number) => (await line.run('put', '--table', 'T', JSON.stringify({ id: 1, v }))).stderr
+    expect([await put(0.1), await put(16_777_217)]).toEqual(['', expect.stringContaining('becomes 16777216')])
+  })
+
   it('refuses a .npy file for a table without vectors', async () => {
     const { run } = await withTable(withColumn(['a']))
     expect((await run('--format', 'npy')).stderr).toContain('A .npy file needs a vector table')

@@ -1,6 +1,7 @@
 import { flushPromises, mount, type VueWrapper } from '@vue/test-utils'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import DataScreen from '#renderer/screens/data/DataScreen.vue'
+import { runCommand } from '#renderer/services/commands/run-command'
 import { notice } from '#renderer/services/notice'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { discardQuestion } from '#renderer/ui/fields/unsaved-input'
@@ -131,6 +132,20 @@ describe('editing a cell', () => {
     await navigation
     expect(field().element.value).toBe('heavy')
     expect(screen.get('.cell-editor [role=alert]').text()).toContain('number')
+  })
+
+  it('says that a number was rounded, as the form does', async () => {
+    await open()
+    await press('ArrowRight')
+    await type('16777217')
+    await press('Enter')
+    expect(notice.value).toMatchObject({ text: expect.stringContaining('becomes 16777216') as unknown })
+    await runCommand('data.edit')
+    await flushPromises()
+    await screen.get('.column-field input:not([disabled])').setValue('0.123456789')
+    await screen.get('aside form').trigger('submit')
+    await flushPromises()
+    expect(notice.value).toMatchObject({ text: expect.stringContaining('0.123456789 becomes') as unknown })
   })
 
   it('overwrites another client only on request, and keeps its other columns', async () => {

@@ -17,7 +17,7 @@ function significantDigits(literal: string): string {
   return digits.slice(0, end)
 }
 
-/** Reports the first value of each column that an import accepts, but cannot store as the file has it. */
+/** Reports the first value of each column that is accepted, but cannot be stored as the user wrote it. */
 export class LossyValueReporter {
   readonly #reportedSubjects = new Set<string>()
   readonly #onNote: (note: Text) => void
@@ -27,7 +27,7 @@ export class LossyValueReporter {
   }
 
   /** Checks the columns of the types FLOAT, DOUBLE and CHAR. The others refuse a value that they would change. */
-  checkRow({ columns, types }: RowFormat, cells: readonly Cell[]): void {
+  checkRow({ columns, types }: Pick<RowFormat, 'columns' | 'types'>, cells: ReadonlyArray<Cell | undefined>): void {
     for (const [index, { name, sqlType }] of columns.entries()) {
       const kind = types[index]?.kind
       const cell = cells[index]
