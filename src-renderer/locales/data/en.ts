@@ -174,8 +174,9 @@ export const en = {
     headings: 'Column names',
     firstRow: 'Data',
     replace: 'Replace rows with the same key',
-    numbered:
-      'The key of this table is the row number, so another file would repeat its keys. To add one, use "table import" with --first-id.',
+    firstRowNumber: 'First row number',
+    numbered: 'The key of this table is the row number.',
+    rowNumberTaken: 'This row exists already. To append the file, enter a number greater than that of the last row.',
     replaceHint: 'Columns that are missing in the file become NULL.',
     preview: 'The first rows of the file',
     importDo: 'Import',

@@ -172,8 +172,9 @@ export const zhCN: Texts<typeof en> = {
     headings: '列名',
     firstRow: '数据',
     replace: '替换 key 相同的行',
-    numbered:
-      '此表的主键是行号，另一个文件的行会与已有的主键重复。如需追加文件，请使用 table import 命令并加上 --first-id。',
+    firstRowNumber: '起始行号',
+    numbered: '此表的主键是行号。',
+    rowNumberTaken: '该行号已存在。如需追加文件，请输入大于最后行号的数。',
     replaceHint: '文件中没有的列将变为 NULL。',
     preview: '文件的前几行',
     importDo: '导入',

@@ -36,16 +36,35 @@ const file = shallowRef(approved?.file)
 const dialect = shallowRef<DialectOverrides>(approved?.dialect ?? {})
 const replacesExistingRows = ref(false)
 const firstLine = ref<number>()
-const isFirstLineValid = computed(() => Number.isSafeInteger(firstLine.value ?? 1) && (firstLine.value ?? 1) >= 1)
+const firstRowNumber = ref<number | undefined>(1)
+const isValidStart = (start = 1) => Number.isSafeInteger(start) && start >= 1
+const isFirstLineValid = computed(() => isValidStart(firstLine.value))
 const { tableId, schema, name, rowFormat } = detail.table
 /** The row format for parsing the file. UTC is a placeholder, because the server applies the table's time zone. */
 const rows = rowFormat === 'columns' ? rowFormatOf(detail.columns, new TimeZone('UTC')) : pairFormat
-const { state, preview, progress, notes, measuredProgress, unfinishedImport, error, chooseFile, write, stop } =
-  useRowImport(tableId, {
-    schema,
-    name,
-    rows,
-  })
+const {
+  isRowNumberTaken,
+  state,
+  preview,
+  progress,
+  notes,
+  measuredProgress,
+  unfinishedImport,
+  error,
+  chooseFile,
+  write,
+  stop,
+} = useRowImport(tableId, {
+  schema,
+  name,
+  rows,
+})
+const rowNumberError = computed(() => {
+  if (!isValidStart(firstRowNumber.value)) return t('data.files.fromLineWrong')
+  // Otherwise, only the end of a second, longer file would be written.
+  const isAppending = !replacesExistingRows.value && (firstLine.value ?? 1) === 1
+  return isAppending && isRowNumberTaken.value ? t('data.files.rowNumberTaken') : undefined
+})
 const title = computed(() => t('data.files.importTitle', { table: name }))
 const isRunning = computed(() => state.value === 'writing' || state.value === 'stopping')
 
@@ -85,7 +104,9 @@ watch(
 let isDisposed = false
 onScopeDispose(() => (isDisposed = true))
 
-watch([file, dialect], () => file.value && void chooseFile(file.value, dialect.value))
+watch([file, dialect, firstRowNumber], () => {
+  if (file.value && isValidStart(firstRowNumber.value)) void chooseFile(file.value, dialect.value, firstRowNumber.value)
+})
 if (approved !== undefined) {
   void chooseFile(approved.file, approved.dialect)
   void startImport(1)
@@ -103,12 +124,20 @@ async function startImport(fromLine: number): Promise<void> {
   <TransferDialog :title :is-running wide @cancel="stop" @close="emit('close')">
     <template v-if="!isRunning && state !== 'done'" #form>
       <FileFields v-model:file="file" v-model:dialect="dialect" />
-      <p v-if="rowNumberColumn(rows) >= 0">{{ t('data.files.numbered') }}</p>
       <div class="choices flex wrap spread gap-3 items-start">
         <CheckField
           v-model="replacesExistingRows"
           :label="t('data.files.replace')"
           :hint="detail.table.rowFormat === 'columns' ? t('data.files.replaceHint') : undefined"
+        />
+        <NumberField
+          v-if="rowNumberColumn(rows) >= 0"
+          v-model="firstRowNumber"
+          class="first-line"
+          :label="t('data.files.firstRowNumber')"
+          :hint="t('data.files.numbered')"
+          :error="rowNumberError"
+          :min="1"
         />
         <NumberField
           v-model="firstLine"
@@ -169,7 +198,7 @@ async function startImport(fromLine: number): Promise<void> {
       <ActionButton
         v-else-if="state !== 'done'"
         primary
-        :disabled="state !== 'preview' || !isFirstLineValid"
+        :disabled="state !== 'preview' || !isFirstLineValid || rowNumberError !== undefined"
         @click="startImport(firstLine ?? 1)"
         >{{ t('data.files.importDo') }}</ActionButton
       >

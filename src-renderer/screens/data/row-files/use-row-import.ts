@@ -2,7 +2,9 @@ import { onScopeDispose, ref, shallowRef } from 'vue'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import type { RowValue } from '#database/model/rows/cells'
 import type { Text } from '#locales/text'
+import { rawKey } from '#renderer/parts/tables/row-store'
 import { toApiError, useApiClient } from '#renderer/services/connection/api-client'
+import { rowNumberColumn } from '#tools/inspection/row-files/common/column-names'
 import { detectDialect, dialectFromFileName, type DialectOverrides } from '#tools/inspection/row-files/common/dialect'
 import type { FileTable } from '#tools/inspection/row-files/common/file-table'
 import { importBatches, type BatchImportResult } from '#tools/inspection/row-files/common/import-batches'
@@ -54,6 +56,9 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
   const error = shallowRef<SerializedSandboxError>()
   const notes = shallowRef<readonly Text[]>([])
   let dialectOverrides: DialectOverrides = {}
+  let firstId = 1n
+  /** Whether the table has a row with the number that the first row of the file would get. */
+  const isRowNumberTaken = ref(false)
   let refusals = new RefusedRowGroups()
   let currentController = new AbortController()
   let counter = new ImportCounter(undefined)
@@ -68,6 +73,7 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
     const names = fileTable.rows.columns.map(({ name }) => name)
     const dialect = await detectDialect(chosen, { ...dialectFromFileName(source.name), ...dialectOverrides }, names)
     yield* readRows(chunks, dialect, fileTable, {
+      firstId,
       onNote(note) {
         if (!signal.aborted) notes.value = [...notes.value, note]
       },
@@ -90,6 +96,14 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
         throw SandboxError.deserialize(toApiError(thrown))
       })
     return [...invalidLines, ...refusedLines].sort((left, right) => left.line - right.line)
+  }
+
+  async function hasTakenRowNumber(row: FileRow | undefined): Promise<boolean> {
+    // Only generated numbers are bigints: a number from the file is still text.
+    if (typeof row?.cells?.[rowNumberColumn(fileTable.rows)] !== 'bigint') return false
+    const cells = row.cells.slice(0, fileTable.rows.columns.length) as RowValue[]
+    const { key } = await client.keyspace.encodeRow.query({ tableId, cells })
+    return (await client.keyspace.value.query({ key: rawKey(key.bytes) })).value !== undefined
   }
 
   /** Imports a file. With `isDry`, it only checks the first rows. */
@@ -115,7 +129,10 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
       keyOf: (row) => (hasTimeInKey ? ANY_KEY : rowKeyChecksum(fileTable, row)),
       async write(rows) {
         const refusedLines = await send(rows, options, importId)
-        if (options.isDry && !signal.aborted) {
+        if (!options.isDry) return refusedLines
+        const isTaken = await hasTakenRowNumber(rows.find((row) => refusedLines.every(({ line }) => line !== row.line)))
+        if (!signal.aborted) {
+          isRowNumberTaken.value = isTaken
           preview.value = rows.filter(({ cells }) => cells !== undefined).slice(0, PREVIEW_ROWS)
         }
         return refusedLines
@@ -144,7 +161,8 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
   }
 
   /** Selects a file, and checks its beginning for the preview. */
-  function chooseFile(source: File, dialect: DialectOverrides): Promise<void> {
+  function chooseFile(source: File, dialect: DialectOverrides, firstRowNumber = 1): Promise<void> {
+    firstId = BigInt(firstRowNumber)
     dialectOverrides = dialect
     file.value = source
     state.value = 'checking'
@@ -170,5 +188,17 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
   // Stop when unmounted: the page may then show another cluster, which can have a table with the same id.
   onScopeDispose(stop)
 
-  return { state, preview, progress, notes, measuredProgress, unfinishedImport, error, chooseFile, write, stop }
+  return {
+    isRowNumberTaken,
+    state,
+    preview,
+    progress,
+    notes,
+    measuredProgress,
+    unfinishedImport,
+    error,
+    chooseFile,
+    write,
+    stop,
+  }
 }

@@ -1,4 +1,4 @@
-import { flushPromises, mount, type VueWrapper } from '@vue/test-utils'
+import { DOMWrapper, flushPromises, mount, type VueWrapper } from '@vue/test-utils'
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest'
 import { bytesToHex } from '#base/bytes/hex'
 import DataScreen from '#renderer/screens/data/DataScreen.vue'
@@ -377,6 +377,23 @@ describe('importing rows', () => {
           : [],
       ),
     )
+  })
+
+  it('appends to a table with row numbers only from a free number', async () => {
+    screen.unmount()
+    const numbered = [column('_row', 'BIGINT', 0), ...columns.slice(1)]
+    api.answers.set('tables.detail', () => ({
+      ...detail(1),
+      table: { ...table(1), rowFormat: 'columns' },
+      columns: numbered,
+    }))
+    await open('/data/1')
+    await choose('rows.csv', 'item\nlamp\n')
+    expect(button('Import')?.disabled).toBe(true)
+    await new DOMWrapper(dialog()?.querySelector('[aria-invalid]')).setValue('5')
+    await expect.poll(() => button('Import')?.disabled).toBe(false)
+    await pressIn('Import')
+    await expect.poll(() => imports().at(-1)).toMatchObject({ isDry: false, rows: [{ cells: [5n, 'lamp', null] }] })
   })
 
   it('shows the first rows and what is wrong with them, before it writes any', async () => {
