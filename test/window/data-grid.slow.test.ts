@@ -33,6 +33,7 @@ async function importByKeyboard(page: Page): Promise<void> {
   await page.keyboard.type('New table from a file')
   await page.getByRole('option', { name: /^New table from a file/, selected: true }).waitFor()
   await press(page, 'Enter')
+  await page.getByRole('dialog', { name: 'New table from a file' }).locator(':focus').waitFor()
   await tabTo(page, page.getByRole('button', { name: 'Choose a file' }))
   await press(page, 'Enter')
   await (await chooser).setFiles({ name: 'orders.csv.gz', mimeType: 'application/gzip', buffer: gzipSync(orders) })

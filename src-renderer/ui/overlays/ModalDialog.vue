@@ -37,7 +37,7 @@ function setOpen(isOpen: boolean): void {
 function focusField(event: Event): void {
   const dialog = event.target instanceof HTMLElement ? event.target : undefined
   const field = dialog?.querySelector<HTMLElement>(
-    'input:checked, input:not([type=radio]), select, textarea, [autofocus]',
+    'input:checked, input:not([type=radio], [hidden]), select:not([data-format]), textarea, [autofocus]',
   )
   if (!field) return
   event.preventDefault()

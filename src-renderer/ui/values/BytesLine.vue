@@ -32,6 +32,11 @@ defineExpose({ focus: () => line.value?.focus() })
 
 <template>
   <div class="bytes stack gap-1">
+    <!-- It comes first, so that Tab leads from the text to the next field. -->
+    <select v-model="form" data-format class="control" :aria-label="t('ui.bytesForm.label')">
+      <option value="text" :disabled="isOnlyHex">{{ t('ui.bytesForm.text') }}</option>
+      <option value="hex">{{ t('ui.bytesForm.hex') }}</option>
+    </select>
     <input
       :id="lineId"
       ref="line"
@@ -46,16 +51,12 @@ defineExpose({ focus: () => line.value?.focus() })
       :aria-invalid="isWrong || undefined"
       :aria-describedby="noteId"
     />
-    <select v-model="form" class="control" :aria-label="t('ui.bytesForm.label')">
-      <option value="text" :disabled="isOnlyHex">{{ t('ui.bytesForm.text') }}</option>
-      <option value="hex">{{ t('ui.bytesForm.hex') }}</option>
-    </select>
   </div>
 </template>
 
 <style scoped>
 .bytes {
-  grid-template-columns: minmax(0, 1fr) auto;
+  grid-template-columns: auto minmax(0, 1fr);
 }
 
 select.control {

@@ -161,7 +161,7 @@ const unsavedInput = useUnsavedInput(() => [
 const cancel = () => unsavedInput.leave(() => emit('cancel'))
 
 onMounted(async () => {
-  form.value?.querySelector<HTMLElement>(':is(input, textarea, select):enabled')?.focus()
+  form.value?.querySelector<HTMLElement>(':is(input, textarea, select):not([disabled], [data-format])')?.focus()
   if (row !== undefined) await loadRow(row)
 })
 

@@ -109,7 +109,7 @@ async function focus(selector: string): Promise<void> {
 // Focus the first field again once the table has loaded, because the fields appear only then.
 watch(
   [() => form.value, () => table.value?.regions[0]?.regionId],
-  () => focus('.fields :is(input[type=text], textarea, select)'),
+  () => focus('.fields :is(input[type=text], textarea, select):not([data-format])'),
   {
     flush: 'post',
   },

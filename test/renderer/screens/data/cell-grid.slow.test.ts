@@ -203,3 +203,12 @@ it('draws only the columns near the view, and reaches the last of 501', async ()
   expect(focusedCell()?.textContent).toBe('497')
   expect(screen.findAll('[role=gridcell]').length).toBeLessThan(40)
 })
+
+it('starts a new row in its key, which the value follows directly', async () => {
+  keyspace.add(pair(200, 'ada', 'x'))
+  await open(2)
+  await runCommand('data.add')
+  await flushPromises()
+  const controls = [...document.querySelectorAll('aside :is(input, select, textarea)')]
+  expect(controls[controls.findIndex((control) => control === document.activeElement) + 1]?.tagName).toBe('TEXTAREA')
+})
