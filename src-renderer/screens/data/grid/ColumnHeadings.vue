@@ -4,27 +4,9 @@ import type { PlacedColumn } from './use-column-layout'
 
 /** The header of the list of rows. Dragging the edge of a column resizes it, and a double click there fits it again. */
 defineProps<{ columns: readonly PlacedColumn[] }>()
-const emit = defineEmits<{ resize: [column: PlacedColumn, widthPx: number | undefined, isFinal: boolean] }>()
+defineEmits<{ fit: [column: PlacedColumn] }>()
 
 const { t } = useI18n()
-let drag: { readonly column: PlacedColumn; readonly fromX: number; widthPx?: number } | undefined
-
-function startDrag(event: PointerEvent, column: PlacedColumn): void {
-  if (event.button !== 0 || !(event.target instanceof Element)) return
-  event.target.setPointerCapture(event.pointerId)
-  drag = { column, fromX: event.clientX }
-}
-
-function continueDrag({ clientX }: PointerEvent): void {
-  if (drag === undefined) return
-  drag.widthPx = drag.column.widthPx + clientX - drag.fromX
-  emit('resize', drag.column, drag.widthPx, false)
-}
-
-function endDrag(): void {
-  if (drag?.widthPx !== undefined) emit('resize', drag.column, drag.widthPx, true)
-  drag = undefined
-}
 </script>
 
 <template>
@@ -46,10 +28,9 @@ function endDrag(): void {
           class="edge"
           aria-hidden="true"
           :title="t('data.grid.resize')"
-          @pointerdown="startDrag($event, column)"
-          @pointermove="continueDrag"
-          @lostpointercapture="endDrag"
-          @dblclick="emit('resize', column, undefined, true)"
+          @mousedown.left="column.startResize"
+          @touchstart.passive="column.startResize"
+          @dblclick="$emit('fit', column)"
         />
       </div>
     </div>

@@ -1,5 +1,6 @@
+import { columnResizingFeature, columnSizingFeature, tableFeatures, useTable } from '@tanstack/vue-table'
 import { clamp } from '@vueuse/core'
-import { computed, shallowRef, type Ref } from 'vue'
+import { computed, watch, type Ref } from 'vue'
 import { COLUMN_WIDTH_LIMITS } from '#app/session/common/preference-choices'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import { usePreferencesStore } from '#renderer/services/stores/preferences-store'
@@ -16,7 +17,11 @@ export interface PlacedColumn extends ListColumn {
   readonly isFixed: boolean
   /** The inline CSS, as one string so that Vue can compare it cheaply. */
   readonly style: string
+  /** Lets the width follow the mouse or the finger of this event. */
+  readonly startResize: (event: Event) => void
 }
+
+const features = tableFeatures({ columnSizingFeature, columnResizingFeature })
 
 const PADDING_PX = 20
 const LOCK_MARK_PX = 16
@@ -37,7 +42,6 @@ export function useColumnLayout(
 ) {
   const rowsStore = useRowsStore()
   const preferences = usePreferencesStore()
-  const dragged = shallowRef<{ readonly column: string; readonly widthPx: number }>()
 
   /** The widths so far. They only grow, so that a filter does not move the columns. */
   const measured = computed(() => ({
@@ -57,9 +61,9 @@ export function useColumnLayout(
     return known?.join() === widthsPx.join() ? known : [...widthsPx]
   })
 
-  const placedColumns = computed((): readonly PlacedColumn[] => {
+  const definitions = computed(() => {
     const saved = preferences.columnWidths.filter(({ table }) => table === tableName())
-    const chosenPx = new Map([...saved, dragged.value].map((choice) => [choice?.column, choice?.widthPx]))
+    const chosenPx = new Map(saved.map(({ column, widthPx }) => [column, widthPx]))
     const widthsPx = columns.value.map(({ id, source, isKey }, place) => {
       const maxPx = source === 'value' ? MIN_VALUE_PX : MAX_FITTED_PX[isKey ? 'key' : 'other']
       return chosenPx.get(id) ?? Math.min(maxPx, (contentWidthsPx.value[place] ?? 0) + PADDING_PX)
@@ -68,24 +72,42 @@ export function useColumnLayout(
       0,
       widthsPx.reduce((rest, widthPx) => rest - widthPx, Math.floor(viewWidthPx.value)),
     )
-    let rightPx = 0
-    return columns.value.map((column, place) => {
-      const leftPx = rightPx
-      const widthPx = (widthsPx[place] ?? 0) + (column.source === 'value' && !chosenPx.has(column.id) ? sparePx : 0)
-      rightPx += widthPx
-      const isFixed = column.isKey === true && rightPx <= viewWidthPx.value * MAX_FIXED_SHARE
-      return { ...column, place, leftPx, widthPx, isFixed, style: `left: ${leftPx}px; width: ${widthPx}px` }
+    return columns.value.map(({ id, source }, place) => {
+      const size = (widthsPx[place] ?? 0) + (source === 'value' && !chosenPx.has(id) ? sparePx : 0)
+      return { id: String(place), size, minSize: COLUMN_WIDTH_LIMITS.minPx }
     })
   })
+  const layout = useTable({ features, columns: definitions, data: [], columnResizeMode: 'onChange' })
 
-  /** Changes a column's width, or fits it again if the width is undefined. Only a final width is saved. */
-  function resize({ id: column }: ListColumn, wantedPx: number | undefined, isFinal: boolean): void {
+  const placedColumns = computed((): readonly PlacedColumn[] =>
+    layout.getLeafHeaders().flatMap((header, place) => {
+      const column = columns.value[place]
+      if (column === undefined) return []
+      const leftPx = header.column.getStart()
+      const widthPx = header.column.getSize()
+      const isFixed = column.isKey === true && leftPx + widthPx <= viewWidthPx.value * MAX_FIXED_SHARE
+      const style = `left: ${leftPx}px; width: ${widthPx}px`
+      return { ...column, place, leftPx, widthPx, isFixed, style, startResize: header.getResizeHandler() }
+    }),
+  )
+
+  // The preferences own the widths, so the library has one only during a drag.
+  watch(
+    () => layout.atoms.columnResizing.get(),
+    ({ isResizingColumn }, { isResizingColumn: place, startSize }) => {
+      if (isResizingColumn !== false || place === false) return
+      const column = placedColumns.value[Number(place)]
+      if (column !== undefined && column.widthPx !== startSize) resize(column, column.widthPx)
+      layout.resetColumnSizing(true)
+    },
+  )
+
+  /** Changes a column's width, or fits it again if the width is undefined. */
+  function resize({ id: column }: ListColumn, wantedPx: number | undefined): void {
     const { minPx, maxPx, count } = COLUMN_WIDTH_LIMITS
     const table = tableName()
     const choices =
       wantedPx === undefined ? [] : [{ table, column, widthPx: clamp(Math.round(wantedPx), minPx, maxPx) }]
-    dragged.value = isFinal ? undefined : choices[0]
-    if (!isFinal) return
     const others = preferences.columnWidths.filter((each) => each.table !== table || each.column !== column)
     void preferences.change({ columnWidths: [...others, ...choices].slice(-count) })
   }

@@ -199,7 +199,7 @@ function onKey(event: KeyboardEvent): void {
   } else if (key === 'Enter' || key === 'F2') void editCell(activeIndex.value, activePlace.value)
   else if (key === ' ' && event.shiftKey) cursor.selectAllColumns()
   else if (key === ' ') emit('open')
-  else if (resizeStepPx !== undefined && column !== undefined) resize(column, column.widthPx + resizeStepPx, true)
+  else if (resizeStepPx !== undefined && column !== undefined) resize(column, column.widthPx + resizeStepPx)
   else return
   event.preventDefault()
 }
@@ -236,7 +236,7 @@ defineExpose({
       <ColumnHeadings
         :columns="drawnColumns"
         :style="{ height: `${headingsPx}px`, minWidth: `${totalWidthPx}px` }"
-        @resize="resize"
+        @fit="resize($event, undefined)"
       />
       <div
         role="rowgroup"
