@@ -273,7 +273,6 @@ function followChange(
   const noteMissingStores = missingStoreNotes(client, context)
   const onChange = ({ jobId, steps, error, isFinished }: RegionJob): void => {
     const startedSteps = steps.filter(({ state }) => state !== 'waiting')
-    // With `--json`, only errors go to standard error.
     if (wait && !options.flag('json')) {
       for (const [index, step] of startedSteps.entries()) {
         if (index >= printedStepCount) output.note(`${index + 1} of ${steps.length}: ${stepText(step, nodes)}`)

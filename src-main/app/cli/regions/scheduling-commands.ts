@@ -106,7 +106,6 @@ const schedulersCommand: Command = {
       const names = await reader.catalogue()
       const view = schedulingView(response, names)
       const policy = view.settings['split_policy'] ?? 'KEYS'
-      // With `--json`, only errors go to standard error.
       if ('split_keys_number' in explicitSettings && policy !== 'KEYS') {
         context.output.note(
           `split_keys_number splits no region while split_policy is ${policy}. To split by keys: dingo-sandbox schedulers --set split_policy=KEYS`,

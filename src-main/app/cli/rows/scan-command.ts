@@ -115,7 +115,6 @@ In a vector table, START and END are ids.`,
         }
         const onIndexRegion = ({ id, type }: RegionRoute) => {
           const content = type === 'INDEX_REGION' ? 'vectors' : 'documents'
-          // With JSON, standard error is for errors.
           output.note(`Region ${id} is left out: it has ${content}, not key-value pairs.`)
         }
         const ranges = region ? [region.range] : scanRanges(options, codec, output)
