@@ -32,6 +32,7 @@ describe('the shape of an imported file', () => {
     ['id,a,b\n1,x;y\n2,x;z\n', 'id,a,b\n1,x;y,\n2,x;z,\n', '2 rows have fewer fields'],
     ['id,a\n1,x,y\n2,x,z\n', 'id,a,column_3\n1,x,y\n2,x,z\n', 'line 2 has more fields'],
     ['1,x\n2,y,z\n', 'column_1,column_2,column_3\n1,x,\n2,y,z\n', 'fewer fields'],
+    ['ann,,\nbob,1,2\n', 'ann,column_2,column_3\nbob,1,2\n', 'column_2'],
     ['Towns\nname;land\nBern;CH\n', 'name,land\nBern,CH\n', 'Line 1 is'],
     ['From,bank\n\nland,1960,1961\nPeru,5,6\n', 'land,1960,1961\nPeru,5,6\n', 'The first 2 lines'],
     ['# a, b\n#code\tname\nAD\tAndorra\n', '#code,name\nAD,Andorra\n', 'Line 1 is'],
@@ -44,14 +45,28 @@ describe('the shape of an imported file', () => {
     expect(stdout + stderr).toContain(note)
   })
 
-  it.each(['#,v\n1,a\n', '# of legs,v\n4,cat\n', 'tag,v\n# a,1\n#b,2\n', 'tag\n# a\n#b\n', 'v\na\nb;c\nd\n'])(
-    'skips nothing of %j',
-    async (file) => {
-      const { run, exported } = withFile(file)
-      await run('--create')
-      expect(await exported()).toBe(file)
+  it.each(['ann,,\nbob,u,v\n', 'ann\nbob,1,2\n', 'al,x,\nann,y,\n\nbob,u,v\ncy,u,w\ndi,u,w\n'])(
+    'takes no row of %j for a title if there is no header',
+    async (rows) => {
+      const { line, run, exported } = withFile(`# made by hand\n${rows}`)
+      await line.run('table', 'create', 'T', ...['name', 'a', 'b'].flatMap((name) => ['--column', `${name}:VARCHAR`]))
+      expect(await run('--no-header')).toMatchObject({ status: 0 })
+      expect((await exported()).match(/^[^,\n]+/gm)).toEqual(['name', ...rows.match(/^\w+/gm)!])
     },
   )
+
+  it.each([
+    'genres\nAction\nA|B\nB|C\nComedy\nC|D\nD|E\nE|F\n',
+    '#,v\n1,a\n',
+    '# of legs,v\n4,cat\n',
+    'tag,v\n# a,1\n#b,2\n',
+    'tag\n# a\n#b\n',
+    'v\na\nb;c\nd\n',
+  ])('skips nothing of %j', async (file) => {
+    const { run, exported } = withFile(file)
+    await run('--create')
+    expect(await exported()).toBe(file)
+  })
 
   it('adds a column for a long row late in the file, and refuses that row if the table has no such column', async () => {
     const file = `id,v\n${Array.from({ length: 200 }, (_, id) => `${id},a\n`).join('')}200,a,b\n`

@@ -68,6 +68,7 @@ export async function detectDialect(
   const shape = inferShape(isJson ? [] : sample.split(newline).map((line) => line.replace(/\r{1,2}$/, '')), {
     delimiters: overrides.delimiter === undefined ? Object.values(DELIMITERS) : [overrides.delimiter],
     hasQuotes,
+    hasHeader,
     skippedLines: overrides.skippedLines,
     names: hasHeader ? expectedColumns : [],
   })

@@ -21,6 +21,8 @@ interface ShapeHints {
   /** The delimiters to try. The first one wins a tie. */
   readonly delimiters: readonly string[]
   readonly hasQuotes: boolean
+  /** Without a header, a title cannot be told from a short row, so only comments are skipped. */
+  readonly hasHeader: boolean
   /** The user's choice, which turns the detection of titles and comments off. */
   readonly skippedLines: number | undefined
   /** The names that the header is expected to have. */
@@ -70,7 +72,7 @@ function rateDelimiter(lines: readonly string[], delimiter: string, hints: Shape
   const rows = parseSample(lines.slice(hints.skippedLines), delimiter, hints)
   const plainRows = rows.filter(({ hasHash }) => !hasHash)
   const body = plainRows.length > 0 ? plainRows : rows
-  const start = hints.skippedLines === undefined ? findStart(rows, body) : 0
+  const start = hints.skippedLines === undefined ? findStart(rows, body, hints) : 0
   const { fields = [], linesAbove = 0, knownNameCount = 0 } = rows[start] ?? {}
   const lengths = body.filter((row) => row.linesAbove >= linesAbove).map((row) => row.fields.length)
   const share = (counts: (length: number) => boolean) =>
@@ -115,7 +117,7 @@ function parseSample(lines: readonly string[], delimiter: string, { hasQuotes, n
 }
 
 /** Returns the index of the table's first row. `body` has the rows that cannot be comments. */
-function findStart(rows: readonly SampleRow[], body: readonly SampleRow[]): number {
+function findStart(rows: readonly SampleRow[], body: readonly SampleRow[], { hasHeader }: ShapeHints): number {
   const namedHeader = rows.findIndex((row) => row.knownNameCount === row.fields.length)
   if (namedHeader === 0) return 0
   // The second half is below any title.
@@ -129,6 +131,7 @@ function findStart(rows: readonly SampleRow[], body: readonly SampleRow[]): numb
   // Above an evident header, any shorter line is a title.
   const header = rows.findIndex(
     (row, index) =>
+      hasHeader &&
       !row.hasHash &&
       !isSentence(row) &&
       beginsWithWord(row) &&
@@ -140,10 +143,16 @@ function findStart(rows: readonly SampleRow[], body: readonly SampleRow[]): numb
   const isTitle = (row: SampleRow) => isSentence(row) || (beginsWithWord(row) && row.filledCount < headerLength)
   if (header >= 0 && usualLength > 1 && rows.slice(0, header).every((row) => row.hasHash || isTitle(row))) return header
 
+  // If single fields also occur between the rows, as in a list of `Drama` and `Drama|Crime`, they are no titles.
+  const isSplit = body.map(({ fields }) => fields.length > 1)
+  const mayHaveTitle = hasHeader && isSplit.slice(isSplit.indexOf(true), isSplit.lastIndexOf(true)).every(Boolean)
   const start = rows.findIndex((row, index) => {
     const { length } = row.fields
     if (!row.hasHash) {
-      const isLoneText = row.filledCount <= 1 && (length < usualLength || length > 2) && beginsWithWord(row)
+      if (!mayHaveTitle) return true
+      // Directly above data, `name,,` is a header or a row.
+      const isPadded = length > 2 && rows[index + 1]?.fields.some(looksLikeNumberOrDate) !== true
+      const isLoneText = row.filledCount <= 1 && (length < usualLength || isPadded) && beginsWithWord(row)
       return !isLoneText && !(isSentence(row) && length < usualLength)
     }
     // A header or a row can begin with #, too: `#code,name` or `#ff0000,red`.
