@@ -84,6 +84,14 @@ it(
       .poll(() => program.app.evaluate(({ clipboard }) => clipboard.readText()))
       .toMatch(/^Ann\t7.25\r?\nBen\t9.99$/)
 
+    // The slow disk makes the keys after Tab arrive while the first cell is saved.
+    await apiOfPage(page).nodes.slowDisk.mutate({ nodeId: 20_001, delayMs: 300 })
+    await cell('7.25').dblclick()
+    await page.locator('.cell-editor textarea:focus').waitFor()
+    await press(page, '8', 'Shift+Tab', 'End', 'a', 'b', 'ArrowLeft', 'Delete', 'Enter')
+    await page.getByRole('row', { name: /Anna 8\.00/ }).waitFor()
+    await apiOfPage(page).nodes.repairAll.mutate()
+
     // The details open over this cell between the two clicks.
     await page.getByRole('complementary', { name: 'Row details' }).getByRole('button', { name: 'Close' }).click()
     await cell('parcel').dblclick()

@@ -2,6 +2,29 @@ import { promiseTimeout, useEventListener } from '@vueuse/core'
 import type { Ref } from 'vue'
 import type { CellEdit } from './use-cell-edit'
 
+const EDIT_COMMANDS: Readonly<Record<string, string>> = {
+  Backspace: 'delete',
+  Delete: 'forwardDelete',
+  Enter: 'insertLineBreak',
+}
+const CARET_MOVES: Readonly<Record<string, readonly [direction: string, unit: string]>> = {
+  ArrowLeft: ['left', 'character'],
+  ArrowRight: ['right', 'character'],
+  ArrowUp: ['backward', 'line'],
+  ArrowDown: ['forward', 'line'],
+  Home: ['backward', 'lineboundary'],
+  End: ['forward', 'lineboundary'],
+}
+
+/** Applies a key to the focused field, which a browser does only for real events. */
+function typeKey(key: string, hasShift: boolean): void {
+  const command = EDIT_COMMANDS[key]
+  const move = CARET_MOVES[key]
+  if (command !== undefined) document.execCommand(command)
+  else if (move !== undefined) getSelection()?.modify(hasShift ? 'extend' : 'move', ...move)
+  else if (/^.$/u.test(key)) document.execCommand('insertText', false, key)
+}
+
 /**
  * Queues the keys that are pressed while a cell is loaded or saved, and replays them afterwards. Otherwise, a user who
  * types on after Tab would lose the first characters of the next value.
@@ -20,9 +43,7 @@ export function useTypeAhead(frame: Readonly<Ref<HTMLElement | null>>, { cell, i
       // These keys were meant for another cell, not as an answer to a failure.
       if (cell.value?.error || cell.value?.conflict || !frame.value?.contains(target)) break
       const isUnhandled = target?.dispatchEvent(new KeyboardEvent('keydown', { key, code, shiftKey, cancelable: true }))
-      if (!isUnhandled || !(target instanceof HTMLTextAreaElement)) continue
-      if (key === 'Backspace') document.execCommand('delete')
-      else if (/^.$/u.test(key)) document.execCommand('insertText', false, key)
+      if (isUnhandled && target instanceof HTMLTextAreaElement) typeKey(key, shiftKey)
     }
     queue.length = 0
   }
