@@ -79,7 +79,7 @@ export const en = {
     put: {
       title: 'Writing a row',
       says: 'A KvPut passes through the service, Storage, the engine, Raft, the state machine and the raw engine.',
-      look: 'This is a real write to the table people. Press F10 or “Next step” to follow it down.',
+      look: 'This is a real write to the example table. Press F10 or “Next step” to follow it down.',
     },
     get: {
       title: 'Reading a row',

@@ -81,7 +81,7 @@ export const zhCN: Texts<typeof en> = {
     put: {
       title: '写入一行',
       says: 'KvPut 依次经过服务层、Storage、引擎、Raft、状态机和底层引擎。',
-      look: '这是对 people 表的一次真实写入。按 F10 或点“下一步”，跟着它往下走。',
+      look: '这是对示例表的一次真实写入。按 F10 或点“下一步”，跟着它往下走。',
     },
     get: {
       title: '读取一行',

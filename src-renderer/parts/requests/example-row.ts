@@ -1,5 +1,4 @@
 import { compareBytes } from '#base/bytes/bytes'
-import { bytesToHex } from '#base/bytes/hex'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import { ReportedError, toApiError, useApiClient } from '#renderer/services/connection/api-client'
 import { useSessionStore } from '#renderer/services/stores/session-store'
@@ -21,11 +20,8 @@ const MAX_KEY_SUFFIX = 100
 /** The time to wait for the example table. Creating it takes less, unless stores are down. */
 const TABLE_TIMEOUT_MS = 10_000
 
-/**
- * Returns a function that resolves with the id of the table `people`, and creates the table if it is missing. The
- * function throws API errors, and CLIENT_CLOSED if the cluster closes meanwhile.
- */
-export function useExampleTable(): () => Promise<number> {
+/** Returns a function that finds the example table, or else the name that it should get. */
+function useExampleTableSearch() {
   const tableCreation = useTableCreation()
   const tables = useTablesStore()
   const jobs = useTableJobsStore()
@@ -34,27 +30,42 @@ export function useExampleTable(): () => Promise<number> {
   const isBeingCreated = () =>
     jobs.jobs.some(({ kind, table, state }) => kind === 'create' && table === EXAMPLE_TABLE_NAME && state === 'running')
 
-  async function findExampleTable(): Promise<number | undefined> {
+  return async (): Promise<{ readonly name: string; readonly tableId?: number }> => {
     // Reload the jobs, because a cluster reports that it runs before it reports this job.
     await jobs.load()
     await tableCreation.waitForJob(EXAMPLE_TABLE_NAME, isBeingCreated, TABLE_TIMEOUT_MS)
     await tables.load()
     if (tables.error !== undefined) throw new ReportedError(tables.error)
-    return tables.defaultTenantTables.find(({ name }) => name === EXAMPLE_TABLE_NAME)?.tableId
+    for (let suffix = 1; ; suffix++) {
+      const name = suffix === 1 ? EXAMPLE_TABLE_NAME : `${EXAMPLE_TABLE_NAME}_${suffix}`
+      const table = tables.defaultTenantTables.find((each) => each.name === name)
+      if (table === undefined) return { name }
+      if (table.rowFormat === 'key-value' && table.engine === 'raft') return table
+    }
   }
+}
+
+/**
+ * Returns a function that resolves with the id of the table `people`, and creates the table if it is missing. If
+ * `people` is another kind of table, it tries `people_2`, and so on. The function throws API errors, and CLIENT_CLOSED if
+ * the cluster closes meanwhile.
+ */
+export function useExampleTable(): () => Promise<number> {
+  const tableCreation = useTableCreation()
+  const findExampleTable = useExampleTableSearch()
 
   return async () => {
-    const existingTableId = await findExampleTable()
+    const { name, tableId: existingTableId } = await findExampleTable()
     if (existingTableId !== undefined) return existingTableId
     try {
       return await tableCreation.create({
-        name: EXAMPLE_TABLE_NAME,
+        name,
         partitions: { boundaries: ['g', 'm'].map((key) => new TextEncoder().encode(key)) },
       })
     } catch (thrown) {
       // Another button or page may have been faster.
       const isRefused = ['INVALID_ARGUMENT', 'DINGODB_ERROR'].includes(toApiError(thrown).code)
-      const concurrentTableId = isRefused ? await findExampleTable() : undefined
+      const concurrentTableId = isRefused ? (await findExampleTable()).tableId : undefined
       if (concurrentTableId === undefined) throw thrown
       return concurrentTableId
     }
@@ -70,16 +81,13 @@ export function useExampleRow() {
   const session = useSessionStore()
   const tables = useTablesStore()
   const stepRequests = useStepRequests()
+  const findExampleTable = useExampleTableSearch()
   const ensureExampleTable = useExampleTable()
 
   const isUserValue = (value: Uint8Array | undefined) =>
     value !== undefined && new TextDecoder().decode(value) !== EXAMPLE_VALUE
-  function keyOf(tableId: number, name: string, suffix: number): KeyInput {
-    const text = suffix === 1 ? name : `${name}-${suffix}`
-    // The example's value is no row, so it must not get the key of one if the user's own `people` has columns.
-    const hasColumns = tables.tablesById.get(tableId)?.rowFormat === 'columns'
-    return { kind: 'table', tableId, text: hasColumns ? { hex: bytesToHex(new TextEncoder().encode(text)) } : text }
-  }
+  const keyOf = (tableId: number, name: string, suffix: number) =>
+    ({ kind: 'table', tableId, text: suffix === 1 ? name : `${name}-${suffix}` }) as const
   const put = (key: KeyInput) => stepRequests.put(key, new TextEncoder().encode(EXAMPLE_VALUE))
 
   /**
@@ -118,7 +126,7 @@ export function useExampleRow() {
     hasRaft,
   }: RegionTile): Promise<string | undefined> {
     // The example table may still be receiving its rows.
-    await (tableName === EXAMPLE_TABLE_NAME ? ensureExampleTable() : tables.load())
+    await (tableName === EXAMPLE_TABLE_NAME ? findExampleTable() : tables.load())
     if (tables.error !== undefined) throw new ReportedError(tables.error)
     const table = tables.tables.find((candidate) => candidate.tableId === tableId)
     // The table is gone, as after a lesson. Use the example table, to which the Live screen is about to switch.

@@ -26,7 +26,7 @@ beforeEach(() => {
 })
 const answerTables = (...tables: readonly object[]) =>
   api.answers.set('tables.tree', () => [{ schemaId: 2, name: 'dingo', tables }])
-const people = { tableId: 7, name: 'people' }
+const people = { tableId: 7, name: 'people', rowFormat: 'key-value', engine: 'raft' }
 const findTable = () => app.runWithContext(useExampleTable)()
 const errorOf = (work: Promise<unknown>) => work.then(() => undefined, toApiError)
 
@@ -87,6 +87,22 @@ describe('the example table', () => {
     jobs.receive({ jobId: 'a', state: 'done', tableId: 7 } as unknown as TableJob)
     expect(await findTable()).toBe(7)
   })
+
+  it.each([{ rowFormat: 'columns' }, { rowFormat: 'vectors' }, { engine: 'memory' }])(
+    "leaves the user's own table people alone if it has %j",
+    async (difference) => {
+      const own = { ...people, ...difference }
+      answerTables(own)
+      api.answers.set('tables.create', ({ name }: { name: string }) => {
+        answerTables(own, { ...people, tableId: 8, name })
+        return { jobId: 'a' }
+      })
+      jobs.receive({ jobId: 'a', state: 'done', tableId: 8 } as unknown as TableJob)
+      expect([await findTable(), await findTable()]).toEqual([8, 8])
+      const creations = api.calls.filter(({ procedure }) => procedure === 'tables.create')
+      expect(creations).toMatchObject([{ input: { name: 'people_2' } }])
+    },
+  )
 
   it.each([
     ['the cluster closes', closedSession],

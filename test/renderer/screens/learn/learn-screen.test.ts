@@ -192,7 +192,9 @@ describe('"Kill the leader" on the first screen', () => {
   async function openAndClick() {
     api.answers.set('lessons.list', () => [lesson])
     api.answers.set('tables.jobs', () => [])
-    api.answers.set('tables.tree', () => [{ tables: [{ name: 'people', tableId: 1 }] }])
+    api.answers.set('tables.tree', () => [
+      { tables: [{ name: 'people', tableId: 1, rowFormat: 'key-value', engine: 'raft' }] },
+    ])
     const run = vi.fn<() => void>()
     const scope = effectScope()
     scope.run(() => provideCommands([{ id: 'cluster.killLeader', title: () => '', group: 'cluster', run }]))

@@ -72,7 +72,9 @@ describe('metrics screen', () => {
   })
 
   it('offers to write if there is nothing to measure', async () => {
-    door.answers.set('tables.tree', () => [{ tables: [{ tableId: 7, name: 'people' }] }])
+    door.answers.set('tables.tree', () => [
+      { tables: [{ tableId: 7, name: 'people', rowFormat: 'key-value', engine: 'raft' }] },
+    ])
     door.answers.set('writeLoad.start', () => undefined)
     const screen = await open('/metrics', 3, 0)
     expect(screen.text()).toContain('Nothing to measure yet.')
