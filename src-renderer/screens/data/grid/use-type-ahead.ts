@@ -49,7 +49,8 @@ export function useTypeAhead(frame: Readonly<Ref<HTMLElement | null>>, { cell, i
   }
 
   function hold(event: KeyboardEvent): void {
-    const isShortcut = (event.ctrlKey && !event.altKey) || event.metaKey
+    // A save can wait for a paused request, which the function keys resume.
+    const isShortcut = (event.ctrlKey && !event.altKey) || event.metaKey || /^F(?!2)\d/.test(event.key)
     if (!event.isTrusted || isShortcut || (!isBusy.value && queue.length === 0)) return
     event.preventDefault()
     event.stopPropagation()

@@ -98,6 +98,18 @@ describe('editing a cell', () => {
     expect([field().element.value, stored()?.[1]]).toEqual(['deng', 'lamp'])
   })
 
+  it('holds back letters while it saves, but not the keys that resume a paused cluster', async () => {
+    await open()
+    api.answers.set('keyspace.compareAndSet', () => new Promise(() => undefined))
+    await type('desk')
+    await press('Enter')
+    const passes = (key: string) =>
+      field().element.dispatchEvent(
+        Object.defineProperty(new KeyboardEvent('keydown', { key, cancelable: true }), 'isTrusted', { value: true }),
+      )
+    expect(['a', 'F2', 'F5', 'F10'].filter(passes)).toEqual(['F5', 'F10'])
+  })
+
   it('keeps NULL and the empty text apart', async () => {
     await open()
     await type('')
