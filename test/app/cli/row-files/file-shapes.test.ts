@@ -32,6 +32,7 @@ describe('the shape of an imported file', () => {
     ['id,a,b\n1,x;y\n2,x;z\n', 'id,a,b\n1,x;y,\n2,x;z,\n', '2 rows have fewer fields'],
     ['id,a\n1,x,y\n2,x,z\n', 'id,a,column_3\n1,x,y\n2,x,z\n', 'line 2 has more fields'],
     ['1,x\n2,y,z\n', 'column_1,column_2,column_3\n1,x,\n2,y,z\n', 'fewer fields'],
+    ['name\nSmith, John\nDoe, Jane\n', 'name,column_2\nDoe," Jane"\nSmith," John"\n', 'line 2 has more fields'],
     ['ann,,\nbob,1,2\n', 'ann,column_2,column_3\nbob,1,2\n', 'column_2'],
     ['Towns\nname;land\nBern;CH\n', 'name,land\nBern,CH\n', 'Line 1 is'],
     ['From,bank\n\nland,1960,1961\nPeru,5,6\n', 'land,1960,1961\nPeru,5,6\n', 'The first 2 lines'],

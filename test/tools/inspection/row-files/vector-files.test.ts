@@ -99,6 +99,7 @@ describe('a file of vectors', () => {
       row(7, '1,2', '"name":"Ada"'),
       row(8, '3,4', '"name":"Bo"'),
     ])
+    expect((await read('csv', 'id,name,embedding\n7,Ada\n8,Bo,"[3,4]"'))[1]).toEqual(row(8, '3,4', '"name":"Bo"'))
     await expect(read('csv', 'a,b\n"[1,2]","[3,4]"')).rejects.toThrow('Name the column with the vectors "vector"')
   })
 

@@ -21,7 +21,7 @@ interface ShapeHints {
   /** The delimiters to try. The first one wins a tie. */
   readonly delimiters: readonly string[]
   readonly hasQuotes: boolean
-  /** Without a header, a title cannot be told from a short row, so only comments are skipped. */
+  /** Without a header, a title looks like a short row, so only comments are skipped. */
   readonly hasHeader: boolean
   /** The user's choice, which turns the detection of titles and comments off. */
   readonly skippedLines: number | undefined
@@ -144,8 +144,12 @@ function findStart(rows: readonly SampleRow[], body: readonly SampleRow[], { has
   if (header >= 0 && usualLength > 1 && rows.slice(0, header).every((row) => row.hasHash || isTitle(row))) return header
 
   // If single fields also occur between the rows, as in a list of `Drama` and `Drama|Crime`, they are no titles.
+  // Nor is `name` above `Smith, John`.
   const isSplit = body.map(({ fields }) => fields.length > 1)
-  const mayHaveTitle = hasHeader && isSplit.slice(isSplit.indexOf(true), isSplit.lastIndexOf(true)).every(Boolean)
+  const mayHaveTitle =
+    hasHeader &&
+    !lastRows.every(({ isProse }) => isProse) &&
+    isSplit.slice(isSplit.indexOf(true), isSplit.lastIndexOf(true)).every(Boolean)
   const start = rows.findIndex((row, index) => {
     const { length } = row.fields
     if (!row.hasHash) {

@@ -155,7 +155,13 @@ async function inferCsvLayout(
     // Ignore a row that the import refuses.
     if (recordError(record, headerRecord.fields.length) !== undefined) continue
     if (header === undefined) {
-      header = parseHeader(headerRecord.fields, fields)
+      try {
+        header = parseHeader(headerRecord.fields, fields)
+      } catch (thrown) {
+        // A short row may lack the list that shows which column has the vectors.
+        if (fields.length < headerRecord.fields.length) continue
+        throw thrown
+      }
       undecidedColumns = header.scalars.filter(([key]) => declaredScalarType(index, key) === undefined)
     }
     for (const [key, columnIndex] of undecidedColumns) {
