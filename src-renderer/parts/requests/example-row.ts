@@ -1,6 +1,7 @@
 import { compareBytes } from '#base/bytes/bytes'
 import { isTransactionalKey } from '#database/model/keys/store-key'
 import { ReportedError, toApiError, useApiClient } from '#renderer/services/connection/api-client'
+import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useTableJobsStore } from '#renderer/services/stores/table-jobs-store'
 import { useTablesStore } from '#renderer/services/stores/tables-store'
@@ -80,6 +81,7 @@ export function useExampleRow() {
   const client = useApiClient()
   const session = useSessionStore()
   const tables = useTablesStore()
+  const overview = useOverviewStore()
   const stepRequests = useStepRequests()
   const findExampleTable = useExampleTableSearch()
   const ensureExampleTable = useExampleTable()
@@ -88,7 +90,16 @@ export function useExampleRow() {
     value !== undefined && new TextDecoder().decode(value) !== EXAMPLE_VALUE
   const keyOf = (tableId: number, name: string, suffix: number) =>
     ({ kind: 'table', tableId, text: suffix === 1 ? name : `${name}-${suffix}` }) as const
-  const put = (key: KeyInput) => stepRequests.put(key, new TextEncoder().encode(EXAMPLE_VALUE))
+
+  /** Without a majority, a value of the user may be only on stores that are down. They can return during the write. */
+  function put(key: ReturnType<typeof keyOf>): Promise<string> {
+    const isDown = (storeId: number) =>
+      session.view?.nodes.some(({ nodeId, state }) => nodeId === storeId && state !== 'running')
+    const ifAbsent = overview.overview?.tiles.some(
+      ({ tableId, storeIds }) => tableId === key.tableId && 2 * storeIds.filter(isDown).length > storeIds.length,
+    )
+    return stepRequests.put(key, new TextEncoder().encode(EXAMPLE_VALUE), ifAbsent)
+  }
 
   /**
    * Whether a key holds a value of the user. It asks all stores, because the region may have no leader, and users also

@@ -17,9 +17,9 @@ export function useStepRequests() {
   const actions = useSteppingActions()
   const nowMs = useHostNowMs()
 
-  async function put(input: KeyInput, value: Uint8Array): Promise<string> {
+  async function put(input: KeyInput, value: Uint8Array, ifAbsent = false): Promise<string> {
     const { bytes: key } = await keyspace.resolve.query({ key: input })
-    const { operation, json } = putRequest({ key, value })
+    const { operation, json } = (ifAbsent ? replaceRequest : putRequest)({ key, value })
     return actions.run(operation, json, 'each')
   }
 

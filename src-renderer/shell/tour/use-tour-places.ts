@@ -166,7 +166,7 @@ export function useTourPlaces() {
     // Live would show the paused request instead, and no table can be created while time is paused.
     if (tracing.pauses.length > 0) await resumeAll()
     move.throwIfAborted()
-    // The request would wait for a store, and might then replace a row that nobody could read before.
+    // The request would only wait for a store until it times out.
     const hasStore = session.view?.nodes.some(({ role, state }) => role === 'store' && state === 'running')
     if (!hasStore && ['put', 'get', 'create', 'drop'].includes(place?.kind ?? '')) throw notReached()
     const address = place === undefined ? TOUR_ADDRESS : await prepare(place, move)

@@ -3,10 +3,11 @@ import { beforeEach, describe, expect, it } from 'vitest'
 import { createApp, type App } from 'vue'
 import { useExampleTable, useExampleRow } from '#renderer/parts/requests/example-row'
 import { toApiError } from '#renderer/services/connection/api-client'
+import { useOverviewStore } from '#renderer/services/stores/overview-store'
 import { useSessionStore } from '#renderer/services/stores/session-store'
 import { useTableJobsStore } from '#renderer/services/stores/table-jobs-store'
 import { useTablesStore } from '#renderer/services/stores/tables-store'
-import { someSession, someTile } from '#test/renderer/support/cluster-scene'
+import { someOverview, someSession, someTile } from '#test/renderer/support/cluster-scene'
 import { closedSession, FakeApi } from '#test/renderer/support/fake-api'
 import type { KeyInput } from '#tools/inspection/keys/keyspace'
 import type { RegionTile } from '#tools/inspection/regions/region-row'
@@ -145,6 +146,20 @@ describe('the first row', () => {
     ['ada-3', 'if the user has changed both others', { ada: '', 'ada-2': 'mine' }],
   ])('is %s %s', async (key, _when, rows) => {
     expect(await write(rows)).toBe(key)
+  })
+
+  it.each([
+    [1, 'KvPut'],
+    [2, 'KvPutIfAbsent'],
+    [3, 'KvPutIfAbsent'],
+  ])('with %i of 3 stores down is a %s, so that it replaces no unseen row', async (downCount, operation) => {
+    const nodes = someSession().nodes.map((node) =>
+      node.role === 'store' && node.nodeId <= 20_000 + downCount ? { ...node, state: 'killed' as const } : node,
+    )
+    session.receive({ ...someSession(), nodes })
+    app.runWithContext(useOverviewStore).receive(someOverview([someTile(5, { tableId: people.tableId })]))
+    await write({})
+    expect(api.calls.find(({ procedure }) => procedure === 'tracing.run')).toMatchObject({ input: { operation } })
   })
 
   it('goes to the example table if the screen still shows the deleted table of a lesson', async () => {
