@@ -179,7 +179,8 @@ main {
   filter: grayscale(1);
 }
 
+/* Only a click on a blank spot puts the focus here. */
 main:focus-visible {
-  outline-offset: -2px;
+  outline: none;
 }
 </style>

@@ -49,6 +49,8 @@ export function useLastAddresses(): void {
       const screen = screenOf(route.path)
       // Do not remember a lesson link, which should open only once, or the Lab's query, which would replace a newer run.
       if (screen === undefined || route.query['lesson'] !== undefined) return
+      // The tour only shows this form, and the user has not begun it.
+      if (route.query['view'] === 'own-engine') return
       addressesByScreen.set(screen.name, screen.name === 'lab' ? route.path : address)
     },
     { immediate: true },

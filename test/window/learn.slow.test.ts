@@ -81,6 +81,7 @@ it('shows all 22 statements with Enter alone, and leaves neither a table nor a p
     await page.keyboard.press('Enter')
   }
   await page.getByText('22 of 22 seen').waitFor()
+  expect(await page.getByRole('link', { name: 'Data' }).getAttribute('href')).toBe('#/data')
   await until('only the example table is left', async () => (await tableNames()).join() === 'people')
   expect((await api.tracing.state.query()).pauses).toEqual([])
 })

@@ -5,6 +5,7 @@ export const en = {
   open: 'Take the tour',
   start: 'Start with the goal',
   resume: 'Continue with statement {number}',
+  done: 'Continue with the lessons',
   seenOf: '{seen} of {count} seen',
   seen: 'Seen',
   toLessons: 'Back to the lessons',
@@ -79,12 +80,12 @@ export const en = {
     put: {
       title: 'Writing a row',
       says: 'A KvPut passes through the service, Storage, the engine, Raft, the state machine and the raw engine.',
-      look: 'This is a real write to the example table. Press F10 or “Next step” to follow it down.',
+      look: 'This is a real write to the example table. Press F10 or “Next step” until it reaches the raw engine.',
     },
     get: {
       title: 'Reading a row',
       says: 'A KvGet passes through the service, Storage, the engine’s reader and the raw engine.',
-      look: 'Press F10 or “Next step” to follow this read. It adds nothing to the log.',
+      look: 'Press F10 or “Next step” to follow this read. The engine opens a reader, and adds nothing to the log.',
     },
     states: {
       title: 'Two states',

@@ -7,6 +7,7 @@ export const zhCN: Texts<typeof en> = {
   open: '开始导览',
   start: '从目标开始',
   resume: '从第 {number} 条继续',
+  done: '继续学习课程',
   seenOf: '已看 {seen}/{count}',
   seen: '已看',
   toLessons: '返回课程',
@@ -81,12 +82,12 @@ export const zhCN: Texts<typeof en> = {
     put: {
       title: '写入一行',
       says: 'KvPut 依次经过服务层、Storage、引擎、Raft、状态机和底层引擎。',
-      look: '这是对示例表的一次真实写入。按 F10 或点“下一步”，跟着它往下走。',
+      look: '这是对示例表的一次真实写入。按 F10 或点“下一步”，直到它到达底层引擎。',
     },
     get: {
       title: '读取一行',
       says: 'KvGet 依次经过服务层、Storage、引擎的 reader 和底层引擎。',
-      look: '按 F10 或点“下一步”跟随这次读取，它不会写日志。',
+      look: '按 F10 或点“下一步”跟随这次读取。引擎会打开一个 reader，不会写日志。',
     },
     states: {
       title: '两种状态',

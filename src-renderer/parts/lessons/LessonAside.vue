@@ -75,7 +75,7 @@ function focusControl(): void {
 /** Takes the focus back if a step has removed or disabled its button, but not from where the user has moved it. */
 function keepFocus(): void {
   const focused = document.activeElement
-  const isLost = focused === document.body || focused === panel.value || focused?.matches(':disabled') === true
+  const isLost = focused === panel.value || focused?.matches('body, main, :disabled') === true
   if (isLost && canContinue) focusControl()
 }
 watch([panel, isAsking, isReady, isBusy, canAdvance], keepFocus, { flush: 'post' })

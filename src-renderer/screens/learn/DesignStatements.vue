@@ -14,14 +14,23 @@ const { t } = useI18n()
 const session = useSessionStore()
 const tour = useTourStore()
 const isSeen = (number: number) => tour.seenNumbers.includes(number)
-const nextNumber = computed(() => designStatements.find(({ number }) => !isSeen(number))?.number ?? 1)
+const nextNumber = computed(() => designStatements.find(({ number }) => !isSeen(number))?.number)
 const labelOf = (action: string, number: number) => t('tour.ofStatement', { action, number })
 </script>
 
 <template>
   <div class="statements stack one-column gap-4">
     <TourCard>
-      <ActionButton :primary="!tour.statement" large :disabled="!session.isRunning" @click="tour.show(nextNumber)">
+      <ActionButton v-if="nextNumber === undefined" :primary="!tour.statement" large @click="$router.push('/learn')">
+        {{ t('tour.done') }}
+      </ActionButton>
+      <ActionButton
+        v-else
+        :primary="!tour.statement"
+        large
+        :disabled="!session.isRunning"
+        @click="tour.show(nextNumber)"
+      >
         {{ nextNumber === 1 ? t('tour.start') : t('tour.resume', { number: nextNumber }) }}
       </ActionButton>
     </TourCard>

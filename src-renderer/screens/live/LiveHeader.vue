@@ -126,6 +126,14 @@ function beginRequest({ detail: clicks }: MouseEvent): void {
 </template>
 
 <style scoped>
+/* The tour scrolls to its place, and asks for "Next step" there. */
+.touring header {
+  position: sticky;
+  top: 0;
+  z-index: 2;
+  background: var(--color-surface);
+}
+
 /* A lesson leaves only "Back" here, which needs no line of its own. */
 @media (min-width: 600px) {
   header.in-lesson {

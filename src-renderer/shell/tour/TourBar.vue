@@ -6,6 +6,7 @@ import { computed, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { RouterLink, useRouter } from 'vue-router'
 import { designStatements } from '#app/browser/common/design-statements'
+import { useLiveStore } from '#renderer/services/live/live-store'
 import { describeError } from '#renderer/services/messages/describe-error'
 import { TOUR_ADDRESS, useTourStore } from '#renderer/services/stores/tour-store'
 import { useTracingStore } from '#renderer/services/stores/tracing-store'
@@ -36,6 +37,13 @@ function next(): void {
 // Enter leads through the whole tour, even past a screen that focuses a field of its own.
 const nextButton = useTemplateRef<{ readonly $el: HTMLElement }>('nextButton')
 watch(readyPlace, () => readyPlace.value && nextButton.value?.$el.focus(), { flush: 'post' })
+// When a flow ends, "Next step" is disabled and loses the focus.
+const live = useLiveStore()
+watch(
+  () => live.shown?.trigger?.kind === 'result',
+  (hasEnded) => hasEnded && document.activeElement?.matches('body, main, :disabled') && nextButton.value?.$el.focus(),
+  { flush: 'post' },
+)
 </script>
 
 <template>
@@ -104,8 +112,13 @@ watch(readyPlace, () => readyPlace.value && nextButton.value?.$el.focus(), { flu
 
 :global([data-pointed]) {
   outline: 2px solid var(--color-accent) !important;
-  outline-offset: 2px !important;
+  outline-offset: 4px !important;
   scroll-margin: var(--space-4);
+}
+
+/* The boxes inside a store are close to each other. */
+:global([data-part][data-pointed]) {
+  outline-offset: 1px !important;
 }
 
 :global(:where([data-pointed])) {

@@ -89,7 +89,11 @@ const statements: ReadonlyArray<Omit<DesignStatement, 'number'>> = [
   {
     id: 'bytes',
     section: 'architecture',
-    code: { decodeCommand: 'engine/command/command-codec.ts', RawWriteBatch: 'raw-engines/raw-write-batch.ts' },
+    code: {
+      decodeCommand: 'engine/command/command-codec.ts',
+      readBytesPair: 'engine/command/command-codec.ts',
+      RawWriteBatch: 'raw-engines/raw-write-batch.ts',
+    },
   },
   {
     id: 'put',

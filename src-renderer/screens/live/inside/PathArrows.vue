@@ -32,7 +32,7 @@ i {
 }
 
 .down {
-  background: color-mix(in srgb, var(--color-line-strong) 30%, transparent);
+  background: color-mix(in srgb, var(--color-line-strong) 60%, transparent);
 }
 
 .up {
