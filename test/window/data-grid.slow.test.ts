@@ -15,6 +15,8 @@ id,name,price,seen,note
 2,李四,9.99
 `
 
+const overflowOf = (element: { scrollWidth: number; clientWidth: number }) => element.scrollWidth - element.clientWidth
+
 async function tabTo(page: Page, target: Locator): Promise<void> {
   await target.waitFor()
   const focused = target.and(page.locator(':focus'))
@@ -63,19 +65,18 @@ it(
     await peopleTable(apiOfPage(page))
     await page.evaluate(goToAddress, '/data')
     await cell('alan').first().waitFor()
+    await expect.poll(() => page.locator('.row-list').evaluate(overflowOf)).toBe(0)
 
     await importByKeyboard(page)
     await page.locator('[role=grid]:focus').waitFor()
     // Like a fast typist, this never waits for a cell to be saved.
     await press(page, 'ArrowRight', 'Enter', ...'Ann', 'Tab', ...'7.25', 'Enter')
-    await press(page, 'ArrowDown', 'ArrowLeft', 'Enter', ...'Ben', 'Enter')
+    await press(page, 'ArrowDown', 'ArrowLeft', ...'Ben', 'Enter')
     await page.getByRole('row', { name: /Ben.*9\.99.*NULL/ }).waitFor()
     await page.getByRole('row', { name: /Ann.*7\.25/ }).waitFor()
     await page.locator('[role=grid]:focus').waitFor()
 
     expect(await widthOf('Ann')).toBeLessThan(90)
-    const overflowOf = (element: { scrollWidth: number; clientWidth: number }) =>
-      element.scrollWidth - element.clientWidth
     expect(await cell(':00.123').evaluate(overflowOf)).toBe(0)
     await cell('Ann').dragTo(cell('9.99'))
     await page.getByText('2 rows selected').waitFor()

@@ -169,6 +169,16 @@ export const useRowStore = defineStore('row', () => {
     return { value, row }
   }
 
+  /** Reads a row after a change. It ignores a failure, because the change itself has succeeded. */
+  const reread = (key: Uint8Array) => (isSelected(key) ? show(key) : readRow(key).catch(() => undefined))
+
+  /** Undoes a write, unless the row has changed since. */
+  async function revert(key: Uint8Array, written: Uint8Array, before: Uint8Array): Promise<'restored' | 'changed'> {
+    const { isSet } = await client.keyspace.compareAndSet.mutate({ key: rawKey(key), expected: written, value: before })
+    await reread(key)
+    return isSet ? 'restored' : 'changed'
+  }
+
   /** Deletes a row. The returned `putBack` undoes that, unless the row has since been written or has expired. */
   async function remove(key: Uint8Array) {
     const { timestamp, copy } = await client.keyspace.delete.mutate({ key: rawKey(key) })
@@ -181,8 +191,7 @@ export const useRowStore = defineStore('row', () => {
     }
     const putBack = async () => {
       const { result } = await restore()
-      // Ignore a failed reread, because the change itself has succeeded.
-      await (isSelected(key) ? show(key) : readRow(key).catch(() => undefined))
+      await reread(key)
       return result
     }
     return { putBack, losesExpiry: copy !== undefined }
@@ -208,6 +217,7 @@ export const useRowStore = defineStore('row', () => {
     readStoredValue,
     locate,
     write,
+    revert,
     remove,
     clear,
   }

@@ -84,12 +84,13 @@ const selection = useRowSelection(dataRoute)
 const isAdding = ref(false)
 const isEditing = ref(false)
 const isDrawerOpen = ref(false)
-const { keysToDelete, isConfirmingDelete, countToDelete, remove, removeSelected, canUndo, undo } = useRowRemoval({
-  table,
-  selection,
-  isAdding,
-  close,
-})
+const { keysToDelete, isConfirmingDelete, countToDelete, remove, removeSelected, canUndo, undo, addUndo } =
+  useRowRemoval({
+    table,
+    selection,
+    isAdding,
+    close,
+  })
 
 const canWrite = computed(() => session.view?.capabilities.write === true)
 const whyReadOnly = computed(() => {
@@ -169,6 +170,7 @@ function selectRows(markedRows: MarkedRows): void {
 }
 
 async function add(): Promise<void> {
+  if ((await rowsView.value?.finishEdit()) === false) return
   if (isAdding.value || !(await mayDiscardVisible())) return
   selection.dropSeveral()
   void updateQuery({ view: undefined })
@@ -177,6 +179,7 @@ async function add(): Promise<void> {
 }
 
 async function edit(): Promise<void> {
+  if ((await rowsView.value?.finishEdit()) === false) return
   if (isAdding.value && !(await mayDiscardVisible())) return
   isAdding.value = false
   isEditing.value = true
@@ -310,6 +313,8 @@ provideDataCommands({
           :whole-keys="table === 'all'"
           :is-empty
           :why-read-only="canWrite ? whyReadOnly : t('data.readOnly')"
+          :is-form-open="isAdding || isEditing"
+          @edited="addUndo"
           @select="selectRows"
           @open="isDrawerOpen = true"
           @add="add"
@@ -360,10 +365,11 @@ provideDataCommands({
         <RowDetail
           v-else-if="keyHex !== undefined"
           :key="keyHex"
-          v-model:editing="isEditing"
+          :editing="isEditing"
           :regions
           :region-id="regionOfKey"
           :can-write="canChangeRow"
+          @update:editing="$event ? edit() : (isEditing = false)"
           @remove="row.selectedRow && remove([row.selectedRow.key])"
           @close="close"
         />

@@ -91,10 +91,11 @@ function onBlur({ target }: FocusEvent): void {
   if (isOpen && document.activeElement !== target && !cell.conflict && !cell.error) void edit.save()
 }
 
-useUnsavedInput(() => edit.isChanged.value && !edit.isBusy.value)
+// The guard takes its first result as unchanged, but a typed character has changed the cell already.
+useUnsavedInput(() => field.value !== null && edit.isChanged.value && !edit.isBusy.value)
 onMounted(() => {
   field.value?.focus({ preventScroll: true })
-  field.value?.select()
+  if (!cell.isTyped) field.value?.select()
 })
 </script>
 

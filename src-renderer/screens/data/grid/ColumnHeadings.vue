@@ -43,6 +43,8 @@ const { t } = useI18n()
   position: sticky;
   top: 0;
   z-index: 2;
+  /* The last handle reaches beyond its column. */
+  overflow-x: clip;
   border-bottom: 1px solid var(--color-line);
   background: var(--color-surface);
   line-height: 18px;
@@ -50,6 +52,10 @@ const { t } = useI18n()
 
 .names {
   background: inherit;
+}
+
+.names > .fixed {
+  z-index: 2;
 }
 
 .name {
@@ -62,15 +68,16 @@ const { t } = useI18n()
 
 .edge {
   position: absolute;
-  inset: 0 0 0 auto;
-  width: 10px;
-  background: linear-gradient(var(--color-line), var(--color-line)) right center / 1px 60% no-repeat;
+  inset: 0 -6px 0 auto;
+  z-index: 1;
+  width: 13px;
+  background: linear-gradient(var(--color-line), var(--color-line)) center / 1px 60% no-repeat;
   cursor: col-resize;
   touch-action: none;
 }
 
 .edge:hover,
 .edge:active {
-  background: linear-gradient(var(--color-accent), var(--color-accent)) right center / 2px 100% no-repeat;
+  background: linear-gradient(var(--color-accent), var(--color-accent)) center / 2px 100% no-repeat;
 }
 </style>

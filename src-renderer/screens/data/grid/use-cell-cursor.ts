@@ -147,7 +147,7 @@ export function useCellCursor(options: CursorOptions) {
     activeIndex,
     activePlace,
     selectedPlaces,
-    moveTo,
+    moveToColumn,
     moveByKey,
     rowAfter,
     selectAllColumns,

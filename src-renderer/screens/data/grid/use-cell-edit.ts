@@ -3,7 +3,13 @@ import { computed, onScopeDispose, ref, shallowRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { useRouter } from 'vue-router'
 import type { RowColumn } from '#database/model/rows/row-columns'
-import { inputOfCell, isUnchanged, valueOfInput, type CellInput } from '#renderer/parts/tables/cell-input'
+import {
+  inputOfCell,
+  isUnchanged,
+  valueOfInput,
+  withTypedText,
+  type CellInput,
+} from '#renderer/parts/tables/cell-input'
 import {
   hasOnlyReadableCells,
   isFullyLoaded,
@@ -18,6 +24,7 @@ import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import { notice } from '#renderer/services/notice'
 import type { PairView } from '#tools/inspection/keys/pair-page'
 import type { RowTable } from '#tools/inspection/keys/row-view'
+import type { RowChange } from '../rows/delete-rows'
 import { useLossNotice } from '../rows/use-loss-notice'
 import { conflictOf, type WriteConflict } from '../rows/write-conflict'
 import { formOfValue, MAX_EDITED_BYTES, parseValue, type ValueFormat } from '../values/value-input'
@@ -31,6 +38,8 @@ export interface EditedCell {
   readonly definition: RowColumn | undefined
   readonly format: ValueFormat
   readonly input: CellInput
+  /** Whether the edit began with a typed character, which has replaced the value. */
+  readonly isTyped: boolean
   /** The whole row as the user last saw it. The other columns are kept from it. */
   readonly base: StoredValue
   readonly conflict?: WriteConflict | undefined
@@ -43,8 +52,13 @@ export type CellEdit = ReturnType<typeof useCellEdit>
 /**
  * Edits one cell of the selected row, and saves it with a compare-and-set of the whole row.
  * @param whyReadOnly returns the reason why a row cannot be changed, if there is one
+ * @param onSaved receives each change that can be undone
  */
-export function useCellEdit(table: () => RowTable | undefined, whyReadOnly: (pair: PairView) => string | undefined) {
+export function useCellEdit(
+  table: () => RowTable | undefined,
+  whyReadOnly: (pair: PairView) => string | undefined,
+  onSaved: (change: RowChange) => void,
+) {
   const { t } = useI18n()
   const client = useApiClient()
   const rowStore = useRowStore()
@@ -62,8 +76,11 @@ export function useCellEdit(table: () => RowTable | undefined, whyReadOnly: (pai
   // A click elsewhere saves and navigates. If saving fails, the guard of unsaved input must still find the text.
   onScopeDispose(useRouter().beforeEach(() => (isBusy.value ? settled() : undefined)))
 
-  /** Opens the editor, or says why not. A value that is too long or has no single column opens the row's form. */
-  async function begin(pair: PairView, column: PlacedColumn): Promise<void> {
+  /**
+   * Opens the editor, or says why not. A value that is too long or has no single column opens the row's form.
+   * @param typed the character that replaces the value
+   */
+  async function begin(pair: PairView, column: PlacedColumn, typed?: string): Promise<void> {
     if (isBusy.value || cell.value !== undefined) return
     const reason = whyReadOnly(pair) ?? (column.isKey ? t('data.grid.keyIsFixed') : undefined)
     if (reason !== undefined) return refuse(reason)
@@ -73,9 +90,18 @@ export function useCellEdit(table: () => RowTable | undefined, whyReadOnly: (pai
         ? { value: pair.value, row: pair.row }
         : await rowStore.readStoredValue(rawKey(pair.key.bytes))
       if (base.value === undefined) return refuse(t('data.noSuchKey'))
+      // The user may have opened a form while the value was loading.
+      if (whyReadOnly(pair) !== undefined) return
       const field = fieldOf(base, column)
-      if (field === undefined || field.input.filled?.isHidden === true) await runCommand('data.edit')
-      else cell.value = { pair, column, base, ...field }
+      const isTyped = typed !== undefined
+      if (field === undefined || field.input.filled?.isHidden === true) {
+        // The form would put the next characters into its first field, whichever column that is.
+        if (isTyped) refuse(t('data.grid.needsForm'))
+        else await runCommand('data.edit')
+      } else {
+        const input = isTyped ? withTypedText(field.input, typed, false) : field.input
+        cell.value = { pair, column, base, ...field, input, isTyped }
+      }
     })
     isBusy.value = false
   }
@@ -118,6 +144,8 @@ export function useCellEdit(table: () => RowTable | undefined, whyReadOnly: (pai
       ...expiry,
     })
     if (present === undefined) {
+      const before = base.value
+      if (before !== undefined) onSaved({ key: pair.key, putBack: () => rowStore.revert(key, value, before) })
       if (definition !== undefined) reportLosses([definition], [valueOfInput(input, definition)])
       return undefined
     }
@@ -146,5 +174,11 @@ export function useCellEdit(table: () => RowTable | undefined, whyReadOnly: (pai
     }
   }
 
-  return { cell, isBusy, isChanged, begin, update, save, close, settled }
+  /** Saves the open cell, if any, and resolves to whether the editor is closed. It never overwrites after a conflict. */
+  async function finish(): Promise<boolean> {
+    if (cell.value !== undefined) await settled()
+    return cell.value === undefined || (cell.value.conflict === undefined && (await save()))
+  }
+
+  return { cell, isBusy, isChanged, begin, update, save, finish, close, settled }
 }

@@ -43,6 +43,11 @@ const stepRequests = useStepRequests()
 
 /** The definition of the row's table, or undefined for a pair without columns. */
 const table = computed(() => rowsStore.tables.get(rowStore.selectedRow?.row?.tableId ?? 0))
+/** The start of the title, such as `id = `. The names of several key columns would leave no room for their values. */
+const keyLabel = computed(() => {
+  const [first, second] = table.value?.columns.filter(({ keyPosition }) => keyPosition !== undefined) ?? []
+  return first === undefined || second !== undefined ? '' : `${first.name} = `
+})
 /** The columns for the edit form. A row with unreadable parts has none and is edited as bytes, or those parts would be lost. */
 const editedColumns = computed(() =>
   hasOnlyReadableCells(rowStore.selectedRow?.row) ? table.value?.columns : undefined,
@@ -96,7 +101,9 @@ async function startSteppedRewrite({ key }: ShownRow): Promise<string | undefine
 <template>
   <article v-if="rowStore.selectedRow">
     <header class="row gap-1">
-      <h2 class="mono grow clipped" :title="rowStore.selectedRow.key.text">{{ keyName(rowStore.selectedRow.key) }}</h2>
+      <h2 class="mono grow clipped" :title="rowStore.selectedRow.key.text">
+        {{ keyLabel }}{{ keyName(rowStore.selectedRow.key) }}
+      </h2>
       <template v-if="canWrite && rowStore.selectedRow.value">
         <IconButton :label="t('data.edit')" :icon="Pencil" :size="15" :aria-pressed="isEditing" @click="toggleForm" />
         <IconButton :label="t('data.delete', 1)" :icon="Trash2" :size="15" @click="emit('remove')" />

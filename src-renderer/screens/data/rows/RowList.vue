@@ -7,6 +7,7 @@ import StoreBadge from '#renderer/parts/nodes/StoreBadge.vue'
 import { useRowsStore } from '#renderer/parts/tables/rows-store'
 import type { TableRegions } from '#renderer/parts/tables/use-regions'
 import { provideCommands } from '#renderer/services/commands/command-registry'
+import { onMac } from '#renderer/services/commands/platform'
 import { runCommand } from '#renderer/services/commands/run-command'
 import { errorMessageOf } from '#renderer/services/messages/describe-error'
 import ActionButton from '#renderer/ui/ActionButton.vue'
@@ -44,7 +45,7 @@ const { regions, table, tableName, selection, edit, isFiltered, wholeKeys } = de
 const emit = defineEmits<{ select: [rows: MarkedRows]; open: [] }>()
 
 const HEIGHTS_PX = { region: 40, row: 31, rest: 31 } as const
-const RESIZE_STEPS_PX: Readonly<Record<string, number>> = { '+': 24, '=': 24, '-': -24 }
+const RESIZE_STEPS_PX: Readonly<Record<string, number>> = { ArrowRight: 24, ArrowLeft: -24 }
 const { t } = useI18n()
 const activeId = useId()
 const rowsStore = useRowsStore()
@@ -131,7 +132,7 @@ function reveal(index: number): void {
   revealActiveColumn()
 }
 
-async function editCell(index: number, place: number): Promise<void> {
+async function editCell(index: number, place: number, typed?: string): Promise<void> {
   await edit.settled()
   const line = lines.value[index]
   const column = placedColumns.value[place]
@@ -141,9 +142,9 @@ async function editCell(index: number, place: number): Promise<void> {
   await nextTick()
   // The user may have chosen to keep other input.
   if (!isOnlyRow()) return
-  cursor.moveTo(index, place)
+  cursor.moveToColumn(place)
   reveal(index)
-  await edit.begin(line.row, column)
+  await edit.begin(line.row, column, typed)
 }
 
 /** Saves the edited cell. With a `step` of 1 or -1, it then edits the next or the previous cell that is not a key. */
@@ -185,21 +186,28 @@ provideCommands([
   },
 ])
 
+/** Whether a key types a character, also with AltGr or Option. Space and `?` remain shortcuts. */
+const isCharacter = ({ key, ctrlKey, altKey, metaKey }: KeyboardEvent) =>
+  /^[^ ?]$/u.test(key) && !metaKey && (onMac ? !ctrlKey : ctrlKey === altKey)
+
 function onKey(event: KeyboardEvent): void {
-  if (event.target !== scroller.value || event.altKey) return
+  if (event.target !== scroller.value) return
   const { key } = event
-  const reachedIndex = cursor.moveByKey(event)
+  const reachedIndex = event.altKey ? undefined : cursor.moveByKey(event)
   const column = placedColumns.value[activePlace.value]
   const resizeStepPx = RESIZE_STEPS_PX[key]
   if (reachedIndex !== undefined) reveal(reachedIndex)
-  else if (event.ctrlKey || event.metaKey) {
+  else if (isCharacter(event) && activeIndex.value >= 0) void editCell(activeIndex.value, activePlace.value, key)
+  else if (event.altKey) {
+    if (!event.shiftKey || resizeStepPx === undefined || column === undefined) return
+    resize(column, column.widthPx + resizeStepPx)
+  } else if (event.ctrlKey || event.metaKey) {
     if (key === 'a') cursor.selectAll()
     else if (key === 'c') void runCommand('data.copyCells')
     else return
   } else if (key === 'Enter' || key === 'F2') void editCell(activeIndex.value, activePlace.value)
   else if (key === ' ' && event.shiftKey) cursor.selectAllColumns()
   else if (key === ' ') emit('open')
-  else if (resizeStepPx !== undefined && column !== undefined) resize(column, column.widthPx + resizeStepPx)
   else return
   event.preventDefault()
 }
@@ -305,13 +313,15 @@ defineExpose({
 
 <style scoped>
 .row-list {
+  margin-bottom: 2px;
   user-select: none;
   contain: strict;
 }
 
 .row-list:focus-visible {
-  outline-offset: -2px;
-  border-radius: var(--radius-large);
+  /* The rows would cover a ring inside the list. */
+  outline-offset: 0;
+  border-radius: var(--radius-small);
 }
 
 /* The active cell shows the focus. */

@@ -20,13 +20,14 @@ import type { RowTable } from '#tools/inspection/keys/row-view'
 import type { TableDetail, TableNode } from '#tools/inspection/tables/table-view-types'
 import { useCellEdit } from '../grid/use-cell-edit'
 import { useRowFiles } from '../row-files/use-row-files'
+import type { RowChange } from './delete-rows'
 import type { MarkedRows } from './marked-rows'
 import RowList from './RowList.vue'
 import type { RowListFilter } from './use-row-list'
 import type { RowSelection } from './use-row-selection'
 
 /** The rows view of a table: the bar of its regions, a filter, and the list of rows. */
-const { list, regions, node, table, selection, wholeKeys, isEmpty, whyReadOnly } = defineProps<{
+const { list, regions, node, table, selection, wholeKeys, isEmpty, whyReadOnly, isFormOpen } = defineProps<{
   list: RowListFilter
   regions: TableRegions
   /** The open table, or undefined for the list of all keys. */
@@ -41,11 +42,14 @@ const { list, regions, node, table, selection, wholeKeys, isEmpty, whyReadOnly }
   isEmpty: boolean
   /** The reason why the rows cannot be changed, if there is one. */
   whyReadOnly: string | undefined
+  /** Whether the form of a row is open. No cell can be edited then, because the two writes would conflict. */
+  isFormOpen: boolean
 }>()
 const emit = defineEmits<{
   select: [rows: MarkedRows]
   open: []
   add: []
+  edited: [change: RowChange]
   saveAll: [table: TableNode]
   importRows: [detail: TableDetail]
 }>()
@@ -57,7 +61,11 @@ const canWrite = computed(() => whyReadOnly === undefined)
 const tableName = computed(() => (node === undefined ? '' : `${node.schema}.${node.name}`))
 const edit = useCellEdit(
   () => table,
-  ({ key }) => whyReadOnly ?? (isSqlKey(key) ? t('data.managedBySql') : undefined),
+  ({ key }) => {
+    if (isFormOpen) return t('data.grid.formIsOpen')
+    return whyReadOnly ?? (isSqlKey(key) ? t('data.managedBySql') : undefined)
+  },
+  (change) => emit('edited', change),
 )
 // By now, the user has agreed to discard the input. A cell that is being saved must stay, because that may fail.
 watch(selection.marked, () => edit.isBusy.value || edit.close())
@@ -125,6 +133,7 @@ const rowMenu = computed(() => [
 ])
 
 defineExpose({
+  finishEdit: edit.finish,
   focus: () => rowList.value?.focus(),
   scrollToRegion: (regionId: number) => rowList.value?.scrollToRegion(regionId),
 })

@@ -10,31 +10,35 @@ import { useSessionStore } from '#renderer/services/stores/session-store'
 import { formatCount } from '#renderer/ui/format'
 import { keyInSentence } from '#renderer/ui/values/key-parts'
 import type { KeyView } from '#tools/inspection/keys/key-view'
+import type { RestoreView } from '#tools/inspection/keys/keyspace'
 
 /** The number of requests that are sent concurrently. */
 const BATCH_SIZE = 8
 
-interface DeletedRow extends Awaited<ReturnType<ReturnType<typeof useRowStore>['remove']>> {
+/** The deletion of a row or the edit of a cell, which `putBack` undoes. */
+export interface RowChange {
   readonly key: KeyView
+  readonly putBack: () => Promise<RestoreView['result'] | 'changed'>
+  readonly losesExpiry?: boolean
 }
 
 /**
- * Returns functions that delete rows and undo deletions, the latest first. Notices report the results, and `select`
+ * Returns functions that delete rows and undo changes, the latest first. Notices report the results, and `select`
  * receives the restored rows.
  */
 export function useDeleteRows(select: (keys: readonly KeyView[]) => void) {
   const { t, locale } = useI18n()
   const rowStore = useRowStore()
   const session = useSessionStore()
-  const deletions = shallowReactive<Array<readonly DeletedRow[]>>([])
+  const changes = shallowReactive<Array<readonly RowChange[]>>([])
   watch(
     () => session.generation,
-    () => deletions.splice(0),
+    () => changes.splice(0),
   )
   /** The keys that are being deleted, in hex. Deleting a row twice would hide its value from the undo. */
   const keysInFlight = new Set<string>()
   /** The latest deletion while it is in flight. It resolves with the rows that it has deleted. */
-  const deletionInFlight = shallowRef<Promise<readonly DeletedRow[]>>()
+  const deletionInFlight = shallowRef<Promise<readonly RowChange[]>>()
 
   /** Returns the title of a notice, which names a single row and counts several. */
   function noticeTitle(name: 'deleted' | 'notDeleted' | 'restored' | 'notRestored', keys: readonly KeyView[]): string {
@@ -71,7 +75,7 @@ export function useDeleteRows(select: (keys: readonly KeyView[]) => void) {
     const hexKeys = keys.map(({ bytes }) => bytesToHex(bytes))
     if (hexKeys.some((hex) => keysInFlight.has(hex))) return undefined
     for (const hex of hexKeys) keysInFlight.add(hex)
-    const deletedRows: DeletedRow[] = []
+    const deletedRows: RowChange[] = []
     const remainingKeys = new Set(keys)
     let error: SerializedSandboxError | undefined
     const removeOne = async (key: KeyView) => {
@@ -93,7 +97,7 @@ export function useDeleteRows(select: (keys: readonly KeyView[]) => void) {
       notice.value = { kind: 'error', title: noticeTitle('notDeleted', keys), error }
       return keys
     }
-    deletions.push(deletedRows)
+    changes.push(deletedRows)
     const counts = { count: formatCount(deletedRows.length, locale.value), all: formatCount(keys.length, locale.value) }
     const title = error === undefined ? noticeTitle('deleted', keys) : t('data.partlyDeleted', counts)
     const text = deletedRows.some(({ losesExpiry }) => losesExpiry) ? t('data.undoLosesExpiry') : undefined
@@ -101,18 +105,18 @@ export function useDeleteRows(select: (keys: readonly KeyView[]) => void) {
     return [...remainingKeys]
   }
 
-  /** Restores the rows of a deletion. After an error, the next undo retries the remaining ones. */
-  async function undo(deletion: readonly DeletedRow[] | undefined): Promise<void> {
-    if (deletion === undefined || !deletions.includes(deletion)) return
-    deletions.splice(deletions.indexOf(deletion), 1)
+  /** Restores the rows of a change. After an error, the next undo retries the remaining ones. */
+  async function undo(change: readonly RowChange[] | undefined): Promise<void> {
+    if (change === undefined || !changes.includes(change)) return
+    changes.splice(changes.indexOf(change), 1)
     const restoredKeys: KeyView[] = []
     const lostKeys: KeyView[] = []
     const reasons = new Set<string>()
-    const remainingRows = new Set(deletion)
+    const remainingRows = new Set(change)
     let error: SerializedSandboxError | undefined
     /** Whether a retryable error has stopped the undo. An old value that the store has removed does not stop it. */
     let canRetry = false
-    const restoreOne = async (row: DeletedRow) => {
+    const restoreOne = async (row: RowChange) => {
       try {
         const result = await row.putBack()
         if (result === 'restored') restoredKeys.push(row.key)
@@ -128,12 +132,12 @@ export function useDeleteRows(select: (keys: readonly KeyView[]) => void) {
         else if (remainingRows.delete(row)) lostKeys.push(row.key)
       }
     }
-    if ((await runInBatches(deletion, restoreOne, () => !canRetry)) === 'closed') return
+    if ((await runInBatches(change, restoreOne, () => !canRetry)) === 'closed') return
     const rowsToRetry = [...remainingRows]
     const failed = [...lostKeys, ...rowsToRetry.map(({ key }) => key)]
     const title = failed.length > 0 ? noticeTitle('notRestored', failed) : noticeTitle('restored', restoredKeys)
     if (rowsToRetry.length > 0) {
-      deletions.push(rowsToRetry)
+      changes.push(rowsToRetry)
       notice.value = { kind: 'undo', title, error, undo: () => void undo(rowsToRetry) }
     } else if (error === undefined) {
       const why = reasons.size > 1 ? 'both' : [...reasons][0]
@@ -142,12 +146,13 @@ export function useDeleteRows(select: (keys: readonly KeyView[]) => void) {
     if (restoredKeys.length > 0) select(restoredKeys)
   }
 
-  /** Undoes the latest deletion. If that is still in flight, waits for it first. */
-  const undoLatest = async () => undo((await deletionInFlight.value) ?? deletions.at(-1))
+  /** Undoes the latest change. If a deletion is still in flight, waits for it first. */
+  const undoLatest = async () => undo((await deletionInFlight.value) ?? changes.at(-1))
 
   return {
     remove,
+    addUndo: (change: RowChange) => void changes.push([change]),
     undo: undoLatest,
-    canUndo: computed(() => deletions.length > 0 || deletionInFlight.value !== undefined),
+    canUndo: computed(() => changes.length > 0 || deletionInFlight.value !== undefined),
   }
 }

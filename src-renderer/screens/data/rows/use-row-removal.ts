@@ -48,6 +48,6 @@ export function useRowRemoval({ table, selection, isAdding, close }: RowRemovalO
     else await remove(keysToDelete.value)
   }
 
-  const { canUndo, undo } = deletions
-  return { keysToDelete, isConfirmingDelete, countToDelete, remove, removeSelected, canUndo, undo }
+  const { canUndo, undo, addUndo } = deletions
+  return { keysToDelete, isConfirmingDelete, countToDelete, remove, removeSelected, canUndo, undo, addUndo }
 }

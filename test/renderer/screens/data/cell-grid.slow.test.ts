@@ -76,6 +76,35 @@ describe('editing a cell', () => {
     }
   })
 
+  it.each(['7', '-', 'e'])('replaces the value when the user types %s', async (key) => {
+    await open()
+    await press(key)
+    await press('Enter')
+    await press(' ')
+    expect([stored(), screen.get('aside h2').text()]).toEqual([[1n, key, 2], 'id = 1'])
+  })
+
+  it('is never open together with the form', async () => {
+    await open()
+    await type('desk')
+    await runCommand('data.edit')
+    await flushPromises()
+    screen.get<HTMLElement>('.row-list').element.focus()
+    await press('Enter')
+    expect([stored()?.[1], field().exists(), screen.find('aside form').exists()]).toEqual(['desk', false, true])
+  })
+
+  it('is undone, unless the row has changed since', async () => {
+    await open()
+    for (const key of ['a', 'Enter', 'b', 'Enter']) await press(key)
+    await runCommand('data.undo')
+    expect(stored()).toEqual([1n, 'a', 2])
+    keyspace.addRow(1, 1n, 'a', 9)
+    await runCommand('data.undo')
+    expect(stored()).toEqual([1n, 'a', 9])
+    expect(notice.value).toMatchObject({ text: 'It has been changed or deleted since.' })
+  })
+
   it('moves with Tab across rows, and writes no unchanged cell', async () => {
     keyspace.addRow(1, 2n, 'desk', 3)
     await open()
