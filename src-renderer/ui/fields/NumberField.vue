@@ -7,6 +7,7 @@ const { error, hint, min, max, step } = defineProps<{
   label: string
   error?: string | undefined
   hint?: string | undefined
+  placeholder?: string | undefined
   min?: number | undefined
   max?: number | undefined
   step?: number | undefined
@@ -50,6 +51,7 @@ function stepBy(direction: number): void {
         role="spinbutton"
         autocomplete="off"
         :value="text"
+        :placeholder
         :disabled
         :aria-valuemin="min"
         :aria-valuemax="max"
@@ -64,3 +66,9 @@ function stepBy(direction: number): void {
     </div>
   </FieldFrame>
 </template>
+
+<style scoped>
+input::placeholder {
+  font-family: var(--font-ui);
+}
+</style>

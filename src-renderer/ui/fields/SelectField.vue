@@ -1,4 +1,5 @@
 <script setup lang="ts" generic="Value extends string | number">
+import { ChevronDown } from '@lucide/vue'
 import { computed, useId } from 'vue'
 import FieldFrame from './FieldFrame.vue'
 
@@ -18,17 +19,35 @@ const noteId = computed(() => (error || hint ? `${id}-note` : undefined))
 
 <template>
   <FieldFrame :control-id="id" :label :error :hint>
-    <select
-      :id
-      v-model="selectedValue"
-      class="control"
-      :disabled
-      :aria-invalid="error ? true : undefined"
-      :aria-describedby="noteId"
-    >
-      <option v-for="option in options" :key="option.value" :value="option.value" :disabled="option.disabled">
-        {{ option.label }}
-      </option>
-    </select>
+    <div class="flex relative shrinkable">
+      <select
+        :id
+        v-model="selectedValue"
+        class="control"
+        :disabled
+        :aria-invalid="error ? true : undefined"
+        :aria-describedby="noteId"
+      >
+        <option v-for="option in options" :key="option.value" :value="option.value" :disabled="option.disabled">
+          {{ option.label }}
+        </option>
+      </select>
+      <ChevronDown class="arrow quiet" :size="14" aria-hidden="true" />
+    </div>
   </FieldFrame>
 </template>
+
+<style scoped>
+select.control {
+  padding-right: 24px;
+  appearance: none;
+  text-overflow: ellipsis;
+}
+
+.arrow {
+  position: absolute;
+  top: calc(50% - 7px);
+  right: 7px;
+  pointer-events: none;
+}
+</style>

@@ -109,7 +109,7 @@ function selectFile(files: FileList | null | undefined): void {
       <NumberField
         v-model="typedSkippedLines"
         :label="t('data.files.skip')"
-        :hint="t('data.files.skipHint')"
+        :placeholder="t('data.files.skipHint')"
         :error="isSkipValid ? undefined : t('data.files.skipWrong')"
         :min="0"
       />

@@ -5,7 +5,6 @@ import { isVisibleColumn, rowFormatOf } from '#database/model/rows/row-columns'
 import { TimeZone } from '#database/model/rows/time-zone'
 import { text } from '#renderer/locales/text'
 import ErrorCard from '#renderer/parts/notices/ErrorCard.vue'
-import { translateText } from '#renderer/services/messages/translate-text'
 import { notice } from '#renderer/services/notice'
 import ActionButton from '#renderer/ui/ActionButton.vue'
 import CheckField from '#renderer/ui/fields/CheckField.vue'
@@ -18,6 +17,7 @@ import type { TableDetail } from '#tools/inspection/tables/table-view-types'
 import { previewOfCell } from '../values/value-preview'
 import type { ApprovedFile } from './chosen-file'
 import FileFields from './FileFields.vue'
+import FileNotes from './FileNotes.vue'
 import RefusalList from './RefusalList.vue'
 import RowProgressBar from './RowProgressBar.vue'
 import TransferDialog from './TransferDialog.vue'
@@ -187,7 +187,7 @@ async function startImport(fromLine: number): Promise<void> {
     </template>
     <template #details>
       <RefusalList :refusals="progress.refused" />
-      <p v-for="(note, at) in notes" :key="at" class="small quiet">{{ translateText(t, note) }}</p>
+      <FileNotes :notes />
       <ErrorCard v-if="shownError" :error="shownError" />
     </template>
     <template #footer>

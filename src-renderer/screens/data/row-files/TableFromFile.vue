@@ -20,6 +20,7 @@ import type { TableDetail } from '#tools/inspection/tables/table-view-types'
 import { previewOfCell } from '../values/value-preview'
 import type { ApprovedFile } from './chosen-file'
 import FileFields from './FileFields.vue'
+import FileNotes from './FileNotes.vue'
 import RefusalList from './RefusalList.vue'
 import { tableNameOfFile, useTablePlan } from './use-table-plan'
 
@@ -127,7 +128,7 @@ async function create(): Promise<void> {
       <template v-if="dryRun">
         <p v-if="dryRun.refused > 0" class="alarm">{{ rowsText('refused', dryRun.refused) }}</p>
         <RefusalList :refusals="dryRun.refusals" />
-        <p v-for="(note, at) in dryRun.notes" :key="at" class="small quiet">{{ translateText(t, note) }}</p>
+        <FileNotes :notes="dryRun.notes" />
       </template>
       <ErrorCard v-if="shownError" :error="shownError" />
     </fieldset>

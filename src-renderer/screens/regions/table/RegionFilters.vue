@@ -19,7 +19,7 @@ const { choices } = defineProps<{
   choices: RegionChoices
   /** The number of regions with each concern; undefined until loaded. */
   counts: Readonly<Record<RegionConcern, number>> | undefined
-  /** Whether the filter "differs" is on. */
+  /** Whether the filter "Find mismatches" is on. */
   isComparing: boolean
 }>()
 const emit = defineEmits<{ change: [change: Partial<RegionChoices>]; compare: [isOn: boolean]; enter: [] }>()
@@ -108,7 +108,6 @@ defineExpose({ focus: () => textField.value?.focus() })
 }
 
 .choice {
-  position: relative;
   flex: 0 1 120px;
 }
 
@@ -126,25 +125,5 @@ defineExpose({ focus: () => textField.value?.focus() })
   padding-left: 10px;
   border-color: var(--color-line);
   border-radius: var(--radius-large);
-}
-
-.choice :deep(.control) {
-  padding-right: var(--space-6);
-  appearance: none;
-  background-image: none;
-  text-overflow: ellipsis;
-}
-
-.choice::after {
-  content: '';
-  position: absolute;
-  top: calc(50% - 5px);
-  right: 11px;
-  width: 6px;
-  height: 6px;
-  border: solid var(--color-text-muted);
-  border-width: 0 1.5px 1.5px 0;
-  rotate: 45deg;
-  pointer-events: none;
 }
 </style>
