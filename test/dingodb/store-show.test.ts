@@ -37,7 +37,7 @@ describe('store show on DingoDB', () => {
   it('prints the server, the commands, and the timeline of a split on its leader and on a follower', async () => {
     const { run } = await open()
     const { stdout } = await run('store show 20001')
-    expect(stdout).toMatch(/Version +DingoDB 4\.0\.0\nDisk +373 GiB free of 931 GiB/)
+    expect(stdout).toMatch(/Version +DingoDB 4\.0\.0\nDisk of the machine +373 GiB free of 931 GiB/)
     expect(stdout).toMatch(/1004 .* 80003 +Split off 80004 at .* done/)
     expect(stdout).toContain("Timeline of job 1004. It began at 2026-12-31 16:43:53.275 on the store's clock.")
     expect(stdout).toContain('3,035  Appling SplitRequest')
@@ -53,7 +53,7 @@ describe('store show on DingoDB', () => {
     await run('snapshot save a')
     for (const command of ['store show 20001', 'store show 20001 --saved a']) {
       const { stdout } = await run(command)
-      expect(stdout).toMatch(/Version +DingoDB 4\.0\.0\nDisk +373/)
+      expect(stdout).toMatch(/Version +DingoDB 4\.0\.0\nDisk of the machine +373/)
       expect(stdout).toContain('The coordinators lack 1 of them')
       expect(stdout).toMatch(/1001 .* DELETING .* no Raft node/)
       expect(stdout).toMatch(/1002 .* ORPHAN .* no Raft node +\d+ +1 +\d+ +no such replica +NEW\n/)
@@ -91,7 +91,7 @@ describe('store show on DingoDB', () => {
     await cluster.stop(store)
     const { status, stdout, stderr } = await run('store show 20001')
     expect(status).not.toBe(0)
-    expect(stdout).toMatch(/Disk +unknown.*Last heartbeat +\d+ s ago\n$/s)
+    expect(stdout).toMatch(/Disk of the machine +unknown.*Last heartbeat +\d+ s ago\n$/s)
     expect(stderr).toContain('RPC_UNAVAILABLE')
     expect((await run('store show 7')).stderr).toContain('no store 7')
   })

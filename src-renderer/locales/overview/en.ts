@@ -17,7 +17,7 @@ export const en = {
     free: '{free} of {total} free',
     leads: 'Regions that it leads',
     leadsOf: '{leaders} of {all}',
-    disk: 'Disk used',
+    disk: 'Host disk used',
     heartbeat: 'Last heartbeat',
     unknown: 'unknown',
     never: 'never',

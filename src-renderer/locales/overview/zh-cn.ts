@@ -18,7 +18,7 @@ export const zhCN: Texts<typeof en> = {
     free: '可用 {free}，共 {total}',
     leads: '担任 leader 的 Region',
     leadsOf: '{leaders}/{all}',
-    disk: '磁盘已用',
+    disk: '主机磁盘已用',
     heartbeat: '最近一次心跳',
     unknown: '未知',
     never: '从未收到',

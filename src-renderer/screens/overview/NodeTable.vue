@@ -379,7 +379,7 @@ td :deep(.menu-button) {
   }
 
   .disk {
-    width: 84px;
+    width: 100px;
   }
 
   /* All columns stay in view on a laptop. */

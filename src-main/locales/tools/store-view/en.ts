@@ -6,7 +6,7 @@ export const en = {
     address: 'Address for clients',
     raftAddress: 'Address for Raft',
     version: 'Version',
-    disk: 'Disk',
+    disk: 'Disk of the machine',
     memory: 'Memory of the machine',
     peakMemory: 'Peak memory of the process',
     heartbeat: 'Last heartbeat',

@@ -8,7 +8,7 @@ export const zhCN: Texts<typeof en> = {
     address: '客户端地址',
     raftAddress: 'Raft 地址',
     version: '版本',
-    disk: '磁盘',
+    disk: '机器磁盘',
     memory: '机器内存',
     peakMemory: '进程内存峰值',
     heartbeat: '最近一次心跳',

@@ -50,6 +50,11 @@ it('Stores has only Files for a coordinator', async () => {
   expect(inputsOf('inspection.engine')).toEqual([{ nodeId: 22_001 }])
 })
 
+it('Stores lists each store with its state and its number of regions', async () => {
+  const screen = await open('/stores?store=22001', someSession())
+  expect(screen.get('nav a').text()).toMatch(/^S1\s*Running\s*0 regions$/)
+})
+
 it('Stores shows no other store in place of an unknown one', async () => {
   expect((await open('/stores?store=7')).text()).toContain('The store was not found')
 })
