@@ -15,7 +15,7 @@ export const en = {
   leader: 'Leader',
   follower: 'Follower',
   term: 'term {term}',
-  heartbeatFresh: 'under {seconds} s ago',
+  heartbeatFresh: '< {seconds} s ago',
   ago: '{age} ago',
   role: {
     leader: 'leader',

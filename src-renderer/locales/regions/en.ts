@@ -141,7 +141,7 @@ export const en = {
     amount: '{count} difference in {regions} | {count} differences in {regions}',
     csv: 'Export CSV',
     json: 'Export JSON',
-    filter: 'differs',
+    filter: 'Find mismatches',
     allProblems: 'All problems',
     noMatch: 'No difference matches the filter.',
     none: {

@@ -139,7 +139,7 @@ export const zhCN: Texts<typeof en> = {
     amount: '{regions} 中有 {count} 处差异',
     csv: '导出 CSV',
     json: '导出 JSON',
-    filter: '不一致',
+    filter: '查找不一致',
     allProblems: '全部问题',
     noMatch: '没有符合筛选条件的差异。',
     none: {

@@ -341,7 +341,7 @@ export const en = {
       jobs: 'the tab “History” of the region',
       route: '“Edit this connection” in the menu of the cluster',
       locks: '“Locks” on the Data screen',
-      drop: 'allow changes, then use the button under “All regions”, with the filter “differs”',
+      drop: 'allow changes, then use the button under “All regions”, with the filter “Find mismatches”',
       routeOfSaved: 'in the connection, before you save the cluster again',
     },
     ...problemMessages.en,

@@ -338,7 +338,7 @@ export const zhCN: Texts<typeof en> = {
       jobs: '该 Region 的“历史”页',
       route: '集群菜单中的“编辑此连接”',
       locks: '“数据”页面的“锁”',
-      drop: '先允许更改，再在“全部 Region”中选择“不一致”，使用那里的按钮',
+      drop: '先允许更改，再在“全部 Region”中选择“查找不一致”，使用那里的按钮',
       routeOfSaved: '先修改连接，再重新保存集群',
     },
     ...problemMessages.zhCN,

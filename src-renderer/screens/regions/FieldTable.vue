@@ -52,11 +52,11 @@ const haveAllResponded = computed(() => replicas.every(({ fields }) => fields !=
       <tbody>
         <tr v-for="row in rows" :key="row.label">
           <th scope="row" class="quiet">{{ row.label }}</th>
-          <td v-if="row.shared && haveAllResponded" :colspan="cellsOf(row).length">
+          <td v-if="row.shared && haveAllResponded" class="shared" :colspan="cellsOf(row).length">
             <span class="node row wrap">
               <StoreBadge v-for="storeId in row.shared.storeIds" :key="storeId" :store-id />
               <span :class="{ quiet: row.shared.storeIds }">{{ row.shared.text }}</span>
-              <span v-if="!isRaw" class="same row gap-1 grow small quiet nowrap">
+              <span v-if="!isRaw" class="same row gap-1 small quiet nowrap">
                 <Check :size="13" aria-hidden="true" />{{ t('regions.fields.same') }}
               </span>
             </span>
@@ -106,16 +106,21 @@ td {
   overflow-wrap: normal;
 }
 
-.same {
-  flex: 1 0 auto;
+.shared {
+  padding-inline: 0;
 }
 
-/* Leads the value across the columns that share it. */
-.same::before {
-  content: '';
-  flex: 1;
-  margin: 0 var(--space-1);
-  border-top: 1px dotted color-mix(in srgb, var(--color-line-strong) 60%, transparent);
+/* One band across the columns that share the value. */
+.shared > .node {
+  justify-content: center;
+  min-height: 27px;
+  padding: 2px var(--space-2);
+  border-radius: var(--radius-small);
+  background: var(--color-canvas);
+}
+
+.same {
+  padding-left: var(--space-2);
 }
 
 .raw tbody {

@@ -7,7 +7,7 @@ export const en = {
     leader: 'Leader',
     engine: 'Engine',
     term: 'Term',
-    log: 'Log index: saved · applied',
+    log: 'Log: saved · applied',
     index: 'Vector index',
     name: 'Name',
     table: 'Table · partition',

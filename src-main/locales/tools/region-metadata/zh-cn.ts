@@ -9,7 +9,7 @@ export const zhCN: Texts<typeof en> = {
     leader: 'Leader',
     engine: '引擎',
     term: '任期',
-    log: '日志索引：已保存 · 已应用',
+    log: '日志：已保存 · 已应用',
     index: '向量索引',
     name: '名称',
     table: '表 · 分区',

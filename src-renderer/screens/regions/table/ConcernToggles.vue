@@ -9,7 +9,7 @@ const { chosen, counts } = defineProps<{
   chosen: readonly RegionConcern[]
   /** The counts for the whole cluster; undefined until loaded. */
   counts: Readonly<Record<RegionConcern, number>> | undefined
-  /** Whether the "differs" filter is on. It queries the stores, and replaces the other filters. */
+  /** Whether the "Find mismatches" filter is on. It queries the stores, and replaces the other filters. */
   isComparing: boolean
 }>()
 const emit = defineEmits<{ change: [concerns: readonly RegionConcern[]]; compare: [isOn: boolean] }>()

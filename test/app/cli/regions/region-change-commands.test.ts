@@ -49,7 +49,7 @@ describe('with three stores', () => {
     const { stdout } = await run('show', String(regionId))
     expect(stdout).toContain('The coordinators and all 3 stores agree on the metadata.')
     expect(stdout).toMatch(
-      /^ +COORDINATORS +S1 +S2 +S3\nState( +NORMAL){4}\nTerm +-( +\d+){3}\nLog index: saved · applied +-/m,
+      /^ +COORDINATORS +S1 +S2 +S3\nState( +NORMAL){4}\nTerm +-( +\d+){3}\nLog: saved · applied +-/m,
     )
     expect(stdout).toMatch(/^The same on all nodes that answer:\n {2}Epoch +1-1$/m)
     expect(stdout).toMatch(new RegExp(`^Region ${regionId}: NORMAL, epoch 1-1\n`))

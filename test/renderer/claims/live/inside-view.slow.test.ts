@@ -220,7 +220,7 @@ describe('the view inside a store', () => {
       expect(page.texts('.aside dd')).toContain('30 regions')
       await user.clickOn('[data-part=regionMeta] button')
       expect(page.texts('.aside dt')).toEqual(expect.arrayContaining(['Reports every', 'Last report']))
-      expect(page.texts('.aside dd')).toEqual(expect.arrayContaining(['NORMAL, record epoch 1', 'under 3 s ago']))
+      expect(page.texts('.aside dd')).toEqual(expect.arrayContaining(['NORMAL, record epoch 1', '< 3 s ago']))
       expect(page.click('inside.open.records')).toBe(true)
       await page.until(() => page.router.currentRoute.value.path === '/stores')
       expect(page.router.currentRoute.value.query['family']).toBe('meta')

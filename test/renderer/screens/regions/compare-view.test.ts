@@ -75,7 +75,7 @@ describe('comparison of the coordinators with the stores', () => {
     expect(api.router.currentRoute.value.fullPath).toBe('/regions/1055')
   })
 
-  it('is the filter "differs" of all regions, and keeps the other filters', async () => {
+  it('is the filter "Find mismatches" of all regions, and keeps the other filters', async () => {
     api.answers.set('inspection.regionRows', () => somePage(0, 100, 77))
     api.answers.set('tables.tree', () => [])
     const view = await open('en', '/regions?view=table&text=orders')
@@ -84,7 +84,7 @@ describe('comparison of the coordinators with the stores', () => {
     const toggle = async () => {
       await view
         .findAll('button')
-        .find((button) => button.text() === 'differs')
+        .find((button) => button.text() === 'Find mismatches')
         ?.trigger('click')
       await flushPromises()
     }
