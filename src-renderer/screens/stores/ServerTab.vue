@@ -61,7 +61,7 @@ const inspect = () => changeQuery({ inspect: formatEntityParam({ kind: 'store', 
     </dl>
     <ActionButton v-if="fields || error" class="self-start" @click="inspect">{{ t('stores.inspect') }}</ActionButton>
     <!-- A remote cluster would have to send all its jobs for this list. -->
-    <section v-if="!session.remote" class="stack one-column gap-2">
+    <section v-if="view && !session.remote" class="stack one-column gap-2">
       <h3 class="bold">{{ t('history.list.title') }}</h3>
       <EventList :node-id="node.nodeId" roomy />
     </section>
