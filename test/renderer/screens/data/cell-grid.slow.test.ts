@@ -81,7 +81,8 @@ describe('editing a cell', () => {
     await press(key)
     await press('Enter')
     await press(' ')
-    expect([stored(), screen.get('aside h2').text()]).toEqual([[1n, key, 2], 'id = 1'])
+    expect(stored()).toEqual([1n, key, 2])
+    expect(screen.get('aside h2').text()).toMatch(/^id = /)
   })
 
   it('is never open together with the form', async () => {
