@@ -162,6 +162,7 @@ export async function openSandbox(machine: Machine, options: SandboxOptions): Pr
     askPermission: askToRun,
   })
   const workbench: Workbench = new Workbench({
+    clock,
     disk: env.disk,
     runner: machine.createEngineRunner(shutdown.signal),
     builtInEngines: machine.engines.map(({ name }) => name),

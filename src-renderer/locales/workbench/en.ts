@@ -54,6 +54,7 @@ export const en = {
     resources: { name: 'Wasted space', text: 'Old files remain, or reads become slow' },
   },
   state: {
+    stopped: 'no result',
     waiting: 'waiting',
     running: 'running',
     passed: 'passed',
@@ -97,6 +98,10 @@ export const en = {
       text: 'Only what POSIX guarantees: a power loss can lose any file name whose directory was not synced.',
     },
   },
+  testOf: 'Test {at} of {all}',
+  elapsed: '{time} since the start',
+  stopped: 'You stopped the tests',
+  stoppedText: 'This test did not finish, so it has no result. Finished tests keep theirs.',
   stopTesting: 'Stop testing',
   testAgain: 'Run again',
 
@@ -108,7 +113,7 @@ export const en = {
   foundEarlierWith: '{run}, found in an earlier test with seed {seed}',
   enough: '{left} of {all} steps is enough to show it. | {left} of {all} steps are enough to show it.',
   sameAs: 'Probably the same bug that “{run}” has found. Fix that one first.',
-  outdated: 'Found before the last change of the code. The tests run again.',
+  outdated: 'Found before the last change of the code.',
   bugOf: 'Finding {at} of {all}',
   previous: 'Previous bug',
   next: 'Next bug',
@@ -220,6 +225,7 @@ export const en = {
   promises: {
     title: 'Promises of this raw engine',
     promise: 'Promise',
+    dash: 'A dash means that the engine does not say, that it was not measured, or that a cluster does not need it.',
     says: 'It says',
     does: 'It does',
     needed: 'A cluster needs',

@@ -53,6 +53,7 @@ export const zhCN: Texts<typeof en> = {
     resources: { name: '空间浪费', text: '旧文件残留，或读取变慢' },
   },
   state: {
+    stopped: '无结果',
     waiting: '等待中',
     running: '运行中',
     passed: '已通过',
@@ -90,6 +91,10 @@ export const zhCN: Texts<typeof en> = {
     ext4: { name: 'ext4（默认）', text: '与大多数 Linux 机器一样，新文件同步之后，断电不会丢失其文件名。' },
     strict: { name: '严格', text: '只提供 POSIX 的保证：目录未同步时，断电可能丢失其中的文件名。' },
   },
+  testOf: '第 {at} 项测试，共 {all} 项',
+  elapsed: '已用时 {time}',
+  stopped: '你已停止测试',
+  stoppedText: '此项测试未完成，因此没有结果。已完成的测试会保留结果。',
   stopTesting: '停止测试',
   testAgain: '重新运行',
 
@@ -101,7 +106,7 @@ export const zhCN: Texts<typeof en> = {
   foundEarlierWith: '{run}，在之前的测试中用种子 {seed} 发现',
   enough: '{all} 步中只需 {left} 步即可重现。',
   sameAs: '很可能与“{run}”发现的是同一个错误，请先修复那一个。',
-  outdated: '这是上次修改代码之前发现的错误，测试正在重新运行。',
+  outdated: '这是上次修改代码之前发现的错误。',
   bugOf: '第 {at} 处失败，共 {all} 处',
   previous: '上一个错误',
   next: '下一个错误',
@@ -212,6 +217,7 @@ export const zhCN: Texts<typeof en> = {
   promises: {
     title: '此底层引擎的承诺',
     promise: '承诺',
+    dash: '短横线表示引擎未声明、未测量，或集群不需要。',
     says: '声明',
     does: '实际',
     needed: '集群需要',

@@ -11,7 +11,7 @@ import { useEngineMessages } from './use-engine-messages'
 const { engine, needed } = defineProps<{
   engine: TestedEngineView
   needed: TestedEngineView['declared']
-  /** Whether to start collapsed, because a bug matters more. A broken guarantee expands it anyway. */
+  /** Whether to start collapsed, because a bug or the progress of the tests matters more. A broken guarantee expands it anyway. */
   isFolded: boolean
 }>()
 
@@ -77,6 +77,7 @@ const rows = computed(() => {
         </tr>
       </tbody>
     </table>
+    <p class="mt-2">{{ t('workbench.promises.dash') }}</p>
     <p v-if="engine.ignoredCapabilities?.length" class="broken breaks mt-2">
       {{ t('engines.ignoredCapabilities', { names: engine.ignoredCapabilities.join(', ') }) }}
     </p>

@@ -15,8 +15,9 @@ import { runVerdict } from '#tools/workbench/common/run-verdict'
 import type { RunName } from '#tools/workbench/run-events'
 import TestRow from './TestRow.vue'
 
-const { runs } = defineProps<{
+const { runs, isStopped } = defineProps<{
   runs: readonly RunView[]
+  isStopped: boolean
   chosen: RunName | 'calls' | undefined
 }>()
 const emit = defineEmits<{ choose: [run: RunName | 'calls'] }>()
@@ -47,15 +48,15 @@ const rows = computed(() =>
     const bugsLabel = bugCount === 0 ? t('workbench.state.sameBug') : t('workbench.state.bugs', bugCount)
     const verdict = result && !result.waitsFor ? runVerdict(result) : 'waiting'
     const status = state === 'running' ? 'running' : verdict === 'failed' ? 'bugs' : verdict
-    const label = status === 'bugs' ? bugsLabel : t(`workbench.state.${status}`)
+    const label = status === 'bugs' ? bugsLabel : t(`workbench.state.${isStopped && !result ? 'stopped' : status}`)
     const summary =
       status === 'running'
         ? progress === undefined
-          ? '…'
+          ? label
           : t('workbench.progress', { percent: Math.round(100 * progress) })
         : status === 'passed'
           ? formatCount(result?.checks ?? 0, locale.value)
-          : status === 'waiting' && !result
+          : status === 'waiting' && !result && !isStopped
             ? ''
             : label
     return { run, status, label, summary, share: progress } as const

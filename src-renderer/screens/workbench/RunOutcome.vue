@@ -10,7 +10,7 @@ import { uncalledMethods } from '#tools/workbench/common/uncalled-methods'
 import type { RunResult, TestedEngineView } from '#tools/workbench/run-events'
 import { useEngineMessages } from './use-engine-messages'
 
-/** Shows the outcome of a test that found no bugs or has not ended. The slot holds the buttons. */
+/** Shows the outcome of a test that found no bugs or has not ended. The default slot holds the buttons. */
 const { name, engine, all } = defineProps<{
   /** The name of the engine. */
   name: string
@@ -18,6 +18,7 @@ const { name, engine, all } = defineProps<{
   run: RunView
   /** All tests, to show their totals once they have ended without bugs. */
   all: readonly RunView[] | undefined
+  isStopped: boolean
 }>()
 
 const { t, locale } = useI18n()
@@ -73,6 +74,11 @@ const formatTotals = ({ checks, tookMs }: { readonly checks: number; readonly to
       <h2 class="headline">{{ t('workbench.waits') }}</h2>
       <p>{{ t('workbench.waitsFor', { run: t(`workbench.run.${run.result.waitsFor}.name`) }) }}</p>
     </template>
+    <template v-else-if="isStopped && !run.result">
+      <p>{{ t(`workbench.run.${run.run}.name`) }}</p>
+      <h2 class="headline">{{ t('workbench.stopped') }}</h2>
+      <p>{{ t('workbench.stoppedText') }}</p>
+    </template>
     <template v-else>
       <p>{{ t(`workbench.run.${run.run}.name`) }}</p>
       <h2 class="headline">
@@ -90,10 +96,11 @@ const formatTotals = ({ checks, tookMs }: { readonly checks: number; readonly to
       <p v-for="(note, at) in [...(run.result?.gaps ?? []), ...(run.result?.notes ?? [])]" :key="at">
         <AdviceText :text="engineText(note)" />
       </p>
-      <p v-if="run.result && run.result.checks > 0">
+      <p v-if="run.result && run.result.checks > 0 && run.state !== 'running'">
         {{ t('workbench.checks', formatTotals(run.result), run.result.checks) }}
       </p>
     </template>
+    <slot name="progress" />
     <div class="flex gap-2 mt-5"><slot /></div>
   </section>
 </template>

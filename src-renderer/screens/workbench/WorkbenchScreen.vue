@@ -43,6 +43,7 @@ import { useChosenFinding } from './findings/use-chosen-finding'
 import OperationsView from './OperationsView.vue'
 import RunList from './RunList.vue'
 import RunOutcome from './RunOutcome.vue'
+import TestProgress from './TestProgress.vue'
 import UnfinishedTest from './UnfinishedTest.vue'
 import { useEngineMessages } from './use-engine-messages'
 import { useLinkedOperations } from './use-linked-operations'
@@ -233,7 +234,7 @@ provideCommands(
       <ActionButton quiet @click="updateQuery({ view: undefined })">{{ t('workbench.calls.test') }}</ActionButton>
     </template>
     <template v-else-if="engine && !view?.error && !onWebsite()" #commands>
-      <ActionButton quiet @click="runAction(t('workbench.stopTesting'), workbench.stopTesting)">
+      <ActionButton v-if="view?.testing" quiet @click="runAction(t('workbench.stopTesting'), workbench.stopTesting)">
         {{ t('workbench.stopTesting') }}
       </ActionButton>
       <ActionButton quiet :disabled="isKindUnknown" @click="startCluster()">
@@ -269,6 +270,7 @@ provideCommands(
       <RunList
         v-if="engine && !withheld"
         :runs
+        :is-stopped="view.isStopped === true"
         :chosen="isShowingCalls ? 'calls' : isShowingAll || view.error ? undefined : run?.run"
         @choose="showRun"
       />
@@ -334,14 +336,22 @@ provideCommands(
             v-else-if="run"
             :name
             :engine="view.observed"
-            :run="view.observed ? run : { ...run, state: 'running' }"
+            :run="view.observed || view.isStopped ? run : { ...run, state: 'running' }"
             :all="isShowingAll ? runs : undefined"
+            :is-stopped="view.isStopped === true"
           >
+            <template #progress><TestProgress v-if="view.testing" v-bind="view.testing" :runs /></template>
             <ActionButton v-if="isAllDone && !onWebsite()" primary large @click="startCluster()">
               {{ t('workbench.startCluster') }}
             </ActionButton>
             <ActionButton v-if="run.result?.waitsFor" large @click="testAll">{{ t('workbench.testAll') }}</ActionButton>
-            <ActionButton v-else-if="run.result" large @click="testAgain">{{ t('workbench.testAgain') }}</ActionButton>
+            <ActionButton
+              v-else-if="view.isStopped || (run.result && !view.testing)"
+              :primary="!run.result"
+              large
+              @click="testAgain"
+              >{{ t('workbench.testAgain') }}</ActionButton
+            >
           </RunOutcome>
           <EngineCode
             v-if="engine.location && (!onWebsite() || codeStepIndex >= 0)"
@@ -361,14 +371,17 @@ provideCommands(
             :chosen="view.fileSystem"
             @choose="chooseFileSystem"
           />
-          <p v-if="view.firstSeed !== undefined && !view.error && !onWebsite()" class="small quiet copyable mt-5">
+          <p
+            v-if="view.firstSeed !== undefined && !view.testing && !view.error && !onWebsite()"
+            class="small quiet copyable mt-5"
+          >
             {{ t('workbench.firstSeed', { seed: view.firstSeed }) }}
           </p>
           <EngineGuarantees
             v-if="view.observed && !withheld"
             :engine="view.observed"
             :needed="view.needed"
-            :is-folded="finding !== undefined"
+            :is-folded="finding !== undefined || view.testing !== undefined || view.isStopped === true"
           />
         </template>
       </div>

@@ -60,7 +60,9 @@ export const workbenchRouter = router({
   allowAccess: procedure
     .input(z.strictObject({ stopped: z.enum(['tests', 'file']), scope: z.enum(['path', 'all']) }))
     .mutation(({ ctx, input }) => ctx.workbench.allowAccess(input.stopped, input.scope)),
-  stopTesting: procedure.mutation(({ ctx }) => ctx.workbench.stopTesting()),
+  stopTesting: procedure.mutation(({ ctx }) => {
+    ctx.workbench.stopTesting()
+  }),
   testAgain: procedure.mutation(({ ctx }) => {
     ctx.workbench.testAgain()
   }),

@@ -45,6 +45,10 @@ export interface WorkbenchView {
   /** The capabilities that a cluster needs from an engine. */
   readonly needed: TestedEngineView['declared']
   readonly runs: readonly RunView[]
+  /** The progress of the tests, or undefined unless they are running or shrinking their findings. */
+  readonly testing?: { readonly startedAtMs: number; readonly endedRuns: number } | undefined
+  /** Whether the user has stopped the latest tests. */
+  readonly isStopped?: boolean
   /** The seed at which the runs of the latest test begin. */
   readonly firstSeed?: number | undefined
   /** Why the engine cannot be tested, such as a syntax error. */

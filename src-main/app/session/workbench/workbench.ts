@@ -1,6 +1,7 @@
 import { dirname } from 'node:path'
 import { Emitter } from '#base/emitter'
 import type { FileSystem } from '#base/env/common/file-systems'
+import type { Clock } from '#base/env/time/clock'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { LinkedAbortController } from '#base/linked-abort-controller'
 import { SerialQueue } from '#base/queues'
@@ -42,6 +43,7 @@ const MAX_REPRODUCTION_MS = 30_000
 
 export interface WorkbenchParts extends ExampleCopyParts {
   readonly runner: EngineRunner
+  readonly clock: Clock
   readonly builtInEngines: readonly RawEngineName[]
   readonly trustedEngines: TrustedCode
   /** Returns the seed at which the runs of the next test begin. */
@@ -62,6 +64,7 @@ export class Workbench {
   readonly #selectionQueue = new SerialQueue()
   #engineId: string | undefined
   #testLoop: { readonly stop: AbortController; readonly ended: Promise<void>; again: () => void } | undefined
+  #interruptController: LinkedAbortController | undefined
   #operationsFile: OperationsFile | undefined
   /** The abort controllers of the replays of {@link replayFile}, by whether a replay reports each step. */
   readonly #replayControllers = new Map<boolean, AbortController>()
@@ -73,7 +76,7 @@ export class Workbench {
   /** Whether the user wants all tests of this engine, even while a basic one fails. */
   #runsAll = false
   #fileSystem: FileSystem = 'ext4'
-  #state: Pick<WorkbenchView, 'observed' | 'runs' | 'error' | 'firstSeed'> = untestedState
+  #state: Pick<WorkbenchView, 'observed' | 'runs' | 'error' | 'firstSeed' | 'testing' | 'isStopped'> = untestedState
 
   constructor(parts: WorkbenchParts) {
     this.#parts = parts
@@ -113,14 +116,16 @@ export class Workbench {
     })
   }
 
-  /** Stops testing and watching the chosen engine. Its results go with it, because they would be incomplete. */
-  stopTesting(): Promise<void> {
-    return this.#selectionQueue.run(async () => {
-      await this.#stopTestLoop()
-      this.#engineId = undefined
-      this.#state = untestedState
-      this.#updateState({})
-    })
+  /** Interrupts the tests until the code changes or the user runs them again. The finished runs keep their results. */
+  stopTesting(): void {
+    if (this.#state.testing === undefined) return
+    this.#interruptController?.abort()
+    // An earlier pass of an interrupted run would look as if this one had passed.
+    const runs = this.#state.runs.map((run) =>
+      run.state === 'running' && run.result?.findings.length === 0 ? { ...run, result: undefined } : run,
+    )
+    this.#updateState({ runs, isStopped: true })
+    this.#resetInterruptedRuns()
   }
 
   /**
@@ -374,7 +379,7 @@ export class Workbench {
       readSavedFailures: () => this.#readSavedFailures(engine),
       keep: (_run, finding) => this.#withSavedRemains(finding),
       onEvent: (event) => {
-        if (!stop.signal.aborted) this.#onTestEvent(event)
+        if (!stop.signal.aborted && this.#state.isStopped !== true) this.#onTestEvent(event)
       },
     })
     let restart = (): void => undefined
@@ -388,7 +393,9 @@ export class Workbench {
     }
     const ended = rerunOnChange(watch, stop.signal, async (changeSignal) => {
       const interruptController = new LinkedAbortController(changeSignal, stop.signal)
-      this.#updateState({ error: undefined })
+      this.#interruptController = interruptController
+      const testing = { startedAtMs: this.#parts.clock.wallTimeMs(), endedRuns: 0 }
+      this.#updateState({ error: undefined, testing, isStopped: false })
       try {
         await tests.run(interruptController.signal, this.#runsAll)
         await tests.shrink(interruptController.signal, true)
@@ -449,8 +456,12 @@ export class Workbench {
       case 'fixed':
         return
       case 'ended':
-      case 'shortened':
+      case 'shortened': {
+        const { testing } = this.#state
+        if (testing !== undefined && event.kind === 'ended')
+          this.#state = { ...this.#state, testing: { ...testing, endedRuns: testing.endedRuns + 1 } }
         this.#updateRun(event.run, { state: 'ended', progress: undefined, result: event.result, isOutdated: false })
+      }
     }
   }
 
@@ -470,7 +481,7 @@ export class Workbench {
         ? { ...run, state: run.result === undefined || run.isOutdated ? ('waiting' as const) : ('ended' as const) }
         : run,
     )
-    this.#updateState({ runs })
+    this.#updateState({ runs, testing: undefined })
   }
 
   #updateRun(run: RunName, changes: Partial<RunView>): void {

@@ -11,12 +11,13 @@ export function useChosenFinding() {
   const workbench = useWorkbenchStore()
   const runs = computed(() => workbench.view?.runs ?? [])
 
-  /** The selected run: the user's choice, else the first with a bug, else the running one. */
+  /** The selected run: the user's choice, else the first with a bug, else the running or stopped one. */
   const run = computed(
     () =>
       runs.value.find((each) => each.run === route.query['run']) ??
       runs.value.find(({ result }) => (result?.findings.length ?? 0) > 0) ??
       runs.value.find(({ state }) => state === 'running') ??
+      runs.value.find(({ state }) => state === 'waiting' && workbench.view?.isStopped === true) ??
       runs.value[0],
   )
   const findings = computed(() => run.value?.result?.findings ?? [])

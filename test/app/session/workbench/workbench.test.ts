@@ -74,6 +74,7 @@ const openOwnEngines = () =>
 
 async function openWorkbench(isInTab = false, trustedEngines?: TrustedCode) {
   const workbench = new Workbench({
+    clock: simulatedEnv({ seed: 1 }).addNode('host').env.clock,
     disk,
     runner: {
       observeEngine: () => Promise.resolve(observed),
@@ -123,15 +124,31 @@ describe('workbench', () => {
     expect(workbench.view.firstSeed).toBe(4711)
   })
 
-  it('interrupts the run when the user stops testing, and shows no verdict', async () => {
-    endOf = ({ signal }) => new Promise((resolve) => signal?.addEventListener('abort', () => resolve()))
+  it('keeps the finished results when the user stops testing, and gives the interrupted run no verdict', async () => {
     const workbench = await openWorkbench()
-    const { view: untested } = workbench
-    await workbench.choose('level')
-    await expect.poll(() => works.length).toBe(1)
-    await workbench.stopTesting()
-    expect(works.map(({ signal }) => signal?.aborted)).toEqual([true])
-    expect(workbench.view).toEqual(untested)
+    const stopInSecondRun = async (start: () => unknown) => {
+      works = []
+      endOf = ({ run, signal }) =>
+        run === 'differential'
+          ? Promise.resolve()
+          : new Promise((resolve) => signal?.addEventListener('abort', () => resolve()))
+      await start()
+      await expect.poll(() => works.length).toBe(2)
+      expect(workbench.view.testing?.endedRuns).toBe(1)
+      workbench.stopTesting()
+      expect(works[1]?.signal?.aborted).toBe(true)
+      expect(workbench.view).toMatchObject({ engine: { title: 'mine.mjs' }, testing: undefined, isStopped: true })
+      expect(workbench.view.runs.slice(0, 2)).toMatchObject([
+        { state: 'ended', result: { checks: 1 } },
+        { state: 'waiting', result: undefined },
+      ])
+    }
+    await stopInSecondRun(() => workbench.chooseOwn(mine))
+    endOf = () => Promise.resolve()
+    changeCode()
+    await expect.poll(() => workbench.view).toMatchObject({ testing: undefined, isStopped: false })
+    expect(states(workbench)).toEqual(new Set(['ended']))
+    await stopInSecondRun(() => workbench.testAgain())
   })
 
   it('allows only an access that was denied, and only in the tests of that engine', async () => {

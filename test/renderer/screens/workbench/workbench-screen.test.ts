@@ -112,6 +112,17 @@ const press = async (screen: Screen, name: string) => {
 const called = (name: string) => api.calls.filter(({ procedure }) => procedure === name).map(({ input }) => input)
 
 describe('workbench screen', () => {
+  it('shows the progress and Stop only while the tests run, and then offers to run them again', async () => {
+    const screen = await open({ ...empty, engine: own, testing: { startedAtMs: 0, endedRuns: 0 } })
+    expect(screen.text()).toMatch(/Stop testing.*Test 1 of 2.*since the start/s)
+    useWorkbenchStore().receive({ ...empty, engine: own, isStopped: true })
+    await flushPromises()
+    expect(screen.get('h2').text()).toBe('You stopped the tests')
+    expect(screen.text()).not.toMatch(/Stop testing|Test 1 of 2|passed/)
+    await press(screen, 'Run again')
+    expect(called('workbench.testAgain')).toHaveLength(1)
+  })
+
   it('names the varied settings with which a bug was found', async () => {
     const screen = await open(withFindings({ ...lostRow, settings: { blockBytes: '64', compaction: 'tiered' } }))
     expect(screen.text()).toContain('Found with the settings blockBytes=64 compaction=tiered')
