@@ -62,8 +62,9 @@ export const en = {
     'hot-key': 'Most requests go to one key',
     append: 'Each new key comes after the last one',
   },
-  /** Why the steady load makes fewer writes. */
   onAverage: 'per second on average',
+  median: 'median',
+  /** Why the steady load makes fewer writes. */
   fewer: {
     now: 'Fewer than {wanted} writes per second get through: each writer waits for its answer before it writes again. {cause}',
     before: 'The average includes a period with fewer writes. Now there are {writes} per second.',
@@ -216,7 +217,7 @@ export const en = {
     ms: 'ms',
     bytes: 'bytes',
     count: 'count',
-    entries: 'entries',
+    entries: 'entry | entries',
     share: 'share of one core',
   },
   line: {

@@ -12,8 +12,8 @@ import TimeChart from './TimeChart.vue'
 const { chart } = defineProps<{
   chart: MetricChart
   hasLabels: boolean
-  /** The average rate that the screen shows elsewhere. It replaces the latest rate, so that the two agree. */
-  average?: string | undefined
+  /** The figure that the table shows. It replaces the latest value, so that the two agree. */
+  summary?: { readonly value: string; readonly note: string } | undefined
 }>()
 
 const { t, locale } = useI18n()
@@ -43,13 +43,15 @@ const valueText = computed(() => {
   <section class="column canvas shrinkable">
     <header class="row nowrap">
       <h3 class="heavy">{{ t(`metrics.figure.${chart.id}`) }}</h3>
-      <span v-if="chart.id === 'response'" class="note small quiet">{{ t('metrics.slowest') }}</span>
+      <span v-if="chart.id === 'response'" class="note small quiet one-line">{{ t('metrics.slowest') }}</span>
       <template v-if="chart.id === 'behind'">
         <StoreBadge v-for="line in chart.lines" :key="line.id" :store-id="line.storeId ?? 0" is-past />
       </template>
       <strong class="at-end heavy numbers">
-        {{ average ?? valueText
-        }}<small class="small quiet">{{ t(average ? 'metrics.onAverage' : `metrics.unit.${chart.unit}`) }}</small>
+        {{ summary?.value ?? valueText
+        }}<small class="small quiet">{{
+          summary?.note ?? t(`metrics.unit.${chart.unit}`, valueText === '1' ? 1 : 2)
+        }}</small>
       </strong>
     </header>
     <div class="room grow-down"><TimeChart :chart :has-labels /></div>

@@ -57,6 +57,12 @@ const phases = computed(() => {
     ...messages.formatMetrics(phase),
   }))
 })
+function summaryOf(chartId: string) {
+  const phase = phases.value.at(-1)
+  if (phase === undefined || cursorAtMs.value !== undefined) return undefined
+  if (chartId === 'writes') return { value: phase.writes, note: t('metrics.onAverage') }
+  return chartId === 'response' ? { value: phase.slowest, note: t('metrics.median') } : undefined
+}
 const periodText = computed(() => {
   if (cursorAtMs.value !== undefined) {
     return t('metrics.cursorAt', { time: formatTime(samples.value[at.value]?.atMs ?? 0, locale.value) })
@@ -70,7 +76,6 @@ const periodText = computed(() => {
 <template>
   <EmptyState v-if="isEmpty" :title="t('metrics.empty')" :text="t('metrics.emptyText')">
     <ActionButton primary @click="writeLoad = 'steady'">{{ t('metrics.emptyAction') }}</ActionButton>
-    <WriteLoadMenu />
   </EmptyState>
   <div v-else class="cost column" @keydown.esc="clearSelection">
     <header class="flex wrap gap-2">
@@ -117,7 +122,7 @@ const periodText = computed(() => {
         :key="chart.id"
         :chart
         :has-labels="place === 0"
-        :average="chart.id === 'writes' && cursorAtMs === undefined ? phases.at(-1)?.writes : undefined"
+        :summary="summaryOf(chart.id)"
       />
     </div>
   </div>
@@ -195,6 +200,13 @@ thead td {
 .charts:has(input:focus-visible) {
   outline: 2px solid var(--color-accent);
   outline-offset: 3px;
+}
+
+@media (min-height: 800px) {
+  th,
+  td {
+    padding-block: 5px;
+  }
 }
 
 @media (max-width: 799px) {

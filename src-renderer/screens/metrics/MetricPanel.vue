@@ -17,7 +17,7 @@ const { at } = useMetricsWindow()
 <template>
   <div class="shrinkable">
     <h3 class="small">
-      {{ t(`metrics.figure.${chart.id}`) }} <span class="quiet regular">{{ t(`metrics.unit.${chart.unit}`) }}</span>
+      {{ t(`metrics.figure.${chart.id}`) }} <span class="quiet regular">{{ t(`metrics.unit.${chart.unit}`, 2) }}</span>
     </h3>
     <ul class="flex wrap small">
       <li v-for="line in chart.lines" :key="line.id" class="inline-row gap-1">

@@ -39,7 +39,7 @@ let plot: uPlot | undefined
 const label = computed(() =>
   t('metrics.chart', {
     title: t(`metrics.figure.${chart.id}`),
-    unit: t(`metrics.unit.${chart.unit}`),
+    unit: t(`metrics.unit.${chart.unit}`, 2),
     range: range.value,
   }),
 )

@@ -78,6 +78,7 @@ describe('metrics screen', () => {
     door.answers.set('writeLoad.start', () => undefined)
     const screen = await open('/metrics', 3, 0)
     expect(screen.text()).toContain('Nothing to measure yet.')
+    expect(screen.findAll('.empty-state button')).toHaveLength(1)
     door.answers.set('tables.jobs', () => [])
     await button(screen, 'Write 100 rows per second')?.trigger('click')
     await flushPromises()
@@ -94,6 +95,7 @@ describe('metrics screen', () => {
     expect(screen.get('h2').text()).toBe('100 writes per second, no errors')
     expect(screen.get('header p').text()).toBe('Since the write load started, whole cluster')
     expect(screen.findAll('.phases tbody td').map((cell) => cell.text())).toEqual(['100', '0', '1.50 ms'])
+    expect(screen.findAll('.charts strong')[1]?.text()).toBe('1.50 msmedian')
   })
 
   it('says why the steady load makes fewer writes, and later why the average is low', async () => {
