@@ -23,10 +23,10 @@ const MAX_SPACIOUS_ROWS_IF_TALL = 22
 const isTallWindow = useMediaQuery('(min-height: 860px)')
 const tight = computed(() => sentences.length > (isTallWindow.value ? MAX_SPACIOUS_ROWS_IF_TALL : MAX_SPACIOUS_ROWS))
 const currentPosition = computed(() => maxOf(sentences.map((item) => item.position).filter((item) => item <= position)))
-const numberDigits = computed(() =>
+const numberLength = computed(() =>
   maxOf(
-    sentences.map(({ number = 0 }) => String(number).length),
-    2,
+    sentences.map(({ number = '' }) => number.length),
+    7,
   ),
 )
 const finalAlarm = computed(() => (sentences.at(-1)?.isAlarm === true ? sentences.at(-1) : undefined))
@@ -34,7 +34,7 @@ const scrollingSentences = computed(() => (finalAlarm.value === undefined ? sent
 </script>
 
 <template>
-  <div class="column shrinkable-height" :style="{ '--digits': numberDigits }">
+  <div class="column shrinkable-height" :style="{ '--number-length': numberLength }">
     <ol class="scroll" :aria-label="label">
       <li v-for="(item, index) in scrollingSentences" :key="index">
         <SentenceRow

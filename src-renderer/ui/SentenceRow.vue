@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import type { ListedSentence } from './listed-sentence'
 
-/** One row of a `SentenceList`. It relies on the list to set the CSS variable `--digits`. */
+/** One row of a `SentenceList`. It relies on the list to set the CSS variable `--number-length`. */
 defineProps<{ sentence: ListedSentence; isCurrent: boolean; tight: boolean }>()
 </script>
 
@@ -28,7 +28,7 @@ defineProps<{ sentence: ListedSentence; isCurrent: boolean; tight: boolean }>()
 
 <style scoped>
 button {
-  grid-template-columns: calc(var(--digits) * 1ch) minmax(0, 1fr);
+  grid-template-columns: calc(var(--number-length) * 6.6px) minmax(0, 1fr);
   align-content: center;
   min-height: 24px;
   padding: 4px 4px 4px 5px;
@@ -53,7 +53,8 @@ button:hover {
 
 .number {
   font-variant-numeric: tabular-nums;
-  text-align: right;
+  font-size: var(--text-small);
+  white-space: nowrap;
 }
 
 .number,

@@ -107,7 +107,25 @@ export const en = {
   shorten: 'Shorten this run',
   isLong: 'This run is too long to read.',
   beingShortened: 'This run is long, and is being shortened.',
-  intro: 'Play this recording of a simulated cluster, then change its past under “Break”.',
+  intro: {
+    place: 'A recording of a simulated cluster',
+    play: 'Play the recording',
+    watch: {
+      title: 'Watch what happens',
+      text: 'The picture shows each store with its log. The story appears here, step by step.',
+    },
+    change: {
+      title: 'Change the past',
+      text: 'Go back to an earlier moment, and open “Break” to kill a store or repair a link.',
+    },
+    compare: {
+      title: 'Compare the endings',
+      text: 'Each change starts a branch. The line “Main” below the picture is the original run.',
+    },
+  },
+  step: 'Step {step}',
+  sameIndex:
+    'Two different entries can have the same number: a new leader continues its own log, so it reuses the numbers of entries that it lacks. Their terms differ.',
   unfold: 'Show setup and other steps',
   fold: 'Hide setup and other steps',
   time: 'Time',

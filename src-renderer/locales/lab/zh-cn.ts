@@ -103,7 +103,16 @@ export const zhCN: Texts<typeof en> = {
   shorten: '缩短这次运行',
   isLong: '这次运行太长，难以阅读。',
   beingShortened: '这次运行很长，正在缩短。',
-  intro: '播放这段模拟集群的记录，再到“制造故障”中改变它的过去。',
+  intro: {
+    place: '一段模拟集群的记录',
+    play: '播放记录',
+    watch: { title: '观察经过', text: '图中是各个 Store 及其日志。事情经过会逐步显示在这里。' },
+    change: { title: '改变过去', text: '回到较早的时刻，打开“制造故障”，终止 Store 或修复链路。' },
+    compare: { title: '比较结局', text: '每次改动都会产生一个分支。图下方的“主线”是原始的运行。' },
+  },
+  step: '第 {step} 步',
+  sameIndex:
+    '两个不同的条目可以有相同的编号：新 leader 接着自己的日志往下写，因此会重用它所缺条目的编号。两者的 term 不同。',
   unfold: '显示设置和其他步骤',
   fold: '隐藏设置和其他步骤',
   time: '时间',

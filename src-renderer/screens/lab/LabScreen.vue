@@ -1,7 +1,7 @@
 <script setup lang="ts">
 import { Bug, ChevronDown, ChevronRight, Link, Search } from '@lucide/vue'
 import { useMediaQuery } from '@vueuse/core'
-import { computed, onActivated, onDeactivated, onMounted, onUnmounted, ref, watch } from 'vue'
+import { computed, onActivated, onDeactivated, onMounted, onUnmounted, ref, useTemplateRef, watch } from 'vue'
 import { useI18n } from 'vue-i18n'
 import { maxOf } from '#base/collections'
 import LiveDiagram from '#renderer/parts/diagram/LiveDiagram.vue'
@@ -24,7 +24,7 @@ import ChallengeCard from './ChallengeCard.vue'
 import CompareView from './CompareView.vue'
 import LabNotes from './LabNotes.vue'
 import OpenRunDialog from './OpenRunDialog.vue'
-import { trackOf } from './region-timeline'
+import { firstIndexReuse, trackOf } from './region-timeline'
 import { requestChartOf } from './requests/request-chart'
 import { useTimeView } from './requests/use-time-view'
 import RunMenu from './RunMenu.vue'
@@ -32,6 +32,7 @@ import RunPanel from './RunPanel.vue'
 import SearchState from './SearchState.vue'
 import BranchList from './tabs/BranchList.vue'
 import BreakTab from './tabs/BreakTab.vue'
+import LabIntro from './tabs/LabIntro.vue'
 import RunTabs from './tabs/RunTabs.vue'
 import StoryTab from './tabs/StoryTab.vue'
 import { useLabTabs } from './tabs/use-lab-tabs'
@@ -125,10 +126,21 @@ watch(
 /** Whether a lesson is asking for a prediction, which the time bar would give away. */
 const isGuessing = computed(() => lesson.inLab !== undefined && lesson.isGuessing)
 
+/** Whether an example still waits at its start, where its title says more than its first event. */
+const isOpening = computed(() => isUnplayed.value && event.value === startEvent.value && lesson.inLab === undefined)
+const indexReusedAt = computed(() => firstIndexReuse(lab.region?.replicas ?? []))
+const panel = useTemplateRef<{ focusPlay(): void }>('panel')
+function playFromIntro(): void {
+  // The story replaces the pressed button.
+  panel.value?.focusPlay()
+  if (!playback.isPlaying.value) playback.toggle()
+}
+
 const subline = computed(() => {
   // A lesson explains the run itself, and must not give its answers away.
   if (lesson.inLab !== undefined) return undefined
-  if (isUnplayed.value || lab.comparedBranch !== undefined) return ''
+  if (lab.comparedBranch !== undefined) return ''
+  if (isUnplayed.value) return plantedBugText.value ?? ''
   const outcome = branch.value?.writeOutcome
   return violationDetails.value ?? (outcome === undefined ? (plantedBugText.value ?? '') : translateText(t, outcome))
 })
@@ -232,12 +244,13 @@ const retry = () =>
     />
     <RunPanel
       v-if="branch && timeline && !search"
-      :headline="lab.comparedBranch ? differenceText : headline"
+      ref="panel"
+      :headline="lab.comparedBranch ? differenceText : isOpening ? title : headline"
       :subline
-      :class="{ 'has-outcome': branch.writeOutcome }"
+      :class="{ 'has-outcome': branch.writeOutcome && !isUnplayed }"
       :is-changing="isSimulating"
       :playback
-      :is-play-primary="isUnplayed && !lesson.inLab"
+      :is-play-primary="isUnplayed && isStoryHidden"
       :time-view="isTimelineOpen && !isGuessing ? timeView : undefined"
       @keydown="onKeyDown"
     >
@@ -250,7 +263,11 @@ const retry = () =>
         <template v-if="lab.branches.length > 1"
           >{{ t('lab.branch') }} <strong>{{ branchLabel(branch.name) }}</strong> ·</template
         >
-        {{ t('lab.at', { event, last: branch.lastEvent, time: formatDurationMs(atMs, locale) }) }}
+        {{
+          isOpening
+            ? t('lab.intro.place')
+            : t('lab.at', { event, last: branch.lastEvent, time: formatDurationMs(atMs, locale) })
+        }}
         <DropdownMenu
           v-if="regionItems.length > 1"
           :label="regionLabel(tableName, lab.region?.regionId ?? 0)"
@@ -321,9 +338,10 @@ const retry = () =>
       <RunTabs v-model="tab" :tabs>
         <template #above><ChallengeCard /></template>
         <template v-if="tab === 'story'">
-          <p v-if="isUnplayed" class="intro prose">{{ t('lab.intro') }}</p>
+          <LabIntro v-if="isUnplayed" @play="playFromIntro" />
           <StoryTab v-else :branch :event :until="storyUntil" @seek="seek">
             <RunMenu v-if="!isSimulating" :label="t('lab.look')" :items="inspectItems" />
+            <p v-if="event >= indexReusedAt" class="full-width small quiet">{{ t('lab.sameIndex') }}</p>
           </StoryTab>
         </template>
         <BreakTab v-else-if="!lab.comparedBranch" :stores="diagram.stores.value" :table-name="tableName">
@@ -371,10 +389,6 @@ const retry = () =>
 .has-outcome :deep(.subline) {
   color: var(--color-done-by-person);
   font-weight: 550;
-}
-
-.intro {
-  margin: 14px 12px 0 0;
 }
 
 .hidden {

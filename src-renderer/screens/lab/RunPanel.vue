@@ -1,6 +1,7 @@
 <script setup lang="ts">
 import { ChevronLeft, ChevronRight, Pause, Play } from '@lucide/vue'
 import { useMediaQuery } from '@vueuse/core'
+import { useTemplateRef } from 'vue'
 import { useI18n } from 'vue-i18n'
 import type { Playback } from '#renderer/parts/steps/use-playback'
 import ActionButton from '#renderer/ui/ActionButton.vue'
@@ -26,6 +27,8 @@ const { t } = useI18n()
 const isFitted = useMediaQuery(
   '(min-width: 600px) and (min-height: 480px) and (max-height: 859px), (min-width: 1400px) and (min-height: 480px)',
 )
+const playButton = useTemplateRef<{ $el: HTMLElement }>('playButton')
+defineExpose({ focusPlay: () => playButton.value?.$el.focus() })
 </script>
 
 <template>
@@ -49,7 +52,7 @@ const isFitted = useMediaQuery(
         :size="16"
         @click="playback.seek(playback.previousStop())"
       />
-      <ActionButton :primary="isPlayPrimary" @click="playback.toggle">
+      <ActionButton ref="playButton" :primary="isPlayPrimary" @click="playback.toggle">
         <component :is="playback.isPlaying.value ? Pause : Play" :size="13" aria-hidden="true" />{{
           t(playback.isPlaying.value ? 'lab.pause' : 'lab.play')
         }}

@@ -44,6 +44,18 @@ export const failingEventOf = ({
 }: Pick<LabBranch, 'story'> & { readonly violation: { readonly event: number } | undefined }): number | undefined =>
   violation && (story?.at(-1)?.event ?? violation.event)
 
+/** Returns the first event at which a log index gets an entry of another term, or Infinity if that never happens. */
+export function firstIndexReuse(replicas: readonly RecordedReplica[]): number {
+  const termsByIndex = new Map<number, number>()
+  for (const { at, entries } of replicas) {
+    for (const { index, term } of entries) {
+      if ((termsByIndex.get(index) ?? term) !== term) return at
+      termsByIndex.set(index, term)
+    }
+  }
+  return Infinity
+}
+
 /** An index of a region's recording, which gives its state at any event without a request to the server. */
 export class RegionTimeline {
   readonly byStore: ReadonlyMap<number, readonly RecordedReplica[]>

@@ -97,8 +97,9 @@ export const onlyExplain = idsOf({
     leave look backToLab search searchAsIs stopSearch risk timeBar before next play pause timeline cutPower
     delayMessage slowDisk repairDisk goToCause causeText leaveOut breakText stores repairLinks requests
     key value anyAction statement doIt compare endCompare removeBranch branches
-    nextDifference whereDifferent finish shorten finding plantedMark intro unfold fold time timeHint
+    nextDifference whereDifferent finish shorten finding plantedMark step sameIndex unfold fold time timeHint
     searchWithBug searchText`,
+  'lab.intro': 'place play watch.title watch.text change.title change.text compare.title compare.text',
   'lab.challenges': 'lose-a-write.title save-a-write.title',
   'lab.bug': 'early-answers early-results long-leases double-writes',
   'lab.tab': 'story break',

@@ -48,7 +48,7 @@ const sentences = computed(() =>
   listedSentences.value.map(({ event: sentenceEvent, step, text, broken, isReason = false }): ListedSentence => ({
     text: translateText(t, text),
     position: sentenceEvent,
-    number: step,
+    number: step === undefined ? undefined : t('lab.step', { step }),
     isAlarm: broken !== undefined,
     isReason,
     detail: broken === 'unexplained' && branch.violation !== undefined ? violationText(branch.violation) : undefined,

@@ -120,7 +120,7 @@ async function open(language: Language = 'en', address = '/lab') {
 const called = (name: string) => api.calls.filter(({ procedure }) => procedure === name).map(({ input }) => input)
 
 describe('lab screen', () => {
-  it('opens an example at its start with one sentence, and lets its story grow', async () => {
+  it('opens an example at its start with its title and what to do, and lets its story grow', async () => {
     const story = [
       { event: 20, step: 1, text: 'Write.' },
       { event: 30, step: 2, text: 'Power cut.' },
@@ -131,18 +131,36 @@ describe('lab screen', () => {
     const lab = useLabStore(api.pinia)
     const texts = (selector: string) => screen.findAll(selector).map((each) => each.text())
     expect(lab.position.event).toBe(20)
-    expect(texts('[role=tab], .tab button, button.primary')).toEqual(['Play', 'What happened', 'Break'])
+    expect(texts('[role=tab], .tab button, button.primary')).toEqual(['What happened', 'Break', 'Play the recording'])
+    expect(screen.get('h2').text()).toBe(title.en)
     const storyAt = async (event: number) => {
       lab.goTo({ event })
       await flushPromises()
       return texts('.sentence, .result').join(' ')
     }
     expect(await storyAt(30)).toBe('Write. Power cut.')
+    expect(texts('.sentence-row .number')).toEqual(['Step 1', 'Step 2'])
     expect(await storyAt(10)).toBe('Write. Power cut.')
     expect(await storyAt(40)).toBe('Write. Power cut. Lost. Go to the cause')
     lab.receive({ ...view, runId: 2 })
     await flushPromises()
-    expect(texts('.tab')).toEqual([expect.stringMatching(/^Play this recording[^.]*\.$/)])
+    expect(texts('.tab h3, .sentence')).toEqual(['Watch what happens', 'Change the past', 'Compare the endings'])
+    await screen.get('.tab button').trigger('click')
+    expect(screen.get('.controls').text()).toContain('Pause')
+    screen.unmount()
+  })
+
+  it('explains two entries with the same index from the event at which the second appears', async () => {
+    const withEntries = replicas.map((each) => ({
+      ...each,
+      entries: [{ index: 2, term: each.term, kind: 'put', key: 'ada', value: '1' }],
+    }))
+    api.answers.set('lab.region', () => JSON.stringify({ regionId: 1001, replicas: withEntries, messages: [] }))
+    const screen = await open()
+    expect(screen.text()).toContain('can have the same number')
+    useLabStore(api.pinia).goTo({ event: 39 })
+    await flushPromises()
+    expect(screen.text()).not.toContain('can have the same number')
   })
 
   it('shows the stores in the timeline only on request', async () => {
@@ -174,7 +192,7 @@ describe('lab screen', () => {
     api.answers.set('lab.shorten', () => undefined)
     const screen = await open()
     const lines = screen.findAll('aside ol button')
-    expect(lines[0]!.text()).toMatch(/^31\s*S1 loses power\.$/)
+    expect(lines[0]!.text()).toMatch(/^Step 31\s*S1 loses power\.$/)
     expect(screen.get('aside .alarm').text()).toContain('Node S2 leads term 3')
     await lines[0]!.trigger('click')
     expect([screen.get('h2').text(), lines[0]!.attributes('aria-current')]).toEqual([
