@@ -404,4 +404,19 @@ td :deep(.menu-button) {
     width: 140px;
   }
 }
+
+/* Beside the right column of a small window, these headings take two lines. */
+@container (max-width: 690px) {
+  .nodes:not(.own) table {
+    min-width: 620px;
+  }
+
+  .nodes:not(.own) th:nth-child(2) {
+    width: 148px;
+  }
+
+  .nodes:not(.own) :is(.disk, .last-heard) {
+    width: 78px;
+  }
+}
 </style>
