@@ -58,7 +58,7 @@ export const en = {
     TransferLeaderRegion: 'Choose another leader',
   },
   seeHistory: 'Show history',
-  changeDone: 'Changed the region in {time}.',
+  changeDone: '{request}: done in {time}.',
   splitDone: 'Split in {time}. The region’s keys before {key} went to the new region {child}.',
   mergeDone: 'Merged in {time}. Region {target} has taken over the keys of region {source}.',
   sendsInTurn: '{node} sends the entry to {followers}, then to {later}',

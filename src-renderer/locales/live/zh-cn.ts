@@ -59,7 +59,7 @@ export const zhCN: Texts<typeof en> = {
     TransferLeaderRegion: '更换 leader',
   },
   seeHistory: '查看历史',
-  changeDone: 'Region 已更改，用时 {time}。',
+  changeDone: '{request}：已完成，用时 {time}。',
   splitDone: '分裂完成，用时 {time}。新的 Region {child} 接管了原 Region 中 {key} 之前的 key。',
   mergeDone: '合并完成，用时 {time}。Region {target} 接管了 Region {source} 的 key。',
   sendsInTurn: '{node} 先把日志条目发给 {followers}，再发给 {later}',

@@ -100,7 +100,7 @@ export function useLiveHeadline(region: LiveRegion) {
       return t('live.requestFailed', { why: summary.error.details['name'] === 'EENGINE_NOT_FOUND' ? why : what })
     }
     if (isReading) return readText(time, stages)
-    if (changeText(summary.operation) !== '') return tableJob.doneText(request, time) ?? changeDoneText(time, stages)
+    if (changeText(summary.operation) !== '') return tableJob.doneText(request, time) ?? changeDoneText(time, request)
     if (transactionOf(request) !== undefined) return t('live.transaction.done', { time })
     if (hasWrittenNothing(request)) return t('live.notWritten')
     if (isDeletion(request)) return t('live.deleted', { time })
@@ -114,10 +114,10 @@ export function useLiveHeadline(region: LiveRegion) {
     return t('live.writeDone', { time, stores: listOf(holders.map(nameOf)) })
   }
 
-  function changeDoneText(time: string, stages: RequestMoment['stages']): string {
+  function changeDoneText(time: string, { summary, stages }: RequestMoment): string {
     const { split_request: split, merge_request: merge } = rangeCommandOf(stages)
     if (merge) return t('live.mergeDone', { time, source: merge.source_region_id, target: merge.target_region_id })
-    if (split === undefined) return t('live.changeDone', { time })
+    if (split === undefined) return t('live.changeDone', { request: changeText(summary.operation), time })
     const key = truncateValue(tracedRows.keyOf(split.split_watershed_key))
     return t('live.splitDone', { time, key, child: split.split_to_region_id })
   }

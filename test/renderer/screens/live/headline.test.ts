@@ -280,7 +280,7 @@ it('shows the result of a change although members have changed since it began', 
   await settle()
   request({ operation: 'MigratePeer', state: 'done' })
   await settle()
-  expect([headline.about.value, headline.text.value]).toEqual(['Move a replica', 'Changed the region in 41.0 ms.'])
+  expect([headline.about.value, headline.text.value]).toEqual(['Move a replica', 'Move a replica: done in 41.0 ms.'])
 })
 
 it('says that a store is cut off, once it has asked for votes', async () => {
