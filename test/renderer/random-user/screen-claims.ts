@@ -57,7 +57,6 @@ const claims: Readonly<Record<string, Claim>> = {
     const seconds = /^(\d+) s$/.exec(String(parameters['age']))?.[1]
     return seconds === undefined || runs(secondsEarlier(truth, Number(seconds)), store)
   }),
-  'stores.down': ofStore((truth, { store }) => !runs(truth, store)),
   'stores.silent': (truth, { parameters }) => !runs(truth, parameters['store']),
   'sign.leaderInList': (truth, { store }) => leads(truth, store),
   'sign.leaderOnPage': (truth, { store }) => leads(truth, store),
