@@ -260,6 +260,13 @@ p {
   height: 236px;
 }
 
+/* A long heading must not run into the picture. */
+@media (min-width: 1100px) {
+  .hero:not(.low) h2 {
+    max-width: calc(100% - 440px);
+  }
+}
+
 @media (max-width: 1299px) {
   .low {
     display: block;

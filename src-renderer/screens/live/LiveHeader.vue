@@ -158,6 +158,15 @@ function beginRequest({ detail: clicks }: MouseEvent): void {
   }
 }
 
+/* The buttons move to the next line together. */
+@media (min-width: 600px) {
+  header:not(.steps) :deep(.buttons) {
+    display: flex;
+    flex-wrap: wrap;
+    gap: inherit;
+  }
+}
+
 /* Keeps "Next step" in place when the request ends. */
 .last {
   min-width: min(146px, 30vw);

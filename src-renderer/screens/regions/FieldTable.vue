@@ -112,7 +112,6 @@ td {
 
 /* One band across the columns that share the value. */
 .shared > .node {
-  justify-content: center;
   min-height: 27px;
   padding: 2px var(--space-2);
   border-radius: var(--radius-small);
@@ -120,6 +119,7 @@ td {
 }
 
 .same {
+  margin-left: auto;
   padding-left: var(--space-2);
 }
 
