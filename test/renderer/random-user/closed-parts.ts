@@ -11,7 +11,7 @@ const queriesOf: Readonly<Record<string, RegExp>> = {
   overview: /^(?:inspection\.(?:remoteOverview|lastHour|metrics)|scheduling\.)/,
   data: /^(?:keyspace\.(?!find)|inspection\.locate|tables\.)/,
   regions: /^(?:inspection\.(?:region|raftLog)|keyspace\.countRows|scheduling\.|regions\.)/,
-  stores: /^(?:inspection\.(?:engine|store(?:Server|Records|Commands))|keyspace\.line|tables\.detail)/,
+  stores: /^(?:inspection\.(?:engine|regionHistory|store(?:Server|Records|Commands))|keyspace\.line|tables\.detail)/,
   metrics: /^(?:inspection\.(?:metrics|heat|regionHistory)|scheduling\.)/,
   lab: /^(?:lab\.|lessons\.list)/,
   // The sidebar counts the problems of a remote cluster, and its last hour is recorded on every screen.
