@@ -264,7 +264,7 @@ const lastVote = computed(() => {
   )
   return events[before + 1]
 })
-/** A suggestion that stands in for the header's request button while the header offers to replay an election. */
+/** A suggestion that replaces the header's request button while the header offers to replay an election. */
 const displaced = computed<readonly MenuItem[]>(() => {
   if (lastVote.value === undefined || hasSteps.value) return []
   if (hasVectors.value) return [{ id: 'search', label: t('indexState.search'), run: openSearch }]

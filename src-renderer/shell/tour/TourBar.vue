@@ -1,5 +1,5 @@
 <script setup lang="ts">
-// The bar that accompanies the user through the design document, on whichever screen shows the statement.
+// This bar leads the user through the design document. It stays below each screen that the tour opens.
 
 import { ChevronLeft, ChevronRight, Code, X } from '@lucide/vue'
 import { computed, useTemplateRef, watch } from 'vue'

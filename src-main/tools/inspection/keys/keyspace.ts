@@ -130,7 +130,7 @@ export class ClusterKeyspaceViews {
     return readPairs(client, catalogue, request)
   }
 
-  /** Reads the whole value of a key, whatever its size. */
+  /** Reads the whole value of a key, even a large one. */
   async value(input: KeyInput): Promise<ValueView> {
     const client = this.#getClient()
     const key = await resolveKeyInput(input, this.#reader)

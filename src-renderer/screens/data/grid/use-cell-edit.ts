@@ -95,7 +95,7 @@ export function useCellEdit(
       const field = fieldOf(base, column)
       const isTyped = typed !== undefined
       if (field === undefined || field.input.filled?.isHidden === true) {
-        // The form would put the next characters into its first field, whichever column that is.
+        // The form would put the next characters into its first field, which may be another column.
         if (isTyped) refuse(t('data.grid.needsForm'))
         else await runCommand('data.edit')
       } else {
