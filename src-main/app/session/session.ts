@@ -100,7 +100,8 @@ export class Session {
   hosted(): HostedCluster {
     const { client } = this.running()
     const { host, remote } = this.#shownCluster ?? {}
-    if (host !== undefined) return { host, client, createChannels: this.#parts.createChannels }
+    if (host !== undefined)
+      return { host, client, createChannels: () => host.identity.guard(this.#parts.createChannels()) }
     const textId = remote?.view.savedAtMs === undefined ? 'sessionErrors.isRemote' : 'sessionErrors.isSaved'
     throw new SandboxError('CLUSTER_IS_REMOTE', text(textId, { name: remote?.view.name ?? '' }))
   }
@@ -290,7 +291,13 @@ export class Session {
       if (cluster.ending !== undefined) return
       const { clock, random, createChannels } = this.#parts
       const { coordinators } = host.addresses()
-      cluster.client = new ClusterClient({ clock, random, channels: withScreenReads(createChannels()), coordinators })
+      cluster.client = new ClusterClient({
+        clock,
+        random,
+        channels: withScreenReads(createChannels()),
+        coordinators,
+        identity: host.identity,
+      })
       cluster.readyMs = readyMs
       cluster.phase = 'running'
       this.#publishView()

@@ -1,5 +1,6 @@
 import type { Clock, Random } from '#base/env'
 import { AddressMap } from '../rpc/address-map'
+import { ClusterIdentity } from '../rpc/cluster-identity'
 import { CoordinatorChannel } from '../rpc/coordinator-channel'
 import type { RpcChannels } from '../rpc/rpc-channel'
 import { ClientChannels } from './client-channels'
@@ -36,6 +37,8 @@ export interface ClusterClientOptions {
   readonly channels: RpcChannels
   readonly clock: Clock
   readonly random: Random
+  /** The only cluster that the client calls. By default, it is the cluster that answers first. */
+  readonly identity?: ClusterIdentity | undefined
   /** A map that translates announced addresses that cannot be reached from this machine. */
   readonly addressMap?: Pick<AddressMap, 'resolve'> | undefined
   /** Whether the client starts read-only; see {@link ClusterClient.isReadOnly}. The default is false. */
@@ -68,8 +71,19 @@ export class ClusterClient {
 
   constructor(options: ClusterClientOptions) {
     this.#options = options
-    const { clock, random, readOnly = false, retryUnknown = false, timeoutMs } = options
-    const channels = new ClientChannels(options.channels, options.addressMap ?? new AddressMap(), readOnly)
+    const {
+      clock,
+      random,
+      readOnly = false,
+      retryUnknown = false,
+      timeoutMs,
+      identity = new ClusterIdentity(),
+    } = options
+    const channels = new ClientChannels(
+      identity.guard(options.channels),
+      options.addressMap ?? new AddressMap(),
+      readOnly,
+    )
     this.#channels = channels
     const coordinators = new CoordinatorChannel({ addresses: options.coordinators, channels, clock, random })
     this.#core = new ClientCore({ clock, random, channels, coordinators, timeoutMs, retryUnknown })
@@ -164,7 +178,7 @@ export class ClusterClient {
     return new ClusterSnapshot(this.#core, purpose, timestamp)
   }
 
-  /** Clears the route cache. Call it when another cluster has taken over the same addresses. */
+  /** Clears the route cache. */
   forgetRoutes(): void {
     this.#core.forgetRoutes()
   }

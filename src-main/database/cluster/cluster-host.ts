@@ -5,6 +5,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { shortNodeName } from '../model/node-number'
 import type { NodeId } from '../raft/core/model/node-id'
+import { ClusterIdentity } from '../rpc/cluster-identity'
 import type { RpcChannels } from '../rpc/rpc-channel'
 import { EventLog } from '../tracing/events/event-log'
 import type {
@@ -42,6 +43,8 @@ const STOP_TIMEOUT_MS = 10_000
 export class ClusterHost implements TraceableNodes {
   /** The events of all nodes and the user's faults, in causal order. */
   readonly log: EventLog<LoggedEvent>
+  /** The identity that keeps a client's channels within this cluster, from their first call on. */
+  readonly identity: ClusterIdentity
   readonly #clock: Clock
   readonly #workspace: ClusterWorkspace
   readonly #parts: ClusterParts
@@ -84,6 +87,7 @@ export class ClusterHost implements TraceableNodes {
       },
     })
     this.#workspace = workspace
+    this.identity = new ClusterIdentity(workspace.ids)
     this.#parts = parts
     this.#options = options
     this.#isolation = options.isolation ?? (typeof workspace.record.engine === 'string' ? 'worker' : 'process')
@@ -368,7 +372,7 @@ export class ClusterHost implements TraceableNodes {
   }
 
   #openChannels(): RpcChannels {
-    return (this.#channels ??= this.#parts.createChannels())
+    return (this.#channels ??= this.identity.guard(this.#parts.createChannels()))
   }
 
   async #dropNode(node: ClusterNode): Promise<void> {

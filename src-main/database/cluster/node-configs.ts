@@ -18,10 +18,10 @@ export interface StartChoices {
  * @throws SandboxError WORKSPACE_DAMAGED if a node has no ports.
  */
 export function nodeConfigs(
-  { directory, record, addedEngines }: ClusterWorkspace,
+  { directory, record, addedEngines, ids }: ClusterWorkspace,
   { remoteAccess = [], recording }: StartChoices = {},
 ): readonly NodeConfig[] {
-  const { clusterId, engine, storeEngines, host, settings, ports } = record
+  const { engine, storeEngines, host, settings, ports } = record
   const nodesWithAddresses = recordedNodes(record).map(({ nodeId, role, name }) => {
     const nodePorts = ports.find((candidate) => candidate.nodeId === nodeId)
     if (nodePorts === undefined) {
@@ -40,7 +40,7 @@ export function nodeConfigs(
   const stores = membersOf('store')
   return nodesWithAddresses.map((node) => ({
     ...node,
-    clusterId,
+    ...ids,
     directory: joinDiskPath(directory, node.name),
     coordinators,
     stores,

@@ -7,6 +7,7 @@ export const nodeFaultKinds = [
   'node-lost-writes',
   'node-engine-failed',
   'node-refuses-version',
+  'node-refuses-cluster',
   'node-disk-slow',
   'node-errors',
   'node-restored',

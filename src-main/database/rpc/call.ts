@@ -15,6 +15,10 @@ export interface CallContext {
   readonly remainingMs: number | undefined
   /** The id of the call's trace, or undefined if it is not traced. */
   readonly traceId: string | undefined
+  /** The cluster that the caller means, if it has named one; see cluster-identity.ts. */
+  readonly clusterTag?: string | undefined
+  /** The node's cluster, to send with the answer. It is set only if the request had a tag. */
+  responseClusterTag?: string | undefined
   /** The events that happened before the request, if the caller has sent them; see causes.ts. */
   readonly causes?: readonly number[] | undefined
   /** The causes to send with the response. They are set only if the request had some. */

@@ -16,6 +16,7 @@ import {
   type GetCoordinatorMapResponse,
 } from '#proto/dingodb/coordinator_pb'
 import { Errno } from '#proto/dingodb/error_pb'
+import { isOtherClusterError } from './cluster-identity'
 import { callCancelled, deadlineExceeded, methodName } from './errors/call-errors'
 import { dingoErrorHints, errnoOf } from './errors/dingo-error'
 import { responseError, type FallibleResponse } from './errors/response-error'
@@ -272,9 +273,10 @@ export class CoordinatorChannel {
     const { code, details } = error
     if (code !== 'RPC_UNAVAILABLE' && code !== 'RPC_DEADLINE_EXCEEDED') return
     this.#firstContact.recordFailure(address, error)
+    const isGone = (details['failure'] ?? 'refused') === 'refused' || isOtherClusterError(error)
     if (code === 'RPC_DEADLINE_EXCEEDED') this.#reports.recordTimeout(address)
     // An announced address can lead to another machine from here; one that the user gave does not.
-    else if ((details['failure'] ?? 'refused') === 'refused' && this.#addresses.includes(address)) {
+    else if (isGone && this.#addresses.includes(address)) {
       this.#reports.recordDown(address)
     } else this.#reports.recordUnreachable(address)
   }

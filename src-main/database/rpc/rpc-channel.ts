@@ -9,6 +9,13 @@ export interface CauseCarrier {
   observe(causes: readonly number[]): boolean
 }
 
+/** The clusters that a call and its answer name; see cluster-identity.ts. */
+export interface ClusterTags {
+  readonly sent: string
+  /** The tag of the node. The channel sets it before the call ends, if the node has answered. */
+  answered?: string | undefined
+}
+
 /** The options of a single call. The decoding limits apply to its response. */
 export interface CallOptions extends DecodeLimits {
   /** The timeout of the call. Default: the channel's timeout. */
@@ -17,6 +24,8 @@ export interface CallOptions extends DecodeLimits {
   readonly untimed?: boolean | undefined
   /** The id of the trace that the call belongs to; see trace-id.ts. */
   readonly traceId?: string | undefined
+  /** The caller's cluster. Without it, the call reaches any cluster. */
+  readonly cluster?: ClusterTags | undefined
   /** The caller's events. With them, the request and its response carry their causes. */
   readonly events?: CauseCarrier | undefined
   /** The wall time at which the values that the call writes expire; see expiry.ts. */

@@ -3,6 +3,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import type { StreamHandler } from './byte-stream'
 import type { ServiceHandlers, UnaryHandler } from './call'
+import type { ClusterIdentity } from './cluster-identity'
 import type { CauseCarrier } from './rpc-channel'
 import { UnaryMethod } from './unary-method'
 
@@ -20,9 +21,11 @@ export class ServiceRegistry {
   readonly #unaryMethods = new Map<string, UnaryMethod>()
   readonly #streamMethods = new Map<string, StreamMethod>()
   readonly #events: CauseCarrier | undefined
+  readonly #cluster: ClusterIdentity | undefined
 
-  /** Creates an empty registry. With the node's `events`, its calls pass on their causes. */
-  constructor(events?: CauseCarrier) {
+  /** Creates an empty registry. With the node's `events`, its calls pass on their causes. With its `cluster`, it refuses other clusters. */
+  constructor(events?: CauseCarrier, cluster?: ClusterIdentity) {
+    this.#cluster = cluster
     this.#events = events
   }
 
@@ -34,7 +37,7 @@ export class ServiceRegistry {
     const handlersByName = handlers as Readonly<Record<string, UnaryHandler<DescMethodUnary> | undefined>>
     const methods = service.methods.filter((method): method is DescMethodUnary => method.methodKind === 'unary')
     for (const method of methods) {
-      const unaryMethod = new UnaryMethod(method, handlersByName[method.localName], this.#events)
+      const unaryMethod = new UnaryMethod(method, handlersByName[method.localName], this.#events, this.#cluster)
       if (this.#unaryMethods.has(unaryMethod.path)) throw duplicateHandlerError(unaryMethod.path)
       this.#unaryMethods.set(unaryMethod.path, unaryMethod)
     }

@@ -4,6 +4,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { Errno, ErrorSchema } from '#proto/dingodb/error_pb'
 import type { CallContext, UnaryHandler } from './call'
+import type { ClusterIdentity } from './cluster-identity'
 import { dingoError, dingoErrorHints, toErrorMessage } from './errors/dingo-error'
 import { callRefused, grpcStatusOf } from './errors/grpc-status'
 import { ElementCounter, MAX_OBJECTS } from './messages/decode-message'
@@ -31,9 +32,16 @@ export class UnaryMethod {
   readonly #handler: UnaryHandler<DescMethodUnary> | undefined
   readonly #hasErrorField: boolean
   readonly #events: CauseCarrier | undefined
+  readonly #cluster: ClusterIdentity | undefined
   #objectsInFlight = 0
 
-  constructor(method: DescMethodUnary, handler: UnaryHandler<DescMethodUnary> | undefined, events?: CauseCarrier) {
+  constructor(
+    method: DescMethodUnary,
+    handler: UnaryHandler<DescMethodUnary> | undefined,
+    events?: CauseCarrier,
+    cluster?: ClusterIdentity,
+  ) {
+    this.#cluster = cluster
     this.method = method
     this.#events = events
     this.name = `${method.parent.typeName}/${method.name}`
@@ -47,9 +55,12 @@ export class UnaryMethod {
    * Handles an encoded request, and returns the encoded response with any error in its `error` field.
    * @param request must not change, because decoded `bytes` fields are views of it
    * @param clock yields while a long response is encoded
-   * @throws SandboxError RPC_FAILED for an invalid request, and for every error if the response has no `error` field
+   * @throws SandboxError RPC_FAILED for an invalid request, for a call of another cluster, and for every error if the response has no `error` field
    */
   async handle(request: Uint8Array, call: CallContext, clock: Pick<Clock, 'atEndOfTurn'>): Promise<Uint8Array> {
+    const { clusterTag } = call
+    if (clusterTag !== undefined) call.responseClusterTag = this.#cluster?.tag
+    this.#cluster?.checkCaller(this.method, clusterTag)
     const objectCount = this.#countObjects(request)
     const requestMessage = this.#decodeOrRefuse(request, () => fromBinary(this.method.input, request, DECODE_OPTIONS))
     this.#objectsInFlight += objectCount

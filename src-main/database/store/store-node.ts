@@ -1,6 +1,7 @@
 import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
+import { Errno } from '#proto/dingodb/error_pb'
 import { dataFamilies } from '../engine/data-families'
 import type { EngineListener } from '../engine/engine-listener'
 import { SpaceReclaimer } from '../engine/mvcc/space-reclaimer'
@@ -8,6 +9,7 @@ import { encodeRange } from '../engine/mvcc/version-codec'
 import { isPlaceholderRange, rangeContains } from '../model/key-range'
 import type { Replica } from '../model/replica'
 import type { RawEngine } from '../raw-engines/raw-engine'
+import { errnoOf } from '../rpc/errors/dingo-error'
 import { noProbe } from '../tracing/trace-probe'
 import { ConsistencyChecker } from './consistency/consistency-checker'
 import { PeriodicChecks } from './consistency/periodic-checks'
@@ -333,7 +335,13 @@ export class StoreNode {
     this.#regionStats.refreshGrown()
     if (this.options.env.clock.monotonicMs() >= this.#reclaimAtMs) this.#reclaimAgain()
     const request = this.#reporter.buildHeartbeat(scope, (await hostMetrics?.()) ?? {}, this.controller.commands)
-    const response = await coordinators.call(CoordinatorService.method.storeHeartbeat, request, { signal })
+    const response = await coordinators
+      .call(CoordinatorService.method.storeHeartbeat, request, { signal })
+      .catch((thrown: unknown) => {
+        if (errnoOf(thrown) === Errno.ESTORE_IN_USE)
+          this.options.onFailure(new SandboxError('STORE_ID_IN_USE', SandboxError.from(thrown).fullText))
+        throw thrown
+      })
     if (signal.aborted) return
     this.meta.server.update(response.storemap, response.clusterState)
     for (const regionId of response.sandbox?.regionIds ?? []) this.#heartbeat.report(Number(regionId))

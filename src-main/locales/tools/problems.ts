@@ -388,6 +388,7 @@ const severityOrder: readonly string[] = [
     'node-engine-failed',
     'rows-differ',
     'node-refuses-version',
+    'node-refuses-cluster',
     'node-disk-slow',
   ] satisfies ConditionKind[]),
   ...Object.keys(en).flatMap((kind) => {

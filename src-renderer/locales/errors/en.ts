@@ -378,6 +378,10 @@ export const en = {
     },
     NODE_FOLDER_MISMATCH: { what: 'The folder belongs to another node', next: advice.ownFolder },
     METADATA_OUTDATED: { what: 'The coordinators have lost their latest changes', next: advice.afterOlderMetadata },
+    STORE_ID_IN_USE: {
+      what: 'This store is already running',
+      next: 'Stop one of the two processes, or give it another id and an empty folder.',
+    },
     NODE_DATA_LOST: {
       what: 'A node has lost its data',
       next: 'If two other nodes have the same data, wait until it is copied from them. Otherwise, stop the cluster and restore the folder from a backup.',

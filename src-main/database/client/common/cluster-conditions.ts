@@ -68,6 +68,7 @@ export const conditionSeverity: Readonly<Record<ClusterCondition['kind'], 'error
   'node-cut-off': 'error',
   'node-disk-slow': 'warning',
   'node-refuses-version': 'error',
+  'node-refuses-cluster': 'warning',
   'node-errors': 'warning',
   'node-restored': 'warning',
   'node-lost-writes': 'error',
@@ -111,6 +112,7 @@ export function describeClusterCondition(condition: ClusterCondition, formats: C
     case 'node-cut-off':
     case 'node-disk-slow':
     case 'node-refuses-version':
+    case 'node-refuses-cluster':
     case 'node-errors':
     case 'node-restored':
     case 'node-lost-writes':

@@ -10,6 +10,8 @@ export type CoordinatorOutage = Readonly<{
   silent: readonly string[]
   /** The answering coordinators whose disks hang, if there are any. */
   hanging?: readonly string[]
+  /** The silent addresses that another cluster has taken, if there are any. */
+  foreign?: readonly string[]
   /** Whether the list of coordinators is complete. DingoDB's followers do not name the others. */
   knowsAll: boolean
   /** The address of a coordinator that still claims to be the leader, although it reaches no majority. */
@@ -56,7 +58,17 @@ const addressParameters = (addresses: readonly string[]) => ({
 })
 
 /** Describes an outage: which coordinators respond, what fails as a result, and what to do. */
-export function describeOutage({ answering, silent, hanging, knowsAll, claimant, fromStores }: CoordinatorOutage) {
+export function describeOutage(outage: CoordinatorOutage) {
+  const description = describeSilence(outage)
+  const { foreign } = outage
+  if (foreign !== undefined) {
+    description.effect.unshift(text('conditions.outage.foreign', addressParameters(foreign)))
+    description.advice.unshift(text('conditions.outage.stopForeign'))
+  }
+  return description
+}
+
+function describeSilence({ answering, silent, hanging, knowsAll, claimant, fromStores }: CoordinatorOutage) {
   const unknownState = fromStores ? [] : [text('conditions.outage.unknown')]
   const effect: Text[] = []
   if (answering.length > 0) effect.push(text('conditions.outage.answering', addressParameters(answering)))

@@ -2,6 +2,7 @@ import type { Env } from '#base/env'
 import type { ErrorCode } from '#base/errors/error-codes'
 import type { SandboxError } from '#base/errors/sandbox-error'
 import type { NodeFault, NodeFaultKind } from '#database/model/node-fault'
+import type { RecentRefusals } from '#database/raft/transport/recent-refusals'
 import { english } from '#locales/database/text'
 
 /** How long a node reports an error that has not stopped it. */
@@ -28,13 +29,13 @@ export class KnownFaults {
   failure: SandboxError | undefined
   #restoration: { readonly damage: SandboxError; readonly directory: string } | undefined
   readonly #env: Pick<Env, 'clock' | 'disk'>
-  readonly #getVersionRefusal: (() => SandboxError | undefined) | undefined
+  readonly #getRefusals: (() => RecentRefusals | undefined) | undefined
   #recentError: { readonly error: SandboxError; readonly atMs: number } | undefined
 
-  /** Creates an empty list. `getVersionRefusal` returns the error with which the node currently refuses a peer of another version. */
-  constructor(env: Pick<Env, 'clock' | 'disk'>, getVersionRefusal?: () => SandboxError | undefined) {
+  /** Creates an empty list. `getRefusals` returns the refusals of the node's network, once that is open. */
+  constructor(env: Pick<Env, 'clock' | 'disk'>, getRefusals?: () => RecentRefusals | undefined) {
     this.#env = env
-    this.#getVersionRefusal = getVersionRefusal
+    this.#getRefusals = getRefusals
   }
 
   /** Remembers an error that the node has survived, unless it is about another node. */
@@ -56,8 +57,9 @@ export class KnownFaults {
     if (this.damage !== undefined) return [faultOf('node-damaged', this.damage)]
     if (this.failure !== undefined) return [faultOf('node-failed', this.failure)]
     const faults: NodeFault[] = []
-    const refusal = this.#getVersionRefusal?.()
-    if (refusal !== undefined) faults.push(faultOf('node-refuses-version', refusal))
+    const { versionMismatchError, otherClusterError } = this.#getRefusals?.() ?? {}
+    if (versionMismatchError !== undefined) faults.push(faultOf('node-refuses-version', versionMismatchError))
+    if (otherClusterError !== undefined) faults.push(faultOf('node-refuses-cluster', otherClusterError))
     const recentError = this.#recentError
     if (recentError !== undefined && this.#env.clock.monotonicMs() - recentError.atMs < RECENT_ERROR_TTL_MS) {
       faults.push(faultOf('node-errors', recentError.error))

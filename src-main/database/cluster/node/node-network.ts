@@ -4,8 +4,10 @@ import type { SandboxError } from '#base/errors/sandbox-error'
 import { formatHostPort } from '#base/strings/host-port'
 import { PausableTransport } from '#database/raft/transport/pausable-transport'
 import type { RaftTransport } from '#database/raft/transport/raft-transport'
+import { otherClusterRefusal, type RecentRefusals } from '#database/raft/transport/recent-refusals'
 import { StreamRaftTransport } from '#database/raft/transport/stream-raft-transport'
 import { withCauses } from '#database/rpc/causes'
+import { ClusterIdentity } from '#database/rpc/cluster-identity'
 import { CoordinatorChannel } from '#database/rpc/coordinator-channel'
 import { NodeLinks, withLinks } from '#database/rpc/links'
 import { withPauses } from '#database/rpc/pausable-channels'
@@ -33,6 +35,8 @@ export interface NodeNetworkOptions {
 /** Connections to other nodes. Link rules apply to calls and to Raft messages. */
 export class NodeNetwork {
   readonly addresses: AddressBook
+  /** The node's cluster, which all its calls name. Its ports must check incoming calls with it. */
+  readonly identity: ClusterIdentity
   readonly channels: RpcChannels
   /** The channel to the leading coordinator. */
   readonly coordinators: CoordinatorChannel
@@ -46,7 +50,11 @@ export class NodeNetwork {
     this.#links = new NodeLinks(env.clock)
     for (const rule of links) this.setLink(rule)
     const nodeIdOf = (address: string) => this.addresses.nodeIdOf(address)
-    const channels = withLinks(rpc.createChannels({ env, maxMessageBytes }), this.#links, nodeIdOf)
+    this.identity = new ClusterIdentity(config, (reason) => {
+      const refusal = otherClusterRefusal(reason)
+      if (this.refusals.add(refusal)) onWarning(refusal.error)
+    })
+    const channels = withLinks(this.identity.guard(rpc.createChannels({ env, maxMessageBytes })), this.#links, nodeIdOf)
     this.channels = withPauses(withCauses(channels, probe.events, probe.isWatched), gate)
     this.coordinators = new CoordinatorChannel({
       channels: this.channels,
@@ -57,6 +65,7 @@ export class NodeNetwork {
     this.#streamTransport = new StreamRaftTransport({
       nodeId: config.nodeId,
       clusterId: config.clusterId,
+      workspaceId: config.workspaceId,
       env,
       addressOf: (nodeId) => this.addresses.raftAddressOf(nodeId),
       links: this.#links,
@@ -67,9 +76,9 @@ export class NodeNetwork {
     this.transport = new PausableTransport(wrapTransport?.(this.#streamTransport) ?? this.#streamTransport, gate)
   }
 
-  /** The error with which this node refuses a node of another version, while that one keeps calling. */
-  get otherVersion(): SandboxError | undefined {
-    return this.#streamTransport.refusals.versionMismatchError
+  /** The recent contacts with nodes of other versions or clusters. */
+  get refusals(): RecentRefusals {
+    return this.#streamTransport.refusals
   }
 
   /** Accepts Raft streams, see {@link StreamRaftTransport.registerServices}. */

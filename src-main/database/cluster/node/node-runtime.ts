@@ -10,6 +10,7 @@ import { shortNodeName } from '#database/model/node-number'
 import { RaftNodeManager } from '#database/raft/node/raft-node-manager'
 import { causalTransport } from '#database/raft/transport/causal-transport'
 import type { RawEngine } from '#database/raw-engines/raw-engine'
+import { checkStoreIdIsFree } from '#database/rpc/duplicate-store'
 import { ServiceRegistry } from '#database/rpc/service-registry'
 import { text } from '#locales/database/text'
 import { ContactService } from '#proto/sandbox/contact_pb'
@@ -101,6 +102,7 @@ export class NodeRuntime implements RunnableNode {
           this.#faults.failure = error
           listener.onFailure(error)
           this.#repair.recordError(error)
+          if (error.code === 'STORE_ID_IN_USE') listener.onShutdown()
         })
       },
       onWarning: (error) => {
@@ -116,7 +118,7 @@ export class NodeRuntime implements RunnableNode {
       onReport: listener.onReport,
     }
     const watchedEnv = { ...env, disk: new WatchedDisk(env.disk, this.#diskWatchdog.watch) }
-    this.#faults = new KnownFaults(watchedEnv, () => this.#parts.network?.otherVersion)
+    this.#faults = new KnownFaults(watchedEnv, () => this.#parts.network?.refusals)
     this.#repair = new DamageRepair({
       env: this.#env,
       config,
@@ -137,7 +139,7 @@ export class NodeRuntime implements RunnableNode {
 
   /**
    * Opens the node's parts and starts serving.
-   * @throws SandboxError ENGINE_*, RAFT_*, NETWORK_ADDRESS_IN_USE, DISK_*, CANCELLED
+   * @throws SandboxError ENGINE_*, RAFT_*, NETWORK_ADDRESS_IN_USE, STORE_ID_IN_USE, DISK_*, CANCELLED
    */
   start(): Promise<void> {
     return (this.#startPromise ??= this.#startWithRepair())
@@ -233,7 +235,7 @@ export class NodeRuntime implements RunnableNode {
   }
 
   async #openParts(): Promise<void> {
-    const { directory, server, raft } = this.#config
+    const { directory, server, raft, role, nodeId, workspaceId } = this.#config
     const { disk } = this.#env
 
     await makeDurableDirectory(disk, directory)
@@ -264,6 +266,8 @@ export class NodeRuntime implements RunnableNode {
     const network = this.#openNetwork()
     this.#parts.network = network
     this.#cleanups.push(() => network.close())
+    // The lock of a workspace already rules out a second process.
+    if (role === 'store' && workspaceId === undefined) await checkStoreIdIsFree(network, nodeId, server)
     const raftManager = this.#createRaftManager(network, rawEngine)
     this.#parts.raftManager = raftManager
     this.#probe.follow(raftManager)
@@ -287,7 +291,8 @@ export class NodeRuntime implements RunnableNode {
     })
     this.#parts.role = roleNode
     this.#platform.hooks?.opened({ role: roleNode, rawEngine, raftManager })
-    const ports = { server: new ServiceRegistry(this.#probe.events), raft: new ServiceRegistry(this.#probe.events) }
+    const createPort = () => new ServiceRegistry(this.#probe.events, network.identity)
+    const ports = { server: createPort(), raft: createPort() }
     roleNode.registerServices(ports)
     network.registerServices(ports.raft)
     this.#parts.contactWatchdog = new ContactWatchdog({

@@ -1,3 +1,4 @@
+import { crc32c } from '#base/bytes/crc32c'
 import { pushAll, omitUndefined } from '#base/collections'
 import { LOCK_FILE_NAME, makeDurableDirectory, type Disk, type Env } from '#base/env'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
@@ -7,6 +8,7 @@ import { pluralize } from '#base/strings/pluralize'
 import { execLine, shellQuote } from '#base/strings/shell-words'
 import { nodeNameOf } from '#database/model/node-number'
 import type { NodeId } from '#database/raft/core/model/node-id'
+import type { ClusterIds } from '#database/rpc/cluster-identity'
 import { text } from '#locales/database/text'
 import type { ClusterOptions } from '../cluster-options'
 import type { ClusterParts } from '../cluster-parts'
@@ -36,6 +38,8 @@ export interface ClusterWorkspace {
   readonly directory: string
   readonly isEphemeral: boolean
   readonly record: ClusterRecord
+  /** The identity of the cluster in calls. It depends on the folder's path, so that a copy can run beside its original. */
+  readonly ids: ClusterIds
   /** The modules of the added Engines that may run at this start. */
   readonly addedEngines: readonly string[]
   /** Replacements for ports that were taken. */
@@ -136,6 +140,7 @@ export async function openClusterWorkspace(
     return {
       directory,
       isEphemeral,
+      ids: { clusterId: record.clusterId, workspaceId: crc32c(new TextEncoder().encode(directory)) + 1 },
       get record() {
         return record
       },

@@ -2,6 +2,7 @@ import { equals, type MessageInitShape } from '@bufbuild/protobuf'
 import { formatHostPort, isHostPort, type NodeLocation } from '#base/strings/host-port'
 import { nodeOfMember } from '#database/model/member-id'
 import type { Store } from '#database/model/store'
+import { changesAddress, findDuplicateStore } from '#database/rpc/duplicate-store'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { messageOf, plainOf } from '#database/rpc/messages/plain'
 import { replicaReportOf } from '#database/rpc/messages/replica-report'
@@ -28,7 +29,7 @@ const OPEN_KEYRING = 'TO_BE_CONTINUED'
 /**
  * Processes a heartbeat. Only changes of the metadata go through Raft, so an idle store causes no log entries.
  *
- * @throws SandboxError DINGODB_ERROR ERAFT_NOTLEADER, EILLEGAL_PARAMTETERS, ESTORE_NOT_FOUND, EKEYRING_ILLEGAL
+ * @throws SandboxError DINGODB_ERROR ERAFT_NOTLEADER, EILLEGAL_PARAMTETERS, ESTORE_NOT_FOUND, ESTORE_IN_USE, EKEYRING_ILLEGAL
  */
 export async function handleStoreHeartbeat(
   service: CoordinatorServiceContext,
@@ -37,6 +38,11 @@ export async function handleStoreHeartbeat(
   const { leadership, control, context, reports, liveness, tracer } = service
   await leadership.ready()
   const store = requireSender(request.store)
+  const registered = control.state.get(stores, store.id)
+  if (registered !== undefined && changesAddress(registered, store.serverLocation)) {
+    const duplicate = await findDuplicateStore(service.node.channels, registered, store.serverLocation)
+    if (duplicate !== undefined) throw dingoError(Errno.ESTORE_IN_USE, duplicate.fullText)
+  }
   await control.runIfNeeded((draft) => {
     registerStore(draft, context.wallTimeMs(), store, request.selfStoremapEpoch)
     if (request.sandbox !== undefined) skipIdsOfStore(draft, request.sandbox)

@@ -1,6 +1,7 @@
 import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ByteStream } from '#database/rpc/byte-stream'
+import { clusterTagOf, isSameTag, type ClusterIds } from '#database/rpc/cluster-identity'
 import { callRefused } from '#database/rpc/errors/grpc-status'
 import type { NodeLinks } from '#database/rpc/links'
 import { text } from '#locales/database/text'
@@ -9,11 +10,10 @@ import { LinkFilter } from './link-filter'
 import { decodeFrame } from './peer-decoder'
 import { encodeWelcome, PEER_PROTOCOL_VERSION, type PeerHello } from './peer-encoder'
 import type { PeerMessage } from './peer-message'
-import type { StreamRefusal } from './recent-refusals'
+import { otherClusterRefusal, type PeerRefusal } from './recent-refusals'
 import type { TransportCounters } from './transport-counters'
 
-export interface IncomingPeerOptions {
-  readonly clusterId: number
+export interface IncomingPeerOptions extends ClusterIds {
   readonly nodeId: number
   readonly clock: Clock
   readonly links: NodeLinks
@@ -22,7 +22,7 @@ export interface IncomingPeerOptions {
   accepted(peer: IncomingPeer, from: number): void
   deliver(from: number, message: PeerMessage): void
   ended(peer: IncomingPeer): void
-  refused(refusal: StreamRefusal): void
+  refused(refusal: PeerRefusal): void
 }
 
 /** Receives messages over a stream that a peer has opened. */
@@ -61,6 +61,10 @@ export class IncomingPeer {
     if (this.#isClosed) return
     try {
       const { hello, messages } = decodeFrame(bytes)
+      if (hello !== undefined && !isSameTag(clusterTagOf(hello), clusterTagOf(this.#options))) {
+        this.#refuse(clusterRefusal(hello, this.#options))
+        return
+      }
       if (hello !== undefined && hello.protocolVersion !== PEER_PROTOCOL_VERSION) {
         this.#refuse(versionRefusal(hello, this.#options.nodeId))
         return
@@ -74,7 +78,7 @@ export class IncomingPeer {
     }
   }
 
-  #refuse(refusal: StreamRefusal): void {
+  #refuse(refusal: PeerRefusal): void {
     this.#options.counters.refusedStreams += 1
     this.#options.refused(refusal)
     this.close(refusal.error)
@@ -82,7 +86,7 @@ export class IncomingPeer {
 
   #completeHandshake(hello: PeerHello | undefined): void {
     const { clusterId, nodeId, clock, links, counters, deliver, accepted } = this.#options
-    checkHello(hello, clusterId, nodeId)
+    checkHello(hello, nodeId)
     const from = hello.fromNodeId
     this.#peerId = from
     this.#linkFilter = new LinkFilter(
@@ -100,7 +104,14 @@ export class IncomingPeer {
   }
 }
 
-function versionRefusal({ fromNodeId, protocolVersion }: PeerHello, nodeId: number): StreamRefusal {
+function clusterRefusal(hello: PeerHello, own: IncomingPeerOptions): PeerRefusal {
+  const caller = { fromNodeId: hello.fromNodeId, fromClusterId: clusterTagOf(hello) }
+  return otherClusterRefusal(
+    text('nodeErrors.helloOfOtherCluster', { ...caller, nodeId: own.nodeId, clusterId: clusterTagOf(own) }),
+  )
+}
+
+function versionRefusal({ fromNodeId, protocolVersion }: PeerHello, nodeId: number): PeerRefusal {
   const error = callRefused(
     'INVALID_ARGUMENT',
     text('clusterErrors.otherPeerVersion', {
@@ -113,14 +124,11 @@ function versionRefusal({ fromNodeId, protocolVersion }: PeerHello, nodeId: numb
   return { reason: error.message, error, nodeOfOtherVersion: fromNodeId }
 }
 
-/** @throws SandboxError INVALID_ARGUMENT unless the hello comes from another node of this cluster, and is meant for this one */
-function checkHello(hello: PeerHello | undefined, clusterId: number, nodeId: number): asserts hello is PeerHello {
+/** @throws SandboxError INVALID_ARGUMENT unless the hello comes from another node, and is meant for this one */
+function checkHello(hello: PeerHello | undefined, nodeId: number): asserts hello is PeerHello {
   const refusal = (reason: Text) => new SandboxError('INVALID_ARGUMENT', reason)
   if (hello === undefined) throw refusal(text('nodeErrors.noHello'))
-  const { fromNodeId, toNodeId, clusterId: fromClusterId } = hello
-  if (fromClusterId !== clusterId) {
-    throw refusal(text('nodeErrors.helloOfOtherCluster', { fromNodeId, fromClusterId, nodeId, clusterId }))
-  }
+  const { fromNodeId, toNodeId } = hello
   if (toNodeId !== nodeId) throw refusal(text('nodeErrors.helloForOtherNode', { fromNodeId, toNodeId, nodeId }))
   if (fromNodeId === nodeId || fromNodeId <= 0)
     throw refusal(text('nodeErrors.helloWithWrongId', { fromNodeId, nodeId }))

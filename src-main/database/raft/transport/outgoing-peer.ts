@@ -16,6 +16,8 @@ const MAX_BACKOFF_MS = 1_000
 const CONNECT_TIMEOUT_MS = 3_000
 
 export interface OutgoingPeerOptions {
+  /** Called for each stream that a node of another cluster refuses. */
+  onOtherCluster(error: SandboxError): void
   readonly hello: PeerHello
   readonly link: DirectedLink
   readonly clock: Clock
@@ -224,6 +226,7 @@ export class OutgoingPeer {
     this.#messagesInFlight = 0
     if (error?.code === 'RPC_FAILED' && !this.#isRefused) onWarning(error)
     this.#isRefused = error?.code === 'RPC_FAILED'
+    if (error?.details['grpcCode'] === 'FAILED_PRECONDITION') this.#options.onOtherCluster(error)
     const pauseMs = backOffMs(this.#consecutiveFailures, MIN_BACKOFF_MS, MAX_BACKOFF_MS, random)
     this.#backOffTimer = clock.setTimer(pauseMs, () => {
       this.#backOffTimer = undefined

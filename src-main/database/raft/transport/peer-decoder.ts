@@ -51,14 +51,16 @@ function readHello(reader: WireReader): PeerHello {
   let fromNodeId = 0
   let toNodeId = 0
   let protocolVersion = 0
+  let workspaceId = 0
   for (let field = reader.field(); field !== 0; field = reader.field()) {
     if (field === 1) clusterId = reader.number()
     else if (field === 2) fromNodeId = reader.number()
     else if (field === 3) toNodeId = reader.number()
     else if (field === 4) protocolVersion = reader.number()
+    else if (field === 5) workspaceId = reader.number()
     else reader.skip()
   }
-  return { clusterId, fromNodeId, toNodeId, protocolVersion }
+  return { clusterId, fromNodeId, toNodeId, protocolVersion, ...(workspaceId !== 0 && { workspaceId }) }
 }
 
 function readPeerMessage(reader: WireReader, isLongFrame: boolean): PeerMessage {

@@ -2,6 +2,7 @@
 
 import { bytesFieldSize, numberFieldSize, ProtobufWriter } from '#base/bytes/protobuf-writer'
 import { assert } from '#base/errors/assert'
+import type { ClusterIds } from '#database/rpc/cluster-identity'
 import type { TracedEntryMark, PeerMessage, SnapshotTransferId } from './peer-message'
 import { dataFieldSize, listFieldSize, raftMessageSize, writeData, writeRaftMessage } from './raft-message-codec'
 
@@ -9,11 +10,10 @@ import { dataFieldSize, listFieldSize, raftMessageSize, writeData, writeRaftMess
  * The version of the protocol between nodes. Raise it if a message, a log entry or a snapshot changes.
  * Nodes with different versions refuse each other.
  */
-export const PEER_PROTOCOL_VERSION = 3
+export const PEER_PROTOCOL_VERSION = 4
 
 /** The handshake that opens a stream. The receiver checks the cluster, both nodes and the version. */
-export interface PeerHello {
-  readonly clusterId: number
+export interface PeerHello extends ClusterIds {
   readonly fromNodeId: number
   readonly toNodeId: number
   readonly protocolVersion: number
@@ -36,6 +36,7 @@ export function encodeFrame(hello: PeerHello | undefined, messages: readonly Pee
     writer.number(2, hello.fromNodeId)
     writer.number(3, hello.toNodeId)
     writer.number(4, hello.protocolVersion)
+    writer.number(5, hello.workspaceId ?? 0)
   }
   messages.forEach((message, position) => {
     writePeerMessage(writer, message, contentSizes[position] ?? 0)
@@ -49,12 +50,13 @@ export function encodedSize(message: PeerMessage): number {
   return bytesFieldSize(peerMessageSize(message, contentSize(message)))
 }
 
-function helloSize({ clusterId, fromNodeId, toNodeId, protocolVersion }: PeerHello): number {
+function helloSize({ clusterId, fromNodeId, toNodeId, protocolVersion, workspaceId = 0 }: PeerHello): number {
   return (
     numberFieldSize(clusterId) +
     numberFieldSize(fromNodeId) +
     numberFieldSize(toNodeId) +
-    numberFieldSize(protocolVersion)
+    numberFieldSize(protocolVersion) +
+    numberFieldSize(workspaceId)
   )
 }
 

@@ -1,6 +1,7 @@
 import type { Clock, Random } from '#base/env'
 import type { SandboxError } from '#base/errors/sandbox-error'
 import type { ByteStream } from '#database/rpc/byte-stream'
+import type { ClusterIds } from '#database/rpc/cluster-identity'
 import { DEFAULT_MAX_MESSAGE_BYTES } from '#database/rpc/errors/call-errors'
 import { NodeLinks } from '#database/rpc/links'
 import type { RpcTransport } from '#database/rpc/rpc-transport'
@@ -12,7 +13,7 @@ import { OutgoingPeer } from './outgoing-peer'
 import { PEER_PROTOCOL_VERSION } from './peer-encoder'
 import type { PeerMessage, PeerMessageHandler } from './peer-message'
 import type { RaftTransport } from './raft-transport'
-import { RecentRefusals } from './recent-refusals'
+import { otherClusterRefusal, RecentRefusals } from './recent-refusals'
 import { TransportCounters } from './transport-counters'
 
 /** The room in a frame for everything besides the command of an entry. */
@@ -20,10 +21,8 @@ const MAX_FRAME_OVERHEAD_BYTES = 1024
 /** The maximum size of a frame, unless a single message is longer. */
 const MAX_FRAME_BYTES = 1024 * 1024
 
-export interface StreamRaftTransportOptions {
+export interface StreamRaftTransportOptions extends ClusterIds {
   readonly nodeId: NodeId
-  /** The id of this node's cluster. Streams from nodes of another cluster are refused. */
-  readonly clusterId: number
   readonly env: { readonly clock: Clock; readonly random: Random }
   /** Returns the `host:port` of a node's Raft port, or undefined if it is unknown. It is called for each connection. */
   addressOf(nodeId: NodeId): string | undefined
@@ -98,11 +97,11 @@ export class StreamRaftTransport implements RaftTransport {
   }
 
   #createOutgoingPeer(to: NodeId): OutgoingPeer {
-    const { nodeId, clusterId, env, addressOf, maxQueueBytes, openStream } = this.#options
+    const { nodeId, clusterId, workspaceId, env, addressOf, maxQueueBytes, openStream } = this.#options
     // Leave room for the hello in the first frame.
     const maxMessageBytes = this.#maxMessageBytes - 64
     return new OutgoingPeer({
-      hello: { clusterId, fromNodeId: nodeId, toNodeId: to, protocolVersion: PEER_PROTOCOL_VERSION },
+      hello: { clusterId, workspaceId, fromNodeId: nodeId, toNodeId: to, protocolVersion: PEER_PROTOCOL_VERSION },
       link: this.#links.link(to, 'outgoing'),
       clock: env.clock,
       random: env.random,
@@ -116,12 +115,14 @@ export class StreamRaftTransport implements RaftTransport {
         return openStream(address, PeerService.method.exchange, this.#maxMessageBytes)
       },
       onWarning: (error) => this.#options.onWarning?.(error),
+      onOtherCluster: ({ fullText }) => this.refusals.add(otherClusterRefusal(fullText)),
     })
   }
 
   #acceptStream(stream: ByteStream): void {
     const peer = new IncomingPeer(stream, {
       clusterId: this.#options.clusterId,
+      workspaceId: this.#options.workspaceId,
       nodeId: this.nodeId,
       clock: this.#options.env.clock,
       links: this.#links,

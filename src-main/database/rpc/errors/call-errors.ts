@@ -25,6 +25,7 @@ export const methodName = memoize(
  * The reason why no connection was made.
  * - `closed`: the server closes the connection immediately.
  * - `other-protocol`: the server does not speak gRPC without TLS.
+ * - `other-cluster`: a node of another cluster has the address.
  * - `own-limit`: this machine has no file descriptors, ports or memory left.
  */
 export type ConnectionFailure =
@@ -34,6 +35,7 @@ export type ConnectionFailure =
   | 'no-answer'
   | 'closed'
   | 'other-protocol'
+  | 'other-cluster'
   | 'own-limit'
 
 /**

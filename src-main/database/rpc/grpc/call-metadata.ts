@@ -1,5 +1,6 @@
 import { Metadata } from '@grpc/grpc-js'
 import { CAUSES_HEADER, formatCauses } from '../causes'
+import { CLUSTER_HEADER } from '../cluster-identity'
 import { EXPIRY_HEADER } from '../expiry'
 import { SECRET_HEADER } from '../node-access'
 import type { CallOptions } from '../rpc-channel'
@@ -9,18 +10,20 @@ import { checkTraceId, TRACE_ID_HEADER } from '../trace-id'
 const noMetadata = new Metadata()
 
 /**
- * Builds the gRPC metadata that carries a call's trace id, causes, expiry time and secret.
+ * Builds the gRPC metadata that carries a call's cluster, trace id, causes, expiry time and secret.
  * @throws SandboxError INVALID_ARGUMENT for an invalid trace id
  */
 export function callMetadata(
   fields: Pick<CallOptions, 'traceId' | 'expiresAtMs'> & {
+    readonly clusterTag?: string | undefined
     readonly secret?: string | undefined
     readonly causes?: readonly number[] | undefined
   },
 ) {
-  const { traceId, expiresAtMs, secret, causes } = fields
-  if ((traceId ?? expiresAtMs ?? secret ?? causes) === undefined) return noMetadata
+  const { clusterTag, traceId, expiresAtMs, secret, causes } = fields
+  if ((clusterTag ?? traceId ?? expiresAtMs ?? secret ?? causes) === undefined) return noMetadata
   const metadata = new Metadata()
+  if (clusterTag !== undefined) metadata.set(CLUSTER_HEADER, clusterTag)
   if (traceId !== undefined) {
     checkTraceId(traceId)
     metadata.set(TRACE_ID_HEADER, traceId)

@@ -7,13 +7,14 @@ import {
   type MessageInitShape,
   type MessageShape,
 } from '@bufbuild/protobuf'
-import { connectivityState, type ClientOptions, type ClientUnaryCall } from '@grpc/grpc-js'
+import { connectivityState, status, type ClientOptions, type ClientUnaryCall } from '@grpc/grpc-js'
 import { noBytes } from '#base/bytes/bytes'
 import type { Clock } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { parseVia } from '#base/strings/host-port'
 import { text } from '#locales/database/text'
 import { CAUSES_HEADER, readCauses } from '../causes'
+import { CLUSTER_HEADER, NO_CLUSTER, readClusterTag } from '../cluster-identity'
 import {
   callCancelled,
   deadlineExceeded,
@@ -134,7 +135,7 @@ class GrpcChannel implements LimitedChannel {
     secret?: string,
   ): Promise<MessageShape<Output>> {
     return new Promise((resolve, reject) => {
-      const { timeoutMs = this.#timeoutMs, untimed = false, traceId, expiresAtMs, signal, events } = options
+      const { timeoutMs = this.#timeoutMs, untimed = false, traceId, expiresAtMs, signal, events, cluster } = options
       const rpcName = methodName(method)
       const requestBytes = toBinary(method.input, create(method.input, request))
       if (this.#isClosed) throw nodeUnavailable(this.address, rpcName, false, text('requestErrors.channelsAreClosed'))
@@ -153,7 +154,7 @@ class GrpcChannel implements LimitedChannel {
           asBuffer,
           asBytes,
           requestBytes,
-          callMetadata({ traceId, expiresAtMs, secret, causes: events?.causes() }),
+          callMetadata({ clusterTag: cluster?.sent, traceId, expiresAtMs, secret, causes: events?.causes() }),
           { deadline },
           (error, response) => {
             this.#callsInFlight.delete(call)
@@ -180,8 +181,12 @@ class GrpcChannel implements LimitedChannel {
           call.cancel()
         }
         // The library reports the status in the same task as the response, so before the caller continues.
-        if (events !== undefined)
-          call.on('status', ({ metadata }) => events.observe(readCauses(metadata.get(CAUSES_HEADER)[0]) ?? []))
+        call.on('status', ({ code, metadata }) => {
+          events?.observe(readCauses(metadata.get(CAUSES_HEADER)[0]) ?? [])
+          if (cluster !== undefined)
+            cluster.answered =
+              readClusterTag(metadata.get(CLUSTER_HEADER)[0]) ?? (code === status.OK ? NO_CLUSTER : undefined)
+        })
         this.#callsInFlight.add(call)
         signal?.addEventListener('abort', onAbort, { once: true })
       }

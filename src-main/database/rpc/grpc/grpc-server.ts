@@ -158,9 +158,9 @@ function createUnaryHandler(method: UnaryMethod, dispatcher: CallDispatcher) {
   return (call: ServerUnaryCall<Uint8Array, Uint8Array>, respond: sendUnaryData<Uint8Array>): void => {
     const context = new ServerCallContext(method.name, call, dispatcher.clock)
     dispatcher.dispatch(method, call.request, context, (outcome) => {
-      const { responseCauses: causes } = context
-      if (outcome instanceof Uint8Array) respond(null, outcome, causes && callMetadata({ causes }))
-      else respond({ code: grpcStatusCodes[grpcStatusOf(outcome)], details: toStatusText(outcome.message) })
+      const metadata = callMetadata({ causes: context.responseCauses, clusterTag: context.responseClusterTag })
+      if (outcome instanceof Uint8Array) respond(null, outcome, metadata)
+      else respond({ code: grpcStatusCodes[grpcStatusOf(outcome)], details: toStatusText(outcome.message), metadata })
     })
   }
 }

@@ -2,6 +2,7 @@ import type { ServerUnaryCall } from '@grpc/grpc-js'
 import type { Clock } from '#base/env'
 import type { CallContext } from '../call'
 import { CAUSES_HEADER, readCauses } from '../causes'
+import { CLUSTER_HEADER, readClusterTag } from '../cluster-identity'
 import { EXPIRY_HEADER, readExpiry } from '../expiry'
 import { readTraceId, TRACE_ID_HEADER } from '../trace-id'
 
@@ -9,6 +10,7 @@ import { readTraceId, TRACE_ID_HEADER } from '../trace-id'
 export class ServerCallContext implements CallContext {
   readonly method: string
   responseCauses: readonly number[] | undefined
+  responseClusterTag: string | undefined
   readonly #call: ServerUnaryCall<Uint8Array, Uint8Array>
   readonly #clock: Clock
   #abortController: AbortController | undefined
@@ -49,6 +51,10 @@ export class ServerCallContext implements CallContext {
 
   get traceId(): string | undefined {
     return readTraceId(this.#call.metadata.get(TRACE_ID_HEADER)[0])
+  }
+
+  get clusterTag(): string | undefined {
+    return readClusterTag(this.#call.metadata.get(CLUSTER_HEADER)[0])
   }
 
   get causes(): readonly number[] | undefined {

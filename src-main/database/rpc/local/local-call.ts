@@ -4,9 +4,11 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 import type { CallContext } from '../call'
+import { NO_CLUSTER } from '../cluster-identity'
 import type { DirectedLink } from '../directed-link'
 import { callCancelled, deadlineExceeded, messageTooLarge, nodeUnavailable } from '../errors/call-errors'
 import { callRefused } from '../errors/grpc-status'
+import type { ClusterTags } from '../rpc-channel'
 import type { UnaryMethod } from '../unary-method'
 import type { LocalMessage } from './local-message'
 import type { LocalServer } from './local-server'
@@ -20,6 +22,7 @@ export interface LocalCallOptions {
   readonly request: Uint8Array
   /** The timeout of the call, or Infinity for none. */
   readonly timeoutMs: number
+  readonly cluster: ClusterTags | undefined
   readonly traceId: string | undefined
   readonly causes: readonly number[] | undefined
   readonly expiresAtMs: number | undefined
@@ -43,6 +46,7 @@ export interface LocalCallOptions {
  */
 export class LocalCall implements CallContext {
   responseCauses: readonly number[] | undefined
+  responseClusterTag: string | undefined
   readonly #options: LocalCallOptions
   readonly #method: string
   /** The timers for the deadline and for the arrival of the response. */
@@ -80,6 +84,10 @@ export class LocalCall implements CallContext {
 
   get traceId(): string | undefined {
     return this.#options.traceId
+  }
+
+  get clusterTag(): string | undefined {
+    return this.#options.cluster?.sent
   }
 
   get causes(): readonly number[] | undefined {
@@ -179,13 +187,14 @@ export class LocalCall implements CallContext {
     // From here on, closing the server no longer affects the call.
     this.#server?.removeConnection(this)
     if (this.#isSettled) return
-    const { maxMessageBytes, caller, address } = this.#options
+    const { maxMessageBytes, caller, address, cluster } = this.#options
     const isTooLarge = response !== undefined && response.length > maxMessageBytes
     const finalError = isTooLarge ? messageTooLarge('response', this.#method, response.length, maxMessageBytes) : error
     const finalResponse = finalError === undefined ? response : undefined
     const bytes = finalResponse ?? noBytes
     const message = { from: address, to: caller, method: this.#method, bytes, isResponse: true, call: this }
     const arrivalTimer = this.#transmit(message, this.#options.responseLink, true, () => {
+      if (cluster !== undefined) cluster.answered = this.responseClusterTag ?? (finalResponse && NO_CLUSTER)
       this.#settle(finalError, finalResponse)
     })
     this.#timers.push(arrivalTimer)

@@ -211,6 +211,7 @@ class LocalChannel implements RpcChannel {
         request: toBinary(method.input, create(method.input, request)),
         timeoutMs: untimed ? Infinity : timeoutMs,
         traceId,
+        cluster: options.cluster,
         causes: options.events?.causes(),
         expiresAtMs,
         signal,

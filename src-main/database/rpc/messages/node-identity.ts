@@ -1,6 +1,7 @@
 import type { NodeLocation } from '#base/strings/host-port'
 import type { DingoEnumName } from '#database/model/dingo-enum-name'
 import { nodeFaultKinds, type NodeFault } from '#database/model/node-fault'
+import type { Store } from '#database/model/store'
 import { ClusterRole } from '#proto/dingodb/common_pb'
 import type { GetNodeInfoResponse } from '#proto/dingodb/node_pb'
 import type { RowDifference } from '#proto/sandbox/consistency_pb'
@@ -55,3 +56,14 @@ export function nodeFaultsMessage(faults: readonly NodeFault[] = [], differences
   const rowDifferences = differences.slice(0, MAX_DIFFERENCES)
   return { sandbox: { faults: faults.map(({ kind, reason }) => ({ kind, errmsg: reason })), rowDifferences } }
 }
+
+/** The role of each type of store. It is part of a node's identity, because nodes of different roles can have the same id. */
+const roleByStoreType: Partial<Record<Store['type'], NodeIdentity['role']>> = {
+  NODE_TYPE_STORE: 'STORE',
+  NODE_TYPE_INDEX: 'INDEX',
+  NODE_TYPE_DOCUMENT: 'DOCUMENT',
+}
+
+/** Whether a node that answers is the one that the coordinators describe. */
+export const isSameStore = ({ id, type }: Store, identity: NodeIdentity | undefined): boolean =>
+  identity?.id === id && identity.role === roleByStoreType[type]

@@ -37,6 +37,12 @@ export const en = {
     advice:
       'Run the same version of this program on all nodes. They can keep their data. This error then clears within 30 seconds.',
   },
+  'node-refuses-cluster': {
+    title: '{nodes} has met another cluster | {nodes} have met another cluster',
+    effect: 'Two clusters expect a node at the same address. Their nodes refuse each other, so no data has changed.',
+    advice:
+      'Stop one of the clusters, or start it on other ports with --base-port. For nodes that are started by hand, check clusterId and the addresses. This warning clears 30 seconds after the last refusal.',
+  },
   'node-errors': {
     title: '{nodes} has had errors in the last five minutes | {nodes} have had errors in the last five minutes',
     effect: 'Requests or work in the background have failed there.',
@@ -102,6 +108,8 @@ export const en = {
     noAnswer: 'No coordinator answers',
     answering: '{nodes} answers. | {nodes} answer.',
     silent: '{nodes} does not answer. | {nodes} do not answer.',
+    foreign: 'Another cluster has taken the address {nodes}. | Another cluster has taken the addresses {nodes}.',
+    stopForeign: 'Stop the other cluster first.',
     claimant: '{address} still says that it leads, but it cannot save any change.',
     effect:
       'New transactions fail because they get no timestamps. Other writes can fail, too. Tables cannot be created, and regions cannot split or move.',

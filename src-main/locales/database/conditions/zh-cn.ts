@@ -37,6 +37,12 @@ export const zhCN: Texts<typeof en> = {
     effect: '版本不同的节点之间不交换 Raft 消息，因此它们的副本看起来像是宕机了。',
     advice: '请在所有节点上运行相同版本的程序。节点的数据可以保留。此错误最迟在 30 秒后消失。',
   },
+  'node-refuses-cluster': {
+    title: '{nodes} 遇到了另一个集群',
+    effect: '两个集群都认为同一个地址上是自己的节点。双方的节点会互相拒绝，因此数据没有变化。',
+    advice:
+      '请停止其中一个集群，或用 --base-port 让它改用其他端口。对于手动启动的节点，请检查 clusterId 和地址。此警告会在最后一次拒绝的 30 秒后消失。',
+  },
   'node-errors': {
     title: '{nodes} 在最近五分钟内出过错',
     effect: '该节点上有请求或后台任务失败。',
@@ -97,6 +103,8 @@ export const zhCN: Texts<typeof en> = {
     noAnswer: '没有任何 Coordinator 应答',
     answering: '{nodes} 有应答。',
     silent: '{nodes} 没有应答。',
+    foreign: '另一个集群占用了地址 {nodes}。',
+    stopForeign: '请先停止另一个集群。',
     claimant: '{address} 仍自称是 leader，但无法保存任何变更。',
     effect: '新事务因拿不到时间戳而失败，其他写入也可能失败。无法创建表，Region 也无法分裂或迁移。',
     noLookups: '客户端无法查找 Region。',

@@ -21,6 +21,12 @@ export const en = {
   logUpdate: 'Invalid update of the Raft log: {reason}. Nothing was changed.',
   node: 'Node {nodeId}',
   noHello: 'The first frame has no hello.',
+  namedCluster: 'another cluster (id {tag})',
+  unnamedCluster: 'another cluster (without an id, like DingoDB)',
+  callOfOtherCluster: 'This node of cluster {own} has refused a call that was meant for {other}.',
+  addressOfOtherCluster: 'The address {address} belongs to a node of {other}.',
+  storeIdInUse: 'Store {store} is already running at {address}.',
+  storeIdInUseAdvice: 'Give this store another nodeId and an empty folder, or stop the other process first.',
   helloOfOtherCluster:
     'Node {fromNodeId} of cluster {fromClusterId} called node {nodeId} of cluster {clusterId}: check its configuration.',
   helloForOtherNode:

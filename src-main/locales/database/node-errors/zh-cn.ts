@@ -22,6 +22,12 @@ export const zhCN: Texts<typeof en> = {
   logUpdate: 'Raft 日志的更新无效：{reason}。未做任何更改。',
   node: '节点 {nodeId}',
   noHello: '第一帧中没有握手消息。',
+  namedCluster: '另一个集群（ID 为 {tag}）',
+  unnamedCluster: '另一个集群（没有 ID，例如 DingoDB）',
+  callOfOtherCluster: '集群 {own} 的这个节点拒绝了一个本应发往{other}的调用。',
+  addressOfOtherCluster: '地址 {address} 属于{other}的节点。',
+  storeIdInUse: 'Store {store} 已在 {address} 上运行。',
+  storeIdInUseAdvice: '请为这个 Store 指定其他 nodeId 和一个空文件夹，或先停止另一个进程。',
   helloOfOtherCluster:
     '集群 {fromClusterId} 的节点 {fromNodeId} 连接了集群 {clusterId} 的节点 {nodeId}：请检查它的配置。',
   helloForOtherNode: '节点 {fromNodeId} 要连接节点 {toNodeId}，但这里是节点 {nodeId}：它的地址列表已过时。',

@@ -18,6 +18,7 @@ export const en = {
   connectionLost: 'the connection was lost',
   callClosed: 'the node closed the call',
   linkDisconnected: 'the link between the nodes is disconnected',
+  otherCluster: 'this address now belongs to {other}',
   noNode: 'no node serves this address',
   clusterSilent: 'the coordinators of {name} do not answer',
 

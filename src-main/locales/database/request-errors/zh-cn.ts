@@ -20,6 +20,7 @@ export const zhCN: Texts<typeof en> = {
   connectionLost: '连接已断开',
   callClosed: '节点关闭了此调用',
   linkDisconnected: '节点之间的链路已断开',
+  otherCluster: '该地址现在属于{other}',
   noNode: '没有节点使用该地址',
   clusterSilent: '{name} 的 Coordinator 没有应答',
 

@@ -2,6 +2,7 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
 import { describeOutage, type CoordinatorOutage } from '#database/client/common/coordinator-outage'
 import { addressOf } from '#database/client/regions/region-route'
+import { isOtherClusterError } from '#database/rpc/cluster-identity'
 import { MAX_COORDINATORS_ASKED } from '#database/rpc/coordinator-channel'
 import { text } from '#locales/tools/text'
 import { ignoreCallFailure } from './failure-coverage'
@@ -49,11 +50,13 @@ async function findOutage(
   const knowsAll = memberAddresses.length > 0 && answering(memberProbes).length >= answering(configuredProbes).length
   const reportedProbes = knowsAll ? memberProbes : configuredProbes
   const hanging = reportedProbes.flatMap(({ hangs, address }) => (hangs ? address : [])).sort()
+  const foreign = reportedProbes.flatMap(({ isForeign, address }) => (isForeign ? address : [])).sort()
   return {
     kind: 'coordinator-outage',
     answering: answering(reportedProbes).sort(),
     silent: reportedProbes.flatMap(({ answers, address }) => (answers ? [] : address)).sort(),
     ...(hanging.length > 0 && { hanging }),
+    ...(foreign.length > 0 && { foreign }),
     knowsAll,
   }
 }
@@ -61,10 +64,12 @@ async function findOutage(
 async function probeCoordinator({ inspection }: ClusterClient, address: string, signal: AbortSignal | undefined) {
   const node = inspection.node(address)
   const options = { signal, timeoutMs: TIMEOUT_MS }
-  const [map, leaderMap, identity] = await Promise.all([
+  const nodeInfo = node.nodeInfo(options)
+  const [map, leaderMap, identity, isForeign] = await Promise.all([
     node.coordinatorMap(false, options).catch(ignoreCallFailure),
     node.coordinatorMap(true, options).catch(ignoreCallFailure),
-    node.nodeInfo(options).catch(ignoreCallFailure),
+    nodeInfo.catch(ignoreCallFailure),
+    nodeInfo.then(() => false, isOtherClusterError),
   ])
   const members = (map?.coordinatorLocations ?? []).flatMap((location) => addressOf(location) ?? [])
   // A coordinator that has lost its data has no map until it has rejoined.
@@ -72,5 +77,5 @@ async function probeCoordinator({ inspection }: ClusterClient, address: string, 
   const hangs =
     identity?.role === 'COORDINATOR' && identity.faults?.some(({ kind }) => kind === 'node-disk-hangs') === true
   // A sole coordinator keeps leading although its disk hangs.
-  return { address, answers, leads: leaderMap !== undefined && !hangs, hangs, members }
+  return { address, answers, leads: leaderMap !== undefined && !hangs, hangs, isForeign, members }
 }

@@ -1,15 +1,17 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import { isOtherClusterError } from '#database/rpc/cluster-identity'
 import { addressOfPeer } from '#database/rpc/messages/peer-name'
 import type { Plain } from '#database/rpc/messages/plain'
 import { RaftNodeState, type BRaftStatus } from '#proto/dingodb/common_pb'
 
-/** The way in which a node is unreachable: its machine has `refused` the connection, or the call ended in a `timeout`. */
-export type UnreachableReason = 'refused' | 'timeout'
+/** The way in which a node is unreachable: its machine has `refused` the connection, the call ended in a `timeout`, or another cluster has its address. */
+export type UnreachableReason = 'refused' | 'timeout' | 'other-cluster'
 
 /** Classifies the error of a call to an unreachable node. Returns undefined for any other error. */
 export function unreachableReasonOf(thrown: unknown): UnreachableReason | undefined {
   const { code, details } = SandboxError.from(thrown)
   if (code === 'RPC_DEADLINE_EXCEEDED') return 'timeout'
+  if (isOtherClusterError(thrown)) return 'other-cluster'
   return code === 'RPC_UNAVAILABLE' && details['failure'] === 'refused' ? 'refused' : undefined
 }
 

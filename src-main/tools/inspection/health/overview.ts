@@ -10,6 +10,7 @@ import { storeNumber } from '#database/model/node-number'
 import type { RegionConcern } from '#database/model/region-choices'
 import type { OfferedEngine } from '#database/model/store'
 import { lenient } from '#database/rpc/messages/lenient'
+import { isSameStore } from '#database/rpc/messages/node-identity'
 import { addressOfPeer } from '#database/rpc/messages/peer-name'
 import { plainOf, type Plain } from '#database/rpc/messages/plain'
 import type { Voter } from '#locales/tools/problems'
@@ -32,7 +33,6 @@ import {
   type UnreachableReason,
 } from './node-reachability'
 import { heartbeatAgeMs } from './read-stores'
-import { isSameStore } from './store-identity'
 
 /** The nodes and regions of a cluster at one moment. */
 export interface ClusterOverview {

@@ -2,19 +2,8 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient, NodeInspection, OperationOptions } from '#database/client/cluster-client'
 import { formatLocation } from '#database/client/regions/region-route'
 import type { Store } from '#database/model/store'
-import type { NodeIdentity } from '#database/rpc/messages/node-identity'
+import { isSameStore, type NodeIdentity } from '#database/rpc/messages/node-identity'
 import { text } from '#locales/tools/text'
-
-/** The role of each type of store. It is part of a node's identity, because nodes of different roles can have the same id. */
-const roleByStoreType: Partial<Record<Store['type'], NodeIdentity['role']>> = {
-  NODE_TYPE_STORE: 'STORE',
-  NODE_TYPE_INDEX: 'INDEX',
-  NODE_TYPE_DOCUMENT: 'DOCUMENT',
-}
-
-/** Whether a node that answers is the one that the coordinators describe. */
-export const isSameStore = ({ id, type }: Store, identity: NodeIdentity | undefined): boolean =>
-  identity?.id === id && identity.role === roleByStoreType[type]
 
 /**
  * Returns a client for a store after verifying its identity, because another node can respond at its address.

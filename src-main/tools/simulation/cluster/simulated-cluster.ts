@@ -99,9 +99,9 @@ export class SimulatedCluster {
     return this.simulation.node(HOST).env
   }
 
-  /** Creates RPC channels for a client. A named `caller` gets network links of its own. */
+  /** Creates RPC channels for a client of this cluster. A named `caller` gets network links of its own. */
   createChannels(caller = HOST): RpcChannels {
-    return this.network.channels(caller)
+    return this.host.identity.guard(this.network.channels(caller))
   }
 
   /**
