@@ -4,6 +4,7 @@ import { SandboxError, type ErrorDetail } from '#base/errors/sandbox-error'
 import { jsonText } from '#base/strings/exact-json'
 import type { ClusterClient } from '#database/client/cluster-client'
 import type { AddressMap } from '#database/rpc/address-map'
+import type { ClusterIdentity } from '#database/rpc/cluster-identity'
 import { text } from '#locales/app/text'
 import type { Sentences } from '#locales/text'
 import type { SavedClusterEnv } from '#tools/inspection/saved-cluster/open-saved-cluster'
@@ -26,6 +27,8 @@ export interface ConnectionOptions {
   readonly readOnly: boolean
   /** Whether the client retries writes whose response was lost. */
   readonly retryUnknown: boolean
+  /** The cluster that an earlier command of the same shell has met. */
+  readonly identity?: ClusterIdentity
 }
 
 /** A command's access to the outside: terminal, files, network and processes. Tests pass their own. */

@@ -1,7 +1,9 @@
 import type { Clock, Tunnel } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { ClusterClient } from '#database/client/cluster-client'
+import { clusterReplacedError } from '#database/client/cluster-fingerprint'
 import type { KnownStore } from '#database/model/store'
+import { isOtherClusterError } from '#database/rpc/cluster-identity'
 import { errnoOf } from '#database/rpc/errors/dingo-error'
 import { contactWithFallback, firstSuccess } from '../session/connections/contact-coordinators'
 import { clusterTooOld, explainNoContact } from '../session/connections/explain-no-contact'
@@ -47,7 +49,7 @@ export const discoverStores = (
 /**
  * Probes each coordinator once, and returns the version tag, which is empty if it is unknown. A client would retry a
  * wrong address until its timeout, and show a cluster that is too old as empty.
- * @throws SandboxError COORDINATOR_NOT_REACHED, CLUSTER_TOO_OLD, SSH_FAILED; the errors of the client
+ * @throws SandboxError COORDINATOR_NOT_REACHED, CLUSTER_TOO_OLD, CLUSTER_NOT_THE_SAME, SSH_FAILED; the errors of the client
  */
 export async function probeCoordinators(
   { access, signal }: Pick<CommandContext, 'access' | 'signal'>,
@@ -61,6 +63,7 @@ export async function probeCoordinators(
     } catch (thrown) {
       // A DingoDB error code proves that the node speaks DingoDB's protocol.
       if (errnoOf(thrown) !== undefined) return ''
+      if (isOtherClusterError(thrown)) throw clusterReplacedError([address])
       throw await explainNoContact({ access, addressMap, tunnel, timeoutMs }, address, SandboxError.from(thrown))
     }
   }

@@ -48,6 +48,8 @@ export const isOtherClusterError = (thrown: unknown): boolean =>
 
 /** The cluster to which a node or a client belongs. */
 export class ClusterIdentity {
+  /** The fingerprint of a cluster whose tag is not unique, once a client has read it; see ../client/cluster-fingerprint.ts. */
+  fingerprint: readonly string[] | undefined
   #tag: string | undefined
   readonly #onRefusal: ((reason: Text) => void) | undefined
 

@@ -1,4 +1,5 @@
 import { en as advice } from '#locales/base/advice/en'
+import { en as requestErrors } from '#locales/database/request-errors/en'
 import { en as sessionErrors } from '#locales/tools/session-errors/en'
 
 /** The folder may be the only copy: of a cluster with one store, or of a region with one replica. */
@@ -78,7 +79,7 @@ export const en = {
     },
     NODE_NOT_THE_SAME: {
       what: 'Another node answers',
-      next: sessionErrors.adviceFor.NODE_NOT_THE_SAME,
+      next: requestErrors.otherNodeAdvice,
     },
     CLUSTER_TOO_OLD: {
       what: 'This version of DingoDB is too old',

@@ -1,4 +1,5 @@
 import { zhCN as advice } from '#locales/base/advice/zh-cn'
+import { zhCN as requestErrors } from '#locales/database/request-errors/zh-cn'
 import type { Texts } from '#locales/text'
 import { zhCN as sessionErrors } from '#locales/tools/session-errors/zh-cn'
 import type { en } from './en'
@@ -73,7 +74,7 @@ export const zhCN: Texts<typeof en> = {
       what: '这些 Coordinator 属于不同的集群',
       next: sessionErrors.adviceFor.COORDINATORS_DIFFER,
     },
-    NODE_NOT_THE_SAME: { what: '应答的是另一个节点', next: sessionErrors.adviceFor.NODE_NOT_THE_SAME },
+    NODE_NOT_THE_SAME: { what: '应答的是另一个节点', next: requestErrors.otherNodeAdvice },
     CLUSTER_TOO_OLD: { what: '此 DingoDB 版本过旧', next: sessionErrors.adviceFor.CLUSTER_TOO_OLD },
     SSH_FAILED: {
       what: 'SSH 连接失败',

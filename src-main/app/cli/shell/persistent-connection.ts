@@ -1,6 +1,8 @@
 import type { KnownNodes } from '#app/session/connections/fall-back-to-stores'
+import { getOrInsert } from '#base/collections'
 import type { Tunnel } from '#base/env'
 import type { ClusterClient } from '#database/client/cluster-client'
+import { ClusterIdentity } from '#database/rpc/cluster-identity'
 import type { CommandContext } from '../command'
 
 /** Keeps a client and its SSH tunnel open from one command to the next. */
@@ -11,6 +13,8 @@ export class PersistentConnection {
   /** The open clients, keyed by the options that are fixed when a client is created. */
   readonly #clients = new Map<string, Promise<ClusterClient>>()
   readonly #knownNodes = new Map<string, KnownNodes>()
+  /** The cluster that each route first led to. It outlasts the clients, which a failed command closes. */
+  readonly #identities = new Map<string, ClusterIdentity>()
 
   constructor(context: CommandContext) {
     this.#context = context
@@ -31,7 +35,12 @@ export class PersistentConnection {
       knownNodes: this.#knownNodes,
       connect: async (options) => {
         const key = JSON.stringify([options.coordinators, options.timeoutMs, options.retryUnknown])
-        const clientPromise = this.#clients.get(key) ?? this.#context.connect(options)
+        const clientPromise =
+          this.#clients.get(key) ??
+          this.#context.connect({
+            ...options,
+            identity: getOrInsert(this.#identities, route, () => new ClusterIdentity()),
+          })
         this.#clients.set(key, clientPromise)
         const client = await clientPromise
         client.isReadOnly = options.readOnly
@@ -43,6 +52,12 @@ export class PersistentConnection {
         fetchPage: (...args) => access.fetchPage(...args),
       },
     }
+  }
+
+  /** Closes the connection, and lets the next command accept any cluster. Call it when the user has chosen a new one. */
+  forgetClusters(): Promise<void> {
+    this.#identities.clear()
+    return this.close()
   }
 
   /**

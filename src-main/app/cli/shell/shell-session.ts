@@ -372,6 +372,7 @@ export class ShellSession {
     const started = await startShellCluster(words, { ...this.#context, ...context })
     if (typeof started === 'number') return started
     this.#cluster = started
+    await this.#connection.forgetClusters()
     this.#table = undefined
     const jsonArgs = this.#options.flag('json') ? ['--json'] : []
     this.#options = ParsedOptions.parse(['--coordinators', started.coordinators, ...jsonArgs], clusterOptions, false)

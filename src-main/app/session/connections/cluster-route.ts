@@ -1,5 +1,6 @@
 import type { Clock, Disk, NodeSecrets, Random, RemoteAccess, Tunnel } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
+import type { NodeEndpoint } from '#database/client/checked-connections'
 import { ClientChannels } from '#database/client/client-channels'
 import { ClusterClient } from '#database/client/cluster-client'
 import { toDiskPath } from '#database/cluster/workspace/disk-path'
@@ -8,7 +9,6 @@ import { AddressMap } from '#database/rpc/address-map'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
 import type { ChannelOptions } from '#database/rpc/rpc-transport'
 import { text } from '#locales/app/text'
-import type { NodeEndpoint } from './checked-connections'
 import type { ConnectionSettings } from './connection'
 
 export interface RouteParts {

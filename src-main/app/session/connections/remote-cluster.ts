@@ -2,24 +2,20 @@ import { backOffMs } from '#base/back-off'
 import { Emitter } from '#base/emitter'
 import type { PageFailure, WebPage } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
+import { CheckedConnections, isChange, usesRows } from '#database/client/checked-connections'
 import { ClusterClient } from '#database/client/cluster-client'
+import { fingerprintOf, isSameCluster, mayBeSameCluster, type Fingerprint } from '#database/client/cluster-fingerprint'
 import { namesCoordinators, needsCoordinatorsError } from '#database/client/common/coordinator-outage'
 import { formatLocation } from '#database/client/regions/region-route'
 import type { StoresAloneOptions } from '#database/client/stores-alone/stores-alone'
 import type { KnownStore, Store } from '#database/model/store'
 import { methodName, nodeUnavailable } from '#database/rpc/errors/call-errors'
-import { isSameStore, nodeIdentityOf } from '#database/rpc/messages/node-identity'
 import { needsSecret } from '#database/rpc/node-access'
-import { mayWrite } from '#database/rpc/request-guard'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
 import { text } from '#locales/app/text'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
-import { NodeService } from '#proto/dingodb/node_pb'
 import { explainOutage } from '#tools/inspection/health/explain-outage'
-import { wrongNodeError } from '#tools/inspection/health/store-identity'
 import type { NodeRequestMetrics } from '#tools/inspection/metrics/brpc-metrics'
-import { CheckedConnections, type NodeEndpoint } from './checked-connections'
-import { fingerprintOf, isSameCluster, mayBeSameCluster, type Fingerprint } from './cluster-fingerprint'
 import type { ClusterRoute, RouteParts } from './cluster-route'
 import type { ConnectionSettings, RemoteClusterView, ExternalCluster } from './connection'
 import { knownStoresOf, planFallback, type KnownNodes } from './fall-back-to-stores'
@@ -64,11 +60,8 @@ export class RemoteCluster implements ExternalCluster {
   readonly #changes = new Emitter<void>()
   readonly onChange = this.#changes.event
   #route: ClusterRoute
-  /** The verified connections, which carry writes and calls with a secret. */
-  readonly #checkedConnections = new CheckedConnections({
-    open: (node) => this.#route.channelsTo(node),
-    check: (node, channels) => this.#checkNode(node, channels),
-  })
+  /** The verified connections, which carry writes, reads of rows, and calls with a secret. */
+  readonly #checkedConnections: CheckedConnections
   #version: string | undefined
   #fingerprint: Fingerprint
   #knownCoordinators: readonly string[]
@@ -110,6 +103,12 @@ export class RemoteCluster implements ExternalCluster {
     this.#knownStores = knownStoresOf(contact.stores)
     this.#fingerprint = contact.fallback ? settings.fingerprint : fingerprintOf(contact.stores)
     const { clock, random } = parts
+    this.#checkedConnections = new CheckedConnections({
+      clock,
+      timeoutMs: contact.route.timeoutMs,
+      open: (node) => this.#route.channelsTo(node),
+      readStores: (channels) => this.#readSameStores(channels),
+    })
     this.client = new ClusterClient({
       clock,
       random,
@@ -313,7 +312,7 @@ export class RemoteCluster implements ExternalCluster {
             throw nodeUnavailable(address, methodName(method), false, reason, this.#disconnectReason)
           }
           const isConfidential = this.#route.hasSecrets && needsSecret(method.parent)
-          if (isConfidential || mayWrite(`${method.parent.typeName}.${method.name}`, request)) {
+          if (isConfidential || isChange(method, request) || (usesRows(method) && this.#fallback === undefined)) {
             // Only the coordinators can confirm that the node belongs to this cluster.
             if (this.#fallback !== undefined) throw needsCoordinatorsError()
             const announced = options?.announcedAddress ?? address
@@ -329,29 +328,18 @@ export class RemoteCluster implements ExternalCluster {
   }
 
   /**
-   * Checks that new channels lead to the expected node of the expected cluster.
-   * @throws SandboxError CLUSTER_NOT_THE_SAME; RPC_UNAVAILABLE if the coordinators do not answer.
+   * Reads the stores over new channels.
+   * @throws SandboxError CLUSTER_NOT_THE_SAME if they are those of another cluster; the errors of the client
    */
-  async #checkNode({ address, announced }: NodeEndpoint, channels: RpcChannels): Promise<void> {
+  async #readSameStores(channels: RpcChannels): Promise<readonly Store[]> {
     const { name, coordinators } = this.#settings
-    const method = NodeService.method.getNodeInfo
-    const nodeInfo = await channels.to(address).unary(method, {}, { timeoutMs: this.#route.timeoutMs })
-    // Ask the coordinators over the new channels, too: older ones can still lead to the cluster that was here before.
     const client = this.#route.openClient(coordinators, channels)
     client.knownCoordinators = this.#knownCoordinators
-    const stores = await requireStores(client).catch((thrown: unknown) => {
-      throw nodeUnavailable(address, methodName(method), false, text('requestErrors.clusterSilent', { name }), thrown)
-    })
-    if (!isSameCluster(this.#fingerprint, fingerprintOf(stores))) {
-      const error = differentClusterError(name)
-      this.#setDisconnectReason(error)
-      throw error
-    }
-    const store = stores.find(({ serverLocation }) => formatLocation(serverLocation) === announced)
-    const node = nodeIdentityOf(nodeInfo)
-    if (store === undefined ? node?.role !== 'COORDINATOR' : !isSameStore(store, node)) {
-      throw wrongNodeError(announced)
-    }
+    const stores = await requireStores(client)
+    if (isSameCluster(this.#fingerprint, fingerprintOf(stores))) return stores
+    const error = differentClusterError(name)
+    this.#setDisconnectReason(error)
+    throw error
   }
 
   /**

@@ -1,11 +1,11 @@
 import type { Disk, Random } from '#base/env'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
+import type { Fingerprint } from '#database/client/cluster-fingerprint'
 import { PlainData } from '#database/cluster/plain-data'
 import type { KnownStore } from '#database/model/store'
 import type { AddressRule } from '#database/rpc/address-map'
 import { text } from '#locales/app/text'
-import type { Fingerprint } from './cluster-fingerprint'
 import { connectionColours, type ConnectionSettings, type SavedConnection } from './connection'
 import { MAX_TIMEOUT_MS } from './connection-settings'
 

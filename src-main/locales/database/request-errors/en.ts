@@ -19,8 +19,14 @@ export const en = {
   callClosed: 'the node closed the call',
   linkDisconnected: 'the link between the nodes is disconnected',
   otherCluster: 'this address now belongs to {other}',
+  otherNode: 'The node at {address} is not the one that the coordinators describe.',
+  otherNodeAdvice: 'Connect again, and enter the address at which the node can be reached from here.',
+  notIdentified: 'the node could not be identified',
+  clusterReplaced: 'The cluster at {addresses} is not the one that answered first.',
+  clusterReplacedAdvice:
+    'Start the first cluster again. To work with the new one, run the command again, or open a new shell.',
   noNode: 'no node serves this address',
-  clusterSilent: 'the coordinators of {name} do not answer',
+  clusterSilent: 'the coordinators do not confirm that it belongs to this cluster',
 
   needsCoordinators: 'This needs the coordinators, but only the stores are being read.',
   noCopyFromStores:

@@ -21,8 +21,13 @@ export const zhCN: Texts<typeof en> = {
   callClosed: '节点关闭了此调用',
   linkDisconnected: '节点之间的链路已断开',
   otherCluster: '该地址现在属于{other}',
+  otherNode: '{address} 上的节点与 Coordinator 所描述的不符。',
+  otherNodeAdvice: '请重新连接，并输入从本机可以访问该节点的地址。',
+  notIdentified: '无法确认该节点的身份',
+  clusterReplaced: '{addresses} 上的集群不是最初应答的那个集群。',
+  clusterReplacedAdvice: '请重新启动原来的集群。若要使用新集群，请重新运行命令，或打开一个新的 shell。',
   noNode: '没有节点使用该地址',
-  clusterSilent: '{name} 的 Coordinator 没有应答',
+  clusterSilent: 'Coordinator 没有确认它属于本集群',
 
   needsCoordinators: '此操作需要 Coordinator，但目前只在读取 Store。',
   noCopyFromStores:

@@ -38,7 +38,6 @@ export const en = {
   otherStores: '{name} had other stores before.',
   isOwn: '{address} belongs to the cluster that this program runs.',
   coordinatorsDiffer: '{first} and {other} do not know each other.',
-  otherNode: 'The node at {address} is not the one that the coordinators describe.',
   tooOld: 'The server at {address} does not answer like DingoDB 0.8 or later.',
 
   noCluster: 'No cluster is open.',
@@ -105,7 +104,6 @@ export const en = {
     CLUSTER_TOO_OLD: "Upgrade the cluster, or use DingoDB's own tools.",
     COORDINATORS_DIFFER: 'Enter coordinators of one cluster. One address is enough.',
     LESSON_NOT_WAITING: 'Wait until its current step has ended, or start the lesson again.',
-    NODE_NOT_THE_SAME: 'Connect again, and enter the address at which the node can be reached from here.',
     NOT_SAVED: 'Connect to the cluster itself.',
     RUN_IS_OVER: 'Go back to an earlier event.',
     SAVED_CLUSTER_DAMAGED: 'Copy the file again, or save the cluster again.',

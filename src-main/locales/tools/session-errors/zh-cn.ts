@@ -37,7 +37,6 @@ export const zhCN: Texts<typeof en> = {
   otherStores: '{name} 的 Store 与上次完全不同。',
   isOwn: '{address} 属于本程序正在运行的集群。',
   coordinatorsDiffer: '{first} 与 {other} 互不认识。',
-  otherNode: '{address} 上的节点与 Coordinator 所描述的不符。',
   tooOld: '{address} 的应答不符合 DingoDB 0.8 或更高版本的协议。',
 
   noCluster: '没有打开的集群。',
@@ -102,7 +101,6 @@ export const zhCN: Texts<typeof en> = {
     CLUSTER_TOO_OLD: '请升级集群，或使用 DingoDB 自带的工具。',
     COORDINATORS_DIFFER: '请输入同一集群的 Coordinator，一个地址即可。',
     LESSON_NOT_WAITING: '请等待当前步骤结束，或重新开始课程。',
-    NODE_NOT_THE_SAME: '请重新连接，并输入从本机可以访问该节点的地址。',
     NOT_SAVED: '请直接连接到该集群。',
     RUN_IS_OVER: '请回到更早的事件。',
     SAVED_CLUSTER_DAMAGED: '请重新复制文件，或重新保存集群。',

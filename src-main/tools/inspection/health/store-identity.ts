@@ -1,4 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import { wrongNodeError } from '#database/client/checked-connections'
 import type { ClusterClient, NodeInspection, OperationOptions } from '#database/client/cluster-client'
 import { formatLocation } from '#database/client/regions/region-route'
 import type { Store } from '#database/model/store'
@@ -31,12 +32,4 @@ export async function identifyStore(
   const identity = await inspection.node(address).nodeInfo(options)
   if (isSameStore(store, identity)) return identity
   throw wrongNodeError(address)
-}
-
-/** Creates the NODE_NOT_THE_SAME error for the `host:port` that the expected node announces. */
-export function wrongNodeError(address: string): SandboxError {
-  return new SandboxError('NODE_NOT_THE_SAME', text('sessionErrors.otherNode', { address }), {
-    advice: text('sessionErrors.adviceFor.NODE_NOT_THE_SAME'),
-    details: { address },
-  })
 }

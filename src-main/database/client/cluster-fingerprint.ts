@@ -1,4 +1,6 @@
-import type { Store } from '#database/model/store'
+import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/database/text'
+import type { Store } from '../model/store'
 
 /**
  * The identity of a cluster: its stores with their creation times, as in `1001@1718000000000`. Ids and addresses alone
@@ -23,3 +25,9 @@ export const isSameCluster = (expected: Fingerprint, actual: Fingerprint): boole
  */
 export const mayBeSameCluster = (expected: Fingerprint, actual: Fingerprint): boolean =>
   expected.length === 0 || actual.length === 0 || actual.some((store) => expected.includes(store))
+
+/** Creates the error CLUSTER_NOT_THE_SAME for a client whose `addresses` have begun to lead to another cluster. */
+export const clusterReplacedError = (addresses: readonly string[]): SandboxError =>
+  new SandboxError('CLUSTER_NOT_THE_SAME', text('requestErrors.clusterReplaced', { addresses: addresses.join(', ') }), {
+    advice: text('requestErrors.clusterReplacedAdvice'),
+  })
