@@ -24,6 +24,7 @@ export const coveragePoints = [
   'a node was stopped for a while',
   'a restart restores the data from a snapshot',
   'a member that lost its disk begins in a later term',
+  'a member from a restored folder rejoins its group',
   'a member that lost its disk ignores an election',
   'a log is cut after its data was flushed',
   'the receiver of a snapshot has lost a part of it',

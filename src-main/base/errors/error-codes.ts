@@ -56,6 +56,7 @@ export const errorCodes = {
   WORKSPACE_RUNS_CODE: 'the workspace uses an engine of its own, which was not allowed to run',
 
   NODE_DATA_LOST: 'the folder of a node is gone',
+  NODE_FOLDER_OUTDATED: 'the folder of a node is older than its last run',
   NODE_FOLDER_MISMATCH: 'the folder of a node belongs to another node or cluster',
   METADATA_OUTDATED: 'the coordinators have started with an older copy of their metadata',
   REPLICA_LOST: 'a replica is lost, and too few others remain to restore it',

@@ -338,8 +338,7 @@ export class ClusterHost implements TraceableNodes {
       config,
       isolation,
       createHandle: (listener) => this.#parts.createHandle(isolation, nodeIndex, listener),
-      hasLostData: (nodeConfig) => this.#hasLostData(nodeConfig),
-      onStarted: (nodeConfig) => this.#noteStarted(nodeConfig),
+      generations: this.#workspace.generations,
       links: () => this.faults.linkRulesOf(nodeId),
       diskDelayMs: () => this.faults.diskDelayOf(nodeId),
       closeSignal: this.#closeController.signal,
@@ -387,28 +386,6 @@ export class ClusterHost implements TraceableNodes {
     await node.stop(STOP_TIMEOUT_MS, { handOver: true })
     await node.settled()
     this.#leavingNodes.delete(node)
-  }
-
-  async #hasLostData({ nodeId, name, directory }: NodeConfig): Promise<boolean> {
-    try {
-      if (!(await this.#workspace.hasLostData({ nodeId, name, directory }))) return false
-      const message = text('clusterErrors.dataLost', { node: shortNodeName(name), directory })
-      this.#warn(nodeId, new SandboxError('NODE_DATA_LOST', [message, text('clusterErrors.copiesData')]))
-      return true
-    } catch (thrown) {
-      // The node reports the same error when it starts.
-      this.#warn(nodeId, SandboxError.from(thrown))
-      return false
-    }
-  }
-
-  async #noteStarted(config: NodeConfig): Promise<void> {
-    try {
-      await this.#workspace.noteStarted(config)
-    } catch (thrown) {
-      // The node still runs; only a later loss of its folder would go unnoticed.
-      this.#warn(config.nodeId, SandboxError.from(thrown))
-    }
   }
 
   #warn(nodeId: NodeId, error: SandboxError): void {

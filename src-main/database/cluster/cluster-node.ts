@@ -15,6 +15,7 @@ import type { NodeCommand } from './node/node-events'
 import type { NodeExit, NodeStatus } from './node/node-status'
 import { blockingModulesOf, needsRestart, type StopOptions } from './node/runnable-node'
 import type { OnStoreRequest } from './node/store-request'
+import type { FolderGenerations, FolderState } from './workspace/folder-generations'
 
 /** The dependencies and callbacks of a {@link ClusterNode}. */
 export interface ClusterNodeParts {
@@ -23,10 +24,7 @@ export interface ClusterNodeParts {
   readonly isolation: NodeIsolation
   /** Makes a new handle for each start of the node. */
   readonly createHandle: (listener: NodeHandleListener) => NodeHandle
-  /** Returns whether the folder of a node that has run before is gone. It must not reject. */
-  readonly hasLostData: (config: NodeConfig) => Promise<boolean>
-  /** Runs after the node has started, and before `start` resolves. It must not reject. */
-  readonly onStarted: (config: NodeConfig) => Promise<void>
+  readonly generations: FolderGenerations
   readonly links: () => readonly LinkRule[]
   /** Returns the delay that is added to each sync of the node's disk. */
   readonly diskDelayMs: () => number
@@ -216,7 +214,7 @@ export class ClusterNode {
     if (this.#state === 'running') return
     if (this.#state === 'paused') throw this.#wrongStateError('clusterErrors.notStarted')
     await this.#awaitPreviousExit()
-    const hasLostData = await this.#parts.hasLostData(this.#config)
+    const hasLostData = (await this.#examineFolder()) === 'lost'
     this.#missedChanges = []
     this.#lastError = undefined
     this.#logState('starting')
@@ -252,7 +250,28 @@ export class ClusterNode {
     if (this.#currentRun !== run || run.desiredState !== 'running' || this.#state !== 'starting')
       throw this.#wrongStateError('clusterErrors.notUsed')
     this.#setState('running')
-    await this.#parts.onStarted(config)
+    await this.#parts.generations.afterStart(config).catch(this.#warnOfGeneration)
+  }
+
+  async #examineFolder(): Promise<FolderState> {
+    const { generations, onWarning } = this.#parts
+    const state = await generations.beforeStart(this.#config, this.#warnOfGeneration).catch((thrown: unknown) => {
+      this.#lastError = SandboxError.from(thrown).serialize()
+      throw thrown
+    })
+    const folder = { node: shortNodeName(this.#config.name), directory: this.#config.directory }
+    if (state === 'lost')
+      onWarning(
+        new SandboxError('NODE_DATA_LOST', [text('clusterErrors.dataLost', folder), text('clusterErrors.copiesData')]),
+      )
+    if (state === 'outdated')
+      onWarning(new SandboxError('NODE_FOLDER_OUTDATED', text('clusterErrors.folderOutdated', folder)))
+    return state
+  }
+
+  /** The node works without a new generation. Only a later accident with its folder could go unnoticed. */
+  readonly #warnOfGeneration = (thrown: unknown): void => {
+    this.#parts.onWarning(SandboxError.from(thrown))
   }
 
   async #stopNow(deadlineMs: number, options: StopOptions): Promise<void> {
@@ -265,6 +284,7 @@ export class ClusterNode {
     this.#setState('stopping')
     if (await endsWithin(this.#parts.clock, deadlineMs, run.handle.stop(options))) {
       await run.whenExited
+      await this.#parts.generations.advance(this.#config).catch(this.#warnOfGeneration)
       return
     }
     const errorText = text('clusterErrors.killed', { node: shortNodeName(this.#config.name), time: deadlineMs })

@@ -33,8 +33,8 @@ export interface ClusterRecord {
   readonly settings: NodeSettings
   /** The ports of the nodes. The next start uses them again if they are free. */
   readonly ports: readonly NodePorts[]
-  /** The nodes that have been started before. If the folder of one is missing, its data is lost. */
-  readonly startedNodes: readonly number[]
+  /** The nodes that have been started before, each with the last generation of its folder; see workspace/folder-generations.ts. */
+  readonly startedNodes: ReadonlyArray<{ readonly nodeId: number; readonly generation: number }>
 }
 
 /** Returns the nodes of a recorded cluster: the coordinators and then the stores, each in id order. */
@@ -80,7 +80,7 @@ export function withoutStore(record: ClusterRecord, storeId: number): ClusterRec
  * The format of everything in a workspace folder: this record, the Raft logs and snapshots, and the keys in the raw
  * engines. Raise it whenever one of them changes, or a log entry gets another effect. Other formats are refused.
  */
-export const WORKSPACE_VERSION = 6
+export const WORKSPACE_VERSION = 7
 
 export const CLUSTER_RECORD_NAME = 'workspace.json'
 
@@ -135,7 +135,10 @@ export async function readClusterRecord(disk: Disk, directory: string): Promise<
         serverPort: ports.field('serverPort').integer(1, 65_535),
         raftPort: ports.field('raftPort').integer(1, 65_535),
       })),
-    startedNodes: readNodeIds(data.field('startedNodes')),
+    startedNodes: data
+      .field('startedNodes')
+      .list()
+      .map((node) => ({ nodeId: node.field('nodeId').integer(1), generation: node.field('generation').integer(1) })),
   }
 }
 

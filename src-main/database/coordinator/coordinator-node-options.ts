@@ -3,6 +3,7 @@ import type { SandboxError } from '#base/errors/sandbox-error'
 import type { NodeLocation } from '#base/strings/host-port'
 import type { NodeFault } from '../model/node-fault'
 import type { SchedulerMode } from '../model/scheduling'
+import type { OutdatedMembers } from '../raft/node/node-recovery'
 import type { RaftNodeManager } from '../raft/node/raft-node-manager'
 import type { RawEngine } from '../raw-engines/raw-engine'
 import type { ReplicaReport } from '../rpc/messages/replica-report'
@@ -60,6 +61,8 @@ export interface CoordinatorNodeOptions {
   readonly resolveOldLocks?: ResolveOldLocks
   /** Whether the coordinator has lost its data, and so rejoins the group instead of bootstrapping it. The default is false. */
   readonly hasLostData?: boolean | undefined
+  /** The members that wait because the node's folder is older than its last run. It is absent for a current folder. */
+  readonly outdated?: OutdatedMembers | undefined
   /** The file that keeps restored metadata from reusing ids. Without it, only the stores' reports prevent that. */
   readonly usedIds?: UsedIdsFile | undefined
   /** The probe that traces changes of the metadata. By default nothing is traced. */

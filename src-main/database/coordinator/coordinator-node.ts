@@ -70,6 +70,7 @@ export class CoordinatorNode {
   #lostBeforeTerm: number | undefined
   /** Whether this coordinator has lost its data and waits for the others to elect a leader. */
   #mustRejoin = false
+  #knowsLosses = false
   /** The background attempt to join the group, after data loss or a resource shortage. It never rejects. */
   #joinTask: Promise<void> = Promise.resolve()
   /** The number of consecutive failures for lack of resources. */
@@ -147,13 +148,20 @@ export class CoordinatorNode {
     this.#lifecycle = 'started'
     const lostBeforeTerm = await this.#lostMember.readTerm()
     this.#mustRejoin = lostBeforeTerm === undefined ? await this.#hasLostData() : lostBeforeTerm === 0
-    if (!this.#mustRejoin) {
-      this.#lostBeforeTerm = lostBeforeTerm
-      await this.#join()
-      return
-    }
-    await this.#lostMember.recordLoss()
-    this.#joinInBackground(() => this.#joinAfterDataLoss())
+    const { outdated } = this.options
+    if (outdated !== undefined && outdated.waiting === undefined)
+      await outdated.begin(this.#mustRejoin ? [] : [META_REGION_ID])
+    if (this.#mustRejoin) await this.#lostMember.recordLoss()
+    else this.#lostBeforeTerm = lostBeforeTerm
+    this.#knowsLosses = true
+    if (this.hasForgotten() === true) this.#joinInBackground(() => this.#recoverAndJoin())
+    else await this.#join()
+  }
+
+  /** Whether the coordinator's folder was wiped or restored, and it has not rejoined. It is undefined unless it has started. */
+  hasForgotten(): boolean | undefined {
+    if (!this.#knowsLosses || this.#hasStopped()) return undefined
+    return this.#mustRejoin || this.options.outdated?.waits(META_REGION_ID) === true
   }
 
   #joinInBackground(join: () => Promise<void>): void {
@@ -169,12 +177,16 @@ export class CoordinatorNode {
     return applied.last.index === 0
   }
 
-  async #joinAfterDataLoss(): Promise<void> {
-    // The log is useless without the metadata.
-    await this.options.raftManager.removeFiles(META_REGION_ID)
-    this.#lostBeforeTerm = await this.#lostMember.electWithout()
-    if (this.#lostBeforeTerm === undefined) return
-    this.#mustRejoin = false
+  async #recoverAndJoin(): Promise<void> {
+    const { raftManager, outdated } = this.options
+    if (this.#mustRejoin) {
+      // The log is useless without the metadata.
+      await raftManager.removeFiles(META_REGION_ID)
+      this.#lostBeforeTerm = await this.#lostMember.electWithout()
+      if (this.#lostBeforeTerm === undefined) return
+      this.#mustRejoin = false
+    }
+    if (outdated?.waits(META_REGION_ID) === true) this.#lostBeforeTerm = await this.#lostMember.settleOutdated(outdated)
     if (!this.#hasStopped()) await this.#join()
   }
 
@@ -185,13 +197,11 @@ export class CoordinatorNode {
     const node = await raftManager.open({
       regionId: META_REGION_ID,
       stateMachine: machine,
-      ...(this.#lostBeforeTerm === undefined && {
-        initialMembers: {
-          voters: coordinators.map(({ id }) => id).sort((attemptsLeft, right) => attemptsLeft - right),
-          oldVoters: [],
-          learners: [],
-        },
-      }),
+      initialMembers: {
+        voters: coordinators.map(({ id }) => id).sort((left, right) => left - right),
+        oldVoters: [],
+        learners: [],
+      },
       lostBeforeTerm: this.#lostBeforeTerm,
       settings: { readMode: this.#settings.usesLeases ? 'lease' : 'read-index' },
       onEvent: (event) => {
@@ -271,7 +281,7 @@ export class CoordinatorNode {
       if (shortageOf(thrown) === undefined) throw thrown
     }
     if (this.#hasStopped()) return
-    await (this.#mustRejoin ? this.#joinAfterDataLoss() : this.#join())
+    await this.#recoverAndJoin()
   }
 
   #hasStopped(): boolean {

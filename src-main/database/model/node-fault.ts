@@ -4,6 +4,7 @@ export const nodeFaultKinds = [
   'node-failed',
   'node-disk-hangs',
   'node-cut-off',
+  'node-outdated',
   'node-lost-writes',
   'node-engine-failed',
   'node-refuses-version',
@@ -11,6 +12,7 @@ export const nodeFaultKinds = [
   'node-disk-slow',
   'node-errors',
   'node-restored',
+  'node-was-outdated',
   'node-recovered',
   'node-unchecked',
 ] as const

@@ -7,6 +7,7 @@ import type { ReplicaRecords } from '../engine/replica-records'
 import type { NodeFault } from '../model/node-fault'
 import type { Region } from '../model/region'
 import type { OfferedEngine } from '../model/store'
+import type { OutdatedMembers } from '../raft/node/node-recovery'
 import type { StoredReplica } from '../raft/node/raft-node-manager'
 import type { RawEngine } from '../raw-engines/raw-engine'
 import type { CoordinatorChannel } from '../rpc/coordinator-channel'
@@ -72,6 +73,8 @@ export interface StoreNodeOptions extends StoreIdentity {
   readonly faults?: (() => Promise<readonly NodeFault[]>) | undefined
   /** Access to the replicas in the Raft log, set only if the raw engine has lost durable writes and may lack some of them. */
   readonly lostWrites?: { readonly loggedReplicas: () => Promise<readonly StoredReplica[]> } | undefined
+  /** The members that wait because the node's folder is older than its last run. It is absent for a current folder. */
+  readonly outdated?: OutdatedMembers | undefined
   /** Called for a region whose replica is lost, and cannot be restored. */
   readonly onReplicaLost?: ((region: Region) => void) | undefined
   /** Called when a request finds a stored key or value that cannot be decoded. */
@@ -97,6 +100,7 @@ export interface StoreContext extends Pick<
   | 'settings'
   | 'addedEngines'
   | 'lostWrites'
+  | 'outdated'
   | 'onReplicaLost'
   | 'onFailure'
   | 'onWarning'

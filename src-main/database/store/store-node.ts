@@ -148,7 +148,7 @@ export class StoreNode {
       report(regionId)
     })
     this.#finisher = new RegionChangeFinisher(context, this.controller, this.#elections, onFailed)
-    this.#lostReplicas = stores && new LostReplicas(context, stores, this.controller)
+    this.#lostReplicas = stores && new LostReplicas(context, stores, this.controller, onFailed)
   }
 
   get regions(): StoreReplicas {
@@ -163,6 +163,11 @@ export class StoreNode {
   /** Whether the coordinators have accepted no heartbeat for `limitMs`, or a write has just got no timestamp. */
   missesContact(limitMs: number): boolean {
     return this.#heartbeat.unansweredMs > limitMs || this.#timestamps.hasRefusedRecently
+  }
+
+  /** Whether the store's replica of a region was wiped or restored, and has not rejoined. It is undefined while that is unknown. */
+  hasForgotten(regionId: number): boolean | undefined {
+    return this.#lostReplicas?.hasForgotten(regionId)
   }
 
   /** Returns the ids of the regions in an engine without Raft. This store leads them. */
@@ -249,9 +254,9 @@ export class StoreNode {
       const store = { ...this.options, hasRegions: this.regions.list().length > 0 }
       throw await withRestoreCheck(thrown, store, this.#restoreCheckController.signal)
     })
+    await this.#lostReplicas?.load()
     const startedReplicas = await this.#supervisor.startAll()
     this.#finisher.markStarted()
-    await this.#lostReplicas?.load()
     this.#checkNotStopped()
     const lossDiscovery = this.#lostReplicas?.start()
     this.#guard.set('open')

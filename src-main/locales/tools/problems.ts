@@ -384,6 +384,7 @@ const severityOrder: readonly string[] = [
     'node-failed',
     'node-disk-hangs',
     'node-cut-off',
+    'node-outdated',
     'node-lost-writes',
     'node-engine-failed',
     'rows-differ',
@@ -398,6 +399,7 @@ const severityOrder: readonly string[] = [
       'old-locks': [
         'node-errors',
         'node-restored',
+        'node-was-outdated',
         'node-recovered',
         'node-unchecked',
         'timestamps-ahead',

@@ -383,6 +383,10 @@ export const en = {
       what: 'This store is already running',
       next: 'Stop one of the two processes, or give it another id and an empty folder.',
     },
+    NODE_FOLDER_OUTDATED: {
+      what: 'A node has started from an older copy of its folder',
+      next: 'Open Overview to see whether it has caught up.',
+    },
     NODE_DATA_LOST: {
       what: 'A node has lost its data',
       next: 'If two other nodes have the same data, wait until it is copied from them. Otherwise, stop the cluster and restore the folder from a backup.',

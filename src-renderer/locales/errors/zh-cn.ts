@@ -233,6 +233,10 @@ export const zhCN: Texts<typeof en> = {
       what: '这个 Store 已在运行',
       next: '请停止其中一个进程，或为它指定其他 ID 和一个空文件夹。',
     },
+    NODE_FOLDER_OUTDATED: {
+      what: '节点从其文件夹的旧副本启动',
+      next: '请打开“概览”，查看它是否已追上。',
+    },
     NODE_DATA_LOST: {
       what: '节点的数据已丢失',
       next: '如果另有两个节点保存着相同的数据，请等待它复制完成；否则，请停止集群并从备份恢复该文件夹。',

@@ -113,6 +113,7 @@ const originsByCode: Readonly<Record<KnownCode | Exclude<ErrorCode, Untranslated
   RAFT_NODE_NOT_FOUND: 'cluster',
   RAFT_NODE_STOPPED: 'cluster',
   STORE_ID_IN_USE: 'cluster',
+  NODE_FOLDER_OUTDATED: 'cluster',
   NODE_DATA_LOST: 'cluster',
   NODE_FOLDER_MISMATCH: 'cluster',
   METADATA_OUTDATED: 'cluster',

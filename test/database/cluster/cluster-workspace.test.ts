@@ -194,13 +194,16 @@ describe('openClusterWorkspace', () => {
     }))
     const lost = async (workspace: typeof first) => {
       const all = await Promise.all(
-        folders.map(async (node) => [node.nodeId, await workspace.hasLostData(node)] as const),
+        folders.map(
+          async (node) =>
+            [node.nodeId, (await workspace.generations.beforeStart(node, () => undefined)) === 'lost'] as const,
+        ),
       )
       return all.flatMap(([nodeId, isLost]) => (isLost ? [nodeId] : []))
     }
     expect(await lost(first)).toEqual([])
     const started = folders.filter(({ nodeId }) => nodeId < 22_000)
-    await Promise.all(started.map((node) => first.noteStarted(node)))
+    await Promise.all(started.map((node) => first.generations.afterStart(node)))
     expect(await lost(first)).toEqual([])
     await disk.remove('/w/20003')
     await disk.remove('/w/20002')

@@ -8,6 +8,7 @@ const errorPages: Readonly<Partial<Record<ErrorCode, DocumentPath>>> = {
   DISK_OPEN_FILE_LIMIT: 'docs/reference/regions.md#open-files',
   ENGINE_CORRUPTION: 'docs/reference/cluster-host.md#damaged-files',
   RAFT_LOG_DAMAGED: 'docs/reference/raft-log-files.md#a-damaged-log',
+  NODE_FOLDER_OUTDATED: 'docs/reference/cluster-host.md#backups',
   NODE_DATA_LOST: 'docs/reference/cluster-host.md#the-workspace-folder',
   NODE_FOLDER_MISMATCH: 'docs/reference/cluster-host.md#backups',
   METADATA_OUTDATED: 'docs/reference/cluster-host.md#backups',

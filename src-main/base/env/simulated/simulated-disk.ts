@@ -150,9 +150,10 @@ export class SimulatedDisk extends ForwardingDisk {
     return readFates()
   }
 
-  /** Replaces the disk with an empty one: like {@link crash}, but nothing survives. Faults and counters remain. */
-  replace(): void {
+  /** Replaces the disk with an empty one, or with a copy of `backup`: like {@link crash}, but nothing survives. Faults and counters remain. */
+  replace(backup?: SimulatedDisk): void {
     this.#device.replace()
+    if (backup !== undefined) this.#device.copyFrom(backup.#device)
     this.#mount = this.#newMount(this.#clock)
   }
 

@@ -111,9 +111,9 @@ export class SimulatedNode {
   }
 
   /** Kills the process, and gives the node an empty disk. */
-  replaceDisk(): void {
+  replaceDisk(backup?: SimulatedDisk): void {
     this.kill()
-    this.disk.replace()
+    this.disk.replace(backup)
   }
 
   /** Schedules a power loss before or after a disk mutation, counted from 1; see {@link SimulatedDisk.mutationCount}. */

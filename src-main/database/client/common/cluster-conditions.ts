@@ -69,6 +69,8 @@ export const conditionSeverity: Readonly<Record<ClusterCondition['kind'], 'error
   'node-disk-slow': 'warning',
   'node-refuses-version': 'error',
   'node-refuses-cluster': 'warning',
+  'node-outdated': 'error',
+  'node-was-outdated': 'warning',
   'node-errors': 'warning',
   'node-restored': 'warning',
   'node-lost-writes': 'error',
@@ -113,6 +115,8 @@ export function describeClusterCondition(condition: ClusterCondition, formats: C
     case 'node-disk-slow':
     case 'node-refuses-version':
     case 'node-refuses-cluster':
+    case 'node-outdated':
+    case 'node-was-outdated':
     case 'node-errors':
     case 'node-restored':
     case 'node-lost-writes':

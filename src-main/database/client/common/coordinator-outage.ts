@@ -12,6 +12,8 @@ export type CoordinatorOutage = Readonly<{
   hanging?: readonly string[]
   /** The silent addresses that another cluster has taken, if there are any. */
   foreign?: readonly string[]
+  /** The answering coordinators that take no part in elections, each with its fault, if there are any. */
+  notVoting?: ReadonlyArray<Readonly<{ address: string; kind: 'node-outdated'; reason: string }>>
   /** Whether the list of coordinators is complete. DingoDB's followers do not name the others. */
   knowsAll: boolean
   /** The address of a coordinator that still claims to be the leader, although it reaches no majority. */
@@ -60,7 +62,17 @@ const addressParameters = (addresses: readonly string[]) => ({
 /** Describes an outage: which coordinators respond, what fails as a result, and what to do. */
 export function describeOutage(outage: CoordinatorOutage) {
   const description = describeSilence(outage)
-  const { foreign } = outage
+  const { foreign, notVoting = [], silent } = outage
+  const [first] = notVoting
+  if (first !== undefined) {
+    const same = notVoting.filter(({ kind }) => kind === first.kind)
+    description.title = text(`conditions.${first.kind}.title`, addressParameters(same.map(({ address }) => address)))
+    description.effect.push(
+      text(`conditions.${first.kind}.effect`),
+      text('conditions.nodeReason', { node: first.address, reason: first.reason }),
+    )
+    description.advice = [...(silent.length > 0 ? description.advice : []), text(`conditions.${first.kind}.advice`)]
+  }
   if (foreign !== undefined) {
     description.effect.unshift(text('conditions.outage.foreign', addressParameters(foreign)))
     description.advice.unshift(text('conditions.outage.stopForeign'))

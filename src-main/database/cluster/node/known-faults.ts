@@ -1,9 +1,11 @@
 import type { Env } from '#base/env'
 import type { ErrorCode } from '#base/errors/error-codes'
 import type { SandboxError } from '#base/errors/sandbox-error'
+import { META_REGION_ID } from '#database/coordinator/meta/meta-table'
 import type { NodeFault, NodeFaultKind } from '#database/model/node-fault'
 import type { RecentRefusals } from '#database/raft/transport/recent-refusals'
-import { english } from '#locales/database/text'
+import { english, text } from '#locales/database/text'
+import type { Text } from '#locales/text'
 
 /** How long a node reports an error that has not stopped it. */
 const RECENT_ERROR_TTL_MS = 5 * 60_000
@@ -79,3 +81,14 @@ const faultOf = (kind: NodeFaultKind, { text, message }: SandboxError): NodeFaul
   kind,
   reason: text === undefined ? message : english(text),
 })
+
+/** The maximum number of regions that a sentence of a fault names, because a fault has room for 1,000 characters. */
+const MAX_NAMED_REGIONS = 10
+
+/** Names the Raft groups of one node in a fault, such as "regions 1001, 1002". */
+export function describeGroups(regionIds: readonly number[]): Text {
+  if (regionIds.includes(META_REGION_ID)) return text('dataErrors.metadata')
+  const named = regionIds.toSorted((left, right) => left - right).slice(0, MAX_NAMED_REGIONS)
+  const ids = named.join(', ') + (named.length < regionIds.length ? ' …' : '')
+  return { id: 'dataErrors.regionList', parameters: { ids, count: regionIds.length } }
+}

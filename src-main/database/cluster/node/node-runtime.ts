@@ -37,6 +37,7 @@ import { NodeProbe } from './node-probe'
 import { NodeServers } from './node-servers'
 import type { NodeStatus } from './node-status'
 import { openNodeEngine } from './open-node-engine'
+import { OutdatedFolder, prepareOutdatedFolder, storedPositionOf } from './outdated-folder'
 import { createRoleNode, regionsWithoutRaft, type RoleNode } from './role-node'
 import type { CreateNode, RunnableNode, NodeListener, StopOptions } from './runnable-node'
 import { StepService } from './step/step-service'
@@ -242,6 +243,7 @@ export class NodeRuntime implements RunnableNode {
     await disk.makePrivate(directory)
     const { claimFolder, openUsedIds } = this.#platform
     if (claimFolder !== undefined) await claimFolder(disk, this.#config)
+    const outdatedRecord = await prepareOutdatedFolder(disk, directory)
     const losses = this.#fileChecks && (await this.#fileChecks.beforeOpen())
     const dataDirectory = joinDiskPath(directory, 'data')
     const { rawEngine, callLog } = await openNodeEngine({
@@ -272,6 +274,10 @@ export class NodeRuntime implements RunnableNode {
     this.#parts.raftManager = raftManager
     this.#probe.follow(raftManager)
     this.#cleanups.push(() => raftManager.close())
+    const { onWarning } = this.#listener
+    const outdated =
+      outdatedRecord &&
+      new OutdatedFolder({ disk, config: this.#config, network, raftManager, onWarning }, outdatedRecord)
     const roleNode = createRoleNode({
       env: this.#env,
       config: this.#config,
@@ -283,6 +289,7 @@ export class NodeRuntime implements RunnableNode {
       listener: this.#listener,
       faults: this.#faults,
       files: this.#fileChecks,
+      outdated,
       hasLostWrites: losses?.hasLostWrites ?? false,
       hasLostKeys: losses !== undefined && losses.lostRanges.length > 0,
       diskWatchdog: this.#diskWatchdog,
@@ -301,9 +308,18 @@ export class NodeRuntime implements RunnableNode {
       network,
       raftManager,
       role: roleNode,
-      onWarning: this.#listener.onWarning,
+      onWarning,
     })
-    ports.raft.add(ContactService, this.#parts.contactWatchdog.handlers)
+    ports.raft.add(ContactService, {
+      ...this.#parts.contactWatchdog.handlers,
+      getMemberState: async (request) => {
+        const regionId = Number(request.regionId)
+        const hasForgotten = roleNode.hasForgotten(regionId)
+        if (hasForgotten === undefined) throw new SandboxError('NODE_WRONG_STATE', text('storeErrors.closed'))
+        const { commitIndex, commitTerm } = await storedPositionOf(raftManager, regionId)
+        return { nodeId, hasForgotten, commitIndex: BigInt(commitIndex), commitTerm: BigInt(commitTerm) }
+      },
+    })
     ports.server.add(ControlService, this.#controlHandlers())
     ports.server.addStream(StepServiceDescription.method.control, this.#stepService.handler)
     serveInspection(ports.server, this.#watches, {

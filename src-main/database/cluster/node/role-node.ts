@@ -21,6 +21,7 @@ import type { KnownFaults } from './known-faults'
 import type { NodeConfig, NodeRole } from './node-config'
 import type { NodeNetwork } from './node-network'
 import type { NodeSettings } from './node-settings'
+import type { OutdatedFolder } from './outdated-folder'
 import { createOldLockResolver } from './resolve-old-locks'
 import type { NodeListener } from './runnable-node'
 
@@ -35,6 +36,8 @@ export interface RoleNode {
   endWaitingCalls(): void
   /** Whether the contact with the nodes of the other role is in doubt, such as after `limitMs` without a heartbeat. */
   missesContact(limitMs: number): boolean
+  /** Whether the node's member of a Raft group was wiped or restored, and has not rejoined. It is undefined while that is unknown. */
+  hasForgotten(regionId: number): boolean | undefined
   /** Returns the ids of the regions whose engines have no Raft. A coordinator lacks this method. */
   regionsWithoutRaft?(): ReadonlySet<number>
   /** Returns the raw engine that stores this key. A coordinator has only one engine, and lacks this method. */
@@ -61,6 +64,7 @@ export interface RoleNodeParts {
   readonly listener: NodeListener
   readonly faults: KnownFaults
   readonly files?: FileChecks | undefined
+  readonly outdated?: OutdatedFolder | undefined
   readonly diskWatchdog: DiskWatchdog
   readonly contactFault: () => NodeFault | undefined
   /** Whether the raw engine lacks writes that it had made durable. */
@@ -125,6 +129,7 @@ function createStore(parts: RoleNodeParts): RoleNode {
     probe,
     faults: () => currentFaults(parts),
     lostWrites: parts.hasLostWrites === true ? { loggedReplicas: () => raftManager.storedReplicas() } : undefined,
+    outdated: parts.outdated,
     hasLostKeys: parts.hasLostKeys,
     onReplicaLost: (region) => parts.files?.recordLostRegion(region),
     onDataError: (error) => {
@@ -139,7 +144,9 @@ function createStore(parts: RoleNodeParts): RoleNode {
 async function currentFaults(parts: RoleNodeParts): Promise<readonly NodeFault[]> {
   const { diskWatchdog, contactFault } = parts
   // The answer must not wait for the disk that it reports.
-  const others = diskWatchdog.isOverdue ? [] : [...(await storageFaults(parts)), contactFault()]
+  const others = diskWatchdog.isOverdue
+    ? []
+    : [...(await storageFaults(parts)), await parts.outdated?.fault(), contactFault()]
   return [diskWatchdog.fault, ...others, parts.addedEngines?.fault].filter((fault) => fault !== undefined)
 }
 
@@ -174,6 +181,7 @@ function createCoordinator(parts: RoleNodeParts): RoleNode {
     raftManager,
     channels: network.channels,
     resolveOldLocks: createOldLockResolver(env, config, network.channels),
+    outdated: parts.outdated,
     hasLostData: config.hasLostData,
     usedIds: parts.openUsedIds?.(env.disk, config, listener.onWarning),
     faults: () => currentFaults(parts),

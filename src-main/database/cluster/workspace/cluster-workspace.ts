@@ -1,6 +1,6 @@
 import { crc32c } from '#base/bytes/crc32c'
 import { pushAll, omitUndefined } from '#base/collections'
-import { LOCK_FILE_NAME, makeDurableDirectory, type Disk, type Env } from '#base/env'
+import { LOCK_FILE_NAME, type Disk, type Env } from '#base/env'
 import { SandboxError, type SerializedSandboxError } from '#base/errors/sandbox-error'
 import { SerialQueue } from '#base/queues'
 import { isLoopback } from '#base/strings/host-port'
@@ -26,10 +26,11 @@ import {
 import { checkTopology, DEFAULT_TOPOLOGY, topologyNodes, type ClusterTopology } from '../cluster-topology'
 import { assignStoreEngines, storeEngineChoice } from '../engines/store-engines'
 import { isSameRawEngine, shortEngineTitle, type RawEngineSpec } from '../engines/user-engine'
-import { USED_IDS_PREFIX, type NodeConfig } from '../node/node-config'
+import { USED_IDS_PREFIX } from '../node/node-config'
 import { DEFAULT_NODE_SETTINGS } from '../node/node-settings'
 import { joinDiskPath, toDiskPath } from './disk-path'
 import { makeEphemeralWorkspace, removeEphemeralWorkspace, sweepEphemeralWorkspaces } from './ephemeral-workspaces'
+import { FolderGenerations } from './folder-generations'
 import { openWorkspace, type Workspace } from './workspace'
 
 /** A locked workspace folder. */
@@ -60,21 +61,12 @@ export interface ClusterWorkspace {
    * @throws SandboxError DISK_*
    */
   deleteRemovedFolders(): Promise<void>
-  /** Whether the folder of a node that has run before is gone. @throws SandboxError DISK_* */
-  hasLostData(node: Pick<NodeConfig, 'nodeId' | 'name' | 'directory'>): Promise<boolean>
-  /**
-   * Records that a node has started, so that a later loss of its folder is detected.
-   * @throws SandboxError DISK_*
-   */
-  noteStarted(node: Pick<NodeConfig, 'nodeId' | 'name' | 'directory'>): Promise<void>
+  readonly generations: FolderGenerations
   /** Closes the workspace, and removes an ephemeral folder. May be called twice. */
   close(): Promise<void>
 }
 
 const LOCAL_HOST = '127.0.0.1'
-
-/** Marks the folder of a node that has started. Other files prove nothing, because failed starts leave them too. */
-const STARTED_MARKER_NAME = 'started'
 
 /**
  * Locks the folder, reads or creates its record, and chooses ports.
@@ -178,31 +170,21 @@ export async function openClusterWorkspace(
         await save()
       },
       deleteRemovedFolders,
-      async hasLostData(node) {
-        if (!record.startedNodes.includes(node.nodeId)) return false
-        return (await nodeDisk(node.name).status(joinDiskPath(node.directory, STARTED_MARKER_NAME))) === undefined
-      },
-      async noteStarted({ nodeId, name, directory: folder }) {
-        // The marker comes first: the record must not claim more than the folder proves.
-        await markStarted(nodeDisk(name), folder)
-        if (record.startedNodes.includes(nodeId)) return
-        record = { ...record, startedNodes: [...record.startedNodes, nodeId] }
-        await save()
-      },
+      generations: new FolderGenerations({
+        nodeDisk,
+        recorded: (nodeId) => record.startedNodes.find((node) => node.nodeId === nodeId)?.generation ?? 0,
+        record: (nodeId, generation) => {
+          const others = record.startedNodes.filter((node) => node.nodeId !== nodeId)
+          record = { ...record, startedNodes: [...others, { nodeId, generation }] }
+          return save()
+        },
+      }),
       close: () => (closePromise ??= close()),
     }
   } catch (thrown) {
     await close()
     throw thrown
   }
-}
-
-async function markStarted(disk: Disk, directory: string): Promise<void> {
-  const path = joinDiskPath(directory, STARTED_MARKER_NAME)
-  if ((await disk.status(path)) !== undefined) return
-  await makeDurableDirectory(disk, directory)
-  await (await disk.open(path, { mode: 'open-or-create' })).close()
-  await disk.syncDirectory(directory)
 }
 
 async function closeWorkspace(env: Env, locked: Workspace, directory: string, isEphemeral: boolean): Promise<void> {

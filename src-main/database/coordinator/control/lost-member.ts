@@ -8,12 +8,14 @@ import {
   type SurvivingVoters,
   type VoterStatus,
 } from '#database/raft/node/elect-without-lost-voter'
+import type { OutdatedMembers } from '#database/raft/node/node-recovery'
 import { RawWriteBatch } from '#database/raw-engines/raw-write-batch'
 import { throwIfError } from '#database/rpc/errors/response-error'
 import { fetchRaftPosition } from '#database/rpc/raft-position'
 import { text } from '#locales/database/text'
 import { CoordinatorService, RaftControlOp } from '#proto/dingodb/coordinator_pb'
 import type { CoordinatorNodeOptions } from '../coordinator-node-options'
+import { META_REGION_ID } from '../meta/meta-table'
 
 /** The column family of the recorded term. It is not `meta`, which a snapshot replaces as a whole. */
 const TERM_FAMILY = 'default'
@@ -93,6 +95,28 @@ export class LostMember {
       markCovered('a coordinator returns after it has lost its disk')
       await this.#writeTerm(term)
       return term
+    }
+    return undefined
+  }
+
+  /**
+   * Waits until a coordinator from a restored folder may join, or until {@link close}. It keeps its old log, which the leader continues.
+   * @returns as {@link readTerm}
+   * @throws SandboxError ENGINE_*, DISK_*
+   */
+  async settleOutdated(outdated: OutdatedMembers): Promise<number | undefined> {
+    const { coordinators, env } = this.#options
+    const { signal } = this.#closeController
+    const voters = coordinators.map(({ id }) => id)
+    for (let attempt = 1; !signal.aborted; attempt += 1) {
+      const verdict = await outdated.decide(META_REGION_ID, voters)
+      if (verdict === 'continue' || (verdict === 'rejoin' && (await this.electWithout()) !== undefined)) {
+        await outdated.release(META_REGION_ID, verdict)
+        return this.readTerm()
+      }
+      await env.clock.sleep(backOffMs(attempt, FIRST_PAUSE_MS, MAX_PAUSE_MS), signal).catch(() => {
+        // Closed: the loop condition ends it.
+      })
     }
     return undefined
   }

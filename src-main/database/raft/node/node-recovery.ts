@@ -143,3 +143,22 @@ export class DataLossGuard {
     return isIgnored
   }
 }
+
+/** A member from a restored folder either rejoins its group as after a lost disk, or continues with its old data. */
+export type OutdatedVerdict = 'rejoin' | 'continue'
+
+/**
+ * The members of a node whose folder is older than its last run; see cluster/node/outdated-folder.ts. Their owner must not open
+ * them while they wait. Methods that return a promise can throw the errors of the disk.
+ */
+export interface OutdatedMembers {
+  /** The regions whose members wait, or undefined before {@link begin}. */
+  readonly waiting: readonly number[] | undefined
+  waits(regionId: number): boolean
+  /** Lists the regions that wait, and those that continue at once because they have no Raft group. */
+  begin(waiting: readonly number[], continued?: readonly number[]): Promise<void>
+  /** Asks the nodes of a group's voters once. Returns undefined if the member must keep waiting. */
+  decide(regionId: number, voters: readonly number[]): Promise<OutdatedVerdict | undefined>
+  /** Ends a member's wait for good. One that rejoins must already be recorded as lost. */
+  release(regionId: number, verdict: OutdatedVerdict): Promise<void>
+}

@@ -93,8 +93,9 @@ export class StoreRegionMeta implements StoreReplicas, ReplicaRecords {
     return [...this.#replicas.values()].sort((left, right) => left.id - right.id)
   }
 
-  isDeleted(regionId: number): boolean {
-    return this.#deletedIncarnations.has(regionId)
+  /** Whether this incarnation of a replica, or a later one, was deleted. */
+  isDeleted(regionId: number, incarnation = 0): boolean {
+    return (this.#deletedIncarnations.get(regionId) ?? -1) >= incarnation
   }
 
   get deletedIds(): readonly number[] {
@@ -126,7 +127,7 @@ export class StoreRegionMeta implements StoreReplicas, ReplicaRecords {
    * @throws SandboxError DINGODB_ERROR EREGION_DELETED, EREGION_EXIST, EREGION_RANGE_CONFLICT
    */
   checkAddable(regionId: number, range: KeyRange, incarnation = 0): void {
-    if ((this.#deletedIncarnations.get(regionId) ?? -1) >= incarnation) {
+    if (this.isDeleted(regionId, incarnation)) {
       throw dingoError(Errno.EREGION_DELETED, text('storeRequests.wasDeleted', { regionId }), { details: { regionId } })
     }
     if (this.#replicas.has(regionId) || this.#creatingIds.has(regionId)) {
@@ -241,22 +242,41 @@ export class StoreRegionMeta implements StoreReplicas, ReplicaRecords {
   remove(regionId: number): Promise<void> {
     return this.#writeQueue.run(regionId, async () => {
       const replica = this.#requireReplica(regionId)
-      const { state, range, incarnation } = replica
+      const { state, incarnation } = replica
       if (!removableStates.has(state)) {
         throw dingoError(Errno.EREGION_STATE, text('storeRequests.cannotRemove', { regionId, state }), {
           details: { regionId, state },
         })
       }
       await this.#storage.write([
-        ...(['region', 'raft', 'lost'] as const).map((kind) => ({ key: storeMetaKey(kind, regionId) })),
+        ...recordKeysOf(regionId),
         { key: storeMetaKey('deleted', regionId), value: encodeReplica(replica) },
       ])
-      this.#replicas.delete(regionId)
-      this.#ranges.delete(regionId, range)
-      this.#reservedRanges.delete(regionId)
+      this.#unlist(replica)
       this.#deletedIncarnations.set(regionId, incarnation)
-      this.#cachedList = undefined
     })
+  }
+
+  /**
+   * Removes a closed replica as if its disk had been lost, so that it can be restored. No other region can take its keys
+   * while `deleteData` runs.
+   * @throws the errors of `deleteData`; SandboxError ENGINE_*
+   */
+  discard(regionId: number, deleteData: (replica: Replica) => Promise<void>): Promise<void> {
+    return this.#writeQueue.run(regionId, async () => {
+      const replica = this.#replicas.get(regionId)
+      if (replica === undefined) return
+      await deleteData(replica)
+      await this.#storage.write(recordKeysOf(regionId))
+      this.#unlist(replica)
+    })
+  }
+
+  #unlist({ id, range }: Replica): void {
+    this.#replicas.delete(id)
+    this.#ranges.delete(id, range)
+    this.#reservedRanges.delete(id)
+    this.#cachedList = undefined
   }
 
   /** Remembers the deletion of a replica that this store does not have, as {@link remove} does. @throws SandboxError ENGINE_* */
@@ -342,3 +362,6 @@ function checkTransition({ id: regionId, state: from }: Replica, to: ReplicaStat
   })
   throw dingoError(Errno.EREGION_STATE, message, { details: { regionId, from, to } })
 }
+
+const recordKeysOf = (regionId: number) =>
+  (['region', 'raft', 'lost'] as const).map((kind) => ({ key: storeMetaKey(kind, regionId) }))

@@ -5,8 +5,9 @@ import { SandboxError } from '#base/errors/sandbox-error'
 import { Semaphore } from '#base/queues'
 import { formatHostPort } from '#base/strings/host-port'
 import { commandsOf } from '#database/model/job'
-import { rangesOverlap } from '#database/model/key-range'
-import type { Peer } from '#database/model/peer'
+import { isPlaceholderRange, rangesOverlap } from '#database/model/key-range'
+import { nodeOfMember } from '#database/model/member-id'
+import { membersOf, type Peer } from '#database/model/peer'
 import { ALL_TENANTS, peerOn, usesRaft, type Region, type RegionEntry } from '#database/model/region'
 import type { RegionCommand } from '#database/model/region-command'
 import { foundingMembers } from '#database/model/replica'
@@ -16,7 +17,7 @@ import {
   type SurvivingVoters,
   type VoterStatus,
 } from '#database/raft/node/elect-without-lost-voter'
-import { GROUP_START } from '#database/raft/node/node-recovery'
+import { GROUP_START, type OutdatedMembers } from '#database/raft/node/node-recovery'
 import { dingoError } from '#database/rpc/errors/dingo-error'
 import { jobOf } from '#database/rpc/messages/job'
 import { regionEntryOf } from '#database/rpc/messages/region'
@@ -34,6 +35,9 @@ import { isAssignedTo, isNewAndEmpty } from './restore-check'
 /** The pause before the first retry. It doubles with each failure. */
 const FIRST_RETRY_MS = 1_000
 const MAX_RETRY_MS = 30_000
+/** The pauses between two rounds of asking about the replicas of a restored folder. */
+const FIRST_SETTLE_MS = 250
+const MAX_SETTLE_MS = 4_000
 const MAX_CONCURRENT_RESTORES = 16
 const CALL_TIMEOUT_MS = 3_000
 /** The marker that replaces the record of the lost replicas until the coordinators have listed them again. */
@@ -55,11 +59,14 @@ type LostRegions = ReadonlyMap<number, number>
  * is reported.
  *
  * This includes regions that the coordinators are still creating: the store may have created them before the loss.
+ *
+ * In a restored folder, all replicas count as lost. The old ones stay closed until they are discarded, or may continue.
  */
 export class LostReplicas {
   readonly #context: StoreContext
   readonly #storeChannels: RpcChannels
   readonly #controller: RegionController
+  readonly #onFailed: (regionId: number, error: SandboxError) => void
   readonly #stopController = new AbortController()
   /** The regions that have already been reported as unrecoverable. */
   readonly #unrecoverableIds = new Set<number>()
@@ -69,10 +76,19 @@ export class LostReplicas {
   /** The lost replicas as recorded on disk. Undefined if the coordinators must be asked, as on a new disk. */
   #recordedLosses: LostRegions | undefined
   #lostRegions: Promise<LostRegions> = Promise.resolve(new Map<number, number>())
+  #knownLosses: LostRegions | undefined
+  #settleTask: Promise<void> | undefined
   #restoreTask: Promise<void> | undefined
   #isRestoring = false
+  #needsAnotherRound = false
 
-  constructor(context: StoreContext, stores: RpcChannels, controller: RegionController) {
+  constructor(
+    context: StoreContext,
+    stores: RpcChannels,
+    controller: RegionController,
+    onFailed: (regionId: number, error: SandboxError) => void,
+  ) {
+    this.#onFailed = onFailed
     this.#context = context
     this.#storeChannels = stores
     this.#controller = controller
@@ -81,15 +97,22 @@ export class LostReplicas {
   }
 
   /**
-   * Reads which replicas were recorded as lost. Call it before the other methods.
+   * Reads which replicas were recorded as lost. Call it before the other methods, and before any replica starts.
    *
    * @throws SandboxError STORE_RECORD_DAMAGED, ENGINE_*
    */
   async load(): Promise<void> {
-    const { storage } = this.#context.meta
-    if (this.#context.lostWrites !== undefined) {
+    const { meta, lostWrites, outdated } = this.#context
+    const { storage } = meta
+    const isNewlyOutdated = outdated !== undefined && outdated.waiting === undefined
+    if (lostWrites !== undefined || isNewlyOutdated) {
       await storage.write([{ key: lostRegionsKey, value: SEARCH_AGAIN }])
       await storage.makeDurable()
+    }
+    if (isNewlyOutdated) {
+      const idsOf = (engine: Region['storeEngine']) =>
+        meta.regions.all().flatMap(({ id, storeEngine }) => (storeEngine === engine ? id : []))
+      await outdated.begin(idsOf('STORE_ENG_RAFT_STORE'), idsOf('STORE_ENG_MONO_STORE'))
     }
     const value = await storage.read(lostRegionsKey)
     if (value === undefined || value.length === SEARCH_AGAIN.length) return
@@ -101,7 +124,19 @@ export class LostReplicas {
     this.#lostRegions =
       this.#recordedLosses === undefined ? this.#discoverLost() : Promise.resolve(this.#recordedLosses)
     this.#restoreTask = this.#restoreWithRetries()
-    await this.#lostRegions
+    const { outdated } = this.#context
+    this.#settleTask = outdated && this.#settleWithRetries(outdated)
+    this.#knownLosses = await this.#lostRegions
+  }
+
+  /** Whether a replica waits, or is lost and not restored yet. It is undefined until the losses are known, and after {@link stop}. */
+  hasForgotten(regionId: number): boolean | undefined {
+    if (this.#knownLosses === undefined || this.#stopController.signal.aborted) return undefined
+    return this.#waits(regionId) || (this.#knownLosses.has(regionId) && this.#context.meta.regions.isUnknown(regionId))
+  }
+
+  #waits(regionId: number): boolean {
+    return this.#context.outdated?.waits(regionId) === true
   }
 
   /** Returns whether a replica was lost, once that is known. A later incarnation is a new member, and has lost nothing. */
@@ -109,7 +144,7 @@ export class LostReplicas {
     const isLost = ((await this.#lostRegions).get(regionId) ?? -1) >= incarnation
     // Restore again, because the coordinators may not have listed this region the last time.
     if (isLost && !this.#isRestoring) this.#restoreTask = this.#restoreWithRetries()
-    return isLost
+    return isLost || this.#waits(regionId)
   }
 
   stop(): void {
@@ -118,6 +153,7 @@ export class LostReplicas {
 
   /** Resolves when the background recovery has ended. */
   async idle(): Promise<void> {
+    await this.#settleTask
     await this.#restoreTask
   }
 
@@ -141,10 +177,66 @@ export class LostReplicas {
     return new Map(losses)
   }
 
+  /** Asks about the old replicas of a restored folder until none waits. It never rejects. */
+  async #settleWithRetries(outdated: OutdatedMembers): Promise<void> {
+    const { signal } = this.#stopController
+    await this.#lostRegions
+    await this.#retry(FIRST_RETRY_MS, async () => {
+      for (let round = 0; outdated.waiting?.length !== 0; round += 1) {
+        if (round > 0) await this.#context.env.clock.sleep(backOffMs(round, FIRST_SETTLE_MS, MAX_SETTLE_MS), signal)
+        const listed = new Map((await this.#listRegions()).map((region) => [region.id, region]))
+        await this.#runAll(outdated.waiting ?? [], (regionId) => this.#settle(outdated, regionId, listed.get(regionId)))
+      }
+    })
+  }
+
+  /** Discards an old replica or starts it, if the other voters allow a verdict. */
+  async #settle(outdated: OutdatedMembers, regionId: number, listed: Region | undefined): Promise<void> {
+    const { meta, storage, report } = this.#context
+    const old = meta.find(regionId)
+    const voters = old && membersOf(listed ?? old).voters.map(nodeOfMember)
+    const verdict = voters === undefined ? 'rejoin' : await outdated.decide(regionId, voters)
+    if (verdict === undefined) return
+    await this.#controller.runBetweenCommands(regionId, async () => {
+      if (verdict === 'rejoin') {
+        await meta.regions.discard(regionId, async (replica) => {
+          await storage.engineOf(replica).removeRegion(regionId)
+          if (!isPlaceholderRange(replica.range)) await storage.engineOf(replica).deleteData(replica)
+        })
+        await meta.storage.makeDurable()
+      }
+      await outdated.release(regionId, verdict)
+      const replica = meta.find(regionId)
+      if (replica === undefined || !['NEW', 'NORMAL', 'MERGING'].includes(replica.state)) return
+      await storage
+        .engineOf(replica)
+        .addRegion(replica, foundingMembers(replica))
+        .catch((thrown: unknown) => this.#onFailed(regionId, SandboxError.from(thrown)))
+      await meta.regions.finishCreation(regionId)
+      report(regionId)
+    })
+    this.#restoreAgain()
+  }
+
+  /** Works on several regions at a time, and throws the first error when all have ended. */
+  async #runAll<Item>(items: readonly Item[], work: (item: Item) => Promise<void>): Promise<void> {
+    const outcomes = await Promise.allSettled(items.map((item) => this.#semaphore.run(() => work(item))))
+    const rejection = outcomes.find((outcome) => outcome.status === 'rejected')
+    if (rejection !== undefined) throw rejection.reason
+  }
+
+  #restoreAgain(): void {
+    this.#needsAnotherRound = true
+    if (!this.#isRestoring) this.#restoreTask = this.#restoreWithRetries()
+  }
+
   async #restoreWithRetries(): Promise<void> {
     this.#isRestoring = true
     const lostRegions = await this.#lostRegions
-    if (lostRegions.size > 0) await this.#retry(MAX_RETRY_MS, () => this.#restoreAll(lostRegions))
+    do {
+      this.#needsAnotherRound = false
+      if (lostRegions.size > 0) await this.#retry(MAX_RETRY_MS, () => this.#restoreAll(lostRegions))
+    } while (this.#needsAnotherRound)
     this.#isRestoring = false
   }
 
@@ -152,21 +244,19 @@ export class LostReplicas {
     const isLost = (region: Region) => (lostRegions.get(region.id) ?? -1) >= this.#incarnationOf(region)
     const commands = await this.#fetchOpenCommands()
     const regions = await this.#listRegions()
-    const missingRegions = this.#missingOf(regions).filter(isLost)
+    const isBlocked = ({ id, range }: Region) =>
+      this.#waits(id) || this.#context.meta.regions.regionsIn(range, id).some((other) => this.#waits(other.id))
+    const missingRegions = this.#missingOf(regions).filter((region) => isLost(region) && !isBlocked(region))
     const regionsAwaitingMerge = missingRegions.filter((region) => isMergeTarget(region, commands, regions))
     if (regionsAwaitingMerge.length > 0) markCovered('a lost replica waits for a merge')
     const unsplit = missingRegions.filter((region) => this.#awaitsSplit(region, regions))
     const ready = missingRegions.filter((region) => !regionsAwaitingMerge.includes(region) && !unsplit.includes(region))
-    const outcomes = await Promise.allSettled(
-      ready.map((region) => this.#semaphore.run(() => this.#restoreReplica(region))),
-    )
-    const rejection = outcomes.find((outcome) => outcome.status === 'rejected')
-    if (rejection !== undefined) throw rejection.reason
+    await this.#runAll(ready, (region) => this.#restoreReplica(region))
     if (regionsAwaitingMerge[0] !== undefined) throw pendingMergeError(regionsAwaitingMerge[0].id)
     if (unsplit[0] !== undefined) throw pendingSplitError(unsplit[0].id)
     // Replicas that were not restored must still count as lost after a restart.
     await this.#saveLostRegions(
-      [...lostRegions].filter(([regionId]) => this.#context.meta.find(regionId) === undefined),
+      [...lostRegions].filter(([regionId]) => this.#context.meta.find(regionId) === undefined || this.#waits(regionId)),
     )
   }
 
@@ -219,10 +309,16 @@ export class LostReplicas {
     const { regions } = meta
     return listedRegions.filter((entry) => {
       const replica = regions.find(entry.id)
-      const isHere = replica !== undefined && !(replica.state === 'NEW' && replica.lostBeforeTerm !== undefined)
+      const isHere =
+        replica !== undefined &&
+        !this.#waits(entry.id) &&
+        !(replica.state === 'NEW' && replica.lostBeforeTerm !== undefined)
       // This includes merging regions, or the replica would be forgotten, or created as if it had never voted.
       return (
-        isAssignedTo(entry, storeId) && !isHere && !regions.isDeleted(entry.id) && !this.#unrecoverableIds.has(entry.id)
+        isAssignedTo(entry, storeId) &&
+        !isHere &&
+        !regions.isDeleted(entry.id, this.#incarnationOf(entry)) &&
+        !this.#unrecoverableIds.has(entry.id)
       )
     })
   }

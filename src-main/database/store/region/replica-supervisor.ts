@@ -59,6 +59,7 @@ export class ReplicaSupervisor {
     const replicasToRun = this.#context.meta.regions
       .all()
       .filter(({ id, state }) => runningStates.has(state) && !this.#controller.isBeingRemoved(id))
+      .filter(({ id }) => this.#context.outdated?.waits(id) !== true)
     // Replicas whose election timeout has passed campaign in this order. If all stores had the same one, they would split their votes.
     const positionIn = ({ peers }: Replica) => peers.findIndex(({ storeId }) => storeId === this.#context.storeId)
     replicasToRun.sort((left, right) => positionIn(left) - positionIn(right))

@@ -22,6 +22,8 @@ export const en = {
   noAnswer: '{node} did not answer within {time} ms.',
   killed: '{node} did not stop within {time} ms and was killed.',
   dataLost: '{node} has lost its data: {directory} is gone.',
+  folderOutdated:
+    'The folder of {node} is older than its last run: {directory}. The node does not vote until it has caught up, or has found that no other node is newer.',
   copiesData: 'If two other nodes have the same data, it copies the data from them.',
   startedOneByOne: 'The nodes of this cluster were started one by one.',
   alreadyTracing: 'Another client is already tracing this node.',

@@ -24,6 +24,8 @@ export const zhCN: Texts<typeof en> = {
   noAnswer: '{node} 在 {time} ms 内没有应答。',
   killed: '{node} 未能在 {time} ms 内停止，已被强制结束。',
   dataLost: '{node} 的数据已丢失：{directory} 不存在。',
+  folderOutdated:
+    '{node} 的文件夹比它上一次运行时更旧：{directory}。在追上其他节点，或确认没有更新的节点之前，该节点不参与投票。',
   copiesData: '如果另有两个节点保存着相同的数据，它会从它们那里复制。',
   startedOneByOne: '此集群的节点是逐个启动的。',
   alreadyTracing: '另一个客户端正在跟踪此节点。',

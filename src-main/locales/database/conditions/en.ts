@@ -43,6 +43,19 @@ export const en = {
     advice:
       'Stop one of the clusters, or start it on other ports with --base-port. For nodes that are started by hand, check clusterId and the addresses. This warning clears 30 seconds after the last refusal.',
   },
+  'node-outdated': {
+    title: 'The folder of {nodes} is older than its last run | The folders of {nodes} are older than their last runs',
+    effect:
+      'Such a node has forgotten writes, so it does not vote. Requests fail where the other nodes are no majority. All files are kept.',
+    advice:
+      'Start any nodes that are down. If all are running and this error stays, stop the cluster, and put the newest folders back. If those are gone, delete outdated.json in just enough restored folders for a majority (one, with three replicas). The newer node then leads, and only writes that it lacks are lost.',
+  },
+  'node-was-outdated': {
+    title:
+      '{nodes} has started from an older copy of its folder | {nodes} have started from older copies of their folders',
+    effect: 'Where other nodes have newer data, they send it. The node has kept a copy of its old files.',
+    advice: 'If no other problem is listed, delete the folder with the old files to clear this warning.',
+  },
   'node-errors': {
     title: '{nodes} has had errors in the last five minutes | {nodes} have had errors in the last five minutes',
     effect: 'Requests or work in the background have failed there.',

@@ -10,6 +10,13 @@ export const en = {
   fileShort: 'The file {path} is truncated at offset {offset}.',
   logCut:
     '{reason} The node continues with the writes before the damage. Overview and "doctor" name the tables that may have lost rows.',
+  regionList: 'region {ids} | regions {ids}',
+  outdated: {
+    asking: 'It has not compared {groups} with the other nodes yet.',
+    silent: 'For {groups}, it needs an answer from {nodes}.',
+    minority: 'For {groups}, later writes are on {nodes}, but the nodes with current data are no majority.',
+    kept: 'No node had newer data for {groups}, so any writes after the backup are lost there.',
+  },
   oldFiles: 'The old files are in {directory}.',
   mayLackRows: 'These tables may have lost rows: {tables}.',
   logNotChecked: '{engine} does not declare reportsDamagedLog. These tables have no other copy: {tables}.',

@@ -10,6 +10,13 @@ export const zhCN: Texts<typeof en> = {
   fileMissing: '文件 {path} 已丢失。',
   fileShort: '文件 {path} 在偏移 {offset} 处被截断。',
   logCut: '{reason}节点保留损坏处之前的写入并继续运行。概览和“doctor”会列出可能丢失了行的表。',
+  regionList: 'Region {ids}',
+  outdated: {
+    asking: '它还没有与其他节点比较{groups}。',
+    silent: '对于{groups}，它需要 {nodes} 的应答。',
+    minority: '对于{groups}，较新的写入在 {nodes} 上，但数据最新的节点不足多数。',
+    kept: '没有节点保存着{groups}的更新数据，因此备份之后的写入（如有）已经丢失。',
+  },
   oldFiles: '旧文件在 {directory} 中。',
   mayLackRows: '这些表可能丢失了行：{tables}。',
   logNotChecked: '{engine} 未声明 reportsDamagedLog。这些表没有其他副本：{tables}。',

@@ -50,6 +50,9 @@ async function findOutage(
   const knowsAll = memberAddresses.length > 0 && answering(memberProbes).length >= answering(configuredProbes).length
   const reportedProbes = knowsAll ? memberProbes : configuredProbes
   const hanging = reportedProbes.flatMap(({ hangs, address }) => (hangs ? address : [])).sort()
+  const notVoting = reportedProbes.flatMap(({ address, faults }) =>
+    faults.flatMap(({ kind, reason }) => (kind === 'node-outdated' ? { address, kind, reason } : [])),
+  )
   const foreign = reportedProbes.flatMap(({ isForeign, address }) => (isForeign ? address : [])).sort()
   return {
     kind: 'coordinator-outage',
@@ -57,6 +60,7 @@ async function findOutage(
     silent: reportedProbes.flatMap(({ answers, address }) => (answers ? [] : address)).sort(),
     ...(hanging.length > 0 && { hanging }),
     ...(foreign.length > 0 && { foreign }),
+    ...(notVoting.length > 0 && { notVoting }),
     knowsAll,
   }
 }
@@ -77,5 +81,13 @@ async function probeCoordinator({ inspection }: ClusterClient, address: string, 
   const hangs =
     identity?.role === 'COORDINATOR' && identity.faults?.some(({ kind }) => kind === 'node-disk-hangs') === true
   // A sole coordinator keeps leading although its disk hangs.
-  return { address, answers, leads: leaderMap !== undefined && !hangs, hangs, isForeign, members }
+  return {
+    address,
+    answers,
+    leads: leaderMap !== undefined && !hangs,
+    hangs,
+    isForeign,
+    members,
+    faults: identity?.role === 'COORDINATOR' ? (identity.faults ?? []) : [],
+  }
 }

@@ -1,6 +1,6 @@
 import { memoize } from '#base/collections'
 import type { Env, Random } from '#base/env'
-import type { CrashOptions, Simulation, SimulatedNode } from '#base/env/simulated'
+import type { CrashOptions, Simulation, SimulatedDisk, SimulatedNode } from '#base/env/simulated'
 import { ClusterHost } from '#database/cluster/cluster-host'
 import type { ClusterOptions } from '#database/cluster/cluster-options'
 import type { ClusterParts } from '#database/cluster/cluster-parts'
@@ -155,9 +155,15 @@ export class SimulatedCluster {
     machine.disk.crashAt({ mutation, operation: 'sync', moment: 'before', options, onCrash })
   }
 
-  /** Replaces a node's disk with an empty one, and kills the node. */
-  async loseDisk(nodeId: NodeId): Promise<void> {
-    this.machine(nodeId).replaceDisk()
+  /** Returns a copy of a node's disk, for {@link loseDisk}. */
+  backUp(nodeId: NodeId): SimulatedDisk {
+    const { clock, random } = this.simulation
+    return this.machine(nodeId).disk.fork({ clock, random: random.fork('backups') })
+  }
+
+  /** Replaces a node's disk with an empty one or with a backup, and kills the node. */
+  async loseDisk(nodeId: NodeId, backup?: SimulatedDisk): Promise<void> {
+    this.machine(nodeId).replaceDisk(backup)
     await this.host.killNode(nodeId)
   }
 }

@@ -1,0 +1,98 @@
+// A node cannot see that its folder is an old copy, but its workspace can. Each folder has a generation in its file `started`,
+// which grows before each start and after each orderly stop. `workspace.json` repeats it. A folder with a lower generation has
+// been restored, and a folder without the file has been wiped.
+//
+// The folder always gets a new generation first. So a crash can leave the record behind the folder, but never ahead of it.
+
+import { makeDurableDirectory, type Disk } from '#base/env'
+import { ignoreNotFound } from '#base/env/disk-error'
+import { SandboxError } from '#base/errors/sandbox-error'
+import type { NodeConfig } from '../node/node-config'
+import { markOutdated } from '../node/outdated-folder'
+import { joinDiskPath } from './disk-path'
+
+/** The file with the generation of a node's folder. Other files prove nothing, because failed starts leave them too. */
+export const GENERATION_FILE_NAME = 'started'
+
+/** The state of a node's folder. That of a node which has never run is `current`. */
+export type FolderState = 'current' | 'outdated' | 'lost'
+
+type NodeFolder = Pick<NodeConfig, 'nodeId' | 'name' | 'directory'>
+
+export interface FolderGenerationsParts {
+  readonly nodeDisk: (name: string) => Disk
+  /** Returns a node's generation in the workspace's record, or 0 if the node has never run. */
+  readonly recorded: (nodeId: number) => number
+  /** Saves a node's generation durably in the workspace's record. */
+  readonly record: (nodeId: number, generation: number) => Promise<void>
+}
+
+/** Finds the folders of a workspace that were restored or wiped. Calls for one node must not overlap. */
+export class FolderGenerations {
+  readonly #parts: FolderGenerationsParts
+
+  constructor(parts: FolderGenerationsParts) {
+    this.#parts = parts
+  }
+
+  /**
+   * Examines a folder before its node starts, and leaves a note for the node in an outdated one.
+   * @param onWarning receives the error if a current folder gets no new generation. A full disk must not prevent a start
+   * @throws SandboxError DISK_*, after which the node must not start
+   */
+  async beforeStart(node: NodeFolder, onWarning: (error: SandboxError) => void): Promise<FolderState> {
+    if (this.#parts.recorded(node.nodeId) === 0) return 'current'
+    await this.advance(node).catch((thrown: unknown) => onWarning(SandboxError.from(thrown)))
+    // The last step is a read, because the folder can also be replaced during a write.
+    for (let state: FolderState = 'current'; ; state = 'outdated') {
+      const generation = await this.#read(node)
+      const recorded = this.#parts.recorded(node.nodeId)
+      if (generation === undefined) return 'lost'
+      if (generation >= recorded) return state
+      await markOutdated(this.#parts.nodeDisk(node.name), node.directory)
+      await this.#write(node, recorded + 1)
+    }
+  }
+
+  /**
+   * Gives a new or wiped folder a generation. Call it when the node has started, and so has recorded any loss itself.
+   * @throws SandboxError DISK_*
+   */
+  async afterStart(node: NodeFolder): Promise<void> {
+    const recorded = this.#parts.recorded(node.nodeId)
+    if (recorded > 0 && (await this.#read(node)) !== undefined) return
+    await makeDurableDirectory(this.#parts.nodeDisk(node.name), node.directory)
+    await this.#write(node, recorded + 1)
+  }
+
+  /**
+   * Raises the generation of a current folder, so that all its earlier copies are outdated.
+   * @throws SandboxError DISK_*
+   */
+  async advance(node: NodeFolder): Promise<void> {
+    const generation = await this.#read(node)
+    if (generation !== undefined && generation >= this.#parts.recorded(node.nodeId))
+      await this.#write(node, generation + 1)
+  }
+
+  async #read({ name, directory }: NodeFolder): Promise<number | undefined> {
+    const bytes = await this.#parts
+      .nodeDisk(name)
+      .readFile(joinDiskPath(directory, GENERATION_FILE_NAME))
+      .catch(ignoreNotFound)
+    return bytes && parseGeneration(bytes)
+  }
+
+  async #write({ nodeId, name, directory }: NodeFolder, generation: number): Promise<void> {
+    await this.#parts
+      .nodeDisk(name)
+      .replaceFile(joinDiskPath(directory, GENERATION_FILE_NAME), new TextEncoder().encode(`${generation}\n`))
+    await this.#parts.record(nodeId, generation)
+  }
+}
+
+/** Returns the generation in the content of its file. It is 0 for a damaged file, whose folder may be of any age. */
+export function parseGeneration(bytes: Uint8Array): number {
+  const generation = Number(new TextDecoder().decode(bytes))
+  return Number.isSafeInteger(generation) ? generation : 0
+}

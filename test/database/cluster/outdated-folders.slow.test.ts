@@ -1,0 +1,173 @@
+import { describe, expect, it } from 'vitest'
+import { keyOf } from '#test/support/raft-region'
+import { TestCluster } from '#test/support/test-cluster'
+import { runDoctor } from '#tools/inspection/doctor/examine'
+
+const STORES = [20_001, 20_002, 20_003] as const
+const COORDINATORS = [22_001, 22_002, 22_003] as const
+const [S1, S2, S3] = STORES
+const [C1, C2, C3] = COORDINATORS
+
+class Cluster extends TestCluster {
+  regionId = 0
+
+  static async withRow(engine?: 'rocks'): Promise<Cluster> {
+    const cluster = await Cluster.start({ coordinators: 3, stores: 3 })
+    cluster.regionId = await cluster.createRegion(engine)
+    await cluster.put('ada', 'old')
+    await cluster.pass(1_000)
+    return cluster
+  }
+
+  /** Stops the cluster, and copies all folders. The returned function stops it again, and restores some of them. */
+  async backUp() {
+    await this.run(this.host.stop())
+    const backups = new Map(this.host.nodes().map(({ nodeId }) => [nodeId, this.simulated.backUp(nodeId)]))
+    return async (...nodeIds: readonly number[]) => {
+      await this.run(this.host.stop())
+      for (const nodeId of nodeIds) await this.run(this.simulated.loseDisk(nodeId, backups.get(nodeId)))
+    }
+  }
+
+  /** Takes a backup, and then changes the row while the given nodes are down. */
+  async changeAfterBackup(...down: readonly number[]) {
+    const restore = await this.backUp()
+    await this.startExcept(...down)
+    for (const value of ['1', '2', '3', 'new']) await this.put('ada', value)
+    await this.pass(1_000)
+    return restore
+  }
+
+  async startExcept(...down: readonly number[]): Promise<void> {
+    const nodeIds = [...COORDINATORS, ...STORES].filter((nodeId) => !down.includes(nodeId))
+    await this.run(Promise.all(nodeIds.map((nodeId) => this.host.startNode(nodeId))))
+    await this.pass(20_000)
+  }
+
+  pass(ms: number): Promise<void> {
+    return this.run(this.env.clock.sleep(ms))
+  }
+
+  remove(nodeId: number, name: string): Promise<void> {
+    const { name: folder, disk } = this.simulated.machine(nodeId)
+    return this.run(disk.remove(`/cluster/${folder}/${name}`))
+  }
+
+  async doctor() {
+    const findings = await this.run(runDoctor(this.client, this.env.clock))
+    return { problems: findings.map(({ problem }) => problem), text: JSON.stringify(findings) }
+  }
+}
+
+describe('a restored store', () => {
+  it('elects no leader with a store that is behind, and catches up when the newer one returns', async () => {
+    const cluster = await Cluster.withRow()
+    const restore = await cluster.changeAfterBackup()
+    await cluster.run(cluster.client.regions.split(keyOf('m'), { wait: true }))
+    await cluster.run(cluster.host.killNode(S3))
+    await cluster.put('zoe', 'new')
+    await restore(S2)
+    const { disk } = cluster.simulated.machine(S2)
+    const oldLog = [...disk.visibleFiles('/cluster/store-2/raft').values()]
+    await cluster.startExcept(S1)
+    await expect(cluster.get('zoe')).rejects.toThrow()
+    expect((await cluster.doctor()).text).toContain('it needs an answer from 20001')
+
+    // It must still know after another restart.
+    await cluster.run(cluster.host.restartNode(S2))
+    await cluster.startExcept()
+    expect((await cluster.doctor()).problems).toEqual(['node-was-outdated'])
+    expect([...disk.visibleFiles('/cluster/store-2/outdated-1/raft').values()]).toEqual(oldLog)
+    await cluster.remove(S2, 'outdated-1')
+    expect((await cluster.doctor()).problems).toEqual([])
+    await cluster.run(cluster.host.killNode(S1))
+    expect([await cluster.get('ada'), await cluster.get('zoe')]).toEqual(['new', 'new'])
+  })
+
+  it('is also noticed if its folder was copied while it ran', async () => {
+    const cluster = await Cluster.withRow()
+    const backup = cluster.simulated.backUp(S2)
+    await cluster.run(cluster.host.stop())
+    await cluster.run(cluster.simulated.loseDisk(S2, backup))
+    await cluster.startExcept()
+    expect((await cluster.doctor()).problems).toEqual(['node-was-outdated'])
+  })
+
+  it.each([undefined, 'rocks'] as const)(
+    'continues with a warning if no member is newer (engine %s)',
+    async (engine) => {
+      const cluster = await Cluster.withRow(engine)
+      const restore = await cluster.changeAfterBackup()
+      await restore(...STORES, ...COORDINATORS)
+      await cluster.startExcept()
+      expect(await cluster.get('ada')).toBe('old')
+      const { problems, text } = await cluster.doctor()
+      expect(problems).toEqual(['node-was-outdated'])
+      expect(text).toContain(`No node had newer data for region ${cluster.regionId}`)
+    },
+  )
+
+  it.each(['the newest folders are put back', 'one record is deleted'])(
+    'waits if the newer stores are no majority, until %s',
+    async (remedy) => {
+      const cluster = await Cluster.withRow()
+      const restore = await cluster.changeAfterBackup()
+      const putBack = await cluster.backUp()
+      await restore(S1, S2)
+      await cluster.startExcept()
+      await expect(cluster.get('ada')).rejects.toThrow()
+      expect((await cluster.doctor()).text).toContain('later writes are on 20003')
+
+      await cluster.run(cluster.host.stop())
+      await (remedy === 'one record is deleted' ? cluster.remove(S1, 'outdated.json') : putBack(S1, S2))
+      await cluster.startExcept()
+      expect(await cluster.get('ada')).toBe('new')
+      expect((await cluster.doctor()).problems).toEqual(['node-was-outdated'])
+    },
+  )
+
+  it('ends the outage after two folders were moved away by mistake', async () => {
+    const cluster = await Cluster.withRow()
+    const putBack = await cluster.backUp()
+    for (const nodeId of [S1, S2]) await cluster.run(cluster.simulated.loseDisk(nodeId))
+    await cluster.startExcept()
+    await putBack(S1)
+    await cluster.startExcept()
+    expect(await cluster.get('ada')).toBe('old')
+  })
+})
+
+describe('a restored coordinator', () => {
+  it('elects no leader with a coordinator that is behind, which doctor explains', async () => {
+    const cluster = await Cluster.withRow()
+    const restore = await cluster.changeAfterBackup(C3)
+    await cluster.run(cluster.client.tables.create({ name: 'later' }))
+    await restore(C2)
+    await cluster.startExcept(C1)
+    expect((await cluster.doctor()).text).toContain('older than its last run')
+    await cluster.startExcept()
+    await cluster.run(cluster.host.killNode(C1))
+    expect(await cluster.run(cluster.client.tables.list())).toMatchObject([{ name: 'later' }])
+  })
+})
+
+it('does not take a folder for outdated after a power loss at any moment of a start', async () => {
+  const cluster = await Cluster.withRow()
+  const { host, simulated } = cluster
+  for (let writes = 1; writes <= 12; writes += 1) {
+    await cluster.run(host.killNode(S2))
+    const { disk } = simulated.machine(S2)
+    const onCrash = () => void host.killNode(S2)
+    disk.crashAt({
+      mutation: disk.mutationCount + writes,
+      moment: 'before',
+      options: { writes: 'none', names: 'none' },
+      onCrash,
+    })
+    await cluster.run(Promise.allSettled([host.startNode(S2)]))
+    disk.crashAt(undefined)
+  }
+  await cluster.run(host.stop())
+  await cluster.startExcept()
+  expect((await cluster.doctor()).problems).toEqual([])
+})
