@@ -1,5 +1,6 @@
 /** The kinds of faults that a node reports about itself, the most serious first. */
 export const nodeFaultKinds = [
+  'node-diverged',
   'node-damaged',
   'node-failed',
   'node-disk-hangs',

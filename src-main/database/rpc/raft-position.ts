@@ -33,7 +33,7 @@ export async function fetchRaftPosition(
     const response = await channel.unary(method, request, options)
     throwIfError(response)
     const status = response.entries[0]?.raftStatus
-    if (status === undefined) return undefined
+    if (status === undefined || status.raftState === RaftNodeState.STATE_ERROR) return undefined
     const { term, raftState, lastIndex, committedIndex } = plainOf(status)
     return { term, isLeader: raftState === RaftNodeState.STATE_LEADER, lastIndex, committedIndex }
   } catch (thrown) {

@@ -380,6 +380,7 @@ const severityOrder: readonly string[] = [
   ...([
     'read-only',
     'forced-read-only',
+    'node-diverged',
     'node-damaged',
     'node-failed',
     'node-disk-hangs',

@@ -151,6 +151,61 @@ describe('a restored coordinator', () => {
   })
 })
 
+describe('a restore that the workspace cannot notice', () => {
+  /** S2 forgets the last writes, and elects a leader with S3, which never had them. Then S1 returns. */
+  async function diverge(laterWrites: number) {
+    const cluster = await Cluster.withRow()
+    const restore = await cluster.changeAfterBackup(S3)
+    const putBack = await cluster.backUp()
+    await restore(S2)
+    await cluster.remove(S2, 'started')
+    await cluster.startExcept(S1)
+    for (let count = 0; count < laterWrites; count += 1) await cluster.put('alan', String(count))
+    await cluster.startExcept()
+    return { cluster, putBack }
+  }
+
+  it.each([0, 20])(
+    'is reported by the replica with the lost writes, which keeps them (%i later writes)',
+    async (laterWrites) => {
+      const { cluster, putBack } = await diverge(laterWrites)
+      expect((await cluster.doctor()).text).toContain('Store 20001 has committed writes that the cluster has lost')
+      for (let count = 0; count < 20; count += 1) await cluster.put('alan', 'later')
+      await cluster.run(cluster.host.stop())
+      await cluster.startExcept()
+      expect((await cluster.doctor()).problems).toContain('node-diverged')
+
+      await putBack(S2)
+      await cluster.remove(S2, 'started')
+      await cluster.remove(S1, 'diverged.json')
+      await cluster.run(cluster.simulated.loseDisk(S3))
+      await cluster.startExcept()
+      expect(await cluster.get('ada')).toBe('new')
+      expect((await cluster.doctor()).problems).toEqual([])
+    },
+  )
+
+  it('does not let the coordinators delete that replica', async () => {
+    const { cluster } = await diverge(0)
+    await cluster.run(cluster.client.regions.setStores(cluster.regionId, [S2, S3]))
+    await cluster.pass(30_000)
+    const node = cluster.client.inspection.node(`127.0.0.1:${S1}`)
+    expect(await cluster.run(node.raftStatus([]))).toHaveLength(1)
+  })
+
+  it('is not suspected because of a longer log that was never committed', async () => {
+    const cluster = await Cluster.withRow()
+    for (const nodeId of [S2, S3]) await cluster.run(cluster.host.killNode(nodeId))
+    await cluster.run(
+      Promise.allSettled([1, 2, 3, 4].map((value) => cluster.client.kv.put(keyOf('ada'), Uint8Array.of(value)))),
+    )
+    await cluster.run(cluster.host.stop())
+    await cluster.startExcept(S1)
+    await cluster.startExcept()
+    expect((await cluster.doctor()).problems).toEqual([])
+  })
+})
+
 it('does not take a folder for outdated after a power loss at any moment of a start', async () => {
   const cluster = await Cluster.withRow()
   const { host, simulated } = cluster

@@ -71,6 +71,7 @@ export const conditionSeverity: Readonly<Record<ClusterCondition['kind'], 'error
   'node-refuses-cluster': 'warning',
   'node-outdated': 'error',
   'node-was-outdated': 'warning',
+  'node-diverged': 'error',
   'node-errors': 'warning',
   'node-restored': 'warning',
   'node-lost-writes': 'error',
@@ -117,6 +118,7 @@ export function describeClusterCondition(condition: ClusterCondition, formats: C
     case 'node-refuses-cluster':
     case 'node-outdated':
     case 'node-was-outdated':
+    case 'node-diverged':
     case 'node-errors':
     case 'node-restored':
     case 'node-lost-writes':

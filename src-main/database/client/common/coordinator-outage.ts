@@ -13,7 +13,7 @@ export type CoordinatorOutage = Readonly<{
   /** The silent addresses that another cluster has taken, if there are any. */
   foreign?: readonly string[]
   /** The answering coordinators that take no part in elections, each with its fault, if there are any. */
-  notVoting?: ReadonlyArray<Readonly<{ address: string; kind: 'node-outdated'; reason: string }>>
+  notVoting?: ReadonlyArray<Readonly<{ address: string; kind: 'node-outdated' | 'node-diverged'; reason: string }>>
   /** Whether the list of coordinators is complete. DingoDB's followers do not name the others. */
   knowsAll: boolean
   /** The address of a coordinator that still claims to be the leader, although it reaches no majority. */

@@ -24,6 +24,7 @@ import type { LinkRule } from './containers/node-link'
 import { controlHandlers } from './control-service'
 import { DamageRepair, isDamage } from './damage-repair'
 import { DiskWatchdog } from './disk-watchdog'
+import { DivergedReplicas } from './diverged-replicas'
 import { EventLoopDelayMeter } from './event-loop-delay-meter'
 import type { FileChecks } from './file-checks'
 import { serveInspection } from './inspection/serve-inspection'
@@ -244,6 +245,10 @@ export class NodeRuntime implements RunnableNode {
     const { claimFolder, openUsedIds } = this.#platform
     if (claimFolder !== undefined) await claimFolder(disk, this.#config)
     const outdatedRecord = await prepareOutdatedFolder(disk, directory)
+    const { onWarning } = this.#listener
+    const diverged = new DivergedReplicas(disk, directory, onWarning)
+    await diverged.load()
+    this.#cleanups.push(() => diverged.save())
     const losses = this.#fileChecks && (await this.#fileChecks.beforeOpen())
     const dataDirectory = joinDiskPath(directory, 'data')
     const { rawEngine, callLog } = await openNodeEngine({
@@ -270,11 +275,10 @@ export class NodeRuntime implements RunnableNode {
     this.#cleanups.push(() => network.close())
     // The lock of a workspace already rules out a second process.
     if (role === 'store' && workspaceId === undefined) await checkStoreIdIsFree(network, nodeId, server)
-    const raftManager = this.#createRaftManager(network, rawEngine)
+    const raftManager = this.#createRaftManager(network, rawEngine, diverged)
     this.#parts.raftManager = raftManager
     this.#probe.follow(raftManager)
     this.#cleanups.push(() => raftManager.close())
-    const { onWarning } = this.#listener
     const outdated =
       outdatedRecord &&
       new OutdatedFolder({ disk, config: this.#config, network, raftManager, onWarning }, outdatedRecord)
@@ -290,6 +294,7 @@ export class NodeRuntime implements RunnableNode {
       faults: this.#faults,
       files: this.#fileChecks,
       outdated,
+      diverged,
       hasLostWrites: losses?.hasLostWrites ?? false,
       hasLostKeys: losses !== undefined && losses.lostRanges.length > 0,
       diskWatchdog: this.#diskWatchdog,
@@ -375,7 +380,7 @@ export class NodeRuntime implements RunnableNode {
     })
   }
 
-  #createRaftManager({ transport }: NodeNetwork, rawEngine: RawEngine): RaftNodeManager {
+  #createRaftManager({ transport }: NodeNetwork, rawEngine: RawEngine, diverged: DivergedReplicas): RaftNodeManager {
     return new RaftNodeManager({
       env: this.#env,
       transport: causalTransport(transport, this.#probe.events, this.#probe.isWatched),
@@ -383,6 +388,7 @@ export class NodeRuntime implements RunnableNode {
       timing: this.#config.settings.raft,
       startsWithAll: this.#config.startsWithAll ?? false,
       probe: this.#probe.agent,
+      diverged,
       instrument: this.#platform.hooks?.group,
       log: this.#platform.hooks?.log,
       beforeDeletion: this.#fileChecks?.beforeLogDeletion(rawEngine),

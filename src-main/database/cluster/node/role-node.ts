@@ -15,6 +15,7 @@ import { StoreNode } from '#database/store/store-node'
 import type { TraceProbe } from '#database/tracing/trace-probe'
 import type { AddedEngines } from '../engines/added-engines'
 import type { DiskWatchdog } from './disk-watchdog'
+import type { DivergedReplicas } from './diverged-replicas'
 import type { FileChecks } from './file-checks'
 import { hostMetrics } from './host-metrics'
 import type { KnownFaults } from './known-faults'
@@ -65,6 +66,7 @@ export interface RoleNodeParts {
   readonly faults: KnownFaults
   readonly files?: FileChecks | undefined
   readonly outdated?: OutdatedFolder | undefined
+  readonly diverged?: DivergedReplicas | undefined
   readonly diskWatchdog: DiskWatchdog
   readonly contactFault: () => NodeFault | undefined
   /** Whether the raw engine lacks writes that it had made durable. */
@@ -130,6 +132,7 @@ function createStore(parts: RoleNodeParts): RoleNode {
     faults: () => currentFaults(parts),
     lostWrites: parts.hasLostWrites === true ? { loggedReplicas: () => raftManager.storedReplicas() } : undefined,
     outdated: parts.outdated,
+    diverged: parts.diverged,
     hasLostKeys: parts.hasLostKeys,
     onReplicaLost: (region) => parts.files?.recordLostRegion(region),
     onDataError: (error) => {
@@ -147,7 +150,9 @@ async function currentFaults(parts: RoleNodeParts): Promise<readonly NodeFault[]
   const others = diskWatchdog.isOverdue
     ? []
     : [...(await storageFaults(parts)), await parts.outdated?.fault(), contactFault()]
-  return [diskWatchdog.fault, ...others, parts.addedEngines?.fault].filter((fault) => fault !== undefined)
+  return [diskWatchdog.fault, ...others, parts.diverged?.fault, parts.addedEngines?.fault].filter(
+    (fault) => fault !== undefined,
+  )
 }
 
 async function storageFaults({ rawEngine, faults, files }: RoleNodeParts): Promise<readonly NodeFault[]> {

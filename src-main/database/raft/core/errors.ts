@@ -9,15 +9,20 @@ export type ProposalRefusal =
   /** An earlier change may still be in progress, or this one names no member or leaves no voter. */
   | 'MEMBERSHIP_CHANGE_REFUSED'
 
-/** The reason why a message was dropped without any effect. */
+/** The reason why a message was dropped. Only the last one has an effect. */
 export type MessageRefusal =
   | 'MALFORMED_MESSAGE'
   /** The message is for another member, or has a snapshot of a group that does not include this one. */
   | 'WRONG_RECEIVER'
   /** The message is a reply from a node outside the group. */
   | 'UNKNOWN_PEER'
-  /** The request is from a second leader of the term, or would replace a committed entry. */
+  /** The request is from a second leader of the term. */
   | 'IMPOSSIBLE_REQUEST'
+  /**
+   * The leader lacks an entry that this member has committed, so a voter has forgotten it. The member is now a follower in
+   * the leader's term, and its log is unchanged. The driver must give it no more messages or ticks.
+   */
+  | 'LOGS_DIVERGED'
 
 type RaftErrorCode =
   /** The call has had no effect, and the core can still be used. */

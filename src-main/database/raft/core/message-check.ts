@@ -2,10 +2,10 @@
 // the rules can rely on its shape.
 
 import type { MessageRefusal } from './errors'
-import type { Entry } from './model/entry'
+import type { Entry, EntryId } from './model/entry'
 import { isInGroup } from './model/membership'
 import { decodeMembershipChange } from './model/membership-change'
-import type { AppendEntries, InstallSnapshot, Message } from './model/message'
+import { NO_SUCH_ENTRY, type AppendEntries, type InstallSnapshot, type Message } from './model/message'
 import { NO_NODE, type NodeId } from './model/node-id'
 import type { ReplicatedLog } from './state/replicated-log'
 import type { ServerState } from './state/server-state'
@@ -26,14 +26,26 @@ export function checkMessage(message: Message, server: ServerState, leader: Node
   // A node outside the group may send requests, because it may have joined without this member knowing yet (thesis 4.1).
   if (type.endsWith('Reply')) return isInGroup(membership, from) ? undefined : 'UNKNOWN_PEER'
   if (type === 'RequestVote' || type === 'PreVote' || term < currentTerm) return undefined
-  // A term has at most one leader (§5.2), and that leader has all committed entries (§5.4).
+  // A term has at most one leader (§5.2).
   const isSecondLeader = term === currentTerm && leader !== NO_NODE && leader !== from
-  const isImpossible = isSecondLeader || (type === 'AppendEntries' && replacesCommitted(message, server.log))
-  return isImpossible ? 'IMPOSSIBLE_REQUEST' : undefined
+  return isSecondLeader ? 'IMPOSSIBLE_REQUEST' : undefined
 }
 
-function replacesCommitted({ entries }: AppendEntries, log: ReplicatedLog): boolean {
-  return entries.some(({ index, term }) => index <= log.commitIndex && term !== (log.termAt(index) ?? term))
+/**
+ * Whether a message of the current term proves that its leader lacks an entry which is committed in this log. Raft rules that
+ * out (§5.4.3), unless a voter's disk has gone back in time. Entries that are not committed prove nothing.
+ */
+export function lacksCommittedEntry(message: Message, log: ReplicatedLog): boolean {
+  if (message.type !== 'AppendEntries' && message.type !== 'InstallSnapshot') return false
+  const { commitIndex } = log
+  const commitTerm = log.termAt(commitIndex) ?? 0
+  const contradicts = ({ index, term }: EntryId): boolean => {
+    if (index > commitIndex) return term !== NO_SUCH_ENTRY && term < commitTerm
+    // Of a compacted entry, the log only knows that it exists, and that terms never fall.
+    return index > 0 && (term === NO_SUCH_ENTRY || term !== (log.termAt(index) ?? Math.min(term, commitTerm)))
+  }
+  if (message.type === 'InstallSnapshot') return contradicts(message.snapshot)
+  return contradicts({ index: message.prevLogIndex, term: message.prevLogTerm }) || message.entries.some(contradicts)
 }
 
 const isNonNegative = (value: number): boolean => Number.isSafeInteger(value) && value >= 0

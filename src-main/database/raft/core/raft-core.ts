@@ -67,7 +67,7 @@
 // A comment with "@stage" marks a line that the window can show while it steps through a request.
 
 import { invariant, RaftError, type MessageRefusal, type ProposalRefusal } from './errors'
-import { checkMessage } from './message-check'
+import { checkMessage, lacksCommittedEntry } from './message-check'
 import type { EntryId } from './model/entry'
 import type { StepDownReason } from './model/event'
 import type { Membership } from './model/membership'
@@ -139,6 +139,10 @@ export class RaftCore {
     if (message.term > server.currentTerm) {
       server.enterTerm(message.term)
       this.#convertToFollower('newer-term')
+    }
+    if (message.term === server.currentTerm && lacksCommittedEntry(message, server.log)) {
+      this.#convertToFollower()
+      return 'LOGS_DIVERGED'
     }
     this.#dispatch(message)
     return undefined

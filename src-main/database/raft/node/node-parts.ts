@@ -40,6 +40,7 @@ export function createNodeParts<Result>(
   const outbox = new Outbox(context)
   const snapshots: GroupSnapshots = new GroupSnapshots(context, { core, outbox }, snapshotStore)
   const dataLoss = new DataLossGuard(log, options.lostBeforeTerm)
+  dataLoss.hasDiverged = options.diverged?.has(options.regionId) ?? false
   const ticker = new MemberTicker(context, { core, transfer, outbox, snapshots, dataLoss })
   return { ...context, core, reads, transfer, outbox, snapshots, catchUpReader, dataLoss, ticker }
 }

@@ -117,6 +117,8 @@ const ELECTION_MESSAGES: ReadonlySet<MessageType> = new Set<MessageType>(['Reque
  * It may vote again once its log has an entry of a leader elected without it: that leader has all committed entries.
  */
 export class DataLossGuard {
+  /** Whether the member has committed entries that its leader lacks. It then takes no part in its group, so that they survive. */
+  hasDiverged = false
   readonly #log: Pick<RaftLogStore, 'term' | 'lastIndex'>
   #lostBeforeTerm: number | undefined
 
@@ -130,6 +132,7 @@ export class DataLossGuard {
   }
 
   get isActive(): boolean {
+    if (this.hasDiverged) return true
     if (this.#lostBeforeTerm === undefined) return false
     if (this.#log.term(this.#log.lastIndex) < this.#lostBeforeTerm) return true
     this.#lostBeforeTerm = undefined
@@ -138,6 +141,7 @@ export class DataLossGuard {
 
   /** Whether the member must drop a message of this type, because it may not take part in elections yet. */
   ignores(type: MessageType): boolean {
+    if (this.hasDiverged) return true
     const isIgnored = this.#lostBeforeTerm !== undefined && ELECTION_MESSAGES.has(type) && this.isActive
     if (isIgnored) markCovered('a member that lost its disk ignores an election')
     return isIgnored

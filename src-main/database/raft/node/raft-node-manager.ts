@@ -46,6 +46,7 @@ export interface RaftNodeManagerOptions {
   /** Whether all nodes of the cluster start together, so that no lease from before the start must be honoured. Default: false. */
   readonly startsWithAll?: boolean
   readonly probe?: TraceProbe
+  readonly diverged?: RaftNodeOptions<unknown>['diverged']
   readonly instrument?: InstrumentGroup | undefined
   /** Overrides the sizes of the log. Simulations use small ones. */
   readonly log?: Pick<StoreLogOptions, 'segmentBytes' | 'cacheBytes' | 'allEntriesBytes'> | undefined
@@ -195,7 +196,7 @@ export class RaftNodeManager {
     const { regionId, stateMachine } = group
     if (this.#nodes.has(regionId)) throw nodeExistsError(regionId)
     return this.#runExclusively(regionId, async () => {
-      const { env, transport, probe, instrument, onFailure, onWarning } = this.#options
+      const { env, transport, probe, instrument, diverged, onFailure, onWarning } = this.#options
       const appliedIndex = stateMachine.applied.last.index
       const storeLog = await this.#files.openLog()
       const log = await storeLog.openRegion(regionId, appliedIndex)
@@ -208,6 +209,7 @@ export class RaftNodeManager {
         transport,
         log,
         snapshotDirectory: this.#files.snapshotDirectory(regionId),
+        diverged,
         traceProbe: probe,
         readRecord: this.#files.readRecord,
         settings: { ...this.#settings, mayOweLease, ...group.settings },

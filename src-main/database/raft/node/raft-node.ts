@@ -128,7 +128,7 @@ export class RaftNode<Result> extends RaftLoop<Result> {
 
   /** Handles a message from another member. Never throws. */
   receive(from: NodeId, message: PeerMessage): void {
-    if (!this.isRunning) return
+    if (!this.isRunning || this.parts.dataLoss.hasDiverged) return
     const { probe, catchUpTicks } = this.parts
     this.parts.outbox.contacts.recordReceived(from)
     if (message.kind === 'raft') {
@@ -151,7 +151,10 @@ export class RaftNode<Result> extends RaftLoop<Result> {
     try {
       const refusal = core.receive(message) // @stage raft.receive:message raft.receive:receiveSnapshot raft.receive:campaign
       if (message.type === 'Heartbeat' && message.from === core.leader) this.#heartbeatCount++
-      if (refusal !== undefined) this.#warnOfDropped(from, message, refusal)
+      if (refusal === 'LOGS_DIVERGED') {
+        dataLoss.hasDiverged = true
+        this.parts.diverged?.add(this.regionId)
+      } else if (refusal !== undefined) this.#warnOfDropped(from, message, refusal)
       if (message.type === 'InstallSnapshot') {
         // Run the loop at once, because the state machine must not get the entries that the snapshot replaces.
         this.run()
@@ -277,7 +280,7 @@ export class RaftNode<Result> extends RaftLoop<Result> {
   status(): RaftNodeStatus {
     return toRaftNodeStatus({
       core: this.coreStatus(),
-      lifecycle: this.#lifecycle,
+      lifecycle: this.parts.dataLoss.hasDiverged ? 'failed' : this.#lifecycle,
       electionTicks: this.parts.settings.electionTicks,
       pendingProposals: this.unansweredCount,
       applyingIndex: this.applyingIndex,

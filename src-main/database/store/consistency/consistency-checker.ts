@@ -1,15 +1,3 @@
-// Raft gives all replicas the same commands, but cannot know whether their raw engines have stored them. A consistency check
-// finds out, as those of TiKV and CockroachDB do:
-//
-// 1. The leader appends an entry that changes nothing.
-// 2. When a replica applies that entry, it takes a snapshot of its raw engine, and continues with the next entry.
-// 3. The leader asks all replicas for the checksums of their snapshots, one page at a time. If those of a page differ, it asks
-//    for the page's versions, and finds the first key that differs.
-// 4. After a difference, the leader repeats these steps, because one wrong read must not get a replica replaced.
-// 5. The replicas fetch the result from the leader, save it, and close their snapshots.
-//
-// The snapshots must be equal byte for byte, because only log entries change the stored rows: garbage collection and splits are
-// entries, too, and an expired value stays until it is collected. A replica without a snapshot at that entry is not compared.
 import { Emitter } from '#base/emitter'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { KeyedQueue } from '#base/queues'
@@ -29,6 +17,19 @@ import {
   type ComputeChecksumRequest,
 } from '#proto/sandbox/consistency_pb'
 import { requireRegionById } from '../inspection/node-service'
+// Raft gives all replicas the same commands, but cannot know whether their raw engines have stored them. A consistency check
+// finds out, as those of TiKV and CockroachDB do:
+//
+// 1. The leader appends an entry that changes nothing.
+// 2. When a replica applies that entry, it takes a snapshot of its raw engine, and continues with the next entry.
+// 3. The leader asks all replicas for the checksums of their snapshots, one page at a time. If those of a page differ, it asks
+//    for the page's versions, and finds the first key that differs.
+// 4. After a difference, the leader repeats these steps, because one wrong read must not get a replica replaced.
+// 5. The replicas fetch the result from the leader, save it, and close their snapshots.
+//
+// The snapshots must be equal byte for byte, because only log entries change the stored rows: garbage collection and splits are
+// entries, too, and an expired value stays until it is collected. A replica without a snapshot at that entry is not compared.
+import { checkNotDiverged } from '../region/restore-check'
 import { storageContext } from '../storage'
 import type { StoreContext } from '../store-node-options'
 import { callPeer } from './call-peer'
@@ -169,12 +170,13 @@ export class ConsistencyChecker {
 
   /**
    * Returns this replica's snapshot at a log index, and waits for it if the replica lags.
-   * @throws SandboxError DINGODB_ERROR ERAFT_NOT_CONSISTENT_READ, CANCELLED
+   * @throws SandboxError DINGODB_ERROR ERAFT_NOT_CONSISTENT_READ, EREGION_STATE, CANCELLED
    */
   async #waitForSnapshot(regionId: number, logIndex: number): Promise<CheckSnapshot> {
     const { env, meta, storage } = this.#context
     const deadlineMs = env.clock.monotonicMs() + CATCH_UP_TIMEOUT_MS
     for (let backoffMs = 2; ; backoffMs = Math.min(2 * backoffMs, MAX_POLL_MS)) {
+      checkNotDiverged(this.#context, regionId)
       const snapshot = this.#snapshots.get(regionId)
       if (snapshot?.logIndex === logIndex) return snapshot
       const region = meta.find(regionId)

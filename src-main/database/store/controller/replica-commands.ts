@@ -16,6 +16,7 @@ import { dingoError, errnoOf } from '#database/rpc/errors/dingo-error'
 import { text } from '#locales/database/text'
 import type { Text } from '#locales/text'
 import { Errno } from '#proto/dingodb/error_pb'
+import { checkNotDiverged } from '../region/restore-check'
 import { requireReplica, type RegionCommandContext, type RegionCommandHandler } from './command-handler'
 import { changePeers, mergeRegion, splitRegion } from './propose-region-change'
 
@@ -122,6 +123,7 @@ const deleteRegion: RegionCommandHandler = {
         { details: { regionId } },
       )
     }
+    checkNotDiverged(context, regionId)
     // A pending creation runs first. After "not found", the coordinator would consider the region deleted.
     if (!context.isPending(regionId, 'CMD_CREATE')) validateDestroy(command, requireReplica(command, context))
   },
@@ -147,6 +149,7 @@ async function destroyRegion(command: RegionCommand, context: RegionCommandConte
   const incarnation = command.type === 'CMD_DELETE' ? command.incarnation : undefined
   // Skip the removal if an earlier run has done it without reporting it, or if this is a newer incarnation.
   if (region !== undefined && region.incarnation <= (incarnation ?? Infinity)) {
+    checkNotDiverged(context, regionId)
     validateDestroy(command, region) // @stage region.validateDestroy
     await stage(command, 'region.updateMeta')
     // This state refuses all requests. NEW, ORPHAN and TOMBSTONE serve none anyway.

@@ -7,11 +7,13 @@ import { Semaphore } from '#base/queues'
 import { formatHostPort } from '#base/strings/host-port'
 import { ALL_TENANTS, peerOn, type Region, type RegionEntry } from '#database/model/region'
 import { canElectWithoutOneVoter } from '#database/raft/node/elect-without-lost-voter'
+import { dingoError } from '#database/rpc/errors/dingo-error'
 import { regionEntryOf } from '#database/rpc/messages/region'
 import { fetchRaftPosition } from '#database/rpc/raft-position'
 import type { RpcChannels } from '#database/rpc/rpc-channel'
 import { text } from '#locales/database/text'
 import { CoordinatorService } from '#proto/dingodb/coordinator_pb'
+import { Errno } from '#proto/dingodb/error_pb'
 import { validLocation } from '../meta/store-meta-manager'
 import type { StoreNodeOptions } from '../store-node-options'
 
@@ -114,4 +116,17 @@ export async function canRestoreFromPeers(
     // The coordinators do not answer, or have no leader.
     return false
   }
+}
+
+/**
+ * Refuses work on a replica that has committed entries which its leader lacks.
+ * @throws SandboxError DINGODB_ERROR EREGION_STATE
+ */
+export function checkNotDiverged({ diverged }: Pick<StoreNodeOptions, 'diverged'>, regionId: number): void {
+  if (diverged?.has(regionId) !== true) return
+  const groups = text('dataErrors.region', { region: regionId })
+  throw dingoError(Errno.EREGION_STATE, text('dataErrors.diverged', { groups }), {
+    advice: text('dataErrors.divergedAdvice'),
+    details: { regionId },
+  })
 }

@@ -56,6 +56,14 @@ export const en = {
     effect: 'Where other nodes have newer data, they send it. The node has kept a copy of its old files.',
     advice: 'If no other problem is listed, delete the folder with the old files to clear this warning.',
   },
+  'node-diverged': {
+    title:
+      '{nodes} has committed writes that the cluster has lost | {nodes} have committed writes that the cluster has lost',
+    effect:
+      'Another node has forgotten them, probably because its folder was restored, and the others have continued without them. The replicas with these writes take no part in Raft, and are never overwritten or deleted.',
+    advice:
+      'No command can join the two histories. Export the tables, stop the nodes, and copy their folders. If you still have the newest folder of the restored node, you can put it back. Then keep the two of three nodes that agree: delete diverged.json in their folders, and move the third folder away. That gives up the writes which only the third node has.',
+  },
   'node-errors': {
     title: '{nodes} has had errors in the last five minutes | {nodes} have had errors in the last five minutes',
     effect: 'Requests or work in the background have failed there.',

@@ -17,6 +17,8 @@ export const en = {
     minority: 'For {groups}, later writes are on {nodes}, but the nodes with current data are no majority.',
     kept: 'No node had newer data for {groups}, so any writes after the backup are lost there.',
   },
+  diverged: 'For {groups}, this node has committed writes that the leader lacks, and keeps its replica unchanged.',
+  divergedAdvice: 'Run "doctor", which explains how to choose between the two histories.',
   oldFiles: 'The old files are in {directory}.',
   mayLackRows: 'These tables may have lost rows: {tables}.',
   logNotChecked: '{engine} does not declare reportsDamagedLog. These tables have no other copy: {tables}.',

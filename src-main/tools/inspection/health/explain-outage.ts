@@ -51,7 +51,9 @@ async function findOutage(
   const reportedProbes = knowsAll ? memberProbes : configuredProbes
   const hanging = reportedProbes.flatMap(({ hangs, address }) => (hangs ? address : [])).sort()
   const notVoting = reportedProbes.flatMap(({ address, faults }) =>
-    faults.flatMap(({ kind, reason }) => (kind === 'node-outdated' ? { address, kind, reason } : [])),
+    faults.flatMap(({ kind, reason }) =>
+      kind === 'node-outdated' || kind === 'node-diverged' ? { address, kind, reason } : [],
+    ),
   )
   const foreign = reportedProbes.flatMap(({ isForeign, address }) => (isForeign ? address : [])).sort()
   return {

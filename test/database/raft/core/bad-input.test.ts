@@ -128,14 +128,6 @@ describe('a request that no leader can have sent', () => {
     }
   })
 
-  it('is dropped if it would replace a committed entry, unless it is of an earlier term', () => {
-    const follower = aFollower({ snapshot: snapshotAt(2, 2), entries: logOf([2], 3), hardState: { commit: 3 } })
-    follower.run()
-    expectRefused(follower, appendEntries({ term: 3, prevLogIndex: 2, prevLogTerm: 2, entries: logOf([3], 3) }))
-    expectRefused(follower, appendEntries({ term: 3, entries: logOf([1, 1, 1, 1]) }))
-    expect(follower.handle(appendEntries({ entries: logOf([1, 1, 1]) }))).toMatchObject([{ term: 2, success: false }])
-  })
-
   it.each([
     ['ends joint consensus when there is none', {}],
     ['leaves no voter', { 1: 'removed', 2: 'removed', 3: 'removed' }],

@@ -45,6 +45,9 @@ export interface RequestVoteReply extends Envelope {
   readonly changeTerm: number
 }
 
+/** The `prevLogTerm` with which a leader says that it does not have the follower's entry at `prevLogIndex`. It is not in the paper. */
+export const NO_SUCH_ENTRY = 0
+
 /** Replicates entries (§5.3). Without any, it checks the follower's log and passes on the commit index. */
 export interface AppendEntries extends Envelope {
   readonly type: 'AppendEntries'

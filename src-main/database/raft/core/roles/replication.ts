@@ -10,7 +10,7 @@
 
 import { invariant } from '../errors'
 import { dataBytesOf, type Entry } from '../model/entry'
-import type { AppendFailure, AppendSuccess } from '../model/message'
+import { NO_SUCH_ENTRY, type AppendFailure, type AppendSuccess } from '../model/message'
 import type { NodeId } from '../model/node-id'
 import type { FollowerStatus } from '../model/status'
 import type { ServerState } from '../state/server-state'
@@ -23,6 +23,12 @@ export class Replication {
   readonly #server: ServerState
   #nextIndex: number
   #matchIndex = 0
+  /** The last index that the follower can have received, from this leader or an earlier one. */
+  #sentIndex: number
+  /** The index up to which the follower has committed entries that it was never sent, or 0. */
+  #foreignIndex = 0
+  /** The term of the entry before the first guess of `nextIndex`, until the follower has answered a request. */
+  #guessedTerm: number | undefined
   #isPipelined = false
   #inflight: Array<{ readonly lastIndex: number; readonly bytes: number }> = []
   #inflightBytes = 0
@@ -38,6 +44,8 @@ export class Replication {
     this.id = id
     this.#server = server
     this.#nextIndex = server.log.lastIndex + 1
+    this.#sentIndex = server.log.lastIndex
+    this.#guessedTerm = server.log.lastTerm
   }
 
   /** The index up to which the follower is known to have saved the leader's log. */
@@ -53,12 +61,19 @@ export class Replication {
   /** Sends the entries from `nextIndex` on, as far as the limits allow (§5.3). */
   sendWhatIsMissing(): void {
     const { log, settings } = this.#server
+    if (this.#foreignIndex > 0) {
+      if (this.#needsCheck && this.#snapshot?.isInTransfer !== true) this.#denyForeignEntries()
+      return
+    }
     while (this.#maySendEntries || this.#needsEmptyRequest) {
       const prevLogTerm = log.termAt(this.#nextIndex - 1)
       if (prevLogTerm === undefined) {
         this.#searchFrom(this.#nextIndex)
         // A snapshot would be outdated by the time a silent follower returns.
-        if (this.isResponsive) this.#sendInstallSnapshot()
+        if (!this.isResponsive) return
+        // Before a snapshot replaces the follower's log, one reply must show that it has no foreign entries.
+        if (this.#guessedTerm === undefined) this.#sendInstallSnapshot()
+        else this.#sendAppendEntries(this.#guessedTerm, [])
         return
       }
       const entries = this.#maySendEntries ? log.read(this.#nextIndex, settings.maxMessageBytes) : []
@@ -67,8 +82,16 @@ export class Replication {
     }
   }
 
+  /** Tells the follower that this leader lacks its entries. Otherwise, later requests could match them by index and term. */
+  #denyForeignEntries(): void {
+    const { id: from, currentTerm: term } = this.#server
+    const denial = { prevLogIndex: this.#foreignIndex, prevLogTerm: NO_SUCH_ENTRY, entries: [], leaderCommit: 0 }
+    this.#server.send({ type: 'AppendEntries', from, to: this.id, term, ...denial })
+    this.#needsCheck = false
+  }
+
   get #awaitsReply(): boolean {
-    return this.#inflight.length > 0 || this.#snapshot !== undefined
+    return this.#inflight.length > 0 || this.#snapshot !== undefined || this.#foreignIndex > 0
   }
 
   get #maySendEntries(): boolean {
@@ -93,6 +116,7 @@ export class Replication {
     const lastIndex = prevLogIndex + entries.length
     server.send({ type: 'AppendEntries', from, to: this.id, term, prevLogIndex, prevLogTerm, entries, leaderCommit }) // @stage raft.send
     this.#needsCheck = false
+    this.#sentIndex = Math.max(this.#sentIndex, lastIndex)
     // A follower commits only up to the request's last entry.
     this.#hasNewCommit = lastIndex < leaderCommit
     if (this.#isPipelined) {
@@ -109,6 +133,7 @@ export class Replication {
     const snapshot = server.storedLog.snapshot()
     if (snapshot === undefined) return
     invariant(snapshot.index >= this.#nextIndex, 'a snapshot covers the compacted entries')
+    this.#sentIndex = Math.max(this.#sentIndex, snapshot.index)
     this.#snapshot = { index: snapshot.index, isInTransfer: true }
     server.send({ type: 'InstallSnapshot', from: server.id, to: this.id, term: server.currentTerm, snapshot })
     server.report({ kind: 'rare-case', name: 'snapshot-needed' })
@@ -122,8 +147,15 @@ export class Replication {
   /** Updates `matchIndex` and `nextIndex` after a successful request (§5.3). */
   onSuccess({ matchIndex }: AppendSuccess): void {
     const { log, report } = this.#server
-    // The reply has arrived out of order, or acknowledges entries that this leader does not have.
-    if (matchIndex < this.#matchIndex || matchIndex > log.lastIndex) return
+    this.#guessedTerm = undefined
+    // A follower acknowledges its committed entries unseen. If it was never sent them, they come from a term that voters have forgotten.
+    if (matchIndex > (this.#matchIndex === 0 ? this.#sentIndex : log.lastIndex)) {
+      this.#foreignIndex = matchIndex
+      this.#needsCheck = true
+      return
+    }
+    // The reply has arrived out of order.
+    if (matchIndex < this.#matchIndex) return
     if (matchIndex > this.#matchIndex) this.#isOverdue = false
     this.#matchIndex = matchIndex
     this.#nextIndex = Math.max(this.#nextIndex, matchIndex + 1)
@@ -140,6 +172,9 @@ export class Replication {
 
   /** Lowers `nextIndex` after a failed consistency check (§5.3). */
   onFailure({ prevLogIndex, retryIndex }: AppendFailure): void {
+    this.#guessedTerm = undefined
+    // A follower that had committed the denied entry would not answer.
+    if (prevLogIndex === this.#foreignIndex) this.#foreignIndex = 0
     // The follower has the entries up to `matchIndex`, and will be sent those from `nextIndex` on. Only a failure
     // between the two says anything new.
     if (prevLogIndex <= this.#matchIndex || prevLogIndex >= this.#nextIndex || this.#snapshot !== undefined) return

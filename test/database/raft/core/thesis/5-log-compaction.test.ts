@@ -92,6 +92,7 @@ describe('thesis 5: a leader with a compacted log', () => {
   it('does not go back before a late acknowledgement of compacted entries', () => {
     const leader = aNewLeader()
     leader.propose('a', 'b')
+    leader.handle(ack(1, { from: 3 }))
     leader.handle(ack(3, { from: 3 }))
     expect(answerHeartbeat(leader)).toMatchObject([{ prevLogIndex: 0 }])
     leader.compact()
@@ -154,7 +155,7 @@ describe('thesis 5: a follower', () => {
 
   it('still checks the term of its last compacted entry', () => {
     const request = appendEntries({ term: 2, prevLogIndex: 3, prevLogTerm: 2 })
-    expect(aFollower({ snapshot: snapshotAt(3) }).handle(request)).toMatchObject([{ success: false }])
+    expect(aFollower({ snapshot: snapshotAt(3) }).core.receive(request)).toBe('LOGS_DIVERGED')
   })
 
   it('saves a snapshot together with all entries that arrive right after it', () => {
