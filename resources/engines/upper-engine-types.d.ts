@@ -567,8 +567,10 @@ export interface StoredVersion extends KeyValue {
 /** The number, size and bounds of the live keys in a range. */
 export interface RangeMeasure {
   readonly keyCount: number
-  /** The size of the counted keys and their values, without old versions. Infinity if large values were not read. */
+  /** The size of the counted keys and their values, without old versions. */
   readonly currentBytes: number
+  /** Whether large values were not read, so that `currentBytes` is only a lower bound. */
+  readonly hasUnreadValues?: boolean
   readonly minKey?: Uint8Array
   /** The last key. It is undefined if there is none, or if counting stopped early and the last 64 keys are deleted. */
   readonly maxKey?: Uint8Array

@@ -12,6 +12,7 @@ export const nodeFaultKinds = [
   'node-refuses-cluster',
   'node-disk-slow',
   'node-errors',
+  'node-internal-error',
   'node-restored',
   'node-was-outdated',
   'node-recovered',

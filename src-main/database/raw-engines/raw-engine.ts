@@ -186,7 +186,10 @@ export interface RawEngine extends RawReader {
   flush(): Promise<void>
   /** Rewrites a range to free the space of deleted data, which can be slow. The default is the whole family `default`. */
   compact(options?: { readonly range?: KeyBounds | undefined } & ReadOptions): Promise<void>
-  /** Estimates the size of a range in bytes. Use it only for comparisons, because engines estimate differently. */
+  /**
+   * Estimates the size of a range in whole bytes, which can be 0 even if the range has keys. Use it only for comparisons,
+   * because engines estimate differently.
+   */
   approximateSize(range: KeyBounds, options?: ReadOptions): Promise<number>
 
   /** Streams the data of a range in a format that any engine can ingest; see range-transfer.ts. */

@@ -16,6 +16,7 @@ import { PeriodicChecks } from './consistency/periodic-checks'
 import { RegionController } from './controller/region-controller'
 import { CoordinatorTimestampProvider } from './coordinator-timestamp-provider'
 import { GarbageCollector } from './garbage-collector'
+import { createHostMetricsReader } from './heartbeat/host-metrics-reader'
 import { RegionStatsCollector } from './heartbeat/region-stats-collector'
 import { StoreHeartbeat } from './heartbeat/store-heartbeat'
 import { StoreReporter, type ReportScope } from './heartbeat/store-report'
@@ -34,7 +35,7 @@ import { ReadThrottle, RequestsInFlight } from './service/requests-in-flight'
 import { ScanSessions } from './service/scan-sessions'
 import { TransactionStreams } from './service/transaction-streams'
 import { Storage } from './storage'
-import type { StoreContext, StoreNodeOptions } from './store-node-options'
+import type { HostMetrics, StoreContext, StoreNodeOptions } from './store-node-options'
 import { registerStoreServices, ServiceGuard, type StorePorts } from './store-services'
 
 /** The delay before the space of a removed replica is reclaimed a second time, when its reads have usually ended. */
@@ -60,6 +61,7 @@ export class StoreNode {
   readonly #supervisor: ReplicaSupervisor
   readonly #finisher: RegionChangeFinisher
   readonly #regionStats: RegionStatsCollector
+  readonly #readHostMetrics: () => Promise<HostMetrics>
   readonly #reporter: StoreReporter
   readonly #heartbeat: StoreHeartbeat
   readonly #deletedSweeper: DeletedRegionSweeper
@@ -113,6 +115,7 @@ export class StoreNode {
     this.garbage = new GarbageCollector(context)
     this.consistency = new ConsistencyChecker(context)
     this.#periodicChecks = new PeriodicChecks(context, this.consistency.differences)
+    this.#readHostMetrics = createHostMetricsReader(options)
     this.#reporter = new StoreReporter(context, this.#regionStats)
     this.#deletedSweeper = new DeletedRegionSweeper(context)
     this.#heartbeat = new StoreHeartbeat({
@@ -334,12 +337,12 @@ export class StoreNode {
   }
 
   async #sendHeartbeat(scope: ReportScope, signal: AbortSignal): Promise<void> {
-    const { coordinators, hostMetrics, diskHangs, onWarning } = this.options
+    const { coordinators, diskHangs, onWarning } = this.options
     // Without heartbeats, the coordinators give this store no new replicas or leaders.
     if (diskHangs?.() === true) throw new SandboxError('NODE_WRONG_STATE', text('dataErrors.diskHangs'))
     this.#regionStats.refreshGrown()
     if (this.options.env.clock.monotonicMs() >= this.#reclaimAtMs) this.#reclaimAgain()
-    const request = this.#reporter.buildHeartbeat(scope, (await hostMetrics?.()) ?? {}, this.controller.commands)
+    const request = this.#reporter.buildHeartbeat(scope, await this.#readHostMetrics(), this.controller.commands)
     const response = await coordinators
       .call(CoordinatorService.method.storeHeartbeat, request, { signal })
       .catch((thrown: unknown) => {

@@ -399,6 +399,7 @@ const severityOrder: readonly string[] = [
       'other-state': ['job-stuck'],
       'old-locks': [
         'node-errors',
+        'node-internal-error',
         'node-restored',
         'node-was-outdated',
         'node-recovered',

@@ -185,6 +185,17 @@ test('a damaged coordinator gives up its leadership, and is named', async () => 
   expect([leads(leader), await diagnosis()]).toEqual([false, ['node-damaged']])
 })
 
+test('doctor does not blame the disk for an internal error', async () => {
+  const { cluster, line, partsOf, diagnosis, wait } = await setUp({ coordinators: 1, stores: 1 })
+  vi.spyOn(partsOf(STORE).rawEngine, 'approximateSize').mockRejectedValue(new TypeError('x is undefined'))
+  await cluster.put('b', '2')
+  await wait(61_000)
+  const { stdout } = await cluster.run(line.run('doctor'))
+  expect(stdout).toContain('x is undefined')
+  expect(stdout).not.toContain('disk')
+  expect(await diagnosis()).toEqual(['node-internal-error'])
+})
+
 test('other errors of the engine are reported for five minutes, and move no files', async () => {
   const { failOnce, diagnosis, wait, hasSetAside } = await setUp({ coordinators: 1, stores: 1 })
   await failOnce(STORE, 'While pread: Input/output error')

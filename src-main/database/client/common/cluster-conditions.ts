@@ -73,6 +73,7 @@ export const conditionSeverity: Readonly<Record<ClusterCondition['kind'], 'error
   'node-was-outdated': 'warning',
   'node-diverged': 'error',
   'node-errors': 'warning',
+  'node-internal-error': 'warning',
   'node-restored': 'warning',
   'node-lost-writes': 'error',
   'node-engine-failed': 'error',
@@ -120,6 +121,7 @@ export function describeClusterCondition(condition: ClusterCondition, formats: C
     case 'node-was-outdated':
     case 'node-diverged':
     case 'node-errors':
+    case 'node-internal-error':
     case 'node-restored':
     case 'node-lost-writes':
     case 'node-engine-failed':

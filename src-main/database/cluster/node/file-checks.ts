@@ -13,6 +13,7 @@ import type { CleanupStack } from './cleanup-stack'
 import { faultOfFolder, readDamageFolders, writeDamageRecord, type DamageRecord } from './damage-records'
 import { isDamage, type DamageRepair } from './damage-repair'
 import { addKnownDamage, readKnownDamage } from './known-damage'
+import { faultOfSurvivedError } from './known-faults'
 import type { NodeConfig } from './node-config'
 import { makeDamageFolder } from './set-data-aside'
 
@@ -147,7 +148,7 @@ export class FileChecks {
       )
       return this.#uncheckedLogFault === undefined ? recordedFaults : [...recordedFaults, this.#uncheckedLogFault]
     } catch (thrown) {
-      return [{ kind: 'node-errors', reason: SandboxError.from(thrown).message }]
+      return [faultOfSurvivedError(SandboxError.from(thrown))]
     }
   }
 

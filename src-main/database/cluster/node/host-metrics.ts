@@ -27,7 +27,7 @@ async function capacityOf(disk: Pick<Env['disk'], 'capacity'>, directory: string
     if (space === undefined) return {}
     return { systemTotalCapacity: space.totalBytes, systemFreeCapacity: space.freeBytes }
   } catch (thrown) {
-    // The heartbeat must still be sent, or the store would count as dead.
+    // Some file systems cannot report their size. The other metrics are still useful.
     if (!SandboxError.is(thrown)) throw thrown
     return {}
   }

@@ -64,7 +64,7 @@ export class KnownFaults {
     if (otherClusterError !== undefined) faults.push(faultOf('node-refuses-cluster', otherClusterError))
     const recentError = this.#recentError
     if (recentError !== undefined && this.#env.clock.monotonicMs() - recentError.atMs < RECENT_ERROR_TTL_MS) {
-      faults.push(faultOf('node-errors', recentError.error))
+      faults.push(faultOfSurvivedError(recentError.error))
     }
     if (this.#restoration !== undefined) {
       const { damage, directory } = this.#restoration
@@ -75,6 +75,10 @@ export class KnownFaults {
     return faults
   }
 }
+
+/** Converts an error that has not stopped the node to a fault, which blames either the program or the node's storage. */
+export const faultOfSurvivedError = (error: SandboxError): NodeFault =>
+  faultOf(error.code === 'INTERNAL' ? 'node-internal-error' : 'node-errors', error)
 
 /** Converts an error to a fault. It drops the error's advice, because each kind of fault has its own. */
 const faultOf = (kind: NodeFaultKind, { text, message }: SandboxError): NodeFault => ({

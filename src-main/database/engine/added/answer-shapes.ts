@@ -25,7 +25,7 @@ const objectWith =
     typeof answer === 'object' &&
     answer !== null &&
     Object.entries(fields).every(([name, shape]) => shape(Reflect.get(answer, name)))
-const size: Shape = (answer) => answer === Infinity || Number.isSafeInteger(answer)
+const size: Shape = (answer) => Number.isSafeInteger(answer) && Number(answer) >= 0
 
 /** The shapes of the answers of `Engine` and `EngineReader`, by method. */
 export const answerShapes = {
@@ -37,7 +37,7 @@ export const answerShapes = {
   next: listOf(objectWith({ key: bytes, value: bytes })),
   versions: listOf(objectWith({ key: bytes, value: bytes, ts: typed('bigint') })),
   measure: objectWith({
-    keyCount: Number.isSafeInteger,
+    keyCount: size,
     currentBytes: size,
     minKey: optional(bytes),
     maxKey: optional(bytes),

@@ -15,6 +15,12 @@ import { versionLayoutOf } from './version-layout'
 const MAX_TRAILING_KEYS = 64
 const NEWEST_TS = 2n ** 64n - 1n
 
+interface Totals {
+  keyCount: number
+  currentBytes: number
+  hasUnreadValues?: boolean
+}
+
 /** Counts the visible keys of a range and their bytes. Implements `EngineReader.measure`. */
 export async function measureRange(
   reader: RawReader,
@@ -30,7 +36,7 @@ export async function measureRange(
     new AscendingReader(
       reader.iterate({ range: encodedRange, columnFamily: longValues.columnFamily, skipLargeValues: true }),
     )
-  const totals = { keyCount: 0, currentBytes: 0 }
+  const totals: Totals = { keyCount: 0, currentBytes: 0 }
   let readBytes = 0
   let smallest: Uint8Array | undefined
   let maxStoredKey: Uint8Array | undefined
@@ -48,11 +54,11 @@ export async function measureRange(
           }
           if (isVisible(version.value, nowMs)) {
             totals.keyCount += 1
-            totals.currentBytes += currentBytes(version)
+            addBytes(totals, version)
             const valueKey = longValues?.keyOf(version)
             const value = valueKey && (await longValueReader?.get(valueKey))
             if (value !== undefined) {
-              totals.currentBytes += currentBytes(value)
+              addBytes(totals, value)
               readBytes += value.key.length + valueBytes(value)
             }
             smallest ??= version.key
@@ -76,7 +82,10 @@ export async function measureRange(
   }
 }
 
-const currentBytes = ({ key, value }: KeyValue): number => (value.length === 0 ? Infinity : key.length + value.length)
+function addBytes(totals: Totals, entry: KeyValue): void {
+  totals.currentBytes += entry.key.length + valueBytes(entry)
+  if (entry.value.length === 0) totals.hasUnreadValues = true
+}
 
 /** Reads keys in ascending order. Seeks only if other keys are in between, because a seek is slow. */
 class AscendingReader {
@@ -122,7 +131,7 @@ async function findLastVisibleKey(reader: RawReader, range: KeyRange, nowMs: num
 }
 
 const withMinMaxKeys = (
-  totals: Pick<RangeMeasure, 'keyCount' | 'currentBytes'>,
+  totals: Totals,
   smallest: Uint8Array | undefined,
   maxStoredKey: Uint8Array | undefined,
 ): RangeMeasure => ({

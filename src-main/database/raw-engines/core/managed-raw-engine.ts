@@ -101,7 +101,9 @@ export class ManagedRawEngine<TSnapshot> extends ManagedReader<TSnapshot> implem
 
   async approximateSize(range: KeyBounds, { columnFamily }: ReadOptions = {}): Promise<number> {
     const { family, start, end } = this.#checkedRange(range, columnFamily)
-    return this.callDriver(() => this.driver.approximateSize(family, start, end))
+    const bytes = Math.round(await this.callDriver(() => this.driver.approximateSize(family, start, end)))
+    // A user's engine may answer -1 or NaN if it has no estimate.
+    return Number.isSafeInteger(bytes) && bytes > 0 ? bytes : 0
   }
 
   exportRange(

@@ -13,6 +13,9 @@ export function toNumber(value: bigint, fieldName: string): number {
   throw dingoError(Errno.EILLEGAL_PARAMTETERS, text('nodeErrors.numberTooLarge', { fieldName, value: String(value) }))
 }
 
+/** Returns whether a number, once rounded down, can be sent in a 64-bit field and read with {@link toNumber}. */
+export const isInSafeRange = (value: number): boolean => Number.isSafeInteger(Math.floor(value))
+
 /**
  * Checks a field of our own services that is a double, but represents an id, an index or a count.
  *

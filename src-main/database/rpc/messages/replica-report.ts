@@ -12,7 +12,7 @@ import {
 } from '#proto/dingodb/common_pb'
 import { enumName, enumValue } from './enums'
 import { freezeMessage, freezeOf } from './freeze'
-import { toNumber } from './int64'
+import { isInSafeRange, toNumber } from './int64'
 import type { Plain } from './plain'
 import { definitionMessage, regionOf } from './region'
 
@@ -63,7 +63,7 @@ const ANY_EPOCH_VERSION = 0x7fff_ffff_ffff_ffffn
 
 /**
  * Converts a protobuf message to a replica's report.
- * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for a number above 2^53
+ * @throws SandboxError DINGODB_ERROR EILLEGAL_PARAMTETERS for an id or a Raft position above 2^53
  */
 export function replicaReportOf(message: RegionMetrics): ReplicaReport {
   const { regionDefinition, braftStatus, sandbox } = message
@@ -87,16 +87,24 @@ function statsOf(message: RegionMetrics): ReplicaStats | undefined {
   const { regionSize, rowCount, minKey, maxKey, lastUpdateMetricsTimestamp, sandbox } = message
   const hasStats = regionSize !== 0n || rowCount !== 0n || lastUpdateMetricsTimestamp !== 0n
   if (!hasStats && sandbox?.currentSize === undefined) return undefined
-  return {
-    sizeBytes: toReportedNumber(regionSize),
-    currentBytes: toReportedNumber(sandbox?.currentSize ?? regionSize),
-    keyCount: toReportedNumber(rowCount),
+  return validStats({
+    sizeBytes: Number(regionSize),
+    currentBytes: Number(sandbox?.currentSize ?? regionSize),
+    keyCount: Number(rowCount),
     minKey: minKey.length === 0 ? undefined : minKey,
     maxKey: maxKey.length === 0 ? undefined : maxKey,
-    appliedIndex: toReportedNumber(message.lastUpdateMetricsLogIndex),
-    epochVersion: toReportedNumber(message.lastUpdateMetricsVersion),
-    collectedAtMs: toReportedNumber(lastUpdateMetricsTimestamp),
-  }
+    appliedIndex: Number(message.lastUpdateMetricsLogIndex),
+    epochVersion: Number(message.lastUpdateMetricsVersion),
+    collectedAtMs: Number(lastUpdateMetricsTimestamp),
+  })
+}
+
+/** Drops stats with a number that cannot be converted. They are optional, and must not fail the heartbeat that has them. */
+function validStats(stats: ReplicaStats): ReplicaStats | undefined {
+  const { sizeBytes, currentBytes, keyCount, appliedIndex, epochVersion, collectedAtMs } = stats
+  return [sizeBytes, currentBytes, keyCount, appliedIndex, epochVersion, collectedAtMs].every(isInSafeRange)
+    ? stats
+    : undefined
 }
 
 /** Converts field by field: `plainOf` is several times slower, and a full heartbeat can have 10,000 statuses. */
@@ -132,7 +140,8 @@ const followerOf = (status: RaftPeerStatus): Plain<RaftPeerStatus> => ({
 
 /** Converts a replica's report to its protobuf message. For a removed replica, it has only the id and the state. */
 export function replicaReportMessage(report: ReplicaReport): RegionMetrics {
-  const { region, frozen, raft, snapshotVersion, stats } = report
+  const { region, frozen, raft, snapshotVersion } = report
+  const stats = report.stats && validStats(report.stats)
   const message = create(RegionMetricsSchema)
   message.id = BigInt(report.regionId)
   message.storeRegionState = enumValue(StoreRegionState, report.state)

@@ -136,16 +136,18 @@ export class RegionStatsCollector {
     const rawEngine = storage.rawEngineOf(region)
     const sizeBytes = await estimateStoredBytes(rawEngine, storedRangeOf(region))
     const reader = await storage.engineOf(region).newReader({ regionId, epoch, readMode: 'local' })
-    const { endKey, ...sampleStats } = await reader.measure(range, { maxBytes: MAX_SAMPLE_BYTES })
+    const { endKey, hasUnreadValues, ...sampleStats } = await reader.measure(range, { maxBytes: MAX_SAMPLE_BYTES })
     const sampleBytes = endKey && (await estimateStoredBytes(rawEngine, encodeRange({ ...range, end: endKey })))
     const scaleToRegion = (sampleValue: number) =>
       sampleBytes === undefined ? sampleValue : extrapolate(sampleValue, sizeBytes, sampleBytes)
+    // RocksDB estimates a size of 0 for a region that has only a few keys.
+    const reportedBytes = sizeBytes || sampleStats.currentBytes
     this.#statsByRegion.set(regionId, {
       ...sampleStats,
       keyCount: scaleToRegion(sampleStats.keyCount),
-      currentBytes: Math.min(sizeBytes || Infinity, scaleToRegion(sampleStats.currentBytes)),
-      // RocksDB estimates a size of 0 for a region that has only a few keys.
-      sizeBytes: sizeBytes || sampleStats.currentBytes,
+      currentBytes:
+        hasUnreadValues === true ? reportedBytes : Math.min(reportedBytes, scaleToRegion(sampleStats.currentBytes)),
+      sizeBytes: reportedBytes,
       appliedIndex,
       epochVersion,
       collectedAtMs: env.clock.wallTimeMs(),

@@ -225,7 +225,7 @@ async function measureRegion({ storage }: InspectionContext, region: Replica): P
     rowCount: keyCount,
     minKey: minKey ?? noBytes,
     maxKey: maxKey ?? noBytes,
-    regionSize: Math.round(bytes),
+    regionSize: bytes,
   }
 }
 

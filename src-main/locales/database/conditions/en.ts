@@ -69,6 +69,11 @@ export const en = {
     effect: 'Requests or work in the background have failed there.',
     advice: 'Check the disk and the messages of the node. This warning ends five minutes after the last error.',
   },
+  'node-internal-error': {
+    title: '{nodes} has had an internal error | {nodes} have had internal errors',
+    effect: 'A defect of this program has made requests or work in the background fail there.',
+    advice: 'Copy the error and the messages of the node into a bug report. No command repairs the defect.',
+  },
   'node-lost-writes': {
     title: '{nodes} has lost writes in a damaged log | {nodes} have lost writes in damaged logs',
     effect:

@@ -66,6 +66,11 @@ export const zhCN: Texts<typeof en> = {
     effect: '该节点上有请求或后台任务失败。',
     advice: '请检查磁盘和该节点的消息。最后一次出错五分钟后，此警告会消失。',
   },
+  'node-internal-error': {
+    title: '{nodes} 发生过内部错误',
+    effect: '本程序的缺陷导致该节点上有请求或后台任务失败。',
+    advice: '请将该错误和节点的消息复制到缺陷报告中。没有命令可以修复此缺陷。',
+  },
   'node-lost-writes': {
     title: '{nodes} 因日志损坏而丢失了写入',
     effect: '没有其他副本的表可能缺少已确认的行，或重新出现旧的行。其余的表由 Raft 修复。',

@@ -46,3 +46,15 @@ test.each([
   const written = replicaReportMessage(replicaReportOf(message))
   expect(toBinary(RegionMetricsSchema, written)).toEqual(toBinary(RegionMetricsSchema, message))
 })
+
+test.each([Infinity, NaN, 2 ** 63])('reports a replica without its stats if one of them is %d', (value) => {
+  const report = replicaReportOf(measured)
+  for (const name of ['sizeBytes', 'currentBytes', 'keyCount', 'collectedAtMs']) {
+    const message = replicaReportMessage({ ...report, stats: { ...report.stats!, [name]: value } })
+    expect(replicaReportOf(message)).toEqual({ ...report, stats: undefined })
+  }
+})
+
+test('accepts the report of a replica whose size is too large for a number', () => {
+  expect(replicaReportOf({ ...measured, regionSize: 2n ** 63n - 1n })).toMatchObject({ regionId: 7, stats: undefined })
+})

@@ -1,6 +1,7 @@
 import { afterEach, describe, expect, it, vi } from 'vitest'
 import { SimulatedClock } from '#base/env/simulated'
 import { RocksEngine } from '#database/engine/single-replica/single-replica-engine'
+import { MemoryDriver } from '#database/raw-engines/memory/memory-driver'
 import { RawMemEngine } from '#database/raw-engines/memory/raw-mem-engine'
 import { RegionStatsCollector } from '#database/store/heartbeat/region-stats-collector'
 import type { StoreMetaManager } from '#database/store/meta/store-meta-manager'
@@ -142,6 +143,21 @@ describe('statistics of a region', () => {
     expect(currentBytes).toBeGreaterThan(300)
     expect(sizeBytes).toBe(currentBytes)
   })
+
+  it.each([0, NaN, Infinity, -1, 0.25, 2 ** 64])(
+    'gives a large value a size if the estimate is %d',
+    async (estimate) => {
+      const { addRegion, put, figures } = await setUp()
+      await put(await addRegion(1, 'wa', 'wz'), 'wk', 1, 40_000)
+      const spy = vi.spyOn(MemoryDriver.prototype, 'approximateSize').mockResolvedValue(estimate)
+      await figures.refresh()
+      spy.mockRestore()
+      const { currentBytes, sizeBytes } = figures.find(1) ?? {}
+      expect(currentBytes).toBeGreaterThan(30_000)
+      expect(currentBytes).toBeLessThan(41_000)
+      expect(sizeBytes).toBe(currentBytes)
+    },
+  )
 
   it('reports a region between two rounds after a split, but not after a small write', async () => {
     const { addRegion, put, figures, storage, reported } = await setUp()

@@ -83,6 +83,20 @@ describe('calls of coordinators to a store', () => {
 })
 
 describe('heartbeats of a store', () => {
+  test.each([
+    ['fail', () => Promise.reject(new TypeError('a defect')), ['INTERNAL']],
+    ['never arrive', () => new Promise<never>(() => undefined), []],
+    ['are not finite', () => ({ systemFreeMemory: NaN, systemTotalMemory: Infinity }), []],
+    ['are too large', () => ({ systemTotalCapacity: 2 ** 64 }), []],
+  ])('heartbeats continue if the metrics of the machine %s', async (_name, hostMetrics, codes) => {
+    const store = await started({}, { hostMetrics })
+    await store.simulation.clock.advance(30_000)
+    const { heartbeats } = store.coordinators
+    expect(heartbeats.length).toBeGreaterThan(2)
+    expect(heartbeats.at(-1)?.storeMetrics?.storeOwnMetrics?.systemTotalCapacity).toBe(0n)
+    expect(store.warnings.map(({ code }) => code)).toEqual(codes)
+  })
+
   test('heartbeats report when a region is created, gets a leader and is deleted', async () => {
     const store = await started({}, { hostMetrics: () => ({ processUsedMemory: 123 }) })
     await store.simulation.clock.advance(10)
