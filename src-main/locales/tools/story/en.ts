@@ -31,6 +31,7 @@ export const en = {
     messageBytes: 'Raft messages of up to {count} byte | Raft messages of up to {count} bytes',
     more: '{count} more setting | {count} more settings',
     durable: 'raw engines that survive a crash',
+    estimateBytes: 'size estimates in steps of {count} byte | size estimates in steps of {count} bytes',
     segmentBytes: 'log files of {count} byte | log files of {count} bytes',
   },
   request: {

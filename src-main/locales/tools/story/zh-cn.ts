@@ -33,6 +33,7 @@ export const zhCN: Texts<typeof en> = {
     messageBytes: 'Raft 消息最多 {count} 字节',
     more: '另外 {count} 项设置',
     durable: '底层引擎在崩溃后保留数据',
+    estimateBytes: '大小估算以 {count} 字节为步长',
     segmentBytes: '日志文件大小为 {count} 字节',
   },
   request: {

@@ -37,6 +37,7 @@ const settingClauses: Clauses<RunSettings> = {
   messageBytes: (count) => text('story.setup.messageBytes', { count }),
   engine: (engine) => (engine === 'durable' ? text('story.setup.durable') : []),
   segmentBytes: (count) => text('story.setup.segmentBytes', { count }),
+  estimateBytes: (count) => text('story.setup.estimateBytes', { count }),
   // Overrides keep the names that they have in the documentation.
   overrides: (values) => Object.entries(values).map(([name, value]) => `${name}=${formatLiteral(value)}`),
 }

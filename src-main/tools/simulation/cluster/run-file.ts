@@ -98,6 +98,7 @@ const lineForms = [
   'messages BYTES',
   'engine ENGINE',
   'segments BYTES',
+  'estimates BYTES',
   'set OPTION CHOICE',
   'bug BUG',
   'program VERSION',
@@ -150,6 +151,7 @@ export function formatRun({ settings, branches, ...main }: SimulationRun): strin
     ...(messageBytes === undefined ? [] : [{ text: `messages ${messageBytes}` }]),
     ...(engine === undefined ? [] : [{ text: `engine ${engine}` }]),
     ...(segmentBytes === undefined ? [] : [{ text: `segments ${segmentBytes}` }]),
+    ...(settings.estimateBytes === undefined ? [] : [{ text: `estimates ${settings.estimateBytes}` }]),
     ...Object.entries(settings.overrides ?? {}).map(([name, value]) => ({ text: `set ${name} ${value}` })),
     ...(bug === undefined ? [] : [{ text: `bug ${bug}` }]),
     ...(program === undefined ? [] : [{ text: formatStatement({ form: 'program VERSION', values: [program] }) }]),
@@ -294,6 +296,9 @@ class RunParser {
         return
       case 'segments BYTES':
         Object.assign(this.#settings, { segmentBytes: Number(firstValue) })
+        return
+      case 'estimates BYTES':
+        Object.assign(this.#settings, { estimateBytes: Number(firstValue) })
         return
       case 'set OPTION CHOICE': {
         const rule = overrideRules.get(firstValue)

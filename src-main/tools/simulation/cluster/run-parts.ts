@@ -2,6 +2,7 @@ import { simulatedEnv } from '#base/env/simulated'
 import { SandboxError } from '#base/errors/sandbox-error'
 import type { OpenNode } from '#database/cluster/node/node-platform'
 import type { NodeSettings } from '#database/cluster/node/node-settings'
+import type { RawEngine } from '#database/raw-engines/raw-engine'
 import { text } from '#locales/tools/text'
 import { RunTrace } from '../run-trace'
 import { ActionRunner } from './action-runner'
@@ -86,6 +87,7 @@ export async function openRunParts(settings: RunSettings, options: RunPartsOptio
       }
       return monitor.hooks(nodeId, isCurrent, control, (node) => {
         reuse.watch(node.rawEngine)
+        if (settings.estimateBytes !== undefined) roundEstimates(node.rawEngine, settings.estimateBytes)
         options.onOpen?.(node)
       })
     },
@@ -104,6 +106,11 @@ export async function openRunParts(settings: RunSettings, options: RunPartsOptio
     if (code === 'INTERNAL')
       monitor.report('no-exception', text('violations.callFailed', { method, address, reason: message }))
   }
+  // Background work has no caller, so its defects show only as warnings.
+  cluster.host.subscribe((event) => {
+    if (event.kind === 'warning' && event.warning.code === 'INTERNAL')
+      monitor.report('no-exception', SandboxError.deserialize(event.warning).fullText, event.nodeId)
+  })
   const checks = new MetadataChecks(monitor)
   const workload = new Workload(cluster, {
     replicas: replicas === undefined ? undefined : Math.min(Number(replicas), stores),
@@ -125,4 +132,10 @@ export async function openRunParts(settings: RunSettings, options: RunPartsOptio
     },
   })
   return { cluster, monitor, trace, workload, runner, checks, reuse, nodeSettings }
+}
+
+/** Makes size estimates coarse. RocksDB and LevelDB count whole blocks, and can estimate 0 for a range that has rows. */
+function roundEstimates(engine: RawEngine, stepBytes: number): void {
+  const exactSize = engine.approximateSize.bind(engine)
+  engine.approximateSize = async (...args) => stepBytes * Math.floor((await exactSize(...args)) / stepBytes)
 }

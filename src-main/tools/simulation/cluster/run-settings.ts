@@ -18,6 +18,8 @@ export interface RunSettings {
   readonly engine?: RunEngine | undefined
   /** The size limit of the files of Raft logs, and of the entries that stay in memory. */
   readonly segmentBytes?: number | undefined
+  /** The step to which raw engines round their size estimates down. By default, estimates are exact. */
+  readonly estimateBytes?: number | undefined
   /** The node and scheduler settings that differ from their defaults, if any do. */
   readonly overrides?: SettingOverrides | undefined
   /** A deliberate defect of the stores. */

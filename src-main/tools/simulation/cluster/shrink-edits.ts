@@ -155,7 +155,9 @@ export const simplifySettings = ({ overrides = {} }: RunSettings): readonly RunE
   ...(['loss', 'duplicate', 'reorder'] as const).map((name) =>
     editSettings(({ network }) => ({ network: { ...network, [name]: 0 } })),
   ),
-  ...(['messageBytes', 'segmentBytes', 'engine'] as const).map((name) => editSettings(() => ({ [name]: undefined }))),
+  ...(['messageBytes', 'segmentBytes', 'estimateBytes', 'engine'] as const).map((name) =>
+    editSettings(() => ({ [name]: undefined })),
+  ),
 ]
 
 /** Reduces the stores or coordinators to `count`, and removes the actions that need more. */

@@ -40,6 +40,7 @@ export function drawSettings(seed: string, random: Random, { isDurable, storeCou
     },
     engine: storageRandom.pick([isDurable ? 'durable' : undefined, 'durable']),
     segmentBytes: storageRandom.pick([undefined, 1_000, 10_000]),
+    estimateBytes: random.fork('estimates').pick([undefined, undefined, 4_096, 1_000_000]),
     messageBytes: random.fork('messages').pick([undefined, undefined, undefined, 1, 2_000]),
     overrides: drawOverrides(random),
     program: undefined,
