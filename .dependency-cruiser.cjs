@@ -81,6 +81,7 @@ const table = {
     },
     api: { mayImport: ['tracing', 'inspection', 'cluster', 'lessons', 'session'], mayImportTypes: ['simulation'] },
     launcher: {},
+    files: {},
     cli: {
       mayImport: [
         'rpc',
@@ -92,12 +93,13 @@ const table = {
         'lab',
         'workbench',
         'launcher',
+        'files',
         'session/connections',
       ],
       mayImportTypes: ['tracing'],
     },
     server: { mayImport: ['cluster', 'session', 'api'] },
-    electron: { mayImport: ['cluster', 'session', 'api'] },
+    electron: { mayImport: ['cluster', 'session', 'api', 'files'] },
     browser: {
       mayImport: ['rpc', 'raw-engines', 'cluster', 'lab', 'workbench', 'session', 'api'],
     },

@@ -6,7 +6,7 @@ import { commonRules, envRules, nodeRules, oldestNodeRules, pageRules } from './
 const REAL_ENVIRONMENT_FILES = [
   'src-main/base/env/{real/**,time/real-clock.ts,time/turns.ts}',
   'src-main/app/{browser,electron}/**',
-  'src-main/app/{cli,server,launcher}/**',
+  'src-main/app/{cli,files,server,launcher}/**',
 ]
 
 // oxlint lacks this rule, and needs none: its parser refuses octal numbers in modules.
@@ -46,7 +46,7 @@ export default {
       files: [
         'src-main/base/env/real/**/*.ts',
         'src-main/app/electron/**/*.ts',
-        'src-main/app/{cli,server,launcher}/**/*.{ts,mjs,cjs}',
+        'src-main/app/{cli,files,server,launcher}/**/*.{ts,mjs,cjs}',
       ],
       rules: oldestNodeRules,
     },

@@ -40,17 +40,18 @@ async function start(context: TestContext): Promise<WindowProgram> {
   const { tableId } = await peopleTable(api)
   await putRow(api, tableId, 'photo', value)
   const { bytes } = await api.keyspace.resolve.query({ key: { kind: 'table', tableId, text: 'photo' } })
-  await app.evaluate(({ dialog, session }, folder) => {
+  await app.evaluate(({ dialog }, folder) => {
     const answers: Answers = { folder, messages: [] }
     Object.assign(globalThis, { answers })
     dialog.showMessageBox = (...args: unknown[]) => {
       answers.messages.push(args.at(-1) as Answers['messages'][number])
       return Promise.resolve({ response: 0, checkboxChecked: false })
     }
-    session.defaultSession.on('will-download', (_event, item) => {
-      answers.dialogTitle = item.getSaveDialogOptions().title
-      item.setSavePath(`${answers.folder}/${item.getFilename()}`)
-    })
+    dialog.showSaveDialog = (...args: unknown[]) => {
+      const { title, defaultPath = '' } = args.at(-1) as Electron.SaveDialogOptions
+      answers.dialogTitle = title
+      return Promise.resolve({ canceled: false, filePath: `${answers.folder}/${defaultPath.replace(/.*[\\/]/, '')}` })
+    }
   }, directory.path)
   await openRow(page, Buffer.from(bytes).toString('hex'))
   return window

@@ -12,11 +12,11 @@ import type { StartLabThread } from '#tools/lab/lab-thread'
 import type { RemoteStepping, RemoteSteppingOptions } from '#tools/stepping/remote-stepping'
 import type { EngineRunner } from '#tools/workbench/process/engine-runner'
 import type { FileTree } from '#tools/workbench/recording/file-tree'
+import type { FileWriter } from '../files/file-writer'
 import type { KnownNodes } from '../session/connections/fall-back-to-stores'
 import type { KnownConnection } from '../session/connections/saved-connections'
 import type { Option, ParsedOptions } from './options'
 import { withProgramName } from './program-name'
-import type { FileWriter } from './row-files/file-streams'
 
 export interface ConnectionOptions {
   /** The addresses of the coordinators, each as `host:port`. */
@@ -43,9 +43,6 @@ export interface CommandContext extends EngineRunner {
   terminalColumns(): number | undefined
   readonly clock: Pick<Clock, 'setTimer'>
   readFile(path: string): Promise<Uint8Array>
-  writeFile(path: string, bytes: Uint8Array): Promise<void>
-  /** Writes a file atomically, and creates the folders on its path that are missing. */
-  replaceFile(path: string, bytes: Uint8Array): Promise<void>
   /** Creates a file, and the folders on its path that are missing. @throws SandboxError DISK_ALREADY_EXISTS */
   createFile(path: string, bytes: Uint8Array): Promise<void>
   /** Replaces a folder and its content with `tree`, which maps relative paths to files, or to undefined for folders. */

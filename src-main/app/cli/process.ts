@@ -1,13 +1,12 @@
 import { spawn } from 'node:child_process'
-import { dirname, join, resolve } from 'node:path'
+import { join } from 'node:path'
 import { addAbortSignal, type Readable } from 'node:stream'
 import type { ReadStream } from 'node:tty'
-import type { Clock, Disk } from '#base/env'
+import type { Clock } from '#base/env'
 import { CLEAR_LINE } from '#base/env/real'
 import { SandboxError } from '#base/errors/sandbox-error'
 import { InputDecoder } from '#base/strings/input-text'
 import { printableLine } from '#base/strings/visible-text'
-import { toDiskPath } from '#database/cluster/workspace/disk-path'
 import { text } from '#locales/app/text'
 import { MAX_FILE_BYTES } from '#tools/inspection/saved-cluster/file-limit'
 import { PROGRESS_DELAY_MS, exitStatus, type Output } from './command'
@@ -170,20 +169,4 @@ export function startProgram(args: readonly string[], signal: AbortSignal): Prom
       resolveStatus(code ?? exitStatus.interrupted)
     })
   })
-}
-
-/** Writes a file atomically, and creates its folder if that is missing. A relative path starts at the working directory. */
-export async function replaceFile(
-  disk: Pick<Disk, 'replaceFile' | 'makeDirectory'>,
-  path: string,
-  bytes: Uint8Array,
-): Promise<void> {
-  const write = () => disk.replaceFile(toDiskPath(resolve(path)), bytes)
-  try {
-    await write()
-  } catch (thrown) {
-    if (!SandboxError.is(thrown, 'DISK_NOT_FOUND')) throw thrown
-    await disk.makeDirectory(toDiskPath(dirname(resolve(path))))
-    await write()
-  }
 }

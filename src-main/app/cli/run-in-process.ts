@@ -9,11 +9,13 @@ import { hostEnv, userDataPath } from '#database/cluster/host-env'
 import { joinDiskPath, toDiskPath } from '#database/cluster/workspace/disk-path'
 import { text } from '#locales/app/text'
 import { startNodeThread } from '#tools/lab/start-node-thread'
+import { withReadableError } from '../files/file-errors'
+import { openWriter } from '../files/file-writer'
 import { COMPLETE_COMMAND, exitStatus, type CommandContext, type Output } from './command'
 import { createSignalHandler } from './common/signal-handler'
-import { ProcessOutput, readLines, readToEnd, replaceFile, startProgram, terminalKeys, watchNpm } from './process'
+import { ProcessOutput, readLines, readToEnd, startProgram, terminalKeys, watchNpm } from './process'
 import { programName } from './program-name'
-import { openWriter, readChunks, regularFileSize, withReadableError } from './row-files/file-streams'
+import { readChunks, regularFileSize } from './row-files/file-streams'
 import { run } from './run'
 
 const LAB_WORKER = join(__dirname, 'lab-worker.cjs')
@@ -52,17 +54,13 @@ export async function runInProcess(args: readonly string[]): Promise<number> {
     clock: hostEnv().clock,
     readFile: (path) =>
       withReadableError(text('commandErrors.readFile', { path }), readToEnd(createReadStream(path), signal)),
-    // Only the owner may read the file, because values and traces may be confidential.
-    writeFile: (path, bytes) =>
-      withReadableError(text('commandErrors.writeFile', { path }), writeFile(path, bytes, { mode: 0o600 })),
-    replaceFile: (path, bytes) => replaceFile(hostEnv().disk, path, bytes),
     createFile: (path, bytes) => withReadableError(text('commandErrors.createFile', { path }), createFile(path, bytes)),
     replaceFolder: async (path, tree) =>
       (await import('#tools/workbench/recording/file-tree')).writeTree(hostEnv().disk, toDiskPath(resolve(path)), tree),
     listFolder: (path) => readdir(path).catch(() => []),
     readChunks: (path) => readChunks(path, signal),
     regularFileSize,
-    openWriter,
+    openWriter: (path) => openWriter(path, signal),
     env: hostEnv(),
     startProgram: (args) => startProgram(args, signal),
     readStandardInput: () => readToEnd(process.stdin, signal),

@@ -9,6 +9,7 @@ import { commandHelp, subcommandsOf, helpOrVersion, documentationLine } from './
 import { nearestName, helpOption, ParsedOptions, usageError, type Option } from './options'
 import { isOutputClosed, withGuardedOutput } from './output/guarded-output'
 import { jsonOutput } from './output/json-output'
+import { withOutputFiles } from './output/output-files'
 import { wrappingOutput } from './output/wrap-lines'
 import { withProgramName } from './program-name'
 
@@ -18,7 +19,7 @@ export async function run(typedArgs: readonly string[], baseContext: CommandCont
   const args = isBuiltIn ? typedArgs : await commandFirst(typedArgs)
   const context = withWrappedOutput(args, baseContext)
   try {
-    return await runCommand(args, context)
+    return await runCommand(args, withOutputFiles(context))
   } catch (thrown) {
     if (isOutputClosed(thrown)) return exitStatus.outputClosed
     const json = asksForJson(args)

@@ -1,6 +1,6 @@
 import { homedir } from 'node:os'
-import { dirname } from 'node:path'
-import { clipboard, dialog, type BrowserWindow, type Session } from 'electron'
+import { dirname, join } from 'node:path'
+import { app, clipboard, dialog, type BrowserWindow } from 'electron'
 import { pythonCommand } from '#base/strings/platform'
 import { execLine } from '#base/strings/shell-words'
 import { printableText } from '#base/strings/visible-text'
@@ -65,9 +65,26 @@ export function chooseDirectory(
   })
 }
 
-/** Gives a title to the dialog that asks where to save a file. Electron would show the `blob:` address of its data. */
-export function titleSaveDialogs(session: Session, language: () => MenuLanguage): void {
-  session.on('will-download', (_event, item) => item.setSaveDialogOptions({ title: labels[language()].saveFile }))
+/** The folder of the last saved file. */
+let lastSaveFolder: string | undefined
+
+/** Asks where to save a file with this name, and returns the absolute path, or undefined if the user cancels. */
+export async function chooseSavePath(
+  window: BrowserWindow | undefined,
+  language: MenuLanguage,
+  name: string,
+): Promise<string | undefined> {
+  const options = {
+    title: labels[language].saveFile,
+    defaultPath: join(lastSaveFolder ?? app.getPath('downloads'), name),
+    properties: ['createDirectory', 'showOverwriteConfirmation'],
+  } satisfies Electron.SaveDialogOptions
+  const { canceled, filePath } = await (window === undefined
+    ? dialog.showSaveDialog(options)
+    : dialog.showSaveDialog(window, options))
+  if (canceled) return undefined
+  lastSaveFolder = dirname(filePath)
+  return filePath
 }
 
 /**

@@ -18,7 +18,8 @@ import { logDefect } from '../session/program-log'
 import { openItem } from '../session/second-instance'
 import { closeLogWithDeadline, FatalErrorHandler, describeFatalError, closeWithDeadline } from '../session/shutdown'
 import { openAtStart, type StartOptions } from '../session/start-options'
-import { askToRunEngine, showAbout, chooseDirectory, chooseEngine, showError, titleSaveDialogs } from './dialogs'
+import { askToRunEngine, showAbout, chooseDirectory, chooseEngine, chooseSavePath, showError } from './dialogs'
+import { saveOwnDownloads } from './downloads'
 import { GracefulQuit } from './graceful-quit'
 import { recoverFromCrashes, openMainWindow } from './main-window'
 import type { CommandTarget } from './menu/commands'
@@ -35,14 +36,7 @@ import {
   createStartMessage,
   waitForResponse,
 } from './second-instance'
-import {
-  registerAppScheme,
-  serveAppScheme,
-  allowOwnDownloads,
-  openExternally,
-  confineContents,
-  denyPermissions,
-} from './security'
+import { registerAppScheme, serveAppScheme, openExternally, confineContents, denyPermissions } from './security'
 import { askBeforeUnload, mayChangeCluster, mayClosePage } from './unsaved-input'
 import { parseWindowCommandLine } from './window-command-line'
 
@@ -150,9 +144,9 @@ async function start(fatalErrors: FatalErrorHandler, items: OpenedItems): Promis
   void Promise.race([api.whenSubscribed(), env.clock.sleep(PAGE_LOAD_TIMEOUT_MS)]).then(markPageUsable)
 
   denyPermissions(session.defaultSession)
-  titleSaveDialogs(session.defaultSession, () => menuLanguage(sandbox))
-  allowOwnDownloads(session.defaultSession, (path) => {
-    void showError(mainWindow(), menuLanguage(sandbox), 'fileNotSaved', path)
+  saveOwnDownloads(session.defaultSession, {
+    choosePath: (name) => chooseSavePath(mainWindow(), menuLanguage(sandbox), name),
+    showFailure: (reason) => void showError(mainWindow(), menuLanguage(sandbox), 'fileNotSaved', reason),
   })
   serveAppScheme(session.defaultSession.protocol, api)
   applyPreferences(sandbox)

@@ -1,4 +1,3 @@
-import { chmodSync } from 'node:fs'
 import { protocol, shell, type Protocol, type Session, type WebContents } from 'electron'
 import type { Api } from '../api/api'
 
@@ -74,31 +73,4 @@ export function openExternally(address: string): void {
 /** Whether a URL names a blob that the page itself has created. Only those may be saved. */
 export function isOwnBlob(address: string): boolean {
   return address.startsWith(`blob:${APP_ORIGIN}/`)
-}
-
-/**
- * Allows only downloads of the page's own blobs. A saved file may contain secrets, so other accounts cannot read it; on
- * Windows, its folder decides that.
- * @param onFailed receives the path of a file that could not be saved. Electron gives no reason.
- */
-export function allowOwnDownloads(session: Session, onFailed: (path: string) => void): void {
-  session.on('will-download', (event, item) => {
-    if (!isOwnBlob(item.getURL())) {
-      event.preventDefault()
-      return
-    }
-    // Cancelling is not an error.
-    item.once('done', (_event, state) => {
-      if (state === 'completed') makePrivate(item.getSavePath())
-      if (state === 'interrupted') onFailed(item.getSavePath() || item.getFilename())
-    })
-  })
-}
-
-function makePrivate(path: string): void {
-  try {
-    chmodSync(path, 0o600)
-  } catch {
-    // The file system has no modes.
-  }
 }

@@ -125,19 +125,12 @@ export class CommandLine {
       },
       clock: this.clock,
       readFile: (path) => Promise.resolve(this.files.get(path) ?? new Uint8Array()),
-      writeFile: (path, bytes) => {
-        this.files.set(path, bytes)
-        return Promise.resolve()
-      },
-      replaceFile: (path, bytes) => {
-        this.files.set(path, bytes)
-        return Promise.resolve()
-      },
       readChunks: (path) => Readable.from([path === '-' ? this.standardInput : (this.files.get(path) ?? bytes(''))]),
       regularFileSize: (path) => Promise.resolve(path === '-' ? undefined : (this.files.get(path)?.length ?? 0)),
       openWriter: (path) => {
         const parts: Uint8Array[] = []
         return Promise.resolve({
+          isStandardOutput: path === '/dev/stdout',
           write: (part) => Promise.resolve(void parts.push(part)),
           finish: () => Promise.resolve(void this.files.set(path, Buffer.concat(parts))),
           abandon: () => {

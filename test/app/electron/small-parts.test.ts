@@ -1,15 +1,16 @@
 import { EventEmitter } from 'node:events'
-import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
+import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type { Session } from 'electron'
 import { afterEach, describe, expect, it, vi } from 'vitest'
+import { saveOwnDownloads } from '#app/electron/downloads'
 import { GracefulQuit } from '#app/electron/graceful-quit'
 import { ReloadBudget, frameColors } from '#app/electron/main-window'
 import { resolveMenuLanguage } from '#app/electron/menu/labels'
 import { isCommandId } from '#app/electron/preload/window-host'
-import { isOwnAddress, allowOwnDownloads, isOwnBlob } from '#app/electron/security'
+import { isOwnAddress, isOwnBlob } from '#app/electron/security'
 import { parseWindowCommandLine } from '#app/electron/window-command-line'
 import type { ProgramLog } from '#app/session/program-log'
 import { FatalErrorHandler, describeFatalError } from '#app/session/shutdown'
@@ -85,23 +86,44 @@ describe('isOwnBlob', () => {
   })
 })
 
-// Windows has no file modes.
-describe('saved files', needsUnix('file modes'), () => {
-  it('saves a file so that other accounts cannot read it', () => {
-    const directory = mkdtempSync(join(tmpdir(), 'saved-'))
-    try {
-      const path = join(directory, 'value.bin')
-      writeFileSync(path, 'secret', { mode: 0o644 })
-      const session = new EventEmitter()
-      allowOwnDownloads(session as unknown as Session, () => undefined)
-      const item = Object.assign(new EventEmitter(), { getURL: () => 'blob:app://sandbox/1', getSavePath: () => path })
-      session.emit('will-download', { preventDefault: () => undefined }, item)
-      item.emit('done', {}, 'completed')
-      expect(statSync(path).mode & 0o777).toBe(0o600)
-    } finally {
-      rmSync(directory, { recursive: true })
-    }
-  })
+describe('saved files', needsUnix('file modes and links'), () => {
+  it.each([
+    ['completed', 'secret', 0o600, 0],
+    ['interrupted', 'old', 0o640, 1],
+  ])(
+    'replaces the target of a link with a private file only after a whole download (%s)',
+    async (state, ...expected) => {
+      const directory = mkdtempSync(join(tmpdir(), 'saved-'))
+      try {
+        const path = join(directory, 'value.bin')
+        writeFileSync(path, 'old')
+        chmodSync(path, 0o640)
+        symlinkSync(path, join(directory, 'link'))
+        const session = new EventEmitter()
+        const showFailure = vi.fn()
+        saveOwnDownloads(session as unknown as Session, {
+          choosePath: async () => join(directory, 'link'),
+          showFailure,
+        })
+        let downloadPath = ''
+        const item = Object.assign(new EventEmitter(), {
+          getURL: () => 'blob:app://sandbox/1',
+          getFilename: () => 'value.bin',
+          getSavePath: () => downloadPath,
+          setSavePath: (chosen: string) => (downloadPath = chosen),
+        })
+        session.emit('will-download', { preventDefault: () => undefined }, item)
+        writeFileSync(downloadPath, 'secret')
+        item.emit('done', {}, state)
+        await expect.poll(() => existsSync(downloadPath)).toBe(false)
+        expect([readFileSync(path, 'utf8'), statSync(path).mode & 0o777, showFailure.mock.calls.length]).toEqual(
+          expected,
+        )
+      } finally {
+        rmSync(directory, { recursive: true })
+      }
+    },
+  )
 })
 
 describe('isCommandId', () => {

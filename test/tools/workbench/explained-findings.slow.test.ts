@@ -45,7 +45,8 @@ describe('an engine that saves on sync only if the batch has a put', () => {
     let saved = ''
     const createFile = async (_path: string, bytes: Uint8Array) => void (saved = new TextDecoder().decode(bytes))
     const ignore = async () => undefined
-    await saveFinding({ createFile, replaceFile: ignore, replaceFolder: ignore }, 'conformance', findings[0]!, String)
+    const openWriter = async () => ({ write: ignore, finish: ignore, abandon: ignore })
+    await saveFinding({ createFile, openWriter, replaceFolder: ignore }, 'conformance', findings[0]!, String)
     expect(saved).toContain("#   open\n#   put default 'a' '1'\n#   flush\n")
     expect(replayFileTask(saved).run).toMatchObject({ kind: 'repeat', rule, operations: undefined })
   })

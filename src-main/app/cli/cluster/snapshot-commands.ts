@@ -9,6 +9,7 @@ import { compareClusters, type ClusterDifference } from '#tools/inspection/saved
 import { MAX_KEYS_PER_REGION } from '#tools/inspection/saved-cluster/file-limit'
 import { saveCluster, type MissingParts } from '#tools/inspection/saved-cluster/save-cluster'
 import { SAVED_CLUSTER_SUFFIX } from '#tools/inspection/saved-cluster/saved-file'
+import { writeWhole } from '../../files/file-writer'
 import { exitStatus, printResult, type Command } from '../command'
 import { withClient } from '../connection'
 import { usageError, jsonOption, clusterOptions } from '../options'
@@ -45,7 +46,7 @@ nor the vectors and documents of DingoDB's index nodes and document nodes.`,
       await context.output.write(bytes)
       return exitStatus.ok
     }
-    await context.replaceFile(file, bytes)
+    await writeWhole(await context.openWriter(file), [bytes])
     return printResult(context, options, { file, bytes: bytes.length, missing }, () =>
       [`Saved to ${file}, ${bytes.length} bytes.`, ...missingLines].join('\n'),
     )

@@ -4,6 +4,7 @@ import { shellQuote } from '#base/strings/shell-words'
 import { english, text } from '#locales/app/text'
 import type { KeyCall } from '#tools/inspection/engines/key-call-search'
 import { readKeyCalls } from '#tools/inspection/engines/key-calls'
+import { writeWhole } from '../../files/file-writer'
 import { parseStore } from '../cluster/store-commands'
 import { exitStatus, printResult, programCommand, type Command } from '../command'
 import { withClient } from '../connection'
@@ -38,7 +39,8 @@ A store records its calls if its engine differs from that of the cluster, or wit
       context.output.progress('Searching the recorded calls')
       const { view, replayText } = await readKeyCalls(reader, { nodeId, columnFamily, key }, context.signal)
       const savedAs = view.isRecorded ? options.text('save') : undefined
-      if (savedAs !== undefined) await context.writeFile(savedAs, new TextEncoder().encode(replayText()))
+      if (savedAs !== undefined)
+        await writeWhole(await context.openWriter(savedAs), [new TextEncoder().encode(replayText())])
       const values = view.values.map((value) => value && english(value))
       const result = { ...view, values, headline: english(view.headline), notes: view.notes.map(english), savedAs }
       const nextStep =

@@ -12,6 +12,7 @@ import { formatFindingFile, formatSettings } from '#tools/workbench/finding-file
 import { withoutOriginalList } from '#tools/workbench/original-list'
 import { findingInEnglish, type Finding, type RunResult } from '#tools/workbench/run-events'
 import { ENGINE_FAILURES_FOLDER, withEngineName } from '#tools/workbench/saved-failures'
+import { writeWhole } from '../../files/file-writer'
 import type { CommandContext } from '../command'
 import { linkToPage } from '../output/link-to-page'
 import { truncateLine } from './engine-command'
@@ -56,7 +57,7 @@ export function explainedFindingFile(run: string, finding: Finding): string {
  * @param engineName the name that the engine gives itself
  */
 export async function saveFinding(
-  { createFile, replaceFile, replaceFolder }: Pick<CommandContext, 'createFile' | 'replaceFile' | 'replaceFolder'>,
+  { createFile, openWriter, replaceFolder }: Pick<CommandContext, 'createFile' | 'openWriter' | 'replaceFolder'>,
   run: string,
   finding: Finding,
   repeatCommandOf: (file: string) => string,
@@ -78,7 +79,7 @@ export async function saveFinding(
     if (!SandboxError.is(thrown, 'DISK_ALREADY_EXISTS')) throw thrown
   }
   const outputFile = finding.allOutput === undefined ? undefined : `${savedIn}.log`
-  if (outputFile !== undefined) await replaceFile(outputFile, Buffer.from(finding.allOutput ?? ''))
+  if (outputFile !== undefined) await writeWhole(await openWriter(outputFile), [Buffer.from(finding.allOutput ?? '')])
   const savedFinding = { ...finding, allOutput: undefined, file, outputFile, repeat: command }
   if (finding.remains === undefined) return savedFinding
   await replaceFolder(savedIn, await unpackCrashImage(finding.remains))

@@ -137,6 +137,9 @@ export const en = {
   formatWithJson: '--format {format} cannot be combined with --json.',
   formatWithJsonAdvice: 'Omit one of them, or add --output FILE.',
   readInterrupted: 'Reading the file was interrupted.',
+  downloadFailed: 'Cannot write a temporary copy of the file to {folder}. Make room there, and save the file again.',
+  notAnOutput:
+    'Cannot write {path}: it was not passed to this program as an output. Name a file, or use standard output.',
   fileFailed: 'Cannot {action}: {reason}.',
   importInterrupted: 'The import was interrupted.',
   addCreate: '{message} To create it from the file, add --create.',

@@ -136,6 +136,8 @@ export const zhCN: Texts<typeof en> = {
   formatWithJson: '--format {format} 不能与 --json 同时使用。',
   formatWithJsonAdvice: '请省略其中一个，或加上 --output FILE。',
   readInterrupted: '读取文件已中断。',
+  downloadFailed: '无法将文件的临时副本写入 {folder}。请在那里腾出空间，然后重新保存。',
+  notAnOutput: '无法写入 {path}：它没有作为输出传给本程序。请指定一个文件，或使用标准输出。',
   fileFailed: '无法{action}：{reason}。',
   importInterrupted: '导入已中断。',
   addCreate: '{message}如需根据文件创建它，请加上 --create。',

@@ -44,6 +44,15 @@ describe('commands table export and table import', () => {
     expect((await copy.run('table', 'export', 'people')).stdout).toBe(people)
   })
 
+  it('keep their own message out of a file that is standard output', async () => {
+    const line = await withTable()
+    expect(await line.run('table', 'export', 'people', '--output', '/dev/stdout')).toEqual({
+      status: 0,
+      stdout: 'id,name,seen\r\n',
+      stderr: expect.stringContaining('Saved 0 rows to /dev/stdout.') as string,
+    })
+  })
+
   it('work with keys and values of a table without columns', async () => {
     const line = new CommandLine()
     await line.run('table', 'create', 'pairs')

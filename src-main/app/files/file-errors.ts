@@ -1,0 +1,32 @@
+import type { ErrorCode } from '#base/errors/error-codes'
+import { SandboxError } from '#base/errors/sandbox-error'
+import { text } from '#locales/app/text'
+import type { Text } from '#locales/text'
+
+const codes: Readonly<Record<string, ErrorCode>> = {
+  ENOENT: 'DISK_NOT_FOUND',
+  EEXIST: 'DISK_ALREADY_EXISTS',
+  ENOSPC: 'DISK_FULL',
+}
+
+/**
+ * Awaits a file operation, and converts its error into one that reads like `Cannot write rows.csv: …`.
+ * @throws SandboxError DISK_NOT_FOUND, DISK_ALREADY_EXISTS, DISK_FULL, DISK_IO
+ */
+export async function withReadableError<Result>(action: Text, work: Promise<Result>): Promise<Result> {
+  try {
+    return await work
+  } catch (thrown) {
+    throw readableError(action, thrown)
+  }
+}
+
+/** Converts the error of a file operation, as {@link withReadableError} does. */
+export function readableError(action: Text, thrown: unknown): SandboxError {
+  if (SandboxError.is(thrown)) return thrown
+  const { code = '', message } = thrown as NodeJS.ErrnoException
+  const reason = code === 'ENOENT' ? text('commandErrors.noSuchFile') : message
+  return new SandboxError(codes[code] ?? 'DISK_IO', text('commandErrors.fileFailed', { action, reason }), {
+    cause: thrown,
+  })
+}
