@@ -182,6 +182,8 @@ export const en = {
     firstRowNumber: 'First row number',
     numbered: 'The key of this table is the row number.',
     rowNumberTaken: 'This row exists already. To append the file, enter a number greater than that of the last row.',
+    replaceWithShort: 'Let short rows replace them, too',
+    replaceWithShortHint: 'Missing fields then erase stored values, even if the file was cut off.',
     replaceHint: 'Columns that are missing in the file become NULL.',
     preview: 'The first rows of the file',
     importDo: 'Import',

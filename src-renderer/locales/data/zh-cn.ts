@@ -180,6 +180,8 @@ export const zhCN: Texts<typeof en> = {
     firstRowNumber: '起始行号',
     numbered: '此表的主键是行号。',
     rowNumberTaken: '该行号已存在。如需追加文件，请输入大于最后行号的数。',
+    replaceWithShort: '字段不全的行也可替换',
+    replaceWithShortHint: '缺少的字段会清除已存储的值，即使文件是被截断的。',
     replaceHint: '文件中没有的列将变为 NULL。',
     preview: '文件的前几行',
     importDo: '导入',

@@ -118,10 +118,13 @@ export const keyspaceRouter = router({
     .input(
       z.strictObject({
         tableId: id,
-        rows: z.array(z.strictObject({ line: z.int().min(1), cells: rowValues })).max(MAX_BATCH_ROWS),
+        rows: z
+          .array(z.strictObject({ line: z.int().min(1), cells: rowValues, isShort: z.boolean().optional() }))
+          .max(MAX_BATCH_ROWS),
         /** The id of the import. The page chooses it, and sends it with every batch of the file. */
         importId: z.string().max(64),
         replaces: z.boolean(),
+        replacesWithShortRows: z.boolean().optional(),
         isDry: z.boolean(),
       }),
     )

@@ -38,6 +38,10 @@ const rowOptions: readonly Option[] = [
   schemaOption,
   { name: 'replace', help: 'replace existing rows with the same key (default: refuse the new ones)' },
   {
+    name: 'replace-with-short-rows',
+    help: 'with --replace: let CSV rows that lack their last fields overwrite stored values with NULL',
+  },
+  {
     name: 'first-id',
     placeholder: 'ID',
     help: 'the first number for the column _row, or for vectors without an id (default: 1)',
@@ -80,6 +84,8 @@ A .npy file has one vector in each row.`,
     const misplacedOption = creationOptions.find((option) => options.flag(option.name) && !options.flag('create'))
     if (misplacedOption !== undefined)
       throw usageError(text('commandErrors.needsOption', { option: misplacedOption.name, other: 'create' }))
+    if (options.flag('replace-with-short-rows') && !options.flag('replace'))
+      throw usageError(text('commandErrors.needsOption', { option: 'replace-with-short-rows', other: 'replace' }))
     const fromLine = options.wholeNumber('from-line', 1, Number.MAX_SAFE_INTEGER)
     const source = {
       file: await openPeekableFile(context, path),
@@ -183,8 +189,9 @@ async function importFile(
   }
   const writeOptions = {
     replaces: options.flag('replace'),
+    replacesWithShortRows: options.flag('replace-with-short-rows'),
     isDry: options.flag('check'),
-    checkedKeys: options.flag('check') && !options.flag('replace') ? new DuplicateKeyDetector(onNote) : undefined,
+    checkedKeys: options.flag('check') ? new DuplicateKeyDetector(onNote) : undefined,
     recovery: new ImportRecovery(context.signal),
   }
   const counter = new ImportCounter(size, fromLine)
@@ -232,7 +239,10 @@ async function importFile(
   } finally {
     removeBar()
     refusedRowPrinter.flush(options.texts('null'))
-    if ('indexId' in table && hasExistingKey && !options.flag('json')) {
+    const needsHint = hasExistingKey && !options.flag('json')
+    if (needsHint && writeOptions.replaces) {
+      context.output.note('If the missing fields should become NULL, add --replace-with-short-rows.')
+    } else if (needsHint && 'indexId' in table) {
       context.output.note(
         'Use --replace to replace these vectors, or --first-id ID to give other ids to those without one.',
       )

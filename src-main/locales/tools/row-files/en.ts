@@ -37,7 +37,11 @@ export const en = {
   comments:
     'Line {line} begins with # and is skipped as a comment. | {count} comments that begin with # are skipped, the first in line {line}.',
   shortRows:
-    'The row in line {line} has fewer fields than there are columns, so its last columns become NULL. | {count} rows have fewer fields than there are columns, the first in line {line}. Their last columns become NULL.',
+    'The row in line {line} has fewer fields than there are columns. If it is written, its last columns become NULL. | {count} rows have fewer fields than there are columns, the first in line {line}. If they are written, their last columns become NULL.',
+  shortRowRefused:
+    'This row lacks its last fields, so it does not replace the row with the same key. Check whether the file is cut off.',
+  noLineBreak:
+    'Warning: the last line, line {line}, does not end with a line break. If the file was cut off, its last value may be incomplete.',
   noQuotes: 'Quotes are read as ordinary characters, so they stay in the values.',
   lines: {
     one: 'Line {lines}:',

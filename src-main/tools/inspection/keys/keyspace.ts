@@ -191,7 +191,11 @@ export class ClusterKeyspaceViews {
    */
   async importRows(
     tableId: number,
-    rows: ReadonlyArray<{ readonly line: number; readonly cells: readonly Cell[] }>,
+    rows: ReadonlyArray<{
+      readonly line: number
+      readonly cells: readonly Cell[]
+      readonly isShort?: boolean | undefined
+    }>,
     { importId, ...options }: ImportOptions & { readonly importId?: string },
   ) {
     const table = await tableOf(tableId, this.#reader)

@@ -28,12 +28,26 @@ export interface RefusedRow {
 export interface ImportOptions extends OperationOptions {
   /** Whether a row replaces an existing one with the same key. Otherwise it is refused. */
   readonly replaces: boolean
+  /** Whether `replaces` also holds for short rows, whose missing fields then overwrite stored values with NULL. */
+  readonly replacesWithShortRows?: boolean | undefined
   /** Whether this is a dry run, which only checks the values of the rows. */
   readonly isDry: boolean
   /** A detector, shared by all batches, with which a dry run also refuses keys that the table or file already has. */
   readonly checkedKeys?: DuplicateKeyDetector | undefined
   /** The recovery state, which all batches of an import must share. */
   readonly recovery?: ImportRecovery
+}
+
+/** Returns whether a row of a file may replace a stored row. */
+export const mayReplace = (
+  { isShort }: Pick<FileRow, 'isShort'>,
+  { replaces, replacesWithShortRows }: Pick<ImportOptions, 'replaces' | 'replacesWithShortRows'>,
+): boolean => replaces && (isShort !== true || replacesWithShortRows === true)
+
+/** Explains why an import that replaces rows has refused some for their existing keys: they are short. */
+export function explainShortRows(refusedRows: readonly RefusedRow[]): RefusedRow[] {
+  const error = new SandboxError('CLIENT_KEY_EXISTS', text('rowFiles.shortRowRefused'))
+  return refusedRows.map((row) => (row.error.code === 'CLIENT_KEY_EXISTS' ? { line: row.line, error } : row))
 }
 
 interface WriteContext {
@@ -49,6 +63,7 @@ const MAX_ROW_BYTES = DEFAULT_MAX_MESSAGE_BYTES - MEBIBYTE / 4
 /** A row of a file, encoded as a pair. `key` is the key that it gets if it is new. */
 interface EncodedRow extends ExpiringPair {
   readonly line: number
+  readonly replaces: boolean
   /** All keys that the row may already have, `key` first. */
   readonly keys: readonly Uint8Array[]
 }
@@ -67,12 +82,12 @@ export async function importRows(
   client: ClusterClient,
   table: CatalogueTable,
   rows: readonly FileRow[],
-  { replaces, isDry, checkedKeys, recovery = new ImportRecovery(), ...options }: ImportOptions,
+  { replaces, replacesWithShortRows, isDry, checkedKeys, recovery = new ImportRecovery(), ...options }: ImportOptions,
 ): Promise<readonly RefusedRow[]> {
   const tableKeys = client.tables.keys(table)
   const refusedRows: RefusedRow[] = []
   const encodedRows: EncodedRow[] = []
-  for (const { line, cells, error } of rows) {
+  for (const { line, cells, isShort, error } of rows) {
     if (error !== undefined) {
       refusedRows.push({ line, error })
       continue
@@ -83,7 +98,14 @@ export async function importRows(
       const key = keys[0] as Uint8Array
       checkValue(key, value)
       checkExpiry(client, { key, value, expiresAtMs })
-      encodedRows.push({ line, key, keys, value, expiresAtMs })
+      encodedRows.push({
+        line,
+        key,
+        keys,
+        value,
+        expiresAtMs,
+        replaces: mayReplace({ isShort }, { replaces, replacesWithShortRows }),
+      })
     } catch (thrown) {
       if (!isInvalidPairError(thrown)) throw thrown
       refusedRows.push({ line, error: thrown })
@@ -91,15 +113,17 @@ export async function importRows(
   }
   const context = { client, replaces, recovery, options }
   if (checkedKeys !== undefined) pushAll(refusedRows, await rowsWithTakenKeys(encodedRows, checkedKeys, context))
-  if (encodedRows.length > 0 && !isDry) {
+  for (const part of isDry ? [] : splitByWriteMode(encodedRows)) {
     const engine = storageEngineName(table.definition.storeEngine)
-    await writeOnePerKey(encodedRows, replaces, refusedRows, (uniqueRows) =>
+    const partContext = { ...context, replaces: part[0]?.replaces === true }
+    await writeOnePerKey(part, partContext.replaces, refusedRows, (uniqueRows) =>
       engine === 'rocks' || engine === 'memory'
-        ? writeUnreplicated(uniqueRows, engine, context)
-        : writeUnique(uniqueRows, context),
+        ? writeUnreplicated(uniqueRows, engine, partContext)
+        : writeUnique(uniqueRows, partContext),
     )
   }
-  return refusedRows.sort((left, right) => left.line - right.line)
+  refusedRows.sort((left, right) => left.line - right.line)
+  return replaces ? explainShortRows(refusedRows) : refusedRows
 }
 
 function checkValue(key: Uint8Array, { length: bytes }: Uint8Array): void {
@@ -116,15 +140,31 @@ async function rowsWithTakenKeys(
   duplicateKeys: DuplicateKeyDetector,
   context: WriteContext,
 ): Promise<RefusedRow[]> {
+  const rowsToInsert = rows.filter(({ replaces }) => !replaces)
   // A dry run is read-only, so it cannot begin a transaction.
   const existingPairs = await (areTransactional(rows)
-    ? lookUpPairs(rows, (keys) => context.client.transactionalReads.get(keys, context.options))
-    : readStored(rows, context))
+    ? lookUpPairs(rowsToInsert, (keys) => context.client.transactionalReads.get(keys, context.options))
+    : readStored(rowsToInsert, context))
   const existsError = alreadyExists()
-  return rows.flatMap(({ line, key }) => {
+  return rows.flatMap(({ line, key, replaces }) => {
     const error = existingPairs.has(line) ? existsError : duplicateKeys.add(bytesToHex(key), line)
-    return error === undefined ? [] : [{ line, error }]
+    return error === undefined || replaces ? [] : [{ line, error }]
   })
+}
+
+/** Splits a batch into parts that either insert or replace. Writing them in turn has the effect of the file's order. */
+function splitByWriteMode(rows: readonly EncodedRow[]): ReadonlyArray<readonly EncodedRow[]> {
+  if (rows.every(({ replaces }) => replaces === rows[0]?.replaces)) return [rows]
+  const replacedKeys = new Set<string>()
+  const earlyInserts: EncodedRow[] = []
+  const lateInserts: EncodedRow[] = []
+  for (const row of rows) {
+    const key = bytesToHex(row.key)
+    if (row.replaces) replacedKeys.add(key)
+    else if (replacedKeys.has(key)) lateInserts.push(row)
+    else earlyInserts.push(row)
+  }
+  return [earlyInserts, rows.filter(({ replaces }) => replaces), lateInserts]
 }
 
 /** Writes, for each key, only the row that would remain: the first, or the last if `replaces` is set. */

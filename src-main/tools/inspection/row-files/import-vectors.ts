@@ -4,7 +4,7 @@ import type { VectorRow } from '#database/model/vector-row'
 import { text } from '#locales/tools/text'
 import type { FileVector } from './common/read-vectors'
 import { ImportRecovery } from './import-recovery'
-import type { ImportOptions, RefusedRow } from './import-rows'
+import { explainShortRows, mayReplace, type ImportOptions, type RefusedRow } from './import-rows'
 
 /**
  * Writes the valid vectors of a batch. Stores have no put-if-absent for vectors, so without `replaces` it reads first,
@@ -16,15 +16,16 @@ export async function importVectors(
   client: ClusterClient,
   table: VectorTable,
   batch: readonly FileVector[],
-  { replaces, isDry, checkedKeys, signal, recovery = new ImportRecovery() }: ImportOptions,
+  { isDry, checkedKeys, signal, recovery = new ImportRecovery(), ...options }: ImportOptions,
 ): Promise<RefusedRow[]> {
   const { vectors } = client
-  const ids = replaces ? [] : batch.flatMap(({ row }) => row?.id ?? [])
+  const ids = batch.filter((vector) => !mayReplace(vector, options)).flatMap(({ row }) => row?.id ?? [])
   const existingRows = await recovery.retry(client, () => vectors.get(table, ids, { signal, idsOnly: true }))
   const existingIds = new Set(existingRows.map((row) => row?.id))
   const acceptedById = new Map<bigint, { readonly line: number; readonly key: Uint8Array; readonly row: VectorRow }>()
   const refusedRows: RefusedRow[] = []
-  for (const { line, row, error } of batch) {
+  for (const { line, row, isShort, error } of batch) {
+    const replaces = mayReplace({ isShort }, options)
     try {
       if (row === undefined) throw error
       vectors.check(table, row)
@@ -32,7 +33,7 @@ export async function importVectors(
         throw new SandboxError('CLIENT_KEY_EXISTS', text('vectorTables.idExists'))
       }
       const duplicateError = checkedKeys?.add(String(row.id), line)
-      if (duplicateError !== undefined) throw duplicateError
+      if (!replaces && duplicateError !== undefined) throw duplicateError
       acceptedById.set(row.id, { line, key: vectors.key(table, row.id), row })
     } catch (thrown) {
       refusedRows.push({ line, error: SandboxError.from(thrown) })
@@ -41,5 +42,5 @@ export async function importVectors(
   const acceptedRows = [...acceptedById.values()]
   const rows = acceptedRows.map(({ row }) => row)
   if (!isDry) await recovery.retryOverwrite(client, acceptedRows, () => vectors.put(table, rows, { signal }))
-  return refusedRows
+  return options.replaces ? explainShortRows(refusedRows) : refusedRows
 }

@@ -35,6 +35,7 @@ const { t, locale } = useI18n()
 const file = shallowRef(approved?.file)
 const dialect = shallowRef<DialectOverrides>(approved?.dialect ?? {})
 const replacesExistingRows = ref(false)
+const replacesWithShortRows = ref(false)
 const firstLine = ref<number>()
 const firstRowNumber = ref<number | undefined>(1)
 const isValidStart = (start = 1) => Number.isSafeInteger(start) && start >= 1
@@ -113,7 +114,7 @@ if (approved !== undefined) {
 }
 
 async function startImport(fromLine: number): Promise<void> {
-  await write(replacesExistingRows.value, fromLine)
+  await write({ replaces: replacesExistingRows.value, replacesWithShortRows: replacesWithShortRows.value }, fromLine)
   if (!isDisposed) emit('written')
   else if (stoppedMessage.value !== undefined)
     notice.value = { kind: 'reason', title: title.value, text: stoppedMessage.value }
@@ -125,11 +126,19 @@ async function startImport(fromLine: number): Promise<void> {
     <template v-if="!isRunning && state !== 'done'" #form>
       <FileFields v-model:file="file" v-model:dialect="dialect" />
       <div class="choices flex wrap spread gap-3 items-start">
-        <CheckField
-          v-model="replacesExistingRows"
-          :label="t('data.files.replace')"
-          :hint="detail.table.rowFormat === 'columns' ? t('data.files.replaceHint') : undefined"
-        />
+        <div class="stack gap-2">
+          <CheckField
+            v-model="replacesExistingRows"
+            :label="t('data.files.replace')"
+            :hint="detail.table.rowFormat === 'columns' ? t('data.files.replaceHint') : undefined"
+          />
+          <CheckField
+            v-if="replacesExistingRows"
+            v-model="replacesWithShortRows"
+            :label="t('data.files.replaceWithShort')"
+            :hint="t('data.files.replaceWithShortHint')"
+          />
+        </div>
         <NumberField
           v-if="rowNumberColumn(rows) >= 0"
           v-model="firstRowNumber"

@@ -30,6 +30,7 @@ interface ImportProgress {
 
 interface Options {
   readonly replaces: boolean
+  readonly replacesWithShortRows?: boolean
   readonly isDry: boolean
 }
 
@@ -83,11 +84,17 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
   /** Sends a batch of rows to the server, and returns those that were invalid or refused. */
   async function send(rows: readonly FileRow[], options: Options, importId: string): Promise<readonly RefusedLine[]> {
     const invalidLines: RefusedLine[] = []
-    const validRows: Array<{ readonly line: number; readonly cells: readonly RowValue[] }> = []
-    for (const { line, cells, error: reason } of rows) {
+    const validRows: Array<{ readonly line: number; readonly cells: readonly RowValue[]; readonly isShort?: boolean }> =
+      []
+    for (const { line, cells, isShort, error: reason } of rows) {
       if (reason !== undefined) invalidLines.push({ line, error: reason.serialize() })
       // Files have no unreadable cells, but there can be a gap before an extra column.
-      else validRows.push({ line, cells: Array.from(cells as readonly RowValue[], (cell) => cell ?? null) })
+      else
+        validRows.push({
+          line,
+          cells: Array.from(cells as readonly RowValue[], (cell) => cell ?? null),
+          ...(isShort === true && { isShort }),
+        })
     }
     if (validRows.length === 0) return invalidLines
     const refusedLines = await client.keyspace.importRows
@@ -172,11 +179,11 @@ export function useRowImport(tableId: number, fileTable: FileTable) {
   }
 
   /** Writes the rows from a line on. If it continues an unfinished import, the counts continue, too. */
-  async function write(replaces: boolean, fromLine: number): Promise<void> {
+  async function write(options: Omit<Options, 'isDry'>, fromLine: number): Promise<void> {
     if (file.value === undefined) return
     if (state.value === 'preview') progress.value = NO_PROGRESS
     state.value = 'writing'
-    await importFile(file.value, { replaces, isDry: false }, fromLine)
+    await importFile(file.value, { ...options, isDry: false }, fromLine)
   }
 
   /** Stops the import after the rows that are in flight. */

@@ -346,7 +346,7 @@ describe('table import into an existing table', () => {
   it.each([
     ['tabs', 'id\tv\n1\té,b\n', []],
     ['semicolons', '"id";"v"\r\n1;é,b\r\n', []],
-    ['bars', 'id|v\n1|é,b', []],
+    ['bars', 'id|v\n1|é,b\n', []],
     ['another delimiter', 'id:v\n1:é,b\n', ['--delimiter', ':']],
     ['CR as the line break', 'id,v\r1,"é,b"\r', []],
     ['CR CR LF, as Python writes on Windows', 'id;v\r\r\n1;é,b\r\r\n', []],

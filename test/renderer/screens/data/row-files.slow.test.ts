@@ -417,6 +417,25 @@ describe('importing rows', () => {
     })
   })
 
+  it.each([false, true])(
+    'warns of a cut-off file, and says whether its short row may replace another: %s',
+    async (isAllowed) => {
+      await choose('rows.csv', 'ID,item\n7,lamp\n8')
+      expect(dialog()?.textContent).toContain('line 3, does not end with a line break')
+      const checkBox = (name: string) =>
+        new DOMWrapper(
+          [...(dialog()?.querySelectorAll('label') ?? [])].find(({ textContent }) => textContent?.includes(name))
+            ?.control,
+        )
+      await checkBox('Replace rows').setValue(true)
+      await checkBox('Let short rows').setValue(isAllowed)
+      await pressIn('Import')
+      await expect
+        .poll(() => imports()[1])
+        .toMatchObject({ replaces: true, replacesWithShortRows: isAllowed, rows: [{ line: 2 }, { isShort: true }] })
+    },
+  )
+
   it('shows no note of a file that the user has replaced while it was being read', async () => {
     await run('data.import')
     const input = dialog()?.querySelector('input[type=file]') as HTMLInputElement

@@ -17,6 +17,8 @@ export interface CsvRecord {
   readonly quotedPositions: readonly number[]
   /** The reason why the record has no fields: its quotes do not match, or it has bytes that are not text. */
   readonly error?: SandboxError
+  /** Whether the file ends in this record, without a line break. */
+  readonly mayBeCutOff?: boolean
 }
 
 /**
@@ -31,7 +33,7 @@ const endsWithinQuotes = ({ errors }: ParseResult<string[]>): boolean => errors[
 /**
  * Yields the records of a CSV file, without titles and comments. It parses one at a time, because after a stray quote
  * the parser would take the following rows for part of that field.
- * @param onNote receives a note about the lines that are skipped
+ * @param onNote receives a note about the lines that are skipped, and about a last line without a line break
  * @throws SandboxError INVALID_ARGUMENT if a record is too long
  */
 export async function* csvRecords(
@@ -45,7 +47,7 @@ export async function* csvRecords(
   let unfinished: { readonly line: number; source: string } | undefined
   const comments = new LineTally('comments')
   if (dialect.skippedLines > 0) onNote?.(text('rowFiles.skippedLines', { count: dialect.skippedLines }))
-  for await (const { line, source } of fileLines(file, dialect)) {
+  for await (const { line, source, hasLineBreak } of fileLines(file, dialect, onNote)) {
     if (line <= dialect.skippedLines) continue
     // The first line of the table may begin with #.
     if (unfinished === undefined && line > dialect.skippedLines + 1 && isComment(source, dialect)) {
@@ -55,25 +57,28 @@ export async function* csvRecords(
     // Splitting a line without quotes directly is many times faster than parsing it.
     const hasQuotes = dialect.hasQuotes && source.includes('"')
     if (unfinished === undefined && !hasQuotes) {
-      yield unquotedRecord(line, stripCarriageReturns(source), dialect)
+      yield withEnding(unquotedRecord(line, stripCarriageReturns(source), dialect), hasLineBreak)
       continue
     }
     if (unfinished === undefined) {
       const parseResult = parse(source)
       if (endsWithinQuotes(parseResult)) unfinished = { line, source }
-      else yield recordOf(line, source, parseResult, dialect)
+      else yield withEnding(recordOf(line, source, parseResult, dialect), hasLineBreak)
       continue
     }
     unfinished.source += dialect.newline + source
     checkRowLength(unfinished.line, unfinished.source.length)
     // This line begins within quotes. Parsing the whole record for each of its lines would take quadratic time.
     if (!hasQuotes || endsWithinQuotes(parse(`"${source}`))) continue
-    yield recordOf(unfinished.line, unfinished.source, parse(unfinished.source), dialect)
+    yield withEnding(recordOf(unfinished.line, unfinished.source, parse(unfinished.source), dialect), hasLineBreak)
     unfinished = undefined
   }
   if (unfinished !== undefined) yield recordOf(unfinished.line, unfinished.source, parse(unfinished.source), dialect)
   comments.report(onNote)
 }
+
+const withEnding = (record: CsvRecord, hasLineBreak: boolean): CsvRecord =>
+  hasLineBreak ? record : { ...record, mayBeCutOff: true }
 
 /** Counts the lines about which an import has made one assumption, to report them in a single note. */
 export class LineTally {
@@ -140,6 +145,11 @@ export const fieldsWithNulls = ({ fields, quotedPositions }: CsvRecord, { nullWo
     : fields.map((field, at) =>
         field !== null && nullWords.includes(field) && !quotedPositions.includes(at) ? null : field,
       )
+
+/** Returns whether a record lacks its last fields. A NULL at the very end of a file may be a field that was cut off. */
+export const isShortRecord = (record: CsvRecord, expected: number, dialect: Dialect): boolean =>
+  record.error === undefined &&
+  (record.fields.length < expected || (record.mayBeCutOff === true && fieldsWithNulls(record, dialect).at(-1) === null))
 
 /** Returns the error INVALID_ARGUMENT if a record is unreadable or has more fields than there are columns. */
 export function recordError({ fields, error }: CsvRecord, expected: number): SandboxError | undefined {

@@ -1,4 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import type { Dialect } from './dialect'
 import { decodeChunks } from './file-text'
@@ -13,17 +14,24 @@ export function checkRowLength(line: number, length: number): void {
 
 /**
  * Yields the lines of a file with their numbers, from 1. A line keeps the CR of a CRLF.
+ * @param onNote receives a warning if the last line has no line break, which may be the only sign of a cut-off file
  * @throws SandboxError INVALID_ARGUMENT if a line is too long
  */
-export async function* fileLines(file: AsyncIterable<Uint8Array>, { encoding, newline }: Dialect) {
+export async function* fileLines(
+  file: AsyncIterable<Uint8Array>,
+  { encoding, newline }: Dialect,
+  onNote?: (note: Text) => void,
+) {
   let line = 1
   let partialLine = ''
   for await (const chunk of decodeChunks(file, encoding)) {
     const lines = chunk.split(newline)
     lines[0] = partialLine + (lines[0] ?? '')
     partialLine = lines.pop() ?? ''
-    for (const source of lines) yield { line: line++, source }
+    for (const source of lines) yield { line: line++, source, hasLineBreak: true }
     checkRowLength(line, partialLine.length)
   }
-  if (partialLine !== '') yield { line, source: partialLine }
+  if (partialLine === '') return
+  onNote?.(text('rowFiles.noLineBreak', { line }))
+  yield { line, source: partialLine, hasLineBreak: false }
 }

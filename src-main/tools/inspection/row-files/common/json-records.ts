@@ -1,4 +1,5 @@
 import { SandboxError } from '#base/errors/sandbox-error'
+import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import type { Dialect } from './dialect'
 import { checkRowLength, fileLines } from './file-lines'
@@ -24,11 +25,12 @@ export interface JsonRecord {
 export async function* jsonRecords(
   file: AsyncIterable<Uint8Array>,
   dialect: Dialect,
+  onNote?: (note: Text) => void,
 ): AsyncGenerator<JsonRecord, void, undefined> {
   const { format, encoding } = dialect
   let lastLine = 0
   for await (const { line, source } of format === 'json'
-    ? fileLines(file, dialect)
+    ? fileLines(file, dialect, onNote)
     : arrayElements(decodeChunks(file, encoding))) {
     if (source.trim() === '') continue
     lastLine = Math.max(line, lastLine + 1)

@@ -4,7 +4,15 @@ import type { Cell } from '#database/model/rows/cells'
 import type { Text } from '#locales/text'
 import { text } from '#locales/tools/text'
 import { uniqueColumnNames, rowNumberColumn } from './column-names'
-import { csvRecords, fieldsWithNulls, isEmptyRecord, LineTally, recordError, type CsvRecord } from './csv-records'
+import {
+  csvRecords,
+  fieldsWithNulls,
+  isEmptyRecord,
+  isShortRecord,
+  LineTally,
+  recordError,
+  type CsvRecord,
+} from './csv-records'
 import type { Dialect } from './dialect'
 import { pairFormat, type FileTable } from './file-table'
 import { errorInLine } from './file-text'
@@ -13,10 +21,15 @@ import { LossyValueReporter } from './lossy-value-reporter'
 import { cellsOfJson, listOfJson, findCellIndex } from './row-json'
 import { truncateForQuote } from './truncate-for-quote'
 
-/** A row of a file, or the reason why it is invalid. */
+/** A row of a file, or the reason why it is invalid. A short row lacks its last fields, whose cells are null. */
 export type FileRow =
-  | { readonly line: number; readonly cells: readonly Cell[]; readonly error?: undefined }
-  | { readonly line: number; readonly cells?: undefined; readonly error: SandboxError }
+  | {
+      readonly line: number
+      readonly cells: readonly Cell[]
+      readonly isShort?: boolean | undefined
+      readonly error?: undefined
+    }
+  | { readonly line: number; readonly cells?: undefined; readonly isShort?: undefined; readonly error: SandboxError }
 
 export interface ReadRowsOptions {
   /** The number of the first row, if the table has a row number and the file has none. Default 1. */
@@ -139,7 +152,7 @@ function rowOfRecord(
     cells[columnIndex] =
       (isList ? listOfJson(field, rows.columns[columnIndex]?.name ?? '', type.kind) : undefined) ?? field
   }
-  return { line, cells }
+  return isShortRecord(record, columnIndexes.length, dialect) ? { line, cells, isShort: true } : { line, cells }
 }
 
 async function* jsonRows(
@@ -150,7 +163,7 @@ async function* jsonRows(
   onNote: ReadRowsOptions['onNote'],
 ) {
   const convert = jsonConverter(dialect, table, onNote)
-  for await (const { line, source, error } of jsonRecords(file, dialect)) {
+  for await (const { line, source, error } of jsonRecords(file, dialect, onNote)) {
     let row: FileRow
     try {
       row = error === undefined ? { line, cells: cellsOfJson(table.rows, tableName, source, convert) } : { line, error }

@@ -3,7 +3,15 @@ import { declaredScalarType, type VectorIndexDefinition } from '#database/model/
 import { checkVectorRowId, checkVectorRowValues, type VectorRow } from '#database/model/vector-row'
 import type { Text } from '#locales/text'
 import { english, text } from '#locales/tools/text'
-import { csvRecords, fieldsWithNulls, isEmptyRecord, LineTally, recordError, type CsvRecord } from './csv-records'
+import {
+  csvRecords,
+  fieldsWithNulls,
+  isEmptyRecord,
+  isShortRecord,
+  LineTally,
+  recordError,
+  type CsvRecord,
+} from './csv-records'
 import type { Dialect } from './dialect'
 import { errorInLine, type PeekableFile } from './file-text'
 import { jsonRecords } from './json-records'
@@ -16,8 +24,8 @@ import { parseVectorRow } from './vector-json'
 
 /** A vector of a file, or the reason why it is invalid. In a .npy file, `line` counts the rows of the array, from 1. */
 export type FileVector =
-  | { readonly line: number; readonly row: VectorRow; readonly error?: undefined }
-  | { readonly line: number; readonly row?: undefined; readonly error: SandboxError }
+  | { readonly line: number; readonly row: VectorRow; readonly isShort?: boolean; readonly error?: undefined }
+  | { readonly line: number; readonly row?: undefined; readonly isShort?: undefined; readonly error: SandboxError }
 
 export interface VectorFileOptions {
   /** The base for generated ids. A row without an id gets this plus its position in the file. */
@@ -28,6 +36,7 @@ export interface VectorFileOptions {
 
 interface UnparsedVector {
   readonly line: number
+  readonly isShort?: boolean
   /** Parses the row, and gives it `id` if it has none. */
   readonly parse: (id: bigint, lossReporter: LossyValueReporter) => VectorRow
 }
@@ -51,13 +60,13 @@ export async function* readVectors(
       : (dialect.format === 'csv' ? csvVectors : jsonVectors)(file, dialect, table.index, options)
   const lossReporter = new LossyValueReporter((note) => options.onNote(english(note)))
   let id = options.firstId
-  for await (const { line, parse } of vectors) {
+  for await (const { line, isShort, parse } of vectors) {
     let fileVector: FileVector
     try {
       const row = parse(id++, lossReporter)
       checkVectorRowId(row.id)
       checkVectorRowValues(table, row.values)
-      fileVector = { line, row }
+      fileVector = isShort === true ? { line, row, isShort } : { line, row }
     } catch (thrown) {
       fileVector = { line, error: SandboxError.from(thrown) }
     }
@@ -76,8 +85,9 @@ async function* jsonVectors(
   file: PeekableFile,
   dialect: Dialect,
   index: VectorIndexDefinition,
+  { onNote }: VectorFileOptions,
 ): AsyncIterable<UnparsedVector> {
-  for await (const { line, source, error } of jsonRecords(file.read(), dialect)) {
+  for await (const { line, source, error } of jsonRecords(file.read(), dialect, (note) => onNote(english(note)))) {
     const parse = (id: bigint, lossReporter: LossyValueReporter) => {
       if (error !== undefined) throw error
       return parseVectorRow(index, source, id, lossReporter, dialect.nullWords)
@@ -114,6 +124,7 @@ async function* csvVectors(
       shortRows.add(record.line)
     yield {
       line: record.line,
+      isShort: isShortRecord(record, layout?.headerRecord.fields.length ?? 0, dialect),
       parse: (id, lossReporter) =>
         vectorOfRecord(index, layout, { ...record, fields: fieldsWithNulls(record, dialect) }, id, lossReporter),
     }
